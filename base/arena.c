@@ -8,7 +8,8 @@
 #include "base/mem.h"
 #include "base/require.h"
 
-enum { ARENA_ALIGN = 16, ARENA_CHUNK_MIN = 4096, ARENA_CHUNK_MAX = 1 << 20 };
+/* Most arenas serve one small call: their only chunk is of a size that malloc keeps at hand. */
+enum { ARENA_ALIGN = 16, ARENA_CHUNK_MIN = 992, ARENA_CHUNK_MAX = 1 << 20 };
 
 struct arena_chunk {
     struct arena_chunk *next;

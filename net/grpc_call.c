@@ -133,7 +133,7 @@ static void finish(struct grpc_call *c, enum grpc_status status, const char *tex
     loop_timer_stop(c->session->server->options.loop, &c->deadline);
     c->moved_ns = now_of(c);
     count_end(c, status);
-    char number[4], message[GRPC_TEXT_BYTES_MAX + 1];
+    char number[4] = "0", message[GRPC_TEXT_BYTES_MAX + 1];
     struct h2_field fields[ANSWER_FIELDS_MAX];
     size_t count = 0;
     if (!c->responded) {
@@ -141,7 +141,9 @@ static void finish(struct grpc_call *c, enum grpc_status status, const char *tex
         fields[count++] = (struct h2_field){"content-type", bytes_text("application/grpc")};
         fields[count++] = (struct h2_field){"grpc-accept-encoding", bytes_text("identity")};
     }
-    snprintf(number, sizeof(number), "%u", (unsigned)status % 100);
+    if (status != GRPC_OK) {
+        snprintf(number, sizeof(number), "%u", (unsigned)status % 100);
+    }
     fields[count++] = (struct h2_field){"grpc-status", bytes_text(number)};
     if (text != NULL && grpc_text_encode(text, message, sizeof(message)) > 0) {
         fields[count++] = (struct h2_field){"grpc-message", bytes_text(message)};

@@ -22,6 +22,7 @@ struct policy;
 struct marks_wait {
     /* Once, from the loop, never from inside a call here. The wait is out of the list. */
     void (*on_done)(struct marks_wait *w);
+    void *ctx;
     uint64_t size;
     struct bytes account; /* outlives the wait */
     struct account_head end;

@@ -29,8 +29,8 @@ struct query {
     struct arena arena;
     void *request;
     struct sight who;
-    struct marks_wait marks;
-    err failure; /* of its pieces */
+    struct marks_wait *marks; /* owned; NULL for most kinds, as it is larger than all the rest */
+    err failure;              /* of its pieces */
     struct errtext why;
 };
 
@@ -537,24 +537,27 @@ static void long_take(struct query *q)
 static void query_free(struct query *q)
 {
     long_take(q);
-    marks_cancel(q->node, &q->marks);
+    if (q->marks != NULL) {
+        marks_cancel(q->node, q->marks);
+    }
     if (q->kind->done != NULL && q->request != NULL) {
         q->kind->done(q->node, q->request);
     }
     arena_done(&q->arena);
+    free(q->marks);
     free(q);
 }
 
 static void serve(struct query *q, struct grpc_call *call)
 {
     struct buf reply;
-    struct errtext why = q->why;
+    struct errtext *why = &q->why;
     struct refusal no = {.reason = REASON_NONE};
     buf_init(&reply, GRPC_MESSAGE_BYTES_MAX);
-    err e = failed(q->failure) ? query_or_refuse(q->failure, &no, &why)
-                               : q->kind->serve(q->node, q->request, &q->arena, &reply, &no, &why);
+    err e = failed(q->failure) ? query_or_refuse(q->failure, &no, why)
+                               : q->kind->serve(q->node, q->request, &q->arena, &reply, &no, why);
     if (failed(e)) {
-        refusal_send_broken(call, &why);
+        refusal_send_broken(call, why);
     } else if (no.reason != REASON_NONE) {
         refusal_send(call, &no);
     } else if (reply.overflow) {
@@ -569,7 +572,7 @@ static void serve(struct query *q, struct grpc_call *call)
 
 static void marks_ready(struct marks_wait *w)
 {
-    struct query *q = (struct query *)((char *)w - offsetof(struct query, marks));
+    struct query *q = w->ctx;
     struct grpc_call *call = grpc_server_find(q->node->grpc, q->ref);
     if (call != NULL) {
         grpc_call_set_user(call, NULL);
@@ -581,11 +584,13 @@ static void marks_ready(struct marks_wait *w)
 /* The read is linearizable, or need not be. True: the query goes on later. */
 static bool goes_on(struct query *q)
 {
-    if (q->kind->prepare == NULL || !q->kind->prepare(q->node, q->request, &q->arena, &q->marks)) {
+    q->marks = q->kind->prepare == NULL ? NULL : mem_new(1, sizeof *q->marks);
+    if (q->marks == NULL || !q->kind->prepare(q->node, q->request, &q->arena, q->marks)) {
         return false;
     }
-    q->marks.on_done = marks_ready;
-    marks_gather(q->node, &q->marks);
+    q->marks->on_done = marks_ready;
+    q->marks->ctx = q;
+    marks_gather(q->node, q->marks);
     return true;
 }
 
