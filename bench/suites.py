@@ -14,6 +14,7 @@ from measure import level
 
 TIMES = ("p50", "p90", "p99", "p999", "max", "mean")
 FILLED = "filled"  # prefix of the accounts that a ledger is filled with
+CONNECTIONS_MAX = 64  # that a node takes with one certificate: more clients share them
 CHECKED = "counts, balances, equal digests, trial balance zero"
 
 
@@ -86,7 +87,8 @@ def suite_one(bench, args):
 def suite_many(bench, args):
     transfers = Transfers(bench, args)
     for clients in args.client_counts:
-        yield transfers.run("many", clients=clients)
+        sharing = -(-clients // CONNECTIONS_MAX)
+        yield transfers.run("many", clients=clients // sharing, in_flight=sharing)
 
 
 def suite_batch(bench, args):
