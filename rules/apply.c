@@ -35,6 +35,7 @@ void machine_init(struct machine *m, const struct rules_program *p, const struct
     m->layouts = arena_new(arena, p->table_count + 1, sizeof(struct type *));
     buf_init_in(&m->key, arena, 2 + (size_t)RULES_KEYS_MAX * (2 * CONTRACT_BYTES_MAX + 2));
     buf_init_in(&m->full, arena, 2 * NAME_BYTES_MAX + m->key.size_max);
+    buf_init_in(&m->row, arena, 2 * PART_BYTES_MAX);
     buf_init_in(&m->trace, arena, PART_BYTES_MAX);
     buf_init_in(&m->effects, arena, PART_BYTES_MAX);
 }
@@ -196,11 +197,31 @@ static void put_change(struct machine *m, const struct row_entry *e, const struc
     effect_end(m);
 }
 
+void effect_row(struct machine *m, const struct row_entry *e, const struct value *keys)
+{
+    const struct type *type = e->table->row;
+    put_change(m, e, keys);
+    struct rules_row_change *change = machine_push(m, &m->changes, sizeof *change);
+    struct bytes parts[2] = {e->table->prefix, row_components(e)};
+    uint8_t *key = arena_new(m->arena, parts[0].size + parts[1].size + 1, 1);
+    memcpy(key, parts[0].data, parts[0].size);
+    memcpy(key + parts[0].size, parts[1].data, parts[1].size);
+    change->key = bytes_of(key, parts[0].size + parts[1].size);
+    change->removed = e->now == NULL;
+    change->table = e->table->index;
+    change->line = e->line;
+    if (e->now != NULL) {
+        buf_clear(&m->row);
+        canon_put_row(&m->row, type, e->now);
+        buf_put_bytes(&m->row, overlay_rest(m, e));
+        change->row = arena_copy(m->arena, buf_bytes(&m->row));
+    }
+    require(!m->row.overflow);
+}
+
 static void collect_rows(struct machine *m)
 {
-    struct buf row;
     size_t rest = 0; /* what newer versions added is in no bound of this one */
-    buf_init_in(&row, m->arena, 2 * PART_BYTES_MAX);
     for (const struct tree_node *n = tree_first(&m->rows); n != NULL; n = n->next) {
         const struct row_entry *e = n->value;
         const struct type *type = e->table->row;
@@ -213,24 +234,8 @@ static void collect_rows(struct machine *m)
         if (rest > RULES_BYTES_MAX) {
             machine_fault(m, RULES_FAULT_OVERFLOW);
         }
-        put_change(m, e, e->now != NULL ? e->now : e->before);
-        struct rules_row_change *change = machine_push(m, &m->changes, sizeof *change);
-        struct bytes parts[2] = {e->table->prefix, row_components(e)};
-        uint8_t *key = arena_new(m->arena, parts[0].size + parts[1].size + 1, 1);
-        memcpy(key, parts[0].data, parts[0].size);
-        memcpy(key + parts[0].size, parts[1].data, parts[1].size);
-        change->key = bytes_of(key, parts[0].size + parts[1].size);
-        change->removed = e->now == NULL;
-        change->table = e->table->index;
-        change->line = e->line;
-        if (e->now != NULL) {
-            buf_clear(&row);
-            canon_put_row(&row, type, e->now);
-            buf_put_bytes(&row, overlay_rest(m, e));
-            change->row = arena_copy(m->arena, buf_bytes(&row));
-        }
+        effect_row(m, e, e->now != NULL ? e->now : e->before);
     }
-    require(!row.overflow);
 }
 
 /* ---- the result ---- */
@@ -296,6 +301,18 @@ static struct bytes json_list(struct machine *m, const struct buf *items)
     return bytes_of(text, items->size + 2);
 }
 
+void machine_effects(const struct machine *m, struct rules_out *ret)
+{
+    ret->postings = m->postings.at;
+    ret->posting_count = m->postings.count;
+    ret->rows = m->changes.at;
+    ret->row_count = m->changes.count;
+    ret->schedules = m->schedules.at;
+    ret->schedule_count = m->schedules.count;
+    ret->emits = m->emits.at;
+    ret->emit_count = m->emits.count;
+}
+
 static void finish(struct machine *m, const struct rules_event *ev, struct rules_out *ret)
 {
     *ret = (struct rules_out){
@@ -306,14 +323,7 @@ static void finish(struct machine *m, const struct rules_event *ev, struct rules
         .legal = m->has_legal ? m->legal : 0,
     };
     if (m->end == RULES_ACCEPTED) {
-        ret->postings = m->postings.at;
-        ret->posting_count = m->postings.count;
-        ret->rows = m->changes.at;
-        ret->row_count = m->changes.count;
-        ret->schedules = m->schedules.at;
-        ret->schedule_count = m->schedules.count;
-        ret->emits = m->emits.at;
-        ret->emit_count = m->emits.count;
+        machine_effects(m, ret);
         ret->effects = json_list(m, &m->effects);
     } else {
         ret->clause = m->clause;

@@ -75,7 +75,7 @@ struct machine {
     struct tree rows, accounts, tallies, counts;
     struct issuance_entry *issuances; /* one per family */
     const struct type **layouts;      /* one per table: how its stored rows are written */
-    struct buf key, full;             /* scratch */
+    struct buf key, full, row;        /* scratch */
     /* results */
     struct buf trace, effects;
     bool first_trace, first_effect;
@@ -151,8 +151,24 @@ void trace_end(struct machine *m);
 void effect_begin(struct machine *m, const char *kind, bool with_clause, uint32_t line);
 void effect_end(struct machine *m);
 
+/* ---- effects whose operands are known; timers and rows also write their JSON ---- */
+/* from or to is NULL: issued, retired. */
+void effect_post(struct machine *m, uint32_t line, struct account_entry *from,
+                 struct account_entry *to, int64_t quanta);
+struct timer_due {
+    const struct event *event;
+    struct civil_time at;
+    int32_t legal;
+};
+void effect_schedule(struct machine *m, uint32_t line, const struct timer_due *due,
+                     const struct value *args);
+/* The net change of a row. */
+void effect_row(struct machine *m, const struct row_entry *e, const struct value *keys);
+
 /* ---- the life of an event: apply.c ---- */
 void machine_init(struct machine *m, const struct rules_program *p, const struct rules_store *store,
                   struct arena *arena);
+/* Hands postings, rows, schedules and emits over. */
+void machine_effects(const struct machine *m, struct rules_out *ret);
 
 #endif

@@ -52,7 +52,7 @@ static void move(struct machine *m, int64_t *balance, int64_t quanta, bool debit
                            : num_int_add(*balance, quanta, balance));
 }
 
-static void post(struct machine *m, const struct stmt *s, struct account_entry *from,
+void effect_post(struct machine *m, uint32_t line, struct account_entry *from,
                  struct account_entry *to, int64_t quanta)
 {
     const struct family *f = from != NULL ? from->family : to->family;
@@ -69,7 +69,7 @@ static void post(struct machine *m, const struct stmt *s, struct account_entry *
     p->credit_family = to != NULL ? to->family->index : f->index;
     p->unit = (const char *)f->type->measure->name.data;
     p->clause = m->clause;
-    p->line = s->line;
+    p->line = line;
 }
 
 void exec_posting(struct machine *m, const struct stmt *s)
@@ -103,7 +103,7 @@ void exec_posting(struct machine *m, const struct stmt *s)
     }
     const struct account_entry *from = sides[0];
     const struct account_entry *to = sides[1];
-    post(m, s, sides[0], sides[1], (int64_t)amount.as.number);
+    effect_post(m, s->line, sides[0], sides[1], (int64_t)amount.as.number);
     effect_begin(m, kinds[s->kind - STMT_TRANSFER], true, s->line);
     if (from != NULL) {
         put_account(m, from->family, from->keys);
@@ -258,16 +258,16 @@ static int32_t timer_legal(struct machine *m, const struct event *h, const struc
     return legal;
 }
 
-static void put_schedule(struct machine *m, const struct stmt *s, const struct value *args,
+static void put_schedule(struct machine *m, const struct event *h, const struct value *args,
                          struct rules_schedule *timer)
 {
     const struct rules_registry *r = m->p->env.registry;
     struct civil_time at = {timer->at.seconds, timer->at.nanos};
     size_t start = m->effects.size + (m->first_effect ? 0 : 1); /* the comma before it */
-    effect_begin(m, "schedule", true, s->line);
-    canon_put_string(&m->effects, s->event->name);
+    effect_begin(m, "schedule", true, timer->line);
+    canon_put_string(&m->effects, h->name);
     buf_put_u8(&m->effects, ',');
-    canon_put_fields(&m->effects, r, s->event->args, args, s->event->arg_count);
+    canon_put_fields(&m->effects, r, h->args, args, h->arg_count);
     buf_put_u8(&m->effects, ',');
     canon_put_time(&m->effects, at);
     buf_put_u8(&m->effects, ',');
@@ -297,16 +297,23 @@ void exec_schedule(struct machine *m, const struct stmt *s)
             arena_printf(m->arena, "timers is full (at most %d rows)", RULES_TIMERS_WAITING_MAX);
         machine_reject(m, "0.5", m->line, bytes_text(why));
     }
-    int32_t legal = timer_legal(m, h, args, at);
+    const struct timer_due due = {h, at, timer_legal(m, h, args, at)};
+    effect_schedule(m, s->line, &due, args);
+}
+
+void effect_schedule(struct machine *m, uint32_t line, const struct timer_due *due,
+                     const struct value *args)
+{
+    const struct event *h = due->event;
     uint32_t ordinal = (uint32_t)m->schedules.count;
     struct rules_schedule *timer = machine_push(m, &m->schedules, sizeof *timer);
     *timer = (struct rules_schedule){
-        .at = {at.seconds, at.nanos},
+        .at = {due->at.seconds, due->at.nanos},
         .event = h->name,
-        .legal = legal,
+        .legal = due->legal,
         .ordinal = ordinal,
         .clause = m->clause,
-        .line = s->line,
+        .line = line,
     };
     struct buf encoded;
     buf_init_in(&encoded, m->arena, RULES_JSON_BYTES_MAX);
@@ -315,5 +322,5 @@ void exec_schedule(struct machine *m, const struct stmt *s)
     if (encoded.overflow) {
         machine_fault(m, RULES_FAULT_OVERFLOW);
     }
-    put_schedule(m, s, args, timer);
+    put_schedule(m, h, args, timer);
 }

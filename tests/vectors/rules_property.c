@@ -3,6 +3,7 @@
  * contract, are its events in their order with a digit changed here and there: those come deeper.
  *   - it costs no more than its static bound: steps, effects, bytes of effects and trace;
  *   - the same event on the same state gives the same bytes;
+ *   - its recorded effects alone give the same postings, rows and timers;
  *   - what is refused has no effects; every measure sums to zero over all accounts;
  *   - whatever anybody says to a contract that is delivered is decided: nothing ends in a fault;
  *   - shares of `apportion` are those of a naive oracle; what `clear` buys is what it sells.
@@ -18,6 +19,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/sha256.h"
+#include "rules/adopt.h"
 #include "rules/civil.h"
 #include "rules/json.h"
 #include "rules/memory.h"
@@ -180,6 +182,32 @@ static void check_same(struct run *u, const struct rules_event *ev, const struct
     arena_done(&a);
 }
 
+static void check_adopted(struct run *u, const struct rules_out *out)
+{
+    struct rules_out again = {.effects = out->effects};
+    must(rules_adopt(u->program, &u->state->store, &u->arena, &again) &&
+             again.posting_count == out->posting_count && again.row_count == out->row_count &&
+             again.schedule_count == out->schedule_count,
+         "not adopted: %.*s", (int)out->effects.size, (const char *)out->effects.data);
+    for (size_t i = 0; i < out->posting_count; i++) {
+        const struct rules_posting *a = &out->postings[i], *b = &again.postings[i];
+        must(bytes_equal(a->debit, b->debit) && bytes_equal(a->credit, b->credit) &&
+                 a->quanta == b->quanta && bytes_equal(a->clause, b->clause) && a->unit == b->unit,
+             "posting %zu is adopted as another one", i);
+    }
+    for (size_t i = 0; i < out->row_count; i++) {
+        const struct rules_row_change *a = &out->rows[i], *b = &again.rows[i];
+        must(bytes_equal(a->key, b->key) && bytes_equal(a->row, b->row) && a->removed == b->removed,
+             "row %zu is adopted as another one", i);
+    }
+    for (size_t i = 0; i < out->schedule_count; i++) {
+        const struct rules_schedule *a = &out->schedules[i], *b = &again.schedules[i];
+        must(bytes_equal(a->args, b->args) && memcmp(a->hash, b->hash, sizeof a->hash) == 0 &&
+                 a->at.seconds == b->at.seconds && a->legal == b->legal,
+             "timer %zu is adopted as another one", i);
+    }
+}
+
 /* The family of an account key; issuance accounts included. */
 static const struct family *family_of(const struct rules_program *p, struct bytes key)
 {
@@ -225,6 +253,7 @@ static void do_event(struct run *u, const struct rules_event *ev)
     }
     rules_digest(sha256, u->digest, ev->hash, u->program->facts.text_hash, &out);
     if (out.end == RULES_ACCEPTED) {
+        check_adopted(u, &out);
         memory_apply(u->state, &out, u->index);
     }
     if (u->events % 64 == 0) {
