@@ -265,6 +265,7 @@ static void kv_prepare(struct kv *kv, const struct kv_options *o)
     rocksdb_writeoptions_set_no_slowdown(kv->write_at_once, 1);
     kv->copying_bytes = write_buffer_of(o) / 4;
     (void)pthread_mutex_init(&kv->writing, NULL);
+    (void)pthread_mutex_init(&kv->merging.turn, NULL);
 }
 
 static void kv_release(struct kv *kv)
@@ -287,6 +288,7 @@ static void kv_release(struct kv *kv)
     rocksdb_options_destroy(kv->db_options);
     rocksdb_cache_destroy(kv->cache);
     (void)pthread_mutex_destroy(&kv->writing);
+    (void)pthread_mutex_destroy(&kv->merging.turn);
     free(kv);
 }
 

@@ -14,6 +14,7 @@
 /* Of small tables, in a thread of its own (kv_rocks_merge.c). */
 struct merging {
     pthread_t thread;
+    pthread_mutex_t turn; /* one at a time: a purge is one, too */
     bool begun; /* there is a thread to join */
     atomic_bool over, stop;
     uint64_t written; /* since the last one began */
@@ -65,6 +66,12 @@ rocksdb_column_family_handle_t *kv_rocks_family(const struct kv *kv, size_t fami
 /* The pack that an iterator of a sequence stands on (pack_open). CORRUPT. */
 err kv_rocks_view(const rocksdb_iterator_t *it, struct pack_room *room,
                   struct pack_view *ret) ERR_MUST_USE;
+
+/* One of RocksDB's numbers about a family; "default" is families_count. */
+uint64_t kv_rocks_figure(const struct kv *kv, size_t family, const char *name);
+
+/* How many flushes and merges of any family have failed. */
+uint64_t kv_rocks_errors(const struct kv *kv);
 
 /* Writes a batch; RocksDB's message if it cannot (rocksdb_free). Waits for a merge that is about to
  * flush; with write_at_once it fails then as it does when tables are waited for. */

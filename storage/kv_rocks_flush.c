@@ -22,7 +22,7 @@
 #define NO_FLUSH UINT64_MAX /* of RocksDB's checkpoint: it would flush again */
 static const struct timespec LOOK = {.tv_nsec = 1000000};
 
-static uint64_t figure(const struct kv *kv, size_t family, const char *name)
+uint64_t kv_rocks_figure(const struct kv *kv, size_t family, const char *name)
 {
     uint64_t value = 0;
     int known = rocksdb_property_int_cf(kv->db, kv->families[family], name, &value);
@@ -33,7 +33,7 @@ static uint64_t figure(const struct kv *kv, size_t family, const char *name)
 /* Has the family been written to since its memtable was exchanged? */
 static bool is_written(const struct kv *kv, size_t family)
 {
-    return figure(kv, family, "rocksdb.num-entries-active-mem-table") != 0;
+    return kv_rocks_figure(kv, family, "rocksdb.num-entries-active-mem-table") != 0;
 }
 
 /* ---- writes, and merges that hold them up ---- */
@@ -170,15 +170,15 @@ static bool is_flushed(const struct kv *kv)
 {
     uint64_t waiting = 0;
     for (size_t i = 0; i <= kv->families_count; i++) {
-        waiting += figure(kv, i, "rocksdb.num-immutable-mem-table");
+        waiting += kv_rocks_figure(kv, i, "rocksdb.num-immutable-mem-table");
     }
     return waiting == 0;
 }
 
-/* How many flushes and merges of any family have failed: RocksDB counts them at "default". */
-static uint64_t count_errors(const struct kv *kv)
+/* RocksDB counts them at "default". */
+uint64_t kv_rocks_errors(const struct kv *kv)
 {
-    return figure(kv, kv->families_count, "rocksdb.background-errors");
+    return kv_rocks_figure(kv, kv->families_count, "rocksdb.background-errors");
 }
 
 /* Waits for a flush that was begun when there had been so many errors. One that fails is told to
@@ -187,7 +187,7 @@ static err await_flush(struct kv *kv, uint64_t errors, struct errtext *reterr)
 {
     bool busy = false;
     while (!is_flushed(kv)) {
-        if (count_errors(kv) > errors) {
+        if (kv_rocks_errors(kv) > errors) {
             TRY(probe(kv, &busy, reterr));
         }
         (void)nanosleep(&LOOK, NULL);
@@ -214,7 +214,7 @@ static err exchange(struct kv *kv, struct errtext *reterr)
 err kv_flush(struct kv *kv, struct errtext *reterr)
 {
     require(kv != NULL);
-    const uint64_t errors = count_errors(kv);
+    const uint64_t errors = kv_rocks_errors(kv);
     TRY(exchange(kv, reterr));
     return await_flush(kv, errors, reterr);
 }
@@ -264,7 +264,7 @@ err kv_checkpoint(struct kv *kv, const char *dir, atomic_bool *ret_marked, struc
     require(kv != NULL);
     require(dir != NULL);
     struct stat st;
-    const uint64_t errors = count_errors(kv);
+    const uint64_t errors = kv_rocks_errors(kv);
     err e = lstat(dir, &st) != 0
                 ? err_ok()
                 : err_fail(reterr, ERR_EXISTS, "checkpoint %s: it is there already", dir);

@@ -7,6 +7,7 @@
  * KV_MERGE_EVERY_BYTES were written. It costs writing them once more. */
 #include <pthread.h>
 #include <stdlib.h>
+#include <time.h>
 
 #include "base/mem.h"
 #include "base/require.h"
@@ -58,23 +59,29 @@ static size_t tables_of(const rocksdb_livefiles_t *all, const char *family, stru
     return count;
 }
 
+/* Through all levels, so only the newest value of each key is left. False: not now. */
+static bool merge_range(struct kv *kv, size_t family, struct bytes first, struct bytes last)
+{
+    (void)pthread_mutex_lock(&kv->merging.turn);
+    const bool begun = kv_rocks_merge_begin(kv, family, first, last);
+    if (begun) {
+        rocksdb_compactoptions_t *o = rocksdb_compactoptions_create();
+        rocksdb_compactoptions_set_exclusive_manual_compaction(o, 0); /* others need not wait */
+        rocksdb_compactoptions_set_bottommost_level_compaction(o, FORCE);
+        rocksdb_compact_range_cf_opt(kv->db, kv->families[family], o, kv_rocks_chars(first),
+                                     first.size, kv_rocks_chars(last), last.size);
+        rocksdb_compactoptions_destroy(o);
+        kv_rocks_merge_end(kv);
+    }
+    (void)pthread_mutex_unlock(&kv->merging.turn);
+    return begun;
+}
+
 static void merge_run(struct kv *kv, size_t family, const struct table *run, size_t count)
 {
-    if (count < RUN_FILES_MIN || atomic_load(&kv->merging.stop)) {
-        return;
+    if (count >= RUN_FILES_MIN && !atomic_load(&kv->merging.stop)) {
+        (void)merge_range(kv, family, run[0].first, run[count - 1].last);
     }
-    const struct bytes first = run[0].first;
-    const struct bytes last = run[count - 1].last;
-    if (!kv_rocks_merge_begin(kv, family, first, last)) {
-        return;
-    }
-    rocksdb_compactoptions_t *o = rocksdb_compactoptions_create();
-    rocksdb_compactoptions_set_exclusive_manual_compaction(o, 0); /* others need not wait */
-    rocksdb_compactoptions_set_bottommost_level_compaction(o, FORCE);
-    rocksdb_compact_range_cf_opt(kv->db, kv->families[family], o, kv_rocks_chars(first), first.size,
-                                 kv_rocks_chars(last), last.size);
-    rocksdb_compactoptions_destroy(o);
-    kv_rocks_merge_end(kv);
 }
 
 /* Runs of small tables that nothing overlaps. */
@@ -138,4 +145,45 @@ void kv_rocks_merge_stop(struct kv *kv)
         (void)pthread_join(m->thread, NULL);
         m->begun = false;
     }
+}
+
+/* ---- purging ---- */
+
+/* A table that was merged into others is removed when the last reader has left it. */
+static bool merged_are_gone(const struct kv *kv, size_t family)
+{
+    const struct timespec pause = {.tv_nsec = 10000000};
+    for (int i = 0; i < 100; i++) {
+        if (kv_rocks_figure(kv, family, "rocksdb.total-sst-files-size") ==
+            kv_rocks_figure(kv, family, "rocksdb.live-sst-files-size")) {
+            return true;
+        }
+        (void)nanosleep(&pause, NULL);
+    }
+    return false;
+}
+
+err kv_purge(struct kv *kv, size_t family, uint64_t first, uint64_t last, struct errtext *reterr)
+{
+    require(kv != NULL && family < kv->families_count);
+    require(first <= last && last < UINT64_MAX);
+    const uint64_t errors = kv_rocks_errors(kv);
+    const uint64_t before = kv->sequence[family] ? KV_PACK_VALUES : 0; /* where its pack began */
+    uint8_t from[KV_PACK_KEY_SIZE];
+    uint8_t to[KV_PACK_KEY_SIZE];
+    pack_key_put(first > before ? first - before : 0, from);
+    pack_key_put(last + 1, to);
+    /* A table that overlaps none goes down a level as it is, and where the first round has ended
+     * depends on what RocksDB merged meanwhile by itself: the second one finds all in one place. */
+    for (int round = 0; round < 2; round++) {
+        if (!merge_range(kv, family, bytes_of(from, sizeof from), bytes_of(to, sizeof to))) {
+            return err_fail(reterr, ERR_AGAIN, "the state is being copied, or takes no writes");
+        }
+    }
+    if (kv_rocks_errors(kv) > errors) {
+        return err_fail(reterr, ERR_IO, "tables of the state could not be written again");
+    }
+    return merged_are_gone(kv, family)
+               ? err_ok()
+               : err_fail(reterr, ERR_AGAIN, "old tables of the state are still being read");
 }

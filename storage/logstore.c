@@ -327,6 +327,27 @@ const char *logstore_failure(struct logstore *ls)
     return text;
 }
 
+void logstore_seal(struct logstore *ls)
+{
+    pthread_mutex_lock(&ls->queue.lock);
+    ls->queue.sealed = ls->segment_newest;
+    pthread_mutex_unlock(&ls->queue.lock);
+}
+
+bool logstore_is_sealed(const struct logstore *ls)
+{
+    return ls->queue.sealed != 0;
+}
+
+bool logstore_sealed_gone(struct logstore *ls)
+{
+    struct logqueue *q = &ls->queue;
+    pthread_mutex_lock(&q->lock);
+    const bool gone = q->sealed != 0 && q->gone_below > q->sealed;
+    pthread_mutex_unlock(&q->lock);
+    return gone;
+}
+
 /* ---- reading back ---- */
 
 err logstore_peek(const struct logstore *ls, uint64_t index, struct logstore_info *ret)
@@ -337,7 +358,8 @@ err logstore_peek(const struct logstore *ls, uint64_t index, struct logstore_inf
     if (place == NULL) {
         return err_fail(NULL, ERR_NOT_FOUND, "not in the log");
     }
-    *ret = (struct logstore_info){place->term, place->size, place->type};
+    *ret = (struct logstore_info){place->term, place->size, place->type,
+                                  place->segment <= ls->queue.sealed};
     return err_ok();
 }
 

@@ -83,6 +83,7 @@ struct logstore_info {
     uint64_t term;
     uint32_t size; /* of the data */
     uint8_t type;
+    bool sealed; /* its segment is (logstore_seal) */
 };
 
 struct logstore_stats {
@@ -134,6 +135,13 @@ err logstore_peek(const struct logstore *ls, uint64_t index,
  * larger than ret may grow. IO. */
 err logstore_read(struct logstore *ls, uint64_t index, struct buf *ret,
                   struct errtext *reterr) ERR_MUST_USE;
+
+/* No later entry shares a segment with one that is completed now, so that a snapshot which keeps
+ * only later ones takes all of these off the disk. Until the log is closed. */
+void logstore_seal(struct logstore *ls);
+bool logstore_is_sealed(const struct logstore *ls);
+/* It was sealed, and the files of those segments are removed. */
+bool logstore_sealed_gone(struct logstore *ls);
 
 /* Figures for status. */
 void logstore_stats(struct logstore *ls, struct logstore_stats *ret);

@@ -87,6 +87,8 @@ struct logqueue {
     struct logstore_job *done, **done_tail;
     uint64_t unfinished;   /* submitted and not in done */
     uint64_t unlink_below; /* segments that nobody needs any more; 0: none */
+    uint64_t sealed;       /* segments up to this one take no more; written by the loop alone */
+    uint64_t gone_below;   /* the files before this one are removed; 0: none was since opening */
     bool stop;
     struct logfigures figures;
     struct errtext failure; /* written once, before the first failed job is done */
@@ -113,7 +115,7 @@ struct logstore {
     uint32_t read_seed;
     /* writer only */
     struct logwriter writer;
-    uint64_t unlinked_below; /* segments before it are gone */
+    uint64_t unlinked_below; /* removing was tried of all before it */
     /* both */
     struct logqueue queue;
 };

@@ -101,7 +101,10 @@ static err write_group(struct logstore *ls, struct logstore_job *first,
 {
     struct logwriter *w = &ls->writer;
     size_t size = log_group_size(body_size);
-    if (size > w->segment_size - w->offset) {
+    pthread_mutex_lock(&ls->queue.lock);
+    const bool sealed = w->segment_number <= ls->queue.sealed;
+    pthread_mutex_unlock(&ls->queue.lock);
+    if (sealed || size > w->segment_size - w->offset) {
         TRY(logwriter_roll(ls, LOG_SEGMENT_HEAD_BYTES + size, reterr));
     }
     require(size <= w->segment_size - w->offset);
@@ -226,17 +229,26 @@ static void hand_back(struct logstore *ls, struct logstore_job *from,
     }
 }
 
-/* Segments below what the loop has let go of. One that cannot be removed is tried again at the next
- * start; it does no harm meanwhile. */
+/* Segments below what the loop has let go of. One that cannot be removed is tried again with the
+ * next ones, and at the next start. */
 static void forget_segments(struct logstore *ls)
 {
     pthread_mutex_lock(&ls->queue.lock);
     uint64_t below = ls->queue.unlink_below;
+    uint64_t gone = ls->queue.gone_below != 0 ? ls->queue.gone_below : ls->unlinked_below;
     pthread_mutex_unlock(&ls->queue.lock);
-    for (; ls->unlinked_below < below; ls->unlinked_below++) {
-        struct logpath path = logdir_segment_path(&ls->dir, ls->unlinked_below);
-        (void)ls->dir.ops.unlink(ls->dir.ops.ctx, path.text);
+    if (ls->unlinked_below >= below) {
+        return;
     }
+    for (uint64_t number = gone; number < below; number++) {
+        struct logpath path = logdir_segment_path(&ls->dir, number);
+        int rc = ls->dir.ops.unlink(ls->dir.ops.ctx, path.text);
+        gone += gone == number && (rc == 0 || rc == -ENOENT);
+    }
+    ls->unlinked_below = below;
+    pthread_mutex_lock(&ls->queue.lock);
+    ls->queue.gone_below = gone;
+    pthread_mutex_unlock(&ls->queue.lock);
 }
 
 void logwriter_execute(struct logstore *ls, struct logstore_job *jobs)

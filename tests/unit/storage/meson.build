@@ -4,7 +4,7 @@ storage_log_test = static_library(
   dependencies: [storage_dep],
 )
 
-foreach name : ['dir', 'kill', 'kv', 'logfault', 'logformat', 'logparts', 'logscrub', 'logstore', 'pack']
+foreach name : ['dir', 'kill', 'kv', 'logfault', 'logformat', 'logparts', 'logscrub', 'logstore', 'pack', 'purge']
   test(
     'storage_' + name,
     executable(
