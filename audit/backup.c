@@ -122,7 +122,7 @@ err source_backup(const char *dir, struct source **ret, struct errtext *reterr)
     b->source =
         (struct source){backup_genesis, backup_begin, backup_block, backup_head, backup_close};
     snprintf(b->dir, sizeof(b->dir), "%s", dir);
-    buf_init(&b->block, BLOCK_BYTES_MAX);
+    buf_init(&b->block, STORED_BLOCK_BYTES_MAX);
     buf_init(&b->value, ROW_BYTES_MAX);
     arena_init(&b->arena, (size_t)4 * ROW_BYTES_MAX);
     ledger_kv_families(&options);

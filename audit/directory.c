@@ -17,7 +17,7 @@
 enum {
     HEADS_BYTES_MAX = 64 << 20,
     BUNDLE_BYTES_MAX = LAYOUT_TILE_WIDTH * (2 + RECORD_BYTES_MAX),
-    BLOCKS_FILE_BYTES_MAX = LAYOUT_BLOCKS_BYTES + BLOCK_BYTES_MAX + 4,
+    BLOCKS_FILE_BYTES_MAX = LAYOUT_BLOCKS_BYTES + STORED_BLOCK_BYTES_MAX + 4,
     CLAIMS_PER_BLOCK_MAX = 4 * EVENTS_MAX, /* its events, and timers that fire */
 };
 
@@ -97,7 +97,7 @@ static err block_next(struct directory *d, struct bytes *ret, struct errtext *re
     if (d->height == 0 || cursor_left(&d->block) == 0) {
         TRY(blocks_open(d, d->height == 0 ? 1 : d->height, reterr));
     }
-    *ret = cursor_sized(&d->block, BLOCK_BYTES_MAX);
+    *ret = cursor_sized(&d->block, STORED_BLOCK_BYTES_MAX);
     d->height++;
     if (!cursor_ok(&d->block)) {
         return err_fail(reterr, ERR_CORRUPT, "%s: the file of block %llu ends inside it", d->dir,

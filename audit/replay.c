@@ -10,9 +10,11 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/policy.h"
+#include "ledger/erasures.h"
 #include "ledger/level.h"
 #include "ledger/stored.h"
 #include "ledger/tree.h"
+#include "proto/block.h"
 #include "proto/genesis.h"
 #include "storage/dir.h"
 #include "storage/kv.h"
@@ -406,7 +408,7 @@ static err block_replay(struct replay *r, uint64_t height, const struct archived
 {
     const struct ledger_result *result = NULL;
     struct errtext why;
-    struct ledger_input input = {.raft_index = height, .block = block->block};
+    struct ledger_input input = {.raft_index = height, .block = block->block, .stored = true};
     TRY(ledger_level_check(r->ledger, reterr));
     err begun = ledger_apply_begin(r->ledger, &input, &why);
     if (err_is(begun, ERR_UNSUPPORTED)) { /* nobody's fault */
@@ -423,6 +425,9 @@ static err block_replay(struct replay *r, uint64_t height, const struct archived
     result = ledger_apply_finish(r->ledger);
     if (result == NULL) {
         return err_fail(reterr, ERR_FULL, "%s: %s", r->options.work, ledger_failure(r->ledger));
+    }
+    if (ledger_erased_height(r->ledger) == height && r->options.kept) {
+        TRY(erasures_purge(r->kv, height - 1, reterr));
     }
     r->result.blocks++;
     r->result.records += result->head.position - result->position_first;
@@ -451,9 +456,30 @@ static err policy_check_given(struct replay *r, struct finding *finding, struct 
     return err_ok();
 }
 
+/* A stub was believed when it was met; by now its erasure must have been, too. */
+static err stubs_check(struct replay *r, bool more, struct finding *finding, struct errtext *reterr)
+{
+    uint64_t height = 0;
+    TRY(ledger_stub_undecided(r->ledger, &height, reterr));
+    if (height != 0 && more) {
+        return err_fail(reterr, ERR_AGAIN,
+                        "a request of block %llu is erased, and no signed head covers that "
+                        "decision yet: try again in a moment, or with a later copy",
+                        (unsigned long long)height);
+    }
+    if (height != 0) {
+        finding_set(finding, FINDING_ERASURE,
+                    "a request of block %llu is missing, and no decision has erased it",
+                    (unsigned long long)height);
+        finding_at_height(finding, height);
+    }
+    return err_ok();
+}
+
 /* After the last block: nothing may be said of what is not there. */
 static err end_check(struct replay *r, struct finding *finding, struct errtext *reterr)
 {
+    TRY(stubs_check(r, false, finding, reterr));
     if (r->has_note) {
         finding_set(finding, FINDING_HEAD,
                     "a head of size %llu is signed, and the blocks end at %llu records",
@@ -496,9 +522,9 @@ static err last_check(struct replay *r, uint64_t first, struct finding *finding,
         return err_ok();
     }
     TRY(e);
-    buf_init(&mine, BLOCK_BYTES_MAX);
+    buf_init(&mine, STORED_BLOCK_BYTES_MAX);
     e = stored_block(r->kv, height, &mine, reterr);
-    if (!failed(e) && !bytes_equal(buf_bytes(&mine), block.block)) {
+    if (!failed(e) && !block_same(buf_bytes(&mine), block.block)) {
         finding_set(finding, FINDING_BLOCK, "block %llu is not the one that was there before",
                     (unsigned long long)height);
         finding_at_height(finding, height);
@@ -538,6 +564,7 @@ static err run(struct replay *r, const volatile bool *stop, struct finding *find
     for (uint64_t height = next; finding->kind == FINDING_NONE; height++) {
         struct archived block;
         if (r->options.until_size > 0 && ledger_head(r->ledger).position >= r->options.until_size) {
+            TRY(stubs_check(r, true, finding, reterr));
             return policy_check_given(r, finding, reterr);
         }
         err e = r->source->block(r->source, height, &block, reterr);

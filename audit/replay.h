@@ -29,6 +29,7 @@ struct replay; /* opaque */
     X(HEAD, "head")         /* a signed root that is not the ledger's */                           \
     X(COSIGNATURE, "cosignature") /* a head that too few have signed, or falsely */                \
     X(STATE, "state")             /* balances, rows, chains, tables, contract texts */             \
+    X(ERASURE, "erasure")         /* content is missing that nobody decided to erase */            \
     X(EXPORT, "export")           /* a file of an exported directory */
 
 enum finding_kind {
@@ -53,6 +54,7 @@ void finding_set(struct finding *f, enum finding_kind kind, const char *fmt, ...
 
 struct replay_options {
     const char *work;    /* directory, made if it is not there; the caller removes it */
+    bool kept;           /* it stays for the next run: what is erased must leave its files */
     struct bytes policy; /* from elsewhere: the newest head must satisfy it, too; empty: none */
     uint64_t until_size; /* stop after the block that reaches it; 0: go to the end */
     bool has_ledger_id;  /* from elsewhere: the genesis must have this hash */

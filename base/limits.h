@@ -31,6 +31,12 @@ enum {
 
 static_assert(ARGS_BYTES_MAX <= BODY_BYTES_MAX, "an event fits a body");
 static_assert(BODY_BYTES_MAX < ENVELOPE_BYTES_MAX, "a body fits an envelope");
+enum {
+    STUBS_BYTES_MAX = 1 << 20, /* what erased requests leave in one block: 1,300 transfers */
+    /* With them, and those of void copies; with its records it still fits an answer. */
+    STORED_BLOCK_BYTES_MAX = BLOCK_BYTES_MAX + STUBS_BYTES_MAX + (64 << 10),
+    ERASURES_A_BLOCK_MAX = 64, /* judged: each reads an old block and its records */
+};
 static_assert(ENVELOPE_BYTES_MAX < BLOCK_BYTES_MAX, "an envelope fits a block");
 static_assert(BLOCK_BYTES_MAX < PEER_FRAME_BYTES_MAX, "a block fits a peer frame");
 static_assert(PEER_FRAME_BYTES_MAX < GRPC_MESSAGE_BYTES_MAX, "and that a gRPC message");

@@ -94,7 +94,7 @@ static void apply_block(struct stages *s, struct bytes block)
 {
     struct world *w = &s->world;
     static const bool VERIFIED[1] = {true}; /* by workers, in a node */
-    struct ledger_input input = {w->raft_index + 1, block, VERIFIED};
+    struct ledger_input input = {w->raft_index + 1, block, VERIFIED, false};
     struct errtext why;
     uint64_t at[4];
     at[0] = spent_ns(CLOCK_THREAD_CPUTIME_ID);

@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -11,6 +12,7 @@
 #include "base/hex.h"
 #include "cli/replaying.h"
 #include "cli/show.h"
+#include "ledger/erasures.h"
 #include "storage/dir.h"
 
 static const char *kind_name(const struct replaying *r)
@@ -91,7 +93,33 @@ static int rest_compare(struct replaying *r)
     return failed(e) ? complain_err(e, &r->why) : EXIT_DONE;
 }
 
-static void audit_tell(const struct replaying *r)
+static json_t *erased_json(const struct ledger_erasures *erased)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < erased->count; i++) {
+        const struct ledger_erasure *e = &erased->list[i];
+        json_array_append_new(list, json_pack("{s:I,s:I,s:o,s:I}", "position",
+                                              (json_int_t)e->position, "events",
+                                              (json_int_t)e->events, "request_hash",
+                                              show_hex(bytes_of(e->request_hash, 32)), "decided",
+                                              (json_int_t)e->decided_position));
+    }
+    return list;
+}
+
+static void erased_tell(const struct ledger_erasures *erased)
+{
+    enum { SHOWN_MAX = 10 };
+    for (size_t i = 0; i < erased->count && i < SHOWN_MAX; i++) {
+        printf("  record %-9" PRIu64 " erased, hash proved; decided by record %" PRIu64 "\n",
+               erased->list[i].position, erased->list[i].decided_position);
+    }
+    if (erased->count > SHOWN_MAX) {
+        printf("  and %zu more requests; --json lists all\n", erased->count - SHOWN_MAX);
+    }
+}
+
+static void audit_tell(const struct replaying *r, const struct ledger_erasures *erased)
 {
     struct replay_result result = replay_result(r->replay);
     result.blocks += r->before.blocks;
@@ -103,17 +131,19 @@ static void audit_tell(const struct replaying *r)
     uint64_t alone = result.head.position - result.cosigned_size;
     if (r->given->json) {
         show_json_line(json_pack(
-            "{s:b,s:s,s:o,s:o,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o}", "ok", 1, "source", kind_name(r),
+            "{s:b,s:s,s:o,s:o,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:o}", "ok", 1, "source",
+            kind_name(r),
             "origin", show_text(ledger_origin(replay_ledger(r->replay))), "ledger_id", show_hex(id),
             "founded", result.founded, "height", (json_int_t)result.head.height, "size",
             (json_int_t)result.head.position, "blocks", (json_int_t)result.blocks, "records",
             (json_int_t)result.records, "heads", (json_int_t)result.heads, "cosigned_size",
             (json_int_t)result.cosigned_size, "digest",
-            show_hex(bytes_of(result.head.digest, 32))));
+            show_hex(bytes_of(result.head.digest, 32)), "erased", erased_json(erased)));
         return;
     }
     struct bytes origin = ledger_origin(replay_ledger(r->replay));
-    printf("%.*s, from a %s\n", (int)origin.size, (const char *)origin.data, kind_name(r));
+    printf("%.*s, from %s %s\n", (int)origin.size, (const char *)origin.data,
+           r->kind == REPLAYING_DIRECTORY ? "an" : "a", kind_name(r));
     char hex[2 * 32 + 1];
     hex_encode(id, hex);
     printf("  ledger id        %s%s\n", hex,
@@ -124,6 +154,7 @@ static void audit_tell(const struct replaying *r)
            result.head.position);
     printf("  cosigned heads   %" PRIu64 ", the newest of size %" PRIu64 "\n", result.heads,
            result.cosigned_size);
+    erased_tell(erased);
     if (result.cosigned_size == 0) {
         puts("nothing is wrong; but no head is cosigned: nobody vouches for it");
     } else if (alone > 0) {
@@ -148,7 +179,14 @@ static int run_audit(const struct given *g)
         replaying_tell(&r);
         code = EXIT_REFUSED;
     } else if (code == EXIT_DONE) {
-        audit_tell(&r);
+        struct ledger_erasures erased;
+        err e = erasures_since(replay_kv(r.replay), 0, &erased, &r.why);
+        if (failed(e)) {
+            code = complain_err(e, &r.why);
+        } else {
+            audit_tell(&r, &erased);
+        }
+        free(erased.list);
     }
     return replaying_close(&r, code);
 }

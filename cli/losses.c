@@ -63,9 +63,10 @@ static err block_weigh(struct losses *l, uint64_t height, struct buf *wire, stru
     buf_clear(wire);
     arena_reset(&l->blocks);
     TRY(stored_block(l->from->kv, height, wire, reterr));
-    TRY(block_decode(buf_bytes(wire), &l->blocks, &b, reterr));
+    TRY(block_decode_stored(buf_bytes(wire), &l->blocks, &b, reterr));
     for (uint32_t i = 0; i < b->envelope_count; i++) {
-        TRY(envelope_weigh(l, b, b->envelopes[i], reterr));
+        /* Of what was erased, the decision to do so is listed. */
+        TRY(block_is_stub(b, i) ? err_ok() : envelope_weigh(l, b, b->envelopes[i], reterr));
     }
     return err_ok();
 }
@@ -79,7 +80,7 @@ err losses_each(const struct survivor *from, const struct survivor *to, void *ct
     TRY(survivor_fork(from, to, &height, reterr));
     arena_init(&l.blocks, BLOCK_ARENA_MAX);
     arena_init(&l.answers, LEDGER_QUERY_ARENA_MAX + ENVELOPE_ARENA_MAX);
-    buf_init(&wire, BLOCK_BYTES_MAX);
+    buf_init(&wire, STORED_BLOCK_BYTES_MAX);
     err e = err_ok();
     while (!failed(e) && height < from->head.height) {
         e = block_weigh(&l, ++height, &wire, reterr);

@@ -85,7 +85,8 @@ err ledger_apply_begin(struct ledger *l, const struct ledger_input *input, struc
     require(ap->phase == APPLY_IDLE);
     arena_reset(&ap->arena);
     struct block *block = NULL;
-    TRY(block_decode(input->block, &ap->arena, &block, reterr));
+    TRY(input->stored ? block_decode_stored(input->block, &ap->arena, &block, reterr)
+                      : block_decode(input->block, &ap->arena, &block, reterr));
     const struct ledger_block_facts last = facts_of(&l->head);
     TRY(block_check(&last, block, reterr));
     require(!ledger_outdated(l));
@@ -100,12 +101,12 @@ err ledger_apply_begin(struct ledger *l, const struct ledger_input *input, struc
     ap->decree = block->decree;
     ap->hashes = arena_new(&ap->arena, block->envelope_count + 1, 32);
     for (uint32_t i = 0; i < block->envelope_count; i++) {
-        envelope_request_hash(block->envelopes[i], ap->hashes[i]);
+        block_request_hash(block, i, ap->hashes[i]);
     }
     ap->head = l->head;
     ap->head.height = block->height;
     ap->head.time_ns = block->time_ns;
-    ap->head.log_bytes += input->block.size;
+    ap->head.log_bytes += block_log_bytes(block);
     block_hash(block, (const uint8_t(*)[32])ap->hashes, ap->head.block_hash);
     ap->cost = (struct ledger_cost){0};
     arena_reset(&ap->requests_arena);
@@ -303,13 +304,16 @@ void apply_evaluate(struct ledger *l, uint32_t index, struct rules_out *ret)
 void apply_effects(struct ledger *l, uint32_t index, const struct rules_out *out)
 {
     const struct body *body = &l->apply.request.envelope->body;
-    struct effects_of of = {body->events[index].contract, l->apply.head.position, body->salt};
+    uint8_t salt[32] = {0};
+    if (out->schedule_count > 0) {
+        timer_salt_of(l, l->apply.head.height, body->salt, salt);
+    }
+    struct effects_of of = {body->events[index].contract, l->apply.head.position, salt};
     effects_apply(l, &of, out);
 }
 
-/* Whom a contract names as a signer brings persons in, for its institution. */
-static void take_names(struct ledger *l, const struct rules_program *program, struct bytes action,
-                       const struct rules_out *out)
+void apply_names(struct ledger *l, const struct rules_program *program, struct bytes action,
+                 const struct rules_out *out)
 {
     const struct rules_event_facts *event = rules_program_event_find(program, action);
     const struct party *who =
@@ -344,7 +348,7 @@ static void event_record(struct ledger *l, uint32_t index, const struct rules_ou
     }
     record_write(l, &what, out, &ap->result.applied[ap->envelope].answer.outcomes[index]);
     if (program != NULL && out->end == RULES_ACCEPTED) {
-        take_names(l, program, event->action, out);
+        apply_names(l, program, event->action, out);
     }
 }
 
@@ -455,7 +459,8 @@ static void step_load(struct ledger *l)
     arena_reset(&ap->envelope_arena);
     struct ledger_applied *applied = &ap->result.applied[ap->envelope];
     struct ledger_refusal refusal;
-    enum reason reason = request_judge(l, applied, &refusal);
+    const bool erased = block_is_stub(ap->block, ap->envelope);
+    enum reason reason = erased ? apply_stub_load(l) : request_judge(l, applied, &refusal);
     memcpy(applied->request_hash, ap->hashes[ap->envelope], sizeof(applied->request_hash));
     if (ap->request.envelope != NULL) {
         const struct body *body = &ap->request.envelope->body;
@@ -563,7 +568,7 @@ static void request_end(struct ledger *l)
     ap->phase = APPLY_LOAD;
 }
 
-static void step_event(struct ledger *l)
+static void event_decide(struct ledger *l)
 {
     struct apply *ap = &l->apply;
     const struct body *body = &ap->request.envelope->body;
@@ -579,8 +584,14 @@ static void step_event(struct ledger *l)
         failed_with(l, ap->event, &out);
     }
     event_record(l, ap->event, &out);
+}
+
+static void step_event(struct ledger *l)
+{
+    struct apply *ap = &l->apply;
+    (ap->request.stub != NULL ? apply_stub_event : event_decide)(l);
     ap->event++;
-    if (ap->event == body->event_count) {
+    if (ap->event == ap->request.envelope->body.event_count) {
         request_end(l);
     }
 }
@@ -635,7 +646,8 @@ const struct ledger_result *ledger_apply_finish(struct ledger *l)
     tiles_root(l->tiles, &root);
     memcpy(ap->head.root, root.bytes, sizeof(ap->head.root));
     head_put(l, &ap->head, ap->input.raft_index);
-    if (failed(kv_commit(l->kv, l->batch, false, &l->failure))) {
+    if (failed(erasures_write(l, &l->failure)) ||
+        failed(kv_commit(l->kv, l->batch, false, &l->failure))) {
         return NULL;
     }
     kv_batch_clear(l->batch);

@@ -20,4 +20,13 @@ bool apply_timer_due(struct ledger *l, struct timer *ret);
 void apply_timer(struct ledger *l, const struct timer *timer, struct recording *ret_what,
                  struct rules_out *ret);
 
+/* Whom a contract names as a signer brings persons in, for its institution. */
+void apply_names(struct ledger *l, const struct rules_program *program, struct bytes action,
+                 const struct rules_out *out);
+
+/* apply_stub.c: the envelope at hand is a stub. Takes it as the request, or says why it is void;
+ * records its event at hand. */
+enum reason apply_stub_load(struct ledger *l);
+void apply_stub_event(struct ledger *l);
+
 #endif

@@ -28,6 +28,7 @@ enum { SECTIONED_COUNT = sizeof(SECTIONED) / sizeof(SECTIONED[0]) };
 
 struct ledger_sections {
     struct buf digests[SECTIONED_COUNT]; /* 32 bytes each, of the complete ones from the first on */
+    uint64_t erased_height; /* the last erasure that they know of: the next one changes a block */
 };
 
 struct ledger_sections *ledger_sections_new(void)
@@ -212,6 +213,13 @@ static err family_digest(struct reading *r, size_t family, struct ledger_section
 static err digest_of(struct reading *r, struct ledger_sections *known, uint8_t ret[32])
 {
     uint8_t families[FAMILIES_REPLICATED][SHA256_SIZE];
+    uint64_t erased = 0;
+    TRY(known == NULL ? err_ok() : erasures_height(r->kv, &erased, r->reterr));
+    if (known != NULL && known->erased_height != erased) {
+        require(SECTIONED[0].family == FAMILY_BLOCKS);
+        buf_clear(&known->digests[0]);
+        known->erased_height = erased;
+    }
     for (size_t family = 0; family < FAMILIES_REPLICATED; family++) {
         TRY(family_digest(r, family, known, families[family]));
     }

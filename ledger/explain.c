@@ -73,8 +73,15 @@ static void find_signers(struct telling *t, const struct envelope *e)
 static err find_request(struct telling *t, struct errtext *reterr)
 {
     const struct record *r = &t->ret->record.record;
-    struct envelope *envelope = NULL;
-    TRY(origin_envelope(t->l, r, t->arena, &envelope, reterr));
+    const struct origin *origin = NULL;
+    TRY(origin_find(t->l, r, t->arena, &origin, reterr));
+    if (origin->stub != NULL) {
+        return err_fail(reterr, ERR_NOT_FOUND,
+                        "the request of record %llu was erased, and how it was judged went with "
+                        "it; `concordat watch --from %llu` shows its outcome",
+                        (unsigned long long)r->position, (unsigned long long)r->position);
+    }
+    const struct envelope *envelope = origin->envelope;
     const struct body *body = &envelope->body;
     const struct event *event = &body->events[r->index];
     memcpy(t->salt, body->salt, sizeof(t->salt));

@@ -68,6 +68,7 @@ static const struct action_form {
      ARG(PARTY) | ARG(INSTITUTION), 0},
     {"sight_grant", ACTION_SIGHT_GRANT, BY_MAJORITY, LEVEL_2, govern_sight_grant,
      ARG(PARTY) | ARG(CONTRACT) | ARG(PLACE) | ARG(UNTIL), 0},
+    {"erase", ACTION_ERASE, BY_MAJORITY, LEVEL_2, govern_erase, ARG(POSITION), 0},
     {"keys_restore", ACTION_KEYS_RESTORE, BY_VOTE, LEVEL_2, govern_keys_restore,
      ARG(INSTITUTION) | ARG(KEY), 0},
     {"level_raise", ACTION_LEVEL_RAISE, BY_DECREE, LEVEL_1, raise, ARG(LEVEL), ARG(DRAFT)},
@@ -118,6 +119,7 @@ static const struct {
     [ARG_CONTRACT] = {"contract", RULES_ARG_TEXT, 0},
     [ARG_PLACE] = {"place", RULES_ARG_TEXT, 0},
     [ARG_UNTIL] = {"until", RULES_ARG_TEXT, 0},
+    [ARG_POSITION] = {"position", RULES_ARG_INT, 0},
 };
 
 static const struct action_form *form_of(enum govern_action action)

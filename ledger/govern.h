@@ -30,6 +30,7 @@
  *   measure_add {line: text}                 likewise (ledger/measures.h)
  *   sight_grant {party, contract, place, until: text}    likewise (ledger/grants.h)
  *   name_assign {party, institution: text}   likewise (ledger/names.h)
+ *   erase {position: int}                    likewise (ledger/erasures.h)
  *
  * From level 2 on, what a majority decides can also be voted on (ledger/proposals.h); a governance
  * key of any institution signs. The threshold of each is that of its kind, then.
@@ -68,8 +69,9 @@
  * keys_restore: no such institution; measures: 26.1 the line, 26.2 the name is taken, 26.3 there
  * are too many; grants: 27.1 no such party, 27.2 no such contract, 27.3 no such place, 27.4 the
  * day, 27.5 there are too many; names: 28.1 no such institution, 28.2 no party name, 28.3 it has it
- * already. The contract's version is 1; its text is the charter, from level 2 on
- * (ledger/charter.h). */
+ * already; erase: 29.1 no such record, 29.2 of no contract's event, 29.3 erased already, 29.4 too
+ * large, 29.5 its effects do not tell all, 29.6 too many in one block. The contract's version is 1;
+ * its text is the charter, from level 2 on (ledger/charter.h). */
 #ifndef LEDGER_GOVERN_H
 #define LEDGER_GOVERN_H
 

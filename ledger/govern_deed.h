@@ -26,6 +26,7 @@ enum govern_action {
     ACTION_MEASURE_ADD,
     ACTION_SIGHT_GRANT,
     ACTION_NAME_ASSIGN,
+    ACTION_ERASE,
     ACTION_KEYS_RESTORE,
     ACTION_LEVEL_RAISE,
     ACTION_RECOVER,
@@ -69,6 +70,7 @@ enum govern_arg {
     ARG_CONTRACT,
     ARG_PLACE,
     ARG_UNTIL,
+    ARG_POSITION,
     ARGS_COUNT,
 };
 
@@ -162,6 +164,9 @@ enum proposal_kind govern_setting_kind(const struct deed *d);
 
 /* govern_names.c */
 void govern_name_assign(struct deed *d);
+
+/* govern_erase.c */
+void govern_erase(struct deed *d);
 
 /* govern_grants.c */
 void govern_sight_grant(struct deed *d);

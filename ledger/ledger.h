@@ -198,6 +198,7 @@ struct ledger_input {
     struct bytes block;   /* as proposed; must stay readable until finish */
     const bool *verified; /* verified[i]: this node's workers verified all signatures of envelope i;
                              NULL: none; must stay readable until finish */
+    bool stored;          /* out of a state or an export, not a log: stubs are adopted */
 };
 
 /* What became of one envelope of the block. */
@@ -468,9 +469,9 @@ struct ledger_explanation {
  * again, by the version that judged, from its arguments (of the block) and from what it read, which
  * each node keeps for itself. Either way it counts only if its salted hash is the record's, and the
  * outcome and effects must come out the same.
- * NOT_FOUND: no such record; an action of governance, which has no trace; or this node does not
- * hold what the event read (it came with a checkpoint, or was over INPUTS_BYTES_MAX). CORRUPT: what
- * is stored does not give the recorded hashes. LIMIT: larger than the arena. */
+ * NOT_FOUND: no such record; it was erased; an action of governance, which has no trace; or this
+ * node does not hold what the event read (it came with a checkpoint, or was over INPUTS_BYTES_MAX).
+ * CORRUPT: what is stored does not give the recorded hashes. LIMIT: larger than the arena. */
 err ledger_explain(const struct ledger *l, uint64_t position, struct arena *a,
                    struct ledger_explanation *ret, struct errtext *reterr) ERR_MUST_USE;
 
@@ -487,13 +488,13 @@ struct ledger_revealed {
 /* A block whose records are opened one after another: a small block may have effects of any size,
  * so they never lie in memory together. */
 struct ledger_revelation {
-    struct bytes block; /* as it stood in the log */
+    struct bytes block; /* as it is stored */
     uint64_t position;  /* of the next record */
     /* private: the envelope of the record before is mostly that of the next one, too */
     const struct ledger *ledger;
     struct arena *arena;
     struct block *decoded;
-    struct envelope *envelope;
+    const struct origin *origin;
     uint8_t request_hash[32];
     uint32_t next; /* envelope in the block, after it */
     uint64_t height;
@@ -529,7 +530,7 @@ err ledger_query_accounts(const struct ledger *l, const struct ledger_accounts_q
                           struct arena *a, struct ledger_accounts *ret,
                           struct errtext *reterr) ERR_MUST_USE;
 
-/* The block's bytes as applied. NOT_FOUND. */
+/* The block as it is stored, of at most STORED_BLOCK_BYTES_MAX. NOT_FOUND. */
 err ledger_query_block(const struct ledger *l, uint64_t height, struct buf *ret,
                        struct errtext *reterr) ERR_MUST_USE;
 

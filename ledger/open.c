@@ -160,6 +160,7 @@ static err load(struct ledger *l, struct errtext *reterr)
     TRY(institutions_load(l, reterr));
     TRY(settings_load(l, reterr));
     TRY(grants_load(l, reterr));
+    TRY(erasures_height(l->kv, &l->erasures.height, reterr));
     TRY(days_load(l, reterr));
     TRY(tiles_load(l->tiles, &l->head, reterr));
     return accounts_load(&l->accounts, reterr);
@@ -200,6 +201,7 @@ static void prepare(struct ledger *l, struct kv *kv)
     l->timers.cached = false;
     rows_init(&l->proposals, kv, FAMILY_META, seed);
     l->proposals.cached = false;
+    erasures_init(&l->erasures, kv, seed);
     parties_init(&l->parties, kv, seed);
     nodes_init(&l->nodes, kv);
     l->tiles = tiles_new(kv);
@@ -250,6 +252,7 @@ void ledger_close(struct ledger *l)
     rows_done(&l->rows);
     rows_done(&l->timers);
     rows_done(&l->proposals);
+    erasures_done(&l->erasures);
     parties_done(&l->parties);
     nodes_done(&l->nodes);
     institutions_done(&l->institutions);

@@ -5,6 +5,7 @@
 #include "ledger/pages.h"
 #include "ledger/read.h"
 #include "ledger/record.h"
+#include "ledger/stub.h"
 
 /* One stored value, copied into the arena; NOT_FOUND, LIMIT, IO. */
 static err load(const struct ledger *l, size_t family, uint64_t number, struct arena *a,
@@ -24,26 +25,47 @@ static err load(const struct ledger *l, size_t family, uint64_t number, struct a
     return e;
 }
 
-/* Looks from *at on, where the next one of a block mostly is, and leaves it behind what it
- * finds. */
-static err envelope_of_hash(const struct block *block, const uint8_t request_hash[32], uint32_t *at,
-                            struct arena *a, struct envelope **ret, struct errtext *reterr)
+/* False: it is a void copy that does not tell of the records. */
+static bool origin_read(const struct block *block, uint32_t index, struct arena *a,
+                        struct origin *ret)
 {
-    *ret = NULL;
-    for (uint32_t i = 0; i < block->envelope_count && *ret == NULL; i++) {
-        uint8_t hash[32];
-        *at = *at % block->envelope_count;
-        struct bytes wire = block->envelopes[(*at)++];
-        envelope_request_hash(wire, hash);
-        if (memcmp(hash, request_hash, sizeof(hash)) == 0) {
-            TRY(envelope_decode(wire, a, ret, reterr));
-        }
+    struct envelope *envelope = NULL;
+    if (block_is_stub(block, index)) {
+        const struct stub *stub = stub_decode(block->envelopes[index], a);
+        *ret = (struct origin){stub == NULL ? NULL : &stub->envelope, stub};
+        return stub != NULL && stub->reason == REASON_NONE;
     }
-    return err_ok();
+    err e = envelope_decode(block->envelopes[index], a, &envelope, NULL);
+    *ret = (struct origin){envelope, NULL};
+    return !failed(e);
 }
 
-err origin_envelope(const struct ledger *l, const struct record *r, struct arena *a,
-                    struct envelope **ret, struct errtext *reterr)
+/* Looks from *at on, where the next one of a block mostly is, and leaves it behind what it
+ * finds. */
+static err origin_in(const struct block *block, const struct record *r, uint32_t *at,
+                     struct arena *a, const struct origin **ret, struct errtext *reterr)
+{
+    struct origin *found = arena_try(a, 1, sizeof(*found));
+    if (found == NULL) {
+        return no_room(reterr);
+    }
+    for (uint32_t i = 0; i < block->envelope_count; i++) {
+        uint8_t hash[32];
+        const uint32_t index = *at % block->envelope_count;
+        *at = index + 1;
+        block_request_hash(block, index, hash);
+        if (memcmp(hash, r->request_hash, sizeof(hash)) == 0 &&
+            origin_read(block, index, a, found) && r->index < found->envelope->body.event_count) {
+            *ret = found;
+            return err_ok();
+        }
+    }
+    return err_fail(reterr, ERR_CORRUPT, "block %llu does not hold the request of record %llu",
+                    (unsigned long long)r->height, (unsigned long long)r->position);
+}
+
+err origin_find(const struct ledger *l, const struct record *r, struct arena *a,
+                const struct origin **ret, struct errtext *reterr)
 {
     require(l != NULL);
     require(r->kind != RECORD_TIMER);
@@ -51,13 +73,8 @@ err origin_envelope(const struct ledger *l, const struct record *r, struct arena
     struct block *block = NULL;
     uint32_t at = 0;
     TRY(load(l, FAMILY_BLOCKS, r->height, a, &wire, reterr));
-    TRY(block_decode(wire, a, &block, reterr));
-    TRY(envelope_of_hash(block, r->request_hash, &at, a, ret, reterr));
-    if (*ret == NULL || r->index >= (*ret)->body.event_count) {
-        return err_fail(reterr, ERR_CORRUPT, "block %llu does not hold the request of record %llu",
-                        (unsigned long long)r->height, (unsigned long long)r->position);
-    }
-    return err_ok();
+    TRY(block_decode_stored(wire, a, &block, reterr));
+    return origin_in(block, r, &at, a, ret, reterr);
 }
 
 err origin_salt(const struct ledger *l, const struct record *record, struct arena *a,
@@ -65,7 +82,7 @@ err origin_salt(const struct ledger *l, const struct record *record, struct aren
 {
     require(l != NULL);
     struct record r = *record;
-    struct envelope *envelope = NULL;
+    const struct origin *origin = NULL;
     for (uint32_t hops = 0; r.kind == RECORD_TIMER; hops++) {
         struct bytes value;
         struct ledger_record before;
@@ -80,8 +97,14 @@ err origin_salt(const struct ledger *l, const struct record *record, struct aren
         }
         r = before.record;
     }
-    TRY(origin_envelope(l, &r, a, &envelope, reterr));
-    memcpy(ret, envelope->body.salt, 32);
+    TRY(origin_find(l, &r, a, &origin, reterr));
+    if (origin->stub != NULL) {
+        memcpy(ret, origin->stub->timer_salt, 32);
+    } else if (r.kind == RECORD_EVENT) {
+        timer_salt_of(l, r.height, origin->envelope->body.salt, ret);
+    } else {
+        memcpy(ret, origin->envelope->body.salt, 32);
+    }
     return err_ok();
 }
 
@@ -94,27 +117,28 @@ err ledger_reveal(const struct ledger *l, uint64_t height, uint64_t position, st
     require(ret != NULL);
     struct ledger_revelation r = {.position = position, .ledger = l, .arena = a, .height = height};
     TRY(load(l, FAMILY_BLOCKS, height, a, &r.block, reterr));
-    TRY(block_decode(r.block, a, &r.decoded, reterr));
+    TRY(block_decode_stored(r.block, a, &r.decoded, reterr));
     *ret = r;
     return err_ok();
 }
 
 /* What the record's request says of it. */
-static err reveal_request(struct ledger_revelation *v, const struct record *r, uint8_t salt[32],
+static err reveal_request(struct ledger_revelation *v, const struct record *r,
                           struct ledger_revealed *ret, struct errtext *reterr)
 {
-    if (v->envelope == NULL || memcmp(v->request_hash, r->request_hash, 32) != 0) {
-        TRY(envelope_of_hash(v->decoded, r->request_hash, &v->next, v->arena, &v->envelope,
-                             reterr));
+    if (v->origin == NULL || memcmp(v->request_hash, r->request_hash, 32) != 0 ||
+        r->index >= v->origin->envelope->body.event_count) {
+        TRY(origin_in(v->decoded, r, &v->next, v->arena, &v->origin, reterr));
         memcpy(v->request_hash, r->request_hash, 32);
     }
-    if (v->envelope == NULL) {
-        return err_fail(reterr, ERR_CORRUPT, "block %llu does not hold the request of record %llu",
-                        (unsigned long long)r->height, (unsigned long long)r->position);
+    const struct body *body = &v->origin->envelope->body;
+    if (v->origin->stub != NULL) {
+        memcpy(ret->seal, v->origin->stub->records[r->index].seal, sizeof(ret->seal));
+    } else {
+        record_seal(body->salt, r->index, ret->seal);
     }
-    memcpy(salt, v->envelope->body.salt, 32);
-    ret->on_behalf = v->envelope->body.on_behalf;
-    memcpy(ret->request_id, v->envelope->body.request_id, sizeof(ret->request_id));
+    ret->on_behalf = body->on_behalf;
+    memcpy(ret->request_id, body->request_id, sizeof(ret->request_id));
     return err_ok();
 }
 
@@ -137,9 +161,12 @@ err ledger_reveal_next(struct ledger_revelation *v, struct arena *a, struct ledg
     if (r->height != v->height) {
         return err_ok();
     }
-    TRY(r->kind == RECORD_TIMER ? origin_salt(v->ledger, r, a, salt, reterr)
-                                : reveal_request(v, r, salt, &found, reterr));
-    record_seal(salt, r->index, found.seal);
+    if (r->kind == RECORD_TIMER) {
+        TRY(origin_salt(v->ledger, r, a, salt, reterr));
+        record_seal(salt, r->index, found.seal);
+    } else {
+        TRY(reveal_request(v, r, &found, reterr));
+    }
     v->position++;
     *ret = found;
     *ret_more = true;

@@ -9,6 +9,7 @@
 #include "ledger/range.h"
 #include "ledger/read.h"
 #include "ledger/state.h"
+#include "ledger/stub.h"
 #include "rules/civil.h"
 #include "rules/memory.h"
 
@@ -120,7 +121,7 @@ err ledger_preview_new(const struct ledger *l, const struct ledger_preview_query
     memory_init(&p->state);
     arena_init(&p->event_arena, RULES_APPLY_ARENA_MAX);
     arena_init(&p->block_arena,
-               BLOCK_ARENA_MAX + (size_t)EVENTS_MAX * 64 + ARENA_SLACK + BLOCK_BYTES_MAX);
+               BLOCK_ARENA_MAX + (size_t)EVENTS_MAX * 64 + ARENA_SLACK + STORED_BLOCK_BYTES_MAX);
     arena_init(&p->request_arena, ENVELOPE_ARENA_MAX + ARENA_SLACK);
     arena_init(&p->undo_arena, OVERLAY_BYTES_MAX);
     err e = err_ok();
@@ -354,6 +355,25 @@ static bool was_void(const struct ledger_preview *p, uint32_t index)
     return false;
 }
 
+/* What was erased cannot be judged by another text: it counts as it was decided. */
+static void stub_take(struct ledger_preview *p, const struct ledger *l, struct bytes wire)
+{
+    struct arena a;
+    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
+    const struct stub *stub = stub_decode(wire, &a);
+    for (uint32_t i = 0; stub != NULL && i < stub->envelope.body.event_count; i++) {
+        const struct ledger_record *r = &stub->records[i].is;
+        struct rules_out out;
+        arena_reset(&p->event_arena);
+        if (bytes_equal(r->record.contract, bytes_text(p->contract)) &&
+            stub_adopt(l, r, &p->state.store, &p->event_arena, &out) && out.end == RULES_ACCEPTED) {
+            count_rows(p, &out);
+            memory_apply(&p->state, &out, ++p->results);
+        }
+    }
+    arena_done(&a);
+}
+
 /* The next request of the block that was recorded and concerns the contract; else the block
  * ends. */
 static void request_find(struct ledger_preview *p, const struct ledger *l)
@@ -363,6 +383,10 @@ static void request_find(struct ledger_preview *p, const struct ledger *l)
         const uint32_t index = p->next_envelope++;
         struct envelope *e = NULL;
         arena_reset(&p->request_arena);
+        if (block_is_stub(p->block, index)) {
+            stub_take(p, l, p->block->envelopes[index]);
+            continue;
+        }
         if (was_void(p, index) ||
             failed(envelope_decode(p->block->envelopes[index], &p->request_arena, &e, &why)) ||
             !says_something(p, e)) {
@@ -391,11 +415,11 @@ static err block_load(struct ledger_preview *p, const struct ledger *l, struct e
 {
     struct buf wire;
     arena_reset(&p->block_arena);
-    buf_init(&wire, BLOCK_BYTES_MAX);
+    buf_init(&wire, STORED_BLOCK_BYTES_MAX);
     err e = ledger_query_block(l, p->height + 1, &wire, reterr);
     if (!failed(e)) {
-        e = block_decode(arena_copy(&p->block_arena, buf_bytes(&wire)), &p->block_arena, &p->block,
-                         reterr);
+        e = block_decode_stored(arena_copy(&p->block_arena, buf_bytes(&wire)), &p->block_arena,
+                                &p->block, reterr);
     }
     buf_done(&wire);
     TRY(e);

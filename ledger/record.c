@@ -5,6 +5,7 @@
 #include "crypto/sha256.h"
 #include "ledger/level.h"
 #include "ledger/read.h"
+#include "ledger/stub.h"
 
 /* A stored record, besides the record's own bytes:
  *   u8 version | u8 end | u32 line | sized clause, text, kind, action, record, outcome, effects,
@@ -105,6 +106,29 @@ static void inputs_put(struct ledger *l, const struct rules_out *out)
     kv_batch_put(l->batch, l->kv, FAMILY_INPUTS, buf_bytes(&l->key), noted);
 }
 
+/* The salted hashes of a record, and the digest after it. */
+static void hashes_make(const struct recording *what, const struct rules_out *out,
+                        uint8_t digest[32], struct record *record, uint8_t ret_seal[32])
+{
+    if (what->erased != NULL) {
+        memcpy(ret_seal, what->erased->seal, 32);
+        memcpy(record->trace_hash, what->erased->is.record.trace_hash, 32);
+    } else {
+        record_seal(what->salt, what->index, ret_seal);
+        record_sealed_hash(ret_seal, out->trace, record->trace_hash);
+    }
+    record_sealed_hash(ret_seal, out->outcome, record->outcome_hash);
+    record_sealed_hash(ret_seal, out->effects, record->effects_hash);
+    if (record->salted) {
+        record_digest(record, digest, what->event_hash, digest);
+    } else if (what->erased != NULL) { /* that of level 1 needs the trace itself */
+        memcpy(digest, what->erased->is.record.digest, 32);
+    } else {
+        rules_digest(sha256, digest, what->event_hash, what->text_hash, out);
+    }
+    memcpy(record->digest, digest, 32);
+}
+
 void record_write(struct ledger *l, const struct recording *what, const struct rules_out *out,
                   struct ledger_outcome *ret)
 {
@@ -127,16 +151,7 @@ void record_write(struct ledger *l, const struct recording *what, const struct r
     memcpy(record.request_hash, what->request_hash, 32);
     memcpy(record.text_hash, what->text_hash, 32);
     uint8_t seal[32];
-    record_seal(what->salt, what->index, seal);
-    record_sealed_hash(seal, out->outcome, record.outcome_hash);
-    record_sealed_hash(seal, out->effects, record.effects_hash);
-    record_sealed_hash(seal, out->trace, record.trace_hash);
-    if (record.salted) {
-        record_digest(&record, head->digest, what->event_hash, head->digest);
-    } else {
-        rules_digest(sha256, head->digest, what->event_hash, what->text_hash, out);
-    }
-    memcpy(record.digest, head->digest, 32);
+    hashes_make(what, out, head->digest, &record, seal);
     struct posting_source place = {head->position, head->time_ns, record.salted ? seal : NULL};
     accounts_record(&l->accounts, &place, out, l->batch, record.accounts_root);
 
@@ -146,7 +161,7 @@ void record_write(struct ledger *l, const struct recording *what, const struct r
     buf_clear(&l->key);
     buf_put_u64(&l->key, head->position);
     kv_batch_put(l->batch, l->kv, FAMILY_RECORDS, buf_bytes(&l->key), buf_bytes(&l->value));
-    if (l->options.keep_traces || out->end != RULES_ACCEPTED) {
+    if (what->erased == NULL && (l->options.keep_traces || out->end != RULES_ACCEPTED)) {
         kv_batch_put(l->batch, l->kv, FAMILY_TRACES, buf_bytes(&l->key), out->trace);
     }
     inputs_put(l, out);

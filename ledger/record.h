@@ -14,6 +14,7 @@ struct recording {
     uint8_t event_hash[32];
     struct bytes contract, action;
     uint8_t text_hash[32]; /* zeros if no text was in force */
+    const struct stub_record *erased; /* NULL, or what stands for its salt and its trace */
 };
 
 /* Writes the record at the block's next position into the batch: digest, account chains, postings,

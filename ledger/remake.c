@@ -65,7 +65,7 @@ static err blocks_apply(struct kv *from, struct ledger *l, const struct ledger_h
     struct buf block;
     bool *verdicts = mem_new(EVENTS_MAX, sizeof(*verdicts));
     err e = err_ok();
-    buf_init(&block, BLOCK_BYTES_MAX);
+    buf_init(&block, STORED_BLOCK_BYTES_MAX);
     while (!failed(e) && l->head.height < until->height) {
         const uint64_t height = next_height(l);
         e = stored_block(from, height, &block, reterr);
@@ -74,7 +74,8 @@ static err blocks_apply(struct kv *from, struct ledger *l, const struct ledger_h
         }
         if (!failed(e)) {
             /* The true index comes with remake_carry. */
-            const struct ledger_input input = {l->applied_index + 1, buf_bytes(&block), verdicts};
+            const struct ledger_input input = {l->applied_index + 1, buf_bytes(&block), verdicts,
+                                               .stored = true};
             e = block_apply(l, &input, reterr);
         }
         if (!failed(e) && !watch->go_on(watch->ctx, l->head.log_bytes, until->log_bytes)) {
@@ -92,13 +93,13 @@ static err blocks_equal(struct kv *a, struct kv *b, uint64_t height, bool *ret,
 {
     struct buf x;
     struct buf y;
-    buf_init(&x, BLOCK_BYTES_MAX);
-    buf_init(&y, BLOCK_BYTES_MAX);
+    buf_init(&x, STORED_BLOCK_BYTES_MAX);
+    buf_init(&y, STORED_BLOCK_BYTES_MAX);
     err e = stored_block(a, height, &x, reterr);
     if (!failed(e)) {
         e = stored_block(b, height, &y, reterr);
     }
-    *ret = bytes_equal(buf_bytes(&x), buf_bytes(&y));
+    *ret = block_same(buf_bytes(&x), buf_bytes(&y));
     buf_done(&x);
     buf_done(&y);
     return e;

@@ -7,10 +7,12 @@
 #include "proto/envelope.h"
 
 struct party;
+struct stub;
 
 /* A request that decodes. Views into its bytes, its arena and the tables of parties. */
 struct request {
     const struct envelope *envelope; /* NULL: it does not decode */
+    const struct stub *stub;         /* NULL, or it was erased: envelope is what is left */
     uint8_t hash[32];
     struct bytes signers[SIGNATURES_MAX]; /* names, in order of the signatures */
     const struct party *parties[SIGNATURES_MAX];

@@ -6,6 +6,7 @@
 #include "ledger/accounts.h"
 #include "ledger/contracts.h"
 #include "ledger/days.h"
+#include "ledger/erasures.h"
 #include "ledger/families.h"
 #include "ledger/grants.h"
 #include "ledger/inputs.h"
@@ -93,6 +94,7 @@ struct ledger {
     struct settings settings;
     struct grants grants;
     struct names names;
+    struct erasures erasures;
     struct {
         bool known; /* unless who takes part has changed since */
         uint8_t hash[32];
@@ -120,6 +122,11 @@ struct effects_of {
     const uint8_t *salt; /* for the timers it schedules */
 };
 void effects_apply(struct ledger *l, const struct effects_of *of, const struct rules_out *out);
+
+/* The salt that a request of that height hands to the timers of its events. From level 2 on it does
+ * not give away the request's own, which goes when that is erased. */
+void timer_salt_of(const struct ledger *l, uint64_t height, const uint8_t salt[32],
+                   uint8_t ret[32]);
 
 #define GENESIS_KEY "genesis"         /* of FAMILY_META */
 #define VOID_BLOCKS_KEY "void_blocks" /* of FAMILY_LOCAL */

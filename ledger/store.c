@@ -3,6 +3,7 @@
 #include "base/cursor.h"
 #include "base/newer.h"
 #include "base/require.h"
+#include "crypto/sha256.h"
 #include "ledger/state.h"
 #include "ledger/timers.h"
 
@@ -72,6 +73,16 @@ void store_init(struct ledger *l)
         .expect = store_expect,
         .owner = store_owner,
     };
+}
+
+void timer_salt_of(const struct ledger *l, uint64_t height, const uint8_t salt[32], uint8_t ret[32])
+{
+    const struct bytes own = bytes_of(salt, 32);
+    if (level_at_least(l, height, LEVEL_2)) {
+        sha256_tagged("concordat/timer-salt/v1\n", &own, 1, ret);
+    } else {
+        memcpy(ret, own.data, own.size);
+    }
 }
 
 static void schedule_apply(struct ledger *l, const struct effects_of *of,

@@ -11,7 +11,7 @@ struct kv;
 /* The genesis bytes into ret (initialised, the caller's). NOT_FOUND: it holds none. */
 err stored_genesis(struct kv *kv, struct buf *ret, struct errtext *reterr) ERR_MUST_USE;
 
-/* The block of a height, as it stood in the log. NOT_FOUND. */
+/* The block of a height, of at most STORED_BLOCK_BYTES_MAX. NOT_FOUND. */
 err stored_block(struct kv *kv, uint64_t height, struct buf *ret,
                  struct errtext *reterr) ERR_MUST_USE;
 

@@ -41,7 +41,7 @@ static err block_add(const struct node *n, uint64_t height, uint64_t *position, 
 {
     struct buf block;
     struct buf records;
-    buf_init_in(&block, a, BLOCK_BYTES_MAX);
+    buf_init_in(&block, a, STORED_BLOCK_BYTES_MAX);
     buf_init_in(&records, a, GRPC_MESSAGE_BYTES_MAX);
     TRY(ledger_query_block(n->ledger, height, &block, reterr));
     TRY(ledger_query_block_records(n->ledger, height, position, &records, reterr));
@@ -99,6 +99,9 @@ static err piece_blocks(struct node *n, void *request, struct arena *a, bool *re
     }
     struct archived_block *next = &reply->blocks[reply->block_count];
     TRY(block_add(n, height, &r->position, a, next, reterr));
+    if (reply->block_count > 0 && next->block.size > BLOCK_BYTES_MAX) {
+        return err_ok(); /* with its stubs it needs a page of its own */
+    }
     reply->block_count++;
     r->bytes += next->block.size + next->records.size;
     *ret_more = height < last && reply->block_count < ARCHIVE_BLOCKS_MAX &&

@@ -30,7 +30,7 @@ static void apply(struct bytes block, bool verified)
 {
     bool all[EVENTS_MAX];
     memset(all, verified ? 1 : 0, sizeof(all));
-    struct ledger_input input = {world.raft_index + 1, block, all};
+    struct ledger_input input = {world.raft_index + 1, block, all, false};
     struct errtext why;
     if (failed(ledger_apply_begin(world.ledger, &input, &why))) {
         require(ledger_apply_void(world.ledger, ++world.raft_index));

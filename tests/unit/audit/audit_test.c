@@ -15,6 +15,8 @@
 #include "crypto/checkpoint.h"
 #include "crypto/note.h"
 #include "fixture.h"
+#include "ledger/stored.h"
+#include "ledger/stub.h"
 #include "ledger/tree.h"
 #include "proto/block.h"
 #include "proto/envelope.h"
@@ -55,6 +57,42 @@ static void a_sound_ledger_has_nothing_wrong(void **state)
     assert_int_equal(result.claims, ledger_head(f->w.ledger).position);
     assert_int_equal(result.cosigned_size, result.head.position);
     assert_memory_equal(result.head.digest, ledger_head(f->w.ledger).digest, 32);
+}
+
+/* The stub is true, and gives the very records that were signed; but nobody has decided. */
+static void a_hidden_request_is_missed(void **state)
+{
+    struct fixture *f = *state;
+    struct arena *a = &f->w.arena;
+    struct kept kept = f->kept;
+    struct block *block = NULL;
+    struct envelope *envelope = NULL;
+    struct stub_record records[WORLD_ACTIONS_MAX];
+    struct finding finding;
+    struct replay_result result = {0};
+    struct buf wire;
+    assert_false(failed(block_decode(kept.blocks[1], a, &block, NULL)));
+    assert_false(failed(envelope_decode(block->envelopes[0], a, &envelope, NULL)));
+    struct stub stub = {.envelope = *envelope, .records = records};
+    block_request_hash(block, 0, stub.hash);
+    memcpy(stub.timer_salt, envelope->body.salt, sizeof(stub.timer_salt));
+    for (uint32_t i = 0; i < envelope->body.event_count; i++) {
+        buf_init_in(&wire, a, ROW_BYTES_MAX);
+        assert_false(failed(stored_record(f->w.kv, i, &wire, &records[i].is, NULL)));
+        records[i].stored = buf_bytes(&wire);
+        record_seal(envelope->body.salt, i, records[i].seal);
+    }
+    buf_init_in(&wire, a, BLOCK_BYTES_MAX);
+    stub_encode(&stub, &wire);
+    block_put_stub(block, 0, buf_bytes(&wire), a);
+    buf_clear(&wire);
+    block_encode(block, &wire);
+    assert_true(block_same(kept.blocks[1], buf_bytes(&wire)));
+    assert_false(block_same(kept.blocks[2], buf_bytes(&wire)));
+    kept.blocks[1] = buf_bytes(&wire);
+    audit(&kept, &finding, &result);
+    assert_int_equal(finding.kind, FINDING_ERASURE);
+    assert_int_equal(finding.height, 1);
 }
 
 /* The record with one field changed by the caller. */
@@ -420,6 +458,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(a_sound_ledger_has_nothing_wrong, fixture_up, fixture_down),
+        cmocka_unit_test_setup_teardown(a_hidden_request_is_missed, fixture_up, fixture_down),
         cmocka_unit_test_setup_teardown(each_planted_fault_is_found_where_it_is, fixture_up,
                                         fixture_down),
         cmocka_unit_test_setup_teardown(an_audit_goes_on_where_it_stopped, fixture_up,
