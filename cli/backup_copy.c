@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -14,9 +15,11 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "cli/scratch.h"
 #include "crypto/sha256.h"
+#include "storage/dir.h"
 
-enum { PIECE_BYTES = 1 << 20 };
+enum { PIECE_BYTES = BACKUP_PIECE_BYTES };
 
 struct place {
     char text[BACKUP_PATH_MAX + 128];
@@ -45,8 +48,64 @@ void copying_begin(struct copying *c, struct backup *made, const struct backup *
 
 void copying_end(struct copying *c)
 {
+    struct errtext why;
     free(c->piece);
-    c->piece = NULL;
+    free(c->encrypted);
+    c->piece = c->encrypted = NULL;
+    while (c->held_count > 0) {
+        (void)close(c->held[--c->held_count]);
+    }
+    if (c->key != NULL && failed(dir_remove(c->view, &why))) {
+        fprintf(stderr, "concordat: %s\n", why.text);
+    }
+}
+
+/* ---- the plain view of what is encrypted ---- */
+
+err copying_encrypt(struct copying *c, const struct cipher_key *key, struct errtext *reterr)
+{
+    TRY(scratch_make(NULL, c->view, reterr));
+    c->key = key;
+    c->made->key_id = key->id;
+    c->encrypted = mem_new(PIECE_BYTES + CIPHER_EXTRA_SIZE, 1);
+    return backup_dirs_make(c->view, reterr);
+}
+
+static err view_file(const struct copying *c, const char *name, int fd, struct errtext *reterr)
+{
+    char path[SCRATCH_PATH_SIZE];
+    char held[32];
+    if (c->key == NULL) {
+        return err_ok();
+    }
+    TRY(scratch_join(path, c->view, name, reterr));
+    snprintf(held, sizeof held, "/proc/self/fd/%d", fd);
+    return symlink(held, path) == 0 ? err_ok()
+                                    : err_fail(reterr, ERR_IO, "%s: %s", path, strerror(errno));
+}
+
+static err view_bytes(struct copying *c, const char *name, struct bytes content,
+                      struct errtext *reterr)
+{
+    const struct fileops files = fileops_system();
+    if (c->key == NULL) {
+        return err_ok();
+    }
+    require(c->held_count < COPYING_HELD_MAX);
+    const int fd = memfd_create("backup", MFD_CLOEXEC);
+    const int rc = fd < 0 ? -errno : files.pwrite(files.ctx, fd, content.data, content.size, 0);
+    if (fd >= 0) {
+        c->held[c->held_count++] = fd;
+    }
+    return rc == 0 ? view_file(c, name, fd, reterr)
+                   : err_fail(reterr, ERR_IO, "hold %s in memory: %s", name, strerror(-rc));
+}
+
+/* ---- writing ---- */
+
+static uint64_t size_on_disk(const struct copying *c, uint64_t size)
+{
+    return c->key == NULL ? size : backup_cipher_size(size);
 }
 
 /* Whoever copies at full speed takes the disk from the node. */
@@ -73,6 +132,16 @@ static err file_make(const struct place *p, int *ret, struct errtext *reterr)
     return *ret >= 0 ? err_ok() : write_failed(p->text, errno, reterr);
 }
 
+/* What a file of that name and size begins with. Negative errno. */
+static int head_write(struct copying *c, int fd, const char *name, uint64_t size)
+{
+    const struct fileops files = fileops_system();
+    uint8_t head[CIPHER_HEAD_SIZE];
+    c->size = size;
+    c->cipher = c->key == NULL ? NULL : cipher_writer(c->key, name, head);
+    return c->key == NULL ? 0 : files.pwrite(files.ctx, fd, head, sizeof head, 0);
+}
+
 static bool is_zero(const uint8_t *data, size_t size)
 {
     return size == 0 || (data[0] == 0 && memcmp(data, data + 1, size - 1) == 0);
@@ -83,7 +152,12 @@ static bool is_zero(const uint8_t *data, size_t size)
 static int piece_write(struct copying *c, int fd, const uint8_t *data, size_t size, uint64_t at)
 {
     const struct fileops files = fileops_system();
-    if (is_zero(data, size)) {
+    if (c->cipher != NULL) {
+        cipher_encrypt(c->cipher, bytes_of(data, size), at + size == c->size, c->encrypted);
+        data = c->encrypted;
+        size += CIPHER_EXTRA_SIZE;
+        at = backup_cipher_size(at);
+    } else if (is_zero(data, size)) {
         return 0; /* stays a hole */
     }
     int rc = files.pwrite(files.ctx, fd, data, size, at);
@@ -93,8 +167,12 @@ static int piece_write(struct copying *c, int fd, const uint8_t *data, size_t si
     return rc; /* what was not written yet is synced at the end */
 }
 
-static err file_end(const struct place *p, int fd, uint64_t size, int rc, struct errtext *reterr)
+static err file_end(struct copying *c, const struct place *p, int fd, int rc,
+                    struct errtext *reterr)
 {
+    const uint64_t size = size_on_disk(c, c->size);
+    cipher_free(c->cipher);
+    c->cipher = NULL;
     if (rc == 0 && (ftruncate(fd, (off_t)size) != 0 || fdatasync(fd) != 0)) {
         rc = -errno;
     }
@@ -109,14 +187,14 @@ static err bytes_write(struct copying *c, const char *name, struct bytes content
     struct place p = place_of(c->made, name);
     uint8_t sum[32];
     int fd = -1;
-    int rc = 0;
     TRY(file_make(&p, &fd, reterr));
+    int rc = head_write(c, fd, name, content.size);
     for (size_t at = 0; at < content.size && rc == 0; at += PIECE_BYTES) {
         size_t size = content.size - at < PIECE_BYTES ? content.size - at : PIECE_BYTES;
         rc = piece_write(c, fd, content.data + at, size, at);
         moved(c, size);
     }
-    TRY(file_end(&p, fd, content.size, rc, reterr));
+    TRY(file_end(c, &p, fd, rc, reterr));
     sha256(content.data, content.size, sum);
     backup_add(c->made, name, content.size, sum, mark);
     return err_ok();
@@ -124,6 +202,7 @@ static err bytes_write(struct copying *c, const char *name, struct bytes content
 
 err copying_put(struct copying *c, const char *name, struct bytes content, struct errtext *reterr)
 {
+    TRY(view_bytes(c, name, content, reterr));
     return bytes_write(c, name, content, "", reterr);
 }
 
@@ -139,7 +218,9 @@ static const struct backup_file *same_before(const struct copying *c, const char
 
 uint64_t copying_cost(const struct copying *c, const struct node_file *f)
 {
-    return same_before(c, f->name, f->size, f->mark) != NULL ? 0 : f->filled;
+    return same_before(c, f->name, f->size, f->mark) != NULL ? 0
+           : c->key == NULL || f->grows                      ? f->filled
+                                                             : f->size;
 }
 
 /* False: it is not there, or cannot have a second name (not every file system has them). */
@@ -152,7 +233,7 @@ static bool share(struct copying *c, const char *name, uint64_t size, const char
     }
     struct place from = place_of(c->before, name);
     struct place to = place_of(c->made, name);
-    if (stat(from.text, &st) != 0 || (uint64_t)st.st_size != size ||
+    if (stat(from.text, &st) != 0 || (uint64_t)st.st_size != size_on_disk(c, size) ||
         link(from.text, to.text) != 0) {
         return false;
     }
@@ -168,6 +249,7 @@ static err segment_copy(struct copying *c, const struct node_file *f, struct err
     struct buf content;
     buf_init(&content, LOG_SEGMENT_BYTES_MAX);
     err e = node_segment_read(f, &content, reterr);
+    e = failed(e) ? e : view_bytes(c, f->name, buf_bytes(&content), reterr);
     if (!failed(e) && !share(c, f->name, content.size, f->mark)) {
         e = bytes_write(c, f->name, buf_bytes(&content), f->mark, reterr);
     }
@@ -195,7 +277,7 @@ static int pass(struct copying *c, const struct node_file *f, int to, uint8_t su
         } else {
             have = files.pread(files.ctx, f->fd, c->piece, want, at);
         }
-        if (have <= 0) {
+        if (have != (int64_t)want) {
             return have < 0 ? (int)have : -ENODATA;
         }
         sha256_add(&hash, c->piece, (size_t)have);
@@ -217,13 +299,15 @@ err copying_file(struct copying *c, const struct node_file *f, struct errtext *r
     if (f->grows) {
         return segment_copy(c, f, reterr);
     }
+    TRY(view_file(c, f->name, f->fd, reterr));
     if (share(c, f->name, f->size, f->mark)) {
         return err_ok();
     }
     struct place p = place_of(c->made, f->name);
     TRY(file_make(&p, &fd, reterr));
-    int rc = pass(c, f, fd, sum, &crc);
-    TRY(file_end(&p, fd, f->size, rc, reterr));
+    int rc = head_write(c, fd, f->name, f->size);
+    rc = rc != 0 ? rc : pass(c, f, fd, sum, &crc);
+    TRY(file_end(c, &p, fd, rc, reterr));
     if (f->has_sum && crc != f->sum) {
         return err_fail(reterr, ERR_CORRUPT,
                         "%s of the node's checkpoint is damaged: examine its disk, and take the "

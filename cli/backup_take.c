@@ -16,6 +16,7 @@
 #include "ledger/stored.h"
 #include "proto/block.h"
 #include "proto/genesis.h"
+#include "server/checkpoint/purged.h"
 #include "storage/dir.h"
 #include "storage/kv.h"
 #include "storage/logstore.h"
@@ -53,7 +54,8 @@ static err before_read(const struct taking *t, const uint8_t ledger_id[32], stru
                         t->folder, ret->origin);
     }
     backup_check_read(dir, &check);
-    *ret_usable = !check.is || check.proved;
+    *ret_usable =
+        (!check.is || check.proved) && strcmp(ret->key_id, t->key == NULL ? "" : t->key->id) == 0;
     return err_ok();
 }
 
@@ -131,13 +133,13 @@ static bool block_take(struct bytes entry, struct backup *b)
 }
 
 /* The last block of the state, if the log has none behind it. */
-static err state_block_find(struct backup *b, struct errtext *reterr)
+static err state_block_find(struct backup *b, const char *dir, struct errtext *reterr)
 {
     char path[BACKUP_PATH_MAX + 8];
     struct kv_options options = {.read_only = true};
     struct kv *kv = NULL;
     struct buf block;
-    snprintf(path, sizeof path, "%s/state", b->dir);
+    snprintf(path, sizeof path, "%s/state", dir);
     ledger_kv_families(&options);
     TRY(kv_open(path, &options, &kv, reterr));
     buf_init(&block, BLOCK_BYTES_MAX);
@@ -151,7 +153,7 @@ static err state_block_find(struct backup *b, struct errtext *reterr)
 }
 
 /* Opens the log that was copied, as whoever restores it will, and finds its last block. */
-static err log_check(struct backup *b, struct errtext *reterr)
+static err log_check(struct backup *b, const char *dir, struct errtext *reterr)
 {
     char path[BACKUP_PATH_MAX + 8];
     const struct logstore_options options = {.files = fileops_reading(), .no_thread = true};
@@ -159,7 +161,7 @@ static err log_check(struct backup *b, struct errtext *reterr)
     struct logstore_recovered found;
     struct buf entry;
     bool is = false;
-    snprintf(path, sizeof path, "%s/log", b->dir);
+    snprintf(path, sizeof path, "%s/log", dir);
     TRY(logstore_open(path, &options, &log, &found, reterr));
     buf_init(&entry, LOG_ENTRY_BYTES_MAX);
     err e = err_ok();
@@ -169,30 +171,7 @@ static err log_check(struct backup *b, struct errtext *reterr)
     }
     buf_done(&entry);
     logstore_close(log);
-    return failed(e) || is || b->checkpoint == 0 ? e : state_block_find(b, reterr);
-}
-
-static err dirs_make(const struct backup *b, struct errtext *reterr)
-{
-    static const char *const NAMES[] = {"state", "log"};
-    TRY(dir_remove(b->dir, reterr)); /* what an interrupted one has left */
-    for (size_t i = 0; i < sizeof NAMES / sizeof *NAMES; i++) {
-        char path[BACKUP_PATH_MAX + 8];
-        snprintf(path, sizeof path, "%s/%s", b->dir, NAMES[i]);
-        TRY(dir_make(path, reterr));
-    }
-    return err_ok();
-}
-
-static err dirs_sync(const struct backup *b, struct errtext *reterr)
-{
-    static const char *const NAMES[] = {"state", "log", "."};
-    for (size_t i = 0; i < sizeof NAMES / sizeof *NAMES; i++) {
-        char path[BACKUP_PATH_MAX + 8];
-        snprintf(path, sizeof path, "%s/%s", b->dir, NAMES[i]);
-        TRY(dir_sync(path, reterr));
-    }
-    return err_ok();
+    return failed(e) || is || b->checkpoint == 0 ? e : state_block_find(b, dir, reterr);
 }
 
 /* A disk that the backup fills would stop the node that shares it. */
@@ -220,11 +199,25 @@ static err room_check(const struct copying *c, const struct taking *t, const str
                           shared ? ", with what the node on the same disk must keep" : "");
 }
 
+static uint64_t purged_of(const char *data)
+{
+    const struct fileops files = fileops_reading();
+    struct purged purged;
+    struct errtext why;
+    const uint64_t height =
+        failed(purged_read(&files, data, &purged, &why)) ? 0 : purged_height(&purged);
+    free(purged.list);
+    return height;
+}
+
 static err copy_all(struct copying *c, const struct taking *t, struct node_files *n,
                     struct errtext *reterr)
 {
     uint64_t total = 0;
-    TRY(dirs_make(c->made, reterr));
+    TRY(dir_remove(c->made->dir, reterr)); /* what an interrupted one has left */
+    TRY(backup_dirs_make(c->made->dir, reterr));
+    c->made->purged_height = purged_of(t->data); /* before the files: they are as clean at least */
+    TRY(t->key == NULL ? err_ok() : copying_encrypt(c, t->key, reterr));
     TRY(node_files_open(t->data, n, reterr));
     TRY(room_check(c, t, n, reterr));
     for (size_t i = 0; i < n->count; i++) {
@@ -237,7 +230,7 @@ static err copy_all(struct copying *c, const struct taking *t, struct node_files
     c->made->checkpoint = c->made->height = n->height;
     TRY(small_files_put(c, t, n, reterr));
     TRY(heads_put(c, t, n, reterr));
-    err e = log_check(c->made, reterr);
+    err e = log_check(c->made, t->key == NULL ? c->made->dir : c->view, reterr);
     /* While a group was read it may have been written. */
     return err_is(e, ERR_CORRUPT) ? err_fail(reterr, ERR_AGAIN, "%s", reterr->text) : e;
 }
@@ -265,7 +258,6 @@ static err complete(const struct taking *t, struct backup *b, struct errtext *re
     if (n < 0 || (size_t)n >= sizeof dir) {
         return err_fail(reterr, ERR_LIMIT, "%s: too long a path", t->folder);
     }
-    TRY(dirs_sync(b, reterr));
     TRY(backup_write(b, reterr));
     TRY(tree_move(&files, b->dir, dir, reterr));
     memcpy(b->dir, dir, sizeof dir);

@@ -16,9 +16,10 @@ struct taking {
      * head is complete a little after it is signed. */
     void (*heads_find)(void *ctx, uint64_t wanted, struct heads *ret);
     void *ctx;
-    uint64_t rate;    /* bytes a second */
-    uint64_t reserve; /* bytes that stay free on the node's own disk */
-    bool silent;      /* no progress */
+    uint64_t rate;                /* bytes a second */
+    uint64_t reserve;             /* bytes that stay free on the node's own disk */
+    const struct cipher_key *key; /* NULL: it is not encrypted */
+    bool silent;                  /* no progress */
 };
 
 struct taken {

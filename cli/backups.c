@@ -25,6 +25,7 @@
 
 enum {
     FORMAT = 1,
+    FORMAT_ENCRYPTED = 2,
     ARENA_BYTES = 64 << 20,
     MANIFEST_BYTES = 32 << 20, /* TREE_FILES_MAX files and more */
     CHECK_BYTES = 4096,
@@ -34,7 +35,7 @@ enum {
 
 void backup_init(struct backup *b, const char *dir)
 {
-    *b = (struct backup){.origin = "", .institution = "", .node = ""};
+    *b = (struct backup){.origin = "", .institution = "", .node = "", .key_id = ""};
     snprintf(b->dir, sizeof b->dir, "%s", dir);
     arena_init(&b->arena, ARENA_BYTES);
 }
@@ -80,6 +81,26 @@ uint64_t backup_bytes(const struct backup *b)
     return sum;
 }
 
+err backup_dirs_make(const char *dir, struct errtext *reterr)
+{
+    char path[BACKUP_PATH_MAX + 8];
+    snprintf(path, sizeof path, "%s/state", dir);
+    TRY(dir_make(path, reterr));
+    snprintf(path, sizeof path, "%s/log", dir);
+    return dir_make(path, reterr);
+}
+
+static err dirs_sync(const struct backup *b, struct errtext *reterr)
+{
+    static const char *const NAMES[] = {"state", "log", "."};
+    for (size_t i = 0; i < sizeof NAMES / sizeof *NAMES; i++) {
+        char path[BACKUP_PATH_MAX + 8];
+        snprintf(path, sizeof path, "%s/%s", b->dir, NAMES[i]);
+        TRY(dir_sync(path, reterr));
+    }
+    return err_ok();
+}
+
 /* ---- the manifest ---- */
 
 /* Takes the reference. */
@@ -96,6 +117,7 @@ static err json_write(const char *dir, const char *name, json_t *document, struc
 
 err backup_write(const struct backup *b, struct errtext *reterr)
 {
+    TRY(dirs_sync(b, reterr));
     json_t *files = json_array();
     for (size_t i = 0; i < b->file_count; i++) {
         const struct backup_file *f = &b->files[i];
@@ -112,6 +134,11 @@ err backup_write(const struct backup *b, struct errtext *reterr)
         "node", b->node, "made_ns", (json_int_t)b->made_ns, "height", (json_int_t)b->height,
         "time_ns", (json_int_t)b->time_ns, "checkpoint_height", (json_int_t)b->checkpoint,
         "cosigned_size", (json_int_t)b->cosigned_size, "files", files);
+    json_object_set_new(document, "purged_height", json_integer((json_int_t)b->purged_height));
+    if (b->key_id[0] != '\0') {
+        json_object_set_new(document, "concordat_backup", json_integer(FORMAT_ENCRYPTED));
+        json_object_set_new(document, "key_id", json_string(b->key_id));
+    }
     return json_write(b->dir, MANIFEST_NAME, document, reterr);
 }
 
@@ -166,6 +193,9 @@ static bool manifest_take(struct backup *b, json_t *j)
     b->time_ns = (uint64_t)n[2];
     b->checkpoint = (uint64_t)n[3];
     b->cosigned_size = (uint64_t)n[4];
+    b->purged_height = (uint64_t)json_integer_value(json_object_get(j, "purged_height"));
+    const char *key_id = json_string_value(json_object_get(j, "key_id"));
+    b->key_id = key_id == NULL ? "" : arena_text(&b->arena, bytes_text(key_id));
     return files_take(b, files);
 }
 
@@ -199,13 +229,25 @@ err backup_read(const char *dir, struct backup *ret, struct errtext *reterr)
     }
     TRY(e);
     json_int_t format = json_integer_value(json_object_get(document, "concordat_backup"));
-    if (format > FORMAT) {
+    if (format > FORMAT_ENCRYPTED) {
         e = err_fail(reterr, ERR_UNSUPPORTED, "%s: written by a newer release: use that one", path);
-    } else if (format != FORMAT || !manifest_take(ret, document)) {
+    } else if (format < FORMAT || !manifest_take(ret, document)) {
         e = err_fail(reterr, ERR_INVALID, "%s: is no manifest of a backup, or is damaged", path);
     }
     json_decref(document);
     return e;
+}
+
+err backup_plain_check(const char *dir, struct errtext *reterr)
+{
+    struct backup b;
+    const bool encrypted = !failed(backup_read(dir, &b, NULL)) && b.key_id[0] != '\0';
+    backup_done(&b);
+    return encrypted ? err_fail(reterr, ERR_DENIED,
+                                "%s is encrypted: `concordat backup verify` takes --key, and "
+                                "`concordat backup decrypt` makes a plain copy",
+                                dir)
+                     : err_ok();
 }
 
 /* ---- a directory of them ---- */
@@ -355,4 +397,32 @@ err backup_remove(const char *dir, struct errtext *reterr)
     note_place(dir, folder, name);
     snprintf(path, sizeof path, "%s/%s", folder, name);
     return tree_unlink(&files, path, reterr);
+}
+
+err backups_prune(const char *folder, uint64_t keep, size_t *ret_erased, struct errtext *reterr)
+{
+    struct backup_names names;
+    bool proved = false;
+    uint64_t purged = 0; /* of the newest one that is proved */
+    *ret_erased = 0;
+    TRY(backups_list(folder, &names, reterr));
+    err e = err_ok();
+    for (size_t i = names.count; i > 0 && !failed(e); i--) {
+        char dir[BACKUP_PATH_MAX];
+        struct backup b;
+        struct backup_check check;
+        snprintf(dir, sizeof dir, "%s/%s", folder, names.list[i - 1]);
+        backup_check_read(dir, &check);
+        const bool erased = !failed(backup_read(dir, &b, NULL)) && b.purged_height < purged;
+        if (check.proved && !proved) {
+            proved = true;
+            purged = b.purged_height;
+        } else if (erased || (keep > 0 && names.count - i >= keep)) {
+            e = backup_remove(dir, reterr);
+            *ret_erased += erased;
+        }
+        backup_done(&b);
+    }
+    free(names.list);
+    return e;
 }

@@ -36,6 +36,8 @@ struct backup {
     uint64_t height, time_ns; /* of the last block in it, and the ledger's time there */
     uint64_t checkpoint;      /* height of the state; 0: there is none, the log begins at entry 1 */
     uint64_t cosigned_size;   /* records under the newest cosigned head in it; 0: no such head */
+    uint64_t purged_height;   /* it holds nothing that was erased up to there */
+    const char *key_id;       /* with which its files are encrypted; "": they are not */
     struct backup_file *files; /* owned */
     size_t file_count, file_room;
 };
@@ -59,12 +61,18 @@ void backup_add(struct backup *b, const char *name, uint64_t size, const uint8_t
 const struct backup_file *backup_find(const struct backup *b, const char *name);
 uint64_t backup_bytes(const struct backup *b);
 
-/* Writes the manifest, durably. FULL, IO. */
+/* Makes the directory of one, with those in it. FULL, IO. */
+err backup_dirs_make(const char *dir, struct errtext *reterr) ERR_MUST_USE;
+
+/* Writes the manifest, durably, when the names of all files are. FULL, IO. */
 err backup_write(const struct backup *b, struct errtext *reterr) ERR_MUST_USE;
 
 /* Reads a manifest into *ret, which the caller frees, on failure too. NOT_FOUND: there is none, so
  * this is no backup, or one that was interrupted. INVALID, UNSUPPORTED, IO. */
 err backup_read(const char *dir, struct backup *ret, struct errtext *reterr) ERR_MUST_USE;
+
+/* DENIED, with what to do, if its manifest says that it is encrypted. */
+err backup_plain_check(const char *dir, struct errtext *reterr) ERR_MUST_USE;
 
 /* The name of a backup made at that time. */
 void backup_name(uint64_t wall_ns, char ret[BACKUP_NAME_SIZE]);
@@ -86,5 +94,10 @@ err backup_check_write(const char *dir, const struct backup_check *check,
 
 /* Removes a backup and the note beside it: first the manifest, so that half of one never counts. */
 err backup_remove(const char *dir, struct errtext *reterr) ERR_MUST_USE;
+
+/* Removes all but the newest `keep` (0: any number) and the newest that is proved; and all that
+ * hold erased content of which a proved one is free, whose number *ret_erased is. */
+err backups_prune(const char *folder, uint64_t keep, size_t *ret_erased,
+                  struct errtext *reterr) ERR_MUST_USE;
 
 #endif

@@ -1,4 +1,4 @@
-/* concordat backup, backup verify, backup list. */
+/* concordat backup, backup list. */
 #include "cli/commands.h"
 
 #include <inttypes.h>
@@ -8,15 +8,13 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "base/hex.h"
 #include "base/limits.h"
+#include "base/mem.h"
 #include "cli/archive.h"
 #include "cli/backup_copy.h"
 #include "cli/backup_take.h"
-#include "cli/replaying.h"
 #include "cli/show.h"
 #include "crypto/keyfile.h"
-#include "ledger/stored.h"
 #include "proto/genesis.h"
 #include "server/config.h"
 #include "server/genesis_files.h"
@@ -47,6 +45,7 @@ struct asked { /* by the command line */
     struct buf genesis, signatures;
     struct arena arena;
     struct genesis *founding;
+    struct cipher_key key; /* with --key */
     struct errtext why;
 };
 
@@ -55,6 +54,7 @@ static const struct option BACKUP_OPTIONS[] = {
     {"data", "DATA", "instead: the node's data directory", false},
     {"node", "NAME", "with --data: the node's name in the profile", false},
     {"keep", "N", "remove all but the N newest backups, and the newest that is proved", false},
+    {"key", "FILE", "encrypt it with this key: 64 hexadecimal digits", false},
     {"rate", "MIB", "MiB copied a second, so that the node has the disk; default: 64", false},
     {NULL, NULL, NULL, false}};
 
@@ -169,6 +169,9 @@ static int asked_open(struct asked *a, const struct given *g)
         a->data = a->config.data;
         a->node = a->config.node;
     }
+    if (!failed(e) && given_has(g, "key")) {
+        e = cipher_key_read(given_value(g, "key"), &a->key, &a->why);
+    }
     e = failed(e) ? e : genesis_find(a);
     return failed(e) ? complain_err(e, &a->why) : EXIT_DONE;
 }
@@ -179,28 +182,7 @@ static void asked_close(struct asked *a)
     buf_done(&a->signatures);
     arena_done(&a->arena);
     config_done(&a->config);
-}
-
-/* All but the newest ones go, and but the newest one that is proved. */
-static err older_remove(const char *folder, uint64_t keep, struct errtext *reterr)
-{
-    struct backup_names names;
-    bool proved = false;
-    TRY(backups_list(folder, &names, reterr));
-    err e = err_ok();
-    for (size_t i = names.count; i > 0 && !failed(e); i--) {
-        char dir[BACKUP_PATH_MAX];
-        struct backup_check check;
-        snprintf(dir, sizeof dir, "%s/%s", folder, names.list[i - 1]);
-        backup_check_read(dir, &check);
-        bool needed = check.proved && !proved;
-        proved = proved || check.proved;
-        if (names.count - i >= keep && !needed) {
-            e = backup_remove(dir, reterr);
-        }
-    }
-    free(names.list);
-    return e;
+    mem_wipe(&a->key, sizeof a->key);
 }
 
 static void taken_tell(const struct given *g, const struct taken *t)
@@ -235,7 +217,8 @@ static void taken_tell(const struct given *g, const struct taken *t)
     } else {
         printf("  cosigned  %" PRIu64 " records\n", b->cosigned_size);
     }
-    printf("prove it: concordat backup verify %s\n", b->dir);
+    printf("prove it: concordat backup verify %s%s%s\n", b->dir,
+           given_has(g, "key") ? " --key " : "", given_has(g, "key") ? given_value(g, "key") : "");
 }
 
 /* Twice what the node needs to take requests: it goes on writing. */
@@ -267,6 +250,7 @@ static int run_backup(const struct given *g)
                            .ctx = &a,
                            .rate = rate << 20,
                            .reserve = reserve_of(&a.config),
+                           .key = given_has(g, "key") ? &a.key : NULL,
                            .silent = g->json};
         err e = backup_take(&t, &taken, &a.why);
         code = failed(e) ? complain_err(e, &a.why) : EXIT_DONE;
@@ -274,7 +258,13 @@ static int run_backup(const struct given *g)
     if (code == EXIT_DONE) {
         taken_tell(g, &taken);
         backup_done(&taken.backup);
-        err e = keep > 0 ? older_remove(g->arguments[0], keep, &a.why) : err_ok();
+        size_t erased = 0;
+        err e = backups_prune(g->arguments[0], keep, &erased, &a.why);
+        if (erased > 0) {
+            (void)complain(EXIT_DONE,
+                           "older backups that were taken before an erasure, and are removed: %zu",
+                           erased);
+        }
         code = failed(e) ? complain_err(e, &a.why) : EXIT_DONE;
     }
     asked_close(&a);
@@ -295,200 +285,15 @@ const struct command BACKUP = {
     "the\n"
     "ledger holds, personal data included. With a profile the node is asked for its newest "
     "cosigned\n"
-    "head, so that the backup can be proved to its end.",
+    "head, so that the backup can be proved to its end. Backups from before an erasure are "
+    "removed\n"
+    "once one from after it is proved.",
     BACKUP_OPTIONS,
     "  concordat backup /var/backups/concordat\n"
     "  concordat backup /mnt/backup --config /etc/concordat/node.yaml --keep 14\n"
+    "  concordat backup /mnt/backup --key /etc/concordat/backup.key\n"
     "  concordat backup ./backup --data /var/lib/concordat --rate 16\n",
     run_backup};
-
-/* ---- verify ---- */
-
-static const struct option VERIFY_OPTIONS[] = {
-    {"scratch", "DIR", "where the ledger is restored to, for as long as it takes; default: TMPDIR",
-     false},
-    REPLAYING_OPTIONS,
-    {NULL, NULL, NULL, false}};
-
-/* The ledger that is meant, by option or profile, must be the backup's. */
-static err ledger_check(const struct given *g, const struct backup *b, struct errtext *reterr)
-{
-    const char *text = given_value(g, "ledger-id");
-    const char *whose = "--ledger-id";
-    uint8_t id[32];
-    struct profile profile = {0};
-    if (text != NULL) {
-        if (failed(hex_decode(bytes_text(text), id, sizeof id))) {
-            return err_fail(reterr, ERR_INVALID, "--ledger-id: 64 hexadecimal digits");
-        }
-    } else {
-        err e = profile_load(g, &profile, reterr);
-        memcpy(id, failed(e) ? b->ledger_id : profile.ledger_id, sizeof id);
-        profile_done(&profile);
-        if (failed(e) && given_has(g, "profile")) {
-            return e;
-        }
-        whose = "the profile";
-    }
-    return memcmp(id, b->ledger_id, sizeof id) == 0
-               ? err_ok()
-               : err_fail(reterr, ERR_CONFLICT,
-                          "it is a backup of another ledger, %s, than %s names", b->origin, whose);
-}
-
-/* Sizes and sums; the first file that is wrong is a finding. */
-static err files_check(struct backup *b, bool silent, struct finding *finding,
-                       struct errtext *reterr)
-{
-    struct copying c;
-    err e = err_ok();
-    copying_begin(&c, b, NULL, UINT64_MAX);
-    progress_begin(&c.progress, "MiB", (size_t)(backup_bytes(b) >> 20), silent);
-    for (size_t i = 0; i < b->file_count && !failed(e); i++) {
-        e = copying_check(&c, &b->files[i], reterr);
-    }
-    progress_end(&c.progress, (size_t)(c.moved >> 20), "");
-    copying_end(&c);
-    if (err_is(e, ERR_CORRUPT)) {
-        finding_set(finding, FINDING_SOURCE, "%s", reterr->text);
-        return err_ok();
-    }
-    return e;
-}
-
-/* Up to where the newest cosigned head reaches. */
-static err reach_find(struct replaying *r, struct backup_check *ret)
-{
-    struct buf value;
-    struct ledger_record record;
-    struct replay_result now = replay_result(r->replay);
-    uint64_t size =
-        now.cosigned_size > r->before.cosigned_size ? now.cosigned_size : r->before.cosigned_size;
-    if (size == 0) {
-        return err_fail(&r->why, ERR_NOT_FOUND,
-                        "nothing is wrong, but nothing is proved either: the backup holds no "
-                        "cosigned head. Take one with --profile, so that the node is asked for it");
-    }
-    buf_init(&value, ROW_BYTES_MAX);
-    err e = stored_record(replay_kv(r->replay), size - 1, &value, &record, &r->why);
-    if (!failed(e)) {
-        ret->proved = true;
-        ret->size = size;
-        ret->height = record.record.height;
-        ret->time_ns = record.record.time_ns;
-    }
-    buf_done(&value);
-    return e;
-}
-
-static void proved_tell(const struct replaying *r, const struct backup *b,
-                        const struct backup_check *check)
-{
-    struct ledger_head head = ledger_head(replay_ledger(r->replay));
-    char time[SHOW_TIME_SIZE];
-    show_time(check->time_ns, time);
-    if (r->given->json) {
-        show_json_line(json_pack(
-            "{s:b,s:s,s:s,s:o,s:I,s:I,s:o,s:I}", "proved", 1, "backup", b->dir, "origin", b->origin,
-            "ledger_id", show_hex(bytes_of(b->ledger_id, 32)), "height", (json_int_t)check->height,
-            "size", (json_int_t)check->size, "time", show_time_json(check->time_ns),
-            "records_after", (json_int_t)(head.position - check->size)));
-        return;
-    }
-    printf("%s: proved\n", b->dir);
-    printf("  reaches  height %" PRIu64 ", record %" PRIu64 ", %s\n", check->height,
-           check->size - 1, time);
-    if (head.position > check->size) {
-        printf("  beyond   %" PRIu64 " records that this node alone has signed\n",
-               head.position - check->size);
-    }
-}
-
-/* Replays as `audit` does: the state from genesis, compared; then the log behind it. */
-static int restore(struct replaying *r)
-{
-    int code = replaying_run(r);
-    if (code == EXIT_DONE && r->finding.kind == FINDING_NONE) {
-        err e = replaying_state(r);
-        if (err_is(e, ERR_CORRUPT)) {
-            finding_set(&r->finding, FINDING_SOURCE, "%s", r->why.text);
-        } else if (failed(e)) {
-            code = complain_err(e, &r->why);
-        }
-    }
-    return code == EXIT_DONE ? replaying_log(r) : code;
-}
-
-static int verdict(struct replaying *r, const struct backup *b)
-{
-    struct backup_check check = {.is = true, .at_ns = wall_ns()};
-    struct errtext why;
-    int code = EXIT_DONE;
-    if (r->finding.kind == FINDING_COSIGNATURE && r->policy.size > 0) {
-        replaying_tell(r); /* perhaps it is the policy of another ledger: nothing is noted */
-        return EXIT_REFUSED;
-    }
-    if (r->finding.kind != FINDING_NONE) {
-        replaying_tell(r);
-        snprintf(check.why, sizeof check.why, "%s", r->finding.text);
-        code = EXIT_REFUSED;
-    } else {
-        err e = reach_find(r, &check);
-        if (failed(e)) {
-            return complain(EXIT_REFUSED, "%s", r->why.text);
-        }
-        proved_tell(r, b, &check);
-    }
-    if (failed(backup_check_write(b->dir, &check, &why))) {
-        fprintf(stderr, "concordat: this is not noted beside the backup: %s\n", why.text);
-    }
-    return code;
-}
-
-static int run_verify(const struct given *g)
-{
-    char dir[BACKUP_PATH_MAX];
-    struct backup b = {0};
-    struct errtext why;
-    struct finding damage = {0};
-    err e = backups_newest(g->arguments[0], dir, &why);
-    e = failed(e) ? e : backup_read(dir, &b, &why);
-    e = failed(e) ? e : ledger_check(g, &b, &why);
-    e = failed(e) ? e : files_check(&b, g->json, &damage, &why);
-    if (failed(e)) {
-        backup_done(&b);
-        return complain_err(e, &why);
-    }
-    struct replaying r = {.given = g};
-    int code = EXIT_DONE;
-    if (damage.kind == FINDING_NONE) {
-        code = replaying_open(&r, g, dir);
-        code = code == EXIT_DONE ? restore(&r) : code;
-    } else {
-        r.finding = damage;
-    }
-    code = code == EXIT_DONE ? verdict(&r, &b) : code;
-    backup_done(&b);
-    return replaying_close(&r, code);
-}
-
-const struct command BACKUP_VERIFY = {
-    "backup verify",
-    "DIR",
-    1,
-    1,
-    "Restores a backup to a scratch place and proves it with a cosigned head\n\n"
-    "DIR is one backup, or the directory of them: then the newest. Every file is compared with "
-    "the\n"
-    "manifest, and the ledger is computed again from its genesis, as `concordat audit` does. The\n"
-    "backup is not touched; the result is noted beside it. Exit code 1: it is damaged, of another\n"
-    "ledger, or nothing proves it; the text says which.",
-    VERIFY_OPTIONS,
-    "  concordat backup verify /var/backups/concordat\n"
-    "  concordat backup verify /mnt/backup --scratch /var/tmp --ledger-id a5d60b33...\n"
-    "  concordat backup verify /mnt/backup --from /var/cache/proof   # next time only what is "
-    "new\n",
-    run_verify};
 
 /* ---- list ---- */
 

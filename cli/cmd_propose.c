@@ -1,4 +1,4 @@
-/* concordat propose contract, node, action: what several institutions are to decide. */
+/* concordat propose contract, node, action, and erase: what several institutions are to decide. */
 #include "cli/commands.h"
 
 #include <stdlib.h>
@@ -6,6 +6,7 @@
 
 #include "base/clock.h"
 #include "base/hex.h"
+#include "cli/erase.h"
 #include "cli/govern.h"
 #include "cli/law.h"
 #include "cli/node_change.h"
@@ -207,6 +208,43 @@ const struct command PROPOSE_NODE = {
     "  concordat propose node add ville2 --institution ville --peer 10.0.0.9:7102 \\\n"
     "      --client 10.0.0.9:7101 --certificate node.crt --head-key head.key.pub\n",
     run_node};
+
+/* ---- an erasure ---- */
+
+static const struct option ERASE_OPTIONS[] = {
+    PROPOSE_OPTIONS, SESSION_OPTIONS, {NULL, NULL, NULL, false}};
+
+static err ask_erase(struct session *s, const char **ret_action, struct buf *args)
+{
+    uint64_t position = 0;
+    TRY(erase_position(s->given, &position, &s->why));
+    rules_args_put_int(args, "position", (int64_t)position);
+    *ret_action = "erase";
+    return err_ok();
+}
+
+static int run_erase(const struct given *g)
+{
+    return run(g, ask_erase);
+}
+
+const struct command ERASE = {
+    "erase",
+    "POSITION",
+    1,
+    1,
+    "Proposes to erase the content of a request, on every node and for good\n\n"
+    "POSITION is that of any record of it, as `submit`, `outcome` and `statement` show it. Once a\n"
+    "majority of the institutions agrees (`concordat vote`), the arguments of all its events go, "
+    "and\n"
+    "how they were judged. Balances, rows and outcomes stay, and receipts hold. Everybody reads "
+    "the\n"
+    "note, and it stays: put nothing personal into it.",
+    ERASE_OPTIONS,
+    "  concordat explain 1742                  # look first: it cannot be undone\n"
+    "  concordat erase 1742 --note 'File 2026-118 of the data-protection officer'\n"
+    "  concordat erase status 1742 --out erased-1742.txt\n",
+    run_erase};
 
 /* ---- any other action ---- */
 

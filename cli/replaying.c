@@ -34,6 +34,7 @@ static err kept_open(struct replaying *r)
 {
     struct backup b;
     err e = backup_read(r->kept, &b, &r->why);
+    e = failed(e) ? e : backup_plain_check(r->kept, &r->why);
     r->kept_height = b.checkpoint;
     backup_done(&b);
     TRY(e);
@@ -143,6 +144,7 @@ static bool options_read(struct replaying *r, struct replay_options *ret)
 {
     const char *id = given_value(r->given, "ledger-id");
     *ret = (struct replay_options){.work = r->tail[0] != '\0' ? r->tail : r->work,
+                                   .kept = !r->temporary,
                                    .policy =
                                        r->log_follows ? bytes_of(NULL, 0) : buf_bytes(&r->policy),
                                    .until_size = r->until_size,

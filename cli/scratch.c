@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "storage/dir.h"
 
@@ -11,6 +12,7 @@ enum { REMOVE_TRIES = 20 }; /* the command goes on writing meanwhile, until its 
 
 static volatile bool running; /* a step that ends by itself */
 static volatile bool stopped; /* by a signal */
+static bool watched;
 static sigset_t endings;
 static char leftover[SCRATCH_PATH_SIZE]; /* the folder; empty: none */
 
@@ -41,6 +43,9 @@ static bool is_ignored(int number)
 
 void scratch_hold(void)
 {
+    if (watched) {
+        return;
+    }
     (void)sigemptyset(&endings);
     (void)sigaddset(&endings, SIGINT);
     (void)sigaddset(&endings, SIGTERM);
@@ -52,8 +57,9 @@ void scratch_hold(void)
 
 err scratch_make(const char *place, char ret[SCRATCH_PATH_SIZE], struct errtext *reterr)
 {
-    const char *tmp = place != NULL ? place : getenv("TMPDIR");
-    snprintf(ret, SCRATCH_PATH_SIZE, "%s/concordat-replay-XXXXXX",
+    const bool inner = leftover[0] != '\0' && access(leftover, F_OK) == 0;
+    const char *tmp = inner ? leftover : place != NULL ? place : getenv("TMPDIR");
+    snprintf(ret, SCRATCH_PATH_SIZE, "%.4000s/concordat-replay-XXXXXX",
              tmp == NULL || *tmp == '\0' ? "/tmp" : tmp);
     if (mkdtemp(ret) == NULL) {
         return err_fail(reterr, ERR_IO,
@@ -61,7 +67,9 @@ err scratch_make(const char *place, char ret[SCRATCH_PATH_SIZE], struct errtext 
                         "the ledger's state",
                         ret);
     }
-    snprintf(leftover, sizeof(leftover), "%s", ret);
+    if (!inner) {
+        snprintf(leftover, sizeof(leftover), "%s", ret);
+    }
     return err_ok();
 }
 
@@ -77,6 +85,10 @@ err scratch_join(char ret[SCRATCH_PATH_SIZE], const char *dir, const char *name,
 err scratch_watch(struct errtext *reterr)
 {
     pthread_t thread;
+    if (watched) {
+        return err_ok();
+    }
+    watched = true;
     if (pthread_create(&thread, NULL, wait_for_signal, NULL) != 0) {
         (void)pthread_sigmask(SIG_UNBLOCK, &endings, NULL);
         return err_fail(reterr, ERR_IO, "no thread can be started");

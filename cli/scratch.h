@@ -15,7 +15,7 @@ enum { SCRATCH_PATH_SIZE = 4096 };
  * until scratch_watch. */
 void scratch_hold(void);
 
-/* Makes the folder in `place`; NULL: in TMPDIR, else in /tmp. IO. */
+/* Makes the folder in `place`; NULL: in TMPDIR, else in /tmp. A second lies in the first. IO. */
 err scratch_make(const char *place, char ret[SCRATCH_PATH_SIZE],
                  struct errtext *reterr) ERR_MUST_USE;
 

@@ -18,6 +18,7 @@
 #include "ledger/recovery.h"
 #include "ledger/stored.h"
 #include "ledger/tree.h"
+#include "proto/block.h"
 #include "storage/dir.h"
 #include "storage/logstore.h"
 #include "storage/tree.h"
@@ -408,6 +409,7 @@ static err open_any(struct survivor *s, bool silent, struct errtext *reterr)
     if (!failed(backups_newest(s->name, backup, NULL))) {
         s->kind = SURVIVOR_BACKUP;
         snprintf(s->dir, sizeof(s->dir), "%s", backup);
+        TRY(backup_plain_check(backup, reterr));
         TRY(data_open(s, silent, reterr));
     } else if (is_there(s->dir, "log")) {
         s->kind = SURVIVOR_DATA;
@@ -462,11 +464,11 @@ static err same_block(const struct survivor *a, const struct survivor *b, uint64
 {
     struct buf one;
     struct buf other;
-    buf_init(&one, BLOCK_BYTES_MAX);
-    buf_init(&other, BLOCK_BYTES_MAX);
+    buf_init(&one, STORED_BLOCK_BYTES_MAX);
+    buf_init(&other, STORED_BLOCK_BYTES_MAX);
     err e = stored_block(a->kv, height, &one, reterr);
     e = failed(e) ? e : stored_block(b->kv, height, &other, reterr);
-    *ret = !failed(e) && bytes_equal(buf_bytes(&one), buf_bytes(&other));
+    *ret = !failed(e) && block_same(buf_bytes(&one), buf_bytes(&other));
     buf_done(&one);
     buf_done(&other);
     return e;

@@ -44,6 +44,10 @@
       "een naam gaat naar een andere instelling",                                                  \
       "ein Name gehört künftig zu einer anderen "                                                \
       "Institution")                                                                               \
+    X(DO_ERASE, "the content of a request is erased for good",                                     \
+      "le contenu d'une demande est effacé définitivement",                                        \
+      "de inhoud van een verzoek wordt voorgoed gewist",                                           \
+      "der Inhalt eines Antrags wird endgültig gelöscht")                                          \
     X(DO_KEYS_RESTORE, "an institution gets a new governance key",                                 \
       "une institution reçoit une nouvelle clé de gouvernance",                                    \
       "een instelling krijgt een nieuwe governance-sleutel",                                       \

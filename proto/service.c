@@ -469,6 +469,19 @@ static const struct shape_field FIELDS_blocks_reply[] = {
 };
 SHAPE(blocks_reply, concordat__v1__blocks_reply__descriptor);
 
+static const struct shape_field FIELDS_erasure_request[] = {
+    F_VALUE(erasure_request, position),
+    F_VALUE(erasure_request, local),
+};
+SHAPE(erasure_request, concordat__v1__erasure_request__descriptor);
+
+static const struct shape_field FIELDS_erasure_reply[] = {
+    F_INNER(erasure_reply, at, &SHAPE_at),
+    F_VALUE(erasure_reply, text),
+    F_VALUE(erasure_reply, signature),
+};
+SHAPE(erasure_reply, concordat__v1__erasure_reply__descriptor);
+
 static const struct shape_field FIELDS_heads_request[] = {
     F_VALUE(heads_request, from_size),
     F_VALUE(heads_request, local),
@@ -671,22 +684,7 @@ static const struct shape_field FIELDS_health_check_response[] = {
 };
 SHAPE(health_check_response, grpc__health__v1__health_check_response__descriptor);
 
-#define SERVICE_DEFINE(name)                                                                       \
-    err name##_decode(struct bytes wire, struct arena *a, struct name **ret,                       \
-                      struct errtext *reterr)                                                      \
-    {                                                                                              \
-        require(ret != NULL);                                                                      \
-        void *message = NULL;                                                                      \
-        TRY(shape_decode(&SHAPE_##name, wire, a, &message, reterr));                               \
-        *ret = message;                                                                            \
-        return err_ok();                                                                           \
-    }                                                                                              \
-    void name##_encode(const struct name *message, struct buf *buf)                                \
-    {                                                                                              \
-        shape_encode(&SHAPE_##name, message, buf);                                                 \
-    }
-SERVICE_MESSAGES(SERVICE_DEFINE)
-#undef SERVICE_DEFINE
+SERVICE_MESSAGES(SHAPE_CODEC)
 
 const struct shape *service_shape(unsigned index)
 {

@@ -429,6 +429,16 @@ struct blocks_reply {
     size_t block_count;
 };
 
+struct erasure_request {
+    uint64_t position;
+    bool local;
+};
+
+struct erasure_reply {
+    struct at at;
+    struct bytes text, signature;
+};
+
 struct heads_request {
     uint64_t from_size;
     bool local;
@@ -651,6 +661,8 @@ struct health_check_response {
     X(genesis_reply)                                                                               \
     X(blocks_request)                                                                              \
     X(blocks_reply)                                                                                \
+    X(erasure_request)                                                                             \
+    X(erasure_reply)                                                                               \
     X(heads_request)                                                                               \
     X(heads_reply)                                                                                 \
     X(status_request)                                                                              \

@@ -77,6 +77,22 @@ err shape_decode(const struct shape *shape, struct bytes wire, struct arena *a, 
 /* Appends the message of a struct. */
 void shape_encode(const struct shape *shape, const void *message, struct buf *buf);
 
+/* Defines NAME_decode and NAME_encode by SHAPE_NAME. */
+#define SHAPE_CODEC(name)                                                                          \
+    err name##_decode(struct bytes wire, struct arena *a, struct name **ret,                       \
+                      struct errtext *reterr)                                                      \
+    {                                                                                              \
+        require(ret != NULL);                                                                      \
+        void *message = NULL;                                                                      \
+        TRY(shape_decode(&SHAPE_##name, wire, a, &message, reterr));                               \
+        *ret = message;                                                                            \
+        return err_ok();                                                                           \
+    }                                                                                              \
+    void name##_encode(const struct name *message, struct buf *buf)                                \
+    {                                                                                              \
+        shape_encode(&SHAPE_##name, message, buf);                                                 \
+    }
+
 /* The shape of message number index of SERVICE_MESSAGES, or NULL: for tests over all of them. */
 const struct shape *service_shape(unsigned index);
 

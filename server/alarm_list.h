@@ -142,6 +142,10 @@
     X(STATE_DAMAGED, "state-damaged", CAUSE, "the scrub found damage in this node's state",        \
       "examine the disk (smartctl, dmesg); the node replaces its state by itself, from a "         \
       "checkpoint of the others and its own log")                                                  \
+    X(ERASURE_LATE, "erasure-late", CAUSE,                                                         \
+      "an hour after this node learnt of an erasure the content is still on its disk",             \
+      "bring back the nodes that do not answer, since a majority has to agree on a checkpoint; "   \
+      "make room on the disk of NODE; its log says what failed")                                   \
     X(PEER_LIES, "log-contradicted", MEMBER, "a node contradicts what is committed",               \
       "stop that node and examine its disk")
 

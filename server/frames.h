@@ -44,6 +44,7 @@ enum frame_type {
     FRAME_START = 30,       /* after DISK: u8 version, u64 number, 16 run: the sender's start */
     FRAME_COPY = 31,        /* u8 version, 16 run: the receiver's, whose disk is an old copy */
     FRAME_CHECK = 32,       /* u8 version, u8 flags: of `found check`; nodes pass over it */
+    FRAME_MARKER = 33,      /* u8 version: to the leader, for a checkpoint (checkpoint/purge.h) */
 };
 
 struct frame_forward {

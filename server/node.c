@@ -181,6 +181,9 @@ static void on_frame(void *ctx, uint64_t from, uint8_t type, struct bytes bytes)
     case FRAME_CHUNK:
         fetch_chunk(n, from, bytes);
         break;
+    case FRAME_MARKER:
+        purge_marker_asked(n);
+        break;
     case FRAME_TABLE:
         tables_heard(n, from, bytes);
         break;
@@ -249,6 +252,7 @@ static void each_second(struct loop_timer *timer)
     checkpoint_tell(n);
     checkpoint_judge(n);
     repair_second(n);
+    purge_second(n);
     layout_second(n);
     fetch_watch(n);
     alarm_expire(n);
@@ -464,6 +468,7 @@ static err open_parts(struct node *n, struct errtext *reterr)
     notify_status("starts: applies what its log has and its state had not yet");
     TRY(resume_signed(n, reterr));
     TRY(checkpoint_open(n, reterr));
+    TRY(purge_open(n, reterr));
     TRY(members_open(n, reterr));
     TRY(heads_open(n, reterr));
     TRY(credentials_open_links(n, &host, reterr));
@@ -552,6 +557,7 @@ void node_close(struct node *n)
         submit_done(n);
         host_close(n);
         checkpoint_close(n);
+        purge_close(n);
     }
     entry_unref(n->applying.entry);
     ledger_close(n->ledger);

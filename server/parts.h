@@ -15,6 +15,7 @@
 #include "server/backups.h"
 #include "server/chain.h"
 #include "server/checkpoint/checkpoint.h"
+#include "server/checkpoint/purge.h"
 #include "server/config.h"
 #include "server/frames.h"
 #include "server/gossip.h"
@@ -180,6 +181,8 @@ struct node {
         struct loop_task task;
         struct loop_timer timer;
     } repair;
+
+    struct purge purge; /* purge.c */
 
     /* layout.c */
     struct {

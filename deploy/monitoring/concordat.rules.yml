@@ -276,6 +276,13 @@ groups:
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}state-damaged: the scrub found damage in this node's state"
           remedy: "examine the disk (smartctl, dmesg); the node replaces its state by itself, from a checkpoint of the others and its own log"
+      - alert: ConcordatErasureLate
+        expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='erasure-late'}) == 1"
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}erasure-late: an hour after this node learnt of an erasure the content is still on its disk"
+          remedy: "bring back the nodes that do not answer, since a majority has to agree on a checkpoint; make room on the disk of {{ $labels.node }}; its log says what failed"
       - alert: ConcordatLogContradicted
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='log-contradicted'}) == 1"
         for: 0s

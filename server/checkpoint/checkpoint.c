@@ -115,8 +115,9 @@ static bool is_pulled(const struct node *n, const struct checkpoint *c)
             return true;
         }
     }
+    const bool erased = c->manifest->id.height < n->purge.height; /* not kept just in case */
     return c->readers > 0 ||
-           (c->pulled_ns != 0 && loop_now_ns(n->loop) - c->pulled_ns < SERVE_IDLE_NS);
+           (!erased && c->pulled_ns != 0 && loop_now_ns(n->loop) - c->pulled_ns < SERVE_IDLE_NS);
 }
 
 /* Files are kept of what Raft may offer, of what is newer (it may be agreed upon soon) and of what
@@ -299,13 +300,15 @@ static unsigned rests_at(uint64_t done, uint64_t unit)
     return left < POOL_REST ? (unsigned)left : POOL_REST;
 }
 
-void checkpoint_applied(struct node *n, uint64_t bytes_before)
+void checkpoint_applied(struct node *n, const struct ledger_result *r, uint64_t bytes_before)
 {
     uint64_t unit = unit_at(n, bytes_before);
     uint64_t after = ledger_head(n->ledger).log_bytes;
     struct checkpoints *k = &n->checkpoints;
     require(after > bytes_before);
-    if (!k->closing && after / unit > bytes_before / unit) {
+    const bool marker = purge_applied(n, r) && k->taking == TAKING_NOTHING;
+    const bool due = marker || after / unit > bytes_before / unit;
+    if (due && !k->closing && !purge_holds_checkpoints(n)) {
         start_copy(n);
     } else if (k->taking == TAKING_EXAMINE) {
         pool_pace(k->bulk, rests_at(after % unit, unit));
@@ -315,6 +318,7 @@ void checkpoint_applied(struct node *n, uint64_t bytes_before)
 void checkpoint_forget(struct node *n)
 {
     struct checkpoints *k = &n->checkpoints;
+    purge_forget(n);
     k->described = 0;
     ledger_sections_free(k->sections);
     k->sections = ledger_sections_new();
@@ -437,7 +441,8 @@ void checkpoint_heard(struct node *n, uint64_t from, struct bytes frame)
 
 /* ---- cutting the log ---- */
 
-/* How many entries up to index the tail for slow followers has. Cost: a step an entry. */
+/* How many entries up to index the tail for slow followers has: none that may hold what was
+ * erased. Cost: a step an entry. */
 static uint32_t trailing_to(const struct node *n, uint64_t index)
 {
     uint64_t bytes = 0;
@@ -445,7 +450,7 @@ static uint32_t trailing_to(const struct node *n, uint64_t index)
     struct logstore_info info;
     while (count < UINT32_MAX && !failed(logstore_peek(n->log, index - count, &info))) {
         bytes += info.size;
-        if (bytes > n->config.log_tail_bytes) {
+        if (bytes > n->config.log_tail_bytes || info.sealed) {
             break;
         }
         count++;

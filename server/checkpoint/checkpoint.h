@@ -33,6 +33,7 @@
 #include "storage/logstore.h"
 
 struct node;
+struct ledger_result;
 struct checkpoint_paths;
 
 /* One of this node's checkpoints. */
@@ -142,7 +143,7 @@ void checkpoint_drain(struct node *n);
 void checkpoint_close(struct node *n);
 
 /* A block was applied; before it the ledger's blocks had that many bytes. May pause apply. */
-void checkpoint_applied(struct node *n, uint64_t bytes_before);
+void checkpoint_applied(struct node *n, const struct ledger_result *r, uint64_t bytes_before);
 /* The state is about to be another one: the next checkpoint is read through. The workers rest. */
 void checkpoint_forget(struct node *n);
 

@@ -155,6 +155,14 @@ static void give_up(struct node *n, const char *why)
     }
 }
 
+void layout_begin_anew(struct node *n)
+{
+    if (n->config.file != NULL && is_wanted(n)) {
+        n->layout.made = false;
+        give_up(n, "something was erased");
+    }
+}
+
 /* Nothing is wanted: the state came from another node, perhaps, while one was made. */
 static void clear_rest(struct node *n)
 {
@@ -296,7 +304,7 @@ void layout_second(struct node *n)
         look_after(n);
     } else if (n->layout.made) {
         exchange_if_fit(n);
-    } else if (loop_now_ns(n->loop) >= n->layout.again_ns) {
+    } else if (loop_now_ns(n->loop) >= n->layout.again_ns && !purge_holds_checkpoints(n)) {
         begin(n);
     }
 }

@@ -26,6 +26,8 @@ err layout_prepare(struct node *n, const struct logstore_recovered *r,
 void layout_init(struct node *n);
 /* Once a second: begins, looks after the process, exchanges the state. */
 void layout_second(struct node *n);
+/* Removes what was made so far, which holds something that was erased since. */
+void layout_begin_anew(struct node *n);
 /* Ends the process. */
 void layout_done(struct node *n);
 

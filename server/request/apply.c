@@ -191,7 +191,7 @@ static void finish_block(struct node *n)
     }
     gossip_note(n, &r->head);
     entry_applied(n);
-    checkpoint_applied(n, bytes_before);
+    checkpoint_applied(n, r, bytes_before);
     submit_settle(n, r);
     reads_reached(n);
     lane_written(n);

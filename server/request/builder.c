@@ -151,7 +151,7 @@ void builder_pump(struct loop_task *task)
     struct errtext why;
     while (host_leads(n) && n->failure[0] == '\0' && n->failing[0] == '\0' &&
            !leadership_holds(n) && !ledger_outdated(n->ledger)) {
-        if (n->queue.count == 0 && !timer_due(n)) {
+        if (n->queue.count == 0 && !n->purge.marker_wanted && !timer_due(n)) {
             return;
         }
         if (n->chain.count >= BLOCKS_PROPOSED_MAX) {
@@ -172,7 +172,9 @@ void builder_pump(struct loop_task *task)
         if ((behind && n->chain.count > 0) || (!behind && decree_holds(n, stamp))) {
             return; /* Timers go first, in blocks of their own; a decree waits for all others. */
         }
-        struct inflight *first = behind ? NULL : take_for_block(n, &count);
+        const bool empty = behind || n->purge.marker_wanted;
+        n->purge.marker_wanted = false; /* who needs one asks until it has come */
+        struct inflight *first = empty ? NULL : take_for_block(n, &count);
         if (propose(n, stamp, first, count, &at) != CONSENSUS_OK) {
             queue_return(&n->queue, first);
             return; /* Role, transfer or window: each of them posts this task when it changes. */

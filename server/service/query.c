@@ -501,6 +501,7 @@ static const struct query_kind *find_kind(const char *path)
     const struct query_kind *kind = kind_in(KINDS, sizeof KINDS / sizeof *KINDS, path);
     kind = kind == NULL ? kind_in(RECEIPT_KINDS, RECEIPT_KIND_COUNT, path) : kind;
     kind = kind == NULL ? kind_in(ARCHIVE_KINDS, ARCHIVE_KIND_COUNT, path) : kind;
+    kind = kind == NULL ? kind_in(&ERASURE_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&STATEMENT_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&PROPOSALS_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&TRIAL_KIND, 1, path) : kind;

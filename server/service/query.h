@@ -82,6 +82,9 @@ extern const struct query_kind PROPOSALS_KIND, TRIAL_KIND;
 /* That of charter.c. */
 extern const struct query_kind CHARTER_KIND;
 
+/* That of erasure.c. */
+extern const struct query_kind ERASURE_KIND;
+
 /* The kinds of archive.c. */
 extern const struct query_kind ARCHIVE_KINDS[];
 extern const size_t ARCHIVE_KIND_COUNT;

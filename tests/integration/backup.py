@@ -162,6 +162,37 @@ def damaged(bench, backup):
           "refused: a profile of another ledger")
 
 
+def encrypted(bench, node, folder):
+    """Nothing can be read without the key; with it, it is a backup as any other."""
+    keys = [os.path.join(bench.folder, name) for name in ("right.key", "other.key", "short.key")]
+    for path, size in zip(keys, (32, 32, 8)):
+        with open(path, "w", encoding="utf-8") as f:
+            f.write(os.urandom(size).hex().upper() + "\n")
+        os.chmod(path, 0o600)
+    key = ("--key", keys[0])
+    plain, first, second = (take(bench, node, folder, *options) for options in ((), key, key))
+    readable = [[name for name, (data, _) in content_of(made["backup"]).items()
+                 if b"roquefort" in data] for made in (plain, second)]
+    check(len(readable[0]) > 3 and not readable[1], "with a key, no file shows a contract's name")
+    check(first["shared"] == 0 and second["written"] < second["shared"] / 10,
+          f"the second encrypted one wrote {second['written']} of {second['bytes']} bytes")
+    check(verify(bench, folder, *key)["proved"], "it is proved with its key")
+    is_refused(bench, folder, "is encrypted")
+    is_refused(bench, folder, "another key", "--key", keys[1])
+    check("64 hexadecimal" in verify(bench, folder, "--key", keys[2], code=2)["text"], "no key")
+    for command in (["audit"], ["recover", "plan"]):
+        done = bench.run(*command, folder, code=(1, 2))
+        check("backup decrypt" in done.stdout + done.stderr, f"{command[0]} says what to do")
+    for name, change in (("longer", lambda data: data + b"0"), ("cut", lambda data: data[:-1]),
+                         ("changed", lambda data: data[:-1] + bytes([data[-1] ^ 1]))):
+        copy = copy_of(second["backup"], name)
+        with open(os.path.join(copy, "genesis"), "wb") as f:
+            f.write(change(content_of(second["backup"])["genesis"][0]))
+        is_refused(bench, copy, "genesis is not the one that was saved", *key)
+    bench.run("backup", "decrypt", folder, folder + "-plain", *key)
+    bench.run("recover", "plan", folder + "-plain")
+
+
 def used(bench, backup, folder):
     """As a source of the other commands, and in the list."""
     audited = bench.json("audit", backup)
@@ -220,6 +251,7 @@ def main(bench, args):
     backup = second_is_small(bench, node, folder)
     damaged(bench, backup)
     used(bench, backup, folder)
+    encrypted(bench, node, folder + "-encrypted")
     keeps(bench, node, folder)
     leaves_node(bench, node, folder)
     told = [line for n in bench.nodes for line in bench.log(n).splitlines()

@@ -42,6 +42,7 @@ foreach name, call : {
   'decide': [files('decide.py'), []],
   'diverged': [files('diverged.py'), []],
   'ended': [files('ended.py'), []],
+  'erasure': [files('erasure.py'), []],
   'exchanged': [files('exchanged.py'), []],
   'expiry': [files('expiry.py'), []],
   'failover': [files('failover.py'), ['--times', '5']], # the machine is not ours alone

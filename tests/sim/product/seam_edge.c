@@ -160,6 +160,11 @@ err backups_newest(const char *dir, char ret[BACKUP_PATH_MAX], struct errtext *r
     return err_fail(reterr, ERR_NOT_FOUND, "%s: no backup", dir);
 }
 
+err backup_plain_check(const char *dir, struct errtext *reterr)
+{
+    return err_ok();
+}
+
 /* ---- storage/fileops.h ---- */
 
 struct fileops fileops_system(void)

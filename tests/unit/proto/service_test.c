@@ -7,7 +7,7 @@
 #include "proto/shape.h"
 #include "proto/wire.h"
 
-enum { MESSAGES = 53, PARENTS_MAX = 8 };
+enum { MESSAGES = 55, PARENTS_MAX = 8 };
 
 /* ---- shapes against descriptors ---- */
 

@@ -1,0 +1,243 @@
+#include "server/checkpoint/purge.h"
+
+#include <inttypes.h>
+#include <stddef.h>
+#include <stdlib.h>
+
+#include "base/log.h"
+#include "ledger/erasures.h"
+#include "server/checkpoint/checkpoint_work.h"
+#include "server/checkpoint/layout.h"
+#include "server/host.h"
+#include "server/parts.h"
+#include "storage/tree.h"
+
+#define PAUSE_NS_MIN (2 * NS_PER_S)   /* between two markers: the others may not have been ready */
+#define PAUSE_NS_MAX (600 * NS_PER_S) /* doubled up to this, for each costs all a checkpoint */
+#define LATE_NS (3600 * NS_PER_S)
+
+static struct node *node_of(struct pool_job *job)
+{
+    return (struct node *)((char *)job - offsetof(struct node, purge.job));
+}
+
+static void pause_longer(struct node *n)
+{
+    struct purge *p = &n->purge;
+    p->next_ns = loop_now_ns(n->loop) + p->pause_ns;
+    p->pause_ns = 2 * p->pause_ns < PAUSE_NS_MAX ? 2 * p->pause_ns : PAUSE_NS_MAX;
+}
+
+static void try_later(struct node *n)
+{
+    log_warn("what was erased is still on this disk, and is tried again: %s", n->purge.why.text);
+    n->purge.phase = PURGE_IDLE;
+    pause_longer(n);
+}
+
+/* ---- the state ---- */
+
+static void state_run(struct pool_job *job) /* worker */
+{
+    struct node *n = node_of(job);
+    n->purge.result = erasures_purge(n->kv, n->purge.state_height, &n->purge.why);
+}
+
+static void state_done(struct pool_job *job)
+{
+    struct node *n = node_of(job);
+    if (failed(n->purge.result)) {
+        try_later(n);
+        return;
+    }
+    n->purge.state_height = n->purge.height;
+    n->purge.phase = PURGE_LOG;
+}
+
+static void state_begin(struct node *n)
+{
+    struct purge *p = &n->purge;
+    p->height = ledger_erased_height(n->ledger);
+    logstore_seal(n->log);
+    layout_begin_anew(n);
+    p->job = (struct pool_job){.run = state_run, .done = state_done};
+    p->phase = failed(pool_submit(n->checkpoints.bulk, &p->job)) ? PURGE_IDLE : PURGE_STATE;
+}
+
+bool purge_holds_checkpoints(const struct node *n)
+{
+    return ledger_erased_height(n->ledger) > n->purge.state_height;
+}
+
+/* ---- the log, and checkpoints ---- */
+
+void purge_marker_asked(struct node *n)
+{
+    struct purge *p = &n->purge;
+    const bool rested = p->marker_ns == 0 || loop_now_ns(n->loop) - p->marker_ns >= PAUSE_NS_MIN;
+    if (host_leads(n) && ledger_erased_height(n->ledger) > 0 && rested &&
+        n->checkpoints.taking == TAKING_NOTHING) {
+        p->marker_wanted = true;
+        loop_post(n->loop, &n->pump_task);
+    }
+}
+
+static void marker_ask(struct node *n)
+{
+    static const uint8_t VERSION = 1;
+    const struct bytes part = bytes_of(&VERSION, sizeof VERSION);
+    const uint64_t leader = host_leader(n);
+    if (leader == n->id) {
+        purge_marker_asked(n);
+    } else if (leader != 0) {
+        err e = peer_send(n->links, leader, FRAME_MARKER, &part, 1);
+        (void)e; /* the next second asks again */
+    }
+}
+
+bool purge_applied(struct node *n, const struct ledger_result *r)
+{
+    if (r->applied_count > 0 || r->timers > 0 || ledger_erased_height(n->ledger) == 0) {
+        return false;
+    }
+    n->purge.marker_ns = loop_now_ns(n->loop);
+    if (n->purge.phase == PURGE_LOG && n->purge.marker_ns >= n->purge.next_ns) {
+        pause_longer(n);
+    }
+    return true;
+}
+
+/* Whether files of a checkpoint from before are kept, or on their way. */
+static bool has_older(const struct node *n)
+{
+    for (const struct checkpoint *c = n->checkpoints.newest; c != NULL; c = c->next) {
+        if (c->whole && c->manifest->id.height < n->purge.height) {
+            return true;
+        }
+    }
+    return n->checkpoints.fetch.phase != FETCH_IDLE;
+}
+
+/* ---- the rest ---- */
+
+/* Letting go of a checkpoint may have failed, or was cut short by a crash. */
+static err older_remove(const struct checkpoint_paths *paths, const char *name, uint64_t height,
+                        struct errtext *reterr)
+{
+    struct manifest *m = NULL;
+    const struct checkpoint_path dir = checkpoint_path(paths, "checkpoints", name);
+    err e = work_manifest(paths, dir.text, &m, reterr);
+    if (!failed(e) && m->id.height < height) {
+        e = work_drop_files(paths, m->id.index, reterr);
+    } else if (failed(e) && !err_is(e, ERR_IO)) {
+        e = tree_remove(paths->files, dir.text, reterr);
+    }
+    manifest_free(m);
+    return e;
+}
+
+static err rest_remove(const struct checkpoint_paths *paths, uint64_t height,
+                       struct errtext *reterr)
+{
+    static const char *const LEFT[] = {"staging",   "install",      "state.old",
+                                       "state.new", "state.before", "state.damaged"};
+    struct tree_names names = {0};
+    for (size_t i = 0; i < sizeof LEFT / sizeof *LEFT; i++) {
+        TRY(tree_remove(paths->files, checkpoint_path(paths, LEFT[i], NULL).text, reterr));
+    }
+    err e =
+        tree_list(paths->files, checkpoint_path(paths, "checkpoints", NULL).text, &names, reterr);
+    for (size_t i = 0; !failed(e) && i < names.count; i++) {
+        const char *name = names.list[i].text;
+        e = strcmp(name, "new") == 0 ? e : older_remove(paths, name, height, reterr);
+    }
+    tree_names_done(&names);
+    return e;
+}
+
+static void rest_run(struct pool_job *job) /* worker */
+{
+    struct node *n = node_of(job);
+    const struct checkpoint_paths paths = checkpoint_paths_of(n);
+    n->purge.result = rest_remove(&paths, n->purge.height, &n->purge.why);
+}
+
+static void rest_done(struct pool_job *job)
+{
+    struct node *n = node_of(job);
+    struct purge *p = &n->purge;
+    const struct purged_at now = {p->height, clock_wall_ns(&n->clock) / NS_PER_S};
+    if (failed(p->result) ||
+        failed(purged_add(&n->checkpoints.files, n->config.data, &p->done, now, &p->why))) {
+        try_later(n);
+        return;
+    }
+    p->phase = PURGE_IDLE;
+    p->began_ns = 0;
+    alarm_clear(n, ALARM_ERASURE_LATE, n->id);
+    log_info("nothing that was erased up to height %" PRIu64 " is on this disk", p->height);
+}
+
+/* ---- life ---- */
+
+static void log_await(struct node *n)
+{
+    struct purge *p = &n->purge;
+    if (n->checkpoints.taking != TAKING_NOTHING) {
+        return;
+    }
+    const bool cut = logstore_sealed_gone(n->log);
+    if (cut && !has_older(n)) {
+        p->job = (struct pool_job){.run = rest_run, .done = rest_done};
+        p->phase = failed(pool_submit(n->checkpoints.bulk, &p->job)) ? PURGE_LOG : PURGE_REST;
+    } else if (purge_holds_checkpoints(n) || !logstore_is_sealed(n->log)) {
+        state_begin(n); /* more was erased meanwhile, or the log was opened anew */
+    } else if (!cut && loop_now_ns(n->loop) >= p->next_ns) {
+        marker_ask(n);
+    }
+}
+
+void purge_second(struct node *n)
+{
+    struct purge *p = &n->purge;
+    const uint64_t now = loop_now_ns(n->loop);
+    if (ledger_erased_height(n->ledger) <= purged_height(&p->done) || n->draining ||
+        n->failure[0] != '\0' || n->failing[0] != '\0') {
+        return;
+    }
+    if (p->began_ns == 0) {
+        p->began_ns = p->next_ns = now;
+        p->pause_ns = PAUSE_NS_MIN;
+    } else if (now - p->began_ns > LATE_NS) {
+        alarm_raise(n, ALARM_ERASURE_LATE, n->id,
+                    "what was erased at height %" PRIu64 " is still on this node's disk",
+                    p->height);
+    }
+    if (p->phase == PURGE_IDLE && now >= p->next_ns) {
+        state_begin(n);
+    } else if (p->phase == PURGE_LOG) {
+        log_await(n);
+    }
+}
+
+void purge_forget(struct node *n)
+{
+    n->purge.phase = PURGE_IDLE;
+    n->purge.state_height = purged_height(&n->purge.done);
+}
+
+err purge_open(struct node *n, struct errtext *reterr)
+{
+    err e = purged_read(&n->checkpoints.files, n->config.data, &n->purge.done, reterr);
+    if (err_is(e, ERR_CORRUPT) || err_is(e, ERR_LIMIT)) {
+        log_warn("%s: this node confirms all erasures anew", reterr->text);
+        e = err_ok();
+    }
+    purge_forget(n);
+    return e;
+}
+
+void purge_close(struct node *n)
+{
+    free(n->purge.done.list);
+}

@@ -1,0 +1,51 @@
+/* What the ledger has erased (ledger/erasures.h) leaves this node's disk.
+ *
+ *   STATE   the log goes on in a new segment; a worker writes the tables again that held it
+ *   LOG     the leader is asked for a *marker*, a block with nothing in it. All nodes take a
+ *           checkpoint there; once it is agreed, older segments and checkpoints go
+ *   REST    a worker removes what repairs and fetches have left; data/purged says when it was done
+ *
+ * No node takes a checkpoint between an erasure and the end of STATE. So every checkpoint is free
+ * of what was erased up to its height, whoever made it. Only the end is durable: after a crash, and
+ * with another state, it all begins again. Loop thread only. */
+#ifndef SERVER_CHECKPOINT_PURGE_H
+#define SERVER_CHECKPOINT_PURGE_H
+
+#include "ledger/ledger.h"
+#include "net/pool.h"
+#include "server/checkpoint/purged.h"
+
+struct node;
+
+struct purge {
+    struct purged done;
+    enum { PURGE_IDLE, PURGE_STATE, PURGE_LOG, PURGE_REST } phase;
+    uint64_t height;       /* up to which erasures are being purged */
+    uint64_t state_height; /* up to which the open state is free of them */
+    uint64_t began_ns, next_ns, pause_ns;
+    struct pool_job job; /* of STATE and REST, with its result */
+    err result;
+    struct errtext why;
+    bool marker_wanted; /* of this node, which leads */
+    uint64_t marker_ns; /* when one was last applied */
+};
+
+/* Reads data/purged. UNSUPPORTED, IO. */
+err purge_open(struct node *n, struct errtext *reterr) ERR_MUST_USE;
+void purge_close(struct node *n);
+
+void purge_second(struct node *n);
+
+/* The state is about to be another one; the workers rest. */
+void purge_forget(struct node *n);
+
+/* Whether a copy of the state would hold what was erased. */
+bool purge_holds_checkpoints(const struct node *n);
+
+/* FRAME_MARKER: another node asks for one. */
+void purge_marker_asked(struct node *n);
+
+/* A block was applied; true: it is a marker. */
+bool purge_applied(struct node *n, const struct ledger_result *r);
+
+#endif
