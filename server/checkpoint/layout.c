@@ -160,6 +160,7 @@ void layout_begin_anew(struct node *n)
     if (n->config.file != NULL && is_wanted(n)) {
         n->layout.made = false;
         give_up(n, "something was erased");
+        n->layout.again_ns = 0; /* as soon as the state is free of it */
     }
 }
 

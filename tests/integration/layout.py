@@ -23,6 +23,8 @@ EVENTS, FILL_SECONDS, TEBIBYTE = 1000, 2, 1 << 20
 def fill(bench, records):
     """Transfers in large requests, until there are so many records."""
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
+    bench.run("submit", restart.CONTRACT, "pay", "--as", restart.PARTY, "--arg", "debtor=a",
+              "--arg", "creditor=b", "--arg", "amount=1.00 EUR")  # record 1, to be erased
     with open(bench.lab.profile, encoding="utf-8") as f:
         key = bench.lab.path(json.load(f)["parties"][restart.PARTY])
     began, size = time.time(), 0
@@ -116,6 +118,7 @@ def main(bench, args):
     bench.run("upgrade", "raise", "--draft")
     bench.wait_log(full, "until there is room to make it again")
     check(process_of(bench, full) is None, "a node without room goes on as it is")
+    bench.run("erase", "1")
     bench.kill(full, 15)
     set_room(bench, full, 0)
     bench.wait_well()
@@ -124,6 +127,8 @@ def main(bench, args):
         kill_one(bench, chance, max(2, args.records / 50000))
     wait_until(bench, lambda: all(is_done(bench, name) for name in bench.nodes))
     check(True, f"all nodes have the new layout after {time.time() - began:.0f} s")
+    bench.run("erase", "status", "1", "--wait", "3600", timeout=3700)
+    check(True, "a request of the released build was erased meanwhile")
     height, _ = bench.wait_level()
     check(height > 0, f"all nodes have the same digest at height {height}")
     bench.run("audit", bench.nodes[0], timeout=3600)

@@ -11,6 +11,7 @@
 
 #include "ledger/erasures.h"
 #include "ledger/families.h"
+#include "ledger/preview.h"
 #include "proto/block.h"
 #include "rules/rules.h"
 #include "world.h"
@@ -279,6 +280,31 @@ static void test_the_stubs_of_a_block_are_bounded(void **state)
     assert_computed_again(w);
 }
 
+/* The text in force, tried on its own month, changes no balance. */
+static void test_a_trial_counts_what_was_erased(void **state)
+{
+    struct world *w = *state;
+    struct ledger_preview *p = NULL;
+    struct ledger_preview_result result;
+    for (int i = 0; i < PREVIEW_GROUP_MIN; i++) {
+        const char *args = arena_printf(&w->arena, "{\"who\":\"p%d\"}", i);
+        assert_string_equal(erase(w, enter(w, "test.bank", "open", args)), "");
+    }
+    w->time_ns += UINT64_C(30) * 86400 * 1000000000;
+    (void)world_apply(w, NULL, 0);
+    const char *text = strstr(world_text(w, world_file(w, CONTRACTS[0])), "\n\"A bank");
+    const char *head = "rules 1\ncontract test.bank version 2 effective 2026-09-01 replaces 1";
+    const struct ledger_preview_query query = {
+        bytes_text(arena_printf(&w->arena, "%s%s", head, text)), bytes_text("2026-07")};
+    assert_ok(ledger_preview_new(w->ledger, &query, &p, &why));
+    for (bool more = true; more;) {
+        assert_ok(ledger_preview_step(p, w->ledger, &more, &why));
+    }
+    assert_ok(ledger_preview_tell(p, w->ledger, &w->arena, &result, &why));
+    assert_true(result.count == 1 && result.groups[0].quanta == 0);
+    ledger_preview_free(p);
+}
+
 /* ---- a random history, which begins at level 1 ---- */
 
 static uint64_t draw(uint64_t below)
@@ -375,6 +401,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_a_stub_needs_its_decision, up, down),
         cmocka_unit_test_setup_teardown(test_fields_of_a_newer_version_stay, up, down),
         cmocka_unit_test_setup_teardown(test_the_stubs_of_a_block_are_bounded, up, down),
+        cmocka_unit_test_setup_teardown(test_a_trial_counts_what_was_erased, up, down),
         cmocka_unit_test(test_a_random_history),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
