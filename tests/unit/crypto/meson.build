@@ -1,4 +1,4 @@
-foreach name : ['hash', 'identity', 'cert', 'merkle', 'note', 'receipt', 'secret', 'tilepath']
+foreach name : ['hash', 'hmac', 'identity', 'cert', 'merkle', 'note', 'receipt', 'secret', 'tilepath']
   test(
     'crypto_' + name,
     executable(
