@@ -91,6 +91,7 @@ enum {
     GRPC_CONNS_MAX = 4096,            /* clients at once: 55 KiB each, 220 MiB */
     GRPC_CONNS_PER_PEER_MAX = 64,     /* connections of one identity */
     GRPC_STRANGERS_PER_ADDRESS_MAX = 256, /* without a certificate; the one idle for longest goes */
+    GRPC_STRANGERS_PART = 4,          /* they share a fourth of the calls and bytes of all */
     GRPC_DOOR_CONNS = 128,            /* beyond all these: in their handshake, or hearing why not */
     GRPC_PING_STRIKES_MAX = 2,        /* gRPC A8: then GOAWAY too_many_pings */
     GRPC_WAITING_CALLS_MAX = 65536,   /* client: calls that wait for a free stream */
@@ -331,6 +332,30 @@ enum {
     KV_READ_THROUGH_FILES = 64,        /* of a state that is read from end to end */
     KV_BACKGROUND_JOBS = 3,            /* a flush, a compaction, and small tables beside them */
 };
+
+/* ---- sessions of persons, and notes of who looked ---- */
+enum {
+    SESSION_S = 900,                  /* a visit to one's file; a stolen session soon is none */
+    SESSION_MESSAGE_BYTES_MAX = 1024, /* what a stranger may send: names, a key, a signature */
+    SESSION_ARENA_MAX = 2 << 20,      /* to decode that, with UNPACK_BYTES_EXTRA */
+    SESSION_OPENS_PER_S = 1000,       /* of strangers: 40 us each, a 25th of the loop's time */
+    LOOKS_DAYS = 366,                 /* who asks once a year misses nothing */
+    LOOKS_MIB = 256,                  /* some four million notes */
+    LOOK_BYTES_MAX = 14 + 4 * 256,    /* one note, as stored; some 70 as a rule */
+    LOOKS_TRAIL_PARTIES_MAX = 4096,   /* in an hour: no clerk looks at so many */
+    LOOKS_KNOWN_MAX = 32768,          /* remembered as noted: some MiB, freed in a millisecond */
+    LOOKS_ITEM_BYTES_MAX = 256,       /* the name of an account that is remembered so */
+    LOOKS_WAITING_BYTES_MAX = 2 << 20, /* of one write: three quarters hold the longest trail */
+    LOOKS_JOBS_MAX = 16,              /* writes and questions that wait for a slow disk */
+    LOOKS_FILE_BYTES = 4 << 20,       /* read whole, and removed whole */
+    LOOKS_SCAN_BYTES = 16 << 20,      /* for one page: some 30 ms of a thread */
+    LOOKS_ARENA_MAX = 4 << 20,        /* a page of the longest notes */
+};
+#define SESSION_CHALLENGE_NS (UINT64_C(60) * 1000000000) /* to type a passphrase */
+#define LOOKS_REPEAT_NS (UINT64_C(3600) * 1000000000)    /* the same look is noted once in it */
+#define LOOKS_DAY_NS (UINT64_C(86400) * 1000000000)      /* the notes of one file span no more */
+static_assert(LOOKS_WAITING_BYTES_MAX < LOOKS_FILE_BYTES, "a write fits a file");
+static_assert(LOOKS_FILE_BYTES <= LOOKS_SCAN_BYTES, "each page gets on");
 
 /* ---- descriptors of a node ---- */
 enum {

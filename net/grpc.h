@@ -52,6 +52,7 @@ struct grpc_method {
      * on_message was called. May be NULL. The call is invalid when it returns. */
     void (*on_cancel)(struct grpc_call *call);
     void *ctx;
+    size_t request_bytes_max; /* 0, or less than the server's message_bytes_max */
 };
 
 /* Why the server refuses a call by itself: no handler has seen it, nothing was done. */
@@ -69,6 +70,7 @@ struct grpc_page {
     const char *type;  /* content-type; static */
     const char *cache; /* cache-control; static */
     struct buf body;   /* initialised, at most message_bytes_max; empty at first */
+    const struct grpc_call *call; /* that asks for it: for its headers */
 };
 
 struct grpc_server_options {
@@ -96,6 +98,7 @@ struct grpc_server_options {
     uint64_t age_ns;           /* oldest age of a connection +-10 %; 0: for ever */
     size_t conns_max;          /* clients at once; 0: GRPC_CONNS_MAX */
     size_t conns_per_peer_max; /* of one identity; 0: GRPC_CONNS_PER_PEER_MAX */
+    bool strangers_apart;      /* who has no certificate shares a GRPC_STRANGERS_PART of room */
 };
 
 struct grpc_server_stats {

@@ -51,6 +51,7 @@ static struct grpc_call *call_make(struct grpc_session *s, struct h2_stream *str
     loop_timer_init(&c->deadline, on_deadline, c);
     c->begun_ns = c->moved_ns = now_of(c);
     server->stats.calls++;
+    server->strangers_calls += s->apart;
     server->stats.calls_started++;
     h2_stream_set_user(stream, c);
     return c;
@@ -62,6 +63,7 @@ static void call_free(struct grpc_call *c)
     require(c->finished);
     require(server->stats.calls > 0);
     server->stats.calls--;
+    server->strangers_calls -= c->session->apart;
     c->session->streaming -= c->streaming;
     loop_timer_stop(server->options.loop, &c->deadline);
     struct buf body = c->in.body;
@@ -286,6 +288,7 @@ static void begin_call(struct grpc_call *c)
         return;
     }
     c->method = method;
+    c->in.size_max = method->request_bytes_max > 0 ? method->request_bytes_max : c->in.size_max;
     c->in.copy = method->kind != GRPC_BIDI;
     if (server->options.on_begin != NULL) {
         struct errtext text = {""};
@@ -299,6 +302,10 @@ static void begin_call(struct grpc_call *c)
 static void on_headers(void *ctx, struct h2_stream *stream)
 {
     struct grpc_session *s = ctx;
+    if (s->apart && s->server->strangers_calls >= GRPC_CALLS_MAX / GRPC_STRANGERS_PART) {
+        h2_stream_reset(stream, H2_REFUSED_STREAM);
+        return;
+    }
     struct grpc_call *c = call_make(s, stream);
     s->busy_ns = now_of(c);
     c->http_status = http_refusal(stream);
@@ -378,7 +385,7 @@ static bool is_get(const struct grpc_call *c)
 static void answer_get(struct grpc_call *c)
 {
     const struct grpc_server_options *o = &c->session->server->options;
-    struct grpc_page page = {.status = 404, .type = "text/plain", .cache = "no-cache"};
+    struct grpc_page page = {.status = 404, .type = "text/plain", .cache = "no-cache", .call = c};
     struct bytes path;
     char status[12], length[24];
     if (!h2_stream_header(c->stream, ":path", &path)) {
@@ -517,6 +524,11 @@ void grpc_session_open(struct grpc_session *s, const struct tls_peer *peer, cons
     require(s->h2 == NULL);
     s->peer = peer;
     s->address = address;
+    s->apart = s->server->options.strangers_apart && (peer == NULL || peer->expiry_forgiven);
+    if (s->apart) {
+        s->in.parent = &s->server->strangers_in;
+        s->out.parent = &s->server->strangers_out;
+    }
     struct h2_options o = {
         .role = H2_SERVER,
         .events = &session_events,
@@ -615,25 +627,6 @@ void grpc_session_end_calls(struct grpc_session *s, enum grpc_status status, con
 }
 
 /* ---- what handlers use; what they ask is in grpc_facts.c ---- */
-
-void grpc_call_trailer(struct grpc_call *call, const char *name, const char *value)
-{
-    require(name != NULL);
-    require(value != NULL);
-    size_t size = strlen(value);
-    if (call->finished || call->trailer_count >= GRPC_TRAILERS_MAX ||
-        size > GRPC_TRAILER_BYTES_MAX) {
-        return;
-    }
-    for (size_t i = 0; i < size; i++) {
-        if (value[i] < 0x20 || value[i] > 0x7e) {
-            return;
-        }
-    }
-    struct grpc_trailer *t = &call->trailers[call->trailer_count++];
-    t->name = name;
-    memcpy(t->value, value, size + 1);
-}
 
 size_t grpc_call_room(const struct grpc_call *call)
 {

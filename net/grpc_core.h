@@ -56,6 +56,7 @@ struct grpc_session {
     const char *turned_away; /* static: why no call is answered; NULL: they are */
     enum grpc_refusal turned_away_kind;
     size_t streaming; /* calls that may last for ever */
+    bool apart;       /* it lives on what strangers share */
     bool closing;
 };
 
@@ -68,6 +69,8 @@ struct grpc_server {
     struct grpc_call *free_calls; /* owned */
     size_t free_call_count;
     struct budget in, out;
+    struct budget strangers_in, strangers_out; /* within these */
+    size_t strangers_calls;
     uint64_t next_id;
     struct grpc_server_stats stats;
     struct listener *listeners[GRPC_LISTENERS_MAX]; /* owned */

@@ -1,4 +1,4 @@
-/* What a handler may ask about its call. */
+/* What a handler may ask about its call, and keep with it. */
 #include "net/grpc_core.h"
 
 const struct grpc_method *grpc_call_method(const struct grpc_call *call)
@@ -64,4 +64,23 @@ err grpc_call_metadata_bin(const struct grpc_call *call, const char *name, uint8
     struct bytes text;
     TRY(grpc_call_metadata(call, name, &text));
     return grpc_bin_decode(text, ret, size_max, ret_size);
+}
+
+void grpc_call_trailer(struct grpc_call *call, const char *name, const char *value)
+{
+    require(name != NULL);
+    require(value != NULL);
+    size_t size = strlen(value);
+    if (call->finished || call->trailer_count >= GRPC_TRAILERS_MAX ||
+        size > GRPC_TRAILER_BYTES_MAX) {
+        return;
+    }
+    for (size_t i = 0; i < size; i++) {
+        if (value[i] < 0x20 || value[i] > 0x7e) {
+            return;
+        }
+    }
+    struct grpc_trailer *t = &call->trailers[call->trailer_count++];
+    t->name = name;
+    memcpy(t->value, value, size + 1);
 }

@@ -229,6 +229,8 @@ err grpc_server_new(const struct grpc_server_options *options, struct grpc_serve
     server->sessions.next = server->sessions.prev = &server->sessions;
     server->in.max = GRPC_SERVER_IN_BYTES_MAX;
     server->out.max = GRPC_SERVER_OUT_BYTES_MAX;
+    server->strangers_in = (struct budget){0, server->in.max / GRPC_STRANGERS_PART, &server->in};
+    server->strangers_out = (struct budget){0, server->out.max / GRPC_STRANGERS_PART, &server->out};
     loop_timer_init(&server->sweep, on_sweep, server);
     loop_timer_init(&server->grace, on_grace, server);
     loop_task_init(&server->drained, on_drained_task, server);

@@ -350,6 +350,44 @@ static void test_a_page_without_room(void **state)
     assert_int_equal(raw_stream(w, 1)->data_bytes, 0);
 }
 
+/* A new connection that begins so many requests, announces a body for each, and sends none. */
+static struct grpc_session *stall(struct raw_world *w, const struct tls_peer *peer, uint32_t calls)
+{
+    struct grpc_session *s = grpc_session_new(w->echo.server, NULL);
+    grpc_session_open(s, peer, "");
+    buf_clear(&w->in);
+    buf_put_text(&w->in, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+    raw_frame(w, SETTINGS, 0, 0, bytes_of(NULL, 0));
+    for (uint32_t i = 0; i < calls; i++) {
+        raw_request(w, 1 + 2 * i, 0, &raw_plain);
+        raw_frame(w, DATA, 0, 1 + 2 * i, bytes_of("\0\0\x01\0\0x", 6));
+    }
+    assert_false(failed(grpc_session_in(s, buf_bytes(&w->in), NULL)));
+    return s;
+}
+
+static void test_strangers_leave_room_for_certificates(void **state)
+{
+    enum { CALLS = 64, SHARE = GRPC_CALLS_MAX / GRPC_STRANGERS_PART, CONNS = SHARE / CALLS + 2 };
+    static const struct tls_peer CLIENT = {.has_identity = true};
+    struct raw_world *w = *state;
+    struct grpc_server *server = w->echo.server;
+    struct grpc_session *strangers[CONNS];
+    server->options.strangers_apart = true;
+    for (size_t i = 0; i < CONNS; i++) {
+        strangers[i] = stall(w, NULL, CALLS);
+    }
+    assert_int_equal(server->stats.calls, SHARE);
+    assert_int_equal(server->in.used, GRPC_SERVER_IN_BYTES_MAX / GRPC_STRANGERS_PART);
+    struct grpc_session *client = stall(w, &CLIENT, CALLS);
+    assert_int_equal(client->in.used, CALLS << 16);
+    grpc_session_free(client);
+    for (size_t i = 0; i < CONNS; i++) {
+        grpc_session_free(strangers[i]);
+    }
+    assert_int_equal(server->strangers_calls, 0);
+}
+
 int main(void)
 {
 #define T(f) cmocka_unit_test_setup_teardown(f, raw_setup, raw_teardown)
@@ -362,6 +400,7 @@ int main(void)
         T(test_refusals_name_their_kind),
         T(test_streams_leave_room_for_calls),
         T(test_pages),
+        T(test_strangers_leave_room_for_certificates),
         T(test_a_page_without_room),
         T(test_over_limit_is_refused_on_the_prefix),
         T(test_graceful_end_in_two_steps),
