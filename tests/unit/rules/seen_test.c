@@ -1,5 +1,6 @@
 /* What somebody sees of a contract's data. */
 #include "helper.h"
+#include "rules/borne.h"
 #include "rules/seen.h"
 
 static const char TEXT[] =
@@ -175,9 +176,60 @@ static void a_registration_names_its_institution(void **state)
     assert_false(rules_effect_names(bytes_text("[]"), 0, bytes_text("ville")));
 }
 
+static void collect(void *ctx, struct bytes party)
+{
+    buf_put_bytes(ctx, party);
+    buf_put_text(ctx, " ");
+}
+
+/* Each text also cut off everywhere: the scan ends, and finds no more than in the whole. */
+static void test_all_parties_that_are_borne(void **state)
+{
+    static const struct {
+        size_t table; /* SIZE_MAX: effects */
+        const char *json, *parties;
+    } CASES[] = {
+        {SIZE_MAX, "[[\"transfer\",\"1\",2,\"purse\",[\"a\"],\"purse\",[\"b\"],\"1.00 EUR\"]]",
+         "a b "},
+        {SIZE_MAX, "[[\"transfer\",\"1\",2,\"fund\",[\"x\\\"],\"],\"purse\",[\"b\"],\"1.00 EUR\"]]",
+         "b "},
+        {SIZE_MAX,
+         "[[\"issue\",\"1\",2,\"purse\",[\"a\"],\"\"],[\"retire\",\"1\",2,\"purse\",[\"b\"],\"\"]]",
+         "a b "},
+        {SIZE_MAX,
+         "[[\"emit\",\"1\",2,\"purse\",[\"x\"]],[\"put\",2,\"claim\",[1],{\"by\":\"a\"}]]", "a "},
+        {SIZE_MAX, "[[\"put\",2,\"gone\",[\"x\"],{\"by\":\"x\"}],[\"del\",2,\"claim\",[1]]]", ""},
+        {SIZE_MAX, "[]", ""},
+        {0, "{\"key\":[1],\"row\":{\"note\":\"\\\"by\\\":\\\"x\\\\\",\"by\":\"a\"}}", "a "},
+        {1, "{\"key\":[1],\"row\":{\"among\":[{\"who\":\"a\",\"part\":1},{\"who\":\"b\"}]}}",
+         "a b "},
+        {1, "{\"key\":[1],\"row\":{\"among\":[]}}", ""},
+        {2, "{\"key\":[1],\"row\":{\"text\":\"x\"}}", ""},
+    };
+    const struct asker *a = *state;
+    struct buf found;
+    const struct rules_bearing to = {collect, &found, NULL};
+    buf_init(&found, 256);
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        for (size_t size = 0; size <= strlen(CASES[i].json); size++) {
+            const struct bytes json = bytes_of(CASES[i].json, size);
+            buf_clear(&found);
+            if (CASES[i].table == SIZE_MAX) {
+                rules_borne_by_effects(a->law.program, json, &to);
+            } else {
+                rules_borne_by_row(a->law.program, CASES[i].table, json, &to);
+            }
+            assert_true(bytes_has_prefix(bytes_text(CASES[i].parties), buf_bytes(&found)));
+        }
+        assert_int_equal(found.size, strlen(CASES[i].parties));
+    }
+    buf_done(&found);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(test_all_parties_that_are_borne, up, down),
         cmocka_unit_test_setup_teardown(effects_are_shown_to_whom_they_bear, up, down),
         cmocka_unit_test_setup_teardown(rows_are_shown_to_whom_they_bear, up, down),
         cmocka_unit_test_setup_teardown(accounts_are_shown_to_whom_they_bear, up, down),

@@ -1,0 +1,169 @@
+#include "rules/borne.h"
+
+#include "base/require.h"
+#include "rules/program.h"
+
+struct scan {
+    const uint8_t *at, *end;
+    const struct rules_bearing *to;
+};
+
+static bool take(struct scan *s, char c)
+{
+    const bool there = s->at < s->end && *s->at == (uint8_t)c;
+    s->at += there;
+    return there;
+}
+
+/* As it is written; empty: no text stands here. */
+static struct bytes take_text(struct scan *s)
+{
+    if (!take(s, '"')) {
+        return bytes_of(NULL, 0);
+    }
+    const uint8_t *from = s->at;
+    const uint8_t *at = from;
+    for (; at < s->end && *at != '"'; at++) {
+        if (*at == '\\' && at + 1 < s->end) {
+            at++;
+        }
+    }
+    s->at = at + (at < s->end);
+    return bytes_of(from, (size_t)(at - from));
+}
+
+/* Passes over what is left of a value, and the comma behind it. False: its list or record ends
+ * instead, and is left. */
+static bool next(struct scan *s)
+{
+    for (size_t depth = 0; s->at < s->end;) {
+        const uint8_t c = *s->at;
+        if (c == '"') {
+            (void)take_text(s);
+            continue;
+        }
+        s->at++;
+        if (c == ',' && depth == 0) {
+            return true;
+        }
+        if (c == '[' || c == '{') {
+            depth++;
+        } else if ((c == ']' || c == '}') && depth-- == 0) {
+            break;
+        }
+    }
+    return false;
+}
+
+static void scan_record(struct scan *s, const struct type *type);
+
+/* As deep as the type is, not the text. */
+static void scan_value(struct scan *s, const struct type *type)
+{
+    if (type->kind == TYPE_PARTY) {
+        const struct bytes party = take_text(s);
+        if (party.size > 0) {
+            s->to->on_party(s->to->ctx, party);
+        }
+    } else if (type->kind == TYPE_RECORD) {
+        scan_record(s, type);
+    } else if (type->kind == TYPE_LIST && type->item != NULL) {
+        for (bool more = take(s, '['); more; more = next(s)) {
+            scan_value(s, type->item);
+        }
+    }
+}
+
+static void scan_record(struct scan *s, const struct type *type)
+{
+    for (bool more = take(s, '{'); more; more = next(s)) {
+        const struct bytes name = take_text(s);
+        uint32_t i = 0;
+        while (i < type->field_count && !bytes_equal(type->fields[i].name, name)) {
+            i++;
+        }
+        if (i < type->field_count && take(s, ':')) {
+            scan_value(s, type->fields[i].type);
+        }
+    }
+}
+
+static void scan_keys(struct scan *s, const struct field *keys, uint32_t count)
+{
+    uint32_t i = 0;
+    for (bool more = take(s, '['); more; more = next(s)) {
+        if (i < count) {
+            scan_value(s, keys[i++].type);
+        }
+    }
+}
+
+static bool fields_may_bear(const struct table *t)
+{
+    for (uint32_t i = t->key_count; i < t->row->field_count; i++) {
+        const struct type *type = t->row->fields[i].type;
+        if (type->kind == TYPE_PARTY || type->kind == TYPE_RECORD || type->kind == TYPE_LIST) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void rules_borne_by_row(const struct rules_program *program, size_t table, struct bytes json,
+                        const struct rules_bearing *to)
+{
+    const struct bytes head = bytes_text("{\"key\":");
+    require(table < program->table_count);
+    const struct table *t = program->tables[table];
+    if (!bytes_has_prefix(json, head)) {
+        return;
+    }
+    struct scan s = {json.data + head.size, json.data + json.size, to};
+    scan_keys(&s, t->row->fields, t->key_count);
+    if (fields_may_bear(t) && next(&s) && take_text(&s).size > 0 && take(&s, ':')) {
+        scan_record(&s, t->row);
+    }
+}
+
+/* ["transfer",clause,line,family,[keys],family,[keys],...], with one account "issue" and "retire";
+ * ["put",line,table,[keys],{fields}], without fields "del". */
+static void scan_effect(struct scan *s, const struct rules_program *program)
+{
+    const struct bytes kind = take_text(s);
+    const bool two = bytes_equal(kind, bytes_text("transfer"));
+    const bool posts =
+        two || bytes_equal(kind, bytes_text("issue")) || bytes_equal(kind, bytes_text("retire"));
+    const bool writes =
+        bytes_equal(kind, bytes_text("put")) || bytes_equal(kind, bytes_text("del"));
+    const struct family *f = NULL;
+    const struct table *t = NULL;
+    for (size_t part = 1; next(s); part++) {
+        if (f != NULL) {
+            scan_keys(s, f->keys, f->key_count);
+            f = NULL;
+        } else if ((posts && part == 3) || (two && part == 5)) {
+            f = program_family(program, take_text(s));
+        } else if (writes && part == 2) {
+            t = program_table(program, take_text(s));
+        } else if (t != NULL && part == 3) {
+            scan_keys(s, t->row->fields, t->key_count);
+        } else if (t != NULL && part == 4 && fields_may_bear(t)) {
+            scan_record(s, t->row);
+        }
+    }
+}
+
+void rules_borne_by_effects(const struct rules_program *program, struct bytes json,
+                            const struct rules_bearing *to)
+{
+    require(program != NULL);
+    if (json.size == 0) {
+        return;
+    }
+    struct scan s = {json.data, json.data + json.size, to};
+    for (bool more = take(&s, '['); more; more = next(&s)) {
+        if (take(&s, '[')) {
+            scan_effect(&s, program);
+        }
+    }
+}

@@ -1,0 +1,17 @@
+/* The parties that rows and effects bear, found in their canonical JSON in one pass and without
+ * memory: each read with closed books asks for them. They are those that rules/seen.h asks a reader
+ * about. Text that is not canonical gives some of them, or none. The arena is not used. */
+#ifndef RULES_BORNE_H
+#define RULES_BORNE_H
+
+#include "rules/bears.h"
+
+/* Of a row of that table: {"key":["2026-07-01","c01"],"row":{"energy":"1.000 Wh"}} */
+void rules_borne_by_row(const struct rules_program *program, size_t table, struct bytes json,
+                        const struct rules_bearing *to);
+
+/* Of the postings and rows in a list of effects. */
+void rules_borne_by_effects(const struct rules_program *program, struct bytes json,
+                            const struct rules_bearing *to);
+
+#endif
