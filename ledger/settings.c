@@ -116,6 +116,7 @@ void settings_found(struct settings *s, const struct genesis *genesis)
                                [SETTING_REQUEST_BYTES_MAX] = {limits->request_bytes_max, 0},
                                [SETTING_HEAD_INTERVAL_MS] = {genesis->head_interval_ms, 0},
                                [SETTING_PUBLIC_READING] = {genesis->public_reading, 0},
+                               [SETTING_CLOSED_BOOKS] = {genesis->level >= LEVEL_2, 0},
                            }};
     for (enum proposal_kind kind = PROPOSAL_CONTRACT_DEPLOY; kind <= PROPOSAL_ERASE; kind++) {
         if (agree_of(kind) != SETTINGS_COUNT) {

@@ -47,7 +47,8 @@ struct ledger_setting {
 /* All of them, in the arena: SETTINGS_COUNT. */
 const struct ledger_setting *ledger_settings(const struct ledger *l, struct arena *a);
 
-/* Whether clients see only what concerns their institution's parties. */
+/* Whether clients see only what concerns their institution's parties: from the start in a ledger
+ * that is founded at level 2 or later, else once the institutions have decided so. */
 bool ledger_closed_books(const struct ledger *l);
 
 /* ---- for this folder ---- */

@@ -137,7 +137,8 @@ def main(bench, args):
     finally:
         watch.process.kill()
         watch.process.wait()
-    bench.run("audit", bench.nodes[0])
+    newest = "later" if os.path.exists(bench.lab.path(bench.nodes[0], "later")) else "next"
+    bench.run("audit", bench.nodes[0], profile=bench.officer(newest))
     check(True, "the audit finds nothing wrong")
 
 

@@ -105,7 +105,7 @@ def main(bench, args):
     bench.run("client", "revoke", path, "--as", "energie.officer")
     check_cut(opened, 30, "a certificate was revoked")
     keys_change(bench)
-    bench.run("audit", bench.nodes[0])
+    bench.run("audit", bench.nodes[0], profile=bench.officer())
     check(True, "the audit finds nothing wrong")
 
 

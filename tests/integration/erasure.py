@@ -180,7 +180,7 @@ def copies(case, words, kept, old):
         check("erased, hash proved" in told and "nothing is wrong" in told,
               f"the audit says 'erased, hash proved', {told.splitlines()[0]}")
     bench.run("recover", "plan", export, plain)
-    told = bench.json("audit", "ville")
+    told = bench.json("audit", "ville", profile=bench.officer())
     check(told["ok"] and len(told["erased"]) == len(words), "the audit of a node passes")
 
 

@@ -96,7 +96,7 @@ def accuse(bench, client, accuser, frames):
 def exported(bench):
     """What the ledger gives out as a whole holds by its own policy, too."""
     folder = os.path.join(bench.folder, "export")
-    bench.run("export", folder)
+    bench.run("export", folder, profile=bench.officer())
     check(bench.json("audit", folder, "--policy", os.path.join(folder, "policy"))["heads"] > 0,
           "an export and its heads hold by the policy that names the ledger")
 

@@ -122,15 +122,27 @@ class Bench:
     def nodes(self):
         return self.lab.nodes()
 
-    def run(self, *arguments, code=0, timeout=120):
+    def run(self, *arguments, code=0, timeout=120, profile=None):
         """The command with this lab's profile; its exit code must be one of code."""
-        command = [self.cli, *arguments, "--profile", self.lab.profile]
+        command = [self.cli, *arguments, "--profile", profile or self.lab.profile]
         done = subprocess.run(command, capture_output=True, text=True, timeout=timeout)
         codes = code if isinstance(code, tuple) else (code,)
         if done.returncode not in codes:
             raise AssertionError(f"{' '.join(arguments)}: exit {done.returncode}, not {codes}\n"
                                  f"{done.stdout[-3000:]}{done.stderr[-3000:]}")
         return done
+
+    def officer(self, keys="keys"):
+        """A profile of an officer of the first node, who gets its blocks with closed books, too."""
+        folder = self.lab.path(self.nodes[0], "reviewer")
+        self.run("keygen", "client", "reviewer", "--officer", "--force", "--dir", folder,
+                 "--institution-dir", self.lab.path(self.nodes[0], keys))
+        with open(self.lab.profile, encoding="utf-8") as f:
+            profile = json.load(f)
+        profile.update(cert=f"{folder}/officer.crt", key=f"{folder}/officer.key")
+        with open(self.lab.path("reviewer.json"), "w", encoding="utf-8") as f:
+            json.dump(profile, f)
+        return f.name
 
     def json(self, *arguments, **options):
         return json.loads(self.run(*arguments, "--json", **options).stdout)

@@ -95,7 +95,7 @@ def main(bench, args):
     check(True, "its clients get in nowhere")
     third = receipt(bench, "third", bench.facts()["size"] - 1)
     check("group majority 2 " in holds(bench, first, second, third), "all receipts hold")
-    bench.run("audit", bench.nodes[0])
+    bench.run("audit", bench.nodes[0], profile=bench.officer())
     check(True, "the audit finds nothing wrong")
 
 

@@ -89,7 +89,7 @@ def main(bench, _args):
     zones = [bench.status(n)[1]["zone"] for n in bench.nodes]
     check(zones == ["Europe/Berlin"] * 3, f"each node has it, one that was away as well: {zones}")
     check(balance(bench, "--node", away, "--local") == "13.50 CHF", "and counts in francs")
-    bench.run("audit", bench.nodes[0])
+    bench.run("audit", bench.nodes[0], profile=bench.officer())
     check(True, "the audit from the genesis finds nothing wrong")
 
 

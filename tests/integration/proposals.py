@@ -186,7 +186,7 @@ def main(bench, _args):
     check(states == ["executed", "expired", "withdrawn", "executed", "executed", "withdrawn"],
           f"all have ended: {states}")
     check(len(set(seen)) == 1, "every node shows the same")
-    bench.run("audit", bench.nodes[0])
+    bench.run("audit", bench.nodes[0], profile=bench.officer())
     check(True, "the audit finds nothing wrong")
 
 

@@ -369,6 +369,12 @@ static void on_message(void *ctx, struct bytes message)
     }
 }
 
+/* A ledger founded at level 2 has closed books: only an officer at home sees all records. */
+static bool is_officer(const struct client *c, enum asking asking)
+{
+    return asking == ASKING_WATCH && c->world->options.level >= 2;
+}
+
 static void check_status(struct client *c, const struct rpc_result *r)
 {
     bool broken = r->end == RPC_STATUS &&
@@ -408,7 +414,10 @@ static void on_end(void *ctx, const struct rpc_result *r)
     enum asking asking = c->asking;
     c->asking = ASKING_NOTHING;
     c->call = NULL;
-    check_status(c, r);
+    /* The institution of a node may have left, or not have joined yet as far as the node knows. */
+    if (!is_officer(c, asking) || c->at->institution == 1 || !is_reason(r, REASON_DENIED)) {
+        check_status(c, r);
+    }
     switch (asking) {
     case ASKING_NOTHING:
         break;
@@ -430,7 +439,7 @@ static void on_end(void *ctx, const struct rpc_result *r)
 
 static void ask(struct client *c, enum asking asking, const char *path, struct buf *message)
 {
-    const struct rpc_handler handler = {c, on_message, on_end, false};
+    const struct rpc_handler handler = {c, on_message, on_end, is_officer(c, asking)};
     bool patient = asking == ASKING_SUBMIT && random_of(c, 6) == 0;
     uint64_t timeout_ns = asking == ASKING_WATCH ? 3 * NS_PER_S + NS_PER_MS * random_of(c, 4000)
                           : patient              ? 40 * NS_PER_S

@@ -26,7 +26,8 @@ struct rpc_handler {
     void (*on_message)(void *ctx, struct bytes message);
     /* Once, and last; the call is gone afterwards. */
     void (*on_end)(void *ctx, const struct rpc_result *result);
-    bool officer; /* by an officer's certificate, else by a client's */
+    bool officer; /* by an officer's certificate, else by a client's; of the first institution, but
+                     an officer who watches is of the node's own */
 };
 
 /* Calls a method of the machine's node; the message is copied. The client gives up after

@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "net/http.h"
+#include "proto/methods.h"
 #include "tests/sim/product/fixture.h"
 #include "tests/sim/product/rpc.h"
 
@@ -250,10 +251,13 @@ struct grpc_call *rpc_start(struct machine *m, const char *path, struct bytes me
     };
     call->peer.has_identity = true;
     call->peer.not_after_s = UINT64_MAX;
-    call->peer.root = fixture_authority(w->fixture, 1);
+    const bool at_home = handler->officer && strcmp(path, METHOD_WATCH) == 0;
+    const uint32_t institution = at_home ? m->institution : 1;
+    call->peer.root = fixture_authority(w->fixture, institution);
     call->peer.identity.kind = handler->officer ? IDENTITY_OFFICER : IDENTITY_CLIENT;
     snprintf(call->peer.identity.origin, sizeof call->peer.identity.origin, "%s", FIXTURE_ORIGIN);
-    snprintf(call->peer.identity.institution, sizeof call->peer.identity.institution, "inst1");
+    snprintf(call->peer.identity.institution, sizeof call->peer.identity.institution, "inst%u",
+             institution);
     snprintf(call->peer.identity.name, sizeof call->peer.identity.name,
              handler->officer ? "anne" : "client");
     struct begin_event *e = mem_new(1, sizeof *e);
