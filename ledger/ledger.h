@@ -685,4 +685,7 @@ struct ledger_party {
 /* The party of that name, `ledger.X` and `ledger.X.NAME` included; false if there is none. */
 bool ledger_party_find(const struct ledger *l, struct bytes name, struct ledger_party *ret);
 
+/* The name of the party that has or had the key with this id; empty: none. */
+struct bytes ledger_key_party(const struct ledger *l, const uint8_t key_id[32]);
+
 #endif

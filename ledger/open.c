@@ -349,6 +349,13 @@ const struct ledger_node *ledger_node_find(const struct ledger *l, uint64_t id)
     return NULL;
 }
 
+struct bytes ledger_key_party(const struct ledger *l, const uint8_t key_id[32])
+{
+    const struct ledger_key *key = NULL;
+    const struct party *party = parties_find_key(&l->parties, key_id, &key);
+    return bytes_text(party == NULL ? "" : party->name);
+}
+
 bool ledger_party_find(const struct ledger *l, struct bytes name, struct ledger_party *ret)
 {
     require(l != NULL);

@@ -14,6 +14,10 @@ err ledger_query_rows_more(const struct ledger *l, const struct ledger_rows_quer
                            size_t count, struct arena *a, struct ledger_rows *rows, bool *ret_more,
                            struct errtext *reterr) ERR_MUST_USE;
 
+/* Passes over the next rows of a page that cannot hold that party, so that their json stays empty,
+ * and tells the token of the one that follows. An empty name passes over none. False: the end. */
+bool ledger_rows_seek(struct ledger_rows *rows, struct bytes party, struct bytes *ret_token);
+
 err ledger_query_statement_begin(const struct ledger *l, const struct ledger_statement_query *query,
                                  struct arena *a, struct ledger_statement *ret,
                                  struct errtext *reterr) ERR_MUST_USE;

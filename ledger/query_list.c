@@ -158,6 +158,23 @@ err ledger_query_rows_more(const struct ledger *l, const struct ledger_rows_quer
     return e;
 }
 
+static bool holds(struct bytes stored, struct bytes name)
+{
+    return stored.size > 0 && memmem(stored.data, stored.size, name.data, name.size) != NULL;
+}
+
+bool ledger_rows_seek(struct ledger_rows *rows, struct bytes party, struct bytes *ret_token)
+{
+    for (; rows->count < rows->stored_count; rows->count++) {
+        const struct bytes *stored = &rows->stored[2 * rows->count];
+        if (party.size == 0 || holds(stored[0], party) || holds(stored[1], party)) {
+            *ret_token = stored[0];
+            return true;
+        }
+    }
+    return false;
+}
+
 err ledger_query_rows(const struct ledger *l, const struct ledger_rows_query *query,
                       struct arena *a, struct ledger_rows *ret, struct errtext *reterr)
 {

@@ -52,6 +52,11 @@
     X(workers, U32, OPTIONAL, 1, 64, "", "threads that verify signatures")                         \
     X(clients_max, U32, OPTIONAL, FILES_CLIENTS_MIN, 65536, "",                                    \
       "connections of clients at once: some 55 KiB of memory and one open file each")              \
+    X(session_s, U32, OPTIONAL, 1, 86400, "", "seconds for which a person's session counts")       \
+    X(looks_days, U32, OPTIONAL, 0, 3660, "",                                                      \
+      "days for which notes of who looked at whose data are kept; 0: none are made or removed")    \
+    X(looks_mib, U32, OPTIONAL, 8, 16384, "",                                                      \
+      "MiB of disk for these notes; beyond that the oldest go before their time")                  \
     X(disk_low_mib, U32, OPTIONAL, 0, 1 << 20, "",                                                 \
       "free space under which this node, as leader, takes no business requests; 0: never")         \
     X(disk_stop_mib, U32, OPTIONAL, 0, 1 << 20, "",                                                \

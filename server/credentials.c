@@ -244,9 +244,11 @@ static err client_tls(struct node *n, const struct pair *p, struct tls_ctx **ret
         .chain = buf_bytes(&p->certificate),
         .key = buf_bytes(&p->key),
         .alpn = grpc_alpn,
-        /* Where the genesis lets anybody read the tree, the certificate is asked for and may be
-         * missing; services_admit refuses every call without one. */
-        .need = ledger_public_reading(n->ledger) ? TLS_CERT_OPTIONAL : TLS_CERT_REQUIRED,
+        /* Where anybody may read the tree, or persons open sessions, the certificate is asked for
+         * and may be missing; services_admit decides about each call. */
+        .need = ledger_public_reading(n->ledger) || ledger_level(n->ledger) >= LEVEL_2
+                    ? TLS_CERT_OPTIONAL
+                    : TLS_CERT_REQUIRED,
         .want_identity = true,
         .forgive_end = ledger_level(n->ledger) >= LEVEL_2,
     };

@@ -263,6 +263,8 @@ static void each_second(struct loop_timer *timer)
     expiry_second(n);
     submit_sweep(n);
     reads_sweep(n);
+    watch_second(n);
+    looks_second(n);
     health_wake(n);
     health_second(n);
     members_second(n);
@@ -416,6 +418,7 @@ static err open_server(struct node *n, struct errtext *reterr)
         .on_end = metrics_call_ended,
         .on_get = services_get,
         .conns_max = n->config.clients_max,
+        .strangers_apart = true,
     };
     TRY(grpc_server_new(&options, &n->grpc, reterr));
     return credentials_listen(n, reterr);
@@ -545,6 +548,7 @@ void node_close(struct node *n)
     scrub_close(n);
     heads_close(n);
     checkpoint_drain(n);
+    looks_close(n);
     grpc_server_free(n->grpc);
     metrics_port_close(n);
     peer_links_free(n->links);
@@ -566,6 +570,7 @@ void node_close(struct node *n)
     loop_free(n->loop);
     metrics_done(n);
     sights_done(&n->sights);
+    sessions_done(&n->sessions);
     free((void *)(uintptr_t)n->genesis.data);
     config_done(&n->config);
     free(n);

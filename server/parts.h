@@ -33,7 +33,9 @@
 #include "server/request/queue.h"
 #include "server/request/verify.h"
 #include "server/service/lane.h"
+#include "server/service/looks.h"
 #include "server/service/reads.h"
+#include "server/service/sessions.h"
 #include "server/service/sight.h"
 #include "storage/kv.h"
 #include "storage/logstore.h"
@@ -146,6 +148,8 @@ struct node {
     } decisions;
 
     struct sights sights;
+    struct sessions sessions;
+    struct looks looks;
 
     /* watch.c */
     struct watcher *watchers;

@@ -45,6 +45,18 @@ static const struct grpc_method METHODS[] = {
      .on_message = watch_call,
      .on_room = watch_room,
      .on_cancel = watch_cancel},
+    {.path = METHOD_CHALLENGE,
+     .kind = GRPC_UNARY,
+     .on_message = sessions_challenge_call,
+     .request_bytes_max = SESSION_MESSAGE_BYTES_MAX},
+    {.path = METHOD_OPEN,
+     .kind = GRPC_UNARY,
+     .on_message = sessions_open_call,
+     .request_bytes_max = SESSION_MESSAGE_BYTES_MAX},
+    {.path = METHOD_LOOKS,
+     .kind = GRPC_UNARY,
+     .on_message = looks_call,
+     .request_bytes_max = SESSION_MESSAGE_BYTES_MAX},
     {.path = METHOD_BALANCE,
      .kind = GRPC_UNARY,
      .on_message = query_call,
@@ -147,13 +159,24 @@ static const char *why_stranger(const struct node *n, const struct tls_peer *pee
     return why == NULL && peer->expiry_forgiven && !is_for_late(path) ? CREDENTIALS_LATE : why;
 }
 
+/* Why a page of a tree that is not public is not for this caller; NULL: it is. */
+static const char *why_no_page(const struct node *n, const struct tls_peer *peer,
+                               const struct grpc_call *call)
+{
+    struct pass pass;
+    const char *why = peer == NULL ? NULL : why_stranger(n, peer, "");
+    if (why != NULL || !sessions_find(call, &pass)) {
+        return peer == NULL ? "a client certificate is needed" : why;
+    }
+    return pass.kind == PASS_AUDITOR ? sessions_ended(n, &pass)
+                                     : "a client certificate or an auditor's session is needed";
+}
+
 void services_get(void *ctx, const struct tls_peer *peer, struct bytes path, struct grpc_page *ret)
 {
     const struct node *n = ctx;
     bool open = n->ledger == NULL || ledger_public_reading(n->ledger);
-    const char *why = open           ? NULL
-                      : peer == NULL ? "a client certificate is needed"
-                                     : why_stranger(n, peer, "");
+    const char *why = open ? NULL : why_no_page(n, peer, ret->call);
     if (why == NULL) {
         pages_get(ctx, path, ret);
         return;
@@ -195,18 +218,28 @@ enum grpc_status services_admit(struct grpc_call *call, struct errtext *reterr)
 {
     struct node *n = grpc_call_server_ctx(call);
     const struct tls_peer *peer = grpc_call_peer(call);
-    if (peer == NULL) {
-        (void)err_fail(reterr, ERR_DENIED, "a client certificate is needed for calls");
+    const struct grpc_method *method = grpc_call_method(call);
+    struct pass pass;
+    struct refusal no;
+    const bool session = sessions_find(call, &pass) && !sessions_is_door(method);
+    if (peer == NULL && !session && !sessions_is_door(method)) {
+        (void)err_fail(reterr, ERR_DENIED, "a client certificate is needed for calls%s",
+                       ledger_level(n->ledger) < LEVEL_2 ? "" : ", or a session (persons.proto)");
         refusal_mark(call, REASON_DENIED, RETRY_NEVER);
         return GRPC_UNAUTHENTICATED;
     }
-    const char *why = why_stranger(n, peer, grpc_call_method(call)->path);
-    const char *not_now = why == NULL ? why_not_now(n, grpc_call_method(call)->path) : NULL;
+    const char *why = peer == NULL ? NULL : why_stranger(n, peer, method->path);
+    const char *not_now = why == NULL ? why_not_now(n, method->path) : NULL;
     if (not_now != NULL) {
         refusal_mark(call, REASON_DRAINING, RETRY_YES);
         err e = err_fail(reterr, ERR_AGAIN, "%s", not_now);
         (void)e;
         return GRPC_UNAVAILABLE;
+    }
+    if (why == NULL && session && !sessions_admit(n, &pass, method->path, &no)) {
+        refusal_mark(call, no.reason, no.retry);
+        (void)err_fail(reterr, ERR_DENIED, "%s", no.text);
+        return (enum grpc_status)reason_grpc_status(no.reason);
     }
     if (why == NULL) {
         tell_change(call, "concordat-authorities", ledger_institutions_height(n->ledger));

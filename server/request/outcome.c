@@ -236,7 +236,9 @@ static void look(struct outcome *o, struct grpc_call *call)
     struct ledger_answer found;
     struct errtext why = {""};
     struct arena a;
-    sight_request(&o->who, q->party, &no);
+    if (!sight_ended(&o->who, &no)) {
+        sight_answer(&o->who, q->party, bytes_of(q->request_id, sizeof id.id), &no);
+    }
     if (no.reason != REASON_NONE) {
         refuse(o, &no);
         return;

@@ -188,7 +188,8 @@ static void add_waiter(struct node *n, struct inflight *r, struct waiter w)
     }
 }
 
-/* Whose share of the table it takes: the client's identity, or the node that forwards. */
+/* Whose share of the table it takes: the client's identity, or the node that forwards. Persons
+ * without a certificate have one share together. */
 static struct bytes source_of(struct node *n, struct waiter w, char room[INFLIGHT_SOURCE_NAME_MAX])
 {
     struct grpc_call *call = w.peer == 0 ? grpc_server_find(n->grpc, w.call) : NULL;
@@ -381,7 +382,8 @@ void submit_call(struct grpc_call *call, struct bytes message)
     if (failed(e)) {
         struct refusal no = refusal_of(REASON_MALFORMED, "%s", why.text);
         refusal_send(call, &no);
-    } else if (grpc_call_peer(call)->expiry_forgiven && !adds_authority(request->envelope)) {
+    } else if (grpc_call_peer(call) != NULL && grpc_call_peer(call)->expiry_forgiven &&
+               !adds_authority(request->envelope)) {
         struct refusal no = refusal_of(REASON_DENIED, "%s", CREDENTIALS_LATE);
         refusal_send(call, &no);
     } else {

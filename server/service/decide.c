@@ -8,6 +8,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "ledger/settings.h"
 #include "proto/envelope.h"
 #include "proto/service.h"
 #include "rules/explain.h"
@@ -106,11 +107,26 @@ static void answer_simulated(struct decide *d, const struct ledger_simulation *s
             events[i].effects = from->effects_json;
             events[i].trace = trace_of(from->trace_json);
             events[i].words = words_of(d, from->program, &all);
+            sight_note_trace(&d->who, LOOK_SIMULATION, contract, from->trace_json);
         } else {
             events[i].effects = sight_effects(&d->who, contract, from->effects_json, &d->arena);
         }
+        sight_note_effects(&d->who, LOOK_SIMULATION, contract, events[i].effects);
     }
     simulate_reply_encode(&r, reply);
+}
+
+/* A dry run that is rejected has no effects, and still tells of those whom it names. */
+static void note_named(const struct decide *d, const struct body *body)
+{
+    for (size_t i = 0; i < body->event_count && i < SIMULATE_EVENTS_MAX; i++) {
+        struct rules_arg arg;
+        size_t at = 0;
+        bool more = false;
+        while (!failed(rules_args_next(body->events[i].args, &at, &arg, &more)) && more) {
+            sight_note_trace(&d->who, LOOK_SIMULATION, body->events[i].contract, arg.bytes);
+        }
+    }
 }
 
 /* Whoever tries a request as another party learns what that party has. */
@@ -120,7 +136,7 @@ static void permit_simulate(struct decide *d, struct refusal *no)
     struct envelope *envelope = NULL;
     struct body body = {.event_count = 0};
     struct errtext why;
-    if (sight_all(&d->who)) {
+    if (sight_all(&d->who) && !ledger_closed_books(d->node->ledger)) {
         return;
     }
     if (q->envelope.size > 0 && !failed(envelope_decode(q->envelope, &d->arena, &envelope, &why))) {
@@ -133,6 +149,14 @@ static void permit_simulate(struct decide *d, struct refusal *no)
     }
     for (size_t i = 0; i < q->signer_count && no->reason == REASON_NONE; i++) {
         sight_request(&d->who, q->signers[i].party, no);
+    }
+    /* A dry run believes a signature unchecked. */
+    for (size_t i = 0; envelope != NULL && i < envelope->signature_count; i++) {
+        const uint8_t *key_id = envelope->signatures[i].key_id;
+        sight_request(&d->who, ledger_key_party(d->node->ledger, key_id), no);
+    }
+    if (no->reason == REASON_NONE) {
+        note_named(d, &body);
     }
 }
 
@@ -222,8 +246,16 @@ static void answer_explained(struct decide *d, const struct ledger_explanation *
         .effects = x->record.effects_json,
         .trace = trace_of(x->trace_json),
         .recomputed = x->recomputed,
-        .words = words_of(d, x->program, &all),
     };
+    const struct bytes contract = x->record.record.contract;
+    if (d->who.pass.kind == PASS_NONE || sight_trace(&d->who, contract, x->record.outcome.action)) {
+        r.words = words_of(d, x->program, &all);
+        sight_note_trace(&d->who, LOOK_EXPLANATION, contract, x->trace_json);
+    } else { /* A person has signed it, but the trace tells what others have. */
+        r.trace = bytes_of(NULL, 0);
+        r.effects = sight_effects(&d->who, contract, r.effects, &d->arena);
+    }
+    sight_note_effects(&d->who, LOOK_EXPLANATION, contract, r.effects);
     explain_reply_encode(&r, reply);
 }
 
@@ -270,7 +302,9 @@ static void answer(struct decide *d, struct grpc_call *call)
     struct errtext why = {""};
     struct refusal no = {.reason = REASON_NONE};
     buf_init(&reply, GRPC_MESSAGE_BYTES_MAX);
-    err e = d->simulate != NULL ? run_simulate(d, &reply, &no) : run_explain(d, &reply, &no, &why);
+    err e = sight_ended(&d->who, &no) ? err_ok()
+            : d->simulate != NULL     ? run_simulate(d, &reply, &no)
+                                      : run_explain(d, &reply, &no, &why);
     if (failed(e)) {
         refusal_send_broken(call, &why);
     } else if (no.reason != REASON_NONE) {
@@ -384,10 +418,10 @@ static err check_explain(struct decide *d, struct bytes message, bool *ret_local
     return take_language(d, q->language.size == 0 ? bytes_text("en") : q->language, reterr);
 }
 
-static void refuse_busy(struct grpc_call *call)
+static void refuse_busy(struct grpc_call *call, size_t count)
 {
     struct refusal no =
-        refusal_of(REASON_BUSY, "%d dry runs and explanations wait already", DECISIONS_MAX);
+        refusal_of(REASON_BUSY, "%zu dry runs and explanations wait already", count);
     refusal_send(call, &no);
 }
 
@@ -396,8 +430,9 @@ void decide_call(struct grpc_call *call, struct bytes message)
     struct node *n = grpc_call_server_ctx(call);
     struct errtext why;
     bool local = false;
-    if (n->decisions.count == DECISIONS_MAX) {
-        refuse_busy(call);
+    const size_t part = grpc_call_peer(call) == NULL ? GRPC_STRANGERS_PART : 1;
+    if (n->decisions.count >= DECISIONS_MAX / part) {
+        refuse_busy(call, n->decisions.count);
         return;
     }
     n->decisions.count++;

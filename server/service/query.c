@@ -16,7 +16,7 @@
 #include "server/service/query.h"
 
 enum {
-    PIECE_ITEMS = 16, /* rows or postings: some 0.1 ms */
+    PIECE_ITEMS = 16, /* postings: some 0.1 ms */
     TURNS_MAX = 8,    /* long queries that are read in turns: each holds what it has read so far */
 };
 
@@ -76,7 +76,6 @@ static void *reply_room(struct arena *a, size_t count, size_t size, struct refus
 }
 
 QUERY_DECODE(balance_request)
-QUERY_DECODE(rows_request)
 QUERY_DECODE(statement_request)
 QUERY_DECODE(list_contracts_request)
 QUERY_DECODE(get_contract_request)
@@ -104,76 +103,7 @@ static void permit_balance(const struct sight *who, void *request, struct refusa
 {
     const struct balance_request *q = request;
     const struct ledger_place place = {q->account.contract, q->account.place};
-    sight_account(who, &place, no);
-}
-
-/* ---- rows ---- */
-
-struct rows_reading {
-    const struct sight *who; /* NULL: it sees all rows */
-    const struct rows_request *q;
-    struct ledger_rows_query query;
-    struct ledger_rows rows;
-    struct at at; /* the state that the page shows */
-    bool begun;
-};
-
-static err decode_rows(struct bytes wire, struct arena *a, void **ret, bool *ret_local,
-                       struct errtext *reterr)
-{
-    void *request;
-    TRY(decode_rows_request(wire, a, &request, ret_local, reterr));
-    struct rows_reading *r = arena_new(a, 1, sizeof *r);
-    r->q = request;
-    r->query = (struct ledger_rows_query){
-        .place = {r->q->contract, r->q->place},
-        .token = r->q->page_token,
-        .limit = r->q->page_size,
-    };
-    *ret = r;
-    return err_ok();
-}
-
-static void permit_rows(const struct sight *who, void *request, struct refusal *no)
-{
-    struct rows_reading *r = request;
-    bool whole = false;
-    sight_table(who, &r->query.place, &whole, no);
-    r->who = whole ? NULL : who;
-}
-
-static err piece_rows(struct node *n, void *request, struct arena *a, bool *ret_more,
-                      struct errtext *reterr)
-{
-    struct rows_reading *r = request;
-    if (r->begun) {
-        return ledger_query_rows_more(n->ledger, &r->query, PIECE_ITEMS, a, &r->rows, ret_more,
-                                      reterr);
-    }
-    r->begun = *ret_more = true;
-    query_at(n, &r->at);
-    return ledger_query_rows_begin(n->ledger, &r->query, a, &r->rows, reterr);
-}
-
-static err serve_rows(struct node *n, const void *request, struct arena *a, struct buf *reply,
-                      struct refusal *no, struct errtext *reterr)
-{
-    const struct rows_reading *read = request;
-    const struct ledger_rows *rows = &read->rows;
-    (void)n;
-    (void)reterr;
-    struct rows_reply r = {.at = read->at, .next_page_token = rows->token};
-    r.rows = reply_room(a, rows->count, sizeof *r.rows, no);
-    if (r.rows == NULL) {
-        return err_ok();
-    }
-    for (size_t i = 0; i < rows->count; i++) {
-        if (read->who == NULL || sight_row(read->who, &read->query.place, rows->json[i])) {
-            r.rows[r.row_count++] = (struct row){rows->json[i]};
-        }
-    }
-    rows_reply_encode(&r, reply);
-    return err_ok();
+    sight_account(who, &place, LOOK_BALANCE, no);
 }
 
 /* ---- statements ---- */
@@ -206,7 +136,7 @@ static err decode_statement(struct bytes wire, struct arena *a, void **ret, bool
 static void permit_statement(const struct sight *who, void *request, struct refusal *no)
 {
     const struct statement_reading *r = request;
-    sight_account(who, &r->query.place, no);
+    sight_account(who, &r->query.place, LOOK_STATEMENT, no);
 }
 
 static err piece_statement(struct node *n, void *request, struct arena *a, bool *ret_more,
@@ -457,11 +387,6 @@ static const struct query_kind KINDS[] = {
      .decode = decode_balance_request,
      .permit = permit_balance,
      .serve = serve_balance},
-    {.path = METHOD_ROWS,
-     .decode = decode_rows,
-     .permit = permit_rows,
-     .serve = serve_rows,
-     .piece = piece_rows},
     {.path = METHOD_STATEMENT,
      .decode = decode_statement,
      .permit = permit_statement,
@@ -499,6 +424,7 @@ static const struct query_kind *kind_in(const struct query_kind *kinds, size_t c
 static const struct query_kind *find_kind(const char *path)
 {
     const struct query_kind *kind = kind_in(KINDS, sizeof KINDS / sizeof *KINDS, path);
+    kind = kind == NULL ? kind_in(&ROWS_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(RECEIPT_KINDS, RECEIPT_KIND_COUNT, path) : kind;
     kind = kind == NULL ? kind_in(ARCHIVE_KINDS, ARCHIVE_KIND_COUNT, path) : kind;
     kind = kind == NULL ? kind_in(&ERASURE_KIND, 1, path) : kind;
@@ -634,7 +560,9 @@ static void read_ready(struct read_wait *w, const struct refusal *refusal)
     struct grpc_call *call = grpc_server_find(q->node->grpc, q->ref);
     struct refusal no = {.reason = REASON_NONE};
     if (refusal == NULL) {
-        q->kind->permit(&q->who, q->request, &no);
+        if (!sight_ended(&q->who, &no)) {
+            q->kind->permit(&q->who, q->request, &no);
+        }
         refusal = no.reason == REASON_NONE ? NULL : &no;
     }
     if (call != NULL && refusal == NULL && q->kind->piece != NULL) {

@@ -69,14 +69,14 @@ static void permit_get_receipt(const struct sight *who, void *request, struct re
     struct errtext why;
     struct arena a;
     if (q->party.size > 0 || sight_all(who)) {
-        sight_request(who, q->party, no);
+        sight_answer(who, q->party, q->request_id, no);
         return;
     }
     arena_init(&a, LEDGER_QUERY_ARENA_MAX);
     if (!failed(ledger_query_records(who->node->ledger, &query, &a, &found, &why)) &&
         found.count == 1 && !sight_record(who, &found.records[0], &a, NULL)) {
         *no = refusal_of(REASON_OTHERS_DATA, "record %llu concerns no party of %s",
-                         (unsigned long long)q->position, who->institution);
+                         (unsigned long long)q->position, sight_name(who));
     }
     arena_done(&a);
 }

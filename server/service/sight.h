@@ -4,6 +4,10 @@
  *   closed books   a client sees what concerns a party that is registered under its institution, by
  *                  the newest text of the contract (rules/sight.h); an officer sees everything at
  *                  the node of its own institution, which has it on its disk
+ *   a session      with either: a person sees what concerns that one party, an auditor what the
+ *                  institutions have granted it (sessions.h)
+ *
+ * What is shown of a party is noted for it (looks.h), unless the books are open to the caller.
  *
  * Names of contracts, positions, counts and times are no secret. Loop thread only. */
 #ifndef SERVER_SIGHT_H
@@ -14,27 +18,39 @@
 #include "net/grpc.h"
 #include "rules/seen.h"
 #include "server/refusal.h"
+#include "server/service/pass.h"
+#include "server/service/trails.h"
 
 struct node;
+struct row;
+struct watch_entry;
 
 /* One caller. */
 struct sight {
     struct node *node;
-    char institution[NAME_BYTES_MAX + 1];
+    char institution[NAME_BYTES_MAX + 1], name[NAME_BYTES_MAX + 1]; /* "" in a session */
     bool officer;
+    struct pass pass; /* PASS_NONE: it is known by its certificate */
 };
 
 struct sight sight_of(struct grpc_call *call);
 
+/* Its institution, or the party of its session. */
+const char *sight_name(const struct sight *s);
+
+/* Whether its session has ended since the call was admitted; then *ret says so. */
+bool sight_ended(const struct sight *s, struct refusal *ret);
+
 /* Everything: the books are open, or it is an officer at home. */
 bool sight_all(const struct sight *s);
 
-/* Whether a party is registered under the caller's institution. */
+/* Whether a party is registered under the caller's institution, or is the person who calls. */
 bool sight_owns(const struct sight *s, struct bytes party);
 
 /* Refuses the balance and the postings of an account of others. What does not exist is left to the
- * query to say. */
-void sight_account(const struct sight *s, const struct ledger_place *place, struct refusal *no);
+ * query to say. What is not refused is noted. */
+void sight_account(const struct sight *s, const struct ledger_place *place, enum look_kind kind,
+                   struct refusal *no);
 
 /* Refuses a table of which the caller sees no row; *ret_whole: it sees them all. */
 void sight_table(const struct sight *s, const struct ledger_place *place, bool *ret_whole,
@@ -63,8 +79,26 @@ bool sight_record(const struct sight *s, const struct ledger_record *r, struct a
 /* Refuses what parties of others have asked for. */
 void sight_request(const struct sight *s, struct bytes on_behalf, struct refusal *no);
 
-/* Whether it may have whole blocks: all that anybody has signed, with the salts that hide it. */
+/* The same for the answer to a request, unless all contracts in it were granted; notes it. */
+void sight_answer(const struct sight *s, struct bytes on_behalf, struct bytes request_id,
+                  struct refusal *no);
+
+/* Whether it may have whole blocks: all that anybody has signed, with the salts that hide it. A yes
+ * is noted. */
 bool sight_blocks(const struct sight *s);
+
+/* ---- notes of what was shown, for each party that it bears ---- */
+
+void sight_note_rows(const struct sight *s, const struct ledger_place *place,
+                     const struct row *rows, size_t count);
+void sight_note_entries(const struct sight *s, enum look_kind kind,
+                        const struct watch_entry *entries, size_t count);
+void sight_note_effects(const struct sight *s, enum look_kind kind, struct bytes contract,
+                        struct bytes effects);
+
+/* A trace or an argument has no types: each word counts that is the name of a registered party. */
+void sight_note_trace(const struct sight *s, enum look_kind kind, struct bytes contract,
+                      struct bytes trace);
 
 /* ---- what the contracts' texts say, kept for the next call ---- */
 

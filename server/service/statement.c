@@ -48,7 +48,7 @@ static void permit_proving(const struct sight *who, void *request, struct refusa
 {
     const struct proving *p = request;
     const struct ledger_place place = {p->q->account.contract, p->q->account.place};
-    sight_account(who, &place, no);
+    sight_account(who, &place, LOOK_STATEMENT, no);
 }
 
 static bool token_read(struct bytes token, struct proving *ret)

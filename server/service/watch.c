@@ -67,12 +67,20 @@ static void fill_entry(const struct ledger_record *r, struct watch_entry *ret)
 static void take_seen(const struct watcher *w, const struct ledger_records *found, uint64_t end,
                       struct arena *a, struct watch_reply *reply)
 {
+    const bool all = sight_all(&w->who);
+    bool whole = all; /* decided once for a run of the same event */
     reply->entries = arena_new(a, found->count, sizeof *reply->entries);
     for (size_t i = 0; i < found->count && found->records[i].record.position < end; i++) {
         struct watch_entry *entry = &reply->entries[reply->entry_count];
-        fill_entry(&found->records[i], entry);
-        reply->entry_count += sight_record(&w->who, &found->records[i], a, &entry->effects);
+        const struct ledger_record *r = &found->records[i];
+        fill_entry(r, entry);
+        if (!all && (i == 0 || !bytes_equal(r->record.contract, r[-1].record.contract) ||
+                     !bytes_equal(r->outcome.action, r[-1].outcome.action))) {
+            whole = sight_decision(&w->who, r->record.contract, r->outcome.action);
+        }
+        reply->entry_count += whole || sight_record(&w->who, r, a, &entry->effects);
     }
+    sight_note_entries(&w->who, LOOK_RECORDS, reply->entries, reply->entry_count);
 }
 
 /* The reply, with as many of its entries as fit one message; false: not even one does. */
@@ -205,6 +213,11 @@ static bool send_some(struct node *n, struct watcher *w, struct grpc_call *call)
 static bool advance(struct node *n, struct watcher *w, struct grpc_call *call)
 {
     const struct grpc_call_ref ref = w->ref;
+    struct refusal no;
+    if (sight_ended(&w->who, &no)) {
+        (void)end_refused(w, call, no);
+        return true;
+    }
     while (grpc_call_room(call) > 0 && send_some(n, w, call)) {
         if (lane_over(n)) {
             return false;
@@ -320,4 +333,15 @@ void watch_cancel(struct grpc_call *call)
 void watch_wake(struct node *n)
 {
     loop_post(n->loop, &n->watch_task);
+}
+
+void watch_second(struct node *n)
+{
+    const struct watcher *w = n->watchers;
+    while (w != NULL && w->who.pass.kind == PASS_NONE) {
+        w = w->next;
+    }
+    if (w != NULL) {
+        watch_wake(n);
+    }
 }

@@ -13,4 +13,7 @@ void watch_cancel(struct grpc_call *call);
 /* New records: watchers that wait go on. */
 void watch_wake(struct node *n);
 
+/* Watches end with their sessions, also while nothing is recorded. */
+void watch_second(struct node *n);
+
 #endif

@@ -23,12 +23,13 @@ except (ImportError, SystemExit) as skip:
 
 PAY, CARE = "transfer.roquefort", "care.office"
 ROLES = ("ville/client", "ville/officer", "energie/client", "energie/officer", "social/client")
-SERVICES = ("archive", "contracts", "ledger", "operator", "proposals", "query")
+SERVICES = ("archive", "contracts", "ledger", "operator", "persons", "proposals", "query")
 OPEN = ("Archive/Erasure",
         "Archive/Genesis", "Archive/Heads", "Contracts/List", "Contracts/Get", "Contracts/Measures",
         "Ledger/Submit", "Ledger/GetConsistency", "Ledger/GetPolicy", "Operator/Status",
         "Operator/Nodes", "Operator/Institutions", "Operator/Charter", "Operator/Transfer",
-        "Proposals/List", "Proposals/Trial")
+        "Proposals/List", "Proposals/Trial",
+        "Persons/Challenge", "Persons/Open", "Persons/Looks")  # persons.py has these
 
 
 class Schema:
@@ -185,12 +186,16 @@ def grant(bench, askers, rows):
 def main(bench, _args):
     """All calls by all roles."""
     bench.up(3)
-    rows = table(*fill(bench))
+    check("books      open" in bench.run("status").stdout, "at level 1 the books are open")
+    bench.run("upgrade", "raise", "--draft")
+    check("books      open" in bench.run("status").stdout, "and stay so when the level is raised")
+    paid, noted = fill(bench)
+    rows = table(paid, noted)
     schema = Schema(bench.folder)
     without = set(schema.calls) - set(OPEN) - {row[0] for row in rows} - {"Contracts/Simulate"}
     check(not without, f"each call has its rule {' '.join(sorted(without))}".strip())
-    bench.run("receipt", "get", "--position", "1", "--out", os.path.join(bench.folder, "r"),
-              "--deadline", "30")
+    bench.run("receipt", "get", noted["party"], noted["request_id"], "--node", "ville",
+              "--out", os.path.join(bench.folder, "r"), "--deadline", "30")
     agree(bench, 1, "setting_change", name="closed_books", value="true")
     check("books      closed" in bench.run("status").stdout, "`status` says that they are")
     askers = [Asker(bench, schema, role) for role in ROLES]
@@ -202,4 +207,4 @@ def main(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=2)
+    harness.main(main)

@@ -1,6 +1,6 @@
 foreach name : [
   'alarms', 'astray', 'chain', 'config', 'disk', 'expiry', 'exposition', 'files', 'heads_plan', 'identity', 'inflight', 'manifest',
-  'notify', 'pace',
+  'looks_store', 'notify', 'pace', 'pass', 'trails',
   'plan', 'queue', 'services', 'starts', 'tables',
 ]
   test(

@@ -1,0 +1,75 @@
+#include "proto/persons.h"
+
+#include "base/hex.h"
+#include "base/require.h"
+#include "crypto/sha256.h"
+#include "proto/shape.h"
+
+#include "concordat/v1/persons.pb-c.h"
+
+#define SHAPE(name)                                                                                \
+    static const struct shape SHAPE_##name = {&concordat__v1__##name##__descriptor, FIELDS_##name, \
+                                              sizeof(FIELDS_##name) / sizeof(FIELDS_##name[0]),    \
+                                              sizeof(struct name)}
+
+static const struct shape_field FIELDS_challenge_reply[] = {
+    F_VALUE(challenge_reply, challenge),
+};
+SHAPE(challenge_reply);
+
+static const struct shape_field FIELDS_open_request[] = {
+    F_VALUE(open_request, challenge),  F_VALUE(open_request, node),
+    F_VALUE(open_request, party),      F_VALUE(open_request, auditor),
+    F_EXACT(open_request, public_key), F_EXACT(open_request, signature),
+};
+SHAPE(open_request);
+
+static const struct shape_field FIELDS_open_reply[] = {
+    F_VALUE(open_reply, session),
+    F_VALUE(open_reply, lasts_ms),
+};
+SHAPE(open_reply);
+
+static const struct shape_field FIELDS_looks_request[] = {
+    F_VALUE(looks_request, page_token),
+};
+SHAPE(looks_request);
+
+static const struct shape_field FIELDS_look[] = {
+    F_VALUE(look, time_ns),  F_VALUE(look, reader),    F_VALUE(look, kind),
+    F_VALUE(look, contract), F_VALUE(look, everybody),
+};
+SHAPE(look);
+
+static const struct shape_field FIELDS_looks_reply[] = {
+    F_LIST(looks_reply, looks, look_count, &SHAPE_look),
+    F_VALUE(looks_reply, next_page_token),
+    F_VALUE(looks_reply, kept_days),
+    F_VALUE(looks_reply, since_ns),
+    F_VALUE(looks_reply, open_books),
+};
+SHAPE(looks_reply);
+
+PERSONS_MESSAGES(SHAPE_CODEC)
+
+void open_request_text(const struct open_request *q, const uint8_t ledger_id[32], struct buf *ret)
+{
+    char id[2 * 32 + 1];
+    hex_encode(bytes_of(ledger_id, 32), id);
+    buf_printf(ret, "concordat/session/v1\n%s\n", id);
+    buf_put_bytes(ret, q->node);
+    buf_put_text(ret, "\n");
+    buf_put_bytes(ret, q->party);
+    buf_put_text(ret, q->auditor ? "\nauditor\n" : "\nperson\n");
+    buf_put_bytes(ret, q->challenge);
+    buf_put_text(ret, "\n");
+}
+
+void open_request_node(struct bytes spki, char ret[SESSION_NODE_KEY_SIZE])
+{
+    static const char PREFIX[] = "key:";
+    uint8_t hash[SHA256_SIZE];
+    sha256(spki.data, spki.size, hash);
+    memcpy(ret, PREFIX, sizeof PREFIX);
+    hex_encode(bytes_of(hash, sizeof hash), ret + sizeof PREFIX - 1);
+}

@@ -1,0 +1,70 @@
+/* The messages of concordat/v1/persons.proto, as proto/service.h has the others, and the text that
+ * a party signs to open a session. Pure; any thread. */
+#ifndef PROTO_PERSONS_H
+#define PROTO_PERSONS_H
+
+#include "base/arena.h"
+#include "base/buf.h"
+#include "base/err.h"
+#include "base/limits.h"
+#include "proto/methods.h"
+
+#define SESSION_METADATA "concordat-session"
+
+enum { SESSION_NODE_KEY_SIZE = 4 + 64 + 1 }; /* "key:", a hash in hex, NUL */
+
+struct challenge_reply {
+    struct bytes challenge;
+};
+
+struct open_request {
+    struct bytes challenge, node, party;
+    bool auditor;
+    uint8_t public_key[32], signature[64];
+};
+
+struct open_reply {
+    struct bytes session;
+    uint64_t lasts_ms;
+};
+
+struct looks_request {
+    struct bytes page_token;
+};
+
+struct look {
+    uint64_t time_ns;
+    struct bytes reader, kind, contract;
+    bool everybody;
+};
+
+struct looks_reply {
+    struct look *looks;
+    size_t look_count;
+    struct bytes next_page_token;
+    uint32_t kept_days;
+    uint64_t since_ns;
+    bool open_books;
+};
+
+#define PERSONS_MESSAGES(X)                                                                        \
+    X(challenge_reply)                                                                             \
+    X(open_request)                                                                                \
+    X(open_reply)                                                                                  \
+    X(looks_request)                                                                               \
+    X(looks_reply)
+
+#define PERSONS_DECLARE(name)                                                                      \
+    err name##_decode(struct bytes wire, struct arena *a, struct name **ret,                       \
+                      struct errtext *reterr) ERR_MUST_USE;                                        \
+    void name##_encode(const struct name *message, struct buf *buf);
+PERSONS_MESSAGES(PERSONS_DECLARE)
+#undef PERSONS_DECLARE
+
+/* Appends what the request's signature is over. */
+void open_request_text(const struct open_request *q, const uint8_t ledger_id[32], struct buf *ret);
+
+/* Names a node by the public key of its certificate (DER SubjectPublicKeyInfo). */
+void open_request_node(struct bytes spki, char ret[SESSION_NODE_KEY_SIZE]);
+
+#endif

@@ -1,0 +1,246 @@
+#include "server/service/looks.h"
+
+#include <stdlib.h>
+
+#include "base/log.h"
+#include "base/mem.h"
+#include "crypto/random.h"
+#include "ledger/level.h"
+#include "ledger/settings.h"
+#include "server/parts.h"
+
+static void begin(struct node *n)
+{
+    struct looks *l = &n->looks;
+    if (l->begun) {
+        return;
+    }
+    const uint64_t seed[2] = {random_u64(), random_u64()};
+    trails_init(&l->trails, n->clock, seed);
+    l->store = (struct looks_store){.files = fileops_system(),
+                                    .data = n->config.data,
+                                    .kept_ns = n->config.looks_days * LOOKS_DAY_NS,
+                                    .bytes_max = (uint64_t)n->config.looks_mib << 20};
+    l->forget_ns = loop_now_ns(n->loop) + LOOKS_REPEAT_NS;
+    l->begun = true;
+}
+
+static void tell_failure(struct looks *l, const struct errtext *why)
+{
+    if (!l->failing) {
+        log_error("notes of who looked are not kept as they should be; check the disk: %s",
+                  why->text);
+    }
+    l->failing = true;
+}
+
+/* False: the caller still owns the job. */
+static bool submit(struct node *n, struct pool_job *job, size_t jobs_max)
+{
+    struct looks *l = &n->looks;
+    struct errtext why;
+    if (l->pool == NULL && failed(pool_new(n->loop, 1, LOOKS_JOBS_MAX, &l->pool, &why))) {
+        tell_failure(l, &why);
+        return false;
+    }
+    return pool_busy(l->pool) < jobs_max && !failed(pool_submit(l->pool, job));
+}
+
+/* ---- writing ---- */
+
+struct writing {
+    struct pool_job job; /* first */
+    struct looks *looks;
+    struct buf notes; /* owned; empty: old files are removed, no more */
+    uint64_t now_ns;
+    err written, trimmed;
+    struct errtext why;
+};
+
+static void write_run(struct pool_job *job)
+{
+    struct writing *w = (struct writing *)job;
+    struct looks_store *s = &w->looks->store;
+    const uint64_t file = s->file;
+    if (w->notes.size > 0) {
+        w->written = looks_store_append(s, buf_bytes(&w->notes), &w->why);
+    }
+    if (w->notes.size == 0 || s->file != file) {
+        w->trimmed = looks_store_trim(s, w->now_ns, &w->why);
+    }
+}
+
+static void write_done(struct pool_job *job)
+{
+    struct writing *w = (struct writing *)job;
+    struct looks *l = w->looks;
+    l->trails.lost = l->trails.lost || failed(w->written);
+    if (failed(w->written) || failed(w->trimmed)) {
+        tell_failure(l, &w->why);
+    } else if (w->notes.size > 0) {
+        l->failing = false;
+    }
+    buf_done(&w->notes);
+    free(w);
+}
+
+/* True: the job owns the notes. */
+static bool write_start(struct node *n, struct buf notes)
+{
+    struct writing *w = mem_new(1, sizeof *w);
+    *w = (struct writing){.job = {.run = write_run, .done = write_done},
+                          .looks = &n->looks,
+                          .notes = notes,
+                          .now_ns = clock_wall_ns(&n->clock)};
+    if (!submit(n, &w->job, LOOKS_JOBS_MAX)) {
+        free(w);
+        return false;
+    }
+    return true;
+}
+
+static void flush(struct node *n)
+{
+    struct trails *t = &n->looks.trails;
+    if (t->lost && t->notes.size + LOOK_BYTES_MAX <= LOOKS_WAITING_BYTES_MAX) {
+        const struct look lost = {.time_ns = clock_wall_ns(&n->clock),
+                                  .kind = bytes_text(LOOK_LOST)};
+        looks_store_note(bytes_text(""), &lost, &t->notes);
+        trails_forget(t); /* They take for noted what is not. */
+        t->lost = false;
+    }
+    if (t->notes.size > 0 && write_start(n, t->notes)) {
+        buf_init(&t->notes, LOOKS_WAITING_BYTES_MAX);
+    }
+}
+
+struct trail *looks_trail(struct node *n, const struct trail_name *name)
+{
+    if (n->config.looks_days == 0) {
+        return NULL;
+    }
+    begin(n);
+    if (n->looks.trails.notes.size > LOOKS_WAITING_BYTES_MAX / 4) {
+        flush(n);
+    }
+    return trails_find(&n->looks.trails, name);
+}
+
+void looks_second(struct node *n)
+{
+    struct looks *l = &n->looks;
+    const uint64_t now_ns = loop_now_ns(n->loop);
+    if (n->config.looks_days == 0 || ledger_level(n->ledger) < LEVEL_2) {
+        return;
+    }
+    begin(n);
+    flush(n);
+    if (now_ns >= l->forget_ns) {
+        trails_forget(&l->trails);
+        l->forget_ns = now_ns + LOOKS_REPEAT_NS;
+    }
+    if (now_ns >= l->trim_ns && write_start(n, (struct buf){.size = 0})) {
+        l->trim_ns = now_ns + LOOKS_REPEAT_NS;
+    }
+}
+
+void looks_close(struct node *n)
+{
+    struct looks *l = &n->looks;
+    if (l->pool != NULL) {
+        pool_drain(l->pool);
+    }
+    flush(n);
+    pool_free(l->pool);
+    trails_done(&l->trails);
+    *l = (struct looks){.begun = false};
+}
+
+/* ---- Persons.Looks ---- */
+
+struct asking {
+    struct pool_job job; /* first */
+    struct node *node;
+    struct grpc_call_ref ref;
+    struct arena arena; /* of query and reply */
+    struct looks_query query;
+    struct looks_reply reply;
+    bool open_books;
+    err e;
+    struct errtext why;
+};
+
+static void ask_run(struct pool_job *job)
+{
+    struct asking *a = (struct asking *)job;
+    a->e = looks_store_read(&a->node->looks.store, &a->query, &a->arena, &a->reply, &a->why);
+}
+
+static void ask_answer(struct asking *a, struct grpc_call *call)
+{
+    struct buf reply;
+    if (err_is(a->e, ERR_IO)) {
+        refusal_send_broken(call, &a->why);
+        return;
+    }
+    if (failed(a->e)) {
+        const struct refusal no = refusal_of(
+            err_is(a->e, ERR_AGAIN) ? REASON_BUSY : REASON_BAD_REQUEST, "%s", a->why.text);
+        refusal_send(call, &no);
+        return;
+    }
+    a->reply.kept_days = a->node->config.looks_days;
+    a->reply.open_books = a->open_books;
+    buf_init(&reply, GRPC_MESSAGE_BYTES_MAX);
+    looks_reply_encode(&a->reply, &reply);
+    grpc_call_reply(call, buf_bytes(&reply));
+    buf_done(&reply);
+}
+
+static void ask_done(struct pool_job *job)
+{
+    struct asking *a = (struct asking *)job;
+    struct grpc_call *call = grpc_server_find(a->node->grpc, a->ref);
+    if (call != NULL) {
+        ask_answer(a, call);
+    }
+    arena_done(&a->arena);
+    free(a);
+}
+
+/* Half of the thread's queue is kept for writing. */
+static err ask_start(struct asking *a, const struct pass *who, struct bytes message)
+{
+    struct node *n = a->node;
+    struct looks_request *q = NULL;
+    TRY(looks_request_decode(message, &a->arena, &q, &a->why));
+    a->query = (struct looks_query){arena_copy(&a->arena, bytes_text(who->party)), q->page_token,
+                                    clock_wall_ns(&n->clock)};
+    begin(n);
+    flush(n);
+    return submit(n, &a->job, LOOKS_JOBS_MAX / 2)
+               ? err_ok()
+               : err_fail(&a->why, ERR_AGAIN, "too many ask who looked at once; try later");
+}
+
+void looks_call(struct grpc_call *call, struct bytes message)
+{
+    const struct sight who = sight_of(call);
+    struct refusal no = refusal_of(REASON_DENIED, "who looked is told to the person alone: use a "
+                                                  "person's profile (`concordat party profile`)");
+    if (who.pass.kind != PASS_PERSON || sight_ended(&who, &no)) {
+        refusal_send(call, &no);
+        return;
+    }
+    struct asking *a = mem_new(1, sizeof *a);
+    *a = (struct asking){.job = {.run = ask_run, .done = ask_done},
+                         .node = who.node,
+                         .ref = grpc_call_ref_of(call),
+                         .open_books = !ledger_closed_books(who.node->ledger)};
+    arena_init(&a->arena, LOOKS_ARENA_MAX);
+    const err e = ask_start(a, &who.pass, message);
+    if (failed(e)) {
+        a->e = e;
+        ask_done(&a->job);
+    }
+}

@@ -1,0 +1,39 @@
+/* Who looked at whose data through this node, and Persons.Looks, which tells the person.
+ *
+ *   sight.c shows data --> trails.h: is it new? --> once a second, a thread --> looks_store.h
+ *
+ * No read waits for its note: a crash loses those of the last second, and what a disk does not
+ * take is told as lost. From level 2 of the ledger on. Loop thread only. */
+#ifndef SERVER_LOOKS_H
+#define SERVER_LOOKS_H
+
+#include "net/grpc.h"
+#include "net/pool.h"
+#include "server/service/looks_store.h"
+#include "server/service/trails.h"
+
+struct node;
+
+struct looks {
+    bool begun;
+    struct trails trails;
+    struct pool *pool;        /* owned; one thread, so jobs keep their order; NULL: none yet */
+    struct looks_store store; /* that thread's */
+    uint64_t forget_ns;       /* loop time at which the trails' hour is over */
+    uint64_t trim_ns;         /* ... and at which old files are looked for */
+    bool failing;             /* the log has said so */
+};
+
+/* As trails_find; NULL also when this node makes no notes. */
+struct trail *looks_trail(struct node *n, const struct trail_name *name);
+
+/* Has new notes written, and old ones removed. */
+void looks_second(struct node *n);
+
+/* Writes what waits, and frees. Before the gRPC server is freed. */
+void looks_close(struct node *n);
+
+/* Persons.Looks. */
+void looks_call(struct grpc_call *call, struct bytes message);
+
+#endif

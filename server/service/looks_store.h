@@ -1,0 +1,47 @@
+/* Notes of who looked at whose data, on disk: files in data/looks that only grow, and go whole.
+ *
+ *   name   20 decimal digits: Unix time in ns of its first note
+ *   file   "concordat/looks/v1\n", notes
+ *   note   u16 size | u32 CRC-32C of the next size bytes | u64 time | party | reader | kind |
+ *          contract; each text is a u8 size and its bytes; an empty party is everybody
+ *
+ * A new file begins at each start, after a failed write, after a day, and at LOOKS_FILE_BYTES:
+ * nothing is ever written behind a torn note. One thread at a time, which waits for the disk. */
+#ifndef SERVER_LOOKS_STORE_H
+#define SERVER_LOOKS_STORE_H
+
+#include "proto/persons.h"
+#include "storage/fileops.h"
+
+#define LOOK_LOST "lost" /* a kind: notes are missing */
+
+/* The caller sets the first four, and zeroes the rest. Nothing is owned or kept open. */
+struct looks_store {
+    struct fileops files;
+    const char *data; /* the node's directory */
+    uint64_t kept_ns, bytes_max;
+    uint64_t file, size; /* the one that is written; size 0: none */
+};
+
+/* Appends a note about a party, as it is stored. Each text has at most 255 bytes. Any thread. */
+void looks_store_note(struct bytes party, const struct look *look, struct buf *ret);
+
+/* Writes one or more such notes, at most LOOKS_WAITING_BYTES_MAX, durably. IO. */
+err looks_store_append(struct looks_store *s, struct bytes notes,
+                       struct errtext *reterr) ERR_MUST_USE;
+
+/* Removes the files whose time is over, and the oldest ones beyond bytes_max. IO. */
+err looks_store_trim(struct looks_store *s, uint64_t now_ns, struct errtext *reterr) ERR_MUST_USE;
+
+struct looks_query {
+    struct bytes party, token;
+    uint64_t now_ns;
+};
+
+/* A page of the notes about that party and about everybody, in an arena of LOOKS_ARENA_MAX: sets
+ * looks, token and since_ns. What cannot be read of a file is told as LOOK_LOST. INVALID: the
+ * token; IO. */
+err looks_store_read(const struct looks_store *s, const struct looks_query *q, struct arena *a,
+                     struct looks_reply *ret, struct errtext *reterr) ERR_MUST_USE;
+
+#endif

@@ -1,0 +1,43 @@
+#include "server/service/pass.h"
+
+#include "base/buf.h"
+#include "base/cursor.h"
+#include "base/hex.h"
+#include "base/require.h"
+
+void pass_print(const struct pass *p, const struct hmac *key, char ret[PASS_TEXT_SIZE])
+{
+    uint8_t code[SHA256_SIZE];
+    struct buf b;
+    require(p->kind != PASS_NONE);
+    buf_init(&b, PASS_BYTES_MAX);
+    buf_put_u8(&b, (uint8_t)p->kind);
+    buf_put_u64(&b, p->since_ns);
+    buf_put_u32(&b, p->key);
+    buf_put_text(&b, p->party);
+    hmac_make(key, buf_bytes(&b), code);
+    buf_put(&b, code, sizeof code);
+    require(!b.overflow);
+    base64_encode(buf_bytes(&b), ret);
+    buf_done(&b);
+}
+
+bool pass_parse(struct bytes text, const struct hmac *key, struct pass *ret)
+{
+    uint8_t raw[PASS_TEXT_SIZE];
+    size_t size = 0;
+    if (text.size >= PASS_TEXT_SIZE || failed(base64_decode(text, raw, &size)) ||
+        size < PASS_BYTES_MAX - NAME_BYTES_MAX || size > PASS_BYTES_MAX) {
+        return false;
+    }
+    const struct bytes said = bytes_of(raw, size - SHA256_SIZE);
+    if (!hmac_check(key, said, raw + said.size)) {
+        return false;
+    }
+    struct cursor c = cursor_of(said);
+    *ret = (struct pass){.kind = (enum pass_kind)cursor_u8(&c)};
+    ret->since_ns = cursor_u64(&c);
+    ret->key = cursor_u32(&c);
+    cursor_copy(&c, ret->party, cursor_left(&c));
+    return true;
+}

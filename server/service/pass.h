@@ -1,0 +1,33 @@
+/* Challenges and sessions as texts that a node hands out and knows again, so that it remembers
+ * none. The key is made anew at each start: no other node takes them, and no later start.
+ *
+ *   base64 of: u8 kind | u64 time | u32 key | party | 32 HMAC-SHA-256 of all before it
+ *
+ * Pure; any thread. */
+#ifndef SERVER_PASS_H
+#define SERVER_PASS_H
+
+#include "base/limits.h"
+#include "crypto/hmac.h"
+
+enum pass_kind { PASS_NONE, PASS_CHALLENGE, PASS_PERSON, PASS_AUDITOR };
+
+enum {
+    PASS_BYTES_MAX = 1 + 8 + 4 + NAME_BYTES_MAX + SHA256_SIZE,
+    PASS_TEXT_SIZE = (PASS_BYTES_MAX + 2) / 3 * 4 + 1,
+};
+
+struct pass {
+    enum pass_kind kind;
+    uint32_t key;                   /* index among the party's keys, which only grow */
+    uint64_t since_ns;              /* loop time of the challenge */
+    char party[NAME_BYTES_MAX + 1]; /* "" in a challenge */
+};
+
+/* Its text, with a NUL. */
+void pass_print(const struct pass *p, const struct hmac *key, char ret[PASS_TEXT_SIZE]);
+
+/* False, and nothing is written: pass_print did not make it with this key. */
+bool pass_parse(struct bytes text, const struct hmac *key, struct pass *ret);
+
+#endif

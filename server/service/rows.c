@@ -1,0 +1,146 @@
+/* Query.Rows. A token is the key of the next row, and a page that is not the last says that there
+ * is one. So for a caller who sees only some rows the table is sifted until the next row that it
+ * sees: neither tokens nor the number of pages tell of the others. */
+#include "ledger/pages.h"
+#include "server/parts.h"
+#include "server/service/query.h"
+
+enum {
+    PIECE_ROWS = 16,  /* put into words: some 0.1 ms */
+    SIEVE_ROWS = 256, /* taken from the state at once: as long */
+};
+
+struct rows_reading {
+    const struct sight *who;
+    struct ledger_rows_query query;
+    struct ledger_rows rows; /* the page, or what is being sifted */
+    struct rows_reply reply;
+    bool begun, whole;
+    struct arena sieve; /* of what is being sifted */
+    struct buf from;    /* its first key */
+    size_t limit, bytes;
+};
+
+QUERY_DECODE(rows_request)
+
+static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_local,
+                  struct errtext *reterr)
+{
+    void *request;
+    TRY(decode_rows_request(wire, a, &request, ret_local, reterr));
+    const struct rows_request *q = request;
+    struct rows_reading *r = arena_new(a, 1, sizeof *r);
+    r->query = (struct ledger_rows_query){{q->contract, q->place}, q->page_token, q->page_size};
+    *ret = r;
+    return err_ok();
+}
+
+static void permit(const struct sight *who, void *request, struct refusal *no)
+{
+    struct rows_reading *r = request;
+    r->who = who;
+    sight_table(who, &r->query.place, &r->whole, no);
+}
+
+static err sieve_fill(struct node *n, struct rows_reading *r, struct bytes from,
+                      struct errtext *reterr)
+{
+    buf_clear(&r->from);
+    buf_put_bytes(&r->from, from);
+    arena_reset(&r->sieve);
+    r->query.token = buf_bytes(&r->from);
+    return ledger_query_rows_begin(n->ledger, &r->query, &r->sieve, &r->rows, reterr);
+}
+
+static err sieve_begin(struct node *n, struct rows_reading *r, struct arena *a,
+                       struct errtext *reterr)
+{
+    const uint32_t asked = r->query.limit;
+    r->limit = asked == 0 || asked > LEDGER_PAGE_MAX ? LEDGER_PAGE_MAX : asked;
+    r->reply.rows = arena_new(a, r->limit, sizeof *r->reply.rows);
+    r->query.limit = SIEVE_ROWS;
+    arena_init(&r->sieve, LEDGER_QUERY_ARENA_MAX);
+    buf_init(&r->from, (size_t)QUERY_BYTES_MAX + ROW_BYTES_MAX);
+    return sieve_fill(n, r, r->query.token, reterr);
+}
+
+static err sift(struct node *n, struct rows_reading *r, struct arena *a, bool *ret_more,
+                struct errtext *reterr)
+{
+    const struct bytes name = bytes_text(r->who->pass.party); /* of a person: in all her rows */
+    struct bytes key;
+    bool left;
+    for (size_t i = 0; i < PIECE_ROWS; i++) {
+        if (!ledger_rows_seek(&r->rows, name, &key)) {
+            *ret_more = r->rows.token.size > 0;
+            return *ret_more ? sieve_fill(n, r, r->rows.token, reterr) : err_ok();
+        }
+        const size_t at = r->rows.count;
+        TRY(ledger_query_rows_more(n->ledger, &r->query, 1, &r->sieve, &r->rows, &left, reterr));
+        if (r->rows.count == at || !sight_row(r->who, &r->query.place, r->rows.json[at])) {
+            continue;
+        }
+        if (r->reply.row_count == r->limit || r->bytes >= RECORDS_ANSWER_BYTES_MAX) {
+            r->reply.next_page_token = key;
+            *ret_more = false;
+            break;
+        }
+        r->reply.rows[r->reply.row_count++].json = arena_copy(a, r->rows.json[at]);
+        r->bytes += r->rows.json[at].size;
+    }
+    return err_ok();
+}
+
+static err piece(struct node *n, void *request, struct arena *a, bool *ret_more,
+                 struct errtext *reterr)
+{
+    struct rows_reading *r = request;
+    *ret_more = true;
+    if (r->begun) {
+        return r->whole ? ledger_query_rows_more(n->ledger, &r->query, PIECE_ROWS, a, &r->rows,
+                                                 ret_more, reterr)
+                        : sift(n, r, a, ret_more, reterr);
+    }
+    r->begun = true;
+    query_at(n, &r->reply.at);
+    return r->whole ? ledger_query_rows_begin(n->ledger, &r->query, a, &r->rows, reterr)
+                    : sieve_begin(n, r, a, reterr);
+}
+
+static err serve(struct node *n, const void *request, struct arena *a, struct buf *reply,
+                 struct refusal *no, struct errtext *reterr)
+{
+    const struct rows_reading *read = request;
+    struct rows_reply r = read->reply;
+    (void)n;
+    (void)reterr;
+    if (read->whole) {
+        r.next_page_token = read->rows.token;
+        r.rows = arena_try(a, read->rows.count + 1, sizeof *r.rows);
+        for (; r.rows != NULL && r.row_count < read->rows.count; r.row_count++) {
+            r.rows[r.row_count].json = read->rows.json[r.row_count];
+        }
+    }
+    if (r.rows == NULL) {
+        *no = refusal_of(REASON_TOO_LARGE, "the rows are too large; ask for a smaller page");
+        return err_ok();
+    }
+    sight_note_rows(read->who, &read->query.place, r.rows, r.row_count);
+    rows_reply_encode(&r, reply);
+    return err_ok();
+}
+
+static void done(struct node *n, void *request)
+{
+    struct rows_reading *r = request;
+    (void)n;
+    arena_done(&r->sieve);
+    buf_done(&r->from);
+}
+
+const struct query_kind ROWS_KIND = {.path = METHOD_ROWS,
+                                     .decode = decode,
+                                     .permit = permit,
+                                     .serve = serve,
+                                     .piece = piece,
+                                     .done = done};

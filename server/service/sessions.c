@@ -1,0 +1,288 @@
+#include "server/service/sessions.h"
+
+#include <stdio.h>
+
+#include "base/mem.h"
+#include "base/name.h"
+#include "crypto/random.h"
+#include "crypto/secret.h"
+#include "crypto/sign.h"
+#include "ledger/grants.h"
+#include "ledger/level.h"
+#include "proto/persons.h"
+#include "server/parts.h"
+
+/* A method without a row is for holders of certificates alone. */
+static const struct {
+    const char *path;
+    bool person, auditor;
+} OPENS[] = {
+    {METHOD_BALANCE, true, true},
+    {METHOD_STATEMENT, true, true},
+    {METHOD_ROWS, true, true},
+    {METHOD_PROVE_STATEMENT, true, true},
+    {METHOD_WATCH, true, true},
+    {METHOD_EXPLAIN, true, true},
+    {METHOD_GET_OUTCOME, true, true},
+    {METHOD_GET_RECEIPT, true, true},
+    {METHOD_SUBMIT, true, false},
+    {METHOD_SIMULATE, true, false},
+    {METHOD_LOOKS, true, false},
+    {METHOD_TRIAL_BALANCE, false, true},
+    {METHOD_BLOCKS, false, true},
+    {METHOD_GET_POLICY, true, true},
+    {METHOD_GET_CONSISTENCY, true, true},
+    {METHOD_GENESIS, true, true},
+    {METHOD_HEADS, true, true},
+    {METHOD_ERASURE, true, true},
+    {METHOD_LIST_CONTRACTS, true, true},
+    {METHOD_GET_CONTRACT, true, true},
+    {METHOD_MEASURES, true, true},
+    {METHOD_LIST_PROPOSALS, true, true},
+    {METHOD_STATUS, true, true},
+    {METHOD_NODES, true, true},
+    {METHOD_INSTITUTIONS, true, true},
+    {METHOD_CHARTER, true, true},
+    {METHOD_HEALTH_CHECK, true, true},
+};
+
+void sessions_done(struct sessions *s)
+{
+    secret_free(s->key, sizeof *s->key);
+    s->key = NULL;
+}
+
+static const struct hmac *own_key(struct sessions *s)
+{
+    if (s->key == NULL) {
+        uint8_t seed[SHA256_SIZE];
+        random_bytes(seed, sizeof seed);
+        s->key = secret_new(sizeof *s->key);
+        hmac_init(s->key, bytes_of(seed, sizeof seed));
+        mem_wipe(seed, sizeof seed);
+    }
+    return s->key;
+}
+
+/* ---- a session that is shown ---- */
+
+bool sessions_find(const struct grpc_call *call, struct pass *ret)
+{
+    struct bytes text;
+    if (failed(grpc_call_metadata(call, SESSION_METADATA, &text))) {
+        return false;
+    }
+    struct node *n = grpc_call_server_ctx(call);
+    if (!pass_parse(text, own_key(&n->sessions), ret) || ret->kind == PASS_CHALLENGE) {
+        *ret = (struct pass){.kind = PASS_PERSON};
+    }
+    return true;
+}
+
+static bool is_appointed(const struct node *n, struct bytes party)
+{
+    size_t count = 0;
+    const struct ledger_grant *grants = ledger_grants(n->ledger, &count);
+    for (size_t i = 0; i < count; i++) {
+        if (bytes_equal(grants[i].party, party) &&
+            ledger_grant_counts(n->ledger, &grants[i], clock_wall_ns(&n->clock))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Counted from the challenge, so that the same signature shown again gains no time. */
+static uint64_t end_ns(const struct node *n, const struct pass *p)
+{
+    return p->since_ns + (uint64_t)n->config.session_s * NS_PER_S;
+}
+
+const char *sessions_ended(const struct node *n, const struct pass *p)
+{
+    struct ledger_party party;
+    if (!ledger_party_find(n->ledger, bytes_text(p->party), &party) || p->key >= party.key_count) {
+        return "this node has not opened that session since it started; open another one";
+    }
+    if (party.keys[p->key].revoked_height != 0) {
+        return "the key that opened the session was revoked; open one with another key";
+    }
+    if (loop_now_ns(n->loop) >= end_ns(n, p)) {
+        return "the session's time is over; open another one";
+    }
+    return p->kind == PASS_AUDITOR && !is_appointed(n, party.name)
+               ? "the party's last grant has ended; the institutions vote on another (sight_grant)"
+               : NULL;
+}
+
+bool sessions_admit(const struct node *n, const struct pass *p, const char *path,
+                    struct refusal *ret)
+{
+    const bool auditor = p->kind == PASS_AUDITOR;
+    const char *ended = sessions_ended(n, p);
+    if (ended != NULL) {
+        *ret = refusal_of(REASON_SESSION_ENDED, "%s", ended);
+        return false;
+    }
+    for (size_t i = 0; i < sizeof OPENS / sizeof *OPENS; i++) {
+        if ((auditor ? OPENS[i].auditor : OPENS[i].person) && strcmp(OPENS[i].path, path) == 0) {
+            return true;
+        }
+    }
+    *ret = refusal_of(REASON_DENIED, "the session of %s does not open %s; ask your institution",
+                      auditor ? "an auditor" : "a person", path);
+    return false;
+}
+
+/* ---- opening ---- */
+
+bool sessions_is_door(const struct grpc_method *method)
+{
+    return method->on_message == sessions_challenge_call ||
+           method->on_message == sessions_open_call;
+}
+
+void sessions_challenge_call(struct grpc_call *call, struct bytes message)
+{
+    struct node *n = grpc_call_server_ctx(call);
+    const struct pass challenge = {.kind = PASS_CHALLENGE, .since_ns = loop_now_ns(n->loop)};
+    char text[PASS_TEXT_SIZE];
+    struct buf reply;
+    (void)message; /* It has no fields. */
+    if (ledger_level(n->ledger) < LEVEL_2) {
+        const struct refusal no =
+            refusal_of(REASON_DENIED, "sessions need a ledger at level 2 (`concordat upgrade "
+                                      "raise`); until then use a client's certificate");
+        refusal_send(call, &no);
+        return;
+    }
+    pass_print(&challenge, own_key(&n->sessions), text);
+    buf_init(&reply, SESSION_MESSAGE_BYTES_MAX);
+    challenge_reply_encode(&(struct challenge_reply){bytes_text(text)}, &reply);
+    grpc_call_reply(call, buf_bytes(&reply));
+    buf_done(&reply);
+}
+
+static bool names_key(struct bytes name, struct bytes spki)
+{
+    char text[SESSION_NODE_KEY_SIZE];
+    open_request_node(spki, text);
+    return spki.size > 0 && bytes_equal(name, bytes_text(text));
+}
+
+static bool names_this_node(const struct node *n, struct bytes name)
+{
+    const struct ledger_node *row = node_row(n, n->id);
+    char own[2 * NAME_BYTES_MAX + 2];
+    snprintf(own, sizeof own, "%s/%s", n->config.institution, n->config.node);
+    return bytes_equal(name, bytes_text(own)) ||
+           (row != NULL &&
+            (names_key(name, row->transport_key) || names_key(name, row->transport_key_next)));
+}
+
+static bool is_signed(const struct node *n, const struct open_request *q)
+{
+    struct buf text;
+    buf_init(&text, SESSION_MESSAGE_BYTES_MAX);
+    open_request_text(q, ledger_id(n->ledger), &text);
+    const bool holds = !text.overflow && sign_check(q->public_key, buf_bytes(&text), q->signature);
+    buf_done(&text);
+    return holds;
+}
+
+/* A name that nobody has and a name with other keys get the same answer. */
+static struct refusal take_party(const struct node *n, const struct open_request *q, struct pass *p)
+{
+    struct ledger_party party = {.key_count = 0};
+    const bool known = name_party_valid(q->party) && !name_party_reserved(q->party) &&
+                       ledger_party_find(n->ledger, q->party, &party);
+    uint32_t i = 0;
+    while (i < party.key_count &&
+           memcmp(party.keys[i].public_key, q->public_key, SIGN_PUBLIC_SIZE) != 0) {
+        i++;
+    }
+    if (!known || i == party.key_count) {
+        return refusal_of(REASON_UNKNOWN_KEY, "no person or office of that name has this key; an "
+                                              "officer registers it (`concordat party add`)");
+    }
+    if (party.keys[i].revoked_height != 0) {
+        return refusal_of(
+            REASON_KEY_REVOKED,
+            "this key was revoked; an officer registers another one (`concordat key add`)");
+    }
+    if (q->auditor && !is_appointed(n, q->party)) {
+        return refusal_of(
+            REASON_DENIED,
+            "this party has no grant at present; the institutions vote on one (sight_grant)");
+    }
+    p->kind = q->auditor ? PASS_AUDITOR : PASS_PERSON;
+    p->key = i;
+    memcpy(p->party, q->party.data, q->party.size);
+    return (struct refusal){.reason = REASON_NONE};
+}
+
+/* The signature comes before the party: only who has a key learns whose it is. */
+static struct refusal judge(struct node *n, const struct open_request *q, struct pass *p)
+{
+    const uint64_t now_ns = loop_now_ns(n->loop);
+    if (!pass_parse(q->challenge, own_key(&n->sessions), p) || p->kind != PASS_CHALLENGE ||
+        now_ns - p->since_ns > SESSION_CHALLENGE_NS || now_ns >= end_ns(n, p)) {
+        return refusal_of(REASON_SESSION_ENDED,
+                          "the challenge is too old, or not this node's; ask for another one");
+    }
+    if (!names_this_node(n, q->node)) {
+        return refusal_of(REASON_DENIED, "this was signed for another node; check the address");
+    }
+    if (!is_signed(n, q)) {
+        return refusal_of(REASON_BAD_SIGNATURE, "the signature does not verify; check the ledger's "
+                                                "id, and the six lines of persons.proto");
+    }
+    return take_party(n, q, p);
+}
+
+static bool has_time_for_stranger(struct sessions *s, uint64_t now_ns)
+{
+    if (s->second != now_ns / NS_PER_S) {
+        s->second = now_ns / NS_PER_S;
+        s->checked = 0;
+    }
+    return s->checked++ < SESSION_OPENS_PER_S;
+}
+
+static void answer_opened(struct node *n, struct grpc_call *call, const struct pass *p)
+{
+    char text[PASS_TEXT_SIZE];
+    struct buf reply;
+    pass_print(p, own_key(&n->sessions), text);
+    const struct open_reply r = {bytes_text(text),
+                                 (end_ns(n, p) - loop_now_ns(n->loop)) / NS_PER_MS};
+    buf_init(&reply, SESSION_MESSAGE_BYTES_MAX);
+    open_reply_encode(&r, &reply);
+    grpc_call_reply(call, buf_bytes(&reply));
+    buf_done(&reply);
+}
+
+void sessions_open_call(struct grpc_call *call, struct bytes message)
+{
+    struct node *n = grpc_call_server_ctx(call);
+    struct open_request *q = NULL;
+    struct pass p = {.kind = PASS_NONE};
+    struct refusal no;
+    struct errtext why;
+    struct arena a;
+    arena_init(&a, SESSION_ARENA_MAX);
+    if (failed(open_request_decode(message, &a, &q, &why))) {
+        no = refusal_of(REASON_BAD_REQUEST, "%s", why.text);
+    } else if (grpc_call_peer(call) == NULL &&
+               !has_time_for_stranger(&n->sessions, loop_now_ns(n->loop))) {
+        no = refusal_of(REASON_BUSY, "too many open a session at once; try later, or another node");
+    } else {
+        no = judge(n, q, &p);
+    }
+    arena_done(&a);
+    if (no.reason != REASON_NONE) {
+        refusal_send(call, &no);
+    } else {
+        answer_opened(n, call, &p);
+    }
+}

@@ -1,0 +1,63 @@
+/* Which looks are new. A *trail* is what one reader was shown of one kind and contract within the
+ * hour; each party in it is noted once. A trail with more than LOOKS_TRAIL_PARTIES_MAX parties ends
+ * in one note about everybody, so that a billing run costs little memory and disk.
+ *
+ * What is forgotten here is noted again, never left out. One thread. */
+#ifndef SERVER_TRAILS_H
+#define SERVER_TRAILS_H
+
+#include "base/buf.h"
+#include "base/clock.h"
+#include "base/limits.h"
+#include "base/map.h"
+
+enum look_kind {
+    LOOK_BALANCE,
+    LOOK_STATEMENT,
+    LOOK_ROWS,
+    LOOK_RECORDS,
+    LOOK_EXPLANATION,
+    LOOK_SIMULATION,
+    LOOK_REQUEST,
+    LOOK_BLOCKS,
+};
+
+/* Who was shown what; names have at most NAME_BYTES_MAX. */
+struct trail_name {
+    const char *institution; /* "": none */
+    const char *role;        /* "client", "officer", "person", "auditor" */
+    const char *name;
+    enum look_kind kind;
+    struct bytes contract;
+};
+
+struct trail;
+
+struct trails {
+    struct clock clock;
+    struct map all;     /* to struct trail, owned */
+    struct trail *last; /* the one that was found last, or NULL */
+    size_t known;       /* entries of all maps */
+    struct buf notes;   /* new ones, as looks_store.h has them: the owner takes them away */
+    bool lost;          /* one found no room there */
+};
+
+void trails_init(struct trails *t, struct clock clock, const uint64_t map_seed[2]);
+
+/* Frees; accepts an all-zero struct. */
+void trails_done(struct trails *t);
+
+/* Every look is new again. */
+void trails_forget(struct trails *t);
+
+/* The trail, valid until the next trails_ function; NULL: it is about everybody already. */
+struct trail *trails_find(struct trails *t, const struct trail_name *name);
+
+/* Notes a party unless the trail has it; an empty name is everybody. */
+void trail_note(struct trail *trail, struct bytes party);
+
+/* Whether this account came by before, so that its parties need not be looked for. After
+ * false the caller notes them. */
+bool trail_repeats(struct trail *trail, struct bytes item);
+
+#endif

@@ -1,0 +1,57 @@
+/* Challenges and sessions as texts: only what was handed out comes back. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "server/service/pass.h"
+
+static void names_of_all_lengths_come_back(void **state)
+{
+    struct pass p = {PASS_AUDITOR, 7, UINT64_MAX - 1, ""};
+    char text[PASS_TEXT_SIZE];
+    struct pass back;
+    struct hmac key;
+    (void)state;
+    hmac_init(&key, bytes_text("one start"));
+    for (size_t size = 0; size <= NAME_BYTES_MAX; size++) {
+        memset(p.party, 'a', size);
+        pass_print(&p, &key, text);
+        assert_true(pass_parse(bytes_text(text), &key, &back));
+        assert_true(back.kind == p.kind && back.key == p.key && back.since_ns == p.since_ns);
+        assert_string_equal(back.party, p.party);
+    }
+}
+
+static void nothing_else_is_taken(void **state)
+{
+    char text[2 * PASS_TEXT_SIZE];
+    struct pass back;
+    struct hmac key;
+    (void)state;
+    hmac_init(&key, bytes_text("one start"));
+    pass_print(&(struct pass){PASS_PERSON, 0, 5, "lea"}, &key, text);
+    const size_t size = strlen(text);
+    memset(text + size, 'A', sizeof text - size);
+    for (size_t i = 0; i <= sizeof text; i++) {
+        assert_int_equal(pass_parse(bytes_of(text, i), &key, &back), i == size);
+    }
+    for (size_t i = 0; i < size; i++) {
+        text[i] ^= 1;
+        assert_false(pass_parse(bytes_of(text, size), &key, &back));
+        text[i] ^= 1;
+    }
+    hmac_init(&key, bytes_text("the next"));
+    assert_false(pass_parse(bytes_of(text, size), &key, &back));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(names_of_all_lengths_come_back),
+        cmocka_unit_test(nothing_else_is_taken),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
