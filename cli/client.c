@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "cli/learning.h"
+#include "cli/login.h"
 #include "cli/trust.h"
 #include "crypto/lines.h"
 #include "net/grpc_client.h"
@@ -34,6 +35,7 @@ struct link {
     bool asked;             /* for a sign of life */
     uint8_t own[SHA256_SIZE]; /* the client's certificate that it was opened with */
     char reason[CLIENT_TEXT_MAX];
+    struct login login; /* of a profile without a certificate */
 };
 
 enum op_state { OP_FREE, OP_WAITING, OP_SENT };
@@ -308,6 +310,9 @@ static void on_end(void *ctx, const struct grpc_result *r)
             reason = bytes_equal(retry, bytes_text("never")) ? REASON_BAD_REQUEST : REASON_BUSY;
         }
     }
+    if (reason == REASON_SESSION_ENDED) {
+        login_forget(&op->link->login, LOGIN_OPEN);
+    }
     struct client_result result = {CLIENT_ANSWERED, r->message,           reason_text,
                                    r->text,         op->link->node->name, op->attempts + 1};
     char why[CLIENT_TEXT_MAX];
@@ -382,6 +387,29 @@ static bool link_open(struct link *link, struct errtext *reterr)
     return true;
 }
 
+/* False: the call waits for the session, or has heard why there is none. Every node is asked before
+ * a refusal counts: one may not have heard of the key yet. */
+static bool has_session(struct op *op)
+{
+    const struct client *c = op->client;
+    struct login *l = &op->link->login;
+    const char *node = op->link->node->name;
+    char text[CLIENT_TEXT_MAX];
+    const enum login_state state = login_step(l, op->link->channel, c->profile, c->trust.key);
+    const bool last = op->attempts + 1 >= c->link_count || op->call.on_message != NULL;
+    if (state == LOGIN_OPENING) {
+        op->due_ns = loop_now_ns(c->loop) + NS_PER_MS;
+    } else if (state == LOGIN_FAILED && l->refused != REASON_NONE && last) {
+        op_end(op, &(struct client_result){CLIENT_REFUSED, {NULL, 0}, reason_name(l->refused),
+                                           l->why.text, node, op->attempts + 1});
+    } else if (state == LOGIN_FAILED) {
+        snprintf(text, sizeof text, "%s: %.300s", node, l->why.text);
+        op_again(op, text, false);
+    }
+    login_forget(l, LOGIN_FAILED);
+    return state == LOGIN_OPEN;
+}
+
 static void op_send(struct op *op)
 {
     struct client *c = op->client;
@@ -389,10 +417,14 @@ static void op_send(struct op *op)
     struct errtext why = {""};
     char text[CLIENT_TEXT_MAX];
     op->link = link;
-    if (link_open(link, &why)) {
+    if (link->login.state == LOGIN_FAILED || link_open(link, &why)) {
+        if (c->trust.key != NULL && !has_session(op)) {
+            return;
+        }
         struct grpc_client_request q = {
             .path = op->call.path,
             .message = op->call.message,
+            .metadata = link->login.metadata,
             .timeout_ns = op->call.on_message == NULL && c->silence_ns == 0 ? CLIENT_ATTEMPT_NS : 0,
             .on_message = op->call.on_message == NULL ? NULL : on_stream_message,
             .on_end = on_end,
@@ -436,6 +468,7 @@ static void ask_life(struct link *link)
     struct errtext why;
     struct grpc_client_request q = {
         .path = METHOD_HEALTH_CHECK, .message = bytes_of("", 0), .on_end = on_life, .ctx = link};
+    q.metadata = link->login.metadata;
     link->asked = !failed(grpc_client_call(link->channel, &q, NULL, &why));
 }
 
@@ -490,6 +523,7 @@ static uint64_t pump(struct client *c)
         if (c->links[i].broken) {
             grpc_channel_free(c->links[i].channel);
             c->links[i].channel = NULL;
+            login_forget(&c->links[i].login, LOGIN_OPEN);
             c->links[i].broken = false;
         }
     }

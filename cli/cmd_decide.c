@@ -262,6 +262,9 @@ static void show_explained(const struct explain_reply *r, bool json)
     if (!json) {
         char time[SHOW_TIME_SIZE];
         show_time(r->time_ns, time);
+        if (r->words.size == 0 && r->trace.size == 0) {
+            show_outcome_line(&r->outcome);
+        }
         print_words(r->words);
         printf("\nrecord %llu, block %llu of %s: %s\n", (unsigned long long)r->outcome.position,
                (unsigned long long)r->height, time,

@@ -7,6 +7,7 @@
 #include <jansson.h>
 
 #include "base/hex.h"
+#include "base/name.h"
 #include "base/require.h"
 #include "cli/addresses.h"
 
@@ -139,6 +140,11 @@ static err take_member(struct reading *r, const char *key, json_t *value)
     if (strcmp(key, "key") == 0) {
         return take_path(r, key, value, &r->p->key);
     }
+    if (strcmp(key, "person") == 0 || strcmp(key, "auditor") == 0) {
+        r->p->auditor = strcmp(key, "auditor") == 0;
+        return r->p->party == NULL ? take_text(r, key, value, &r->p->party)
+                                   : fail(r, key, "one of person and auditor is expected");
+    }
     if (strcmp(key, "parties") == 0) {
         return take_keys(r, key, value, "");
     }
@@ -147,12 +153,29 @@ static err take_member(struct reading *r, const char *key, json_t *value)
     }
     return fail(r, key,
                 "unknown key: misspelt, or written by a newer release; known: origin, ledger_id, "
-                "nodes, ca, cert, key, parties, governance, officers");
+                "nodes, ca, cert, key, person, auditor, parties, governance, officers");
+}
+
+static err check_caller(struct reading *r)
+{
+    const struct profile *p = r->p;
+    const char *role = p->auditor ? "auditor" : "person";
+    if (p->party == NULL) {
+        return p->cert != NULL && p->key != NULL
+                   ? err_ok()
+                   : fail(r, p->cert == NULL ? "cert" : "key", "is missing");
+    }
+    if (p->cert != NULL || p->key != NULL) {
+        return fail(r, role, "reads without a certificate: leave out cert and key");
+    }
+    return name_party_valid(bytes_text(p->party)) && profile_key_path(p, p->party) != NULL
+               ? err_ok()
+               : fail(r, role, "a party is expected whose key stands under parties");
 }
 
 static err take_all(struct reading *r, json_t *root)
 {
-    static const char *const needed[] = {"origin", "ledger_id", "nodes", "ca", "cert", "key"};
+    static const char *const needed[] = {"origin", "ledger_id", "nodes", "ca"};
     const char *key;
     json_t *value;
     if (!json_is_object(root)) {
@@ -167,7 +190,7 @@ static err take_all(struct reading *r, json_t *root)
             return fail(r, needed[i], "is missing");
         }
     }
-    return err_ok();
+    return check_caller(r);
 }
 
 static const char *find_path(const struct given *g, struct arena *a)

@@ -7,7 +7,8 @@
  *     "officers": {"ville.anna": "officer.key"} }
  *
  * Paths are relative to the profile's folder. Only origin, ledger_id, nodes, ca, cert and key must
- * be there. */
+ * be there. In place of cert and key, "person" or "auditor" names one of the parties: the command
+ * opens sessions with its key (login.h). */
 #ifndef CLI_PROFILE_H
 #define CLI_PROFILE_H
 
@@ -36,7 +37,9 @@ struct profile {
     size_t written_count;
     const char *cas[PROFILE_CAS_MAX];
     size_t ca_count;
-    const char *cert, *key;
+    const char *cert, *key; /* both NULL, or ... */
+    const char *party;      /* ... this one: who reads by its key */
+    bool auditor;
     /* Names as signing parties: "enedis", "ledger.ville", "ledger.ville.anna". */
     struct profile_key keys[PROFILE_KEYS_MAX];
     size_t key_count;

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "cli/passphrase.h"
 #include "crypto/keyfile.h"
 #include "net/grpc.h"
 
@@ -70,8 +71,8 @@ static err make_tls(struct trust *t, struct errtext *reterr)
     size_t count = take_told(&t->told, list);
     struct buf chain = {0};
     struct buf key = {0};
-    err e = read_pem(p->cert, false, &chain, reterr);
-    if (!failed(e)) {
+    err e = p->party != NULL ? err_ok() : read_pem(p->cert, false, &chain, reterr);
+    if (!failed(e) && p->party == NULL) {
         e = read_pem(p->key, true, &key, reterr);
     }
     for (size_t i = 0; i < p->ca_count && !failed(e); i++) {
@@ -107,6 +108,9 @@ err trust_open(struct trust *t, const struct profile *p, bool anybody, struct er
     *t = (struct trust){.profile = p, .anybody = anybody};
     authorities_read(p->path, p->ledger_id, &t->told);
     err e = make_tls(t, reterr);
+    if (!failed(e) && p->party != NULL) {
+        e = passphrase_sign_key(profile_key_path(p, p->party), &t->key, reterr);
+    }
     if (failed(e)) {
         trust_close(t);
     }
@@ -115,6 +119,7 @@ err trust_open(struct trust *t, const struct profile *p, bool anybody, struct er
 
 void trust_close(struct trust *t)
 {
+    sign_key_free(t->key);
     tls_ctx_free(t->tls);
     authorities_done(&t->told);
     *t = (struct trust){.profile = NULL};

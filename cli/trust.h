@@ -8,6 +8,7 @@
 #include "cli/authorities.h"
 #include "cli/profile.h"
 #include "crypto/sha256.h"
+#include "crypto/sign.h"
 #include "net/tls.h"
 
 struct trust {
@@ -16,6 +17,7 @@ struct trust {
     bool *late;   /* set by a node whose certificate or authority has expired; NULL: refused */
     struct authorities told;
     struct tls_ctx *tls;
+    struct sign_key *key;     /* of the profile's person or auditor; owned; else NULL */
     uint8_t own[SHA256_SIZE]; /* of the file with the client's own certificate */
     bool stranger;            /* a node has shown a certificate that nobody known has issued */
 };
