@@ -59,6 +59,7 @@ foreach name, call : {
   'lies': [files('lies.py'), []],
   'lost_disks': [files('lost_disks.py'), []],
   'packages': [files('packages.py'), []],
+  'persons': [files('persons.py'), []],
   'powerloss': [files('powerloss.py'), []],
   'process': [files('process.py'), []],
   'proposals': [files('proposals.py'), []],

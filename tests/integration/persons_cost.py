@@ -1,0 +1,102 @@
+#!/usr/bin/env python3
+"""What closed books and their notes cost a local read: instructions of one node, all threads,
+counted by callgrind, against the same reads with open books. It takes minutes: not a part of CI."""
+import glob
+import json
+import os
+import re
+import shutil
+import subprocess
+import time
+
+import harness
+from harness import check
+from persons_town import MEALS, PAY, Town
+
+PERSONS, RATIO_MAX = 200, 1.1
+
+
+def reads(town):
+    """Name, institution that asks, call, the fields of each call of a round, rounds."""
+    wallets = [{"account": {"contract": PAY, "place": f"wallet[p{i}]"}, "local": True}
+               for i in range(PERSONS)]
+    own = {"account": {"contract": MEALS, "place": "credit[lea]"}, "local": True}
+    page = {"contract": MEALS, "place": "diet", "page_size": PERSONS, "local": True}
+    watch = {"contract": PAY, "from_position": town.events[0].position, "until_now": True}
+    return [("balances, first look", "ville", "Query/Balance", wallets, 1),
+            ("balances", "ville", "Query/Balance", wallets, 5),
+            ("balances of an own party", "ville", "Query/Balance", [own] * 200, 5),
+            ("statements", "ville", "Query/Statement", wallets, 5),
+            ("pages of rows, first look", "social", "Query/Rows", [page], 1),
+            ("pages of rows", "social", "Query/Rows", [page], 50),
+            ("records, first look", "ville", "Ledger/Watch", [watch], 1),
+            ("records", "ville", "Ledger/Watch", [watch], 10)]
+
+
+def instructions(bench, node):
+    """Since the last time."""
+    subprocess.run(["callgrind_control", "--dump", str(bench.lab.pid(node))], check=True,
+                   capture_output=True)
+    last = max(glob.glob(os.path.join(bench.folder, "count.*")), key=os.path.getmtime)
+    with open(last, encoding="utf-8") as f:
+        return int(re.findall(r"^totals: (\d+)", f.read(), re.M)[0])
+
+
+def load(town, node):
+    """Many balances in flight: the network's part of a read is least, so that of sight is most."""
+    path, profile = town.bench.lab.path, town.profile
+    options = {"address": town.addresses[node], "origin": profile["origin"], "in-flight": 32,
+               "ledger-id": town.ledger_id, "cert": path(profile["cert"]), "party": "pmo.roquefort",
+               "key": path(profile["key"]), "ca": path(node, "keys", "ca.crt"),
+               "party-key": path(profile["parties"]["pmo.roquefort"]), "warmup": 0,
+               "contract": os.path.join(harness.ROOT, "contracts", "transfer.rules")}
+    return [os.path.join(town.bench.build, "bench", "concordat-load"),
+            *(word for name, value in options.items() for word in ("--" + name, str(value)))]
+
+
+def measure(town, node):
+    time.sleep(3)  # after a vote a node reads its certificates again, and signs a head
+    for name, institution, call, each, rounds in reads(town):
+        reader = town.certified(node, institution, "client")
+        reader.start("Contracts/List")
+        instructions(town.bench, node)
+        for fields in each * rounds:
+            assert not isinstance(reader.ask(call, **fields), str)
+        yield name, instructions(town.bench, node) // (len(each) * rounds)
+    said = subprocess.check_output([*load(town, node), "--seconds", "8", "--reads", "--local"])
+    count = next(fact["events"] for fact in map(json.loads, said.splitlines()) if "events" in fact)
+    yield "balances, 32 in flight", instructions(town.bench, node) // count
+
+
+def main(bench, _args):
+    """Closed books against open ones."""
+    if not shutil.which("valgrind"):
+        raise harness.Skip("valgrind is not installed")
+    bench.up(3, election_ms=5000)
+    town = Town(bench)
+    node = "social" if bench.leader() != "social" else "energie"
+    subprocess.check_output([*load(town, node), "--seconds", "2", "--rate", "2000"])  # its accounts
+    town.enter("pmo.roquefort", PAY, "pay", *(
+        {"debtor": f"p{i % PERSONS}", "creditor": "lea", "amount": 1 + i} for i in range(1000)))
+    town.enter("nurse", MEALS, "put_diet", *(
+        {"child": f"p{i}", "no": 1, "text": "no nuts"} for i in range(PERSONS)))
+    town.enter("lea", MEALS, "give", {"creditor": "tom", "amount": 1})
+    bench.kill(node, 15)
+    bench.lab.node(node)["within"] = ["valgrind", "--tool=callgrind",
+                                      f"--callgrind-out-file={bench.folder}/count"]
+    bench.start(node)
+    bench.wait_well(120)
+    town.agree("setting_change", name="closed_books", value="false")
+    dict(measure(town, node))  # fills the caches
+    before = dict(measure(town, node))
+    town.agree("setting_change", name="closed_books", value="true")
+    ratios = {}
+    for name, count in measure(town, node):
+        ratios[name] = count / before[name]
+        print(f"{name:28} open {before[name]:9} closed {count:9} ratio {ratios[name]:.3f}")
+    worst = max(ratio for name, ratio in ratios.items() if "first look" not in name)
+    check(worst <= RATIO_MAX, f"reads that repeat cost at most {worst:.3f} times as much")
+
+
+if __name__ == "__main__":
+    harness.main(main, level=2)
