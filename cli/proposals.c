@@ -289,6 +289,9 @@ static err send_body(struct session *s, const struct event *event, const struct 
         return show_after(s, r, number);
     }
     show_reply(r, s->given->json);
+    if (r->outcome_count == 1 && bytes_has_prefix(r->outcomes[0].text, bytes_text("event: "))) {
+        (void)complain(EXIT_REFUSED, "votes need a ledger at level 2: `concordat upgrade status`");
+    }
     return err_ok();
 }
 

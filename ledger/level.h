@@ -20,7 +20,8 @@
     X(1, "0.1.0", false, "the first release")                                                      \
     X(2, "0.2.0", true,                                                                            \
       "signed heads name their ledger; requests name who signs; institutions vote, join and "      \
-      "leave, end certificates and exchange their keys, officers and authorities")
+      "leave, end certificates and exchange their keys, officers and authorities; books can be "   \
+      "closed, persons read by their keys, requests can be erased")
 
 enum {
 #define LEVEL_ENUM(number, release, draft, brings) LEVEL_##number = (number),
