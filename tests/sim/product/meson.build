@@ -5,13 +5,13 @@ foreach name : [
   'consensus_open', 'consensus_close', 'ledger_open', 'ledger_close', 'ledger_apply_finish',
   'ledger_apply_void', 'heads_plan_signing',
   'logstore_open', 'logstore_close', 'logstore_submit', 'logstore_completed', 'logstore_stats',
-  'ledger_block_apply', 'levels_admit', 'sign_check',
+  'ledger_block_apply', 'levels_admit', 'sign_check', 'cert_from_der', 'cert_free',
 ]
   sim_wraps += '-Wl,--wrap=' + name
 endforeach
 
 sim_sources = files(
-  'backup.c', 'bootstrap.c', 'check.c', 'check_end.c', 'check_heads.c', 'client.c', 'council.c', 'council_book.c', 'deeds.c', 'directed.c', 'disk.c', 'faults.c', 'fixture.c', 'keepers.c', 'keyring.c', 'kv_store.c', 'machine.c', 'model.c', 'officer.c', 'polls.c', 'recover.c', 'releases.c', 'roster.c', 'seam_edge.c',
+  'backup.c', 'bootstrap.c', 'check.c', 'check_end.c', 'check_heads.c', 'client.c', 'council.c', 'council_book.c', 'deeds.c', 'directed.c', 'disk.c', 'faults.c', 'fixture.c', 'keepers.c', 'keyring.c', 'kv_store.c', 'machine.c', 'model.c', 'officer.c', 'polls.c', 'recover.c', 'releases.c', 'roster.c', 'seam_cert.c', 'seam_edge.c',
   'seam_grpc.c', 'seam_kv.c', 'seam_log.c', 'seam_loop.c', 'seam_peer.c', 'seam_product.c',
   'seeds.c', 'signing.c', 'sim.c', 'view.c', 'world.c',
 )
