@@ -16,7 +16,7 @@ static bool take(struct scan *s, char c)
 }
 
 /* As it is written; empty: no text stands here. */
-static struct bytes take_text(struct scan *s)
+static inline struct bytes take_text(struct scan *s)
 {
     if (!take(s, '"')) {
         return bytes_of(NULL, 0);
@@ -34,7 +34,7 @@ static struct bytes take_text(struct scan *s)
 
 /* Passes over what is left of a value, and the comma behind it. False: its list or record ends
  * instead, and is left. */
-static bool next(struct scan *s)
+static inline bool next(struct scan *s)
 {
     for (size_t depth = 0; s->at < s->end;) {
         const uint8_t c = *s->at;

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/crc32c.h"
 #include "base/mem.h"
 #include "base/require.h"
 #include "server/service/looks_store.h"
@@ -32,6 +33,13 @@ struct trail {
     struct key key;
 };
 
+/* In front of the sets, whose keyed hash is half of what noting adds to a row. Names that collide
+ * here only take the longer way. */
+struct trail_recent {
+    const struct trail *trail;
+    uint8_t size, party[NAME_BYTES_MAX];
+};
+
 void trails_init(struct trails *t, struct clock clock, const uint64_t map_seed[2])
 {
     *t = (struct trails){.clock = clock};
@@ -52,6 +60,8 @@ void trails_forget(struct trails *t)
     }
     map_done(&t->all);
     map_init(&t->all, seed[0], seed[1]);
+    free(t->recent);
+    t->recent = NULL;
     t->last = NULL;
     t->known = 0;
 }
@@ -109,11 +119,29 @@ struct trail *trails_find(struct trails *t, const struct trail_name *name)
     return t->last->everybody ? NULL : t->last;
 }
 
+static bool has_party(const struct trail *trail, struct bytes party)
+{
+    struct trails *t = trail->of;
+    if (t->recent == NULL) {
+        t->recent = mem_new(LOOKS_RECENT, sizeof *t->recent);
+    }
+    struct trail_recent *r = &t->recent[crc32c(0, party.data, party.size) % LOOKS_RECENT];
+    if (r->trail == trail && bytes_equal(party, bytes_of(r->party, r->size))) {
+        return true;
+    }
+    if (map_get(&trail->parties, party) == NULL) {
+        return false;
+    }
+    r->trail = trail;
+    r->size = (uint8_t)party.size;
+    memcpy(r->party, party.data, party.size);
+    return true;
+}
+
 void trail_note(struct trail *trail, struct bytes party)
 {
     struct trails *t = trail->of;
-    if (trail->everybody || party.size > NAME_BYTES_MAX ||
-        map_get(&trail->parties, party) != NULL) {
+    if (trail->everybody || party.size > NAME_BYTES_MAX || has_party(trail, party)) {
         return;
     }
     if (t->notes.size + LOOK_BYTES_MAX > LOOKS_WAITING_BYTES_MAX) {

@@ -24,8 +24,8 @@ def reads(town):
     page = {"contract": MEALS, "place": "diet", "page_size": PERSONS, "local": True}
     watch = {"contract": PAY, "from_position": town.events[0].position, "until_now": True}
     return [("balances, first look", "ville", "Query/Balance", wallets, 1),
-            ("balances", "ville", "Query/Balance", wallets, 5),
-            ("balances of an own party", "ville", "Query/Balance", [own] * 200, 5),
+            ("balances", "ville", "Query/Balance", wallets, 10),
+            ("balances of an own party", "ville", "Query/Balance", [own] * 200, 10),
             ("statements", "ville", "Query/Statement", wallets, 5),
             ("pages of rows, first look", "social", "Query/Rows", [page], 1),
             ("pages of rows", "social", "Query/Rows", [page], 50),
