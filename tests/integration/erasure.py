@@ -16,6 +16,7 @@ import time
 import backup
 import care
 import harness
+import recover
 import snapshot
 from harness import check
 
@@ -182,6 +183,23 @@ def copies(case, words, kept, old):
     bench.run("recover", "plan", export, plain)
     told = bench.json("audit", "ville", profile=bench.officer())
     check(told["ok"] and len(told["erased"]) == len(words), "the audit of a node passes")
+    return export
+
+
+def recovered(case, words, export):
+    """All machines are lost, and the export is what is left."""
+    bench = case.bench
+    for name in bench.nodes:
+        bench.kill(name)
+    epoch = recover.Epoch(bench, 2, export)
+    epoch.propose()
+    epoch.run()
+    position, word = case.claim()
+    bench.run("erase", position)
+    bench.run("erase", "status", position, "--wait", "110")
+    told = bench.json("audit", "ville", profile=bench.officer())
+    check(told["ok"] and len(told["erased"]) == len(words) + 1 and
+          not case.stopped("ville", word, *words), "a recovered ledger has none, and erases more")
 
 
 def main(bench, args):
@@ -209,7 +227,7 @@ def main(bench, args):
     check(books == (json.dumps(bench.lines("rows", care.CARE, "claim")), "29977.50 EUR") and
           case.care.balance("avail[A]") == books[1], "rows and balances are as they were")
     check("was erased" in bench.run("explain", paid, code=1).stderr, "explain says that it is gone")
-    copies(case, words, kept, old)
+    recovered(case, words, copies(case, words, kept, old))
 
 
 if __name__ == "__main__":
