@@ -77,8 +77,9 @@ def test(bench, _args):
     grown(bench, client, away, before, new)
     told = bench.json("audit")
     check(told["ok"] and told["heads"] > 1, f"an audit holds {told['heads']} heads of both forms")
+    bench.wait_well()  # on a busy machine an alarm comes and goes; one that accuses a node stays
     facts = bench.facts()
-    check((facts["level"], facts["draft"], facts["alarms"]) == (2, True, []), "status says level 2")
+    check((facts["level"], facts["draft"]) == (2, True), "status is well, and says level 2")
 
 
 if __name__ == "__main__":
