@@ -455,8 +455,9 @@ static void check_own(struct node *n, const struct note *note, const struct head
     if (heads_lines_of(note, &h->own, &lines) == NOTE_SIGNED) {
         char why[ERR_TEXT_MAX];
         snprintf(why, sizeof why,
-                 "this node has signed %llu records, and %s knows of %llu: it is an old copy; put "
-                 "the newest data back, or replace the node (`concordat node replace %llu`)",
+                 "this node has signed %llu records, and %s knows of %llu: it is an old copy, or "
+                 "the node came back with another disk; put the newest data back, or replace the "
+                 "node (`concordat node replace %llu`)",
                  (unsigned long long)head->size, n->config.data,
                  (unsigned long long)h->plan.signed_size, (unsigned long long)n->id);
         members_leave(n, why);

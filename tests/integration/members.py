@@ -131,7 +131,7 @@ def wait_stopped(bench, name, words, seconds=60):
             pass
         time.sleep(0.1)
     check(not bench.lab.pid(name), f"{name} stops by itself")
-    check(words in bench.log(name), f"{name} says why: '{words}'")
+    check(words in bench.log(name).rsplit(" starts with ", 1)[-1], f"{name} says why: '{words}'")
 
 
 def add(bench, institution, name):
