@@ -138,6 +138,15 @@ if get_option('b_sanitize') == 'none' # a judgement on texts, and long
   )
 endif
 
+# Cases from real life, each with what must come out: every file of cases/.
+test(
+  'contracts_cases',
+  python,
+  args: [files('contracts_cases.py'), concordat],
+  suite: 'vectors',
+  timeout: 300,
+)
+
 # Random events through the contracts; --seed repeats a run.
 rules_property = executable(
   'rules_property',
