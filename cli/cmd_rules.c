@@ -1,4 +1,4 @@
-/* concordat rules check, test, run, and contract check, test: contract texts without a ledger. */
+/* concordat rules test, run, and contract test: contract texts without a ledger. */
 #include "cli/commands.h"
 
 #include <errno.h>
@@ -13,23 +13,6 @@ enum { LINE_BYTES_MAX = 16 << 20, OUT_BYTES_MAX = 64 << 20 };
 
 static const struct option OPTIONS[] = {
     FILE_REGISTRY_OPTION, LEDGER_REGISTRY_OPTION, {NULL, NULL, NULL, false}};
-
-/* ---- check ---- */
-
-static int run_check(const struct given *g)
-{
-    struct law_file t;
-    struct buf out;
-    int code = law_file_open(g, &t);
-    if (code != EXIT_DONE) {
-        return code;
-    }
-    buf_init(&out, OUT_BYTES_MAX);
-    rules_check_print(t.program, &out);
-    fwrite(out.data, 1, out.size, stdout);
-    buf_done(&out);
-    return law_file_close(&t, EXIT_DONE);
-}
 
 /* ---- test ---- */
 
@@ -115,16 +98,6 @@ static int run_run(const struct given *g)
     return code != EXIT_DONE ? code : law_file_close(&t, run_events(t.program, g->arguments[1]));
 }
 
-const struct command RULES_CHECK = {
-    "rules check",
-    "FILE",
-    1,
-    1,
-    "Compiles a contract and prints its static bounds, one JSON object a line",
-    OPTIONS,
-    "  concordat rules check contracts/solar.rules\n",
-    run_check};
-
 const struct command RULES_TEST = {"rules test",
                                    "FILE",
                                    1,
@@ -144,17 +117,6 @@ const struct command RULES_RUN = {
     OPTIONS,
     "  concordat rules run contracts/solar.rules events.jsonl\n",
     run_run};
-
-const struct command CONTRACT_CHECK = {
-    "contract check",
-    "FILE",
-    1,
-    1,
-    "Compiles a contract and prints its static bounds, one JSON object a line",
-    OPTIONS,
-    "  concordat contract check contracts/solar.rules\n"
-    "  concordat contract check tariff.rules --ledger\n",
-    run_check};
 
 const struct command CONTRACT_TEST = {
     "contract test",

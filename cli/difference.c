@@ -121,6 +121,21 @@ static struct lines lines_in(const struct text *t, const struct part *p)
     return p == NULL ? (struct lines){NULL, 0} : (struct lines){t->lines + p->from, p->count};
 }
 
+/* Columns move when a neighbour grows: runs of blanks before the first quote count as one. */
+static bool same_line(struct bytes a, struct bytes b)
+{
+    size_t i = 0;
+    size_t k = 0;
+    while (i < a.size && k < b.size && a.data[i] == b.data[k] && strchr("\"'", a.data[i]) == NULL) {
+        const bool blank = a.data[i] == ' ';
+        for (i++; blank && i < a.size && a.data[i] == ' '; i++) {
+        }
+        for (k++; blank && k < b.size && b.data[k] == ' '; k++) {
+        }
+    }
+    return bytes_equal(bytes_of(a.data + i, a.size - i), bytes_of(b.data + k, b.size - k));
+}
+
 /* longest[i * (b.count + 1) + k]: lines that the rests from i and k on have in common. */
 static void compare_lines(struct lines old, struct lines new, json_t *lines)
 {
@@ -134,14 +149,14 @@ static void compare_lines(struct lines old, struct lines new, json_t *lines)
         for (size_t k = b_count; k-- > 0;) {
             const uint16_t without_a = longest[(i + 1) * width + k];
             const uint16_t without_b = longest[i * width + k + 1];
-            longest[i * width + k] = bytes_equal(a[i], b[k])
+            longest[i * width + k] = same_line(a[i], b[k])
                                          ? (uint16_t)(longest[(i + 1) * width + k + 1] + 1)
                                      : without_a > without_b ? without_a
                                                              : without_b;
         }
     }
     for (size_t i = 0, k = 0; i < a_count || k < b_count;) {
-        if (i < a_count && k < b_count && bytes_equal(a[i], b[k])) {
+        if (i < a_count && k < b_count && same_line(a[i], b[k])) {
             i++;
             k++;
         } else if (k == b_count ||
@@ -378,7 +393,7 @@ static void print_titles(const json_t *parts, const struct reader *r)
     }
 }
 
-static void print_parts(const json_t *parts, const struct reader *r)
+void difference_print_parts(const json_t *parts, const struct reader *r)
 {
     size_t i;
     size_t k;
@@ -416,7 +431,7 @@ void difference_print(const struct difference *d, const struct reader *r)
     if (json_is_integer(replaces)) {
         const json_int_t version = json_integer_value(replaces);
         printf("\n%s\n", TOLD(r, WORD_AGAINST, arena_printf(r->arena, "%lld", (long long)version)));
-        print_parts(parts, r);
+        difference_print_parts(parts, r);
     } else if (json_is_array(parts)) {
         print_titles(parts, r);
     } else if (json_is_object(d->json)) {

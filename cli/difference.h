@@ -27,4 +27,7 @@ void difference_print(const struct difference *d, const struct reader *r);
 /* The parts in which two texts of a contract differ, clause by clause; a new array. */
 json_t *difference_of_texts(struct bytes before, struct bytes after);
 
+/* Such an array in words. */
+void difference_print_parts(const json_t *parts, const struct reader *r);
+
 #endif

@@ -59,8 +59,7 @@ static int open_text(const char *path, struct law_file *ret)
     err e = keyfile_read_public(path, &text, &why);
     int code = failed(e) ? complain_err(e, &why) : EXIT_DONE;
     if (code == EXIT_DONE) {
-        ret->env = (struct rules_env){.registry = ret->registry, .sha256 = sha256};
-        ret->program = compile(buf_bytes(&text), path, ret->registry);
+        ret->program = compile(buf_bytes(&text), path, ret->env.registry);
         code = ret->program == NULL ? EXIT_REFUSED : EXIT_DONE;
     }
     buf_done(&text);
@@ -90,7 +89,14 @@ int law_file_open(const struct given *g, struct law_file *ret)
         err e = law_registry(g, &ret->registry, &why);
         code = failed(e) ? complain_err(e, &why) : EXIT_DONE;
     }
+    ret->env = (struct rules_env){.registry = ret->registry, .sha256 = sha256};
     return code == EXIT_DONE ? open_text(g->arguments[0], ret) : code;
+}
+
+int law_file_beside(const struct law_file *open, const char *path, struct law_file *ret)
+{
+    *ret = (struct law_file){.env = open->env};
+    return open_text(path, ret);
 }
 
 int law_file_close(struct law_file *file, int code)
@@ -111,6 +117,7 @@ bool law_text_tested(struct session *s, struct bytes *ret)
         s->why.text[0] = '\0'; /* it was said */
         return false;
     }
+    f.env = (struct rules_env){.registry = f.registry, .sha256 = sha256};
     bool good = open_text(path, &f) == EXIT_DONE;
     const struct rules_program *p = f.program;
     int64_t steps = RULES_TESTS_STEPS_MAX;

@@ -48,6 +48,9 @@ struct law_file {
  * ...") and nothing is owned. */
 int law_file_open(const struct given *g, struct law_file *ret);
 
+/* Another file, with the measures of one that is open and stays so: it owns its program alone. */
+int law_file_beside(const struct law_file *open, const char *path, struct law_file *ret);
+
 /* Frees what is owned; returns the code. */
 int law_file_close(struct law_file *file, int code);
 

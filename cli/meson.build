@@ -21,6 +21,7 @@ cli_lib = static_library(
     'progress.c', 'proofs.c', 'proposals.c', 'recovery_begin.c', 'recovery_file.c', 'replaying.c', 'request.c', 'roster.c', 'scratch.c', 'sending.c',
     'session.c', 'settled.c', 'show.c', 'slots.c', 'summary.c', 'survivor.c', 'survivor_copy.c', 'trial.c', 'trust.c',
     'cmd_looks.c', 'cmd_party_profile.c', 'login.c',
+    'cmd_rules_check.c', 'succession.c',
     'words.c', 'backup_cipher.c', 'cmd_backup_verify.c', 'cmd_erase.c',
   ),
   include_directories: root_inc,

@@ -1,0 +1,18 @@
+/* A new version of a contract beside the one that it replaces, without a ledger: what changes, what
+ * that means for those who send events, and whether a ledger would take it. */
+#ifndef CLI_SUCCESSION_H
+#define CLI_SUCCESSION_H
+
+#include <jansson.h>
+
+#include "rules/rules.h"
+
+/* A new object; `parts` as in difference.h, `refused` is null or the sentence of a ledger:
+ *   {"against":1,"parts":[...],"warnings":["..."],"refused":null}
+ * Runs the tests of `next`, as a deployment does. */
+json_t *succession_judge(const struct rules_program *last, const struct rules_program *next);
+
+/* Its changes and warnings for people. Tests are only counted. */
+void succession_print(const json_t *judged);
+
+#endif
