@@ -374,6 +374,9 @@ enum {
     RULES_NAME_MAX = 40,           /* characters of a name */
     RULES_NESTING_MAX = 64,        /* of expressions */
     RULES_TREE_DEPTH_MAX = 512,    /* of an expression with its chains: 150 KiB of stack */
+    RULES_DEFINED_DEPTH_MAX = 16,  /* of definitions that use each other */
+    RULES_DEFINED_TREE_MAX = 64,   /* depth of one's expression: together 300 KiB of stack more */
+    RULES_DEFINED_TOKENS_MAX = 200000, /* of all uses of definitions, written out: a second text */
     RULES_BLOCKS_MAX = 16,         /* nesting of blocks */
     RULES_CLAUSE_MAX = 8,          /* characters of a clause number */
     RULES_REASON_MAX = 200,        /* bytes of the text after else */

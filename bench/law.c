@@ -16,7 +16,7 @@ void law_host_init(struct law_host *h, struct bytes text)
 {
     struct rules_diag diag;
     *h = (struct law_host){.registry = rules_registry_default()};
-    struct rules_env env = {h->registry, sha256};
+    struct rules_env env = {h->registry, sha256, RULES_LEVEL_LAST};
     if (failed(rules_compile(&env, text, &h->program, &diag))) {
         die("%u:%u: %s", diag.line, diag.column, diag.message);
     }

@@ -63,7 +63,7 @@ static err compile(struct maker *m, struct errtext *reterr)
     buf_init(&text, CONTRACT_BYTES_MAX);
     err e = maker_read_file(m->options->contract, &text, reterr);
     if (!failed(e)) {
-        struct rules_env env = {m->registry, sha256};
+        struct rules_env env = {m->registry, sha256, RULES_LEVEL_LAST};
         e = rules_compile(&env, buf_bytes(&text), &m->program, &diag);
         if (failed(e)) {
             (void)err_fail(reterr, e.code, "%s:%u:%u: %s", m->options->contract, diag.line,

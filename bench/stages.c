@@ -150,7 +150,7 @@ int main(int argc, char **argv)
     world_open(&s.world, CONTRACTS, 1);
     struct rules_diag diag;
     s.registry = rules_registry_default();
-    struct rules_env env = {s.registry, sha256};
+    struct rules_env env = {s.registry, sha256, RULES_LEVEL_LAST};
     struct bytes text = world_file(&s.world, CONTRACTS[0]);
     require(!failed(rules_compile(&env, text, &s.program, &diag)));
     uint64_t made = spent_ns(CLOCK_THREAD_CPUTIME_ID);

@@ -12,7 +12,7 @@
 enum { LINE_BYTES_MAX = 16 << 20, OUT_BYTES_MAX = 64 << 20 };
 
 static const struct option OPTIONS[] = {
-    FILE_REGISTRY_OPTION, LEDGER_REGISTRY_OPTION, {NULL, NULL, NULL, false}};
+    FILE_REGISTRY_OPTION, LEDGER_REGISTRY_OPTION, LANGUAGE_LEVEL_OPTION, {NULL, NULL, NULL, false}};
 
 /* ---- test ---- */
 

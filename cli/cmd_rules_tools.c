@@ -25,6 +25,7 @@ static const struct option FMT_OPTIONS[] = {
     {"write", NULL, "put the result in the file instead of printing it", false},
     {"check", NULL, "print nothing; exit 1 if the file would change", false},
     FILE_REGISTRY_OPTION,
+    LANGUAGE_LEVEL_OPTION,
     {NULL, NULL, NULL, false},
 };
 
@@ -103,6 +104,7 @@ const struct command RULES_FMT = {
 static const struct option MUTATE_OPTIONS[] = {
     {"least", "PERCENT", "exit 1 if fewer of the changes are noticed; default 0", false},
     FILE_REGISTRY_OPTION,
+    LANGUAGE_LEVEL_OPTION,
     {NULL, NULL, NULL, false},
 };
 
@@ -190,6 +192,7 @@ enum { EXPLAIN_LINE_MAX = 16 << 20, EXPLAIN_OUT_MAX = 64 << 20 };
 static const struct option EXPLAIN_OPTIONS[] = {
     {"lang", "LANG", "en, fr, nl or de; default en", false},
     FILE_REGISTRY_OPTION,
+    LANGUAGE_LEVEL_OPTION,
     {NULL, NULL, NULL, false},
 };
 

@@ -27,7 +27,7 @@ static err compile(struct genesis_file *f, struct errtext *reterr)
     if (failed(e)) {
         return err_wrapf(reterr, e, "measures");
     }
-    const struct rules_env env = {f->registry, sha256};
+    const struct rules_env env = {f->registry, sha256, RULES_LEVEL_LAST};
     for (uint32_t i = 0; i < g->contract_count; i++) {
         struct rules_diag diag;
         if (failed(rules_compile(&env, g->contracts[i], &f->programs[i], &diag))) {

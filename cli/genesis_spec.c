@@ -245,7 +245,7 @@ static err check_contract(struct spec *s, const struct genesis *g, const char *p
     if (failed(e)) {
         return err_wrapf(s->reterr, e, "%s: measures", s->path);
     }
-    const struct rules_env env = {registry, sha256};
+    const struct rules_env env = {registry, sha256, RULES_LEVEL_LAST};
     e = rules_compile(&env, text, &program, &diag);
     rules_program_free(program);
     rules_registry_free(registry);

@@ -34,13 +34,12 @@ err law_registry(const struct given *g, struct rules_registry **ret, struct errt
 }
 
 static struct rules_program *compile(struct bytes text, const char *path,
-                                     const struct rules_registry *registry)
+                                     const struct rules_env *env)
 {
-    struct rules_env env = {.registry = registry, .sha256 = sha256};
     struct rules_program *program = NULL;
     struct rules_diag diag;
     struct buf out;
-    if (failed(rules_compile(&env, text, &program, &diag))) {
+    if (failed(rules_compile(env, text, &program, &diag))) {
         buf_init(&out, 65536);
         rules_diag_print(&diag, path, &out);
         fwrite(out.data, 1, out.size, stderr);
@@ -48,6 +47,21 @@ static struct rules_program *compile(struct bytes text, const char *path,
         return NULL;
     }
     return program;
+}
+
+/* A text of the ledger, which was deployed at the first level that takes it or at a later one. */
+static struct rules_program *compile_deployed(struct bytes text, const char *label,
+                                              const struct rules_registry *registry)
+{
+    struct rules_env env = {registry, sha256, RULES_LEVEL_FIRST};
+    struct rules_program *program = NULL;
+    struct rules_diag diag;
+    for (; env.level < RULES_LEVEL_LAST; env.level++) {
+        if (!failed(rules_compile(&env, text, &program, &diag))) {
+            return program;
+        }
+    }
+    return compile(text, label, &env);
 }
 
 /* By the registry that is there. */
@@ -59,7 +73,7 @@ static int open_text(const char *path, struct law_file *ret)
     err e = keyfile_read_public(path, &text, &why);
     int code = failed(e) ? complain_err(e, &why) : EXIT_DONE;
     if (code == EXIT_DONE) {
-        ret->program = compile(buf_bytes(&text), path, ret->env.registry);
+        ret->program = compile(buf_bytes(&text), path, &ret->env);
         code = ret->program == NULL ? EXIT_REFUSED : EXIT_DONE;
     }
     buf_done(&text);
@@ -82,14 +96,18 @@ int law_file_open(const struct given *g, struct law_file *ret)
 {
     struct errtext why;
     int code = EXIT_DONE;
+    uint64_t level = RULES_LEVEL_LAST;
     *ret = (struct law_file){0};
+    if (!given_number(g, "level", RULES_LEVEL_FIRST, RULES_LEVEL_LAST, &level)) {
+        return EXIT_USAGE;
+    }
     if (given_has(g, "ledger")) {
         code = ask_once(g, &ret->registry);
     } else {
         err e = law_registry(g, &ret->registry, &why);
         code = failed(e) ? complain_err(e, &why) : EXIT_DONE;
     }
-    ret->env = (struct rules_env){.registry = ret->registry, .sha256 = sha256};
+    ret->env = (struct rules_env){ret->registry, sha256, (uint32_t)level};
     return code == EXIT_DONE ? open_text(g->arguments[0], ret) : code;
 }
 
@@ -117,7 +135,7 @@ bool law_text_tested(struct session *s, struct bytes *ret)
         s->why.text[0] = '\0'; /* it was said */
         return false;
     }
-    f.env = (struct rules_env){.registry = f.registry, .sha256 = sha256};
+    f.env = (struct rules_env){f.registry, sha256, RULES_LEVEL_LAST};
     bool good = open_text(path, &f) == EXIT_DONE;
     const struct rules_program *p = f.program;
     int64_t steps = RULES_TESTS_STEPS_MAX;
@@ -164,7 +182,7 @@ static err fetch(struct law *law, uint64_t version)
     snprintf(label, sizeof label, "%s version %llu", law->name,
              (unsigned long long)r->contract.version);
     TRY(registry_of(law, r->measures, &law->registries[law->count]));
-    struct rules_program *program = compile(r->text, label, law->registries[law->count]);
+    struct rules_program *program = compile_deployed(r->text, label, law->registries[law->count]);
     if (program == NULL) {
         rules_registry_free(law->registries[law->count]);
         return err_fail(&s->why, ERR_INVALID,

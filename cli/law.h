@@ -27,6 +27,10 @@ struct law {
     {                                                                                              \
         "registry", "FILE", "measures of the ledger; default EUR, Wh, h, g, pct, CIG", false       \
     }
+#define LANGUAGE_LEVEL_OPTION                                                                      \
+    {                                                                                              \
+        "level", "N", "as a ledger at that level reads the text; default: the highest", false      \
+    }
 #define LEDGER_REGISTRY_OPTION                                                                     \
     {                                                                                              \
         "ledger", NULL, "with the measures of the profile's ledger, which is asked", false         \

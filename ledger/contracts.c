@@ -11,18 +11,20 @@
 
 enum { CONTRACT_VALUE_VERSION = 1 };
 
-void contracts_init(struct contracts *c, struct kv *kv, const struct measures *measures)
+void contracts_init(struct contracts *c, struct kv *kv, const struct measures *measures,
+                    const struct levels *levels)
 {
     require(c != NULL);
     require(measures != NULL);
-    *c = (struct contracts){.kv = kv, .measures = measures};
+    *c = (struct contracts){.kv = kv, .measures = measures, .levels = levels};
 }
 
 /* A contract of a block of that height. */
 static err compile(const struct contracts *c, struct bytes text, uint64_t height,
                    struct rules_program **ret, struct rules_diag *diag)
 {
-    const struct rules_env env = {measures_registry(c->measures, height), sha256};
+    const struct rules_env env = {measures_registry(c->measures, height), sha256,
+                                  level_of_language(c->levels, height)};
     return rules_compile(&env, text, ret, diag);
 }
 

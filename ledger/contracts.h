@@ -4,6 +4,7 @@
 #define LEDGER_CONTRACTS_H
 
 #include "ledger/ledger.h"
+#include "ledger/level.h"
 #include "ledger/measures.h"
 #include "rules/rules.h"
 #include "storage/kv.h"
@@ -12,13 +13,15 @@
 #define GOVERNANCE_CONTRACT "ledger"
 
 struct contracts {
-    struct kv *kv;                   /* not owned, as the next */
-    const struct measures *measures; /* each is compiled with those before its block */
+    struct kv *kv;                   /* not owned, as the next two */
+    const struct measures *measures; /* each is compiled with those before its block, */
+    const struct levels *levels;     /* by the level that judges that block */
     struct ledger_contract *list;    /* owned; by name, then version */
     size_t count, capacity;
 };
 
-void contracts_init(struct contracts *c, struct kv *kv, const struct measures *measures);
+void contracts_init(struct contracts *c, struct kv *kv, const struct measures *measures,
+                    const struct levels *levels);
 
 /* Frees the programs; accepts an all-zero struct. */
 void contracts_done(struct contracts *c);

@@ -7,6 +7,7 @@
 #include "base/require.h"
 #include "ledger/range.h"
 #include "ledger/state.h"
+#include "rules/civil.h"
 #include "rules/rules.h"
 
 #define ZONE_PREFIX "zone/" /* of FAMILY_META */
@@ -40,7 +41,9 @@ err days_found(struct days *d, const struct genesis *genesis, struct errtext *re
     require(d != NULL);
     int32_t day = 0;
     *d = (struct days){.count = 0};
-    return add(d, genesis->zone, 0, INT32_MIN) && day_in(d->list[0].zone, genesis->created_ns, &day)
+    const bool known = civil_zone_level(genesis->zone) <= (genesis->level > 1 ? genesis->level : 1);
+    return known && add(d, genesis->zone, 0, INT32_MIN) &&
+                   day_in(d->list[0].zone, genesis->created_ns, &day)
                ? err_ok()
                : err_fail(reterr, ERR_INVALID,
                           "genesis: zone '%.*s' is not known, or was not at the time of creation",

@@ -80,28 +80,32 @@ err level_load(struct ledger *l, struct errtext *reterr)
 
 /* ---- what is in force ---- */
 
-/* The last level that came into force up to that height; NULL: level 1. */
-static const struct level_from *level_at(const struct ledger *l, uint64_t height)
+/* The last level that came into force up to that height. */
+static uint32_t level_at(const struct levels *levels, uint64_t height)
 {
-    const struct level_from *at = NULL;
-    for (size_t i = 0; i < l->levels.count && l->levels.list[i].height <= height; i++) {
-        at = &l->levels.list[i];
+    uint32_t level = 1;
+    for (size_t i = 0; i < levels->count && levels->list[i].height <= height; i++) {
+        level = levels->list[i].level;
     }
-    return at;
+    return level;
+}
+
+uint32_t level_of_language(const struct levels *levels, uint64_t height)
+{
+    const uint32_t level = level_at(levels, height);
+    return level < RULES_LEVEL_LAST ? level : RULES_LEVEL_LAST;
 }
 
 bool level_at_least(const struct ledger *l, uint64_t height, uint32_t level)
 {
     require(l != NULL);
-    const struct level_from *at = level_at(l, height);
-    return (at == NULL ? 1 : at->level) >= level;
+    return level_at(&l->levels, height) >= level;
 }
 
 uint32_t ledger_level(const struct ledger *l)
 {
     require(l != NULL);
-    const struct level_from *at = level_at(l, next_height(l));
-    return at == NULL ? 1 : at->level;
+    return level_at(&l->levels, next_height(l));
 }
 
 uint32_t ledger_level_known(const struct ledger *l)

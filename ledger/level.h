@@ -87,6 +87,9 @@ err level_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
 /* Whether blocks of that height are judged by this level or a later one. */
 bool level_at_least(const struct ledger *l, uint64_t height, uint32_t level);
 
+/* The level by which a contract of a block of that height is compiled. */
+uint32_t level_of_language(const struct levels *levels, uint64_t height);
+
 /* What is wrong with raising the ledger to this level in the next block; NULL: nothing. */
 const char *level_obstacle(const struct ledger *l, int64_t level);
 

@@ -100,12 +100,12 @@ static err found(struct ledger *l, struct bytes genesis, struct errtext *reterr)
     struct merkle_hash root;
     found_parties(l);
     nodes_found(&l->nodes, l->genesis, l->batch);
+    level_found(l);
     TRY(found_contracts(l, reterr));
     l->head = (struct ledger_head){.time_ns = l->genesis->created_ns};
     tiles_root(l->tiles, &root);
     memcpy(l->head.root, root.bytes, sizeof(l->head.root));
     kv_batch_put(l->batch, l->kv, FAMILY_META, bytes_text(GENESIS_KEY), genesis);
-    level_found(l);
     head_put(l, &l->head, 0);
     TRY(kv_commit(l->kv, l->batch, true, reterr));
     kv_batch_clear(l->batch);
@@ -228,7 +228,7 @@ err ledger_open(struct kv *kv, struct bytes genesis, const struct ledger_options
     prepare(l, kv);
     err e = genesis_read(l, genesis, reterr);
     if (!failed(e)) {
-        contracts_init(&l->contracts, kv, &l->measures);
+        contracts_init(&l->contracts, kv, &l->measures, &l->levels);
         e = open_state(l, genesis, reterr);
     }
     if (failed(e)) {

@@ -80,7 +80,8 @@ static err compile(struct ledger_preview *p, const struct ledger *l, struct byte
     struct rules_diag diag;
     const struct bytes lines = ledger_measures_text(l, next_height(l), &p->block_arena);
     TRY(rules_registry_parse(lines, &p->registry, reterr));
-    const struct rules_env env = {p->registry, sha256};
+    const struct rules_env env = {p->registry, sha256,
+                                  level_of_language(&l->levels, next_height(l))};
     if (failed(rules_compile(&env, text, &p->program, &diag))) {
         return err_fail(reterr, ERR_INVALID, "%u:%u: %s", diag.line, diag.column, diag.message);
     }

@@ -51,7 +51,6 @@ static const char *printed(struct machine *m, const char *before, int32_t day)
 
 static void check_input(struct machine *m, const struct rules_event *ev)
 {
-    const struct rules_registry *r = m->p->env.registry;
     if (m->event == NULL) {
         char *why = arena_printf(m->arena, "event: '%.*s' is not declared", (int)ev->name.size,
                                  (const char *)ev->name.data);
@@ -63,13 +62,10 @@ static void check_input(struct machine *m, const struct rules_event *ev)
     if (raw == NULL && input_decode(ev->args, m->arena, &decoded)) {
         raw = &decoded;
     }
-    const char *why = "args: malformed";
-    if (raw != NULL) {
-        why =
-            input_validate(raw, m->event->args, m->event->arg_count, r, "args", m->arena, m->frame);
-    }
-    if (why != NULL) {
-        machine_reject(m, "0.1", 0, bytes_text(why));
+    struct bytes why = raw == NULL ? bytes_text("args: malformed")
+                                   : input_arguments(raw, m->p, m->event, m->arena, m->frame);
+    if (why.size > 0) {
+        machine_reject(m, "0.1", 0, why);
     }
 }
 
@@ -130,10 +126,11 @@ static void check_legal(struct machine *m, const struct rules_event *ev)
     if (ev->has_legal && ev->legal != m->legal) {
         machine_reject(m, "0.3", 0, bytes_text(printed(m, "the legal date is ", m->legal)));
     }
-    if (m->legal < m->p->facts.effective) {
+    int32_t effective = ev->in_force_since != NULL ? *ev->in_force_since : m->p->facts.effective;
+    if (m->legal < effective) {
         char *before =
             arena_printf(m->arena, "version %lld takes effect on ", (long long)m->p->facts.version);
-        machine_reject(m, "0.3", 0, bytes_text(printed(m, before, m->p->facts.effective)));
+        machine_reject(m, "0.3", 0, bytes_text(printed(m, before, effective)));
     }
 }
 
@@ -162,8 +159,13 @@ static void check_limits(struct machine *m)
 {
     for (const struct tree_node *n = tree_first(&m->accounts); n != NULL; n = n->next) {
         const struct account_entry *e = n->value;
-        bool below = !e->family->unlimited && (int128)e->now < -(int128)e->family->overdraft;
-        if (below && e->now < e->before) {
+        const struct family *f = e->family;
+        if (f->unlimited || e->now >= e->before) {
+            continue;
+        }
+        int128 overdraft =
+            f->limit != NULL ? eval_term_on(m, f->limit, m->legal).as.number : f->overdraft;
+        if (e->now < -overdraft) {
             machine_reject(m, "0.4", 0, limit_text(m, e));
         }
     }

@@ -12,6 +12,9 @@ static uint64_t made_of(struct checker *k, const struct node *n, bool stored)
     if (n == NULL) {
         return 0;
     }
+    if (n->kind == NODE_DEFINED) {
+        return made_of(k, n->b, stored); /* an argument that it ignores says nothing */
+    }
     uint64_t m = 0;
     if (n->kind == NODE_SLOT || n->kind == NODE_HAS_SLOT) {
         m |= stored ? k->slots[n->slot].sources : k->slots[n->slot].mentions;
@@ -34,6 +37,10 @@ void authority_assume(struct checker *k, const struct node *n)
     while (n->kind == NODE_AND) {
         authority_assume(k, n->b);
         n = n->a;
+    }
+    if (n->kind == NODE_DEFINED) {
+        authority_assume(k, n->b);
+        return;
     }
     if (n->kind == NODE_NE) {
         return; /* to differ from somebody is no standing */

@@ -92,6 +92,14 @@ static void resolve_signers(struct checker *k, struct event *e)
     }
 }
 
+void check_argument_name(struct checker *k, const struct field *arg)
+{
+    if (lex_reserved(k->c->bare, arg->name)) {
+        compile_fail(k->c, arg->token, "'%.*s' is a word of the language and cannot be an argument",
+                     BYTES_ARG(arg->name));
+    }
+}
+
 static void bind_arguments(struct checker *k, struct event *e)
 {
     k->locals = NULL;
@@ -101,12 +109,7 @@ static void bind_arguments(struct checker *k, struct event *e)
     k->key_size_max = 0;
     k->tallies = (struct pointers){0};
     for (uint32_t i = 0; i < e->arg_count; i++) {
-        if (lex_reserved(k->c->bare, e->args[i].name)) {
-            compile_fail(k->c, e->args[i].token,
-                         "'%.*s' is a word of the language and cannot be "
-                         "an argument",
-                         BYTES_ARG(e->args[i].name));
-        }
+        check_argument_name(k, &e->args[i]);
         struct local *l = check_bind(k, e->args[i].name, e->args[i].token, e->args[i].type);
         require(l->slot == i);
         l->optional = e->args[i].optional;
@@ -222,9 +225,11 @@ static void fill_table_facts(struct checker *k)
         struct buf text;
         buf_init(&text, 256 << 10);
         buf_put_bytes(&text, t->name);
-        buf_put_text(&text, " [");
-        put_field_list(k, &text, t->row->fields, t->key_count);
-        buf_put_text(&text, "]");
+        if (t->key_count > 0) {
+            buf_put_text(&text, " [");
+            put_field_list(k, &text, t->row->fields, t->key_count);
+            buf_put_text(&text, "]");
+        }
         if (t->max > 0) {
             buf_printf(&text, " max %u", t->max);
         }
@@ -334,6 +339,7 @@ void check_program(struct compile *c)
     require(c->program != NULL);
     struct checker k = {.c = c, .p = c->program};
     k.slots = compile_new(c, RULES_SLOTS_MAX, sizeof *k.slots);
+    check_definitions(&k);
     check_terms(&k);
     check_events(&k);
     fill_table_facts(&k);

@@ -56,6 +56,8 @@ struct checker {
     struct pointers tallies; /* of the event */
     size_t key_size_max;
     bool schedule_args; /* list literals may enter ordered places: input checks them */
+    uint32_t defined_depth;  /* of the definitions whose bodies are being checked */
+    uint32_t defined_tokens; /* of all bodies so far */
 };
 
 /* The whole program. */
@@ -107,6 +109,16 @@ void check_name_free(struct checker *k, struct bytes name, uint32_t token);
 struct local *check_bind(struct checker *k, struct bytes name, uint32_t token,
                          const struct type *type);
 struct local *check_find_local(struct checker *k, struct bytes name);
+
+/* No word of the language may name an argument. */
+void check_argument_name(struct checker *k, const struct field *arg);
+/* Whether the name means something when it is called. */
+bool check_is_function(const struct checker *k, struct bytes name);
+
+/* ---- definitions: check_define.c ---- */
+/* Each by itself, whether it is used or not. */
+void check_definitions(struct checker *k);
+struct node *check_defined(struct checker *k, struct node *n, const struct definition *d);
 
 /* ---- statements: check_stmt.c ---- */
 void check_event_body(struct checker *k, struct event *e);

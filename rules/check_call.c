@@ -214,9 +214,11 @@ static void check_literal_argument(struct checker *k, const struct builtin *b, c
 
 static void check_zone(struct checker *k, struct node *n, const struct node *arg)
 {
-    if (civil_zone_parse(arg->constant.as.text, &n->zone) != NUM_OK) {
-        compile_fail(k->c, arg->token, "\"%.*s\" is not a zone; these are: %s",
-                     BYTES_ARG(arg->constant.as.text), CIVIL_ZONES);
+    struct bytes name = arg->constant.as.text;
+    if (civil_zone_parse(name, &n->zone) != NUM_OK ||
+        !compile_knows(k->c, civil_zone_level(name))) {
+        compile_fail(k->c, arg->token, "\"%.*s\" is not a zone; these are: %s", BYTES_ARG(name),
+                     compile_knows(k->c, 2) ? CIVIL_ZONES : CIVIL_ZONES_FIRST);
     }
 }
 
@@ -249,6 +251,9 @@ static struct node *check_builtin(struct checker *k, struct node *n, bool method
     bool named = false;
     for (size_t i = 0; builtin_at(i) != NULL; i++) {
         const struct builtin *b = builtin_at(i);
+        if (!compile_knows(k->c, b->level)) {
+            continue;
+        }
         named |= b->method == method && bytes_equal(n->name, bytes_text(b->name));
         if (!builtin_matches(b, n, method)) {
             continue;
@@ -277,8 +282,35 @@ static struct node *check_builtin(struct checker *k, struct node *n, bool method
 
 /* ---- min and max ---- */
 
+static struct node *call_extreme(struct node *n, const char *params)
+{
+    size_t index = 0;
+    while (!bytes_equal(n->name, bytes_text(builtin_at(index)->name)) ||
+           strcmp(builtin_at(index)->params, params) != 0) {
+        index++;
+    }
+    n->kind = NODE_CALL;
+    n->ref.builtin = builtin_at(index);
+    n->choice = builtin_at(index)->choice;
+    return n;
+}
+
+static bool is_list_of_magnitudes(const struct type *t)
+{
+    if (t->kind != TYPE_LIST || t->item == NULL) {
+        return false;
+    }
+    enum type_kind kind = t->item->kind;
+    return kind == TYPE_INT || kind == TYPE_AMOUNT || kind == TYPE_DATE || kind == TYPE_TIMESTAMP ||
+           kind == TYPE_DURATION;
+}
+
 static struct node *check_extreme(struct checker *k, struct node *n)
 {
+    if (compile_knows(k->c, 2) && n->count == 1 && is_list_of_magnitudes(n->items[0]->type)) {
+        n->type = n->items[0]->type->item;
+        return call_extreme(n, "l");
+    }
     bool amounts = false;
     bool numbers = n->count > 0;
     for (uint32_t i = 0; i < n->count; i++) {
@@ -317,33 +349,29 @@ static struct node *check_extreme(struct checker *k, struct node *n)
             n->items[i] = check_convert(k, n->items[i], n->type, false);
         }
     }
-    size_t index = 0;
-    while (!bytes_equal(n->name, bytes_text(builtin_at(index)->name))) {
-        index++;
-    }
-    n->kind = NODE_CALL;
-    n->ref.builtin = builtin_at(index);
-    n->choice = builtin_at(index)->choice;
-    return n;
+    return call_extreme(n, "*");
 }
 
 /* ---- macros ---- */
 
-static bool macro_named(struct bytes name, uint32_t count, enum macro *ret)
+static bool macro_named(const struct checker *k, struct bytes name, uint32_t count, enum macro *ret)
 {
     static const struct {
         const char *name;
         uint32_t count;
         enum macro macro;
-    } macros[] = {{"all", 2, MACRO_ALL},
-                  {"exists", 2, MACRO_EXISTS},
-                  {"exists_one", 2, MACRO_EXISTS_ONE},
-                  {"filter", 2, MACRO_FILTER},
-                  {"map", 2, MACRO_MAP},
-                  {"map", 3, MACRO_MAP},
-                  {"sum", 2, MACRO_SUM}};
+        uint32_t level;
+    } macros[] = {{"all", 2, MACRO_ALL, 1},
+                  {"exists", 2, MACRO_EXISTS, 1},
+                  {"exists_one", 2, MACRO_EXISTS_ONE, 1},
+                  {"filter", 2, MACRO_FILTER, 1},
+                  {"map", 2, MACRO_MAP, 1},
+                  {"map", 3, MACRO_MAP, 1},
+                  {"sum", 2, MACRO_SUM, 1},
+                  {"sort", 2, MACRO_SORT, 2}};
     for (size_t i = 0; i < sizeof macros / sizeof macros[0]; i++) {
-        if (macros[i].count == count && bytes_equal(name, bytes_text(macros[i].name))) {
+        if (macros[i].count == count && bytes_equal(name, bytes_text(macros[i].name)) &&
+            compile_knows(k->c, macros[i].level)) {
             *ret = macros[i].macro;
             return true;
         }
@@ -369,6 +397,16 @@ static void macro_type(struct checker *k, struct node *n)
         n->type = list;
     } else if (n->ref.macro == MACRO_FILTER) {
         n->type = n->a->type;
+    } else if (n->ref.macro == MACRO_SORT) {
+        check_no_ratio(k, n->c);
+        if (n->c->type->kind == TYPE_LIST || n->c->type->kind == TYPE_RECORD) {
+            compile_fail(k->c, n->c->token, "a list is sorted by a single value, not by %s",
+                         check_type_text(k, n->c->type));
+        }
+        struct type *list = check_new_type(k, TYPE_LIST);
+        list->item = n->a->type->item;
+        list->list_max = n->a->type->list_max;
+        n->type = list;
     } else {
         n->type = check_new_type(k, TYPE_BOOL);
     }
@@ -394,7 +432,7 @@ static struct node *check_macro(struct checker *k, struct node *n, enum macro ma
     n->slot = l->slot;
     n->ref.macro = macro;
     n->kind = NODE_MACRO;
-    bool value = macro == MACRO_MAP || macro == MACRO_SUM;
+    bool value = macro == MACRO_MAP || macro == MACRO_SUM || macro == MACRO_SORT;
     struct node *predicate = value && n->count == 2 ? NULL : n->items[1];
     n->b = predicate == NULL ? NULL : check_condition(k, predicate);
     n->c = value ? check_expr(k, n->items[n->count - 1], NULL) : NULL;
@@ -405,12 +443,25 @@ static struct node *check_macro(struct checker *k, struct node *n, enum macro ma
     return n;
 }
 
+bool check_is_function(const struct checker *k, struct bytes name)
+{
+    bool is = bytes_equal(name, bytes_text("has")) || bytes_equal(name, bytes_text("balance"));
+    for (size_t i = 0; !is && builtin_at(i) != NULL; i++) {
+        const struct builtin *b = builtin_at(i);
+        is = !b->method && compile_knows(k->c, b->level) && bytes_equal(name, bytes_text(b->name));
+    }
+    return is;
+}
+
 struct node *check_apply(struct checker *k, struct node *n)
 {
     enum macro macro;
     bool method = n->a != NULL;
-    if (method && macro_named(n->name, n->count, &macro)) {
+    if (method && macro_named(k, n->name, n->count, &macro)) {
         return check_macro(k, n, macro);
+    }
+    if (!method && program_definition(k->p, n->name) != NULL) {
+        return check_defined(k, n, program_definition(k->p, n->name));
     }
     if (!method && bytes_equal(n->name, bytes_text("has"))) {
         return check_has(k, n);

@@ -33,6 +33,10 @@ static void refuse_thousands(struct checker *k, const struct node *n)
         n->constant.as.number % 10 != 0) {
         return;
     }
+    struct bytes text = k->c->tokens[n->token].text;
+    if (compile_knows(k->c, 2) && (text.size < 4 || text.data[text.size - 4] != '.')) {
+        return; /* thousands come in threes: 30.0 min is none */
+    }
     for (size_t i = 0; i < k->p->measure_count; i++) {
         const struct measure *m = k->p->measures[i];
         int128 finer = 0;
@@ -96,20 +100,10 @@ static const struct party *find_party(const struct rules_program *p, struct byte
     return NULL;
 }
 
-static const struct term *find_term(const struct rules_program *p, struct bytes name)
-{
-    for (size_t i = 0; i < p->term_count; i++) {
-        if (bytes_equal(p->terms[i]->name, name)) {
-            return p->terms[i];
-        }
-    }
-    return NULL;
-}
-
 void check_name_free(struct checker *k, struct bytes name, uint32_t token)
 {
     bool header = bytes_equal(name, bytes_text("now")) || bytes_equal(name, bytes_text("clock")) ||
-                  find_party(k->p, name) != NULL || find_term(k->p, name) != NULL ||
+                  find_party(k->p, name) != NULL || program_term(k->p, name) != NULL ||
                   program_table(k->p, name) != NULL || program_family(k->p, name) != NULL;
     if (header || check_find_local(k, name) != NULL) {
         compile_fail(k->c, token, "'%.*s' has a meaning here already; choose another name",
@@ -167,6 +161,27 @@ static void need_present(struct checker *k, const struct node *n, struct bytes n
     }
 }
 
+static struct node *check_table(struct checker *k, struct node *n, const struct table *t);
+
+/* A table by its name alone: its only row, or all rows if it has one key. */
+static struct node *check_whole(struct checker *k, struct node *n, const struct table *t)
+{
+    if (t->key_count > 1 || !compile_knows(k->c, 2)) {
+        compile_fail(k->c, n->token, "'%.*s' is a table; write the keys of a row: %.*s[…]",
+                     BYTES_ARG(t->name), BYTES_ARG(t->name));
+    }
+    if (t->key_count == 1 && t->max == 0) {
+        compile_fail(k->c, n->token,
+                     "all rows of %.*s are read only if it says how many there are at most: "
+                     "write 'max N' behind its key",
+                     BYTES_ARG(t->name));
+    }
+    if (t->key_count == 1 && k->mode != CHECK_TEST) {
+        k->p->tables[t->index]->walked = true;
+    }
+    return check_table(k, n, t);
+}
+
 static struct node *check_name(struct checker *k, struct node *n)
 {
     struct bytes name = n->name;
@@ -196,18 +211,22 @@ static struct node *check_name(struct checker *k, struct node *n)
     if (party != NULL) {
         return party_literal(k, n, party->text);
     }
-    const struct term *term = find_term(k->p, name);
+    const struct term *term = program_term(k->p, name);
     if (term != NULL) {
         return check_term(k, n, term);
     }
     if (program_table(k->p, name) != NULL) {
-        compile_fail(k->c, n->token, "'%.*s' is a table; write the keys of a row: %.*s[…]",
-                     BYTES_ARG(name), BYTES_ARG(name));
+        return check_whole(k, n, program_table(k->p, name));
     }
     if (program_family(k->p, name) != NULL) {
         compile_fail(k->c, n->token, "'%.*s' is an account; what stands on it is balance(%.*s%s)",
                      BYTES_ARG(name), BYTES_ARG(name),
                      program_family(k->p, name)->key_count > 0 ? "[…]" : "");
+    }
+    if (program_definition(k->p, name) != NULL) {
+        compile_fail(k->c, n->token, "'%.*s' is a definition; write its arguments: %.*s(%s)",
+                     BYTES_ARG(name), BYTES_ARG(name),
+                     program_definition(k->p, name)->arg_count > 0 ? "…" : "");
     }
     compile_fail(k->c, n->token, "there is no '%.*s' here", BYTES_ARG(name));
 }
@@ -322,8 +341,8 @@ static struct node *check_index(struct checker *k, struct node *n)
     struct bytes name = n->a->kind == NODE_NAME ? n->a->name : (struct bytes){NULL, 0};
     struct local *l = name.size > 0 ? check_find_local(k, name) : NULL;
     const struct table *table = l == NULL ? program_table(k->p, name) : NULL;
-    const struct term *term = l == NULL ? find_term(k->p, name) : NULL;
-    if (table != NULL) {
+    const struct term *term = l == NULL ? program_term(k->p, name) : NULL;
+    if (table != NULL && !table->parameter) {
         return check_table(k, n, table);
     }
     if (n->at_most) {
@@ -423,6 +442,7 @@ struct node *check_expr(struct checker *k, struct node *n, const struct type *wa
     case NODE_CALL:
     case NODE_MACRO:
     case NODE_CONVERT:
+    case NODE_DEFINED:
         return n; /* checked already */
     }
     require(false);

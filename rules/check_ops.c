@@ -469,7 +469,7 @@ static struct node *check_in(struct checker *k, struct node *n)
         t = program_table(k->p, n->b->name);
     }
     n->type = check_new_type(k, TYPE_BOOL);
-    if (t != NULL) {
+    if (t != NULL && !t->parameter) {
         if (t->key_count != 1) {
             compile_fail(k->c, n->token, "'in' looks into tables of one key; write has(%.*s[…])",
                          BYTES_ARG(t->name));

@@ -58,6 +58,11 @@ void check_place(struct checker *k, struct place *place)
     }
     const struct table *t = program_table(k->p, place->name);
     const struct family *f = program_family(k->p, place->name);
+    if (t != NULL && t->parameter && k->mode != CHECK_TEST) {
+        compile_fail(k->c, place->token,
+                     "'%.*s' is a parameter; it is changed from a day on: set %.*s = … from …",
+                     BYTES_ARG(t->name), BYTES_ARG(t->name));
+    }
     if (t != NULL) {
         place->kind = PLACE_ROW;
         place->ref.table = t;
@@ -138,9 +143,36 @@ static const struct type *body_type(struct checker *k, const struct table *t)
     return body;
 }
 
+/* `set p = v from d` becomes `set p[d] = { value: v }`. */
+static void place_parameter(struct checker *k, struct stmt *s)
+{
+    const struct table *t = program_table(k->p, s->to.name);
+    if (t == NULL || !t->parameter || s->to.key_count > 0 || s->to.field.size > 0) {
+        compile_fail(k->c, s->to.token, "only a parameter is set from a day on");
+    }
+    struct node *row = compile_new(k->c, 1, sizeof *row);
+    *row = (struct node){.kind = NODE_RECORD, .token = s->value->token, .count = 1};
+    row->items = compile_new(k->c, 1, sizeof(struct node *));
+    row->items[0] = s->value;
+    row->names = compile_new(k->c, 1, sizeof *row->names);
+    row->names[0] = t->row->fields[1].name;
+    s->value = row;
+    s->to.kind = PLACE_ROW;
+    s->to.ref.table = t;
+    s->to.keys = compile_new(k->c, 1, sizeof(struct node *));
+    s->to.keys[0] = s->when;
+    s->to.key_count = 1;
+    s->when = NULL;
+    place_keys(k, &s->to, t->row->fields, 1);
+}
+
 static void check_set(struct checker *k, struct stmt *s)
 {
-    check_place(k, &s->to);
+    if (s->when != NULL) {
+        place_parameter(k, s);
+    } else {
+        check_place(k, &s->to);
+    }
     if (s->to.kind == PLACE_ROW) {
         if (s->value->kind != NODE_RECORD || s->value->name.size > 0) {
             compile_fail(k->c, s->value->token, "a whole row is written as its fields: { … }");
@@ -181,6 +213,9 @@ static void check_remove(struct checker *k, struct stmt *s)
     check_place(k, &s->to);
     if (s->to.kind != PLACE_ROW) {
         compile_fail(k->c, s->to.token, "'remove' removes a whole row");
+    }
+    if (s->to.key_count == 0) {
+        compile_fail(k->c, s->to.token, "the row of a table without keys stays; set it instead");
     }
     authority_effect(k, s->token);
     presence_forget(k, s->to.ref.table);

@@ -6,6 +6,7 @@
 
 #include "base/limits.h"
 #include "base/require.h"
+#include "rules/cities.h"
 
 enum {
     DAY_S = 86400,
@@ -288,21 +289,22 @@ size_t civil_day_print(int32_t day, char *text)
 
 /* ---- zones ---- */
 
+uint32_t civil_zone_level(struct bytes text)
+{
+    return city_named(text) == NULL ? 1 : city_named(text)->level;
+}
+
 enum num_end civil_zone_parse(struct bytes text, struct civil_zone *ret)
 {
-    /* Central European Time, all under the EU rule. */
-    static const char *const central[] = {"Europe/Paris",  "Europe/Amsterdam", "Europe/Brussels",
-                                          "Europe/Berlin", "Europe/Madrid",    "Europe/Rome"};
     require(ret != NULL);
     if (bytes_equal(text, bytes_text("UTC"))) {
         *ret = (struct civil_zone){0, false};
         return NUM_OK;
     }
-    for (size_t i = 0; i < sizeof central / sizeof central[0]; i++) {
-        if (bytes_equal(text, bytes_text(central[i]))) {
-            *ret = (struct civil_zone){HOUR_S, true};
-            return NUM_OK;
-        }
+    const struct city *city = city_named(text);
+    if (city != NULL) {
+        *ret = (struct civil_zone){city->hours * HOUR_S, true};
+        return NUM_OK;
     }
     struct scan s = {.text = text};
     bool west = scan_skip(&s, '-');

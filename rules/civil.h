@@ -86,12 +86,19 @@ enum num_end civil_day_add_months(int32_t day, int64_t n, enum civil_missing mis
 
 /* ---- zones ---- */
 
-/* For people. */
-#define CIVIL_ZONES "UTC, +hh:mm, -hh:mm, Europe/Paris, Amsterdam, Brussels, Berlin, Madrid, Rome"
+/* For people: at level 1, and from level 2 on. Refusals record these words. */
+#define CIVIL_ZONES_FIRST                                                                          \
+    "UTC, +hh:mm, -hh:mm, Europe/Paris, Amsterdam, Brussels, Berlin, Madrid, Rome"
+#define CIVIL_ZONES                                                                                \
+    "UTC, +hh:mm, -hh:mm, and those of the European summer time by their English names: "          \
+    "Europe/Paris, Europe/Vienna, Europe/Lisbon, ..."
 
-/* `UTC`, `+hh:mm`, `-hh:mm`, `hh:mm` (as CEL) up to 23:59, and Europe/Paris, Amsterdam, Brussels,
- * Berlin, Madrid, Rome. CIVIL otherwise. */
+/* `UTC`, `+hh:mm`, `-hh:mm`, `hh:mm` (as CEL) up to 23:59, and the zones under the EU rule, as
+ * `Europe/Paris`. CIVIL otherwise. */
 enum num_end civil_zone_parse(struct bytes text, struct civil_zone *ret) NUM_MUST_USE;
+
+/* The level of the ledger that first knows a zone. */
+uint32_t civil_zone_level(struct bytes text);
 
 /* Seconds that local time is ahead of UTC at the instant. CIVIL before the local year 1997 in a
  * zone with summer time. */

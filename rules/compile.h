@@ -27,6 +27,12 @@ struct compile {
     jmp_buf fail;
 };
 
+/* Whether the text may say what came with that level. */
+static inline bool compile_knows(const struct compile *c, uint32_t level)
+{
+    return c->env->level >= level;
+}
+
 /* Ends the compilation with a message at a token (index into tokens). */
 _Noreturn void compile_fail(struct compile *c, uint32_t token, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));

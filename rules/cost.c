@@ -1,8 +1,6 @@
 /* The walk that bounds an event before it ever runs: steps, effects, bytes, arena (section 12). */
 #include "rules/cost.h"
 
-#include <string.h>
-
 #include "base/limits.h"
 #include "base/require.h"
 #include "rules/builtin.h"
@@ -179,27 +177,12 @@ static int64_t compare_steps(const struct type *a, const struct type *b)
 /* The steps of a call besides its node and arguments. */
 static int64_t call_steps(const struct node *n)
 {
-    if (n->ref.builtin->params[0] == '*') {
-        return (int64_t)n->count;
+    size_t sizes[BUILTIN_SIZES] = {0};
+    for (uint32_t i = 0; i < n->count && i < BUILTIN_SIZES; i++) {
+        const struct type *t = n->items[i]->type;
+        sizes[i] = t->kind == TYPE_LIST ? t->list_max : t->size_max;
     }
-    int64_t steps = 0;
-    for (uint32_t i = 0; i < n->count; i++) {
-        enum type_kind kind = n->items[i]->type->kind;
-        if (kind == TYPE_STRING || kind == TYPE_BYTES) {
-            steps += cost_text(n->items[i]->type->size_max);
-        }
-    }
-    if (strcmp(builtin_name(n->ref.builtin), "contains") == 0) {
-        steps = plus(steps, times(cost_text(n->items[0]->type->size_max),
-                                  (int64_t)n->items[1]->type->size_max));
-    }
-    return steps;
-}
-
-static bool makes_text(const struct node *n)
-{
-    const char *name = builtin_name(n->ref.builtin);
-    return strcmp(name, "string") == 0 || strcmp(name, "bytes") == 0;
+    return n->ref.builtin->steps(n, sizes);
 }
 
 static struct rules_bound cost_macro(const struct rules_registry *r, const struct node *n)
@@ -214,6 +197,9 @@ static struct rules_bound cost_macro(const struct rules_registry *r, const struc
     struct rules_bound b = scaled(each, (int64_t)n->a->type->list_max);
     if (n->ref.macro == MACRO_MAP || n->ref.macro == MACRO_FILTER) {
         b.arena = plus(b.arena, cost_size(n->type));
+    } else if (n->ref.macro == MACRO_SORT) {
+        b.steps = plus(b.steps, cost_sort(n->c->type, n->type->list_max));
+        b.arena = plus(b.arena, plus(cost_size(n->type), 64 * (int64_t)n->type->list_max));
     }
     return b;
 }
@@ -252,7 +238,9 @@ static struct rules_bound cost_own(const struct rules_registry *r, const struct 
     struct rules_bound b = {0};
     enum node_kind kind = n->kind;
     if (kind == NODE_TERM) {
-        b.steps = n->a != NULL ? COST_LOOK_UP : 0;
+        const struct table *changes = n->ref.term->changes;
+        b.steps = (n->a != NULL ? COST_LOOK_UP : 0) + (changes != NULL ? COST_ROW : 0);
+        b.arena = changes != NULL ? cost_size(changes->row) : 0;
     } else if (kind == NODE_ROW || kind == NODE_SEEK || kind == NODE_SCAN || kind == NODE_BALANCE) {
         b = cost_read(n);
     } else if (kind == NODE_TALLY) {
@@ -276,7 +264,7 @@ static struct rules_bound cost_own(const struct rules_registry *r, const struct 
         b.bytes = ENTRY_BYTES + 14 + cost_json(r, n->a->type) + cost_json(r, n->type);
     } else if (kind == NODE_CALL) {
         b.steps = call_steps(n);
-        b.arena = makes_text(n) ? cost_size(n->type) : 0;
+        b.arena = type_is_text(n->type) ? cost_size(n->type) : 0;
     }
     return b;
 }

@@ -38,6 +38,12 @@ static inline int64_t cost_sorted(size_t n)
     return (int64_t)n * (COST_SORTED + log);
 }
 
+/* The steps of putting n items in order by keys of a type. */
+static inline int64_t cost_sort(const struct type *key, size_t n)
+{
+    return cost_sorted(n) * (type_is_text(key) ? cost_text(key->size_max) : 1);
+}
+
 struct rules_bound cost_event(const struct compile *c, const struct event *e);
 
 /* The expressions of a step of a test; the event of a `when` has its own bound. */

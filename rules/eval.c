@@ -407,6 +407,23 @@ static struct value eval_balance(struct machine *m, const struct node *n)
     return of_number(overlay_account(m, n->ref.family, keys)->now);
 }
 
+struct value eval_term_on(struct machine *m, const struct term *t, int32_t day)
+{
+    const struct term_value *written = NULL;
+    for (size_t i = 0; i < t->count && t->values[i].from <= day; i++) {
+        written = &t->values[i];
+    }
+    const struct value since = of_number(day);
+    const struct row_entry *set = t->changes == NULL ? NULL : overlay_seek(m, t->changes, &since);
+    if (set != NULL && (written == NULL || set->now[0].as.number >= written->from)) {
+        return set->now[1];
+    }
+    if (written == NULL) {
+        machine_fault(m, RULES_FAULT_TERM);
+    }
+    return written->value;
+}
+
 static struct value eval_term(struct machine *m, const struct node *n)
 {
     int32_t day = m->legal;
@@ -414,15 +431,16 @@ static struct value eval_term(struct machine *m, const struct node *n)
         day = (int32_t)eval(m, n->a).as.number;
         machine_charge(m, COST_LOOK_UP);
     }
-    const struct term *t = n->ref.term;
-    const struct value *found = NULL;
-    for (size_t i = 0; i < t->count && t->values[i].from <= day; i++) {
-        found = &t->values[i].value;
+    machine_charge(m, n->ref.term->changes != NULL ? COST_ROW : 0);
+    return eval_term_on(m, n->ref.term, day);
+}
+
+static struct value eval_defined(struct machine *m, const struct node *n)
+{
+    for (uint32_t i = 0; i < n->count; i++) {
+        m->frame[n->order[i]] = eval(m, n->items[i]);
     }
-    if (found == NULL) {
-        machine_fault(m, RULES_FAULT_TERM);
-    }
-    return *found;
+    return eval(m, n->b);
 }
 
 static struct value eval_item(struct machine *m, const struct node *n)
@@ -566,6 +584,7 @@ static struct value (*const walkers[])(struct machine *m, const struct node *n) 
     [NODE_CALL] = eval_call,
     [NODE_MACRO] = eval_macro,
     [NODE_CONVERT] = eval_convert,
+    [NODE_DEFINED] = eval_defined,
 };
 
 struct value eval(struct machine *m, const struct node *n)

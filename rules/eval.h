@@ -105,6 +105,8 @@ void *machine_push(struct machine *m, struct vector *v, size_t size);
 struct value eval(struct machine *m, const struct node *n);
 struct value eval_macro(struct machine *m, const struct node *n);
 struct value eval_call(struct machine *m, const struct node *n);
+/* The value of a term or parameter on a day; charges nothing. */
+struct value eval_term_on(struct machine *m, const struct term *t, int32_t day);
 /* A condition, conjunct by conjunct, for the trace of a require. */
 struct conjunct {
     uint32_t index;            /* of the one that failed */

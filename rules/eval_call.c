@@ -6,6 +6,7 @@
 #include "rules/builtin.h"
 #include "rules/cost.h"
 #include "rules/eval.h"
+#include "rules/order.h"
 
 #define NS_PER_SECOND INT64_C(1000000000)
 
@@ -44,7 +45,6 @@ static void call_contains(struct machine *m, const struct node *n, const struct 
 {
     struct bytes a = args[0].as.text;
     struct bytes b = args[1].as.text;
-    machine_charge(m, cost_text(a.size) * (int64_t)b.size);
     ret->as.truth =
         b.size == 0 || (a.size >= b.size && memmem(a.data, a.size, b.data, b.size) != NULL);
 }
@@ -106,11 +106,13 @@ static void call_string_of_bytes(struct machine *m, const struct node *n, const 
 static void call_bool_of_string(struct machine *m, const struct node *n, const struct value *args,
                                 struct value *ret)
 {
-    static const char *const words[] = {"true",  "True",  "TRUE",  "t", "T", "1",
-                                        "false", "False", "FALSE", "f", "F", "0"};
-    for (size_t i = 0; i < 12; i++) {
+    static const char *const words[] = {"true", "false", "True", "False", "TRUE", "FALSE",
+                                        "t",    "f",     "1",    "0",     "T",    "F"};
+    /* CEL does not promise the single capitals, which only level 1 takes. */
+    size_t count = m->p->env.level >= 2 ? 10 : 12;
+    for (size_t i = 0; i < count; i++) {
         if (bytes_equal(args[0].as.text, bytes_text(words[i]))) {
-            ret->as.truth = i < 6;
+            ret->as.truth = i % 2 == 0;
             return;
         }
     }
@@ -249,6 +251,12 @@ static void call_monday(struct machine *m, const struct node *n, const struct va
     ret->as.number = day;
 }
 
+static void call_weekday(struct machine *m, const struct node *n, const struct value *args,
+                         struct value *ret)
+{
+    ret->as.number = civil_day_weekday((int32_t)args[0].as.number);
+}
+
 static void call_year(struct machine *m, const struct node *n, const struct value *args,
                       struct value *ret)
 {
@@ -280,82 +288,129 @@ static void call_add_months(struct machine *m, const struct node *n, const struc
     ret->as.number = day;
 }
 
+static struct value extreme_of(const struct node *n, const struct value *values, size_t count)
+{
+    bool greatest = n->choice == 1;
+    struct value found = values[0];
+    for (size_t i = 1; i < count; i++) {
+        int order = value_compare(n->type, values[i], found);
+        if (greatest ? order > 0 : order < 0) {
+            found = values[i];
+        }
+    }
+    return found;
+}
+
 static void call_extreme(struct machine *m, const struct node *n, const struct value *args,
                          struct value *ret)
 {
-    bool greatest = n->choice == 1;
-    *ret = args[0];
-    for (uint32_t i = 1; i < n->count; i++) {
-        int order = value_compare(n->type, args[i], *ret);
-        if (greatest ? order > 0 : order < 0) {
-            *ret = args[i];
-        }
-    }
+    *ret = extreme_of(n, args, n->count);
 }
 
+static void call_extreme_item(struct machine *m, const struct node *n, const struct value *args,
+                              struct value *ret)
+{
+    if (args[0].as.list.count == 0) {
+        machine_fault(m, RULES_FAULT_ITEM);
+    }
+    *ret = extreme_of(n, args[0].as.list.items, args[0].as.list.count);
+}
+
+/* ---- what calls cost (12.1) ---- */
+
+static int64_t by_texts(const struct node *n, const size_t sizes[BUILTIN_SIZES])
+{
+    int64_t steps = 0;
+    for (uint32_t i = 0; i < n->count; i++) {
+        enum type_kind kind = n->items[i]->type->kind;
+        steps += kind == TYPE_STRING || kind == TYPE_BYTES ? cost_text(sizes[i]) : 0;
+    }
+    return steps;
+}
+
+static int64_t by_search(const struct node *n, const size_t sizes[BUILTIN_SIZES])
+{
+    return by_texts(n, sizes) + cost_text(sizes[0]) * (int64_t)sizes[1];
+}
+
+static int64_t by_arguments(const struct node *n, const size_t sizes[BUILTIN_SIZES])
+{
+    return (int64_t)n->count;
+}
+
+static int64_t by_items(const struct node *n, const size_t sizes[BUILTIN_SIZES])
+{
+    return (int64_t)sizes[0];
+}
+
+/* ---- the table ---- */
+
 static const struct builtin builtins[] = {
-    {"size", false, "s", 'i', 0, call_size},
-    {"size", false, "y", 'i', 0, call_size},
-    {"size", false, "l", 'i', 0, call_size},
-    {"size", true, "s", 'i', 0, call_size},
-    {"size", true, "y", 'i', 0, call_size},
-    {"size", true, "l", 'i', 0, call_size},
-    {"startsWith", true, "ss", 'b', 0, call_starts},
-    {"endsWith", true, "ss", 'b', 0, call_ends},
-    {"contains", true, "ss", 'b', 0, call_contains},
-    {"int", false, "i", 'i', 0, call_same},
-    {"int", false, "s", 'i', 0, call_int_of_string},
-    {"int", false, "t", 'i', 0, call_int_of_time},
-    {"string", false, "s", 's', 0, call_same},
-    {"string", false, "i", 's', 0, call_string},
-    {"string", false, "b", 's', 0, call_string},
-    {"string", false, "t", 's', 0, call_string},
-    {"string", false, "u", 's', 0, call_string},
-    {"string", false, "y", 's', 0, call_string_of_bytes},
-    {"bytes", false, "y", 'y', 0, call_same},
-    {"bytes", false, "s", 'y', 0, call_same},
-    {"bool", false, "b", 'b', 0, call_same},
-    {"bool", false, "s", 'b', 0, call_bool_of_string},
-    {"timestamp", false, "t", 't', 0, call_same},
-    {"timestamp", false, "i", 't', 0, call_time_of_int},
-    {"timestamp", false, "s", 't', 0, call_time_of_string},
-    {"duration", false, "u", 'u', 0, call_same},
-    {"duration", false, "s", 'u', 0, call_duration},
-    {"date", false, "s", 'd', 0, call_date},
-    {"min", false, "*", '*', 0, call_extreme},
-    {"max", false, "*", '*', 1, call_extreme},
-    {"getFullYear", true, "t", 'i', GET_YEAR, call_getter},
-    {"getFullYear", true, "tz", 'i', GET_YEAR, call_getter},
-    {"getMonth", true, "t", 'i', GET_MONTH, call_getter},
-    {"getMonth", true, "tz", 'i', GET_MONTH, call_getter},
-    {"getDate", true, "t", 'i', GET_DATE, call_getter},
-    {"getDate", true, "tz", 'i', GET_DATE, call_getter},
-    {"getDayOfMonth", true, "t", 'i', GET_DAY_OF_MONTH, call_getter},
-    {"getDayOfMonth", true, "tz", 'i', GET_DAY_OF_MONTH, call_getter},
-    {"getDayOfWeek", true, "t", 'i', GET_DAY_OF_WEEK, call_getter},
-    {"getDayOfWeek", true, "tz", 'i', GET_DAY_OF_WEEK, call_getter},
-    {"getDayOfYear", true, "t", 'i', GET_DAY_OF_YEAR, call_getter},
-    {"getDayOfYear", true, "tz", 'i', GET_DAY_OF_YEAR, call_getter},
-    {"getHours", true, "t", 'i', GET_HOURS, call_getter},
-    {"getHours", true, "tz", 'i', GET_HOURS, call_getter},
-    {"getMinutes", true, "t", 'i', GET_MINUTES, call_getter},
-    {"getMinutes", true, "tz", 'i', GET_MINUTES, call_getter},
-    {"getSeconds", true, "t", 'i', GET_SECONDS, call_getter},
-    {"getSeconds", true, "tz", 'i', GET_SECONDS, call_getter},
-    {"getMilliseconds", true, "t", 'i', GET_MILLISECONDS, call_getter},
-    {"getMilliseconds", true, "tz", 'i', GET_MILLISECONDS, call_getter},
-    {"getHours", true, "u", 'i', GET_HOURS, call_duration_getter},
-    {"getMinutes", true, "u", 'i', GET_MINUTES, call_duration_getter},
-    {"getSeconds", true, "u", 'i', GET_SECONDS, call_duration_getter},
-    {"getMilliseconds", true, "u", 'i', GET_MILLISECONDS, call_duration_getter},
-    {"day", false, "tz", 'd', 0, call_day},
-    {"midnight", false, "dz", 't', 0, call_midnight},
-    {"month", false, "d", 'd', 0, call_month},
-    {"monday", false, "d", 'd', 0, call_monday},
-    {"year", false, "d", 'i', 0, call_year},
-    {"days", false, "dd", 'i', 0, call_days},
-    {"add_days", false, "di", 'd', 0, call_add_days},
-    {"add_months", false, "dim", 'd', 0, call_add_months},
+    {"size", false, "s", 'i', 0, call_size, by_texts, 1},
+    {"size", false, "y", 'i', 0, call_size, by_texts, 1},
+    {"size", false, "l", 'i', 0, call_size, by_texts, 1},
+    {"size", true, "s", 'i', 0, call_size, by_texts, 1},
+    {"size", true, "y", 'i', 0, call_size, by_texts, 1},
+    {"size", true, "l", 'i', 0, call_size, by_texts, 1},
+    {"startsWith", true, "ss", 'b', 0, call_starts, by_texts, 1},
+    {"endsWith", true, "ss", 'b', 0, call_ends, by_texts, 1},
+    {"contains", true, "ss", 'b', 0, call_contains, by_search, 1},
+    {"int", false, "i", 'i', 0, call_same, by_texts, 1},
+    {"int", false, "s", 'i', 0, call_int_of_string, by_texts, 1},
+    {"int", false, "t", 'i', 0, call_int_of_time, by_texts, 1},
+    {"string", false, "s", 's', 0, call_same, by_texts, 1},
+    {"string", false, "i", 's', 0, call_string, by_texts, 1},
+    {"string", false, "b", 's', 0, call_string, by_texts, 1},
+    {"string", false, "t", 's', 0, call_string, by_texts, 1},
+    {"string", false, "u", 's', 0, call_string, by_texts, 1},
+    {"string", false, "y", 's', 0, call_string_of_bytes, by_texts, 1},
+    {"bytes", false, "y", 'y', 0, call_same, by_texts, 1},
+    {"bytes", false, "s", 'y', 0, call_same, by_texts, 1},
+    {"bool", false, "b", 'b', 0, call_same, by_texts, 1},
+    {"bool", false, "s", 'b', 0, call_bool_of_string, by_texts, 1},
+    {"timestamp", false, "t", 't', 0, call_same, by_texts, 1},
+    {"timestamp", false, "i", 't', 0, call_time_of_int, by_texts, 1},
+    {"timestamp", false, "s", 't', 0, call_time_of_string, by_texts, 1},
+    {"duration", false, "u", 'u', 0, call_same, by_texts, 1},
+    {"duration", false, "s", 'u', 0, call_duration, by_texts, 1},
+    {"date", false, "s", 'd', 0, call_date, by_texts, 1},
+    {"min", false, "*", '*', 0, call_extreme, by_arguments, 1},
+    {"max", false, "*", '*', 1, call_extreme, by_arguments, 1},
+    {"getFullYear", true, "t", 'i', GET_YEAR, call_getter, by_texts, 1},
+    {"getFullYear", true, "tz", 'i', GET_YEAR, call_getter, by_texts, 1},
+    {"getMonth", true, "t", 'i', GET_MONTH, call_getter, by_texts, 1},
+    {"getMonth", true, "tz", 'i', GET_MONTH, call_getter, by_texts, 1},
+    {"getDate", true, "t", 'i', GET_DATE, call_getter, by_texts, 1},
+    {"getDate", true, "tz", 'i', GET_DATE, call_getter, by_texts, 1},
+    {"getDayOfMonth", true, "t", 'i', GET_DAY_OF_MONTH, call_getter, by_texts, 1},
+    {"getDayOfMonth", true, "tz", 'i', GET_DAY_OF_MONTH, call_getter, by_texts, 1},
+    {"getDayOfWeek", true, "t", 'i', GET_DAY_OF_WEEK, call_getter, by_texts, 1},
+    {"getDayOfWeek", true, "tz", 'i', GET_DAY_OF_WEEK, call_getter, by_texts, 1},
+    {"getDayOfYear", true, "t", 'i', GET_DAY_OF_YEAR, call_getter, by_texts, 1},
+    {"getDayOfYear", true, "tz", 'i', GET_DAY_OF_YEAR, call_getter, by_texts, 1},
+    {"getHours", true, "t", 'i', GET_HOURS, call_getter, by_texts, 1},
+    {"getHours", true, "tz", 'i', GET_HOURS, call_getter, by_texts, 1},
+    {"getMinutes", true, "t", 'i', GET_MINUTES, call_getter, by_texts, 1},
+    {"getMinutes", true, "tz", 'i', GET_MINUTES, call_getter, by_texts, 1},
+    {"getSeconds", true, "t", 'i', GET_SECONDS, call_getter, by_texts, 1},
+    {"getSeconds", true, "tz", 'i', GET_SECONDS, call_getter, by_texts, 1},
+    {"getMilliseconds", true, "t", 'i', GET_MILLISECONDS, call_getter, by_texts, 1},
+    {"getMilliseconds", true, "tz", 'i', GET_MILLISECONDS, call_getter, by_texts, 1},
+    {"getHours", true, "u", 'i', GET_HOURS, call_duration_getter, by_texts, 1},
+    {"getMinutes", true, "u", 'i', GET_MINUTES, call_duration_getter, by_texts, 1},
+    {"getSeconds", true, "u", 'i', GET_SECONDS, call_duration_getter, by_texts, 1},
+    {"getMilliseconds", true, "u", 'i', GET_MILLISECONDS, call_duration_getter, by_texts, 1},
+    {"day", false, "tz", 'd', 0, call_day, by_texts, 1},
+    {"midnight", false, "dz", 't', 0, call_midnight, by_texts, 1},
+    {"month", false, "d", 'd', 0, call_month, by_texts, 1},
+    {"monday", false, "d", 'd', 0, call_monday, by_texts, 1},
+    {"year", false, "d", 'i', 0, call_year, by_texts, 1},
+    {"days", false, "dd", 'i', 0, call_days, by_texts, 1},
+    {"add_days", false, "di", 'd', 0, call_add_days, by_texts, 1},
+    {"add_months", false, "dim", 'd', 0, call_add_months, by_texts, 1},
+    {"weekday", false, "d", 'i', 0, call_weekday, by_texts, 2},
+    {"min", false, "l", '*', 0, call_extreme_item, by_items, 2},
+    {"max", false, "l", '*', 1, call_extreme_item, by_items, 2},
 };
 
 const struct builtin *builtin_at(size_t index)
@@ -378,15 +433,15 @@ struct value eval_call(struct machine *m, const struct node *n)
     if (n->count > CALL_ARGS_INLINE) {
         args = arena_new(m->arena, n->count, sizeof *args);
     }
-    int64_t texts = 0;
+    size_t sizes[BUILTIN_SIZES] = {0};
     for (uint32_t i = 0; i < n->count; i++) {
+        const struct type *t = n->items[i]->type;
         args[i] = eval(m, n->items[i]);
-        enum type_kind kind = n->items[i]->type->kind;
-        if (kind == TYPE_STRING || kind == TYPE_BYTES) {
-            texts += cost_text(args[i].as.text.size);
+        if (i < BUILTIN_SIZES && (t->kind == TYPE_LIST || type_is_text(t))) {
+            sizes[i] = t->kind == TYPE_LIST ? args[i].as.list.count : args[i].as.text.size;
         }
     }
-    machine_charge(m, n->ref.builtin->params[0] == '*' ? (int64_t)n->count : texts);
+    machine_charge(m, n->ref.builtin->steps(n, sizes));
     struct value v = {.present = true};
     n->ref.builtin->apply(m, n, args, &v);
     return v;
@@ -419,9 +474,46 @@ static struct value eval_quantifier(struct machine *m, const struct node *n, str
     return (struct value){.as.truth = !wanted, .present = true};
 }
 
+struct sorting {
+    const struct type *type;
+    const struct value *keys;
+};
+
+/* Equal keys stay as they stood. */
+static bool sorts_before(const void *ctx, uint32_t a, uint32_t b)
+{
+    const struct sorting *s = ctx;
+    int order = value_compare(s->type, s->keys[a], s->keys[b]);
+    return order < 0 || (order == 0 && a < b);
+}
+
+static struct value eval_sort(struct machine *m, const struct node *n, struct value list)
+{
+    size_t count = list.as.list.count;
+    struct value *keys = arena_new(m->arena, count + 1, sizeof *keys);
+    struct value *items = arena_new(m->arena, count + 1, sizeof *items);
+    for (size_t i = 0; i < count; i++) {
+        machine_charge(m, 1);
+        m->frame[n->slot] = list.as.list.items[i];
+        keys[i] = eval(m, n->c);
+    }
+    machine_charge(m, cost_sort(n->c->type, count));
+    const struct sorting by = {n->c->type, keys};
+    struct order order = {arena_new(m->arena, count + 1, sizeof(uint32_t)), count, &by,
+                          sorts_before};
+    order_build(&order);
+    for (size_t i = 0; i < count; i++) {
+        items[i] = list.as.list.items[order_pop(&order)];
+    }
+    return (struct value){.as.list = {items, count}, .present = true};
+}
+
 struct value eval_macro(struct machine *m, const struct node *n)
 {
     struct value list = eval(m, n->a);
+    if (n->ref.macro == MACRO_SORT) {
+        return eval_sort(m, n, list);
+    }
     if (n->ref.macro == MACRO_ALL || n->ref.macro == MACRO_EXISTS) {
         return eval_quantifier(m, n, list);
     }

@@ -132,6 +132,9 @@ void exec_set(struct machine *m, const struct stmt *s)
     eval_place(m, &s->to, keys);
     struct value v = eval(m, s->value);
     machine_charge(m, COST_EFFECT);
+    if (t->parameter && keys[0].as.number < m->legal) {
+        machine_fault(m, RULES_FAULT_RANGE); /* what held stays */
+    }
     struct row_entry *e = overlay_row(m, t, keys);
     if (s->to.kind == PLACE_ROW) {
         struct value *row = arena_new(m->arena, t->row->field_count, sizeof *row);

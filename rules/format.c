@@ -188,7 +188,7 @@ static bool starts_statement(const struct format *f, size_t i)
     if (token_is(t, "wait")) {
         return t[1].kind == TOKEN_NAME && !token_is(&t[1], "in");
     }
-    return word_in(t, words, sizeof words / sizeof words[0]);
+    return t->role == ROLE_OPENS || word_in(t, words, sizeof words / sizeof words[0]);
 }
 
 /* A part that stands as deep as the statement to which it belongs. */
@@ -278,7 +278,8 @@ static size_t find_anchor(const struct format *f, const struct line *l)
 {
     const struct token *t = &f->tokens[l->first];
     const char *what = token_is(t, "measure") ? "to" : "=";
-    bool assigned = token_is(t, "measure") || token_is(t, "party") || token_is(t, "term");
+    bool assigned = token_is(t, "measure") || token_is(t, "party") || token_is(t, "term") ||
+                    token_is(t, "parameter");
     if (l->indent > 0 || !l->starts) {
         return 0;
     }

@@ -22,6 +22,7 @@ struct path {
 struct validation {
     const struct rules_registry *registry;
     struct arena *arena;
+    size_t why_size; /* of the reason, which holds a NUL if a name of the input does */
 };
 
 static void put_path(const struct path *path, struct buf *out)
@@ -58,6 +59,7 @@ refuse(struct validation *v, const struct path *path, const char *fmt, ...)
     put_path(path, &out);
     buf_put_text(&out, ": ");
     buf_put_text(&out, reason);
+    v->why_size = out.size;
     return arena_text(v->arena, buf_bytes(&out));
 }
 
@@ -394,16 +396,29 @@ const char *input_validate(const struct raw *record, const struct field *fields,
                            struct arena *arena, struct value *ret)
 {
     require(record->kind == RAW_RECORD);
-    struct validation v = {registry, arena};
+    struct validation v = {.registry = registry, .arena = arena};
     struct path root = {.name = bytes_text(path)};
     return check_fields(&v, record, fields, count, &root, ret);
+}
+
+struct bytes input_arguments(const struct raw *record, const struct rules_program *p,
+                             const struct event *e, struct arena *arena, struct value *ret)
+{
+    require(record->kind == RAW_RECORD);
+    struct validation v = {.registry = p->env.registry, .arena = arena};
+    struct path root = {.name = bytes_text("args")};
+    const char *why = check_fields(&v, record, e->args, e->arg_count, &root, ret);
+    if (why == NULL) {
+        return bytes_of(NULL, 0);
+    }
+    return p->env.level >= 2 ? bytes_of(why, v.why_size) : bytes_text(why);
 }
 
 const char *input_validate_one(const struct raw *raw, const struct type *type,
                                const struct rules_registry *registry, const char *path,
                                struct arena *arena, struct value *ret)
 {
-    struct validation v = {registry, arena};
+    struct validation v = {.registry = registry, .arena = arena};
     struct path root = {.name = bytes_text(path)};
     return check_value(&v, raw, type, &root, ret);
 }

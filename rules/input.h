@@ -62,6 +62,11 @@ const char *input_validate(const struct raw *record, const struct field *fields,
                            const struct rules_registry *registry, const char *path,
                            struct arena *arena, struct value *ret);
 
+/* The same for the arguments of an event, as it is recorded: empty, or the reason. At level 1 a NUL
+ * in a name of the input cuts it. */
+struct bytes input_arguments(const struct raw *record, const struct rules_program *p,
+                             const struct event *e, struct arena *arena, struct value *ret);
+
 /* Validates one value. NULL, or the reason. */
 const char *input_validate_one(const struct raw *raw, const struct type *type,
                                const struct rules_registry *registry, const char *path,

@@ -31,6 +31,7 @@ enum token_role {
     ROLE_BLOCK,   /* { before statements or steps */
     ROLE_NAMED,   /* braces of a record literal with a name */
     ROLE_MODE,    /* a way of rounding */
+    ROLE_OPENS,   /* 'define' or 'parameter', which are names elsewhere, before a declaration */
 };
 
 struct token {

@@ -2,7 +2,7 @@ rules_lib = static_library(
   'rules',
   files(
     'adopt.c', 'apply.c', 'apportion.c', 'args.c', 'authority.c', 'bears.c', 'borne.c', 'canon.c', 'check.c', 'check_call.c',
-    'check_expr.c', 'check_ops.c', 'check_stmt.c', 'civil.c', 'clear.c', 'compile.c', 'cost.c',
+    'check_define.c', 'check_expr.c', 'check_ops.c', 'check_stmt.c', 'cities.c', 'civil.c', 'clear.c', 'compile.c', 'cost.c',
     'eval.c', 'eval_call.c', 'exec.c', 'exec_effect.c', 'explain.c', 'explain_words.c', 'expr.c',
     'format.c', 'input.c', 'intake.c', 'json.c', 'lex.c', 'memory.c', 'mutate.c', 'num.c', 'order.c',
     'overlay.c', 'parse_decl.c', 'parse_expr.c', 'parse_hint.c', 'parse_stmt.c', 'parse_type.c',

@@ -165,7 +165,7 @@ static void note_clause(struct mutation *x, size_t i)
 {
     const struct token *t = &x->p->tokens[i];
     size_t end = i + 1;
-    if (token_is(t, "on") || token_is(t, "test")) {
+    if (token_is(t, "on") || token_is(t, "test") || t->role == ROLE_OPENS) {
         x->clause = bytes_text("");
     }
     if (!token_is(t, "clause") || (i > 0 && token_is(t - 1, ".")) ||

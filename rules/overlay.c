@@ -95,6 +95,19 @@ static struct row_entry *add_stored(struct machine *m, const struct table *t, st
     return e;
 }
 
+/* What stands for a row that is not stored: none, but a table without keys always has its row. */
+static const struct value *unwritten(struct machine *m, const struct table *t)
+{
+    if (t->key_count > 0) {
+        return NULL;
+    }
+    struct value *row = arena_new(m->arena, t->row->field_count, sizeof *row);
+    for (uint32_t i = 0; i < t->row->field_count; i++) {
+        row[i].present = !t->row->fields[i].optional;
+    }
+    return row;
+}
+
 struct row_entry *overlay_row(struct machine *m, const struct table *t, const struct value *keys)
 {
     find_layout(m, t);
@@ -105,7 +118,7 @@ struct row_entry *overlay_row(struct machine *m, const struct table *t, const st
     }
     struct bytes row;
     bool found = m->store->get(m->store->ctx, full_key(m, t->prefix, components(key)), &row);
-    return found ? add_stored(m, t, key, row) : add_entry(m, t, key, NULL);
+    return found ? add_stored(m, t, key, row) : add_entry(m, t, key, unwritten(m, t));
 }
 
 struct bytes overlay_rest(struct machine *m, const struct row_entry *e)
@@ -246,12 +259,12 @@ struct value overlay_scan(struct machine *m, const struct table *t, const struct
     return (struct value){.as.list = {rows.at, rows.count}, .present = true};
 }
 
-/* Clause 0.5 counts rows per first key; a table of one key has at most one of them. */
+/* Clause 0.5 counts rows per first key; of a table of one key, all. */
 static struct count_entry *rows_beside(struct machine *m, const struct row_entry *e,
                                        const struct value *keys)
 {
     const struct table *t = e->table;
-    struct bytes key = make_key(m, t->index, t->row->fields, keys, 1);
+    struct bytes key = make_key(m, t->index, t->row->fields, keys, t->key_count > 1 ? 1 : 0);
     struct count_entry *count = tree_get(&m->counts, key);
     if (count == NULL) {
         struct bytes full = full_key(m, t->prefix, components(key));
@@ -273,7 +286,7 @@ void overlay_write(struct machine *m, struct row_entry *e, const struct value *n
 {
     const struct table *t = e->table;
     require(!t->uses || m->in_test);
-    if (t->max > 0 && t->key_count > 1 && (e->now == NULL) != (now == NULL)) {
+    if (t->max > 0 && (t->key_count > 1 || t->walked) && (e->now == NULL) != (now == NULL)) {
         struct count_entry *count = rows_beside(m, e, now != NULL ? now : e->now);
         if (now != NULL && count->count >= (int64_t)t->max) {
             reject_full(m, t);

@@ -17,6 +17,7 @@ struct parser {
     uint32_t blocks;
     struct bytes clause;     /* in force */
     struct pointers clauses; /* numbers used so far, as struct bytes* */
+    const struct test *test; /* being parsed, or NULL */
 };
 
 /* The whole text into c->program. */
@@ -25,7 +26,11 @@ void parse_contract(struct compile *c);
 /* One expression and nothing else: for tools and tests. */
 struct node *parse_only_expr(struct compile *c);
 
+/* The body of a definition, as a new tree. */
+struct node *parse_body_of(struct compile *c, const struct definition *d);
+
 /* ---- shared by the files of the parser ---- */
+int32_t parse_date(struct parser *x);
 struct node *parse_expr(struct parser *x);
 struct node *parse_record_literal(struct parser *x); /* [Name] { ... } */
 const struct type *parse_type(struct parser *x);

@@ -10,7 +10,7 @@
 /* ---- declarations ---- */
 
 struct declarations {
-    struct pointers measures, parties, terms, records, tables, families, events, tests;
+    struct pointers measures, parties, terms, definitions, records, tables, families, events, tests;
 };
 
 static void check_new(struct parser *x, struct bytes name, uint32_t token,
@@ -59,6 +59,8 @@ static void publish(struct parser *x, const struct declarations *d)
     p->party_count = d->parties.count;
     p->terms = (struct term **)d->terms.at;
     p->term_count = d->terms.count;
+    p->definitions = (struct definition **)d->definitions.at;
+    p->definition_count = d->definitions.count;
     p->records = (struct record **)d->records.at;
     p->record_count = d->records.count;
     p->tables = (struct table **)d->tables.at;
@@ -71,7 +73,7 @@ static void publish(struct parser *x, const struct declarations *d)
     p->test_count = d->tests.count;
 }
 
-static int32_t parse_date(struct parser *x)
+int32_t parse_date(struct parser *x)
 {
     uint32_t token = x->at;
     struct civil_date date = {0};
@@ -169,12 +171,12 @@ static void parse_party(struct parser *x, struct declarations *d)
     compile_push(x->c, &d->parties, p);
 }
 
-static void parse_term(struct parser *x, struct declarations *d)
+static struct term *parse_term(struct parser *x, struct declarations *d, const char *what)
 {
     struct term *t = compile_new(x->c, 1, sizeof *t);
     struct pointers values = {0};
     t->token = x->at;
-    t->name = parse_small_name(x, "a term");
+    t->name = parse_small_name(x, what);
     declare(x, d, t->name, t->token);
     parse_expect(x, ":", "then the type");
     t->type = parse_type(x);
@@ -200,6 +202,38 @@ static void parse_term(struct parser *x, struct declarations *d)
         t->values[i] = *(struct term_value *)values.at[i];
     }
     compile_push(x->c, &d->terms, t);
+    return t;
+}
+
+static void parse_definition(struct parser *x, struct declarations *d)
+{
+    static_assert(offsetof(struct definition, name) == 0, "name first");
+    struct definition *f = compile_new(x->c, 1, sizeof *f);
+    parse_mark(x, ROLE_OPENS);
+    f->token = x->at;
+    f->name = parse_small_name(x, "a definition");
+    check_new(x, f->name, f->token, &d->definitions);
+    if (d->definitions.count == RULES_FIELDS_MAX) {
+        compile_fail(x->c, f->token, "at most %d definitions", RULES_FIELDS_MAX);
+    }
+    f->args = parse_fields(x, "(", ")", &f->arg_count);
+    parse_expect(x, ":", "then the type of its value");
+    f->type = parse_type(x);
+    parse_expect(x, "=", "before the value");
+    f->body = x->at;
+    if (parse_expr(x)->depth > RULES_DEFINED_TREE_MAX) {
+        compile_fail(x->c, f->token, "this definition is too long; define its parts");
+    }
+    f->end = x->at;
+    compile_push(x->c, &d->definitions, f);
+}
+
+struct node *parse_body_of(struct compile *c, const struct definition *d)
+{
+    struct parser x = {.c = c, .p = c->program, .at = d->body};
+    struct node *n = parse_expr(&x);
+    require(x.at == d->end);
+    return n;
 }
 
 static void parse_record(struct parser *x, struct declarations *d)
@@ -275,13 +309,39 @@ static const struct type *row_type(struct parser *x, struct bytes name, const st
     return row;
 }
 
+/* The row of a table without keys is always there, so each field must have a first value. */
+static void check_single(struct parser *x, const struct table *t)
+{
+    if (t->row->field_count == 0) {
+        compile_fail(x->c, t->token, "a table without keys has one field at least");
+    }
+    for (uint32_t i = 0; i < t->row->field_count; i++) {
+        const struct field *f = &t->row->fields[i];
+        enum type_kind kind = f->type->kind;
+        if (!f->optional && kind != TYPE_INT && kind != TYPE_AMOUNT && kind != TYPE_BOOL) {
+            compile_fail(x->c, f->token,
+                         "'%.*s' has no value until it is set; write it as optional: %.*s?",
+                         BYTES_ARG(f->name), BYTES_ARG(f->name));
+        }
+    }
+}
+
+static void add_table(struct parser *x, struct declarations *d, struct table *t)
+{
+    t->prefix = store_prefix(x, t->owner, 0, t->name);
+    t->index = (uint32_t)d->tables.count;
+    compile_push(x->c, &d->tables, t);
+}
+
 static void parse_table(struct parser *x, struct declarations *d, bool uses)
 {
     struct table *t = compile_new(x->c, 1, sizeof *t);
     t->token = x->at;
     t->name = parse_small_name(x, "a table");
     declare(x, d, t->name, t->token);
-    struct field *keys = parse_fields(x, "[", "]", &t->key_count);
+    bool single = compile_knows(x->c, 2) && token_is(parse_peek(x), "{");
+    struct field *keys =
+        single ? compile_new(x->c, 1, sizeof *keys) : parse_fields(x, "[", "]", &t->key_count);
     if (parse_take(x, "max")) {
         t->max = (uint32_t)parse_int(x, "the greatest number of rows", RULES_LIST_MAX);
         if (t->max == 0) {
@@ -289,6 +349,9 @@ static void parse_table(struct parser *x, struct declarations *d, bool uses)
         }
     }
     t->row = row_type(x, t->name, keys, t->key_count);
+    if (single) {
+        check_single(x, t);
+    }
     t->uses = uses;
     t->owner = x->p->facts.contract;
     if (uses) {
@@ -298,15 +361,55 @@ static void parse_table(struct parser *x, struct declarations *d, bool uses)
             compile_fail(x->c, x->at - 1, "this is the contract itself; write 'table'");
         }
     }
-    t->prefix = store_prefix(x, t->owner, 0, t->name);
-    t->index = (uint32_t)d->tables.count;
-    compile_push(x->c, &d->tables, t);
+    add_table(x, d, t);
+}
+
+/* A term, and a table of the same name for what events make of it. */
+static void parse_parameter(struct parser *x, struct declarations *d)
+{
+    parse_mark(x, ROLE_OPENS);
+    struct term *term = parse_term(x, d, "a parameter");
+    struct field *fields = compile_new(x->c, 2, sizeof *fields);
+    struct type *row = parse_new_type(x, TYPE_RECORD, 0);
+    struct table *t = compile_new(x->c, 1, sizeof *t);
+    fields[0] =
+        (struct field){bytes_text("since"), parse_new_type(x, TYPE_DATE, 0), false, term->token};
+    fields[1] = (struct field){bytes_text("value"), term->type, false, term->token};
+    row->name = term->name;
+    row->row = true;
+    row->fields = fields;
+    row->field_count = 2;
+    row->key_count = 1;
+    *t = (struct table){.name = term->name,
+                        .token = term->token,
+                        .row = row,
+                        .key_count = 1,
+                        .owner = x->p->facts.contract,
+                        .parameter = true};
+    term->changes = t;
+    add_table(x, d, t);
+}
+
+static void parse_limit(struct parser *x, struct family *f)
+{
+    f->limit = program_term(x->p, parse_peek(x)->text);
+    if (f->limit == NULL || !type_equal(f->limit->type, f->type)) {
+        compile_fail(x->c, x->at,
+                     "an overdraft is an amount, 'unlimited', or a term or parameter in %.*s "
+                     "that stands above",
+                     BYTES_ARG(f->type->measure->name));
+    }
+    x->at++;
 }
 
 static void parse_overdraft(struct parser *x, struct family *f)
 {
     if (parse_take(x, "unlimited")) {
         f->unlimited = true;
+        return;
+    }
+    if (compile_knows(x->c, 2) && parse_peek(x)->kind == TOKEN_NAME) {
+        parse_limit(x, f);
         return;
     }
     struct token *t = parse_peek(x);
@@ -418,7 +521,11 @@ static void parse_declaration(struct parser *x, struct declarations *d)
     } else if (parse_take(x, "party")) {
         parse_party(x, d);
     } else if (parse_take(x, "term")) {
-        parse_term(x, d);
+        (void)parse_term(x, d, "a term");
+    } else if (compile_knows(x->c, 2) && parse_take(x, "parameter")) {
+        parse_parameter(x, d);
+    } else if (compile_knows(x->c, 2) && parse_take(x, "define")) {
+        parse_definition(x, d);
     } else if (parse_take(x, "record")) {
         parse_record(x, d);
     } else if (parse_take(x, "table")) {
@@ -433,8 +540,9 @@ static void parse_declaration(struct parser *x, struct declarations *d)
         compile_push(x->c, &d->tests, parse_test(x));
     } else {
         compile_fail(x->c, x->at,
-                     "a declaration is expected here: measure, party, term, record, "
-                     "table, uses, account, on, test");
+                     "a declaration is expected here: measure, party, term, %srecord, "
+                     "table, uses, account, on, test",
+                     compile_knows(x->c, 2) ? "parameter, define, " : "");
     }
 }
 

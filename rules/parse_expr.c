@@ -374,6 +374,11 @@ static struct node *parse_primary(struct parser *x)
     if (token_is(t, "round")) {
         return parse_round(x);
     }
+    if (x->test != NULL && compile_knows(x->c, 2) && parse_take(x, "effective")) {
+        struct node *n = literal(x, TYPE_DATE, token);
+        n->constant.as.number = x->test->first;
+        return n;
+    }
     if (t->kind != TOKEN_NAME) {
         compile_fail(x->c, token, "a value is expected here%s", parse_hint(x));
     }

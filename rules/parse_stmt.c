@@ -205,6 +205,9 @@ static void parse_set(struct parser *x, struct stmt *s)
     s->to = parse_place(x);
     parse_expect(x, "=", "before the new value");
     s->value = token_is(parse_peek(x), "{") ? parse_record_literal(x) : parse_expr(x);
+    if (compile_knows(x->c, 2) && parse_take(x, "from")) {
+        s->when = parse_expr(x);
+    }
 }
 
 static void parse_schedule(struct parser *x, struct stmt *s)
@@ -377,6 +380,11 @@ struct test *parse_test(struct parser *x)
     uint32_t first = x->at - 1;
     struct pointers steps = {0};
     t->name = parse_string(x, "the title of the test");
+    t->first = x->p->facts.effective;
+    if (compile_knows(x->c, 2) && parse_take(x, "from")) {
+        t->first = parse_date(x);
+    }
+    x->test = t;
     parse_expect(x, "{", "before the steps of the test");
     parse_mark(x, ROLE_BLOCK);
     while (!parse_take(x, "}")) {
@@ -385,6 +393,7 @@ struct test *parse_test(struct parser *x)
         }
         compile_push(x->c, &steps, parse_step(x));
     }
+    x->test = NULL;
     t->steps = (struct step **)steps.at;
     t->count = steps.count;
     for (uint32_t i = first; i < x->at; i++) {

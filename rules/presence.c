@@ -174,6 +174,9 @@ static bool reads_table(const struct node *n, const struct table *table)
     if ((n->kind == NODE_ROW || n->kind == NODE_SEEK) && n->ref.table == table) {
         return true;
     }
+    if (n->kind == NODE_TERM && n->ref.term->changes == table) {
+        return true;
+    }
     for (uint32_t i = 0; i < n->count; i++) {
         if (reads_table(n->items[i], table)) {
             return true;

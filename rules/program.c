@@ -32,6 +32,7 @@ err rules_compile(const struct rules_env *env, struct bytes text, struct rules_p
     require(env != NULL);
     require(env->registry != NULL);
     require(env->sha256 != NULL);
+    require(env->level >= RULES_LEVEL_FIRST && env->level <= RULES_LEVEL_LAST);
     require(reterr != NULL);
     struct rules_program *p = mem_new(1, sizeof *p);
     arena_init(&p->arena, RULES_COMPILE_ARENA_MAX);
@@ -182,7 +183,8 @@ static err successor_fields(const struct table *a, const struct table *b, struct
     return err_ok();
 }
 
-static err successor_table(const struct table *a, const struct table *b, struct errtext *reterr)
+static err successor_table(const struct table *a, const struct table *b, uint32_t level,
+                           struct errtext *reterr)
 {
     if (b == NULL || a->uses != b->uses || a->key_count != b->key_count) {
         return err_fail(reterr, ERR_INVALID, "table '%.*s' is dropped or has other keys",
@@ -195,8 +197,9 @@ static err successor_table(const struct table *a, const struct table *b, struct 
     if (b->row->field_count < a->row->field_count) {
         return err_fail(reterr, ERR_INVALID, "table '%.*s' drops a field", BYTES_ARG(a->name));
     }
-    /* without max there is no limit at all */
-    if (b->max != 0 && (a->max == 0 || b->max < a->max)) {
+    /* without max there is no limit at all; a table of one key needs one to be walked */
+    bool to_walk = level >= 2 && a->key_count == 1 && a->max == 0;
+    if (b->max != 0 && !to_walk && (a->max == 0 || b->max < a->max)) {
         return err_fail(reterr, ERR_INVALID, "table '%.*s': max is lowered", BYTES_ARG(a->name));
     }
     return successor_fields(a, b, reterr);
@@ -226,7 +229,7 @@ err rules_successor_check(const struct rules_program *last, const struct rules_p
     for (size_t i = 0; i < last->table_count; i++) {
         const struct table *a = last->tables[i];
         if (!a->uses || program_table(next, a->name) != NULL) {
-            TRY(successor_table(a, program_table(next, a->name), reterr));
+            TRY(successor_table(a, program_table(next, a->name), next->env.level, reterr));
         }
     }
     for (size_t i = 0; i < last->family_count; i++) {
@@ -378,6 +381,26 @@ const struct family *program_family(const struct rules_program *p, struct bytes 
     for (size_t i = 0; i < p->family_count; i++) {
         if (bytes_equal(p->families[i]->name, name)) {
             return p->families[i];
+        }
+    }
+    return NULL;
+}
+
+const struct term *program_term(const struct rules_program *p, struct bytes name)
+{
+    for (size_t i = 0; i < p->term_count; i++) {
+        if (bytes_equal(p->terms[i]->name, name)) {
+            return p->terms[i];
+        }
+    }
+    return NULL;
+}
+
+const struct definition *program_definition(const struct rules_program *p, struct bytes name)
+{
+    for (size_t i = 0; i < p->definition_count; i++) {
+        if (bytes_equal(p->definitions[i]->name, name)) {
+            return p->definitions[i];
         }
     }
     return NULL;

@@ -60,6 +60,7 @@ enum node_kind {
     NODE_CALL,    /* ref.builtin(items) */
     NODE_MACRO,   /* ref.macro over a: slot, b, c */
     NODE_CONVERT, /* a times factor_a */
+    NODE_DEFINED, /* ref.definition(items): each goes into its slot in `order`, then b, its body */
 };
 
 /* A comparison has two sides that a trace can show. */
@@ -69,7 +70,15 @@ static inline bool node_is_comparison(enum node_kind kind)
            kind == NODE_GT || kind == NODE_GE;
 }
 
-enum macro { MACRO_ALL, MACRO_EXISTS, MACRO_EXISTS_ONE, MACRO_FILTER, MACRO_MAP, MACRO_SUM };
+enum macro {
+    MACRO_ALL,
+    MACRO_EXISTS,
+    MACRO_EXISTS_ONE,
+    MACRO_FILTER,
+    MACRO_MAP,
+    MACRO_SUM,
+    MACRO_SORT,
+};
 
 struct builtin;
 
@@ -102,6 +111,7 @@ struct node {
         const struct family *family;
         const struct tally *tally;
         const struct builtin *builtin;
+        const struct definition *definition;
         enum macro macro;
     } ref;
 };
@@ -120,7 +130,7 @@ enum stmt_kind {
     STMT_TRANSFER,  /* value from, to */
     STMT_ISSUE,     /* value to */
     STMT_RETIRE,    /* value from */
-    STMT_SET,       /* to = value: whole row or field */
+    STMT_SET,       /* to = value: whole row or field; as parsed also a parameter from `when` */
     STMT_ADD,       /* value to place: row field or tally */
     STMT_REMOVE,    /* to */
     STMT_EMIT,      /* name value */
@@ -187,6 +197,18 @@ struct term {
         int32_t from;       /* CIVIL_DAY_MIN if without date */
     } * values;
     size_t count;
+    const struct table *changes; /* of a parameter: [since: date] { value }; NULL for a term */
+};
+
+/* Each use gets a body of its own, parsed again from its tokens: so whatever walks an event meets
+ * what the definition reads, in that event's slots. */
+struct definition {
+    struct bytes name;
+    uint32_t token;
+    struct field *args;
+    uint32_t arg_count;
+    const struct type *type;
+    uint32_t body, end; /* tokens [body, end) */
 };
 
 /* Keys first, then fields; `row` is the type of a whole row. */
@@ -198,6 +220,8 @@ struct table {
     uint32_t max;       /* 0: none declared */
     struct bytes owner; /* contract */
     bool uses;
+    bool parameter;      /* the changes of the parameter of that name */
+    bool walked;         /* checked: it has one key and is read whole, so `max` bounds it whole */
     struct bytes prefix; /* owner 00 name 00 */
     struct rules_table_facts facts;
 };
@@ -210,6 +234,7 @@ struct family {
     const struct type *type; /* the amount */
     bool unlimited;
     int64_t overdraft;
+    const struct term *limit; /* says the overdraft instead, or NULL */
     struct bytes prefix;   /* contract 00 name 00 */
     struct bytes issuance; /* contract 01 name 00 */
     struct rules_family_facts facts;
@@ -265,6 +290,7 @@ struct step {
 
 struct test {
     struct bytes name;
+    int32_t first; /* the day since which the text counts as in force */
     struct step **steps;
     size_t count;
     uint32_t slot_count; /* checked: macro variables */
@@ -293,6 +319,8 @@ struct rules_program {
     size_t party_count;
     struct term **terms;
     size_t term_count;
+    struct definition **definitions;
+    size_t definition_count;
     struct record **records;
     size_t record_count;
     struct table **tables;
@@ -309,6 +337,8 @@ struct rules_program {
 const struct event *program_event(const struct rules_program *p, struct bytes name);
 const struct table *program_table(const struct rules_program *p, struct bytes name);
 const struct family *program_family(const struct rules_program *p, struct bytes name);
+const struct term *program_term(const struct rules_program *p, struct bytes name);
+const struct definition *program_definition(const struct rules_program *p, struct bytes name);
 const struct measure *program_measure(const struct rules_program *p, const struct unit *unit);
 
 #endif

@@ -99,9 +99,14 @@ void rules_amount_print(struct rules_measure measure, int64_t quanta, struct buf
 
 /* ---- compiling ---- */
 
+/* The language grows with the levels of the ledger (section 19). A text is compiled by the level
+ * at which it was deployed, for ever: that decides what it may say, and the words of a refusal. */
+enum { RULES_LEVEL_FIRST = 1, RULES_LEVEL_LAST = 2 };
+
 struct rules_env {
     const struct rules_registry *registry; /* must outlive every program */
     rules_sha256 *sha256;
+    uint32_t level;
 };
 
 struct rules_diag {
@@ -179,7 +184,7 @@ struct rules_family_facts {
     size_t key_count;
     struct rules_measure measure;
     bool unlimited;    /* no lower limit */
-    int64_t overdraft; /* quanta, if not unlimited */
+    int64_t overdraft; /* quanta, if not unlimited; 0 if a term says it */
 };
 
 const struct rules_family_facts *rules_program_family(const struct rules_program *program,
@@ -231,6 +236,7 @@ struct rules_event {
     bool timers_due;               /* more timers were due than may fire: rejected by 0.6 */
     uint64_t timers_waiting;       /* of this contract, the firing one not counted */
     const struct raw *parsed;      /* instead of args, inside this folder only; NULL elsewhere */
+    const int32_t *in_force_since; /* for a test, instead of the effective day; NULL elsewhere */
 };
 
 /* Reads of the state before the event; effects of the event itself are laid over them inside. Views
@@ -247,7 +253,8 @@ struct rules_store {
      * views are valid during the call; on_row calls no function of the store. */
     void (*scan)(void *ctx, struct bytes prefix, void *to,
                  bool (*on_row)(void *to, struct bytes key, struct bytes row));
-    /* Number of rows whose key begins with prefix (contract 00 table 00 first component). */
+    /* Number of rows whose key begins with prefix: contract 00 table 00, and the first component
+     * if the table has several keys. */
     uint64_t (*count)(void *ctx, struct bytes prefix);
     /* Quanta on an account or issuance account; 0 if it was never touched. */
     int64_t (*balance)(void *ctx, struct bytes account);

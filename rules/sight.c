@@ -55,6 +55,11 @@ static void see_node(struct touched *t, const struct node *n)
     case NODE_IN_TABLE:
         touch_table(t, n->ref.table);
         break;
+    case NODE_TERM:
+        if (n->ref.term->changes != NULL) {
+            touch_table(t, n->ref.term->changes);
+        }
+        break;
     case NODE_EQ:
         name_party(t, n->a, n->b);
         name_party(t, n->b, n->a);

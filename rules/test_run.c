@@ -173,6 +173,7 @@ static bool happen(struct testing *t, struct machine *m, const struct step *s)
         .now = t->now,
         .args = buf_bytes(&m->trace),
         .timers_waiting = t->state.waiting,
+        .in_force_since = &t->test->first,
     };
     struct rules_out out;
     t->results++;
@@ -191,6 +192,7 @@ static bool fire(struct testing *t, const struct step *s, const struct memory_ti
         .args = timer->args,
         .timer = true,
         .timers_waiting = t->state.waiting,
+        .in_force_since = &t->test->first,
     };
     struct arena arena;
     struct rules_out out;
@@ -255,8 +257,7 @@ void rules_test_run(const struct rules_program *program, size_t index, int64_t *
     const struct test *test = program->tests[index];
     *ret = (struct rules_test_result){.name = test->name, .passed = true};
     struct testing t = {.p = program, .test = test, .steps = steps, .result = ret};
-    /* noon UTC of the effective day */
-    t.now.seconds = (int64_t)program->facts.effective * 86400 + 43200;
+    t.now.seconds = (int64_t)test->first * 86400 + 43200; /* noon UTC */
     memory_init(&t.state);
     for (size_t i = 0; i < test->count && ret->passed; i++) {
         ret->passed = run_step(&t, test->steps[i]);

@@ -66,7 +66,7 @@ ALARM_HEAD = ["| alarm | meaning | mend |", "|---|---|---|"]
 
 
 def tracked(root):
-    if os.path.isdir(os.path.join(root, ".git")):
+    if os.path.exists(os.path.join(root, ".git")):
         out = subprocess.run(["git", "-C", root, "ls-files", "-co", "--exclude-standard"],
                              check=True, capture_output=True, text=True).stdout
         return sorted(f for f in out.split("\n") if f and os.path.exists(os.path.join(root, f)))

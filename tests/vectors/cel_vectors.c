@@ -394,7 +394,7 @@ int main(int argc, char **argv)
     }
     (void)fclose(probe);
     struct rules_registry *registry = rules_registry_default();
-    struct suite s = {.env = {registry, sha256}};
+    struct suite s = {.env = {registry, sha256, RULES_LEVEL_LAST}};
     run_files(&s, folder);
     unsigned met = 0;
     for (size_t i = 0; i < LISTED_COUNT; i++) {

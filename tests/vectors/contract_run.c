@@ -33,7 +33,7 @@ void contract_run_open(struct contract_run *c, const char *path, const char *sin
     }
     struct rules_diag diag;
     *c = (struct contract_run){.registry = rules_registry_default()};
-    struct rules_env env = {c->registry, sha256};
+    struct rules_env env = {c->registry, sha256, RULES_LEVEL_LAST};
     if (failed(rules_compile(&env, bytes_of(text, size), &c->program, &diag))) {
         fail_msg("%s:%u:%u: %s", path, diag.line, diag.column, diag.message);
     }

@@ -57,7 +57,7 @@ static void compile(struct market *m, const json_t *params)
     set_limit(text, "term highest", json_is_null(most) ? LIMIT_MAX : json_integer_value(most));
     struct rules_diag diag;
     m->registry = rules_registry_default();
-    struct rules_env env = {m->registry, sha256};
+    struct rules_env env = {m->registry, sha256, RULES_LEVEL_LAST};
     if (failed(rules_compile(&env, bytes_of(text, size), &m->program, &diag))) {
         fail_msg("%s:%u:%u: %s", path, diag.line, diag.column, diag.message);
     }

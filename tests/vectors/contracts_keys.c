@@ -576,7 +576,7 @@ int main(int argc, char **argv)
         return 2;
     }
     struct rules_registry *registry = rules_registry_default();
-    struct rules_env env = {registry, sha256};
+    struct rules_env env = {registry, sha256, RULES_LEVEL_LAST};
     keys_program = compiled(&env, argv[1]);
     shares_program = compiled(&env, argv[2]);
     int code = keys_program == NULL || shares_program == NULL

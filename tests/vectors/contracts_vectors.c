@@ -23,7 +23,7 @@ static size_t program_count;
 
 static struct rules_program *compile(const char *path)
 {
-    struct rules_env env = {registry, sha256};
+    struct rules_env env = {registry, sha256, RULES_LEVEL_LAST};
     struct rules_program *p = NULL;
     struct rules_diag diag;
     uint8_t *text = mem_new(1, TEXT_MAX);

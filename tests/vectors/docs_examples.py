@@ -22,7 +22,8 @@ import sys
 import tempfile
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
-DECLARATIONS = {"measure", "party", "term", "record", "table", "uses", "account", "on", "test"}
+DECLARATIONS = {"measure", "party", "term", "record", "table", "uses", "account", "on", "test",
+                "parameter", "define"}
 MARK = "  …\n"
 # Reserved for other languages' sake: no construct uses them.
 UNUSED = {"null", "break", "const", "continue", "function", "import", "loop", "package",

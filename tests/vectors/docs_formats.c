@@ -184,7 +184,7 @@ int main(int argc, char **argv)
         return 1;
     }
     struct rules_registry *registry = rules_registry_default();
-    struct rules_env env = {registry, sha256};
+    struct rules_env env = {registry, sha256, RULES_LEVEL_LAST};
     struct rules_diag diag;
     if (failed(rules_compile(&env, bytes_text(law), &p->law, &diag))) {
         printf("%s: the contract: line %u: %s\n", argv[1], diag.line, diag.message);

@@ -33,7 +33,7 @@ static void open_text(struct contract_run *c, const char *text)
 {
     struct rules_diag diag;
     *c = (struct contract_run){.registry = rules_registry_default()};
-    struct rules_env env = {c->registry, sha256};
+    struct rules_env env = {c->registry, sha256, RULES_LEVEL_LAST};
     if (failed(rules_compile(&env, bytes_text(text), &c->program, &diag))) {
         fail_msg("%s\n%u:%u: %s", text, diag.line, diag.column, diag.message);
     }

@@ -338,14 +338,43 @@ def messages(root, functions, files):
 
 # ---- running ----
 
-def compile_text(concordat, folder, text):
+def level_2_cases():
+    """What a ledger says from level 2 on."""
+    one = HEAD + "define f(a: int): int = a "
+    yield "no declaration", HEAD + "rule"
+    yield "a definition twice", one + "define f(): int = 1"
+    yield "too many definitions", HEAD + many("define f{}(): int = 1", 257)
+    yield "a definition too long", HEAD + "define f(): int = " + many("{}", 65, " + ")
+    yield "a definition as a function", HEAD + "define month(): int = 1"
+    yield "a definition with an optional argument", HEAD + "define f(a?: int): int = 1"
+    yield "a definition that uses itself", HEAD + "define f(): int = f()"
+    yield "a definition with too few arguments", one + "term t: int = f()"
+    yield "a definition without arguments", one + "term t: int = f"
+    yield "definitions too deep", HEAD + "define f0(): int = 1 " + " ".join(
+        f"define f{i + 1}(): int = f{i}()" for i in range(16))
+    yield "definitions that multiply", HEAD + "define f0(): int = 1 " + " ".join(
+        f"define f{i + 1}(): int = f{i}() + f{i}()" for i in range(15))
+    yield "a limit that is no term", DECLS + "account y: EUR overdraft none"
+    yield "a limit in another measure", DECLS + "account y: Wh overdraft fee"
+    yield "a walk without max", body("for z in t { }")
+    yield "a walk over two keys", body("for z in m { }")
+    yield "a single row without fields", HEAD + "table last { }"
+    yield "a single row with a date", HEAD + "table last { d: date }"
+    yield "a single row removed", body("remove last") + "table last { n: int }"
+    yield "a parameter without a day", body("set most = 1") + "parameter most: int = 1"
+    yield "a term that is set", body("set fee = a from d")
+    yield "sorted by a record", body("let z = p.sort(z, z)")
+    yield "no zone", body('let z = day(now, "Wien")')
+
+
+def compile_text(concordat, folder, text, level):
     path = os.path.join(folder, "x.rules")
     with open(path, "wb") as f:
         f.write(text if isinstance(text, bytes) else text.encode())
     with open(os.path.join(folder, "registry"), "w", encoding="utf-8") as f:
         f.write(REGISTRY)
-    done = subprocess.run([concordat, "rules", "check", "x.rules", "--registry", "registry"],
-                          cwd=folder, capture_output=True)
+    done = subprocess.run([concordat, "rules", "check", "x.rules", "--registry", "registry",
+                           "--level", str(level)], cwd=folder, capture_output=True)
     if done.returncode == 0:
         return "it compiles"
     first = done.stderr.decode(errors="replace").split("\n")[0]
@@ -394,7 +423,9 @@ def main():
     args = parser.parse_args()
     concordat = os.path.abspath(args.concordat)
     with tempfile.TemporaryDirectory() as folder:
-        compiled = [(t, compile_text(concordat, folder, text)) for t, text in compiler_cases()]
+        compiled = [(t, compile_text(concordat, folder, text, 1)) for t, text in compiler_cases()]
+        compiled += [("level 2, " + t, compile_text(concordat, folder, text, 2))
+                     for t, text in level_2_cases()]
         lines = list(input_cases())
         judged = list(zip([t for t, _ in lines],
                           run_lines(concordat, folder, [line for _, line in lines])))

@@ -432,7 +432,7 @@ static char *read_text(const char *path, size_t size_max)
 
 static struct rules_program *compile(const char *path, const struct rules_registry *registry)
 {
-    struct rules_env env = {registry, sha256};
+    struct rules_env env = {registry, sha256, RULES_LEVEL_LAST};
     struct rules_program *p = NULL;
     struct rules_diag diag;
     char *text = read_text(path, CONTRACT_BYTES_MAX);

@@ -104,7 +104,7 @@ int main(int argc, char **argv)
         return 77;
     }
     struct rules_registry *registry = rules_registry_default();
-    struct rules_env env = {registry, sha256};
+    struct rules_env env = {registry, sha256, RULES_LEVEL_LAST};
     struct rules_program *p = NULL;
     struct rules_diag diag;
     struct buf out;

@@ -39,7 +39,7 @@ static const char law_everything[] =
 static inline struct rules_program *law_of(const struct rules_registry *registry, const void *text,
                                            size_t size)
 {
-    struct rules_env env = {registry, sha256};
+    struct rules_env env = {registry, sha256, RULES_LEVEL_LAST};
     struct rules_program *p = NULL;
     struct rules_diag diag;
     err e = rules_compile(&env, bytes_of(text, size), &p, &diag);

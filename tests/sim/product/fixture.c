@@ -327,7 +327,7 @@ static struct rules_program *compile(struct fixture *f, struct bytes text)
 {
     struct rules_diag diag = {0};
     struct rules_program *program = NULL;
-    struct rules_env env = {f->registry, sha256};
+    struct rules_env env = {f->registry, sha256, RULES_LEVEL_LAST};
     if (failed(rules_compile(&env, text, &program, &diag))) {
         fprintf(stderr, "sim: line %u: %s\n", diag.line, diag.message);
         abort();

@@ -90,8 +90,8 @@ static void test_refuses_with_the_way_that_works(void **state)
     struct world *w = *state;
     struct ledger_outcome o = change(w, "europe/paris");
     assert_string_equal(world_text(w, o.clause), "24.2");
-    assert_non_null(strstr(world_text(w, o.text), "Europe/Paris, Amsterdam"));
-    assert_change(w, "Europe/Lisbon", "24.2");
+    assert_non_null(strstr(world_text(w, o.text), "Europe/Paris, Europe/Vienna"));
+    assert_change(w, "Europe/Riga", "24.2");
     assert_change(w, "", "24.2");
     assert_change(w, "Europe/Paris", "24.3");
     o = change(w, "+13:30");

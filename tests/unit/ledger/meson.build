@@ -18,7 +18,7 @@ foreach name : [
   'restart', 'tree', 'parties', 'examine', 'accounts', 'level', 'recovery',
   'institutions', 'institutions_property',
   'proposals', 'proposals_property', 'preview',
-  'settings', 'restore', 'measures', 'days', 'grants', 'names', 'erasures',
+  'settings', 'restore', 'measures', 'days', 'grants', 'language', 'names', 'erasures',
 ]
   test(
     'ledger_' + name,

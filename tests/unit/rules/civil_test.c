@@ -154,7 +154,7 @@ static void zones_are_those_of_the_language(void **state)
                 {"Europe/Rome", 3600, true}};
     static const char *const bad[] = {
         "",       "utc",     "Z",       "+5:30",       "+24:00",
-        "+00:60", "+0000",   "+01:00 ", "Europe/Wien", "Europe/Athens",
+        "+00:60", "+0000",   "+01:00 ", "Europe/Wien", "Europe/Riga",
         "Europe", "++01:00", "-+1:00",  "US/Central"};
     struct civil_zone z = {0};
     for (size_t i = 0; i < sizeof good / sizeof good[0]; i++) {

@@ -22,7 +22,7 @@ static const char *evaluate(const char *expr, struct buf *out)
     char text[4096];
     (void)snprintf(text, sizeof text, "%s%s\n}\n", before, expr);
     struct law law = {rules_registry_default(), NULL};
-    struct rules_env env = {law.registry, sha256};
+    struct rules_env env = {law.registry, sha256, RULES_LEVEL_LAST};
     struct rules_diag diag;
     buf_clear(out);
     if (failed(rules_compile(&env, bytes_text(text), &law.program, &diag))) {

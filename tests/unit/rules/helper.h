@@ -25,7 +25,7 @@ struct law {
 static inline struct law law_compile(const char *text)
 {
     struct law law = {rules_registry_default(), NULL};
-    struct rules_env env = {law.registry, sha256};
+    struct rules_env env = {law.registry, sha256, RULES_LEVEL_LAST};
     struct rules_diag diag;
     if (failed(rules_compile(&env, bytes_text(text), &law.program, &diag))) {
         fail_msg("line %u column %u: %s", diag.line, diag.column, diag.message);

@@ -204,7 +204,7 @@ static void a_fault_in_a_timers_date_is_the_events(void **state)
 static void refused(const char *text, const char *why)
 {
     struct rules_registry *registry = rules_registry_default();
-    struct rules_env env = {registry, sha256};
+    struct rules_env env = {registry, sha256, RULES_LEVEL_LAST};
     struct rules_program *program = NULL;
     struct rules_diag diag;
     assert_true(failed(rules_compile(&env, bytes_text(text), &program, &diag)));

@@ -66,7 +66,7 @@ static void test_messages(void **state)
     (void)fclose(f);
     assert_true(size > 0);
     struct rules_registry *registry = rules_registry_default();
-    struct rules_env env = {registry, sha256};
+    struct rules_env env = {registry, sha256, RULES_LEVEL_FIRST};
     int failures = 0;
     int cases = 0;
     struct golden g;
@@ -83,7 +83,7 @@ static void test_messages(void **state)
 static void test_too_long(void **state)
 {
     struct rules_registry *registry = rules_registry_default();
-    struct rules_env env = {registry, sha256};
+    struct rules_env env = {registry, sha256, RULES_LEVEL_FIRST};
     struct rules_program *p = NULL;
     struct rules_diag diag;
     char *text = mem_new(CONTRACT_BYTES_MAX + 1, 1);

@@ -141,7 +141,7 @@ static void note(void *to, const struct rules_mutant *m)
 static err mutate(const char *text, struct found *ret, struct errtext *reterr)
 {
     struct law law = law_compile(text);
-    struct rules_env env = {law.registry, sha256};
+    struct rules_env env = {law.registry, sha256, RULES_LEVEL_LAST};
     *ret = (struct found){0};
     err e = rules_mutate(&env, law.program, ret, note, &ret->totals, reterr);
     law_done(&law);
