@@ -291,7 +291,8 @@ const struct command UPGRADE_STATUS = {
 /* ---- raising ---- */
 
 static const struct option RAISE_OPTIONS[] = {
-    {"draft", NULL, "to a level that is not finished: marks the ledger for ever", false},
+    {"draft", NULL, "to a level that is not finished: marks the ledger for ever;\n"
+                    "passed over at a finished level", false},
     {"key", "INSTITUTION=FILE", "a governance key; default: all of the profile", true},
     {"out", "FILE", "write the request to a file that goes around instead of sending it", false},
     SESSION_OPTIONS,
@@ -347,7 +348,8 @@ static int run_raise(const struct given *g)
     err e = level_wanted(&s, &level);
     if (!failed(e)) {
         rules_args_put_int(&args, "level", level);
-        rules_args_put_bool(&args, "draft", given_has(g, "draft"));
+        rules_args_put_bool(&args, "draft",
+                            given_has(g, "draft") && ledger_level_facts(level)->draft);
         e = govern_decide(&s, "level_raise", &args, &code, &height);
     }
     buf_done(&args);
@@ -363,6 +365,6 @@ const struct command UPGRADE_RAISE = {
     "The level says how all nodes judge blocks. It can be raised once every node runs a release\n"
     "that knows it (`concordat upgrade status`), and never lowered. Without LEVEL: the next one.",
     RAISE_OPTIONS,
-    "  concordat upgrade raise --draft\n"
-    "  concordat upgrade raise 2 --draft --key ville=governance.key --out raise.request\n",
+    "  concordat upgrade raise\n"
+    "  concordat upgrade raise 2 --key ville=governance.key --out raise.request\n",
     run_raise};

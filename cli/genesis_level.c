@@ -5,23 +5,29 @@
 
 #include "ledger/level.h"
 
-err genesis_level_given(const struct given *g, struct genesis *to, struct errtext *reterr)
+static err level_parse(const char *asked, uint32_t *ret, struct errtext *reterr)
 {
-    const char *asked = given_value(g, "level");
     char number[12];
-    to->draft = to->draft || given_has(g, "draft");
-    if (asked == NULL) {
-        return err_ok();
-    }
     for (uint32_t level = 1; level <= LEVEL_KNOWN; level++) {
         (void)snprintf(number, sizeof number, "%u", level);
         if (strcmp(asked, number) == 0) {
-            to->level = level;
+            *ret = level;
             return err_ok();
         }
     }
     return err_fail(reterr, ERR_INVALID, "--level '%s': this release knows the levels 1 to %d",
                     asked, LEVEL_KNOWN);
+}
+
+err genesis_level_given(const struct given *g, struct genesis *to, struct errtext *reterr)
+{
+    const char *asked = given_value(g, "level");
+    if (asked != NULL) {
+        TRY(level_parse(asked, &to->level, reterr));
+    }
+    const struct ledger_level_facts *facts = ledger_level_facts(to->level);
+    to->draft = (to->draft || given_has(g, "draft")) && (facts == NULL || facts->draft);
+    return err_ok();
 }
 
 err genesis_level_check(const struct genesis *g, struct errtext *reterr)
@@ -42,7 +48,5 @@ err genesis_level_check(const struct genesis *g, struct errtext *reterr)
                         "add --draft; the ledger bears that mark for ever",
                         level, facts->brings, facts->release);
     }
-    return facts->draft || !g->draft
-               ? err_ok()
-               : err_fail(reterr, ERR_INVALID, "level %u is no draft: leave out --draft", level);
+    return err_ok();
 }

@@ -4,6 +4,7 @@
 
 #include "base/limits.h"
 #include "base/require.h"
+#include "cli/genesis_level.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
@@ -309,7 +310,7 @@ static err take_head_interval(struct spec *s, const json_t *root, struct genesis
 static err take_level(struct spec *s, const json_t *root, struct genesis *g)
 {
     const json_t *level = json_object_get(root, "level");
-    json_int_t number = level == NULL ? 1 : json_integer_value(level);
+    json_int_t number = level == NULL ? GENESIS_LEVEL_DEFAULT : json_integer_value(level);
     if (number < 1 || number > UINT32_MAX) {
         return fail(s, "level", "a number from 1 is expected");
     }

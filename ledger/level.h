@@ -18,7 +18,7 @@
 /* number, since which release, whether it may still change, what it brings */
 #define LEVELS(X)                                                                                  \
     X(1, "0.1.0", false, "the first release")                                                      \
-    X(2, "0.2.0", true,                                                                            \
+    X(2, "0.2.0", false,                                                                           \
       "signed heads name their ledger; requests name who signs; institutions vote, join and "      \
       "leave, end certificates and exchange their keys, officers and authorities; books can be "   \
       "closed, persons read by their keys, requests can be erased")

@@ -187,7 +187,7 @@ def main(bench, _args):
     """All calls by all roles."""
     bench.up(3)
     check("books      open" in bench.run("status").stdout, "at level 1 the books are open")
-    bench.run("upgrade", "raise", "--draft")
+    bench.run("upgrade", "raise")
     check("books      open" in bench.run("status").stdout, "and stay so when the level is raised")
     paid, noted = fill(bench)
     rows = table(paid, noted)

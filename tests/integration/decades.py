@@ -173,7 +173,7 @@ def found(bench):
     bench.lab.facts["concordat"] = bench.cli
     for name in bench.nodes:
         upgrade.run_as(bench, name, present)
-    bench.run("upgrade", "raise", "--draft")
+    bench.run("upgrade", "raise")
 
 
 def main(bench, args):

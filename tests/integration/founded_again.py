@@ -123,7 +123,7 @@ def attack(bench, level, raised):
           f"level {level}: one of the trial " + ("passes for one of it" if level == 1 else
                                                  "proves nothing in it"))
     if raised:
-        bench.run("upgrade", "raise", "--draft")
+        bench.run("upgrade", "raise")
         client.pay(bench.leader(), COSIGNED)  # a majority has signed a head that names the ledger
     notes, accused = evidence_of(trial, real)
     names = list(bench.nodes)

@@ -21,9 +21,6 @@ SHARED = os.environ.get("CONCORDAT_SHARED", os.path.join(ROOT, "..", "shared"))
 os.environ["LC_ALL"] = "C.UTF-8"  # checks look for English words
 
 
-DRAFT_LEVELS = (2,)  # of ledger/level.h: founded with the mark of a draft
-
-
 class Skip(Exception):
     """The machine lacks something; the test prints SKIP and why."""
 
@@ -81,10 +78,7 @@ class Bench:
         self.level = 1        # at which ledgers are founded
 
     def up(self, nodes=3, election_ms=1000, options=(), **keys):
-        if self.level > 1:
-            options = [*options, "--level", str(self.level)]
-        if self.level in DRAFT_LEVELS:
-            options = [*options, "--draft"]
+        options = [*options, "--level", str(self.level), "--apart"]
         command = [os.path.join(ROOT, "deploy", "lab"), "up", "--nodes", str(nodes), "--build",
                    self.build, "--dir", self.lab.folder, "--election-ms", str(election_ms), *options,
                    *[f"--set={key}={value}" for key, value in keys.items()]]

@@ -134,7 +134,7 @@ def found(bench, desks):
         mail(desk, f"founding/{desk.name}-founder.json", [first])
     shutil.copy(harness.contract_for(bench.folder, zone="Europe/Paris"), first.home)
     first.must("concordat found join founding/ville-founder.json energie-founder.json"
-               " social-founder.json --zone Europe/Paris --contract solar.rules")
+               " social-founder.json --zone Europe/Paris --contract solar.rules --level 1")
     mail(first, "genesis.bin", desks)
     for desk in desks:
         desk.must("concordat found sign genesis.bin --yes")

@@ -51,7 +51,7 @@ def test(bench, _args):
     old = client.policy(nodes[0])
     check(not names_ledger(before) and "ledger_id" not in old, "level 1: nothing names the ledger")
 
-    bench.run("upgrade", "raise", "--draft")
+    bench.run("upgrade", "raise")
     away = [name for name in nodes if name != bench.leader()][0]
     bench.kill(away)  # its state on disk may be older than the raise, and what it has signed newer
     after = client.pay(bench.leader(), COSIGNED)[0].receipt
@@ -79,7 +79,7 @@ def test(bench, _args):
     check(told["ok"] and told["heads"] > 1, f"an audit holds {told['heads']} heads of both forms")
     bench.wait_well()  # on a busy machine an alarm comes and goes; one that accuses a node stays
     facts = bench.facts()
-    check((facts["level"], facts["draft"]) == (2, True), "status is well, and says level 2")
+    check((facts["level"], facts["draft"]) == (2, False), "status is well, and says level 2")
 
 
 if __name__ == "__main__":

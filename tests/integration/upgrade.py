@@ -72,7 +72,7 @@ def replace_all(bench, old, new):
     run_as(bench, last, old)
 
     print("one step back: the old build goes on with what the new one has written", flush=True)
-    check_refused(bench, "does not know level 2", "--draft")
+    check_refused(bench, "does not know level 2")
     run_as(bench, last, new)
 
 
@@ -99,10 +99,9 @@ def wait_refused(bench, name):
 
 def raise_level(bench, old, new):
     """For ever: afterwards the old build takes no part, whatever it has on its disk."""
-    check_refused(bench, "is not finished")
     bench.run("upgrade", "raise", "--draft")
     told = bench.json("status")
-    check((told["level"], told["draft"]) == (2, True), "the ledger is at level 2, as a draft")
+    check((told["level"], told["draft"]) == (2, False), "level 2 is finished: it leaves no mark")
     last = bench.nodes[-1]
     for number in (9, 15):
         bench.kill(last, number)

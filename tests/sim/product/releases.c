@@ -312,7 +312,7 @@ static void submit(struct asker *a)
     buf_done(&message);
 }
 
-/* Mostly as it should be asked; the others must change nothing. */
+/* Mostly as it should be asked; what is asked wrongly must change nothing. */
 static struct raise_deed choose(struct world *w)
 {
     struct raise_deed deed = {.level = LEVEL_2, .draft = true, .enough = true};

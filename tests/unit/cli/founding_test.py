@@ -162,7 +162,7 @@ def description(folder, contract=None):
 
 def create(folder, out, code=0):
     return run("genesis", "create", "--from", f"{folder}/genesis.json", "--out", f"{folder}/{out}",
-               code=code)
+               "--level", "1", code=code)
 
 
 def contracts_are_tried(folder):
@@ -228,30 +228,33 @@ def shown(folder):
 
 
 def levels(folder):
-    """A level that is not finished is founded by who knows what that means, and marked for ever."""
-    create_at = ["genesis", "create", "--from", f"{folder}/genesis.json", "--out",
-                 f"{folder}/draft.bin"]
-    said = run(*create_at, "--level", "2", code=2)
-    check("may still change" in said and "--draft" in said, f"a draft asks for its mark: {said}")
-    check("1 to 2" in run(*create_at, "--level", "3", "--draft", code=2), "an unknown level")
-    check("leave out" in run(*create_at, "--draft", code=2), "the mark is for drafts alone")
-    run(*create_at, "--level", "2", "--draft")
-    doc = json.loads(run("genesis", "show", f"{folder}/draft.bin", cwd=folder))
-    check((doc["level"], doc["draft"]) == (2, True), "`genesis show` says both")
+    """New ledgers begin at level 2, which is finished: asking for a draft leaves no mark."""
+    def made(*options, **members):
+        with open(f"{folder}/genesis.json", encoding="utf-8") as f:
+            spec = json.load(f)
+        with open(f"{folder}/level.json", "w", encoding="utf-8") as f:
+            json.dump({**spec, **members}, f)
+        run("genesis", "create", "--from", "level.json", "--out", "level.bin", *options, cwd=folder)
+        doc = json.loads(run("genesis", "show", "level.bin", cwd=folder))
+        return doc["level"], doc["draft"]
+
+    def sign(name):
+        run("genesis", "sign", f"{name}.bin", "--institution", "energie", "--key",
+            "energie/governance.key", "--sig", f"{name}.sig", cwd=folder)
+
+    check(made("--level", "1") == made(level=1) == (1, False), "level 1 is there for who asks")
+    check(made("--draft") == made(level=2, draft=True) == (2, False), "--draft is passed over")
+    check(made() == (2, False), "a description of the first release founds at level 2")
+    check("1 to 2" in run("genesis", "create", "--from", "level.json", "--level", "3", "--draft",
+                          cwd=folder, code=2), "an unknown level")
+    sign("level")
+    with open(f"{folder}/level.bin", "rb") as f:
+        marked = f.read().replace(b"\2\0\0\0\2\0", b"\2\0\0\0\2\1", 1)  # version, level, draft
+    with open(f"{folder}/draft.bin", "wb") as f:
+        f.write(marked)
     said = run("found", "show", f"{folder}/draft.bin")
-    check("level 2" in said and "DRAFT" in said, "and `found show`")
-    with open(f"{folder}/genesis.json", encoding="utf-8") as f:
-        spec = json.load(f)
-    for draft, code in ((False, 2), (True, 0)):
-        with open(f"{folder}/genesis.json", "w", encoding="utf-8") as f:
-            json.dump({**spec, "level": 2, "draft": draft}, f)
-        run(*create_at, code=code)
-    with open(f"{folder}/genesis.json", "w", encoding="utf-8") as f:
-        json.dump(spec, f)
-    for name in ("draft", "again"):  # their heads say of which ledger they are
-        run(*create_at[:-1], f"{folder}/{name}.bin", "--level", "2", "--draft")
-        run("genesis", "sign", f"{folder}/{name}.bin", "--institution", "energie", "--key",
-            f"{folder}/energie/governance.key", "--sig", f"{folder}/{name}.sig")
+    check("level 2" in said and "DRAFT" in said, "a document that bears the mark keeps it")
+    sign("draft")  # a second ledger with these keys: heads say of which ledger they are
 
 
 def found(folder, secret):
@@ -275,9 +278,10 @@ def found(folder, secret):
     files = [f"{n}/founding/{n}-founder.json" for n in NAMES]
     join = ["found", "join", *files, "--zone", "Europe/Paris", "--contract", "till.rules"]
     check("ville" in run(*join, files[0], cwd=folder, code=1), "who is there twice is named")
-    check("--draft" in run(*join, "--level", "2", cwd=folder, code=2), "a draft asks for its mark")
-    run(*join, "--level", "2", "--draft", "--out", "draft.bin", cwd=folder)
+    run(*join, "--level", "1", "--out", "first.bin", cwd=folder)
     out = run(*join, cwd=folder)
+    check([json.loads(run("genesis", "show", name, cwd=folder))["level"]
+           for name in ("first.bin", "genesis.bin")] == [1, 2], "level 2, unless it is told")
     fingerprint = re.search(r"^  ((?:[0-9a-f]{4} ?){8})$", ville, re.M).group(1)
     check(fingerprint in out, "the fingerprint of a file is that of its part of the document")
     with open(f"{folder}/till.rules", "w", encoding="utf-8") as f:
