@@ -1,8 +1,8 @@
 /* The same random events through two ledgers, each on a database of its own: one is left alone, the
  * other is closed and opened, or killed, at random points. Both must come to the same bytes.
  *
- * The contracts are those that are delivered, so `uses`, timers, shares and an auction are in it;
- * only their parties have the names that the small ledger of the tests knows. Early in the stream
+ * The contracts are those that 144274c delivered, so `uses`, timers, shares and an auction are in
+ * it; only their parties have the names that the small ledger of the tests knows. Early on
  * the digest over all records is compared with the one that the build file names: what another
  * compiler or a sanitizer makes of it must be the same.
  *
@@ -37,10 +37,10 @@ static const struct {
     const char *file, *contract;
     const char *from[SIGNERS], *to[SIGNERS];
 } LAWS[TEXTS] = {
-    {"contracts/solar-keys.rules", "solar.keys", {"pmo.bourg"}, {"pmo.roquefort"}},
-    {"contracts/solar-shares.rules", "solar.shares", {"grid.operator"}, {"enedis"}},
-    {"contracts/market.rules", "market.quartier", {"market.quartier"}, {"teller"}},
-    {"contracts/vote.rules",
+    {"tests/compat/solar-keys.rules", "solar.keys", {"pmo.bourg"}, {"pmo.roquefort"}},
+    {"tests/compat/solar-shares.rules", "solar.shares", {"grid.operator"}, {"enedis"}},
+    {"tests/compat/market.rules", "market.quartier", {"market.quartier"}, {"teller"}},
+    {"tests/compat/vote.rules",
      "council.vote",
      {"clerk.council", "roll.council", "observer.council"},
      {"enedis", "pmo.roquefort", "teller"}},
