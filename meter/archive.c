@@ -145,6 +145,11 @@ bool archive_has(const struct archive *a, const char *part)
     return zip_name_locate(a->zip, part, ZIP_FL_NOCASE) >= 0;
 }
 
+const char *archive_part(const struct archive *a, size_t index)
+{
+    return zip_get_name(a->zip, index, 0);
+}
+
 struct part {
     zip_file_t *file;
     uint64_t left; /* of the size it claims */

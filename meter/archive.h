@@ -18,6 +18,9 @@ void archive_free(struct archive *a);
 /* Letter case does not count. */
 bool archive_has(const struct archive *a, const char *part);
 
+/* The name of a part, which the archive owns; NULL beyond the last one. */
+const char *archive_part(const struct archive *a, size_t index);
+
 /* Reads a part with xml_read, whose callbacks and ctx are set. INVALID: the reason, which
  * names the part. */
 err archive_read(struct archive *a, const char *part, struct xml *x,

@@ -4,6 +4,7 @@
 fuzz_longer = ['rules_text', 'rules_lines', 'rules_args', 'rules_pair']
 # folder: [targets, their dependencies, further sources]
 foreach folder, parts : {
+  'bank': [['camt'], [bank_dep], []],
   'consensus': [['frame', 'driver'], [consensus_dep], files('../unit/consensus/lab.c')],
   'crypto': [['cert', 'identity', 'receipt', 'tilepath', 'statement'], [crypto_dep], []],
   'ledger': [['apply', 'recovery'], [ledger_world_dep], []],
@@ -21,7 +22,7 @@ foreach folder, parts : {
   foreach target : parts[0]
     name = folder + '_' + target
     seeds = []
-    if fuzz_longer.contains(name) or folder == 'meter'
+    if fuzz_longer.contains(name) or folder in ['bank', 'meter']
       seeds = [files(folder / 'seeds.py'), target]
     endif
     test(

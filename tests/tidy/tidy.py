@@ -12,7 +12,7 @@ import subprocess
 import sys
 
 LAYER = {"base": 0, "crypto": 1, "rules": 1, "storage": 1, "proto": 2, "net": 2, "meter": 2,
-         "ledger": 3, "consensus": 3, "verify": 3, "server": 4, "audit": 4, "cli": 5}
+         "bank": 3, "ledger": 3, "consensus": 3, "verify": 3, "server": 4, "audit": 4, "cli": 5}
 
 # Rooms of server/ -> those whose functions they may call and whose headers they may include. What
 # stands above them, in server/ itself, composes the node and serves them all.

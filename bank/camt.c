@@ -1,0 +1,269 @@
+#include "bank/camt.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#include "bank/camt_xml.h"
+#include "base/hex.h"
+#include "base/map.h"
+#include "crypto/sha256.h"
+#include "meter/archive.h"
+#include "rules/civil.h"
+
+enum {
+    PARTS_MAX = 20000, /* of an archive: a statement a day for fifty years */
+    NAMES_ARENA = 1 << 30,
+    REF_CHARS_MIN = 8, /* what is shorter counts the entries of a day or a statement */
+};
+#define NOTHING bytes_of(NULL, 0)
+
+/* ---- references ---- */
+
+/* How often the key was counted before. */
+static size_t count_up(struct map *m, struct arena *a, const char *key)
+{
+    size_t *count = map_get(m, bytes_text(key));
+    if (count == NULL) {
+        count = arena_new(a, 1, sizeof *count);
+        map_put(m, bytes_text(key), count);
+    }
+    return (*count)++;
+}
+
+static void shorten(const char *bank_ref, char ret[CAMT_REF_SIZE])
+{
+    size_t size = strlen(bank_ref);
+    uint8_t digest[SHA256_SIZE];
+    snprintf(ret, CAMT_REF_SIZE, "%.30s", bank_ref);
+    if (size >= CAMT_REF_SIZE) {
+        sha256(bank_ref, size, digest);
+        ret[CAMT_REF_SIZE - 14] = '~';
+        hex_encode(bytes_of(digest, 6), ret + CAMT_REF_SIZE - 13);
+    }
+    for (char *c = ret; *c != '\0'; c++) {
+        if (*c <= ' ' || *c > '~' || *c == '#') {
+            *c = '_';
+        }
+    }
+}
+
+/* Of the other side only the check digits: a reference is recorded, and an IBAN could be found
+ * again from its hash. */
+static void name_spare(const struct camt *c, struct camt_entry *e, struct map *m, struct arena *a)
+{
+    struct civil_date d = civil_day_split(e->day);
+    const char *iban = e->count == 1 ? c->payments[e->first].iban : "";
+    char stem[64];
+    snprintf(stem, sizeof stem, "%02d%02d%02d%c%lld-%.2s", d.year % 100, d.month, d.day,
+             e->cents > 0 ? 'C' : 'D', llabs(e->cents), strlen(iban) > 4 ? iban + 2 : "00");
+    snprintf(e->spare, sizeof e->spare, "%.23s-%u", stem,
+             (unsigned)((count_up(m, a, stem) + 1) % 1000000));
+}
+
+static void name_entries(struct camt *c, const struct camt_statement *s)
+{
+    struct camt_entry *entries = c->entries;
+    struct map counts;
+    struct arena a;
+    char key[CAMT_REF_SIZE + 16];
+    map_init(&counts, 0, 0);
+    arena_init(&a, NAMES_ARENA);
+    for (size_t i = s->first; i < s->first + s->count; i++) {
+        name_spare(c, &entries[i], &counts, &a);
+        shorten(entries[i].bank_ref, entries[i].ref);
+        snprintf(key, sizeof key, "%d %s", entries[i].day, entries[i].ref);
+        (void)count_up(&counts, &a, key);
+    }
+    for (size_t i = s->first; i < s->first + s->count; i++) {
+        struct camt_entry *e = &entries[i];
+        snprintf(key, sizeof key, "%d %s", e->day, e->ref);
+        const size_t *count = map_get(&counts, bytes_text(key));
+        if (*count > 1 || strlen(e->ref) < REF_CHARS_MIN || e->ref[strspn(e->ref, "0")] == '\0') {
+            memcpy(e->ref, e->spare, sizeof e->ref);
+        }
+    }
+    map_done(&counts);
+    arena_done(&a);
+}
+
+/* ---- files ---- */
+
+static bool is_document(const char *part)
+{
+    const char *ending = strrchr(part, '.');
+    size_t size = strlen(part);
+    return size > 0 && part[size - 1] != '/' && strncmp(part, "__MACOSX/", 9) != 0 &&
+           (ending == NULL || strcasecmp(ending, ".pdf") != 0);
+}
+
+static void read_part(struct camt *c, struct archive *a, const char *path, const char *part)
+{
+    struct xml x;
+    struct errtext why;
+    struct place at = {.file = arena_printf(&c->names, "%.200s/%.200s", path, part)};
+    struct camt_xml *r = camt_xml_new(c, at.file, &x);
+    err e = archive_read(a, part, &x, &why);
+    const char *kind = camt_xml_end(r);
+    if (failed(e)) {
+        at.file = path;
+        find_fault(c->findings, &at, NOTHING, "%s", why.text);
+    } else if (kind != NULL) {
+        find_notice(c->findings, &at, NOTHING, "left out: %s", kind);
+    }
+}
+
+static void read_archive(struct camt *c, struct source *s, const struct place *at)
+{
+    struct archive *a;
+    struct errtext why;
+    err e = archive_open(s, &a, &why);
+    if (failed(e)) {
+        find_fault(c->findings, at, NOTHING, "a ZIP archive that cannot be read: %s",
+                   err_is(e, ERR_LIMIT) ? "it would unpack to too much" : why.text);
+        return;
+    }
+    const char *part;
+    for (size_t i = 0; (part = archive_part(a, i)) != NULL; i++) {
+        if (i == PARTS_MAX) {
+            find_fault(c->findings, at, NOTHING, "more than %d files in one archive", PARTS_MAX);
+            break;
+        }
+        if (is_document(part)) {
+            read_part(c, a, at->file, part);
+        }
+    }
+    archive_free(a);
+}
+
+/* The text from its first tag on: editors and mail put blank lines before it. */
+struct text {
+    struct source *source;
+    bool begun;
+};
+
+static size_t more_text(void *from, uint8_t *to, size_t size)
+{
+    struct text *t = from;
+    size_t got = source_text(t->source, to, size);
+    size_t blank = 0;
+    while (!t->begun && blank + 1 < got && to[blank] <= ' ') {
+        blank++;
+    }
+    t->begun = true;
+    memmove(to, to + blank, got - blank);
+    return got - blank;
+}
+
+static void read_text(struct camt *c, struct source *s, struct place at)
+{
+    struct xml x;
+    struct errtext why;
+    struct text text = {.source = s};
+    uint8_t begin[4096];
+    source_recognise(s);
+    if (more_text(&text, begin, sizeof begin) == 0 || begin[0] != '<') {
+        find_fault(c->findings, &at, NOTHING,
+                   "no XML; ask the bank for camt.053 instead of CSV, MT940, CFONB or PDF");
+        return;
+    }
+    source_recognise(s);
+    text.begun = false;
+    struct camt_xml *r = camt_xml_new(c, at.file, &x);
+    x.more = more_text;
+    x.from = &text;
+    x.encoding = "UTF-8";
+    err e = xml_read(&x, &why);
+    const char *kind = camt_xml_end(r);
+    if (failed(e)) {
+        at.line = x.line;
+        at.column = x.column;
+        find_fault(c->findings, &at, NOTHING, "damaged (%s); fetch it from the bank again",
+                   why.text);
+    } else if (kind != NULL) {
+        find_fault(c->findings, &at, NOTHING, "%s", kind);
+    }
+}
+
+static uint64_t faults_so_far(const struct findings *f)
+{
+    uint64_t count = f->untold;
+    for (size_t i = 0; i < f->fault_count; i++) {
+        count += f->faults[i].count;
+    }
+    return count;
+}
+
+void camt_read(struct camt *c, const char *path)
+{
+    struct source s;
+    struct errtext why;
+    struct place at = {.file = arena_printf(&c->names, "%s", path)};
+    uint8_t magic[2] = {0};
+    size_t before = c->statement_count;
+    uint64_t faults = faults_so_far(c->findings);
+    if (failed(source_open(path, &s, &why))) {
+        find_fault(c->findings, NULL, NOTHING, "%s", why.text);
+        return;
+    }
+    c->other[0] = '\0';
+    if (source_bytes(&s, magic, sizeof magic) == 2 && memcmp(magic, "PK", 2) == 0) {
+        read_archive(c, &s, &at);
+    } else {
+        read_text(c, &s, at);
+    }
+    source_close(&s);
+    for (size_t i = before; i < c->statement_count; i++) {
+        name_entries(c, &c->statements[i]);
+    }
+    if (c->statement_count > before && c->other[0] != '\0') {
+        find_notice(c->findings, &at, bytes_text(c->other), "another account; left out");
+    } else if (c->other[0] != '\0') {
+        find_fault(c->findings, &at, bytes_text(c->other), "a statement of another account than %s",
+                   c->iban);
+    } else if (c->statement_count == before && faults_so_far(c->findings) == faults) {
+        find_fault(c->findings, &at, NOTHING, "there is no statement (camt.053) in it");
+    }
+}
+
+static int by_time(const void *left, const void *right)
+{
+    const struct camt_statement *a = left;
+    const struct camt_statement *b = right;
+    if (a->closing_day != b->closing_day) {
+        return a->closing_day < b->closing_day ? -1 : 1;
+    }
+    int follows = (b->closing == a->opening) - (a->closing == b->opening);
+    return follows != 0 ? follows : (a->first > b->first) - (a->first < b->first);
+}
+
+void camt_finish(struct camt *c)
+{
+    if (c->statement_count > 1) {
+        qsort(c->statements, c->statement_count, sizeof *c->statements, by_time);
+    }
+    for (size_t i = 1; i < c->statement_count; i++) {
+        const struct camt_statement *s = &c->statements[i];
+        char texts[2][SEPA_AMOUNT_SIZE];
+        if (s->opening_day > s[-1].closing_day && s->opening != s[-1].closing) {
+            find_notice(c->findings, &s->at, bytes_text(s->id),
+                        "opens with %s, and the statement before closed with %s: one is missing",
+                        sepa_amount(s->opening, texts[0]), sepa_amount(s[-1].closing, texts[1]));
+        }
+    }
+}
+
+void camt_init(struct camt *c, const char *iban, struct findings *f)
+{
+    *c = (struct camt){.iban = iban, .findings = f};
+    arena_init(&c->names, NAMES_ARENA);
+}
+
+void camt_done(struct camt *c)
+{
+    free(c->statements);
+    free(c->entries);
+    free(c->payments);
+    arena_done(&c->names);
+    *c = (struct camt){0};
+}

@@ -1,0 +1,542 @@
+#include "bank/camt_xml.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/mem.h"
+#include "meter/decimal.h"
+#include "rules/civil.h"
+
+enum { NAME_CHARS_MAX = 31, GROWTH = 1024 };
+#define CENTS_MAX INT64_C(9999999999999)
+#define NOTHING bytes_of(NULL, 0)
+
+/* An amount as it is read: its parts come one by one. */
+struct amount {
+    int64_t cents;
+    int sign; /* 0: not said */
+    bool there;
+};
+
+struct balance {
+    char kind[8];
+    struct amount amount;
+    int32_t day;
+    bool dated;
+};
+
+struct detail {
+    struct camt_payment payment;
+    struct amount own, booked, instructed;
+    char bank_ref[CAMT_BANK_REF_SIZE];
+    char ibans[2][SEPA_ID_SIZE], names[2][SEPA_NAME_SIZE]; /* debtor, creditor */
+};
+
+struct entry {
+    struct camt_entry entry;
+    struct camt_payment shared; /* what it says of all its payments */
+    struct amount amount;
+    char status[8];
+    bool dated, vague;      /* vague: a detail has no amount in euros */
+    int64_t charges[2];     /* said of the entry, and of its details */
+    struct camt_payment of; /* the batch that the present details are of */
+};
+
+struct camt_xml {
+    struct camt *camt;
+    struct xml *xml;
+    const char *name, *kind;
+    char path[(XML_DEPTH_MAX + 1) * (NAME_CHARS_MAX + 1)];
+    bool euros; /* the present element names no other currency */
+    bool own, opened, closed, sound;
+    struct camt_statement statement;
+    struct balance balance;
+    struct entry entry;
+    struct detail detail;
+};
+
+/* ---- values ---- */
+
+static void fault(struct camt_xml *r, struct bytes detail, const char *text)
+{
+    xml_find_place(r->xml);
+    struct place at = {.file = r->name, .line = r->xml->line, .column = r->xml->column};
+    find_fault(r->camt->findings, &at, detail, "%s", text);
+    r->sound = false;
+}
+
+static bool is(const char *path, const char *one)
+{
+    return strcmp(path, one) == 0;
+}
+
+/* What follows the beginning, or NULL. */
+static const char *below(const char *path, const char *beginning)
+{
+    size_t size = strlen(beginning);
+    return strncmp(path, beginning, size) == 0 ? path + size : NULL;
+}
+
+static bool says(struct bytes text, const char *word)
+{
+    return bytes_equal(text, bytes_text(word));
+}
+
+static struct bytes trimmed(struct bytes text)
+{
+    while (text.size > 0 && text.data[0] <= ' ') {
+        text = bytes_of(text.data + 1, text.size - 1);
+    }
+    while (text.size > 0 && text.data[text.size - 1] <= ' ') {
+        text.size--;
+    }
+    return text;
+}
+
+/* Adds as many whole characters as fit, after a blank if there is a text already. */
+static void append(char *to, size_t size, struct bytes text)
+{
+    size_t used = strlen(to);
+    if (used > 0 && used + 1 < size && text.size > 0) {
+        to[used++] = ' ';
+    }
+    size_t count = text.size < size - 1 - used ? text.size : size - 1 - used;
+    while (count > 0 && count < text.size && (text.data[count] & 0xc0) == 0x80) {
+        count--;
+    }
+    for (size_t i = 0; i < count; i++) {
+        to[used++] = (char)(text.data[i] < ' ' ? ' ' : text.data[i]);
+    }
+    to[used] = '\0';
+}
+
+static void keep(char *to, size_t size, struct bytes text)
+{
+    to[0] = '\0';
+    if (!says(text, "NOTPROVIDED") && !says(text, "NONREF")) {
+        append(to, size, text);
+    }
+}
+#define KEEP(array, text) keep((array), sizeof(array), (text))
+
+static void keep_iban(char to[SEPA_ID_SIZE], struct bytes text)
+{
+    char typed[2 * SEPA_ID_SIZE];
+    KEEP(typed, text);
+    sepa_compact(typed, to);
+}
+
+static bool read_cents(const struct camt_xml *r, struct bytes text, struct amount *ret)
+{
+    struct decimal d;
+    bool rounded = false;
+    ret->there = r->euros && decimal_parse(text, &d) && !d.negative &&
+                 decimal_to_mwh(d, 100, &ret->cents, &rounded) && !rounded &&
+                 ret->cents <= CENTS_MAX;
+    ret->cents = ret->there ? ret->cents : 0;
+    return ret->there;
+}
+
+/* Amt and CdtDbtInd of a balance or an entry. */
+static void take_amount(struct camt_xml *r, const char *path, struct bytes text, struct amount *to)
+{
+    if (is(path, "Amt") && !read_cents(r, text, to)) {
+        fault(r, text, r->euros ? "an amount to the cent is expected, as 12.50" : "not in euros");
+    } else if (is(path, "CdtDbtInd")) {
+        to->sign = says(text, "CRDT") - says(text, "DBIT");
+    }
+}
+
+/* Of a time, the day that the bank wrote. */
+static bool read_day(struct camt_xml *r, struct bytes text, int32_t *ret)
+{
+    if (text.size < 10 || civil_day_parse(bytes_of(text.data, 10), ret) != NUM_OK) {
+        fault(r, text, "a day is expected, as 2026-07-01");
+        return false;
+    }
+    return true;
+}
+
+static bool has_room(struct camt_xml *r, size_t count)
+{
+    if (count >= CAMT_ITEMS_MAX) {
+        fault(r, NOTHING, "too many entries for one call; give fewer statements at once");
+        xml_stop(r->xml);
+    }
+    return count < CAMT_ITEMS_MAX;
+}
+
+static void *grown(void *array, size_t count, size_t size)
+{
+    return count % GROWTH == 0 ? mem_resize(array, count + GROWTH, size) : array;
+}
+
+static void add_payment(struct camt_xml *r, const struct camt_payment *p)
+{
+    struct camt *c = r->camt;
+    if (has_room(r, c->payment_count)) {
+        c->payments = grown(c->payments, c->payment_count, sizeof *c->payments);
+        c->payments[c->payment_count++] = *p;
+    }
+}
+
+/* ---- entries ---- */
+
+/* Codes of ISO's list of bank transactions; NCHG, NCOM and NRTI begin those of German banks. */
+static void take_code(const char *path, struct bytes text, struct camt_payment *p)
+{
+    if (is(path, "BkTxCd/Domn/Fmly/Cd")) {
+        p->ordered |= says(text, "IDDT") || says(text, "ICDT");
+    } else if (is(path, "BkTxCd/Domn/Fmly/SubFmlyCd")) {
+        p->fee |= says(text, "CHRG") || says(text, "FEES") || says(text, "COMM");
+        p->returned |= says(text, "UPDD") || says(text, "PRDD") || says(text, "RRTN");
+    } else if (is(path, "BkTxCd/Prtry/Cd")) {
+        p->fee |= bytes_has_prefix(text, bytes_text("NCHG")) ||
+                  bytes_has_prefix(text, bytes_text("NCOM"));
+        p->returned |= bytes_has_prefix(text, bytes_text("NRTI"));
+    }
+}
+
+static void take_charge(struct camt_xml *r, const char *path, struct bytes text, int64_t *sum)
+{
+    struct amount a;
+    if ((is(path, "Chrgs/Amt") || is(path, "Chrgs/Rcrd/Amt")) && read_cents(r, text, &a) &&
+        *sum <= CENTS_MAX) {
+        *sum += a.cents;
+    }
+}
+
+static void take_party(struct detail *d, const char *path, struct bytes text)
+{
+    static const char *const ROLES[] = {"RltdPties/Dbtr", "RltdPties/Cdtr"};
+    for (size_t i = 0; i < 2; i++) {
+        const char *rest = below(path, ROLES[i]);
+        if (rest != NULL && is(rest, "Acct/Id/IBAN")) {
+            keep_iban(d->ibans[i], text);
+        } else if (rest != NULL && (is(rest, "/Nm") || is(rest, "/Pty/Nm"))) {
+            KEEP(d->names[i], text);
+        }
+    }
+}
+
+static void take_detail(struct camt_xml *r, const char *path, struct bytes text)
+{
+    struct detail *d = &r->detail;
+    struct camt_payment *p = &d->payment;
+    if (is(path, "Refs/EndToEndId")) {
+        KEEP(p->end_to_end, text);
+    } else if (is(path, "Refs/MndtId")) {
+        KEEP(p->mandate, text);
+    } else if (is(path, "Refs/PmtInfId")) {
+        KEEP(p->batch, text);
+    } else if (is(path, "Refs/MsgId")) {
+        KEEP(p->message, text);
+    } else if (is(path, "Refs/AcctSvcrRef")) {
+        KEEP(d->bank_ref, text);
+    } else if (is(path, "Amt")) {
+        (void)read_cents(r, text, &d->own);
+    } else if (is(path, "CdtDbtInd")) {
+        take_amount(r, path, text, &d->own);
+    } else if (is(path, "AmtDtls/TxAmt/Amt")) {
+        (void)read_cents(r, text, &d->booked);
+    } else if (is(path, "AmtDtls/InstdAmt/Amt")) {
+        (void)read_cents(r, text, &d->instructed);
+    } else if (is(path, "RmtInf/Ustrd") || is(path, "RmtInf/Strd/CdtrRefInf/Ref")) {
+        append(p->text, sizeof p->text, text);
+    } else if (is(path, "AddtlTxInf") && p->text[0] == '\0') {
+        KEEP(p->text, text);
+    } else if (is(path, "RtrInf/Rsn/Cd") || is(path, "RtrInf/Rsn/Prtry")) {
+        KEEP(p->reason, text);
+        p->returned = true;
+    }
+    take_party(d, path, text);
+    take_code(path, text, p);
+    take_charge(r, path, text, &r->entry.charges[1]);
+}
+
+/* A return keeps the roles of its original, so the other side is who has not our account. */
+static void end_detail(struct camt_xml *r)
+{
+    struct detail *d = &r->detail;
+    struct camt_payment *p = &d->payment;
+    const struct amount *a = d->own.there ? &d->own : d->booked.there ? &d->booked : &d->instructed;
+    int sign = d->own.sign != 0 ? d->own.sign : r->entry.amount.sign;
+    size_t other = (sign > 0) != (p->returned || r->entry.shared.returned) ? 0 : 1;
+    if (is(d->ibans[other], r->camt->iban) ||
+        (d->ibans[other][0] == '\0' && d->ibans[1 - other][0] != '\0' &&
+         !is(d->ibans[1 - other], r->camt->iban))) {
+        other = 1 - other;
+    }
+    memcpy(p->iban, d->ibans[other], sizeof p->iban);
+    memcpy(p->name, d->names[other], sizeof p->name);
+    if (p->batch[0] == '\0' && p->message[0] == '\0') {
+        memcpy(p->batch, r->entry.of.batch, sizeof p->batch);
+        memcpy(p->message, r->entry.of.message, sizeof p->message);
+    }
+    p->cents = sign * a->cents;
+    p->instructed = d->instructed.there ? d->instructed.cents : a->cents;
+    r->entry.vague |= !a->there;
+    add_payment(r, p);
+}
+
+static void take_entry(struct camt_xml *r, const char *path, struct bytes text)
+{
+    struct entry *e = &r->entry;
+    if (is(path, "Sts") || is(path, "Sts/Cd") || is(path, "Sts/Prtry")) {
+        append(e->status, sizeof e->status, text);
+    } else if (is(path, "BookgDt/Dt") || is(path, "BookgDt/DtTm") ||
+               (!e->dated && (is(path, "ValDt/Dt") || is(path, "ValDt/DtTm")))) {
+        e->dated = read_day(r, text, &e->entry.day);
+    } else if (is(path, "AcctSvcrRef")) {
+        KEEP(e->entry.bank_ref, text);
+    } else if (is(path, "RvslInd")) {
+        e->shared.returned |= says(text, "true") || says(text, "1");
+    } else if (is(path, "AddtlNtryInf")) {
+        KEEP(e->shared.text, text);
+    } else if (is(path, "NtryDtls/Btch/PmtInfId")) {
+        KEEP(e->of.batch, text);
+    } else if (is(path, "NtryDtls/Btch/MsgId")) {
+        KEEP(e->of.message, text);
+    } else if (is(path, "NtryDtls/Btch")) {
+        e->shared.ordered = true;
+    } else if (is(path, "NtryDtls/TxDtls")) {
+        end_detail(r);
+    }
+    take_amount(r, path, text, &e->amount);
+    take_code(path, text, &e->shared);
+    take_charge(r, path, text, &e->charges[0]);
+}
+
+/* Makes the payments add up to the entry. Details that do not are as good as none. */
+static void settle_payments(struct camt_xml *r)
+{
+    struct camt *c = r->camt;
+    struct entry *e = &r->entry;
+    size_t count = c->payment_count - e->entry.first;
+    int64_t rest = e->entry.cents;
+    for (size_t i = e->entry.first; i < c->payment_count; i++) {
+        struct camt_payment *p = &c->payments[i];
+        rest -= p->cents;
+        p->returned |= e->shared.returned;
+        p->fee |= e->shared.fee;
+        p->ordered |= e->shared.ordered;
+        if (p->text[0] == '\0') {
+            memcpy(p->text, e->shared.text, sizeof p->text);
+        }
+    }
+    if (count == 1) {
+        c->payments[e->entry.first].cents = e->entry.cents;
+        if (e->entry.bank_ref[0] == '\0') {
+            memcpy(e->entry.bank_ref, r->detail.bank_ref, sizeof e->entry.bank_ref);
+        }
+    } else if (count > 1 && !e->vague && rest < 0 &&
+               (-rest == e->charges[0] || -rest == e->charges[1])) {
+        add_payment(r, &(struct camt_payment){.cents = rest, .fee = true});
+    } else if (count == 0 || e->vague || rest != 0) {
+        c->payment_count = e->entry.first;
+        e->shared.cents = e->entry.cents;
+        memcpy(e->shared.batch, e->of.batch, sizeof e->of.batch);
+        memcpy(e->shared.message, e->of.message, sizeof e->of.message);
+        add_payment(r, &e->shared);
+    }
+    e->entry.count = c->payment_count - e->entry.first;
+}
+
+static void end_entry(struct camt_xml *r)
+{
+    struct camt *c = r->camt;
+    struct entry *e = &r->entry;
+    bool pending = is(e->status, "PDNG") || is(e->status, "INFO") || is(e->status, "FUTR");
+    e->entry.cents = e->amount.sign * e->amount.cents;
+    r->statement.pending += pending;
+    if (!pending && r->sound &&
+        (!is(e->status, "BOOK") || !e->amount.there || e->amount.sign == 0 || !e->dated)) {
+        fault(r, NOTHING, "this entry lacks its amount, direction, status or day");
+    }
+    if (pending || !r->sound || e->entry.cents == 0 || !has_room(r, c->entry_count)) {
+        c->payment_count = e->entry.first;
+        return;
+    }
+    settle_payments(r);
+    if (r->sound) {
+        c->entries = grown(c->entries, c->entry_count, sizeof *c->entries);
+        c->entries[c->entry_count++] = e->entry;
+    }
+}
+
+/* ---- statements ---- */
+
+static void take_balance(struct camt_xml *r, const char *path, struct bytes text)
+{
+    struct balance *b = &r->balance;
+    if (is(path, "Tp/CdOrPrtry/Cd")) {
+        KEEP(b->kind, text);
+    } else if (is(path, "Dt/Dt") || is(path, "Dt/DtTm")) {
+        b->dated = read_day(r, text, &b->day);
+    }
+    take_amount(r, path, text, &b->amount);
+}
+
+/* Pages of a long statement begin and end with interim balances (ITBD). */
+static void end_balance(struct camt_xml *r)
+{
+    const struct balance *b = &r->balance;
+    struct camt_statement *s = &r->statement;
+    bool interim = is(b->kind, "ITBD");
+    if (!b->amount.there || b->amount.sign == 0 || !b->dated) {
+        return;
+    }
+    if (is(b->kind, "OPBD") || ((is(b->kind, "PRCD") || interim) && !r->opened)) {
+        s->opening = b->amount.sign * b->amount.cents;
+        s->opening_day = b->day;
+        r->opened = true;
+    } else if (is(b->kind, "CLBD") || (interim && !r->closed)) {
+        s->closing = b->amount.sign * b->amount.cents;
+        s->closing_day = b->day;
+        r->closed = true;
+    }
+}
+
+static void end_statement(struct camt_xml *r)
+{
+    struct camt *c = r->camt;
+    struct camt_statement *s = &r->statement;
+    int64_t sum = s->opening;
+    char texts[3][SEPA_AMOUNT_SIZE];
+    s->count = c->entry_count - s->first;
+    for (size_t i = s->first; i < c->entry_count; i++) {
+        sum += c->entries[i].cents;
+    }
+    if (r->sound && (!r->opened || !r->closed)) {
+        find_fault(c->findings, &s->at, bytes_text(s->id),
+                   "this statement has no %s balance, so nothing tells that it is whole",
+                   r->opened ? "closing" : "opening");
+    } else if (r->sound && sum != s->closing) {
+        find_fault(c->findings, &s->at, bytes_text(s->id),
+                   "this statement opens with %s and its entries lead to %s, but it closes with "
+                   "%s; fetch it from the bank again, without a filter",
+                   sepa_amount(s->opening, texts[0]), sepa_amount(sum, texts[1]),
+                   sepa_amount(s->closing, texts[2]));
+    }
+    if (has_room(r, c->statement_count)) {
+        c->statements = grown(c->statements, c->statement_count, sizeof *c->statements);
+        c->statements[c->statement_count++] = *s;
+    }
+}
+
+static void take_statement(struct camt_xml *r, const char *path, struct bytes text)
+{
+    const char *rest;
+    char iban[SEPA_ID_SIZE];
+    if (is(path, "/Id")) {
+        KEEP(r->statement.id, text);
+    } else if (is(path, "/Acct/Id/IBAN") || is(path, "/Acct/Id/Othr/Id")) {
+        keep_iban(iban, text);
+        r->own = is(iban, r->camt->iban);
+        if (!r->own) {
+            memcpy(r->camt->other, iban, sizeof iban);
+        }
+    } else if (!r->own) {
+        return;
+    } else if ((rest = below(path, "/Ntry/NtryDtls/TxDtls/")) != NULL) {
+        take_detail(r, rest, text);
+    } else if ((rest = below(path, "/Ntry/")) != NULL) {
+        take_entry(r, rest, text);
+    } else if ((rest = below(path, "/Bal/")) != NULL) {
+        take_balance(r, rest, text);
+    } else if (is(path, "/Ntry")) {
+        end_entry(r);
+    } else if (is(path, "/Bal")) {
+        end_balance(r);
+    } else if (is(path, "")) {
+        end_statement(r);
+    }
+}
+
+/* ---- the document ---- */
+
+static const char *kind_of(const char *message)
+{
+    static const char *const KINDS[][2] = {
+        {"BkToCstmrStmt", NULL},
+        {"BkToCstmrAcctRpt", "a report of the day (camt.052), which is not final; ask the bank for "
+                             "the statement, camt.053"},
+        {"BkToCstmrDbtCdtNtfctn", "a notice (camt.054); ask the bank for the statement, camt.053"},
+        {"CstmrPmtStsRpt", "a status report (pain.002); withdraw the orders that it refuses"},
+        {"CstmrDrctDbtInitn", "an order (pain.008), which goes to the bank"},
+        {"CstmrCdtTrfInitn", "an order (pain.001), which goes to the bank"},
+    };
+    for (size_t i = 0; i < sizeof KINDS / sizeof *KINDS; i++) {
+        if (is(message, KINDS[i][0])) {
+            return KINDS[i][1];
+        }
+    }
+    return "XML, but no statement; ask the bank for camt.053";
+}
+
+/* Below Stmt, wherever a bank's envelope has put that; NULL: not there. */
+static const char *in_statement(const char *path)
+{
+    static const char STATEMENT[] = "/BkToCstmrStmt/Stmt";
+    const char *at = strstr(path, STATEMENT);
+    return at == NULL ? NULL : at + sizeof STATEMENT - 1;
+}
+
+static void on_begin(struct xml *x, const char *name, const char **attributes)
+{
+    struct camt_xml *r = x->ctx;
+    const char *currency = xml_attribute(attributes, "Ccy");
+    size_t size = strlen(r->path);
+    snprintf(r->path + size, sizeof r->path - size, "/%.*s", NAME_CHARS_MAX, name);
+    r->euros = currency == NULL || is(currency, "EUR");
+    if (r->kind != NULL && (x->depth == 2 || kind_of(name) == NULL)) {
+        r->kind = kind_of(name);
+    }
+    const char *path = in_statement(r->path);
+    if (path == NULL) {
+        return;
+    }
+    if (is(path, "")) {
+        xml_find_place(x);
+        r->statement = (struct camt_statement){.at = {.file = r->name, .line = x->line},
+                                               .first = r->camt->entry_count};
+        r->own = r->opened = r->closed = false;
+        r->sound = true;
+    } else if (is(path, "/Bal")) {
+        r->balance = (struct balance){0};
+    } else if (is(path, "/Ntry")) {
+        r->entry = (struct entry){.entry.first = r->camt->payment_count};
+    } else if (is(path, "/Ntry/NtryDtls")) {
+        r->entry.of = (struct camt_payment){0};
+    } else if (is(path, "/Ntry/NtryDtls/TxDtls")) {
+        r->detail = (struct detail){0};
+    }
+}
+
+static void on_end(struct xml *x, const char *name, struct bytes text)
+{
+    struct camt_xml *r = x->ctx;
+    const char *path = in_statement(r->path);
+    if (path != NULL) {
+        take_statement(r, path, trimmed(text));
+    }
+    *strrchr(r->path, '/') = '\0';
+}
+
+struct camt_xml *camt_xml_new(struct camt *c, const char *name, struct xml *x)
+{
+    struct camt_xml *r = mem_new(1, sizeof *r);
+    r->camt = c;
+    r->xml = x;
+    r->name = name;
+    r->kind = kind_of("");
+    *x = (struct xml){.on_begin = on_begin, .on_end = on_end, .ctx = r};
+    return r;
+}
+
+const char *camt_xml_end(struct camt_xml *r)
+{
+    const char *kind = r->kind;
+    free(r);
+    return kind;
+}

@@ -1,0 +1,91 @@
+/* Reconciliation: what the entries of statements are, given what was ordered and what is booked
+ * already. It reads and writes nothing; the caller carries out the steps, in their order.
+ *
+ * An entry is booked under its reference, its payments under REF#1, REF#2, the fee in a return
+ * under REF#f, a correction under REF#u1 (undone) and REF#r1 (booked again). So the same entry
+ * gives the same references whenever it is read, and what is there makes no step.
+ *
+ * What is in doubt makes no step either: it is left, with the remedy. */
+#ifndef BANK_MATCH_H
+#define BANK_MATCH_H
+
+#include "bank/camt.h"
+#include "base/map.h"
+
+enum match_state { MATCH_OPEN, MATCH_BOOKED, MATCH_WITHDRAWN };
+
+/* One payment of a batch. Those of a batch stand together. */
+struct match_order {
+    const char *batch, *id; /* id: end to end */
+    const char *who;
+    const char *holder; /* the party whose bank account it is */
+    uint32_t no;        /* in its batch, from 1 */
+    int64_t cents;      /* above zero: a direct debit */
+    int32_t due;
+    enum match_state state;
+    const char *ref; /* BOOKED: of the booking */
+};
+
+struct match_booking {
+    const char *ref, *who;
+    int64_t cents;
+    int32_t day;
+    bool undone; /* it was returned, or is a return */
+};
+
+struct match_step {
+    struct match_booking booking;
+    const char *batch; /* the order that it carries out; NULL: none */
+    const char *of;    /* the booking that it undoes; NULL: none */
+    bool with_next;    /* both steps or none */
+    const struct camt_payment *payment;
+};
+
+struct match_left {
+    struct match_booking booking; /* who: NULL */
+    const struct camt_payment *payment;
+    const char *why; /* and the remedy */
+};
+
+/* What a person has decided about a reference. */
+struct match_word {
+    const char *ref;
+    const char *to; /* a party or a batch; NULL: it is not the contract's money */
+    bool used;      /* set: the statements have this reference */
+};
+
+struct match {
+    /* Set by the caller; all outlive it. Orders change as the steps will change them. */
+    const struct camt *camt;
+    struct match_order *orders;
+    const struct match_booking *bookings;
+    const struct sepa_holder *holders;
+    const char *const *known; /* those for whom money may come in */
+    struct match_word *words;
+    size_t order_count, booking_count, holder_count, known_count, word_count;
+    bool holders_pay; /* `who` is a party, so an IBAN tells it; not so of a bill */
+    const char *fees; /* who bears the bank's fees; NULL: they are left */
+
+    /* Results; owned. */
+    struct match_step *steps;
+    struct match_left *left;
+    size_t step_count, left_count;
+    size_t there;                /* payments that were booked before */
+    int64_t in_cents, out_cents; /* of all entries, each once */
+    int64_t skipped_cents;
+
+    /* Private. */
+    struct arena arena;
+    struct map by_id, by_batch, by_ref, groups, seen, by_name, by_party;
+};
+
+/* Finds the steps. */
+void match_run(struct match *m);
+
+/* Whether a booking is of an entry of the statements. After match_run. */
+bool match_explains(const struct match *m, const char *ref);
+
+/* Accepts a struct on which match_run was not called. */
+void match_done(struct match *m);
+
+#endif

@@ -1,0 +1,224 @@
+#include "bank/sepa.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/require.h"
+#include "rules/civil.h"
+
+#define CAPITALS "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+#define DIGITS "0123456789"
+#define SEPA_SIGNS CAPITALS DIGITS "abcdefghijklmnopqrstuvwxyz/-?:().,'+ "
+
+/* Countries of SEPA, each with the length of its IBANs. */
+static const char EEA[] = "AT20 BE16 BG22 CY28 CZ24 DE22 DK18 EE20 ES24 FI18 FR27 GR27 HR21 HU28 "
+                          "IE22 IS26 IT27 LI21 LT20 LU20 LV21 MT31 NL18 NO15 PL28 PT25 RO24 SE24 "
+                          "SI19 SK24 ";
+static const char OTHERS[] = "AD24 AL28 CH21 GB22 GI23 MC27 MD24 ME22 MK19 RS22 SM27 VA22 ";
+
+/* U+00C0 to U+017F without their accents. */
+static const char PLAIN[] = "AAAAAAACEEEEIIIIDNOOOOO OUUUUYTsaaaaaaaceeeeiiiidnooooo ouuuuyty"
+                            "AaAaAaCcCcCcCcDdDdEeEeEeEeEeGgGgGgGgHhHhIiIiIiIiIiIiJjKkkLlLlLlL"
+                            "lLlNnNnNnnNnOoOoOoOoRrRrRrSsSsSsSsTtTtTtUuUuUuUuUuUuWwYyYZzZzZzs";
+static_assert(sizeof PLAIN - 1 == 0x180 - 0xc0, "one letter for each");
+
+/* ---- numbers with check digits ---- */
+
+void sepa_compact(const char *text, char ret[SEPA_ID_SIZE])
+{
+    size_t size = 0;
+    for (; *text != '\0' && size < SEPA_ID_SIZE - 1; text++) {
+        char c = (char)(*text >= 'a' && *text <= 'z' ? *text - 'a' + 'A' : *text);
+        if (strchr(CAPITALS DIGITS, c) != NULL) {
+            ret[size++] = c;
+        }
+    }
+    ret[size] = '\0';
+}
+
+static size_t length_in(const char *countries, const char *iban)
+{
+    for (; *countries != '\0'; countries += 5) {
+        if (strncmp(countries, iban, 2) == 0) {
+            return (size_t)(countries[2] - '0') * 10 + (size_t)(countries[3] - '0');
+        }
+    }
+    return 0;
+}
+
+static bool has_head(const char *id)
+{
+    return strspn(id, CAPITALS) == 2 && strspn(id + 2, DIGITS) >= 2;
+}
+
+/* ISO 7064 MOD 97-10 over what begins at body, then country and check digits. */
+static bool checks(const char *id, size_t body)
+{
+    size_t size = strlen(id);
+    int rest = 0;
+    for (size_t i = body; i < size + 4; i++) {
+        char c = id[i % size];
+        rest = (c <= '9' ? rest * 10 + (c - '0') : rest * 100 + (c - 'A' + 10)) % 97;
+    }
+    return rest == 1;
+}
+
+const char *sepa_iban(const char *text, char ret[SEPA_ID_SIZE])
+{
+    sepa_compact(text, ret);
+    if (strncmp(ret, "IBAN", 4) == 0) {
+        memmove(ret, ret + 4, strlen(ret + 4) + 1);
+    }
+    if (!has_head(ret)) {
+        return "no IBAN: it begins with a country and two digits, as FR76";
+    }
+    size_t length = length_in(EEA, ret) + length_in(OTHERS, ret);
+    if (length == 0) {
+        return "this IBAN is of no country of SEPA";
+    }
+    if (strlen(ret) != length) {
+        return strlen(ret) < length ? "this IBAN is too short for its country"
+                                    : "this IBAN is too long for its country";
+    }
+    return checks(ret, 4) ? NULL : "the check digits of this IBAN do not fit: it is mistyped";
+}
+
+bool sepa_in_eea(const char *iban)
+{
+    return length_in(EEA, iban) > 0;
+}
+
+const char *sepa_bic(const char *text, char ret[SEPA_ID_SIZE])
+{
+    sepa_compact(text, ret);
+    size_t size = strlen(ret);
+    bool good = (size == 8 || size == 11) && strspn(ret, CAPITALS) >= 6 && ret[6] != '0' &&
+                ret[6] != '1' && ret[7] != 'O';
+    return good ? NULL : "no BIC, which has 8 or 11 characters; it may be left blank";
+}
+
+const char *sepa_creditor(const char *text, char ret[SEPA_ID_SIZE])
+{
+    sepa_compact(text, ret);
+    if (!has_head(ret) || strlen(ret) < 8) {
+        return "no creditor identifier, which looks like DE98ZZZ09999999999";
+    }
+    /* The business code, ZZZ, does not count. */
+    return checks(ret, 7) ? NULL : "the check digits of this creditor identifier do not fit";
+}
+
+const char *sepa_mandate(const char *text, char ret[SEPA_ID_SIZE])
+{
+    size_t size = strlen(text);
+    if (size == 0 || size >= SEPA_ID_SIZE || strspn(text, SEPA_SIGNS) != size) {
+        return "a mandate's reference has at most 35 of A-Z a-z 0-9 / - ? : ( ) . , ' +";
+    }
+    if (text[0] == '/' || text[size - 1] == '/' || strstr(text, "//") != NULL) {
+        return "a mandate's reference has no / at an end, and no //";
+    }
+    if (strncmp(text + strspn(text, DIGITS ".,"), "E+", 2) == 0) {
+        return "a spreadsheet has rounded this reference; format the column as text";
+    }
+    memcpy(ret, text, size + 1);
+    return NULL;
+}
+
+/* ---- texts ---- */
+
+/* The next code point of UTF-8. */
+static uint32_t next_point(const char **text)
+{
+    const uint8_t *at = (const uint8_t *)*text;
+    uint32_t c = *at++;
+    if (c >= 0xc0) {
+        c &= c >= 0xf0 ? 0x07 : c >= 0xe0 ? 0x0f : 0x1f;
+        for (int more = 0; more < 3 && (*at & 0xc0) == 0x80; more++) {
+            c = c << 6 | (*at++ & 0x3fU);
+        }
+    }
+    *text = (const char *)at;
+    return c;
+}
+
+static const char *spelled(uint32_t c, char one[2])
+{
+    static const struct {
+        uint32_t point;
+        const char *text;
+    } SPECIAL[] = {{'&', "+"},    {'_', "-"},    {0xc6, "AE"},  {0xdf, "ss"},  {0xe6, "ae"},
+                   {0x132, "IJ"}, {0x133, "ij"}, {0x152, "OE"}, {0x153, "oe"}, {0x218, "S"},
+                   {0x219, "s"},  {0x21a, "T"},  {0x21b, "t"},  {0x2013, "-"}, {0x2019, "'"}};
+    for (size_t i = 0; i < sizeof SPECIAL / sizeof *SPECIAL; i++) {
+        if (SPECIAL[i].point == c) {
+            return SPECIAL[i].text;
+        }
+    }
+    if (c >= 0x300 && c < 0x370) { /* an accent that is stored apart */
+        return "";
+    }
+    one[0] = ' ';
+    one[1] = '\0';
+    if (c >= 0xc0 && c < 0x180) {
+        one[0] = PLAIN[c - 0xc0];
+    } else if (c > 0 && c < 0x80 && strchr(SEPA_SIGNS, (int)c) != NULL) {
+        one[0] = (char)c;
+    }
+    return one;
+}
+
+void sepa_text(const char *text, char *ret, size_t size)
+{
+    size_t used = 0;
+    require(size > 0);
+    while (*text != '\0') {
+        char one[2];
+        for (const char *c = spelled(next_point(&text), one); *c != '\0' && used + 1 < size; c++) {
+            if (*c != ' ' || (used > 0 && ret[used - 1] != ' ')) {
+                ret[used++] = *c;
+            }
+        }
+    }
+    used -= used > 0 && ret[used - 1] == ' ';
+    ret[used] = '\0';
+}
+
+const char *sepa_amount(int64_t cents, char ret[SEPA_AMOUNT_SIZE])
+{
+    unsigned long long size = cents < 0 ? 0 - (unsigned long long)cents : (unsigned long long)cents;
+    snprintf(ret, SEPA_AMOUNT_SIZE, "%s%llu.%02llu", cents < 0 ? "-" : "", size / 100, size % 100);
+    return ret;
+}
+
+/* ---- days ---- */
+
+/* Easter Sunday by the Gregorian computus. */
+static int32_t easter(int32_t year)
+{
+    int32_t golden = year % 19;
+    int32_t century = year / 100;
+    int32_t moon = (19 * golden + century - century / 4 - (8 * century + 13) / 25 + 15) % 30;
+    int32_t equinox = 0;
+    enum num_end end = civil_day_make((struct civil_date){year, 3, 21}, &equinox);
+    require(end == NUM_OK);
+    int32_t full = equinox + moon - (moon == 29 || (moon == 28 && golden > 10));
+    return full + 7 - civil_day_weekday(full) % 7;
+}
+
+/* Closed: weekends, 1 January, Good Friday, Easter Monday, 1 May, 25 and 26 December. */
+static bool is_closed(int32_t day)
+{
+    struct civil_date d = civil_day_split(day);
+    int32_t sunday = easter(d.year);
+    return civil_day_weekday(day) > 5 || day == sunday - 2 || day == sunday + 1 ||
+           (d.day == 1 && (d.month == 1 || d.month == 5)) ||
+           (d.month == 12 && (d.day == 25 || d.day == 26));
+}
+
+int32_t sepa_business_day(int32_t day)
+{
+    while (day < CIVIL_DAY_MAX && is_closed(day)) {
+        day++;
+    }
+    return day;
+}

@@ -1,0 +1,90 @@
+/* A contract as `concordat bank` sees it: the tables and events that docs/BANK.md names. */
+#ifndef CLI_BANK_BOOKS_H
+#define CLI_BANK_BOOKS_H
+
+#include <jansson.h>
+
+#include "bank/match.h"
+#include "cli/bank_holders.h"
+#include "cli/law.h"
+#include "cli/request.h"
+
+/* For option tables. */
+#define BANK_PEOPLE_OPTIONS                                                                        \
+    {"people", "FILE", "the list of people: party, name, iban, mandate, signed; it stays here",    \
+     false},                                                                                       \
+    {                                                                                              \
+        "own", "PARTY", "whose row in the list has the contract's account; default who signs",     \
+            false                                                                                  \
+    }
+#define BANK_SIGNER_OPTION                                                                         \
+    {                                                                                              \
+        "as", "PARTY", "who signs; default whom the contract names", false                         \
+    }
+
+struct books_batch {
+    const char *name;
+    bool collects;
+    int32_t due;
+    int64_t made_s;
+    size_t first, count; /* orders */
+};
+
+struct books {
+    struct session session;
+    struct law law;
+    struct arena arena;
+    struct signers keys; /* read so far */
+    struct holders holders;
+    const struct sepa_holder *own;
+    const char *who_type; /* "party", "string(40)" */
+    /* The arrays are owned; their texts are in the arena. */
+    struct books_batch *batches;
+    struct match_order *orders;
+    struct match_booking *bookings;
+    const char **known;
+    size_t batch_count, order_count, booking_count, known_count;
+};
+
+struct books_event {
+    const char *action;
+    json_t *args;        /* books_send takes the reference */
+    bool with_next;      /* both or none */
+    const char *refusal; /* set by books_send; NULL: accepted */
+};
+
+/* Opens the session, fetches the contract of the first argument and reads --people, if the command
+ * has that option. Returns the exit code; unless it is EXIT_DONE it was said why and nothing is
+ * owned. */
+int books_open(const struct given *g, struct books *ret);
+
+/* Frees all; says the failure and returns its exit code, or else the given one. */
+int books_close(struct books *b, err e, int code);
+
+/* The type of an event's argument, as the text writes it; NULL: there is no such one. */
+const char *books_argument(struct books *b, const char *event, const char *name);
+
+/* Each reads anew. Known is whoever the list, the text or the contract's tables name. */
+err books_read_orders(struct books *b) ERR_MUST_USE;
+err books_read_bookings(struct books *b) ERR_MUST_USE;
+err books_read_known(struct books *b) ERR_MUST_USE;
+
+/* Who, holder and amount, without its sign, of a row of bank_item. INVALID: it is none. */
+err books_item(struct books *b, const json_t *key, const json_t *row,
+               struct match_order *ret) ERR_MUST_USE;
+
+/* NULL: not among the batches that were read. */
+const struct books_batch *books_batch(const struct books *b, const char *name);
+
+/* Types an event by the contract's text. INVALID with the reason. */
+err books_type(struct books *b, const char *action, const json_t *args,
+               struct law_event *ret) ERR_MUST_USE;
+
+/* Signs and enters events in their order. TIMEOUT: what became of some is not known. */
+err books_send(struct books *b, struct books_event *events, size_t count) ERR_MUST_USE;
+
+/* "12.50 EUR" and "2026-07-01", in the arena. */
+const char *books_amount(struct books *b, int64_t cents);
+const char *books_day(struct books *b, int32_t day);
+
+#endif

@@ -1,0 +1,112 @@
+#include "cli/bank_holders.h"
+
+#include <stdlib.h>
+
+#include "base/mem.h"
+#include "base/name.h"
+#include "cli/meter_options.h"
+#include "rules/rules.h"
+
+enum { TOLD_MAX = 1 << 20 };
+
+static void fault(struct findings *f, const struct person *p, enum people_column c, const char *why)
+{
+    const char *cell = p->cells[c][0] == '\0' ? p->cells[PEOPLE_PARTY] : p->cells[c];
+    /* With the party in the text each row is told, not the first of each kind. */
+    find_fault(f, &p->at, bytes_text(cell), "%s (%s)", why, p->cells[PEOPLE_PARTY]);
+}
+
+static void take(struct findings *f, const struct person *p, enum people_column c,
+                 const char *(*read)(const char *, char[SEPA_ID_SIZE]), char *ret)
+{
+    const char *why = p->cells[c][0] == '\0' ? NULL : read(p->cells[c], ret);
+    if (why != NULL) {
+        fault(f, p, c, why);
+    }
+}
+
+static void take_address(struct findings *f, const struct person *p, struct sepa_holder *h)
+{
+    char country[SEPA_ID_SIZE];
+    sepa_text(p->cells[PEOPLE_STREET], h->street, sizeof h->street);
+    sepa_text(p->cells[PEOPLE_POSTCODE], h->postcode, sizeof h->postcode);
+    sepa_text(p->cells[PEOPLE_CITY], h->city, sizeof h->city);
+    sepa_compact(p->cells[PEOPLE_COUNTRY], country);
+    if (h->city[0] == '\0' || strlen(country) != 2 ||
+        strspn(country, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != 2) {
+        fault(f, p, PEOPLE_IBAN,
+              "for an account outside the European Economic Area banks want the holder's city "
+              "and country, as CH");
+        return;
+    }
+    memcpy(h->country, country, sizeof h->country);
+}
+
+static void take_person(struct findings *f, const struct person *p, struct sepa_holder *h)
+{
+    size_t faults = f->fault_count;
+    h->party = p->cells[PEOPLE_PARTY];
+    if (!name_party_valid(bytes_text(h->party))) {
+        fault(f, p, PEOPLE_PARTY, "no name of a party, which has a-z 0-9 . _ : - and no blank");
+    }
+    if (p->cells[PEOPLE_IBAN][0] == '\0') {
+        return;
+    }
+    take(f, p, PEOPLE_IBAN, sepa_iban, h->iban);
+    if (f->fault_count == faults && !sepa_in_eea(h->iban)) {
+        take_address(f, p, h);
+    }
+    take(f, p, PEOPLE_BIC, sepa_bic, h->bic);
+    take(f, p, PEOPLE_CREDITOR, sepa_creditor, h->creditor);
+    take(f, p, PEOPLE_MANDATE, sepa_mandate, h->mandate);
+    sepa_text(p->cells[PEOPLE_NAME], h->name, sizeof h->name);
+    if (h->name[0] == '\0') {
+        fault(f, p, PEOPLE_NAME, "an IBAN needs its holder's name, in Latin letters");
+    }
+    if (h->mandate[0] != '\0' &&
+        !rules_day_parse(bytes_text(p->cells[PEOPLE_SIGNED]), &h->signed_day)) {
+        fault(f, p, PEOPLE_SIGNED,
+              "a mandate needs the day on which it was signed, as 2026-07-31, in a column "
+              "'signed'");
+    }
+}
+
+bool holders_tell(struct findings *f)
+{
+    struct buf told;
+    bool good = f->fault_count == 0;
+    buf_init(&told, TOLD_MAX);
+    findings_print(f, "concordat: ", &told);
+    meter_say(&told);
+    buf_done(&told);
+    findings_done(f);
+    return good;
+}
+
+bool holders_read(const char *path, struct holders *ret)
+{
+    struct findings f = {0};
+    people_read(path, &ret->people, &f);
+    ret->list = mem_new(ret->people.count + 1, sizeof *ret->list);
+    if (f.fault_count == 0 && !ret->people.has[PEOPLE_IBAN]) {
+        find_fault(&f, &(struct place){.file = path}, bytes_of(NULL, 0), "no column 'iban'");
+    }
+    for (size_t i = 0; i < ret->people.count; i++) {
+        take_person(&f, &ret->people.list[i], &ret->list[i]);
+    }
+    return holders_tell(&f);
+}
+
+const struct sepa_holder *holders_find(const struct holders *h, const char *party)
+{
+    const struct person *p = people_find(&h->people, party);
+    const struct sepa_holder *found = p == NULL ? NULL : &h->list[p - h->people.list];
+    return found != NULL && found->iban[0] != '\0' ? found : NULL;
+}
+
+void holders_done(struct holders *h)
+{
+    free(h->list);
+    people_done(&h->people);
+    *h = (struct holders){0};
+}

@@ -1,0 +1,25 @@
+/* The bank accounts in the manager's list of people, checked. */
+#ifndef CLI_BANK_HOLDERS_H
+#define CLI_BANK_HOLDERS_H
+
+#include "bank/sepa.h"
+#include "cli/people.h"
+
+struct holders {
+    struct people people;
+    struct sepa_holder *list; /* owned; one for each person, perhaps without an IBAN */
+};
+
+/* False: all faults were told. The caller frees *ret either way. */
+bool holders_read(const char *path, struct holders *ret);
+
+/* NULL: not in the list, or without an IBAN. */
+const struct sepa_holder *holders_find(const struct holders *h, const char *party);
+
+/* Accepts an all-zero struct. */
+void holders_done(struct holders *h);
+
+/* Tells findings on standard error and frees them; false: there was a fault. */
+bool holders_tell(struct findings *f);
+
+#endif

@@ -1,0 +1,57 @@
+/* The manager's list of people: who a party is, where she lives, and her bank account. It stays
+ * with the manager; nothing of it goes to a ledger.
+ *
+ * A table as people save it (CSV or a workbook). Columns are found by their headings, in English,
+ * French, German or Dutch; other columns, and rows above the heading, are left out. */
+#ifndef CLI_PEOPLE_H
+#define CLI_PEOPLE_H
+
+#include "base/arena.h"
+#include "base/map.h"
+#include "meter/findings.h"
+
+enum { PEOPLE_MAX = 200000, PEOPLE_CELL_MAX = 400 };
+
+enum people_column {
+    PEOPLE_PARTY, /* in small letters */
+    PEOPLE_NAME,
+    PEOPLE_ADDRESS,
+    PEOPLE_STREET,
+    PEOPLE_POSTCODE,
+    PEOPLE_CITY,
+    PEOPLE_COUNTRY,
+    PEOPLE_VAT,
+    PEOPLE_REGISTER,
+    PEOPLE_LANGUAGE,
+    PEOPLE_NOTE,
+    PEOPLE_IBAN,
+    PEOPLE_BIC,
+    PEOPLE_MANDATE,
+    PEOPLE_SIGNED, /* the mandate's day: YYYY-MM-DD if the cell leaves no doubt, else as it is */
+    PEOPLE_CREDITOR,
+    PEOPLE_COLUMNS,
+};
+
+struct person {
+    const char *cells[PEOPLE_COLUMNS]; /* "": blank, or no such column */
+    struct place at;                   /* of the row */
+};
+
+struct people {
+    struct person *list; /* owned; in the order of the file */
+    size_t count;
+    bool has[PEOPLE_COLUMNS]; /* the file has this column */
+    struct map by_party;
+    struct arena arena;
+};
+
+/* Reads a list; what is wrong with it goes to the findings. The caller frees *ret either way. */
+void people_read(const char *path, struct people *ret, struct findings *f);
+
+/* NULL: not in the list. */
+const struct person *people_find(const struct people *p, const char *party);
+
+/* Accepts an all-zero struct. */
+void people_done(struct people *p);
+
+#endif

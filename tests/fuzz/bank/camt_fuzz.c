@@ -1,0 +1,46 @@
+/* Targets: camt_read with one file of any bytes, and match_run on what it takes. No cent is lost or
+ * made on the way. */
+#include "bank/match.h"
+#include "tests/unit/bank/statement.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+static void reconcile(const struct camt *c)
+{
+    struct match_order orders[] = {{"DD1", "DD1-1", "c01", "c01", 1, 100, 20682, MATCH_OPEN, NULL},
+                                   {"DD1", "DD1-2", "c02", "c02", 2, 200, 20682, MATCH_OPEN, NULL}};
+    const struct sepa_holder holder = {.party = "c01", .iban = ANN, .mandate = "M-1"};
+    struct match m = {.camt = c,
+                      .orders = orders,
+                      .order_count = 2,
+                      .holders = &holder,
+                      .holder_count = 1,
+                      .holders_pay = true,
+                      .fees = "c01"};
+    int64_t cents = 0;
+    match_run(&m);
+    for (size_t i = 0; i < m.step_count; i++) {
+        cents += m.steps[i].booking.cents;
+    }
+    for (size_t i = 0; i < m.left_count; i++) {
+        cents += m.left[i].booking.cents;
+    }
+    require(m.there == 0);
+    require(cents == m.in_cents + m.out_cents);
+    match_done(&m);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    struct findings f = {0};
+    struct camt c;
+    camt_init(&c, OWN, &f);
+    read_bytes(&c, data, size);
+    camt_finish(&c);
+    if (f.fault_count == 0) {
+        reconcile(&c);
+    }
+    findings_done(&f);
+    camt_done(&c);
+    return 0;
+}

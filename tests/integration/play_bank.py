@@ -1,0 +1,231 @@
+"""A bank for tests: it takes pain files, keeps one account and writes camt.053.
+
+    bank = Bank(iban("FR", 1), style="de")
+    orders = bank.take("DD260817-1-3FA9C1.xml")   # checks it, and books it on its day
+    bank.give_back(orders[0], day, fee=300)
+    bank.receive(day, 1250, iban("FR", 7), "c07")
+    bank.write("august.xml")                      # all that is on no statement yet
+
+Amounts are cents, above zero for money that comes in; days are datetime.date. The styles gather
+what banks do differently; none is a copy of one bank's files.
+"""
+import csv
+import dataclasses
+import datetime
+from collections.abc import Container, Iterable
+from xml.sax.saxutils import escape
+
+import pain_rules
+
+Day = datetime.date
+CREDITOR = "DE98ZZZ09999999999"  # the identifier that is set aside for tests
+BBAN = {"FR": "{:023d}", "DE": "{:018d}", "AT": "{:016d}", "NL": "TEST{:010d}", "CH": "{:017d}"}
+
+
+@dataclasses.dataclass
+class Style:
+    version: str      # of camt.053.001
+    details: bool     # a batch lists its payments
+    batch_id: bool    # a batch names its order
+    references: bool  # entries have a reference of the bank
+    fee_inside: bool  # the fee of a return is part of its amount, else an entry of its own
+    opening: str
+
+
+STYLES = {
+    "fr": Style("02", False, True, True, False, "OPBD"),
+    "nl": Style("02", True, True, False, False, "OPBD"),
+    "de": Style("08", False, True, True, True, "PRCD"),
+    "at": Style("08", True, True, True, True, "OPBD"),
+    "bare": Style("02", False, False, False, False, "OPBD"),
+}
+
+
+@dataclasses.dataclass
+class Payment:
+    cents: int
+    iban: str = ""
+    name: str = ""
+    text: str = ""
+    id: str = ""
+    mandate: str = ""
+    batch: str = ""
+    reason: str = ""
+    fee: int = 0
+
+
+@dataclasses.dataclass
+class Entry:
+    day: Day
+    code: str  # domain, family, subfamily
+    payments: list[Payment]
+    ref: str
+    batch: str = ""
+    pending: bool = False
+
+    @property
+    def cents(self) -> int:
+        return sum(p.cents - p.fee for p in self.payments)
+
+
+def iban(country: str, number: int) -> str:
+    """An account that nobody has, with right check digits."""
+    bban = BBAN[country].format(number)
+    return f"{country}{98 - pain_rules.remainder(bban + country + '00'):02d}{bban}"
+
+
+def write_people(path: str, own: str, parties: Iterable[str],
+                 signed: str = "2020-01-15") -> dict[str, str]:
+    """A list in which everybody has an account and a mandate; returns the IBANs by party."""
+    ibans = {party: iban("FR", n) for n, party in enumerate([own, *parties], 1)}
+    with open(path, "w", encoding="utf-8", newline="") as f:
+        rows = csv.writer(f)
+        rows.writerow(["party", "name", "iban", "mandate", "signed", "creditor"])
+        rows.writerow([own, f"Holder {own}", ibans[own], "", "", CREDITOR])
+        for n, party in enumerate(parties, 1):
+            rows.writerow([party, f"Holder {party}", ibans[party], f"M-{n:04d}", signed, ""])
+    return ibans
+
+
+def tag(path: str, *content: str) -> str:
+    """Elements in each other; none without content."""
+    text = "".join(content)
+    for name in reversed(path.split("/")) if text else ():
+        text = f"<{name}>{text}</{name}>"
+    return text
+
+
+def amount(cents: int) -> str:
+    return f'<Amt Ccy="EUR">{abs(cents) // 100}.{abs(cents) % 100:02d}</Amt>'
+
+
+def direction(cents: int) -> str:
+    return tag("CdtDbtInd", "DBIT" if cents < 0 else "CRDT")
+
+
+class Bank:
+    def __init__(self, account: str, style: str = "fr", opening: int = 0) -> None:
+        self.iban, self.style, self.opening = account, STYLES[style], opening
+        self.entries: list[Entry] = []
+        self.messages: set[str] = set()
+        self.told: Day | None = None  # the last day of the last statement
+
+    def book(self, day: Day, code: str, payments: list[Payment], batch: str = "",
+             pending: bool = False) -> Entry:
+        ref = f"{day:%Y%m%d}{len(self.entries) + 1:06d}"
+        self.entries.append(Entry(day, code, payments, ref, batch, pending))
+        return self.entries[-1]
+
+    def take(self, path: str, refuse: Container[str] = (), again: bool = False) -> list[Payment]:
+        """Carries out an order but for the IBANs in refuse; returns its payments.
+        again: though it had this file before."""
+        with open(path, "rb") as f:
+            _, message = pain_rules.read(f.read())
+        name = message.findtext("GrpHdr/MsgId", "")
+        pain_rules.need(again or name not in self.messages, f"{name} was sent before")
+        self.messages.add(name)
+        done = []
+        for batch in message.iter("PmtInf"):
+            debits = batch.findtext("PmtMtd") == "DD"
+            own, other = ("Cdtr", "Dbtr") if debits else ("Dbtr", "Cdtr")
+            pain_rules.need(batch.findtext(own + "Acct/Id/IBAN") == self.iban, "another account")
+            day = "".join(next(batch.iter("ReqdColltnDt" if debits else "ReqdExctnDt")).itertext())
+            fields = (other + "Acct/Id/IBAN", other + "/Nm", "RmtInf/Ustrd", "PmtId/EndToEndId",
+                      ".//MndtId")
+            payments = []
+            for t in batch.iter("DrctDbtTxInf" if debits else "CdtTrfTxInf"):
+                cents = int(t.findtext(".//InstdAmt", "").replace(".", ""))
+                account, holder, text, end_to_end, mandate = (t.findtext(f, "") for f in fields)
+                payments.append(Payment(cents if debits else -cents, account, holder, text,
+                                        end_to_end, mandate, batch.findtext("PmtInfId", "")))
+            payments = [p for p in payments if p.iban not in refuse]
+            if payments:
+                self.book(datetime.date.fromisoformat(day.strip()),
+                          "PMNT IDDT ESDD" if debits else "PMNT ICDT ESCT", payments,
+                          batch=payments[0].batch)
+            done += payments
+        return done
+
+    def give_back(self, payment: Payment, day: Day, reason: str = "AM04", fee: int = 0) -> Entry:
+        """A direct debit or a transfer of take() comes back."""
+        back = dataclasses.replace(payment, cents=-payment.cents, reason=reason,
+                                   fee=fee if self.style.fee_inside else 0)
+        entry = self.book(day, "PMNT IDDT UPDD" if back.cents < 0 else "PMNT ICDT RRTN", [back])
+        if fee and not self.style.fee_inside:
+            self.charge(day, fee)
+        return entry
+
+    def receive(self, day: Day, cents: int, account: str, text: str = "", name: str = "",
+                pending: bool = False) -> Entry:
+        """Somebody's own transfer."""
+        return self.book(day, "PMNT RCDT ESCT", [Payment(cents, account, name, text)],
+                         pending=pending)
+
+    def pay(self, day: Day, cents: int, account: str, text: str = "") -> Entry:
+        """A transfer that the manager made by hand."""
+        return self.book(day, "PMNT ICDT ESCT", [Payment(-cents, account, "", text)])
+
+    def charge(self, day: Day, cents: int) -> Entry:
+        return self.book(day, "ACMT MDOP CHRG", [Payment(-cents)])
+
+    def balance(self, day: Day = Day.max) -> int:
+        return self.opening + sum(e.cents for e in self.entries if e.day <= day and not e.pending)
+
+    def detail(self, p: Payment) -> str:
+        new = self.style.version != "02"
+        role = "Dbtr" if (p.cents > 0) != bool(p.reason) else "Cdtr"
+        total = p.cents - p.fee
+        return tag("TxDtls",
+                   tag("Refs", tag("PmtInfId", p.batch), tag("EndToEndId", p.id or "NOTPROVIDED"),
+                       tag("MndtId", p.mandate)),
+                   amount(total) + direction(total) if new else "",
+                   tag("AmtDtls", tag("InstdAmt", amount(p.cents)), tag("TxAmt", amount(total))),
+                   tag("Chrgs/Rcrd" if new else "Chrgs", amount(p.fee) if p.fee else ""),
+                   tag("RltdPties", tag(role + ("/Pty/Nm" if new else "/Nm"), escape(p.name)),
+                       tag(role + "Acct/Id/IBAN", p.iban)),
+                   tag("RmtInf/Ustrd", escape(p.text)), tag("RtrInf/Rsn/Cd", p.reason))
+
+    def entry(self, e: Entry) -> str:
+        style = self.style
+        domain, family, sub = e.code.split()
+        batch = e.batch and tag("Btch", tag("PmtInfId", e.batch if style.batch_id else ""),
+                                tag("NbOfTxs", str(len(e.payments))))
+        listed = domain == "PMNT" and (style.details or not e.batch)
+        return tag("Ntry", amount(e.cents), direction(e.cents),
+                   tag("Sts" if style.version == "02" else "Sts/Cd",
+                       "PDNG" if e.pending else "BOOK"),
+                   tag("BookgDt/Dt", str(e.day)), tag("ValDt/Dt", str(e.day)),
+                   tag("AcctSvcrRef", e.ref if style.references else ""),
+                   tag("BkTxCd/Domn", tag("Cd", domain),
+                       tag("Fmly", tag("Cd", family), tag("SubFmlyCd", sub))),
+                   tag("NtryDtls", batch, *(self.detail(p) for p in e.payments if listed))) + "\n"
+
+    def statement(self, first: Day, last: Day) -> str:
+        before = first - datetime.timedelta(1)
+        balances = [(self.style.opening, before, before if self.style.opening == "PRCD" else first),
+                    ("CLBD", last, last)]
+        return tag("Stmt", tag("Id", f"{first}/{last}"), tag("CreDtTm", f"{last}T23:00:00Z"),
+                   tag("Acct", tag("Id/IBAN", self.iban), tag("Ccy", "EUR")), "\n",
+                   *(tag("Bal", tag("Tp/CdOrPrtry/Cd", kind), amount(self.balance(at)),
+                         direction(self.balance(at)), tag("Dt/Dt", str(day))) + "\n"
+                     for kind, at, day in balances),
+                   *(self.entry(e) for e in sorted(self.entries, key=lambda e: e.day)
+                     if first <= e.day <= last))
+
+    def document(self, *statements: str) -> str:
+        return ('<?xml version="1.0" encoding="UTF-8"?>\n'
+                f'<Document xmlns="{pain_rules.NAMESPACE}camt.053.001.{self.style.version}">\n'
+                + tag("BkToCstmrStmt", tag("GrpHdr", tag("MsgId", "1"),
+                                           tag("CreDtTm", "2026-01-01T00:00:00Z")), *statements)
+                + "</Document>\n")
+
+    def write(self, path: str, first: Day | None = None, last: Day | None = None) -> str:
+        """One statement; by default from the end of the one before to the last entry."""
+        days = [e.day for e in self.entries]
+        if first is None:
+            first = (self.told + datetime.timedelta(1) if self.told
+                     else min([last or Day.max, *days]))
+        self.told = last or max([first, *days])
+        with open(path, "w", encoding="utf-8") as f:
+            f.write(self.document(self.statement(first, self.told)))
+        return path

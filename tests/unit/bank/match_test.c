@@ -1,0 +1,294 @@
+/* What statements book, against books that keep the steps. Whatever is imported is imported twice,
+ * and the second time must book nothing. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "bank/match.h"
+#include "tests/unit/bank/statement.h"
+
+enum { AUGUST_17 = 20682, BOOKINGS_MAX = 32, ORDERS = 3 };
+
+#define FILE_OF(closing, entries) DOCUMENT(STATEMENT(closing, entries))
+#define ALONE(amount, day, ref, more) FILE_OF(amount, ENTRY(amount, day, ref, more))
+#define DEBITS ALONE(IN("30"), "17", "BATCH001", DETAILS(BATCH("DD1")))
+#define COLLECTED "BATCH001#1 c01 1000 DD1;BATCH001#2 c02 2000 DD1;"
+
+/* c02 and p02 are one household. */
+static const struct sepa_holder HOLDERS[] = {{.party = "c01", .iban = ANN, .mandate = "M-1"},
+                                             {.party = "c02", .iban = BOB, .mandate = "M-2"},
+                                             {.party = "p02", .iban = BOB},
+                                             {.party = "home"}};
+static const char *const KNOWN[] = {"c01", "c02", "c03", "home", "p02"};
+
+static struct {
+    struct match_order orders[ORDERS];
+    struct match_booking bookings[BOOKINGS_MAX];
+    size_t count;
+    struct match_word word;
+    const char *fees;
+    struct arena arena;
+} books;
+
+static int begin(void **state)
+{
+    const struct match_order orders[ORDERS] = {
+        {"CT1", "CT1-1", "p02", "p02", 1, -700, AUGUST_17, MATCH_OPEN, NULL},
+        {"DD1", "DD1-1", "c01", "c01", 1, 1000, AUGUST_17, MATCH_OPEN, NULL},
+        {"DD1", "DD1-2", "c02", "c02", 2, 2000, AUGUST_17, MATCH_OPEN, NULL}};
+    arena_done(&books.arena);
+    memset(&books, 0, sizeof books);
+    memcpy(books.orders, orders, sizeof orders);
+    arena_init(&books.arena, 1 << 20);
+    return 0;
+}
+
+static const char *kept(const char *text)
+{
+    return text == NULL ? NULL : arena_text(&books.arena, bytes_text(text));
+}
+
+static void keep_step(const struct match_step *s, struct buf *out)
+{
+    for (size_t i = 0; i < books.count; i++) {
+        assert_string_not_equal(books.bookings[i].ref, s->booking.ref);
+        books.bookings[i].undone |= s->of != NULL && strcmp(books.bookings[i].ref, s->of) == 0;
+    }
+    assert_true(books.count < BOOKINGS_MAX);
+    struct match_booking *b = &books.bookings[books.count++];
+    *b = s->booking;
+    b->ref = kept(b->ref);
+    b->undone = s->of != NULL;
+    buf_printf(out, "%s %s %lld%s%s%s%s;", b->ref, b->who, (long long)b->cents,
+               s->batch == NULL ? "" : " ", s->batch == NULL ? "" : s->batch,
+               s->of == NULL ? "" : " undoes ", s->of == NULL ? "" : s->of);
+}
+
+/* The steps, then why the rest is left. */
+static const char *import_once(const char *xml)
+{
+    struct findings f = {0};
+    struct camt c;
+    struct buf out;
+    struct match m = {.camt = &c,
+                      .orders = books.orders,
+                      .order_count = ORDERS,
+                      .bookings = books.bookings,
+                      .booking_count = books.count,
+                      .holders = HOLDERS,
+                      .holder_count = sizeof HOLDERS / sizeof *HOLDERS,
+                      .known = KNOWN,
+                      .known_count = sizeof KNOWN / sizeof *KNOWN,
+                      .words = &books.word,
+                      .word_count = books.word.ref != NULL,
+                      .holders_pay = true,
+                      .fees = books.fees};
+    camt_init(&c, OWN, &f);
+    read_bytes(&c, xml, strlen(xml));
+    camt_finish(&c);
+    assert_int_equal(f.fault_count, 0);
+    match_run(&m);
+    buf_init_in(&out, &books.arena, 1 << 12);
+    for (size_t i = 0; i < m.step_count; i++) {
+        keep_step(&m.steps[i], &out);
+    }
+    for (size_t i = 0; i < m.left_count; i++) {
+        buf_printf(&out, "left %s: %s", m.left[i].booking.ref, m.left[i].why);
+    }
+    for (size_t i = 0; i < ORDERS; i++) {
+        books.orders[i].ref = kept(books.orders[i].ref);
+    }
+    match_done(&m);
+    camt_done(&c);
+    findings_done(&f);
+    return arena_text(&books.arena, buf_bytes(&out));
+}
+
+/* What is left is compared as far as it is given. */
+static void import(const char *xml, const char *expected)
+{
+    const char *told = import_once(xml);
+    size_t count = books.count;
+    if (strstr(expected, "left ") == NULL ? strcmp(told, expected) != 0
+                                          : strncmp(told, expected, strlen(expected)) != 0) {
+        fail_msg("'%s', not '%s'", told, expected);
+    }
+    (void)import_once(xml);
+    assert_int_equal(books.count, count);
+    books.word.ref = NULL;
+}
+
+static void say(const char *ref, const char *to)
+{
+    books.word = (struct match_word){.ref = ref, .to = to};
+}
+
+static void a_batch_is_found_however_it_is_shown(void **state)
+{
+    static const char *const SHOWN[] = {
+        DEBITS,
+        ALONE(IN("30"), "17", "BATCH001",
+              DETAILS(DETAIL(ID("dd1-1") IN("10")) DETAIL(ID("DD1-2") IN("20")))),
+        ALONE(IN("30"), "17", "BATCH001",
+              DETAILS(DETAIL(MANDATE("M-1") IN("10")) DETAIL(MANDATE("m-2") IN("20")))),
+        ALONE(IN("30"), "17", "BATCH001", TAG(AddtlNtryInf, "REMISE /PREF/DD1/")),
+        ALONE(IN("30"), "17", "BATCH001", ONE(TAG(Refs, TAG(MsgId, "DD1")))),
+        ALONE(IN("30"), "17", "BATCH001", CODE("IDDT", "ESDD")),
+    };
+    for (size_t i = 0; i < sizeof SHOWN / sizeof *SHOWN; i++) {
+        begin(state);
+        import(SHOWN[i], COLLECTED);
+        for (size_t k = 0; k < sizeof SHOWN / sizeof *SHOWN; k++) {
+            import(SHOWN[k], "");
+        }
+    }
+}
+
+static void a_sum_alone_is_no_proof(void **state)
+{
+    import(ALONE(IN("30"), "17", "BATCH001", DETAILS(BATCH("OTHER"))),
+           "left BATCH001: it has the sum of the batch DD1");
+    import(ALONE(IN("30"), "31", "BATCH001", CODE("IDDT", "ESDD")), "left BATCH001: no open order");
+    import(ALONE(IN("30"), "17", "BATCH001", ""), "left BATCH001: it has the sum of the batch DD1");
+    say("BATCH001", "DD1");
+    import(ALONE(IN("30"), "17", "BATCH001", ""), COLLECTED);
+}
+
+static void a_smaller_batch_waits_for_the_withdrawal(void **state)
+{
+    const char *xml = ALONE(IN("20"), "17", "BATCH001", DETAILS(BATCH("DD1")));
+    import(xml, "left BATCH001: the batch DD1 was over 30.00; withdraw");
+    books.orders[1].state = MATCH_WITHDRAWN;
+    import(xml, "BATCH001#2 c02 2000 DD1;");
+    import(ALONE(IN("10"), "18", "SINGLE01", ONE(ID("DD1-1"))), "SINGLE01 c01 1000;");
+}
+
+static void an_interrupted_batch_goes_on(void **state)
+{
+    books.bookings[books.count++] =
+        (struct match_booking){"BATCH001#1", "c01", 1000, AUGUST_17, false};
+    books.orders[1].state = MATCH_BOOKED;
+    books.orders[1].ref = "BATCH001#1";
+    import(DEBITS, "BATCH001#2 c02 2000 DD1;");
+}
+
+static void a_file_that_was_sent_twice_is_told(void **state)
+{
+    const char *again = ALONE(IN("30"), "18", "BATCH002", DETAILS(BATCH("DD1")));
+    import(DEBITS, COLLECTED);
+    import(ALONE(IN("10"), "18", "SINGLE01", ONE(ID("DD1-1"))),
+           "left SINGLE01: the order DD1-1 of c01 is booked already");
+    import(again, "left BATCH002: the batch DD1 is booked already");
+    say("BATCH002", "DD1");
+    import(again, "BATCH002#1 c01 1000;BATCH002#2 c02 2000;");
+    import(again, "");
+}
+
+static void returns_undo_and_fees_are_borne(void **state)
+{
+    const char *back = ALONE(OUT("13"), "20", "RETURN01", ONE(ID("DD1-1")));
+    import(back, "left RETURN01: it returns the order DD1-1, which no statement has shown");
+    import(DEBITS, COLLECTED);
+    import(ALONE(OUT("9"), "20", "RETURN00", ONE(ID("DD1-1"))),
+           "left RETURN00: it returns another amount");
+    import(back, "RETURN01 c01 -1000 undoes BATCH001#1;left RETURN01#f: a fee");
+    say("RETURN01#f", "c01");
+    import(back, "RETURN01#f c01 -300;");
+    import(ALONE(OUT("10"), "21", "RETURN02", ONE(ID("DD1-1"))),
+           "left RETURN02: it returns the order DD1-1 of c01, which is returned already");
+    books.fees = "home";
+    import(ALONE(OUT("1"), "21", "CHARGE01", CODE("IDDT", "CHRG") ONE(ID("DD1-2"))),
+           "CHARGE01 home -100;");
+    import(ALONE(OUT("20"), "21", "RETURN03", ONE(MANDATE("M-2") RETURNED)),
+           "RETURN03 c02 -2000 undoes BATCH001#2;");
+    import(ALONE(IN("5"), "21", "RETURN04", ONE(CREDITOR(ANN) RETURNED)),
+           "left RETURN04: a return of no booked order");
+}
+
+static void a_return_may_stand_before_its_transfer(void **state)
+{
+    books.fees = "home";
+    import(FILE_OF(OUT("0.50"), ENTRY(IN("6.50"), "17", "RETURN01", ONE(ID("CT1-1")))
+                                    ENTRY(OUT("7"), "17", "BYHAND01", ONE(CREDITOR(BOB)))),
+           "BYHAND01 p02 -700 CT1;RETURN01 p02 700 undoes BYHAND01;RETURN01#f home -50;");
+}
+
+static void transfers_of_members_are_not_guessed(void **state)
+{
+#define FROM(more) ALONE(IN("10"), "17", "CREDIT01", ONE(more))
+    static const char *const CASES[][2] = {
+        {FROM(DEBTOR(ANN)), "CREDIT01 c01 1000;"}, /* and her direct debit stays open */
+        {FROM(DEBTOR(ANN) TEXT("instead of DD1-1")), "CREDIT01 c01 1000;"},
+        {FROM(DEBTOR(ANN) TEXT("for DD1")), "CREDIT01 c01 1000;"},
+        {FROM(DEBTOR(BOB) TEXT("P02, July")), "CREDIT01 p02 1000;"},
+        {FROM(DEBTOR(ZOE) TEXT("for c03.")), "CREDIT01 c03 1000;"},
+        {FROM(DEBTOR(ZOE) TEXT("mandate m-2")), "CREDIT01 c02 1000;"},
+        {FROM(DEBTOR(ZOE) TEXT("HOME")), "CREDIT01 home 1000;"},
+        {FROM(DEBTOR(ZOE) TEXT("home insurance")), "left CREDIT01: its account is not in the list"},
+        {FROM(DEBTOR(ZOE) TEXT("c01 and c02")), "left CREDIT01: its text names several"},
+        {FROM(DEBTOR(BOB)), "left CREDIT01: several in the list have this account"},
+        {FROM(DEBTOR(ANN) TEXT("c03")), "left CREDIT01: its text names c03, but the account"},
+        {FROM(ID("DD7-1") MANDATE("M-1") DEBTOR(ANN)), "left CREDIT01: no open order"},
+        {ALONE(OUT("10"), "17", "DEBIT001", ONE(CREDITOR(ANN))), "left DEBIT001: no open order"},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        begin(state);
+        import(CASES[i][0], CASES[i][1]);
+    }
+}
+
+static void a_person_assigns_skips_and_corrects(void **state)
+{
+    const char *xml = FROM(DEBTOR(ZOE));
+    say("CREDIT01", NULL);
+    import(xml, "");
+    say("CREDIT01", "c01");
+    import(xml, "CREDIT01 c01 1000;");
+    say("CREDIT01", "c02");
+    import(xml, "CREDIT01#u1 c01 -1000 undoes CREDIT01;CREDIT01#r1 c02 1000;");
+    say("CREDIT01", "c01");
+    import(xml, "CREDIT01#u2 c02 -1000 undoes CREDIT01#r1;CREDIT01#r2 c01 1000;");
+    import(xml, "");
+}
+
+static void references_that_are_missing_or_used_again(void **state)
+{
+#define ANNS(amount, day, ref) ENTRY(IN(amount), day, ref, ONE(DEBTOR(ANN)))
+    import(DOCUMENT(STATEMENT(IN("10"), ANNS("5", "03", "") ANNS("5", "03", ""))
+                        STATEMENT(IN("10"), ANNS("5", "03", "") ANNS("5", "03", ""))),
+           "260803C500-89-1 c01 500;260803C500-89-2 c01 500;");
+    import(FILE_OF(IN("10"), ANNS("5", "03", "LATER001") ANNS("5", "03", "LATER002")), "");
+    import(FILE_OF(IN("6"), ANNS("6", "04", "USED0001")), "USED0001 c01 600;");
+    import(FILE_OF(IN("7"), ANNS("7", "05", "USED0001")), "260805C700-89-1 c01 700;");
+    import(FILE_OF(IN("6"), ANNS("6", "31", "USED0001")), "260831C600-89-1 c01 600;");
+    import(FILE_OF(IN("6"), ANNS("6", "06", "USED0001")),
+           "left 260806C600-89-1: the bank's reference and this amount are booked on another day");
+    import(FILE_OF(IN("6"), ANNS("6", "04", "")),
+           "left 260804C600-89-1: the same amount of c01 is booked on that day, as USED0001");
+    import(FILE_OF(IN("9"), ANNS("9", "04", "USED0001")),
+           "left USED0001: this reference is booked with another amount");
+    import(FILE_OF(IN("2"), ANNS("1", "10", "DAILY001") ANNS("1", "11", "DAILY001")),
+           "DAILY001 c01 100;260811C100-89-1 c01 100;");
+    import(FILE_OF(IN("1"), ANNS("1", "11", "DAILY001")), "");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup(a_batch_is_found_however_it_is_shown, begin),
+        cmocka_unit_test_setup(a_sum_alone_is_no_proof, begin),
+        cmocka_unit_test_setup(a_smaller_batch_waits_for_the_withdrawal, begin),
+        cmocka_unit_test_setup(an_interrupted_batch_goes_on, begin),
+        cmocka_unit_test_setup(a_file_that_was_sent_twice_is_told, begin),
+        cmocka_unit_test_setup(returns_undo_and_fees_are_borne, begin),
+        cmocka_unit_test_setup(a_return_may_stand_before_its_transfer, begin),
+        cmocka_unit_test_setup(transfers_of_members_are_not_guessed, begin),
+        cmocka_unit_test_setup(a_person_assigns_skips_and_corrects, begin),
+        cmocka_unit_test_setup(references_that_are_missing_or_used_again, begin)};
+    int failures = cmocka_run_group_tests(tests, NULL, NULL);
+    arena_done(&books.arena);
+    return failures;
+}
