@@ -125,11 +125,15 @@ static const char *item_text(const json_t *list, size_t i)
     return text;
 }
 
-/* An account as the cases write it: "wallet[a]", "voucher[a,clothing]", "fund_fees". */
+/* An account as the cases write it: "wallet[a]", "voucher[a,clothing]", "fund_fees". They have
+ * no step of the bank's, so what is payable has left already. */
 static json_t *account(const json_t *effect, size_t at)
 {
     const char *family = item_text(effect, at);
     const json_t *keys = json_array_get(effect, at + 1);
+    if (strcmp(family, "payable") == 0) {
+        return json_string("outside");
+    }
     if (json_array_size(keys) == 2) {
         return json_sprintf("%s[%s,%s]", family, item_text(keys, 0), item_text(keys, 1));
     }
