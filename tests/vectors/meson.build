@@ -147,6 +147,32 @@ test(
   timeout: 300,
 )
 
+# Ten kinds of faults as properties of every text, and that each finds its kind in the released ones.
+contracts_probe = executable(
+  'contracts_probe',
+  'contracts_probe.c',
+  dependencies: [rules_dep, crypto_dep],
+)
+if get_option('b_sanitize') == 'none' # a judgement on texts
+  foreach name, more : {'contracts_kinds_released': ['--released']}
+    test(
+      name,
+      python,
+      args: [files('contracts_kinds.py'), concordat, contracts_probe, more],
+      suite: 'vectors',
+      timeout: 600,
+    )
+  endforeach
+endif
+
+# The delivered texts take over from the released ones on a ledger that has lived.
+contracts_ledger = executable(
+  'contracts_ledger',
+  'contracts_ledger.c',
+  c_args: ['-Wno-missing-field-initializers'],
+  dependencies: [ledger_world_dep, rules_dep, jansson_dep],
+)
+
 # Random events through the contracts; --seed repeats a run.
 rules_property = executable(
   'rules_property',
