@@ -28,8 +28,8 @@ OUTSIDE = {"at_bank", "bank", "bank_in", "outside"}
 COUNTERS = ("no", "revision", "attempt")  # arguments that number the versions of one thing
 STRANGER = "stranger"
 
-# The ledger is measured with this text, so it stays byte for byte and cannot say it itself: it meets
-# no bank, and equal transfers each count.
+# The ledger is measured with this text, so it stays byte for byte and cannot say it itself: it
+# meets no bank, and equal transfers each count.
 EXCUSED = {"transfer": {"A", "D"}}
 
 # What each property must find in the released texts: that shows that it can fail.
@@ -259,9 +259,10 @@ def kind_f(text: Text, each: int) -> Iterator[str]:
     entered, changed = set(), set()
     for m in events(text, sys.maxsize):
         parties = args_of(text, m.line, "party")
+        by_chance = {0, m.line["now"][:10], moved(m.line["now"], 0, 7200)[:10]}  # 0 and today
         values = {m.line["args"][name] for name in parties} | {
             number(v) if like(AMOUNT, v) else v for v in leaves(m.line["args"])
-            if like(AMOUNT, v) or like(DATE, v)} - {m.line["now"][:10]}
+            if like(AMOUNT, v) or like(DATE, v)} - by_chance
         rows, new = written(m.result), set()
         for place, row in rows.items():
             before = m.books.rows.get(place, {})
@@ -290,7 +291,7 @@ def rolls_joined(text: Text, m: Moment) -> Iterator[tuple[str, str]]:
         table = text.tables[place[0]]
         if (row is not None and place not in m.books.rows and not postings(m.result)
                 and "until" not in row and not text.says(table, "For good")
-                and not any(re.match("date|time|int|string|bytes", k) for k in table["keys"].values())):
+                and not re.search(r"date|time|\bint|string|bytes", " ".join(table["keys"].values()))):
             yield from ((place[0], who) for who in parties_of(text.tables, place) & named)
 
 
@@ -307,9 +308,13 @@ def kind_g(text: Text, each: int) -> Iterator[str]:
                 continue
             again = beginning(join, day_of(then) + timedelta(1), then)
             back = text.what_if(m.line, again)
-            if leaving and not accepted(back):
+            newcomer = mapped(again, lambda v: STRANGER if v == who else v)
+            if leaving and not accepted(back) and accepted(text.what_if(m.line, newcomer)):
                 yield f"{table}: after {m.line['event']} nobody can {join['event']} again"
-            if written(back) and (leaving or written(back) != written(text.what_if(again))):
+            removed = any(place[0] == table and row is None
+                          for place, row in written(m.result).items())
+            if written(back) and (leaving or removed
+                                  or written(back) != written(text.what_if(again))):
                 left.add(table)
         for table, who in rolls_joined(text, m):
             rolls.add(table)
@@ -378,7 +383,10 @@ def kind_j(text: Text, each: int) -> Iterator[str]:
         for arg, time in m.line["args"].items():
             if not like(TIME, time) or time > now:
                 continue
-            if energy and accepted(text.what_if({**m.line, "now": moved(time, seconds=899)})):
+            first = all(step.line["event"] != name and m.line["args"].keys().isdisjoint(COUNTERS)
+                        for step in m.history[:m.index] if time in leaves(step.line.get("args")))
+            begun = {**m.line, "now": moved(time, seconds=899)}
+            if energy and first and accepted(text.what_if(begun)):
                 yield f"{name}: takes energy of a quarter-hour that has only begun"
             if energy and accepted(text.what_if(with_args(m.line, **{arg: moved(time, 0, -7)}))):
                 yield f"{name}: takes energy of an odd quarter-hour"
