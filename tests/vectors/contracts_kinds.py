@@ -26,6 +26,7 @@ from contracts_play import RELEASED, ROOT, Line, Place, number, read_lines, rele
 HERE = Path(__file__).parent
 OUTSIDE = {"at_bank", "bank", "bank_in", "outside"}
 COUNTERS = ("no", "revision", "attempt")  # arguments that number the versions of one thing
+COUNTED_KEY = re.compile("date|timestamp|int$|string|bytes")  # a roll has parties and words only
 STRANGER = "stranger"
 
 # The ledger is measured with this text, so it stays byte for byte and cannot say it itself: it
@@ -291,7 +292,7 @@ def rolls_joined(text: Text, m: Moment) -> Iterator[tuple[str, str]]:
         table = text.tables[place[0]]
         if (row is not None and place not in m.books.rows and not postings(m.result)
                 and "until" not in row and not text.says(table, "For good")
-                and not re.search(r"date|time|\bint|string|bytes", " ".join(table["keys"].values()))):
+                and not any(map(COUNTED_KEY.match, table["keys"].values()))):
             yield from ((place[0], who) for who in parties_of(text.tables, place) & named)
 
 
@@ -384,7 +385,7 @@ def kind_j(text: Text, each: int) -> Iterator[str]:
             if not like(TIME, time) or time > now:
                 continue
             first = all(step.line["event"] != name and m.line["args"].keys().isdisjoint(COUNTERS)
-                        for step in m.history[:m.index] if time in leaves(step.line.get("args")))
+                        for step in m.history[:m.index] if time in leaves(step.line))
             begun = {**m.line, "now": moved(time, seconds=899)}
             if energy and first and accepted(text.what_if(begun)):
                 yield f"{name}: takes energy of a quarter-hour that has only begun"
