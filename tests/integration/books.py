@@ -2,8 +2,8 @@
 """Who sees what once the institutions have closed the books: each call of the schema, asked at the
 city's node by clients and officers, with grpcio. A call without a row here fails the test.
 
-Anna's admission was noted by the care office, of the social services. Household c01 has paid c07
-through the community's office, of the city.
+Anna's admission was noted by the care office, of the social services; the city may note such things
+too. Household c01 has paid c07 through the community's office, of the city.
 """
 import datetime
 import importlib
@@ -117,16 +117,16 @@ def table(paid, noted):
         ("Query/Balance", wallet, b"48.13", "xx---"),
         ("Query/Statement", wallet, b"48.13", "xx---"),
         ("Query/ProveStatement", wallet, b"", "xx---"),
-        ("Query/Rows", {"contract": CARE, "place": "status"}, b"anna", "-x--x"),
+        ("Query/Rows", {"contract": CARE, "place": "status"}, b"anna", "xx--x"),
         ("Query/TrialBalance", {}, b"wallet", "xx---"),
-        ("Ledger/Watch", {"contract": CARE, "until_now": True}, b"anna", "-x--x"),
+        ("Ledger/Watch", {"contract": CARE, "until_now": True}, b"anna", "xx--x"),
         ("Ledger/Watch", {"contract": PAY, "until_now": True}, b"48.13", "xx---"),
         ("Ledger/GetOutcome", payment, PAY.encode(), "xx---"),
         ("Ledger/GetOutcome", note, CARE.encode(), "-x--x"),
         ("Ledger/GetReceipt", payment, b"", "xx---"),
-        ("Ledger/GetReceipt", {"position": admission}, b"", "-x--x"),
+        ("Ledger/GetReceipt", {"position": admission}, b"", "xx--x"),
         ("Contracts/Explain", payment, b"48.13", "xx---"),
-        ("Contracts/Explain", {"position": admission}, b"anna", "-x--x"),
+        ("Contracts/Explain", {"position": admission}, b"anna", "xx--x"),
         ("Archive/Blocks", {"from_height": 1}, b"anna", "-x---"),
     ]
 
@@ -167,20 +167,20 @@ def ask_all(askers, call, fields, secret, letters):
 
 
 def grant(bench, askers, rows):
-    """The city may read of admissions until a day, and an office of the supplier take blocks."""
+    """An office of the supplier may read of admissions until a day, and take blocks."""
     party(bench, "an.auditor", "energie")
     until = (datetime.date.today() + datetime.timedelta(days=30)).isoformat()
-    agree(bench, 2, "sight_grant", party="gemeente.dam", contract=CARE, place="status", until=until)
+    agree(bench, 2, "sight_grant", party="an.auditor", contract=CARE, place="status", until=until)
     agree(bench, 3, "sight_grant", party="an.auditor", contract="ledger", place="blocks",
           until=until)
     for call, fields, secret, _ in rows:
         if call == "Query/Rows":
-            ask_all(askers, call, fields, secret, "xx--x")
+            ask_all(askers, call, fields, secret, "xxxxx")
         if call == "Archive/Blocks":
             ask_all(askers, call, fields, secret, "-xxx-")
-    agree(bench, 4, "sight_grant", party="gemeente.dam", contract=CARE, place="status",
+    agree(bench, 4, "sight_grant", party="an.auditor", contract=CARE, place="status",
           until="2020-01-01")
-    ask_all(askers, "Query/Rows", {"contract": CARE, "place": "status"}, b"anna", "-x--x")
+    ask_all(askers, "Query/Rows", {"contract": CARE, "place": "status"}, b"anna", "xx--x")
 
 
 def main(bench, _args):

@@ -7,6 +7,7 @@ cured by a mandate (D), the penalty for a late decision (F), a budget that is sh
 import datetime
 import json
 import os
+import shutil
 import time
 import zoneinfo
 
@@ -21,9 +22,11 @@ REGISTERS, RECOVERY = "care.office", "care.recovery"
 ZONE = zoneinfo.ZoneInfo("Europe/Amsterdam")
 # What care.pgb reads of others, for telling a decision outside the ledger.
 READ = {"latest": MANDATES, "attestation": MANDATES, "agreement": DOCUMENTS, "cap": REGISTERS,
-        "officer": REGISTERS}
+        "officer": REGISTERS, "custody": MANDATES, "placed": MANDATES}
 READ_FIELDS = {
-    "attestation": ("issuer", "parent", "scope", "from", "until", "limit", "state"),
+    "attestation": ("issuer", "parent", "scope", "from", "until", "limit", "state", "effective", "reason",
+                    "suspended", "after"),
+    "custody": ("from", "until"),
     "agreement": ("holder", "caregiver", "kind", "rate", "functions", "minutes", "top_up", "from", "until"),
 }
 # Which decision, the language of its letter, and what it must say.
@@ -34,8 +37,7 @@ LETTERS = (
                          "file_until = ", "claimed = 420.00 EUR", "Nothing was changed")),
     ("D cured", "en", ("420.00 EUR", "M2")),
     ("F", "en", ("230.00 EUR",)),
-    ("H refused", "nl", ("Besluit: afgewezen op grond van artikel 11", "Reden: R14 the budget is short",
-                         "claimed = 520,00 EUR", "taken = 412,50 EUR", "Er is niets veranderd.")),
+    ("H refused", "nl", ("rejected", "R14", "520,00 EUR", "412,50 EUR")),
     ("H", "en", ("412.50 EUR", "107.50 EUR")),
     ("H again", "fr", ("REPLAY already decided",)),
 )
@@ -125,7 +127,7 @@ def deploy(care):
     for name in TEXTS:
         with open(os.path.join(harness.ROOT, "contracts", name + ".rules"), encoding="utf-8") as f:
             text = f.read().split('\ntest "')[0] + "\n"
-        text = text.replace("version 1 effective 2026-01-01", "version 1 effective 2019-01-01")
+        text = text.replace("effective 2026-01-01", "effective 2019-01-01")
         care.texts[name] = os.path.join(care.bench.folder, name + ".rules")
         with open(care.texts[name], "w", encoding="utf-8") as f:
             f.write(text)
@@ -148,8 +150,6 @@ def prepare(care):
     for who, kind, rate, top_up in (("a", "informal", "22.50", False), ("b", "informal", "20.73", True),
                                     ("d", "informal", "21.00", False), ("h", "formal", "65.00", False)):
         holder = "holder." + who
-        care.submit(DOCUMENTS, "entitle", f"{CITY}+{COURT}", type="agreement", who=holder,
-                    since=day(0), until=day(-300))
         care.submit(DOCUMENTS, "register", holder, id="AG-" + who, no=1, type="agreement",
                     seal=(who.encode() * 32).hex(), since=day(50))
         care.submit(DOCUMENTS, "agree", OFFICE, id="AG-" + who, no=1, holder=holder,
@@ -241,22 +241,22 @@ def ended_and_cured(care):
 def penalties(care):
     for days, amount in ((10, "230.00 EUR"), (20, "532.00 EUR"), (42, "1442.00 EUR"), (60, "1442.00 EUR")):
         care.submit(RECOVERY, "late_decision", OFFICE, name="F" if days == 10 else None, ref=f"late-{days}", holder="holder.a",
-                    last_day=day(60), decided=day(60 - days))
+                    matter=str(days), last_day=day(80), notice=day(74), decided=day(60 - days))
         row = care.rows(RECOVERY, "penalty")[(f"late-{days}",)]
         check(row["amount"] == amount, f"F: {days} days late cost {amount}")
 
 
 def short_budgets(care):
     lines = [(30, 240), (20, 240)]
-    done = file(care, "H refused", "H1", "holder.h", lines, "65.00", code=1)
-    refused(done, "11", "R14")
-    check(care.balance("avail[H1]") == "412.50 EUR", "H: all or nothing, nothing moved")
-    done = file(care, "H", "H2", "holder.h", lines, "65.00")
+    done = file(care, "H refused", "H1", "holder.h", lines, "65.00")
+    check(claim(care, "AG-h/1/1")["status"] == "rejected" and postings(care, done) == [],
+          "H: all or nothing, nothing moved")
+    done = file(care, "H", "H2", "holder.h", lines, "65.00", attempt=2)
     check(postings(care, done) == [("avail[H2]", "held[H2]", "412.50 EUR"),
                                    ("held[H2]", "spent[H2]", "412.50 EUR"),
                                    ("expense[Wlz]", "payable[carer.h]", "412.50 EUR")],
           "H: in part, 412.50 of 520.00")
-    check(care.rows(CARE, "reason")[("AG-h/1/1", "R14")]["amount"] == "107.50 EUR", "H: R14 cost 107.50")
+    check(care.rows(CARE, "reason")[("AG-h/1/2", "R14")]["amount"] == "107.50 EUR", "H: R14 cost 107.50")
     done = file(care, "H again", "H2", "holder.h", lines, "65.00", code=1)
     refused(done, "6", "REPLAY")
 
@@ -286,6 +286,28 @@ def letters(care):
             alone = bench.run("rules", "explain", "--lang", lang, care.texts["care"], path, str(one["n"]))
             check(told["words"].strip() == alone.stdout.strip() and told["trace"] == one["trace"],
                   "a node tells it in the same words, of the trace whose hash is recorded")
+
+
+def close_books(bench, number, value):
+    """Two of three institutions vote for it."""
+    keys = [f"{name}={bench.lab.path(name, 'keys', 'governance.key')}" for name in bench.nodes]
+    bench.run("propose", "action", "setting_change", "--arg", "name=closed_books", "--arg",
+              f"value={value}", "--key", keys[0])
+    bench.run("vote", str(number), "yes", "--key", keys[1])
+
+
+def own_reasons(bench):
+    """With closed books a holder reads why her claims were refused or cut, and of nobody else."""
+    close_books(bench, 2, "true")
+    bench.wait_level()
+    folder = os.path.join(bench.folder, "holder.h")
+    said = bench.json("party", "profile", "holder.h", "--dir", folder)
+    shutil.copy(os.path.join(bench.folder, "holder.h.key"), said["key"])
+    out = bench.run("rows", CARE, "reason", "--json", profile=os.path.join(folder, "profile.json"))
+    keys = [json.loads(line)["key"] for line in out.stdout.splitlines()]
+    check(keys == [["AG-h/1/1", "R14"], ["AG-h/1/2", "R14"]], f"the holder reads her reasons: {keys}")
+    close_books(bench, 3, "false")
+    bench.wait_level()
 
 
 def deploy_timer(care):
@@ -352,6 +374,7 @@ def main(bench, _args):
     """Claims through the command, on real nodes."""
     bench.up(3)
     care = Care(bench)
+    close_books(bench, 1, "false")
     register_parties(bench)
     deploy_timer(care)
     wake = wind_timer(care, 1)
@@ -362,6 +385,7 @@ def main(bench, _args):
     penalties(care)
     short_budgets(care)
     letters(care)
+    own_reasons(bench)
     timer_while_down(care, wake)
     bench.wait_level()
     totals = bench.json("trial-balance")["totals"]
@@ -369,4 +393,4 @@ def main(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(main)
+    harness.main(main, level=2)

@@ -1,8 +1,8 @@
 /* The cases of data/care.json through contracts/care.rules and contracts/care-recovery.rules. What
  * registries hold (agreements, mandates known by that day, highest rates, officers) is put where
  * the contracts read it; each filing and review is an event, and its end, codes, amounts, postings,
- * deadlines and the balances after it are compared. A refusal has no effects: its code is the first
- * word of its reason, its cost what was claimed. */
+ * deadlines and the balances after it are compared. A filing that lacks something has no effects:
+ * its code is the first word of its reason, its cost what was claimed. */
 #include "tests/vectors/contract_run.h"
 
 #include <ctype.h>
@@ -463,7 +463,7 @@ static void check_amounts(const struct care *x, const json_t *want)
         assert_int_equal(cents_of(x, "released"), vectors_int(want, "released_cents"));
     }
     check_day(x, json_object_get(want, "cure_before"), "file_until");
-    bool late = strncmp(contract_run_why(&x->c), "R04", 3) == 0;
+    bool late = contract_run_row(&x->c, "reason", json_pack("[s, s]", x->id, "R04")) != NULL;
     check_day(x, json_object_get(want, "deadline"), late ? "decide_until" : "file_until");
 }
 
@@ -510,6 +510,7 @@ static void claims_end_as_expected(const json_t *one)
 
 /* ---- the small computations ---- */
 
+/* The days are days of default: they begin two weeks after the notice. */
 static void penalties_are_as_expected(const json_t *one)
 {
     struct contract_run c;
@@ -519,13 +520,14 @@ static void penalties_are_as_expected(const json_t *one)
     json_array_foreach(vectors_get(one, "days"), i, n)
     {
         char text[16];
-        int32_t last = day_of("2024-01-10");
-        size_t size = civil_day_print(last + (int32_t)json_integer_value(n), text);
-        contract_run_feed(&c, json_pack("{s:s, s:[s], s:s, s:{s:o, s:s, s:s, s:o}}", "event",
-                                        "late_decision", "by", "gemeente.dam", "now",
-                                        "2025-01-01T12:00:00Z", "args", "ref",
-                                        json_sprintf("r%zu", i), "holder", "holder.1", "last_day",
-                                        "2024-01-10", "decided", json_stringn(text, size)));
+        int32_t last_free = day_of("2024-01-11") + 14;
+        size_t size = civil_day_print(last_free + (int32_t)json_integer_value(n), text);
+        contract_run_feed(
+            &c,
+            json_pack("{s:s, s:[s], s:s, s:{s:o, s:o, s:s, s:s, s:o}}", "event", "late_decision",
+                      "by", "gemeente.dam", "now", "2025-01-01T12:00:00Z", "args", "ref",
+                      json_sprintf("r%zu", i), "holder", json_sprintf("holder.%zu", i), "last_day",
+                      "2024-01-10", "notice", "2024-01-11", "decided", json_stringn(text, size)));
         assert_true(contract_run_accepted(&c));
         const json_t *row =
             contract_run_row(&c, "penalty", json_pack("[o]", json_sprintf("r%zu", i)));
