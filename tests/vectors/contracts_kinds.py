@@ -384,8 +384,9 @@ def kind_j(text: Text, each: int) -> Iterator[str]:
         for arg, time in m.line["args"].items():
             if not like(TIME, time) or time > now:
                 continue
-            first = all(step.line["event"] != name and m.line["args"].keys().isdisjoint(COUNTERS)
-                        for step in m.history[:m.index] if time in leaves(step.line))
+            # A correction is not tried: it cannot come before what it corrects.
+            first = m.line["args"].keys().isdisjoint(COUNTERS) or not any(
+                time in leaves(step.line) for step in m.history[:m.index])
             begun = {**m.line, "now": moved(time, seconds=899)}
             if energy and first and accepted(text.what_if(begun)):
                 yield f"{name}: takes energy of a quarter-hour that has only begun"
