@@ -27,8 +27,9 @@ struct line {
     const char *ref;
     int64_t cents;
     int32_t day;
-    bool whole;    /* all of its entry is booked */
-    bool doubtful; /* its entry's reference and amount are booked on a day near by */
+    bool whole; /* all of its entry is booked */
+    const char
+        *doubt; /* a reference of the bank that is booked with this amount some days before */
 };
 
 /* ---- what is known ---- */
@@ -171,8 +172,10 @@ static void take_fee(struct match *m, const struct line *l)
 {
     if (m->fees != NULL) {
         step(m, l, m->fees);
+    } else if (m->skips_fees) {
+        m->skipped_cents += l->cents;
     } else {
-        leave(m, l, "a fee of the bank; --fees WHO says who bears all of them");
+        leave(m, l, "a fee of the bank (for all of them: --fees WHO, or --skip fees)");
     }
 }
 
@@ -356,8 +359,8 @@ static const struct match_booking *find_twin(const struct match *m, const struct
                                              const char *who)
 {
     for (const struct match_booking *b = m->bookings; b < m->bookings + m->booking_count; b++) {
-        if (b->day == l->day && b->cents == l->cents && strcmp(b->who, who) == 0 &&
-            !match_explains(m, b->ref)) {
+        if (b->cents == l->cents && b->day >= l->day && b->day <= l->day + LATE_DAYS &&
+            !b->undone && strcmp(b->who, who) == 0 && !match_explains(m, b->ref)) {
             return b;
         }
     }
@@ -373,7 +376,7 @@ static void take_receipt(struct match *m, const struct line *l)
         leave(m, l, why);
     } else if (twin != NULL) {
         leave(m, l,
-              arena_printf(&m->arena, "the same amount of %s is booked on that day, as %s", who,
+              arena_printf(&m->arena, "the same amount of %s is booked already, as %s", who,
                            twin->ref));
     } else {
         step(m, l, who);
@@ -466,6 +469,21 @@ static void take_booked(struct match *m, const struct line *l, const struct matc
     }
 }
 
+/* If the money was left because it seemed to be booked, the person says that it is. */
+static void take_skipped(struct match *m, const struct line *l)
+{
+    const char *why;
+    const char *who = match_payer(m, l->payment, &why);
+    const struct match_booking *twin = who == NULL ? NULL : find_twin(m, l, who);
+    const char *ref = twin != NULL ? twin->ref : l->doubt;
+    if (ref == NULL) {
+        m->skipped_cents += l->cents;
+        return;
+    }
+    map_put(&m->seen, entry_ref(ref), m);
+    m->there++;
+}
+
 static void take_line(struct match *m, const struct line *l)
 {
     const struct camt_payment *p = l->payment;
@@ -477,10 +495,10 @@ static void take_line(struct match *m, const struct line *l)
     if (l->whole || booking(m, l->ref) != NULL) {
         take_booked(m, l, w);
     } else if (w != NULL && w->to == NULL) {
-        m->skipped_cents += l->cents;
+        take_skipped(m, l);
     } else if (w != NULL) {
         take_word(m, l, w->to);
-    } else if (l->doubtful && (o == NULL || o->state != MATCH_OPEN)) {
+    } else if (l->doubt != NULL && (o == NULL || o->state != MATCH_OPEN)) {
         leave(m, l, "the bank's reference and this amount are booked on another day");
     } else if (o != NULL && !(p->fee && l->cents < 0 && llabs(l->cents) < llabs(o->cents))) {
         take_order(m, l, o);
@@ -496,26 +514,27 @@ static void take_line(struct match *m, const struct line *l)
 /* ---- entries ---- */
 
 /* Some banks use a reference again; then the spare one counts. NULL: another statement had it. */
-static const char *choose_ref(struct match *m, const struct camt_entry *e, bool *ret_doubtful)
+static const char *choose_ref(struct match *m, const struct camt_entry *e, const char **ret_doubt)
 {
     const struct group *g = map_get(&m->groups, bytes_text(e->ref));
     const struct camt_entry *first = map_get(&m->seen, bytes_text(e->ref));
-    bool booked = g != NULL && g->day == e->day;
+    bool near = g != NULL && g->cents == e->cents && abs(g->day - e->day) <= REUSE_DAYS;
+    /* Who enters a payment by hand does so after the bank's day. */
+    bool booked = g != NULL && (g->day == e->day || (near && g->day > e->day));
     bool taken = (g != NULL && !booked) ||
                  (first != NULL && (first->day != e->day || first->cents != e->cents));
     bool spared = !booked && first == NULL &&
                   (map_get(&m->groups, bytes_text(e->spare)) != NULL ||
                    map_get(&m->seen, bytes_text(e->spare)) != NULL);
     const char *ref = taken || spared ? e->spare : e->ref;
-    *ret_doubtful = g != NULL && !booked && first == NULL && g->cents == e->cents &&
-                    abs(g->day - e->day) <= REUSE_DAYS;
+    *ret_doubt = near && !booked && first == NULL ? e->ref : NULL;
     return map_put(&m->seen, bytes_text(ref), (void *)(uintptr_t)e) == NULL ? ref : NULL;
 }
 
 static size_t add_lines(struct match *m, const struct camt_entry *e, struct line *lines)
 {
-    bool doubtful;
-    const char *ref = choose_ref(m, e, &doubtful);
+    const char *doubt;
+    const char *ref = choose_ref(m, e, &doubt);
     size_t count = 0;
     if (ref == NULL) {
         return 0;
@@ -529,7 +548,7 @@ static size_t add_lines(struct match *m, const struct camt_entry *e, struct line
                                      .cents = p->cents,
                                      .day = e->day,
                                      .whole = g != NULL && g->cents == e->cents,
-                                     .doubtful = doubtful};
+                                     .doubt = doubt};
         count += p->cents != 0;
     }
     return count;

@@ -65,6 +65,7 @@ struct match {
     size_t order_count, booking_count, holder_count, known_count, word_count;
     bool holders_pay; /* `who` is a party, so an IBAN tells it; not so of a bill */
     const char *fees; /* who bears the bank's fees; NULL: they are left */
+    bool skips_fees;  /* they are not the contract's money */
 
     /* Results; owned. */
     struct match_step *steps;

@@ -204,6 +204,7 @@ err books_read_bookings(struct books *b)
 struct search {
     struct map found;
     bool wanted[KEYS_MAX];
+    const char *fields; /* as the table declares them, if one of them is a party; else NULL */
 };
 
 static void add_known(struct books *b, struct search *s, struct bytes who)
@@ -214,7 +215,19 @@ static void add_known(struct books *b, struct search *s, struct bytes who)
     }
 }
 
-static err take_keys(struct books *b, void *ctx, const json_t *key, const json_t *row)
+static bool is_party(const char *fields, const char *name)
+{
+    size_t size = strlen(name);
+    for (const char *at = fields; (at = strstr(at + 1, name)) != NULL;) {
+        if (strchr("{ ", at[-1]) != NULL &&
+            (strncmp(at + size, ": party", 7) == 0 || strncmp(at + size, "?: party", 8) == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static err take_names(struct books *b, void *ctx, const json_t *key, const json_t *row)
 {
     struct search *s = ctx;
     for (size_t i = 0; i < KEYS_MAX; i++) {
@@ -222,11 +235,20 @@ static err take_keys(struct books *b, void *ctx, const json_t *key, const json_t
             add_known(b, s, text_in(json_array_get(key, i)));
         }
     }
+    const char *name;
+    json_t *value;
+    json_object_foreach((json_t *)row, name, value)
+    {
+        if (s->fields != NULL && is_party(s->fields, name)) {
+            add_known(b, s, text_in(value));
+        }
+    }
     return err_ok();
 }
 
-/* Which keys have the type of `who`. False: none, or it is a table of instants, which is long. */
-static bool find_keys(struct books *b, const struct rules_table_facts *t, struct search *s)
+/* Which keys and fields have the type of `who`. False: none, or the table is a long one, of
+ * instants or of many keys. */
+static bool find_names(struct books *b, const struct rules_table_facts *t, struct search *s)
 {
     const char *at = strchr(arena_text(&b->arena, t->signature), '[');
     bool any = false;
@@ -240,7 +262,9 @@ static bool find_keys(struct books *b, const struct rules_table_facts *t, struct
         s->wanted[i] = bytes_equal(bytes_of(at, strcspn(at, ",]")), bytes_text(b->who_type));
         any |= s->wanted[i];
     }
-    return any && bytes_equal(t->owner, bytes_text(b->law.name)) &&
+    s->fields = at == NULL || strcmp(b->who_type, "party") != 0 ? NULL : strchr(at, '{');
+    s->fields = s->fields != NULL && strstr(s->fields, ": party") != NULL ? s->fields : NULL;
+    return (any || s->fields != NULL) && bytes_equal(t->owner, bytes_text(b->law.name)) &&
            !bytes_equal(t->name, bytes_text("bank_entry")) &&
            !bytes_equal(t->name, bytes_text("receipt"));
 }
@@ -277,8 +301,8 @@ err books_read_known(struct books *b)
     }
     for (size_t i = 0; i < rules_program_facts(p)->table_count && !failed(e); i++) {
         const struct rules_table_facts *t = rules_program_table(p, i);
-        if (find_keys(b, t, &s)) {
-            e = each_row(b, arena_text(&b->arena, t->name), take_keys, &s);
+        if (find_names(b, t, &s)) {
+            e = each_row(b, arena_text(&b->arena, t->name), take_names, &s);
             e = err_is(e, ERR_DENIED) ? err_ok() : e; /* closed to who keeps the money */
         }
     }

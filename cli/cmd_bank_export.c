@@ -12,6 +12,7 @@
 #include "base/mem.h"
 #include "cli/bank_books.h"
 #include "cli/mirror.h"
+#include "cli/progress.h"
 #include "cli/proofs.h"
 #include "cli/show.h"
 #include "crypto/sha256.h"
@@ -228,15 +229,29 @@ static json_t *order_json(struct export *x, const struct match_order *o)
                      "amount", books_amount(&x->books, llabs(o->cents)), "id", o->id);
 }
 
+static err try_all(struct export *x, bool collects)
+{
+    struct books *b = &x->books;
+    struct progress progress;
+    size_t done = 0;
+    err e = err_ok();
+    x->owed_count = 0;
+    progress_begin(&progress, "accounts", b->known_count, x->given->json);
+    while (done < b->known_count && !failed(e)) {
+        size_t count = b->known_count - done < x->list_max ? b->known_count - done : x->list_max;
+        e = try_order(x, collects, b->known + done, count);
+        done += count;
+        progress_show(&progress, done, "");
+    }
+    progress_end(&progress, done, "");
+    return e;
+}
+
 static err find_owed(struct export *x, bool collects)
 {
     struct books *b = &x->books;
     size_t kept = 0;
-    x->owed_count = 0;
-    for (size_t i = 0; i < b->known_count; i += x->list_max) {
-        size_t rest = b->known_count - i;
-        TRY(try_order(x, collects, b->known + i, rest < x->list_max ? rest : x->list_max));
-    }
+    TRY(try_all(x, collects));
     for (size_t i = 0; i < x->owed_count; i++) {
         const struct match_order *o = &x->owed[i];
         const char *why = is_excepted(x, o->who) || is_excepted(x, o->holder)
@@ -606,8 +621,8 @@ static err withdraw(struct books *b, int *ret_code)
         show_json_line(json_pack("{s:s,s:I,s:I}", "batch", batch->name, "withdrawn",
                                  (json_int_t)(count - refused), "refused", (json_int_t)refused));
     } else {
-        printf("%s: %zu withdrawn, which the next export orders again\n", batch->name,
-               count - refused);
+        printf("%s: %zu withdrawn, which the next export orders again; delete the batch's file\n",
+               batch->name, count - refused);
     }
     return err_ok();
 }

@@ -12,7 +12,7 @@ static const struct option OPTIONS[] = {
     {"fees", "WHO", "who bears the bank's fees", false},
     {"assign", "REF=WHO", "book this payment for a party, a bill or a batch; also to correct",
      true},
-    {"skip", "REF", "this payment is not the contract's money", true},
+    {"skip", "REF", "this payment is not the contract's money; 'fees': no fee is", true},
     {"dry-run", NULL, "say what would be booked; record nothing", false},
     BANK_SIGNER_OPTION,
     REGISTRY_OPTION,
@@ -50,7 +50,11 @@ static err take_words(struct importing *u)
             .to = equals + 1};
     }
     for (size_t i = 0; (text = given_each(g, "skip", i)) != NULL; i++) {
-        m->words[m->word_count++] = (struct match_word){.ref = text};
+        if (strcmp(text, "fees") == 0) {
+            m->skips_fees = true;
+        } else {
+            m->words[m->word_count++] = (struct match_word){.ref = text};
+        }
     }
     return err_ok();
 }

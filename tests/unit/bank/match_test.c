@@ -267,12 +267,21 @@ static void references_that_are_missing_or_used_again(void **state)
     import(FILE_OF(IN("6"), ANNS("6", "06", "USED0001")),
            "left 260806C600-89-1: the bank's reference and this amount are booked on another day");
     import(FILE_OF(IN("6"), ANNS("6", "04", "")),
-           "left 260804C600-89-1: the same amount of c01 is booked on that day, as USED0001");
+           "left 260804C600-89-1: the same amount of c01 is booked already, as USED0001");
     import(FILE_OF(IN("9"), ANNS("9", "04", "USED0001")),
            "left USED0001: this reference is booked with another amount");
     import(FILE_OF(IN("2"), ANNS("1", "10", "DAILY001") ANNS("1", "11", "DAILY001")),
            "DAILY001 c01 100;260811C100-89-1 c01 100;");
     import(FILE_OF(IN("1"), ANNS("1", "11", "DAILY001")), "");
+}
+
+static void what_was_entered_by_hand_counts_once(void **state)
+{
+    books.bookings[0] = (struct match_booking){"CREDIT01", "c01", 100, AUGUST_17 + 3, false};
+    books.bookings[1] = (struct match_booking){"typed", "c01", 200, AUGUST_17 + 3, false};
+    books.count = 2;
+    import(FILE_OF(IN("3"), ANNS("1", "17", "CREDIT01") ANNS("2", "17", "CREDIT02")),
+           "left CREDIT02: the same amount of c01 is booked already, as typed");
 }
 
 int main(void)
@@ -287,6 +296,7 @@ int main(void)
         cmocka_unit_test_setup(a_return_may_stand_before_its_transfer, begin),
         cmocka_unit_test_setup(transfers_of_members_are_not_guessed, begin),
         cmocka_unit_test_setup(a_person_assigns_skips_and_corrects, begin),
+        cmocka_unit_test_setup(what_was_entered_by_hand_counts_once, begin),
         cmocka_unit_test_setup(references_that_are_missing_or_used_again, begin)};
     int failures = cmocka_run_group_tests(tests, NULL, NULL);
     arena_done(&books.arena);
