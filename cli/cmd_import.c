@@ -269,7 +269,7 @@ static err prepare(struct import *im, struct meter_given *given, bool *ret_good)
     if (!open_meter(g, o, &im->meter)) {
         return err_ok();
     }
-    plan_points(p, im->meter);
+    TRY(plan_points(p, im->meter));
     check_signer(p);
     size_t faults = p->fault_count;
     TRY(slots_arguments(p, &p->arena, &im->arguments));

@@ -147,14 +147,6 @@ err import_try(struct import *im, const struct slot_event *e, bool *ret_accepted
     return r;
 }
 
-/* Whether `by` can correct what `first` settled: it counts, and has the same lists. */
-static bool may_correct(const struct intake *first, const struct intake *by)
-{
-    return by->number.size > 0 && by->inlet_count == first->inlet_count &&
-           (by == first || by->corrects) &&
-           (by->inlets[0].list.size == 0) == (first->inlets[0].list.size == 0);
-}
-
 /* Finds the event and the number that correct a slot; else it is kept, with the contract's
  * reason. */
 static err find_correction(struct import *im, const struct slot_event *e,
@@ -171,7 +163,7 @@ static err find_correction(struct import *im, const struct slot_event *e,
                                         .count = c->count};
         struct arena a;
         bool accepted = false;
-        if (!may_correct(e->intake, by)) {
+        if (!intake_may_correct(e->intake, by)) {
             continue;
         }
         arena_init(&a, RULES_APPLY_ARENA_MAX);
@@ -239,15 +231,15 @@ static bool is_whole(struct import *im, const struct slot_event *e)
             continue;
         }
         for (size_t k = 0; k < inlet->roster.count; k++) {
-            const struct roster_member *m = &inlet->roster.list[k];
+            const char *party = inlet->roster.list[k];
             while (at < e->count &&
-                   (e->values[at].inlet != inlet || strcmp(e->values[at].party, m->party) < 0)) {
+                   (e->values[at].inlet != inlet || strcmp(e->values[at].party, party) < 0)) {
                 at++;
             }
-            bool there = at < e->count && strcmp(e->values[at].party, m->party) == 0;
-            if (!there && m->since <= e->day && e->day < m->until && size < sizeof names - 80) {
+            bool there = at < e->count && strcmp(e->values[at].party, party) == 0;
+            if (!there && roster_counts(&inlet->roster, k, e->day) && size < sizeof names - 80) {
                 size += (size_t)snprintf(names + size, sizeof names - size, "%s%.64s",
-                                         size == 0 ? "no reading of " : ", ", m->party);
+                                         size == 0 ? "no reading of " : ", ", party);
             }
         }
     }

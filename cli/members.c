@@ -315,6 +315,17 @@ static bool is_there(struct members *m, json_t *arguments)
     return there;
 }
 
+static bool lacks_more_than_days(const struct members *m, const json_t *arguments)
+{
+    bool lacks = false;
+    for (size_t i = 0; i < m->argument_count; i++) {
+        const struct intake_other *a = &m->arguments[i];
+        lacks |= !bytes_equal(a->type, bytes_text("date")) &&
+                 json_object_getn(arguments, (const char *)a->name.data, a->name.size) == NULL;
+    }
+    return lacks;
+}
+
 /* In a table of those that consume, p01 would be a mistake, if an argument that makes it a producer
  * is left out. */
 static bool is_astray(struct members *m, const struct rules_out *out, const json_t *arguments)
@@ -329,7 +340,7 @@ static bool is_astray(struct members *m, const struct rules_out *out, const json
         const char *text = json_string_value(value);
         produces |= text != NULL && text[0] == 'p' && take_own_id(bytes_text(text));
     }
-    produces = produces && json_object_size(arguments) < m->argument_count;
+    produces = produces && lacks_more_than_days(m, arguments);
     size_t count = produces ? intake_find(m->law->programs[0], &m->arena, &list) : 0;
     for (size_t i = 0; i < count; i++) {
         for (size_t k = 0; k < list[i].inlet_count; k++) {
@@ -337,7 +348,7 @@ static bool is_astray(struct members *m, const struct rules_out *out, const json
             for (size_t r = 0; r < out->row_count; r++) {
                 used |=
                     in->side == INTAKE_USED &&
-                    bytes_equal(in->roster.place,
+                    bytes_equal(in->rosters[0].place,
                                 rules_program_table(m->law->programs[0], out->rows[r].table)->name);
             }
         }

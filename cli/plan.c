@@ -5,7 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/limits.h"
+#include "base/mem.h"
 #include "base/require.h"
+#include "cli/mirror.h"
 
 enum { PLAN_ARENA = 64 << 20 };
 
@@ -111,6 +114,17 @@ static err choose_events(struct plan *p)
     return err_ok();
 }
 
+/* By the names of the text, whatever the command line calls them. */
+static struct intake_days *days_of(struct plan *p, const struct intake *in, size_t inlet)
+{
+    const struct intake *found;
+    (void)intake_find(p->law->programs[0], &p->arena, &found);
+    while (!bytes_equal(found->event, in->event)) {
+        found++;
+    }
+    return intake_days_find(p->law->programs[0], found, inlet, &p->arena);
+}
+
 static err add_inlets(struct plan *p)
 {
     for (size_t i = 0; i < p->intake_count; i++) {
@@ -121,8 +135,8 @@ static err add_inlets(struct plan *p)
             inlet->in = &in->inlets[k];
             inlet->made = in->inlets[k].side == INTAKE_MADE ||
                           (in->inlets[k].side == INTAKE_EITHER && k == 0);
-            TRY(roster_read(p->session, p->law->name, &inlet->in->roster, &p->arena,
-                            &inlet->roster));
+            TRY(roster_read(p->session, p->law->name, inlet->in, &p->arena, &inlet->roster));
+            inlet->days = days_of(p, in, k);
             p->known_count += inlet->roster.count;
         }
         if (in->zone.size > 0 && p->zone == NULL) {
@@ -139,7 +153,7 @@ static enum meter_side side_of(const struct plan *p, const char *party)
     enum meter_side side = METER_ASK;
     for (size_t i = 0; i < p->inlet_count; i++) {
         const struct plan_inlet *inlet = &p->inlets[i];
-        if (roster_find(&inlet->roster, party) != NULL) {
+        if (roster_find(&inlet->roster, party) != ROSTER_NONE) {
             enum meter_side own = inlet->made ? METER_PRODUCES : METER_CONSUMES;
             if (side != METER_ASK && side != own) {
                 return METER_ASK;
@@ -157,9 +171,8 @@ void plan_know(struct plan *p, const struct points_list *list)
     for (size_t i = 0; i < p->inlet_count; i++) {
         const struct plan_inlet *inlet = &p->inlets[i];
         for (size_t k = 0; k < inlet->roster.count; k++) {
-            p->known[p->known_count++] =
-                (struct meter_known){.id = inlet->roster.list[k].party,
-                                     .side = inlet->made ? METER_PRODUCES : METER_CONSUMES};
+            p->known[p->known_count++] = (struct meter_known){
+                .id = inlet->roster.list[k], .side = inlet->made ? METER_PRODUCES : METER_CONSUMES};
         }
     }
     for (size_t i = 0; i < list->count; i++) {
@@ -200,6 +213,9 @@ err plan_open(struct session *s, struct law *law, struct plan *ret)
 
 void plan_done(struct plan *p)
 {
+    for (size_t i = 0; i < p->inlet_count; i++) {
+        free(p->inlets[i].roster.counts);
+    }
     arena_done(&p->arena);
     buf_done(&p->faults);
     buf_done(&p->notices);
@@ -237,10 +253,10 @@ static struct plan_inlet *find_inlet(struct plan *p, const char *party, bool mad
         if ((inlet->made ^ (pair && swapped)) != made) {
             continue;
         }
-        if (roster_find(&inlet->roster, party) != NULL) {
+        if (roster_find(&inlet->roster, party) != ROSTER_NONE) {
             return inlet;
         }
-        open = inlet->in->roster.place.size == 0 ? inlet : open;
+        open = inlet->in->rosters[0].place.size == 0 ? inlet : open;
     }
     return open;
 }
@@ -314,6 +330,46 @@ static const struct plan_point *find_point(const struct plan *p, const struct pl
     return bsearch(&key, p->points, p->point_count, sizeof key, compare_points);
 }
 
+/* Noon of UTC lies in that day of any zone, or half a day beside it. */
+static int64_t instant_of(const struct plan *p, int32_t day)
+{
+    int64_t noon_s = (int64_t)day * 86400 + 43200;
+    return noon_s + (int64_t)(day - plan_day(p, noon_s)) * 43200;
+}
+
+static err ask_days(struct plan *p, struct plan_inlet *inlet, int32_t first, int32_t last)
+{
+    struct roster *r = &inlet->roster;
+    struct arena a;
+    struct mirror *mirror = mirror_new(p->session, p->law->programs[0]);
+    struct bytes *meters = arena_new(&p->arena, r->count + 1, sizeof *meters);
+    err e = err_ok();
+    for (size_t i = 0; i < r->count; i++) {
+        meters[i] = bytes_text(r->list[i]);
+    }
+    r->first_day = first;
+    r->day_count = (size_t)(last - first) + 1;
+    r->counts = mem_new(r->day_count, (r->count + 1) * sizeof *r->counts);
+    arena_init(&a, RULES_APPLY_ARENA_MAX);
+    for (int32_t day = first; day <= last && !failed(e); day++) {
+        struct intake_day one = {day, instant_of(p, day), mirror_store(mirror)};
+        intake_days_ask(inlet->days, &one, meters, r->count, &a,
+                        &r->counts[(size_t)(day - first) * r->count]);
+        e = mirror_failure(mirror);
+    }
+    arena_done(&a);
+    mirror_free(mirror);
+    return e;
+}
+
+static bool ever_counts(const struct roster *r, size_t member, int32_t first, int32_t last)
+{
+    while (first <= last && !roster_counts(r, member, first)) {
+        first++;
+    }
+    return first <= last;
+}
+
 /* An inlet that gets nothing at all is not what the files are about, if it is an event of its
  * own. */
 static void find_missing(struct plan *p, int32_t first, int32_t last)
@@ -323,12 +379,12 @@ static void find_missing(struct plan *p, int32_t first, int32_t last)
     for (size_t i = 0; i < p->inlet_count; i++) {
         const struct plan_inlet *inlet = &p->inlets[i];
         for (size_t k = 0; k < inlet->roster.count; k++) {
-            const struct roster_member *r = &inlet->roster.list[k];
-            bool counts = r->since <= last && first < r->until &&
+            const char *party = inlet->roster.list[k];
+            bool counts = ever_counts(&inlet->roster, k, first, last) &&
                           (inlet->points > 0 || inlet->intake->inlet_count == 2);
-            if (counts && find_point(p, inlet, r->party) == NULL &&
-                !is_named(g, "without", r->party, r->party)) {
-                p->missing[p->missing_count++] = r->party;
+            if (counts && find_point(p, inlet, party) == NULL &&
+                !is_named(g, "without", party, party)) {
+                p->missing[p->missing_count++] = party;
             }
         }
     }
@@ -341,7 +397,7 @@ static void check_without(struct plan *p)
         bool known = false;
         bool there = false;
         for (size_t k = 0; k < p->inlet_count; k++) {
-            known |= roster_find(&p->inlets[k].roster, name) != NULL;
+            known |= roster_find(&p->inlets[k].roster, name) != ROSTER_NONE;
             there |= find_point(p, &p->inlets[k], name) != NULL;
         }
         if (there) {
@@ -352,7 +408,7 @@ static void check_without(struct plan *p)
     }
 }
 
-void plan_points(struct plan *p, const struct meter *m)
+err plan_points(struct plan *p, const struct meter *m)
 {
     int64_t first_s = INT64_MAX;
     int64_t last_s = INT64_MIN;
@@ -371,13 +427,12 @@ void plan_points(struct plan *p, const struct meter *m)
             tell_stranger(p, point, party);
             continue;
         }
-        const struct roster_member *r = roster_find(&inlet->roster, party);
         inlet->points++;
-        p->points[p->point_count++] = (struct plan_point){.inlet = inlet,
-                                                          .party = party,
-                                                          .since = r == NULL ? INT32_MIN : r->since,
-                                                          .until = r == NULL ? INT32_MAX : r->until,
-                                                          .meter = (uint32_t)i};
+        p->points[p->point_count++] =
+            (struct plan_point){.inlet = inlet,
+                                .party = party,
+                                .member = roster_find(&inlet->roster, party),
+                                .meter = (uint32_t)i};
     }
     qsort(p->points, p->point_count, sizeof *p->points, compare_points);
     for (size_t i = 1; i < p->point_count; i++) {
@@ -388,7 +443,14 @@ void plan_points(struct plan *p, const struct meter *m)
         }
     }
     check_without(p);
-    if (first_s <= last_s) {
-        find_missing(p, plan_day(p, first_s), plan_day(p, last_s));
+    if (first_s > last_s) {
+        return err_ok();
     }
+    for (size_t i = 0; i < p->inlet_count; i++) {
+        if (p->inlets[i].days != NULL) {
+            TRY(ask_days(p, &p->inlets[i], plan_day(p, first_s), plan_day(p, last_s)));
+        }
+    }
+    find_missing(p, plan_day(p, first_s), plan_day(p, last_s));
+    return err_ok();
 }

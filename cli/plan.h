@@ -11,6 +11,7 @@
 #include "cli/roster.h"
 #include "meter/meter.h"
 #include "meter/points.h"
+#include "rules/intake_days.h"
 
 enum { PLAN_INTAKES_MAX = 8, PLAN_TOLD_MAX = 1 << 20 };
 
@@ -20,12 +21,13 @@ struct plan_inlet {
     struct roster roster;
     bool made;     /* takes what is produced */
     size_t points; /* of the files */
+    struct intake_days *days; /* NULL: its meters count on every day */
 };
 
 struct plan_point {
     struct plan_inlet *inlet; /* NULL: left out */
     const char *party;        /* its name in the contract */
-    int32_t since, until;     /* days on which the contract counts it */
+    size_t member;            /* number in the inlet's roster */
     uint32_t meter;           /* number of the point in the files */
 };
 
@@ -57,8 +59,8 @@ err plan_open(struct session *s, struct law *law, struct plan *ret) ERR_MUST_USE
 void plan_know(struct plan *p, const struct points_list *list);
 
 /* Gives every point its place. Strangers become faults, unless they have nothing but zeros or
- * --leave-out names them. */
-void plan_points(struct plan *p, const struct meter *m);
+ * --leave-out names them. Asks on which days of the files each member counts: DENIED, TIMEOUT. */
+err plan_points(struct plan *p, const struct meter *m) ERR_MUST_USE;
 
 /* Accepts an all-zero struct. */
 void plan_done(struct plan *p);

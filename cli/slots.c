@@ -55,7 +55,7 @@ static bool gather(struct slots *s)
         uint32_t point = s->point_of[s->ahead.point];
         if (point != SLOT_NO_POINT) {
             const struct plan_point *p = &s->plan->points[point];
-            bool counts = p->since <= s->day && s->day < p->until;
+            bool counts = roster_counts(&p->inlet->roster, p->member, s->day);
             s->mwh[point] = counts ? s->ahead.mwh : -1;
             s->outside += !counts;
         }
@@ -190,9 +190,11 @@ err slots_arguments(struct plan *p, struct arena *a, const char ***ret)
     const char **list = arena_new(a, p->intake_count + 1, sizeof *list);
     for (size_t i = 0; i < p->intake_count; i++) {
         list[i] = "";
-        bool used = p->intakes[i].corrects;
+        bool used = false;
         for (size_t k = 0; k < p->inlet_count; k++) {
-            used |= p->inlets[k].intake == &p->intakes[i] && p->inlets[k].points > 0;
+            const struct intake *first = p->inlets[k].intake;
+            used |= (first == &p->intakes[i] || intake_may_correct(first, &p->intakes[i])) &&
+                    p->inlets[k].points > 0;
         }
         if (used) {
             TRY(arguments_of(p, &p->intakes[i], a, &list[i]));

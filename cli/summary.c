@@ -90,7 +90,8 @@ static uint64_t gaps(const struct summary *s, const struct summary_month *m, siz
     for (int64_t at = m->first_s; at <= m->last_s; at += 86400) {
         int32_t day = plan_day(s->plan, at);
         int64_t end = at + 86400 <= m->last_s ? at + 86400 : m->last_s + step;
-        slots += p->since <= day && day < p->until ? (uint64_t)((end - at) / step) : 0;
+        slots +=
+            roster_counts(&p->inlet->roster, p->member, day) ? (uint64_t)((end - at) / step) : 0;
     }
     uint32_t has = m->cells[point].readings;
     return slots > has ? slots - has : 0;

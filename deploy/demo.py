@@ -134,17 +134,12 @@ def survey(cli, paths, listing):
 
 
 def write_contract(path, first_day):
-    """The contract as shipped, as the first version on this ledger, in force not after the data.
-
-    Its examples are dated July 2026, so it never starts later than that; the supplier's price of the
-    first period is moved with it.
-    """
+    """The contract as shipped, as the first version on this ledger, in force not after the data."""
     with open(os.path.join(ROOT, "contracts", "solar.rules"), encoding="utf-8") as f:
         text = f.read()
     found = re.search(r"version \d+ effective (\d{4}-\d\d-\d\d)( replaces \d+)?", text)
     effective = min(found.group(1), first_day.isoformat())
     text = text.replace(found.group(0), f"version 1 effective {effective}", 1)
-    text = text.replace(f"from {found.group(1)}", f"from {effective}")
     with open(path, "w", encoding="utf-8") as f:
         f.write(text)
     return effective

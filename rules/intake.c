@@ -104,12 +104,34 @@ static bool is_argument(const struct search *s, const struct node *n, struct byt
            bytes_equal(s->e->args[n->slot].name, name);
 }
 
+/* What a name stands for, through `let`s and arguments of definitions. */
+static const struct node *resolve(const struct search *s, const struct node *n)
+{
+    while (n->kind == NODE_SLOT && s->lets[n->slot] != NULL) {
+        n = s->lets[n->slot];
+    }
+    return n;
+}
+
+/* The same, and into the body of a definition. */
+static const struct node *unfold(struct search *s, const struct node *n)
+{
+    for (n = resolve(s, n); n->kind == NODE_DEFINED; n = resolve(s, n->b)) {
+        for (uint32_t i = 0; i < n->count; i++) {
+            if (!is_slot(n->items[i], n->order[i])) {
+                s->lets[n->order[i]] = n->items[i];
+            }
+        }
+    }
+    return n;
+}
+
 /* The inlet of `r.meter` (or `r.energy`), where r goes through its list, or of the event's own
  * argument; NULL: it is something else. */
 static struct intake_inlet *inlet_of(const struct search *s, const struct node *n, bool energy)
 {
     struct intake_inlet *own = &s->in->inlets[0];
-    n = n->kind == NODE_CONVERT ? n->a : n;
+    n = resolve(s, n->kind == NODE_CONVERT ? n->a : n);
     if (own->list.size == 0) {
         return is_argument(s, n, energy ? own->energy : own->meter) ? own : NULL;
     }
@@ -132,11 +154,6 @@ static struct intake_inlet *inlet_of_list(const struct search *s, const struct n
     return NULL;
 }
 
-static const struct node *resolve(const struct search *s, const struct node *n)
-{
-    return n->kind == NODE_SLOT && s->lets[n->slot] != NULL ? s->lets[n->slot] : n;
-}
-
 /* ---- rosters ---- */
 
 /* "point[\"made\"]": the table and its keys, which must be literal texts. False: they are not. */
@@ -147,80 +164,83 @@ static bool place_text(struct search *s, const struct table *t, struct node *con
     buf_init_in(&text, s->a, RULES_KEYS_MAX * (2 * RULES_TEXT_MAX + 8));
     buf_put_bytes(&text, t->name);
     for (uint32_t i = 0; i < count; i++) {
-        if (keys[i]->kind != NODE_LITERAL || !type_is_text(keys[i]->type)) {
+        const struct node *key = resolve(s, keys[i]);
+        if (key->kind != NODE_LITERAL || !type_is_text(key->type)) {
             return false;
         }
         buf_put_text(&text, i == 0 ? "[" : ", ");
-        canon_put_string(&text, keys[i]->constant.as.text);
+        canon_put_string(&text, key->constant.as.text);
     }
     buf_put_text(&text, count == 0 ? "" : "]");
     *ret = buf_bytes(&text);
     return !text.overflow;
 }
 
-/* `p.since <= d` and `d < p.until`, also behind `!has(p.until) ||`. */
-static void take_dates(const struct node *n, uint32_t row, struct intake_roster *ret)
-{
-    if (n->kind == NODE_AND || n->kind == NODE_OR) {
-        take_dates(n->a, row, ret);
-        take_dates(n->b, row, ret);
-        return;
-    }
-    if (!node_is_comparison(n->kind)) {
-        return;
-    }
-    bool left = n->a->kind == NODE_FIELD && is_slot(n->a->a, row);
-    bool right = n->b->kind == NODE_FIELD && is_slot(n->b->a, row);
-    const struct node *field = left ? n->a : n->b;
-    if (left == right || field->type->kind != TYPE_DATE) {
-        return;
-    }
-    struct bytes name = field->a->type->fields[field->index].name;
-    if (n->kind == (left ? NODE_LE : NODE_GE)) {
-        ret->since = name;
-    } else if (n->kind == (left ? NODE_GT : NODE_LT)) {
-        ret->until = name;
-    }
-}
-
 /* `rows.exists(p, p.meter == r.meter)`, rows being a scan or a part of one. */
-static void take_exists(struct search *s, const struct node *n)
+static struct intake_inlet *roster_of_exists(struct search *s, const struct node *n,
+                                             struct intake_roster *ret)
 {
-    const struct node *rows = resolve(s, n->a);
-    struct intake_roster roster = {.meter = 0};
+    const struct node *rows = unfold(s, n->a);
     if (rows->kind == NODE_MACRO && rows->ref.macro == MACRO_FILTER) {
-        take_dates(rows->b, rows->slot, &roster);
-        rows = resolve(s, rows->a);
+        rows = unfold(s, rows->a);
     }
     if (rows->kind != NODE_SCAN || n->b->kind != NODE_EQ) {
-        return;
+        return NULL;
     }
     bool left = n->b->a->kind == NODE_FIELD && is_slot(n->b->a->a, n->slot);
     const struct node *own = left ? n->b->a : n->b->b;
-    struct intake_inlet *inlet = inlet_of(s, left ? n->b->b : n->b->a, false);
-    if (inlet != NULL && own->kind == NODE_FIELD && is_slot(own->a, n->slot) &&
-        own->index == rows->count &&
-        place_text(s, rows->ref.table, rows->items, rows->count, &roster.place)) {
-        roster.meter = own->index;
-        inlet->roster = roster;
-    }
+    ret->meter = rows->count;
+    return own->kind == NODE_FIELD && is_slot(own->a, n->slot) && own->index == rows->count &&
+                   place_text(s, rows->ref.table, rows->items, rows->count, &ret->place)
+               ? inlet_of(s, left ? n->b->b : n->b->a, false)
+               : NULL;
 }
 
-/* `r.meter in producer` and `has(point["made", r.meter])`. */
-static void take_member(struct search *s, const struct table *t, struct node *const *keys,
-                        uint32_t count)
+/* That, `r.meter in producer` or `has(point["made", r.meter])`: the inlet whose meters it checks,
+ * or NULL. */
+static struct intake_inlet *roster_of(struct search *s, const struct node *n,
+                                      struct intake_roster *ret)
 {
-    struct intake_inlet *inlet = inlet_of(s, keys[count - 1], false);
-    struct bytes place;
-    if (inlet != NULL && place_text(s, t, keys, count - 1, &place)) {
-        inlet->roster = (struct intake_roster){.place = place, .meter = count - 1};
+    n = unfold(s, n);
+    if (n->kind == NODE_MACRO && n->ref.macro == MACRO_EXISTS) {
+        return roster_of_exists(s, n, ret);
+    }
+    bool has = n->kind == NODE_HAS_ROW && n->a->kind == NODE_ROW && n->a->count > 0;
+    if (!has && n->kind != NODE_IN_TABLE) {
+        return NULL;
+    }
+    struct node *const *keys = has ? n->a->items : &n->a;
+    ret->meter = has ? n->a->count - 1 : 0;
+    return place_text(s, has ? n->a->ref.table : n->ref.table, keys, ret->meter, &ret->place)
+               ? inlet_of(s, keys[ret->meter], false)
+               : NULL;
+}
+
+/* One roster, or one on each side of `||`. */
+static void take_rosters(struct search *s, const struct node *n)
+{
+    struct intake_roster found[INTAKE_ROSTERS_MAX] = {{.meter = 0}};
+    bool either = n->kind == NODE_OR;
+    struct intake_inlet *inlet = roster_of(s, either ? n->a : n, &found[0]);
+    if (inlet != NULL && (!either || roster_of(s, n->b, &found[1]) == inlet)) {
+        memcpy(inlet->rosters, found, sizeof found);
     }
 }
 
+static bool is_size(const struct node *n)
+{
+    return n->kind == NODE_CALL && strcmp(n->ref.builtin->name, "size") == 0;
+}
+
+/* `start in interval`, `has(slot[start])`, `size(used[start]) > 0` */
 static bool begins_with_start(const struct search *s, const struct node *n)
 {
     if (n->kind == NODE_IN_TABLE) {
         return is_slot(n->a, s->start);
+    }
+    if (n->kind == NODE_GT && is_size(n->a) && n->b->kind == NODE_LITERAL) {
+        const struct node *rows = n->a->items[0];
+        return rows->kind == NODE_SCAN && rows->count == 1 && is_slot(rows->items[0], s->start);
     }
     return n->kind == NODE_HAS_ROW && n->a->count == 1 && is_slot(n->a->items[0], s->start);
 }
@@ -247,29 +267,24 @@ static void take_number(struct search *s, const struct node *number, const struc
     }
 }
 
-/* `size(made) == size(makers)` */
+/* `size(made) == size(makers)`, also `... + size(former_makers)` */
 static void take_size(struct search *s, const struct node *a, const struct node *b)
 {
-    if (a->kind == NODE_CALL && b->kind == NODE_CALL && a->ref.builtin == b->ref.builtin &&
-        strcmp(a->ref.builtin->name, "size") == 0 && inlet_of_list(s, a->items[0]) != NULL) {
+    bool sizes = b->kind == NODE_ADD ? is_size(b->a) && is_size(b->b) : is_size(b);
+    if (sizes && is_size(a) && inlet_of_list(s, a->items[0]) != NULL) {
         inlet_of_list(s, a->items[0])->whole = true;
     }
 }
 
-/* A condition that must hold; what stands under `!` or `||` says nothing for sure. */
+/* A condition that must hold; what stands under `!` says nothing for sure. */
 static void take_condition(struct search *s, const struct node *n)
 {
+    n = n->kind == NODE_DEFINED ? unfold(s, n) : n;
     if (n->kind == NODE_AND) {
         take_condition(s, n->a);
         take_condition(s, n->b);
     } else if (begins_with_start(s, n)) {
         s->in->corrects = true;
-    } else if (n->kind == NODE_IN_TABLE) {
-        take_member(s, n->ref.table, &n->a, 1);
-    } else if (n->kind == NODE_HAS_ROW && n->a->kind == NODE_ROW) {
-        take_member(s, n->a->ref.table, n->a->items, n->a->count);
-    } else if (n->kind == NODE_MACRO && n->ref.macro == MACRO_EXISTS) {
-        take_exists(s, n);
     } else if (n->kind == NODE_MACRO && n->ref.macro == MACRO_ALL) {
         s->items[n->slot] = inlet_of_list(s, n->a);
         take_condition(s, n->b);
@@ -278,6 +293,8 @@ static void take_condition(struct search *s, const struct node *n)
         take_size(s, n->a, n->b);
         take_size(s, n->b, n->a);
         take_number(s, left ? n->a : n->b, left ? n->b : n->a);
+    } else {
+        take_rosters(s, n);
     }
 }
 
@@ -333,6 +350,8 @@ static void walk(struct search *s, const struct block *block)
             take_condition(s, at->value);
         } else if (at->kind == STMT_FOR) {
             s->items[at->slot] = inlet_of_list(s, at->value);
+        } else if (at->kind == STMT_APPORTION) {
+            s->items[at->slot] = inlet_of_list(s, at->list);
         } else if (at->kind == STMT_SET) {
             take_set(s, at);
         } else if (at->kind == STMT_ISSUE && s->in->inlet_count == 1 &&
@@ -360,7 +379,7 @@ static void take_sides(struct intake *in)
 
 static void take_zone(struct search *s)
 {
-    const struct node *dated = s->e->dated;
+    const struct node *dated = s->e->dated == NULL ? NULL : unfold(s, s->e->dated);
     if (dated != NULL && dated->kind == NODE_CALL && dated->count == 2 &&
         is_slot(dated->items[0], s->start) && dated->items[1]->kind == NODE_LITERAL) {
         s->in->zone = dated->items[1]->constant.as.text;
@@ -439,6 +458,13 @@ size_t intake_find(const struct rules_program *program, struct arena *a, const s
     }
     *ret = list;
     return count;
+}
+
+bool intake_may_correct(const struct intake *first, const struct intake *by)
+{
+    return by->number.size > 0 && by->inlet_count == first->inlet_count &&
+           (by == first || by->corrects) &&
+           (by->inlets[0].list.size == 0) == (first->inlets[0].list.size == 0);
 }
 
 bool intake_number(const struct rules_program *program, const struct intake *in, int64_t start_s,

@@ -6,22 +6,21 @@
  *   intake  an event with a timestamp that takes the energy of meters
  *   inlet   where readings go: a list of records with one party and one energy, or the event's own
  *           party and energy (then it is an event for each meter)
- *   roster  the table that the event checks the meters against
+ *   roster  a table that the event checks the meters against
  *   record  the table in which the event keeps each reading */
 #ifndef RULES_INTAKE_H
 #define RULES_INTAKE_H
 
 #include "rules/rules.h"
 
-enum { INTAKE_INLETS_MAX = 2, INTAKE_KEYS_MAX = 8 };
+enum { INTAKE_INLETS_MAX = 2, INTAKE_ROSTERS_MAX = 2, INTAKE_KEYS_MAX = 8 };
 
 enum intake_side { INTAKE_EITHER, INTAKE_USED, INTAKE_MADE };
 
-/* Rows of a table: one for each meter. */
+/* Rows of a table that name meters. On which days they count: rules/intake_days.h. */
 struct intake_roster {
-    struct bytes place;        /* "point[made]", as rules_row_prefix reads it; empty: none */
-    uint32_t meter;            /* number of the key with the meter */
-    struct bytes since, until; /* date fields: [since, until); empty: always */
+    struct bytes place; /* "point[made]", as rules_row_prefix reads it; empty: none */
+    uint32_t meter;     /* number of the key with the meter */
 };
 
 enum intake_key { INTAKE_START, INTAKE_METER, INTAKE_WORD };
@@ -40,7 +39,7 @@ struct intake_inlet {
     uint32_t max;               /* meters that it holds */
     bool whole;                 /* as many readings are asked for as the contract has meters */
     enum intake_side side;
-    struct intake_roster roster;
+    struct intake_roster rosters[INTAKE_ROSTERS_MAX]; /* a meter stands in one of them */
     struct intake_record record;
 };
 
@@ -69,6 +68,9 @@ struct intake {
  * it is the one that holds fewer; a lone inlet takes what was made if the event issues its energy.
  * INTAKE_EITHER: the text does not say. */
 size_t intake_find(const struct rules_program *program, struct arena *a, const struct intake **ret);
+
+/* Whether `by` can correct what `first` settled: it counts, and has the same lists. */
+bool intake_may_correct(const struct intake *first, const struct intake *by);
 
 /* All arguments of an event, in its order; in the arena. */
 size_t intake_arguments(const struct rules_program *program, struct bytes event, struct arena *a,

@@ -247,7 +247,7 @@ def main(bench, args):
         generate(path, args.days)
         want = settle(path)
     slots = sum(1 for _ in read_wide(path))
-    bench.up(args.nodes)
+    bench.up(args.nodes, apart=False)
     bench.run("contract", "deploy", harness.contract_for(bench.folder))
     admit_all(bench, bench.folder)
     report, seconds = run_import(bench, path, args.faults)
@@ -278,4 +278,5 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, nodes=3, faults=False, data="generated", days=7, dump="", same_as="")
+    harness.main(main, level=2, nodes=3, faults=False, data="generated", days=7, dump="",
+                 same_as="")

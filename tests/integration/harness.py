@@ -8,6 +8,7 @@ import importlib.machinery
 import importlib.util
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -19,6 +20,8 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
 SHARED = os.environ.get("CONCORDAT_SHARED", os.path.join(ROOT, "..", "shared"))
 os.environ["LC_ALL"] = "C.UTF-8"  # checks look for English words
+
+FOUNDED_AT = {}  # the folder of a test: the level at which its ledger was founded
 
 
 class Skip(Exception):
@@ -77,8 +80,8 @@ class Bench:
         self.expected = None  # words in a log that the test itself has caused
         self.level = 1        # at which ledgers are founded
 
-    def up(self, nodes=3, election_ms=1000, options=(), **keys):
-        options = [*options, "--level", str(self.level), "--apart"]
+    def up(self, nodes=3, election_ms=1000, options=(), apart=True, **keys):
+        options = [*options, "--level", str(self.level), *(["--apart"] if apart else [])]
         command = [os.path.join(ROOT, "deploy", "lab"), "up", "--nodes", str(nodes), "--build",
                    self.build, "--dir", self.lab.folder, "--election-ms", str(election_ms), *options,
                    *[f"--set={key}={value}" for key, value in keys.items()]]
@@ -90,6 +93,7 @@ class Bench:
             done = subprocess.run(command, text=True, capture_output=True)
         if done.returncode != 0:
             raise AssertionError(f"lab up: {done.stdout}{done.stderr}")
+        FOUNDED_AT[self.folder] = self.level
         self.lab.load()
 
     def down(self):
@@ -218,17 +222,17 @@ class Bench:
 
 
 def contract_for(folder, effective="2022-10-01", zone="Europe/Berlin"):
-    """solar.rules as shipped, with its dates moved back to the data and the zone of the data."""
-    with open(os.path.join(ROOT, "contracts", "solar.rules"), encoding="utf-8") as f:
-        text = f.read()
-    text = text.replace("version 3 effective 2026-07-01 replaces 2", f"version 1 effective {effective}")
-    text = text.replace("from 2026-07-01", f"from {effective}")
-    head, _, tests = text.partition("\ntest \"")
-    head = head.replace("Europe/Paris", zone)
+    """solar.rules as shipped, in force since that day in that zone, without its examples.
+
+    Where the test's ledger was founded at level 1 it is the text of the first release."""
+    home = ("tests", "compat") if FOUNDED_AT.get(folder) == 1 else ("contracts",)
+    with open(os.path.join(ROOT, *home, "solar.rules"), encoding="utf-8") as f:
+        text = f.read().partition("\ntest \"")[0]
+    text = re.sub(r"version \d+ effective .*", f"version 1 effective {effective}", text, count=1)
+    text = text.replace("from 2026-07-01", f"from {effective}").replace("Europe/Paris", zone)
     path = os.path.join(folder, "solar.rules")
     with open(path, "w", encoding="utf-8") as f:
-        f.write(head)
-    del tests  # They are dated by the shipped text; `contract test` runs them on the shipped file.
+        f.write(text)
     return path
 
 

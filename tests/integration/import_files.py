@@ -177,7 +177,7 @@ def corrections(bench, files):
     unchanged(bench, "test.revised", right_path)
     for name in ("test.revised", "test.once"):
         submit(bench, name, "close", "pmo.roquefort", period=files.month)
-    tables = ("interval", "reading", "supply", "surplus", "invoiced", "bought")
+    tables = ("interval", "reading", "daily", "supply", "surplus", "invoiced", "bought")
     accounts = [f"{kind}[{m}]" for kind in ("wallet", "origin") for m in MEMBERS + PRODUCERS]
     accounts += ["vat_due", "wallet[pmo.roquefort]", "wallet[supplier.surplus]"]
     revised, once = [state(bench, n, tables, accounts) for n in ("test.revised", "test.once")]
@@ -215,8 +215,10 @@ def members(bench, files):
     report, _ = load(bench, "test.members", stranger, "--leave-out", "c09")
     check(report["accepted"] == 96, "--leave-out sends the others")
     whole = files.write("whole.csv", {**files.readings([0], MEMBERS + PRODUCERS, seed=3), **short})
-    report = unchanged(bench, "test.members", whole, code=1, what="a meter that was forgotten")
-    check(sum(r["count"] for r in report["not_sent"]) == 96, "and is listed")
+    report, _ = load(bench, "test.members", whole)
+    check(report["corrected"] == 96 and bench.json("balance", "test.members/origin[c03]")["quanta"],
+          "a meter that was forgotten is sent as a correction, and gets its share")
+    unchanged(bench, "test.members", whole)
     deploy(bench, "solar", "test.sides", files.month,
            **{"made: list<Reading by meter, max 20>": "made: list<Reading by meter, max 30>",
               "used: list<Reading by meter, max 150>": "used: list<Reading by meter, max 25>"})
@@ -226,6 +228,23 @@ def members(bench, files):
     early = files.write("early.csv", files.readings([-1], MEMBERS + PRODUCERS))
     _, said = load(bench, "test.members", early, code=2)
     check(str(files.month) in said, "readings from before the contract are told with its first day")
+
+
+def stays(bench, files):
+    """A member who leaves and comes back counts on its days, and is missed only on those."""
+    solar(bench, "test.stays", files.month)
+    day = [files.month + datetime.timedelta(days=n) for n in range(3)]
+    submit(bench, "test.stays", "leave", "pmo.roquefort", meter="c02", last_day=day[0])
+    admit(bench, "test.stays")  # the list still names it
+    submit(bench, "test.stays", "admit", "pmo.roquefort", meter="c02", since=day[2])
+    readings = files.readings(range(3), MEMBERS + PRODUCERS)
+    away = {k: v for k, v in readings.items() if k[0] in files.slots(1) and k[1] != "c02"}
+    report, _ = load(bench, "test.stays", files.write("away.csv", away))
+    check(report["accepted"] == 96, "who has left is not missed")
+    report, said = load(bench, "test.stays", files.write("stays.csv", readings))
+    days = [r["key"][3] for r in bench.lines("rows", "test.stays", f"daily[{files.month},c02]")]
+    check(report["accepted"] == 192 and "96 readings are from before or after" in said and
+          days == [str(day[0]), str(day[2])], "its readings of the day between are left out")
 
 
 def lists(bench, files):
@@ -251,7 +270,8 @@ def lists(bench, files):
     rows = {r["key"][0]: r["row"] for t in ("member", "producer")
             for r in bench.lines("rows", "test.lists", t)}
     check(sorted(rows) == ["c01", "c02", "c03", "p01"] and
-          rows["p01"]["price"] == "0.13000 EUR/kWh", "each is where it belongs")
+          [r["row"]["price"] for r in bench.lines("rows", "test.lists", "tariff")] ==
+          ["0.13000 EUR/kWh"], "each is where it belongs")
     said = read("meter,price\np02,\np03,9\nc 4,\nc05,\n", code=2)
     check(all(f"members.csv:{line}: " in said for line in (2, 3, 4)) and ":5:" not in said,
           "every wrong row is told, and nothing is sent")
@@ -391,18 +411,23 @@ def certificates(bench, files):
     report, _ = load(bench, "test.certificates", path, *options)
     check(report["accepted"] == 96 * 3, "a consumption and two issues a slot are accepted")
     unchanged(bench, "test.certificates", path, *options)
+    revised = files.readings([0], MEMBERS + PRODUCERS)
+    revised[files.slots(0)[40], "c02"] += 1
+    revised = {key: mwh for key, mwh in revised.items() if key[1] in MEMBERS}
+    report, _ = load(bench, "test.certificates", files.write("revised.csv", revised), *options)
+    check(report["corrected"] == report["accepted"] == 1, "a revised consumption is corrected")
 
 
 def main(bench, args):
     """Meter files into every delivered contract that takes readings."""
     del args
     files = Files(bench.folder)
-    bench.up(3)
-    for part in (same_requests, corrections, members, lists, questions, both_ways, real_ids,
-                 refused, shares, certificates):
+    bench.up(3, apart=False)
+    for part in (same_requests, corrections, members, stays, lists, questions, both_ways,
+                 real_ids, refused, shares, certificates):
         print(f"-- {part.__doc__.splitlines()[0]}")
         part(bench, files)
 
 
 if __name__ == "__main__":
-    harness.main(main)
+    harness.main(main, level=2)

@@ -128,6 +128,14 @@ test(
   suite: 'vectors',
 )
 
+test(
+  'contracts_full',
+  python,
+  args: [files('contracts_full.py'), concordat, meson.project_source_root() / 'contracts'],
+  suite: 'vectors',
+  timeout: 300,
+)
+
 if get_option('b_sanitize') == 'none' # a judgement on texts, and long
   test(
     'contracts_quality',

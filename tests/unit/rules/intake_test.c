@@ -2,6 +2,7 @@
 #include "helper.h"
 
 #include "rules/intake.h"
+#include "rules/intake_days.h"
 
 /* argv[1] is the folder of contracts. */
 static const char *folder;
@@ -39,11 +40,12 @@ static void print_intakes(const char *text, struct buf *out)
         buf_put_text(out, "\n");
         for (size_t k = 0; k < in->inlet_count; k++) {
             const struct intake_inlet *inlet = &in->inlets[k];
-            buf_printf(out, "  %s: %.*s{%.*s, %.*s} max %u%s of %.*s/%u %.*s..%.*s",
-                       SIDES[inlet->side], TEXT(inlet->list), TEXT(inlet->meter),
-                       TEXT(inlet->energy), inlet->max, inlet->whole ? " all" : "",
-                       TEXT(inlet->roster.place), inlet->roster.meter, TEXT(inlet->roster.since),
-                       TEXT(inlet->roster.until));
+            buf_printf(
+                out, "  %s: %.*s{%.*s, %.*s} max %u%s of %.*s/%u%s%.*s%s", SIDES[inlet->side],
+                TEXT(inlet->list), TEXT(inlet->meter), TEXT(inlet->energy), inlet->max,
+                inlet->whole ? " all" : "", TEXT(inlet->rosters[0].place), inlet->rosters[0].meter,
+                inlet->rosters[1].place.size > 0 ? " or " : "", TEXT(inlet->rosters[1].place),
+                intake_days_find(law.program, in, k, &a) != NULL ? " by day" : "");
             if (inlet->record.table.size > 0) {
                 print_record(&inlet->record, out);
             }
@@ -71,24 +73,27 @@ static char *read_contract(const char *name)
 static const struct {
     const char *name, *intakes;
 } DELIVERED[] = {
-    {"solar", "metering(start) number= zone=Europe/Paris\n"
-              "  made: made{meter, energy} max 20 of producer/0 .. "
-              "kept in reading[START, made, METER].energy\n"
-              "  used: used{meter, energy} max 150 of member/0 .. "
-              "kept in reading[START, used, METER].energy\n"
-              "correct(start) corrects number=no zone=Europe/Paris\n"
-              "  made: made{meter, energy} max 20 all of /0 ..\n"
-              "  used: used{meter, energy} max 150 all of /0 ..\n"},
+    {"solar",
+     "metering(start) number= zone=Europe/Paris\n"
+     "  made: made{meter, energy} max 20 of producer/0 by day "
+     "kept in reading[START, made, METER].energy\n"
+     "  used: used{meter, energy} max 150 of member/0 by day "
+     "kept in reading[START, used, METER].energy\n"
+     "correct(start) corrects number=no zone=Europe/Paris\n"
+     "  made: made{meter, energy} max 20 of /0 kept in reading[START, made, METER].energy\n"
+     "  used: used{meter, energy} max 150 of /0 kept in reading[START, used, METER].energy\n"},
     {"solar-shares", "metering(start) number=revision zone=Europe/Paris\n"
-                     "  made: made{meter, energy} max 10 all of point[\"made\"]/1 since..until "
+                     "  made: made{meter, energy} max 10 all of point[\"made\"]/1 by day "
                      "kept in reading[START, made, METER].energy\n"
-                     "  used: used{meter, energy} max 100 all of point[\"used\"]/1 since..until "
+                     "  used: used{meter, energy} max 100 all of point[\"used\"]/1 by day "
                      "kept in reading[START, used, METER].energy\n"},
     {"certificates",
      "consumption(start) number= zone=Europe/Paris wants zone: party\n"
-     "  used: readings{consumer, energy} max 200 of /0 .. kept in used[START, METER].energy\n"
+     "  used: readings{consumer, energy} max 200 of /0 kept in used[START, METER].energy\n"
+     "correct(start) corrects number=no zone=Europe/Paris wants zone: party\n"
+     "  used: readings{consumer, energy} max 200 of /0 kept in used[START, METER].energy\n"
      "issue_made(start) number= zone=Europe/Paris wants shares: list<Share by consumer, max 200>\n"
-     "  made: {id, energy} max 1 of device/0 .. kept in made[METER, START]\n"},
+     "  made: {id, energy} max 1 of device/0 kept in made[METER, START]\n"},
     {"care", ""},
     {"care-office", ""},
     {"care-recovery", ""},
@@ -154,13 +159,15 @@ static void test_other_names(void **state)
     print_intakes((const char *)text.data, &out);
     assert_string_equal((const char *)out.data,
                         "ablesung(beginn) number= zone=Europe/Paris\n"
-                        "  made: erzeugt{zaehler, menge} max 20 of erzeuger/0 .. "
+                        "  made: erzeugt{zaehler, menge} max 20 of erzeuger/0 by day "
                         "kept in messwert[START, erzeugt, METER].menge\n"
-                        "  used: bezogen{zaehler, menge} max 150 of kunde/0 .. "
+                        "  used: bezogen{zaehler, menge} max 150 of kunde/0 by day "
                         "kept in messwert[START, bezogen, METER].menge\n"
                         "berichtigung(beginn) corrects number=fortlaufend zone=Europe/Paris\n"
-                        "  made: erzeugt{zaehler, menge} max 20 all of /0 ..\n"
-                        "  used: bezogen{zaehler, menge} max 150 all of /0 ..\n");
+                        "  made: erzeugt{zaehler, menge} max 20 of /0 "
+                        "kept in messwert[START, erzeugt, METER].menge\n"
+                        "  used: bezogen{zaehler, menge} max 150 of /0 "
+                        "kept in messwert[START, bezogen, METER].menge\n");
     buf_done(&text);
     buf_done(&out);
 }
@@ -182,8 +189,8 @@ static void test_open_side(void **state)
                   "}\n",
                   &out);
     assert_string_equal((const char *)out.data, "take(t) number= zone=UTC wants x?: int\n"
-                                                "  either: a{m, e} max 5 of who[\"x\"]/1 ..\n"
-                                                "  either: b{m, e} max 5 of /0 ..\n");
+                                                "  either: a{m, e} max 5 of who[\"x\"]/1\n"
+                                                "  either: b{m, e} max 5 of /0\n");
     buf_done(&out);
 }
 
@@ -285,12 +292,59 @@ static void test_number_of_rows(void **state)
     law_done(&law);
 }
 
+/* Rosters, zone and days are found through definitions; a condition on the slot or the amount says
+ * nothing about a day. The state is empty: the text alone decides. */
+static void test_days(void **state)
+{
+    static const char RULES[] =
+        "rules 1 contract t.t version 1 effective 2026-01-01 \"title\"\n"
+        "measure Wh to 0.001 party boss = \"boss\" party early = \"early\"\n"
+        "record R { e: Wh, m: party }\n"
+        "table here [m: party] { n: int } table gone [m: party] { n: int }\n"
+        "define day_of(t: timestamp): date = day(t, \"Europe/Paris\")\n"
+        "define known(m: party): bool = m in here || m in gone\n"
+        "define counts(m: party, d: date): bool = m == early || d >= date(\"2026-07-02\")\n"
+        "on take(t: timestamp, a: list<R by m, max 2>) signed by boss dated day_of(t) {\n"
+        "  clause 1 \"all\"\n"
+        "  let d = day_of(t)\n"
+        "  let next = add_days(d, 1)\n"
+        "  for r in a { require counts(r.m, add_days(next, -1)) else \"not yet\" }\n"
+        "  require a.all(r, known(r.m) && (r.m == boss || t < now)) else \"stranger\"\n"
+        "  require a.all(r, r.e > 0 Wh || counts(r.m, date(\"2026-01-01\"))) else \"none\"\n"
+        "  if d > next { require a.all(r, !counts(r.m, d)) else \"never\" }\n"
+        "}\n";
+    const struct bytes meters[] = {bytes_text("a"), bytes_text("b"), bytes_text("early")};
+    struct law law = law_compile(RULES);
+    struct rules_store empty = {.get = no_row};
+    struct buf out;
+    struct arena found;
+    struct arena a;
+    const struct intake *list;
+    bool counts[3];
+    buf_init(&out, 1 << 16);
+    print_intakes(RULES, &out);
+    assert_string_equal((const char *)out.data, "take(t) number= zone=Europe/Paris\n"
+                                                "  used: a{m, e} max 2 of here/0 or gone by day\n");
+    arena_init(&found, 1 << 20);
+    arena_init(&a, (size_t)RULES_APPLY_ARENA_MAX);
+    assert_int_equal(intake_find(law.program, &found, &list), 1);
+    const struct intake_days *days = intake_days_find(law.program, list, 0, &found);
+    intake_days_ask(days, &(struct intake_day){20635, 1782900000, &empty}, meters, 3, &a, counts);
+    assert_true(!counts[0] && !counts[1] && counts[2]);
+    intake_days_ask(days, &(struct intake_day){20636, 1782986400, &empty}, meters, 3, &a, counts);
+    assert_true(counts[0] && counts[1] && counts[2]);
+    arena_done(&a);
+    arena_done(&found);
+    buf_done(&out);
+    law_done(&law);
+}
+
 int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_delivered),      cmocka_unit_test(test_other_names),
         cmocka_unit_test(test_open_side),      cmocka_unit_test(test_number),
-        cmocka_unit_test(test_number_of_rows),
+        cmocka_unit_test(test_number_of_rows), cmocka_unit_test(test_days),
     };
     if (argc != 2) {
         fprintf(stderr, "usage: %s FOLDER\n", argv[0]);
