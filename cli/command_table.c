@@ -72,6 +72,7 @@ const struct command *const COMMANDS[] = {
     &STATEMENT_VERIFY,
     &STATEMENT,
     &TRIAL_BALANCE,
+    &BILL,
     &EXPLAIN,
     &WATCH,
     &LOOKS,

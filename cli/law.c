@@ -318,6 +318,15 @@ static err reach_back(struct law *law, int32_t day)
     }
 }
 
+err law_in_force(struct law *law, int32_t day, const struct rules_program **ret)
+{
+    TRY(reach_back(law, day));
+    const struct rules_program *p =
+        rules_pick((const struct rules_program *const *)law->programs, law->count, day);
+    *ret = p != NULL ? p : law->programs[law->count - 1];
+    return err_ok();
+}
+
 err law_type_event(struct law *law, struct law_event *e, struct arena *a)
 {
     const struct rules_program *p = law->programs[0];

@@ -69,6 +69,10 @@ err law_load(struct session *s, const char *contract, struct law *ret) ERR_MUST_
 /* Accepts an all-zero struct. */
 void law_done(struct law *law);
 
+/* The version in force on a day, which the law owns; before any was, the oldest. Fetches older
+ * versions if it must. */
+err law_in_force(struct law *law, int32_t day, const struct rules_program **ret) ERR_MUST_USE;
+
 /* One event in its typed form. */
 struct law_event {
     struct bytes action, json; /* as given */

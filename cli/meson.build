@@ -1,6 +1,6 @@
 # Only client.c and cmd_found_check.c need the network, which also reads a node's configuration
 # (server/); law.c and import.c need the contract language.
-cli_deps = [audit_dep, bank_dep, meter_dep, verify_dep, proto_dep, net_dep, rules_dep, jansson_dep, server_dep]
+cli_deps = [audit_dep, bank_dep, bill_dep, meter_dep, verify_dep, proto_dep, net_dep, rules_dep, jansson_dep, server_dep]
 cli_args = [
   '-DCONCORDAT_CONTRACTS="@0@"'.format(get_option('prefix') / share_dir / 'contracts'),
 ]
@@ -10,6 +10,7 @@ cli_lib = static_library(
     'addresses.c', 'archive.c', 'authorities.c', 'backup_copy.c', 'backup_node.c', 'backup_take.c', 'backups.c', 'client.c',
     'cmd_audit.c', 'cmd_authority.c', 'cmd_backup.c', 'cmd_completion.c', 'cmd_contract.c', 'cmd_contract_show.c', 'cmd_decide.c',
     'bank_books.c', 'bank_holders.c', 'cmd_bank_export.c', 'cmd_bank_import.c', 'people.c',
+    'bill_fetch.c', 'bill_files.c', 'bill_json.c', 'bill_lines.c', 'bill_source.c', 'bill_wallets.c', 'cmd_bill.c',
     'cmd_setting.c', 'cosigners.c',
     'cmd_found.c', 'cmd_found_check.c', 'cmd_genesis.c', 'cmd_import.c', 'cmd_institution.c', 'cmd_keygen.c',
     'cmd_keygen_cert.c', 'cmd_members.c', 'cmd_node.c', 'cmd_node_list.c', 'cmd_party.c', 'cmd_propose.c',

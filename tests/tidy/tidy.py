@@ -12,7 +12,8 @@ import subprocess
 import sys
 
 LAYER = {"base": 0, "crypto": 1, "rules": 1, "storage": 1, "proto": 2, "net": 2, "meter": 2,
-         "bank": 3, "ledger": 3, "consensus": 3, "verify": 3, "server": 4, "audit": 4, "cli": 5}
+         "bill": 2, "bank": 3, "ledger": 3, "consensus": 3, "verify": 3, "server": 4, "audit": 4,
+         "cli": 5}
 
 # Rooms of server/ -> those whose functions they may call and whose headers they may include. What
 # stands above them, in server/ itself, composes the node and serves them all.
@@ -35,7 +36,8 @@ FOREIGN = {
     r".*\.pb-c\.h": ["proto/"],
     r"yaml\.h": ["server/"],
     r"jansson\.h": ["cli/", "tests/"],
-    r"(expat|zip)\.h": ["meter/", "tests/"],
+    r"expat\.h": ["meter/", "tests/"],
+    r"zip\.h": ["meter/", "bill/xlsx.c", "tests/"],
     r"cmocka\.h": ["tests/"],
 }
 

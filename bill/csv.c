@@ -1,0 +1,53 @@
+#include "bill/csv.h"
+
+#include "rules/civil.h"
+
+static void put_text(const struct voice *v, const char *given, struct buf *out)
+{
+    const char *text = voice_plain(v->arena, given);
+    const bool quoted = text[strcspn(text, "\",;\n")] != '\0';
+    const char first = text[strspn(text, " \n")];
+    buf_put_text(out, quoted ? "\"" : "");
+    buf_put_text(out, first != '\0' && strchr("=+-@", first) != NULL ? "'" : "");
+    for (const char *c = text; *c != '\0'; c++) {
+        buf_put_text(out, *c == '"' ? "\"" : "");
+        buf_put_u8(out, (uint8_t)*c);
+    }
+    buf_put_text(out, quoted ? "\"" : "");
+}
+
+static void put_number(const struct voice *v, enum sheet_type type, int64_t number, struct buf *out)
+{
+    char day[CIVIL_DATE_TEXT_MAX];
+    if (type == SHEET_DATE) {
+        buf_put(out, day, civil_day_print((int32_t)number, day));
+        return;
+    }
+    const bool rate = type == SHEET_RATE;
+    const unsigned decimals = rate ? BILL_RATE_DECIMALS : sheet_decimals(type);
+    for (const char *c = voice_digits(v->arena, number, decimals, rate ? 0 : decimals); *c != '\0';
+         c++) {
+        buf_put_u8(out, (uint8_t)(*c == '.' && v->language != RULES_ENGLISH ? ',' : *c));
+    }
+    buf_put_text(out, rate ? "%" : "");
+}
+
+void csv_put(const struct voice *v, const struct sheet *s, struct buf *out)
+{
+    const char *between = v->language == RULES_ENGLISH ? "," : ";";
+    buf_put_text(out, "\xef\xbb\xbf");
+    for (size_t i = 0; i < s->column_count; i++) {
+        put_text(v, sheet_heading(v, &s->columns[i]), out);
+        buf_put_text(out, i + 1 < s->column_count ? between : "\r\n");
+    }
+    for (const struct sheet_row *row = s->first; row != NULL; row = row->next) {
+        for (size_t i = 0; i < s->column_count; i++) {
+            if (row->cells[i].number == BILL_UNKNOWN) {
+                put_text(v, row->cells[i].text, out);
+            } else {
+                put_number(v, s->columns[i].type, row->cells[i].number, out);
+            }
+            buf_put_text(out, i + 1 < s->column_count ? between : "\r\n");
+        }
+    }
+}

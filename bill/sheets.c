@@ -1,0 +1,218 @@
+#include "bill/sheets.h"
+
+#include "base/require.h"
+
+#define COUNT(array) (sizeof(array) / sizeof *(array))
+#define ROW(v, sheet, ...)                                                                         \
+    add_row(v, sheet, (const struct sheet_cell[]){__VA_ARGS__},                                    \
+            COUNT(((const struct sheet_cell[]){__VA_ARGS__})))
+
+static const struct sheet_column MEMBERS[] = {
+    {SAY_MONTH, SHEET_DATE},       {SAY_PARTY, SHEET_TEXT},         {SAY_NAME, SHEET_TEXT},
+    {SAY_USED, SHEET_KWH},         {SAY_FROM_COMMUNITY, SHEET_KWH}, {SAY_MADE, SHEET_KWH},
+    {SAY_TO_COMMUNITY, SHEET_KWH}, {SAY_BOUGHT_SUM, SHEET_EUR},     {SAY_SOLD_SUM, SHEET_EUR},
+    {SAY_SOLD_TAX, SHEET_EUR},     {SAY_DATE, SHEET_DATE},          {SAY_BALANCE, SHEET_EUR},
+    {SAY_REMARKS, SHEET_TEXT},
+};
+static const struct sheet_column DOCUMENTS[] = {
+    {SAY_MONTH, SHEET_DATE},     {SAY_SERIES, SHEET_TEXT}, {SAY_NUMBER, SHEET_COUNT},
+    {SAY_DOCUMENT, SHEET_TEXT},  {SAY_ISSUED, SHEET_DATE}, {SAY_DUE, SHEET_DATE},
+    {SAY_CORRECTS, SHEET_COUNT}, {SAY_SELLER, SHEET_TEXT}, {SAY_VAT_NUMBER, SHEET_TEXT},
+    {SAY_PARTY, SHEET_TEXT},     {SAY_BUYER, SHEET_TEXT},  {SAY_NET, SHEET_EUR},
+    {SAY_VAT, SHEET_EUR},        {SAY_GROSS, SHEET_EUR},   {SAY_REMARKS, SHEET_TEXT},
+};
+static const struct sheet_column LINES[] = {
+    {SAY_MONTH, SHEET_DATE},         {SAY_SERIES, SHEET_TEXT},  {SAY_NUMBER, SHEET_COUNT},
+    {SAY_DOCUMENT, SHEET_TEXT},      {SAY_ISSUED, SHEET_DATE},  {SAY_SELLER, SHEET_TEXT},
+    {SAY_PARTY, SHEET_TEXT},         {SAY_BUYER, SHEET_TEXT},   {SAY_DESCRIPTION, SHEET_TEXT},
+    {SAY_ENERGY, SHEET_KWH},         {SAY_PRICE, SHEET_PRICE},  {SAY_NET, SHEET_EUR},
+    {SAY_RATE, SHEET_RATE},          {SAY_VAT, SHEET_EUR},      {SAY_GROSS, SHEET_EUR},
+    {SAY_CLAUSE_NUMBER, SHEET_TEXT}, {SAY_REMARKS, SHEET_TEXT},
+};
+static const struct sheet_column DAYS[] = {
+    {SAY_PARTY, SHEET_TEXT},         {SAY_NAME, SHEET_TEXT},
+    {SAY_DAY, SHEET_DATE},           {SAY_USED, SHEET_KWH},
+    {SAY_FROM_COMMUNITY, SHEET_KWH}, {SAY_MADE, SHEET_KWH},
+    {SAY_TO_COMMUNITY, SHEET_KWH},   {SAY_SUBSTITUTE_COUNT, SHEET_COUNT},
+    {SAY_GAP_COUNT, SHEET_COUNT},
+};
+static const struct sheet_column ACCOUNTS[] = {
+    {SAY_ACCOUNT_NAME, SHEET_TEXT},  {SAY_NAME, SHEET_TEXT},    {SAY_DATE, SHEET_DATE},
+    {SAY_DESCRIPTION, SHEET_TEXT},   {SAY_AMOUNT, SHEET_EUR},   {SAY_BALANCE, SHEET_EUR},
+    {SAY_CLAUSE_NUMBER, SHEET_TEXT}, {SAY_RECORD, SHEET_COUNT},
+};
+
+const char *sheet_heading(const struct voice *v, const struct sheet_column *column)
+{
+    static const char *const UNITS[SHEET_TYPES] = {
+        [SHEET_EUR] = "EUR", [SHEET_KWH] = "kWh", [SHEET_PRICE] = "EUR/kWh"};
+    const char *word = voice_word(v, column->heading);
+    const char *unit = UNITS[column->type];
+    return unit == NULL ? word : arena_printf(v->arena, "%s (%s)", word, unit);
+}
+
+unsigned sheet_decimals(enum sheet_type type)
+{
+    static const unsigned DECIMALS[SHEET_TYPES] = {[SHEET_EUR] = BILL_EUR_DECIMALS,
+                                                   [SHEET_KWH] = BILL_KWH_DECIMALS,
+                                                   [SHEET_PRICE] = BILL_PRICE_DECIMALS,
+                                                   [SHEET_RATE] = BILL_RATE_DECIMALS + 2};
+    return DECIMALS[type];
+}
+
+/* ---- cells ---- */
+
+static struct sheet_cell text(const char *words)
+{
+    return (struct sheet_cell){words, BILL_UNKNOWN};
+}
+
+static struct sheet_cell number(int64_t count)
+{
+    return (struct sheet_cell){"", count};
+}
+
+static struct sheet_cell number_if(bool known, int64_t count)
+{
+    return number(known ? count : BILL_UNKNOWN);
+}
+
+static struct sheet_cell date(int32_t day)
+{
+    return number_if(day != BILL_NO_DAY, day);
+}
+
+static struct sheet_cell clause(const struct bill_clause *c)
+{
+    return text(c == NULL ? "" : c->number);
+}
+
+static void add_row(const struct voice *v, struct sheet *s, const struct sheet_cell *cells,
+                    size_t count)
+{
+    require(count == s->column_count);
+    struct sheet_row *row = arena_new(v->arena, 1, sizeof *row + count * sizeof *cells);
+    memcpy(row->cells, cells, count * sizeof *cells);
+    *(s->last == NULL ? &s->first : &s->last->next) = row;
+    s->last = row;
+    s->row_count++;
+}
+
+/* ---- rows ---- */
+
+static void add_member(const struct voice *v, const struct bill_month *m,
+                       const struct bill_member *one, struct sheet *s)
+{
+    const struct bill_energy *used = &one->energy[BILL_USED];
+    const struct bill_energy *made = &one->energy[BILL_MADE];
+    const char *remarks = "";
+    for (size_t i = 0; i < one->notice_count; i++) {
+        remarks = arena_printf(v->arena, "%s%s%s", remarks, i == 0 ? "" : " ",
+                               voice_notice(v, &one->notices[i]));
+    }
+    ROW(v, s, date(m->period), text(one->party), text(one->person.name),
+        number_if(used->sum.read, used->sum.energy),
+        number_if(used->sum.read || used->shared != 0, used->shared),
+        number_if(made->sum.read, made->sum.energy),
+        number_if(made->sum.read || made->shared != 0, made->shared),
+        number_if(one->bought_count > 0, one->bought_gross),
+        number_if(one->sold_count > 0, one->sold_net),
+        number_if(one->sold_count > 0, one->sold_tax), date(m->today),
+        number(bill_credit(one) - bill_owed(one)), text(remarks));
+}
+
+static void add_line(const struct voice *v, const struct bill_month *m,
+                     const struct bill_document *d, size_t index, struct sheet *s)
+{
+    const int64_t sign = index < d->line_count ? 1 : -1;
+    const struct bill_line *l = sign > 0 ? &d->lines[index] : &d->undone[index - d->line_count];
+    const char *what = voice_line(v, m, l);
+    ROW(v, s, date(m->period), text(d->seller->party),
+        number_if(d->issue.number != 0, d->issue.number), text(voice_title(v, d)),
+        date(d->issue.issued), text(d->seller->person.name), text(d->payer->party),
+        text(d->payer->person.name), text(sign > 0 ? what : SAID(v, SAY_UNDONE, what)),
+        number(l->energy == BILL_UNKNOWN ? BILL_UNKNOWN : sign * l->energy), number(l->price),
+        number(sign * l->net), number_if(!l->reverse, l->rate), number(sign * l->tax),
+        number(sign * (l->net + l->tax)), clause(l->clause),
+        text(l->reverse ? voice_word(v, SAY_REVERSE) : ""));
+}
+
+static void add_document(const struct voice *v, const struct bill_month *m,
+                         const struct bill_document *d, struct sheet all[SHEETS])
+{
+    const struct bill_issue *is = &d->issue;
+    const char *remarks = d->wrong ? voice_word(v, SAY_WRONG) : voice_missing(v, d->missing);
+    if (is->earlier != 0 && !d->wrong) {
+        remarks = arena_printf(
+            v->arena, "%s. %s",
+            SAID(v, SAY_PAIR, voice_word(v, SAY_EARLIER), voice_money(v, is->earlier)), remarks);
+    }
+    ROW(v, &all[SHEET_DOCUMENTS], date(m->period), text(d->seller->party),
+        number_if(is->number != 0, is->number), text(voice_title(v, d)), date(is->issued),
+        date(is->due), number_if(is->cites != 0, is->cites), text(d->seller->person.name),
+        text(d->seller->person.vat), text(d->payer->party), text(d->payer->person.name),
+        number(d->net), number(d->tax), number(d->net + d->tax), text(remarks));
+    for (size_t i = 0; i < d->line_count + d->undone_count; i++) {
+        add_line(v, m, d, i, &all[SHEET_LINES]);
+    }
+}
+
+static void add_days(const struct voice *v, const struct bill_month *m,
+                     const struct bill_member *one, struct sheet *s)
+{
+    for (int32_t i = 0; i < m->day_count; i++) {
+        const struct bill_day *used = &one->energy[BILL_USED].days[i];
+        const struct bill_day *made = &one->energy[BILL_MADE].days[i];
+        if (used->read || made->read) {
+            ROW(v, s, text(one->party), text(one->person.name), date(m->period + i),
+                number_if(used->read, used->energy), number_if(used->read, used->local),
+                number_if(made->read, made->energy), number_if(made->read, made->local),
+                number(used->substitutes + made->substitutes), number(used->gaps + made->gaps));
+        }
+    }
+}
+
+static void add_account(const struct voice *v, const struct bill_month *m,
+                        const struct bill_member *one, const struct bill_account *a,
+                        struct sheet *s)
+{
+    int64_t balance = a->opening;
+    if (balance != 0) {
+        ROW(v, s, text(a->name), text(one->person.name), date(m->period),
+            text(voice_word(v, SAY_OPENING)), number(balance), number(balance), text(""), text(""));
+    }
+    for (const struct bill_move *move = a->moves; move != NULL; move = move->next) {
+        balance += move->amount;
+        ROW(v, s, text(a->name), text(one->person.name), date(move->day),
+            text(voice_move(v, m, move)), number(move->amount), number(balance),
+            clause(move->clause), number((int64_t)move->position));
+    }
+}
+
+void sheets_make(const struct voice *v, const struct bill_month *m, struct sheet ret[SHEETS])
+{
+    const struct sheet empty[SHEETS] = {
+        [SHEET_MEMBERS] = {SAY_MEMBERS, MEMBERS, .column_count = COUNT(MEMBERS)},
+        [SHEET_DOCUMENTS] = {SAY_DOCUMENTS, DOCUMENTS, .column_count = COUNT(DOCUMENTS)},
+        [SHEET_LINES] = {SAY_LINES, LINES, .column_count = COUNT(LINES)},
+        [SHEET_DAYS] = {SAY_DAYS, DAYS, .column_count = COUNT(DAYS)},
+        [SHEET_ACCOUNTS] = {SAY_ACCOUNTS, ACCOUNTS, .column_count = COUNT(ACCOUNTS)},
+    };
+    memcpy(ret, empty, sizeof empty);
+    for (size_t i = 0; i < m->member_count; i++) {
+        const struct bill_member *one = m->members[i];
+        for (size_t k = 0; k < one->sold_count; k++) {
+            if (one->wanted || one->sold[k]->payer->wanted) {
+                add_document(v, m, one->sold[k], ret);
+            }
+        }
+        if (!one->wanted) {
+            continue;
+        }
+        add_member(v, m, one, &ret[SHEET_MEMBERS]);
+        add_days(v, m, one, &ret[SHEET_DAYS]);
+        for (size_t k = 0; k < one->account_count; k++) {
+            add_account(v, m, one, &one->accounts[k], &ret[SHEET_ACCOUNTS]);
+        }
+    }
+}

@@ -1,0 +1,18 @@
+/* The two ways in which contracts keep a month's bills, each read into the terms of bill/bill.h. A
+ * contract is known by its tables, not by its name. */
+#ifndef CLI_BILL_BOOKS_H
+#define CLI_BILL_BOOKS_H
+
+#include "cli/bill_source.h"
+
+struct bill_books {
+    const char *table, *field;   /* by which they are known */
+    const char *event;           /* that bills */
+    const char *debts, *credits; /* families of accounts; may be the same */
+    err (*read)(struct bill_source *s);
+};
+
+extern const struct bill_books BOOKS_WALLETS; /* contracts/solar.rules */
+extern const struct bill_books BOOKS_LINES;   /* contracts/solar-bill.rules */
+
+#endif

@@ -1,0 +1,269 @@
+#include "cli/bill_fetch.h"
+
+#include "base/limits.h"
+#include "cli/bill_books.h"
+#include "cli/progress.h"
+#include "proto/service.h"
+
+enum { SLOT_S = 900 };
+
+static const struct bill_books *const BOOKS[] = {&BOOKS_WALLETS, &BOOKS_LINES};
+
+struct fetch {
+    struct bill_source source;
+    const struct bill_books *books;
+    struct map causes; /* by clause: enum bill_cause */
+    uint64_t before;   /* a position at which the month had not begun */
+};
+
+static int32_t day_of(const struct bill_source *s, uint64_t time_ns)
+{
+    const struct civil_time t = {.seconds = (int64_t)(time_ns / NS_PER_S)};
+    int32_t day = 0;
+    return civil_time_day(t, s->zone, &day) == NUM_OK ? day : (int32_t)(t.seconds / 86400);
+}
+
+/* ---- energy ---- */
+
+static void on_supply(void *ctx, struct source_row *row)
+{
+    bill_add_supply(ctx,
+                    &(struct bill_supply){field_text(row, "producer"), field_text(row, "member"),
+                                          field_quantity(row, "energy")});
+}
+
+/* 96, but on the days on which the clocks change. */
+static int64_t slots_of(const struct bill_source *s, int32_t day)
+{
+    struct civil_time begin;
+    struct civil_time end;
+    return civil_day_valid(day + 1) && civil_day_midnight(day, s->zone, &begin) == NUM_OK &&
+                   civil_day_midnight(day + 1, s->zone, &end) == NUM_OK
+               ? (end.seconds - begin.seconds) / SLOT_S
+               : 86400 / SLOT_S;
+}
+
+static void on_daily(void *ctx, struct source_row *row)
+{
+    struct bill_month *m = ctx;
+    const int32_t day = field_day(row, "day");
+    const bool made = strcmp(field_text(row, "side"), "made") == 0;
+    const int64_t slots = field_int(row, "slots");
+    const int64_t gaps = slots_of(row->source, day) - slots;
+    if (day >= m->period && day < m->period + m->day_count && slots > 0) {
+        struct bill_member *one = bill_member(m, field_text(row, "meter"));
+        one->energy[made ? BILL_MADE : BILL_USED].days[day - m->period] =
+            (struct bill_day){.read = true,
+                              .energy = field_quantity(row, "energy"),
+                              .local = field_quantity(row, "local"),
+                              .substitutes = field_count(row, "substitutes"),
+                              .gaps = gaps > 0 ? gaps : 0};
+    }
+}
+
+/* Of the contract that owns `supply`. */
+static err read_energy(struct bill_source *s)
+{
+    const char *owner = source_owner(s, "supply");
+    const struct rules_program *p = s->newest;
+    struct law other = {0};
+    if (owner != NULL && strcmp(owner, s->month->contract) != 0) {
+        TRY(law_load(s->session, owner, &other));
+        p = other.programs[0];
+    }
+    err e =
+        source_read(s, &(struct source_rows){p, "supply", s->period, true, on_supply, s->month});
+    if (!failed(e)) {
+        e = source_read(s, &(struct source_rows){p, "daily", s->period, true, on_daily, s->month});
+    }
+    law_done(&other);
+    return e;
+}
+
+/* ---- accounts ---- */
+
+static enum bill_cause cause_of(struct fetch *f, const struct posting *p)
+{
+    const struct {
+        const char *event;
+        enum bill_cause cause;
+    } events[] = {{f->books->event, BILL_BILLED},   {"bank_received", BILL_RECEIVED},
+                  {"bank_order", BILL_PAID_OUT},    {"bank_paid", BILL_PAID_OUT},
+                  {"bank_returned", BILL_RETURNED}, {"bank_withdraw", BILL_RETURNED}};
+    enum bill_cause *cause = map_get(&f->causes, p->clause);
+    if (cause == NULL) {
+        const struct bytes event = source_event(f->source.newest, p->clause);
+        cause = arena_new(&f->source.month->arena, 1, sizeof *cause);
+        *cause = BILL_OTHER;
+        for (size_t i = 0; i < sizeof events / sizeof *events; i++) {
+            *cause = bytes_equal(event, bytes_text(events[i].event)) ? events[i].cause : *cause;
+        }
+        (void)map_put(&f->causes, p->clause, cause);
+    }
+    const uint8_t *keys = memchr(p->counter.data, '[', p->counter.size);
+    const struct bytes family =
+        bytes_of(p->counter.data, keys == NULL ? 0 : (size_t)(keys - p->counter.data));
+    const bool inside = bytes_equal(family, bytes_text(f->books->debts)) ||
+                        bytes_equal(family, bytes_text(f->books->credits));
+    return *cause == BILL_PAID_OUT && inside ? BILL_SET_OFF : *cause;
+}
+
+/* The postings of one record are one move. *last: the link to the last move. */
+static err take_posting(struct fetch *f, const struct posting *p, struct bill_move ***last)
+{
+    struct bill_source *s = &f->source;
+    const int32_t day = day_of(s, p->time_ns);
+    if (num_abs(p->balance_quanta) >= BILL_NUMBER_MAX || num_abs(p->quanta) >= BILL_NUMBER_MAX) {
+        return err_fail(&s->session->why, ERR_INVALID, "record %llu: too large for a bill",
+                        (unsigned long long)p->position);
+    }
+    if (day < s->month->period) {
+        f->before = p->position;
+        return err_ok();
+    }
+    const enum bill_cause cause = cause_of(f, p);
+    struct bill_move *move = **last;
+    if (move == NULL || move->position != p->position || move->cause != cause) {
+        *last = move == NULL || move->amount == 0 ? *last : &move->next;
+        move = **last = arena_new(&s->month->arena, 1, sizeof *move);
+        *move = (struct bill_move){p->position, day, cause, source_clause(s, p->clause), 0, NULL};
+    }
+    move->amount += p->quanta;
+    return err_ok();
+}
+
+static err read_account(struct fetch *f, struct bill_account *a, const char *place)
+{
+    struct bill_source *s = &f->source;
+    struct session *session = s->session;
+    struct bill_move **last = &a->moves;
+    struct statement_request q = {.account = {bytes_text(s->month->contract), bytes_text(place)},
+                                  .from_position = f->before,
+                                  .page_size = PAGE_SIZE_MAX,
+                                  .local = given_has(session->given, "local")};
+    (void)session_next_page(session, bytes_text(""));
+    for (bool more = true; more;) {
+        struct bytes answer;
+        struct statement_reply *r;
+        q.page_token = buf_bytes(&session->token);
+        statement_request_encode(&q, &session->request);
+        TRY(session_ask(session, METHOD_STATEMENT, &answer));
+        TRY(statement_reply_decode(answer, &session->arena, &r, &session->why));
+        for (size_t i = 0; i < r->posting_count; i++) {
+            TRY(take_posting(f, &r->postings[i], &last));
+        }
+        a->balance = r->balance_quanta;
+        more = session_next_page(session, r->next_page_token);
+    }
+    *last = *last != NULL && (*last)->amount == 0 ? NULL : *last;
+    a->opening = a->balance;
+    for (const struct bill_move *move = a->moves; move != NULL; move = move->next) {
+        a->opening -= move->amount;
+    }
+    return err_ok();
+}
+
+static err read_accounts(struct fetch *f, struct bill_member *one)
+{
+    struct arena *arena = &f->source.month->arena;
+    const char *const families[] = {f->books->debts, f->books->credits};
+    const size_t count = strcmp(families[0], families[1]) == 0 ? 1 : 2;
+    for (size_t i = 0; i < count; i++) {
+        struct bill_account *a = &one->accounts[i];
+        a->name = arena_printf(arena, "%s[%s]", families[i], one->party);
+        a->debts = i == 0;
+        a->credits = i + 1 == count;
+        TRY(read_account(f, a, arena_printf(arena, "%s[\"%s\"]", families[i], one->party)));
+    }
+    one->account_count = count;
+    return err_ok();
+}
+
+/* A person sees her own account alone, unless she is the organiser; to ask for each other one would
+ * take a refusal of every node. */
+static bool may_see(const struct fetch *f, const struct bill_member *one)
+{
+    const struct profile *p = &f->source.session->profile;
+    const struct bill_member *organiser = f->source.month->organiser;
+    return p->party == NULL || p->auditor || strcmp(p->party, one->party) == 0 ||
+           (organiser != NULL && strcmp(p->party, organiser->party) == 0);
+}
+
+static err read_members(struct fetch *f, bool named)
+{
+    struct bill_month *m = f->source.month;
+    struct progress progress;
+    err e = err_ok();
+    progress_begin(&progress, "accounts", m->member_count, f->source.session->given->json);
+    for (size_t i = 0; i < m->member_count && !failed(e); i++) {
+        struct bill_member *one = m->members[i];
+        if (named ? one->wanted : may_see(f, one)) {
+            e = read_accounts(f, one);
+            one->wanted = !failed(e);
+            e = !named && source_hidden(&f->source, e) ? err_ok() : e;
+            e = failed(e) ? err_wrapf(&f->source.session->why, e, "the account of %s", one->party)
+                          : e;
+        }
+        progress_show(&progress, i, "");
+    }
+    progress_end(&progress, m->member_count, "");
+    return e;
+}
+
+static void on_asked(void *ctx, struct source_row *row)
+{
+    struct bill_member *one = bill_member_find(ctx, field_text(row, "who"));
+    if (one != NULL) {
+        one->asked = field_money(row, "amount");
+    }
+}
+
+/* ---- all of it ---- */
+
+static err read_month(struct fetch *f)
+{
+    struct bill_source *s = &f->source;
+    struct bill_month *m = s->month;
+    const char *organiser = source_party(s, "organiser");
+    const bool named = m->member_count > 0;
+    for (size_t i = 0; i < sizeof BOOKS / sizeof(struct bill_books *); i++) {
+        f->books = source_has(s->newest, BOOKS[i]->table, BOOKS[i]->field) ? BOOKS[i] : f->books;
+    }
+    if (f->books == NULL) {
+        return err_fail(&s->session->why, ERR_INVALID,
+                        "%s keeps no bills of energy: name a contract with the tables of "
+                        "solar.rules or of solar-bill.rules (concordat contract list)",
+                        m->contract);
+    }
+    m->organiser = organiser == NULL ? NULL : bill_member(m, organiser);
+    m->version = rules_program_facts(s->in_force)->version;
+    TRY(f->books->read(s));
+    TRY(read_energy(s));
+    TRY(source_read(s, &(struct source_rows){s->newest, "bank_asked", NULL, true, on_asked, m}));
+    TRY(read_members(f, named));
+    const uint64_t now_ns = clock_system().wall_ns(NULL); /* an idle ledger's time stands still */
+    m->today = day_of(s, now_ns > s->time_ns ? now_ns : s->time_ns);
+    return err_ok();
+}
+
+err bill_fetch(struct session *s, const char *contract, struct bill_month *m)
+{
+    char period[CIVIL_DATE_TEXT_MAX];
+    struct fetch f = {.source = {.session = s, .month = m, .period = period}};
+    struct law law;
+    civil_day_print(m->period, period);
+    m->contract = arena_text(&m->arena, bytes_text(contract));
+    TRY(law_load(s, contract, &law));
+    map_init(&f.causes, 0, 0);
+    map_init(&f.source.clauses, 0, 0);
+    f.source.newest = law.programs[0];
+    f.source.zone = source_zone(f.source.newest);
+    err e = law_in_force(&law, m->period, &f.source.in_force);
+    if (!failed(e)) {
+        e = read_month(&f);
+    }
+    map_done(&f.causes);
+    map_done(&f.source.clauses);
+    law_done(&law);
+    return e;
+}

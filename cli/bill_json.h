@@ -1,0 +1,12 @@
+/* A member's bill for programs (docs/BILLS.md). */
+#ifndef CLI_BILL_JSON_H
+#define CLI_BILL_JSON_H
+
+#include <jansson.h>
+
+#include "bill/voice.h"
+
+/* A new object; its sentences are in the voice's language. */
+json_t *bill_json(const struct voice *v, const struct bill_month *m, const struct bill_member *one);
+
+#endif

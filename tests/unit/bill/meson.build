@@ -1,0 +1,8 @@
+foreach name : ['compose', 'render', 'voice']
+  test(
+    'bill_' + name,
+    executable('bill_' + name + '_test', name + '_test.c', dependencies: [bill_dep, cmocka_dep]),
+    args: [meson.current_source_dir()],
+    suite: 'unit',
+  )
+endforeach
