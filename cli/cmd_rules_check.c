@@ -6,6 +6,8 @@
 #include "cli/law.h"
 #include "cli/show.h"
 #include "cli/succession.h"
+#include "rules/compile.h"
+#include "rules/risk.h"
 
 static const struct option OPTIONS[] = {
     {"against", "OLD",
@@ -14,23 +16,65 @@ static const struct option OPTIONS[] = {
      false},
     FILE_REGISTRY_OPTION,
     LEDGER_REGISTRY_OPTION,
+    LANGUAGE_LEVEL_OPTION,
     {NULL, NULL, NULL, false},
 };
 
+/* Only a timer fails unseen: who sends an event reads the refusal. */
+static void add_risk(void *to, const struct rules_risk *r)
+{
+    static const char *const WORDS[][2] = {[RULES_RISK_ROW] = {"", ""},
+                                           [RULES_RISK_MONEY] = {"", " may run short"},
+                                           [RULES_RISK_FULL] = {"", " may be full"},
+                                           [RULES_RISK_REQUIRE] = {"require ", ""}};
+    json_t *list = json_object_get(to, r->kind == RULES_RISK_ROW ? "unguarded" : "may_fail");
+    if (list != NULL) {
+        json_array_append_new(list,
+                              json_sprintf("line %u: %s%.*s%s%s%.*s", r->line, WORDS[r->kind][0],
+                                           BYTES_ARG(r->what), WORDS[r->kind][1],
+                                           r->inside.size > 0 ? " in " : "", BYTES_ARG(r->inside)));
+    }
+}
+
+static json_t *event_json(const struct rules_program *p, size_t index)
+{
+    static const char *const LISTS[] = {"unguarded", "may_fail"};
+    const struct rules_event_facts *e = rules_program_event(p, index);
+    json_t *line =
+        json_pack("{s:o,s:I,s:I,s:I,s:I,s:[],s:o*}", "event", show_text(e->name), "steps",
+                  (json_int_t)e->bound.steps, "effects", (json_int_t)e->bound.effects, "bytes",
+                  (json_int_t)e->bound.bytes, "arena", (json_int_t)e->bound.arena, LISTS[0],
+                  LISTS[1], e->clock ? json_array() : NULL);
+    rules_risks(p, index, line, add_risk);
+    for (size_t i = 0; i < sizeof LISTS / sizeof *LISTS; i++) {
+        if (json_array_size(json_object_get(line, LISTS[i])) == 0) {
+            (void)json_object_del(line, LISTS[i]);
+        }
+    }
+    return line;
+}
+
 static void print_facts(const struct law_file *t)
 {
-    struct buf out;
-    buf_init(&out, 64 << 20);
-    rules_check_print(t->program, &out);
-    fwrite(out.data, 1, out.size, stdout);
-    buf_done(&out);
+    const struct rules_facts *f = rules_program_facts(t->program);
+    const uint32_t level = law_level_needed(&t->env, f->text);
+    char day[11];
+    rules_day_print(f->effective, day);
+    show_json_line(json_pack("{s:o,s:I,s:s,s:o,s:o,s:o*}", "contract", show_text(f->contract),
+                             "version", (json_int_t)f->version, "effective", day, "text",
+                             show_hex(bytes_of(f->text_hash, RULES_HASH_SIZE)), "code",
+                             show_hex(bytes_of(f->code_hash, RULES_HASH_SIZE)), "level",
+                             level > RULES_LEVEL_FIRST ? json_integer(level) : NULL));
+    for (size_t i = 0; i < f->event_count; i++) {
+        show_json_line(event_json(t->program, i));
+    }
 }
 
 static int check_against(const struct given *g, const struct law_file *new)
 {
     const char *path = given_value(g, "against");
     struct law_file old;
-    int code = law_file_beside(new, path, &old);
+    int code = law_file_beside(new, path, true, &old);
     if (code != EXIT_DONE) {
         return code;
     }
@@ -66,7 +110,10 @@ static int run_check(const struct given *g)
     return law_file_close(&t, EXIT_DONE);
 }
 
-#define SUMMARY "Compiles a contract and prints its static bounds, one JSON object a line"
+#define SUMMARY                                                                                    \
+    "Compiles a contract and prints its static bounds, one JSON object a line\n\n"                 \
+    "With them `unguarded`: rows that an event reads without asking whether they are there;\n"     \
+    "`may_fail`: by what a timer can be rejected; `level`: of the ledger, if 1 is not enough."
 
 const struct command RULES_CHECK = {
     "rules check",

@@ -12,6 +12,7 @@
 
 #include "base/limits.h"
 #include "cli/law.h"
+#include "cli/mending.h"
 #include "cli/show.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
@@ -69,20 +70,72 @@ static int fmt_finish(const struct given *g, struct bytes before, struct bytes a
     return same ? EXIT_DONE : replace_text(path, after);
 }
 
+static void tell_mended(const struct given *g, json_t *mended, bool written)
+{
+    if (g->json && (given_has(g, "write") || given_has(g, "check"))) {
+        show_json_line(json_pack("{s:O}", written ? "mended" : "to_mend", mended));
+    } else {
+        mending_print(mended, g->arguments[0], written ? "mended" : "to mend");
+    }
+}
+
+/* Any file may have a tab; only what looks like a contract is changed before it compiles. */
+static bool looks_like_contract(struct bytes text)
+{
+    return bytes_has_prefix(text, bytes_text("rules ")) ||
+           (text.size > 0 && memmem(text.data, text.size, "\nrules ", 7) != NULL);
+}
+
+/* The mended text is written even if a mistake stays, or `check` would go on naming the first. */
+static int fmt_text(const struct given *g, struct law_file *t, struct bytes file, struct bytes text,
+                    json_t *mended)
+{
+    const bool write = given_has(g, "write") && !given_has(g, "check");
+    struct rules_diag diag;
+    struct errtext why;
+    struct buf out;
+    if (t->program == NULL && failed(rules_compile(&t->env, text, &t->program, &diag))) {
+        const bool keep = write && json_array_size(mended) > 0 && looks_like_contract(text);
+        errno = 0;
+        const int code = keep ? replace_text(g->arguments[0], text) : EXIT_DONE;
+        tell_mended(g, mended, keep && code == EXIT_DONE);
+        rules_program_free(law_text_compile(&t->env, text, g->arguments[0]));
+        return code == EXIT_DONE ? EXIT_REFUSED : code;
+    }
+    buf_init(&out, 2 * CONTRACT_BYTES_MAX);
+    const err e = rules_format(t->program, &out, &why);
+    const int code = failed(e) ? complain_err(e, &why) : fmt_finish(g, file, buf_bytes(&out));
+    if (json_array_size(mended) > 0) {
+        tell_mended(g, mended, !given_has(g, "check") && code == EXIT_DONE);
+    }
+    buf_done(&out);
+    return code;
+}
+
 static int run_fmt(const struct given *g)
 {
     struct law_file t;
     struct errtext why;
-    struct buf out;
-    int code = law_file_open(g, &t);
+    struct rules_diag diag;
+    struct buf file;
+    struct buf text;
+    int code = law_file_begin(g, &t);
     if (code != EXIT_DONE) {
         return code;
     }
-    buf_init(&out, 2 * CONTRACT_BYTES_MAX);
-    err e = rules_format(t.program, &out, &why);
-    code = failed(e) ? complain_err(e, &why)
-                     : fmt_finish(g, rules_program_facts(t.program)->text, buf_bytes(&out));
-    buf_done(&out);
+    buf_init(&file, 3 * CONTRACT_BYTES_MAX); /* UTF-16 with the line ends of Windows */
+    buf_init(&text, 16 * CONTRACT_BYTES_MAX);
+    const err e = keyfile_read_public(g->arguments[0], &file, &why);
+    if (failed(e)) {
+        code = complain_err(e, &why);
+    } else { /* what compiles has nothing to mend */
+        const bool whole = !failed(rules_compile(&t.env, buf_bytes(&file), &t.program, &diag));
+        json_t *mended = whole ? json_array() : mending_run(buf_bytes(&file), &text);
+        code = fmt_text(g, &t, buf_bytes(&file), buf_bytes(&text), mended);
+        json_decref(mended);
+    }
+    buf_done(&file);
+    buf_done(&text);
     return law_file_close(&t, code);
 }
 
@@ -92,7 +145,9 @@ const struct command RULES_FMT = {
     1,
     1,
     "Brings a contract into the common layout; its code hash stays the same\n\n"
-    "Line breaks and comments stay; indentation, blanks and columns are made uniform.",
+    "Line breaks and comments stay; indentation, blanks and columns are made uniform.\n"
+    "What an editor has put in is mended, and each change is told: the encoding, line ends, tabs,\n"
+    "non-breaking spaces, typographic quotes and dashes, the euro sign, ; and #.",
     FMT_OPTIONS,
     "  concordat rules fmt contracts/solar.rules\n"
     "  concordat rules fmt --write contracts/solar.rules\n"
@@ -214,10 +269,28 @@ static bool find_result(struct bytes lines, uint64_t n, struct bytes *ret)
     return false;
 }
 
-/* Runs the events up to result n, which is left in `out`; *ret is empty if there is none. */
-static int run_to(const struct rules_program *program, const char *path, uint64_t n,
-                  struct buf *out, struct bytes *ret)
+struct asked {
+    const struct rules_program *program;
+    enum rules_language language;
+    uint64_t n, seen;
+    struct buf words;
+    err e;
+    struct errtext why;
+};
+
+static void tell_asked(void *to, const struct rules_event *event, const struct rules_out *out)
 {
+    struct asked *a = to;
+    if (++a->seen == a->n) {
+        const struct rules_decision decision = rules_decision_of(out);
+        a->e = rules_explain(a->program, &decision, a->language, &a->words, &a->why);
+    }
+}
+
+/* Runs the events up to the result that is asked for, whose line is left in `out`. */
+static int run_to(struct asked *a, const char *path, struct buf *out, struct bytes *ret)
+{
+    const uint64_t n = a->n;
     FILE *f = strcmp(path, "-") == 0 ? stdin : fopen(path, "rb");
     char *line = NULL;
     size_t room = 0;
@@ -229,7 +302,8 @@ static int run_to(const struct rules_program *program, const char *path, uint64_
     if (f == NULL) {
         return complain(EXIT_USAGE, "%s: %s", path, strerror(errno));
     }
-    struct rules_run *run = rules_run_new(program);
+    struct rules_run *run = rules_run_new(a->program);
+    rules_run_watch(run, a, tell_asked);
     while (code == EXIT_DONE && !found && (size = getline(&line, &room, f)) > 0) {
         number++;
         size -= line[size - 1] == '\n';
@@ -270,9 +344,7 @@ static void show_explanation(const struct given *g, struct bytes line, struct by
 static int run_explain(const struct given *g)
 {
     struct law_file t;
-    struct errtext why;
     struct buf lines;
-    struct buf out;
     struct bytes line = {NULL, 0};
     enum rules_language language = RULES_ENGLISH;
     const char *name = given_value(g, "lang");
@@ -290,17 +362,17 @@ static int run_explain(const struct given *g)
         return code;
     }
     buf_init(&lines, EXPLAIN_OUT_MAX);
-    buf_init(&out, EXPLAIN_OUT_MAX);
-    code = run_to(t.program, g->arguments[1], n, &lines, &line);
-    if (code == EXIT_DONE) {
-        err e = rules_explain_line(t.program, line, language, &out, &why);
-        code = failed(e) ? complain_err(e, &why) : EXIT_DONE;
+    struct asked a = {.program = t.program, .language = language, .n = n};
+    buf_init(&a.words, EXPLAIN_OUT_MAX);
+    code = run_to(&a, g->arguments[1], &lines, &line);
+    if (code == EXIT_DONE && failed(a.e)) {
+        code = complain_err(a.e, &a.why);
     }
     if (code == EXIT_DONE) {
-        show_explanation(g, line, buf_bytes(&out));
+        show_explanation(g, line, buf_bytes(&a.words));
     }
     buf_done(&lines);
-    buf_done(&out);
+    buf_done(&a.words);
     return law_file_close(&t, code);
 }
 

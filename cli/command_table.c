@@ -94,6 +94,7 @@ const struct command *const COMMANDS[] = {
     &RECOVER_START,
     &RULES_CHECK,
     &RULES_TEST,
+    &RULES_TRY,
     &RULES_RUN,
     &RULES_FMT,
     &RULES_MUTATE,

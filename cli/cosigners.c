@@ -50,18 +50,6 @@ static int order(const void *a, const void *b)
     return bytes_compare(*left, *right);
 }
 
-static err ask_level(struct session *s, uint32_t *ret)
-{
-    const struct status_request none = {0};
-    struct status_reply *r = NULL;
-    struct bytes answer;
-    status_request_encode(&none, &s->request);
-    TRY(session_ask(s, METHOD_STATUS, &answer));
-    TRY(status_reply_decode(answer, &s->arena, &r, &s->why));
-    *ret = r->level;
-    return err_ok();
-}
-
 err cosigners_name(struct session *s, const struct signers *signers, const struct events *events,
                    size_t from, struct body *body)
 {
@@ -76,7 +64,7 @@ err cosigners_name(struct session *s, const struct signers *signers, const struc
         }
     }
     if (body->signer_count > 1) {
-        TRY(ask_level(s, &level));
+        TRY(session_level(s, &level));
     }
     if (level < LEVEL_2) {
         body->signer_count = 0;

@@ -7,11 +7,21 @@
 #include "base/require.h"
 #include "cli/command.h"
 #include "cli/genesis_level.h"
+#include "cli/law.h"
+#include "cli/proposals.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "ledger/ledger.h"
 #include "storage/dir.h"
 #include "storage/kv.h"
+
+/* As far as this release knows it. */
+static uint32_t level_of(const struct genesis *g)
+{
+    return g->level == 0                 ? RULES_LEVEL_FIRST
+           : g->level < RULES_LEVEL_LAST ? g->level
+                                         : RULES_LEVEL_LAST;
+}
 
 static err compile(struct genesis_file *f, struct errtext *reterr)
 {
@@ -27,7 +37,7 @@ static err compile(struct genesis_file *f, struct errtext *reterr)
     if (failed(e)) {
         return err_wrapf(reterr, e, "measures");
     }
-    const struct rules_env env = {f->registry, sha256, RULES_LEVEL_LAST};
+    const struct rules_env env = {f->registry, sha256, level_of(g)};
     for (uint32_t i = 0; i < g->contract_count; i++) {
         struct rules_diag diag;
         if (failed(rules_compile(&env, g->contracts[i], &f->programs[i], &diag))) {
@@ -133,6 +143,26 @@ err genesis_file_try(const struct genesis_file *f, struct errtext *reterr)
     return e;
 }
 
+/* A text that only a higher level takes would be refused in words that do not say so. */
+static err check_levels(const struct genesis_file *f, struct errtext *reterr)
+{
+    const struct genesis *g = f->genesis;
+    const struct rules_env env = {f->registry, sha256, level_of(g)};
+    for (uint32_t i = 0; i < g->contract_count; i++) {
+        const uint32_t needed =
+            f->programs[i] != NULL ? 0 : law_level_needed(&env, g->contracts[i]);
+        if (needed > env.level) {
+            const struct bytes heading = proposal_heading(g->contracts[i]);
+            return err_fail(reterr, ERR_INVALID,
+                            "%.*s needs level %u, and the ledger would begin at level %u: found it "
+                            "with --level %u; `concordat rules check FILE --level %u` shows why",
+                            (int)heading.size, (const char *)heading.data, needed, env.level,
+                            needed, env.level);
+        }
+    }
+    return err_ok();
+}
+
 err genesis_file_make(struct genesis *from, struct genesis_file *ret, struct errtext *reterr)
 {
     TRY(genesis_level_check(from, reterr));
@@ -142,6 +172,7 @@ err genesis_file_make(struct genesis *from, struct genesis_file *ret, struct err
     err e = ret->wire.overflow ? err_fail(reterr, ERR_LIMIT, "the document is larger than %d bytes",
                                           GENESIS_BYTES_MAX)
                                : take_wire(ret, reterr);
+    e = failed(e) ? e : check_levels(ret, reterr);
     if (failed(e)) {
         genesis_file_done(ret);
     }

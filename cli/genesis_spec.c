@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "cli/genesis_level.h"
+#include "cli/law.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
@@ -248,6 +249,9 @@ static err check_contract(struct spec *s, const struct genesis *g, const char *p
     }
     const struct rules_env env = {registry, sha256, RULES_LEVEL_LAST};
     e = rules_compile(&env, text, &program, &diag);
+    if (failed(e) && law_level_needed(&env, text) > 0) {
+        e = err_ok(); /* an earlier level takes it; the document's own is judged when it is made */
+    }
     rules_program_free(program);
     rules_registry_free(registry);
     return failed(e) ? err_fail(s->reterr, e.code, "%s:%u:%u: %s", resolve(s, path), diag.line,

@@ -4,14 +4,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <jansson.h>
-
 #include "base/limits.h"
 #include "base/require.h"
+#include "base/utf8.h"
 #include "cli/measures.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "proto/service.h"
+#include "rules/advice.h"
+#include "rules/canon.h"
 
 /* ---- compiling ---- */
 
@@ -33,20 +34,54 @@ err law_registry(const struct given *g, struct rules_registry **ret, struct errt
     return e;
 }
 
-static struct rules_program *compile(struct bytes text, const char *path,
-                                     const struct rules_env *env)
+uint32_t law_level_needed(const struct rules_env *env, struct bytes text)
+{
+    struct rules_env at = *env;
+    struct rules_program *program = NULL;
+    struct rules_diag diag;
+    for (at.level = RULES_LEVEL_FIRST; at.level <= RULES_LEVEL_LAST; at.level++) {
+        if (!failed(rules_compile(&at, text, &program, &diag))) {
+            rules_program_free(program);
+            return at.level;
+        }
+    }
+    return 0;
+}
+
+/* The line is shown as far as it is text, and does nothing to a terminal. */
+static void print_diag(struct rules_diag *diag, const char *path)
+{
+    struct buf out;
+    size_t size = strlen(diag->source);
+    size -= size > 0 && diag->source[size - 1] == '\r';
+    while (!utf8_valid(bytes_of(diag->source, size))) {
+        size--;
+    }
+    diag->source[size] = '\0';
+    buf_init(&out, 65536);
+    rules_diag_print(diag, path, &out);
+    (void)fflush(stdout);
+    fwrite(out.data, 1, utf8_make_plain((char *)out.data, out.size), stderr);
+    buf_done(&out);
+}
+
+struct rules_program *law_text_compile(const struct rules_env *env, struct bytes text,
+                                       const char *path)
 {
     struct rules_program *program = NULL;
     struct rules_diag diag;
-    struct buf out;
-    if (failed(rules_compile(env, text, &program, &diag))) {
-        buf_init(&out, 65536);
-        rules_diag_print(&diag, path, &out);
-        fwrite(out.data, 1, out.size, stderr);
-        buf_done(&out);
-        return NULL;
+    if (!failed(rules_compile(env, text, &program, &diag))) {
+        return program;
     }
-    return program;
+    print_diag(&diag, path);
+    const uint32_t needed = env->level < RULES_LEVEL_LAST ? law_level_needed(env, text) : 0;
+    if (needed > env->level) {
+        complain(EXIT_REFUSED,
+                 "%s needs level %u, and a ledger at level %u refuses it: the institutions raise "
+                 "theirs by `concordat upgrade raise`, or the text does without what is marked",
+                 path, needed, env->level);
+    }
+    return NULL;
 }
 
 /* A text of the ledger, which was deployed at the first level that takes it or at a later one. */
@@ -61,38 +96,65 @@ static struct rules_program *compile_deployed(struct bytes text, const char *lab
             return program;
         }
     }
-    return compile(text, label, &env);
+    return law_text_compile(&env, text, label);
 }
 
+/* A mistake that is one at every level is told in the words of the last, which are the best. */
+static struct rules_program *compile_for_ledger(const struct rules_env *env, struct bytes text,
+                                                const char *path)
+{
+    struct rules_env told = *env;
+    if (env->level < RULES_LEVEL_LAST && law_level_needed(env, text) == 0) {
+        told.level = RULES_LEVEL_LAST;
+    }
+    return law_text_compile(&told, text, path);
+}
+
+enum reading { READ_AS_ASKED, READ_DEPLOYED, READ_FOR_LEDGER };
+
 /* By the registry that is there. */
-static int open_text(const char *path, struct law_file *ret)
+static int open_text(const char *path, enum reading how, struct law_file *ret)
 {
     struct errtext why;
-    struct buf text;
-    buf_init(&text, CONTRACT_BYTES_MAX);
-    err e = keyfile_read_public(path, &text, &why);
+    struct buf file;
+    buf_init(&file, CONTRACT_BYTES_MAX);
+    err e = keyfile_read_public(path, &file, &why);
     int code = failed(e) ? complain_err(e, &why) : EXIT_DONE;
     if (code == EXIT_DONE) {
-        ret->program = compile(buf_bytes(&text), path, &ret->env);
+        const struct bytes text = buf_bytes(&file);
+        ret->program = how == READ_DEPLOYED     ? compile_deployed(text, path, ret->env.registry)
+                       : how == READ_FOR_LEDGER ? compile_for_ledger(&ret->env, text, path)
+                                                : law_text_compile(&ret->env, text, path);
         code = ret->program == NULL ? EXIT_REFUSED : EXIT_DONE;
     }
-    buf_done(&text);
+    buf_done(&file);
     return code == EXIT_DONE ? code : law_file_close(ret, code);
 }
 
-/* Asks for the ledger's registry in a session of its own. */
-static int ask_once(const struct given *g, struct rules_registry **ret)
+/* The measures and the level with which the ledger would compile a text now. */
+static err ask_env(struct session *s, struct law_file *ret)
+{
+    uint32_t level = 0;
+    TRY(session_level(s, &level));
+    TRY(registry_ask(s, &ret->registry));
+    ret->env = (struct rules_env){ret->registry, sha256,
+                                  level < RULES_LEVEL_LAST ? level : RULES_LEVEL_LAST};
+    return err_ok();
+}
+
+/* The same in a session of its own. */
+static int ask_once(const struct given *g, struct law_file *ret)
 {
     struct session s;
     int code = session_open(g, &s);
     if (code != EXIT_DONE) {
         return code;
     }
-    err e = registry_ask(&s, ret);
+    err e = ask_env(&s, ret);
     return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
 }
 
-int law_file_open(const struct given *g, struct law_file *ret)
+int law_file_begin(const struct given *g, struct law_file *ret)
 {
     struct errtext why;
     int code = EXIT_DONE;
@@ -102,19 +164,30 @@ int law_file_open(const struct given *g, struct law_file *ret)
         return EXIT_USAGE;
     }
     if (given_has(g, "ledger")) {
-        code = ask_once(g, &ret->registry);
+        code = ask_once(g, ret);
+        level = given_has(g, "level") ? level : ret->env.level;
     } else {
         err e = law_registry(g, &ret->registry, &why);
         code = failed(e) ? complain_err(e, &why) : EXIT_DONE;
     }
     ret->env = (struct rules_env){ret->registry, sha256, (uint32_t)level};
-    return code == EXIT_DONE ? open_text(g->arguments[0], ret) : code;
+    return code;
 }
 
-int law_file_beside(const struct law_file *open, const char *path, struct law_file *ret)
+int law_file_open(const struct given *g, struct law_file *ret)
+{
+    const int code = law_file_begin(g, ret);
+    const bool asked = given_has(g, "level") || !given_has(g, "ledger");
+    return code == EXIT_DONE
+               ? open_text(g->arguments[0], asked ? READ_AS_ASKED : READ_FOR_LEDGER, ret)
+               : code;
+}
+
+int law_file_beside(const struct law_file *open, const char *path, bool deployed,
+                    struct law_file *ret)
 {
     *ret = (struct law_file){.env = open->env};
-    return open_text(path, ret);
+    return open_text(path, deployed ? READ_DEPLOYED : READ_AS_ASKED, ret);
 }
 
 int law_file_close(struct law_file *file, int code)
@@ -129,14 +202,13 @@ bool law_text_tested(struct session *s, struct bytes *ret)
 {
     const char *path = s->given->arguments[0];
     struct law_file f = {0};
-    err e = registry_ask(s, &f.registry);
+    err e = ask_env(s, &f);
     if (failed(e)) {
         complain_err(e, &s->why);
         s->why.text[0] = '\0'; /* it was said */
         return false;
     }
-    f.env = (struct rules_env){f.registry, sha256, RULES_LEVEL_LAST};
-    bool good = open_text(path, &f) == EXIT_DONE;
+    bool good = open_text(path, READ_FOR_LEDGER, &f) == EXIT_DONE;
     const struct rules_program *p = f.program;
     int64_t steps = RULES_TESTS_STEPS_MAX;
     for (size_t i = 0; good && i < rules_program_facts(p)->test_count; i++) {
@@ -278,17 +350,29 @@ static bool fixed_legal(const struct rules_program *p, const struct law_event *e
            *ret_day == other;
 }
 
+static err no_event(struct law *law, const struct rules_program *p, struct bytes action)
+{
+    struct buf names;
+    buf_init(&names, 1 << 16);
+    rules_events_print(p, &names);
+    buf_put_u8(&names, '\0');
+    const err e =
+        err_fail(&law->session->why, ERR_INVALID, "%s has no event '%.*s'; there are: %s",
+                 law->name, (int)action.size, (const char *)action.data, (const char *)names.data);
+    buf_done(&names);
+    return e;
+}
+
 static err type_by(struct law *law, const struct rules_program *p, struct law_event *e,
                    struct arena *a)
 {
     struct buf args;
     const struct rules_event_facts *facts = rules_program_event_find(p, e->action);
     if (facts == NULL) {
-        return err_fail(&law->session->why, ERR_INVALID, "%s has no event '%.*s'", law->name,
-                        (int)e->action.size, (const char *)e->action.data);
+        return no_event(law, p, e->action);
     }
     buf_init(&args, ARGS_BYTES_MAX);
-    err r = rules_args_from_json(p, e->action, e->json, &args, &law->session->why);
+    err r = rules_args_advised(p, e->action, e->json, &args, &law->session->why);
     if (!failed(r) && args.overflow) {
         r = err_fail(&law->session->why, ERR_LIMIT, "args: larger than %d bytes", ARGS_BYTES_MAX);
     }
@@ -357,66 +441,47 @@ err law_type_event(struct law *law, struct law_event *e, struct arena *a)
 
 /* ---- arguments from the command line ---- */
 
-/* The declared type of an argument in "admit(meter: party, price?: EUR/kWh)", or NULL. */
-static const char *declared(const char *signature, const char *name, size_t size)
+/* One --arg NAME=VALUE as a member of an object. */
+static err put_argument(struct law *law, struct bytes action, const struct given *g, size_t index,
+                        struct buf *out)
 {
-    for (const char *at = strchr(signature, '('); at != NULL; at = strchr(at, ',')) {
-        at += 1 + strspn(at + 1, " ");
-        const char *after = at + size;
-        if (strncmp(at, name, size) == 0 && (*after == ':' || *after == '?')) {
-            after += *after == '?' ? 2 : 1;
-            return after + strspn(after, " ");
-        }
+    struct errtext *why = &law->session->why;
+    const char *text = given_each(g, "arg", index);
+    const struct bytes name = bytes_of(text, strcspn(text, "="));
+    bool twice = false;
+    if (name.size == 0 || text[name.size] == '\0') {
+        return err_fail(why, ERR_INVALID, "--arg %s: NAME=VALUE is expected", text);
     }
-    return NULL;
-}
-
-static bool wants_json(const char *type)
-{
-    static const char *const KINDS[] = {"bool", "int", "list<"};
-    for (size_t i = 0; i < sizeof KINDS / sizeof *KINDS; i++) {
-        if (type != NULL && strncmp(type, KINDS[i], strlen(KINDS[i])) == 0) {
-            return true;
-        }
+    for (size_t i = 0; i < index; i++) {
+        twice = twice || strncmp(given_each(g, "arg", i), text, name.size + 1) == 0;
     }
-    return false;
+    if (twice || !utf8_valid(bytes_text(text))) {
+        return err_fail(why, ERR_INVALID, "--arg %s: given twice, or no UTF-8", text);
+    }
+    buf_put_text(out, index == 0 ? "" : ",");
+    canon_put_string(out, name);
+    buf_put_text(out, ":");
+    rules_arg_typed(law->programs[0], action, name, bytes_text(text + name.size + 1), out);
+    return err_ok();
 }
 
 err law_args_json(struct law *law, struct bytes action, const struct given *g, struct arena *a,
                   struct bytes *ret)
 {
-    const struct rules_event_facts *facts = rules_program_event_find(law->programs[0], action);
-    struct errtext *why = &law->session->why;
-    json_t *object = json_object();
-    const char *text;
-    err e = err_ok();
-    if (facts == NULL) {
-        e = err_fail(why, ERR_INVALID, "%s has no event '%.*s'", law->name, (int)action.size,
-                     (const char *)action.data);
+    struct buf json;
+    if (rules_program_event_find(law->programs[0], action) == NULL) {
+        return no_event(law, law->programs[0], action);
     }
-    const char *signature = failed(e) ? "" : arena_text(a, facts->signature);
-    for (size_t i = 0; (text = given_each(g, "arg", i)) != NULL && !failed(e); i++) {
-        const char *equals = strchr(text, '=');
-        if (equals == NULL || equals == text) {
-            e = err_fail(why, ERR_INVALID, "--arg %s: NAME=VALUE is expected", text);
-            break;
-        }
-        size_t size = (size_t)(equals - text);
-        json_t *value = NULL;
-        if (wants_json(declared(signature, text, size)) || equals[1] == '{') {
-            value = json_loads(equals + 1, JSON_DECODE_ANY | JSON_REJECT_DUPLICATES, NULL);
-        }
-        value = value == NULL ? json_string(equals + 1) : value;
-        if (value == NULL || json_object_getn(object, text, size) != NULL ||
-            json_object_setn_new(object, text, size, value) != 0) {
-            e = err_fail(why, ERR_INVALID, "--arg %s: given twice, or no UTF-8", text);
-        }
+    buf_init_in(&json, a, RULES_JSON_BYTES_MAX);
+    buf_put_text(&json, "{");
+    for (size_t i = 0; given_each(g, "arg", i) != NULL; i++) {
+        TRY(put_argument(law, action, g, i, &json));
     }
-    char *dump = json_dumps(object, JSON_COMPACT);
-    json_decref(object);
-    if (!failed(e)) {
-        *ret = arena_copy(a, bytes_text(dump));
+    buf_put_text(&json, "}");
+    if (json.overflow) {
+        return err_fail(&law->session->why, ERR_LIMIT, "args: larger than %d bytes",
+                        ARGS_BYTES_MAX);
     }
-    free(dump);
-    return e;
+    *ret = buf_bytes(&json);
+    return err_ok();
 }

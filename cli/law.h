@@ -33,7 +33,7 @@ struct law {
     }
 #define LEDGER_REGISTRY_OPTION                                                                     \
     {                                                                                              \
-        "ledger", NULL, "with the measures of the profile's ledger, which is asked", false         \
+        "ledger", NULL, "with the measures and the level of the profile's ledger", false           \
     }
 
 /* The registry that --registry names, or the default one; the caller frees it. */
@@ -52,14 +52,26 @@ struct law_file {
  * ...") and nothing is owned. */
 int law_file_open(const struct given *g, struct law_file *ret);
 
-/* Another file, with the measures of one that is open and stays so: it owns its program alone. */
-int law_file_beside(const struct law_file *open, const char *path, struct law_file *ret);
+/* The same without reading the file: measures and level, and no program. */
+int law_file_begin(const struct given *g, struct law_file *ret);
+
+/* Another file, with the measures of one that is open and stays so: it owns its program alone. One
+ * that is deployed is read at the first level that takes it. */
+int law_file_beside(const struct law_file *open, const char *path, bool deployed,
+                    struct law_file *ret);
+
+/* The caller's program; or NULL, and it was said why, and which level would take the text. */
+struct rules_program *law_text_compile(const struct rules_env *env, struct bytes text,
+                                       const char *path);
+
+/* The first level at which the text compiles with these measures; 0: at none. */
+uint32_t law_level_needed(const struct rules_env *env, struct bytes text);
 
 /* Frees what is owned; returns the code. */
 int law_file_close(struct law_file *file, int code);
 
 /* The text of the same file, in the profile's arena, if it compiles with the ledger's measures and
- * its examples pass: worth sending. False: it was said why. */
+ * level, and its examples pass: worth sending. False: it was said why. */
 bool law_text_tested(struct session *s, struct bytes *ret);
 
 /* Fetches and compiles the latest version. DENIED: no such contract; TIMEOUT; INVALID. On failure

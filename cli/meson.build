@@ -4,6 +4,12 @@ cli_deps = [audit_dep, bank_dep, bill_dep, meter_dep, verify_dep, proto_dep, net
 cli_args = [
   '-DCONCORDAT_CONTRACTS="@0@"'.format(get_option('prefix') / share_dir / 'contracts'),
 ]
+# Editing and history in `rules try`; without it the terminal's own line editing is all.
+edit_dep = dependency('libedit', required: false)
+if edit_dep.found()
+  cli_deps += edit_dep
+  cli_args += '-DHAVE_LIBEDIT'
+endif
 cli_lib = static_library(
   'cli',
   files(
@@ -23,7 +29,8 @@ cli_lib = static_library(
     'progress.c', 'proofs.c', 'proposals.c', 'recovery_begin.c', 'recovery_file.c', 'replaying.c', 'request.c', 'roster.c', 'scratch.c', 'sending.c',
     'session.c', 'settled.c', 'show.c', 'slots.c', 'summary.c', 'survivor.c', 'survivor_copy.c', 'trial.c', 'trust.c',
     'cmd_looks.c', 'cmd_party_profile.c', 'login.c',
-    'cmd_rules_check.c', 'succession.c',
+    'cmd_rules_check.c', 'cmd_rules_try.c', 'mending.c', 'prompt.c', 'sandbox.c', 'sandbox_save.c',
+    'sandbox_show.c', 'spoken.c', 'succession.c', 'trying.c',
     'words.c', 'backup_cipher.c', 'cmd_backup_verify.c', 'cmd_erase.c',
   ),
   include_directories: root_inc,

@@ -79,3 +79,15 @@ struct bytes session_text(const char *text)
 {
     return text == NULL ? bytes_of("", 0) : bytes_text(text);
 }
+
+err session_level(struct session *s, uint32_t *ret)
+{
+    const struct status_request none = {0};
+    struct status_reply *r = NULL;
+    struct bytes answer;
+    status_request_encode(&none, &s->request);
+    TRY(session_ask(s, METHOD_STATUS, &answer));
+    TRY(status_reply_decode(answer, &s->arena, &r, &s->why));
+    *ret = r->level == 0 ? 1 : r->level; /* the first release names none */
+    return err_ok();
+}

@@ -43,6 +43,9 @@ int session_fail(struct session *s, err e);
 /* Sends s->request and gives the answer's bytes; clears the request. */
 err session_ask(struct session *s, const char *path, struct bytes *ret) ERR_MUST_USE;
 
+/* The level of the ledger, from 1. */
+err session_level(struct session *s, uint32_t *ret) ERR_MUST_USE;
+
 /* Keeps the token of the next page and forgets the answers so far; false: there is none. */
 bool session_next_page(struct session *s, struct bytes token);
 

@@ -147,7 +147,8 @@ static err again(struct telling *t, struct inputs_replay *replay, struct errtext
     if (!inputs_replayed(replay) || !hash_is(t, out.trace, r->trace_hash) ||
         !hash_is(t, out.outcome, r->outcome_hash) || !hash_is(t, out.effects, r->effects_hash)) {
         e = differs(t, reterr);
-    } else if (!keep(t->arena, out.trace, &t->ret->trace_json)) {
+    } else if (!keep(t->arena, out.trace, &t->ret->trace_json) ||
+               !keep(t->arena, out.missing, &t->ret->missing)) {
         e = no_room(reterr);
     }
     arena_done(&arena);
@@ -212,7 +213,13 @@ static err tell(struct telling *t, struct errtext *reterr)
     if (timer) {
         TRY(origin_salt(t->l, r, t->arena, t->salt, reterr));
     }
-    return hash_is(t, t->ret->trace_json, r->trace_hash) ? err_ok() : differs(t, reterr);
+    if (!hash_is(t, t->ret->trace_json, r->trace_hash)) {
+        return differs(t, reterr);
+    }
+    if (t->ret->program != NULL && t->ret->record.outcome.end != LEDGER_ACCEPTED) {
+        e = recompute(t, reterr); /* what it read is kept if it missed a row, to name that */
+    }
+    return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
 }
 
 err ledger_explain(const struct ledger *l, uint64_t position, struct arena *a,

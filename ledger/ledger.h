@@ -435,6 +435,7 @@ struct ledger_simulated {
     struct ledger_outcome outcome;
     const struct rules_program *program; /* that judged; NULL: none was in force */
     struct bytes outcome_json, effects_json, trace_json;
+    struct bytes missing; /* as in struct rules_out */
 };
 
 struct ledger_simulation {
@@ -459,6 +460,7 @@ struct ledger_explanation {
     struct ledger_record record;
     const struct rules_program *program; /* that judged; NULL: the event found none */
     struct bytes trace_json;
+    struct bytes missing;   /* as in struct rules_out, if this node holds what the event read */
     bool recomputed;        /* evaluated again; false: the stored trace */
     struct bytes on_behalf; /* empty for a timer */
     struct bytes signers[SIGNATURES_MAX];

@@ -91,15 +91,15 @@ static void record_count(struct ledger_result *result, enum rules_end end)
     }
 }
 
-/* What an accepted event read, under the key of its record; l->key holds it. A block that read too
- * much keeps those of its first events. */
+/* What an event read that was accepted or missed a row, under the key of its record; l->key holds
+ * it. A block that read too much keeps those of its first events. */
 static void inputs_put(struct ledger *l, const struct rules_out *out)
 {
     struct apply *ap = &l->apply;
     struct bytes noted = ap->noted;
     ap->noted = bytes_of(NULL, 0);
-    if (out->end != RULES_ACCEPTED || noted.size == 0 || l->options.keep_traces ||
-        ap->noted_bytes + noted.size > INPUTS_BLOCK_BYTES_MAX) {
+    const bool asked = out->end == RULES_ACCEPTED ? !l->options.keep_traces : out->missing.size > 0;
+    if (!asked || noted.size == 0 || ap->noted_bytes + noted.size > INPUTS_BLOCK_BYTES_MAX) {
         return;
     }
     ap->noted_bytes += noted.size;

@@ -227,7 +227,7 @@ static bool note(struct trial *t, struct bytes contract, struct bytes action,
     bool kept = keep(a, contract, &o->contract) && keep(a, action, &o->action) &&
                 keep(a, out->end == RULES_ACCEPTED ? none : out->clause, &o->clause) &&
                 keep(a, out->end == RULES_REJECTED ? out->why : none, &o->text) &&
-                keep(a, out->outcome, &s->outcome_json) &&
+                keep(a, out->outcome, &s->outcome_json) && keep(a, out->missing, &s->missing) &&
                 keep(a, out->effects, &s->effects_json) && keep(a, out->trace, &s->trace_json);
     if (!kept) {
         return refuse(refusal, REASON_TOO_LARGE, "the answer is too large; try fewer events");

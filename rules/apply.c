@@ -323,6 +323,7 @@ static void finish(struct machine *m, const struct rules_event *ev, struct rules
         .spent = m->spent,
         .has_legal = m->has_legal,
         .legal = m->has_legal ? m->legal : 0,
+        .missing = m->missing,
     };
     if (m->end == RULES_ACCEPTED) {
         machine_effects(m, ret);

@@ -8,6 +8,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "base/utf8.h"
+#include "rules/reword.h"
 
 /* The line around an octet, and its number and column. */
 static void locate(struct compile *c, size_t offset, struct rules_diag *d)
@@ -55,6 +56,9 @@ void compile_fail(struct compile *c, uint32_t token, const char *fmt, ...)
     va_start(args, fmt);
     (void)vsnprintf(c->diag->message, sizeof c->diag->message, fmt, args);
     va_end(args);
+    if (!c->bare && compile_knows(c, 2)) {
+        token = reword_message(c, token);
+    }
     stop(c, c->tokens[token].offset, ERR_INVALID);
 }
 

@@ -356,9 +356,8 @@ static void eval_keys(struct machine *m, const struct node *n, struct value *key
 }
 
 /* The row that a ROW or SEEK node finds, or NULL. */
-static const struct value *find_row(struct machine *m, const struct node *n)
+static const struct value *find_row(struct machine *m, const struct node *n, struct value *keys)
 {
-    struct value keys[RULES_KEYS_MAX];
     eval_keys(m, n, keys);
     machine_charge(m, COST_ROW);
     struct row_entry *e = n->kind == NODE_ROW ? overlay_row(m, n->ref.table, keys)
@@ -368,9 +367,10 @@ static const struct value *find_row(struct machine *m, const struct node *n)
 
 static struct value eval_row(struct machine *m, const struct node *n)
 {
-    const struct value *row = find_row(m, n);
+    struct value keys[RULES_KEYS_MAX];
+    const struct value *row = find_row(m, n, keys);
     if (row == NULL) {
-        machine_fault(m, RULES_FAULT_ROW);
+        machine_miss(m, n->ref.table, keys, n->kind == NODE_SEEK);
     }
     return (struct value){.as.fields = row, .present = true};
 }
@@ -502,7 +502,8 @@ static struct value eval_now(struct machine *m, const struct node *n)
 
 static struct value eval_has_row(struct machine *m, const struct node *n)
 {
-    return of_truth(find_row(m, n->a) != NULL);
+    struct value keys[RULES_KEYS_MAX];
+    return of_truth(find_row(m, n->a, keys) != NULL);
 }
 
 static struct value eval_has_field(struct machine *m, const struct node *n)

@@ -82,12 +82,15 @@ struct machine {
     struct vector postings, changes, schedules, emits;
     enum rules_end end;
     enum rules_fault fault;
-    struct bytes why;
+    struct bytes why, missing;
     jmp_buf stop;
 };
 
 /* ---- ends ---- */
 _Noreturn void machine_fault(struct machine *m, enum rules_fault fault);
+/* The fault `row`, which keeps the name of the row (missing.c). */
+_Noreturn void machine_miss(struct machine *m, const struct table *t, const struct value *keys,
+                            bool at_most);
 /* Rejection by a rule of clause 0 at the present line (or, with line 0, after all). */
 _Noreturn void machine_reject(struct machine *m, const char *clause, uint32_t line,
                               struct bytes why);

@@ -147,7 +147,7 @@ void exec_set(struct machine *m, const struct stmt *s)
         return;
     }
     if (e->now == NULL) {
-        machine_fault(m, RULES_FAULT_ROW);
+        machine_miss(m, t, keys, false);
     }
     struct value *row = copy_row(m, t->row, e->now);
     row[s->to.index] = v;
@@ -163,7 +163,7 @@ static struct value *new_row(struct machine *m, const struct table *t, const str
         const struct field *f = &t->row->fields[i];
         bool number = f->type->kind == TYPE_INT || f->type->kind == TYPE_AMOUNT;
         if (!number && !f->optional) {
-            machine_fault(m, RULES_FAULT_ROW);
+            machine_miss(m, t, keys, false);
         }
         row[i].present = !f->optional;
     }

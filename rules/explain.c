@@ -17,6 +17,8 @@ struct telling {
     struct wording w;
     struct buf *out;
     struct bytes clause; /* of the last entry told */
+    struct bytes missing;
+    bool brief;
 };
 
 /* ---- reading entries ---- */
@@ -69,7 +71,7 @@ static void colon(struct telling *t)
 /* A heading on a line of its own. */
 static void heading(struct telling *t, enum phrase phrase)
 {
-    put(t, "\n");
+    put(t, t->brief ? "" : "\n");
     say(t, phrase);
     put(t, t->w.language == RULES_FRENCH ? " :\n" : ":\n");
 }
@@ -128,11 +130,7 @@ static void tell_require(struct telling *t, const struct raw *e, uint32_t line)
     }
     if (!held && item(e, 5)->kind != RAW_NONE) {
         put(t, " (");
-        explain_put_value(&t->w, item(e, 5), t->out);
-        put(t, " ");
-        say(t, PHRASE_AGAINST);
-        put(t, " ");
-        explain_put_value(&t->w, item(e, 6), t->out);
+        explain_put_sides(&t->w, item(e, 5), item(e, 6), t->out);
         put(t, ")");
     }
 }
@@ -379,6 +377,12 @@ static void tell_end(struct telling *t, const struct raw *outcome)
         } else {
             explain_put_plain(why, t->out);
         }
+        if (t->missing.size > 0) {
+            colon(t);
+            say(t, PHRASE_NO_ROW);
+            put(t, " ");
+            explain_put_plain(t->missing, t->out);
+        }
         put(t, "\n");
     }
 }
@@ -409,11 +413,7 @@ static void tell_missing(struct telling *t, const struct raw *trace)
     put(t, "    ");
     say(t, PHRASE_FOUND);
     colon(t);
-    explain_put_value(&t->w, left, t->out);
-    put(t, " ");
-    say(t, PHRASE_AGAINST);
-    put(t, " ");
-    explain_put_value(&t->w, right, t->out);
+    explain_put_sides(&t->w, left, right, t->out);
     size_t before = t->out->size;
     put(t, "; ");
     say(t, PHRASE_DIFFERENCE);
@@ -431,19 +431,23 @@ static err tell(struct telling *t, const struct raw *outcome, const struct raw *
         effects->kind != RAW_LIST || trace == NULL || trace->kind != RAW_LIST) {
         return err_fail(reterr, ERR_INVALID, "this is no result of a contract");
     }
-    tell_head(t, outcome);
+    if (!t->brief) {
+        tell_head(t, outcome);
+    }
     tell_end(t, outcome);
     bool accepted = is(member_text(outcome, "end"), "accepted");
     if (is(member_text(outcome, "end"), "rejected") && trace->as.list.count > 0) {
         tell_missing(t, trace);
     }
     tell_list(t, effects, PHRASE_CHANGED, tell_effect);
-    if (!accepted || effects->as.list.count == 0) {
-        put(t, "\n");
+    if (accepted ? effects->as.list.count == 0 : !t->brief) {
+        put(t, t->brief ? "" : "\n");
         say(t, PHRASE_UNCHANGED);
         put(t, "\n");
     }
-    tell_list(t, trace, PHRASE_EXAMINED, tell_entry);
+    if (!t->brief) {
+        tell_list(t, trace, PHRASE_EXAMINED, tell_entry);
+    }
     return t->out->overflow ? err_fail(reterr, ERR_LIMIT, "the explanation is too long") : err_ok();
 }
 
@@ -456,8 +460,10 @@ err rules_explain(const struct rules_program *program, const struct rules_decisi
     struct raw read[3];
     struct telling t = {
         .p = program,
-        .w = {language, program == NULL ? NULL : program->env.registry},
+        .w = {language, program},
         .out = out,
+        .missing = decision->missing,
+        .brief = decision->brief,
     };
     struct arena arena;
     const char *why = NULL;
@@ -479,7 +485,7 @@ err rules_explain_line(const struct rules_program *program, struct bytes line,
     struct raw result;
     struct telling t = {
         .p = program,
-        .w = {language, program == NULL ? NULL : program->env.registry},
+        .w = {language, program},
         .out = out,
     };
     struct arena arena;

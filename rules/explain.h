@@ -17,7 +17,14 @@ bool rules_language_parse(struct bytes text, enum rules_language *ret);
 /* The three canonical parts of a result, as rules_apply gives them. */
 struct rules_decision {
     struct bytes outcome, effects, trace;
+    struct bytes missing; /* as in struct rules_out; empty if it is not known */
+    bool brief;           /* to be told without its head and without what was examined */
 };
+
+static inline struct rules_decision rules_decision_of(const struct rules_out *out)
+{
+    return (struct rules_decision){out->outcome, out->effects, out->trace, out->missing, false};
+}
 
 /* Appends lines of text. The program must be the version that decided, NULL if the event found none
  * (version 0). INVALID: a part is not what rules_apply makes, or is too large to be read. Any

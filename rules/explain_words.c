@@ -8,7 +8,7 @@
 #include "rules/civil.h"
 #include "rules/compile.h"
 
-enum { ITEMS_MAX = 10, LANGUAGES = RULES_LANGUAGES, DECIMALS_SHOWN = 6, VALUE_DEPTH_MAX = 4 };
+enum { ITEMS_MAX = 10, LANGUAGES = RULES_LANGUAGES, VALUE_DEPTH_MAX = 4 };
 
 static const char *const phrases[PHRASE_COUNT][LANGUAGES] = {
     [PHRASE_CONTRACT] = {"Contract", "Contrat", "Contract", "Vertrag"},
@@ -72,6 +72,7 @@ static const char *const phrases[PHRASE_COUNT][LANGUAGES] = {
     [PHRASE_SCHEDULED] = {"set for", "fixé au", "vastgesteld op", "festgesetzt auf"},
     [PHRASE_WRITTEN] = {"recorded", "inscrit", "vastgelegd", "eingetragen"},
     [PHRASE_REMOVED] = {"removed", "supprimé", "verwijderd", "gelöscht"},
+    [PHRASE_NO_ROW] = {"there is no", "il n'existe pas de", "er is geen", "es gibt kein"},
     [PHRASE_MORE] = {"more", "de plus", "meer", "weitere"},
 };
 
@@ -136,145 +137,6 @@ static void put_quoted(enum rules_language l, struct bytes text, struct buf *out
     buf_put_text(out, quoted ? explain_quotes(l)[1] : "");
 }
 
-/* ---- numbers ---- */
-
-/* A whole number in front of a text; false: none, or beyond 128 bits. */
-static bool take_number(struct bytes *text, int128 *ret)
-{
-    size_t i = text->size > 0 && text->data[0] == '-';
-    size_t digits = i;
-    int128 v = 0;
-    if (i + 1 < text->size && text->data[i] == '0' && text->data[i + 1] >= '0' &&
-        text->data[i + 1] <= '9') {
-        return false; /* no number is printed so */
-    }
-    for (; i < text->size && text->data[i] >= '0' && text->data[i] <= '9'; i++) {
-        if (__builtin_mul_overflow(v, (int128)10, &v) ||
-            __builtin_add_overflow(v, (int128)(text->data[i] - '0'), &v)) {
-            return false;
-        }
-    }
-    *ret = digits > 0 ? -v : v;
-    bool any = i > digits;
-    *text = bytes_of(text->data + i, text->size - i);
-    return any;
-}
-
-static bool take(struct bytes *text, char c)
-{
-    if (text->size == 0 || text->data[0] != (uint8_t)c) {
-        return false;
-    }
-    *text = bytes_of(text->data + 1, text->size - 1);
-    return true;
-}
-
-struct amount {
-    bool negative;
-    int128 num, den;   /* num at least 0, den above 0 */
-    unsigned decimals; /* as written; DECIMALS_SHOWN for one that is not in a measure */
-    bool measured;     /* all its decimals are shown */
-    struct bytes unit; /* " EUR", blank included */
-};
-
-/* The digits behind the point. */
-static bool take_decimals(struct bytes *text, struct amount *ret)
-{
-    for (; text->size > 0 && text->data[0] >= '0' && text->data[0] <= '9'; ret->decimals++) {
-        if (__builtin_mul_overflow(ret->num, (int128)10, &ret->num) ||
-            __builtin_add_overflow(ret->num, (int128)(text->data[0] - '0'), &ret->num) ||
-            __builtin_mul_overflow(ret->den, (int128)10, &ret->den)) {
-            return false;
-        }
-        *text = bytes_of(text->data + 1, text->size - 1);
-    }
-    return true;
-}
-
-/* " EUR" or " EUR/kWh": of the registry. */
-static bool is_unit(const struct wording *w, struct bytes text)
-{
-    size_t at = 1;
-    struct unit u;
-    if (w->registry == NULL || text.size < 2 || text.data[0] != ' ') {
-        return false;
-    }
-    for (size_t i = 1; i <= text.size; i++) {
-        if (i == text.size || text.data[i] == '/') {
-            if (!unit_find(w->registry, bytes_of(text.data + at, i - at), &u)) {
-                return false;
-            }
-            at = i + 1;
-        }
-    }
-    return true;
-}
-
-/* "N.DDD UNIT", "N*P/Q UNIT" or "(N/D)*P/Q UNIT" (section 13.2). False: no amount. */
-static bool amount_parse(const struct wording *w, struct bytes text, struct amount *ret)
-{
-    bool ratio = take(&text, '(');
-    int128 factor = 0;
-    *ret = (struct amount){.den = 1, .measured = !ratio};
-    ret->negative = take(&text, '-');
-    ret->decimals = ratio ? DECIMALS_SHOWN : 0;
-    if (!take_number(&text, &ret->num) || ret->num < 0) {
-        return false;
-    }
-    if (ratio && (!take(&text, '/') || !take_number(&text, &ret->den) || !take(&text, ')'))) {
-        return false;
-    }
-    if (ret->den < 0) {
-        ret->den = -ret->den;
-        ret->negative = !ret->negative;
-    }
-    if (!ratio && take(&text, '.') && !take_decimals(&text, ret)) {
-        return false;
-    }
-    if (take(&text, '*')) {
-        bool whole = ret->measured && ret->decimals == 0;
-        if (!take_number(&text, &factor) || factor < 0 ||
-            __builtin_mul_overflow(ret->num, factor, &ret->num)) {
-            return false;
-        }
-        bool divided = take(&text, '/');
-        if (divided && (!take_number(&text, &factor) || factor < 0 ||
-                        __builtin_mul_overflow(ret->den, factor, &ret->den))) {
-            return false;
-        }
-        ret->measured = whole && !divided;
-        ret->decimals = ret->measured ? 0 : DECIMALS_SHOWN;
-    }
-    ret->unit = text;
-    return ret->den != 0 && is_unit(w, text);
-}
-
-static void put_digits(int128 v, struct buf *out)
-{
-    char text[NUM_TEXT_MAX];
-    buf_put(out, text, num_print(v, text));
-}
-
-/* As decimal; "…" behind one that goes on. */
-static void put_amount(enum rules_language l, const struct amount *a, struct buf *out)
-{
-    int128 rest = a->num % a->den;
-    buf_put_text(out, a->negative && a->num != 0 ? "-" : "");
-    put_digits(a->num / a->den, out);
-    for (unsigned i = 0; i < a->decimals && (rest > 0 || a->measured); i++) {
-        if (i == 0) {
-            buf_put_text(out, l == RULES_ENGLISH ? "." : ",");
-        }
-        if (__builtin_mul_overflow(rest, (int128)10, &rest)) {
-            break;
-        }
-        buf_put_u8(out, (uint8_t)('0' + (int)(rest / a->den)));
-        rest %= a->den;
-    }
-    buf_put_text(out, rest > 0 ? "…" : "");
-    buf_put_bytes(out, a->unit);
-}
-
 /* ---- days and instants ---- */
 
 static void put_day(enum rules_language l, int32_t day, struct buf *out)
@@ -303,7 +165,6 @@ void explain_put_text(const struct wording *w, struct bytes text, struct buf *ou
     enum rules_language l = w->language;
     int32_t day = 0;
     struct civil_time time;
-    struct amount amount;
     if (text.size == 10 && civil_day_parse(text, &day) == NUM_OK) {
         put_day(l, day, out);
     } else if (text.size >= 20 && civil_time_parse(text, &time) == NUM_OK &&
@@ -312,14 +173,18 @@ void explain_put_text(const struct wording *w, struct bytes text, struct buf *ou
         buf_put_u8(out, ' ');
         buf_put(out, text.data + 11, text.size - 12); /* the time; then Z */
         buf_put_text(out, " UTC");
-    } else if (amount_parse(w, text, &amount)) {
-        put_amount(l, &amount, out);
-    } else {
+    } else if (!explain_put_amount(w, text, out)) {
         put_quoted(l, text, out);
     }
 }
 
 /* ---- values ---- */
+
+static void put_digits(int128 v, struct buf *out)
+{
+    char text[NUM_TEXT_MAX];
+    buf_put(out, text, num_print(v, text));
+}
 
 static void put_scalar(const struct wording *w, const struct raw *v, struct buf *out)
 {
@@ -383,11 +248,21 @@ void explain_put_value(const struct wording *w, const struct raw *v, struct buf 
     }
 }
 
+void explain_put_sides(const struct wording *w, const struct raw *a, const struct raw *b,
+                       struct buf *out)
+{
+    if (a->kind == RAW_TEXT && b->kind == RAW_TEXT &&
+        explain_put_amount_sides(w, a->as.text, b->as.text, out)) {
+        return;
+    }
+    explain_put_value(w, a, out);
+    buf_printf(out, " %s ", explain_phrase(w->language, PHRASE_AGAINST));
+    explain_put_value(w, b, out);
+}
+
 bool explain_put_difference(const struct wording *w, const struct raw *a, const struct raw *b,
                             struct buf *out)
 {
-    struct amount x;
-    struct amount y;
     int32_t day_a = 0;
     int32_t day_b = 0;
     if (a->kind == RAW_INT && b->kind == RAW_INT) {
@@ -405,22 +280,7 @@ bool explain_put_difference(const struct wording *w, const struct raw *a, const 
                    explain_phrase(w->language, PHRASE_DAYS));
         return true;
     }
-    if (!amount_parse(w, a->as.text, &x) || !amount_parse(w, b->as.text, &y) ||
-        !bytes_equal(x.unit, y.unit) || !x.measured || !y.measured) {
-        return false;
-    }
-    int128 p = 0;
-    int128 q = 0;
-    if (__builtin_mul_overflow(x.negative ? -x.num : x.num, y.den, &p) ||
-        __builtin_mul_overflow(y.negative ? -y.num : y.num, x.den, &q) ||
-        __builtin_sub_overflow(p > q ? p : q, p > q ? q : p, &x.num) ||
-        __builtin_mul_overflow(x.den, y.den, &x.den)) {
-        return false;
-    }
-    x.decimals = x.decimals > y.decimals ? x.decimals : y.decimals;
-    x.negative = false;
-    put_amount(w->language, &x, out);
-    return true;
+    return explain_put_amount_between(w, a->as.text, b->as.text, out);
 }
 
 /* ---- the ledger's own reasons ---- */
@@ -429,12 +289,9 @@ bool explain_put_difference(const struct wording *w, const struct raw *a, const 
 static void put_part(const struct wording *w, struct bytes text, struct buf *out)
 {
     int32_t day = 0;
-    struct amount amount;
     if (text.size == 10 && civil_day_parse(text, &day) == NUM_OK) {
         put_day(w->language, day, out);
-    } else if (amount_parse(w, text, &amount)) {
-        put_amount(w->language, &amount, out);
-    } else {
+    } else if (!explain_put_amount(w, text, out)) {
         explain_put_plain(text, out);
     }
 }

@@ -48,6 +48,7 @@ enum phrase {
     PHRASE_SCHEDULED,
     PHRASE_WRITTEN,
     PHRASE_REMOVED,
+    PHRASE_NO_ROW,
     PHRASE_MORE,
     PHRASE_COUNT,
 };
@@ -60,8 +61,7 @@ const char *const *explain_quotes(enum rules_language l);
 /* How values are said. */
 struct wording {
     enum rules_language language;
-    /* by its units an amount is known; NULL: there are none */
-    const struct rules_registry *registry;
+    const struct rules_program *program; /* by its units an amount is known; NULL: there are none */
 };
 
 /* Appends a text that somebody sent: what breaks lines, moves or hides other characters or speaks
@@ -85,8 +85,19 @@ void explain_put_fault(enum rules_language l, struct bytes kind, struct buf *out
 /* Appends the name of a way of rounding in words. */
 void explain_put_mode(enum rules_language l, struct bytes mode, struct buf *out);
 
+/* Appends the sides of a comparison: "0.40 EUR/kWh against 0.30 EUR/kWh". */
+void explain_put_sides(const struct wording *w, const struct raw *a, const struct raw *b,
+                       struct buf *out);
+
 /* Appends how far apart two values are ("12.00 EUR", "3 days"); false: not comparable so. */
 bool explain_put_difference(const struct wording *w, const struct raw *a, const struct raw *b,
                             struct buf *out);
+
+/* The same for amounts (explain_amount.c). False, and nothing is appended: they are none. */
+bool explain_put_amount(const struct wording *w, struct bytes text, struct buf *out);
+bool explain_put_amount_sides(const struct wording *w, struct bytes a, struct bytes b,
+                              struct buf *out);
+bool explain_put_amount_between(const struct wording *w, struct bytes a, struct bytes b,
+                                struct buf *out);
 
 #endif

@@ -7,6 +7,7 @@
 #include "base/require.h"
 #include "base/utf8.h"
 #include "rules/compile.h"
+#include "rules/stray.h"
 
 /* Where the lexer stands. */
 struct lexer {
@@ -70,11 +71,20 @@ static uint8_t peek(const struct lexer *x, size_t ahead)
     return x->at + ahead < x->size ? x->text[x->at + ahead] : 0;
 }
 
+/* From level 2 on a message names the character and what to write instead. */
+static bool names_strays(const struct compile *c)
+{
+    return !c->bare && compile_knows(c, 2);
+}
+
 /* The text is UTF-8 with line feeds and without any other control character. */
 static void check_text(struct compile *c)
 {
     if (c->text.size > CONTRACT_BYTES_MAX) {
         compile_fail_at(c, 0, "a contract has at most %d bytes", CONTRACT_BYTES_MAX);
+    }
+    if (names_strays(c)) {
+        stray_refuse_text(c);
     }
     const uint8_t *t = c->text.data;
     for (size_t i = 0; i < c->text.size && !c->bare; i++) {
@@ -226,6 +236,9 @@ static void lex_string(struct lexer *x, struct token *t, bool raw, bool octets)
     x->decoded_size = 0;
     for (;;) {
         if (x->at >= x->size || (!triple && x->text[x->at] == '\n')) {
+            if (names_strays(x->c)) {
+                stray_refuse_unclosed(x->c, start, x->at < x->size ? x->at : x->size);
+            }
             compile_fail_at(x->c, start, "this text is not closed");
         }
         uint8_t c = x->text[x->at];
@@ -291,7 +304,11 @@ static void lex_operator(struct lexer *x, struct token *t)
         }
     }
     uint8_t c = x->text[x->at];
-    if (size == 1 && (c >= 0x80 || strchr("{}[]()<>=!?:,.+-*/%|", c) == NULL)) {
+    bool unknown = size == 1 && (c >= 0x80 || strchr("{}[]()<>=!?:,.+-*/%|", c) == NULL);
+    if (names_strays(x->c) && (unknown || (c == '/' && peek(x, 1) == '*'))) {
+        stray_refuse_sign(x->c, x->at);
+    }
+    if (unknown) {
         compile_fail_at(x->c, x->at, "this character has no meaning here");
     }
     t->kind = TOKEN_OPERATOR;

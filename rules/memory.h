@@ -38,5 +38,6 @@ bool memory_due(const struct memory *m, struct rules_time now);
 
 /* The state of a run (run.c), for what evaluates on it without applying. */
 struct memory *run_state(struct rules_run *run);
+const struct rules_program *run_program(const struct rules_run *run);
 
 #endif

@@ -416,34 +416,3 @@ const struct measure *program_measure(const struct rules_program *p, const struc
     }
     return NULL;
 }
-
-/* ---- what `rules check` prints ---- */
-
-static void put_hash(struct buf *out, const uint8_t hash[RULES_HASH_SIZE])
-{
-    for (size_t i = 0; i < RULES_HASH_SIZE; i++) {
-        buf_printf(out, "%02x", hash[i]);
-    }
-}
-
-void rules_check_print(const struct rules_program *p, struct buf *out)
-{
-    require(p != NULL);
-    buf_put_text(out, "{\"contract\":");
-    canon_put_string(out, p->facts.contract);
-    buf_printf(out, ",\"version\":%lld,\"effective\":", (long long)p->facts.version);
-    canon_put_day(out, p->facts.effective);
-    buf_put_text(out, ",\"text\":\"");
-    put_hash(out, p->facts.text_hash);
-    buf_put_text(out, "\",\"code\":\"");
-    put_hash(out, p->facts.code_hash);
-    buf_put_text(out, "\"}\n");
-    for (size_t i = 0; i < p->event_count; i++) {
-        const struct rules_event_facts *f = &p->events[i]->facts;
-        buf_put_text(out, "{\"event\":");
-        canon_put_string(out, f->name);
-        buf_printf(out, ",\"steps\":%lld,\"effects\":%lld,\"bytes\":%lld,\"arena\":%lld}\n",
-                   (long long)f->bound.steps, (long long)f->bound.effects,
-                   (long long)f->bound.bytes, (long long)f->bound.arena);
-    }
-}

@@ -344,6 +344,8 @@ struct rules_out {
     size_t emit_count;
     /* Canonical JSON (section 13): the bytes that nodes agree on. */
     struct bytes outcome, effects, trace;
+    /* "rate[<= 2026-08-31]" if the event ended for want of that row; for people, never recorded. */
+    struct bytes missing;
 };
 
 /* Evaluates one event; total: it always ends with one of the three ends. Everything in *ret lives
@@ -464,7 +466,9 @@ void rules_run_free(struct rules_run *run);
 err rules_run_line(struct rules_run *run, struct bytes line, struct buf *out,
                    struct errtext *reterr) ERR_MUST_USE;
 
-/* Appends the lines of `rules check`: one for the contract and one per event. */
-void rules_check_print(const struct rules_program *program, struct buf *out);
+/* From now on each result is shown to on_result, too; the views are valid during the call. */
+void rules_run_watch(struct rules_run *run, void *to,
+                     void (*on_result)(void *to, const struct rules_event *event,
+                                       const struct rules_out *out));
 
 #endif

@@ -15,6 +15,8 @@ struct rules_run {
     struct memory state;
     uint64_t results; /* printed so far */
     uint8_t digest[RULES_HASH_SIZE];
+    void *to;
+    void (*on_result)(void *to, const struct rules_event *event, const struct rules_out *out);
 };
 
 struct rules_run *rules_run_new(const struct rules_program *program)
@@ -40,6 +42,21 @@ struct memory *run_state(struct rules_run *run)
     return &run->state;
 }
 
+const struct rules_program *run_program(const struct rules_run *run)
+{
+    require(run != NULL);
+    return run->program;
+}
+
+void rules_run_watch(struct rules_run *run, void *to,
+                     void (*on_result)(void *to, const struct rules_event *event,
+                                       const struct rules_out *out))
+{
+    require(run != NULL);
+    run->to = to;
+    run->on_result = on_result;
+}
+
 /* Applies one event or timer and prints its line. */
 static void run_event(struct rules_run *run, const struct rules_event *ev, struct arena *arena,
                       struct buf *out)
@@ -60,6 +77,9 @@ static void run_event(struct rules_run *run, const struct rules_event *ev, struc
         buf_printf(out, "%02x", run->digest[i]);
     }
     buf_put_text(out, "\"}\n");
+    if (run->on_result != NULL) {
+        run->on_result(run->to, ev, &result);
+    }
     if (result.end == RULES_ACCEPTED) {
         memory_apply(&run->state, &result, run->results);
     }

@@ -61,6 +61,13 @@ static size_t behind_bracket(const struct rules_program *p, size_t at, size_t la
     return last;
 }
 
+struct span span_place(const struct rules_program *p, size_t i)
+{
+    require(i + 1 < p->token_count);
+    bool keys = token_is(&p->tokens[i + 1], "[");
+    return (struct span){i, keys ? behind_bracket(p, i + 1, p->token_count) : i + 1};
+}
+
 /* No || and no choice outside brackets: the && there are those of the condition. */
 static bool is_conjunction(const struct rules_program *p, struct span s)
 {

@@ -17,6 +17,9 @@ struct span span_condition(const struct rules_program *p, size_t i);
 bool span_conjunct(const struct rules_program *p, struct span condition, uint32_t index,
                    struct span *ret);
 
+/* The name at token i with the keys behind it. */
+struct span span_place(const struct rules_program *p, size_t i);
+
 /* The only statement of that word on a line of the code (tests are not looked at); false: none, or
  * several. */
 bool span_statement(const struct rules_program *p, uint32_t line, const char *word, size_t *ret);

@@ -29,6 +29,16 @@ static bool fail(struct testing *t, const struct step *s, const char *why, struc
     return false;
 }
 
+/* Behind the name of a fault. A ledger at level 1 records these messages without it. */
+static void add_missing(struct testing *t, struct bytes missing)
+{
+    const size_t size = strlen(t->result->message);
+    if (missing.size > 0 && t->p->env.level >= 2) {
+        (void)snprintf(t->result->message + size, sizeof t->result->message - size,
+                       "; there is no %.*s", BYTES_ARG(missing));
+    }
+}
+
 /* ---- expressions of a test ---- */
 
 typedef bool test_action(struct testing *t, struct machine *m, const struct step *s);
@@ -48,6 +58,7 @@ static bool with_machine(struct testing *t, const struct step *s, test_action *a
         *ok = action(t, m, s);
     } else {
         *ok = fail(t, s, "cannot be computed: ", bytes_text(rules_fault_name(m->fault)));
+        add_missing(t, m->missing);
     }
     bool passed = *ok;
     *t->steps -= m->spent;
@@ -130,7 +141,9 @@ static bool fail_end(struct testing *t, const struct step *s, const char *what,
                        out->end == RULES_FAULT ? "a fault: " : "accepted",
                        rules_fault_name(out->fault));
     }
-    return fail(t, s, why, bytes_text(""));
+    (void)fail(t, s, why, bytes_text(""));
+    add_missing(t, out->missing);
+    return false;
 }
 
 /* Rejected by N or by N.x. */

@@ -96,7 +96,8 @@ static void answer_simulated(struct decide *d, const struct ledger_simulation *s
     };
     for (size_t i = 0; i < s->count; i++) {
         const struct ledger_simulated *from = &s->events[i];
-        struct rules_decision all = {from->outcome_json, from->effects_json, from->trace_json};
+        struct rules_decision all = {from->outcome_json, from->effects_json, from->trace_json,
+                                     from->missing, false};
         const struct bytes contract = from->outcome.contract;
         events[i] = (struct simulated){
             .outcome = services_outcome(&from->outcome),
@@ -236,7 +237,8 @@ static err find_position(struct decide *d, uint64_t *ret, struct refusal *no,
 static void answer_explained(struct decide *d, const struct ledger_explanation *x,
                              struct buf *reply)
 {
-    struct rules_decision all = {x->record.outcome_json, x->record.effects_json, x->trace_json};
+    struct rules_decision all = {x->record.outcome_json, x->record.effects_json, x->trace_json,
+                                 x->missing, false};
     struct explain_reply r = {
         .at = at_of(d->node),
         .outcome = services_outcome(&x->record.outcome),

@@ -23,6 +23,7 @@ longest = ['snapshot', 'void_blocks', 'chaos_5', 'care', 'chaos_3', 'community_f
 foreach name, call : {
   'audit': [files('audit.py'), []],
   'authorities': [files('authorities.py'), []],
+  'authors': [files('authors.py'), []],
   'backup': [files('backup.py'), []],
   'books': [files('books.py'), []],
   'bad_input': [files('bad_input.py'), []],

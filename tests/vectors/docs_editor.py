@@ -18,12 +18,14 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from docs_examples import UNUSED, language_words  # noqa: E402
 
 # A line, and the group that each of its marked places must have.
-LINE = 'transfer round(max(a, 2 kWh) * 0.13 EUR/kWh, EUR, half_up) from w["b\\n"] to x.size() // note'
+LINE = 'transfer round(max(a, 2 kWh) * 0.13 EUR/kWh, EUR, half_up) from w["b\\n"] to x.size() '
+LINE += 'define f(): int = weekday(l.sort(x, parameter)[0]) // note'
 PLACES = {"transfer": "rulesStatement", "round": "rulesFunction", "max(": "rulesFunction",
           "2 ": "rulesNumber", "kWh)": "rulesUnit", "0.13": "rulesNumber", "EUR/": "rulesUnit",
           "EUR,": "rulesMeasure", "half_up": "rulesMode", "from": "rulesStatement",
           "b\\n": "rulesString", "\\n": "rulesEscape", "size": "rulesFunction",
-          "note": "rulesComment"}
+          "note": "rulesComment", "define": "rulesDeclare", "weekday": "rulesFunction",
+          "sort": "rulesFunction", "parameter": ""}
 
 
 def patterns_of(node):
@@ -39,7 +41,7 @@ def patterns_of(node):
 def check_words(name, text, failures):
     words, functions = language_words()
     known = set(re.findall(r"[A-Za-z_]+", re.sub(r"\\(z[es]|.)", " ", text)))
-    for word in sorted((words | functions | UNUSED) - known):
+    for word in sorted((words | functions | UNUSED | {"define", "parameter"}) - known):
         failures.append(f"{name} does not know '{word}'")
 
 

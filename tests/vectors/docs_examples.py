@@ -12,6 +12,7 @@ Fenced blocks of a page, by the words behind the three backquotes:
   rules error        must fail, with exactly the block `message` that follows it
   json file=NAME     is written to the file NAME
   console            `$ COMMAND` lines run in one directory; the other lines are their output
+  try                a session of `concordat rules try` on the text: `> LINE` is typed
   sh                 is not run, but each `concordat` command in it must exist
 The words and functions of the language are read from rules/: each must stand in an example that
 passes."""
@@ -76,8 +77,9 @@ class Page:
         with open(os.path.join(self.folder, name), "w", encoding="utf-8") as f:
             f.write(text)
 
-    def run(self, words):
-        done = subprocess.run([self.concordat] + words, cwd=self.folder, stdout=subprocess.PIPE,
+    def run(self, words, typed=""):
+        done = subprocess.run([self.concordat] + words, cwd=self.folder, input=typed.encode(),
+                              stdout=subprocess.PIPE,
                               stderr=subprocess.STDOUT, timeout=60, check=False)
         return done.returncode, done.stdout.decode("utf-8", "replace")
 
@@ -135,6 +137,12 @@ class Page:
             if output != expected:
                 self.fail(line, f"'{command}' prints\n{output}")
 
+    def session(self, line, text):
+        self.write(self.name, self.text)
+        _, output = self.run(["rules", "try", self.name], "".join(re.findall(r"^> (.*\n)", text, re.M)))
+        if output != text:
+            self.fail(line, f"the session is\n{output}")
+
     def shell(self, line, text):
         for command in re.findall(r"concordat ([a-z][a-z -]*)", text):
             words = [word for word in command.split() if not word.startswith("-")]
@@ -158,6 +166,8 @@ class Page:
                 self.write(words[1].split("=", 1)[1], text)
             elif kind == "console":
                 self.console(line, text)
+            elif kind == "try":
+                self.session(line, text)
             elif kind == "sh":
                 self.shell(line, text)
             elif kind not in ("text", "proto"):

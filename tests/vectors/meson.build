@@ -70,6 +70,9 @@ test(
   timeout: 300,
 )
 
+# What authors meet: messages, mended characters, warnings, `rules try`.
+test('authoring', python, args: [files('authoring.py'), concordat], suite: 'vectors', timeout: 300)
+
 # What the pages say, against the code.
 test(
   'docs_examples',

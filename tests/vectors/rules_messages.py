@@ -318,7 +318,7 @@ def pattern(arguments):
     text = "".join(re.findall(r'"((?:[^"\\]|\\.)*)"', match.group()))
     text = text.replace('\\"', '"').replace("\\\\", "\\")
     out, at = "", 0
-    for mark in re.finditer(r"%[-+0-9.*]*(?:ll|l|z)?[a-z%]", text):
+    for mark in re.finditer(r"%[-+0-9.*]*(?:ll|l|z)?[a-zX%]", text):
         out += re.escape(text[at:mark.start()]) + ("%" if mark.group() == "%%" else ".*")
         at = mark.end()
     return out + re.escape(text[at:])
@@ -342,6 +342,11 @@ def level_2_cases():
     """What a ledger says from level 2 on."""
     one = HEAD + "define f(a: int): int = a "
     yield "no declaration", HEAD + "rule"
+    yield "another order of reading", HEAD + "// \u202e"
+    yield "a control character", HEAD + "\f"
+    yield "a word processor's file", "{\\rtf1 rules 1}"
+    yield "an accent", HEAD + "term gebühr: int = 1"
+    yield "a sign without a meaning", HEAD + "term t: int = ~1"
     yield "a definition twice", one + "define f(): int = 1"
     yield "too many definitions", HEAD + many("define f{}(): int = 1", 257)
     yield "a definition too long", HEAD + "define f(): int = " + many("{}", 65, " + ")

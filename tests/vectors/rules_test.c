@@ -118,9 +118,6 @@ int main(int argc, char **argv)
         failures += run_events(p, buf_bytes(&events), &out);
         if (print) {
             (void)fwrite(out.data, 1, out.size, stdout);
-            buf_clear(&out);
-            rules_check_print(p, &out);
-            (void)fwrite(out.data, 1, out.size, stderr);
         } else {
             failures += compare(buf_bytes(&out), buf_bytes(&want));
         }

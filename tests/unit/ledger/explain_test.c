@@ -296,7 +296,8 @@ static void a_decision_is_told_on_the_state_as_it_was(void **state)
     }
     assert_int_equal(explain(w, 4).record.outcome.end, LEDGER_REJECTED);
     struct ledger_explanation x = explain(w, 2);
-    struct rules_decision d = {x.record.outcome_json, x.record.effects_json, x.trace_json};
+    struct rules_decision d = {x.record.outcome_json, x.record.effects_json, x.trace_json,
+                               x.missing, false};
     struct buf text;
     struct errtext why;
     buf_init(&text, 65536);

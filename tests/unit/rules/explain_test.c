@@ -147,7 +147,10 @@ static void parts_and_lines_agree(void **state)
         bytes_text("{\"event\":\"cut\",\"version\":4,\"now\":\"2026-03-01T12:00:00Z\",\"legal\":"
                    "\"2026-03-01\",\"end\":\"fault\",\"kind\":\"divide\",\"clause\":\"3\","
                    "\"line\":32,\"spent\":9}"),
-        bytes_text("[]"), bytes_text("[]")};
+        bytes_text("[]"),
+        bytes_text("[]"),
+        {NULL, 0},
+        false};
     buf_init(&a, 65536);
     buf_init(&b, 65536);
     assert_false(failed(rules_explain(law.program, &d, RULES_FRENCH, &a, &why)));

@@ -20,12 +20,15 @@ syntax keyword rulesNow now
 syntax keyword rulesType bool int string bytes date timestamp duration list
 syntax keyword rulesMode half_up half_even down up floor ceiling
 
+" `define` and `parameter` are names except before a declaration.
+syntax match rulesDeclare "\<\%(define\|parameter\)\ze\s\+\h\w*\s*[(:]"
+
 " `round` and `max` are words of the grammar and functions: a bracket tells.
 syntax match rulesContext "\<max\ze\s\+\d"
 syntax match rulesFunction "\<\%(round\|has\|balance\|size\|min\|max\)\ze\s*("
-syntax match rulesFunction "\<\%(day\|midnight\|month\|monday\|year\|days\|add_days\|add_months\)\ze\s*("
+syntax match rulesFunction "\<\%(day\|midnight\|month\|monday\|weekday\|year\|days\|add_days\|add_months\)\ze\s*("
 syntax match rulesFunction "\.\zs\%(size\|startsWith\|endsWith\|contains\)\ze\s*("
-syntax match rulesFunction "\.\zs\%(all\|exists\|exists_one\|filter\|map\|sum\)\ze\s*("
+syntax match rulesFunction "\.\zs\%(all\|exists\|exists_one\|filter\|map\|sum\|sort\)\ze\s*("
 syntax match rulesFunction "\.\zs\%(getFullYear\|getMonth\|getDate\|getDayOfMonth\|getDayOfWeek\)\ze\s*("
 syntax match rulesFunction "\.\zs\%(getDayOfYear\|getHours\|getMinutes\|getSeconds\)\ze\s*("
 syntax match rulesFunction "\.\zs\%(getMilliseconds\)\ze\s*("

@@ -1,0 +1,17 @@
+/* A contract's file as an editor saved it becomes the text that was meant. */
+#ifndef CLI_MENDING_H
+#define CLI_MENDING_H
+
+#include <jansson.h>
+
+#include "base/buf.h"
+
+/* Appends the file as UTF-8 with its stray characters mended (rules/mend.h), and returns a new
+ * array of what was mended: {"what":"a tab","in":"code","with":" ","lines":[3,4]}. A file that is
+ * no plain text is appended as it is. */
+json_t *mending_run(struct bytes file, struct buf *out);
+
+/* One line for each on standard error; `verb` is "mended" or "to mend". */
+void mending_print(const json_t *mended, const char *path, const char *verb);
+
+#endif

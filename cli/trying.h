@@ -1,0 +1,10 @@
+/* The dialogue of `concordat rules try`: what each typed line means, over a sandbox. */
+#ifndef CLI_TRYING_H
+#define CLI_TRYING_H
+
+#include "cli/command.h"
+
+/* Reads lines until their end; returns the exit code. */
+int trying_run(const struct given *g);
+
+#endif

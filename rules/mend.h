@@ -1,0 +1,22 @@
+/* Undoes what editors do to a contract: the characters of rules/stray.h become those that they
+ * stand for. Lines stay where they are. In quotes and in notes only what a contract may have
+ * nowhere is touched: line ends, tabs, invisible characters. */
+#ifndef RULES_MEND_H
+#define RULES_MEND_H
+
+#include "base/buf.h"
+
+enum rules_mend_place { RULES_MEND_CODE, RULES_MEND_QUOTES, RULES_MEND_NOTE };
+
+struct rules_mended {
+    uint32_t line;
+    enum rules_mend_place place;
+    const char *what; /* "a tab"; static */
+    const char *with; /* what stands there instead, "" if nothing; static */
+};
+
+/* Appends the mended text, which is UTF-8 like the given one, and tells every change. */
+void rules_mend(struct bytes text, struct buf *out, void *to,
+                void (*on_mended)(void *to, const struct rules_mended *mended));
+
+#endif

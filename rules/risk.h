@@ -1,0 +1,33 @@
+/* Where an event can fail in earnest although it compiles and its examples pass. A pass of its own
+ * over a checked program, for authors: no decision depends on it.
+ *
+ * A row is *guarded* if its presence follows from what came before in the same event: `has` or `in`
+ * in a require, an `if`, `&&`, `||`, `?:`, `all` or `filter`; a write or an earlier read of it; the
+ * scan that it came from. Definitions and `let` are looked through. What other events have left
+ * behind is not known. */
+#ifndef RULES_RISK_H
+#define RULES_RISK_H
+
+#include "rules/rules.h"
+
+enum rules_risk_kind {
+    RULES_RISK_ROW,     /* a row is read, or a field of it written, without a guard: a fault */
+    RULES_RISK_MONEY,   /* an account with a limit is debited, its balance unasked: clause 0.4 */
+    RULES_RISK_FULL,    /* a row may be new in a table with a `max`: clause 0.5 */
+    RULES_RISK_REQUIRE, /* a require that does not follow from what came before */
+};
+
+struct rules_risk {
+    enum rules_risk_kind kind;
+    uint32_t line;
+    struct bytes what;   /* as written: the row, the account, the table, the condition */
+    struct bytes inside; /* the definition in which it stands, or empty; line is that of its use */
+};
+
+/* Tells the risks of event `index` in order of execution, equal ones once. The views are valid
+ * during the call. In a text of thousands of conditions an event's guards may be missed. Any
+ * thread. */
+void rules_risks(const struct rules_program *program, size_t index, void *to,
+                 void (*on_risk)(void *to, const struct rules_risk *risk));
+
+#endif

@@ -1,0 +1,44 @@
+/* Characters that word processors and other systems put into a contract (section 15): what each is,
+ * what stands for it in a contract, and the words of the compiler about it from level 2 on. */
+#ifndef RULES_STRAY_H
+#define RULES_STRAY_H
+
+#include "rules/compile.h"
+
+enum stray_kind {
+    STRAY_SIGN,   /* outside quotes and notes it stands for `write` */
+    STRAY_HIDDEN, /* nowhere allowed; it stands for `write`, mostly for nothing */
+    STRAY_QUOTE,  /* opens a text, which one of the characters of `write` closes */
+    STRAY_TOLD,   /* only its author knows what was meant */
+};
+
+struct stray {
+    const char *text; /* the character */
+    enum stray_kind kind;
+    const char *write;
+    const char *name; /* "a non-breaking space" */
+    const char *told; /* the message */
+};
+
+/* The character at the start of a text, if it is one of them; static. */
+const struct stray *stray_at(struct bytes text);
+
+enum stray_encoding {
+    STRAY_UTF8,
+    STRAY_UTF16_LE,
+    STRAY_UTF16_BE,
+    STRAY_WINDOWS_1252, /* also ISO 8859-1 */
+    STRAY_MIXED,        /* UTF-8 with octets that are not */
+    STRAY_DOCUMENT,     /* the file of a word processor */
+};
+
+enum stray_encoding stray_encoding_of(struct bytes file);
+
+/* For the lexer; each ends the compilation if it has something to say. The whole text: */
+void stray_refuse_text(struct compile *c);
+/* the character at which no token begins; */
+void stray_refuse_sign(struct compile *c, size_t offset);
+/* the straight quote that nothing closes before `end`. */
+void stray_refuse_unclosed(struct compile *c, size_t offset, size_t end);
+
+#endif

@@ -1,0 +1,41 @@
+/* A run (rules_run_line) driven by hand: steps typed as in a test become lines of an events file,
+ * expressions are evaluated on its state, and its lines become steps of a test again. */
+#ifndef RULES_TYPED_H
+#define RULES_TYPED_H
+
+#include "rules/rules.h"
+
+enum rules_typed_kind {
+    RULES_TYPED_VALUE,
+    RULES_TYPED_GIVEN,
+    RULES_TYPED_WHEN,
+    RULES_TYPED_THEN,
+    RULES_TYPED_WAIT,
+};
+
+/* Views in the arena. */
+struct rules_typed {
+    enum rules_typed_kind kind;
+    /* VALUE: canonical JSON. GIVEN: a whole line. WHEN: the arguments. THEN that does not hold: the
+     * sides of its comparison as a list, if it has any. */
+    struct bytes json;
+    bool holds;               /* THEN */
+    struct rules_time moment; /* WAIT */
+};
+
+/* Evaluates one step, or else an expression, on the state of the run, which does not change.
+ * INVALID: the compiler's message, or the fault. The arena must allow RULES_APPLY_ARENA_MAX. */
+err rules_typed_read(struct rules_run *run, struct bytes text, struct rules_time now,
+                     struct arena *arena, struct rules_typed *ret,
+                     struct errtext *reterr) ERR_MUST_USE;
+
+/* Appends the step of a test, without `at` and `rejected`, for a line with "event" or "given" that
+ * a run has taken. False: a test cannot say it. */
+bool rules_typed_step(const struct rules_program *program, struct bytes line, struct buf *out);
+
+/* Appends `balance(purse["ann"]) == 12.00 EUR` for the key of an account. False: it is none of the
+ * program. */
+bool rules_typed_balance(const struct rules_program *program, struct bytes key, int64_t quanta,
+                         struct buf *out);
+
+#endif

@@ -1,0 +1,128 @@
+#!/usr/bin/env python3
+"""What an author meets at a ledger (the rest is in tests/vectors/authoring.py): the right form of an
+argument before anything is sent, the row that a fault missed, the sentence that refuses an upgrade,
+a payment into another contract, and a text that needs a higher level."""
+import json
+import os
+
+import harness
+from harness import check
+
+CLUB = "village.club"
+OFFICE = "pmo.roquefort"
+TEXT = f"""rules 1
+contract {CLUB} version 1 effective 2020-01-01
+measure EUR to 0.01
+measure EUR/kWh to 0.00001
+party office = "{OFFICE}"
+table member [who: party] max 500 {{ since: date, price?: EUR/kWh }}
+table rate [since: date] {{ price: EUR }}
+table notice [who: party] {{ until: date, answered: bool }}
+account purse [who: party]: EUR overdraft 50 EUR
+account bank: EUR overdraft unlimited
+on admit(who: party, since: date, price?: EUR/kWh) signed by office dated since {{
+  if has(price) {{ set member[who] = {{ since: since, price: price }} }}
+  else {{ set member[who] = {{ since: since }} }}
+}}
+on fee(who: party, d: date) signed by office dated d {{
+  transfer rate[<= d].price from purse[who] to bank
+}}
+"""
+SECOND = TEXT.replace("version 1 effective 2020-01-01", "version 2 effective 2020-01-01 replaces 1")
+
+
+def write(bench: harness.Bench, name: str, text: str) -> str:
+    path = os.path.join(bench.folder, name)
+    with open(path, "w", encoding="utf-8") as f:
+        f.write(text)
+    return path
+
+
+def records(bench: harness.Bench) -> int:
+    return int(bench.json("balance", f"{CLUB}/bank")["at"]["size"])
+
+
+def right_form(bench: harness.Bench) -> None:
+    before = records(bench)
+    for args, wanted in (
+        ({"price": "0,12 EUR/kWh"}, "decimals follow a point: 0.12 EUR/kWh"),
+        ({"price": "0.12"}, "a number with its unit: 0.12 EUR/kWh"),
+        ({"price": "12 ct/kWh"}, "a number with its unit: 0.12 EUR/kWh"),
+        ({"since": "23.12.2026"}, "a date is written 2026-12-23"),
+    ):
+        args = {"who": "ann", "since": "2026-01-01", **args}
+        typed = [word for name, value in args.items() for word in ("--arg", f"{name}={value}")]
+        lines = ["--events", write(bench, "events.jsonl", json.dumps({"args": args}) + "\n")]
+        said = [bench.run(command, CLUB, "admit", "--as", OFFICE, *how, code=2).stderr
+                for command in ("submit", "simulate") for how in (typed, lines)]
+        check(all(wanted in text for text in said), f"submit and simulate: {said[0].strip()}")
+    table = write(bench, "members.csv", "who;since;price\nann;23.12.2026;\nbob;2026-01-01;12 ct/kWh\n")
+    said_of_list = bench.run("import", "members", table, "--contract", CLUB, code=2).stderr
+    check("members.csv:2: args.since: date expected; a date is written 2026-12-23" in said_of_list
+          and "members.csv:3: args.price: EUR/kWh expected; a number with its unit: 0.12 EUR/kWh"
+          in said_of_list, f"import members: {said_of_list}")
+    check(records(bench) == before, "none of it was sent")
+
+
+def missing_row(bench: harness.Bench) -> None:
+    fee = [CLUB, "fee", "--as", OFFICE, "--arg", "who=ann", "--arg", "d=2026-08-31"]
+    wanted = "there is no rate[<= 2026-08-31]"
+    check(wanted in bench.run("simulate", *fee, code=1).stdout, "a dry run names the row")
+    position = str(bench.json("submit", *fee, code=1)["outcomes"][0]["position"])
+    told = bench.json("explain", position)
+    check(wanted in told["words"], "so does the explanation of the record")
+    check("rate" not in json.dumps([told["outcome"], told["effects"], told["trace"]]),
+          "and nothing that is recorded")
+    check("es gibt kein rate[<= 2026-08-31]" in bench.run("explain", position, "--lang", "de").stdout,
+          "in German too")
+
+
+def upgrade(bench: harness.Bench, old: str) -> None:
+    for text in (SECOND.replace("answered: bool", "answered: int"), TEXT + "// again\n",
+                 SECOND.replace("replaces 1", "")):
+        new = write(bench, "new.rules", text)
+        foretold = json.loads(bench.run("rules", "check", new, "--against", old, "--json",
+                                        code=1).stdout.splitlines()[-1])["refused"]
+        refused = bench.json("contract", "deploy", new, code=1)["outcomes"][0]["why"]
+        check(foretold == refused, f"check --against says what the ledger says: {refused}")
+
+
+def needs_level(bench: harness.Bench, grown: str) -> None:
+    before = records(bench)
+    request = os.path.join(bench.folder, "grown.request")
+    for command in (["contract", "deploy", grown], ["contract", "deploy", grown, "--out", request],
+                    ["contract", "check", grown, "--ledger"]):
+        said = bench.run(*command, code=1).stderr
+        check("needs level 2" in said and "concordat upgrade raise" in said,
+              f"{' '.join(command[:2])}: {said.splitlines()[-1]}")
+    check(records(bench) == before and not os.path.exists(request), "nothing was signed")
+    euro = write(bench, "euro.rules", TEXT.replace("50 EUR", "50 €"))
+    check("euros are written EUR" in bench.run("contract", "deploy", euro, code=1).stderr,
+          "a mistake is told in the best words, whatever the level")
+    with open(bench.lab.path("genesis.json"), encoding="utf-8") as f:
+        description = {**json.load(f), "contracts": [grown]}
+    with open(bench.lab.path("other.json"), "w", encoding="utf-8") as f:
+        json.dump(description, f)
+    create = ["genesis", "create", "--from", f.name, "--out", bench.lab.path("other.bin")]
+    said = bench.run(*create, "--level", "1", code=2).stderr
+    check("needs level 2" in said and "--level 2" in said, f"a genesis of level 1: {said.strip()}")
+    bench.run(*create, "--level", "2")
+
+
+def test(bench: harness.Bench, args: object) -> None:
+    """The tools of an author and a ledger say the same."""
+    bench.up()
+    old = write(bench, "club.rules", TEXT)
+    grown = write(bench, "grown.rules", SECOND + "define twice(n: int): int = 2 * n\n")
+    bench.run("contract", "deploy", old)
+    right_form(bench)
+    missing_row(bench)
+    upgrade(bench, old)
+    needs_level(bench, grown)
+    bench.run("upgrade", "raise")
+    bench.run("contract", "deploy", grown)
+    check(True, "after the raise the ledger takes it")
+
+
+if __name__ == "__main__":
+    harness.main(test)
