@@ -116,7 +116,7 @@ static err pass_on(struct submitting *u, struct bytes envelope, struct bytes mis
 static err send_body(struct submitting *u, size_t from, size_t count, const uint8_t *id)
 {
     struct buf wire;
-    struct body body = {.atomic = given_has(u->s->given, "atomic"),
+    struct body body = {.atomic = events_atomic(u->s->given),
                         .events = u->events.list + from,
                         .event_count = (uint32_t)count,
                         .on_behalf = bytes_text(u->signers.list[0].party)};
@@ -152,7 +152,7 @@ static err send_all(struct submitting *u)
                request_fill_add(&fill, &u->events.list[end], &u->events.bounds[end])) {
             end++;
         }
-        bool one = id_text != NULL || given_has(u->s->given, "atomic") ||
+        bool one = id_text != NULL || events_atomic(u->s->given) ||
                    given_has(u->s->given, "save") || given_has(u->s->given, "receipt");
         if (end < u->events.count && one) {
             return err_fail(&u->s->why, ERR_LIMIT,
@@ -236,5 +236,7 @@ const struct command SUBMIT = {
     "  concordat submit solar.roquefort --events members.jsonl --as pmo.roquefort\n"
     "  concordat submit solar.roquefort admit --as pmo.roquefort --arg meter=c01 \\\n"
     "      --save admit.request --receipt admit.receipt\n"
+    "  concordat submit bonus.village pay --as office.village --arg no=1 --arg who=ann \\\n"
+    "      --arg 'amount=2.50 EUR' --and money.village.take_bonus --arg no=1\n"
     "  concordat submit deploy.request\n",
     run};

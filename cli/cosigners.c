@@ -63,6 +63,12 @@ err cosigners_name(struct session *s, const struct signers *signers, const struc
             name_one(body, first->signers[i]);
         }
     }
+    /* One that lacks a signature would take all others with it. */
+    for (size_t i = from; body->atomic && i < from + body->event_count; i++) {
+        for (size_t k = 0; k < events->facts[i]->signer_count; k++) {
+            name_one(body, events->facts[i]->signers[k]);
+        }
+    }
     if (body->signer_count > 1) {
         TRY(session_level(s, &level));
     }

@@ -7,7 +7,8 @@
 #include "cli/events.h"
 #include "cli/request.h"
 
-/* Names in the body everybody who signs and everybody without whom none of its events is accepted;
+/* Names in the body everybody who signs and everybody without whom none of its events is accepted
+ * (if it is atomic: whom any of them needs);
  * the body's events are those of `events` from `from` on. No name stands there if one party is
  * enough or the ledger's level is below 2. Views last as long as signers and events. */
 err cosigners_name(struct session *s, const struct signers *signers, const struct events *events,

@@ -167,9 +167,8 @@ static err read_events(struct events *u, const char *path)
     return e;
 }
 
-static err read_one(struct events *u)
+static err read_one(struct events *u, const struct given *g)
 {
-    const struct given *g = u->s->given;
     const char *file = given_value(g, "args");
     struct law_event e = {.action = bytes_text(g->arguments[1])};
     struct law *law;
@@ -192,6 +191,35 @@ static err read_one(struct events *u)
     return add_event(u, law, &e);
 }
 
+/* Each event is read from a command line of its own: the options up to the next --and. */
+static err read_several(struct events *u, struct given *part)
+{
+    const struct given *g = u->s->given;
+    part->value_count = 0;
+    for (size_t i = 0; i < g->value_count; i++) {
+        const char *name = g->values[i].value;
+        if (strcmp(g->values[i].option->name, "and") != 0) {
+            part->values[part->value_count++] = g->values[i];
+            continue;
+        }
+        const char *dot = strrchr(name, '.');
+        if (dot == NULL || dot == name || dot[1] == '\0') {
+            return err_fail(&u->s->why, ERR_INVALID,
+                            "--and %s: CONTRACT.ACTION is expected, as money.village.take", name);
+        }
+        TRY(read_one(u, part));
+        part->arguments[0] = arena_text(&u->arena, bytes_of(name, (size_t)(dot - name)));
+        part->arguments[1] = dot + 1;
+        part->value_count = 0;
+    }
+    return read_one(u, part);
+}
+
+bool events_atomic(const struct given *g)
+{
+    return given_has(g, "atomic") || given_has(g, "and");
+}
+
 void events_init(struct events *u, struct session *s)
 {
     require(u != NULL);
@@ -203,7 +231,17 @@ err events_read(struct events *u)
 {
     require(u != NULL);
     const char *path = given_value(u->s->given, "events");
-    return path != NULL ? read_events(u, path) : read_one(u);
+    if (path != NULL && given_has(u->s->given, "and")) {
+        return err_fail(&u->s->why, ERR_INVALID,
+                        "--events and --and exclude each other: give the file one more line, and "
+                        "--atomic");
+    }
+    if (path != NULL) {
+        return read_events(u, path);
+    }
+    struct given *part = arena_new(&u->arena, 1, sizeof *part);
+    *part = *u->s->given;
+    return read_several(u, part);
 }
 
 void events_done(struct events *u)

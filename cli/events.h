@@ -11,6 +11,8 @@ enum { EVENTS_CONTRACTS_MAX = 16 }; /* of one file of events */
 /* For option tables of commands whose arguments are [CONTRACT [ACTION]]. */
 #define EVENTS_OPTIONS                                                                             \
     {"arg", "NAME=VALUE", "one argument, a text as the contract writes it", true},                 \
+    {"and", "CONTRACT.ACTION", "one more event, with the --arg that follow; all are then\n"        \
+     "accepted, or none has an effect", true},                                                     \
     {"args", "FILE", "all arguments, a JSON object", false},                                       \
     {"events", "FILE", "many events, one JSON object a line:\n"                                    \
      "{\"contract\": C, \"action\": A, \"args\": {...}, \"legal\": DATE};\n"                      \
@@ -33,7 +35,11 @@ struct events {
 
 void events_init(struct events *u, struct session *s);
 
-/* Reads --events FILE, or the one event of CONTRACT ACTION with --arg or --args. Views in u. */
+/* Whether they stand or fall together: --atomic, --and. */
+bool events_atomic(const struct given *g);
+
+/* Reads --events FILE, or the event of CONTRACT ACTION with --arg or --args and those of --and.
+ * Views in u. */
 err events_read(struct events *u) ERR_MUST_USE;
 
 void events_done(struct events *u);
