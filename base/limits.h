@@ -220,7 +220,7 @@ enum {
     ARCHIVE_HEADS_MAX = 256,      /* of some KiB each */
     QUERY_BYTES_MAX = 16 << 10,       /* names, a key and a page token; many may wait at once */
     SIMULATE_BYTES_MAX = (1 << 20) + (16 << 10), /* an envelope, and who else is assumed to sign */
-    DECISIONS_MAX = 32,               /* dry runs and explanations that wait: 3 s at the dearest */
+    DECISIONS_MAX = 32,               /* dry runs and explanations that wait, most for 1 ms */
     READS_MAX = 16384,                /* queries that wait for a confirmed term or their turn */
     ARENA_SLACK = 8192,               /* rounding of what an arena holds besides its main content */
     CHAIN_ENTRIES_MAX = 32,           /* blocks kept in memory to be applied; more are read back */
@@ -435,13 +435,14 @@ enum {
     VOTERS_MIN = INSTITUTIONS_MIN,    /* two voters survive nothing and cannot grow (trap T14b) */
     VOTERS_MAX = INSTITUTIONS_MAX,    /* more only cost latency */
     TIMERS_WAITING_MAX = 10000,       /* of one contract (rules 1, section 17) */
+    TIMERS_REFUSED_MAX = TIMERS_WAITING_MAX, /* kept of one contract: all that wait may fail */
     RECORDS_ANSWER_BYTES_MAX = 1 << 20, /* records of one page: a quarter of a gRPC message */
     LEDGER_SECTIONS_BYTES_MAX = 64 << 20, /* digests of eight billion records; others are read */
     LEDGER_QUERY_ARENA_MAX = 128 << 20, /* one page of the largest rows */
     INPUTS_BYTES_MAX = 1 << 20,       /* what one event read: a month of 3000 rows takes 200 KiB */
     INPUTS_BLOCK_BYTES_MAX = 16 << 20, /* of one block: what a hostile contract adds to the disk */
-    SIMULATE_STEPS_MAX = 1500000,     /* of a dry run, bounds summed: under 100 ms of the loop */
-    SIMULATE_EVENTS_MAX = 256,        /* and as many outcomes in one answer */
+    SIMULATE_STEPS_MAX = 25000000,    /* really spent by a dry run: 0.2 s of the loop, unbroken */
+    SIMULATE_DETAILS_MAX = 256,       /* its accepted events that are told with effects and trace */
     TIMER_CHAIN_MAX = 4096,           /* timers that each scheduled the next: 11 years of days */
     TRACE_ANSWER_BYTES_MAX = 1 << 20, /* a longer trace is told in words only */
     EXPLAIN_TEXT_BYTES_MAX = 1 << 20, /* 200 entries, each with a list of a community's members */

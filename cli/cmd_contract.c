@@ -18,6 +18,7 @@
 static const struct option DEPLOY_OPTIONS[] = {
     {"key", "INSTITUTION=FILE", "a governance key; default: all of the profile", true},
     {"out", "FILE", "write the request to a file that goes around instead of sending it", false},
+    {"dry-run", NULL, "tell what the ledger would say if all signed; needs no key", false},
     REGISTRY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -37,7 +38,8 @@ static int run_deploy(const struct given *g)
     if (!law_text_tested(&s, &text)) {
         return session_close(&s, EXIT_REFUSED);
     }
-    err e = govern_signers(g, &s.profile, &s.arena, &signers, &s.why);
+    const bool dry = given_has(g, "dry-run");
+    err e = dry ? err_ok() : govern_signers(g, &s.profile, &s.arena, &signers, &s.why);
     buf_init(&args, BODY_BYTES_MAX);
     rules_args_put_text(&args, "text", text);
     struct event event = {.contract = bytes_text("ledger"),
@@ -48,9 +50,10 @@ static int run_deploy(const struct given *g)
                      ARGS_BYTES_MAX);
     }
     if (!failed(e)) {
-        govern_body(&s.profile, &event, signers.list[0].party, &body);
-        e = given_has(g, "out") ? govern_write(g, &body, &signers, &s.why)
-                                : govern_submit(&s, &body, &signers, &code);
+        govern_body(&s.profile, &event, dry ? "ledger" : signers.list[0].party, &body);
+        e = dry                   ? govern_dry_run(&s, &body, &code)
+            : given_has(g, "out") ? govern_write(g, &body, &signers, &s.why)
+                                  : govern_submit(&s, &body, &signers, &code);
     }
     buf_done(&args);
     signers_done(&signers);
@@ -65,6 +68,7 @@ const struct command CONTRACT_DEPLOY = {
     "Puts a contract version into force, signed by a majority of institutions",
     DEPLOY_OPTIONS,
     "  concordat contract deploy contracts/solar.rules\n"
+    "  concordat contract deploy solar.rules --dry-run\n"
     "  concordat contract deploy solar.rules --key ville=governance.key --out solar.request\n",
     run_deploy};
 

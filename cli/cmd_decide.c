@@ -19,23 +19,6 @@
         "lang", "LANG", "words in en, fr, nl or de; default en", false                             \
     }
 
-/* A JSON text of the ledger as a value, so that it is read and not quoted again. */
-static json_t *parsed(struct bytes json)
-{
-    json_error_t error;
-    json_t *value = json.size == 0
-                        ? json_null()
-                        : json_loadb((const char *)json.data, json.size, JSON_DECODE_ANY, &error);
-    return value == NULL ? json_null() : value;
-}
-
-static void print_words(struct bytes words)
-{
-    if (words.size > 0) {
-        fwrite(words.data, 1, words.size, stdout);
-    }
-}
-
 /* ---- simulate ---- */
 
 static const struct option SIMULATE_OPTIONS[] = {
@@ -113,7 +96,7 @@ static err take_events(struct simulating *u)
         return err_fail(&s->why, ERR_LIMIT, "%zu events; one request has 1 to %d", u->events.count,
                         EVENTS_MAX);
     }
-    struct body body = {.atomic = given_has(s->given, "atomic"),
+    struct body body = {.atomic = events_atomic(s->given),
                         .events = u->events.list,
                         .event_count = (uint32_t)u->events.count,
                         .on_behalf = u->signers[0].party};
@@ -126,43 +109,6 @@ static err take_events(struct simulating *u)
     }
     u->q.body = buf_bytes(&u->wire);
     return err_ok();
-}
-
-static json_t *simulated_json(const struct simulated *e)
-{
-    json_t *j = show_outcome(&e->outcome);
-    json_object_set_new(j, "timer", json_boolean(e->timer));
-    json_object_set_new(j, "effects", parsed(e->effects));
-    json_object_set_new(j, "trace", parsed(e->trace));
-    json_object_set_new(j, "words", show_text(e->words));
-    return j;
-}
-
-static void show_simulation(const struct simulate_reply *r, bool json)
-{
-    json_t *events = json_array();
-    for (size_t i = 0; i < r->event_count; i++) {
-        const struct simulated *e = &r->events[i];
-        if (json) {
-            json_array_append_new(events, simulated_json(e));
-            continue;
-        }
-        if (e->timer) {
-            printf("%sa timer would fire first:\n", i == 0 ? "" : "\n");
-        } else if (i > 0) {
-            putchar('\n');
-        }
-        print_words(e->words);
-    }
-    if (json) {
-        show_json_line(json_pack("{s:o,s:o,s:b,s:o}", "at", show_at(&r->at), "now",
-                                 show_time_json(r->now_ns), "accepted", r->accepted, "events",
-                                 events));
-        return;
-    }
-    json_decref(events);
-    printf("\n%s; nothing was recorded\n",
-           r->accepted ? "all of it would be accepted" : "not all of it would be accepted");
 }
 
 static err ask_simulate(struct simulating *u, bool file, bool *ret_accepted)
@@ -210,8 +156,8 @@ const struct command SIMULATE = {
     2,
     "Tries a request on the current state and tells what would be decided\n\n"
     "FILE is a request as `sign` and `submit` take it, signed or not. Nothing is recorded, no\n"
-    "request id is used up, and no key is needed. At most 256 events and 1.5 million steps by\n"
-    "static bound. Exit 1 when not everything would be accepted.",
+    "request id is used up, and no key is needed. A deployment is judged before its signatures\n"
+    "are counted. Exit 1 when not everything would be accepted.",
     SIMULATE_OPTIONS,
     "  concordat simulate claim.request --lang nl\n"
     "  concordat simulate solar.roquefort admit --as pmo.roquefort --arg meter=c01\n"
@@ -265,7 +211,7 @@ static void show_explained(const struct explain_reply *r, bool json)
         if (r->words.size == 0 && r->trace.size == 0) {
             show_outcome_line(&r->outcome);
         }
-        print_words(r->words);
+        printf("%.*s", (int)r->words.size, (const char *)r->words.data);
         printf("\nrecord %llu, block %llu of %s: %s\n", (unsigned long long)r->outcome.position,
                (unsigned long long)r->height, time,
                r->recomputed ? "evaluated again, and the hashes are the recorded ones"
@@ -276,9 +222,9 @@ static void show_explained(const struct explain_reply *r, bool json)
     json_object_set_new(j, "height", json_integer((json_int_t)r->height));
     json_object_set_new(j, "time", show_time_json(r->time_ns));
     json_object_set_new(j, "recomputed", json_boolean(r->recomputed));
-    json_object_set_new(j, "outcome", parsed(r->outcome_json));
-    json_object_set_new(j, "effects", parsed(r->effects));
-    json_object_set_new(j, "trace", parsed(r->trace));
+    json_object_set_new(j, "outcome", show_parsed(r->outcome_json));
+    json_object_set_new(j, "effects", show_parsed(r->effects));
+    json_object_set_new(j, "trace", show_parsed(r->trace));
     json_object_set_new(j, "words", show_text(r->words));
     show_json_line(j);
 }

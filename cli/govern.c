@@ -51,11 +51,31 @@ err govern_submit(struct session *s, const struct body *body, const struct signe
     return govern_enter(s, body, signers, ret_code, &height);
 }
 
+err govern_dry_run(struct session *s, const struct body *body, int *ret_code)
+{
+    struct simulate_reply *r = NULL;
+    struct bytes answer;
+    struct buf wire;
+    buf_init(&wire, ENVELOPE_BYTES_MAX);
+    body_encode(body, &wire);
+    const struct simulate_request q = {.body = buf_bytes(&wire), .language = bytes_text("en")};
+    simulate_request_encode(&q, &s->request);
+    buf_done(&wire);
+    TRY(session_ask(s, METHOD_SIMULATE, &answer));
+    TRY(simulate_reply_decode(answer, &s->arena, &r, &s->why));
+    show_simulation(r, s->given->json);
+    *ret_code = r->accepted ? EXIT_DONE : EXIT_REFUSED;
+    return err_ok();
+}
+
+const char *govern_party(struct profile *p, const char *as)
+{
+    return strncmp(as, "ledger.", 7) == 0 ? as : arena_printf(&p->arena, "ledger.%s", as);
+}
+
 err govern_act(struct session *s, const char *action, const struct buf *args, int *ret_code)
 {
-    const char *as = given_value(s->given, "as");
-    const char *officer =
-        strncmp(as, "ledger.", 7) == 0 ? as : arena_printf(&s->profile.arena, "ledger.%s", as);
+    const char *officer = govern_party(&s->profile, given_value(s->given, "as"));
     const struct event event = {
         .contract = bytes_text("ledger"), .action = bytes_text(action), .args = buf_bytes(args)};
     struct signers signers = {.count = 0};

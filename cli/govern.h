@@ -17,6 +17,12 @@ err govern_send(struct session *s, const struct body *body, const struct signers
 err govern_submit(struct session *s, const struct body *body, const struct signers *signers,
                   int *ret_code) ERR_MUST_USE;
 
+/* Shows what a body would bring if all institutions signed it; nothing is recorded. */
+err govern_dry_run(struct session *s, const struct body *body, int *ret_code) ERR_MUST_USE;
+
+/* The party of an officer or institution as --as names it: "ville.anna". */
+const char *govern_party(struct profile *p, const char *as);
+
 /* One action of `ledger`, signed by the officer, or the institution, of --as. */
 err govern_act(struct session *s, const char *action, const struct buf *args,
                int *ret_code) ERR_MUST_USE;

@@ -130,6 +130,58 @@ void show_reply(const struct submit_reply *r, bool json)
     }
 }
 
+json_t *show_parsed(struct bytes json)
+{
+    json_t *value = json.size == 0
+                        ? json_null()
+                        : json_loadb((const char *)json.data, json.size, JSON_DECODE_ANY, NULL);
+    return value == NULL ? json_null() : value;
+}
+
+static json_t *simulated_json(const struct simulated *e)
+{
+    json_t *j = show_outcome(&e->outcome);
+    json_object_set_new(j, "timer", json_boolean(e->timer));
+    json_object_set_new(j, "effects", show_parsed(e->effects));
+    json_object_set_new(j, "trace", show_parsed(e->trace));
+    json_object_set_new(j, "words", show_text(e->words));
+    return j;
+}
+
+void show_simulation(const struct simulate_reply *r, bool json)
+{
+    json_t *events = json_array();
+    bool first = true; /* before the request's own events */
+    for (size_t i = 0; i < r->event_count; i++) {
+        const struct simulated *e = &r->events[i];
+        if (json) {
+            json_array_append_new(events, simulated_json(e));
+            continue;
+        }
+        if (i > 0 && (e->timer || e->words.size > 0 || r->events[i - 1].words.size > 0)) {
+            putchar('\n');
+        }
+        first = first && e->timer;
+        if (e->timer) {
+            printf("a timer would fire %s:\n", first ? "first" : "then");
+        }
+        if (e->words.size > 0) {
+            fwrite(e->words.data, 1, e->words.size, stdout);
+        } else {
+            show_outcome_line(&e->outcome);
+        }
+    }
+    if (json) {
+        show_json_line(json_pack("{s:o,s:o,s:b,s:o}", "at", show_at(&r->at), "now",
+                                 show_time_json(r->now_ns), "accepted", r->accepted, "events",
+                                 events));
+        return;
+    }
+    json_decref(events);
+    printf("\n%s; nothing was recorded\n",
+           r->accepted ? "all of it would be accepted" : "not all of it would be accepted");
+}
+
 void show_json(json_t *document)
 {
     json_dumpf(document, stdout, JSON_INDENT(2));

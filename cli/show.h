@@ -40,6 +40,12 @@ json_t *show_pending(const struct pending_change *list, size_t count);
 void show_reply(const struct submit_reply *r, bool json);
 json_t *show_reply_json(const struct submit_reply *r);
 
+/* A JSON text of the ledger as a value, so that it is read and not quoted again; empty: null. */
+json_t *show_parsed(struct bytes json);
+
+/* The answer to a dry run. */
+void show_simulation(const struct simulate_reply *r, bool json);
+
 /* Prints a document on one line, or indented for people; takes the reference. */
 void show_json(json_t *document);
 void show_json_line(json_t *document);

@@ -196,6 +196,9 @@ void apply_timer(struct ledger *l, const struct timer *timer, struct recording *
     }
     struct effects_of of = {timer->contract, ap->head.position, timer->salt};
     effects_apply(l, &of, ret);
+    if (ret->end != RULES_ACCEPTED && level_at_least(l, ap->head.height, LEVEL_2)) {
+        timers_refused_add(&l->timers, timer, ap->head.position);
+    }
 }
 
 static void timer_fire(struct ledger *l, const struct timer *timer)

@@ -69,6 +69,10 @@ static const struct action_form {
     {"sight_grant", ACTION_SIGHT_GRANT, BY_MAJORITY, LEVEL_2, govern_sight_grant,
      ARG(PARTY) | ARG(CONTRACT) | ARG(PLACE) | ARG(UNTIL), 0},
     {"erase", ACTION_ERASE, BY_MAJORITY, LEVEL_2, govern_erase, ARG(POSITION), 0},
+    {"timer_retry", ACTION_TIMER_RETRY, BY_OFFICER, LEVEL_2, govern_timer_retry,
+     ARG(CONTRACT) | ARG(POSITION), 0},
+    {"timer_abandon", ACTION_TIMER_ABANDON, BY_MAJORITY, LEVEL_2, govern_timer_abandon,
+     ARG(CONTRACT) | ARG(POSITION), 0},
     {"keys_restore", ACTION_KEYS_RESTORE, BY_VOTE, LEVEL_2, govern_keys_restore,
      ARG(INSTITUTION) | ARG(KEY), 0},
     {"level_raise", ACTION_LEVEL_RAISE, BY_DECREE, LEVEL_1, raise, ARG(LEVEL), ARG(DRAFT)},
@@ -263,8 +267,7 @@ bool deed_key_taken(const struct deed *d, const uint8_t key[32])
 
 /* ---- signers ---- */
 
-/* Whether an institution is one of those that decide in this block. */
-static bool takes_part(const struct ledger *l, const char *institution)
+bool deed_takes_part(const struct ledger *l, const char *institution)
 {
     size_t count = 0;
     const struct ledger_institution *all = ledger_institutions(l, &count);
@@ -283,7 +286,7 @@ static uint32_t governance_signers(const struct ledger *l, const struct request 
     uint32_t count = 0;
     for (size_t i = 0; i < request->signer_count; i++) {
         const struct party *party = request->parties[i];
-        count += party->kind == PARTY_GOVERNANCE && takes_part(l, party->institution);
+        count += party->kind == PARTY_GOVERNANCE && deed_takes_part(l, party->institution);
     }
     return count;
 }
@@ -369,7 +372,7 @@ static bool officer_authorised(struct deed *d)
             bytes_equal(d->request->signers[i], d->request->envelope->body.on_behalf)) {
             d->institution = party->institution;
             d->governs = party->kind == PARTY_GOVERNANCE;
-            if (!takes_part(d->l, d->institution)) {
+            if (!deed_takes_part(d->l, d->institution)) {
                 deed_reject(d, "0.2", "%s has left the ledger", d->institution);
             }
             return d->clause == NULL;
@@ -578,6 +581,43 @@ void govern_apply(struct ledger *l, const struct request *request, const struct 
         deed_decide(&d);
     }
     outcome_of(&d, event->action, a, ret);
+}
+
+static bool is_of_timers(enum govern_action action)
+{
+    return action == ACTION_TIMER_RETRY || action == ACTION_TIMER_ABANDON;
+}
+
+bool govern_has_dry_run(struct bytes action, size_t events)
+{
+    const enum govern_action a = deed_action(action);
+    const bool alone = a == ACTION_DEPLOY || a == ACTION_SETTING_CHANGE ||
+                       a == ACTION_MEASURE_ADD || a == ACTION_INSTITUTION_ADD ||
+                       a == ACTION_INSTITUTION_REMOVE; /* the next would not see what they make */
+    return is_of_timers(a) || (alone && events == 1);
+}
+
+void govern_try(struct ledger *l, const struct request *request, const struct event *event,
+                bool counted, struct rules_out *ret)
+{
+    require(govern_has_dry_run(event->action, 1));
+    struct deed d = {.l = l,
+                     .request = request,
+                     .agreed = INSTITUTIONS_MAX + 1, /* also if one does not count */
+                     .action = deed_action(event->action)};
+    d.trial = !is_of_timers(d.action);
+    buf_init(&d.effects, EFFECTS_BYTES_MAX);
+    event_check(&d, event, false);
+    if (d.clause == NULL) {
+        deed_decide(&d);
+    }
+    d.agreed = governance_signers(l, request);
+    if (d.clause == NULL && counted && form_of(d.action)->authority == BY_MAJORITY &&
+        !majority_authorised(&d)) {
+        const struct errtext few = d.why;
+        deed_reject(&d, d.clause, "%.200s; with them it would be accepted", few.text);
+    }
+    outcome_of(&d, event->action, &l->apply.event_arena, ret);
 }
 
 void govern_timer(struct ledger *l, const struct timer *timer, struct arena *a,

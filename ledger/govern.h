@@ -31,6 +31,9 @@
  *   sight_grant {party, contract, place, until: text}    likewise (ledger/grants.h)
  *   name_assign {party, institution: text}   likewise (ledger/names.h)
  *   erase {position: int}                    likewise (ledger/erasures.h)
+ *   timer_abandon {contract: text, position: int}    likewise (ledger/timers.h)
+ *   timer_retry {contract: text, position: int}      an officer of an institution whose party signs
+ *                                            in that contract (from level 2 on)
  *
  * From level 2 on, what a majority decides can also be voted on (ledger/proposals.h); a governance
  * key of any institution signs. The threshold of each is that of its kind, then.
@@ -70,7 +73,8 @@
  * are too many; grants: 27.1 no such party, 27.2 no such contract, 27.3 no such place, 27.4 the
  * day, 27.5 there are too many; names: 28.1 no such institution, 28.2 no party name, 28.3 it has it
  * already; erase: 29.1 no such record, 29.2 of no contract's event, 29.3 erased already, 29.4 too
- * large, 29.5 its effects do not tell all, 29.6 too many in one block. The contract's version is 1;
+ * large, 29.5 its effects do not tell all, 29.6 too many in one block; timers: 30.1 none is kept
+ * there, 30.2 other institutions run the contract. The contract's version is 1;
  * its text is the charter, from level 2 on (ledger/charter.h). */
 #ifndef LEDGER_GOVERN_H
 #define LEDGER_GOVERN_H
@@ -105,6 +109,15 @@ void govern_proposal_weigh(const struct ledger *l, struct ledger_proposal *p);
 struct timer;
 void govern_timer(struct ledger *l, const struct timer *timer, struct arena *a,
                   struct rules_out *ret);
+
+/* Whether an action of a request of so many has a dry run: what it needs of the ledger is no
+ * secret, and judging it changes nothing but an overlay. */
+bool govern_has_dry_run(struct bytes action, size_t events);
+
+/* As govern_apply, on a ledger whose overlays are thrown away. What an action asks for is judged
+ * before it is counted who signed; unless `counted`, all institutions are taken to have. */
+void govern_try(struct ledger *l, const struct request *request, const struct event *event,
+                bool counted, struct rules_out *ret);
 
 /* Decides one action of a request and makes its changes (they count from the next block on). ret's
  * views are in the arena. */

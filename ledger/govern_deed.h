@@ -27,6 +27,8 @@ enum govern_action {
     ACTION_SIGHT_GRANT,
     ACTION_NAME_ASSIGN,
     ACTION_ERASE,
+    ACTION_TIMER_RETRY,
+    ACTION_TIMER_ABANDON,
     ACTION_KEYS_RESTORE,
     ACTION_LEVEL_RAISE,
     ACTION_RECOVER,
@@ -124,6 +126,9 @@ struct bytes deed_why(const struct deed *d);
 /* Whether a party has or had this Ed25519 key. */
 bool deed_key_taken(const struct deed *d, const uint8_t key[32]);
 
+/* Whether an institution is one of those that decide in this block. */
+bool deed_takes_part(const struct ledger *l, const char *institution);
+
 /* govern_parties.c */
 void govern_party_add(struct deed *d);
 void govern_key_add(struct deed *d);
@@ -167,6 +172,10 @@ void govern_name_assign(struct deed *d);
 
 /* govern_erase.c */
 void govern_erase(struct deed *d);
+
+/* govern_timers.c: they change nothing but the overlay of timers. */
+void govern_timer_retry(struct deed *d);
+void govern_timer_abandon(struct deed *d);
 
 /* govern_grants.c */
 void govern_sight_grant(struct deed *d);

@@ -431,7 +431,7 @@ struct ledger_simulation_query {
 };
 
 struct ledger_simulated {
-    bool timer; /* one that would fire first */
+    bool timer; /* one that would fire first, or that the request fires again */
     struct ledger_outcome outcome;
     const struct rules_program *program; /* that judged; NULL: none was in force */
     struct bytes outcome_json, effects_json, trace_json;
@@ -449,8 +449,10 @@ struct ledger_simulation {
  * overlay that is thrown away. Nothing is recorded, no signature is verified, no request id is used
  * up. The events of an atomic request are shown as tried, one after the other, up to the first that
  * is not accepted. True: *ret, in the arena. False: refusal says why not, as Submit would;
- * TOO_COSTLY also when the static bounds, timers included, sum to over SIMULATE_STEPS_MAX; actions
- * of governance are BAD_REQUEST. Cost: at most that many steps, some 100 ms. A database that fails
+ * TOO_COSTLY also when events are left after SIMULATE_STEPS_MAX steps were spent; BAD_REQUEST for
+ * actions of governance that have no dry run (govern_try). Cost: those steps and one event more, or
+ * what a deployment costs. Effects and trace are empty of accepted events behind the first
+ * SIMULATE_DETAILS_MAX, and of all once they fill a quarter of the arena. A database that fails
  * stops the process, as in apply. */
 bool ledger_simulate(const struct ledger *l, const struct ledger_simulation_query *query,
                      struct arena *a, struct ledger_simulation *ret,

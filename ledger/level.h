@@ -21,7 +21,8 @@
     X(2, "0.2.0", false,                                                                           \
       "signed heads name their ledger; requests name who signs; institutions vote, join and "      \
       "leave, end certificates and exchange their keys, officers and authorities; books can be "   \
-      "closed, persons read by their keys, requests can be erased")
+      "closed, persons read by their keys, requests can be erased; refused timers are kept; "      \
+      "contracts have definitions and parameters")
 
 enum {
 #define LEVEL_ENUM(number, release, draft, brings) LEVEL_##number = (number),

@@ -8,7 +8,9 @@
 #include "crypto/sha256.h"
 #include "ledger/range.h"
 #include "ledger/read.h"
+#include "ledger/record.h"
 #include "ledger/state.h"
+#include "ledger/stored.h"
 #include "ledger/stub.h"
 #include "rules/civil.h"
 #include "rules/memory.h"
@@ -269,7 +271,7 @@ static bool judge(struct ledger_preview *p, const struct ledger *l, const struct
 static bool fire_timer(struct ledger_preview *p, const struct ledger *l)
 {
     const struct rules_time now = rules_time_of_ns(p->block->time_ns);
-    const struct memory_timer *t =
+    struct memory_timer *t =
         p->timers_fired < RULES_TIMERS_MAX ? memory_fire(&p->state, now) : NULL;
     if (t == NULL) {
         p->timers_due = memory_due(&p->state, now);
@@ -285,7 +287,7 @@ static bool fire_timer(struct ledger_preview *p, const struct ledger *l)
         .timer = true,
         .timers_waiting = p->state.waiting,
     };
-    (void)judge(p, l, &ev, false, &out);
+    t->refused = judge(p, l, &ev, false, &out) ? 0 : p->height;
     p->timers_fired++;
     return true;
 }
@@ -375,6 +377,46 @@ static void stub_take(struct ledger_preview *p, const struct ledger *l, struct b
     arena_done(&a);
 }
 
+/* The record of the refusal that an accepted timer_retry names. */
+static bool refusal_load(const struct ledger *l, const struct event *retry, struct buf *value,
+                         struct ledger_record *ret)
+{
+    struct errtext why;
+    struct rules_arg arg;
+    size_t at = 0;
+    bool more = false;
+    while (!failed(rules_args_next(retry->args, &at, &arg, &more)) && more) {
+        if (bytes_equal(arg.name, bytes_text("position"))) {
+            return !failed(stored_record(l->kv, (uint64_t)arg.number, value, ret, &why));
+        }
+    }
+    return false;
+}
+
+/* What was fired again on the ledger is here, too, if it was refused here in the same block. */
+static void retries_take(struct ledger_preview *p, const struct ledger *l, const struct body *body)
+{
+    struct errtext why;
+    struct ledger_request_id id = {.party = body->on_behalf};
+    struct request_entry entry;
+    struct ledger_record r;
+    struct buf value;
+    memcpy(id.id, body->request_id, sizeof(id.id));
+    buf_init(&value, ROW_BYTES_MAX);
+    for (uint32_t i = 0; i < body->event_count; i++) {
+        const struct event *event = &body->events[i];
+        if (bytes_equal(event->contract, bytes_text(GOVERNANCE_CONTRACT)) &&
+            bytes_equal(event->action, bytes_text("timer_retry")) &&
+            !failed(request_entry_load(l, &id, &entry, &why)) &&
+            !failed(stored_record(l->kv, entry.position + i, &value, &r, &why)) &&
+            r.outcome.end == LEDGER_ACCEPTED && refusal_load(l, event, &value, &r) &&
+            bytes_equal(r.record.contract, bytes_text(p->contract))) {
+            (void)memory_retry(&p->state, r.record.height, r.outcome.action, r.record.index);
+        }
+    }
+    buf_done(&value);
+}
+
 /* The next request of the block that was recorded and concerns the contract; else the block
  * ends. */
 static void request_find(struct ledger_preview *p, const struct ledger *l)
@@ -389,8 +431,11 @@ static void request_find(struct ledger_preview *p, const struct ledger *l)
             continue;
         }
         if (was_void(p, index) ||
-            failed(envelope_decode(p->block->envelopes[index], &p->request_arena, &e, &why)) ||
-            !says_something(p, e)) {
+            failed(envelope_decode(p->block->envelopes[index], &p->request_arena, &e, &why))) {
+            continue;
+        }
+        if (!says_something(p, e)) {
+            retries_take(p, l, &e->body);
             continue;
         }
         p->signer_count = 0;

@@ -60,6 +60,25 @@ static enum reason governance_check(struct request *request, struct ledger_refus
     return REASON_NONE;
 }
 
+enum reason request_form_check(const struct ledger *l, struct request *request,
+                               struct ledger_refusal *refusal)
+{
+    const struct envelope *envelope = request->envelope;
+    const struct setting_value *limits = l->settings.now;
+    if (envelope->body_bytes.size > limits[SETTING_BODY_BYTES_MAX].number) {
+        return refuse(refusal, REASON_TOO_LARGE, "body: longer than %llu bytes",
+                      (unsigned long long)limits[SETTING_BODY_BYTES_MAX].number);
+    }
+    if (envelope->body.event_count > limits[SETTING_EVENTS_MAX].number) {
+        return refuse(refusal, REASON_TOO_LARGE, "body.events: more than %llu",
+                      (unsigned long long)limits[SETTING_EVENTS_MAX].number);
+    }
+    if (memcmp(envelope->body.ledger_id, l->id, sizeof(l->id)) != 0) {
+        return refuse(refusal, REASON_WRONG_LEDGER, "body.ledger_id: that is another ledger");
+    }
+    return governance_check(request, refusal);
+}
+
 enum reason request_decode(const struct ledger *l, const struct request_input *input,
                            struct arena *a, struct request *ret, struct ledger_refusal *refusal)
 {
@@ -80,19 +99,7 @@ enum reason request_decode(const struct ledger *l, const struct request_input *i
         return decode_failed(ret, e, &why, refusal);
     }
     ret->envelope = envelope;
-    const struct setting_value *limits = l->settings.now;
-    if (envelope->body_bytes.size > limits[SETTING_BODY_BYTES_MAX].number) {
-        return refuse(refusal, REASON_TOO_LARGE, "body: longer than %llu bytes",
-                      (unsigned long long)limits[SETTING_BODY_BYTES_MAX].number);
-    }
-    if (envelope->body.event_count > limits[SETTING_EVENTS_MAX].number) {
-        return refuse(refusal, REASON_TOO_LARGE, "body.events: more than %llu",
-                      (unsigned long long)limits[SETTING_EVENTS_MAX].number);
-    }
-    if (memcmp(envelope->body.ledger_id, l->id, sizeof(l->id)) != 0) {
-        return refuse(refusal, REASON_WRONG_LEDGER, "body.ledger_id: that is another ledger");
-    }
-    return governance_check(ret, refusal);
+    return request_form_check(l, ret, refusal);
 }
 
 static enum reason signer_check(const struct ledger *l, uint64_t height, struct request *request,
@@ -233,6 +240,23 @@ bool ledger_cost_add(const struct ledger *l, struct ledger_cost *sum,
     return true;
 }
 
+enum reason request_cost_check(const struct ledger *l, uint64_t height, int32_t today,
+                               struct request *request, struct ledger_refusal *refusal)
+{
+    const struct body *body = &request->envelope->body;
+    for (uint32_t i = 0; i < body->event_count; i++) {
+        struct ledger_cost cost = request_event_cost(l, height, today, &body->events[i]);
+        if (!ledger_cost_add(l, &request->cost, &cost)) {
+            return refuse(
+                refusal, REASON_TOO_COSTLY,
+                "body.events: what %u events may cost is over the limit of a request; the "
+                "first %u fit",
+                body->event_count, i);
+        }
+    }
+    return REASON_NONE;
+}
+
 enum reason request_check(const struct ledger *l, const struct request_input *input,
                           struct request *request, struct ledger_refusal *refusal)
 {
@@ -247,17 +271,7 @@ enum reason request_check(const struct ledger *l, const struct request_input *in
         return refuse(refusal, REASON_EXPIRED, "body.not_after_ns: that time is past");
     }
     const int32_t today = ledger_day(l, input->height, input->now_ns);
-    for (uint32_t i = 0; i < body->event_count; i++) {
-        struct ledger_cost cost = request_event_cost(l, input->height, today, &body->events[i]);
-        if (!ledger_cost_add(l, &request->cost, &cost)) {
-            return refuse(
-                refusal, REASON_TOO_COSTLY,
-                "body.events: what %u events may cost is over the limit of a request; the "
-                "first %u fit",
-                body->event_count, i);
-        }
-    }
-    return REASON_NONE;
+    return request_cost_check(l, input->height, today, request, refusal);
 }
 
 bool request_verify(struct ledger *l, const struct request *request)

@@ -63,4 +63,11 @@ void request_entry_key(struct bytes party, const uint8_t id[16], struct buf *key
 void request_entry_put(const struct request_entry *entry, struct buf *value);
 err request_entry_decode(struct bytes value, struct request_entry *ret) ERR_MUST_USE;
 
+/* Parts of request_decode and request_check that a dry run shares: size, ledger and kinds of events
+ * (it sets `governance`); the sum of the static bounds (it sets `cost`). */
+enum reason request_form_check(const struct ledger *l, struct request *request,
+                               struct ledger_refusal *refusal);
+enum reason request_cost_check(const struct ledger *l, uint64_t height, int32_t today,
+                               struct request *request, struct ledger_refusal *refusal);
+
 #endif

@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "ledger/apply.h"
+#include "ledger/govern.h"
 #include "ledger/read.h"
 
 struct trial {
@@ -17,7 +18,8 @@ struct trial {
     const struct ledger_simulation_query *query;
     struct arena *arena; /* of the answer */
     struct ledger_simulation *ret;
-    int64_t steps; /* static bounds so far */
+    int64_t steps;  /* spent so far */
+    size_t details; /* bytes of effects and traces in the answer */
 };
 
 __attribute__((format(printf, 3, 4))) static bool
@@ -74,8 +76,14 @@ static void shadow_close(struct ledger *s)
 
 /* ---- the request ---- */
 
-static bool add_signer(struct request *request, struct bytes name, struct ledger_refusal *refusal)
+/* Of an action of governance, a name that no party has signs nothing. */
+static bool add_signer(const struct ledger *l, struct request *request, struct bytes name,
+                       struct ledger_refusal *refusal)
 {
+    struct party *party = parties_find(&l->parties, name);
+    if (request->governance && party == NULL) {
+        return true;
+    }
     for (size_t i = 0; i < request->signer_count; i++) {
         if (bytes_equal(request->signers[i], name)) {
             return true;
@@ -84,6 +92,7 @@ static bool add_signer(struct request *request, struct bytes name, struct ledger
     if (request->signer_count == SIGNATURES_MAX) {
         return refuse(refusal, REASON_TOO_LARGE, "signers: more than %d", SIGNATURES_MAX);
     }
+    request->parties[request->signer_count] = party;
     request->signers[request->signer_count++] = name;
     return true;
 }
@@ -101,16 +110,37 @@ static bool find_signers(const struct trial *t, struct request *request,
             return refuse(refusal, REASON_UNKNOWN_KEY,
                           "signatures[%u].key_id: no party has this key", i);
         }
-        if (!add_signer(request, bytes_text(party->name), refusal)) {
+        if (!add_signer(l, request, bytes_text(party->name), refusal)) {
             return false;
         }
     }
     for (size_t i = 0; i < t->query->signer_count; i++) {
-        if (!add_signer(request, t->query->signers[i], refusal)) {
+        if (!add_signer(l, request, t->query->signers[i], refusal)) {
             return false;
         }
     }
-    return request->signer_count > 0 || add_signer(request, e->body.on_behalf, refusal);
+    return request->signer_count > 0 || add_signer(l, request, e->body.on_behalf, refusal);
+}
+
+/* What Submit would refuse of its events, and actions that cannot be tried. */
+static bool events_check(const struct trial *t, struct request *request,
+                         struct ledger_refusal *refusal)
+{
+    const struct ledger *l = t->shadow;
+    const struct body *body = &request->envelope->body;
+    if (request_form_check(l, request, refusal) != REASON_NONE) {
+        return false;
+    }
+    for (uint32_t i = 0; request->governance && i < body->event_count; i++) {
+        if (!govern_has_dry_run(body->events[i].action, body->event_count)) {
+            return refuse(refusal, REASON_BAD_REQUEST,
+                          "body.events[%u]: of the actions of 'ledger', those on timers have a dry "
+                          "run, and, one a request, those on contracts, settings, measures and "
+                          "institutions",
+                          i);
+        }
+    }
+    return request_cost_check(l, next_height(l), l->apply.day, request, refusal) == REASON_NONE;
 }
 
 static bool decode(const struct trial *t, struct arena *a, struct request *ret,
@@ -133,61 +163,24 @@ static bool decode(const struct trial *t, struct arena *a, struct request *ret,
     *ret = (struct request){.envelope = envelope};
     request_hash(envelope->body_bytes, ret->hash);
     const struct body *body = &envelope->body;
-    if (memcmp(body->ledger_id, t->shadow->id, sizeof(body->ledger_id)) != 0) {
-        return refuse(refusal, REASON_WRONG_LEDGER, "body.ledger_id: that is another ledger");
+    if (!events_check(t, ret, refusal)) {
+        return false;
     }
     if (body->not_after_ns != 0 && body->not_after_ns < t->query->now_ns) {
         return refuse(refusal, REASON_EXPIRED, "body.not_after_ns: that time is past");
     }
-    if (body->event_count > SIMULATE_EVENTS_MAX) {
-        return refuse(refusal, REASON_TOO_LARGE, "body.events: a dry run takes at most %d",
-                      SIMULATE_EVENTS_MAX);
-    }
-    for (uint32_t i = 0; i < body->event_count; i++) {
-        if (bytes_equal(body->events[i].contract, bytes_text(GOVERNANCE_CONTRACT))) {
-            return refuse(refusal, REASON_BAD_REQUEST,
-                          "body.events[%u]: actions of 'ledger' have no dry run", i);
-        }
-    }
     return find_signers(t, ret, refusal);
 }
 
-/* ---- bounds: asked before anything is evaluated, so that the loop is not held up ---- */
-
-static bool spend(struct trial *t, int64_t steps, struct ledger_refusal *refusal)
+/* A block is applied event by event, with heartbeats between; a dry run cannot pause, for the state
+ * would move under it. */
+static bool may_go_on(const struct trial *t, struct ledger_refusal *refusal)
 {
-    t->steps += steps;
     return t->steps <= SIMULATE_STEPS_MAX ||
            refuse(refusal, REASON_TOO_COSTLY,
-                  "a dry run may cost %d steps by static bound, and this one could cost over "
-                  "%lld; try fewer events",
-                  SIMULATE_STEPS_MAX, (long long)t->steps);
-}
-
-static bool spend_events(struct trial *t, const struct request *request,
-                         struct ledger_refusal *refusal)
-{
-    const struct body *body = &request->envelope->body;
-    const uint64_t height = next_height(t->shadow);
-    const int32_t today = ledger_day(t->shadow, height, t->query->now_ns);
-    for (uint32_t i = 0; i < body->event_count; i++) {
-        const struct event *event = &body->events[i];
-        if (!spend(t, request_event_cost(t->shadow, height, today, event).steps, refusal)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static bool spend_timer(struct trial *t, const struct timer *timer, struct ledger_refusal *refusal)
-{
-    bool known = false;
-    const struct rules_program *program = contracts_pick(&t->shadow->contracts, timer->contract,
-                                                         timer->legal, next_height(t->shadow),
-                                                         &known);
-    const struct rules_event_facts *facts =
-        program == NULL ? NULL : rules_program_event_find(program, timer->event);
-    return facts == NULL || spend(t, facts->bound.steps, refusal);
+                  "a dry run ends after %d steps, and the first %zu events and timers have spent "
+                  "them; try fewer at once",
+                  SIMULATE_STEPS_MAX, t->ret->count);
 }
 
 /* ---- running ---- */
@@ -204,6 +197,15 @@ static enum ledger_end end_of(enum rules_end end)
     }
     require(false);
     return LEDGER_FAULT;
+}
+
+static bool make_room(struct trial *t, struct ledger_refusal *refusal)
+{
+    const size_t events = t->shadow->apply.request.envelope->body.event_count;
+    t->ret->events =
+        arena_try(t->arena, events + (size_t)2 * RULES_TIMERS_MAX, sizeof(*t->ret->events));
+    return t->ret->events != NULL ||
+           refuse(refusal, REASON_TOO_LARGE, "there is no room for an answer");
 }
 
 /* Copies what was decided into the answer and counts its position. */
@@ -224,11 +226,16 @@ static bool note(struct trial *t, struct bytes contract, struct bytes action,
         o->kind = bytes_text(rules_fault_name(out->fault));
     }
     struct bytes none = bytes_of(NULL, 0);
+    const bool told = (out->end != RULES_ACCEPTED || t->ret->count < SIMULATE_DETAILS_MAX) &&
+                      t->details < LEDGER_QUERY_ARENA_MAX / 4;
+    t->details += told ? out->effects.size + out->trace.size : 0;
+    t->steps += out->spent;
     bool kept = keep(a, contract, &o->contract) && keep(a, action, &o->action) &&
                 keep(a, out->end == RULES_ACCEPTED ? none : out->clause, &o->clause) &&
                 keep(a, out->end == RULES_REJECTED ? out->why : none, &o->text) &&
                 keep(a, out->outcome, &s->outcome_json) && keep(a, out->missing, &s->missing) &&
-                keep(a, out->effects, &s->effects_json) && keep(a, out->trace, &s->trace_json);
+                keep(a, told ? out->effects : none, &s->effects_json) &&
+                keep(a, told ? out->trace : none, &s->trace_json);
     if (!kept) {
         return refuse(refusal, REASON_TOO_LARGE, "the answer is too large; try fewer events");
     }
@@ -256,7 +263,7 @@ static bool run_timers(struct trial *t, struct ledger_refusal *refusal)
             s->apply.head.position++;
             continue;
         }
-        if (!spend_timer(t, &timer, refusal)) {
+        if (!may_go_on(t, refusal)) {
             return false;
         }
         struct recording what;
@@ -278,15 +285,37 @@ static bool run_events(struct trial *t, struct ledger_refusal *refusal)
     t->ret->accepted = true;
     for (uint32_t i = 0; i < body->event_count && (t->ret->accepted || !body->atomic); i++) {
         struct rules_out out;
+        if (!may_go_on(t, refusal)) {
+            return false;
+        }
         arena_reset(&s->apply.event_arena);
-        apply_evaluate(s, i, &out);
-        apply_effects(s, i, &out);
+        if (s->apply.request.governance) {
+            const bool counted = t->query->envelope.size > 0 || t->query->signer_count > 0;
+            govern_try(s, &s->apply.request, &body->events[i], counted, &out);
+        } else {
+            apply_evaluate(s, i, &out);
+            apply_effects(s, i, &out);
+        }
         t->ret->accepted = t->ret->accepted && out.end == RULES_ACCEPTED;
         if (!note(t, body->events[i].contract, body->events[i].action, &out, refusal)) {
             return false;
         }
     }
     return true;
+}
+
+/* Timers that the request makes wait again fire before the next block: that is what it brings. */
+static bool run_retried(struct trial *t, struct ledger_refusal *refusal)
+{
+    const size_t first = t->ret->count;
+    if (!t->shadow->apply.request.governance || t->shadow->apply.timers_due) {
+        return true;
+    }
+    const bool done = run_timers(t, refusal);
+    for (size_t i = first; i < t->ret->count; i++) {
+        t->ret->accepted = t->ret->accepted && t->ret->events[i].outcome.end == LEDGER_ACCEPTED;
+    }
+    return done;
 }
 
 bool ledger_simulate(const struct ledger *l, const struct ledger_simulation_query *query,
@@ -299,18 +328,12 @@ bool ledger_simulate(const struct ledger *l, const struct ledger_simulation_quer
     require(refusal != NULL);
     struct ledger_simulation found = {.now_ns = query->now_ns};
     struct trial t = {.query = query, .arena = a, .ret = &found};
-    found.events = arena_try(a, (size_t)SIMULATE_EVENTS_MAX + RULES_TIMERS_MAX,
-                             sizeof(*found.events));
-    if (found.events == NULL) {
-        return refuse(refusal, REASON_TOO_LARGE, "there is no room for an answer");
-    }
     struct arena request_arena;
     arena_init(&request_arena, (size_t)2 * ENVELOPE_ARENA_MAX);
     t.shadow = shadow_open(l, query->now_ns);
     struct request *request = &t.shadow->apply.request;
-    bool done = decode(&t, &request_arena, request, refusal) &&
-                spend_events(&t, request, refusal) && run_timers(&t, refusal) &&
-                run_events(&t, refusal);
+    bool done = decode(&t, &request_arena, request, refusal) && make_room(&t, refusal) &&
+                run_timers(&t, refusal) && run_events(&t, refusal) && run_retried(&t, refusal);
     shadow_close(t.shadow);
     arena_done(&request_arena);
     if (done) {

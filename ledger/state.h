@@ -22,6 +22,7 @@
 #include "ledger/request.h"
 #include "ledger/rows.h"
 #include "ledger/tiles.h"
+#include "ledger/timers_list.h"
 #include "proto/block.h"
 #include "proto/genesis.h"
 #include "rules/rules.h"
@@ -84,6 +85,7 @@ struct ledger {
     struct ledger_void_blocks void_blocks;
     struct errtext failure; /* why the database refused a batch; "" while it has not */
     uint64_t timer_next_ns; /* UINT64_MAX: no timer waits */
+    struct ledger_timers_refused timers_refused;
     struct accounts accounts;
     struct rows rows, timers;
     struct rows proposals; /* of FAMILY_META: theirs alone */
@@ -140,7 +142,7 @@ err head_read(struct kv *kv, struct ledger_head *ret, uint64_t *ret_applied,
 /* The stored count of void blocks. */
 err void_blocks_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
 
-/* Recomputes timer_next_ns. */
+/* Recomputes timer_next_ns and timers_refused. */
 void timer_next_update(struct ledger *l);
 
 /* Void requests: stores the entry of the block and, if by_id, that of the request id. */

@@ -134,6 +134,7 @@ void timer_next_update(struct ledger *l)
     if (timers_first(&l->timers, &a, &timer) && rules_time_to_ns(timer.at, &at_ns)) {
         l->timer_next_ns = at_ns;
     }
+    l->timers_refused = timers_refused_count(&l->timers);
     arena_done(&a);
 }
 

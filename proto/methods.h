@@ -16,6 +16,7 @@
 #define METHOD_ROWS "/concordat.v1.Query/Rows"
 #define METHOD_STATEMENT "/concordat.v1.Query/Statement"
 #define METHOD_TRIAL_BALANCE "/concordat.v1.Query/TrialBalance"
+#define METHOD_TIMERS "/concordat.v1.Query/Timers"
 #define METHOD_LIST_CONTRACTS "/concordat.v1.Contracts/List"
 #define METHOD_GET_CONTRACT "/concordat.v1.Contracts/Get"
 #define METHOD_MEASURES "/concordat.v1.Contracts/Measures"

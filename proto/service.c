@@ -15,10 +15,7 @@
 
 static_assert(sizeof(enum end) == sizeof(int), "enums are copied as int");
 
-#define SHAPE(name, descriptor)                                                                    \
-    static const struct shape SHAPE_##name = {&descriptor, FIELDS_##name,                          \
-                                              sizeof(FIELDS_##name) / sizeof(FIELDS_##name[0]),    \
-                                              sizeof(struct name)}
+#define SHAPE(name, descriptor) static SHAPE_DEFINE(name, descriptor)
 
 /* ---- ledger.proto ---- */
 
@@ -33,7 +30,7 @@ static const struct shape_field FIELDS_event_outcome[] = {
     F_VALUE(event_outcome, contract),
     F_VALUE(event_outcome, action),
 };
-SHAPE(event_outcome, concordat__v1__event_outcome__descriptor);
+SHAPE_DEFINE(event_outcome, concordat__v1__event_outcome__descriptor);
 
 static const struct shape_field FIELDS_at[] = {
     F_VALUE(at, height),
@@ -41,7 +38,7 @@ static const struct shape_field FIELDS_at[] = {
     F_VALUE(at, size),
     F_FIXED(at, digest),
 };
-SHAPE(at, concordat__v1__at__descriptor);
+SHAPE_DEFINE(at, concordat__v1__at__descriptor);
 
 static const struct shape_field FIELDS_submit_request[] = {
     F_VALUE(submit_request, envelope),

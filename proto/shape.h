@@ -93,6 +93,15 @@ void shape_encode(const struct shape *shape, const void *message, struct buf *bu
         shape_encode(&SHAPE_##name, message, buf);                                                 \
     }
 
+/* SHAPE_name, of the struct and the FIELDS_ of that name. */
+#define SHAPE_DEFINE(name, descriptor)                                                             \
+    const struct shape SHAPE_##name = {&descriptor, FIELDS_##name,                                 \
+                                       sizeof(FIELDS_##name) / sizeof(FIELDS_##name[0]),           \
+                                       sizeof(struct name)}
+
+/* Parts of many messages. */
+extern const struct shape SHAPE_at, SHAPE_event_outcome;
+
 /* The shape of message number index of SERVICE_MESSAGES, or NULL: for tests over all of them. */
 const struct shape *service_shape(unsigned index);
 

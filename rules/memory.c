@@ -155,6 +155,7 @@ static void add_timer(struct memory *m, const struct rules_schedule *s, uint64_t
     t->event = arena_copy(&m->arena, s->event);
     t->args = arena_copy(&m->arena, s->args);
     t->legal = s->legal;
+    t->ordinal = s->ordinal;
     memcpy(t->hash, s->hash, RULES_HASH_SIZE);
     m->waiting++;
 }
@@ -209,4 +210,21 @@ struct memory_timer *memory_fire(struct memory *m, struct rules_time now)
 bool memory_due(const struct memory *m, struct rules_time now)
 {
     return first_due(m, now) != NULL;
+}
+
+const struct memory_timer *memory_retry(struct memory *m, uint64_t refused, struct bytes event,
+                                        uint32_t ordinal)
+{
+    require(refused != 0);
+    for (const struct tree_node *n = tree_first(&m->timers); n != NULL; n = n->next) {
+        struct memory_timer *t = n->value;
+        if (t->refused == refused &&
+            (event.size == 0 || (bytes_equal(t->event, event) && t->ordinal == ordinal))) {
+            t->refused = 0;
+            t->fired = false;
+            m->waiting++;
+            return t;
+        }
+    }
+    return NULL;
 }

@@ -12,6 +12,8 @@ struct memory_timer {
     int32_t legal;
     uint8_t hash[RULES_HASH_SIZE];
     bool fired;
+    uint64_t refused; /* 0, or what its host calls the refusal */
+    uint32_t ordinal;
 };
 
 struct memory {
@@ -35,6 +37,11 @@ void memory_apply(struct memory *m, const struct rules_out *out, uint64_t index)
 /* The first timer due at `now`, or NULL. It is marked as fired. */
 struct memory_timer *memory_fire(struct memory *m, struct rules_time now);
 bool memory_due(const struct memory *m, struct rules_time now);
+
+/* A timer that was refused waits again; NULL: none was under that number. With an event: only that
+ * one, scheduled as that ordinal. */
+const struct memory_timer *memory_retry(struct memory *m, uint64_t refused, struct bytes event,
+                                        uint32_t ordinal);
 
 /* The state of a run (run.c), for what evaluates on it without applying. */
 struct memory *run_state(struct rules_run *run);

@@ -354,6 +354,29 @@ err rules_args_from_json(const struct rules_program *program, struct bytes event
     return result;
 }
 
+bool rules_args_to_json(const struct rules_program *program, struct bytes event, struct bytes args,
+                        struct buf *ret)
+{
+    require(program != NULL);
+    const struct event *e = program_event(program, event);
+    if (e == NULL) {
+        return false;
+    }
+    const struct rules_registry *registry = program->env.registry;
+    struct arena arena;
+    struct raw raw;
+    arena_init(&arena, (size_t)RULES_APPLY_ARENA_MAX);
+    struct value *values = arena_new(&arena, (size_t)e->arg_count + 1, sizeof *values);
+    const bool fit =
+        input_decode(args, &arena, &raw) &&
+        input_validate(&raw, e->args, e->arg_count, registry, "args", &arena, values) == NULL;
+    if (fit) {
+        canon_put_fields(ret, registry, e->args, values, e->arg_count);
+    }
+    arena_done(&arena);
+    return fit;
+}
+
 /* ---- look-ups ---- */
 
 const struct event *program_event(const struct rules_program *p, struct bytes name)

@@ -439,6 +439,11 @@ void rules_args_put_bool(struct buf *args, const char *name, bool truth);
 err rules_args_from_json(const struct rules_program *program, struct bytes event, struct bytes json,
                          struct buf *ret_args, struct errtext *reterr) ERR_MUST_USE;
 
+/* The way back: appends them as canonical JSON. False: the program has no such event, or they are
+ * not its arguments. */
+bool rules_args_to_json(const struct rules_program *program, struct bytes event, struct bytes args,
+                        struct buf *ret);
+
 /* ---- tests in the text, and streams of events against an own state ---- */
 
 struct rules_test_result {

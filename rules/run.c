@@ -57,8 +57,8 @@ void rules_run_watch(struct rules_run *run, void *to,
     run->on_result = on_result;
 }
 
-/* Applies one event or timer and prints its line. */
-static void run_event(struct rules_run *run, const struct rules_event *ev, struct arena *arena,
+/* Applies one event or timer and prints its line; whether it was accepted. */
+static bool run_event(struct rules_run *run, const struct rules_event *ev, struct arena *arena,
                       struct buf *out)
 {
     struct rules_out result;
@@ -83,13 +83,14 @@ static void run_event(struct rules_run *run, const struct rules_event *ev, struc
     if (result.end == RULES_ACCEPTED) {
         memory_apply(&run->state, &result, run->results);
     }
+    return result.end == RULES_ACCEPTED;
 }
 
 /* Fires what is due, at most RULES_TIMERS_MAX; false: more is due. */
 static bool run_timers(struct rules_run *run, struct rules_time now, struct buf *out)
 {
     for (size_t fired = 0; fired < RULES_TIMERS_MAX; fired++) {
-        const struct memory_timer *t = memory_fire(&run->state, now);
+        struct memory_timer *t = memory_fire(&run->state, now);
         if (t == NULL) {
             return true;
         }
@@ -105,7 +106,7 @@ static bool run_timers(struct rules_run *run, struct rules_time now, struct buf 
             .timers_waiting = run->state.waiting,
         };
         memcpy(ev.hash, t->hash, RULES_HASH_SIZE);
-        run_event(run, &ev, &arena, out);
+        t->refused = run_event(run, &ev, &arena, out) ? 0 : run->results;
         arena_done(&arena);
     }
     return !memory_due(&run->state, now);
@@ -185,7 +186,25 @@ static err line_event(struct rules_run *run, const struct raw *object, struct by
     run->program->env.sha256(line.data, line.size, ev.hash);
     ev.timers_due = !run_timers(run, ev.now, out);
     ev.timers_waiting = run->state.waiting;
-    run_event(run, &ev, arena, out);
+    (void)run_event(run, &ev, arena, out);
+    return err_ok();
+}
+
+static err line_retry(struct rules_run *run, const struct raw *n, struct buf *out,
+                      struct errtext *reterr)
+{
+    if (run->program->env.level < 2) {
+        return err_fail(reterr, ERR_INVALID, "at level 1 a refused timer is not kept");
+    }
+    const struct memory_timer *t =
+        n->kind == RAW_INT && n->as.number > 0
+            ? memory_retry(&run->state, (uint64_t)n->as.number, bytes_of(NULL, 0), 0)
+            : NULL;
+    if (t == NULL) {
+        return err_fail(reterr, ERR_INVALID,
+                        "'retry' is the \"n\" of a timer that was refused, and not fired since");
+    }
+    (void)run_timers(run, t->at, out);
     return err_ok();
 }
 
@@ -315,6 +334,9 @@ static err read_line(struct rules_run *run, struct bytes line, struct arena *are
     }
     if (json_member(&object, "given") != NULL) {
         return line_given(run, &object, arena, reterr);
+    }
+    if (json_member(&object, "retry") != NULL) {
+        return line_retry(run, json_member(&object, "retry"), out, reterr);
     }
     return err_fail(reterr, ERR_INVALID, "'event', 'tick' or 'given' is expected");
 }

@@ -146,6 +146,11 @@
       "an hour after this node learnt of an erasure the content is still on its disk",             \
       "bring back the nodes that do not answer, since a majority has to agree on a checkpoint; "   \
       "make room on the disk of NODE; its log says what failed")                                   \
+    X(TIMER_REFUSED, "timer-refused", FIGURES,                                                     \
+      "a timer of a contract was rejected or ended in a fault, so what it was to do is not done; " \
+      "the ledger keeps it until it is fired again or given up",                                   \
+      "`concordat timers --refused` says why; mend that (pay in, for instance), then `concordat "  \
+      "timers retry CONTRACT POSITION --as OFFICER`, or give it up: `concordat timers abandon`")   \
     X(PEER_LIES, "log-contradicted", MEMBER, "a node contradicts what is committed",               \
       "stop that node and examine its disk")
 

@@ -283,6 +283,13 @@ groups:
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}erasure-late: an hour after this node learnt of an erasure the content is still on its disk"
           remedy: "bring back the nodes that do not answer, since a majority has to agree on a checkpoint; make room on the disk of {{ $labels.node }}; its log says what failed"
+      - alert: ConcordatTimerRefused
+        expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='timer-refused'}) == 1"
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}timer-refused: a timer of a contract was rejected or ended in a fault, so what it was to do is not done; the ledger keeps it until it is fired again or given up"
+          remedy: "`concordat timers --refused` says why; mend that (pay in, for instance), then `concordat timers retry CONTRACT POSITION --as OFFICER`, or give it up: `concordat timers abandon`"
       - alert: ConcordatLogContradicted
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='log-contradicted'}) == 1"
         for: 0s

@@ -73,11 +73,36 @@ static struct bytes words_of(struct decide *d, const struct rules_program *progr
 
 /* ---- simulate ---- */
 
+static bool is_governance(struct bytes contract)
+{
+    return bytes_equal(contract, bytes_text("ledger"));
+}
+
 static uint64_t time_of(const struct node *n, const struct simulate_request *q)
 {
     uint64_t least = ledger_head(n->ledger).time_ns + 1;
     uint64_t now = clock_wall_ns(&n->clock);
     return q->has_now ? q->now_ns : now > least ? now : least;
+}
+
+/* What would not fit into the message is left out, the least useful first; outcomes stay. */
+static void fit_details(struct simulated *e, size_t *room)
+{
+    struct bytes *const parts[] = {&e->words, &e->effects, &e->trace};
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+        *parts[i] = parts[i]->size <= *room ? *parts[i] : bytes_of(NULL, 0);
+        *room -= parts[i]->size;
+    }
+}
+
+static size_t room_for_details(const struct ledger_simulation *s)
+{
+    size_t used = 1024;
+    for (size_t i = 0; i < s->count; i++) {
+        const struct ledger_simulated *e = &s->events[i];
+        used += 4 * NAME_BYTES_MAX + e->outcome_json.size + e->outcome.text.size;
+    }
+    return used < GRPC_MESSAGE_BYTES_MAX ? GRPC_MESSAGE_BYTES_MAX - used : 0;
 }
 
 static void answer_simulated(struct decide *d, const struct ledger_simulation *s, struct buf *reply)
@@ -94,6 +119,7 @@ static void answer_simulated(struct decide *d, const struct ledger_simulation *s
         .event_count = s->count,
         .events = events,
     };
+    size_t room = room_for_details(s);
     for (size_t i = 0; i < s->count; i++) {
         const struct ledger_simulated *from = &s->events[i];
         struct rules_decision all = {from->outcome_json, from->effects_json, from->trace_json,
@@ -104,6 +130,9 @@ static void answer_simulated(struct decide *d, const struct ledger_simulation *s
             .timer = from->timer,
             .outcome_json = from->outcome_json,
         };
+        if (from->trace_json.size == 0 || is_governance(contract)) {
+            continue;
+        }
         if (sight_decision(&d->who, contract, from->outcome.action)) {
             events[i].effects = from->effects_json;
             events[i].trace = trace_of(from->trace_json);
@@ -113,6 +142,7 @@ static void answer_simulated(struct decide *d, const struct ledger_simulation *s
             events[i].effects = sight_effects(&d->who, contract, from->effects_json, &d->arena);
         }
         sight_note_effects(&d->who, LOOK_SIMULATION, contract, events[i].effects);
+        fit_details(&events[i], &room);
     }
     simulate_reply_encode(&r, reply);
 }
@@ -120,7 +150,7 @@ static void answer_simulated(struct decide *d, const struct ledger_simulation *s
 /* A dry run that is rejected has no effects, and still tells of those whom it names. */
 static void note_named(const struct decide *d, const struct body *body)
 {
-    for (size_t i = 0; i < body->event_count && i < SIMULATE_EVENTS_MAX; i++) {
+    for (size_t i = 0; i < body->event_count && !is_governance(body->events[i].contract); i++) {
         struct rules_arg arg;
         size_t at = 0;
         bool more = false;
@@ -128,6 +158,18 @@ static void note_named(const struct decide *d, const struct body *body)
             sight_note_trace(&d->who, LOOK_SIMULATION, body->events[i].contract, arg.bytes);
         }
     }
+}
+
+/* What institutions decide together is no secret among them; a timer that is fired again is. */
+static bool is_joint(const struct body *body)
+{
+    for (size_t i = 0; i < body->event_count; i++) {
+        if (!is_governance(body->events[i].contract) ||
+            bytes_equal(body->events[i].action, bytes_text("timer_retry"))) {
+            return false;
+        }
+    }
+    return body->event_count > 0;
 }
 
 /* Whoever tries a request as another party learns what that party has. */
@@ -144,6 +186,14 @@ static void permit_simulate(struct decide *d, struct refusal *no)
         body = envelope->body;
     } else if (q->body.size > 0 && failed(body_decode(q->body, &d->arena, &body, &why))) {
         return; /* as the ledger will say */
+    }
+    if (body.event_count > 0 && is_governance(body.events[0].contract) &&
+        d->who.pass.kind != PASS_NONE) {
+        *no = refusal_of(REASON_OTHERS_DATA, "actions of 'ledger' are tried by institutions");
+        return;
+    }
+    if (is_joint(&body)) {
+        return;
     }
     if (body.event_count > 0) {
         sight_request(&d->who, body.on_behalf, no);

@@ -73,8 +73,8 @@ err query_answer(const struct node *n, const struct ledger_request_id *request, 
 extern const struct query_kind RECEIPT_KINDS[];
 extern const size_t RECEIPT_KIND_COUNT;
 
-/* Those of rows.c and statement.c. */
-extern const struct query_kind ROWS_KIND, STATEMENT_KIND;
+/* Those of rows.c, statement.c and timers.c. */
+extern const struct query_kind ROWS_KIND, STATEMENT_KIND, TIMERS_KIND;
 
 /* Those of proposals.c and trials.c. */
 extern const struct query_kind PROPOSALS_KIND, TRIAL_KIND;

@@ -8,6 +8,7 @@
 #include "ledger/days.h"
 #include "ledger/recovery.h"
 #include "ledger/settings.h"
+#include "ledger/timers_list.h"
 #include "proto/service.h"
 #include "server/checkpoint/scrub.h"
 #include "server/clocks.h"
@@ -268,6 +269,18 @@ static void alarm_time(struct report *p)
     }
 }
 
+static void alarm_timers(struct report *p)
+{
+    const struct ledger_timers_refused *t = ledger_timers_refused(p->n->ledger);
+    if (t->count > 0) {
+        add_alarm(p, 0, ALARM_TIMER_REFUSED,
+                  arena_printf(p->a, "%llu timer%s of %s%s %s refused",
+                               (unsigned long long)t->count, t->count == 1 ? "" : "s", t->contract,
+                               t->contracts == 1 ? "" : " and other contracts",
+                               t->count == 1 ? "was" : "were"));
+    }
+}
+
 static void alarm_raised(struct report *p)
 {
     for (size_t i = 0; i < ALARMS_RAISED_MAX; i++) {
@@ -374,6 +387,7 @@ static void judge(struct report *p)
     alarm_time(p);
     alarm_heads(p);
     alarm_installing(p);
+    alarm_timers(p);
 }
 
 /* With the alarms that this node has by itself. */

@@ -29,7 +29,8 @@ OPEN = ("Archive/Erasure",
         "Ledger/Submit", "Ledger/GetConsistency", "Ledger/GetPolicy", "Operator/Status",
         "Operator/Nodes", "Operator/Institutions", "Operator/Charter", "Operator/Transfer",
         "Proposals/List", "Proposals/Trial",
-        "Persons/Challenge", "Persons/Open", "Persons/Looks")  # persons.py has these
+        "Persons/Challenge", "Persons/Open", "Persons/Looks",  # persons.py has these
+        "Query/Timers")  # and timers.py this one
 
 
 class Schema:

@@ -41,6 +41,7 @@ def reads(paid, given, diet):
     yield "Archive/Blocks", {"from_height": 1}, "no milk", "---hx--"
     yield "Query/TrialBalance", {}, "wallet", "--xxx--"
     yield "Query/TrialBalance", {}, "school.meals", "--0H0--"
+    yield "Query/Timers", {}, "", "--xx---"
     yield "Persons/Looks", {}, "", "-x-----"
     for call, fields in FOR_ALL.items():
         yield call, fields, "", "-xxxx--"

@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include <stdio.h>
+#include <string.h>
 
 #include "base/limits.h"
 #include "ledger/families.h"
@@ -225,6 +226,60 @@ static void a_dry_run_is_refused_where_submit_would(void **state)
     refused(w, &q, REASON_TOO_LARGE);
 }
 
+static const char SPIN[] =
+    "rules 1 contract test.spin version 1 effective 2026-01-01\n"
+    "on spin(ns: list<int, max 700>) signed by anyone as who dated day(now, \"UTC\") {\n"
+    "  clause 1 \"Much work\"\n"
+    "  require ns.all(a, ns.all(b, a + b >= 0))\n"
+    "}\n";
+
+/* A body of so many events with a list of that length. */
+static struct ledger_simulation_query spins(struct world *w, uint32_t count, int length)
+{
+    struct buf json;
+    struct buf wire;
+    struct envelope *e = NULL;
+    buf_init_in(&json, &w->arena, 4096);
+    buf_init_in(&wire, &w->arena, BODY_BYTES_MAX);
+    buf_put_text(&json, "{\"ns\":[1");
+    for (int i = 1; i < length; i++) {
+        buf_put_text(&json, ",1");
+    }
+    buf_put(&json, "]}", 3);
+    struct plan plan = bank(1, "spin", (const char *)json.data);
+    plan.actions[0].contract = "test.spin";
+    assert_false(failed(envelope_decode(world_envelope(w, &plan), &w->arena, &e, NULL)));
+    struct body body = e->body;
+    body.events = arena_new(&w->arena, count, sizeof *body.events);
+    for (body.event_count = 0; body.event_count < count; body.event_count++) {
+        body.events[body.event_count] = e->body.events[0];
+    }
+    body_encode(&body, &wire);
+    return (struct ledger_simulation_query){.body = buf_bytes(&wire), .now_ns = next_time(w)};
+}
+
+/* What may cost much and does not is answered; what Submit would refuse for its bounds is not. */
+static void a_dry_run_is_bounded_by_what_it_spends(void **state)
+{
+    struct world w;
+    struct ledger_simulation s;
+    struct ledger_refusal no;
+    const struct bytes text = bytes_text(SPIN);
+    (void)state;
+    world_open_texts(&w, &text, 1);
+    struct ledger_simulation_query q = spins(&w, 1, 700);
+    assert_true(ledger_simulate(w.ledger, &q, &w.arena, &s, &no) && s.accepted);
+    q = spins(&w, 100, 2);
+    assert_true(ledger_simulate(w.ledger, &q, &w.arena, &s, &no) && s.accepted);
+    q = spins(&w, 1000, 2);
+    assert_false(ledger_simulate(w.ledger, &q, &w.arena, &s, &no));
+    assert_non_null(strstr(no.text, "over the limit of a request"));
+    q = spins(&w, 20, 700);
+    assert_false(ledger_simulate(w.ledger, &q, &w.arena, &s, &no));
+    assert_non_null(strstr(no.text, "a dry run ends after"));
+    world_close(&w);
+}
+
 /* The block that is being applied is not seen, and goes on undisturbed. */
 static void a_dry_run_between_the_steps_of_a_block(void **state)
 {
@@ -415,6 +470,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(an_atomic_request_is_tried_up_to_its_failure, up, down),
         cmocka_unit_test_setup_teardown(due_timers_fire_first_in_a_dry_run, up, down),
         cmocka_unit_test_setup_teardown(a_dry_run_is_refused_where_submit_would, up, down),
+        cmocka_unit_test(a_dry_run_is_bounded_by_what_it_spends),
         cmocka_unit_test_setup_teardown(a_dry_run_between_the_steps_of_a_block, up, down),
         cmocka_unit_test_setup_teardown(a_decision_is_told_on_the_state_as_it_was, up, down),
         cmocka_unit_test_setup_teardown(atomic_requests_are_told_too, up, down),

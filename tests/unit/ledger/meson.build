@@ -19,6 +19,7 @@ foreach name : [
   'institutions', 'institutions_property',
   'proposals', 'proposals_property', 'preview',
   'settings', 'restore', 'measures', 'days', 'grants', 'language', 'names', 'erasures',
+  'timers_refused',
 ]
   test(
     'ledger_' + name,

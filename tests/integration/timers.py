@@ -1,0 +1,97 @@
+#!/usr/bin/env python3
+"""A timer is refused for lack of money: operators are told, it is fired again, and the ledger can
+still be audited, exported and erased in. A timer waits a minute at least, and so does this test."""
+import json
+import os
+import time
+import urllib.request
+
+import harness
+from cosigners import register
+from harness import check
+
+BONUS = "test.bonus"
+TEXT = os.path.join(harness.ROOT, "tests", "unit", "ledger", "bonus.rules")
+
+
+def tell(bench, event, *arguments):
+    words = [word for argument in arguments for word in ("--arg", argument)]
+    return bench.json("submit", BONUS, event, "--as", "teller", *words)["outcomes"][0]["position"]
+
+
+def wait_timers(bench, states):
+    deadline = time.time() + 180
+    while [t["state"] for t in bench.lines("timers")] != states:
+        assert time.time() < deadline, f"the timers do not become {states}"
+        time.sleep(1)
+    return bench.lines("timers")
+
+
+def profile_of(bench, institution):
+    with open(bench.lab.profile, encoding="utf-8") as f:
+        text = f.read().replace("ville/client/", f"{institution}/client/")
+    with open(bench.lab.path(institution + ".json"), "w", encoding="utf-8") as f:
+        f.write(text)
+    return f.name
+
+
+def operators_are_told(bench, officer):
+    facts = bench.wait_alarm("ville", "timer-refused")
+    alarm = next(a for a in facts["alarms"] if a["code"] == "timer-refused")
+    check(f"2 timers of {BONUS}" in alarm["text"] and "timers retry" in alarm["remedy"],
+          f"status: {alarm['text']}")
+    url = f"http://{bench.lab.node('ville')['metrics']}/metrics"
+    with urllib.request.urlopen(url, timeout=60) as page:
+        lines = page.read().decode().splitlines()
+    check(any('alarm="timer-refused"' in line and line.endswith(" 1") for line in lines),
+          "Prometheus is told")
+    said = bench.run("timers", BONUS, "--refused", profile=officer).stdout
+    check('"whom":["ann","bob"]' in said and "budget would stand at -1.00 EUR" in said,
+          f"an officer at home reads why:\n{said}")
+    told = bench.lines("timers", profile=profile_of(bench, "energie"))
+    check(len(told) == 2 and not any({"event", "args", "outcome"} & set(t) for t in told) and
+          "ann" not in json.dumps(told), "whom it does not concern learns that, and when")
+
+
+def test(bench, _args):
+    bench.up(3, options=["--metrics"])
+    officer = bench.officer()
+    register(bench, "teller", "ville")
+    bench.run("contract", "deploy", TEXT)
+    tell(bench, "fill", "amount=4 EUR")
+    promised = tell(bench, "promise", "name=july", 'whom=["ann","bob"]')
+    tell(bench, "promise", "name=mistake", 'whom=["x","y","z"]')
+    check(len(bench.lines("timers", BONUS)) == 2, "two timers are listed")
+    bench.run("timers", "no.such", code=1)
+    july, mistake = (str(t["position"]) for t in wait_timers(bench, ["refused"] * 2))
+    operators_are_told(bench, officer)
+
+    bench.run("erase", str(promised))
+    retry = ["timers", "retry", BONUS, july, "--as"]
+    bench.run(*retry, "ville.officer", "--dry-run", code=1)
+    tell(bench, "fill", "amount=1 EUR")
+    bench.run(*retry, "ville.officer", "--dry-run")
+    check("officer of ville" in bench.run(*retry, "energie.officer", code=1).stdout,
+          "an institution without a party in the contract does not fire it")
+    fired = bench.json(*retry, "ville.officer")["outcomes"][0]["position"] + 1
+    check(wait_timers(bench, ["refused"])[0]["position"] == int(mistake), "it fires by itself")
+    bench.run(*retry, "ville.officer", code=1)
+    for who in ("ann", "bob"):
+        check(bench.json("balance", f"{BONUS}/bonus[{who}]", profile=officer)["amount"] ==
+              "2.50 EUR", f"{who} has 2.50 EUR, although the promise was erased meanwhile")
+    check(bench.json("explain", str(fired), profile=officer)["recomputed"], "it is explained")
+    check(bench.json("audit", profile=officer)["ok"], "an audit holds while one is still kept")
+
+    bench.run("timers", "abandon", BONUS, "--all")
+    bench.wait_well()
+    check(bench.lines("timers") == [], "the other one is given up, and the alarm ends")
+    exported = os.path.join(bench.folder, "exported")
+    bench.run("export", exported, profile=officer)
+    check(bench.json("audit", exported)["ok"], "so does that of an export")
+    bench.wait_level()
+    bench.kill("social", 15)
+    check(bench.json("audit", bench.lab.path("social", "data"))["ok"], "and that of a node's disk")
+
+
+if __name__ == "__main__":
+    harness.main(test, level=2)
