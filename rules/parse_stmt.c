@@ -222,20 +222,35 @@ static void parse_schedule(struct parser *x, struct stmt *s)
     s->when = parse_expr(x);
 }
 
+/* People write an account of another contract as the command does: money.cigalon/wallet[who]. */
+static struct place parse_account(struct parser *x)
+{
+    uint32_t ahead = 1;
+    while (token_is(parse_ahead(x, ahead), ".")) {
+        ahead += 2;
+    }
+    if (compile_knows(x->c, 2) && token_is(parse_ahead(x, ahead), "/")) {
+        compile_fail(x->c, x->at,
+                     "a contract posts to its own accounts only; to pay into another one, write a "
+                     "numbered row that it books: RULES.md 7.3, \"Paying into another contract\"");
+    }
+    return parse_place(x);
+}
+
 static void parse_posting(struct parser *x, struct stmt *s, enum stmt_kind kind)
 {
     s->kind = kind;
     s->value = parse_expr(x);
     if (kind != STMT_ISSUE) {
         parse_expect(x, "from", "then the account that is debited");
-        s->from = parse_place(x);
+        s->from = parse_account(x);
     }
     if (kind == STMT_TRANSFER) {
         parse_expect(x, "to", "then the account that is credited");
-        s->to = parse_place(x);
+        s->to = parse_account(x);
     } else if (kind == STMT_ISSUE) {
         parse_expect(x, "into", "then the account that is credited");
-        s->to = parse_place(x);
+        s->to = parse_account(x);
     }
 }
 

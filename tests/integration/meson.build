@@ -60,6 +60,7 @@ foreach name, call : {
   'lies': [files('lies.py'), []],
   'lost_disks': [files('lost_disks.py'), []],
   'packages': [files('packages.py'), []],
+  'paying': [files('paying.py'), []],
   'persons': [files('persons.py'), []],
   'powerloss': [files('powerloss.py'), []],
   'process': [files('process.py'), []],
@@ -85,6 +86,7 @@ foreach name, call : {
   'service': [files('service.py'), []],
   'slow_disk': [files('slow_disk.py'), []],
   'tiles': [files('tiles.py'), []],
+  'timers': [files('timers.py'), []],
   'compat': [files('compat.py'), []],
   'upgrade': [files('upgrade.py'), []], # builds the released commit first
 }

@@ -369,6 +369,7 @@ def level_2_cases():
     yield "a parameter without a day", body("set most = 1") + "parameter most: int = 1"
     yield "a term that is set", body("set fee = a from d")
     yield "sorted by a record", body("let z = p.sort(z, z)")
+    yield "an account of another contract", body("transfer a from x to money.cigalon/wallet[boss]")
     yield "no zone", body('let z = day(now, "Wien")')
 
 
