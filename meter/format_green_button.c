@@ -310,10 +310,7 @@ static void end_reading(struct xml *x)
         snprintf(value + size, sizeof value - (size_t)size, "e%lld", (long long)f->power);
     }
     if (document_amount(f->take, bytes_text(value), 1000, &at, &mwh)) {
-        take_reading(f->take, f->point, start_s, step_s, mwh, &at);
-        if (f->estimated) {
-            take_remark(f->take, TAKE_ESTIMATED);
-        }
+        take_reading(f->take, f->point, start_s, step_s, mwh, f->estimated, &at);
     }
 }
 

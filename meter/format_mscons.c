@@ -252,10 +252,8 @@ static void end_quantity(struct mscons *m)
     } else if (m->blank) {
         take_remark(m->take, TAKE_BLANK);
     } else {
-        take_reading(m->take, m->point, m->start_s, m->end_s - m->start_s, m->mwh, &m->at);
-        if (m->estimated) {
-            take_remark(m->take, TAKE_ESTIMATED);
-        }
+        take_reading(m->take, m->point, m->start_s, m->end_s - m->start_s, m->mwh, m->estimated,
+                     &m->at);
     }
 }
 

@@ -170,10 +170,7 @@ static void end_observation(struct xml *x)
         take_remark(s->take, TAKE_BLANK);
     } else if (document_amount(s->take, bytes_text(s->volume), b->mwh, &at, &mwh)) {
         take_reading(s->take, b->point, b->start_s + (sequence - 1) * b->step_s, b->step_s, mwh,
-                     &at);
-        if (s->estimated) {
-            take_remark(s->take, TAKE_ESTIMATED);
-        }
+                     s->estimated, &at);
     }
 }
 

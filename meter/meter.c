@@ -101,8 +101,7 @@ static void settle_twice(struct meter *m, struct record *kept, const struct reco
     int64_t b = m->take.made_s[other->file];
     if (a != 0 && b != 0 && a != b) {
         m->corrected++;
-        kept->mwh = b > a ? other->mwh : kept->mwh;
-        kept->file = b > a ? other->file : kept->file;
+        *kept = b > a ? *other : *kept;
     } else if (m->twice_count < TWICE_TOLD_MAX) {
         m->twice[m->twice_count++] = (struct take_wanted){kept->quarter, point};
     }
@@ -405,7 +404,9 @@ bool meter_next(struct meter *m, struct meter_reading *ret)
         return false;
     }
     const struct record *r = &m->slot[m->slot_next++];
-    *ret = (struct meter_reading){
-        .start_s = (int64_t)r->quarter * METER_QUARTER_S, .point = r->point, .mwh = r->mwh};
+    *ret = (struct meter_reading){.start_s = (int64_t)r->quarter * METER_QUARTER_S,
+                                  .point = r->point,
+                                  .mwh = r->mwh,
+                                  .estimated = r->estimated};
     return true;
 }

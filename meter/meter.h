@@ -74,6 +74,7 @@ struct meter_reading {
     int64_t start_s;
     uint32_t point; /* index; points are in order of their names' octets */
     int64_t mwh;
+    bool estimated; /* the file marks it as a substitute for a reading */
 };
 
 struct meter;

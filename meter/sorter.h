@@ -11,7 +11,8 @@
 struct record {
     uint32_t quarter; /* quarter-hours since 1970 */
     uint16_t point;
-    uint16_t file; /* which file said it, from 0 */
+    uint16_t file : 15; /* which file said it, from 0 */
+    uint16_t estimated : 1;
     int64_t mwh;
 };
 

@@ -159,14 +159,12 @@ static bool to_mwh(struct tabular *s, const struct row *row, uint32_t column,
     return true;
 }
 
-static void note_quality(struct tabular *s, const struct row *row, const struct value_column *v)
+static bool is_estimated(struct tabular *s, const struct row *row, const struct value_column *v)
 {
     char folded[HEADING_MAX];
     uint32_t column = v->quality == NO_COLUMN ? s->layout->quality : v->quality;
     struct bytes text = row_text(row, column);
-    if (text.size > 0 && words_estimated(words_fold(text, folded))) {
-        take_remark(s->take, TAKE_ESTIMATED);
-    }
+    return text.size > 0 && words_estimated(words_fold(text, folded));
 }
 
 static void note_step(struct tabular *s, const struct row *row, int64_t step_s)
@@ -208,9 +206,8 @@ static void take_value(struct tabular *s, struct series *series, const struct ro
         !to_mwh(s, row, column, v, d, unit, slot->step_s, &mwh) || s->dry) {
         return;
     }
-    note_quality(s, row, v);
     note_step(s, row, slot->step_s);
-    take_reading(s->take, point, slot->start_s, slot->step_s, mwh, &at);
+    take_reading(s->take, point, slot->start_s, slot->step_s, mwh, is_estimated(s, row, v), &at);
 }
 
 /* ---- rows ---- */

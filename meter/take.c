@@ -220,7 +220,7 @@ static void tell_twice(struct take *t, uint32_t quarter, uint32_t point, int64_t
 }
 
 void take_reading(struct take *t, uint32_t point, int64_t start_s, int64_t step_s, int64_t mwh,
-                  const struct place *at)
+                  bool estimated, const struct place *at)
 {
     struct bytes none = {NULL, 0};
     require(point < t->point_count);
@@ -241,9 +241,12 @@ void take_reading(struct take *t, uint32_t point, int64_t start_s, int64_t step_
                t->options->now_s + LATE_S) {
         find_fault(t->findings, at, none, "a reading in the future: the date is wrong");
     } else {
-        sorter_put(t->sorter,
-                   (struct record){
-                       .quarter = quarter, .point = (uint16_t)point, .file = t->file, .mwh = mwh});
+        sorter_put(t->sorter, (struct record){.quarter = quarter,
+                                              .point = (uint16_t)point,
+                                              .file = t->file & 0x7fffU,
+                                              .estimated = estimated,
+                                              .mwh = mwh});
+        t->remarks[TAKE_ESTIMATED] += estimated;
         t->count++;
     }
 }

@@ -65,9 +65,9 @@ bool take_own_id(struct bytes id);
 
 /* One reading. start_s: the slot's start; step_s: its length, 900, 1800 or 3600, or 0 where it does
  * not matter. Faults: off the quarter-hours, the future, before 2000, another length. The same
- * point and slot twice is found later. */
+ * point and slot twice is found later. estimated: the grid operator's substitute for a reading. */
 void take_reading(struct take *t, uint32_t point, int64_t start_s, int64_t step_s, int64_t mwh,
-                  const struct place *at);
+                  bool estimated, const struct place *at);
 
 void take_remark(struct take *t, enum take_remark remark);
 

@@ -42,9 +42,8 @@ uint32_t take_point(struct take *t, struct bytes id, enum meter_side side, const
 
 /* Times are told in minutes since 2025-11-04T09:00Z. */
 void take_reading(struct take *t, uint32_t point, int64_t start_s, int64_t step_s, int64_t mwh,
-                  const struct place *at)
+                  bool estimated, const struct place *at)
 {
-    (void)t;
     assert_true(point < point_count);
     assert_true(mwh >= 0);
     assert_true(at->line > 0);
@@ -52,6 +51,9 @@ void take_reading(struct take *t, uint32_t point, int64_t start_s, int64_t step_
     buf_printf(&told, "%s %lld+%lld %lld\n", points[point],
                (long long)(start_s - INT64_C(1762246800)) / 60, (long long)step_s / 60,
                (long long)mwh);
+    if (estimated) {
+        take_remark(t, TAKE_ESTIMATED);
+    }
 }
 
 void take_remark(struct take *t, enum take_remark remark)
