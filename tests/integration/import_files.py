@@ -372,7 +372,7 @@ def refused(bench, files):
 def shares(bench, files):
     """solar-shares: the members of another contract, from their day on; numbers from the first."""
     deploy(bench, "solar-keys", "test.keys", files.month,
-           **{'since > day(now, "Europe/Paris") && !has(point': "!has(point"})
+           **{"since > today()": "true", "require until > today() &&": "require"})
     deploy(bench, "solar-shares", "test.shares", files.month, **{"solar.keys": "test.keys"})
     for side, names in (("used", MEMBERS), ("made", PRODUCERS)):
         for name in names:
@@ -395,6 +395,39 @@ def shares(bench, files):
     report, _ = load(bench, "test.shares", files.write(
         "full.csv", {**files.readings([2], MEMBERS + PRODUCERS), **gap}))
     check(report["accepted"] == 1, "and is settled when it has come")
+
+
+def substitutes(bench, files):
+    """What a file marks as estimated stays marked in solar-shares, until a reading comes."""
+    start = files.slots(3)[40]
+
+    def send(status, wh=100):
+        path = os.path.join(bench.folder, "status.csv")
+        with open(path, "w", encoding="utf-8") as f:
+            f.write("ts,point,wh,status\n")
+            f.writelines(f"{ts},{m},{wh},{s if ts == start else 'validated'}\n"
+                         for ts in files.slots(3) for m, s in status.items())
+        report, _ = load(bench, "test.shares", path)
+        rows = bench.lines("rows", "test.shares", "substituted")
+        return report["accepted"], {r["key"][1]: r["row"]["readings"] for r in rows}
+
+    status = {**dict.fromkeys(MEMBERS + PRODUCERS, "validated"), "c02": "estimated"}
+    check(send(status) == (96, {"c02": 1}), "an estimate is marked")
+    check(send(status) == (0, {"c02": 1}), "the same file again changes nothing")
+    check(send({"c01": "validated"}, 200) == (96, {"c02": 1}), "another's correction keeps it")
+    check(send({"c02": "validated"}) == (1, {"c02": 0}), "a reading of the same amount ends it")
+
+
+def rejoined(bench, files):
+    """In solar-shares, the days of an earlier stay are read after a meter has come back."""
+    day = [files.month + datetime.timedelta(days=n) for n in range(7)]
+    submit(bench, "test.keys", "leave", "pmo.roquefort", side="used", meter="c02", until=day[5])
+    submit(bench, "test.keys", "join", "pmo.roquefort", side="used", meter="c02", since=day[6])
+    path = files.write("rejoined.csv", files.readings([4, 5, 6], MEMBERS + PRODUCERS))
+    report, _ = load(bench, "test.shares", path)
+    days = [r["key"][3] for r in bench.lines("rows", "test.shares", f"daily[{files.month},c02]")]
+    check(report["accepted"] == 288 and days[-2:] == [str(day[4]), str(day[6])],
+          "it counts before and after the day between")
 
 
 def certificates(bench, files):
@@ -424,7 +457,7 @@ def main(bench, args):
     files = Files(bench.folder)
     bench.up(3, apart=False)
     for part in (same_requests, corrections, members, stays, lists, questions, both_ways,
-                 real_ids, refused, shares, certificates):
+                 real_ids, refused, shares, substitutes, rejoined, certificates):
         print(f"-- {part.__doc__.splitlines()[0]}")
         part(bench, files)
 

@@ -220,10 +220,47 @@ static const json_t *line_row(const struct bills *x, int revision, size_t i)
                             json_pack("[s, i, I]", PERIOD, revision, (json_int_t)i + 1));
 }
 
-static const json_t *document(const struct bills *x, int revision, const char *payer)
+/* The documents that the last event gave a payer, by seller. */
+static json_t *documents(const struct bills *x, const char *payer)
 {
-    return contract_run_row(&x->c, "document",
-                            json_pack("[s, i, o]", PERIOD, revision, party(payer)));
+    json_t *found = json_object(), *name = party(payer);
+    size_t i;
+    const json_t *e;
+    json_array_foreach(vectors_get(x->c.result, "effects"), i, e)
+    {
+        const json_t *key = json_array_get(e, 3);
+        if (strcmp(json_string_value(json_array_get(e, 0)), "put") == 0 &&
+            strcmp(json_string_value(json_array_get(e, 2)), "invoice") == 0 &&
+            json_equal(json_array_get(key, 1), name)) {
+            json_object_set(found, json_string_value(json_array_get(key, 2)), json_array_get(e, 4));
+        }
+    }
+    json_decref(name);
+    return found;
+}
+
+/* What a payer's documents charge together. Without first ones they are invoices; else notes, each
+ * citing the invoice of its seller. */
+static int64_t charged(const struct bills *x, const char *payer, const json_t *first)
+{
+    json_t *all = documents(x, payer);
+    const char *seller;
+    const json_t *row;
+    int64_t sum = 0;
+    assert_true(json_object_size(all) > 0);
+    json_object_foreach(all, seller, row)
+    {
+        int64_t gross = contract_run_cents(vectors_get(row, "gross"));
+        const char *note = gross < 0 ? "credit_note" : "debit_note";
+        assert_string_equal(vectors_text(row, "kind"), first == NULL ? "invoice" : note);
+        if (first != NULL) {
+            assert_int_equal(vectors_int(row, "cites"),
+                             vectors_int(vectors_get(first, seller), "no"));
+        }
+        sum += gross;
+    }
+    json_decref(all);
+    return sum;
 }
 
 static void bill_is_as_expected(const json_t *one)
@@ -243,9 +280,7 @@ static void bill_is_as_expected(const json_t *one)
     }
     json_object_foreach(vectors_get(want, "payer_gross_cents"), payer, gross)
     {
-        const json_t *row = document(&x, 1, payer);
-        assert_int_equal(contract_run_cents(vectors_get(row, "gross")), json_integer_value(gross));
-        assert_string_equal(vectors_text(row, "kind"), "invoice");
+        assert_int_equal(charged(&x, payer, NULL), json_integer_value(gross));
     }
     /* A posting of zero is none. */
     expect_list(postings(&x), wanted_postings(vectors_get(want, "postings")));
@@ -404,10 +439,10 @@ static void restatement_is_as_expected(const json_t *one)
     settle(&x, 1, lines);
     check_lines(&x, vectors_get(want, "lines"), 1, "before");
     json_decref(postings(&x));
-    json_t *numbers = json_object();
+    json_t *invoices = json_object();
     json_object_foreach(vectors_get(want, "documents"), payer, d)
     {
-        json_object_set(numbers, payer, vectors_get(document(&x, 1, payer), "no"));
+        json_object_set_new(invoices, payer, documents(&x, payer));
     }
     meter(&shares, vectors_get(one, "slots_after"), before, given);
     json_decref(lines);
@@ -418,14 +453,11 @@ static void restatement_is_as_expected(const json_t *one)
     vectors_expect(json_incref(x.moved), vectors_get(want, "net_by_account"));
     json_object_foreach(vectors_get(want, "documents"), payer, d)
     {
-        const json_t *row = document(&x, 2, payer);
-        bool credit = strcmp(vectors_text(d, "kind"), "CREDIT_NOTE") == 0;
-        assert_string_equal(vectors_text(row, "kind"), credit ? "credit_note" : "debit_note");
-        assert_int_equal(contract_run_cents(vectors_get(row, "gross")),
-                         vectors_int(d, "gross_cents"));
-        assert_int_equal(vectors_int(row, "cites"), vectors_int(numbers, payer));
+        int64_t sign = strcmp(vectors_text(d, "kind"), "CREDIT_NOTE") == 0 ? -1 : 1;
+        assert_int_equal(charged(&x, payer, vectors_get(invoices, payer)),
+                         sign * vectors_int(d, "gross_cents"));
     }
-    json_decref(numbers);
+    json_decref(invoices);
     json_decref(lines);
     json_decref(given);
     json_decref(x.balances);

@@ -83,10 +83,10 @@ static const struct {
      "  made: made{meter, energy} max 20 of /0 kept in reading[START, made, METER].energy\n"
      "  used: used{meter, energy} max 150 of /0 kept in reading[START, used, METER].energy\n"},
     {"solar-shares", "metering(start) number=revision zone=Europe/Paris\n"
-                     "  made: made{meter, energy} max 10 all of point[\"made\"]/1 by day "
-                     "kept in reading[START, made, METER].energy\n"
-                     "  used: used{meter, energy} max 100 all of point[\"used\"]/1 by day "
-                     "kept in reading[START, used, METER].energy\n"},
+                     "  made: made{meter, energy} max 10 all of point[\"made\"]/1 "
+                     "or former[\"made\"] by day kept in reading[START, made, METER].energy\n"
+                     "  used: used{meter, energy} max 100 all of point[\"used\"]/1 "
+                     "or former[\"used\"] by day kept in reading[START, used, METER].energy\n"},
     {"certificates",
      "consumption(start) number= zone=Europe/Paris wants zone: party\n"
      "  used: readings{consumer, energy} max 200 of /0 kept in used[START, METER].energy\n"
