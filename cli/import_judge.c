@@ -67,6 +67,14 @@ static int compare_values(const void *a, const void *b)
     return order != 0 ? order : (x->inlet > y->inlet) - (x->inlet < y->inlet);
 }
 
+/* A reading that confirms a substitute is a change, where the contract keeps the mark. */
+static bool differs(const struct slot_value *v, const struct settled_reading *settled)
+{
+    const struct intake_inlet *in = v->inlet->in;
+    return v->mwh != settled->mwh ||
+           (in->marks && in->record.marks && v->substitute != settled->substitute);
+}
+
 /* Puts the settled readings of one inlet where the files have none. */
 static void merge_inlet(struct import *im, const struct plan_inlet *inlet,
                         const struct settled_reading *list, size_t count, struct import_compared *c)
@@ -79,9 +87,9 @@ static void merge_inlet(struct import *im, const struct plan_inlet *inlet,
         c->unknown |= list[i].mwh == SETTLED_UNKNOWN;
         if (v == NULL) {
             im->merged = mem_resize(im->merged, c->count + 1, sizeof key);
-            im->merged[c->count++] =
-                (struct slot_value){inlet, list[i].party, list[i].mwh, SLOT_NO_POINT};
-        } else if (v->mwh != list[i].mwh) {
+            im->merged[c->count++] = (struct slot_value){inlet, list[i].party, list[i].mwh,
+                                                         SLOT_NO_POINT, list[i].substitute};
+        } else if (differs(v, &list[i])) {
             c->same = false;
         }
     }
@@ -208,7 +216,7 @@ static err note_changes(struct import *im, const struct slot_event *e)
                 at++;
             }
             bool there = at < count && strcmp(list[at].party, v->party) == 0;
-            if (v->inlet == inlet && (!there || list[at].mwh != v->mwh)) {
+            if (v->inlet == inlet && (!there || differs(v, &list[at]))) {
                 summary_change(&im->summary, &im->slots, v, there ? list[at].mwh : -1);
             }
         }

@@ -264,7 +264,9 @@ err settled_read(struct settled *s, const struct intake_inlet *inlet, const char
             s->room = s->room == 0 ? 256 : 2 * s->room;
             s->found = mem_resize(s->found, s->room, sizeof *s->found);
         }
-        s->found[count++] = (struct settled_reading){of, energy_of(r, w->rows[i].json)};
+        const json_t *row = w->rows[i].json;
+        bool marked = json_is_true(json_object_get(json_object_get(row, "row"), INTAKE_MARK));
+        s->found[count++] = (struct settled_reading){of, energy_of(r, row), marked};
     }
     *ret = s->found;
     *ret_count = count;

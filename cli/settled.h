@@ -11,6 +11,7 @@
 struct settled_reading {
     const char *party;
     int64_t mwh; /* SETTLED_UNKNOWN: the contract does not keep it */
+    bool substitute;
 };
 
 struct settled;

@@ -18,6 +18,7 @@ void slots_init(struct slots *s, const struct plan *plan, struct meter *m)
     *s = (struct slots){.plan = plan, .meter = m};
     s->point_of = mem_new(meter_point_count(m) + 1, sizeof *s->point_of);
     s->mwh = mem_new(plan->point_count + 1, sizeof *s->mwh);
+    s->estimated = mem_new(plan->point_count + 1, sizeof *s->estimated);
     s->values = mem_new(plan->point_count + 1, sizeof *s->values);
     for (size_t i = 0; i < meter_point_count(m); i++) {
         s->point_of[i] = SLOT_NO_POINT;
@@ -32,6 +33,7 @@ void slots_done(struct slots *s)
 {
     free(s->point_of);
     free(s->mwh);
+    free(s->estimated);
     free(s->values);
     *s = (struct slots){.plan = NULL};
 }
@@ -57,6 +59,7 @@ static bool gather(struct slots *s)
             const struct plan_point *p = &s->plan->points[point];
             bool counts = roster_counts(&p->inlet->roster, p->member, s->day);
             s->mwh[point] = counts ? s->ahead.mwh : -1;
+            s->estimated[point] = s->ahead.estimated;
             s->outside += !counts;
         }
         s->has_ahead = meter_next(s->meter, &s->ahead);
@@ -74,8 +77,8 @@ bool slots_next(struct slots *s)
         for (size_t i = 0; i < s->plan->point_count; i++) {
             const struct plan_point *p = &s->plan->points[i];
             if (s->mwh[i] >= 0) {
-                s->values[s->count++] =
-                    (struct slot_value){p->inlet, p->party, s->mwh[i], (uint32_t)i};
+                s->values[s->count++] = (struct slot_value){p->inlet, p->party, s->mwh[i],
+                                                            (uint32_t)i, s->estimated[i]};
             }
         }
     }
@@ -217,9 +220,10 @@ static void put_list(const struct slot_event *e, size_t index, struct buf *out)
         if ((size_t)(v->inlet->in - v->inlet->intake->inlets) != index) {
             continue;
         }
-        buf_printf(out, "%s{\"%.*s\":\"%s\",\"%.*s\":\"%lld.%03lld Wh\"}", first ? "" : ",",
+        buf_printf(out, "%s{\"%.*s\":\"%s\",\"%.*s\":\"%lld.%03lld Wh\"", first ? "" : ",",
                    TEXT(inlet->meter), v->party, TEXT(inlet->energy), (long long)(v->mwh / 1000),
                    (long long)(v->mwh % 1000));
+        buf_put_text(out, inlet->marks && v->substitute ? ",\"" INTAKE_MARK "\":true}" : "}");
         first = false;
     }
     buf_put_u8(out, ']');

@@ -10,6 +10,7 @@ struct slot_value {
     const char *party;
     int64_t mwh;
     uint32_t point; /* of the plan; SLOT_NO_POINT: not of the files, but settled */
+    bool substitute;
 };
 #define SLOT_NO_POINT UINT32_MAX
 
@@ -28,6 +29,7 @@ struct slots {
     struct meter *meter;
     uint32_t *point_of;        /* owned; of each point of the files, its number in the plan */
     int64_t *mwh;              /* owned; of each point of the plan; below 0: no reading */
+    bool *estimated;           /* owned; the same */
     struct slot_value *values; /* owned; of the slot */
     size_t count;
     int64_t start_s;

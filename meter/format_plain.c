@@ -2,6 +2,7 @@
  * meter. Long: a column with the meter. Concordat's own files are the cases ts,c01,... and
  * ts,point,wh. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "meter/layout.h"
 #include "meter/moment.h"
@@ -133,7 +134,11 @@ static void take_heading(struct layout *l, uint32_t column, struct bytes text)
         l->unit = column;
         break;
     case COLUMN_LEFT_OUT:
-        layout_other(l, column, heading, true);
+        if (l->quality == NO_COLUMN && strcmp(folded, "status") == 0) {
+            l->quality = column;
+        } else {
+            layout_other(l, column, heading, true);
+        }
         break;
     case COLUMN_VALUE:
     case COLUMN_OTHER:

@@ -53,6 +53,17 @@ static bool only_meter(const struct rules_program *p, const struct field *fields
     return only(p, fields, count, TYPE_PARTY, ret) || only(p, fields, count, TYPE_STRING, ret);
 }
 
+static bool has_mark(const struct type *record)
+{
+    for (uint32_t i = 0; i < record->field_count; i++) {
+        const struct field *f = &record->fields[i];
+        if (bytes_equal(f->name, bytes_text(INTAKE_MARK))) {
+            return f->optional && f->type->kind == TYPE_BOOL;
+        }
+    }
+    return false;
+}
+
 static bool take_list(struct search *s, const struct field *arg)
 {
     const struct type *item = arg->type->kind == TYPE_LIST ? arg->type->item : NULL;
@@ -66,6 +77,7 @@ static bool take_list(struct search *s, const struct field *arg)
         !only(s->p, item->fields, item->field_count, TYPE_AMOUNT, &inlet.energy)) {
         return false;
     }
+    inlet.marks = has_mark(item);
     s->lists[s->in->inlet_count] = arg;
     s->in->inlets[s->in->inlet_count++] = inlet;
     return true;
@@ -335,6 +347,7 @@ static void take_set(struct search *s, const struct stmt *set)
     if (start && inlet != NULL &&
         (inlet->record.table.size == 0 ||
          (inlet->record.energy.size == 0 && record.energy.size > 0))) {
+        record.marks = has_mark(program_table(s->p, to->name)->row);
         inlet->record = record;
     }
 }

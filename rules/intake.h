@@ -1,6 +1,6 @@
 /* What a contract wants of meter readings, read from its text: which events take them, in which
  * arguments, whose meters may stand there, where a reading is kept, and what counts corrections.
- * Nothing depends on names that a contract chose.
+ * Nothing depends on names that a contract chose, but for INTAKE_MARK.
  *
  * Glossary
  *   intake  an event with a timestamp that takes the energy of meters
@@ -14,6 +14,9 @@
 #include "rules/rules.h"
 
 enum { INTAKE_INLETS_MAX = 2, INTAKE_ROSTERS_MAX = 2, INTAKE_KEYS_MAX = 8 };
+
+/* The optional bool by which a record of a list, and its row, mark a substitute for a reading. */
+#define INTAKE_MARK "substitute"
 
 enum intake_side { INTAKE_EITHER, INTAKE_USED, INTAKE_MADE };
 
@@ -31,6 +34,7 @@ struct intake_record {
     enum intake_key keys[INTAKE_KEYS_MAX];
     struct bytes words[INTAKE_KEYS_MAX]; /* of INTAKE_WORD */
     struct bytes energy;                 /* field; empty: the amount itself is not kept */
+    bool marks;                          /* its rows have INTAKE_MARK */
 };
 
 struct intake_inlet {
@@ -38,6 +42,7 @@ struct intake_inlet {
     struct bytes meter, energy; /* fields of its records, or arguments */
     uint32_t max;               /* meters that it holds */
     bool whole;                 /* as many readings are asked for as the contract has meters */
+    bool marks;                 /* its records have INTAKE_MARK */
     enum intake_side side;
     struct intake_roster rosters[INTAKE_ROSTERS_MAX]; /* a meter stands in one of them */
     struct intake_record record;

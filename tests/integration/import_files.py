@@ -407,7 +407,8 @@ def substitutes(bench, files):
             f.write("ts,point,wh,status\n")
             f.writelines(f"{ts},{m},{wh},{s if ts == start else 'validated'}\n"
                          for ts in files.slots(3) for m, s in status.items())
-        report, _ = load(bench, "test.shares", path)
+        without = [f"--without={m}" for m in MEMBERS + PRODUCERS if m not in status]
+        report, _ = load(bench, "test.shares", path, *without)
         rows = bench.lines("rows", "test.shares", "substituted")
         return report["accepted"], {r["key"][1]: r["row"]["readings"] for r in rows}
 
