@@ -26,6 +26,7 @@ foreach name, call : {
   'authors': [files('authors.py'), []],
   'backup': [files('backup.py'), []],
   'bank': [files('bank.py'), []],
+  'bank_contracts': [files('bank_contracts.py'), []],
   'books': [files('books.py'), []],
   'bad_input': [files('bad_input.py'), []],
   'behind': [files('behind.py'), []],

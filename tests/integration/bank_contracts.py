@@ -1,0 +1,141 @@
+#!/usr/bin/python3
+"""Every delivered contract that holds money meets a bank: what is due is ordered, comes back, is
+ordered again, and the bank's balance is the ledger's. bank.py has solar, and what goes wrong."""
+import datetime
+import glob
+import json
+import os
+import time
+from typing import Any
+
+import harness
+import play_bank
+from bank import Desk, ordered
+from decades import Clock
+from harness import check
+
+TEXTS = ("market", "trigger", "local", "tax", "solar-keys", "solar-shares", "solar-bill",
+         "mandates", "documents", "care-office", "care", "care-recovery")
+CITY, PAYER, BOARD = "gemeente.dam", "betaalkantoor", "association.board"
+SIGNERS = (CITY, PAYER, BOARD, "bank.cooperative", "mill", "market.quartier", "pmo.bourg",
+           "tax.office", "council.dam", "tax.collector", "bank.gateway")
+
+
+def deploy(bench: Any) -> None:
+    folder = os.path.join(harness.ROOT, "contracts")
+    for path in glob.glob(os.path.join(folder, "*.rules")):
+        with open(path, encoding="utf-8") as f:
+            if "table bank_entry" in f.read():
+                name = os.path.basename(path).removesuffix(".rules")
+                check(name in (*TEXTS, "solar"), f"{name} is tried with a bank")
+    for name in TEXTS:
+        bench.run("contract", "deploy", os.path.join(folder, name + ".rules"))
+    with open(bench.lab.profile, encoding="utf-8") as f:
+        profile = json.load(f)
+    for party in SIGNERS:
+        path = profile["parties"][party] = os.path.join(bench.folder, party + ".key")
+        bench.run("keygen", "party", party, "--out", path)
+        bench.run("party", "add", party, "--key", path + ".pub", "--as", "ville.officer")
+    with open(bench.lab.profile, "w", encoding="utf-8") as f:
+        json.dump(profile, f)
+
+
+def pay_in(desk: Desk, who: str, cents: int, text: str = "") -> None:
+    desk.bank.receive(desk.next_day(), cents, desk.ibans[who], text)
+    check(len(desk.book(desk.statement())["booked"]) == 1, f"{desk.contract}: {who} pays in")
+
+
+def settle(desk: Desk, due: dict[str, int], account: str) -> None:
+    for comes_back in (True, False):
+        desk.next_day()
+        exported = desk.export()
+        check(ordered(exported) == due, f"{desk.contract} orders {str(ordered(exported)):.200}")
+        payments = [p for batch in exported["batches"] for p in desk.bank.take(batch["file"])]
+        for payment in payments if comes_back else ():
+            desk.bank.give_back(payment, desk.day)
+        desk.book(desk.statement())
+    desk.next_day()
+    check(not desk.export()["batches"] and desk.balance("under_way") == 0
+          and desk.balance(account) == -desk.bank.balance(),
+          f"{desk.contract}: nothing is left, and the bank's balance is the ledger's")
+
+
+def market(bench: Any) -> None:
+    desk = Desk(bench, "market.quartier", "market.quartier", ["ann"])
+    desk.submit(desk.own, ("admit", {"who": "ann"}))
+    pay_in(desk, "ann", 5000)
+    check(not desk.export()["batches"], "what is paid in advance is not paid out unasked")
+    desk.submit(desk.own, ("leave", {"who": "ann"}))
+    settle(desk, {"ann": -5000}, "outside")
+
+
+def trigger(bench: Any) -> None:
+    desk = Desk(bench, "city.trigger", CITY, [])
+    now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 20))
+    desk.submit(CITY, ("install", {"id": "s1", "gateway": CITY, "contractor": "bus", "most": 900}),
+                ("fund_budget", {"amount": "120 EUR"}),
+                *(("count", {"id": "s1", "seq": n, "t": now, "value": 60}) for n in (1, 2, 3)))
+    check([(x["who"], x["why"]) for x in desk.export()["left"]] == [("bus", "no IBAN in the list")],
+          "a contractor who is not in the list is named")
+    settle(Desk(bench, desk.contract, CITY, ["bus"]), {"bus": -12000}, "at_bank")
+
+
+def local(bench: Any) -> None:
+    desk = Desk(bench, "money.cigalon", BOARD, ["mill"])
+    desk.submit(BOARD, ("admit", {"who": "mill", "kind": "business"}))
+    pay_in(desk, "mill", 20000)
+    desk.submit("mill", ("redeem", {"coins": "100 CIG"}))
+    settle(desk, {"mill": -9500}, "outside")
+
+
+def solar_bill(bench: Any) -> None:
+    desk = Desk(bench, "energy.bill", "pmo.bourg", ["ann", "supplier.surplus"])
+    desk.submit(desk.own, ("cap_credit", {"period": "2026-07-01", "who": "ann", "charge": "18 EUR",
+                                          "value": "25 EUR"}), ("claim", {}))
+    settle(desk, {"ann": -1800, "supplier.surplus": 1800}, "at_bank")
+
+
+def care(bench: Any) -> None:
+    desk = Desk(bench, "care.pgb", PAYER, ["anna"])
+    pay_in(desk, "anna", 3000)
+    desk.submit(PAYER, ("refund", {"holder": "anna", "keep": "10 EUR"}))
+    settle(desk, {"anna": -2000}, "bank")
+    desk = Desk(bench, "care.recovery", PAYER, ["anna"])
+    desk.submit(CITY, ("late_decision", {"ref": "d1", "holder": "anna", "last_day": "2026-06-01",
+                                         "notice": "2026-06-02", "decided": "2026-06-18"}))
+    settle(desk, {"anna": -4600}, "bank")
+
+
+def tax(bench: Any, clock: Any) -> None:
+    """Debts are kept by bill, in more than one batch; accounts are the payers'."""
+    desk = Desk(bench, "city.tax", "tax.collector", ["ann", "bob"])
+    since = str(datetime.date.today() + datetime.timedelta(2))
+    rate = ("kind=waste", f"since={since}", "part=10 pct", "free=0 EUR")
+    bench.run("submit", desk.contract, "set_rate", "--as", "council.dam", "--as", "tax.office",
+              *(f"--arg={argument}" for argument in rate))
+    clock.go(3)
+    bills = {f"W-{n:03d}": "bob" if n else "ann" for n in range(203)}
+    desk.submit("tax.office", *(("assess", {"id": name, "payer": payer, "kind": "waste",
+                                            "base_day": since, "base": "300 EUR", "object": name})
+                                for name, payer in bills.items()))
+    check(not desk.export()["batches"], "a bill is not collected before it is due")
+    pay_in(desk, "ann", 3500, "Aanslag w-000")
+    desk.day += datetime.timedelta(50)
+    settle(desk, {name: 3000 for name in bills} | {"W-000": -500}, "bank_in")
+    desk.bank.receive(desk.next_day(), 100, play_bank.iban("NL", 1), "afval")
+    check("names nothing" in desk.book(desk.statement(), code=1)["left"][0]["why"],
+          "without the number of a bill nothing is booked")
+
+
+def main(bench: Any, _args: object) -> None:
+    clock = Clock(bench.build, bench.folder)
+    bench.up(3)
+    deploy(bench)
+    for contract in (market, trigger, local, solar_bill, care):
+        contract(bench)
+    tax(bench, clock)
+    check(bench.json("trial-balance", profile=bench.officer())["balanced"], "the books balance")
+
+
+if __name__ == "__main__":
+    harness.main(main, level=2)
