@@ -36,6 +36,7 @@ foreach name, call : {
   'chaos_3': [files('chaos.py'), ['--nodes', '3', '--seconds', '60', '--seed', '12']],
   'chaos_5': [files('chaos.py'), ['--nodes', '5', '--seconds', '60', '--seed', '11']],
   'clients': [files('clients.py'), []],
+  'collective': [files('collective.py'), []],
   'community_3': [files('community.py'), ['--nodes', '3', '--days', '7']],
   'community_5': [files('community.py'), ['--nodes', '5', '--days', '3']],
   'community_7': [files('community.py'), ['--nodes', '7', '--days', '2']],
