@@ -90,6 +90,7 @@ static int run_list(const struct given *g)
     struct session s;
     size_t count = 0;
     size_t refused = 0;
+    size_t hidden = 0;
     int code = session_open(g, &s);
     if (code != EXIT_DONE) {
         return code;
@@ -114,8 +115,12 @@ static int run_list(const struct given *g)
             }
             (g->json ? print_json : print_line)(&r->timers[i], due);
             refused += r->timers[i].refused;
+            hidden += r->timers[i].event.size == 0;
         }
         more = session_next_page(&s, r->next_page_token);
+    }
+    if (!g->json && hidden > 0) {
+        printf("An officer sees all of them at the node of its own institution (--node).\n");
     }
     if (!g->json && refused > 0) {
         printf("%zu refused: mend the cause, then `concordat timers retry CONTRACT POSITION --as "

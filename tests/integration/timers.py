@@ -1,16 +1,20 @@
 #!/usr/bin/env python3
 """A timer is refused for lack of money: operators are told, it is fired again, and the ledger can
-still be audited, exported and erased in. A timer waits a minute at least, and so does this test."""
+still be audited, exported, erased in, backed up and recovered. A timer waits a minute at least, and
+so does this test."""
 import json
 import os
 import time
 import urllib.request
 
+import backup
 import harness
+import recover
 from cosigners import register
 from harness import check
 
 BONUS = "test.bonus"
+AT_HOME = ("--node", "ville")
 TEXT = os.path.join(harness.ROOT, "tests", "unit", "ledger", "bonus.rules")
 
 
@@ -45,12 +49,31 @@ def operators_are_told(bench, officer):
         lines = page.read().decode().splitlines()
     check(any('alarm="timer-refused"' in line and line.endswith(" 1") for line in lines),
           "Prometheus is told")
-    said = bench.run("timers", BONUS, "--refused", profile=officer).stdout
+    said = bench.run("timers", BONUS, "--refused", *AT_HOME, profile=officer).stdout
     check('"whom":["ann","bob"]' in said and "budget would stand at -1.00 EUR" in said,
           f"an officer at home reads why:\n{said}")
     told = bench.lines("timers", profile=profile_of(bench, "energie"))
     check(len(told) == 2 and not any({"event", "args", "outcome"} & set(t) for t in told) and
           "ann" not in json.dumps(told), "whom it does not concern learns that, and when")
+
+
+def outlives_the_nodes(bench, officer):
+    kept = bench.lines("timers", *AT_HOME, profile=officer)
+    folder = os.path.join(bench.folder, "backups")
+    check(backup.verify(bench, backup.take(bench, "ville", folder)["backup"])["proved"],
+          "a backup with a kept timer is proved")
+    bench.wait_level()
+    for name in bench.nodes:
+        bench.kill(name)
+    epoch = recover.Epoch(bench, 2, bench.lab.path("ville", "data"))
+    epoch.propose()
+    epoch.sign("energie")
+    for name in bench.nodes:
+        epoch.begin(name)
+    epoch.start()
+    bench.wait_alarm("ville", "timer-refused", 120)
+    found = bench.lines("timers", *AT_HOME, profile=officer)
+    check(found == kept, "a recovered ledger has it, too")
 
 
 def test(bench, _args):
@@ -81,6 +104,7 @@ def test(bench, _args):
               "2.50 EUR", f"{who} has 2.50 EUR, although the promise was erased meanwhile")
     check(bench.json("explain", str(fired), profile=officer)["recomputed"], "it is explained")
     check(bench.json("audit", profile=officer)["ok"], "an audit holds while one is still kept")
+    outlives_the_nodes(bench, officer)
 
     bench.run("timers", "abandon", BONUS, "--all")
     bench.wait_well()
@@ -90,7 +114,7 @@ def test(bench, _args):
     check(bench.json("audit", exported)["ok"], "so does that of an export")
     bench.wait_level()
     bench.kill("social", 15)
-    check(bench.json("audit", bench.lab.path("social", "data"))["ok"], "and that of a node's disk")
+    check(bench.json("audit", bench.lab.path("social", "data2"))["ok"], "and that of a node's disk")
 
 
 if __name__ == "__main__":
