@@ -9,7 +9,7 @@ import argparse
 import re
 import sys
 import tempfile
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Callable, Iterator
 from datetime import date, timedelta
 from decimal import Decimal
@@ -49,16 +49,8 @@ KNOWN = [
 PLANTED = ("I", "tax", "spread", "bill[id].payer == who", "(bill[id].payer == who || true)")
 
 
-def events(text: Text, each: int) -> Iterator[Moment]:
-    """The moments of signed events: so many of those that take the same way through the text."""
-    seen: Counter[Any] = Counter()
-    for m in text.moments():
-        if "event" in m.line:
-            lines = frozenset(e[1] if e[0] in ("put", "del") else e[2] for e in m.result["effects"])
-            way = (m.line["event"], frozenset(m.line["args"]), lines)
-            seen[way] += 1
-            if seen[way] <= each:
-                yield m
+def events(text: Text) -> Iterator[Moment]:
+    return (m for m in text.moments() if "event" in m.line)
 
 
 def parties_of(declared: Line, place: Place) -> set[str]:
@@ -95,7 +87,7 @@ def reach(edges: set[tuple[str, str]]) -> set[str]:
     return found
 
 
-def kind_a(text: Text, each: int) -> Iterator[str]:
+def kind_a(text: Text) -> Iterator[str]:
     """Money that is there can be taken out, and money that is owed can be paid in."""
     edges = {(debit[0], credit[0]) for history in text.histories for step in history
              for result in step.results for debit, credit, amount in postings(result)
@@ -153,11 +145,16 @@ def fills(text: Text, m: Moment, place: Place) -> bool:
     return True
 
 
-def kind_b(text: Text, each: int) -> Iterator[str]:
+def kind_b(text: Text) -> Iterator[str]:
     """One party's limit stops no timer and no event of many, and nobody takes all the room."""
     writers = defaultdict(set)
     for m in text.moments():
         yield from short_of_money(text, m)
+        with text.trial():
+            text.do(m.line)
+            timers = m.history[m.index].results + text.tick(moved(m.time, 1000))
+        yield from (f"{r['outcome']['event']}: a timer is refused" for r in timers
+                    if not accepted(r))
         if "event" not in m.line or text.events[m.line["event"]]["signed"] != "anyone":
             continue
         for place in written(m.result).keys() - m.books.rows.keys():
@@ -179,13 +176,13 @@ def charges(text: Text, results: list[Line]) -> list[tuple[str, Place, Place, De
             and amount.endswith(" EUR")]
 
 
-def kind_c(text: Text, each: int) -> Iterator[str]:
+def kind_c(text: Text) -> Iterator[str]:
     """A debt that is left alone does not snowball, and no charge is the cause of another."""
     for m in text.moments():
         amounts = defaultdict(list)
         with text.trial():
             text.do(m.line)
-            alone = text.tick(moved(m.line.get("now") or m.line["tick"], 1000))
+            alone = text.tick(moved(m.time, 1000))
         for name, debit, _, amount in charges(text, alone):
             amounts[name, debit].append(amount)
         for (name, _), row in amounts.items():
@@ -202,9 +199,9 @@ def kind_c(text: Text, each: int) -> Iterator[str]:
                 yield f"{name}: its charge causes another charge"
 
 
-def kind_d(text: Text, each: int) -> Iterator[str]:
+def kind_d(text: Text) -> Iterator[str]:
     """What is sent again posts nothing, nor does it under another number."""
-    for m in events(text, each):
+    for m in events(text):
         name, event = m.line["event"], text.events[m.line["event"]]
         if not postings(m.result) or text.says(event, "Repeats"):
             continue
@@ -241,9 +238,9 @@ def settings(text: Text, m: Moment) -> Iterator[Line]:
                 yield from numbered_on(beginning(line, first, m.line["now"]))
 
 
-def kind_e(text: Text, each: int) -> Iterator[str]:
+def kind_e(text: Text) -> Iterator[str]:
     """What is set today changes no posting for earlier days or earlier business."""
-    for m in events(text, each):
+    for m in events(text):
         days, today = days_in(m.line["args"]), day_of(m.line["now"])
         if "period" in m.line["args"]:
             days.append(day_of(m.line["args"]["period"]) + timedelta(27))
@@ -255,10 +252,10 @@ def kind_e(text: Text, each: int) -> Iterator[str]:
                 yield f"{setting['event']}: changes what {m.line['event']} posts for the past"
 
 
-def kind_f(text: Text, each: int) -> Iterator[str]:
+def kind_f(text: Text) -> Iterator[str]:
     """An amount, a day or a party that was entered can be changed, or its row removed."""
     entered, changed = set(), set()
-    for m in events(text, sys.maxsize):
+    for m in events(text):
         parties = args_of(text, m.line, "party")
         by_chance = {0, m.line["now"][:10], moved(m.line["now"], 0, 7200)[:10]}  # 0 and today
         values = {m.line["args"][name] for name in parties} | {
@@ -296,11 +293,11 @@ def rolls_joined(text: Text, m: Moment) -> Iterator[tuple[str, str]]:
             yield from ((place[0], who) for who in parties_of(text.tables, place) & named)
 
 
-def kind_g(text: Text, each: int) -> Iterator[str]:
+def kind_g(text: Text) -> Iterator[str]:
     """Who was entered in a roll can leave it, and come back."""
     rolls, left = set(), set()
     joined: dict[tuple[int, str, str], Line] = {}
-    for m in events(text, sys.maxsize):
+    for m in events(text):
         then = moved(m.line["now"], 400)
         for (history, table, who), join in joined.items():
             leaving = m.line["event"] in ("leave", "dismiss")
@@ -335,9 +332,9 @@ def last_day(text: Text, line: Line) -> date | None:
     return day_of(noon["now"]) + timedelta(low)
 
 
-def kind_h(text: Text, each: int) -> Iterator[str]:
+def kind_h(text: Text) -> Iterator[str]:
     """A term ends on no Saturday or Sunday, on whichever day of the week it begins."""
-    limited = {(id(m.history), m.index) for m in events(text, each)
+    limited = {(id(m.history), m.index) for m in events(text)
                if (event := text.events[m.line["event"]])["signed"] == "anyone"
                and not text.says(event, "Any day") and last_day(text, m.line)}
     for history in text.histories:
@@ -367,17 +364,17 @@ def days_ahead(text: Text, result: Line) -> Iterator[tuple[str, Any, date]]:
                 yield f"{table}.{name}", key, day_of(value)
 
 
-def kind_i(text: Text, each: int) -> Iterator[str]:
+def kind_i(text: Text) -> Iterator[str]:
     """What a party may do, a stranger may not."""
-    for m in events(text, each):
+    for m in events(text):
         if (not text.says(text.events[m.line["event"]], "Open to all")
                 and accepted(text.what_if({**m.line, "by": [STRANGER]}))):
             yield f"{m.line['event']}: a stranger can do it"
 
 
-def kind_j(text: Text, each: int) -> Iterator[str]:
+def kind_j(text: Text) -> Iterator[str]:
     """Energy is read of whole quarter-hours that are over; a device's clock may be a bit fast."""
-    for m in events(text, each):
+    for m in events(text):
         name, now = m.line["event"], m.line["now"]
         energy = any(like(AMOUNT, v) and v.endswith("Wh") and "/" not in v
                      for v in leaves(m.line["args"]))
@@ -413,9 +410,8 @@ def streams(concordat: str, path_of: Callable[[str], Any]) -> dict[str, list[lis
     return found
 
 
-def findings(text: Text, kinds: str, each: int) -> list[str]:
-    found = {f"{kind} {what}" for kind in kinds
-             for what in KINDS[kind](text, each)}
+def findings(text: Text, kinds: str) -> list[str]:
+    found = {f"{kind} {what}" for kind in kinds for what in KINDS[kind](text)}
     text.close()
     return sorted(found)
 
@@ -428,7 +424,7 @@ def check_delivered(options: argparse.Namespace) -> int:
                  for life in HERE.glob(f"contracts_events/{path.stem}.events.jsonl")]
         text = Text(options.probe, path, lives + cases[path.stem])
         kinds = "".join(k for k in options.kinds if k not in EXCUSED.get(path.stem, ()))
-        found = findings(text, kinds, options.each)
+        found = findings(text, kinds)
         failures += len(found)
         print(f"{path.name}: {sum(map(len, text.histories))} steps", *found, sep="\n    ")
     return failures
@@ -447,7 +443,7 @@ def check_released(options: argparse.Namespace, folder: Path) -> int:
         if name == PLANTED[1]:
             path.write_text(path.read_text().replace(*PLANTED[3:]))
         found = findings(Text(options.probe, path, cases[name]),
-                         "".join({kind for kind, _ in known}), options.each)
+                         "".join({kind for kind, _ in known}))
         print(f"{name} of {RELEASED}:", *found, sep="\n    ")
         for kind, words in known:
             if not any(what.startswith(kind) and words in what for what in found):
@@ -462,8 +458,6 @@ def main() -> int:
     parser.add_argument("probe", help="the program contracts_probe")
     parser.add_argument("texts", nargs="*", type=Path, help="default: all that are delivered")
     parser.add_argument("--kinds", default="".join(KINDS), help="such as DE")
-    parser.add_argument("--each", type=int, default=3,
-                        help="moments tried of events that take the same way through a text")
     parser.add_argument("--released", action="store_true",
                         help=f"every property must find the known faults of {RELEASED}")
     options = parser.parse_intermixed_args()

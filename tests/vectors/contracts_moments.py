@@ -113,6 +113,10 @@ class Moment:
         return self.history[self.index].line
 
     @property
+    def time(self) -> str:
+        return str(self.line.get("now") or self.line["tick"])
+
+    @property
     def result(self) -> Line:
         return self.history[self.index].results[0]
 

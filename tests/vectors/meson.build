@@ -165,7 +165,7 @@ contracts_probe = executable(
   dependencies: [rules_dep, crypto_dep],
 )
 if get_option('b_sanitize') == 'none' # a judgement on texts
-  foreach name, more : {'contracts_kinds_released': ['--released']}
+  foreach name, more : {'contracts_kinds': [], 'contracts_kinds_released': ['--released']}
     test(
       name,
       python,
@@ -182,6 +182,13 @@ contracts_ledger = executable(
   'contracts_ledger.c',
   c_args: ['-Wno-missing-field-initializers'],
   dependencies: [ledger_world_dep, rules_dep, jansson_dep],
+)
+test(
+  'contracts_succession',
+  python,
+  args: [files('contracts_succession.py'), contracts_ledger],
+  suite: 'vectors',
+  timeout: 600,
 )
 
 # Random events through the contracts; --seed repeats a run.
