@@ -3,7 +3,7 @@
 
 Builds, starts the nodes of a city, an energy supplier and a social service on this machine, deploys
 contracts/solar.rules, imports a month of readings, kills the leader in the middle of it, closes the
-month and shows the accounts. Everything it starts it stops, unless you say --keep.
+month and shows a household's bill. Everything it starts it stops, unless you say --keep.
 """
 import argparse
 import csv
@@ -266,9 +266,22 @@ class Demo:
                                f"period={day.isoformat()}")
                 closed.append(f"{day:%Y-%m}")
             day = following
-        return ", ".join(closed)
+        return closed
 
-    def show(self):
+    def bill(self, household, month):
+        """Names and addresses are not on the ledger; these are invented."""
+        people = os.path.join(self.folder, "people.csv")
+        page = os.path.join(self.args.build, "demo-bill.html")
+        with open(people, "w", encoding="utf-8") as f:
+            f.write("party,name,address,vat,register,note\n")
+            for n, party in enumerate([ORGANISER, "supplier.surplus", *self.points], 1):
+                f.write(f"{party},Example {party},{n} Example Street,FR{n:011d},{n:09d},Example\n")
+        command = ["bill", CONTRACT, month, "--member", household, "--people", people]
+        self.concordat(*command)
+        self.concordat(*command, "--html", page, quiet=True)
+        say(f"to read and print, with the reason for each line: {os.path.relpath(page)}")
+
+    def show(self, closed):
         household = next((p for p in self.points if p[0] == "c"), self.points[0])
         step(f"The account of household {household}")
         self.concordat("statement", f"{CONTRACT}/wallet[{household}]", "--limit", "1000")
@@ -276,6 +289,9 @@ class Demo:
         self.concordat("trial-balance")
         step("The nodes")
         subprocess.run([self.cli, "status", "--profile", os.path.join(self.lab, "profile.json")])
+        if closed:
+            step(f"The bill of household {household} for {closed[-1]}")
+            self.bill(household, closed[-1])
 
     def run(self):
         began = time.time()
@@ -293,8 +309,9 @@ class Demo:
         self.load(paths)
         self.wait_level()
         step("Close the month")
-        say(f"closed: {self.close() or 'nothing'}")
-        self.show()
+        closed = self.close()
+        say(f"closed: {', '.join(closed) or 'nothing'}")
+        self.show(closed)
         say(f"\ndone in {time.time() - began:.0f} s")
 
     def end(self):
