@@ -132,7 +132,7 @@ def found(bench, desks):
         desk.must(f"concordat found keys {desk.name} --origin {ORIGIN} --host {desk.address}"
                   f" --no-passphrase{parties}")
         mail(desk, f"founding/{desk.name}-founder.json", [first])
-    shutil.copy(harness.contract_for(bench.folder, zone="Europe/Paris"), first.home)
+    shutil.copy(harness.contract_for(bench.folder, zone="Europe/Paris", level=1), first.home)
     first.must("concordat found join founding/ville-founder.json energie-founder.json"
                " social-founder.json --zone Europe/Paris --contract solar.rules --level 1")
     mail(first, "genesis.bin", desks)
