@@ -41,6 +41,7 @@ foreach name, call : {
   'community_5': [files('community.py'), ['--nodes', '5', '--days', '3']],
   'community_7': [files('community.py'), ['--nodes', '7', '--days', '2']],
   'community_faults': [files('community.py'), ['--nodes', '3', '--days', '20', '--faults']],
+  'community_year': [files('community_year.py'), []],
   'cosigners': [files('cosigners.py'), []],
   'decades': [files('decades.py'), []],
   'decide': [files('decide.py'), []],
