@@ -344,7 +344,6 @@ enum {
     LOOK_BYTES_MAX = 14 + 4 * 256,    /* one note, as stored; some 70 as a rule */
     LOOKS_TRAIL_PARTIES_MAX = 4096,   /* in an hour: no clerk looks at so many */
     LOOKS_KNOWN_MAX = 32768,          /* remembered as noted: some MiB, freed in a millisecond */
-    LOOKS_RECENT = 4096,              /* of these, found without a keyed hash: 320 KiB */
     LOOKS_ITEM_BYTES_MAX = 256,       /* the name of an account that is remembered so */
     LOOKS_WAITING_BYTES_MAX = 2 << 20, /* of one write: three quarters hold the longest trail */
     LOOKS_JOBS_MAX = 16,              /* writes and questions that wait for a slow disk */

@@ -57,14 +57,19 @@ static inline bool next(struct scan *s)
 
 static void scan_record(struct scan *s, const struct type *type);
 
+static inline void scan_party(struct scan *s)
+{
+    const struct bytes party = take_text(s);
+    if (party.size > 0) {
+        s->to->on_party(s->to->ctx, party);
+    }
+}
+
 /* As deep as the type is, not the text. */
 static void scan_value(struct scan *s, const struct type *type)
 {
     if (type->kind == TYPE_PARTY) {
-        const struct bytes party = take_text(s);
-        if (party.size > 0) {
-            s->to->on_party(s->to->ctx, party);
-        }
+        scan_party(s);
     } else if (type->kind == TYPE_RECORD) {
         scan_record(s, type);
     } else if (type->kind == TYPE_LIST && type->item != NULL) {
@@ -92,8 +97,21 @@ static void scan_keys(struct scan *s, const struct field *keys, uint32_t count)
 {
     uint32_t i = 0;
     for (bool more = take(s, '['); more; more = next(s)) {
-        if (i < count) {
-            scan_value(s, keys[i++].type);
+        if (i < count && keys[i++].type->kind == TYPE_PARTY) {
+            scan_party(s);
+        }
+    }
+}
+
+/* The same where nothing behind the keys is read: it stops at the last party. */
+static void scan_first_keys(struct scan *s, const struct field *keys, uint32_t count)
+{
+    while (count > 0 && keys[count - 1].type->kind != TYPE_PARTY) {
+        count--;
+    }
+    for (uint32_t i = 0; i < count && (i == 0 ? take(s, '[') : next(s)); i++) {
+        if (keys[i].type->kind == TYPE_PARTY) {
+            scan_party(s);
         }
     }
 }
@@ -119,8 +137,12 @@ void rules_borne_by_row(const struct rules_program *program, size_t table, struc
         return;
     }
     struct scan s = {json.data + head.size, json.data + json.size, to};
+    if (!fields_may_bear(t)) {
+        scan_first_keys(&s, t->row->fields, t->key_count);
+        return;
+    }
     scan_keys(&s, t->row->fields, t->key_count);
-    if (fields_may_bear(t) && next(&s) && take_text(&s).size > 0 && take(&s, ':')) {
+    if (next(&s) && take_text(&s).size > 0 && take(&s, ':')) {
         scan_record(&s, t->row);
     }
 }

@@ -105,7 +105,9 @@ static void flush(struct node *n)
     if (t->lost && t->notes.size + LOOK_BYTES_MAX <= LOOKS_WAITING_BYTES_MAX) {
         const struct look lost = {.time_ns = clock_wall_ns(&n->clock),
                                   .kind = bytes_text(LOOK_LOST)};
-        looks_store_note(bytes_text(""), &lost, &t->notes);
+        struct look_form form;
+        looks_store_form(&lost, &form);
+        looks_store_note(bytes_text(""), &form, &t->notes);
         trails_forget(t); /* They take for noted what is not. */
         t->lost = false;
     }

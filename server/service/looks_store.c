@@ -1,5 +1,6 @@
 #include "server/service/looks_store.h"
 
+#include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -22,27 +23,41 @@ enum {
 
 /* ---- notes ---- */
 
-static void text_put(struct buf *b, struct bytes text)
+static inline uint8_t *text_put(uint8_t *at, struct bytes text)
 {
     require(text.size <= UINT8_MAX);
-    buf_put_u8(b, (uint8_t)text.size);
-    buf_put_bytes(b, text);
+    *at = (uint8_t)text.size;
+    if (text.size > 0) {
+        memcpy(at + 1, text.data, text.size);
+    }
+    return at + 1 + text.size;
 }
 
-void looks_store_note(struct bytes party, const struct look *look, struct buf *ret)
+void looks_store_form(const struct look *look, struct look_form *ret)
 {
-    struct buf note;
-    buf_init(&note, LOOK_BYTES_MAX - NOTE_HEAD);
-    buf_put_u64(&note, look->time_ns);
-    text_put(&note, party);
-    text_put(&note, look->reader);
-    text_put(&note, look->kind);
-    text_put(&note, look->contract);
-    require(!note.overflow);
-    buf_put_u16(ret, (uint16_t)note.size);
-    buf_put_u32(ret, crc32c(0, note.data, note.size));
-    buf_put_bytes(ret, buf_bytes(&note));
-    buf_done(&note);
+    require(look->reader.size + look->kind.size + look->contract.size + 3 <= sizeof ret->texts);
+    uint8_t *end = text_put(ret->texts, look->reader);
+    end = text_put(end, look->kind);
+    end = text_put(end, look->contract);
+    ret->size = (size_t)(end - ret->texts);
+    ret->time_ns = look->time_ns;
+}
+
+void looks_store_note(struct bytes party, const struct look_form *look, struct buf *ret)
+{
+    uint8_t *head = buf_room(ret, LOOK_BYTES_MAX);
+    require(head != NULL);
+    uint8_t *note = head + NOTE_HEAD;
+    const uint64_t time = htobe64(look->time_ns);
+    memcpy(note, &time, sizeof time);
+    uint8_t *end = text_put(note + sizeof time, party);
+    memcpy(end, look->texts, look->size);
+    end += look->size;
+    const uint16_t size = htobe16((uint16_t)(end - note));
+    const uint32_t crc = htobe32(crc32c(0, note, (size_t)(end - note)));
+    memcpy(head, &size, sizeof size);
+    memcpy(head + sizeof size, &crc, sizeof crc);
+    buf_added(ret, (size_t)(end - head));
 }
 
 static bool note_read(struct cursor *file, struct bytes *ret_party, struct look *ret)

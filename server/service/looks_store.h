@@ -10,6 +10,7 @@
 #ifndef SERVER_LOOKS_STORE_H
 #define SERVER_LOOKS_STORE_H
 
+#include "base/limits.h"
 #include "proto/persons.h"
 #include "storage/fileops.h"
 
@@ -23,8 +24,18 @@ struct looks_store {
     uint64_t file, size; /* the one that is written; size 0: none */
 };
 
-/* Appends a note about a party, as it is stored. Each text has at most 255 bytes. Any thread. */
-void looks_store_note(struct bytes party, const struct look *look, struct buf *ret);
+/* What the notes of one look share, as it is stored: a page of rows makes hundreds. */
+struct look_form {
+    uint64_t time_ns;
+    size_t size;
+    uint8_t texts[5 * (NAME_BYTES_MAX + 1)]; /* a reader of three names, kind, contract */
+};
+
+/* Any thread, as the next. */
+void looks_store_form(const struct look *look, struct look_form *ret);
+
+/* Appends a note about a party of at most 255 bytes; ret has room for LOOK_BYTES_MAX. */
+void looks_store_note(struct bytes party, const struct look_form *look, struct buf *ret);
 
 /* Writes one or more such notes, at most LOOKS_WAITING_BYTES_MAX, durably. IO. */
 err looks_store_append(struct looks_store *s, struct bytes notes,

@@ -28,22 +28,29 @@ struct key {
 
 struct trail {
     struct trails *of;
+    uint32_t number; /* even: its parties are known under it, its accounts under the next */
+    uint32_t parties;
     bool everybody;
-    struct map parties, items; /* sets: each value is the trail */
+    struct look_form look;
     struct key key;
 };
 
-/* In front of the sets, whose keyed hash is half of what noting adds to a row. Names that collide
- * here only take the longer way. */
-struct trail_recent {
-    const struct trail *trail;
-    uint8_t size, party[NAME_BYTES_MAX];
+/* What is known of all trails stands in one table, without a keyed hash or an allocation for each
+ * name, which would cost a third of a row that is read. Names that were chosen to collide find no
+ * place within PROBES, and are only noted again. */
+struct trail_known {
+    uint32_t number;         /* 0: free */
+    uint32_t hash, at, size; /* of the name, in `names` */
 };
+
+enum { SLOTS = 2 * LOOKS_KNOWN_MAX, PROBES = 128 };
+static_assert(LOOKS_TRAIL_PARTIES_MAX < LOOKS_KNOWN_MAX / 4, "the table stays half empty");
 
 void trails_init(struct trails *t, struct clock clock, const uint64_t map_seed[2])
 {
     *t = (struct trails){.clock = clock};
     map_init(&t->all, map_seed[0], map_seed[1]);
+    buf_init(&t->names, (size_t)SLOTS * LOOKS_ITEM_BYTES_MAX);
     buf_init(&t->notes, LOOKS_WAITING_BYTES_MAX);
 }
 
@@ -53,15 +60,13 @@ void trails_forget(struct trails *t)
     struct bytes key;
     void *value;
     for (size_t at = 0; map_next(&t->all, &at, &key, &value);) {
-        struct trail *trail = value;
-        map_done(&trail->parties);
-        map_done(&trail->items);
-        free(trail);
+        free(value);
     }
     map_done(&t->all);
     map_init(&t->all, seed[0], seed[1]);
-    free(t->recent);
-    t->recent = NULL;
+    buf_clear(&t->names);
+    free(t->slots);
+    t->slots = NULL;
     t->last = NULL;
     t->known = 0;
 }
@@ -69,6 +74,7 @@ void trails_forget(struct trails *t)
 void trails_done(struct trails *t)
 {
     trails_forget(t);
+    buf_done(&t->names);
     buf_done(&t->notes);
 }
 
@@ -90,10 +96,17 @@ static struct trail *find_or_add(struct trails *t, const struct key *k)
         trail->of = t;
         trail->key.size = k->size;
         memcpy(trail->key.text, k->text, k->size);
-        map_init(&trail->parties, t->all.seed[0], t->all.seed[1]);
-        map_init(&trail->items, t->all.seed[0], t->all.seed[1]);
+        const char *reader = trail->key.text + 1;
+        const struct look look = {.reader = bytes_text(reader),
+                                  .kind = bytes_text(KINDS[(size_t)k->text[0]]),
+                                  .contract = bytes_text(reader + strlen(reader) + 1)};
+        looks_store_form(&look, &trail->look);
         map_put(&t->all, bytes_of(k->text, k->size), trail);
+        trail->number = 2 * (uint32_t)t->all.count;
         t->known++;
+    }
+    if (t->slots == NULL) {
+        t->slots = mem_new(SLOTS, sizeof *t->slots);
     }
     return trail;
 }
@@ -116,60 +129,56 @@ struct trail *trails_find(struct trails *t, const struct trail_name *name)
         memcmp(t->last->key.text, k.text, k.size) != 0) {
         t->last = find_or_add(t, &k);
     }
+    t->last->look.time_ns = 0; /* The first note of this read asks the clock. */
     return t->last->everybody ? NULL : t->last;
 }
 
-static bool has_party(const struct trail *trail, struct bytes party)
+/* Whether the name is known under that number; if not, and `learn`, it is from now on. */
+static bool knows(struct trails *t, uint32_t number, struct bytes name, bool learn)
 {
-    struct trails *t = trail->of;
-    if (t->recent == NULL) {
-        t->recent = mem_new(LOOKS_RECENT, sizeof *t->recent);
+    const uint32_t hash = crc32c(number * UINT32_C(0x9e3779b1), name.data, name.size);
+    for (uint32_t i = 0; i < PROBES; i++) {
+        struct trail_known *k = &t->slots[(hash + i) % SLOTS];
+        if (k->number == 0) {
+            if (learn) {
+                *k = (struct trail_known){number, hash, (uint32_t)t->names.size,
+                                          (uint32_t)name.size};
+                buf_put_bytes(&t->names, name);
+                t->known++;
+            }
+            return false;
+        }
+        if (k->hash == hash && k->number == number &&
+            bytes_equal(name, bytes_of(t->names.data + k->at, k->size))) {
+            return true;
+        }
     }
-    struct trail_recent *r = &t->recent[crc32c(0, party.data, party.size) % LOOKS_RECENT];
-    if (r->trail == trail && bytes_equal(party, bytes_of(r->party, r->size))) {
-        return true;
-    }
-    if (map_get(&trail->parties, party) == NULL) {
-        return false;
-    }
-    r->trail = trail;
-    r->size = (uint8_t)party.size;
-    memcpy(r->party, party.data, party.size);
-    return true;
+    return false;
 }
 
 void trail_note(struct trail *trail, struct bytes party)
 {
     struct trails *t = trail->of;
-    if (trail->everybody || party.size > NAME_BYTES_MAX || has_party(trail, party)) {
+    const bool room = t->notes.size + LOOK_BYTES_MAX <= LOOKS_WAITING_BYTES_MAX;
+    if (trail->everybody || party.size > NAME_BYTES_MAX ||
+        (party.size > 0 && knows(t, trail->number, party, room))) {
         return;
     }
-    if (t->notes.size + LOOK_BYTES_MAX > LOOKS_WAITING_BYTES_MAX) {
+    if (!room) {
         t->lost = true;
         return;
     }
-    trail->everybody = party.size == 0 || trail->parties.count == LOOKS_TRAIL_PARTIES_MAX;
-    if (!trail->everybody) {
-        map_put(&trail->parties, party, trail);
-        t->known++;
+    if (trail->look.time_ns == 0) {
+        trail->look.time_ns = clock_wall_ns(&t->clock);
     }
-    const char *reader = trail->key.text + 1;
-    const struct look look = {.time_ns = clock_wall_ns(&t->clock),
-                              .reader = bytes_text(reader),
-                              .kind = bytes_text(KINDS[(size_t)trail->key.text[0]]),
-                              .contract = bytes_text(reader + strlen(reader) + 1)};
-    looks_store_note(trail->everybody ? bytes_text("") : party, &look, &t->notes);
+    trail->everybody = party.size == 0 || trail->parties++ == LOOKS_TRAIL_PARTIES_MAX;
+    looks_store_note(trail->everybody ? bytes_text("") : party, &trail->look, &t->notes);
 }
 
 bool trail_repeats(struct trail *trail, struct bytes item)
 {
-    const bool small = item.size <= LOOKS_ITEM_BYTES_MAX;
-    if (trail->everybody || (small && map_get(&trail->items, item) != NULL)) {
-        return true;
-    }
-    if (small && trail->of->known < LOOKS_KNOWN_MAX / 2) { /* The rest is for parties. */
-        map_put(&trail->items, item, trail);
-        trail->of->known++;
-    }
-    return false;
+    struct trails *t = trail->of;
+    const bool room = t->known < LOOKS_KNOWN_MAX / 2; /* The rest is for parties. */
+    return trail->everybody || (item.size > 0 && item.size <= LOOKS_ITEM_BYTES_MAX &&
+                                knows(t, trail->number + 1, item, room));
 }

@@ -35,12 +35,13 @@ struct trail;
 
 struct trails {
     struct clock clock;
-    struct map all;              /* to struct trail, owned */
-    struct trail *last;          /* the one that was found last, or NULL */
-    struct trail_recent *recent; /* owned: LOOKS_RECENT of them, or NULL */
-    size_t known;                /* entries of all maps */
-    struct buf notes; /* new ones, as looks_store.h has them: the owner takes them away */
-    bool lost;        /* one found no room there */
+    struct map all;            /* to struct trail, owned */
+    struct trail *last;        /* the one that was found last, or NULL */
+    struct trail_known *slots; /* owned: parties and accounts of all trails; NULL: no trail yet */
+    struct buf names;          /* of these */
+    size_t known;              /* these and the trails */
+    struct buf notes;          /* new ones, as looks_store.h has them: the owner takes them away */
+    bool lost;                 /* one found no room there */
 };
 
 void trails_init(struct trails *t, struct clock clock, const uint64_t map_seed[2]);

@@ -13,7 +13,16 @@ import harness
 from harness import check
 from persons_town import MEALS, PAY, Town
 
-PERSONS, RATIO_MAX = 200, 1.1
+PERSONS, PAGE, RATIO_MAX = 1000, 200, 1.1
+
+
+def pages_of(town):
+    """The calls that read the whole table of diets."""
+    reader = town.certified("social", "social", "client")
+    pages = [{"contract": MEALS, "place": "diet", "page_size": PAGE, "local": True}]
+    while token := reader.start("Query/Rows", **pages[-1]).next_page_token:
+        pages.append({**pages[0], "page_token": token})
+    return pages
 
 
 def reads(town):
@@ -21,16 +30,17 @@ def reads(town):
     wallets = [{"account": {"contract": PAY, "place": f"wallet[p{i}]"}, "local": True}
                for i in range(PERSONS)]
     own = {"account": {"contract": MEALS, "place": "credit[lea]"}, "local": True}
-    page = {"contract": MEALS, "place": "diet", "page_size": PERSONS, "local": True}
+    pages = pages_of(town)
     watch = {"contract": PAY, "from_position": town.events[0].position, "until_now": True}
     return [("balances, first look", "ville", "Query/Balance", wallets, 1),
-            ("balances", "ville", "Query/Balance", wallets, 10),
-            ("balances of an own party", "ville", "Query/Balance", [own] * 200, 10),
-            ("statements", "ville", "Query/Statement", wallets, 5),
-            ("pages of rows, first look", "social", "Query/Rows", [page], 1),
-            ("pages of rows", "social", "Query/Rows", [page], 50),
+            ("balances", "ville", "Query/Balance", wallets, 1),
+            ("balances of an own party", "ville", "Query/Balance", [own] * PERSONS, 1),
+            ("statements, first look", "ville", "Query/Statement", wallets, 1),
+            ("statements", "ville", "Query/Statement", wallets, 1),
+            ("pages of rows, first look", "social", "Query/Rows", pages, 1),
+            ("pages of rows", "social", "Query/Rows", pages, 5),
             ("records, first look", "ville", "Ledger/Watch", [watch], 1),
-            ("records", "ville", "Ledger/Watch", [watch], 10)]
+            ("records", "ville", "Ledger/Watch", [watch], 3)]
 
 
 def instructions(bench, node):
@@ -54,9 +64,9 @@ def load(town, node):
             *(word for name, value in options.items() for word in ("--" + name, str(value)))]
 
 
-def measure(town, node):
+def measure(town, node, calls):
     time.sleep(3)  # after a vote a node reads its certificates again, and signs a head
-    for name, institution, call, each, rounds in reads(town):
+    for name, institution, call, each, rounds in calls:
         reader = town.certified(node, institution, "client")
         reader.start("Contracts/List")
         instructions(town.bench, node)
@@ -87,15 +97,16 @@ def main(bench, _args):
     bench.start(node)
     bench.wait_well(120)
     town.agree("setting_change", name="closed_books", value="false")
-    dict(measure(town, node))  # fills the caches
-    before = dict(measure(town, node))
+    calls = reads(town)
+    dict(measure(town, node, calls))  # fills the caches
+    before = dict(measure(town, node, calls))
     town.agree("setting_change", name="closed_books", value="true")
     ratios = {}
-    for name, count in measure(town, node):
+    for name, count in measure(town, node, calls):
         ratios[name] = count / before[name]
         print(f"{name:28} open {before[name]:9} closed {count:9} ratio {ratios[name]:.3f}")
-    worst = max(ratio for name, ratio in ratios.items() if "first look" not in name)
-    check(worst <= RATIO_MAX, f"reads that repeat cost at most {worst:.3f} times as much")
+    worst = max(ratios.values())
+    check(worst <= RATIO_MAX, f"reads cost at most {worst:.3f} times as much")
 
 
 if __name__ == "__main__":

@@ -46,7 +46,9 @@ static bool add(struct world *w, const char *party, uint64_t time_ns, size_t not
     for (size_t i = 0; i < notes; i++) {
         const struct look look = {time_ns + i, bytes_text("ville/client/desk"), bytes_text("rows"),
                                   bytes_text("care.office"), false};
-        looks_store_note(bytes_text(party), &look, &b);
+        struct look_form form;
+        looks_store_form(&look, &form);
+        looks_store_note(bytes_text(party), &form, &b);
     }
     const err e = looks_store_append(&w->store, buf_bytes(&b), NULL);
     buf_done(&b);

@@ -55,7 +55,7 @@ static void the_same_look_is_noted_once(void **state)
     }
     assert_true(is_noted(*state, &CLERK, 2));
     assert_false(is_noted(*state, &CLERK, 2));
-    assert_true(is_noted(*state, &names[1], 2)); /* though she is a recent one of the clerk's */
+    assert_true(is_noted(*state, &names[1], 2)); /* though the clerk's trail has her */
     assert_false(is_noted(*state, &CLERK, 1));
     trails_forget(*state);
     assert_true(is_noted(*state, &CLERK, 1));
