@@ -155,7 +155,7 @@ def suite_import(bench, args):
 
 def suite_rules(bench, args):
     del bench
-    done = subprocess.run([os.path.join(args.build, "bench", "rules"), "--json", ROOT],
+    done = subprocess.run([os.path.join(args.build, "bench", "rules"), "--json", args.texts],
                           capture_output=True, text=True)
     if done.returncode != 0:
         raise Trouble(f"bench/rules: {done.stderr}")
