@@ -426,6 +426,7 @@ err law_type_event(struct law *law, struct law_event *e, struct arena *a)
             e->has_legal = true;
             e->legal = day;
         } else {
+            e->dated_by_row = !try_legal(p, e, clock_system().wall_ns(NULL), &day);
             return err_ok();
         }
         TRY(reach_back(law, day));

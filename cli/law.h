@@ -90,6 +90,7 @@ struct law_event {
     struct bytes action, json; /* as given */
     bool has_legal;            /* set: the legal date was given, or does not depend on the clock */
     int32_t legal;
+    bool dated_by_row;        /* set: its legal date cannot be found without the state */
     struct bytes args;        /* an Args message, in the arena */
     struct rules_bound bound; /* what the event may cost */
     const struct rules_event_facts *facts;

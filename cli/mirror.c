@@ -8,6 +8,7 @@
 #include "base/require.h"
 #include "base/tree.h"
 #include "proto/service.h"
+#include "rules/civil.h"
 
 enum { PAGE_ARENA = 64 << 20, KEY_MAX = 1 << 20 };
 
@@ -34,6 +35,7 @@ struct mirror {
     struct arena arena;   /* prefixes */
     struct page pages[MIRROR_PAGES];
     uint64_t uses;
+    uint32_t page_size;
     struct buf found_key, found_row; /* of seek */
     struct arena balance_arena;
     struct tree balances;
@@ -80,7 +82,7 @@ static err fetch(struct mirror *m, size_t table, struct bytes from, struct page 
     const struct rules_facts *f = rules_program_facts(m->program);
     struct rows_request q = {.contract = f->contract,
                              .place = rules_program_table(m->program, table)->name,
-                             .page_size = PAGE_SIZE_MAX,
+                             .page_size = m->page_size,
                              .page_token = from};
     arena_reset(&page->arena);
     page->table = table;
@@ -270,7 +272,7 @@ struct mirror *mirror_new(struct session *s, const struct rules_program *program
 {
     struct mirror *m = mem_new(1, sizeof *m);
     size_t tables = rules_program_facts(program)->table_count;
-    *m = (struct mirror){.session = s, .program = program};
+    *m = (struct mirror){.session = s, .program = program, .page_size = PAGE_SIZE_MAX};
     m->store = (struct rules_store){.ctx = m,
                                     .get = get,
                                     .seek_at_most = seek_at_most,
@@ -357,4 +359,21 @@ err mirror_try(struct mirror *m, const struct law *law, const struct law_event *
     }
     rules_apply(p, &ev, &m->store, a, ret);
     return mirror_failure(m);
+}
+
+bool mirror_legal(const struct law *law, const struct law_event *e, int32_t *ret_day)
+{
+    struct mirror *m = mirror_new(law->session, law->programs[0]);
+    struct law_event never = *e; /* of a day that is none of its own: it ends before its body */
+    struct rules_out out;
+    struct arena scratch;
+    never.has_legal = true;
+    never.legal = CIVIL_DAY_MIN;
+    m->page_size = 1; /* A node notes everybody whose row it shows. */
+    arena_init(&scratch, RULES_APPLY_ARENA_MAX);
+    const bool found = !failed(mirror_try(m, law, &never, &scratch, &out)) && out.has_legal;
+    *ret_day = out.legal;
+    arena_done(&scratch);
+    mirror_free(m);
+    return found;
 }

@@ -29,6 +29,10 @@ struct rules_store *mirror_store(struct mirror *m);
 err mirror_try(struct mirror *m, const struct law *law, const struct law_event *e, struct arena *a,
                struct rules_out *ret) ERR_MUST_USE;
 
+/* The legal date of a typed event whose `dated` reads a row. False: the row is not there, or not
+ * shown to this client. */
+bool mirror_legal(const struct law *law, const struct law_event *e, int32_t *ret_day);
+
 /* The first failure to read since the last call; what was computed with it says nothing. The reason
  * is in the session. */
 err mirror_failure(struct mirror *m) ERR_MUST_USE;

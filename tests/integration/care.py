@@ -55,6 +55,9 @@ on wind_all(ids: list<int, max 100>, wake: timestamp) signed by payer dated day(
   clause 3 "The payer asks to be woken many times at once"
   for id in ids { schedule ring(id: id) at wake }
 }
+table opened [id: int] { since: date }
+on open(id: int, since: date) signed by payer dated since { set opened[id] = { since: since } }
+on follow(id: int) signed by payer dated opened[id].since { }
 on ring(id: int) signed by clock {
   clause 2 "It is noted when, and how often"
   if has(rung[id]) { add 1 to rung[id].times } else { set rung[id] = { at: now, times: 1 } }
@@ -317,6 +320,14 @@ def deploy_timer(care):
     care.bench.run("contract", "deploy", text)
 
 
+def dated_by_a_row(care):
+    care.submit("lab.timer", "open", PAYER, id=7, since=day(40))
+    done = care.submit("lab.timer", "follow", PAYER, id=7)
+    check(done["outcomes"][0]["end"] == "accepted", "the command finds a legal date in a row")
+    done = care.submit("lab.timer", "follow", PAYER, code=1, id=6)
+    check(done["outcomes"][0]["clause"] == "0.3", "without the row the ledger says so")
+
+
 def wind_timer(care, number):
     """Asks to be woken as soon as a contract may, which is a minute after the request is in the log:
     later if the machine is too slow for that. When it will be."""
@@ -378,6 +389,7 @@ def main(bench, _args):
     register_parties(bench)
     deploy_timer(care)
     wake = wind_timer(care, 1)
+    dated_by_a_row(care)
     deploy(care)
     prepare(care)
     approved_and_cut(care)
