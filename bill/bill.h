@@ -124,6 +124,7 @@ struct bill_day {
 struct bill_energy {
     struct bill_day days[BILL_DAYS_MAX];
     struct bill_day sum;
+    int32_t whole_days;     /* with all their readings */
     int64_t shared, billed; /* local energy of the month: as it stands, and in the documents */
     int64_t unbilled;       /* of `shared`, what no document has */
     bool changed;           /* a document is out of date */

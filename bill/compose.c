@@ -344,7 +344,6 @@ static void notice(struct bill_member *one, enum bill_remark remark, int64_t fir
 
 static void notice_days(const struct bill_month *m, struct bill_member *one, struct bill_energy *e)
 {
-    int64_t whole = 0;
     for (int32_t i = 0; i < m->day_count; i++) {
         const struct bill_day *day = &e->days[i];
         e->sum.read |= day->read;
@@ -352,13 +351,13 @@ static void notice_days(const struct bill_month *m, struct bill_member *one, str
         e->sum.local += day->local;
         e->sum.substitutes += day->substitutes;
         e->sum.gaps += day->gaps;
-        whole += day->read && day->gaps == 0;
+        e->whole_days += day->read && day->gaps == 0;
     }
     if (e->sum.substitutes > 0) {
         notice(one, BILL_SUBSTITUTES, e->sum.substitutes, 0);
     }
-    if (e->sum.read && whole < m->day_count) {
-        notice(one, BILL_GAPS, whole, m->day_count);
+    if (e->sum.read && e->whole_days < m->day_count) {
+        notice(one, BILL_GAPS, e->whole_days, m->day_count);
     }
     if (e->sum.read && !e->uncompared && e->sum.local != e->shared) {
         notice(one, BILL_FEW_DAYS, e->sum.local, e->shared);

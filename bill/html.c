@@ -7,7 +7,8 @@ enum { CLAUSES_MAX = 16 };
 
 /* The two colours of the bars differ in lightness, for printers without colour. */
 static const char STYLE[] =
-    "@page{size:A4;margin:15mm 16mm}\n"
+    "@page{size:A4;margin:15mm 16mm;@top-center{content:''}"
+    "@bottom-center{content:counter(page);font:8pt Arial,sans-serif}}\n"
     "*{box-sizing:border-box;print-color-adjust:exact;-webkit-print-color-adjust:exact}\n"
     "body{font:9.5pt/1.3 Arial,Helvetica,sans-serif;color:#1c2321;background:#fff;margin:0}\n"
     "article{max-width:178mm;margin:0 auto;overflow-wrap:anywhere}\n"
@@ -32,17 +33,18 @@ static const char STYLE[] =
     "th,td{padding:.6mm 0 .6mm 3mm;vertical-align:top}\n"
     "th:first-child,td:first-child{padding-left:0}\n"
     "td{border-bottom:.15mm solid #dde3e0}\n"
-    "th,.n,.d{overflow-wrap:normal}\n"
+    "th,.n,.d,.t{overflow-wrap:normal}\n"
     ".n{text-align:right}\n"
     "td.n,.d{white-space:nowrap}\n"
     ".d{width:1%}\n"
-    "tr,figure,.document,.days,footer{break-inside:avoid}\n"
+    "tr,figure,.document,.days,aside{break-inside:avoid}\n"
     ".sum td{font-weight:700;border-top:.3mm solid #1c2321;border-bottom:0}\n"
     "figure{margin:0}\n"
     "svg{display:block;width:100%}\n"
     "svg text{font-size:19px;text-anchor:middle;fill:#4d5854}\n"
     "svg .scale{text-anchor:end}\n"
     "svg .weekend{font-weight:700;fill:#1c2321}\n"
+    "svg .mark{font-size:26px;font-weight:700;fill:#b45309}\n"
     "svg path{stroke:#dde3e0;stroke-width:1.5}\n"
     ".local{fill:#17805f;background:#17805f}\n"
     ".rest{fill:#c9d1ce;background:#c9d1ce}\n"
@@ -60,7 +62,7 @@ static const char STYLE[] =
     "dd{margin:0}\n"
     ".why{font-size:8pt;margin:1mm 0}\n"
     "ul{margin:0;padding-left:4mm}\n"
-    ".days{font-size:8.5pt}\n"
+    ".days{font-size:8pt;line-height:1.15}\n"
     ".days td{padding-top:.2mm;padding-bottom:.2mm}\n";
 
 static const struct {
@@ -151,7 +153,7 @@ static void put_head(const struct markup *k, const struct bill_month *m,
     if (to_transfer > 0 && office != NULL && office != one && office->person.iban[0] != '\0') {
         PUT(k, "<p>@</p>\n",
             SAID(v, SAY_PAY_TO, voice_money(v, to_transfer), bill_name(office), office->person.iban,
-                 one->party));
+                 SAID(v, SAY_QUOTED, one->party)));
     }
     for (size_t i = 0; i < one->notice_count; i++) {
         PUT(k, "<p class=\"notice\">@</p>\n", voice_notice(v, &one->notices[i]));
@@ -176,8 +178,11 @@ static void put_energy(const struct markup *k, const struct bill_month *m,
         voice_word(v, SAY_SHARING));
     picture_put(k, m, e, SAID(v, SAY_BY_DAY, title));
     PUT(k,
-        "<figcaption class=\"small\"><i class=\"local\"></i>@<i class=\"rest\"></i>@</figcaption>"
+        "<figcaption class=\"small\">@ @<i class=\"local\"></i>@<i "
+        "class=\"rest\"></i>@</figcaption>"
         "\n</figure>\n",
+        e->sum.substitutes > 0 ? voice_word(v, SAY_MARK_SUBSTITUTE) : "",
+        e->whole_days < m->day_count ? voice_word(v, SAY_MARK_GAP) : "",
         voice_word(v, SIDES[side].local), voice_word(v, SIDES[side].rest));
 }
 
@@ -208,7 +213,7 @@ static void put_documents(const struct markup *k, const struct bill_member *one,
     for (size_t i = 0; i < count; i++) {
         const struct bill_document *d = all[i];
         PUT(k,
-            "<tr><td class=\"d\">@</td><td>@</td><td class=\"n\">@</td><td class=\"n\">@</td>"
+            "<tr><td class=\"t\">@</td><td>@</td><td class=\"n\">@</td><td class=\"n\">@</td>"
             "<td class=\"n\">@</td><td class=\"n\">@</td><td class=\"n\">@</td></tr>\n",
             voice_document(v, d), bill_name(sold ? d->payer : d->seller), energy_of(v, d),
             voice_price(v, bill_price(d)), voice_money(v, d->net), voice_money(v, d->tax),
@@ -310,8 +315,8 @@ static size_t add_clauses(const struct bill_clause **all, size_t count,
     return count;
 }
 
-static void put_foot(const struct markup *k, const struct bill_month *m,
-                     const struct bill_member *one)
+static void put_sources(const struct markup *k, const struct bill_month *m,
+                        const struct bill_member *one)
 {
     const struct voice *v = &k->voice;
     const struct bill_clause *clauses[CLAUSES_MAX];
@@ -322,7 +327,7 @@ static void put_foot(const struct markup *k, const struct bill_month *m,
     for (size_t i = 0; i < one->sold_count; i++) {
         count = add_clauses(clauses, count, one->sold[i]);
     }
-    buf_put_text(k->out, "<footer>\n");
+    buf_put_text(k->out, "<aside>\n");
     if (count > 0) {
         PUT(k, "<h2>@</h2>\n", voice_word(v, SAY_CLAUSES));
     }
@@ -331,7 +336,7 @@ static void put_foot(const struct markup *k, const struct bill_month *m,
             SAID(v, SAY_PAIR, SAID(v, SAY_CLAUSE, clauses[i]->number),
                  SAID(v, SAY_QUOTED, clauses[i]->title)));
     }
-    PUT(k, "<p class=\"small\">@</p>\n</footer>\n",
+    PUT(k, "<p class=\"small\">@</p>\n</aside>\n",
         SAID(v, SAY_SOURCE, m->contract, voice_digits(v->arena, m->version, 0, 0),
              voice_day(v, m->today), voice_number(v, m->records, 0, 0)));
 }
@@ -351,9 +356,9 @@ void html_bill(const struct markup *k, const struct bill_month *m, const struct 
     for (size_t i = 0; i < one->bought_count; i++) {
         html_document(k, m, one->bought[i]);
     }
+    put_sources(k, m, one);
     for (size_t side = 0; side < BILL_SIDES; side++) {
         put_days(k, m, one, side);
     }
-    put_foot(k, m, one);
     buf_put_text(k->out, "</article>\n");
 }

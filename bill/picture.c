@@ -38,7 +38,8 @@ static void put_day(const struct markup *k, const struct bill_month *m, int32_t 
                    middle - width / 2, FOOT - local, width, local);
     }
     if (mark != NULL) {
-        buf_printf(k->out, "<text x=\"%d\" y=\"%d\">%s</text>", middle, FOOT - all - 6, mark);
+        buf_printf(k->out, "<text class=\"mark\" x=\"%d\" y=\"%d\">%s</text>", middle,
+                   FOOT - all - 6, mark);
     }
     buf_printf(k->out, "<text%s x=\"%d\" y=\"%d\">%d</text>\n",
                civil_day_weekday(m->period + index) > 5 ? " class=\"weekend\"" : "", middle,

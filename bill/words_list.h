@@ -153,6 +153,9 @@
     X(TO_COMMUNITY, "To the community", "À la communauté", "Aan de gemeenschap",                   \
       "An die Gemeinschaft")                                                                       \
     X(SURPLUS, "Surplus", "Surplus", "Overschot", "Überschuss")                                    \
+    X(MARK_SUBSTITUTE, "* estimated", "* estimé", "* geschat", "* Ersatzwerte")                    \
+    X(MARK_GAP, "? readings missing", "? relevés manquants", "? metingen ontbreken",               \
+      "? Messwerte fehlen")                                                                        \
     X(BY_DAY, "%1, by day", "%1, par jour", "%1, per dag", "%1, nach Tagen")                       \
     X(DAY, "Day", "Jour", "Dag", "Tag")                                                            \
     X(TOTAL, "Total", "Total", "Totaal", "Summe")                                                  \

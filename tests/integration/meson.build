@@ -11,7 +11,7 @@ shared_library('clock', 'clock.c')
 # Those that together reach the code of a node run under sanitizers too, where all take twice as
 # long; the others repeat it with more nodes, days, kills, or measure times.
 sanitized = [
-  'bad_input', 'bank', 'chaos_3', 'clients', 'community_3', 'decide', 'disk_faults', 'disk_space',
+  'bad_input', 'bank', 'bills', 'chaos_3', 'clients', 'community_3', 'decide', 'disk_faults', 'disk_space',
   'governance', 'import_files', 'members', 'scrub', 'snapshot', 'status', 'void_blocks',
 ]
 
@@ -27,6 +27,7 @@ foreach name, call : {
   'backup': [files('backup.py'), []],
   'bank': [files('bank.py'), []],
   'bank_contracts': [files('bank_contracts.py'), []],
+  'bills': [files('bills.py'), []],
   'books': [files('books.py'), []],
   'bad_input': [files('bad_input.py'), []],
   'behind': [files('behind.py'), []],
