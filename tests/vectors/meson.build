@@ -82,6 +82,13 @@ test(
   timeout: 120,
 )
 test(
+  'second_implementation',
+  python,
+  args: [files('../second/compare.py'), concordat],
+  suite: 'vectors',
+  timeout: 300,
+)
+test(
   'docs_formats',
   executable('docs_formats', 'docs_formats.c', dependencies: [rules_dep, crypto_dep]),
   args: files('../../docs/formats/rules.md'),

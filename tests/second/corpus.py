@@ -1,0 +1,64 @@
+"""The texts and recorded events on which the two implementations are compared."""
+
+import re
+from pathlib import Path
+
+from grammar import DECLARATIONS, STATEMENTS
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parents[1]
+FOLDERS = ["contracts", "tests/vectors/rules"]
+
+
+def page_texts() -> dict[str, str]:
+    """The valid examples, put together as tests/vectors/docs_examples.py tells."""
+    page = (ROOT / "docs/RULES.md").read_text()
+    texts: dict[str, str] = {}
+    current = frame = ""
+    for block in re.finditer(r"^```rules(?: (file|frame)=\S+)?\n(.*?)^```", page, re.M | re.S):
+        role, text = block.groups()
+        name = "RULES.md:" + str(page.count("\n", 0, block.start()) + 1)
+        if role == "frame":
+            frame = text
+        elif role or text.startswith("rules 1"):
+            current, texts[name] = name, text
+        elif not frame:
+            texts[current] += "\n" + text
+        elif text.split()[0] in DECLARATIONS:
+            texts[name] = frame.replace("  …\n", "") + text
+        else:
+            texts[name] = frame.replace("  …\n", text)
+    return texts
+
+
+def declaration(line: str, number: int, arguments: list[tuple[str, str]]) -> str:
+    first = line.split()[0]
+    if first in DECLARATIONS:
+        return line
+    used = ", ".join(field for field, name in arguments if re.search(rf"\b{name}\b(?!:)", line))
+    body = line if first in STATEMENTS else f"let z = {line}"
+    return f"on line_{number}({used}) signed by office dated today() {{ {body} }}"
+
+
+def form_texts() -> dict[str, str]:
+    frame = (HERE / "frame.rules").read_text()
+    fields = frame.split("record Arguments {")[1].split("}")[0]
+    arguments = re.findall(r"((\w+)\??: (?:list<.*?>|[^,\n]+))", fields)
+    texts: dict[str, str] = {}
+    for number, line in enumerate((HERE / "forms.txt").read_text().split("\n"), 1):
+        if line.startswith("//"):
+            name = f"forms.txt:{number}"
+        elif line:
+            texts[name] = texts.get(name, frame) + declaration(line, number, arguments) + "\n"
+    return texts
+
+
+def all_texts() -> dict[str, str]:
+    paths = [path for folder in FOLDERS for path in sorted((ROOT / folder).glob("*.rules"))]
+    return page_texts() | form_texts() | {str(p.relative_to(ROOT)): p.read_text() for p in paths}
+
+
+def recorded_events(name: str) -> list[str]:
+    events = name.replace("contracts/", "tests/vectors/contracts_events/")
+    path = (ROOT / events).with_suffix(".events.jsonl")
+    return [line for line in path.read_text().split("\n") if line] if path.exists() else []
