@@ -142,7 +142,9 @@ static void run_noted(struct ledger *l, const struct rules_program *program,
     struct rules_store store;
     inputs_begin(&l->inputs, &head, &l->store, &store);
     rules_apply(program, ev, &store, &l->apply.event_arena, ret);
-    l->apply.noted = inputs_end(&l->inputs);
+    const struct bytes noted = inputs_end(&l->inputs);
+    const bool asked = ret->end == RULES_ACCEPTED ? !l->options.keep_traces : ret->missing.size > 0;
+    l->apply.noted = asked ? noted : bytes_of(NULL, 0);
 }
 
 /* From level 2 on the ledger's own contract has a text, too: who takes part, behind the record. */
@@ -504,6 +506,9 @@ static void failure_keep(struct apply *ap, uint32_t index, const struct rules_ou
     ap->failure.out.outcome = arena_copy(a, out->outcome);
     ap->failure.out.effects = arena_copy(a, out->effects);
     ap->failure.out.trace = arena_copy(a, out->trace);
+    ap->failure.out.missing = bytes_of(NULL, 0); /* no record has it */
+    ap->failure.noted = ap->noted;
+    ap->noted = bytes_of(NULL, 0);
 }
 
 static void step_trial(struct ledger *l)
@@ -583,6 +588,7 @@ static void event_decide(struct ledger *l)
         apply_effects(l, ap->event, &out);
     } else if (ap->event == ap->failure.index) {
         out = ap->failure.out;
+        ap->noted = ap->failure.noted;
     } else {
         failed_with(l, ap->event, &out);
     }

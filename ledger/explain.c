@@ -217,9 +217,10 @@ static err tell(struct telling *t, struct errtext *reterr)
         return differs(t, reterr);
     }
     if (t->ret->program != NULL && t->ret->record.outcome.end != LEDGER_ACCEPTED) {
-        e = recompute(t, reterr); /* what it read is kept if it missed a row, to name that */
+        /* What it read is kept if it missed a row, to name that. The rest is told without. */
+        (void)recompute(t, NULL);
     }
-    return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+    return err_ok();
 }
 
 err ledger_explain(const struct ledger *l, uint64_t position, struct arena *a,

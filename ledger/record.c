@@ -93,13 +93,12 @@ static void record_count(struct ledger_result *result, enum rules_end end)
 
 /* What an event read that was accepted or missed a row, under the key of its record; l->key holds
  * it. A block that read too much keeps those of its first events. */
-static void inputs_put(struct ledger *l, const struct rules_out *out)
+static void inputs_put(struct ledger *l)
 {
     struct apply *ap = &l->apply;
     struct bytes noted = ap->noted;
     ap->noted = bytes_of(NULL, 0);
-    const bool asked = out->end == RULES_ACCEPTED ? !l->options.keep_traces : out->missing.size > 0;
-    if (!asked || noted.size == 0 || ap->noted_bytes + noted.size > INPUTS_BLOCK_BYTES_MAX) {
+    if (noted.size == 0 || ap->noted_bytes + noted.size > INPUTS_BLOCK_BYTES_MAX) {
         return;
     }
     ap->noted_bytes += noted.size;
@@ -164,7 +163,7 @@ void record_write(struct ledger *l, const struct recording *what, const struct r
     if (what->erased == NULL && (l->options.keep_traces || out->end != RULES_ACCEPTED)) {
         kv_batch_put(l->batch, l->kv, FAMILY_TRACES, buf_bytes(&l->key), out->trace);
     }
-    inputs_put(l, out);
+    inputs_put(l);
     record_count(&l->apply.result, out->end);
     head->position++;
 }

@@ -42,6 +42,7 @@ struct apply_failure {
     bool is;
     uint32_t index;
     struct rules_out out; /* copied into the envelope's arena */
+    struct bytes noted;   /* what it read; valid, as nothing is evaluated before it is recorded */
 };
 
 struct apply {

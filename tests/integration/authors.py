@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""What an author meets at a ledger (the rest is in tests/vectors/authoring.py): the right form of an
-argument before anything is sent, the row that a fault missed, the sentence that refuses an upgrade,
-a payment into another contract, and a text that needs a higher level."""
+"""What an author meets at a ledger (the rest is in tests/vectors/authoring.py): the right form of
+an argument before anything is sent, the row that a fault missed, the sentence that refuses an
+upgrade, and a text that needs a higher level."""
 import json
 import os
 
@@ -56,7 +56,8 @@ def right_form(bench: harness.Bench) -> None:
         said = [bench.run(command, CLUB, "admit", "--as", OFFICE, *how, code=2).stderr
                 for command in ("submit", "simulate") for how in (typed, lines)]
         check(all(wanted in text for text in said), f"submit and simulate: {said[0].strip()}")
-    table = write(bench, "members.csv", "who;since;price\nann;23.12.2026;\nbob;2026-01-01;12 ct/kWh\n")
+    table = write(bench, "members.csv",
+                  "who;since;price\nann;23.12.2026;\nbob;2026-01-01;12 ct/kWh\n")
     said_of_list = bench.run("import", "members", table, "--contract", CLUB, code=2).stderr
     check("members.csv:2: args.since: date expected; a date is written 2026-12-23" in said_of_list
           and "members.csv:3: args.price: EUR/kWh expected; a number with its unit: 0.12 EUR/kWh"
@@ -73,8 +74,12 @@ def missing_row(bench: harness.Bench) -> None:
     check(wanted in told["words"], "so does the explanation of the record")
     check("rate" not in json.dumps([told["outcome"], told["effects"], told["trace"]]),
           "and nothing that is recorded")
-    check("es gibt kein rate[<= 2026-08-31]" in bench.run("explain", position, "--lang", "de").stdout,
-          "in German too")
+    german = bench.run("explain", position, "--lang", "de").stdout
+    check("es gibt kein rate[<= 2026-08-31]" in german, "in German too")
+    both = bench.json("submit", CLUB, "admit", "--as", OFFICE, "--arg", "who=eve", "--arg",
+                      "since=2026-01-01", "--and", f"{CLUB}.fee", *fee[4:], code=1)["outcomes"]
+    first, second = (bench.json("explain", str(one["position"]))["words"] for one in both)
+    check("there is no" not in first and wanted in second, "of an atomic request, the one at fault")
 
 
 def upgrade(bench: harness.Bench, old: str) -> None:
@@ -83,15 +88,17 @@ def upgrade(bench: harness.Bench, old: str) -> None:
         new = write(bench, "new.rules", text)
         foretold = json.loads(bench.run("rules", "check", new, "--against", old, "--json",
                                         code=1).stdout.splitlines()[-1])["refused"]
+        tried = bench.run("contract", "deploy", new, "--dry-run", code=1).stdout
         refused = bench.json("contract", "deploy", new, code=1)["outcomes"][0]["why"]
-        check(foretold == refused, f"check --against says what the ledger says: {refused}")
+        check(foretold == refused and refused in tried,
+              f"check --against and a dry run say what the ledger says: {refused}")
 
 
 def needs_level(bench: harness.Bench, grown: str) -> None:
     before = records(bench)
     request = os.path.join(bench.folder, "grown.request")
     for command in (["contract", "deploy", grown], ["contract", "deploy", grown, "--out", request],
-                    ["contract", "check", grown, "--ledger"]):
+                    ["propose", "contract", grown], ["contract", "check", grown, "--ledger"]):
         said = bench.run(*command, code=1).stderr
         check("needs level 2" in said and "concordat upgrade raise" in said,
               f"{' '.join(command[:2])}: {said.splitlines()[-1]}")
