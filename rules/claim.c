@@ -272,6 +272,13 @@ static bool each_gives(struct proof p, const struct claim *all, struct side_of g
     return false;
 }
 
+static bool stays_there(const struct claim *then, const struct claim *later)
+{
+    return (then->kind == CLAIM_HAS || then->kind == CLAIM_HAS_ANY) && then->kind == later->kind &&
+           then->ref == later->ref && then->number <= later->number &&
+           memcmp(then->parts, later->parts, then->count * sizeof(struct claim *)) == 0;
+}
+
 static bool gives(struct proof p, struct side_of fact, struct side_of goal)
 {
     const struct claim *f = fact.claim;
@@ -280,6 +287,9 @@ static bool gives(struct proof p, struct side_of fact, struct side_of goal)
     }
     if (f == goal.claim) {
         return fact.truth == goal.truth;
+    }
+    if (stays_there(f, goal.claim)) {
+        return fact.truth && goal.truth;
     }
     if (f->kind == CLAIM_NOT) {
         return gives(p, (struct side_of){f->parts[0], !fact.truth}, goal);

@@ -22,11 +22,13 @@ enum claim_kind {
     CLAIM_AT_MOST, /* part 0 <= part 1; the other three orders are written with it */
     CLAIM_MIN,
     CLAIM_MAX,
-    CLAIM_ROW,     /* ref: table; parts: keys; number: edition */
-    CLAIM_SCAN,    /* the same with fewer keys, and behind them the edition of removals */
+    CLAIM_CAME_IN, /* the amount part 0 was the last credit of the balance part 1 */
     CLAIM_FIELD,   /* of part 0; number: index */
-    CLAIM_HAS,     /* ref: table; parts: keys; number: edition of removals */
+    CLAIM_ROW,     /* ref: table; parts: keys; number: edition of its writes */
+    CLAIM_HAS,     /* the same, and behind the keys the edition of its removals: while that stays, a
+                      row that is there is so after later writes; one that is not may come */
     CLAIM_HAS_ANY, /* the same with `<=` */
+    CLAIM_SCAN,    /* the same with fewer keys */
     CLAIM_IN,      /* part 0 is an item of the list part 1 */
     CLAIM_ALL,     /* list, unknown, condition */
     CLAIM_SELECT,  /* list, unknown, condition, value: filter and map */

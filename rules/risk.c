@@ -89,6 +89,10 @@ static void tell(struct walk *w, enum rules_risk_kind kind, struct span span)
 static void tell_row(struct walk *w, const struct claim *there, uint32_t token)
 {
     uint8_t mark[1 + sizeof(uintptr_t)] = {UINT8_MAX};
+    there = claim_make(&w->claims, (struct claim){.kind = there->kind,
+                                                  .ref = there->ref,
+                                                  .parts = there->parts,
+                                                  .count = there->count});
     const uintptr_t address = (uintptr_t)there;
     memcpy(mark + 1, &address, sizeof address);
     if (there == w->claims.anything || is_first(w, bytes_of(mark, sizeof mark))) {
@@ -123,10 +127,18 @@ static struct claim *keyed(struct walk *w, enum claim_kind kind, const void *ref
     return claim_make(&w->claims, shape);
 }
 
-static struct claim *has_row(struct walk *w, const struct table *t, struct keys *keys)
+/* With both editions of the table: see CLAIM_HAS. */
+static struct claim *of_table(struct walk *w, enum claim_kind kind, const struct table *t,
+                              struct keys keys)
 {
-    return t->key_count == 0 ? claim_true(&w->claims)
-                             : keyed(w, CLAIM_HAS, t, *removals_of(w, t), keys);
+    struct keys none = {.count = 0};
+    keys.at[keys.count++] = keyed(w, CLAIM_OTHER, w, *removals_of(w, t), &none);
+    return keyed(w, kind, t, *writes_of(w, t), &keys);
+}
+
+static struct claim *has_row(struct walk *w, const struct table *t, const struct keys *keys)
+{
+    return t->key_count == 0 ? claim_true(&w->claims) : of_table(w, CLAIM_HAS, t, *keys);
 }
 
 static struct claim *field_of(struct walk *w, struct claim *record, uint32_t index)
@@ -139,8 +151,7 @@ static struct claim *field_of(struct walk *w, struct claim *record, uint32_t ind
 static struct claim *is_there(struct walk *w, const struct node *n, struct keys *keys)
 {
     const struct table *t = n->ref.table;
-    return n->kind == NODE_ROW ? has_row(w, t, keys)
-                               : keyed(w, CLAIM_HAS_ANY, t, *removals_of(w, t), keys);
+    return n->kind == NODE_ROW ? has_row(w, t, keys) : of_table(w, CLAIM_HAS_ANY, t, *keys);
 }
 
 static struct claim *read_row(struct walk *w, const struct node *n)
@@ -161,15 +172,6 @@ static struct claim *read_row(struct walk *w, const struct node *n)
     return row;
 }
 
-static struct claim *scan_rows(struct walk *w, const struct node *n)
-{
-    const struct table *t = n->ref.table;
-    struct keys keys = keys_of(w, n->items, n->count);
-    struct keys none = {.count = 0};
-    keys.at[keys.count++] = keyed(w, CLAIM_OTHER, w, *removals_of(w, t), &none);
-    return keyed(w, CLAIM_SCAN, t, *writes_of(w, t), &keys);
-}
-
 /* ---- lists ---- */
 
 /* A row of a scan was there: under its own keys, and under those of the scan. */
@@ -177,14 +179,15 @@ static void assume_scanned(struct walk *w, const struct claim *scan, struct clai
 {
     const struct table *t = scan->ref;
     const uint32_t given = scan->count - 1;
-    struct keys keys = {.count = t->key_count};
-    for (uint32_t i = 0; i < keys.count; i++) {
+    struct keys keys = {.count = t->key_count + 1};
+    for (uint32_t i = 0; i < t->key_count; i++) {
         keys.at[i] = field_of(w, row, i);
     }
-    assume(w, keyed(w, CLAIM_HAS, t, scan->parts[given]->number, &keys));
+    keys.at[t->key_count] = scan->parts[given];
+    assume(w, keyed(w, CLAIM_HAS, t, scan->number, &keys));
     for (uint32_t i = 0; i < given; i++) {
         keys.at[i] = scan->parts[i];
-        assume(w, keyed(w, CLAIM_HAS, t, scan->parts[given]->number, &keys));
+        assume(w, keyed(w, CLAIM_HAS, t, scan->number, &keys));
     }
 }
 
@@ -359,7 +362,9 @@ static struct claim *table_value(struct walk *w, const struct node *n)
         struct keys keys = keys_of(w, &n->a, 1);
         return has_row(w, n->ref.table, &keys);
     }
-    return n->kind == NODE_SCAN ? scan_rows(w, n) : read_row(w, n);
+    return n->kind == NODE_SCAN
+               ? of_table(w, CLAIM_SCAN, n->ref.table, keys_of(w, n->items, n->count))
+               : read_row(w, n);
 }
 
 static struct claim *value_of(struct walk *w, const struct node *n)
@@ -431,7 +436,7 @@ static void write_row(struct walk *w, const struct stmt *s)
         tell(w, RULES_RISK_FULL, (struct span){s->to.token, s->to.token + 1});
     }
     renew_row(w, s);
-    assume(w, there);
+    assume(w, has_row(w, t, &keys));
 }
 
 static bool is_covered(struct walk *w, struct claim *amount, struct claim *balance)
@@ -441,6 +446,7 @@ static bool is_covered(struct walk *w, struct claim *amount, struct claim *balan
         return false;
     }
     if (amount == balance || amount == claim_zero(c) ||
+        follows(w, claim_of(c, CLAIM_CAME_IN, amount, balance)) ||
         follows(w, claim_of(c, CLAIM_AT_MOST, amount, balance)) ||
         follows(w, claim_not(c, claim_of(c, CLAIM_AT_MOST, balance, amount)))) {
         return true;
@@ -490,7 +496,7 @@ static void post(struct walk *w, const struct stmt *s)
     }
     renew_accounts(w, s);
     if (s->to.kind == PLACE_ACCOUNT) { /* what came in can go out: clause 0.4 judges net effects */
-        assume(w, claim_of(&w->claims, CLAIM_AT_MOST, amount, balance_of(w, &s->to, &to)));
+        assume(w, claim_of(&w->claims, CLAIM_CAME_IN, amount, balance_of(w, &s->to, &to)));
     }
 }
 

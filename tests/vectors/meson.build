@@ -72,6 +72,13 @@ test(
 
 # What authors meet: messages, mended characters, warnings, `rules try`.
 test('authoring', python, args: [files('authoring.py'), concordat], suite: 'vectors', timeout: 300)
+test(
+  'unguarded_property',
+  python,
+  args: [files('unguarded_property.py'), concordat],
+  suite: 'vectors',
+  timeout: 300,
+)
 
 # What the pages say, against the code.
 test(
