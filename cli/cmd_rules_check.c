@@ -30,9 +30,10 @@ static void add_risk(void *to, const struct rules_risk *r)
     json_t *list = json_object_get(to, r->kind == RULES_RISK_ROW ? "unguarded" : "may_fail");
     if (list != NULL) {
         json_array_append_new(list,
-                              json_sprintf("line %u: %s%.*s%s%s%.*s", r->line, WORDS[r->kind][0],
+                              json_sprintf("line %u: %s%.*s%s%s%.*s%s", r->line, WORDS[r->kind][0],
                                            BYTES_ARG(r->what), WORDS[r->kind][1],
-                                           r->inside.size > 0 ? " in " : "", BYTES_ARG(r->inside)));
+                                           r->inside.size > 0 ? " (in " : "", BYTES_ARG(r->inside),
+                                           r->inside.size > 0 ? ")" : ""));
     }
 }
 

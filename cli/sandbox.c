@@ -222,17 +222,14 @@ static err replay(struct sandbox *s, const struct rules_program *program, bool q
     return e;
 }
 
-bool sandbox_undo(struct sandbox *s)
+void sandbox_undo(struct sandbox *s)
 {
-    if (s->count == 0) {
-        return false;
-    }
+    require(s->count > 0);
     const size_t turn = s->moves[s->count - 1].turn;
     while (s->count > 0 && s->moves[s->count - 1].turn == turn) {
         drop_move(s);
     }
     require(!failed(replay(s, s->program, true, NULL)));
-    return true;
 }
 
 err sandbox_reload(struct sandbox *s, const struct rules_program *program, struct errtext *reterr)

@@ -7,6 +7,7 @@
 #include "rules/civil.h"
 #include "rules/explain.h"
 
+/* GIVEN: all lines that leave the clock alone, so a retry too. */
 enum move_kind { MOVE_EVENT, MOVE_GIVEN, MOVE_TICK, MOVE_THEN };
 
 struct move {
@@ -44,8 +45,8 @@ err sandbox_wait(struct sandbox *s, struct rules_time until, struct errtext *ret
 /* Keeps a `then` that holds, for the test. */
 void sandbox_note(struct sandbox *s, const char *step);
 
-/* Takes the last turn back; false: there is none. */
-bool sandbox_undo(struct sandbox *s);
+/* Takes the last turn back; there is one. */
+void sandbox_undo(struct sandbox *s);
 
 /* Plays all moves again under another text, and prints them. INVALID: it has no place for one of
  * them; then nothing has changed. */

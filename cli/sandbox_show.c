@@ -159,6 +159,10 @@ static void print_timer(const struct sandbox *s, const struct memory_timer *t)
         buf_printf(&line, "%s  %.*s ", time, BYTES_ARG(e->name));
     }
     put_value(s, buf_bytes(&args), &line);
+    if (t->fired) {
+        buf_printf(&line, "%s%llu%s", s->json ? ",\"refused\":" : " was refused; 'retry ",
+                   (unsigned long long)t->refused, s->json ? "" : "' fires it again");
+    }
     print_line(s, &line);
     arena_done(&arena);
 }
@@ -169,7 +173,7 @@ size_t sandbox_show_timers(const struct sandbox *s)
     for (const struct tree_node *n = tree_first(&run_state(s->run)->timers); n != NULL;
          n = n->next) {
         const struct memory_timer *t = n->value;
-        if (!t->fired) {
+        if (!t->fired || (t->refused != 0 && s->program->env.level >= 2)) {
             print_timer(s, t);
             count++;
         }

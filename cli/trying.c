@@ -28,6 +28,7 @@ static const char HELP[] =
     "given PLACE = VALUE       sets a row or raises a balance, as in a test\n"
     "wait TIME                 lets time pass and timers fire; alone: up to the next timer\n"
     "                          TIME is 2026-10-01, 2026-10-01 08:30, 18:00 or 3 days\n"
+    "retry N                   fires a timer again that was refused; 'timers' tells N\n"
     "events, timers            what can be done, and what waits\n"
     "balances, rows            all of them; a name shows some: purse, member[ann]\n"
     "EXPRESSION                its value: balance(purse[\"ann\"]) + 1 EUR\n"
@@ -39,7 +40,7 @@ static const char HELP[] =
     "save test TITLE           adds that test to the end of the contract's file\n"
     "save FILE                 writes the session as events for 'rules run'\n"
     "load FILE                 plays such events, or lines like these\n"
-    "quit                      ends; so does Ctrl-D\n";
+    "quit                      ends; so does Ctrl-D. Ctrl-C drops the line that is being typed\n";
 
 struct trying {
     const char *path;
@@ -47,8 +48,9 @@ struct trying {
     struct sandbox box;
     struct arena arena; /* of one line */
     struct errtext why;
-    char *saved; /* owned: the file that this session has written, and may write again */
-    size_t loads;
+    char *saved;      /* owned: the file that this session has written, and may write again */
+    size_t loads;     /* files that are being read inside each other */
+    size_t load_turn; /* in which the last was */
     bool quit, unmet; /* an expectation did not hold */
 };
 
@@ -106,12 +108,36 @@ static err do_time(struct trying *t, const char *text)
     return do_wait(t, text[0] == '\0' ? "0 seconds" : text);
 }
 
+static err do_retry(struct trying *t, const char *text)
+{
+    const size_t digits = strspn(text, "0123456789");
+    const char *line = arena_printf(&t->arena, "{\"retry\":%s}", text);
+    if (digits == 0 || text[digits] != '\0' || failed(sandbox_play(&t->box, line, NULL))) {
+        return err_fail(&t->why, ERR_INVALID,
+                        "write 'retry N' as 'timers' tells it of a timer that was refused");
+    }
+    return err_ok();
+}
+
 static err do_undo(struct trying *t, const char *text)
 {
-    if (!sandbox_undo(&t->box)) {
+    struct sandbox *s = &t->box;
+    struct buf step;
+    if (s->count == 0) {
         return err_fail(&t->why, ERR_INVALID, "there is nothing to undo");
     }
-    say(t, "The last step is taken back.");
+    const struct move *last = &s->moves[s->count - 1];
+    const size_t before = s->count;
+    buf_init_in(&step, &t->arena, SAVED_BYTES_MAX);
+    if (last->kind == MOVE_THEN || !rules_typed_step(s->program, bytes_text(last->line), &step)) {
+        buf_clear(&step);
+        buf_put_text(&step, last->kind == MOVE_TICK ? "the wait" : last->line);
+    }
+    const bool loaded = t->load_turn == last->turn;
+    sandbox_undo(s);
+    step.size = utf8_make_plain((char *)step.data, step.size);
+    say(t, loaded ? arena_printf(&t->arena, "Taken back: %zu steps of a file.", before - s->count)
+                  : arena_printf(&t->arena, "Taken back: %.*s", BYTES_ARG(buf_bytes(&step))));
     return err_ok();
 }
 
@@ -214,7 +240,9 @@ static err do_typed(struct trying *t, const char *text)
         return show_named(t, text) ? err_ok() : e;
     }
     if (typed.kind == RULES_TYPED_GIVEN) {
-        return sandbox_play(s, arena_text(&t->arena, typed.json), &t->why);
+        TRY(sandbox_play(s, arena_text(&t->arena, typed.json), &t->why));
+        say(t, "It is so.");
+        return err_ok();
     }
     if (typed.kind == RULES_TYPED_VALUE) {
         sandbox_show_value(s, typed.json);
@@ -331,10 +359,13 @@ static err do_load(struct trying *t, const char *path)
         return err_fail(&t->why, ERR_IO, "%s: %s", path,
                         path[0] == '\0' ? "write 'load FILE'" : strerror(errno));
     }
-    struct prompt in = prompt_of_file(f, path);
+    struct prompt in;
+    prompt_init(&in, f, path);
     t->loads++;
+    t->load_turn = t->box.turn;
     const err e = take_lines(t, &in);
     t->loads--;
+    prompt_done(&in);
     (void)fclose(f);
     return e;
 }
@@ -350,6 +381,8 @@ static const struct {
     {"wait", do_wait, false},
     {"time", do_time, false},
     {"undo", do_undo, true},
+    {"retry", do_retry, false},
+    {"balance", do_balances, true},
     {"balances", do_balances, false},
     {"rows", do_rows, false},
     {"timers", do_timers, true},
@@ -364,6 +397,23 @@ static const struct {
     {"save", do_save, false},
     {"load", do_load, false},
 };
+
+/* A line that is no command was taken for an expression, and the compiler speaks of that. */
+static err reword_failure(struct trying *t, err e, const char *text, bool meant)
+{
+    static const char UNKNOWN[] = "there is no '";
+    const char *why = arena_printf(&t->arena, "%s", t->why.text);
+    const bool unknown = strncmp(why, UNKNOWN, sizeof UNKNOWN - 1) == 0;
+    if (!meant && strpbrk(text, "([") == NULL && (unknown || strstr(why, "')' is exp") == why)) {
+        return err_fail(&t->why, e.code,
+                        "'%.60s' is not understood; 'events' and 'help' tell what can be typed",
+                        text);
+    }
+    const char *name = why + (unknown ? sizeof UNKNOWN - 1 : 0);
+    return !unknown ? e
+                    : err_fail(&t->why, e.code, "%s; a party or a text stands in quotes: \"%.*s\"",
+                               why, (int)strcspn(name, "'"), name);
+}
 
 /* An event may be called like a command: then it has arguments, or `when` before it. */
 static err do_line(struct trying *t, const char *text)
@@ -393,15 +443,7 @@ static err do_line(struct trying *t, const char *text)
         return do_event(t, text);
     }
     const err e = do_typed(t, text);
-    const char *unknown = arena_printf(&t->arena, "there is no '%.*s' here", BYTES_ARG(word));
-    if (failed(e) && (strcmp(t->why.text, unknown) == 0 ||
-                      (!step && !place && text[word.size] == ' ' &&
-                       strstr(t->why.text, "is expected here, to close") != NULL))) {
-        return err_fail(&t->why, ERR_INVALID,
-                        "'%.60s' is not understood; 'events' and 'help' tell what can be typed",
-                        text);
-    }
-    return e;
+    return failed(e) ? reword_failure(t, e, text, step || place) : e;
 }
 
 /* One line, and those that follow while brackets are open; false at the end. */
@@ -418,7 +460,7 @@ static bool read_step(const struct trying *t, struct prompt *in, struct buf *ste
         spoken_trim(line);
         const char *text = line + strspn(line, " ");
         const bool empty = text[0] == '\0';
-        step->size -= step->size > 0; /* its NUL */
+        step->size = in->dropped || step->size == 0 ? 0 : step->size - 1; /* without its NUL */
         buf_printf(step, "%s%s", step->size == 0 || empty ? "" : " ", text);
         buf_put_u8(step, '\0');
         free(line);
@@ -504,7 +546,8 @@ int trying_run(const struct given *g)
     if (f == NULL) {
         return law_file_close(&t.file, complain(EXIT_USAGE, "%s: %s", path, strerror(errno)));
     }
-    struct prompt in = prompt_of_file(f, path);
+    struct prompt in;
+    prompt_init(&in, f, path);
     arena_init(&t.arena, (size_t)RULES_APPLY_ARENA_MAX);
     sandbox_init(&t.box, t.file.program);
     t.box.language = language;
@@ -522,6 +565,7 @@ int trying_run(const struct given *g)
     if (f != stdin) {
         (void)fclose(f);
     }
+    prompt_done(&in);
     free(t.saved);
     sandbox_done(&t.box);
     arena_done(&t.arena);

@@ -38,7 +38,10 @@ static err compile_typed(const struct rules_program *p, struct bytes text,
     buf_put_text(&whole, is_step(text) ? "\n}\n" : "\n)]) > 0 }\n");
     err e = whole.overflow ? err_fail(reterr, ERR_INVALID, "this is too long") : err_ok();
     if (!failed(e) && failed(rules_compile(&p->env, buf_bytes(&whole), ret, &diag))) {
-        e = err_fail(reterr, ERR_INVALID, "%s", diag.message);
+        const char *for_files = strstr(diag.message, "; concordat rules fmt");
+        const size_t size =
+            for_files == NULL ? strlen(diag.message) : (size_t)(for_files - diag.message);
+        e = err_fail(reterr, ERR_INVALID, "%.*s", (int)size, diag.message);
     }
     buf_done(&whole);
     return e;
@@ -305,6 +308,10 @@ bool rules_typed_step(const struct rules_program *program, struct bytes line, st
     struct raw raw;
     arena_init(&arena, (size_t)RULES_APPLY_ARENA_MAX);
     require(json_parse(line, &arena, &raw) == NULL);
+    if (json_member(&raw, "event") == NULL && json_member(&raw, "given") == NULL) {
+        arena_done(&arena);
+        return false;
+    }
     const bool said = json_member(&raw, "event") != NULL ? step_when(program, &raw, &arena, out)
                                                          : step_given(program, &raw, &arena, out);
     arena_done(&arena);

@@ -29,8 +29,8 @@ err rules_typed_read(struct rules_run *run, struct bytes text, struct rules_time
                      struct arena *arena, struct rules_typed *ret,
                      struct errtext *reterr) ERR_MUST_USE;
 
-/* Appends the step of a test, without `at` and `rejected`, for a line with "event" or "given" that
- * a run has taken. False: a test cannot say it. */
+/* Appends the step of a test, without `at` and `rejected`, for a line that a run has taken.
+ * False: it is no event and no `given`, or a test cannot say it. */
 bool rules_typed_step(const struct rules_program *program, struct bytes line, struct buf *out);
 
 /* Appends `balance(purse["ann"]) == 12.00 EUR` for the key of an account. False: it is none of the

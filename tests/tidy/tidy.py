@@ -35,7 +35,7 @@ FOREIGN = {
     r"protobuf-c/.*": ["proto/"],
     r".*\.pb-c\.h": ["proto/"],
     r"yaml\.h": ["server/"],
-    r"editline/.*": ["cli/prompt.c"],
+    r"histedit\.h": ["cli/prompt.c"],
     r"jansson\.h": ["cli/", "tests/"],
     r"expat\.h": ["meter/", "tests/"],
     r"zip\.h": ["meter/", "bill/xlsx.c", "tests/"],

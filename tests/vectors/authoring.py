@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What authors of contracts meet, through the real command: each case has the words that it must
 say, and all that it prints stands in authoring.golden. What needs a ledger is in
-tests/integration/authors.py.
+tests/integration/authors.py, and a payment between two contracts in paying.py beside it.
 
 usage: authoring.py CONCORDAT [--write]      --write makes authoring.golden anew, to be read
 """
@@ -108,7 +108,8 @@ class Desk:
         for words in [wanted] if isinstance(wanted, str) else wanted:
             self.expect(words in out, f"{command} does not say {words!r}:\n{out}")
         # Hashes and bounds have tests of their own.
-        shown = re.sub(r',"(text|code|digest)":"\w{64}"|,"(steps|effects|bytes|arena)":\d+', "", out)
+        shown = re.sub(r',"(text|code|digest)":"\w{64}"|,"(steps|effects|bytes|arena)":\d+', "",
+                       out)
         self.told.append(f"$ concordat rules {command}\n{shown}")
         return out
 
@@ -183,9 +184,12 @@ BODIES = [
     ("require has(pair[who, who]) && pair[who, who].friend in member "
      "set pair[who, who].friend = other let x = member[pair[who, who].friend].since",
      ["member[pair[who, who].friend]"]),
+    ("require !has(sum[who]) || who in member set sum[who] = { n: 1 } let x = member[who].since",
+     ["member[who]"]),
+    ("require who in member set member[other] = { since: d } let x = member[who].since", []),
     ("set last.no = last.no + 1", []),
     ("require is_member(who) let x = since(who)", []),
-    ("require is_member(who) let x = since(other)", ["member[p] in since"]),
+    ("require is_member(who) let x = since(other)", ["member[p] (in since)"]),
 ]
 
 
@@ -256,7 +260,8 @@ on strict(d: date, who: party) signed by clock {
 # ---- 2 to 8: upgrades and the language ----
 
 def upgrades(desk: Desk) -> None:
-    new = CLUB.replace("version 1 effective 2026-09-01", "version 2 effective 2027-01-01 replaces 1")
+    new = CLUB.replace("version 1 effective 2026-09-01",
+                       "version 2 effective 2027-01-01 replaces 1")
     desk.write("old.rules", CLUB)
     for title, text, wanted, code in (
         ("a field is changed", new.replace("answered: bool,", "answered?: bool,")
@@ -277,7 +282,10 @@ def upgrades(desk: Desk) -> None:
 
 
 def language(desk: Desk) -> None:
-    each = f"on gift() {SIGNED} {{\n  for m in member {{ transfer 1 EUR from bank to purse[m.who] }}\n}}\n"
+    each = f"""on gift() {SIGNED} {{
+  for m in member {{ transfer 1 EUR from bank to purse[m.who] }}
+}}
+"""
     desk.passes("3 for every member", HEAD + each + """test "t" {
   given member["bob"] = { since: date("2026-09-01") }
   given member["ann"] = { since: date("2026-09-01") }
@@ -300,7 +308,8 @@ test "t" from 2026-07-01 {
 define share(x: EUR, n: int): EUR = round(x / n, EUR, half_up)
 test "t" { then share(10 EUR, 3) == 3.33 EUR }
 """, 1)
-    desk.passes("6 a limit that is a term", HEAD + f"""account debt [who: party]: EUR overdraft limit
+    desk.passes("6 a limit that is a term", HEAD + f"""
+account debt [who: party]: EUR overdraft limit
 on lend(who: party, amount: EUR) {SIGNED} {{ transfer amount from debt[who] to bank }}
 test "t" {{
   when lend(who: "ann", amount: 50.01 EUR) by "office.village" rejected by clause 0.4
@@ -308,6 +317,10 @@ test "t" {{
   then balance(debt["ann"]) == -50 EUR
 }}
 """, 1)
+    desk.refuses("7 a payment into another contract", HEAD + f"""on pay(who: party) {SIGNED} {{
+  transfer 2.50 EUR from bank to money.cigalon/wallet[who]
+}}
+""", ["write a numbered row that it books", "7.3"])
     desk.passes("8 small things", HEAD + f"""record Bid {{ who: party, price: EUR }}
 table last {{ no: int }}
 on count() {SIGNED} {{ set last.no = 5 }}
@@ -318,8 +331,9 @@ test "t" {{
   then weekday(date("2026-12-21")) == 1 && weekday(date("2026-12-27")) == 7
   when count() by "office.village"
   then last.no == 5
-""" + "".join(f'  then day(timestamp("2026-07-01T22:00:00Z"), "Europe/{city}") == date("2026-07-02")\n'
-              for city in ("Vienna", "Luxembourg", "Zurich", "Copenhagen", "Prague", "Warsaw"))
+""" + "".join(
+        f'  then day(timestamp("2026-07-01T22:00:00Z"), "Europe/{city}") == date("2026-07-02")\n'
+        for city in ("Vienna", "Luxembourg", "Zurich", "Copenhagen", "Prague", "Warsaw"))
         + "}\n", 10)
 
 
@@ -357,8 +371,8 @@ def typed_input(desk: Desk) -> None:
         desk.case("9 " + typed)
         desk.run("try x.rules", wanted, 2, typed + "\n")
     desk.case("9 the recorded words stay")
-    desk.write("e.jsonl", event("offer", price="0,12 EUR/kWh") + event("offer", price="0.40 EUR/kWh")
-               + event("vat", share="100.5 pct"))
+    desk.write("e.jsonl", event("offer", price="0,12 EUR/kWh")
+               + event("offer", price="0.40 EUR/kWh") + event("vat", share="100.5 pct"))
     desk.run("run x.rules e.jsonl", '"why":"args.price: EUR/kWh expected",')
     desk.case("9 a comparison in the unit of the contract")
     desk.run("explain x.rules e.jsonl 2 --lang fr",
@@ -480,7 +494,8 @@ def page(desk: Desk) -> None:
     desk.write("e.jsonl", event("b", s="T") + event("b", s="F"))
     desk.expect(desk.run("run x.rules e.jsonl").count('"kind":"form"') == 2, "not two faults")
     desk.expect(desk.run("run x.rules e.jsonl --level 1").count("accepted") == 2, "level 1 differs")
-    desk.passes("11 30.0 min", HEAD + 'measure h to 0.25\ntest "t" { then 30.0 min == 4 * 7.5 min }', 1)
+    desk.passes("11 30.0 min",
+                HEAD + 'measure h to 0.25\ntest "t" { then 30.0 min == 4 * 7.5 min }', 1)
 
 
 # ---- rules try ----
@@ -524,17 +539,26 @@ def trying(desk: Desk) -> None:
     desk.expect(played.count("\n") == 7, f"the events file has other results:\n{played}")
     desk.expect(desk.quiet("try x.rules kept.jsonl --json") == played, "try and run differ")
     desk.write("x.rules", CLUB)
+    desk.case("try: a timer that is refused")
+    desk.write("y.rules", HEAD + f"""account budget: EUR
+on start() {SIGNED} {{ schedule pay() at now + duration("1h") }}
+on pay() signed by clock {{ transfer 2.50 EUR from budget to bank }}
+""")
+    desk.run("try y.rules", ["budget would stand at -2.50 EUR", "'retry 2' fires it",
+                             "bank: 2.50 EUR", "this test fails"], 2,
+             "start\nwait\ntimers\ngiven budget = 5 EUR\nretry 2\nbank\ntest\n")
     desk.case("try: in French, and as JSON")
     desk.run("try x.rules --lang fr", "Décision : acceptée.", stdin="admit who=ann\n")
     desk.run("try x.rules --json", '{"value":3}', stdin='given bank = 1 EUR\nbalances\n1 + 2\n')
     desk.case("try: an expectation that does not hold")
-    desk.run("try x.rules", ["-:1: this does not hold", "-:2: this was not rejected", "Decision"], 1,
+    desk.run("try x.rules", ["-:1: this does not hold", "-:2: this was not rejected"], 1,
              'then balance(bank) == 1 EUR\nadmit who=ann rejected by clause 1\n')
     for lines, wanted in (
         ("take amount=1 EUR", "say who does"),
         ("silent who=ann", "only a timer"),
         ("amdit who=ann", "there are: admit, take, ask"),
         ("admit ann", "NAME=VALUE is expected"),
+        ("balance(purse[ann])", 'stands in quotes: "ann"'),
         ("hello world", "is not understood"),
         ("admit who=ann\nwait 2026-08-01", "time does not go back"),
         ("wait tomorrow", "is no time"),
