@@ -11,18 +11,7 @@ enum { CASES = 81, DAY_S = 86400 };
 
 static struct civil_zone zone_of(const json_t *args)
 {
-    static const struct {
-        const char *name;
-        struct civil_zone zone;
-    } more[] = {{"Europe/Vienna", {3600, true}},
-                {"Europe/Lisbon", {0, true}},
-                {"Europe/Athens", {7200, true}}};
     const char *name = vectors_text(args, "zone");
-    for (size_t i = 0; i < sizeof more / sizeof more[0]; i++) {
-        if (strcmp(name, more[i].name) == 0) {
-            return more[i].zone;
-        }
-    }
     struct civil_zone zone = {0};
     assert_int_equal(civil_zone_parse(bytes_text(name), &zone), NUM_OK);
     return zone;

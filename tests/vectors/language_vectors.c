@@ -14,7 +14,7 @@
 #include "rules/civil.h"
 #include "rules/rules.h"
 
-enum { SHARES = 69, CALENDAR = 81, CALENDAR_SAID = 51, FIELDS = 6, TEXT_MAX = 2048 };
+enum { SHARES = 69, CALENDAR = 81, CALENDAR_SAID = 60, FIELDS = 6, TEXT_MAX = 2048 };
 
 static int calendar_said; /* cases of the calendar that a text could say */
 
