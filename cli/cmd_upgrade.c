@@ -291,8 +291,10 @@ const struct command UPGRADE_STATUS = {
 /* ---- raising ---- */
 
 static const struct option RAISE_OPTIONS[] = {
-    {"draft", NULL, "to a level that is not finished: marks the ledger for ever;\n"
-                    "passed over at a finished level", false},
+    {"draft", NULL,
+     "to a level that is not finished: marks the ledger for ever;\n"
+     "passed over at a finished level",
+     false},
     {"key", "INSTITUTION=FILE", "a governance key; default: all of the profile", true},
     {"out", "FILE", "write the request to a file that goes around instead of sending it", false},
     SESSION_OPTIONS,

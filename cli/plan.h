@@ -19,8 +19,8 @@ struct plan_inlet {
     const struct intake *intake;
     const struct intake_inlet *in;
     struct roster roster;
-    bool made;     /* takes what is produced */
-    size_t points; /* of the files */
+    bool made;                /* takes what is produced */
+    size_t points;            /* of the files */
     struct intake_days *days; /* NULL: its meters count on every day */
 };
 

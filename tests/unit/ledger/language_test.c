@@ -30,7 +30,11 @@ static const char CLUB[] = "rules 1 contract test.club version 1 effective 2026-
                            "on charge()" BY_TELLER "{\n"
                            "  for m in member { transfer fee * m.no from purse[m.who] to box } }\n";
 
-static uint32_t serial;
+static uint32_t next_serial(void)
+{
+    static uint32_t last;
+    return ++last;
+}
 
 static struct plan of_majority(const char *action, struct bytes args)
 {
@@ -38,7 +42,7 @@ static struct plan of_majority(const char *action, struct bytes args)
                          .signers = {KEY_GOVERN_VILLE, KEY_GOVERN_SOCIAL},
                          .signer_count = 2,
                          .on_behalf = "ledger.ville",
-                         .serial = ++serial};
+                         .serial = next_serial()};
 }
 
 static struct ledger_outcome deploy(struct world *w, const char *text)
@@ -70,7 +74,7 @@ static struct plan of_teller(const char *contract, const char *action, const cha
     return (struct plan){.actions = {{contract, action, json}},
                          .signers = {KEY_TELLER},
                          .on_behalf = "teller",
-                         .serial = ++serial};
+                         .serial = next_serial()};
 }
 
 static struct ledger_outcome club(struct world *w, const char *action, const char *json)
