@@ -49,12 +49,21 @@ static const char *printed(struct machine *m, const char *before, int32_t day)
     return arena_printf(m->arena, "%s%s", before, text);
 }
 
+/* At level 1 a NUL in the name cuts it. */
+static struct bytes undeclared(struct machine *m, struct bytes name)
+{
+    struct buf why;
+    buf_init_in(&why, m->arena, name.size + 64);
+    buf_put_text(&why, "event: '");
+    buf_put_bytes(&why, m->p->env.level >= 2 ? name : bytes_text(arena_text(m->arena, name)));
+    buf_put_text(&why, "' is not declared");
+    return buf_bytes(&why);
+}
+
 static void check_input(struct machine *m, const struct rules_event *ev)
 {
     if (m->event == NULL) {
-        char *why = arena_printf(m->arena, "event: '%.*s' is not declared", (int)ev->name.size,
-                                 (const char *)ev->name.data);
-        machine_reject(m, "0.1", 0, bytes_text(why));
+        machine_reject(m, "0.1", 0, undeclared(m, ev->name));
     }
     m->frame = arena_new(m->arena, (size_t)m->event->slot_count + 1, sizeof *m->frame);
     struct raw decoded;

@@ -94,6 +94,9 @@ struct node *check_convert(struct checker *k, struct node *n, const struct type 
 /* No text may stand for a party (rule A3). */
 void check_party(struct checker *k, const struct node *n);
 
+/* No quotient of ints may stand where an amount is made: it has lost its remainder. */
+void check_no_quotient(struct checker *k, const struct node *n);
+
 /* No ratio may stand here. */
 void check_no_ratio(struct checker *k, const struct node *n);
 

@@ -543,6 +543,11 @@ struct node *check_round(struct checker *k, struct node *n)
     if (from->kind != TYPE_INT && from->kind != TYPE_AMOUNT && from->kind != TYPE_RATIO) {
         compile_fail(k->c, n->a->token, "%s cannot be rounded", check_type_text(k, from));
     }
+    if (compile_knows(k->c, 2) && n->a->kind == NODE_DIVIDE && from->kind == TYPE_INT) {
+        compile_fail(k->c, n->a->token,
+                     "this division of whole numbers has lost its remainder before it is rounded; "
+                     "divide an amount: round(7 * 100 pct / 2, int, up)");
+    }
     struct unit have = check_unit(from);
     struct unit need = check_unit(to);
     if (!dim_equal(&have.dim, &need.dim)) {

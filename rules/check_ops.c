@@ -18,6 +18,15 @@ void check_no_ratio(struct checker *k, const struct node *n)
     }
 }
 
+void check_no_quotient(struct checker *k, const struct node *n)
+{
+    if (n->kind == NODE_DIVIDE && n->type->kind == TYPE_INT) {
+        compile_fail(k->c, n->token,
+                     "this division of whole numbers loses its remainder; "
+                     "multiply first and round(…) once");
+    }
+}
+
 /* The sum of two word lists, or none if that is too long to be of use. */
 static void join_words(struct checker *k, struct type *t, const struct type *a,
                        const struct type *b)
@@ -177,6 +186,9 @@ static struct node *coerce_amount(struct checker *k, struct node *n, const struc
         compile_fail(k->c, n->token, "an amount in %s is expected here, not %s",
                      check_type_text(k, want), check_type_text(k, n->type));
     }
+    if (compile_knows(k->c, 2)) {
+        check_no_quotient(k, n);
+    }
     return check_convert(k, n, want, true);
 }
 
@@ -271,16 +283,6 @@ struct node *check_coerce(struct checker *k, struct node *n, const struct type *
 
 /* ---- arithmetic ---- */
 
-/* An int quotient beside an amount has lost its remainder. */
-static void no_int_quotient(struct checker *k, const struct node *n)
-{
-    if (n->kind == NODE_DIVIDE && n->type->kind == TYPE_INT) {
-        compile_fail(k->c, n->token,
-                     "this division of whole numbers loses its remainder; "
-                     "multiply first and round(…) once");
-    }
-}
-
 static _Noreturn void cannot(struct checker *k, const struct node *n, const char *what)
 {
     enum type_kind left = n->a->type->kind;
@@ -314,8 +316,8 @@ static struct unit common_unit(struct checker *k, struct node *n, const char *wh
     if (!dim_equal(&a.dim, &b.dim)) {
         cannot(k, n, what);
     }
-    no_int_quotient(k, n->a);
-    no_int_quotient(k, n->b);
+    check_no_quotient(k, n->a);
+    check_no_quotient(k, n->b);
     struct unit u = a;
     if (num_scale_gcd(a.scale, b.scale, &u.scale) != NUM_OK ||
         num_scale_factor(a.scale, u.scale, &n->factor_a) != NUM_OK ||
@@ -377,8 +379,8 @@ static struct node *check_product(struct checker *k, struct node *n)
         n->type = a;
         return n;
     }
-    no_int_quotient(k, n->a);
-    no_int_quotient(k, n->b);
+    check_no_quotient(k, n->a);
+    check_no_quotient(k, n->b);
     if (b->kind == TYPE_RATIO && (divide || a->kind == TYPE_RATIO)) {
         check_no_ratio(k, n->b);
     }

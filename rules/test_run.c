@@ -57,7 +57,9 @@ static bool with_machine(struct testing *t, const struct step *s, test_action *a
     if (setjmp(m->stop) == 0) {
         *ok = action(t, m, s);
     } else {
-        *ok = fail(t, s, "cannot be computed: ", bytes_text(rules_fault_name(m->fault)));
+        bool full = m->end == RULES_REJECTED && t->p->env.level >= 2; /* by `given`, and scanned */
+        *ok = fail(t, s, "cannot be computed: ",
+                   full ? m->why : bytes_text(rules_fault_name(m->fault)));
         add_missing(t, m->missing);
     }
     bool passed = *ok;

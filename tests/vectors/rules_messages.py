@@ -370,6 +370,8 @@ def level_2_cases():
     yield "a term that is set", body("set fee = a from d")
     yield "sorted by a record", body("let z = p.sort(z, z)")
     yield "an account of another contract", body("transfer a from x to money.cigalon/wallet[boss]")
+    yield "a quotient of ints rounded", body("let z = round(n / q, int, up)")
+    yield "a quotient of ints as an amount", HEAD + "measure pct to 0.0001 term a: pct = 1 / 2"
     yield "no zone", body('let z = day(now, "Wien")')
 
 

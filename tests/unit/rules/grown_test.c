@@ -122,6 +122,29 @@ static void test_what_level_1_decided_stays(void **state)
                   "\"why\":\"args.b\\u0000c: not declared\",");
 }
 
+static void test_a_remainder_is_not_lost_unseen(void **state)
+{
+    static const char ROUNDED[] = HEAD "term a: int = round(7 / 2, int, up)";
+    struct rules_diag diag;
+    assert_string_equal(said_at(1, ROUNDED, &diag), "");
+    assert_non_null(strstr(said_at(2, ROUNDED, &diag), "round(7 * 100 pct / 2, int, up)"));
+    assert_tests_pass(HEAD "test \"t\" { then round(7 * 100 pct / 2, int, up) == 4 }");
+}
+
+static void test_the_name_of_an_event_is_told_whole(void **state)
+{
+    struct law law = law_compile(HEAD);
+    struct rules_run *run = rules_run_new(law.program);
+    struct buf out;
+    buf_init(&out, 1 << 16);
+    assert_non_null(
+        strstr(law_line(run, "{\"event\":\"a\\u0000b\",\"now\":\"2026-06-01T10:00:00Z\"}", &out),
+               "event: 'a\\u0000b' is not declared"));
+    buf_done(&out);
+    rules_run_free(run);
+    law_done(&law);
+}
+
 /* Each by the table of 12.1; `dated` is 4 steps, the statement 1. */
 static void test_costs(void **state)
 {
@@ -327,6 +350,8 @@ int main(void)
         cmocka_unit_test(test_level_1_refuses_in_its_own_words),
         cmocka_unit_test(test_new_words_stay_names),
         cmocka_unit_test(test_what_level_1_decided_stays),
+        cmocka_unit_test(test_a_remainder_is_not_lost_unseen),
+        cmocka_unit_test(test_the_name_of_an_event_is_told_whole),
         cmocka_unit_test(test_costs),
         cmocka_unit_test(test_definitions),
         cmocka_unit_test(test_definitions_cannot_multiply),
