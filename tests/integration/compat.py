@@ -250,6 +250,9 @@ def main(bench, args):
         goes_on(bench, clock, said)
         bench.down()
         later_versions(bench, bench.nodes[0])
+        check(not bench.findings(), "no log tells of an internal error")
+        if path != fixtures[-1]:
+            shutil.rmtree(bench.lab.folder)
     place.close()
 
 
