@@ -7,8 +7,8 @@
 
 struct node;
 
-/* An outcome as the services tell it; views stay those of the ledger. */
-struct event_outcome services_outcome(const struct ledger_outcome *from);
+/* An outcome as the services tell it; views stay those of the ledger, or lie in the arena. */
+struct event_outcome services_outcome(const struct ledger_outcome *from, struct arena *a);
 /* Encodes the answer to a request as a SubmitReply, which always fits a message; receipt may be
  * empty. */
 void services_answer(const struct ledger_answer *a, bool duplicate, struct bytes receipt,

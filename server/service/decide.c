@@ -126,7 +126,7 @@ static void answer_simulated(struct decide *d, const struct ledger_simulation *s
                                      from->missing, false};
         const struct bytes contract = from->outcome.contract;
         events[i] = (struct simulated){
-            .outcome = services_outcome(&from->outcome),
+            .outcome = services_outcome(&from->outcome, &d->arena),
             .timer = from->timer,
             .outcome_json = from->outcome_json,
         };
@@ -291,7 +291,7 @@ static void answer_explained(struct decide *d, const struct ledger_explanation *
                                  x->missing, false};
     struct explain_reply r = {
         .at = at_of(d->node),
-        .outcome = services_outcome(&x->record.outcome),
+        .outcome = services_outcome(&x->record.outcome, &d->arena),
         .height = x->record.record.height,
         .time_ns = x->record.record.time_ns,
         .outcome_json = x->record.outcome_json,

@@ -31,7 +31,8 @@ static void permit(const struct sight *who, void *request, struct refusal *no)
     r->who = who;
 }
 
-static struct timer_shown shown_to(const struct sight *who, const struct ledger_timer *t)
+static struct timer_shown shown_to(const struct sight *who, const struct ledger_timer *t,
+                                   struct arena *a)
 {
     struct timer_shown shown = {
         .contract = t->contract,
@@ -44,7 +45,7 @@ static struct timer_shown shown_to(const struct sight *who, const struct ledger_
     if (sight_decision(who, t->contract, t->event)) {
         shown.event = t->event;
         shown.args_json = t->args_json;
-        shown.outcome = t->refused ? services_outcome(&t->outcome) : shown.outcome;
+        shown.outcome = t->refused ? services_outcome(&t->outcome, a) : shown.outcome;
         sight_note_trace(who, LOOK_RECORDS, t->contract, t->args_json);
         sight_note_trace(who, LOOK_RECORDS, t->contract, t->outcome.text);
     }
@@ -66,7 +67,7 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
                              .timer_count = page.count,
                              .next_page_token = page.token};
     for (size_t i = 0; i < page.count; i++) {
-        r.timers[i] = shown_to(read->who, &page.list[i]);
+        r.timers[i] = shown_to(read->who, &page.list[i], a);
     }
     query_at(n, &r.at);
     timers_reply_encode(&r, reply);

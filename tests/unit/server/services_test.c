@@ -57,8 +57,29 @@ static void every_answer_fits_a_message(void **state)
     free(outcomes);
 }
 
+static void every_reason_is_a_text_for_clients(void **state)
+{
+    static const char REASON[] = "args.b\0c: \xc3\xa9, \xff, \xe2\x82";
+    struct ledger_outcome refused = {.end = LEDGER_REJECTED,
+                                     .text = bytes_of(REASON, sizeof REASON - 1)};
+    const struct ledger_answer answer = {.outcomes = &refused, .outcome_count = 1};
+    struct submit_reply *reply;
+    struct errtext why;
+    struct arena a;
+    struct buf wire;
+    (void)state;
+    arena_init(&a, 1 << 20);
+    buf_init_in(&wire, &a, 4096);
+    services_answer(&answer, false, bytes_of(NULL, 0), &a, &wire);
+    assert_false(failed(submit_reply_decode(buf_bytes(&wire), &a, &reply, &why)));
+    assert_string_equal(arena_text(&a, reply->outcomes[0].text),
+                        "args.b\\u0000c: \xc3\xa9, ?, ??");
+    arena_done(&a);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(every_answer_fits_a_message)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(every_answer_fits_a_message),
+                                       cmocka_unit_test(every_reason_is_a_text_for_clients)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
