@@ -68,7 +68,7 @@ const char *sepa_iban(const char *text, char ret[SEPA_ID_SIZE])
 {
     sepa_compact(text, ret);
     if (strncmp(ret, "IBAN", 4) == 0) {
-        memmove(ret, ret + 4, strlen(ret + 4) + 1);
+        memmove(ret, ret + 4, SEPA_ID_SIZE - 4);
     }
     if (!has_head(ret)) {
         return "no IBAN: it begins with a country and two digits, as FR76";
