@@ -229,7 +229,8 @@ static struct match_order *find_returned(const struct match *m, const struct lin
                                          const char *who)
 {
     struct match_order *found = NULL;
-    for (struct match_order *o = m->orders; o < m->orders + m->order_count; o++) {
+    for (size_t at = 0; at < m->order_count; at++) {
+        struct match_order *o = &m->orders[at];
         bool fits = (o->cents > 0) != (l->cents > 0) &&
                     (o->cents == -l->cents || llabs(o->cents) == l->payment->instructed);
         const struct match_booking *b = fits ? booking(m, o->ref) : NULL;
@@ -251,7 +252,8 @@ static struct match_order *find_returned(const struct match *m, const struct lin
 static struct match_order *find_open(const struct match *m, const struct line *l, const char *who)
 {
     struct match_order *found = NULL;
-    for (struct match_order *o = m->orders; o < m->orders + m->order_count; o++) {
+    for (size_t at = 0; at < m->order_count; at++) {
+        struct match_order *o = &m->orders[at];
         if (o->state != MATCH_OPEN || o->cents != l->cents ||
             !(who != NULL ? strcmp(who, o->who) == 0 : match_payer_holds(m, l->payment, o))) {
             continue;
@@ -339,7 +341,8 @@ static void take_batch(struct match *m, const struct line *l, struct batch b, bo
 static struct match_order *find_batch(const struct match *m, const struct line *l)
 {
     struct match_order *found = NULL;
-    for (struct match_order *o = m->orders; o < m->orders + m->order_count;) {
+    for (size_t at = 0; at < m->order_count;) {
+        struct match_order *o = &m->orders[at];
         struct batch b = batch_at(m, o);
         if (b.open && b.standing == l->cents && abs(l->day - o->due) <= LATE_DAYS) {
             if (found != NULL) {
@@ -347,7 +350,7 @@ static struct match_order *find_batch(const struct match *m, const struct line *
             }
             found = o;
         }
-        o = b.end;
+        at += (size_t)(b.end - o);
     }
     return found;
 }
@@ -358,7 +361,8 @@ static struct match_order *find_batch(const struct match *m, const struct line *
 static const struct match_booking *find_twin(const struct match *m, const struct line *l,
                                              const char *who)
 {
-    for (const struct match_booking *b = m->bookings; b < m->bookings + m->booking_count; b++) {
+    for (size_t at = 0; at < m->booking_count; at++) {
+        const struct match_booking *b = &m->bookings[at];
         if (b->cents == l->cents && b->day >= l->day && b->day <= l->day + LATE_DAYS &&
             !b->undone && strcmp(b->who, who) == 0 && !match_explains(m, b->ref)) {
             return b;

@@ -154,7 +154,8 @@ json_t *bill_json(const struct voice *v, const struct bill_month *m, const struc
                                                       [BILL_NO_DAYS] = "no_days"};
     json_t *notices = json_array();
     json_t *accounts = json_array();
-    for (const struct bill_notice *n = one->notices; n < one->notices + one->notice_count; n++) {
+    for (size_t at = 0; at < one->notice_count; at++) {
+        const struct bill_notice *n = &one->notices[at];
         json_array_append_new(notices, json_pack("{s:s,s:o}", "code", REMARKS[n->remark], "text",
                                                  text(voice_notice(v, n))));
     }

@@ -417,7 +417,8 @@ static err write_batch(struct export *x, const struct books_batch *batch, const 
 static err write_all(struct export *x)
 {
     struct books *b = &x->books;
-    for (const struct books_batch *one = b->batches; one < b->batches + b->batch_count; one++) {
+    for (size_t at = 0; at < b->batch_count; at++) {
+        const struct books_batch *one = &b->batches[at];
         size_t counts[3] = {0};
         for (size_t i = one->first; i < one->first + one->count; i++) {
             counts[b->orders[i].state]++;

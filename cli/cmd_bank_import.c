@@ -75,7 +75,8 @@ static err check_known(struct books *b, const char *who)
 static err check_words(struct importing *u)
 {
     const struct match *m = &u->match;
-    for (const struct match_word *w = m->words; w < m->words + m->word_count; w++) {
+    for (size_t at = 0; at < m->word_count; at++) {
+        const struct match_word *w = &m->words[at];
         TRY(check_known(&u->books, w->to));
         if (!w->used) {
             return err_fail(&u->books.session.why, ERR_INVALID,
@@ -184,8 +185,8 @@ static void tell_step(struct importing *u, const struct match_step *s)
  * entry. */
 static bool is_covered(const struct camt *c, int32_t day)
 {
-    for (const struct camt_statement *s = c->statements; s < c->statements + c->statement_count;
-         s++) {
+    for (size_t at = 0; at < c->statement_count; at++) {
+        const struct camt_statement *s = &c->statements[at];
         bool first = s->count > 0 && c->entries[s->first].day == day;
         if (first || (day > s->opening_day && day <= s->closing_day)) {
             return true;
