@@ -98,7 +98,7 @@ def later_files(bench):
     """What people store, as a later release may write it: nobody calls it damaged or wrong."""
     exported, profile = bench.lab.path("export"), bench.lab.path("profile.json")
     backup = os.path.join(bench.folder, "backup")
-    os.makedirs(backup)
+    os.makedirs(backup, exist_ok=True)
     block = sorted(os.listdir(os.path.join(exported, "blocks")))[0]
     raised = (lambda content, at: content[:at] + b"\x09" + content[at + 1:])
     for path, change, command in (
