@@ -1,0 +1,208 @@
+"""Whom a client trusts and who it is itself, as the command has it (cli/trust.h)."""
+from __future__ import annotations
+
+import contextlib
+import functools
+import hashlib
+import re
+import ssl
+import threading
+import time
+from dataclasses import dataclass
+from datetime import datetime, timezone
+from typing import Any
+
+from cryptography import x509  # type: ignore[import]
+from cryptography.hazmat.primitives import serialization  # type: ignore[import]
+
+from .charter import Told, learn
+from .errors import CertificateError, ConcordatError
+from .files import read_file
+from .probe import Probe
+from .profile import Node, Profile
+from .sessions import open_session
+from .signers import Signer
+from .wire import DecodeError
+
+RENEW = "have your institution issue one with `concordat keygen client`"
+CHECK_CA = 'check "ca" in the profile: it names the authorities of the institutions'
+CHECK_NODE = 'check "origin" and "nodes" in the profile'
+PEM = re.compile(rb"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.S)
+IDENTITY = re.compile(r"concordat://(.+)/([^/]+)/(node|client|officer)/([^/]+)")
+OUR_FAULT = re.compile(r"ALERT_(UNKNOWN_CA|BAD_CERTIFICATE|CERTIFICATE_\w+|DECRYPT_ERROR|"
+                       r"UNSUPPORTED_CERTIFICATE|ACCESS_DENIED)")
+EXPIRED = 10  # X509_V_ERR_CERT_HAS_EXPIRED
+LEARN_PAUSE_S, LEARN_PAUSE_MAX_S = 2.0, 600.0
+
+
+@dataclass(frozen=True)
+class Peer:
+    """A node that is trusted, and all that gRPC needs to reach this one and no other."""
+
+    target: str
+    identity: str  # the URI in its certificate
+    key: bytes  # its SubjectPublicKeyInfo
+    roots: bytes
+    own_key: bytes | None
+    own_chain: bytes | None
+    height: int  # of the authorities by which it is trusted
+
+
+def read_certificates(path: str, remedy: str) -> list[Any]:
+    with contextlib.suppress(ValueError):
+        if found := list(map(x509.load_pem_x509_certificate, PEM.findall(read_file(path, remedy)))):
+            return found
+    raise CertificateError(f"{path}: no certificate in PEM", remedy)
+
+
+def as_pem(certificates: list[Any]) -> bytes:
+    return b"".join(c.public_bytes(serialization.Encoding.PEM) for c in certificates)
+
+
+def key_of(certificate: Any) -> bytes:
+    return bytes(certificate.public_key().public_bytes(
+        serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo))
+
+
+def identity_of(certificate: Any) -> re.Match[str] | None:
+    uris = [uri for e in certificate.extensions if isinstance(e.value, x509.SubjectAlternativeName)
+            for uri in e.value.get_values_for_type(x509.UniformResourceIdentifier)]
+    return IDENTITY.fullmatch(uris[0]) if len(uris) == 1 else None
+
+
+def end_of(certificate: Any) -> datetime:
+    end: datetime = (getattr(certificate, "not_valid_after_utc", None)  # since cryptography 42
+                     or certificate.not_valid_after.replace(tzinfo=timezone.utc))
+    return end
+
+
+class Trust:
+    """Files are read again for each connection: a program may outlive its certificate."""
+
+    def __init__(self, profile: Profile, signer: Signer | None) -> None:
+        self.profile, self.signer = profile, signer  # signer: of a person or an auditor
+        self.told = Told()
+        self._lock = threading.Lock()
+        self._pauses: dict[Node, tuple[float, float]] = {}  # not to be asked before; how long since
+        self._context(self._roots(None))
+
+    def _recall(self) -> None:
+        """The command, or another process, may have learned more."""
+        found = self.profile.recall("authorities")
+        with contextlib.suppress(KeyError, TypeError, ValueError), self._lock:
+            if (found["height"], "charter" in found) > (self.told.height, bool(self.told.charter)):
+                self.told = Told(found["height"], str(found.get("charter", "")), tuple(
+                    (a["institution"], bytes.fromhex(a["certificate"]))
+                    for a in found["authorities"]))
+
+    def _roots(self, institution: str | None) -> list[Any]:
+        """Those that certify for an institution, or for any. Told ones take the profile's place."""
+        self._recall()
+        told, roots = self.told, []
+        if told.height == 0:
+            return [c for path in self.profile.cas for c in read_certificates(path, CHECK_CA)]
+        for name, der in told.authorities:
+            with contextlib.suppress(ValueError):  # it must not be in the way of the others
+                if institution in (None, name):
+                    roots.append(x509.load_der_x509_certificate(der))
+        return roots
+
+    def own(self) -> tuple[bytes | None, bytes | None]:
+        """The client's key and certificates."""
+        p = self.profile
+        if p.role:
+            return None, None
+        chain = read_certificates(p.cert, f'check "cert" in the profile, or {RENEW}')
+        if end_of(chain[0]) < datetime.now(timezone.utc):
+            raise CertificateError(f"{p.cert} expired on {end_of(chain[0]):%Y-%m-%d}", RENEW)
+        return read_file(p.key, 'check "key" in the profile', secret=True), as_pem(chain)
+
+    def _context(self, roots: list[Any] | None) -> ssl.SSLContext:
+        """Without roots it takes anybody."""
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.minimum_version = ssl.TLSVersion.TLSv1_3
+        context.check_hostname = False  # a node is known by its identity, at whatever address
+        context.set_alpn_protocols(["h2"])
+        if roots is None:
+            context.verify_mode = ssl.CERT_NONE
+        elif roots:
+            context.load_verify_locations(cadata=as_pem(roots).decode())
+        p = self.profile
+        try:
+            if self.own()[0] is not None:
+                context.load_cert_chain(p.cert, p.key, password=b"")
+        except OSError:
+            raise CertificateError(f"{p.key} is not the key of {p.cert}, or is encrypted",
+                                   'in the profile "key" must be the file that was made with '
+                                   '"cert"') from None
+        return context
+
+    def meet(self, node: Node, deadline: float) -> Peer:
+        """CertificateError: one side does not take the other. OSError: no connection."""
+        try:
+            return self._meet(node, deadline)
+        except CertificateError as error:
+            if error.remedy != CHECK_CA or not self.learn(node, deadline):
+                raise
+        return self._meet(node, deadline)
+
+    def _meet(self, node: Node, deadline: float) -> Peer:
+        context = self._context(self._roots(None))
+        try:
+            with contextlib.closing(Probe(node, context, deadline)) as probe:
+                certificate = x509.load_der_x509_certificate(probe.certificate)
+        except ssl.SSLCertVerificationError as error:
+            if error.verify_code == EXPIRED:
+                raise CertificateError(
+                    f"the certificate of node {node.name}, or its authority, has expired",
+                    "its operator renews it with `concordat keygen node --renew`") from None
+            raise CertificateError(f"the certificate of node {node.name} is not trusted "
+                                   f"({error.verify_message})", CHECK_CA) from None
+        except ssl.SSLError as error:
+            if alert := OUR_FAULT.search(error.reason or ""):
+                raise CertificateError(f"node {node.name} does not take the certificate "
+                                       f"{self.profile.cert} ({alert[1].lower()})", RENEW) from None
+            raise
+        identity = identity_of(certificate)
+        wanted = self.profile.origin, "node", node.name.rpartition("/")[2]
+        if not identity or identity.group(1, 3, 4) != wanted:
+            found = identity[0] if identity else "a stranger"
+            raise CertificateError(f"at {node.address} is {found}, not node {node.name} of "
+                                   f"{self.profile.origin}", CHECK_NODE)
+        height, roots = self.told.height, self._roots(identity[2])
+        if not roots:
+            raise CertificateError(f"no authority certifies for {identity[2]}", CHECK_CA)
+        own_key, own_chain = self.own()
+        issuers = [root for root in roots if root.subject == certificate.issuer]
+        return Peer(probe.target, identity[0], key_of(certificate), as_pem(issuers or roots),
+                    own_key, own_chain, height)
+
+    def learn(self, node: Node, deadline: float) -> bool:
+        """Whether the node has proved later authorities. One that has not is asked ever less."""
+        with self._lock:
+            not_before, pause = self._pauses.get(node, (0.0, LEARN_PAUSE_S / 2))
+            if time.monotonic() < not_before:
+                return False
+            pause = min(2 * pause, LEARN_PAUSE_MAX_S)
+            self._pauses[node] = time.monotonic() + pause, pause
+        known = self.told
+        try:
+            with contextlib.closing(Probe(node, self._context(None), deadline)) as probe:
+                key = key_of(x509.load_der_x509_certificate(probe.certificate))
+                session = (open_session(probe.ask, self.profile, self.signer, key)[0]
+                           if self.signer else "")
+                told = learn(functools.partial(probe.ask, session=session),
+                             self.profile.ledger_id, known)
+        except (OSError, ValueError, DecodeError, ConcordatError):
+            return False
+        with self._lock:
+            if told is known or told.height < self.told.height:
+                return False
+            self.told = told
+            self._pauses.clear()
+            self.profile.remember("authorities", {
+                "height": told.height, "charter": told.charter,
+                "authorities": [{"institution": name, "certificate": der.hex(),
+                                 "fingerprint": hashlib.sha256(der).hexdigest()}
+                                for name, der in told.authorities]})
+        return True
