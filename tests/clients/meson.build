@@ -6,3 +6,11 @@ test(
   suite: 'vectors',
   timeout: 0,
 )
+
+test(
+  'proto_grows',
+  find_program('/usr/bin/python3', 'python3'),
+  args: files('proto_test.py'),
+  suite: 'vectors',
+  timeout: 0,
+)

@@ -1,14 +1,20 @@
 #!/usr/bin/python3
-"""Stock gRPC clients in Python and Node.js, written against the .proto alone, against every node."""
+"""Stock gRPC clients in Python and Node.js, written against the .proto alone, against every node.
+
+And the same programs as the first release had them, with its .proto files: against a ledger of its
+level, and against one that is founded today."""
 import json
 import os
 import shutil
 import subprocess
+import sys
 
 import harness
 from harness import check
 
 CLIENTS = os.path.join(harness.ROOT, "tests", "clients")
+sys.path.insert(0, CLIENTS)
+import released  # noqa: E402
 
 
 def options(bench, node, meter):
@@ -37,8 +43,8 @@ def node_client(bench):
             os.path.join(harness.ROOT, "proto")], ""
 
 
-def run(bench, name, command, leader):
-    for i, node in enumerate(bench.nodes):
+def run(bench, name, command, leader, nodes=None):
+    for i, node in enumerate(nodes or bench.nodes):
         done = subprocess.run([*command, *options(bench, node, f"m{name}{i}")], capture_output=True,
                               text=True, timeout=60)
         role = "the leader" if node == leader else "a follower, which forwards"
@@ -47,6 +53,24 @@ def run(bench, name, command, leader):
         line = json.loads(done.stdout.splitlines()[-1])
         check(line["end"] == "ACCEPTED", f"{name} at {node} ({role}): {line['client']}, health "
                                          f"{line['health']}, position {line['position']}")
+
+
+def first_release(bench, old, with_node):
+    """Its programs know no file but its own."""
+    proto = os.path.join(old, "proto")
+    where = bench.leader(), bench.nodes[:1]
+    run(bench, "py-old", [sys.executable, f"{old}/tests/clients/python/submit.py"], *where)
+    if with_node:
+        program = shutil.copy(f"{old}/tests/clients/js/submit.js", f"{bench.folder}/js/old.js")
+        run(bench, "js-old", ["node", program, "--proto", proto], *where)
+
+
+def every_call(bench, old):
+    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
+    done = subprocess.run([sys.executable, os.path.join(CLIENTS, "python", "every_call.py"),
+                           os.path.join(old, "proto"), bench.officer()],
+                          capture_output=True, text=True, timeout=600)
+    check(done.returncode == 0, f"level {bench.level}: {done.stdout}{done.stderr}".strip())
 
 
 def main(bench, _args):
@@ -69,6 +93,19 @@ def main(bench, _args):
     check(watched and all(r["action"] == "admit" and r["end"] == "accepted" for r in watched),
           f"Watch names contract, action and end of all {len(watched)} records")
     check(bench.status()[0] == 0, "the ledger is well")
+    old = os.path.join(bench.folder, "released")
+    if not released.unpack(released.FIRST, old, "proto", "tests/clients"):
+        print(f"SKIP: commit {released.FIRST} is not in this checkout's history")
+        return
+    first_release(bench, old, bool(command))
+    every_call(bench, old)
+    bench.down()
+    check(not bench.findings(), "no log tells of an internal error")
+    shutil.rmtree(bench.lab.folder)
+    bench.level = harness.lab_module.LEVEL
+    bench.up(3, apart=False)
+    bench.run("contract", "deploy", harness.contract_for(bench.folder))
+    every_call(bench, old)
 
 
 if __name__ == "__main__":
