@@ -171,7 +171,7 @@ class Ledger:
         """What became of a party's request, accepted or not. None: it is not recorded.
 
         A copy at a node that does not answer may still enter, until its not_after: to be sure,
-        send the same request again.
+        send the same request again. Refused (such as Expired): it reached a block, and was void.
         """
         fields = {"party": self._whose(as_), "request_id": request_id(id)}
         try:

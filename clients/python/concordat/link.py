@@ -65,7 +65,7 @@ def failure_of(node: Node, error: Any) -> Failure:
 class Link:
     """Shared by all threads. One that has failed is closed for good, with all its calls."""
 
-    def __init__(self, node: Node, peer: Peer, trust: Trust) -> None:
+    def __init__(self, node: Node, peer: Peer, name: str, trust: Trust) -> None:
         self.node, self.peer, self._trust = node, peer, trust
         self.closed = ""  # why
         self.changes = {"concordat-nodes": 0, "concordat-authorities": 0}  # heights, by trailers
@@ -74,11 +74,9 @@ class Link:
         self._waiting: dict[object, float] = {}  # calls, since when
         self._watched = False
         self._session, self._renew_at = "", 0.0
-        # gRPC compares this name with all those of the certificate, also with its URI. The brackets
-        # keep it from taking what follows the colon for a port.
         self._channel = grpc.secure_channel(
             peer.target, grpc.ssl_channel_credentials(peer.roots, peer.own_key, peer.own_chain),
-            [*CHANNEL, ("grpc.ssl_target_name_override", f"[{peer.identity}]")])
+            [*CHANNEL, ("grpc.ssl_target_name_override", name)])
         self._stubs = {m.path: functools.cache(functools.partial(
             self._channel.unary_stream if m.streams else self._channel.unary_unary, m.path,
             m.request.SerializeToString, m.reply.FromString)) for m in METHODS.values()}

@@ -22,6 +22,8 @@ RECONNECT_S = 0.2
 PAUSE_S, PAUSE_MAX_S = 0.02, 1.0  # between two rounds over all nodes
 TIMEOUT_MAX_S = 366 * 86400
 WISH_REMOVED = 3
+# The node is well, so the next call begins there again.
+OF_THE_CALL = {"NOT_COSIGNED", "OTHERS_DATA", "SESSION_ENDED", "UNIMPLEMENTED"}
 REVISION_1 = {"RowsRequest": 6, "StatementRequest": 6, "WatchRequest": 5}  # its first fields
 
 
@@ -124,10 +126,14 @@ class Nodes:
         link = None
         try:
             peer = self.trust.meet(node, min(deadline, time.monotonic() + slot.connect_s))
-            link = Link(node, peer, self.trust)
-            self._discover(link, deadline)
             slot.connect_s = CONNECT_S
-            return link
+            for name in peer.names[:-1]:
+                link = Link(node, peer, name, self.trust)
+                with contextlib.suppress(Failure):
+                    return self._discover(link, deadline)
+                link.close("not by this name")
+            link = Link(node, peer, peer.names[-1], self.trust)
+            return self._discover(link, deadline)
         except Failure as failure:
             slot.failure = Failure(failure.text, failure.reason,
                                    turned_away(failure, self.trust).error)
@@ -153,7 +159,7 @@ class Nodes:
         if link.peer.height < self.trust.told.height:
             link.close("the authorities have changed")
 
-    def _discover(self, link: Link, deadline: float) -> None:
+    def _discover(self, link: Link, deadline: float) -> Link:
         method = METHODS["Operator/Nodes"]
         reply = link.ask(method, method.request(ever=True), deadline)
         if reply.ledger_id != self.profile.ledger_id:
@@ -164,11 +170,13 @@ class Nodes:
         with self._lock:
             if height >= self._height:
                 self.known = merge(self.known, reply.nodes)
+                self.first = self.first if self.first in self.known else self.known[0]
             if height > self._height:
                 self._height = height
                 self.profile.remember("nodes", {
                     "height": height, "instead_of": self._written,
                     "nodes": [{"name": n.name, "address": n.address} for n in self.known]})
+        return link
 
 
 class Tries:
@@ -188,11 +196,11 @@ class Tries:
             try:
                 reply = self.nodes.link(node, self.deadline).ask(method, request, self.deadline)
                 check_revision(node, request, reply)
-            except Failure as failure:
-                self.failed(node, failure)
-            else:
-                self.nodes.first = node
                 return reply
+            except Failure as failure:
+                if failure.reason == "BLOCK_FULL" and method is METHODS["Ledger/GetOutcome"]:
+                    raise refusal("NOT_FOUND", failure.text) from None  # its last copy was void
+                self.failed(node, failure)
 
     def next(self) -> Node:
         """Whom to ask. Unavailable: the time is over."""
@@ -216,7 +224,7 @@ class Tries:
         if failure.reason or time.monotonic() < self.deadline or node not in self.last:
             self.last[node] = failure
         known = self.nodes.known
-        if node == self.nodes.first and node in known:
+        if node == self.nodes.first and node in known and failure.reason not in OF_THE_CALL:
             self.nodes.first = known[(known.index(node) + 1) % len(known)]
 
     def _end_round(self) -> None:

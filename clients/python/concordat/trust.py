@@ -37,10 +37,10 @@ LEARN_PAUSE_S, LEARN_PAUSE_MAX_S = 2.0, 600.0
 
 @dataclass(frozen=True)
 class Peer:
-    """A node that is trusted, and all that gRPC needs to reach this one and no other."""
+    """A node that is trusted, and what gRPC needs to reach it."""
 
     target: str
-    identity: str  # the URI in its certificate
+    names: list[str]  # of its certificate, for gRPC to compare: the first that it can
     key: bytes  # its SubjectPublicKeyInfo
     roots: bytes
     own_key: bytes | None
@@ -68,6 +68,18 @@ def identity_of(certificate: Any) -> re.Match[str] | None:
     uris = [uri for e in certificate.extensions if isinstance(e.value, x509.SubjectAlternativeName)
             for uri in e.value.get_values_for_type(x509.UniformResourceIdentifier)]
     return IDENTITY.fullmatch(uris[0]) if len(uris) == 1 else None
+
+
+def names_of(certificate: Any, identity: str) -> list[str]:
+    """Of a certificate without hosts older gRPC compares the URI, newer gRPC the common name.
+
+    The brackets keep it from taking what follows a colon for a port.
+    """
+    others = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
+    hosts = [*others.get_values_for_type(x509.DNSName), *others.get_values_for_type(x509.IPAddress)]
+    common = certificate.subject.get_attributes_for_oid(x509.NameOID.COMMON_NAME)
+    names = [str(host) for host in hosts[:1]] or [identity, *(name.value for name in common)]
+    return [f"[{name}]" if ":" in name else name for name in names]
 
 
 def end_of(certificate: Any) -> datetime:
@@ -174,8 +186,8 @@ class Trust:
             raise CertificateError(f"no authority certifies for {identity[2]}", CHECK_CA)
         own_key, own_chain = self.own()
         issuers = [root for root in roots if root.subject == certificate.issuer]
-        return Peer(probe.target, identity[0], key_of(certificate), as_pem(issuers or roots),
-                    own_key, own_chain, height)
+        return Peer(probe.target, names_of(certificate, identity[0]), key_of(certificate),
+                    as_pem(issuers or roots), own_key, own_chain, height)
 
     def learn(self, node: Node, deadline: float) -> bool:
         """Whether the node has proved later authorities. One that has not is asked ever less."""

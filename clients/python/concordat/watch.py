@@ -100,12 +100,9 @@ class Reader:
         self.call: Any = None
         self.heard = False
 
-    def stopped(self) -> bool:
-        return self.stop.is_set() or self.nodes.closed.is_set()
-
     def entries(self) -> Generator[Entry, None, None]:
         tries = Tries(self.nodes, self.nodes.timeout, self.stop)
-        while not self.stopped():
+        while not self.stop.is_set():
             node, link, well_at, self.heard = tries.next(), None, 0.0, False
             try:
                 link = self.nodes.link(node, tries.deadline)
@@ -115,7 +112,7 @@ class Reader:
                     return
                 raise Failure("it is behind the other nodes", "CATCHING_UP")
             except Failure as failure:
-                if self.stopped():
+                if self.stop.is_set():
                     return
                 if self.heard or (link and link.well_at > well_at):
                     tries = Tries(self.nodes, self.nodes.timeout, self.stop)
@@ -127,13 +124,13 @@ class Reader:
         request.from_position, request.digest = cursor.position, cursor.digest
         self.call = link.stream(WATCH, request, deadline)
         try:
-            while not self.stopped() and (reply := link.receive(self.call)) is not None:
+            while not self.stop.is_set() and (reply := link.receive(self.call)) is not None:
                 check_revision(link.node, request, reply)
                 self.heard = True
                 for entry in map(entry_of, reply.entries):
                     yield entry
                     cursor.move(entry.position + 1, entry.digest)
-                    if self.stopped():
+                    if self.stop.is_set():
                         return
                 cursor.move(reply.next_position, b"")
         finally:
