@@ -25,6 +25,7 @@ const struct command *const COMMANDS[] = {
     &CONTRACT_LIST,
     &CONTRACT_GET,
     &CONTRACT_SHOW,
+    &CONTRACT_SCHEMA,
     &PARTY_ADD,
     &PARTY_PROFILE,
     &KEY_ADD,

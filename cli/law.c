@@ -267,8 +267,13 @@ static err fetch(struct law *law, uint64_t version)
 
 err law_load(struct session *s, const char *contract, struct law *ret)
 {
+    return law_load_version(s, contract, 0, ret);
+}
+
+err law_load_version(struct session *s, const char *contract, uint64_t version, struct law *ret)
+{
     *ret = (struct law){.session = s, .name = contract};
-    err e = fetch(ret, 0);
+    err e = fetch(ret, version);
     if (failed(e)) {
         law_done(ret);
     }

@@ -78,6 +78,10 @@ bool law_text_tested(struct session *s, struct bytes *ret);
  * nothing is owned. */
 err law_load(struct session *s, const char *contract, struct law *ret) ERR_MUST_USE;
 
+/* The same from that version (0: the latest) on, as if there were no later one. */
+err law_load_version(struct session *s, const char *contract, uint64_t version,
+                     struct law *ret) ERR_MUST_USE;
+
 /* Accepts an all-zero struct. */
 void law_done(struct law *law);
 

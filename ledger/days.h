@@ -25,6 +25,9 @@
  * is applied. */
 struct bytes ledger_zone(const struct ledger *l);
 
+/* The legal day of an instant, in a block of that height. */
+int32_t ledger_day(const struct ledger *l, uint64_t height, uint64_t now_ns);
+
 /* ---- for this folder ---- */
 
 enum {
@@ -52,9 +55,6 @@ err days_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
 
 /* The zone that counts for a block of that height; UINT64_MAX: the last one decided on. */
 const struct zone_from *days_zone(const struct days *d, uint64_t height);
-
-/* The legal day of an instant, in a block of that height. */
-int32_t ledger_day(const struct ledger *l, uint64_t height, uint64_t now_ns);
 
 /* Another zone, which is known, from the next block on. Into the batch. */
 void zone_put(struct ledger *l, struct bytes zone);

@@ -14,28 +14,10 @@
 #define ARG(name) (UINT64_C(1) << ARG_##name)
 #define ARGS_NEW_NODE (ARG(NAME) | ARG(PEER) | ARG(CLIENT) | ARG(TRANSPORT) | ARG(HEAD))
 
-/* Who must sign. */
-enum authority {
-    BY_MAJORITY,
-    BY_OFFICER,
-    BY_INSTITUTION, /* a governance key of the one concerned */
-    BY_VOTE,        /* a majority, by a proposal alone */
-    BY_DECREE,      /* a majority, in a decree; elsewhere it is no action */
-};
-
 static void deploy(struct deed *d);
 static void raise(struct deed *d);
 
-/* Below its level an action is none. `decide` rejects or makes the changes; that of a majority's
- * action makes none in a trial. */
-static const struct action_form {
-    const char *name;
-    enum govern_action action;
-    enum authority authority;
-    uint32_t level;
-    void (*decide)(struct deed *d);
-    uint64_t needed, optional; /* arguments */
-} ACTIONS[] = {
+static const struct action_form ACTIONS[] = {
     {"contract_deploy", ACTION_DEPLOY, BY_MAJORITY, LEVEL_1, deploy, ARG(TEXT), 0},
     {"party_add", ACTION_PARTY_ADD, BY_OFFICER, LEVEL_1, govern_party_add, ARG(PARTY) | ARG(KEY),
      0},
@@ -85,11 +67,7 @@ static const struct action_form {
 };
 enum { ACTIONS_COUNT = sizeof(ACTIONS) / sizeof(ACTIONS[0]) };
 
-static const struct {
-    const char *name;
-    enum rules_arg_kind kind;
-    size_t size; /* 0: any */
-} ARGUMENTS[ARGS_COUNT] = {
+static const struct argument_form ARGUMENTS[ARGS_COUNT] = {
     [ARG_TEXT] = {"text", RULES_ARG_TEXT, 0},
     [ARG_PARTY] = {"party", RULES_ARG_TEXT, 0},
     [ARG_KEY] = {"key", RULES_ARG_OCTETS, SIGN_PUBLIC_SIZE},
@@ -125,6 +103,18 @@ static const struct {
     [ARG_UNTIL] = {"until", RULES_ARG_TEXT, 0},
     [ARG_POSITION] = {"position", RULES_ARG_INT, 0},
 };
+
+const struct action_form *deed_action_forms(size_t *ret_count)
+{
+    *ret_count = ACTIONS_COUNT;
+    return ACTIONS;
+}
+
+const struct argument_form *deed_argument_form(enum govern_arg arg)
+{
+    require(arg < ARGS_COUNT);
+    return &ARGUMENTS[arg];
+}
 
 static const struct action_form *form_of(enum govern_action action)
 {

@@ -82,8 +82,6 @@
 #include "ledger/request.h"
 #include "rules/rules.h"
 
-enum { GOVERNANCE_VERSION = 1 };
-
 /* What an action counts in steps. */
 int64_t govern_cost(struct bytes action);
 

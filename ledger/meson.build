@@ -7,6 +7,7 @@ ledger_lib = static_library(
     'request.c', 'revoked.c', 'govern_grants.c', 'govern_names.c', 'names.c', 'govern_restore.c', 'grants.c', 'govern_settings.c', 'settings.c', 'signer.c',
     'apply_stub.c', 'erasures.c', 'govern_erase.c', 'stub.c',
     'govern_timers.c', 'timers_list.c',
+    'govern_schema.c', 'schema.c',
     'rows.c', 'simulate.c', 'store.c', 'stored.c', 'tiles.c', 'timers.c', 'trial.c', 'tree.c', 'voidblock.c',
   ),
   include_directories: root_inc,

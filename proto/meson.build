@@ -23,7 +23,7 @@ proto_lib = static_library(
   'proto',
   files(
     'block.c', 'envelope.c', 'genesis.c', 'genesis_build.c', 'genesis_check.c', 'reason.c',
-    'persons.c', 'record.c', 'service.c', 'shape.c', 'timers.c', 'wire.c',
+    'persons.c', 'record.c', 'schema.c', 'service.c', 'shape.c', 'timers.c', 'wire.c',
   ),
   proto_headers,
   include_directories: [root_inc, include_directories('.')],

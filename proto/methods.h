@@ -19,6 +19,7 @@
 #define METHOD_TIMERS "/concordat.v1.Query/Timers"
 #define METHOD_LIST_CONTRACTS "/concordat.v1.Contracts/List"
 #define METHOD_GET_CONTRACT "/concordat.v1.Contracts/Get"
+#define METHOD_SCHEMA "/concordat.v1.Contracts/Schema"
 #define METHOD_MEASURES "/concordat.v1.Contracts/Measures"
 #define METHOD_SIMULATE "/concordat.v1.Contracts/Simulate"
 #define METHOD_EXPLAIN "/concordat.v1.Contracts/Explain"

@@ -253,7 +253,7 @@ static const struct shape_field FIELDS_contract_info[] = {
     F_FIXED(contract_info, code_hash),      F_VALUE(contract_info, text_size),
     F_VALUE(contract_info, height),
 };
-SHAPE(contract_info, concordat__v1__contract__descriptor);
+SHAPE_DEFINE(contract_info, concordat__v1__contract__descriptor);
 
 static const struct shape_field FIELDS_list_contracts_request[] = {
     F_VALUE(list_contracts_request, page_size),

@@ -181,11 +181,37 @@ static err list_copy(const struct copier *copier, const ProtobufCFieldDescriptor
     return err_ok();
 }
 
+static err items_copy(const struct copier *copier, const ProtobufCFieldDescriptor *d,
+                      const struct shape_field *f, const uint8_t *from, uint8_t *to)
+{
+    const size_t step = d->type == PROTOBUF_C_TYPE_STRING ? sizeof(char *) : sizeof(int);
+    size_t count;
+    memcpy(&count, from + d->quantifier_offset, sizeof(count));
+    if (count == 0) {
+        return err_ok();
+    }
+    const uint8_t *items;
+    memcpy(&items, from + d->offset, sizeof(items));
+    uint8_t *list = arena_try(copier->a, count, f->size);
+    if (list == NULL) {
+        return err_fail(copier->reterr, ERR_LIMIT, "no room for %zu items", count);
+    }
+    for (size_t i = 0; i < count; i++) {
+        TRY(value_copy(copier, d, f, items + i * step, list + i * f->size));
+    }
+    memcpy(to + f->offset, &list, sizeof(list));
+    memcpy(to + f->aux, &count, sizeof(count));
+    return err_ok();
+}
+
 static err field_copy(const struct copier *copier, const ProtobufCFieldDescriptor *d,
                       const struct shape_field *f, const uint8_t *from, uint8_t *to)
 {
     if (f->kind == SHAPE_LIST) {
         return list_copy(copier, d, f, from, to);
+    }
+    if (f->kind == SHAPE_ITEMS) {
+        return items_copy(copier, d, f, from, to);
     }
     if (f->kind == SHAPE_OPTION) {
         uint32_t which;
@@ -331,11 +357,43 @@ static size_t list_at(const struct shape_field *f, const uint8_t *message, const
 {
     size_t count = 1;
     *ret = message + f->offset;
-    if (f->kind == SHAPE_LIST) {
+    if (f->kind == SHAPE_LIST || f->kind == SHAPE_ITEMS) {
         memcpy(ret, message + f->offset, sizeof(*ret));
         memcpy(&count, message + f->aux, sizeof(count));
     }
     return count;
+}
+
+/* Of texts, with the tag that each has; of enums, without the one tag that they share. */
+static size_t items_size(const ProtobufCFieldDescriptor *d, const struct shape_field *f,
+                         const uint8_t *message)
+{
+    const uint8_t *items;
+    size_t size = 0;
+    for (size_t i = 0, count = list_at(f, message, &items); i < count; i++) {
+        const uint8_t *item = items + i * f->size;
+        size += is_view(d) ? wire_bytes_size(d->id, view_at(f, item).size)
+                           : wire_varint_size(number_at(d, item));
+    }
+    return size;
+}
+
+static void items_put(const ProtobufCFieldDescriptor *d, const struct shape_field *f,
+                      const uint8_t *message, struct buf *buf)
+{
+    const uint8_t *items;
+    const size_t count = list_at(f, message, &items);
+    if (count > 0 && !is_view(d)) {
+        wire_put_tag(buf, d->id, WIRE_BYTES);
+        wire_put_varint(buf, items_size(d, f, message));
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (is_view(d)) {
+            wire_put_bytes(buf, d->id, view_at(f, items + i * f->size));
+        } else {
+            wire_put_varint(buf, number_at(d, items + i * f->size));
+        }
+    }
 }
 
 static size_t field_size(const ProtobufCFieldDescriptor *d, const struct shape_field *f,
@@ -362,6 +420,10 @@ static size_t field_size(const ProtobufCFieldDescriptor *d, const struct shape_f
         }
         return size;
     }
+    if (f->kind == SHAPE_ITEMS) {
+        const size_t size = items_size(d, f, message);
+        return is_view(d) || size == 0 ? size : wire_bytes_size(d->id, size);
+    }
     if (!is_written(d, f, message)) {
         return 0;
     }
@@ -387,6 +449,10 @@ static void field_put(const ProtobufCFieldDescriptor *d, const struct shape_fiel
             wire_put_varint(buf, message_size(f->sub, item));
             message_put(f->sub, item, buf);
         }
+        return;
+    }
+    if (f->kind == SHAPE_ITEMS) {
+        items_put(d, f, message, buf);
         return;
     }
     if (!is_written(d, f, message)) {

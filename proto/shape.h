@@ -22,6 +22,7 @@ enum shape_kind {
     SHAPE_FIXED,  /* bytes of one size (uint8_t[size]); absent reads as zeros */
     SHAPE_EXACT,  /* the same, but absent is an error */
     SHAPE_LIST,   /* messages: pointer at offset, size_t count at aux */
+    SHAPE_ITEMS,  /* texts (struct bytes) or enums: pointer at offset, size_t count at aux */
     SHAPE_OPTION, /* a scalar in a one-member oneof: bool at aux says that it is there */
 };
 
@@ -60,6 +61,11 @@ struct shape {
     {                                                                                              \
         SHAPE_LIST, offsetof(struct type, member), SHAPE_SIZE(type, member),                       \
             offsetof(struct type, count), shape                                                    \
+    }
+#define F_ITEMS(type, member, count)                                                               \
+    {                                                                                              \
+        SHAPE_ITEMS, offsetof(struct type, member), sizeof(*((struct type *)0)->member),           \
+            offsetof(struct type, count), NULL                                                     \
     }
 #define F_OPTION(type, member, has)                                                                \
     {                                                                                              \
@@ -100,7 +106,7 @@ void shape_encode(const struct shape *shape, const void *message, struct buf *bu
                                        sizeof(struct name)}
 
 /* Parts of many messages. */
-extern const struct shape SHAPE_at, SHAPE_event_outcome;
+extern const struct shape SHAPE_at, SHAPE_event_outcome, SHAPE_contract_info;
 
 /* The shape of message number index of SERVICE_MESSAGES, or NULL: for tests over all of them. */
 const struct shape *service_shape(unsigned index);

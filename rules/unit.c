@@ -1,6 +1,7 @@
 /* Units, dimensions, the registry, measures (section 4). */
 #include "rules/unit.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -108,6 +109,51 @@ bool unit_find(const struct rules_registry *r, struct bytes word, struct unit *r
     u.dim.parts[0] = (struct dim_part){index, 1};
     *ret = u;
     return true;
+}
+
+enum { DERIVED_COUNT = sizeof derived / sizeof derived[0] };
+
+/* A word, then the others of its dimension. */
+static size_t words_alike(const struct rules_registry *r, struct bytes word,
+                          struct unit_alike ret[DERIVED_COUNT + 1])
+{
+    struct unit own;
+    require(unit_find(r, word, &own));
+    size_t count = 1;
+    for (size_t i = 0; i <= DERIVED_COUNT; i++) {
+        const char *base = own.dim.count == 0 ? "" : r->bases[own.dim.parts[0].base];
+        const char *other = i == 0 ? base : derived[i - 1].word;
+        struct unit u;
+        if (unit_find(r, bytes_text(other), &u) && dim_equal(&u.dim, &own.dim)) {
+            struct unit_alike *to = &ret[bytes_equal(bytes_text(other), word) ? 0 : count++];
+            (void)snprintf(to->name, sizeof to->name, "%s", other);
+            require(num_scale_div(u.scale, own.scale, &to->worth) == NUM_OK);
+        }
+    }
+    return count;
+}
+
+size_t unit_list_alike(const struct rules_registry *r, struct bytes name,
+                       struct unit_alike ret[UNIT_ALIKE_MAX])
+{
+    static_assert(DERIVED_COUNT + 1 <= UNIT_ALIKE_MAX, "room for the words of a plain unit");
+    const uint8_t *slash = memchr(name.data, '/', name.size);
+    if (slash == NULL) {
+        return words_alike(r, name, ret);
+    }
+    struct unit_alike above[DERIVED_COUNT + 1] = {0};
+    struct unit_alike below[DERIVED_COUNT + 1] = {0};
+    const size_t at = (size_t)(slash - name.data);
+    const size_t aboves = words_alike(r, bytes_of(name.data, at), above);
+    const size_t belows = words_alike(r, bytes_of(slash + 1, name.size - at - 1), below);
+    require(aboves * belows <= UNIT_ALIKE_MAX);
+    for (size_t i = 0; i < aboves * belows; i++) {
+        const struct unit_alike *a = &above[i / belows];
+        const struct unit_alike *b = &below[i % belows];
+        (void)snprintf(ret[i].name, sizeof ret[i].name, "%.15s/%.15s", a->name, b->name);
+        require(num_scale_div(a->worth, b->worth, &ret[i].worth) == NUM_OK);
+    }
+    return aboves * belows;
 }
 
 bool unit_multiply(const struct unit *a, const struct unit *b, int sign, struct unit *ret)

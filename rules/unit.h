@@ -55,6 +55,18 @@ struct unit unit_one(void);
 /* The plain unit of a word, or false. */
 bool unit_find(const struct rules_registry *registry, struct bytes word, struct unit *ret);
 
+enum { UNIT_ALIKE_MAX = 9 }; /* three of energy, above and below the slash */
+
+struct unit_alike {
+    char name[32];
+    struct num_ratio worth; /* of 1 of it, in the unit that was asked about */
+};
+
+/* A unit of the registry, "kWh" or "EUR/kWh", and then the others that differ from it in scale
+ * alone, word by word. Returns how many. */
+size_t unit_list_alike(const struct rules_registry *registry, struct bytes name,
+                       struct unit_alike ret[UNIT_ALIKE_MAX]);
+
 /* a * b or a / b (sign -1). False: too many bases, or a scale beyond 128 bits. */
 bool unit_multiply(const struct unit *a, const struct unit *b, int sign, struct unit *ret);
 

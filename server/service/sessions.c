@@ -37,6 +37,7 @@ static const struct {
     {METHOD_ERASURE, true, true},
     {METHOD_LIST_CONTRACTS, true, true},
     {METHOD_GET_CONTRACT, true, true},
+    {METHOD_SCHEMA, true, true},
     {METHOD_MEASURES, true, true},
     {METHOD_LIST_PROPOSALS, true, true},
     {METHOD_STATUS, true, true},

@@ -24,7 +24,7 @@ except (ImportError, SystemExit) as skip:
 PAY, CARE = "transfer.roquefort", "care.office"
 ROLES = ("ville/client", "ville/officer", "energie/client", "energie/officer", "social/client")
 SERVICES = ("archive", "contracts", "ledger", "operator", "persons", "proposals", "query")
-OPEN = ("Archive/Erasure",
+OPEN = ("Archive/Erasure", "Contracts/Schema",
         "Archive/Genesis", "Archive/Heads", "Contracts/List", "Contracts/Get", "Contracts/Measures",
         "Ledger/Submit", "Ledger/GetConsistency", "Ledger/GetPolicy", "Operator/Status",
         "Operator/Nodes", "Operator/Institutions", "Operator/Charter", "Operator/Transfer",

@@ -87,6 +87,7 @@ foreach name, call : {
   'disk_faults': [files('disk_faults.py'), ['--times', '5']],
   'disk_space': [files('disk_space.py'), []],
   'flood': [files('flood.py'), []],
+  'schema': [files('schema.py'), []],
   'scrub': [files('scrub.py'), []],
   'service': [files('service.py'), []],
   'slow_disk': [files('slow_disk.py'), []],

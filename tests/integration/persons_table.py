@@ -12,6 +12,7 @@ from persons_town import MEALS, NODES, PAY, Reader
 REFUSALS = ("DENIED", "OTHERS_DATA")
 FOR_ALL = {"Ledger/GetPolicy": {}, "Ledger/GetConsistency": {"old_size": 1}, "Archive/Genesis": {},
            "Archive/Heads": {}, "Contracts/List": {}, "Contracts/Get": {"name": PAY},
+           "Contracts/Schema": {"contract": PAY},
            "Contracts/Measures": {}, "Proposals/List": {}, "Operator/Status": {},
            "Operator/Nodes": {}, "Operator/Institutions": {}, "Operator/Charter": {}}
 

@@ -1,0 +1,112 @@
+/* The actions of the reserved contract `ledger` and what they take; for govern*.c alone. */
+#ifndef LEDGER_GOVERN_FORMS_H
+#define LEDGER_GOVERN_FORMS_H
+
+#include "rules/rules.h"
+
+enum { GOVERNANCE_VERSION = 1 };
+
+struct deed;
+
+enum govern_action {
+    ACTION_NONE,
+    ACTION_DEPLOY,
+    ACTION_PARTY_ADD,
+    ACTION_KEY_ADD,
+    ACTION_KEY_REVOKE,
+    ACTION_NODE_ADD,
+    ACTION_NODE_PROMOTE,
+    ACTION_NODE_DEMOTE,
+    ACTION_NODE_REMOVE,
+    ACTION_NODE_REPLACE,
+    ACTION_NODE_UPDATE,
+    ACTION_CERTIFICATE_REVOKE,
+    ACTION_AUTHORITY_ADD,
+    ACTION_AUTHORITY_END,
+    ACTION_INSTITUTION_ADD,
+    ACTION_INSTITUTION_REMOVE,
+    ACTION_SETTING_CHANGE,
+    ACTION_MEASURE_ADD,
+    ACTION_SIGHT_GRANT,
+    ACTION_NAME_ASSIGN,
+    ACTION_ERASE,
+    ACTION_TIMER_RETRY,
+    ACTION_TIMER_ABANDON,
+    ACTION_KEYS_RESTORE,
+    ACTION_LEVEL_RAISE,
+    ACTION_RECOVER,
+    ACTION_PROPOSE,
+    ACTION_VOTE,
+    ACTION_WITHDRAW,
+};
+
+/* All arguments that an action may have; the number is that of the table in govern.c. */
+enum govern_arg {
+    ARG_TEXT,
+    ARG_PARTY,
+    ARG_KEY,
+    ARG_NODE,
+    ARG_INSTITUTION,
+    ARG_NAME,
+    ARG_VALUE,
+    ARG_LINE,
+    ARG_PEER,
+    ARG_CLIENT,
+    ARG_TRANSPORT,
+    ARG_TRANSPORT_NEXT,
+    ARG_HEAD,
+    ARG_HEAD_NEXT,
+    ARG_CERTIFICATE, /* its hash */
+    ARG_AUTHORITY,   /* a whole one */
+    ARG_LEVEL,
+    ARG_DRAFT,
+    ARG_EPOCH,
+    ARG_HEIGHT,
+    ARG_BASE,
+    ARG_NODES,
+    ARG_ACTION,
+    ARG_ARGS,
+    ARG_CLOSES,
+    ARG_FROM,
+    ARG_NOTE,
+    ARG_PROPOSAL,
+    ARG_VOTE,
+    ARG_TRIAL,
+    ARG_CONTRACT,
+    ARG_PLACE,
+    ARG_UNTIL,
+    ARG_POSITION,
+    ARGS_COUNT,
+};
+
+/* Who must sign. */
+enum authority {
+    BY_MAJORITY,
+    BY_OFFICER,
+    BY_INSTITUTION, /* a governance key of the one concerned */
+    BY_VOTE,        /* a majority, by a proposal alone */
+    BY_DECREE,      /* a majority, in a decree; elsewhere it is no action */
+};
+
+/* Below its level an action is none. `decide` rejects or makes the changes; that of a majority's
+ * action makes none in a trial. */
+struct action_form {
+    const char *name;
+    enum govern_action action;
+    enum authority authority;
+    uint32_t level;
+    void (*decide)(struct deed *d);
+    uint64_t needed, optional; /* arguments */
+};
+
+struct argument_form {
+    const char *name;
+    enum rules_arg_kind kind;
+    size_t size; /* 0: any */
+};
+
+/* The tables that every action is read by. */
+const struct action_form *deed_action_forms(size_t *ret_count);
+const struct argument_form *deed_argument_form(enum govern_arg arg);
+
+#endif

@@ -1,0 +1,145 @@
+/* Contracts.Schema: which version is meant, and for which days it holds. */
+#include "ledger/schema.h"
+#include "ledger/contracts.h"
+#include "ledger/days.h"
+#include "ledger/level.h"
+#include "rules/civil.h"
+#include "server/parts.h"
+#include "server/service/query.h"
+
+QUERY_DECODE(schema_request)
+
+/* The versions of one contract, ascending. */
+struct versions {
+    const struct ledger_contract *at;
+    size_t count;
+};
+
+static struct versions versions_of(const struct ledger *l, struct bytes name, struct arena *a)
+{
+    size_t count = 0;
+    struct versions v = {ledger_contracts(l, a, &count), 0};
+    for (; count > 0 && !bytes_equal(v.at->name, name); count--) {
+        v.at++;
+    }
+    while (v.count < count && bytes_equal(v.at[v.count].name, name)) {
+        v.count++;
+    }
+    return v;
+}
+
+/* The day that the next block would have. */
+static int32_t today_of(const struct node *n)
+{
+    const struct ledger_head head = ledger_head(n->ledger);
+    const uint64_t now = clock_wall_ns(&n->clock);
+    return ledger_day(n->ledger, head.height + 1, now > head.time_ns ? now : head.time_ns);
+}
+
+static int32_t first_day(struct versions v)
+{
+    int32_t first = v.at[0].effective;
+    for (size_t i = 1; i < v.count; i++) {
+        first = v.at[i].effective < first ? v.at[i].effective : first;
+    }
+    return first;
+}
+
+/* The version that is asked for; NULL: refused. */
+static const struct ledger_contract *pick(struct versions v, const struct schema_request *q,
+                                          int32_t today, struct arena *a, struct refusal *no)
+{
+    const int32_t first = first_day(v);
+    const int32_t day = q->has_legal_date ? q->legal_date : today < first ? first : today;
+    const struct rules_program **programs = arena_new(a, v.count, sizeof(void *));
+    for (size_t i = 0; i < v.count; i++) {
+        programs[i] = v.at[i].program;
+    }
+    const struct rules_program *in_force = rules_pick(programs, v.count, day);
+    for (size_t i = 0; i < v.count; i++) {
+        if (q->version == 0 ? programs[i] == in_force : v.at[i].version == q->version) {
+            return &v.at[i];
+        }
+    }
+    char since[11];
+    rules_day_print(first, since);
+    *no = q->version == 0
+              ? refusal_of(REASON_NOT_FOUND, "no version of '%.*s' is in force before %s",
+                           (int)q->contract.size, (const char *)q->contract.data, since)
+              : refusal_of(REASON_NOT_FOUND, "no version %llu of '%.*s'; the latest is %llu",
+                           (unsigned long long)q->version, (int)q->contract.size,
+                           (const char *)q->contract.data,
+                           (unsigned long long)v.at[v.count - 1].version);
+    return NULL;
+}
+
+static void add_until(struct versions v, const struct ledger_contract *c, struct schema_reply *r)
+{
+    for (size_t i = 0; i < v.count; i++) {
+        const int32_t from = v.at[i].effective;
+        const bool follows =
+            from > c->effective || (from == c->effective && v.at[i].version > c->version);
+        if (follows && (!r->has_until_date || from < r->until_date)) {
+            r->has_until_date = true;
+            r->until_date = from;
+        }
+    }
+}
+
+static void describe(const struct node *n, const struct schema_request *q, int32_t today,
+                     struct arena *a, struct schema_reply *ret, struct refusal *no)
+{
+    struct errtext why;
+    const struct versions v = versions_of(n->ledger, q->contract, a);
+    if (v.count == 0) {
+        *no = refusal_of(REASON_NOT_FOUND, "no contract '%.*s' on this ledger",
+                         (int)(q->contract.size < 64 ? q->contract.size : 64),
+                         (const char *)q->contract.data);
+        return;
+    }
+    const struct ledger_contract *c = pick(v, q, today, a, no);
+    if (c == NULL) {
+        return;
+    }
+    if (failed(schema_of_program(c->program, a, ret, &why))) {
+        *no = refusal_of(REASON_TOO_LARGE, "%s", why.text);
+        return;
+    }
+    ret->contract.height = c->height;
+    ret->latest_version = v.at[v.count - 1].version;
+    add_until(v, c, ret);
+}
+
+static err serve(struct node *n, const void *request, struct arena *a, struct buf *reply,
+                 struct refusal *no, struct errtext *reterr)
+{
+    const struct schema_request *q = request;
+    const int32_t today = today_of(n);
+    struct schema_reply r;
+    (void)reterr;
+    if (q->has_legal_date && q->version != 0) {
+        *no = refusal_of(REASON_BAD_REQUEST, "version and legal_date exclude each other");
+    } else if (q->has_legal_date && !civil_day_valid(q->legal_date)) {
+        *no = refusal_of(REASON_BAD_REQUEST,
+                         "legal_date counts days since 1970-01-01, within the years 1 to 9999");
+    } else if (!bytes_equal(q->contract, bytes_text(GOVERNANCE_CONTRACT))) {
+        describe(n, q, today, a, &r, no);
+    } else {
+        schema_of_governance(ledger_level(n->ledger), a, &r);
+        r.latest_version = r.contract.version;
+        if (q->version > r.latest_version) {
+            *no = refusal_of(REASON_NOT_FOUND, "'ledger' has version 1 alone");
+        }
+    }
+    if (no->reason == REASON_NONE) {
+        r.today = today;
+        query_at(n, &r.at);
+        schema_reply_encode(&r, reply);
+    }
+    return err_ok();
+}
+
+const struct query_kind SCHEMA_KIND = {.path = METHOD_SCHEMA,
+                                       .decode = decode_schema_request,
+                                       .permit = query_everybody,
+                                       .serve = serve};
