@@ -2,6 +2,12 @@ protoc_c = find_program('protoc-c')
 proto_source_dir = meson.current_source_dir()
 proto_build_dir = meson.current_build_dir()
 proto_generated = []
+proto_sources = files(
+  'concordat/v1/rules.proto',
+  'grpc/health/v1/health.proto',
+  'grpc/reflection/v1/reflection.proto',
+  'grpc/reflection/v1alpha/reflection.proto',
+)
 subdir('concordat/v1')
 subdir('grpc/health/v1')
 
@@ -19,12 +25,30 @@ foreach target : proto_generated
   proto_headers += target[1]
 endforeach
 
+# The files themselves as tables, for JSON and reflection, and as a model for OpenAPI.
+descriptor_py = find_program('descriptor.py')
+descriptor_set_command = [
+  protoc_c, '--include_source_info', '--include_imports', '--descriptor_set_out=@OUTPUT@',
+]
+descriptor_set = custom_target(
+  output: 'descriptor.pb',
+  input: proto_sources,
+  command: [descriptor_set_command, '-I@CURRENT_SOURCE_DIR@', '@INPUT@'],
+)
+descriptor_tables = custom_target(
+  output: ['descriptor_tables.c', 'descriptor.json'],
+  input: descriptor_set,
+  command: [descriptor_py, '@INPUT@', '@OUTPUT@'],
+)
+
 proto_lib = static_library(
   'proto',
   files(
     'block.c', 'envelope.c', 'genesis.c', 'genesis_build.c', 'genesis_check.c', 'reason.c',
     'persons.c', 'record.c', 'schema.c', 'service.c', 'shape.c', 'timers.c', 'wire.c',
   ),
+  files('descriptor.c', 'reflection.c'),
+  descriptor_tables[0],
   proto_headers,
   include_directories: [root_inc, include_directories('.')],
   link_with: [proto_messages_lib],

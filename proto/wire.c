@@ -85,6 +85,18 @@ bool wire_next(struct cursor *c, struct wire_field *ret)
     return true;
 }
 
+bool wire_next_packed(struct cursor *c, enum wire_type type, uint64_t *ret)
+{
+    require(type != WIRE_BYTES);
+    if (!cursor_ok(c) || cursor_left(c) == 0) {
+        return false;
+    }
+    struct wire_field f = {0};
+    value_read(c, &f, type);
+    *ret = f.value;
+    return cursor_ok(c);
+}
+
 void wire_put_varint(struct buf *b, uint64_t v)
 {
     while (v >= 0x80) {

@@ -1,5 +1,5 @@
 /* The protobuf wire format (for the strict decoders and for all encoders of this folder): the few
- * field types that our messages use. Internal to proto/. */
+ * field types that our messages use. For proto/, and the gateway. */
 #ifndef PROTO_WIRE_H
 #define PROTO_WIRE_H
 
@@ -19,6 +19,9 @@ struct wire_field {
 /* Reads the next field. False at the end, and when the bytes are no protobuf: then c->bad is set
  * (groups count as bad). */
 bool wire_next(struct cursor *c, struct wire_field *ret);
+
+/* The same for the next number of a packed list; type is not WIRE_BYTES. */
+bool wire_next_packed(struct cursor *c, enum wire_type type, uint64_t *ret);
 
 void wire_put_varint(struct buf *b, uint64_t v);
 void wire_put_tag(struct buf *b, uint32_t number, enum wire_type type);

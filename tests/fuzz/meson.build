@@ -7,6 +7,7 @@ foreach folder, parts : {
   'bank': [['camt'], [bank_dep], []],
   'consensus': [['frame', 'driver'], [consensus_dep], files('../unit/consensus/lab.c')],
   'crypto': [['cert', 'identity', 'receipt', 'tilepath', 'statement'], [crypto_dep], []],
+  'gateway': [['json'], [gateway_json_dep], []],
   'ledger': [['apply', 'recovery'], [ledger_world_dep], []],
   'meter': [['workbook', 'documents', 'table'], [meter_dep], []],
   'net': [['frame', 'http', 'session', 'wire'], [net_dep], files('../unit/net/echo.c')],
@@ -22,7 +23,7 @@ foreach folder, parts : {
   foreach target : parts[0]
     name = folder + '_' + target
     seeds = []
-    if fuzz_longer.contains(name) or folder in ['bank', 'meter']
+    if fuzz_longer.contains(name) or folder in ['bank', 'gateway', 'meter']
       seeds = [files(folder / 'seeds.py'), target]
     endif
     test(

@@ -1,5 +1,6 @@
 # rules.proto is for clients only: it recurses, and generated decoders have no limit on depth.
 foreach name : ['archive', 'ledger', 'query', 'contracts', 'operator', 'persons', 'proposals']
+  proto_sources += files(name + '.proto')
   proto_generated += custom_target(
     'concordat_' + name + '_pb',
     input: name + '.proto',

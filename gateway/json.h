@@ -1,0 +1,39 @@
+/* Protobuf messages as JSON and back, by the proto3 mapping, for every message that
+ * proto/descriptor.h knows. Neither way builds a tree: memory is the output, and one string. Any
+ * thread. */
+#ifndef GATEWAY_JSON_H
+#define GATEWAY_JSON_H
+
+#include "base/buf.h"
+#include "base/err.h"
+#include "proto/descriptor.h"
+
+enum {
+    JSON_DEPTH_MAX = 100,     /* messages in messages, as in stock libraries */
+    JSON_BYTES_MAX = 4 << 20, /* that are read: the largest request in base64, with room to spare */
+};
+
+/* What is wrong with a JSON text. All are UTF-8 without control characters. */
+struct json_fault {
+    char path[256];      /* "signers[2].party", spelled as it was sent; empty: the whole */
+    char cause[256];     /* "a string is expected, not a number" */
+    char remedy[512];    /* "put it in double quotes" */
+    size_t line, column; /* from 1; columns count characters */
+};
+
+/* Appends the encoding of a JSON object. An empty text is the empty message; a byte order mark is
+ * passed over. INVALID; LIMIT: too long, too deep, or more than ret takes. On failure ret has its
+ * former size. */
+err json_to_wire(const struct descriptor_message *type, struct bytes json, struct buf *ret,
+                 struct json_fault *reterr) ERR_MUST_USE;
+
+/* Appends an encoded message as a JSON object on one line: lowerCamelCase names, 64-bit numbers as
+ * strings, no field that has its default, no unknown field. INVALID: it is no such message; LIMIT:
+ * too deep, or more than ret takes. On failure ret has its former size. */
+err json_from_wire(const struct descriptor_message *type, struct bytes wire, struct buf *ret,
+                   struct errtext *reterr) ERR_MUST_USE;
+
+/* Appends any bytes as a JSON string; what is not UTF-8 becomes U+FFFD. */
+void json_put_string(struct buf *b, struct bytes text);
+
+#endif
