@@ -244,6 +244,7 @@ static void store(struct node *n, const struct heads_stored *stored)
     buf_put_bytes(&h->newest, buf_bytes(&stored->note));
     h->newest_size = stored->size;
     h->newest_ns = stored->time_ns;
+    h->settled = h->settled || stored->size >= heads_ledger(n).named_from;
 }
 
 /* A majority says the same as this node. */
@@ -484,7 +485,7 @@ void heads_hear(struct node *n, uint64_t from, const struct note *note,
 
 bool heads_settled(const struct node *n, const struct heads_head *head)
 {
-    return !head->named && n->heads.newest_size >= heads_ledger(n).named_from;
+    return !head->named && n->heads.settled;
 }
 
 void heads_heard(struct node *n, uint64_t from, struct bytes frame)
@@ -592,6 +593,7 @@ static err resume(struct node *n, struct errtext *reterr)
             e = err_fail(reterr, ERR_CORRUPT, "%s/signed is of another ledger", n->config.data);
         } else {
             size_t start = note.text.size + 1;
+            h->settled = h->mark.named;
             heads_plan_resume(&h->plan, &h->mark, bytes_of(wire.data + start, wire.size - start));
         }
     }
@@ -611,6 +613,7 @@ static err load(struct node *n, struct errtext *reterr)
         buf_put_bytes(&h->newest, buf_bytes(&newest.note));
         h->newest_size = newest.size;
         h->newest_ns = newest.time_ns;
+        h->settled = h->settled || newest.size >= heads_ledger(n).named_from;
         heads_plan_completed(&h->plan, newest.size);
     }
     buf_done(&newest.note);

@@ -52,6 +52,7 @@ struct heads {
     size_t key_count;
     bool stale;                      /* the node table has changed */
     uint64_t named_from;             /* as ledger_level_size said last */
+    bool settled;                    /* heads_settled; it stays when the state goes back */
     struct heads_head mark;          /* as found at the start, to be compared when it is reached */
     uint64_t newest_size, newest_ns; /* the newest complete checkpoint and since when; 0: none */
     struct buf newest;
@@ -103,7 +104,8 @@ bool heads_own_root(struct node *n, uint64_t size, struct merkle_hash *ret);
 
 /* Whether a head is older than what names the ledger, and a majority has signed one that does: that
  * one speaks for all before it. The older one may have been signed in a trial with the same keys,
- * so it is not heard any more. */
+ * so it is not heard any more: also not while a state from before the raise catches up, after a
+ * crash or in a new layout. At a start the node's own mark stands for the majority. */
 bool heads_settled(const struct node *n, const struct heads_head *head);
 
 /* Whether another node has sent more about heads in this second than is looked into. */

@@ -124,7 +124,8 @@ def attack(bench, level, raised):
                                                  "proves nothing in it"))
     if raised:
         bench.run("upgrade", "raise")
-        client.pay(bench.leader(), COSIGNED)  # a majority has signed a head that names the ledger
+        for name in bench.nodes:  # a head that names the ledger
+            signs(client, name, name)
     notes, accused = evidence_of(trial, real)
     names = list(bench.nodes)
     accuser, judge = [name for i, name in enumerate(names, 1) if i != accused]
@@ -148,14 +149,41 @@ def refused(client, name, seconds=30):
     return False
 
 
+def signs(client, name, judge):
+    """Pays until that node is among the cosigners. Each node pauses to take its new layout."""
+    deadline, last = time.time() + 90, None
+    while time.time() < deadline:
+        try:
+            last = heads.cosigners(client.pay(judge, COSIGNED)[0].receipt)
+            if any(f"/{name}/" in signer for signer in last):
+                return
+        except lab_client.Refused as no:
+            last = no
+            assert no.reason != "LEDGER_FORKED", no
+            time.sleep(0.2)
+    raise AssertionError(f"{name} does not cosign at {judge}: {last}")
+
+
+def goes_back(bench, client, accuser, judge):
+    """After a crash the judge's state is from before the raise until somebody leads: and nobody
+    does while the accuser, whom it meets first, shows it the trial."""
+    third = next(name for name in bench.nodes if name not in (accuser, judge))
+    for name in (judge, third):
+        bench.kill(name, 9)
+    time.sleep(2)  # an accuser that leads gives up
+    for name in (judge, third):
+        bench.start(name)
+        client.renew(name)
+    bench.wait_well()
+
+
 def test(bench, args):
     faulty.needs(bench)
     bench.up(3)
     client, accuser, judge, proof = attack(bench, args.level, args.raised)
     if args.raised:
-        while not any(f"/{accuser}/" in name
-                      for name in heads.cosigners(client.pay(judge, COSIGNED)[0].receipt)):
-            pass  # what the accuser shows arrives before its own next head
+        goes_back(bench, client, accuser, judge)
+        signs(client, accuser, judge)  # what the accuser shows arrives before its own next head
         check(not bench.facts()["alarms"], "raised: nobody is accused, and business goes on")
         return
     if args.level == 1:
