@@ -177,3 +177,17 @@ void addresses_learn(struct session *s)
         write_file(&s->profile, r, height);
     }
 }
+
+err addresses_ask(struct session *s, struct arena *a, struct profile_node ret[PROFILE_NODES_MAX],
+                  size_t *ret_count)
+{
+    struct nodes_reply *r = NULL;
+    TRY(node_table_ask(s, true, &r));
+    if (client_nodes(s->client) > s->profile.nodes_height) {
+        write_file(&s->profile, r, client_nodes(s->client));
+    }
+    json_t *list = nodes_json(&s->profile, r);
+    *ret_count = read_nodes(list, a, ret);
+    json_decref(list);
+    return err_ok();
+}

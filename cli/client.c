@@ -29,6 +29,7 @@ struct link {
     struct client *client;
     const struct profile_node *node;
     struct grpc_channel *channel;
+    bool was_up;            /* the channel, at some time */
     bool broken;            /* to be freed outside of its callbacks */
     uint64_t not_before_ns; /* a node that refuses connections is not asked all the time */
     uint64_t silent_ns;     /* with calls under way, since its last word */
@@ -51,6 +52,7 @@ struct op {
     unsigned attempts, busy;
     uint64_t started_ns, due_ns; /* started: 0 until the loop sees it; WAITING: when to send */
     char last[CLIENT_TEXT_MAX];  /* why the last attempt failed */
+    struct client_setback setback; /* of the present attempt */
 };
 
 struct client {
@@ -68,6 +70,7 @@ struct client {
     uint64_t learn_ns;   /* not before then it learns again whom to trust; 0: it never did */
     uint64_t pause_ns;   /* ... and how long it waits after that */
     bool once;
+    struct client_observer observer;
 };
 
 /* ---- opening ---- */
@@ -92,6 +95,7 @@ err client_open(const struct client_options *options, struct client **ret, struc
     c->profile = options->profile;
     c->only = options->node;
     c->once = options->once;
+    c->observer = options->observer;
     c->silence_ns = options->silence_ns;
     c->deadline_ns = options->deadline_ns == 0 ? CLIENT_DEADLINE_NS : options->deadline_ns;
     err e = make_links(c, options->node, reterr);
@@ -141,6 +145,9 @@ static void op_end(struct op *op, const struct client_result *result)
     if (result->end != CLIENT_UNKNOWN) {
         op->client->progress_ns = loop_now_ns(op->client->loop);
     }
+    if (op->client->observer.on_result != NULL) {
+        op->client->observer.on_result(op->client->observer.ctx, result);
+    }
     if (call.on_done != NULL) {
         call.on_done(call.ctx, result);
     }
@@ -170,6 +177,15 @@ static bool is_last(const struct op *op)
            (!c->trust.stranger || c->trust.anybody || c->learn_ns != 0);
 }
 
+/* Tells the observer of op->last; false: it gives up. */
+static bool may_go_on(struct op *op)
+{
+    const struct client_observer *o = &op->client->observer;
+    op->setback.node = (size_t)(op->link - op->client->links);
+    op->setback.text = op->last;
+    return o->on_setback == NULL || o->on_setback(o->ctx, &op->setback);
+}
+
 /* The attempt failed: the next node, after a pause. */
 static void op_again(struct op *op, const char *why, bool busy)
 {
@@ -181,7 +197,7 @@ static void op_again(struct op *op, const char *why, bool busy)
         c->at = (c->at + 1) % c->link_count;
     }
     op->attempts++;
-    if (op->call.on_message != NULL || is_last(op)) {
+    if (!may_go_on(op) || op->call.on_message != NULL || is_last(op)) {
         struct client_result r = {CLIENT_UNKNOWN,       {NULL, 0},   "", op->last,
                                   op->link->node->name, op->attempts};
         op_end(op, &r);
@@ -245,6 +261,7 @@ static void end_given_up(struct op *op)
                               op->link->node->name, op->attempts + 1};
     snprintf(op->last, sizeof op->last, "%s: no answer in %llu s", op->link->node->name,
              (unsigned long long)(op->client->deadline_ns / NS_PER_S));
+    (void)may_go_on(op);
     op_end(op, &r);
 }
 
@@ -289,6 +306,7 @@ static void on_end(void *ctx, const struct grpc_result *r)
         return;
     }
     note_changes(op->client, r);
+    op->setback = (struct client_setback){.reached = op->link->was_up, .answered = r->from_server};
     if (r->from_server) {
         op->link->silent_ns = 0;
     } else if (op->given_up) {
@@ -310,6 +328,7 @@ static void on_end(void *ctx, const struct grpc_result *r)
             reason = bytes_equal(retry, bytes_text("never")) ? REASON_BAD_REQUEST : REASON_BUSY;
         }
     }
+    op->setback.reason = reason;
     if (reason == REASON_SESSION_ENDED) {
         login_forget(&op->link->login, LOGIN_OPEN);
     }
@@ -347,6 +366,7 @@ static void on_state(void *ctx, struct grpc_channel *channel, bool up, const cha
 {
     struct link *link = ctx;
     (void)channel;
+    link->was_up = link->was_up || up;
     if (!up) {
         link->broken = true;
         snprintf(link->reason, sizeof link->reason, "%s", reason);
@@ -378,6 +398,7 @@ static bool link_open(struct link *link, struct errtext *reterr)
         client_trust(c); /* what runs for years has its certificate renewed meanwhile */
     }
     o.tls = c->trust.tls;
+    link->was_up = false;
     memcpy(link->own, c->trust.own, sizeof link->own);
     if (failed(grpc_channel_open(&o, &link->channel, reterr))) {
         snprintf(link->reason, sizeof link->reason, "%.300s", reterr->text);
@@ -417,6 +438,7 @@ static void op_send(struct op *op)
     struct errtext why = {""};
     char text[CLIENT_TEXT_MAX];
     op->link = link;
+    op->setback = (struct client_setback){.reached = false};
     if (link->login.state == LOGIN_FAILED || link_open(link, &why)) {
         if (c->trust.key != NULL && !has_session(op)) {
             return;
@@ -625,6 +647,12 @@ void client_set_silence(struct client *c, uint64_t silence_ns)
     c->silence_ns = silence_ns;
 }
 
+void client_set_deadline(struct client *c, uint64_t deadline_ns)
+{
+    require(deadline_ns > 0);
+    c->deadline_ns = deadline_ns;
+}
+
 void client_rotate(struct client *c)
 {
     c->at = (c->at + 1) % c->link_count;
@@ -635,52 +663,4 @@ void client_turn(struct client *c, uint64_t wait_ns)
     client_learn(c, false);
     uint64_t wait = pump(c);
     loop_turn(c->loop, wait < wait_ns ? wait : wait_ns);
-}
-
-/* ---- blocking ---- */
-
-struct asking {
-    struct arena *arena;
-    struct bytes message;
-    bool done;
-    err e;
-    struct errtext *reterr;
-};
-
-static void on_asked(void *ctx, const struct client_result *r)
-{
-    struct asking *a = ctx;
-    a->done = true;
-    switch (r->end) {
-    case CLIENT_ANSWERED:
-        a->message = arena_copy(a->arena, r->message);
-        break;
-    case CLIENT_REFUSED:
-        a->e = err_fail(a->reterr, strcmp(r->reason, "BAD_REQUEST") == 0 ? ERR_INVALID : ERR_DENIED,
-                        "refused by %s: %s%s%.300s", r->node, r->reason,
-                        r->reason[0] == '\0' ? "" : ": ", r->text);
-        break;
-    case CLIENT_UNKNOWN:
-        a->e =
-            err_fail(a->reterr, ERR_TIMEOUT, "no node answers; the last one said: %.380s", r->text);
-        break;
-    }
-}
-
-err client_ask(struct client *c, const char *path, const struct buf *message, struct arena *a,
-               struct bytes *ret_message, struct errtext *reterr)
-{
-    struct asking asking = {.arena = a, .e = err_ok(), .reterr = reterr};
-    require(!message->overflow);
-    struct client_call call = {
-        .path = path, .message = buf_bytes(message), .on_done = on_asked, .ctx = &asking};
-    loop_update_now(c->loop);
-    client_start(c, &call);
-    while (!asking.done) {
-        client_turn(c, NS_PER_S);
-    }
-    if (!failed(asking.e)) {
-        *ret_message = asking.message;
-    }
-    return asking.e;
 }

@@ -21,12 +21,30 @@
 #include "base/clock.h"
 #include "cli/profile.h"
 #include "net/grpc_status.h"
+#include "proto/reason.h"
 
 enum { CLIENT_CALLS_MAX = 64, CLIENT_TEXT_MAX = 400 };
 #define CLIENT_DEADLINE_NS (UINT64_C(20) * NS_PER_S) /* several elections */
 #define CLIENT_ATTEMPT_NS (UINT64_C(10) * NS_PER_S)  /* then the node counts as hung */
 
 struct client;
+struct client_result;
+
+/* An attempt after which a call goes to the next node. */
+struct client_setback {
+    size_t node;        /* its place among those that may be asked */
+    bool reached;       /* the message may have got there */
+    bool answered;      /* the node itself has said it */
+    enum reason reason; /* that it gave, or NONE */
+    const char *text;
+};
+
+/* For whoever has to say more of a failure than its last words. Both are there, or none. */
+struct client_observer {
+    bool (*on_setback)(void *ctx, const struct client_setback *setback); /* false: give up */
+    void (*on_result)(void *ctx, const struct client_result *result);
+    void *ctx;
+};
 
 struct client_options {
     const struct profile *profile; /* outlives the client */
@@ -36,6 +54,7 @@ struct client_options {
     uint64_t silence_ns;           /* then a node counts as hung; 0: by CLIENT_ATTEMPT_NS */
     bool anybody;                  /* any node is taken: what is asked for proves itself */
     bool *late;                    /* cli/trust.h */
+    struct client_observer observer;
 };
 
 enum client_end { CLIENT_ANSWERED, CLIENT_REFUSED, CLIENT_UNKNOWN };
@@ -102,6 +121,9 @@ void client_trust(struct client *c);
 
 /* Changes silence_ns, of a client that was opened with it. */
 void client_set_silence(struct client *c, uint64_t silence_ns);
+
+/* Changes deadline_ns; above 0. */
+void client_set_deadline(struct client *c, uint64_t deadline_ns);
 
 /* One unary call to its end; the answer is copied into the arena. TIMEOUT: no answer (the outcome
  * of a request is then not known). NOT_FOUND comes as DENIED, so that it exits as refused; INVALID:

@@ -12,15 +12,6 @@
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
 
-err node_table_ask(struct session *s, bool ever, struct nodes_reply **ret)
-{
-    struct bytes answer;
-    struct nodes_request q = {.ever = ever};
-    nodes_request_encode(&q, &s->request);
-    TRY(session_ask(s, METHOD_NODES, &answer));
-    return nodes_reply_decode(answer, &s->arena, ret, &s->why);
-}
-
 static bool is_called(const struct node_entry_shown *n, const char *text)
 {
     const char *slash = strchr(text, '/');

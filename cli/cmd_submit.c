@@ -121,7 +121,7 @@ static err send_body(struct submitting *u, size_t from, size_t count, const uint
                         .event_count = (uint32_t)count,
                         .on_behalf = bytes_text(u->signers.list[0].party)};
     memcpy(body.ledger_id, u->s->profile.ledger_id, sizeof body.ledger_id);
-    TRY(cosigners_name(u->s, &u->signers, &u->events, from, &body));
+    TRY(cosigners_name(u->s, &u->signers, u->events.facts + from, &body));
     const struct bytes missing = cosigners_missing(&body, &u->signers);
     if (id != NULL) {
         memcpy(body.request_id, id, sizeof body.request_id);

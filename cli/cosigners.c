@@ -33,10 +33,10 @@ static bool must_sign(const struct rules_event_facts *facts, struct bytes name)
     return false;
 }
 
-static bool all_need(const struct events *events, size_t from, size_t count, struct bytes name)
+static bool all_need(const struct rules_event_facts *const *facts, size_t count, struct bytes name)
 {
-    for (size_t i = from; i < from + count; i++) {
-        if (!must_sign(events->facts[i], name)) {
+    for (size_t i = 0; i < count; i++) {
+        if (!must_sign(facts[i], name)) {
             return false;
         }
     }
@@ -50,23 +50,23 @@ static int order(const void *a, const void *b)
     return bytes_compare(*left, *right);
 }
 
-err cosigners_name(struct session *s, const struct signers *signers, const struct events *events,
-                   size_t from, struct body *body)
+err cosigners_name(struct session *s, const struct signers *signers,
+                   const struct rules_event_facts *const *facts, struct body *body)
 {
-    const struct rules_event_facts *first = events->facts[from];
+    const struct rules_event_facts *first = facts[0];
     uint32_t level = 0;
     for (size_t i = 0; i < signers->count; i++) {
         name_one(body, bytes_text(signers->list[i].party));
     }
     for (size_t i = 0; i < first->signer_count; i++) {
-        if (all_need(events, from, body->event_count, first->signers[i])) {
+        if (all_need(facts, body->event_count, first->signers[i])) {
             name_one(body, first->signers[i]);
         }
     }
     /* One that lacks a signature would take all others with it. */
-    for (size_t i = from; body->atomic && i < from + body->event_count; i++) {
-        for (size_t k = 0; k < events->facts[i]->signer_count; k++) {
-            name_one(body, events->facts[i]->signers[k]);
+    for (size_t i = 0; body->atomic && i < body->event_count; i++) {
+        for (size_t k = 0; k < facts[i]->signer_count; k++) {
+            name_one(body, facts[i]->signers[k]);
         }
     }
     if (body->signer_count > 1) {

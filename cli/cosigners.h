@@ -4,15 +4,15 @@
 #ifndef CLI_COSIGNERS_H
 #define CLI_COSIGNERS_H
 
-#include "cli/events.h"
 #include "cli/request.h"
+#include "cli/session.h"
 
 /* Names in the body everybody who signs and everybody without whom none of its events is accepted
  * (if it is atomic: whom any of them needs);
- * the body's events are those of `events` from `from` on. No name stands there if one party is
- * enough or the ledger's level is below 2. Views last as long as signers and events. */
-err cosigners_name(struct session *s, const struct signers *signers, const struct events *events,
-                   size_t from, struct body *body) ERR_MUST_USE;
+ * facts are those of the body's events. No name stands there if one party is
+ * enough or the ledger's level is below 2. Views last as long as signers and facts. */
+err cosigners_name(struct session *s, const struct signers *signers,
+                   const struct rules_event_facts *const *facts, struct body *body) ERR_MUST_USE;
 
 /* The first party that the body names and that has no signature by these; empty: none. */
 struct bytes cosigners_missing(const struct body *body, const struct signers *signers);

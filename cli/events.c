@@ -40,11 +40,7 @@ static err find_law(struct events *u, struct bytes name, struct law **ret)
 
 static err add_event(struct events *u, struct law *law, struct law_event *e)
 {
-    TRY(law_type_event(law, e, &u->arena));
-    if (e->dated_by_row && mirror_legal(law, e, &e->legal)) {
-        e->has_legal = true;
-        TRY(law_type_event(law, e, &u->arena));
-    }
+    TRY(mirror_type_event(law, e, &u->arena));
     if (u->count == u->capacity) {
         u->capacity = u->capacity == 0 ? 64 : 2 * u->capacity;
         u->list = mem_resize(u->list, u->capacity, sizeof *u->list);

@@ -11,27 +11,12 @@
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "proto/service.h"
-#include "rules/advice.h"
-#include "rules/canon.h"
 
 /* ---- compiling ---- */
 
 err law_registry(const struct given *g, struct rules_registry **ret, struct errtext *reterr)
 {
-    const char *path = given_value(g, "registry");
-    struct buf text;
-    if (path == NULL) {
-        *ret = rules_registry_default();
-        return err_ok();
-    }
-    buf_init(&text, CONTRACT_BYTES_MAX);
-    err e = keyfile_read_public(path, &text, reterr);
-    if (!failed(e)) {
-        e = rules_registry_parse(buf_bytes(&text), ret, reterr);
-        e = failed(e) ? err_wrapf(reterr, e, "%s", path) : e;
-    }
-    buf_done(&text);
-    return e;
+    return law_registry_read(given_value(g, "registry"), ret, reterr);
 }
 
 uint32_t law_level_needed(const struct rules_env *env, struct bytes text)
@@ -84,19 +69,15 @@ struct rules_program *law_text_compile(const struct rules_env *env, struct bytes
     return NULL;
 }
 
-/* A text of the ledger, which was deployed at the first level that takes it or at a later one. */
 static struct rules_program *compile_deployed(struct bytes text, const char *label,
                                               const struct rules_registry *registry)
 {
-    struct rules_env env = {registry, sha256, RULES_LEVEL_FIRST};
-    struct rules_program *program = NULL;
     struct rules_diag diag;
-    for (; env.level < RULES_LEVEL_LAST; env.level++) {
-        if (!failed(rules_compile(&env, text, &program, &diag))) {
-            return program;
-        }
+    struct rules_program *program = law_compile_deployed(text, registry, &diag);
+    if (program == NULL) {
+        print_diag(&diag, label);
     }
-    return law_text_compile(&env, text, label);
+    return program;
 }
 
 /* A mistake that is one at every level is told in the words of the last, which are the best. */
@@ -227,267 +208,17 @@ bool law_text_tested(struct session *s, struct bytes *ret)
     return good;
 }
 
-/* With the measures that the ledger compiles it with, if it tells them. */
-static err registry_of(const struct law *law, struct bytes measures, struct rules_registry **ret)
-{
-    struct session *s = law->session;
-    const bool given = given_value(s->given, "registry") != NULL;
-    return given || measures.size == 0 ? law_registry(s->given, ret, &s->why)
-                                       : rules_registry_parse(measures, ret, &s->why);
-}
-
-/* Fetches one version (0: the latest) and puts it at the end of the list. */
-static err fetch(struct law *law, uint64_t version)
-{
-    struct session *s = law->session;
-    struct get_contract_request q = {.name = bytes_text(law->name), .version = version};
-    struct get_contract_reply *r;
-    struct bytes answer;
-    char label[160];
-    if (law->count == LAW_VERSIONS_MAX) {
-        return err_fail(&s->why, ERR_LIMIT, "%s has more than %d versions", law->name,
-                        LAW_VERSIONS_MAX);
-    }
-    get_contract_request_encode(&q, &s->request);
-    TRY(session_ask(s, METHOD_GET_CONTRACT, &answer));
-    TRY(get_contract_reply_decode(answer, &s->arena, &r, &s->why));
-    snprintf(label, sizeof label, "%s version %llu", law->name,
-             (unsigned long long)r->contract.version);
-    TRY(registry_of(law, r->measures, &law->registries[law->count]));
-    struct rules_program *program = compile_deployed(r->text, label, law->registries[law->count]);
-    if (program == NULL) {
-        rules_registry_free(law->registries[law->count]);
-        return err_fail(&s->why, ERR_INVALID,
-                        "%s does not compile here; if the ledger has more measures: --registry",
-                        label);
-    }
-    law->programs[law->count++] = program;
-    return err_ok();
-}
-
-err law_load(struct session *s, const char *contract, struct law *ret)
-{
-    return law_load_version(s, contract, 0, ret);
-}
-
-err law_load_version(struct session *s, const char *contract, uint64_t version, struct law *ret)
-{
-    *ret = (struct law){.session = s, .name = contract};
-    err e = fetch(ret, version);
-    if (failed(e)) {
-        law_done(ret);
-    }
-    return e;
-}
-
-void law_done(struct law *law)
-{
-    for (size_t i = 0; i < law->count; i++) {
-        rules_program_free(law->programs[i]);
-        rules_registry_free(law->registries[i]);
-    }
-    *law = (struct law){0};
-}
-
-/* ---- the legal date ---- */
-
-static bool no_get(void *ctx, struct bytes key, struct bytes *ret_row)
-{
-    return false;
-}
-
-static bool no_seek(void *ctx, struct bytes prefix, struct bytes key, struct bytes *ret_key,
-                    struct bytes *ret_row)
-{
-    return false;
-}
-
-static void no_scan(void *ctx, struct bytes prefix, void *to,
-                    bool (*on_row)(void *to, struct bytes key, struct bytes row))
-{
-}
-
-static uint64_t no_count(void *ctx, struct bytes prefix)
-{
-    return 0;
-}
-
-static int64_t no_balance(void *ctx, struct bytes account)
-{
-    return 0;
-}
-
-/* The day that the contract itself computes (`dated`), found by trying the event on an empty state:
- * whatever becomes of it there, its legal date comes before. */
-static bool try_legal(const struct rules_program *p, const struct law_event *e, uint64_t now_ns,
-                      int32_t *ret_day)
-{
-    static const struct rules_store EMPTY = {.get = no_get,
-                                             .seek_at_most = no_seek,
-                                             .scan = no_scan,
-                                             .count = no_count,
-                                             .balance = no_balance};
-    const struct rules_event_facts *facts = rules_program_event_find(p, e->action);
-    struct bytes anyone = bytes_text("anyone");
-    struct arena scratch;
-    struct rules_out out;
-    if (facts == NULL || facts->clock) {
-        return false;
-    }
-    struct rules_event ev = {.name = e->action,
-                             .signers = facts->anyone ? &anyone : facts->signers,
-                             .signer_count = facts->anyone ? 1 : facts->signer_count,
-                             .now = rules_time_of_ns(now_ns),
-                             .args = e->args};
-    arena_init(&scratch, RULES_APPLY_ARENA_MAX);
-    rules_apply(p, &ev, &EMPTY, &scratch, &out);
-    arena_done(&scratch);
-    *ret_day = out.legal;
-    return out.has_legal;
-}
-
-/* A date that moves with the clock is the ledger's to say, when it judges. */
-static bool fixed_legal(const struct rules_program *p, const struct law_event *e, int32_t *ret_day)
-{
-    uint64_t now = clock_system().wall_ns(NULL);
-    int32_t other;
-    return try_legal(p, e, now, ret_day) && try_legal(p, e, now - 40000000 * NS_PER_S, &other) &&
-           *ret_day == other;
-}
-
-static err no_event(struct law *law, const struct rules_program *p, struct bytes action)
-{
-    struct buf names;
-    buf_init(&names, 1 << 16);
-    rules_events_print(p, &names);
-    buf_put_u8(&names, '\0');
-    const err e =
-        err_fail(&law->session->why, ERR_INVALID, "%s has no event '%.*s'; there are: %s",
-                 law->name, (int)action.size, (const char *)action.data, (const char *)names.data);
-    buf_done(&names);
-    return e;
-}
-
-static err type_by(struct law *law, const struct rules_program *p, struct law_event *e,
-                   struct arena *a)
-{
-    struct buf args;
-    const struct rules_event_facts *facts = rules_program_event_find(p, e->action);
-    if (facts == NULL) {
-        return no_event(law, p, e->action);
-    }
-    buf_init(&args, ARGS_BYTES_MAX);
-    err r = rules_args_advised(p, e->action, e->json, &args, &law->session->why);
-    if (!failed(r) && args.overflow) {
-        r = err_fail(&law->session->why, ERR_LIMIT, "args: larger than %d bytes", ARGS_BYTES_MAX);
-    }
-    if (!failed(r)) {
-        e->args = arena_copy(a, buf_bytes(&args));
-        e->bound = facts->bound;
-        e->facts = facts;
-    }
-    buf_done(&args);
-    return r;
-}
-
-/* Older versions, until one was in force on that day or there is none: a ledger may begin with a
- * later version than the first. */
-static err reach_back(struct law *law, int32_t day)
-{
-    for (;;) {
-        const struct rules_facts *f = rules_program_facts(law->programs[law->count - 1]);
-        if (f->effective <= day || f->replaces == 0 || law->whole) {
-            return err_ok();
-        }
-        err e = fetch(law, (uint64_t)f->replaces);
-        law->whole = err_is(e, ERR_DENIED) && strstr(law->session->why.text, "NOT_FOUND") != NULL;
-        if (!law->whole) {
-            TRY(e);
-        }
-    }
-}
-
-err law_in_force(struct law *law, int32_t day, const struct rules_program **ret)
-{
-    TRY(reach_back(law, day));
-    const struct rules_program *p =
-        rules_pick((const struct rules_program *const *)law->programs, law->count, day);
-    *ret = p != NULL ? p : law->programs[law->count - 1];
-    return err_ok();
-}
-
-err law_type_event(struct law *law, struct law_event *e, struct arena *a)
-{
-    const struct rules_program *p = law->programs[0];
-    bool given = e->has_legal;
-    require(law->count > 0);
-    /* Each round may find an older version; a version's own date decides in the end. */
-    for (size_t round = 0; round < LAW_VERSIONS_MAX; round++) {
-        int32_t day;
-        TRY(type_by(law, p, e, a));
-        if (given) {
-            day = e->legal;
-        } else if (fixed_legal(p, e, &day)) {
-            e->has_legal = true;
-            e->legal = day;
-        } else {
-            e->dated_by_row = !try_legal(p, e, clock_system().wall_ns(NULL), &day);
-            return err_ok();
-        }
-        TRY(reach_back(law, day));
-        const struct rules_program *q =
-            rules_pick((const struct rules_program *const *)law->programs, law->count, day);
-        if (q == NULL || q == p) {
-            return err_ok();
-        }
-        p = q;
-    }
-    return err_ok();
-}
-
-/* ---- arguments from the command line ---- */
-
-/* One --arg NAME=VALUE as a member of an object. */
-static err put_argument(struct law *law, struct bytes action, const struct given *g, size_t index,
-                        struct buf *out)
-{
-    struct errtext *why = &law->session->why;
-    const char *text = given_each(g, "arg", index);
-    const struct bytes name = bytes_of(text, strcspn(text, "="));
-    bool twice = false;
-    if (name.size == 0 || text[name.size] == '\0') {
-        return err_fail(why, ERR_INVALID, "--arg %s: NAME=VALUE is expected", text);
-    }
-    for (size_t i = 0; i < index; i++) {
-        twice = twice || strncmp(given_each(g, "arg", i), text, name.size + 1) == 0;
-    }
-    if (twice || !utf8_valid(bytes_text(text))) {
-        return err_fail(why, ERR_INVALID, "--arg %s: given twice, or no UTF-8", text);
-    }
-    buf_put_text(out, index == 0 ? "" : ",");
-    canon_put_string(out, name);
-    buf_put_text(out, ":");
-    rules_arg_typed(law->programs[0], action, name, bytes_text(text + name.size + 1), out);
-    return err_ok();
-}
-
 err law_args_json(struct law *law, struct bytes action, const struct given *g, struct arena *a,
                   struct bytes *ret)
 {
-    struct buf json;
-    if (rules_program_event_find(law->programs[0], action) == NULL) {
-        return no_event(law, law->programs[0], action);
+    const char **texts = arena_new(a, g->value_count + 1, sizeof *texts);
+    for (size_t i = 0; i < g->value_count; i++) {
+        texts[i] = given_each(g, "arg", i);
     }
-    buf_init_in(&json, a, RULES_JSON_BYTES_MAX);
-    buf_put_text(&json, "{");
-    for (size_t i = 0; given_each(g, "arg", i) != NULL; i++) {
-        TRY(put_argument(law, action, g, i, &json));
+    const err e = law_texts_json(law, action, texts, a, ret);
+    if (err_is(e, ERR_INVALID) && rules_program_event_find(law->programs[0], action) != NULL) {
+        const struct errtext cause = law->session->why;
+        return err_fail(&law->session->why, ERR_INVALID, "--arg %s", cause.text);
     }
-    buf_put_text(&json, "}");
-    if (json.overflow) {
-        return err_fail(&law->session->why, ERR_LIMIT, "args: larger than %d bytes",
-                        ARGS_BYTES_MAX);
-    }
-    *ret = buf_bytes(&json);
-    return err_ok();
+    return e;
 }

@@ -40,6 +40,15 @@ struct law {
 err law_registry(const struct given *g, struct rules_registry **ret,
                  struct errtext *reterr) ERR_MUST_USE;
 
+/* The same of a file; NULL: the default one. */
+err law_registry_read(const char *path, struct rules_registry **ret,
+                      struct errtext *reterr) ERR_MUST_USE;
+
+/* The caller's program of a text that was deployed, at the first level that takes it or at a later
+ * one; NULL: none takes it. */
+struct rules_program *law_compile_deployed(struct bytes text, const struct rules_registry *registry,
+                                           struct rules_diag *reterr);
+
 /* A contract's text in a file, for commands that need no ledger. */
 struct law_file {
     struct rules_env env;
@@ -98,6 +107,7 @@ struct law_event {
     struct bytes args;        /* an Args message, in the arena */
     struct rules_bound bound; /* what the event may cost */
     const struct rules_event_facts *facts;
+    const struct rules_program *program; /* that has typed it, or has refused to */
 };
 
 /* Types e->args from e->json by the version in force on its legal date, which is computed when
@@ -108,5 +118,9 @@ err law_type_event(struct law *law, struct law_event *e, struct arena *a) ERR_MU
  * list is JSON and everything else is a text. */
 err law_args_json(struct law *law, struct bytes action, const struct given *g, struct arena *a,
                   struct bytes *ret) ERR_MUST_USE;
+
+/* The same of texts NAME=VALUE, the last of which is NULL. */
+err law_texts_json(struct law *law, struct bytes action, const char *const *texts, struct arena *a,
+                   struct bytes *ret) ERR_MUST_USE;
 
 #endif

@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "cli/client.h"
-#include "cli/command.h"
 #include "crypto/sha256.h"
 #include "ledger/charter.h"
 #include "proto/genesis.h"
@@ -170,10 +169,11 @@ static void ask_node(const struct learning_ask *q, const struct profile_node *no
     buf_init(&l.charter, POLICY_BYTES_MAX);
     err e = client_open(&o, &l.client, &l.why);
     e = failed(e) ? e : learn(&l, known);
-    if (failed(e) && l.lied) {
-        complain(EXIT_DONE,
-                 "node %s (%s) is not believed about who takes part in the ledger: %.300s",
-                 node->name, node->address, l.why.text);
+    if (failed(e) && l.lied && q->profile->host.warn != NULL) {
+        (void)err_wrapf(&l.why, e,
+                        "node %s (%s) is not believed about who takes part in the ledger",
+                        node->name, node->address);
+        q->profile->host.warn(l.why.text);
     }
     client_free(l.client);
     buf_done(&l.charter);

@@ -21,8 +21,8 @@ struct learning_ask {
 };
 
 /* Asks node after node until one proves later authorities than *known, and puts them in its place
- * and into the file beside the profile. Which node was not believed, and why, is told on standard
- * error. False: nobody has proved any, or none as late as wanted. */
+ * and into the file beside the profile. Which node was not believed, and why, is told to the
+ * profile's host. False: nobody has proved any, or none as late as wanted. */
 bool learning_run(const struct learning_ask *ask, struct authorities *known);
 
 #endif

@@ -1,6 +1,18 @@
-# Only client.c and cmd_found_check.c need the network, which also reads a node's configuration
-# (server/); law.c and import.c need the contract language.
-cli_deps = [audit_dep, bank_dep, bill_dep, meter_dep, verify_dep, proto_dep, net_dep, rules_dep, jansson_dep, server_dep]
+# What the command shares with libconcordat (clients/c): it prints nothing, asks no terminal and reads no option.
+client_deps = [verify_dep, proto_dep, net_dep, rules_dep, jansson_dep, ledger_dep]
+client_lib = static_library(
+  'client',
+  files(
+    'addresses.c', 'authorities.c', 'client.c', 'client_ask.c', 'cosigners.c', 'law_fetch.c', 'learning.c', 'login.c',
+    'mirror.c', 'profile.c', 'request.c', 'session_ask.c', 'show_text.c', 'trust.c',
+  ),
+  include_directories: root_inc,
+  dependencies: client_deps,
+)
+client_dep = declare_dependency(link_with: client_lib, include_directories: root_inc, dependencies: client_deps)
+
+# cmd_found_check.c reads a node's configuration (server/).
+cli_deps = [client_dep, audit_dep, bank_dep, bill_dep, meter_dep, verify_dep, proto_dep, net_dep, rules_dep, jansson_dep, server_dep]
 cli_args = [
   '-DCONCORDAT_CONTRACTS="@0@"'.format(get_option('prefix') / share_dir / 'contracts'),
 ]
@@ -13,11 +25,11 @@ endif
 cli_lib = static_library(
   'cli',
   files(
-    'addresses.c', 'archive.c', 'authorities.c', 'backup_copy.c', 'backup_node.c', 'backup_take.c', 'backups.c', 'client.c',
+    'archive.c', 'backup_copy.c', 'backup_node.c', 'backup_take.c', 'backups.c',
     'cmd_audit.c', 'cmd_authority.c', 'cmd_backup.c', 'cmd_completion.c', 'cmd_contract.c', 'cmd_contract_show.c', 'cmd_decide.c',
     'bank_books.c', 'bank_holders.c', 'cmd_bank_export.c', 'cmd_bank_import.c', 'people.c',
     'bill_fetch.c', 'bill_files.c', 'bill_json.c', 'bill_lines.c', 'bill_source.c', 'bill_wallets.c', 'cmd_bill.c',
-    'cmd_setting.c', 'cmd_timers.c', 'cosigners.c',
+    'cmd_setting.c', 'cmd_timers.c',
     'cmd_contract_schema.c', 'schema_show.c', 'stubs.c', 'stubs_python.c', 'stubs_typescript.c',
     'cmd_found.c', 'cmd_found_check.c', 'cmd_genesis.c', 'cmd_import.c', 'cmd_institution.c', 'cmd_keygen.c',
     'cmd_keygen_cert.c', 'cmd_members.c', 'cmd_node.c', 'cmd_node_list.c', 'cmd_party.c', 'cmd_propose.c',
@@ -25,11 +37,11 @@ cli_lib = static_library(
     'cmd_sign.c', 'cmd_status.c', 'cmd_submit.c', 'cmd_upgrade.c', 'cmd_vote.c', 'cmd_watch.c', 'command.c',
     'command_table.c', 'difference.c', 'events.c', 'found_files.c', 'founder.c', 'genesis_file.c', 'genesis_level.c',
     'genesis_show.c',
-    'genesis_sign.c', 'genesis_spec.c', 'govern.c', 'import.c', 'import_judge.c', 'law.c', 'learning.c',
-    'losses.c', 'measures.c', 'members.c', 'meter_options.c', 'mirror.c', 'node_change.c', 'passphrase.c', 'plan.c', 'profile.c',
-    'progress.c', 'proofs.c', 'proposals.c', 'recovery_begin.c', 'recovery_file.c', 'replaying.c', 'request.c', 'roster.c', 'scratch.c', 'sending.c',
-    'session.c', 'settled.c', 'show.c', 'slots.c', 'summary.c', 'survivor.c', 'survivor_copy.c', 'trial.c', 'trust.c',
-    'cmd_looks.c', 'cmd_party_profile.c', 'login.c',
+    'genesis_sign.c', 'genesis_spec.c', 'govern.c', 'import.c', 'import_judge.c', 'law.c',
+    'losses.c', 'measures.c', 'members.c', 'meter_options.c', 'node_change.c', 'passphrase.c', 'plan.c',
+    'progress.c', 'proofs.c', 'proposals.c', 'recovery_begin.c', 'recovery_file.c', 'replaying.c', 'roster.c', 'scratch.c', 'sending.c',
+    'session.c', 'settled.c', 'show.c', 'slots.c', 'summary.c', 'survivor.c', 'survivor_copy.c', 'trial.c',
+    'cmd_looks.c', 'profile_given.c', 'cmd_party_profile.c',
     'cmd_rules_check.c', 'cmd_rules_try.c', 'mending.c', 'prompt.c', 'sandbox.c', 'sandbox_save.c',
     'sandbox_show.c', 'spoken.c', 'succession.c', 'trying.c',
     'words.c', 'backup_cipher.c', 'cmd_backup_verify.c', 'cmd_erase.c',

@@ -361,7 +361,7 @@ err mirror_try(struct mirror *m, const struct law *law, const struct law_event *
     return mirror_failure(m);
 }
 
-bool mirror_legal(const struct law *law, const struct law_event *e, int32_t *ret_day)
+static bool legal_by_row(const struct law *law, const struct law_event *e, int32_t *ret_day)
 {
     struct mirror *m = mirror_new(law->session, law->programs[0]);
     struct law_event never = *e; /* of a day that is none of its own: it ends before its body */
@@ -376,4 +376,14 @@ bool mirror_legal(const struct law *law, const struct law_event *e, int32_t *ret
     arena_done(&scratch);
     mirror_free(m);
     return found;
+}
+
+err mirror_type_event(struct law *law, struct law_event *e, struct arena *a)
+{
+    TRY(law_type_event(law, e, a));
+    if (e->dated_by_row && legal_by_row(law, e, &e->legal)) {
+        e->has_legal = true;
+        TRY(law_type_event(law, e, a));
+    }
+    return err_ok();
 }

@@ -29,9 +29,9 @@ struct rules_store *mirror_store(struct mirror *m);
 err mirror_try(struct mirror *m, const struct law *law, const struct law_event *e, struct arena *a,
                struct rules_out *ret) ERR_MUST_USE;
 
-/* The legal date of a typed event whose `dated` reads a row. False: the row is not there, or not
- * shown to this client. */
-bool mirror_legal(const struct law *law, const struct law_event *e, int32_t *ret_day);
+/* As law_type_event, and finds a legal date that stands in a row. It stays unknown if the row is
+ * not there, or not shown to this client. */
+err mirror_type_event(struct law *law, struct law_event *e, struct arena *a) ERR_MUST_USE;
 
 /* The first failure to read since the last call; what was computed with it says nothing. The reason
  * is in the session. */

@@ -1,17 +1,18 @@
 #include "cli/profile.h"
 
+#include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include <jansson.h>
 
+#include "base/buf.h"
 #include "base/hex.h"
 #include "base/name.h"
 #include "base/require.h"
 #include "cli/addresses.h"
 
-enum { PROFILE_ARENA = 1 << 20 };
+enum { PROFILE_BYTES_MAX = 256 << 10, PROFILE_ARENA = 4 << 20 };
 
 struct reading {
     struct profile *p;
@@ -168,7 +169,8 @@ static err check_caller(struct reading *r)
     if (p->cert != NULL || p->key != NULL) {
         return fail(r, role, "reads without a certificate: leave out cert and key");
     }
-    return name_party_valid(bytes_text(p->party)) && profile_key_path(p, p->party) != NULL
+    const bool held = p->host.party != NULL && strcmp(p->host.party, p->party) == 0;
+    return name_party_valid(bytes_text(p->party)) && (held || profile_key_path(p, p->party) != NULL)
                ? err_ok()
                : fail(r, role, "a party is expected whose key stands under parties");
 }
@@ -193,35 +195,47 @@ static err take_all(struct reading *r, json_t *root)
     return check_caller(r);
 }
 
-static const char *find_path(const struct given *g, struct arena *a)
+/* Editors on Windows begin a file with a byte order mark. */
+static err load(const char *path, json_t **ret, struct errtext *reterr)
 {
-    const char *path = given_value(g, "profile");
-    if (path == NULL) {
-        path = getenv("CONCORDAT_PROFILE");
+    static const char MARK[] = "\xef\xbb\xbf";
+    struct buf text;
+    json_error_t where;
+    buf_init(&text, PROFILE_BYTES_MAX);
+    FILE *f = fopen(path, "rbe"); /* it may be a pipe */
+    uint8_t *room = buf_room(&text, PROFILE_BYTES_MAX);
+    const size_t size = f == NULL ? 0 : fread(room, 1, PROFILE_BYTES_MAX, f);
+    const size_t skip = bytes_has_prefix(bytes_of(room, size), bytes_text(MARK)) ? strlen(MARK) : 0;
+    err e = err_ok();
+    if (f == NULL || ferror(f)) {
+        e = err_fail(reterr, ERR_NOT_FOUND, "unable to open %s: %s", path, strerror(errno));
+    } else if (size == PROFILE_BYTES_MAX) {
+        e = err_fail(reterr, ERR_LIMIT, "%s: a profile has under %d bytes", path,
+                     PROFILE_BYTES_MAX);
+    } else {
+        *ret = json_loadb((const char *)room + skip, size - skip, JSON_REJECT_DUPLICATES, &where);
+        e = *ret != NULL ? e
+                         : err_fail(reterr, ERR_CORRUPT, "%s:%d:%d: %s", path, where.line,
+                                    where.column, where.text);
     }
-    if (path == NULL && getenv("HOME") != NULL) {
-        path = arena_printf(a, "%s/.config/concordat/profile.json", getenv("HOME"));
+    if (f != NULL) {
+        fclose(f);
     }
-    return path;
+    buf_done(&text);
+    return e;
 }
 
-err profile_load(const struct given *g, struct profile *ret, struct errtext *reterr)
+err profile_read(const char *path, const struct profile_host *host, struct profile *ret,
+                 struct errtext *reterr)
 {
     struct reading r = {ret, reterr};
-    json_error_t where;
-    *ret = (struct profile){0};
-    arena_init(&ret->arena, PROFILE_ARENA);
-    ret->path = find_path(g, &ret->arena);
-    err e;
     json_t *root = NULL;
-    if (ret->path == NULL) {
-        e = err_fail(reterr, ERR_NOT_FOUND, "no profile: give --profile FILE");
-    } else {
-        root = json_load_file(ret->path, JSON_REJECT_DUPLICATES, &where);
-        e = root == NULL ? err_fail(reterr, ERR_INVALID,
-                                    "%s:%d:%d: %s (a profile is needed: --profile FILE)", ret->path,
-                                    where.line, where.column, where.text)
-                         : take_all(&r, root);
+    *ret = (struct profile){.host = *host};
+    err e = load(path, &root, reterr);
+    if (!failed(e)) {
+        arena_init(&ret->arena, PROFILE_ARENA);
+        ret->path = keep(&r, path);
+        e = take_all(&r, root);
     }
     json_decref(root);
     if (failed(e)) {

@@ -25,7 +25,20 @@ struct profile_key {
     const char *name, *path;
 };
 
+struct profile;
+struct sign_key;
+
+/* What the program that reads a profile does in its own way. */
+struct profile_host {
+    /* Gives the key of the profile's person or auditor, which the caller frees. */
+    err (*read_key)(const struct profile *p, struct sign_key **ret, struct errtext *reterr);
+    void (*warn)(const char *text); /* may be NULL */
+    const char *party;              /* whose key it has without the profile, or NULL */
+    void *ctx;
+};
+
 struct profile {
+    struct profile_host host;
     struct arena arena; /* holds all texts */
     const char *path;
     const char *origin;
@@ -48,6 +61,11 @@ struct profile {
 /* Reads the profile that the command line, the environment or the home folder names. On failure
  * *ret is empty; reterr says file, line and remedy. IO, NOT_FOUND, INVALID, LIMIT. */
 err profile_load(const struct given *g, struct profile *ret, struct errtext *reterr) ERR_MUST_USE;
+
+/* The same of one file, whose name is copied. NOT_FOUND: it cannot be read; CORRUPT: no JSON;
+ * INVALID, LIMIT. */
+err profile_read(const char *path, const struct profile_host *host, struct profile *ret,
+                 struct errtext *reterr) ERR_MUST_USE;
 
 /* Frees the texts; accepts an all-zero struct. */
 void profile_done(struct profile *p);

@@ -4,29 +4,7 @@
 
 #include "base/require.h"
 #include "cli/command.h"
-#include "cli/passphrase.h"
 #include "crypto/sha256.h"
-
-err signers_add(struct signers *s, const char *party, const char *path, struct errtext *reterr)
-{
-    if (s->count == SIGNATURES_MAX) {
-        return err_fail(reterr, ERR_LIMIT, "a request has at most %d signatures", SIGNATURES_MAX);
-    }
-    TRY(passphrase_sign_key(path, &s->list[s->count].key, reterr));
-    s->list[s->count++].party = party;
-    return err_ok();
-}
-
-err signers_add_party(struct signers *s, const struct profile *p, const char *party,
-                      struct errtext *reterr)
-{
-    const char *path = profile_key_path(p, party);
-    if (path == NULL) {
-        return err_fail(reterr, ERR_INVALID,
-                        "%s: no key of '%s'; add its key file under \"parties\"", p->path, party);
-    }
-    return signers_add(s, party, path, reterr);
-}
 
 void signers_done(struct signers *s)
 {
@@ -34,6 +12,18 @@ void signers_done(struct signers *s)
         sign_key_free(s->list[i].key);
     }
     *s = (struct signers){.count = 0};
+}
+
+void request_id_of_text(struct bytes text, uint8_t ret[REQUEST_ID_SIZE])
+{
+    struct buf tagged;
+    uint8_t hash[SHA256_SIZE];
+    buf_init(&tagged, sizeof ID_TAG + text.size);
+    buf_put_text(&tagged, ID_TAG);
+    buf_put_bytes(&tagged, text);
+    sha256(tagged.data, tagged.size, hash);
+    memcpy(ret, hash, REQUEST_ID_SIZE);
+    buf_done(&tagged);
 }
 
 void request_salt(struct sign_key *key, struct body *body)

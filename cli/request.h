@@ -8,6 +8,7 @@
 #include "proto/service.h"
 #include "rules/rules.h"
 
+#define ID_TAG "concordat/id/v1\n"
 #define SALT_TAG "concordat/salt/v1\n"
 
 struct signer {
@@ -30,6 +31,9 @@ err signers_add_party(struct signers *s, const struct profile *p, const char *pa
 
 /* Wipes the keys; accepts an all-zero struct. */
 void signers_done(struct signers *s);
+
+/* The id that an application's own text stands for: the first 16 bytes of SHA-256(tag, text). */
+void request_id_of_text(struct bytes text, uint8_t ret[REQUEST_ID_SIZE]);
 
 /* The salt of a body that must come out the same when the command is run again: an answered id with
  * other bytes would be a conflict. SHA-256 of a signature over (tag, hash of the body with an empty

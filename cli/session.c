@@ -8,7 +8,7 @@
 #include "cli/sending.h"
 #include "cli/show.h"
 
-enum { SESSION_ARENA = 256 << 20, DEADLINE_S_MAX = 86400, IMPORT_DEADLINE_S = 600 };
+enum { DEADLINE_S_MAX = 86400, IMPORT_DEADLINE_S = 600 };
 
 int session_open(const struct given *g, struct session *ret)
 {
@@ -16,7 +16,7 @@ int session_open(const struct given *g, struct session *ret)
      * has no answer to wait for: a sign of life tells a quiet ledger from a node that hangs. */
     bool import = g->command == &IMPORT_READINGS;
     uint64_t seconds = import ? IMPORT_DEADLINE_S : CLIENT_DEADLINE_NS / NS_PER_S;
-    *ret = (struct session){.given = g};
+    *ret = (struct session){.given = g, .registry = given_value(g, "registry")};
     if (!g->json) {
         show_plain_output();
     }
@@ -58,36 +58,4 @@ int session_close(struct session *s, int code)
 int session_fail(struct session *s, err e)
 {
     return session_close(s, complain_err(e, &s->why));
-}
-
-err session_ask(struct session *s, const char *path, struct bytes *ret)
-{
-    err e = client_ask(s->client, path, &s->request, &s->arena, ret, &s->why);
-    buf_clear(&s->request);
-    return e;
-}
-
-bool session_next_page(struct session *s, struct bytes token)
-{
-    buf_clear(&s->token);
-    buf_put_bytes(&s->token, token);
-    arena_reset(&s->arena);
-    return s->token.size > 0;
-}
-
-struct bytes session_text(const char *text)
-{
-    return text == NULL ? bytes_of("", 0) : bytes_text(text);
-}
-
-err session_level(struct session *s, uint32_t *ret)
-{
-    const struct status_request none = {0};
-    struct status_reply *r = NULL;
-    struct bytes answer;
-    status_request_encode(&none, &s->request);
-    TRY(session_ask(s, METHOD_STATUS, &answer));
-    TRY(status_reply_decode(answer, &s->arena, &r, &s->why));
-    *ret = r->level == 0 ? 1 : r->level; /* the first release names none */
-    return err_ok();
 }

@@ -20,8 +20,11 @@
         "local", NULL, "what the node has applied, also without a quorum", false                   \
     }
 
+enum { SESSION_ARENA = 256 << 20 };
+
 struct session {
-    const struct given *given;
+    const struct given *given; /* NULL in the library */
+    const char *registry;      /* the file of --registry, or NULL */
     struct profile profile;
     struct client *client;
     struct arena arena; /* answers */

@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "cli/passphrase.h"
 #include "crypto/keyfile.h"
 #include "net/grpc.h"
 
@@ -109,7 +108,7 @@ err trust_open(struct trust *t, const struct profile *p, bool anybody, struct er
     authorities_read(p->path, p->ledger_id, &t->told);
     err e = make_tls(t, reterr);
     if (!failed(e) && p->party != NULL) {
-        e = passphrase_sign_key(profile_key_path(p, p->party), &t->key, reterr);
+        e = p->host.read_key(p, &t->key, reterr);
     }
     if (failed(e)) {
         trust_close(t);

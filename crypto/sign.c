@@ -18,6 +18,8 @@ enum { PEM_BYTES_MAX = 4096 }; /* an Ed25519 key is 119 bytes of PEM */
 
 struct sign_key {
     uint8_t secret[crypto_sign_ed25519_SECRETKEYBYTES]; /* the seed, then the public half */
+    sign_elsewhere *on_sign;                            /* set: there is no seed */
+    void *ctx;
 };
 
 /* To be asked before anything else of the library; it works once and then only says so. */
@@ -43,7 +45,18 @@ struct sign_key *sign_key_from_seed(const uint8_t seed[SIGN_SEED_SIZE])
     uint8_t public[SIGN_PUBLIC_SIZE];
     struct sign_key *key = secret_new(sizeof *key);
     sodium_begin();
+    *key = (struct sign_key){.on_sign = NULL};
     (void)crypto_sign_ed25519_seed_keypair(public, key->secret, seed);
+    return key;
+}
+
+struct sign_key *sign_key_elsewhere(const uint8_t public[SIGN_PUBLIC_SIZE], void *ctx,
+                                    sign_elsewhere *on_sign)
+{
+    require(on_sign != NULL);
+    struct sign_key *key = secret_new(sizeof *key);
+    *key = (struct sign_key){.on_sign = on_sign, .ctx = ctx};
+    memcpy(key->secret + SIGN_SEED_SIZE, public, SIGN_PUBLIC_SIZE);
     return key;
 }
 
@@ -63,6 +76,10 @@ void sign_message(const struct sign_key *key, struct bytes message,
 {
     require(key != NULL);
     require(message.data != NULL || message.size == 0);
+    if (key->on_sign != NULL) {
+        key->on_sign(key->ctx, message, ret_signature);
+        return;
+    }
     (void)crypto_sign_ed25519_detached(ret_signature, NULL, message.data, message.size,
                                        key->secret);
 }
@@ -117,6 +134,7 @@ err sign_key_write_locked(const struct sign_key *key, struct bytes passphrase, c
                           struct errtext *reterr)
 {
     require(key != NULL);
+    require(key->on_sign == NULL);
     struct buf pem;
     EVP_PKEY *pkey =
         EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, NULL, key->secret, SIGN_SEED_SIZE);

@@ -27,6 +27,12 @@ struct sign_key *sign_key_generate(void);
 /* The key of a seed (RFC 8032 section 5.1.5); the caller wipes the seed. Any thread. */
 struct sign_key *sign_key_from_seed(const uint8_t seed[SIGN_SEED_SIZE]);
 
+/* A key whose private half is elsewhere, as in an HSM: sign_message calls on_sign, whose ctx is
+ * where it notes a failure. It cannot be written to a file. */
+typedef void sign_elsewhere(void *ctx, struct bytes message, uint8_t ret[SIGN_SIGNATURE_SIZE]);
+struct sign_key *sign_key_elsewhere(const uint8_t public[SIGN_PUBLIC_SIZE], void *ctx,
+                                    sign_elsewhere *on_sign);
+
 /* Wipes and frees; accepts NULL. */
 void sign_key_free(struct sign_key *key);
 

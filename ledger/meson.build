@@ -1,7 +1,7 @@
 ledger_lib = static_library(
   'ledger',
   files(
-    'accounts.c', 'accounts_load.c', 'admit.c', 'apply.c', 'charter.c', 'contracts.c', 'days.c', 'decree.c', 'examine.c', 'explain.c', 'families.c', 'govern.c',
+    'accounts.c', 'accounts_load.c', 'admit.c', 'apply.c', 'charter.c', 'charter_text.c', 'contracts.c', 'days.c', 'decree.c', 'examine.c', 'explain.c', 'families.c', 'govern.c',
     'govern_institutions.c', 'govern_nodes.c', 'govern_parties.c', 'govern_proposals.c', 'govern_recover.c', 'headkeys.c', 'inputs.c', 'institutions.c', 'level.c', 'measures.c', 'nodes.c', 'open.c', 'origin.c', 'outcome.c',
     'parties.c', 'policy.c', 'postings.c', 'preview.c', 'preview_groups.c', 'proposals.c', 'prove.c', 'query.c', 'query_list.c', 'range.c', 'read.c', 'record.c', 'recovery.c', 'remake.c',
     'request.c', 'revoked.c', 'govern_grants.c', 'govern_names.c', 'names.c', 'govern_restore.c', 'grants.c', 'govern_settings.c', 'settings.c', 'signer.c',

@@ -375,6 +375,44 @@ err rules_args_advised(const struct rules_program *program, struct bytes event, 
     return e;
 }
 
+static bool is_amount(const struct raw *raw)
+{
+    const struct bytes text = raw->kind == RAW_TEXT ? raw->as.text : bytes_text("");
+    const uint8_t *space = text.size == 0 ? NULL : memchr(text.data, ' ', text.size);
+    int128 count = 0;
+    unsigned decimals = 0;
+    return space != NULL && space + 1 < text.data + text.size && space[1] != ' ' &&
+           num_decimal_parse(bytes_of(text.data, (size_t)(space - text.data)), &count, &decimals) ==
+               NUM_OK;
+}
+
+struct bytes rules_unit_wanted(const struct rules_program *program, struct bytes event,
+                               struct bytes json, const char *why)
+{
+    const struct event *ev = program_event(program, event);
+    struct bytes wanted = bytes_text("");
+    if (ev == NULL || strncmp(why, "args.", 5) != 0) {
+        return wanted;
+    }
+    const struct type all = {.kind = TYPE_RECORD, .fields = ev->args, .field_count = ev->arg_count};
+    struct arena arena;
+    struct raw root;
+    const struct raw *raw = &root;
+    struct refused r = {program->env.registry, &all, "", &arena};
+    arena_init(&arena, (size_t)RULES_APPLY_ARENA_MAX);
+    if (json_parse(json, &arena, &root) == NULL) {
+        const char *rest = follow(why + strlen("args"), &r, &raw);
+        if (r.type->kind == TYPE_AMOUNT && is_amount(raw) &&
+            bytes_has_prefix(bytes_text(rest),
+                             bytes_text(arena_printf(&arena, ": %.*s expected",
+                                                     BYTES_ARG(r.type->measure->name))))) {
+            wanted = r.type->measure->name;
+        }
+    }
+    arena_done(&arena);
+    return wanted;
+}
+
 void rules_arg_typed(const struct rules_program *program, struct bytes event, struct bytes name,
                      struct bytes typed, struct buf *out)
 {

@@ -10,6 +10,11 @@
 err rules_args_advised(const struct rules_program *program, struct bytes event, struct bytes json,
                        struct buf *ret_args, struct errtext *reterr) ERR_MUST_USE;
 
+/* If that is why the arguments were refused: the measure of one that is a well-formed amount in a
+ * unit that is unknown or of another dimension. Else empty. It lives as long as the program. */
+struct bytes rules_unit_wanted(const struct rules_program *program, struct bytes event,
+                               struct bytes json, const char *why);
+
 /* The JSON text of a value typed behind NAME= for that argument, appended: by its declared type a
  * bool, an int, a list or a record is JSON already, and everything else is a text. */
 void rules_arg_typed(const struct rules_program *program, struct bytes event, struct bytes name,

@@ -1,0 +1,50 @@
+/* One call to its end, for whoever has nothing else to do meanwhile. */
+#include <string.h>
+
+#include "base/require.h"
+#include "cli/client.h"
+
+struct asking {
+    struct arena *arena;
+    struct bytes message;
+    bool done;
+    err e;
+    struct errtext *reterr;
+};
+
+static void on_asked(void *ctx, const struct client_result *r)
+{
+    struct asking *a = ctx;
+    a->done = true;
+    switch (r->end) {
+    case CLIENT_ANSWERED:
+        a->message = arena_copy(a->arena, r->message);
+        break;
+    case CLIENT_REFUSED:
+        a->e = err_fail(a->reterr, strcmp(r->reason, "BAD_REQUEST") == 0 ? ERR_INVALID : ERR_DENIED,
+                        "refused by %s: %s%s%.300s", r->node, r->reason,
+                        r->reason[0] == '\0' ? "" : ": ", r->text);
+        break;
+    case CLIENT_UNKNOWN:
+        a->e =
+            err_fail(a->reterr, ERR_TIMEOUT, "no node answers; the last one said: %.380s", r->text);
+        break;
+    }
+}
+
+err client_ask(struct client *c, const char *path, const struct buf *message, struct arena *a,
+               struct bytes *ret_message, struct errtext *reterr)
+{
+    struct asking asking = {.arena = a, .e = err_ok(), .reterr = reterr};
+    require(!message->overflow);
+    struct client_call call = {
+        .path = path, .message = buf_bytes(message), .on_done = on_asked, .ctx = &asking};
+    client_start(c, &call);
+    while (!asking.done) {
+        client_turn(c, NS_PER_S);
+    }
+    if (!failed(asking.e)) {
+        *ret_message = asking.message;
+    }
+    return asking.e;
+}

@@ -1,0 +1,308 @@
+/* The part of law.h that needs no command line: versions of a contract from the ledger, and events
+ * typed by them. */
+#include <string.h>
+
+#include "base/limits.h"
+#include "base/require.h"
+#include "base/utf8.h"
+#include "cli/law.h"
+#include "crypto/keyfile.h"
+#include "crypto/sha256.h"
+#include "proto/service.h"
+#include "rules/advice.h"
+#include "rules/canon.h"
+
+err law_registry_read(const char *path, struct rules_registry **ret, struct errtext *reterr)
+{
+    struct buf text;
+    if (path == NULL) {
+        *ret = rules_registry_default();
+        return err_ok();
+    }
+    buf_init(&text, CONTRACT_BYTES_MAX);
+    err e = keyfile_read_public(path, &text, reterr);
+    if (!failed(e)) {
+        e = rules_registry_parse(buf_bytes(&text), ret, reterr);
+        e = failed(e) ? err_wrapf(reterr, e, "%s", path) : e;
+    }
+    buf_done(&text);
+    return e;
+}
+
+struct rules_program *law_compile_deployed(struct bytes text, const struct rules_registry *registry,
+                                           struct rules_diag *reterr)
+{
+    struct rules_env env = {registry, sha256, RULES_LEVEL_FIRST};
+    struct rules_program *program = NULL;
+    for (; env.level <= RULES_LEVEL_LAST; env.level++) {
+        if (!failed(rules_compile(&env, text, &program, reterr))) {
+            return program;
+        }
+    }
+    return NULL;
+}
+
+/* With the measures that the ledger compiles it with, if it tells them. */
+static err registry_of(const struct law *law, struct bytes measures, struct rules_registry **ret)
+{
+    struct session *s = law->session;
+    return s->registry != NULL || measures.size == 0 ? law_registry_read(s->registry, ret, &s->why)
+                                                     : rules_registry_parse(measures, ret, &s->why);
+}
+
+/* Fetches one version (0: the latest) and puts it at the end of the list. */
+static err fetch(struct law *law, uint64_t version)
+{
+    struct session *s = law->session;
+    struct get_contract_request q = {.name = bytes_text(law->name), .version = version};
+    struct get_contract_reply *r;
+    struct bytes answer;
+    struct rules_diag diag;
+    if (law->count == LAW_VERSIONS_MAX) {
+        return err_fail(&s->why, ERR_LIMIT, "%s has more than %d versions", law->name,
+                        LAW_VERSIONS_MAX);
+    }
+    get_contract_request_encode(&q, &s->request);
+    TRY(session_ask(s, METHOD_GET_CONTRACT, &answer));
+    TRY(get_contract_reply_decode(answer, &s->arena, &r, &s->why));
+    TRY(registry_of(law, r->measures, &law->registries[law->count]));
+    struct rules_program *program =
+        law_compile_deployed(r->text, law->registries[law->count], &diag);
+    if (program == NULL) {
+        rules_registry_free(law->registries[law->count]);
+        return err_fail(&s->why, ERR_INVALID,
+                        "%s version %llu does not compile here (line %u: %s)%s", law->name,
+                        (unsigned long long)r->contract.version, diag.line, diag.message,
+                        s->given == NULL ? "" : "; if the ledger has more measures: --registry");
+    }
+    law->programs[law->count++] = program;
+    return err_ok();
+}
+
+err law_load(struct session *s, const char *contract, struct law *ret)
+{
+    return law_load_version(s, contract, 0, ret);
+}
+
+err law_load_version(struct session *s, const char *contract, uint64_t version, struct law *ret)
+{
+    *ret = (struct law){.session = s, .name = contract};
+    err e = fetch(ret, version);
+    if (failed(e)) {
+        law_done(ret);
+    }
+    return e;
+}
+
+void law_done(struct law *law)
+{
+    for (size_t i = 0; i < law->count; i++) {
+        rules_program_free(law->programs[i]);
+        rules_registry_free(law->registries[i]);
+    }
+    *law = (struct law){0};
+}
+
+/* ---- the legal date ---- */
+
+static bool no_get(void *ctx, struct bytes key, struct bytes *ret_row)
+{
+    return false;
+}
+
+static bool no_seek(void *ctx, struct bytes prefix, struct bytes key, struct bytes *ret_key,
+                    struct bytes *ret_row)
+{
+    return false;
+}
+
+static void no_scan(void *ctx, struct bytes prefix, void *to,
+                    bool (*on_row)(void *to, struct bytes key, struct bytes row))
+{
+}
+
+static uint64_t no_count(void *ctx, struct bytes prefix)
+{
+    return 0;
+}
+
+static int64_t no_balance(void *ctx, struct bytes account)
+{
+    return 0;
+}
+
+/* The day that the contract itself computes (`dated`), found by trying the event on an empty state:
+ * whatever becomes of it there, its legal date comes before. */
+static bool try_legal(const struct rules_program *p, const struct law_event *e, uint64_t now_ns,
+                      int32_t *ret_day)
+{
+    static const struct rules_store EMPTY = {.get = no_get,
+                                             .seek_at_most = no_seek,
+                                             .scan = no_scan,
+                                             .count = no_count,
+                                             .balance = no_balance};
+    const struct rules_event_facts *facts = rules_program_event_find(p, e->action);
+    struct bytes anyone = bytes_text("anyone");
+    struct arena scratch;
+    struct rules_out out;
+    if (facts == NULL || facts->clock) {
+        return false;
+    }
+    struct rules_event ev = {.name = e->action,
+                             .signers = facts->anyone ? &anyone : facts->signers,
+                             .signer_count = facts->anyone ? 1 : facts->signer_count,
+                             .now = rules_time_of_ns(now_ns),
+                             .args = e->args};
+    arena_init(&scratch, RULES_APPLY_ARENA_MAX);
+    rules_apply(p, &ev, &EMPTY, &scratch, &out);
+    arena_done(&scratch);
+    *ret_day = out.legal;
+    return out.has_legal;
+}
+
+/* A date that moves with the clock is the ledger's to say, when it judges. */
+static bool fixed_legal(const struct rules_program *p, const struct law_event *e, int32_t *ret_day)
+{
+    uint64_t now = clock_system().wall_ns(NULL);
+    int32_t other;
+    return try_legal(p, e, now, ret_day) && try_legal(p, e, now - 40000000 * NS_PER_S, &other) &&
+           *ret_day == other;
+}
+
+static err no_event(struct law *law, const struct rules_program *p, struct bytes action)
+{
+    struct buf names;
+    buf_init(&names, 1 << 16);
+    rules_events_print(p, &names);
+    buf_put_u8(&names, '\0');
+    const err e =
+        err_fail(&law->session->why, ERR_INVALID, "%s has no event '%.*s'; there are: %s",
+                 law->name, (int)action.size, (const char *)action.data, (const char *)names.data);
+    buf_done(&names);
+    return e;
+}
+
+static err type_by(struct law *law, const struct rules_program *p, struct law_event *e,
+                   struct arena *a)
+{
+    struct buf args;
+    const struct rules_event_facts *facts = rules_program_event_find(p, e->action);
+    e->program = p;
+    if (facts == NULL) {
+        return no_event(law, p, e->action);
+    }
+    buf_init(&args, ARGS_BYTES_MAX);
+    err r = rules_args_advised(p, e->action, e->json, &args, &law->session->why);
+    if (!failed(r) && args.overflow) {
+        r = err_fail(&law->session->why, ERR_LIMIT, "args: larger than %d bytes", ARGS_BYTES_MAX);
+    }
+    if (!failed(r)) {
+        e->args = arena_copy(a, buf_bytes(&args));
+        e->bound = facts->bound;
+        e->facts = facts;
+    }
+    buf_done(&args);
+    return r;
+}
+
+/* Older versions, until one was in force on that day or there is none: a ledger may begin with a
+ * later version than the first. */
+static err reach_back(struct law *law, int32_t day)
+{
+    for (;;) {
+        const struct rules_facts *f = rules_program_facts(law->programs[law->count - 1]);
+        if (f->effective <= day || f->replaces == 0 || law->whole) {
+            return err_ok();
+        }
+        err e = fetch(law, (uint64_t)f->replaces);
+        law->whole = err_is(e, ERR_DENIED) && strstr(law->session->why.text, "NOT_FOUND") != NULL;
+        if (!law->whole) {
+            TRY(e);
+        }
+    }
+}
+
+err law_in_force(struct law *law, int32_t day, const struct rules_program **ret)
+{
+    TRY(reach_back(law, day));
+    const struct rules_program *p =
+        rules_pick((const struct rules_program *const *)law->programs, law->count, day);
+    *ret = p != NULL ? p : law->programs[law->count - 1];
+    return err_ok();
+}
+
+err law_type_event(struct law *law, struct law_event *e, struct arena *a)
+{
+    const struct rules_program *p = law->programs[0];
+    bool given = e->has_legal;
+    require(law->count > 0);
+    /* Each round may find an older version; a version's own date decides in the end. */
+    for (size_t round = 0; round < LAW_VERSIONS_MAX; round++) {
+        int32_t day;
+        TRY(type_by(law, p, e, a));
+        if (given) {
+            day = e->legal;
+        } else if (fixed_legal(p, e, &day)) {
+            e->has_legal = true;
+            e->legal = day;
+        } else {
+            e->dated_by_row = !try_legal(p, e, clock_system().wall_ns(NULL), &day);
+            return err_ok();
+        }
+        TRY(reach_back(law, day));
+        const struct rules_program *q =
+            rules_pick((const struct rules_program *const *)law->programs, law->count, day);
+        if (q == NULL || q == p) {
+            return err_ok();
+        }
+        p = q;
+    }
+    return err_ok();
+}
+
+/* ---- arguments as NAME=VALUE ---- */
+
+/* One of them as a member of an object. */
+static err put_argument(struct law *law, struct bytes action, const char *const *texts,
+                        size_t index, struct buf *out)
+{
+    struct errtext *why = &law->session->why;
+    const char *text = texts[index];
+    const struct bytes name = bytes_of(text, strcspn(text, "="));
+    bool twice = false;
+    if (name.size == 0 || text[name.size] == '\0') {
+        return err_fail(why, ERR_INVALID, "%s: NAME=VALUE is expected", text);
+    }
+    for (size_t i = 0; i < index; i++) {
+        twice = twice || strncmp(texts[i], text, name.size + 1) == 0;
+    }
+    if (twice || !utf8_valid(bytes_text(text))) {
+        return err_fail(why, ERR_INVALID, "%s: given twice, or no UTF-8", text);
+    }
+    buf_put_text(out, index == 0 ? "" : ",");
+    canon_put_string(out, name);
+    buf_put_text(out, ":");
+    rules_arg_typed(law->programs[0], action, name, bytes_text(text + name.size + 1), out);
+    return err_ok();
+}
+
+err law_texts_json(struct law *law, struct bytes action, const char *const *texts, struct arena *a,
+                   struct bytes *ret)
+{
+    struct buf json;
+    if (rules_program_event_find(law->programs[0], action) == NULL) {
+        return no_event(law, law->programs[0], action);
+    }
+    buf_init_in(&json, a, RULES_JSON_BYTES_MAX);
+    buf_put_text(&json, "{");
+    for (size_t i = 0; texts[i] != NULL; i++) {
+        TRY(put_argument(law, action, texts, i, &json));
+    }
+    buf_put_text(&json, "}");
+    if (json.overflow) {
+        return err_fail(&law->session->why, ERR_LIMIT, "args: larger than %d bytes",
+                        ARGS_BYTES_MAX);
+    }
+    *ret = buf_bytes(&json);
+    return err_ok();
+}

@@ -1,0 +1,64 @@
+/* Profile and keys as the command has them: named by its options, with passphrases from a file or
+ * a terminal. */
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "cli/passphrase.h"
+#include "cli/request.h"
+
+static err read_key(const struct profile *p, struct sign_key **ret, struct errtext *reterr)
+{
+    return passphrase_sign_key(profile_key_path(p, p->party), ret, reterr);
+}
+
+static void warn(const char *text)
+{
+    complain(EXIT_DONE, "%s", text);
+}
+
+err profile_load(const struct given *g, struct profile *ret, struct errtext *reterr)
+{
+    const struct profile_host host = {.read_key = read_key, .warn = warn};
+    char at_home[PATH_MAX];
+    const char *path = given_value(g, "profile");
+    *ret = (struct profile){0};
+    if (path == NULL) {
+        path = getenv("CONCORDAT_PROFILE");
+    }
+    if (path == NULL && getenv("HOME") != NULL) {
+        snprintf(at_home, sizeof at_home, "%s/.config/concordat/profile.json", getenv("HOME"));
+        path = at_home;
+    }
+    if (path == NULL) {
+        return err_fail(reterr, ERR_NOT_FOUND, "no profile: give --profile FILE");
+    }
+    const err e = profile_read(path, &host, ret, reterr);
+    if (err_is(e, ERR_NOT_FOUND) || err_is(e, ERR_CORRUPT)) {
+        const struct errtext cause = *reterr;
+        return err_fail(reterr, ERR_INVALID, "%s (a profile is needed: --profile FILE)",
+                        cause.text);
+    }
+    return e;
+}
+
+err signers_add(struct signers *s, const char *party, const char *path, struct errtext *reterr)
+{
+    if (s->count == SIGNATURES_MAX) {
+        return err_fail(reterr, ERR_LIMIT, "a request has at most %d signatures", SIGNATURES_MAX);
+    }
+    TRY(passphrase_sign_key(path, &s->list[s->count].key, reterr));
+    s->list[s->count++].party = party;
+    return err_ok();
+}
+
+err signers_add_party(struct signers *s, const struct profile *p, const char *party,
+                      struct errtext *reterr)
+{
+    const char *path = profile_key_path(p, party);
+    if (path == NULL) {
+        return err_fail(reterr, ERR_INVALID,
+                        "%s: no key of '%s'; add its key file under \"parties\"", p->path, party);
+    }
+    return signers_add(s, party, path, reterr);
+}

@@ -1,0 +1,44 @@
+/* The calls of a session that is open, be it the command's or the library's. */
+#include "cli/node_table.h"
+#include "cli/session.h"
+
+err session_ask(struct session *s, const char *path, struct bytes *ret)
+{
+    err e = client_ask(s->client, path, &s->request, &s->arena, ret, &s->why);
+    buf_clear(&s->request);
+    return e;
+}
+
+bool session_next_page(struct session *s, struct bytes token)
+{
+    buf_clear(&s->token);
+    buf_put_bytes(&s->token, token);
+    arena_reset(&s->arena);
+    return s->token.size > 0;
+}
+
+struct bytes session_text(const char *text)
+{
+    return text == NULL ? bytes_of("", 0) : bytes_text(text);
+}
+
+err session_level(struct session *s, uint32_t *ret)
+{
+    const struct status_request none = {0};
+    struct status_reply *r = NULL;
+    struct bytes answer;
+    status_request_encode(&none, &s->request);
+    TRY(session_ask(s, METHOD_STATUS, &answer));
+    TRY(status_reply_decode(answer, &s->arena, &r, &s->why));
+    *ret = r->level == 0 ? 1 : r->level; /* the first release names none */
+    return err_ok();
+}
+
+err node_table_ask(struct session *s, bool ever, struct nodes_reply **ret)
+{
+    struct bytes answer;
+    struct nodes_request q = {.ever = ever};
+    nodes_request_encode(&q, &s->request);
+    TRY(session_ask(s, METHOD_NODES, &answer));
+    return nodes_reply_decode(answer, &s->arena, ret, &s->why);
+}

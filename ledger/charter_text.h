@@ -1,0 +1,32 @@
+/* The text of a charter (charter.h) from those who take part. It knows no state, so that clients
+ * link it without the database. */
+#ifndef LEDGER_CHARTER_TEXT_H
+#define LEDGER_CHARTER_TEXT_H
+
+#include "base/limits.h"
+#include "crypto/sha256.h"
+#include "ledger/signer.h"
+
+/* An institution that takes part. */
+struct member {
+    struct bytes name;
+    uint8_t authorities[CA_CERTS_MAX][SHA256_SIZE];
+    size_t count;
+};
+
+struct charter {
+    struct bytes origin;
+    const uint8_t *id;
+    uint64_t named_from; /* heads of this size or more name the ledger; UINT64_MAX: none does */
+    struct signer signers[POLICY_LOGS_MAX];
+    size_t signer_count;
+    struct member members[INSTITUTIONS_MAX];
+    size_t member_count;
+};
+
+/* Append it, without and with its seal. UNSUPPORTED, LIMIT: as ledger_charter. */
+err charter_text_put(const struct charter *c, struct buf *ret, struct errtext *reterr) ERR_MUST_USE;
+err charter_sealed_put(const struct charter *c, struct buf *ret,
+                       struct errtext *reterr) ERR_MUST_USE;
+
+#endif
