@@ -301,3 +301,12 @@ foreach name : [
     suite: 'vectors',
   )
 endforeach
+
+# What the client libraries are tested with.
+clients_vectors = meson.project_source_root() / 'clients' / 'vectors'
+test(
+  'clients_vectors',
+  executable('clients_vectors', 'clients_vectors.c', dependencies: [client_dep]),
+  args: clients_vectors,
+  suite: 'vectors',
+)
