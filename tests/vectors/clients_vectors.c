@@ -15,6 +15,7 @@
 #include "cli/show.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
+#include "ledger/schema.h"
 #include "proto/persons.h"
 #include "rules/civil.h"
 #include "tests/vectors/clients_json.h"
@@ -330,6 +331,30 @@ static void run_list(struct run *r, const char *name, const char *member, comput
     json_decref(r->file);
 }
 
+static void run_schema(struct run *r)
+{
+    const char *path = arena_printf(&r->arena, "%s/kinds.schema.hex", r->folder);
+    struct schema_reply schema;
+    struct errtext why;
+    struct buf encoded;
+    struct buf kept;
+    require(!failed(schema_of_program(r->program, &r->arena, &schema, &why)));
+    schema.latest_version = schema.contract.version;
+    buf_init_in(&encoded, &r->arena, GRPC_MESSAGE_BYTES_MAX);
+    buf_init_in(&kept, &r->arena, GRPC_MESSAGE_BYTES_MAX);
+    schema_reply_encode(&schema, &encoded);
+    char *text = arena_new(&r->arena, 2 * encoded.size + 2, 1);
+    hex_encode(buf_bytes(&encoded), text);
+    text[2 * encoded.size] = '\n';
+    require(!r->write || !failed(keyfile_write_public(path, bytes_text(text), NULL)));
+    require(!failed(keyfile_read_public(path, &kept, NULL)));
+    r->cases++;
+    if (!bytes_equal(buf_bytes(&kept), bytes_text(text))) {
+        printf("%s is not the schema of kinds.rules: run with --write\n", path);
+        r->wrong++;
+    }
+}
+
 int main(int argc, char **argv)
 {
     require(argc == 2 || (argc == 3 && strcmp(argv[2], "--write") == 0));
@@ -343,6 +368,7 @@ int main(int argc, char **argv)
     const char *contract = arena_printf(&r.arena, "%s/kinds.rules", r.folder);
     require(!failed(keyfile_read_public(contract, &text, NULL)));
     require(!failed(rules_compile(&env, buf_bytes(&text), &r.program, &diag)));
+    run_schema(&r);
     run_list(&r, "values.json", "amounts", amount);
     run_list(&r, "values.json", "dates", date);
     run_list(&r, "values.json", "times", instant);
