@@ -87,6 +87,8 @@ enum {
     GRPC_TRAILERS_MAX = 6,            /* custom trailers of one answer */
     GRPC_TRAILER_BYTES_MAX = 256,
     GRPC_METHODS_MAX = 128,           /* services of a node, reflection included */
+    REFLECTION_QUESTION_BYTES_MAX = 1024, /* a host and a name */
+    REFLECTION_WAITING_BYTES_MAX = 4096,  /* behind unread answers: less than a call costs */
     GRPC_LISTENERS_MAX = 8,           /* addresses one server listens on */
     GRPC_CONNS_MAX = 4096,            /* clients at once: 55 KiB each, 220 MiB */
     GRPC_CONNS_PER_PEER_MAX = 64,     /* connections of one identity */

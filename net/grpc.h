@@ -35,7 +35,7 @@ struct grpc_call_ref {
 enum grpc_kind {
     GRPC_UNARY,         /* one message in, one out */
     GRPC_SERVER_STREAM, /* one message in, any number out */
-    GRPC_BIDI,          /* any number each way (client streams too) */
+    GRPC_BIDI,          /* any number each way; reset after GRPC_BODY_STALL_NS of silence */
 };
 
 struct grpc_method {

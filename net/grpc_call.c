@@ -122,9 +122,16 @@ static void count_end(const struct grpc_call *c, enum grpc_status status)
 /* Its client is gone. */
 static void give_up(struct grpc_call *c)
 {
+    if (c->finished) {
+        return;
+    }
     c->finished = true;
+    loop_timer_stop(c->session->server->options.loop, &c->deadline);
     c->session->server->stats.calls_cancelled++;
     count_end(c, GRPC_CANCELLED);
+    if (c->running && c->method->on_cancel != NULL) {
+        c->method->on_cancel(c);
+    }
 }
 
 /* Sends the status: as trailers, or (nothing was sent yet) as headers that end the answer. */
@@ -481,12 +488,7 @@ static void on_close(void *ctx, struct h2_stream *stream, uint32_t code)
         return;
     }
     c->session->busy_ns = now_of(c);
-    if (!c->finished) {
-        give_up(c);
-        if (c->running && c->method->on_cancel != NULL) {
-            c->method->on_cancel(c);
-        }
-    }
+    give_up(c);
     call_free(c);
 }
 
@@ -572,8 +574,9 @@ struct bytes grpc_session_out(struct grpc_session *s)
     return chunk;
 }
 
-/* A request that does not grow, or a finished answer that nobody takes, ends here. Of those that
- * wait for the budget only so many are asked as have room: the others would work for nothing. */
+/* A request that does not grow, a stream in both directions where nothing moves, or a finished
+ * answer that nobody takes, ends here. Of those that wait for the budget only so many are asked as
+ * have room: the others would work for nothing. */
 static void sweep_call(struct grpc_call *c, size_t *room)
 {
     uint64_t now_ns = now_of(c);
@@ -582,12 +585,10 @@ static void sweep_call(struct grpc_call *c, size_t *room)
         c->queued = queued;
         c->moved_ns = now_ns;
     }
-    bool waits_for_body = !c->finished && !c->running;
+    bool waits_for_body = !c->finished && (!c->running || c->method->kind == GRPC_BIDI);
     bool waits_for_reader = c->finished && queued > 0;
     if (now_ns - c->moved_ns >= GRPC_BODY_STALL_NS && (waits_for_body || waits_for_reader)) {
-        if (!c->finished) {
-            give_up(c);
-        }
+        give_up(c);
         h2_stream_reset(c->stream, H2_CANCEL);
         touch(c->session);
     } else if (c->starved > 0 && !c->finished && c->starved <= *room) {

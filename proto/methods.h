@@ -36,5 +36,7 @@
 #define METHOD_TRANSFER "/concordat.v1.Operator/Transfer"
 #define METHOD_HEALTH_CHECK "/grpc.health.v1.Health/Check"
 #define METHOD_HEALTH_WATCH "/grpc.health.v1.Health/Watch"
+#define METHOD_REFLECTION "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo"
+#define METHOD_REFLECTION_ALPHA "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo"
 
 #endif

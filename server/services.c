@@ -15,6 +15,7 @@
 #include "server/service/health.h"
 #include "server/service/pages.h"
 #include "server/service/query.h"
+#include "server/service/reflection.h"
 #include "server/service/status.h"
 #include "server/service/watch.h"
 #include "server/services.h"
@@ -133,6 +134,20 @@ static const struct grpc_method METHODS[] = {
      .kind = GRPC_SERVER_STREAM,
      .on_message = health_watch_call,
      .on_cancel = health_watch_cancel},
+    {.path = METHOD_REFLECTION,
+     .kind = GRPC_BIDI,
+     .on_message = reflection_call,
+     .on_half_close = reflection_half_close,
+     .on_room = reflection_room,
+     .on_cancel = reflection_cancel,
+     .request_bytes_max = REFLECTION_QUESTION_BYTES_MAX},
+    {.path = METHOD_REFLECTION_ALPHA,
+     .kind = GRPC_BIDI,
+     .on_message = reflection_call,
+     .on_half_close = reflection_half_close,
+     .on_room = reflection_room,
+     .on_cancel = reflection_cancel,
+     .request_bytes_max = REFLECTION_QUESTION_BYTES_MAX},
 };
 
 const struct grpc_method *services_methods(size_t *ret_count)
@@ -198,8 +213,9 @@ void services_get(void *ctx, const struct tls_peer *peer, struct bytes path, str
 /* Why this node serves nobody at present; NULL: it does. What it says of itself is always told. */
 static const char *why_not_now(const struct node *n, const char *path)
 {
-    static const char *const ALWAYS[] = {METHOD_STATUS, METHOD_NODES, METHOD_HEALTH_CHECK,
-                                         METHOD_HEALTH_WATCH};
+    static const char *const ALWAYS[] = {METHOD_STATUS,       METHOD_NODES,
+                                         METHOD_HEALTH_CHECK, METHOD_HEALTH_WATCH,
+                                         METHOD_REFLECTION,   METHOD_REFLECTION_ALPHA};
     for (size_t i = 0; i < sizeof ALWAYS / sizeof *ALWAYS && ledger_outdated(n->ledger); i++) {
         if (strcmp(path, ALWAYS[i]) == 0) {
             return NULL;

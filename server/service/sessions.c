@@ -45,6 +45,8 @@ static const struct {
     {METHOD_INSTITUTIONS, true, true},
     {METHOD_CHARTER, true, true},
     {METHOD_HEALTH_CHECK, true, true},
+    {METHOD_REFLECTION, true, true},
+    {METHOD_REFLECTION_ALPHA, true, true},
 };
 
 void sessions_done(struct sessions *s)

@@ -82,6 +82,24 @@ static void test_running_call_may_take_its_time(void **state)
     assert_false(raw_stream(w, 1)->reset);
 }
 
+static void test_silent_stream_in_both_directions(void **state)
+{
+    struct raw_world *w = *state;
+    static const struct raw_ask chat = {.path = "/test.Echo/Chat"};
+    raw_request(w, 1, 0, &chat);
+    raw_message(w, 1, 0, "x");
+    raw_feed(w, 100);
+    grpc_session_sweep(w->session);
+    raw_collect(w);
+    assert_false(raw_stream(w, 1)->reset); /* not yet */
+    call_of(w, 1)->moved_ns -= GRPC_BODY_STALL_NS;
+    grpc_session_sweep(w->session);
+    raw_collect(w);
+    assert_true(raw_stream(w, 1)->reset);
+    assert_int_equal(w->echo.cancelled, 1);
+    assert_null(call_of(w, 1));
+}
+
 static void test_starved_stream_goes_on(void **state)
 {
     struct raw_world *w = *state;
@@ -229,6 +247,7 @@ int main(void)
         T(test_request_that_does_not_grow),
         T(test_answer_that_nobody_takes),
         T(test_running_call_may_take_its_time),
+        T(test_silent_stream_in_both_directions),
         T(test_starved_stream_goes_on),
         T(test_client_without_preface),
         T(test_headers_that_never_end),
