@@ -78,6 +78,11 @@ __attribute__((target("sse4.2"))) static uint32_t crc32c_sse42(uint32_t crc, con
         state = __builtin_ia32_crc32di(state, word);
     }
     uint32_t rest = (uint32_t)state;
+    if (size >= 4) { /* names and notes are short: their ends count */
+        rest = __builtin_ia32_crc32si(rest, load_le32(at));
+        at += 4;
+        size -= 4;
+    }
     for (; size > 0; at++, size--) {
         rest = __builtin_ia32_crc32qi(rest, *at);
     }

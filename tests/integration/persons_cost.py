@@ -14,6 +14,9 @@ from harness import check
 from persons_town import MEALS, PAY, Town
 
 PERSONS, PAGE, RATIO_MAX = 1000, 200, 1.1
+# Nearly as many as are noted one by one. Beside fewer, what a node does once a second is several
+# hundredths of the count, or is not, as the second falls.
+DIETS = 4000
 
 
 def pages_of(town):
@@ -88,8 +91,9 @@ def main(bench, _args):
     subprocess.check_output([*load(town, node), "--seconds", "2", "--rate", "2000"])  # its accounts
     town.enter("pmo.roquefort", PAY, "pay", *(
         {"debtor": f"p{i % PERSONS}", "creditor": "lea", "amount": 1 + i} for i in range(1000)))
-    town.enter("nurse", MEALS, "put_diet", *(
-        {"child": f"p{i}", "no": 1, "text": "no nuts"} for i in range(PERSONS)))
+    for first in range(0, DIETS, PERSONS):
+        town.enter("nurse", MEALS, "put_diet", *(
+            {"child": f"p{first + i}", "no": 1, "text": "no nuts"} for i in range(PERSONS)))
     town.enter("lea", MEALS, "give", {"creditor": "tom", "amount": 1})
     bench.kill(node, 15)
     bench.lab.node(node)["within"] = ["valgrind", "--tool=callgrind",
