@@ -171,6 +171,10 @@ static void set_socket_options(struct conn *c)
         unsigned ms = c->options.user_timeout_ms;
         (void)setsockopt(c->fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &ms, sizeof(ms));
     }
+    if (c->options.fill_bytes > 0) {
+        unsigned size = c->options.fill_bytes;
+        (void)setsockopt(c->fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &size, sizeof(size));
+    }
     if (c->options.keepalive) {
         int idle_s = 10, apart_s = 5, count = 3;
         (void)setsockopt(c->fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
@@ -266,7 +270,8 @@ size_t conn_out_size(const struct conn *conn)
 size_t conn_room(const struct conn *conn)
 {
     size_t used = conn_out_size(conn);
-    return used < CONN_FILL_BYTES ? CONN_FILL_BYTES - used : 0;
+    size_t mark = conn->options.fill_bytes > 0 ? conn->options.fill_bytes : CONN_FILL_BYTES;
+    return used < mark ? mark - used : 0;
 }
 
 void conn_touch(struct conn *conn)

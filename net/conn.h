@@ -48,6 +48,8 @@ struct conn_options {
     uint64_t stall_timeout_ns;     /* output that does not move; 0: CONN_STALL_NS */
     uint32_t user_timeout_ms;      /* TCP_USER_TIMEOUT; 0: the system's */
     bool keepalive;                /* TCP keepalive, 10 s idle, 5 s apart, 3 probes */
+    uint32_t fill_bytes;           /* the fill mark, also of what the kernel has not sent yet;
+                                      0: CONN_FILL_BYTES, and the kernel takes what it likes */
     struct pool *pool;             /* dial: looks names up on a worker; NULL: in place (blocks) */
 };
 

@@ -236,6 +236,7 @@ static void take_message(struct grpc_client_call *c, struct bytes message)
 {
     if (c->request.on_message != NULL) {
         c->request.on_message(c->request.ctx, c, message);
+        buf_done(&c->in.body); /* a thousand quiet streams would each keep their largest */
     } else if (c->got_answer) {
         fail(c, GRPC_INTERNAL, "more than one answer to a unary call");
     } else {

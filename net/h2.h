@@ -132,6 +132,10 @@ size_t h2_stream_queued(const struct h2_stream *stream);
  * the trailers). */
 bool h2_stream_header(const struct h2_stream *stream, const char *name, struct bytes *ret_value);
 
+/* The received headers in their order, from 0; false behind the last. Views as above. */
+bool h2_stream_header_at(const struct h2_stream *stream, size_t index, struct bytes *ret_name,
+                         struct bytes *ret_value);
+
 /* The header list passed H2_HEADER_LIST_MAX or H2_HEADERS_MAX; the rest was dropped. */
 bool h2_stream_headers_overflow(const struct h2_stream *stream);
 

@@ -132,6 +132,18 @@ bool h2_stream_header(const struct h2_stream *stream, const char *name, struct b
     return false;
 }
 
+bool h2_stream_header_at(const struct h2_stream *stream, size_t index, struct bytes *ret_name,
+                         struct bytes *ret_value)
+{
+    if (index >= stream->piece_count) {
+        return false;
+    }
+    const struct h2_piece *p = &stream->pieces[index];
+    *ret_name = bytes_of(stream->headers.data + p->at, p->name_size);
+    *ret_value = bytes_of(ret_name->data + p->name_size, p->value_size);
+    return true;
+}
+
 bool h2_stream_headers_overflow(const struct h2_stream *stream)
 {
     return stream->headers_overflow;

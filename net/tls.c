@@ -155,7 +155,7 @@ static err step_handshake(struct tls *t, struct errtext *reterr)
     int result = SSL_do_handshake(t->ssl);
     if (result == 1) {
         take_alpn(t);
-        if (t->ctx->alpn_size > 0 && t->alpn[0] == '\0') {
+        if (t->ctx->alpn_size > 0 && t->alpn[0] == '\0' && !t->ctx->unasked) {
             t->broken = true;
             return err_fail(reterr, ERR_INVALID, "no application protocol was agreed (ALPN)");
         }

@@ -50,6 +50,7 @@ typedef bool tls_known(void *ctx, struct bytes spki);
 enum tls_cert_need {
     TLS_CERT_REQUIRED, /* a server refuses clients without one; a client always requires one */
     TLS_CERT_OPTIONAL, /* a server lets clients without one in: conn_peer() is NULL */
+    TLS_CERT_UNASKED,  /* a web server: asks for none, needs no CA, and does without ALPN */
 };
 
 struct tls_options {

@@ -75,7 +75,7 @@ static err trust_add_pem(struct tls_ctx *c, const struct tls_ca *ca, struct errt
 
 static err add_trust(struct tls_ctx *c, const struct tls_options *o, struct errtext *reterr)
 {
-    if (o->ca_count == 0) {
+    if (o->ca_count == 0 && !c->unasked) {
         return err_fail(reterr, ERR_INVALID, "no CA certificate is given");
     }
     c->trust = mem_new(TLS_CERTS_MAX, sizeof(*c->trust));
@@ -226,7 +226,7 @@ static void set_policy(struct tls_ctx *c, const struct tls_options *o)
     require(SSL_CTX_set_num_tickets(s, 0) == 1);
     SSL_CTX_set_mode(s, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER |
                             SSL_MODE_RELEASE_BUFFERS);
-    int mode = SSL_VERIFY_PEER;
+    int mode = c->unasked ? SSL_VERIFY_NONE : SSL_VERIFY_PEER;
     mode |= c->server && o->need == TLS_CERT_REQUIRED ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0;
     SSL_CTX_set_verify(s, mode, tls_forgive);
     SSL_CTX_set_verify_depth(s, 3);
@@ -240,6 +240,7 @@ err tls_ctx_new(const struct tls_options *options, struct tls_ctx **ret_ctx, str
     struct tls_ctx *c = mem_new(1, sizeof(*c));
     c->refs = 1;
     c->server = options->server;
+    c->unasked = options->server && options->need == TLS_CERT_UNASKED;
     c->want_identity = options->want_identity;
     c->forgive_expiry = options->forgive_expiry;
     c->forgive_end = options->forgive_end;

@@ -17,7 +17,7 @@ struct tls_ctx {
     SSL_CTX *ssl_ctx;       /* owned */
     BIO_METHOD *bio_method; /* owned */
     size_t refs;
-    bool server, want_identity, forgive_expiry, forgive_end;
+    bool server, unasked, want_identity, forgive_expiry, forgive_end;
     uint64_t not_after_s;
     tls_accept *accept;
     tls_known *known;
