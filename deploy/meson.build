@@ -19,7 +19,7 @@ install_data(
 if import('fs').exists('systemd/concordat-node.service')
   install_data(
     'systemd/concordat-node.service', 'systemd/concordat-backup.service',
-    'systemd/concordat-backup.timer',
+    'systemd/concordat-backup.timer', 'systemd/concordat-gateway.service',
     install_dir: get_option('systemdunitdir'),
   )
 endif

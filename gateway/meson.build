@@ -15,3 +15,23 @@ gateway_json_dep = declare_dependency(
   link_with: gateway_json_lib,
   dependencies: [proto_dep, jansson_dep],
 )
+
+gateway_deps = [
+  gateway_json_dep, net_dep, version_dep, yaml_dep,
+  cc.find_library('http_parser', has_headers: 'http_parser.h'),
+]
+gateway_lib = static_library(
+  'gateway',
+  files(
+    'answer.c', 'call.c', 'callers.c', 'gateway.c', 'proxies.c', 'route.c', 'settings.c',
+    'uplink.c', 'watch.c', 'web.c', 'web_http1.c', 'web_http2.c',
+  ),
+  dependencies: gateway_deps,
+)
+gateway_dep = declare_dependency(link_with: gateway_lib, dependencies: gateway_deps)
+concordat_gateway = executable(
+  'concordat-gateway',
+  'main.c',
+  dependencies: gateway_dep,
+  install: true,
+)

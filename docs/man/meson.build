@@ -5,7 +5,7 @@ if meson.can_run_host_binaries()
     output: ['man1', 'man5', 'man8'],
     command: [
       find_program('python3'), files('pages.py'), '--version', meson.project_version(),
-      '--out', '@OUTDIR@', concordat, concordatd, concordat_verify,
+      '--out', '@OUTDIR@', concordat, concordatd, concordat_verify, concordat_gateway,
     ],
     install: true,
     install_dir: get_option('mandir'),
@@ -14,6 +14,14 @@ if meson.can_run_host_binaries()
     'example_config',
     output: 'node.yaml',
     command: [concordatd, '--example-config'],
+    capture: true,
+    install: true,
+    install_dir: doc_dir / 'examples',
+  )
+  custom_target(
+    'example_gateway_config',
+    output: 'gateway.yaml',
+    command: [concordat_gateway, '--example-config'],
     capture: true,
     install: true,
     install_dir: doc_dir / 'examples',

@@ -2,11 +2,11 @@
 """Writes the manual pages from what the programs say of themselves with --help.
 
 usage: pages.py --version V --out DIR PROGRAMS...     DIR/man1, DIR/man5 and DIR/man8
-       pages.py --keys CONCORDATD                     the table of keys for docs/OPERATING.md
+       pages.py --keys PROGRAM                        its table of keys, for docs/
 
-PROGRAMS are the paths of concordat, concordatd and concordat-verify. A help text is a usage, a
-first sentence that is the page's summary, paragraphs, and sections like "options:". Whatever is to
-stand in a page is written into the program.
+PROGRAMS are the paths of concordat, concordatd, concordat-verify and concordat-gateway. A help text
+is a usage, a first sentence that is the page's summary, paragraphs, and sections like "options:".
+Whatever is to stand in a page is written into the program.
 """
 import argparse
 import os
@@ -19,6 +19,14 @@ import time
 from dataclasses import dataclass, field
 
 KEYS_PAGE = "concordat-node.yaml"
+GATEWAY_KEYS_PAGE = "concordat-gateway.yaml"
+# A page of keys: its program, what that is, and what the file says.
+KEYS_PAGES = {
+    KEYS_PAGE: ("concordatd", "node", "who a node is,\nwhere its files and addresses are, and how "
+                "much it may take"),
+    GATEWAY_KEYS_PAGE: ("concordat-gateway", "gateway", "which node a gateway serves,\nwhere it "
+                        "listens, and who may call how often"),
+}
 HEADING = re.compile(r"([a-z][a-z ,-]*):$")
 EXIT_CODES = re.compile(r"exit codes?: ")
 # "  --key FILE    text"; those without a short form stand below the long ones ("      --check").
@@ -28,6 +36,8 @@ SEE_ALSO = {
     "concordatd": ["concordat(1)", KEYS_PAGE + "(5)"],
     "concordat-verify": ["concordat(1)"],
     KEYS_PAGE: ["concordatd(8)", "concordat(1)"],
+    "concordat-gateway": [GATEWAY_KEYS_PAGE + "(5)", "concordatd(8)"],
+    GATEWAY_KEYS_PAGE: ["concordat-gateway(8)"],
 }
 
 
@@ -185,22 +195,22 @@ def manual_name(command: str) -> str:
     return "concordat-" + command.replace(" ", "-")
 
 
-def keys_page(version: str, keys: list[Key]) -> str:
+def keys_page(name: str, version: str, keys: list[Key]) -> str:
+    program, what, says = KEYS_PAGES[name]
     needed = [f"{key.name}: {key.value}" for key in keys if not key.optional]
     body = [".SH DESCRIPTION",
-            "One file of lines \\fIkey\\fR: \\fIvalue\\fR (YAML) says who a node is,",
-            "where its files and addresses are, and how much it may take.",
+            f"One file of lines \\fIkey\\fR: \\fIvalue\\fR (YAML) says {says}.",
             "Relative paths are relative to the folder of the file.",
-            "\\fBconcordatd \\-\\-example\\-config\\fR prints an example with all keys, and",
-            "\\fBconcordatd \\-\\-config\\fR \\fIFILE\\fR \\fB\\-\\-check\\fR says whether a node",
-            "would start with it."]
+            terms(f"{program} --example-config"), "prints an example with all keys, and",
+            terms(f"{program} --config FILE --check"),
+            f"says whether a {what} would start with it."]
     for title, optional in ("KEYS THAT MUST BE THERE", False), ("KEYS THAT MAY BE LEFT OUT", True):
         body.append(f".SH {title}")
         for key in (k for k in keys if k.optional == optional):
             default = f" (default: {escape(key.value)})" if default_of(key) else ""
             body += [".TP", f"\\fB{escape(key.name)}\\fR{default}", prose(key.meaning)]
     body += section_lines("examples", needed)
-    return page(KEYS_PAGE, 5, version, "Configuration of a node of a Concordat ledger", body)
+    return page(name, 5, version, f"Configuration of a {what} of a Concordat ledger", body)
 
 
 def default_of(key: Key) -> str:
@@ -221,10 +231,11 @@ def write_pages(version: str, out: str, programs: dict[str, str]) -> None:
             pages[f"{name}.1"] = help_page(name, 1, version, said)
     pages["concordat-verify.1"] = help_page(
         "concordat-verify", 1, version, parse_help(say(programs["concordat-verify"], "--help")))
-    pages["concordatd.8"] = help_page(
-        "concordatd", 8, version, parse_help(say(programs["concordatd"], "--help")))
-    pages[f"{KEYS_PAGE}.5"] = keys_page(
-        version, parse_keys(say(programs["concordatd"], "--example-config")))
+    for name, (program, _, _) in KEYS_PAGES.items():
+        pages[f"{program}.8"] = help_page(
+            program, 8, version, parse_help(say(programs[program], "--help")))
+        pages[f"{name}.5"] = keys_page(
+            name, version, parse_keys(say(programs[program], "--example-config")))
     for section in ("1", "5", "8"):
         folder = os.path.join(out, "man" + section)
         shutil.rmtree(folder, ignore_errors=True)

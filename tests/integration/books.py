@@ -11,6 +11,7 @@ import json
 import os
 import sys
 
+import gateways
 import harness
 from harness import check
 
@@ -79,6 +80,24 @@ class Asker:
             return b"".join(answer) if stream else answer
         except grpc.RpcError as error:
             return dict(error.trailing_metadata() or ()).get("concordat-reason") or str(error)
+
+
+class GatewayAsker:
+    """The same through a gateway, with a token for that certificate."""
+
+    def __init__(self, gateway, schema, role):
+        self.gateway, self.schema, self.role = gateway, schema, role
+
+    def ask(self, call, fields):
+        wire = self.schema.message(self.schema.calls[call].input_type, **fields).SerializeToString()
+        stream = call == "Ledger/Watch"
+        answer = self.gateway.call(call, gateways.frame(wire) if stream else wire, {
+            **self.gateway.bearer(self.role),
+            "content-type": "application/connect+proto" if stream else "application/proto"})
+        if not stream:
+            return answer.body if answer.status == 200 else answer.brief()[1] or str(answer)
+        messages, end = gateways.frames(answer.body)
+        return end["error"].get("reason", str(end)) if "error" in end else b"".join(messages)
 
 
 def party(bench, name, institution):
@@ -184,8 +203,8 @@ def grant(bench, askers, rows):
     ask_all(askers, "Query/Rows", {"contract": CARE, "place": "status"}, b"anna", "xx--x")
 
 
-def main(bench, _args):
-    """All calls by all roles."""
+def main(bench, args):
+    """All calls by all roles; --gateway: again through a gateway."""
     bench.up(3)
     check("books      open" in bench.run("status").stdout, "at level 1 the books are open")
     bench.run("upgrade", "raise")
@@ -202,10 +221,15 @@ def main(bench, _args):
     askers = [Asker(bench, schema, role) for role in ROLES]
     for row in rows:
         ask_all(askers, *row)
+    if args.gateway:
+        tokens = {role: f"{role}/{role.split('/')[1]}" for role in ROLES}
+        with gateways.Gateway(bench, tokens=tokens) as gateway:
+            for row in rows:
+                ask_all([GatewayAsker(gateway, schema, role) for role in ROLES], *row)
     got = "".join(simulate(bench, ROLES))
     check(got == "xx---", f"Contracts/Simulate: {got}")
     grant(bench, askers, rows)
 
 
 if __name__ == "__main__":
-    harness.main(main)
+    harness.main(main, gateway=False)

@@ -108,7 +108,7 @@ class Bench:
         marks = ("ERROR: AddressSanitizer", "runtime error:", "ERROR: LeakSanitizer",
                  "WARNING: ThreadSanitizer", "internal error at", "concordat: fatal")
         found = []
-        for name in self.lab.facts.get("nodes", {}):
+        for name in [*self.lab.facts.get("nodes", {}), *self.lab.gateways()]:
             with contextlib.suppress(OSError):
                 with open(self.lab.path(name, "log.txt"), errors="replace") as f:
                     found += [f"{name}: {line.strip()}" for line in f

@@ -12,7 +12,7 @@ shared_library('clock', 'clock.c')
 # long; the others repeat it with more nodes, days, kills, or measure times.
 sanitized = [
   'bad_input', 'bank', 'bills', 'chaos_3', 'clients', 'community_3', 'decide', 'disk_faults', 'disk_space',
-  'governance', 'import_files', 'members', 'scrub', 'snapshot', 'status', 'void_blocks',
+  'gateway', 'governance', 'import_files', 'members', 'scrub', 'snapshot', 'status', 'void_blocks',
 ]
 
 # What measures times has the machine for itself. The others wait most of the time, for elections,
@@ -28,7 +28,7 @@ foreach name, call : {
   'bank': [files('bank.py'), []],
   'bank_contracts': [files('bank_contracts.py'), []],
   'bills': [files('bills.py'), []],
-  'books': [files('books.py'), []],
+  'books': [files('books.py'), ['--gateway']],
   'bad_input': [files('bad_input.py'), []],
   'behind': [files('behind.py'), []],
   'booted': [files('booted.py'), []],
@@ -55,6 +55,7 @@ foreach name, call : {
   'founded_again': [files('founded_again.py'), []],
   'founded_again_raised': [files('founded_again.py'), ['--level', '1', '--raised']],
   'founding': [files('founding.py'), []],
+  'gateway': [files('gateway.py'), []],
   'governance': [files('governance.py'), []],
   'heads': [files('heads.py'), ['--times', '5']],
   'import_files': [files('import_files.py'), []],
@@ -103,7 +104,7 @@ foreach name, call : {
     suite: sanitized.contains(name) ? ['integration', 'sanitized'] : ['integration'],
     env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
     depends: [concordat, concordatd, concordatd_faulty, concordat_load, concordat_verify, wire,
-      wrong_clock],
+      wrong_clock, concordat_gateway],
     is_parallel: not measured.contains(name),
     priority: (measured.contains(name) ? 0 : 10) + (longest.contains(name) ? 10 : 0),
     timeout: 1200,

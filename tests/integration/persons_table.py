@@ -91,8 +91,8 @@ def certify_foreigner(bench):
               bench.lab.path("foreign"))
 
 
-def check_table(town):
-    certify_foreigner(town.bench)
+def check_calls(town, readers):
+    """readers: the columns at each node."""
     paid = town.enter("pmo.roquefort", PAY, "pay",
                       {"debtor": "lea", "creditor": "eva", "amount": 1873},
                       {"debtor": "tom", "creditor": "eva", "amount": 4813})
@@ -100,7 +100,6 @@ def check_table(town):
     diet = town.enter("nurse", MEALS, "put_diet", {"child": "lea", "no": 1, "text": "no nuts"},
                       {"child": "tom", "no": 1, "text": "no milk"})
     town.settle()
-    readers = {node: columns(town, node) for node in NODES}
     rows = [*reads(paid, given, diet), *requests(town)]
     for row in rows:
         check_row(readers, *row)
@@ -108,7 +107,13 @@ def check_table(town):
         town.bench.wait_well()
         check_row({node: row}, "Operator/Transfer", {}, "", "---x---")
         town.settle()
-    print(f"ok: {len(rows) + 1} rows of the table hold for 7 callers at 3 nodes")
+    print(f"ok: {len(rows) + 1} rows of the table hold for 7 callers at {len(readers)} nodes")
+
+
+def check_table(town):
+    certify_foreigner(town.bench)
+    readers = {node: columns(town, node) for node in NODES}
+    check_calls(town, readers)
     check_pages(readers, "--xxx--")
     town.agree("setting_change", name="public_reading", value="true")
     check_pages(readers, "xxxxxxx")

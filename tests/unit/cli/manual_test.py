@@ -62,7 +62,7 @@ def check_keys(concordatd):
 
 
 def main():
-    concordat, concordatd, _ = sys.argv[1:]
+    concordat, concordatd, *_ = sys.argv[1:]
     if shutil.which("mandoc") is None:
         print("SKIP: there is no mandoc here; deploy/setup installs it")
         return 77
@@ -73,6 +73,8 @@ def main():
         check("mandoc -Tlint", (run.returncode, run.stdout + run.stderr), (0, ""))
         check_commands(concordat, folder)
         for page, word in (("man8/concordatd.8", "--check"),
+                           ("man8/concordat-gateway.8", "--check"),
+                           ("man5/concordat-gateway.yaml.5", "stall_s (default: 120)"),
                            ("man1/concordat-verify.1", "--policy"),
                            ("man5/concordat-node.yaml.5", "election_timeout_ms (default: 1000)"),
                            ("man1/concordat.1", "CONCORDAT_PROFILE")):

@@ -46,7 +46,7 @@ test(
 test(
   'cli_manual',
   find_program('python3'),
-  args: [files('manual_test.py'), concordat, concordatd, concordat_verify],
+  args: [files('manual_test.py'), concordat, concordatd, concordat_verify, concordat_gateway],
   suite: 'unit',
   timeout: 300, # each command is asked for its help, slowly under sanitizers
 )

@@ -25,3 +25,8 @@ test(
   suite: 'unit',
   timeout: 0,
 )
+test(
+  'gateway_limits',
+  executable('gateway_limits_test', 'limits_test.c', dependencies: [gateway_dep, cmocka_dep]),
+  suite: 'unit',
+)

@@ -1,0 +1,350 @@
+#include "gateway/answer.h"
+
+#include <stdio.h>
+#include <time.h>
+
+#include "base/require.h"
+#include "gateway/bounds.h"
+#include "gateway/json.h"
+
+enum { FRAME_END = 2, FRAME_HEAD_SIZE = 5, ERROR_BYTES_MAX = 16 << 10 };
+
+/* The node's trailers that are passed on. */
+enum { TRAILER_REASON, TRAILER_RETRY, TRAILER_PUSHBACK, TRAILER_COUNT = 6 };
+static const char *const TRAILERS[TRAILER_COUNT] = {
+    "concordat-reason",      "concordat-retry", "grpc-retry-pushback-ms",
+    "concordat-authorities", "concordat-nodes", "concordat-why"};
+static const char EXPOSED[] = "concordat-reason, concordat-retry, grpc-retry-pushback-ms, "
+                              "concordat-authorities, concordat-nodes, concordat-why, retry-after";
+static const char ALLOWED[] = "authorization, concordat-session, connect-protocol-version, "
+                              "connect-timeout-ms, content-type, last-event-id, x-user-agent";
+
+/* Connect's name and status of HTTP for each status of gRPC. */
+static const struct {
+    const char *code;
+    unsigned http;
+} CODES[GRPC_STATUS_MAX + 1] = {
+    [GRPC_OK] = {"ok", 200},
+    [GRPC_CANCELLED] = {"canceled", 499},
+    [GRPC_UNKNOWN] = {"unknown", 500},
+    [GRPC_INVALID_ARGUMENT] = {"invalid_argument", 400},
+    [GRPC_DEADLINE_EXCEEDED] = {"deadline_exceeded", 504},
+    [GRPC_NOT_FOUND] = {"not_found", 404},
+    [GRPC_ALREADY_EXISTS] = {"already_exists", 409},
+    [GRPC_PERMISSION_DENIED] = {"permission_denied", 403},
+    [GRPC_RESOURCE_EXHAUSTED] = {"resource_exhausted", 429},
+    [GRPC_FAILED_PRECONDITION] = {"failed_precondition", 400},
+    [GRPC_ABORTED] = {"aborted", 409},
+    [GRPC_OUT_OF_RANGE] = {"out_of_range", 400},
+    [GRPC_UNIMPLEMENTED] = {"unimplemented", 501},
+    [GRPC_INTERNAL] = {"internal", 500},
+    [GRPC_UNAVAILABLE] = {"unavailable", 503},
+    [GRPC_DATA_LOSS] = {"data_loss", 500},
+    [GRPC_UNAUTHENTICATED] = {"unauthenticated", 401},
+};
+
+/* How a call ends. */
+struct verdict {
+    enum grpc_status status;
+    unsigned http;
+    const char *text;
+    struct bytes trailers[TRAILER_COUNT]; /* empty: there is none */
+};
+
+/* ---- heads ---- */
+
+struct head {
+    struct h2_field fields[WEB_FIELDS_MAX];
+    size_t count;
+};
+
+static void add(struct head *h, const char *name, const char *value)
+{
+    require(h->count < WEB_FIELDS_MAX);
+    h->fields[h->count++] = (struct h2_field){name, bytes_text(value)};
+}
+
+static void respond(struct call *c, unsigned http, struct head *h, size_t size)
+{
+    char date[40];
+    struct tm parts;
+    const time_t now = time(NULL);
+    if (strftime(date, sizeof date, "%a, %d %b %Y %T GMT", gmtime_r(&now, &parts)) > 0) {
+        add(h, "date", date);
+    }
+    add(h, "cache-control", "no-store");
+    add(h, "x-content-type-options", "nosniff");
+    if (c->gateway->settings->origin_count > 0) {
+        add(h, "vary", "origin");
+    }
+    if (c->origin != NULL) {
+        add(h, "access-control-allow-origin", c->origin);
+        add(h, "access-control-expose-headers", EXPOSED);
+    }
+    c->responded = true;
+    web_respond(c->exchange, http, h->fields, h->count, size);
+}
+
+static void begin_stream(struct call *c)
+{
+    struct head h = {.count = 0};
+    if (c->responded) {
+        return;
+    }
+    add(&h, "content-type",
+        c->form == CALL_EVENTS ? "text/event-stream"
+        : c->json              ? "application/connect+json"
+                               : "application/connect+proto");
+    add(&h, "x-accel-buffering", "no"); /* nginx hands on what comes */
+    respond(c, 200, &h, WEB_STREAM);
+}
+
+/* The log has nothing that the caller or the node has written. */
+static void end(struct call *c, enum grpc_status status)
+{
+    log_debug("%s: %s", c->method != NULL ? c->method->path : "no method", CODES[status].code);
+    uplink_give_up(c->upstream);
+    c->upstream = NULL;
+    c->ended = true;
+    loop_timer_stop(c->gateway->loop, &c->beat);
+    web_end(c->exchange);
+}
+
+static void send_whole(struct call *c, const struct verdict *v, const char *type, struct bytes body)
+{
+    struct head h = {.count = 0};
+    add(&h, "content-type", type);
+    for (size_t i = 0; i < TRAILER_COUNT; i++) {
+        if (v->trailers[i].size > 0) {
+            h.fields[h.count++] = (struct h2_field){TRAILERS[i], v->trailers[i]};
+        }
+    }
+    if (v->http == 429) {
+        add(&h, "retry-after", "1");
+    } else if (v->http == 401) {
+        add(&h, "www-authenticate", "Bearer");
+    } else if (v->http == 405) {
+        add(&h, "allow", c->allow);
+    }
+    respond(c, v->http, &h, body.size);
+    web_write(c->exchange, body);
+    end(c, v->status);
+}
+
+/* ---- ends ---- */
+
+static void put_error(const struct verdict *v, struct buf *b)
+{
+    buf_printf(b, "{\"code\":\"%s\",\"message\":", CODES[v->status].code);
+    json_put_string(b, bytes_text(v->text));
+    for (size_t i = TRAILER_REASON; i <= TRAILER_RETRY; i++) {
+        if (v->trailers[i].size > 0) {
+            buf_put_text(b, i == TRAILER_REASON ? ",\"reason\":" : ",\"retry\":");
+            json_put_string(b, v->trailers[i]);
+        }
+    }
+    buf_put_text(b, "}");
+}
+
+static void put_stream_end(const struct verdict *v, struct buf *b)
+{
+    size_t count = 0;
+    buf_put_text(b, v->status == GRPC_OK ? "{" : "{\"error\":");
+    if (v->status != GRPC_OK) {
+        put_error(v, b);
+    }
+    for (size_t i = 0; i < TRAILER_COUNT; i++) {
+        if (v->trailers[i].size > 0) {
+            buf_put_text(b, count > 0 || v->status != GRPC_OK ? "," : "");
+            buf_printf(b, "%s\"%s\":[", count++ == 0 ? "\"metadata\":{" : "", TRAILERS[i]);
+            json_put_string(b, v->trailers[i]);
+            buf_put_text(b, "]");
+        }
+    }
+    buf_put_text(b, count > 0 ? "}}" : "}");
+}
+
+static void begin_frame(struct buf *b, uint8_t flag)
+{
+    buf_put_u8(b, flag);
+    buf_put_u32(b, 0);
+}
+
+static void end_frame(struct buf *b)
+{
+    const size_t size = b->size - FRAME_HEAD_SIZE;
+    for (size_t i = 1; i < FRAME_HEAD_SIZE; i++) {
+        b->data[i] = (uint8_t)(size >> (8 * (FRAME_HEAD_SIZE - 1 - i)));
+    }
+}
+
+/* EventSource gives up at any status but 200: so what may pass by itself comes as an event. */
+static bool ends_in_stream(const struct call *c, const struct verdict *v)
+{
+    return c->form == CALL_FRAMES || (c->form == CALL_EVENTS && (c->responded || v->http == 200 ||
+                                                                 v->http == 429 || v->http >= 500));
+}
+
+static void conclude(struct call *c, const struct verdict *v)
+{
+    struct buf b;
+    buf_init(&b, ERROR_BYTES_MAX);
+    if (!ends_in_stream(c, v)) {
+        put_error(v, &b);
+        buf_put_text(&b, "\n");
+        send_whole(c, v, "application/json", buf_bytes(&b));
+    } else {
+        if (c->form == CALL_FRAMES) {
+            begin_frame(&b, FRAME_END);
+            put_stream_end(v, &b);
+            end_frame(&b);
+        } else {
+            buf_put_text(&b, "event: end\ndata: ");
+            put_stream_end(v, &b);
+            buf_put_text(&b, "\n\n");
+        }
+        begin_stream(c);
+        web_write(c->exchange, buf_bytes(&b));
+        end(c, v->status);
+    }
+    buf_done(&b);
+}
+
+void answer_fail(struct call *c, enum grpc_status status, const char *text)
+{
+    conclude(c, &(struct verdict){.status = status, .http = CODES[status].http, .text = text});
+}
+
+void answer_refuse(struct call *c, unsigned http, enum reason reason, const char *fmt, ...)
+{
+    char text[2 * GRPC_TEXT_BYTES_MAX];
+    va_list arguments;
+    va_start(arguments, fmt);
+    vsnprintf(text, sizeof text, fmt, arguments);
+    va_end(arguments);
+    struct verdict v = {.status = (enum grpc_status)reason_grpc_status(reason), .text = text};
+    if (http == 401) {
+        v.status = GRPC_UNAUTHENTICATED;
+    } else if (http == 404 || http == 405 || http == 501) {
+        v.status = GRPC_UNIMPLEMENTED;
+    }
+    v.http = http != 0 ? http : CODES[v.status].http;
+    v.trailers[TRAILER_REASON] = bytes_text(reason_name(reason));
+    v.trailers[TRAILER_RETRY] = bytes_text(retry_name(reason_retry(reason)));
+    conclude(c, &v);
+}
+
+/* ---- messages ---- */
+
+/* False: the call has ended. */
+static bool put_message(struct call *c, struct bytes message, struct buf *b)
+{
+    struct errtext why;
+    if (!c->json) {
+        buf_put_bytes(b, message);
+        return true;
+    }
+    const err e = json_from_wire(c->method->output, message, b, &why);
+    if (failed(e)) {
+        (void)err_wrapf(&why, e, "the node's answer cannot be written as JSON; ask for protobuf");
+        answer_fail(c, GRPC_INTERNAL, why.text);
+    }
+    return !failed(e);
+}
+
+static void send_reply(struct call *c, const struct verdict *v, struct bytes message)
+{
+    struct buf b;
+    buf_init(&b, WEB_SHARED_OUT_BYTES / 2);
+    if (put_message(c, message, &b)) {
+        buf_put_text(&b, c->json ? "\n" : "");
+        if (web_fits(c->exchange, b.size, WEB_SHARED_OUT_BYTES)) {
+            send_whole(c, v, c->json ? "application/json" : "application/proto", buf_bytes(&b));
+        } else {
+            answer_fail(c, GRPC_RESOURCE_EXHAUSTED,
+                        "the node has answered, but too many long answers wait for their readers "
+                        "here; ask again later, or another gateway");
+        }
+    }
+    buf_done(&b);
+}
+
+void answer_result(struct call *c, const struct grpc_result *result)
+{
+    char text[GRPC_TEXT_BYTES_MAX + 64];
+    const enum grpc_status status =
+        (unsigned)result->status <= GRPC_STATUS_MAX ? result->status : GRPC_UNKNOWN;
+    struct verdict v = {.status = status, .http = CODES[status].http, .text = text};
+    snprintf(text, sizeof text, "%s%s",
+             result->from_server ? "" : "the gateway has no answer from its node: ", result->text);
+    for (size_t i = 0; i < TRAILER_COUNT && result->from_server; i++) {
+        struct bytes value;
+        if (!failed(grpc_client_trailer(result->call, TRAILERS[i], &value)) &&
+            value.size <= GRPC_TRAILER_BYTES_MAX) {
+            v.trailers[i] = value;
+        }
+    }
+    if (c->form == CALL_UNARY && status == GRPC_OK) {
+        send_reply(c, &v, result->message);
+    } else {
+        conclude(c, &v);
+    }
+}
+
+bool answer_message(struct call *c, struct bytes message, const char *id)
+{
+    struct buf b;
+    bool fits = true;
+    buf_init(&b, WEB_SHARED_OUT_BYTES / 2);
+    if (c->form == CALL_FRAMES) {
+        begin_frame(&b, 0);
+    } else {
+        buf_printf(&b, "%s%s%sdata: ", id[0] != '\0' ? "id: " : "", id, id[0] != '\0' ? "\n" : "");
+    }
+    if (put_message(c, message, &b)) {
+        if (c->form == CALL_FRAMES) {
+            end_frame(&b);
+        } else {
+            buf_put_text(&b, "\n\n");
+        }
+        /* Half of what all share stays with unary calls. */
+        fits = web_queued(c->exchange) < WEB_OWN_BYTES &&
+               web_fits(c->exchange, b.size, WEB_SHARED_OUT_BYTES / 2);
+    }
+    if (fits && !c->ended) {
+        begin_stream(c);
+        web_write(c->exchange, buf_bytes(&b));
+    }
+    buf_done(&b);
+    return fits;
+}
+
+void answer_beat(struct call *c)
+{
+    if (web_queued(c->exchange) == 0) {
+        begin_stream(c);
+        web_write(c->exchange, bytes_text(":\n\n"));
+    }
+}
+
+void answer_page(struct call *c, struct bytes json)
+{
+    if (web_fits(c->exchange, json.size, WEB_SHARED_OUT_BYTES / 4)) {
+        send_whole(c, &(struct verdict){.http = 200}, "application/json", json);
+    } else {
+        answer_refuse(c, 0, REASON_BUSY, "too many answers wait for their readers; try later");
+    }
+}
+
+void answer_preflight(struct call *c)
+{
+    struct head h = {.count = 0};
+    add(&h, "allow", "GET, HEAD, POST, OPTIONS");
+    if (c->origin != NULL) {
+        add(&h, "access-control-allow-methods", "GET, POST");
+        add(&h, "access-control-allow-headers", ALLOWED);
+        add(&h, "access-control-max-age", "7200");
+    }
+    respond(c, 200, &h, 0);
+    end(c, GRPC_OK);
+}

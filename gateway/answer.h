@@ -1,0 +1,33 @@
+/* What a caller is told, in the form of its call: the Connect protocol, or server-sent events.
+ *
+ * An answer has a reason only if the node gave one, or nothing was passed on to it: for Submit a
+ * reason means that the request has not entered the ledger. Loop only. */
+#ifndef GATEWAY_ANSWER_H
+#define GATEWAY_ANSWER_H
+
+#include "gateway/call.h"
+#include "proto/reason.h"
+
+/* One message of a stream; id: of its event, or "". False: there is no room for it now. If it
+ * cannot be written at all, the call has ended. */
+bool answer_message(struct call *c, struct bytes message, const char *id);
+
+/* Shows that a quiet stream of events is alive. */
+void answer_beat(struct call *c);
+
+/* All of the following end the call, and give up what it still asks of the node. */
+
+void answer_result(struct call *c, const struct grpc_result *result);
+
+/* Of what was not passed on. http: 0, or another status than the reason's. */
+void answer_refuse(struct call *c, unsigned http, enum reason reason, const char *fmt, ...)
+    ERR_PRINTF(4, 5);
+
+/* Without a reason; GRPC_OK ends a stream well. */
+void answer_fail(struct call *c, enum grpc_status status, const char *text);
+
+void answer_page(struct call *c, struct bytes json);
+
+void answer_preflight(struct call *c);
+
+#endif

@@ -1,0 +1,50 @@
+/* The gateway's limits that no setting changes, each with its reason. */
+#ifndef GATEWAY_BOUNDS_H
+#define GATEWAY_BOUNDS_H
+
+#include "base/clock.h"
+#include "base/limits.h"
+
+enum {
+    WEB_HEAD_BYTES_MAX = H2_HEADER_LIST_MAX, /* the same for both versions of HTTP */
+    WEB_BODY_BYTES_MAX = 4 << 20,            /* the largest request in base64, and room to spare */
+    WEB_OWN_BYTES = 32 << 10,                /* of a request, of an answer: always there */
+    WEB_SHARED_IN_BYTES = 32 << 20,          /* beyond that, of all requests together */
+    WEB_SHARED_OUT_BYTES = 64 << 20,         /* and of all answers: the largest as JSON, twice */
+    WEB_FILL_BYTES = 32 << 10,               /* ready for the socket, and as much in the kernel */
+    WEB_STREAMS_MAX = 128,                   /* requests at once on a connection of HTTP/2 */
+    WEB_REQUESTS_A_CONNECTION = 4,           /* on average: of all, and of an address */
+
+    CALL_SESSION_BYTES_MAX = 512,  /* a node's have under 150 */
+    CALL_TIMEOUT_MS = 120000,      /* of a unary call that names none: a trial takes long */
+    CALL_TIMEOUT_MS_MAX = 600000,  /* so that no call keeps its place for ever */
+    CALL_HEALTH_MS = 5000,         /* as long as a connection may take */
+    CALLER_SESSIONS_MAX = 16,      /* known by their party: the newest, one for each window */
+    CALLERS_PERSONS_MAX = 1 << 17, /* 500 bytes each; further ones count by their address */
+
+    WATCH_AHEAD_BYTES_MIN = 64 << 10, /* taken from the node before the reader wants it */
+    WATCH_AHEAD_BYTES_MAX = 4 << 20,  /* for a fast one: four windows of the node's stream */
+    WATCH_AHEAD_SHARED_BYTES = 32 << 20,
+
+    /* A node ends a connection on which more than H2_RESETS_MAX calls are given up at once. */
+    UPLINK_CALLS_MAX = 128,       /* of a channel: open, or given up a short while ago */
+    UPLINK_CALLS_KEPT = 16,       /* of them: not for watches that go on after a pause */
+    UPLINK_RESETS_A_SECOND = 32,  /* a third of what the node forgives */
+    UPLINK_CHANNELS_MAX = 24,     /* for unary calls, and as many for streams: a certificate */
+    UPLINK_CHANNELS_OF_NONE = 48, /* the same without one */
+};
+
+#define WEB_IDLE_NS (75 * NS_PER_S)     /* nginx closes first, after 60 s */
+#define WEB_GRACE_NS (5 * NS_PER_S)     /* for answers under way when the gateway stops */
+#define CALL_BEAT_NS (15 * NS_PER_S)    /* proxies cut what is silent for 30 s or a minute */
+#define WATCH_AHEAD_NS NS_PER_S         /* who has not taken it by then is a slow reader */
+#define WATCH_AGAIN_NS (NS_PER_S / 4)   /* between two tries for a place */
+#define UPLINK_IDLE_NS (60 * NS_PER_S)  /* a channel that a crowd has left */
+#define CALLERS_SWEEP_NS (5 * NS_PER_S) /* an address is remembered for so long */
+
+static_assert((int)UPLINK_CALLS_MAX + 2 * UPLINK_RESETS_A_SECOND < (int)H2_RESETS_MAX,
+              "all calls of a channel can be given up at once");
+static_assert(2 * UPLINK_CHANNELS_MAX < (int)GRPC_CONNS_PER_PEER_MAX, "the node has these places");
+static_assert(2 * UPLINK_CHANNELS_OF_NONE < (int)GRPC_STRANGERS_PER_ADDRESS_MAX, "and these");
+
+#endif

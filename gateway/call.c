@@ -1,0 +1,173 @@
+#include "gateway/call.h"
+
+#include <stdlib.h>
+
+#include "base/mem.h"
+#include "gateway/answer.h"
+#include "gateway/bounds.h"
+#include "gateway/watch.h"
+#include "proto/persons.h"
+
+static void on_beat(struct loop_timer *timer)
+{
+    answer_beat(timer->ctx);
+}
+
+struct call *call_new(struct gateway *g, struct web_exchange *x)
+{
+    struct call *c = mem_new(1, sizeof *c);
+    c->gateway = g;
+    c->exchange = x;
+    loop_timer_init(&c->beat, on_beat, c);
+    return c;
+}
+
+void call_free(struct call *c)
+{
+    uplink_give_up(c->upstream);
+    watch_free(c->watch);
+    loop_timer_stop(c->gateway->loop, &c->beat);
+    if (c->caller != NULL) {
+        caller_leave(c->caller, c->form != CALL_UNARY);
+    }
+    if (c->counted) {
+        LIST_REMOVE(c, link);
+        c->gateway->stream_count--;
+    }
+    free(c->session);
+    free(c->party);
+    free(c);
+}
+
+err call_ask(struct call *c, struct grpc_client_request request, bool patient)
+{
+    const char *const metadata[] = {SESSION_METADATA, c->session, NULL};
+    const uint64_t now_ns = loop_now_ns(c->gateway->loop);
+    if (c->deadline_ns != 0 && c->deadline_ns <= now_ns) {
+        return (err){ERR_TIMEOUT};
+    }
+    request.timeout_ns = c->deadline_ns == 0 ? 0 : c->deadline_ns - now_ns;
+    request.metadata = c->session != NULL ? metadata : NULL;
+    return uplink_call(c->uplink, &request, patient, &c->upstream);
+}
+
+void call_end_unsent(struct call *c, err e)
+{
+    if (err_is(e, ERR_TIMEOUT)) {
+        answer_fail(c, GRPC_DEADLINE_EXCEEDED, "the deadline has passed");
+    } else if (err_is(e, ERR_LIMIT)) {
+        answer_refuse(c, 413, REASON_TOO_LARGE, "the message is over 4 MiB; send less at once");
+    } else {
+        answer_refuse(c, 0, REASON_BUSY,
+                      "too many calls are under way here; try later, or another gateway");
+    }
+}
+
+void call_end_draining(struct call *c)
+{
+    if (!c->ended) {
+        answer_refuse(c, 0, REASON_DRAINING, "this gateway is stopping; ask another one");
+    }
+}
+
+/* ---- sessions that are opened here count by their party ---- */
+
+static void note_party(struct call *c, struct bytes request)
+{
+    struct open_request *q = NULL;
+    struct arena a;
+    arena_init(&a, SESSION_ARENA_MAX);
+    if (request.size <= SESSION_MESSAGE_BYTES_MAX &&
+        !failed(open_request_decode(request, &a, &q, NULL))) {
+        c->party = mem_text(arena_text(&a, q->party));
+    }
+    arena_done(&a);
+}
+
+static void note_session(const struct call *c, struct bytes reply)
+{
+    struct open_reply *r = NULL;
+    struct arena a;
+    arena_init(&a, SESSION_ARENA_MAX);
+    if (!failed(open_reply_decode(reply, &a, &r, NULL))) {
+        const uint64_t lasts_ms = r->lasts_ms < UINT32_MAX ? r->lasts_ms : UINT32_MAX;
+        callers_note_session(&c->gateway->callers, r->session, bytes_text(c->party),
+                             loop_now_ns(c->gateway->loop) + lasts_ms * NS_PER_MS);
+    }
+    arena_done(&a);
+}
+
+/* ---- answers of the node ---- */
+
+static void on_end(void *ctx, const struct grpc_result *result)
+{
+    struct call *c = ctx;
+    c->upstream = NULL;
+    if (c->party != NULL && result->status == GRPC_OK) {
+        note_session(c, result->message);
+    }
+    answer_result(c, result);
+}
+
+/* Of a stream that has no position to go on from. */
+static void on_message(void *ctx, struct grpc_client_call *grpc, struct bytes message)
+{
+    struct call *c = ctx;
+    if (!answer_message(c, message, "")) {
+        answer_fail(c, GRPC_RESOURCE_EXHAUSTED, "you read too slowly; ask again");
+    }
+}
+
+void call_start(struct call *c, struct bytes request, struct bytes last_id)
+{
+    struct gateway *g = c->gateway;
+    const bool stream = c->form != CALL_UNARY;
+    if (stream) {
+        LIST_INSERT_HEAD(&g->streams, c, link);
+        g->stream_count++;
+        c->counted = true;
+    }
+    if (c->form == CALL_EVENTS) {
+        loop_timer_start(g->loop, &c->beat, CALL_BEAT_NS, CALL_BEAT_NS);
+    }
+    if (strcmp(c->method->path, METHOD_WATCH) == 0) {
+        watch_start(c, request, last_id);
+        return;
+    }
+    if (strcmp(c->method->path, METHOD_OPEN) == 0) {
+        note_party(c, request);
+    }
+    const struct grpc_client_request ask = {.path = c->method->path,
+                                            .message = request,
+                                            .on_message = stream ? on_message : NULL,
+                                            .on_end = on_end,
+                                            .ctx = c};
+    const err e = call_ask(c, ask, false);
+    if (failed(e)) {
+        call_end_unsent(c, e);
+    }
+}
+
+static void on_health(void *ctx, const struct grpc_result *result)
+{
+    struct call *c = ctx;
+    c->upstream = NULL;
+    if (result->from_server && result->status != GRPC_UNAVAILABLE) {
+        answer_page(c, bytes_text("{\"status\":\"serving\"}\n"));
+    } else {
+        struct grpc_result away = *result;
+        away.status = GRPC_UNAVAILABLE;
+        answer_result(c, &away);
+    }
+}
+
+void call_start_health(struct call *c)
+{
+    const struct grpc_client_request ask = {
+        .path = METHOD_CHALLENGE, .message = bytes_text(""), .on_end = on_health, .ctx = c};
+    c->deadline_ns = loop_now_ns(c->gateway->loop) + CALL_HEALTH_MS * NS_PER_MS;
+    const err e = call_ask(c, ask, false);
+    if (failed(e)) {
+        call_end_unsent(c, e);
+    }
+}

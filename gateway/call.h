@@ -1,0 +1,50 @@
+/* A request on its way to the node and back. It lives as long as its exchange. Loop only. */
+#ifndef GATEWAY_CALL_H
+#define GATEWAY_CALL_H
+
+#include "gateway/gateway.h"
+#include "proto/descriptor.h"
+
+enum call_form {
+    CALL_UNARY,  /* Connect: the bare message */
+    CALL_FRAMES, /* Connect: each message behind a flag and its size */
+    CALL_EVENTS, /* server-sent events */
+};
+
+struct call {
+    LIST_ENTRY(call) link; /* in gateway->streams, if counted */
+    struct gateway *gateway;
+    struct web_exchange *exchange;
+    const struct descriptor_method *method; /* NULL: none was found, or it is a page */
+    enum call_form form;
+    bool json;
+    const char *origin;    /* that CORS allows; NULL: none */
+    const char *allow;     /* the methods of HTTP that its path takes */
+    struct caller *caller; /* once it is admitted; NULL: a token has no limits */
+    struct uplink *uplink;
+    char *session;        /* owned; NULL: none */
+    char *party;          /* owned: who opens a session with this call */
+    uint64_t deadline_ns; /* 0: none */
+    struct uplink_call *upstream;
+    struct watch *watch; /* owned; of Ledger.Watch */
+    struct loop_timer beat;
+    bool counted, responded, ended;
+};
+
+struct call *call_new(struct gateway *g, struct web_exchange *x);
+void call_free(struct call *c);
+
+/* Passes the encoded request on, and answers in time. last_id: Last-Event-ID, or empty. */
+void call_start(struct call *c, struct bytes request, struct bytes last_id);
+
+/* Asks the node something that anybody may ask, and says whether it answers. */
+void call_start_health(struct call *c);
+
+/* Sets c->upstream. FULL, LIMIT, TIMEOUT: call_end_unsent tells the caller. */
+err call_ask(struct call *c, struct grpc_client_request request, bool patient) ERR_MUST_USE;
+void call_end_unsent(struct call *c, err e);
+
+/* Ends it, unless it has ended, because the gateway stops. */
+void call_end_draining(struct call *c);
+
+#endif

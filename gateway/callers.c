@@ -1,0 +1,136 @@
+#include "gateway/callers.h"
+
+#include <stdlib.h>
+
+#include "base/mem.h"
+#include "base/require.h"
+#include "crypto/random.h"
+#include "crypto/sha256.h"
+#include "gateway/bounds.h"
+
+enum { MARK_SIZE = 16, BURST_S = 2 };
+
+struct caller {
+    struct caller_limits limits;
+    uint64_t paid_ns; /* its calls so far, spaced out at the rate, would last until then */
+    uint32_t calls, streams;
+    uint64_t until_ns; /* of a person: when her last session ends */
+    size_t opened;     /* sessions; 0: it is an address */
+    uint8_t marks[][MARK_SIZE];
+};
+
+void callers_init(struct callers *all, struct caller_limits person, struct caller_limits address)
+{
+    *all = (struct callers){.person = person, .address = address};
+    map_init(&all->persons, random_u64(), random_u64());
+    map_init(&all->addresses, random_u64(), random_u64());
+    map_init(&all->sessions, random_u64(), random_u64());
+}
+
+static void forget_session(struct callers *all, struct caller *c, size_t index)
+{
+    map_remove(&all->sessions, bytes_of(c->marks[index], MARK_SIZE));
+}
+
+static void sweep(struct callers *all, struct map *map, uint64_t now_ns)
+{
+    struct bytes key;
+    void *value = NULL;
+    for (size_t at = 0; map_next(map, &at, &key, &value);) {
+        struct caller *c = value;
+        if (c->calls > 0 || c->streams > 0 || c->paid_ns > now_ns || c->until_ns > now_ns) {
+            continue;
+        }
+        for (size_t i = 0; i < c->opened && i < CALLER_SESSIONS_MAX; i++) {
+            forget_session(all, c, i);
+        }
+        free(map_remove(map, key));
+        at--;
+    }
+}
+
+void callers_sweep(struct callers *all, uint64_t now_ns)
+{
+    sweep(all, &all->persons, now_ns);
+    sweep(all, &all->addresses, now_ns);
+}
+
+void callers_done(struct callers *all)
+{
+    callers_sweep(all, UINT64_MAX);
+    require(all->persons.count == 0);
+    require(all->addresses.count == 0);
+    map_done(&all->persons);
+    map_done(&all->addresses);
+    map_done(&all->sessions);
+}
+
+void callers_note_session(struct callers *all, struct bytes session, struct bytes party,
+                          uint64_t until_ns)
+{
+    uint8_t mark[SHA256_SIZE];
+    struct caller *c = map_get(&all->persons, party);
+    sha256(session.data, session.size, mark);
+    if (map_get(&all->sessions, bytes_of(mark, MARK_SIZE)) != NULL ||
+        (c == NULL && all->persons.count >= CALLERS_PERSONS_MAX)) {
+        return;
+    }
+    if (c == NULL) {
+        c = mem_new(1, sizeof *c + CALLER_SESSIONS_MAX * sizeof *c->marks);
+        c->limits = all->person;
+        map_put(&all->persons, party, c);
+    }
+    const size_t index = c->opened % CALLER_SESSIONS_MAX;
+    if (c->opened++ >= CALLER_SESSIONS_MAX) {
+        forget_session(all, c, index);
+    }
+    memcpy(c->marks[index], mark, MARK_SIZE);
+    map_put(&all->sessions, bytes_of(mark, MARK_SIZE), c);
+    c->until_ns = until_ns > c->until_ns ? until_ns : c->until_ns;
+}
+
+struct caller *callers_find(struct callers *all, struct bytes session, const char *address)
+{
+    struct caller *c = NULL;
+    if (session.size > 0) {
+        uint8_t mark[SHA256_SIZE];
+        sha256(session.data, session.size, mark);
+        c = map_get(&all->sessions, bytes_of(mark, MARK_SIZE));
+    }
+    if (c == NULL) {
+        c = map_get(&all->addresses, bytes_text(address));
+    }
+    if (c == NULL) {
+        c = mem_new(1, sizeof *c);
+        c->limits = all->address;
+        map_put(&all->addresses, bytes_text(address), c);
+    }
+    return c;
+}
+
+bool caller_is_person(const struct caller *c)
+{
+    return c->opened > 0;
+}
+
+enum caller_verdict caller_admit(struct caller *c, bool stream, uint64_t now_ns)
+{
+    const uint64_t paid_ns =
+        (c->paid_ns > now_ns ? c->paid_ns : now_ns) + NS_PER_S / c->limits.calls_per_s;
+    if (paid_ns - now_ns > BURST_S * NS_PER_S || c->calls >= BURST_S * c->limits.calls_per_s) {
+        return CALLER_TOO_FAST;
+    }
+    if (stream && c->streams >= c->limits.streams) {
+        return CALLER_TOO_MANY_STREAMS;
+    }
+    c->paid_ns = paid_ns;
+    *(stream ? &c->streams : &c->calls) += 1;
+    return CALLER_ADMITTED;
+}
+
+void caller_leave(struct caller *c, bool stream)
+{
+    uint32_t *count = stream ? &c->streams : &c->calls;
+    require(*count > 0);
+    *count -= 1;
+}

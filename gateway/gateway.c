@@ -1,0 +1,256 @@
+#include "gateway/gateway.h"
+
+#include <signal.h>
+#include <sys/resource.h>
+
+#include "crypto/keyfile.h"
+#include "gateway/bounds.h"
+#include "gateway/call.h"
+#include "gateway/route.h"
+#include "net/grpc.h"
+
+enum { TOKEN_BYTES_MIN = 32, TOKEN_BYTES_MAX = 1024, OWN_FILES = 32 };
+
+/* With the certificate and key of these files, if there are any. */
+static err make_tls(struct tls_options o, const char *certificate, const char *private_key,
+                    struct tls_ctx **ret, struct errtext *reterr)
+{
+    struct buf chain;
+    struct buf key;
+    err e = err_ok();
+    buf_init(&chain, KEYFILE_BYTES_MAX);
+    buf_init(&key, KEYFILE_BYTES_MAX);
+    if (certificate != NULL) {
+        TRY_GOTO(e, out, keyfile_read_public(certificate, &chain, reterr));
+        TRY_GOTO(e, out, keyfile_read_secret(private_key, &key, reterr));
+    }
+    if (certificate != NULL && key.size == 0) {
+        e = err_fail(reterr, ERR_INVALID, "%s is empty", private_key);
+        goto out;
+    }
+    o.chain = buf_bytes(&chain);
+    o.key = buf_bytes(&key);
+    e = tls_ctx_new(&o, ret, reterr);
+    if (failed(e) && certificate != NULL) {
+        e = err_wrapf(reterr, e, "%s, %s", certificate, private_key);
+    }
+out:
+    buf_done(&chain);
+    keyfile_wipe(&key);
+    return e;
+}
+
+static err make_own_tls(const struct settings *s, struct tls_ctx **ret, struct errtext *reterr)
+{
+    const struct tls_options o = {.server = true, .alpn = web_alpn, .need = TLS_CERT_UNASKED};
+    return make_tls(o, s->certificate, s->private_key, ret, reterr);
+}
+
+/* token: NULL for those who have none. */
+static err make_uplink(const struct gateway *g, struct bytes authority,
+                       const struct settings_token *token, struct uplink **ret,
+                       struct errtext *reterr)
+{
+    const struct settings *s = g->settings;
+    const struct tls_ca ca = {authority, s->institution};
+    const struct tls_options tls = {.cas = &ca, .ca_count = 1, .alpn = grpc_alpn};
+    struct grpc_channel_options o = {.loop = g->loop,
+                                     .address = s->node_address,
+                                     .expect_node = true,
+                                     .institution = s->institution,
+                                     .name = s->node,
+                                     .pool = g->pool};
+    if (token == NULL) {
+        const err e = make_tls(tls, NULL, NULL, &o.tls, reterr);
+        TRY(failed(e) ? err_wrapf(reterr, e, "%s", s->authority) : e);
+        *ret = uplink_new(&o, "without a certificate", UPLINK_CHANNELS_OF_NONE);
+    } else {
+        TRY(make_tls(tls, token->certificate, token->private_key, &o.tls, reterr));
+        *ret = uplink_new(&o, token->certificate, UPLINK_CHANNELS_MAX);
+    }
+    tls_ctx_free(o.tls);
+    return err_ok();
+}
+
+/* What an editor puts around it does not count. */
+static bool find_token(struct bytes file, struct bytes *ret)
+{
+    size_t from = bytes_has_prefix(file, bytes_text("\xef\xbb\xbf")) ? 3 : 0;
+    while (from < file.size && file.data[from] <= ' ') {
+        from++;
+    }
+    while (file.size > from && file.data[file.size - 1] <= ' ') {
+        file.size--;
+    }
+    for (size_t i = from; i < file.size; i++) {
+        if (file.data[i] <= ' ' || file.data[i] > '~') {
+            return false;
+        }
+    }
+    if (file.size - from < TOKEN_BYTES_MIN) {
+        return false;
+    }
+    *ret = bytes_of(file.data + from, file.size - from);
+    return true;
+}
+
+static err read_token(struct gateway *g, size_t index, struct errtext *reterr)
+{
+    const char *path = g->settings->tokens[index].token_file;
+    struct bytes token;
+    struct buf file;
+    buf_init(&file, TOKEN_BYTES_MAX);
+    err e = keyfile_read_secret(path, &file, reterr);
+    if (!failed(e) && find_token(buf_bytes(&file), &token)) {
+        sha256(token.data, token.size, g->tokens[index].hash);
+    } else if (!failed(e)) {
+        e = err_fail(reterr, ERR_INVALID,
+                     "%s: a token is one word of 32 or more ASCII characters; make one with "
+                     "`openssl rand -hex 32`",
+                     path);
+    }
+    keyfile_wipe(&file);
+    for (size_t i = 0; i < index && !failed(e); i++) {
+        if (memcmp(g->tokens[i].hash, g->tokens[index].hash, SHA256_SIZE) == 0) {
+            e = err_fail(reterr, ERR_INVALID, "%s: the same token as in %s; each needs its own",
+                         path, g->settings->tokens[i].token_file);
+        }
+    }
+    return e;
+}
+
+static err make_uplinks(struct gateway *g, struct bytes authority, struct errtext *reterr)
+{
+    TRY(make_uplink(g, authority, NULL, &g->strangers, reterr));
+    for (size_t i = 0; i < g->settings->token_count; i++) {
+        TRY(read_token(g, i, reterr));
+        TRY(make_uplink(g, authority, &g->settings->tokens[i], &g->tokens[i].uplink, reterr));
+    }
+    return err_ok();
+}
+
+static void on_sweep(struct loop_timer *timer)
+{
+    struct gateway *g = timer->ctx;
+    callers_sweep(&g->callers, loop_now_ns(g->loop));
+}
+
+err gateway_open(struct gateway *g, const struct settings *settings, struct errtext *reterr)
+{
+    struct buf authority;
+    *g = (struct gateway){.settings = settings};
+    callers_init(&g->callers,
+                 (struct caller_limits){settings->person_calls_per_s, settings->person_streams},
+                 (struct caller_limits){settings->address_calls_per_s, settings->address_streams});
+    loop_timer_init(&g->sweep, on_sweep, g);
+    TRY(loop_new(&g->loop, reterr));
+    TRY(pool_new(g->loop, 1, LISTENER_BACKLOG, &g->pool, reterr));
+    if (settings->certificate != NULL) {
+        TRY(make_own_tls(settings, &g->tls, reterr));
+    }
+    buf_init(&authority, KEYFILE_BYTES_MAX);
+    err e = keyfile_read_public(settings->authority, &authority, reterr);
+    if (!failed(e)) {
+        e = make_uplinks(g, buf_bytes(&authority), reterr);
+    }
+    buf_done(&authority);
+    return e;
+}
+
+static void renew_certificate(struct gateway *g)
+{
+    struct tls_ctx *fresh = NULL;
+    struct errtext why;
+    if (g->tls == NULL) {
+        log_info("SIGHUP: there is no certificate to read again");
+    } else if (failed(make_own_tls(g->settings, &fresh, &why))) {
+        log_error("the certificate stays as it is: %s", why.text);
+    } else {
+        web_set_tls(g->web, fresh);
+        tls_ctx_free(g->tls);
+        g->tls = fresh;
+        log_info("the certificate was read again");
+    }
+}
+
+static void on_signal(void *ctx, int number)
+{
+    struct gateway *g = ctx;
+    if (g->draining) {
+        return;
+    }
+    if (number == SIGHUP) {
+        renew_certificate(g);
+        return;
+    }
+    log_info("stopping");
+    g->draining = true;
+    web_drain(g->web);
+    for (struct call *c = LIST_FIRST(&g->streams); c != NULL; c = LIST_NEXT(c, link)) {
+        call_end_draining(c);
+    }
+}
+
+/* So many connections that the node can still be reached. */
+static size_t fit_connections(const struct settings *s)
+{
+    const size_t own =
+        OWN_FILES + 2 * (UPLINK_CHANNELS_OF_NONE + s->token_count * UPLINK_CHANNELS_MAX);
+    struct rlimit files;
+    if (getrlimit(RLIMIT_NOFILE, &files) != 0) {
+        return s->connections_max;
+    }
+    if (setrlimit(RLIMIT_NOFILE, &(struct rlimit){files.rlim_max, files.rlim_max}) == 0) {
+        files.rlim_cur = files.rlim_max;
+    }
+    if (files.rlim_cur >= own + s->connections_max) {
+        return s->connections_max;
+    }
+    const size_t left = files.rlim_cur > 2 * own ? files.rlim_cur - own : files.rlim_cur / 2;
+    log_warn("this process may open %llu files: %zu connections at once instead of %u; raise the "
+             "hard limit (LimitNOFILE= of systemd, ulimit -Hn)",
+             (unsigned long long)files.rlim_cur, left, s->connections_max);
+    return left;
+}
+
+err gateway_run(struct gateway *g, struct errtext *reterr)
+{
+    static const int SIGNALS[] = {SIGTERM, SIGINT, SIGHUP};
+    const struct settings *s = g->settings;
+    const struct web_options o = {.loop = g->loop,
+                                  .address = s->listen,
+                                  .tls = g->tls,
+                                  .proxies = &s->trusted_proxies,
+                                  .events = &route_events,
+                                  .ctx = g,
+                                  .conns_max = fit_connections(s),
+                                  .conns_per_address_max = s->address_connections,
+                                  .request_ns = s->request_s * NS_PER_S,
+                                  .stall_ns = s->stall_s * NS_PER_S};
+    TRY(web_new(&o, &g->web, reterr));
+    for (size_t i = 0; i < sizeof SIGNALS / sizeof *SIGNALS; i++) {
+        g->signals[i] = loop_signal_new(g->loop, SIGNALS[i], on_signal, g);
+    }
+    loop_timer_start(g->loop, &g->sweep, CALLERS_SWEEP_NS, CALLERS_SWEEP_NS);
+    log_info("listening on %s://%.*s:%u for the node %s/%s at %s",
+             g->tls != NULL ? "https" : "http", (int)(strrchr(s->listen, ':') - s->listen),
+             s->listen, web_port(g->web), s->institution, s->node, s->node_address);
+    loop_run(g->loop);
+    return err_ok();
+}
+
+void gateway_close(struct gateway *g)
+{
+    web_free(g->web);
+    uplink_free(g->strangers);
+    for (size_t i = 0; i < SETTINGS_LIST_MAX; i++) {
+        uplink_free(g->tokens[i].uplink);
+    }
+    for (size_t i = 0; i < sizeof g->signals / sizeof *g->signals; i++) {
+        loop_signal_free(g->signals[i]);
+    }
+    callers_done(&g->callers);
+    tls_ctx_free(g->tls);
+    pool_free(g->pool);
+    loop_free(g->loop);
+}

@@ -1,0 +1,51 @@
+/* The parts of a gateway, and its life.
+ *
+ *      web (HTTP) > route (what is asked, by whom, within its limits) > call > uplink > node
+ *      web        < answer (Connect, events)  < watch (a slow reader is a position) <
+ *
+ * It decides nothing about rights: a call reaches the node with the session that it bears, over a
+ * connection without a certificate, or with the certificate of the token that it bears. */
+#ifndef GATEWAY_GATEWAY_H
+#define GATEWAY_GATEWAY_H
+
+#include <sys/queue.h>
+
+#include "crypto/sha256.h"
+#include "gateway/callers.h"
+#include "gateway/settings.h"
+#include "gateway/uplink.h"
+#include "gateway/web.h"
+
+struct gateway_token {
+    uint8_t hash[SHA256_SIZE];
+    struct uplink *uplink;
+};
+
+struct gateway {
+    const struct settings *settings;
+    struct loop *loop;
+    struct pool *pool; /* looks the node's name up */
+    struct tls_ctx *tls;
+    struct web *web;
+    struct uplink *strangers;
+    struct gateway_token tokens[SETTINGS_LIST_MAX];
+    struct callers callers;
+    LIST_HEAD(, call) streams;
+    size_t stream_count;
+    size_t ahead_bytes; /* of all watches */
+    struct loop_timer sweep;
+    struct loop_signal *signals[3];
+    bool draining;
+};
+
+/* Reads the files that the settings name; neither listens nor connects. gateway_close follows in
+ * any case. The settings outlive it. */
+err gateway_open(struct gateway *g, const struct settings *settings,
+                 struct errtext *reterr) ERR_MUST_USE;
+
+/* Serves until SIGTERM or SIGINT. IO, INVALID: it cannot listen. */
+err gateway_run(struct gateway *g, struct errtext *reterr) ERR_MUST_USE;
+
+void gateway_close(struct gateway *g);
+
+#endif

@@ -1,0 +1,363 @@
+#include "gateway/route.h"
+
+#include "base/cursor.h"
+#include "base/hex.h"
+#include "base/mem.h"
+#include "gateway/answer.h"
+#include "gateway/bounds.h"
+#include "gateway/json.h"
+#include "gateway/openapi.h"
+#include "gateway/watch.h"
+#include "proto/persons.h"
+
+/* Each step that answers false has ended the call. */
+
+static const char *allowed_origin(const struct settings *s, const struct web_exchange *x)
+{
+    struct bytes origin;
+    for (size_t i = 0; i < s->origin_count && web_header(x, WEB_ORIGIN, &origin); i++) {
+        if (strcmp(s->origins[i], "*") == 0 || bytes_equal(origin, bytes_text(s->origins[i]))) {
+            return s->origins[i];
+        }
+    }
+    return NULL;
+}
+
+static bool is_whole(struct call *c, enum web_trouble trouble)
+{
+    switch (trouble) {
+    case WEB_WHOLE:
+        return true;
+    case WEB_LONG_HEAD:
+        answer_refuse(c, 431, REASON_TOO_LARGE, "the headers are over 16 KiB, or over 96");
+        break;
+    case WEB_LONG_BODY:
+        answer_refuse(c, 413, REASON_TOO_LARGE, "the body is over 4 MiB; send less at once");
+        break;
+    case WEB_NO_MEMORY:
+        answer_refuse(c, 0, REASON_BUSY,
+                      "too many long requests are under way here; try later, or another gateway");
+        break;
+    case WEB_TOO_SLOW:
+        answer_refuse(c, 408, REASON_BUSY, "the request has not arrived in %u s; send it again",
+                      c->gateway->settings->request_s);
+        break;
+    }
+    return false;
+}
+
+/* ---- what is asked ---- */
+
+static bool take_form(struct call *c)
+{
+    struct bytes header;
+    const bool stream = c->method->server_streams;
+    c->allow = stream ? "GET, POST" : "POST";
+    if (stream && web_method(c->exchange) == WEB_GET) {
+        c->form = CALL_EVENTS;
+        c->json = true;
+        return true;
+    }
+    if (web_method(c->exchange) != WEB_POST) {
+        answer_refuse(c, 405, REASON_MALFORMED, "%s takes %s", c->method->path, c->allow);
+        return false;
+    }
+    (void)web_header(c->exchange, WEB_CONTENT_TYPE, &header);
+    const struct bytes type = web_text_take(&header, ';');
+    if (web_text_is(type, "application/json")) {
+        c->form = stream ? CALL_EVENTS : CALL_UNARY;
+        c->json = true;
+    } else if (stream && web_text_is(type, "application/connect+json")) {
+        c->form = CALL_FRAMES;
+        c->json = true;
+    } else if (web_text_is(type, stream ? "application/connect+proto" : "application/proto")) {
+        c->form = stream ? CALL_FRAMES : CALL_UNARY;
+    } else {
+        answer_refuse(c, 415, REASON_MALFORMED,
+                      "content-type: give application/json (curl: --json), or %s; gRPC itself is "
+                      "spoken by the node",
+                      stream ? "application/connect+json or +proto" : "application/proto");
+        return false;
+    }
+    if ((web_header(c->exchange, WEB_CONTENT_ENCODING, &header) ||
+         web_header(c->exchange, WEB_CONNECT_ENCODING, &header)) &&
+        !web_text_is(header, "identity")) {
+        answer_refuse(c, 501, REASON_MALFORMED, "the only encoding is identity: do not compress");
+        return false;
+    }
+    return true;
+}
+
+static bool take_deadline(struct call *c)
+{
+    const bool unary = c->form == CALL_UNARY;
+    uint64_t ms = unary ? CALL_TIMEOUT_MS : 0;
+    struct bytes text;
+    if (web_header(c->exchange, WEB_TIMEOUT, &text) &&
+        (text.size > 10 || !web_text_number(text, &ms) || ms == 0)) {
+        answer_refuse(c, 0, REASON_MALFORMED,
+                      "connect-timeout-ms: give milliseconds, from 1, in at most ten digits");
+        return false;
+    }
+    ms = unary && ms > CALL_TIMEOUT_MS_MAX ? CALL_TIMEOUT_MS_MAX : ms;
+    c->deadline_ns = ms == 0 ? 0 : loop_now_ns(c->gateway->loop) + ms * NS_PER_MS;
+    return true;
+}
+
+/* ---- by whom ---- */
+
+/* EventSource can set no header, and a URL stands in logs. A cookie comes by itself with requests
+ * of other sites, too: so it counts only for a GET, whose answer these cannot read. */
+static bool find_session(const struct call *c, struct bytes *ret)
+{
+    struct bytes cookies;
+    if (web_header(c->exchange, WEB_SESSION, ret)) {
+        return true;
+    }
+    (void)web_header(c->exchange, WEB_COOKIE, &cookies);
+    while (web_method(c->exchange) == WEB_GET && cookies.size > 0) {
+        struct bytes cookie = web_text_take(&cookies, ';');
+        if (bytes_equal(web_text_take(&cookie, '='), bytes_text(SESSION_METADATA))) {
+            *ret = cookie;
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool take_session(struct call *c)
+{
+    struct bytes session;
+    if (!find_session(c, &session)) {
+        return true;
+    }
+    bool plain = session.size <= CALL_SESSION_BYTES_MAX;
+    for (size_t i = 0; i < session.size; i++) {
+        plain = plain && session.data[i] > ' ' && session.data[i] <= '~';
+    }
+    if (!plain) {
+        answer_refuse(c, 0, REASON_MALFORMED,
+                      SESSION_METADATA ": give one session, as Persons/Open has answered it");
+        return false;
+    }
+    c->session = mem_new(session.size + 1, 1);
+    memcpy(c->session, session.data, session.size);
+    return true;
+}
+
+/* NULL: it bears a token that is none of ours. Other schemes are a proxy's affair. */
+static struct uplink *find_uplink(const struct call *c)
+{
+    const struct gateway *g = c->gateway;
+    struct bytes header;
+    uint8_t hash[SHA256_SIZE];
+    (void)web_header(c->exchange, WEB_AUTHORIZATION, &header);
+    if (!web_text_is(web_text_take(&header, ' '), "bearer")) {
+        return g->strangers;
+    }
+    const struct bytes token = web_text_take(&header, '\n');
+    sha256(token.data, token.size, hash);
+    for (size_t i = 0; i < g->settings->token_count; i++) {
+        if (memcmp(hash, g->tokens[i].hash, sizeof hash) == 0) {
+            return g->tokens[i].uplink;
+        }
+    }
+    return NULL;
+}
+
+static bool is_within_limits(struct call *c)
+{
+    struct gateway *g = c->gateway;
+    const struct settings *s = g->settings;
+    char address[ADDRESS_TEXT_SIZE];
+    web_origin(c->exchange, address);
+    struct caller *caller =
+        callers_find(&g->callers, bytes_text(c->session != NULL ? c->session : ""), address);
+    const bool person = caller_is_person(caller);
+    const char *who = person ? "a person" : "an address";
+    switch (caller_admit(caller, c->form != CALL_UNARY, loop_now_ns(g->loop))) {
+    case CALLER_ADMITTED:
+        c->caller = caller;
+        return true;
+    case CALLER_TOO_FAST:
+        answer_refuse(c, 0, REASON_RATE_LIMITED, "%s may make %u calls a second here; slow down",
+                      who, person ? s->person_calls_per_s : s->address_calls_per_s);
+        break;
+    case CALLER_TOO_MANY_STREAMS:
+        answer_refuse(c, 0, REASON_RATE_LIMITED, "%s may have %u streams open here; close one", who,
+                      person ? s->person_streams : s->address_streams);
+        break;
+    }
+    return false;
+}
+
+static bool admit(struct call *c)
+{
+    const struct gateway *g = c->gateway;
+    if (g->draining) {
+        call_end_draining(c);
+        return false;
+    }
+    c->uplink = find_uplink(c);
+    if ((c->uplink == NULL || c->uplink == g->strangers) && !is_within_limits(c)) {
+        return false;
+    }
+    if (c->uplink == NULL) {
+        answer_refuse(c, 401, REASON_DENIED,
+                      "this gateway does not know that token; ask whoever runs it");
+    } else if (c->form != CALL_UNARY && g->stream_count >= g->settings->streams_max) {
+        answer_refuse(c, 0, REASON_BUSY,
+                      "this gateway has no place for more streams; try later, or another one");
+    }
+    return !c->ended;
+}
+
+/* ---- the message ---- */
+
+/* Another parameter is refused: who writes ?contract=x must not take all records for those. */
+static bool read_query(struct call *c, struct bytes query, struct buf *ret)
+{
+    bool good = query.size == 0 || (web_text_is(web_text_take(&query, '='), "message") &&
+                                    memchr(query.data, '&', query.size) == NULL);
+    for (size_t i = 0; good && i < query.size; i++) {
+        uint8_t octet = query.data[i] == '+' ? ' ' : query.data[i];
+        if (octet == '%') {
+            good = i + 2 < query.size &&
+                   !failed(hex_decode(bytes_of(query.data + i + 1, 2), &octet, 1));
+            i += 2;
+        }
+        buf_put_u8(ret, octet);
+    }
+    if (!good) {
+        answer_refuse(c, 0, REASON_MALFORMED,
+                      "the only parameter is `message`: the request as JSON, percent-encoded");
+    }
+    return good;
+}
+
+static bool read_frame(struct call *c, struct bytes *message)
+{
+    struct cursor body = cursor_of(*message);
+    const uint8_t flag = cursor_u8(&body);
+    *message = cursor_sized(&body, WEB_BODY_BYTES_MAX);
+    if (flag != 0 || !cursor_done(&body)) {
+        answer_refuse(c, 0, REASON_MALFORMED,
+                      "the body is one frame: a zero, the size in four bytes, the message");
+    }
+    return !c->ended;
+}
+
+static bool read_json(struct call *c, struct bytes json, struct buf *ret)
+{
+    struct json_fault fault = {.line = 0};
+    const err e = json_to_wire(c->method->input, json, ret, &fault);
+    if (failed(e)) {
+        const bool large = err_is(e, ERR_LIMIT);
+        answer_refuse(c, large ? 413 : 0, large ? REASON_TOO_LARGE : REASON_MALFORMED,
+                      "%s%s%s (line %zu, column %zu)%s%s", fault.path,
+                      fault.path[0] != '\0' ? ": " : "", fault.cause, fault.line, fault.column,
+                      fault.remedy[0] != '\0' ? "; " : "", fault.remedy);
+    }
+    return !failed(e);
+}
+
+static void pass_on(struct call *c, struct bytes query)
+{
+    struct bytes message = web_body(c->exchange);
+    struct bytes last_id = bytes_text("");
+    struct buf text;
+    struct buf wire;
+    buf_init(&text, WEB_HEAD_BYTES_MAX);
+    buf_init(&wire, GRPC_MESSAGE_BYTES_MAX);
+    const bool get = web_method(c->exchange) == WEB_GET;
+    if (get ? message.size > 0 : query.size > 0) {
+        answer_refuse(c, 0, REASON_MALFORMED,
+                      "the request stands in the body of a POST, or in the URL of a GET");
+    } else if (get && read_query(c, query, &text)) {
+        message = buf_bytes(&text);
+    }
+    if (c->form == CALL_EVENTS) {
+        (void)web_header(c->exchange, WEB_LAST_EVENT_ID, &last_id);
+    }
+    if (!c->ended && (c->form != CALL_FRAMES || read_frame(c, &message)) &&
+        (!c->json || read_json(c, message, &wire))) {
+        message = c->json ? buf_bytes(&wire) : message;
+        if (c->form != CALL_UNARY && message.size > WEB_OWN_BYTES) {
+            answer_refuse(c, 413, REASON_TOO_LARGE, "the request of a stream is over 32 KiB");
+        } else {
+            call_start(c, message, last_id);
+        }
+    }
+    buf_done(&text);
+    buf_done(&wire);
+}
+
+/* ---- paths ---- */
+
+static void serve_page(struct call *c, bool health)
+{
+    c->allow = "GET, HEAD";
+    if (web_method(c->exchange) != WEB_GET && web_method(c->exchange) != WEB_HEAD) {
+        answer_refuse(c, 405, REASON_MALFORMED, "this page takes GET");
+    } else if (admit(c) && health) {
+        call_start_health(c);
+    } else if (!c->ended) {
+        answer_page(c, openapi_json);
+    }
+}
+
+static void serve_options(struct call *c)
+{
+    struct bytes origin;
+    if (c->origin == NULL && web_header(c->exchange, WEB_ORIGIN, &origin)) {
+        answer_refuse(c, 0, REASON_DENIED,
+                      "pages of this origin may not call here; see `origins` in the settings");
+    } else {
+        answer_preflight(c);
+    }
+}
+
+static void serve(struct call *c)
+{
+    struct bytes query = web_target(c->exchange);
+    const struct bytes path = web_text_take(&query, '?');
+    const bool health = bytes_equal(path, bytes_text("/health"));
+    c->method = descriptor_find_method(path);
+    if (web_method(c->exchange) == WEB_OPTIONS) {
+        serve_options(c);
+    } else if (health || bytes_equal(path, bytes_text("/openapi.json"))) {
+        serve_page(c, health);
+    } else if (c->method == NULL || c->method->client_streams) {
+        answer_refuse(c, 404, REASON_MALFORMED,
+                      "no such method: a path is /concordat.v1.SERVICE/METHOD; /openapi.json has "
+                      "all");
+    } else if (take_form(c) && take_deadline(c) && take_session(c) && admit(c)) {
+        pass_on(c, query);
+    }
+}
+
+static void *on_request(void *ctx, struct web_exchange *x, enum web_trouble trouble)
+{
+    struct gateway *g = ctx;
+    struct call *c = call_new(g, x);
+    c->origin = allowed_origin(g->settings, x);
+    if (is_whole(c, trouble)) {
+        serve(c);
+    }
+    return c;
+}
+
+static void on_drained(void *user)
+{
+    const struct call *c = user;
+    if (c->watch != NULL) {
+        watch_drained(c->watch);
+    }
+}
+
+static void on_done(void *user)
+{
+    call_free(user);
+}
+
+const struct web_events route_events = {on_request, on_drained, on_done};

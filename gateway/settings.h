@@ -1,0 +1,44 @@
+/* The gateway's configuration: a YAML file in the manner of the node's. A new key is a field here
+ * and a row of KEYS in settings.c; the example, the manual page and the table of docs/GATEWAY.md
+ * follow from that. */
+#ifndef GATEWAY_SETTINGS_H
+#define GATEWAY_SETTINGS_H
+
+#include <stdio.h>
+
+#include "base/arena.h"
+#include "base/log.h"
+#include "gateway/proxies.h"
+
+enum { SETTINGS_LIST_MAX = 64 };
+
+struct settings_token {
+    const char *token_file, *certificate, *private_key;
+};
+
+struct settings {
+    struct arena arena; /* holds all texts */
+    const char *node_address, *institution, *node, *authority;
+    const char *listen;
+    const char *certificate, *private_key; /* both NULL: plain */
+    const char *origins[SETTINGS_LIST_MAX];
+    size_t origin_count;
+    struct proxies trusted_proxies;
+    struct settings_token tokens[SETTINGS_LIST_MAX];
+    size_t token_count;
+    uint32_t person_calls_per_s, person_streams;
+    uint32_t address_calls_per_s, address_streams, address_connections;
+    uint32_t connections_max, streams_max;
+    uint32_t request_s, stall_s;
+    enum log_level log_level;
+};
+
+/* IO; INVALID with file, line and remedy. settings_done follows in any case. */
+err settings_load(const char *path, struct settings *ret, struct errtext *reterr) ERR_MUST_USE;
+
+void settings_done(struct settings *s);
+
+/* A file with all keys, their meaning and their defaults. */
+void settings_print_example(FILE *to);
+
+#endif

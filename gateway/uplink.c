@@ -1,0 +1,233 @@
+#include "gateway/uplink.h"
+
+#include <stdlib.h>
+#include <sys/queue.h>
+
+#include "base/log.h"
+#include "base/mem.h"
+#include "gateway/bounds.h"
+
+struct channel {
+    TAILQ_ENTRY(channel) link;
+    struct lane *lane;
+    struct grpc_channel *grpc;
+    size_t resets; /* that the node has not forgiven yet */
+    uint64_t used_ns;
+    bool retired; /* takes no more calls */
+};
+
+struct lane {
+    struct uplink *uplink;
+    TAILQ_HEAD(, channel) channels;
+    uint64_t losses;
+};
+
+struct uplink {
+    struct grpc_channel_options options;
+    char *name;
+    size_t channels_max; /* of a lane */
+    struct lane unary, streams;
+    struct loop_timer second;
+    struct loop_task reap;
+    bool away; /* the log has said so */
+};
+
+struct uplink_call {
+    struct channel *channel;
+    struct grpc_client_call *grpc;
+    struct grpc_client_request owner; /* its callbacks */
+    bool given_up;
+};
+
+static void channel_free(struct channel *ch)
+{
+    grpc_channel_free(ch->grpc);
+    TAILQ_REMOVE(&ch->lane->channels, ch, link);
+    free(ch);
+}
+
+/* The first one stays: it tells when the node goes. */
+static void reap_lane(struct lane *lane)
+{
+    const uint64_t now_ns = loop_now_ns(lane->uplink->options.loop);
+    bool first = true;
+    for (struct channel *ch = TAILQ_FIRST(&lane->channels), *next; ch != NULL; ch = next) {
+        next = TAILQ_NEXT(ch, link);
+        const bool idle =
+            grpc_channel_calls(ch->grpc) == 0 && now_ns - ch->used_ns > UPLINK_IDLE_NS;
+        if (grpc_channel_is_down(ch->grpc) || (idle && !first)) {
+            channel_free(ch);
+        } else {
+            first = false;
+        }
+    }
+}
+
+static void on_reap(struct loop_task *task)
+{
+    struct uplink *u = task->ctx;
+    reap_lane(&u->unary);
+    reap_lane(&u->streams);
+}
+
+static void forgive(struct lane *lane)
+{
+    for (struct channel *ch = TAILQ_FIRST(&lane->channels); ch != NULL; ch = TAILQ_NEXT(ch, link)) {
+        ch->resets -= ch->resets < UPLINK_RESETS_A_SECOND ? ch->resets : UPLINK_RESETS_A_SECOND;
+    }
+}
+
+static void on_second(struct loop_timer *timer)
+{
+    struct uplink *u = timer->ctx;
+    forgive(&u->unary);
+    forgive(&u->streams);
+    on_reap(&u->reap);
+    loop_timer_start(u->options.loop, timer, NS_PER_S, 0); /* never two at once after a stall */
+}
+
+static void on_state(void *ctx, struct grpc_channel *grpc, bool up, const char *reason)
+{
+    struct channel *ch = ctx;
+    struct uplink *u = ch->lane->uplink;
+    if (up && u->away) {
+        log_info("the node at %s answers again (%s)", u->options.address, u->name);
+        u->away = false;
+    }
+    if (up) {
+        return;
+    }
+    if (!u->away && loop_now_ns(u->options.loop) - ch->used_ns < UPLINK_IDLE_NS) {
+        log_warn("the node at %s does not answer (%s): %s", u->options.address, u->name, reason);
+        u->away = true;
+    }
+    ch->retired = true;
+    ch->lane->losses++;
+    loop_post(u->options.loop, &u->reap);
+}
+
+static err find_channel(struct lane *lane, bool patient, struct channel **ret)
+{
+    const size_t calls_max = UPLINK_CALLS_MAX - (patient ? UPLINK_CALLS_KEPT : 0);
+    size_t count = 0;
+    for (struct channel *ch = TAILQ_FIRST(&lane->channels); ch != NULL; ch = TAILQ_NEXT(ch, link)) {
+        if (!ch->retired && grpc_channel_calls(ch->grpc) + ch->resets < calls_max) {
+            *ret = ch;
+            return err_ok();
+        }
+        count += !ch->retired;
+    }
+    if (count >= lane->uplink->channels_max) {
+        return (err){ERR_FULL};
+    }
+    struct channel *ch = mem_new(1, sizeof *ch);
+    struct grpc_channel_options options = lane->uplink->options;
+    options.on_state = on_state;
+    options.ctx = ch;
+    ch->lane = lane;
+    const err e = grpc_channel_open(&options, &ch->grpc, NULL);
+    if (failed(e)) {
+        free(ch);
+        return e;
+    }
+    TAILQ_INSERT_TAIL(&lane->channels, ch, link);
+    *ret = ch;
+    return e;
+}
+
+static void on_message(void *ctx, struct grpc_client_call *grpc, struct bytes message)
+{
+    const struct uplink_call *call = ctx;
+    if (!call->given_up) {
+        call->owner.on_message(call->owner.ctx, grpc, message);
+    }
+}
+
+static void on_end(void *ctx, const struct grpc_result *result)
+{
+    struct uplink_call *call = ctx;
+    call->channel->resets += !result->from_server;
+    call->channel->used_ns = loop_now_ns(grpc_channel_loop(call->channel->grpc));
+    if (!call->given_up) {
+        call->owner.on_end(call->owner.ctx, result);
+    }
+    free(call);
+}
+
+err uplink_call(struct uplink *u, const struct grpc_client_request *request, bool patient,
+                struct uplink_call **ret_call)
+{
+    struct lane *lane = request->on_message != NULL ? &u->streams : &u->unary;
+    struct uplink_call *call = mem_new(1, sizeof *call);
+    struct grpc_client_request own = *request;
+    err e;
+    call->owner = *request;
+    own.on_message = request->on_message != NULL ? on_message : NULL;
+    own.on_end = on_end;
+    own.ctx = call;
+    do { /* A channel that the node is closing refuses; a new one does not. */
+        TRY_GOTO(e, out, find_channel(lane, patient, &call->channel));
+        call->channel->used_ns = loop_now_ns(u->options.loop);
+        e = grpc_client_call(call->channel->grpc, &own, &call->grpc, NULL);
+        call->channel->retired = err_is(e, ERR_INVALID);
+    } while (call->channel->retired);
+out:
+    if (failed(e)) {
+        free(call);
+    } else {
+        *ret_call = call;
+    }
+    return e;
+}
+
+void uplink_give_up(struct uplink_call *call)
+{
+    if (call != NULL) {
+        call->given_up = true;
+        grpc_client_cancel(call->grpc);
+    }
+}
+
+uint64_t uplink_losses(const struct uplink *u)
+{
+    return u->streams.losses;
+}
+
+struct uplink *uplink_new(const struct grpc_channel_options *options, const char *name,
+                          size_t channels_max)
+{
+    struct uplink *u = mem_new(1, sizeof *u);
+    u->options = *options;
+    u->options.tls = tls_ctx_ref(options->tls);
+    u->name = mem_text(name);
+    u->channels_max = channels_max;
+    u->unary.uplink = u->streams.uplink = u;
+    TAILQ_INIT(&u->unary.channels);
+    TAILQ_INIT(&u->streams.channels);
+    loop_task_init(&u->reap, on_reap, u);
+    loop_timer_init(&u->second, on_second, u);
+    loop_timer_start(options->loop, &u->second, NS_PER_S, 0);
+    return u;
+}
+
+static void lane_done(struct lane *lane)
+{
+    for (struct channel *ch = TAILQ_FIRST(&lane->channels), *next; ch != NULL; ch = next) {
+        next = TAILQ_NEXT(ch, link);
+        channel_free(ch);
+    }
+}
+
+void uplink_free(struct uplink *u)
+{
+    if (u == NULL) {
+        return;
+    }
+    lane_done(&u->unary);
+    lane_done(&u->streams);
+    loop_timer_stop(u->options.loop, &u->second);
+    loop_unpost(u->options.loop, &u->reap);
+    tls_ctx_free(u->options.tls);
+    free(u->name);
+    free(u);
+}

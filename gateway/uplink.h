@@ -1,0 +1,31 @@
+/* The way to the node for one certificate, or for none: as many channels as its calls need, made
+ * when they are needed. A channel takes only so many calls that all of them can be given up at
+ * once without the node taking it for a flood. Streams have channels of their own, so that no
+ * answer waits behind their records. Thread: loop only. */
+#ifndef GATEWAY_UPLINK_H
+#define GATEWAY_UPLINK_H
+
+#include "net/grpc_client.h"
+
+struct uplink;
+struct uplink_call;
+
+/* Takes a reference of options->tls; the texts outlive the uplink. name: for the log, copied. */
+struct uplink *uplink_new(const struct grpc_channel_options *options, const char *name,
+                          size_t channels_max);
+
+/* After all its calls have ended or were given up. Accepts NULL. */
+void uplink_free(struct uplink *u);
+
+/* As grpc_client_call. patient: it leaves the last places to others. FULL: there is no place at
+ * present; LIMIT: the message is too large. */
+err uplink_call(struct uplink *u, const struct grpc_client_request *request, bool patient,
+                struct uplink_call **ret_call) ERR_MUST_USE;
+
+/* Before its on_end; no callback follows. Accepts NULL. */
+void uplink_give_up(struct uplink_call *call);
+
+/* How often a channel for streams was lost: while this stays the same, so does the node. */
+uint64_t uplink_losses(const struct uplink *u);
+
+#endif

@@ -1,0 +1,346 @@
+#include "gateway/watch.h"
+
+#include <stdlib.h>
+
+#include "base/hex.h"
+#include "base/mem.h"
+#include "gateway/answer.h"
+#include "gateway/bounds.h"
+#include "proto/methods.h"
+#include "proto/record.h"
+#include "proto/wire.h"
+
+/* Of ledger.proto. All other fields pass as they are, also those of a newer release. */
+enum { REQUEST_FROM = 1, REQUEST_UNTIL_NOW = 3, REQUEST_DIGEST = 4 };
+enum { REPLY_ENTRY = 1, REPLY_NEXT = 2, REPLY_SIZE = 3 };
+enum { ENTRY_POSITION = 1, ENTRY_RECORD = 2 };
+
+enum {
+    DIGEST_SIZE = 32,
+    PART_BYTES = WEB_OWN_BYTES / 3, /* of entries at once: as JSON they still fit WEB_OWN_BYTES */
+    ID_SIZE = 20 + 1 + 2 * DIGEST_SIZE + 1,
+};
+
+struct position {
+    uint64_t next;
+    bool has_digest; /* of the record before next */
+    uint8_t digest[DIGEST_SIZE];
+};
+
+/* A message of the node that the reader has not got, or not all of it. */
+struct ahead {
+    STAILQ_ENTRY(ahead) link;
+    size_t size;
+    uint8_t data[];
+};
+
+struct watch {
+    struct call *call;
+    struct buf request; /* without its position */
+    struct position at; /* of what was written */
+    bool until_now;
+    uint64_t until;  /* the ledger's size in the first message; 0: none has come */
+    uint64_t losses; /* of the uplink, at the beginning */
+    STAILQ_HEAD(, ahead) ahead;
+    size_t ahead_bytes, ahead_max;
+    struct loop_timer timer; /* while paused */
+};
+
+/* The last field of that number; all zero if there is none. */
+static struct wire_field field_of(struct bytes message, uint32_t number)
+{
+    struct cursor c = cursor_of(message);
+    struct wire_field found = {.number = 0};
+    for (struct wire_field f; wire_next(&c, &f);) {
+        found = f.number == number ? f : found;
+    }
+    return found;
+}
+
+/* ---- writing ---- */
+
+/* Of a reply, the next few entries that the reader has not got; returns whether they are its last.
+ */
+static bool cut_part(struct bytes reply, struct position *at, struct buf *ret)
+{
+    struct cursor c = cursor_of(reply);
+    struct bytes last = {NULL, 0};
+    uint64_t next = 0;
+    size_t taken = 0;
+    size_t begin = 0;
+    bool whole = true;
+    for (struct wire_field f; wire_next(&c, &f); begin = c.at) {
+        if (f.number == REPLY_NEXT) {
+            next = f.value;
+            continue;
+        }
+        if (f.number == REPLY_ENTRY) {
+            if (!whole || field_of(f.bytes, ENTRY_POSITION).value < at->next) {
+                continue;
+            }
+            if (taken > 0 && taken + f.bytes.size > PART_BYTES) {
+                whole = false;
+                continue;
+            }
+            taken += f.bytes.size;
+            last = f.bytes;
+        }
+        buf_put(ret, reply.data + begin, c.at - begin);
+    }
+    const uint64_t behind = field_of(last, ENTRY_POSITION).value + 1;
+    struct record record;
+    next = whole ? next : behind;
+    if (next != at->next) {
+        at->has_digest = taken > 0 && next == behind &&
+                         !failed(record_decode(field_of(last, ENTRY_RECORD).bytes, &record, NULL));
+        if (at->has_digest) {
+            memcpy(at->digest, record.digest, DIGEST_SIZE);
+        }
+    }
+    at->next = next;
+    wire_put_uint(ret, REPLY_NEXT, next);
+    return whole;
+}
+
+static void print_id(const struct position *at, char ret[ID_SIZE])
+{
+    char digest[2 * DIGEST_SIZE + 1] = "";
+    if (at->has_digest) {
+        hex_encode(bytes_of(at->digest, DIGEST_SIZE), digest);
+    }
+    snprintf(ret, ID_SIZE, "%llu%s%s", (unsigned long long)at->next, at->has_digest ? "-" : "",
+             digest);
+}
+
+static bool parse_id(struct bytes id, struct position *ret)
+{
+    const size_t size = id.size;
+    const struct bytes number = web_text_take(&id, '-');
+    ret->has_digest = number.size < size;
+    return web_text_number(number, &ret->next) &&
+           (!ret->has_digest || !failed(hex_decode(id, ret->digest, DIGEST_SIZE)));
+}
+
+/* As much of it as there is room for; returns whether that was all. */
+static bool write_reply(struct watch *w, struct bytes reply)
+{
+    struct buf part;
+    bool whole = false;
+    buf_init(&part, reply.size + 32);
+    while (!whole && !w->call->ended && web_queued(w->call->exchange) <= PART_BYTES) {
+        struct position at = w->at;
+        char id[ID_SIZE];
+        buf_clear(&part);
+        const bool last = cut_part(reply, &at, &part);
+        print_id(&at, id);
+        if (!answer_message(w->call, buf_bytes(&part), id)) {
+            break;
+        }
+        w->at = at;
+        whole = last;
+    }
+    buf_done(&part);
+    return whole;
+}
+
+/* ---- running and pausing ---- */
+
+static void drop_first(struct watch *w)
+{
+    struct ahead *first = STAILQ_FIRST(&w->ahead);
+    STAILQ_REMOVE_HEAD(&w->ahead, link);
+    w->ahead_bytes -= sizeof *first + first->size;
+    w->call->gateway->ahead_bytes -= sizeof *first + first->size;
+    free(first);
+}
+
+static void drop_all(struct watch *w)
+{
+    while (!STAILQ_EMPTY(&w->ahead)) {
+        drop_first(w);
+    }
+}
+
+static void start_timer(struct watch *w, uint64_t after_ns)
+{
+    loop_timer_start(w->call->gateway->loop, &w->timer, after_ns, 0);
+}
+
+static void pause_watch(struct watch *w)
+{
+    uplink_give_up(w->call->upstream);
+    w->call->upstream = NULL;
+    start_timer(w, WATCH_AHEAD_NS);
+}
+
+static void on_message(void *ctx, struct grpc_client_call *grpc, struct bytes reply)
+{
+    struct watch *w = ctx;
+    struct gateway *g = w->call->gateway;
+    const bool first = STAILQ_EMPTY(&w->ahead);
+    const size_t size = sizeof(struct ahead) + reply.size;
+    w->until = w->until != 0 ? w->until : field_of(reply, REPLY_SIZE).value;
+    if ((first && write_reply(w, reply)) || w->call->ended) {
+        return;
+    }
+    if ((!first && w->ahead_bytes + size > w->ahead_max) ||
+        g->ahead_bytes + size > WATCH_AHEAD_SHARED_BYTES) {
+        pause_watch(w);
+        return;
+    }
+    struct ahead *kept = mem_resize(NULL, size, 1);
+    kept->size = reply.size;
+    if (reply.size > 0) {
+        memcpy(kept->data, reply.data, reply.size);
+    }
+    STAILQ_INSERT_TAIL(&w->ahead, kept, link);
+    w->ahead_bytes += size;
+    g->ahead_bytes += size;
+    if (first) {
+        start_timer(w, WATCH_AHEAD_NS);
+    }
+}
+
+/* An end that the reader is not ready for is met again when the watch goes on. */
+static void on_end(void *ctx, const struct grpc_result *result)
+{
+    struct watch *w = ctx;
+    w->call->upstream = NULL;
+    if (STAILQ_EMPTY(&w->ahead) || !result->from_server) {
+        drop_all(w);
+        answer_result(w->call, result);
+    }
+}
+
+static err ask(struct watch *w, bool patient)
+{
+    const size_t size = w->request.size;
+    wire_put_uint(&w->request, REQUEST_FROM, w->at.next);
+    if (w->at.has_digest) {
+        wire_put_bytes(&w->request, REQUEST_DIGEST, bytes_of(w->at.digest, DIGEST_SIZE));
+    }
+    const struct grpc_client_request request = {.path = METHOD_WATCH,
+                                                .message = buf_bytes(&w->request),
+                                                .on_message = on_message,
+                                                .on_end = on_end,
+                                                .ctx = w};
+    const err e = call_ask(w->call, request, patient);
+    w->request.size = size;
+    return e;
+}
+
+/* After a pause, when nothing waits for the reader any more. */
+static void go_on(struct watch *w)
+{
+    struct call *c = w->call;
+    if (w->until_now && w->at.next >= w->until) {
+        answer_fail(c, GRPC_OK, "");
+        return;
+    }
+    /* A node that has started again may have other records: a reader must notice the break. */
+    if (uplink_losses(c->uplink) != w->losses && !w->at.has_digest) {
+        answer_fail(c, GRPC_UNAVAILABLE, "the gateway has lost its node meanwhile; ask again");
+        return;
+    }
+    const err e = ask(w, true);
+    if (err_is(e, ERR_FULL)) {
+        start_timer(w, WATCH_AGAIN_NS);
+    } else if (failed(e)) {
+        call_end_unsent(c, e);
+    }
+}
+
+static void on_timer(struct loop_timer *timer)
+{
+    struct watch *w = timer->ctx;
+    struct call *c = w->call;
+    if (!STAILQ_EMPTY(&w->ahead)) {
+        drop_all(w);
+        w->ahead_max = WATCH_AHEAD_BYTES_MIN;
+        uplink_give_up(c->upstream);
+        c->upstream = NULL;
+    }
+    if (!c->ended && c->upstream == NULL && web_queued(c->exchange) == 0) {
+        go_on(w);
+    }
+}
+
+void watch_drained(struct watch *w)
+{
+    const struct call *c = w->call;
+    const bool had_some = !STAILQ_EMPTY(&w->ahead);
+    for (struct ahead *first; (first = STAILQ_FIRST(&w->ahead)) != NULL; drop_first(w)) {
+        if (!write_reply(w, bytes_of(first->data, first->size))) {
+            return;
+        }
+    }
+    loop_timer_stop(c->gateway->loop, &w->timer);
+    if (c->ended || c->upstream != NULL) {
+        return;
+    }
+    if (had_some && w->ahead_max < WATCH_AHEAD_BYTES_MAX) {
+        w->ahead_max *= 4;
+    }
+    if (web_queued(c->exchange) == 0) {
+        go_on(w);
+    }
+}
+
+/* ---- life ---- */
+
+/* Takes the position out of the request. */
+static bool read_request(struct watch *w, struct bytes request)
+{
+    struct cursor c = cursor_of(request);
+    size_t begin = 0;
+    for (struct wire_field f; wire_next(&c, &f); begin = c.at) {
+        if (f.number == REQUEST_FROM && f.type == WIRE_VARINT) {
+            w->at.next = f.value;
+        } else if (f.number == REQUEST_DIGEST && f.bytes.size == DIGEST_SIZE) {
+            memcpy(w->at.digest, f.bytes.data, DIGEST_SIZE);
+            w->at.has_digest = true;
+        } else if (f.number == REQUEST_DIGEST && f.type == WIRE_BYTES && f.bytes.size == 0) {
+            w->at.has_digest = false;
+        } else if (f.number == REQUEST_FROM || f.number == REQUEST_DIGEST) {
+            return false;
+        } else {
+            w->until_now = f.number == REQUEST_UNTIL_NOW ? f.value != 0 : w->until_now;
+            buf_put(&w->request, request.data + begin, c.at - begin);
+        }
+    }
+    return cursor_done(&c);
+}
+
+void watch_start(struct call *c, struct bytes request, struct bytes last_id)
+{
+    struct watch *w = mem_new(1, sizeof *w);
+    c->watch = w;
+    w->call = c;
+    w->losses = uplink_losses(c->uplink);
+    w->ahead_max = WATCH_AHEAD_BYTES_MIN;
+    STAILQ_INIT(&w->ahead);
+    buf_init(&w->request, request.size + 2 * (size_t)DIGEST_SIZE);
+    loop_timer_init(&w->timer, on_timer, w);
+    if (!read_request(w, request)) {
+        answer_refuse(c, 0, REASON_BAD_REQUEST,
+                      "this is no WatchRequest, or its digest has not 32 bytes");
+    } else if (last_id.size > 0 && !parse_id(last_id, &w->at)) {
+        answer_refuse(c, 0, REASON_MALFORMED,
+                      "Last-Event-ID: give the id of an event as it came, or a position");
+    } else {
+        const err e = ask(w, false);
+        if (failed(e)) {
+            call_end_unsent(c, e);
+        }
+    }
+}
+
+void watch_free(struct watch *w)
+{
+    if (w != NULL) {
+        drop_all(w);
+        loop_timer_stop(w->call->gateway->loop, &w->timer);
+        buf_done(&w->request);
+        free(w);
+    }
+}
