@@ -195,7 +195,7 @@ static err blocks_write(struct exporting *x)
 static err account_write(struct exporting *x, const struct ledger_account_name *account,
                          struct arena *a)
 {
-    struct ledger_statement_query query = {.place = account->place};
+    struct ledger_statement_query query = {.place = account->exact};
     struct ledger_statement page;
     uint8_t shard[32];
     script_account_begin(&x->line, account, shard);

@@ -221,6 +221,8 @@ enum {
     ARCHIVE_BLOCKS_MAX = 256,     /* small ones */
     ARCHIVE_HEADS_MAX = 256,      /* of some KiB each */
     QUERY_BYTES_MAX = 16 << 10,       /* names, a key and a page token; many may wait at once */
+    BALANCES_MAX = 256,               /* accounts of one call: read in one piece, some 1 ms */
+    WATCH_ITEMS_MAX = 64,             /* of one list of a filter: each record meets them all */
     SIMULATE_BYTES_MAX = (1 << 20) + (16 << 10), /* an envelope, and who else is assumed to sign */
     DECISIONS_MAX = 32,               /* dry runs and explanations that wait, most for 1 ms */
     READS_MAX = 16384,                /* queries that wait for a confirmed term or their turn */

@@ -206,7 +206,7 @@ void maker_ask(struct maker *m, struct made *ret)
     maker_account(m, ret->transfers[0].debtor, account);
     buf_clear(&m->json);
     buf_printf(&m->json, "wallet[%s]", account);
-    struct balance_request q = {.account = {m->contract, buf_bytes(&m->json)},
+    struct balance_request q = {.account = {.contract = m->contract, .place = buf_bytes(&m->json)},
                                 .local = m->options->local};
     balance_request_encode(&q, &ret->message);
 }

@@ -6,26 +6,41 @@
 #include <time.h>
 
 #include "base/hex.h"
-#include "cli/session.h"
+#include "cli/reading.h"
 #include "cli/show.h"
+#include "proto/reason.h"
 #include "proto/record.h"
 
 static const struct option OPTIONS[] = {
     {"from", "POSITION", "first position wanted; default 0, the beginning", false},
     {"digest", "HEX", "that of the record before it, as it was shown: is it still there?", false},
-    {"contract", "NAME", "only records of this contract", false},
+    {"contract", "NAME", "only records of this contract", true},
+    {"action", "NAME", "only records of this event or action", true},
+    {"end", "END", "only records that ended so: accepted, rejected, fault", true},
+    {"account", "ACCOUNT", "only records that post to or from this account", true},
+    {"party", "NAME", "only records whose postings or rows bear this party", true},
     {"follow", NULL, "go on for ever; otherwise end at what is recorded now", false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
 
+/* What the lists of the request point to. */
+struct filter {
+    struct bytes contracts[WATCH_ITEMS_MAX], actions[WATCH_ITEMS_MAX];
+    struct bytes accounts[WATCH_ITEMS_MAX], parties[WATCH_ITEMS_MAX];
+    enum end ends[WATCH_ITEMS_MAX];
+};
+
 struct watching {
     struct session *s;
+    struct watch_request asked; /* its filter */
+    uint32_t revision;          /* that this needs */
     uint64_t next;
     uint64_t last; /* of the digest, which goes on with it: the next position then; 0: none */
     uint8_t digest[32];
     bool done, heard; /* heard: the node has answered, if only that there is nothing new */
     enum client_end end;
+    size_t turned_away; /* so often in a row; an officer's own node may yet take it */
     uint64_t last_ns; /* when a node was last known to serve this watch */
     err e;
 };
@@ -75,6 +90,14 @@ static void on_message(void *ctx, struct bytes message)
     }
     arena_reset(&w->s->arena);
     w->e = watch_reply_decode(message, &w->s->arena, &r, &w->s->why);
+    if (!failed(w->e) && r->revision < w->revision) {
+        w->e = err_fail(&w->s->why, ERR_DENIED,
+                        "the watch came to a node of an older release, which knows no filters; "
+                        "go on with --from %llu",
+                        (unsigned long long)w->next);
+        w->end = CLIENT_REFUSED;
+        w->done = true;
+    }
     if (failed(w->e)) {
         return;
     }
@@ -98,11 +121,13 @@ static void on_done(void *ctx, const struct client_result *r)
 {
     struct watching *w = ctx;
     w->done = true;
-    w->end = r->end;
-    if (r->end != CLIENT_ANSWERED) {
+    w->turned_away = w->heard ? 0 : w->turned_away;
+    w->turned_away += strstr(r->text, reason_name(REASON_OTHERS_DATA)) != NULL;
+    w->end = w->turned_away >= w->s->profile.node_count ? CLIENT_REFUSED : r->end;
+    if (w->end != CLIENT_ANSWERED) {
         w->e = failed(w->e)
                    ? w->e
-                   : err_fail(&w->s->why, r->end == CLIENT_REFUSED ? ERR_DENIED : ERR_TIMEOUT,
+                   : err_fail(&w->s->why, w->end == CLIENT_REFUSED ? ERR_DENIED : ERR_TIMEOUT,
                               "%s: %.300s", r->node, r->text);
     }
 }
@@ -111,10 +136,9 @@ static void on_done(void *ctx, const struct client_result *r)
 static void follow_once(struct watching *w)
 {
     struct session *s = w->s;
-    const char *contract = given_value(s->given, "contract");
-    struct watch_request q = {.from_position = w->next,
-                              .contract = session_text(contract),
-                              .until_now = !given_has(s->given, "follow")};
+    struct watch_request q = w->asked;
+    q.from_position = w->next;
+    q.until_now = !given_has(s->given, "follow");
     if (w->last > 0 && w->last == w->next) { /* it may have been recovered without what was shown */
         q.digest = bytes_of(w->digest, sizeof w->digest);
     }
@@ -134,13 +158,71 @@ static void follow_once(struct watching *w)
     w->last_ns = w->heard ? clock_system().monotonic_ns(NULL) : w->last_ns;
 }
 
+static bool list_given(const struct given *g, const char *option, struct bytes ret[WATCH_ITEMS_MAX],
+                       size_t *count)
+{
+    for (; *count < WATCH_ITEMS_MAX && given_each(g, option, *count) != NULL; ++*count) {
+        ret[*count] = bytes_text(given_each(g, option, *count));
+    }
+    if (given_each(g, option, *count) != NULL) {
+        complain(EXIT_USAGE, "--%s: at most %d times", option, WATCH_ITEMS_MAX);
+        return false;
+    }
+    return true;
+}
+
+static bool ends_given(const struct given *g, enum end ret[WATCH_ITEMS_MAX], size_t *count)
+{
+    struct bytes words[WATCH_ITEMS_MAX];
+    if (!list_given(g, "end", words, count)) {
+        return false;
+    }
+    for (size_t i = 0; i < *count; i++) {
+        ret[i] = END_ACCEPTED;
+        while (ret[i] < END_FAULT && !bytes_equal(words[i], bytes_text(show_end(ret[i])))) {
+            ret[i]++;
+        }
+        if (!bytes_equal(words[i], bytes_text(show_end(ret[i])))) {
+            complain(EXIT_USAGE, "--end: accepted, rejected or fault; not '%s'",
+                     (const char *)words[i].data);
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool filter_given(const struct given *g, struct filter *f, struct watching *w)
+{
+    struct watch_request *q = &w->asked;
+    *q = (struct watch_request){.contracts = f->contracts,
+                                .actions = f->actions,
+                                .accounts = f->accounts,
+                                .parties = f->parties,
+                                .ends = f->ends};
+    if (!list_given(g, "contract", f->contracts, &q->contract_count) ||
+        !list_given(g, "action", f->actions, &q->action_count) ||
+        !list_given(g, "account", f->accounts, &q->account_count) ||
+        !list_given(g, "party", f->parties, &q->party_count) ||
+        !ends_given(g, f->ends, &q->end_count)) {
+        return false;
+    }
+    if (q->contract_count == 1) { /* as every node knows it */
+        q->contract = f->contracts[--q->contract_count];
+    }
+    const size_t items =
+        q->contract_count + q->action_count + q->account_count + q->party_count + q->end_count;
+    w->revision = items > 0 ? READ_REVISION : 0;
+    return true;
+}
+
 static int run(const struct given *g)
 {
     struct session s;
+    struct filter filter;
     struct watching w = {.s = &s};
     struct clock clock = clock_system();
     uint64_t deadline_s = CLIENT_DEADLINE_NS / NS_PER_S;
-    if (!given_number(g, "from", 0, UINT64_MAX / 2, &w.next) ||
+    if (!filter_given(g, &filter, &w) || !given_number(g, "from", 0, UINT64_MAX / 2, &w.next) ||
         !given_number(g, "deadline", 1, 86400, &deadline_s)) {
         return EXIT_USAGE;
     }
@@ -155,6 +237,10 @@ static int run(const struct given *g)
     }
     w.last_ns = clock_monotonic_ns(&clock);
     for (;;) {
+        err e = reading_find_node(&(struct reading){.s = &s, .revision = w.revision});
+        if (failed(e)) {
+            return session_fail(&s, e);
+        }
         follow_once(&w);
         if (ferror(stdout) || (w.end == CLIENT_ANSWERED && !failed(w.e))) {
             return session_close(&s, EXIT_DONE);
@@ -174,6 +260,11 @@ const struct command WATCH = {"watch",
                               0,
                               0,
                               "Prints the records of the ledger in order\n\n"
+                              "The node filters. An option that is given several times means any "
+                              "of its values, and so do\n"
+                              "--account and --party together. These two match what a record has "
+                              "posted and written, not who\n"
+                              "signed it.\n\n"
                               "With --json: one JSON object a record and line. Whoever goes on "
                               "later gives the position after\n"
                               "the last one, and its digest: if the ledger was recovered without "
@@ -182,5 +273,7 @@ const struct command WATCH = {"watch",
                               OPTIONS,
                               "  concordat watch --from 100 --follow\n"
                               "  concordat watch --from 100 --digest 9f86d081884c7d65... --follow\n"
-                              "  concordat watch --contract solar.roquefort --json\n",
+                              "  concordat watch --contract solar.roquefort --json\n"
+                              "  concordat watch --end rejected --end fault --follow\n"
+                              "  concordat watch --account 'solar.roquefort/wallet[c01]'\n",
                               run};

@@ -69,6 +69,7 @@ const struct command *const COMMANDS[] = {
     &BANK_IMPORT,
     &BANK_WITHDRAW,
     &BALANCE,
+    &BALANCES,
     &ROWS,
     &STATEMENT_VERIFY,
     &STATEMENT,

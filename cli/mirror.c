@@ -233,7 +233,8 @@ static err ask_balance(struct mirror *m, struct bytes place, int64_t *ret)
     struct session *s = m->session;
     struct bytes answer;
     struct balance_reply *r;
-    struct balance_request q = {.account = {rules_program_facts(m->program)->contract, place}};
+    struct balance_request q = {
+        .account = {.contract = rules_program_facts(m->program)->contract, .place = place}};
     buf_clear(&s->request);
     balance_request_encode(&q, &s->request);
     err e = client_ask(s->client, METHOD_BALANCE, &s->request, &m->balance_arena, &answer, &s->why);
@@ -258,7 +259,11 @@ static int64_t balance(void *ctx, struct bytes account)
     buf_init(&place, KEY_MAX);
     bool own = !failed(rules_account_print(m->program, account, &place, &family));
     if (own && place.size > 0 && place.data[place.size - 1] != ')' && !failed(m->failure)) {
-        m->failure = ask_balance(m, buf_bytes(&place), &quanta);
+        struct buf json;
+        buf_init(&json, KEY_MAX);
+        const bool odd = rules_account_exact(m->program, family, account, buf_bytes(&place), &json);
+        m->failure = ask_balance(m, buf_bytes(odd ? &json : &place), &quanta);
+        buf_done(&json);
     }
     buf_done(&place);
     known = tree_add(&m->balances, account, sizeof *known, true)->value;

@@ -325,15 +325,16 @@ struct ledger_posting {
     int64_t quanta;                      /* credits positive */
     int64_t balance;                     /* after it */
     struct bytes amount, balance_amount; /* printed */
-    struct bytes counter;                /* the other account: wallet[c01], or origin (issued) */
+    struct bytes counter, counter_place; /* the other account, as in query.proto */
     struct bytes clause;                 /* of the contract */
 };
 
 struct ledger_statement_query {
     struct ledger_place place;
-    uint64_t from_position; /* postings of this position and later ones */
+    uint64_t from_position, to_position, from_time_ns, until_time_ns; /* as in query.proto */
     struct bytes token;
     uint32_t limit;
+    bool newest_first;
 };
 
 struct account_view;
@@ -343,21 +344,23 @@ struct ledger_statement {
     size_t count;
     struct bytes token;
 
-    /* private: number of the first; how many are not read yet, from there on */
+    /* private: the lowest number; how many are not read yet, from there on */
     uint64_t first;
     size_t left;
     struct account_view *account;
 };
 
-/* Postings of an account, oldest first, with the running balance. NOT_FOUND, INVALID as above. */
+/* Postings with the running balance. NOT_FOUND, INVALID as above; AGAIN: a later state's token. */
 err ledger_query_statement(const struct ledger *l, const struct ledger_statement_query *query,
                            struct arena *a, struct ledger_statement *ret,
                            struct errtext *reterr) ERR_MUST_USE;
 
 struct ledger_rows_query {
-    struct ledger_place place; /* the table, with none, the first or all of its keys */
+    struct ledger_place place;          /* the table, with none, the first or all of its keys */
+    struct bytes from, through, before; /* places within it that bound the rows; empty: none */
     struct bytes token;
     uint32_t limit;
+    bool descending;
 };
 
 struct ledger_rows {
@@ -520,6 +523,7 @@ struct ledger_accounts_query {
 struct ledger_account_name {
     struct ledger_place place; /* contract and "wallet[c01]", or "wallet (issued)" */
     bool issuance;             /* the latter: no statement is made of it */
+    struct ledger_place exact; /* to ask for it, whatever its keys hold */
     uint64_t postings;
 };
 

@@ -265,19 +265,20 @@ static uint64_t farthest(uint64_t number, uint64_t below)
     return best;
 }
 
-err posting_find(struct account_view *account, uint64_t count, uint64_t position, uint64_t *ret,
-                 struct errtext *reterr)
+/* The first posting that has both the position and the time of `least`, or later ones. */
+static err find(struct account_view *account, uint64_t count, const struct posting_value *least,
+                uint64_t *ret, struct errtext *reterr)
 {
     struct buf value;
     struct posting_value v = {0};
-    uint64_t first = count + 1; /* the lowest number known to be at or after the position */
+    uint64_t first = count + 1; /* the lowest number known to be at or after it */
     uint64_t below = 0;         /* the highest known to be before it */
     uint64_t next = count;
     err e = err_ok();
     buf_init(&value, ROW_BYTES_MAX);
     while (!failed(e) && next > 0) {
         e = posting_load(account, next, &value, &v, reterr);
-        if (!failed(e) && v.position >= position) {
+        if (!failed(e) && v.position >= least->position && v.time_ns >= least->time_ns) {
             first = next;
         } else {
             below = next;
@@ -287,4 +288,16 @@ err posting_find(struct account_view *account, uint64_t count, uint64_t position
     buf_done(&value);
     *ret = first;
     return e;
+}
+
+err posting_find(struct account_view *account, uint64_t count, uint64_t position, uint64_t *ret,
+                 struct errtext *reterr)
+{
+    return find(account, count, &(struct posting_value){.position = position}, ret, reterr);
+}
+
+err posting_find_time(struct account_view *account, uint64_t count, uint64_t time_ns, uint64_t *ret,
+                      struct errtext *reterr)
+{
+    return find(account, count, &(struct posting_value){.time_ns = time_ns}, ret, reterr);
 }

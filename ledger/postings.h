@@ -103,4 +103,8 @@ err posting_load(struct account_view *account, uint64_t number, struct buf *valu
 err posting_find(struct account_view *account, uint64_t count, uint64_t position, uint64_t *ret,
                  struct errtext *reterr) ERR_MUST_USE;
 
+/* The same for the first one whose block has that time or a later one: times rise, too. */
+err posting_find_time(struct account_view *account, uint64_t count, uint64_t time_ns, uint64_t *ret,
+                      struct errtext *reterr) ERR_MUST_USE;
+
 #endif

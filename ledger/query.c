@@ -140,6 +140,7 @@ struct statement_scan {
     const struct rules_program *program;
     struct rules_measure measure;
     struct arena *arena;
+    bool newest_first;
 };
 
 static err posting_keep(const struct statement_scan *scan, const struct posting_value *v,
@@ -163,13 +164,18 @@ static err posting_keep(const struct statement_scan *scan, const struct posting_
                        !keep_amount(scan->arena, scan->measure, v->balance, &p.balance_amount))) {
         e = (err){ERR_LIMIT};
     }
+    buf_clear(&counter);
+    if (!failed(e) && rules_account_exact(scan->program, family, v->counter, p.counter, &counter) &&
+        !keep(scan->arena, buf_bytes(&counter), &p.counter_place)) {
+        e = (err){ERR_LIMIT};
+    }
     buf_done(&counter);
     TRY(e);
     *ret = p;
     return err_ok();
 }
 
-/* From the last posting of the page to its first: each is linked to the one before it. */
+/* From the newest posting of the page to its oldest: each is linked to the one before it. */
 static err postings_read(const struct statement_scan *scan, struct account_view *account,
                          size_t count, struct ledger_statement *s)
 {
@@ -184,7 +190,8 @@ static err postings_read(const struct statement_scan *scan, struct account_view 
         uint64_t number = s->first + s->left - 1;
         e = posting_load(account, number, &value, &v, NULL);
         if (!failed(e)) {
-            e = posting_keep(scan, &v, number, &s->postings[s->left - 1]);
+            const size_t at = scan->newest_first ? s->count - s->left : s->left - 1;
+            e = posting_keep(scan, &v, number, &s->postings[at]);
             s->left--;
         }
     }
@@ -194,49 +201,94 @@ static err postings_read(const struct statement_scan *scan, struct account_view 
     return failed(e) ? e : closed;
 }
 
-/* Which postings the page has. */
-static err statement_range(struct account_view *account, const struct ledger_statement_query *query,
-                           struct arena *a, struct ledger_statement *ret)
+/* Postings by their numbers: first <= number < end. */
+struct span {
+    uint64_t first, end;
+};
+
+/* A token is the number of the next posting. One of a list that goes backwards has a byte more, so
+ * that no node reads it the other way. */
+static err token_read(const struct ledger_statement_query *query, struct span *span)
 {
-    uint64_t last = ret->balance.postings;
-    uint64_t first = 1;
-    if (query->token.size > 0) {
-        struct cursor c = cursor_of(query->token);
-        first = cursor_u64(&c);
-        if (!cursor_done(&c) || first == 0) {
-            return (err){ERR_INVALID};
-        }
-    } else if (query->from_position > 0) {
-        TRY(posting_find(account, last, query->from_position, &first, NULL));
+    struct cursor c = cursor_of(query->token);
+    const uint64_t number = cursor_u64(&c);
+    const bool marked = !query->newest_first || cursor_u8(&c) == '-';
+    if (!cursor_done(&c) || !marked || number == 0) {
+        return (err){ERR_INVALID};
     }
-    if (first > last) {
-        return err_ok();
-    }
-    uint32_t limit = page_limit(query->limit);
-    ret->first = first;
-    ret->count = last - first < limit ? (size_t)(last - first + 1) : limit;
-    ret->left = ret->count;
-    ret->postings = arena_try(a, ret->count, sizeof(*ret->postings));
-    if (ret->postings == NULL) {
-        return (err){ERR_LIMIT};
-    }
-    if (first + ret->count <= last) {
-        struct buf token;
-        buf_init(&token, 8);
-        buf_put_u64(&token, first + ret->count);
-        bool kept = keep(a, buf_bytes(&token), &ret->token);
-        buf_done(&token);
-        return kept ? err_ok() : (err){ERR_LIMIT};
+    if (!query->newest_first) {
+        span->first = number;
+    } else if (number < span->end) {
+        span->end = number + 1;
+    } else {
+        return (err){ERR_AGAIN};
     }
     return err_ok();
 }
 
+static bool token_keep(struct arena *a, uint64_t number, bool newest_first, struct bytes *ret)
+{
+    struct buf token;
+    buf_init(&token, 9);
+    buf_put_u64(&token, number);
+    buf_put_text(&token, newest_first ? "-" : "");
+    const bool kept = keep(a, buf_bytes(&token), ret);
+    buf_done(&token);
+    return kept;
+}
+
+/* A token stands for the bounds at its end of the list. */
+static err span_find(struct account_view *account, const struct ledger_statement_query *q,
+                     struct span *span)
+{
+    const bool has_first = q->token.size > 0 && !q->newest_first;
+    const bool has_end = q->token.size > 0 && q->newest_first;
+    uint64_t by_time = 0;
+    if (q->token.size > 0) {
+        TRY(token_read(q, span));
+    }
+    if (!has_end && q->to_position > 0) {
+        TRY(posting_find(account, span->end - 1, q->to_position, &span->end, NULL));
+    }
+    if (!has_end && q->until_time_ns > 0) {
+        TRY(posting_find_time(account, span->end - 1, q->until_time_ns, &span->end, NULL));
+    }
+    if (!has_first && q->from_position > 0) {
+        TRY(posting_find(account, span->end - 1, q->from_position, &span->first, NULL));
+    }
+    if (!has_first && q->from_time_ns > 0) {
+        TRY(posting_find_time(account, span->end - 1, q->from_time_ns, &by_time, NULL));
+    }
+    span->first = by_time > span->first ? by_time : span->first;
+    return err_ok();
+}
+
+/* Which postings the page has. */
+static err statement_range(struct account_view *account, const struct ledger_statement_query *query,
+                           struct arena *a, struct ledger_statement *ret)
+{
+    struct span span = {1, ret->balance.postings + 1};
+    TRY(span_find(account, query, &span));
+    if (span.first >= span.end) {
+        return err_ok();
+    }
+    const uint32_t limit = page_limit(query->limit);
+    const bool more = span.end - span.first > limit;
+    ret->count = ret->left = more ? limit : (size_t)(span.end - span.first);
+    ret->first = query->newest_first ? span.end - ret->count : span.first;
+    ret->postings = arena_try(a, ret->count, sizeof(*ret->postings));
+    const uint64_t next = query->newest_first ? ret->first - 1 : ret->first + ret->count;
+    return ret->postings == NULL || (more && !token_keep(a, next, query->newest_first, &ret->token))
+               ? (err){ERR_LIMIT}
+               : err_ok();
+}
+
 static err statement_fail(err e, struct errtext *reterr)
 {
-    return !failed(e) ? e
-                      : err_fail(reterr, e.code, "%s",
-                                 err_is(e, ERR_INVALID) ? "page token: not one of this list"
-                                                        : "the statement cannot be read");
+    const char *why = err_is(e, ERR_INVALID) ? "page token: not one of this list"
+                      : err_is(e, ERR_AGAIN) ? "page token: this node has not that posting yet"
+                                             : "the statement cannot be read";
+    return failed(e) ? err_fail(reterr, e.code, "%s", why) : e;
 }
 
 err ledger_query_statement_begin(const struct ledger *l, const struct ledger_statement_query *query,
@@ -272,7 +324,7 @@ err ledger_query_statement_more(const struct ledger *l, const struct ledger_stat
     require(l != NULL);
     require(statement != NULL);
     const struct ledger_contract *contract = NULL;
-    struct statement_scan scan = {.arena = a};
+    struct statement_scan scan = {.arena = a, .newest_first = query->newest_first};
     struct buf key;
     buf_init(&key, ROW_BYTES_MAX);
     err e = account_find(l, &query->place, &key, &scan.measure, reterr);

@@ -54,8 +54,81 @@ static err rows_one(const struct rows_scan *scan, struct bytes key, struct ledge
     return e;
 }
 
+/* The keys of a page: lower <= key < upper. */
+struct key_span {
+    struct buf lower, upper;
+    bool narrowed; /* it is not all that the place names */
+};
+
+static void span_raise(struct key_span *span, struct bytes lower)
+{
+    span->narrowed = true;
+    if (bytes_compare(lower, buf_bytes(&span->lower)) > 0) {
+        buf_clear(&span->lower);
+        buf_put_bytes(&span->lower, lower);
+    }
+}
+
+static void span_lower(struct key_span *span, struct bytes upper)
+{
+    span->narrowed = true;
+    if (bytes_compare(upper, buf_bytes(&span->upper)) < 0) {
+        buf_clear(&span->upper);
+        buf_put_bytes(&span->upper, upper);
+    }
+}
+
+/* Sets key to what all rows of a bound begin with. */
+static err bound_key(const struct rows_scan *scan, struct bytes prefix, const char *name,
+                     struct bytes bound, struct buf *key)
+{
+    size_t table = 0;
+    buf_clear(key);
+    err e = rules_row_prefix(scan->program, bound, key, &table, scan->reterr);
+    if (!failed(e) && !bytes_has_prefix(buf_bytes(key), prefix)) {
+        e = err_fail(scan->reterr, ERR_INVALID,
+                     "a bound begins with the table and the keys that the place names");
+    }
+    return failed(e) ? err_wrapf(scan->reterr, e, "%s", name) : e;
+}
+
+/* Narrows the span to the bounds and the token; key: room to work. */
+static err span_narrow(const struct rows_scan *scan, struct bytes prefix,
+                       const struct ledger_rows_query *query, struct key_span *span,
+                       struct buf *key)
+{
+    if (query->from.size > 0) {
+        TRY(bound_key(scan, prefix, "from", query->from, key));
+        span_raise(span, buf_bytes(key));
+    }
+    if (query->before.size > 0) {
+        TRY(bound_key(scan, prefix, "before", query->before, key));
+        span_lower(span, buf_bytes(key));
+    }
+    if (query->through.size > 0) {
+        struct buf beyond;
+        TRY(bound_key(scan, prefix, "through", query->through, key));
+        buf_init(&beyond, ROW_BYTES_MAX);
+        range_upper(buf_bytes(key), &beyond);
+        span_lower(span, buf_bytes(&beyond));
+        buf_done(&beyond);
+    }
+    if (query->token.size > 0 && !bytes_has_prefix(query->token, prefix)) {
+        return err_fail(scan->reterr, ERR_INVALID, "page token: not one of this list");
+    }
+    if (query->token.size > 0 && query->descending) {
+        buf_clear(key);
+        buf_put_bytes(key, query->token);
+        buf_put_u8(key, 0); /* the least key above it */
+        span_lower(span, buf_bytes(key));
+    } else if (query->token.size > 0) {
+        span_raise(span, query->token);
+    }
+    return err_ok();
+}
+
 /* The page as it is stored. */
-static err rows_page(const struct rows_scan *scan, struct bytes prefix,
+static err rows_page(const struct rows_scan *scan, const struct key_span *span,
                      const struct ledger_rows_query *query, struct ledger_rows *ret)
 {
     uint32_t limit = page_limit(query->limit);
@@ -66,12 +139,21 @@ static err rows_page(const struct rows_scan *scan, struct bytes prefix,
     if (rows.json == NULL || rows.stored == NULL) {
         return no_room(scan->reterr);
     }
-    err e = query->token.size > 0 ? (err){ERR_NOT_FOUND} : rows_one(scan, prefix, &rows);
+    const struct kv_range range = {.family = FAMILY_ROWS,
+                                   .lower = buf_bytes(&span->lower),
+                                   .upper = buf_bytes(&span->upper),
+                                   .reverse = query->descending,
+                                   .fill_cache = true};
+    if (bytes_compare(range.lower, range.upper) >= 0) {
+        *ret = rows;
+        return err_ok();
+    }
+    err e = span->narrowed ? (err){ERR_NOT_FOUND} : rows_one(scan, range.lower, &rows);
     if (!err_is(e, ERR_NOT_FOUND)) {
         *ret = rows;
         return e;
     }
-    struct kv_iter *it = range_open(scan->l->kv, FAMILY_ROWS, prefix, query->token);
+    struct kv_iter *it = kv_iter_open(scan->l->kv, &range);
     struct bytes key;
     struct bytes row;
     size_t bytes = 0;
@@ -116,16 +198,25 @@ err ledger_query_rows_begin(const struct ledger *l, const struct ledger_rows_que
     require(l != NULL);
     require(ret != NULL);
     struct rows_scan scan = {.l = l, .arena = a, .reterr = reterr};
+    struct key_span span = {.narrowed = false};
     struct buf prefix;
+    struct buf key;
     buf_init(&prefix, ROW_BYTES_MAX);
+    buf_init(&key, ROW_BYTES_MAX);
+    buf_init(&span.lower, ROW_BYTES_MAX);
+    buf_init(&span.upper, ROW_BYTES_MAX);
     err e = rows_place(&scan, query, &prefix);
-    if (!failed(e) && query->token.size > 0 &&
-        !bytes_has_prefix(query->token, buf_bytes(&prefix))) {
-        e = err_fail(reterr, ERR_INVALID, "page token: not one of this list");
+    if (!failed(e)) {
+        buf_put_bytes(&span.lower, buf_bytes(&prefix));
+        range_upper(buf_bytes(&prefix), &span.upper); /* not empty: a prefix holds names */
+        e = span_narrow(&scan, buf_bytes(&prefix), query, &span, &key);
     }
     if (!failed(e)) {
-        e = rows_page(&scan, buf_bytes(&prefix), query, ret);
+        e = rows_page(&scan, &span, query, ret);
     }
+    buf_done(&span.upper);
+    buf_done(&span.lower);
+    buf_done(&key);
     buf_done(&prefix);
     return e;
 }
@@ -205,6 +296,12 @@ static err account_keep(const struct ledger *l, struct bytes key, struct arena *
         e = err_fail(reterr, ERR_CORRUPT, "an account belongs to no family of a contract");
     } else if (!keep(a, contract, &ret->place.contract) ||
                !keep(a, buf_bytes(&place), &ret->place.place)) {
+        e = no_room(reterr);
+    }
+    buf_clear(&place);
+    ret->exact = ret->place;
+    if (!failed(e) && rules_account_exact(c->program, number, key, ret->place.place, &place) &&
+        !keep(a, buf_bytes(&place), &ret->exact.place)) {
         e = no_room(reterr);
     }
     ret->postings = state.head.count;

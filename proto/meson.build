@@ -45,7 +45,7 @@ proto_lib = static_library(
   'proto',
   files(
     'block.c', 'envelope.c', 'genesis.c', 'genesis_build.c', 'genesis_check.c', 'reason.c',
-    'persons.c', 'record.c', 'schema.c', 'service.c', 'shape.c', 'timers.c', 'wire.c',
+    'persons.c', 'query.c', 'record.c', 'schema.c', 'service.c', 'shape.c', 'timers.c', 'wire.c',
   ),
   files('descriptor.c', 'reflection.c'),
   descriptor_tables[0],

@@ -13,6 +13,7 @@
 #define METHOD_OPEN "/concordat.v1.Persons/Open"
 #define METHOD_LOOKS "/concordat.v1.Persons/Looks"
 #define METHOD_BALANCE "/concordat.v1.Query/Balance"
+#define METHOD_BALANCES "/concordat.v1.Query/Balances"
 #define METHOD_ROWS "/concordat.v1.Query/Rows"
 #define METHOD_STATEMENT "/concordat.v1.Query/Statement"
 #define METHOD_TRIAL_BALANCE "/concordat.v1.Query/TrialBalance"

@@ -10,7 +10,6 @@
 #include "concordat/v1/ledger.pb-c.h"
 #include "concordat/v1/operator.pb-c.h"
 #include "concordat/v1/proposals.pb-c.h"
-#include "concordat/v1/query.pb-c.h"
 #include "grpc/health/v1/health.pb-c.h"
 
 static_assert(sizeof(enum end) == sizeof(int), "enums are copied as int");
@@ -110,6 +109,11 @@ static const struct shape_field FIELDS_watch_request[] = {
     F_VALUE(watch_request, contract),
     F_VALUE(watch_request, until_now),
     F_VALUE(watch_request, digest),
+    F_ITEMS(watch_request, contracts, contract_count),
+    F_ITEMS(watch_request, actions, action_count),
+    F_ITEMS(watch_request, ends, end_count),
+    F_ITEMS(watch_request, accounts, account_count),
+    F_ITEMS(watch_request, parties, party_count),
 };
 SHAPE(watch_request, concordat__v1__watch_request__descriptor);
 
@@ -134,115 +138,16 @@ static const struct shape_field FIELDS_watch_reply[] = {
     F_LIST(watch_reply, entries, entry_count, &SHAPE_watch_entry),
     F_VALUE(watch_reply, next_position),
     F_VALUE(watch_reply, size),
+    F_VALUE(watch_reply, revision),
 };
 SHAPE(watch_reply, concordat__v1__watch_reply__descriptor);
 
-/* ---- query.proto ---- */
+/* ---- query.proto: query.c ---- */
 
-static const struct shape_field FIELDS_account[] = {
-    F_VALUE(account, contract),
-    F_VALUE(account, place),
-};
-SHAPE(account, concordat__v1__account__descriptor);
-
-static const struct shape_field FIELDS_balance_request[] = {
-    F_INNER(balance_request, account, &SHAPE_account),
-    F_VALUE(balance_request, local),
-};
-SHAPE(balance_request, concordat__v1__balance_request__descriptor);
-
-static const struct shape_field FIELDS_balance_reply[] = {
-    F_INNER(balance_reply, at, &SHAPE_at), F_VALUE(balance_reply, quanta),
-    F_VALUE(balance_reply, amount),        F_VALUE(balance_reply, measure),
-    F_VALUE(balance_reply, postings),
-};
-SHAPE(balance_reply, concordat__v1__balance_reply__descriptor);
-
-static const struct shape_field FIELDS_rows_request[] = {
-    F_VALUE(rows_request, contract),  F_VALUE(rows_request, place),
-    F_VALUE(rows_request, page_size), F_VALUE(rows_request, page_token),
-    F_VALUE(rows_request, local),
-};
-SHAPE(rows_request, concordat__v1__rows_request__descriptor);
-
-static const struct shape_field FIELDS_row[] = {
-    F_VALUE(row, json),
-};
-SHAPE(row, concordat__v1__row__descriptor);
-
-static const struct shape_field FIELDS_rows_reply[] = {
-    F_INNER(rows_reply, at, &SHAPE_at),
-    F_LIST(rows_reply, rows, row_count, &SHAPE_row),
-    F_VALUE(rows_reply, next_page_token),
-};
-SHAPE(rows_reply, concordat__v1__rows_reply__descriptor);
-
-static const struct shape_field FIELDS_statement_request[] = {
-    F_INNER(statement_request, account, &SHAPE_account),
-    F_VALUE(statement_request, from_position),
-    F_VALUE(statement_request, page_size),
-    F_VALUE(statement_request, page_token),
-    F_VALUE(statement_request, local),
-};
-SHAPE(statement_request, concordat__v1__statement_request__descriptor);
-
-static const struct shape_field FIELDS_posting[] = {
-    F_VALUE(posting, number),  F_VALUE(posting, position), F_VALUE(posting, ordinal),
-    F_VALUE(posting, time_ns), F_VALUE(posting, quanta),   F_VALUE(posting, balance_quanta),
-    F_VALUE(posting, amount),  F_VALUE(posting, balance),  F_VALUE(posting, counter),
-    F_VALUE(posting, clause),
-};
-SHAPE(posting, concordat__v1__posting__descriptor);
-
-static const struct shape_field FIELDS_statement_reply[] = {
-    F_INNER(statement_reply, at, &SHAPE_at),
-    F_VALUE(statement_reply, measure),
-    F_LIST(statement_reply, postings, posting_count, &SHAPE_posting),
-    F_VALUE(statement_reply, next_page_token),
-    F_VALUE(statement_reply, balance_quanta),
-    F_VALUE(statement_reply, balance),
-};
-SHAPE(statement_reply, concordat__v1__statement_reply__descriptor);
-
-static const struct shape_field FIELDS_prove_statement_request[] = {
-    F_INNER(prove_statement_request, account, &SHAPE_account),
-    F_VALUE(prove_statement_request, from_position),
-    F_VALUE(prove_statement_request, to_position),
-    F_VALUE(prove_statement_request, page_size),
-    F_VALUE(prove_statement_request, page_token),
-    F_VALUE(prove_statement_request, local),
-};
-SHAPE(prove_statement_request, concordat__v1__prove_statement_request__descriptor);
-
-static const struct shape_field FIELDS_prove_statement_reply[] = {
-    F_INNER(prove_statement_reply, at, &SHAPE_at), F_VALUE(prove_statement_reply, size),
-    F_VALUE(prove_statement_reply, text),          F_VALUE(prove_statement_reply, next_page_token),
-    F_VALUE(prove_statement_reply, marks),
-};
-SHAPE(prove_statement_reply, concordat__v1__prove_statement_reply__descriptor);
-
-static const struct shape_field FIELDS_trial_balance_request[] = {
-    F_VALUE(trial_balance_request, page_size),
-    F_VALUE(trial_balance_request, page_token),
-    F_VALUE(trial_balance_request, local),
-};
-SHAPE(trial_balance_request, concordat__v1__trial_balance_request__descriptor);
-
-static const struct shape_field FIELDS_trial_balance_line[] = {
-    F_VALUE(trial_balance_line, contract),     F_VALUE(trial_balance_line, family),
-    F_VALUE(trial_balance_line, measure),      F_VALUE(trial_balance_line, accounts),
-    F_VALUE(trial_balance_line, debit_quanta), F_VALUE(trial_balance_line, credit_quanta),
-    F_VALUE(trial_balance_line, debit),        F_VALUE(trial_balance_line, credit),
-    F_VALUE(trial_balance_line, sum_quanta),
-};
-SHAPE(trial_balance_line, concordat__v1__trial_balance_line__descriptor);
-
-static const struct shape_field FIELDS_trial_balance_reply[] = {
-    F_INNER(trial_balance_reply, at, &SHAPE_at),
-    F_LIST(trial_balance_reply, lines, line_count, &SHAPE_trial_balance_line),
-    F_VALUE(trial_balance_reply, next_page_token),
-};
-SHAPE(trial_balance_reply, concordat__v1__trial_balance_reply__descriptor);
+extern const struct shape SHAPE_balance_request, SHAPE_balance_reply, SHAPE_balances_request,
+    SHAPE_balances_reply, SHAPE_rows_request, SHAPE_rows_reply, SHAPE_statement_request,
+    SHAPE_statement_reply, SHAPE_prove_statement_request, SHAPE_prove_statement_reply,
+    SHAPE_trial_balance_request, SHAPE_trial_balance_reply;
 
 /* ---- contracts.proto ---- */
 
@@ -573,6 +478,7 @@ static const struct shape_field FIELDS_status_reply[] = {
     F_VALUE(status_reply, backup_proved_ns),
     F_VALUE(status_reply, backup_records),
     F_VALUE(status_reply, closed_books),
+    F_VALUE(status_reply, read_revision),
 };
 SHAPE(status_reply, concordat__v1__status_reply__descriptor);
 

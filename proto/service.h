@@ -20,7 +20,9 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/limits.h"
+#include "proto/at.h"
 #include "proto/methods.h"
+#include "proto/query.h"
 
 /* ---- ledger.proto ---- */
 
@@ -33,11 +35,6 @@ struct event_outcome {
     struct bytes clause, text, kind;
     uint32_t line;
     struct bytes contract, action;
-};
-
-struct at {
-    uint64_t height, time_ns, size;
-    uint8_t digest[32];
 };
 
 enum wait { WAIT_COMMITTED, WAIT_COSIGNED };
@@ -105,6 +102,9 @@ struct watch_request {
     struct bytes contract;
     bool until_now;
     struct bytes digest; /* empty: not compared */
+    const struct bytes *contracts, *actions, *accounts, *parties;
+    const enum end *ends;
+    size_t contract_count, action_count, account_count, party_count, end_count;
 };
 
 struct watch_entry {
@@ -124,104 +124,7 @@ struct watch_reply {
     struct watch_entry *entries;
     size_t entry_count;
     uint64_t next_position, size;
-};
-
-/* ---- query.proto ---- */
-
-struct account {
-    struct bytes contract, place;
-};
-
-struct balance_request {
-    struct account account;
-    bool local;
-};
-
-struct balance_reply {
-    struct at at;
-    int64_t quanta;
-    struct bytes amount, measure;
-    uint64_t postings;
-};
-
-struct rows_request {
-    struct bytes contract, place;
-    uint32_t page_size;
-    struct bytes page_token;
-    bool local;
-};
-
-struct row {
-    struct bytes json;
-};
-
-struct rows_reply {
-    struct at at;
-    struct row *rows;
-    size_t row_count;
-    struct bytes next_page_token;
-};
-
-struct statement_request {
-    struct account account;
-    uint64_t from_position;
-    uint32_t page_size;
-    struct bytes page_token;
-    bool local;
-};
-
-struct posting {
-    uint64_t number, position;
-    uint32_t ordinal;
-    uint64_t time_ns;
-    int64_t quanta, balance_quanta;
-    struct bytes amount, balance, counter, clause;
-};
-
-struct statement_reply {
-    struct at at;
-    struct bytes measure;
-    struct posting *postings;
-    size_t posting_count;
-    struct bytes next_page_token;
-    int64_t balance_quanta;
-    struct bytes balance;
-};
-
-struct prove_statement_request {
-    struct account account;
-    uint64_t from_position, to_position;
-    uint32_t page_size;
-    struct bytes page_token;
-    bool local;
-};
-
-struct prove_statement_reply {
-    struct at at;
-    uint64_t size;
-    struct bytes text, next_page_token;
-    uint32_t marks;
-};
-
-struct trial_balance_request {
-    uint32_t page_size;
-    struct bytes page_token;
-    bool local;
-};
-
-struct trial_balance_line {
-    struct bytes contract, family, measure;
-    uint64_t accounts;
-    int64_t debit_quanta, credit_quanta;
-    struct bytes debit, credit;
-    int64_t sum_quanta;
-};
-
-struct trial_balance_reply {
-    struct at at;
-    struct trial_balance_line *lines;
-    size_t line_count;
-    struct bytes next_page_token;
+    uint32_t revision;
 };
 
 /* ---- contracts.proto ---- */
@@ -519,7 +422,7 @@ struct status_reply {
     bool scrub_running;
     uint64_t stall_us, stall_worst_us, heartbeat_late_us, heartbeat_late_worst_us;
     uint64_t backup_proved_ns, backup_records;
-    uint32_t level;
+    uint32_t level, read_revision;
     bool draft, closed_books;
 };
 
@@ -675,6 +578,8 @@ struct health_check_response {
     X(charter_reply)                                                                               \
     X(transfer_request)                                                                            \
     X(transfer_reply)                                                                              \
+    X(balances_request)                                                                            \
+    X(balances_reply)                                                                              \
     X(health_check_request)                                                                        \
     X(health_check_response)
 

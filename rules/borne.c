@@ -189,3 +189,33 @@ void rules_borne_by_effects(const struct rules_program *program, struct bytes js
         }
     }
 }
+
+static bool effect_posts(struct scan *s, struct bytes family, struct bytes keys)
+{
+    const struct bytes kind = take_text(s);
+    const bool two = bytes_equal(kind, bytes_text("transfer"));
+    const bool posts =
+        two || bytes_equal(kind, bytes_text("issue")) || bytes_equal(kind, bytes_text("retire"));
+    bool named = false;
+    for (size_t part = 1; next(s); part++) {
+        if (named && bytes_has_prefix(bytes_of(s->at, (size_t)(s->end - s->at)), keys)) {
+            return true;
+        }
+        named = ((posts && part == 3) || (two && part == 5)) && bytes_equal(take_text(s), family);
+    }
+    return false;
+}
+
+bool rules_effects_post(struct bytes json, struct bytes family, struct bytes keys)
+{
+    if (json.size == 0) {
+        return false;
+    }
+    struct scan s = {json.data, json.data + json.size, NULL};
+    for (bool more = take(&s, '['); more; more = next(&s)) {
+        if (take(&s, '[') && effect_posts(&s, family, keys)) {
+            return true;
+        }
+    }
+    return false;
+}

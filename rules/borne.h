@@ -14,4 +14,7 @@ void rules_borne_by_row(const struct rules_program *program, size_t table, struc
 void rules_borne_by_effects(const struct rules_program *program, struct bytes json,
                             const struct rules_bearing *to);
 
+/* Whether a list of effects posts to or from an account; keys: as rules_key_print has them. */
+bool rules_effects_post(struct bytes json, struct bytes family, struct bytes keys);
+
 #endif

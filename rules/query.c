@@ -7,64 +7,9 @@
 #include "rules/canon.h"
 #include "rules/compile.h"
 #include "rules/json.h"
+#include "rules/place.h"
 
 /* ---- names written by people: wallet[c01], supply[2026-07-01, hall] ---- */
-
-struct words {
-    struct bytes name;
-    struct bytes keys[RULES_KEYS_MAX];
-    uint32_t count;
-};
-
-static struct bytes trim(struct bytes b)
-{
-    while (b.size > 0 && b.data[0] == ' ') {
-        b = bytes_of(b.data + 1, b.size - 1);
-    }
-    while (b.size > 0 && b.data[b.size - 1] == ' ') {
-        b.size--;
-    }
-    if (b.size >= 2 && b.data[0] == '"' && b.data[b.size - 1] == '"') {
-        b = bytes_of(b.data + 1, b.size - 2);
-    }
-    return b;
-}
-
-static bool split_keys(struct bytes inside, struct words *ret)
-{
-    size_t start = 0;
-    bool quoted = false;
-    for (size_t i = 0; i <= inside.size; i++) {
-        bool end = i == inside.size;
-        if (!end && inside.data[i] == '"') {
-            quoted = !quoted;
-        }
-        if (!end && (quoted || inside.data[i] != ',')) {
-            continue;
-        }
-        if (ret->count == RULES_KEYS_MAX) {
-            return false;
-        }
-        ret->keys[ret->count++] = trim(bytes_of(inside.data + start, i - start));
-        start = i + 1;
-    }
-    return !quoted;
-}
-
-static bool split_words(struct bytes text, struct words *ret)
-{
-    *ret = (struct words){.name = text};
-    text = trim(text);
-    const uint8_t *open = text.size == 0 ? NULL : memchr(text.data, '[', text.size);
-    if (open == NULL) {
-        ret->name = text;
-        return text.size > 0;
-    }
-    size_t at = (size_t)(open - text.data);
-    ret->name = trim(bytes_of(text.data, at));
-    return text.data[text.size - 1] == ']' &&
-           split_keys(bytes_of(text.data + at + 1, text.size - at - 2), ret);
-}
 
 /* A key component written as text: numbers and truths as such, the rest as in JSON. */
 static bool read_word(struct bytes word, const struct type *t, struct arena *arena,
@@ -86,14 +31,15 @@ static bool read_word(struct bytes word, const struct type *t, struct arena *are
     return input_validate_one(&raw, t, NULL, "key", arena, ret) == NULL;
 }
 
-static err put_words(const struct words *w, const struct field *fields, struct buf *out,
+static err put_words(const struct rules_place *w, const struct field *fields, struct buf *out,
                      struct errtext *reterr)
 {
     for (uint32_t i = 0; i < w->count; i++) {
         struct arena arena;
         struct value v = {0};
         arena_init(&arena, 1 << 20);
-        bool ok = w->keys[i].size <= RULES_TEXT_MAX && utf8_valid(w->keys[i]) &&
+        bool ok = w->keys[i].size <= (size_t)2 * RULES_TEXT_MAX && /* bytes, in hexadecimal */
+                  utf8_valid(w->keys[i]) &&
                   read_word(w->keys[i], fields[i].type, &arena, &v);
         if (ok) {
             canon_put_key(out, fields[i].type, v);
@@ -114,27 +60,21 @@ static err put_words(const struct words *w, const struct field *fields, struct b
     return err_ok();
 }
 
-err rules_account_key(const struct rules_program *program, struct bytes text, struct buf *ret_key,
-                      size_t *ret_family, struct errtext *reterr)
+static err account_key(const struct rules_program *program, const struct rules_place *w,
+                       struct buf *ret_key, size_t *ret_family, struct errtext *reterr)
 {
-    require(program != NULL);
-    require(ret_key != NULL);
-    struct words w;
-    if (!split_words(text, &w)) {
-        return err_fail(reterr, ERR_INVALID, "an account is written as name[key, key]");
-    }
-    const struct family *f = program_family(program, w.name);
+    const struct family *f = program_family(program, w->name);
     if (f == NULL) {
         return err_fail(reterr, ERR_INVALID, "%.*s has no account '%.*s'",
-                        BYTES_ARG(program->facts.contract), BYTES_ARG(w.name));
+                        BYTES_ARG(program->facts.contract), BYTES_ARG(w->name));
     }
-    if (w.count != f->key_count) {
+    if (w->count != f->key_count) {
         return err_fail(reterr, ERR_INVALID, "the account '%.*s' has %u keys, not %u",
-                        BYTES_ARG(f->name), f->key_count, w.count);
+                        BYTES_ARG(f->name), f->key_count, w->count);
     }
     size_t start = ret_key->size;
     buf_put_bytes(ret_key, f->prefix);
-    err e = put_words(&w, f->keys, ret_key, reterr);
+    err e = put_words(w, f->keys, ret_key, reterr);
     if (failed(e)) {
         ret_key->size = start;
         return e;
@@ -143,32 +83,60 @@ err rules_account_key(const struct rules_program *program, struct bytes text, st
     return e;
 }
 
-err rules_row_prefix(const struct rules_program *program, struct bytes text, struct buf *ret_prefix,
-                     size_t *ret_table, struct errtext *reterr)
+err rules_account_key(const struct rules_program *program, struct bytes text, struct buf *ret_key,
+                      size_t *ret_family, struct errtext *reterr)
 {
     require(program != NULL);
-    require(ret_prefix != NULL);
-    struct words w;
-    if (!split_words(text, &w)) {
-        return err_fail(reterr, ERR_INVALID, "rows are written as table or table[key, key]");
-    }
-    const struct table *t = program_table(program, w.name);
+    require(ret_key != NULL);
+    struct rules_place w;
+    struct arena arena;
+    arena_init(&arena, (size_t)RULES_APPLY_ARENA_MAX);
+    err e = rules_place_read(text, &arena, &w)
+                ? account_key(program, &w, ret_key, ret_family, reterr)
+                : err_fail(reterr, ERR_INVALID,
+                           "an account is written as name[key, key], or in JSON as "
+                           "[\"name\", \"key\", \"key\"]");
+    arena_done(&arena);
+    return e;
+}
+
+static err row_prefix(const struct rules_program *program, const struct rules_place *w,
+                      struct buf *ret_prefix, size_t *ret_table, struct errtext *reterr)
+{
+    const struct table *t = program_table(program, w->name);
     if (t == NULL) {
         return err_fail(reterr, ERR_INVALID, "%.*s has no table '%.*s'",
-                        BYTES_ARG(program->facts.contract), BYTES_ARG(w.name));
+                        BYTES_ARG(program->facts.contract), BYTES_ARG(w->name));
     }
-    if (w.count > t->key_count) {
+    if (w->count > t->key_count) {
         return err_fail(reterr, ERR_INVALID, "the table '%.*s' has %u keys, not %u",
-                        BYTES_ARG(t->name), t->key_count, w.count);
+                        BYTES_ARG(t->name), t->key_count, w->count);
     }
     size_t start = ret_prefix->size;
     buf_put_bytes(ret_prefix, t->prefix);
-    err e = put_words(&w, t->row->fields, ret_prefix, reterr);
+    err e = put_words(w, t->row->fields, ret_prefix, reterr);
     if (failed(e)) {
         ret_prefix->size = start;
         return e;
     }
     *ret_table = t->index;
+    return e;
+}
+
+err rules_row_prefix(const struct rules_program *program, struct bytes text, struct buf *ret_prefix,
+                     size_t *ret_table, struct errtext *reterr)
+{
+    require(program != NULL);
+    require(ret_prefix != NULL);
+    struct rules_place w;
+    struct arena arena;
+    arena_init(&arena, (size_t)RULES_APPLY_ARENA_MAX);
+    err e = rules_place_read(text, &arena, &w)
+                ? row_prefix(program, &w, ret_prefix, ret_table, reterr)
+                : err_fail(reterr, ERR_INVALID,
+                           "rows are written as table or table[key, key], or in JSON as "
+                           "[\"table\", \"key\", \"key\"]");
+    arena_done(&arena);
     return e;
 }
 
@@ -268,6 +236,29 @@ err rules_account_print(const struct rules_program *program, struct bytes key, s
     }
     arena_done(&arena);
     return ok ? err_ok() : (err){ERR_INVALID};
+}
+
+bool rules_account_exact(const struct rules_program *program, size_t family, struct bytes key,
+                         struct bytes printed, struct buf *out)
+{
+    require(family < program->family_count);
+    const struct family *f = program->families[family];
+    size_t marks = 0;
+    for (size_t i = 0; i < printed.size; i++) {
+        marks += printed.data[i] == ',' || printed.data[i] == ' ' || printed.data[i] == '\\';
+    }
+    if (printed.data[printed.size - 1] != ']' || marks == (size_t)2 * (f->key_count - 1)) {
+        return false;
+    }
+    buf_put_u8(out, '[');
+    canon_put_string(out, f->name);
+    const size_t bracket = out->size;
+    err e = rules_key_print(program, key, out);
+    require(!failed(e)); /* it was printed */
+    if (!out->overflow) {
+        out->data[bracket] = ',';
+    }
+    return true;
 }
 
 err rules_key_print(const struct rules_program *program, struct bytes key, struct buf *out)

@@ -375,7 +375,7 @@ bool rules_day_in_zone(struct rules_time time, const char *zone, int32_t *ret_da
 /* ---- keys, rows and amounts for queries ---- */
 
 /* Appends the key of an account written `wallet[c01]`, `avail[anna, 2026]` or `fund`: components
- * are bare or quoted texts. INVALID with the reason. */
+ * are bare or quoted texts; or in JSON (rules/place.h). INVALID with the reason. */
 err rules_account_key(const struct rules_program *program, struct bytes text, struct buf *ret_key,
                       size_t *ret_family, struct errtext *reterr) ERR_MUST_USE;
 
@@ -387,6 +387,11 @@ err rules_row_prefix(const struct rules_program *program, struct bytes text, str
  * account; gives the family. INVALID for another key. */
 err rules_account_print(const struct rules_program *program, struct bytes key, struct buf *out,
                         size_t *ret_family) ERR_MUST_USE;
+
+/* What that has printed may read as the place of another account, or of none, when a key holds a
+ * comma, a blank or something that is escaped. Then true, and the place in JSON is appended. */
+bool rules_account_exact(const struct rules_program *program, size_t family, struct bytes key,
+                         struct bytes printed, struct buf *out);
 
 /* Appends the canonical JSON array of the key components of an account or row key: ["c01"]. */
 err rules_key_print(const struct rules_program *program, struct bytes key,

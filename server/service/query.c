@@ -11,6 +11,7 @@
 #include "ledger/measures.h"
 #include "ledger/pages.h"
 #include "proto/service.h"
+#include "rules/place.h"
 #include "rules/rules.h"
 #include "server/parts.h"
 #include "server/service/query.h"
@@ -39,6 +40,24 @@ void query_at(const struct node *n, struct at *ret)
     struct ledger_head head = ledger_head(n->ledger);
     *ret = (struct at){.height = head.height, .time_ns = head.time_ns, .size = head.position};
     memcpy(ret->digest, head.digest, 32);
+}
+
+struct bytes query_place(struct bytes place, const struct bytes *keys, size_t key_count,
+                         struct arena *a)
+{
+    struct buf json;
+    if (key_count == 0) {
+        return place;
+    }
+    buf_init_in(&json, a, (size_t)8 * QUERY_BYTES_MAX); /* an escape has six bytes */
+    rules_place_print(place, keys, key_count, &json);
+    return buf_bytes(&json);
+}
+
+void query_account(struct account *account, struct arena *a)
+{
+    account->place = query_place(account->place, account->keys, account->key_count, a);
+    account->key_count = 0;
 }
 
 err query_or_refuse(err e, struct refusal *no, const struct errtext *why)
@@ -82,6 +101,15 @@ QUERY_DECODE(get_contract_request)
 QUERY_DECODE(measures_request)
 QUERY_DECODE(trial_balance_request)
 
+static err decode_balance(struct bytes wire, struct arena *a, void **ret, bool *ret_local,
+                          struct errtext *reterr)
+{
+    TRY(decode_balance_request(wire, a, ret, ret_local, reterr));
+    struct balance_request *q = *ret;
+    query_account(&q->account, a);
+    return err_ok();
+}
+
 static err serve_balance(struct node *n, const void *request, struct arena *a, struct buf *reply,
                          struct refusal *no, struct errtext *reterr)
 {
@@ -109,7 +137,6 @@ static void permit_balance(const struct sight *who, void *request, struct refusa
 /* ---- statements ---- */
 
 struct statement_reading {
-    const struct statement_request *q;
     struct ledger_statement_query query;
     struct ledger_statement statement;
     struct at at; /* the state that the page shows */
@@ -122,12 +149,17 @@ static err decode_statement(struct bytes wire, struct arena *a, void **ret, bool
     void *request;
     TRY(decode_statement_request(wire, a, &request, ret_local, reterr));
     struct statement_reading *r = arena_new(a, 1, sizeof *r);
-    r->q = request;
+    struct statement_request *q = request;
+    query_account(&q->account, a);
     r->query = (struct ledger_statement_query){
-        .place = {r->q->account.contract, r->q->account.place},
-        .from_position = r->q->from_position,
-        .token = r->q->page_token,
-        .limit = r->q->page_size,
+        .place = {q->account.contract, q->account.place},
+        .from_position = q->from_position,
+        .from_time_ns = q->from_time_ns,
+        .to_position = q->to_position,
+        .until_time_ns = q->until_time_ns,
+        .token = q->page_token,
+        .limit = q->page_size,
+        .newest_first = q->newest_first,
     };
     *ret = r;
     return err_ok();
@@ -164,6 +196,7 @@ static err serve_statement(struct node *n, const void *request, struct arena *a,
         .next_page_token = s->token,
         .balance_quanta = s->balance.quanta,
         .balance = s->balance.amount,
+        .revision = READ_REVISION,
     };
     (void)n;
     (void)reterr;
@@ -184,6 +217,7 @@ static err serve_statement(struct node *n, const void *request, struct arena *a,
             .balance = p->balance_amount,
             .counter = p->counter,
             .clause = p->clause,
+            .counter_place = p->counter_place,
         };
     }
     statement_reply_encode(&r, reply);
@@ -384,7 +418,7 @@ static err serve_trial_balance(struct node *n, const void *request, struct arena
 
 static const struct query_kind KINDS[] = {
     {.path = METHOD_BALANCE,
-     .decode = decode_balance_request,
+     .decode = decode_balance,
      .permit = permit_balance,
      .serve = serve_balance},
     {.path = METHOD_STATEMENT,
@@ -425,6 +459,7 @@ static const struct query_kind *find_kind(const char *path)
 {
     const struct query_kind *kind = kind_in(KINDS, sizeof KINDS / sizeof *KINDS, path);
     kind = kind == NULL ? kind_in(&ROWS_KIND, 1, path) : kind;
+    kind = kind == NULL ? kind_in(&BALANCES_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(RECEIPT_KINDS, RECEIPT_KIND_COUNT, path) : kind;
     kind = kind == NULL ? kind_in(ARCHIVE_KINDS, ARCHIVE_KIND_COUNT, path) : kind;
     kind = kind == NULL ? kind_in(&ERASURE_KIND, 1, path) : kind;

@@ -57,6 +57,12 @@ void query_cancel(struct grpc_call *call);
 
 void query_everybody(const struct sight *who, void *request, struct refusal *no);
 
+/* The place that a request names: in JSON, in the arena, if its keys stand beside the name. */
+struct bytes query_place(struct bytes place, const struct bytes *keys, size_t key_count,
+                         struct arena *a);
+/* Makes the place of an account name its keys, so that nothing else needs to look at them. */
+void query_account(struct account *account, struct arena *a);
+
 /* The state that an answer speaks of. */
 void query_at(const struct node *n, struct at *ret);
 
@@ -73,8 +79,8 @@ err query_answer(const struct node *n, const struct ledger_request_id *request, 
 extern const struct query_kind RECEIPT_KINDS[];
 extern const size_t RECEIPT_KIND_COUNT;
 
-/* Those of rows.c, statement.c and timers.c. */
-extern const struct query_kind ROWS_KIND, STATEMENT_KIND, TIMERS_KIND;
+/* Those of balances.c, rows.c, statement.c and timers.c. */
+extern const struct query_kind BALANCES_KIND, ROWS_KIND, STATEMENT_KIND, TIMERS_KIND;
 
 /* Those of proposals.c and trials.c. */
 extern const struct query_kind PROPOSALS_KIND, TRIAL_KIND;

@@ -30,7 +30,16 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
     TRY(decode_rows_request(wire, a, &request, ret_local, reterr));
     const struct rows_request *q = request;
     struct rows_reading *r = arena_new(a, 1, sizeof *r);
-    r->query = (struct ledger_rows_query){{q->contract, q->place}, q->page_token, q->page_size};
+    r->query = (struct ledger_rows_query){
+        .place = {q->contract, query_place(q->place, q->keys, q->key_count, a)},
+        .from = q->from_place,
+        .through = q->through_place,
+        .before = q->before_place,
+        .token = q->page_token,
+        .limit = q->page_size,
+        .descending = q->descending,
+    };
+    r->reply.revision = READ_REVISION;
     *ret = r;
     return err_ok();
 }

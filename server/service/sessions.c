@@ -18,6 +18,7 @@ static const struct {
     bool person, auditor;
 } OPENS[] = {
     {METHOD_BALANCE, true, true},
+    {METHOD_BALANCES, true, true},
     {METHOD_STATEMENT, true, true},
     {METHOD_ROWS, true, true},
     {METHOD_PROVE_STATEMENT, true, true},

@@ -301,6 +301,15 @@ void sight_account(const struct sight *s, const struct ledger_place *place, enum
     }
 }
 
+void sight_account_check(const struct sight *s, const struct ledger_place *place,
+                         struct refusal *no)
+{
+    struct asking a;
+    if (!sight_all(s) && open_book(s, place->contract, &a) && !sees_account(&a, place->place)) {
+        *no = of_others(s, "this account concerns");
+    }
+}
+
 bool sight_family(const struct sight *s, struct bytes contract, struct bytes family)
 {
     struct asking a;

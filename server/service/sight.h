@@ -51,6 +51,9 @@ bool sight_owns(const struct sight *s, struct bytes party);
  * query to say. What is not refused is noted. */
 void sight_account(const struct sight *s, const struct ledger_place *place, enum look_kind kind,
                    struct refusal *no);
+/* The same refusal alone, for calls that name several accounts and may yet show none. */
+void sight_account_check(const struct sight *s, const struct ledger_place *place,
+                         struct refusal *no);
 
 /* Refuses a table of which the caller sees no row; *ret_whole: it sees them all. */
 void sight_table(const struct sight *s, const struct ledger_place *place, bool *ret_whole,

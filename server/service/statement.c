@@ -37,6 +37,7 @@ static err decode_proving(struct bytes wire, struct arena *a, void **ret, bool *
 {
     struct prove_statement_request *q;
     TRY(prove_statement_request_decode(wire, a, &q, reterr));
+    query_account(&q->account, a);
     struct proving *p = arena_new(a, 1, sizeof *p);
     *p = (struct proving){.q = q, .no = {.reason = REASON_NONE}};
     *ret = p;

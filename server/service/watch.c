@@ -8,6 +8,7 @@
 #include "proto/service.h"
 #include "server/parts.h"
 #include "server/service/watch.h"
+#include "server/service/watch_filter.h"
 
 enum {
     WATCH_BATCH = 64,        /* records asked of the ledger at once: a fraction of a slice */
@@ -19,9 +20,8 @@ struct watcher {
     struct watcher *next, **prev;
     struct grpc_call_ref ref;
     uint64_t from, until; /* until: UINT64_MAX: for ever */
-    uint8_t contract[NAME_BYTES_MAX];
-    size_t contract_size; /* 0: all */
-    uint64_t told;        /* next_position of the last message */
+    struct watch_filter filter;
+    uint64_t told; /* next_position of the last message */
     bool first_sent;
     bool doubts; /* the record before `from` must have this digest */
     uint8_t digest[32];
@@ -34,6 +34,7 @@ static void watcher_free(struct watcher *w)
     if (w->next != NULL) {
         w->next->prev = w->prev;
     }
+    watch_filter_done(&w->filter);
     free(w);
 }
 
@@ -63,22 +64,28 @@ static void fill_entry(const struct ledger_record *r, struct watch_entry *ret)
     memcpy(ret->request_hash, r->record.request_hash, 32);
 }
 
-/* What the watcher sees of the records before `end`. */
+/* What the watcher sees and wants of the records before `end`. */
 static void take_seen(const struct watcher *w, const struct ledger_records *found, uint64_t end,
                       struct arena *a, struct watch_reply *reply)
 {
     const bool all = sight_all(&w->who);
+    const struct ledger_record *judged = NULL;
     bool whole = all; /* decided once for a run of the same event */
     reply->entries = arena_new(a, found->count, sizeof *reply->entries);
     for (size_t i = 0; i < found->count && found->records[i].record.position < end; i++) {
         struct watch_entry *entry = &reply->entries[reply->entry_count];
         const struct ledger_record *r = &found->records[i];
         fill_entry(r, entry);
-        if (!all && (i == 0 || !bytes_equal(r->record.contract, r[-1].record.contract) ||
-                     !bytes_equal(r->outcome.action, r[-1].outcome.action))) {
-            whole = sight_decision(&w->who, r->record.contract, r->outcome.action);
+        if (!watch_filter_event(&w->filter, entry)) {
+            continue;
         }
-        reply->entry_count += whole || sight_record(&w->who, r, a, &entry->effects);
+        if (!all && (judged == NULL || !bytes_equal(r->record.contract, judged->record.contract) ||
+                     !bytes_equal(r->outcome.action, judged->outcome.action))) {
+            whole = sight_decision(&w->who, r->record.contract, r->outcome.action);
+            judged = r;
+        }
+        reply->entry_count += (whole || sight_record(&w->who, r, a, &entry->effects)) &&
+                              watch_filter_effects(&w->filter, w->who.node->ledger, entry);
     }
     sight_note_entries(&w->who, LOOK_RECORDS, reply->entries, reply->entry_count);
 }
@@ -163,6 +170,7 @@ static bool send_some(struct node *n, struct watcher *w, struct grpc_call *call)
     struct ledger_head head = ledger_head(n->ledger);
     uint64_t end = w->until < head.position ? w->until : head.position;
     struct ledger_records found;
+    struct refusal no;
     struct errtext why;
     struct arena a;
     if (w->doubts && !cursor_holds(n, w, call)) {
@@ -171,9 +179,13 @@ static bool send_some(struct node *n, struct watcher *w, struct grpc_call *call)
     if (w->from >= end && (w->first_sent || w->until <= w->from)) {
         return false;
     }
-    const struct ledger_records_query query = {w->from,
-                                               n->lane.alone ? WATCH_BATCH_ALONE : WATCH_BATCH,
-                                               bytes_of(w->contract, w->contract_size)};
+    if (!watch_filter_permit(&w->filter, &w->who, &no)) { /* rights may end while it runs */
+        return end_refused(w, call, no);
+    }
+    const struct watch_names *contracts = &w->filter.contracts;
+    const struct ledger_records_query query = {
+        w->from, n->lane.alone ? WATCH_BATCH_ALONE : WATCH_BATCH,
+        contracts->count == 1 ? contracts->items[0] : bytes_of(NULL, 0)};
     arena_init(&a, LEDGER_QUERY_ARENA_MAX);
     err e = ledger_query_records(n->ledger, &query, &a, &found, &why);
     if (failed(e)) {
@@ -182,7 +194,7 @@ static bool send_some(struct node *n, struct watcher *w, struct grpc_call *call)
         arena_done(&a);
         return false;
     }
-    struct watch_reply reply = {.size = head.position};
+    struct watch_reply reply = {.size = head.position, .revision = READ_REVISION};
     reply.next_position = found.next < end ? found.next : end;
     if (reply.next_position < w->from) {
         reply.next_position = w->from; /* it asked for what is not recorded here yet */
@@ -272,46 +284,51 @@ void watch_init(struct node *n)
     loop_task_init(&n->watch_task, run_watchers, n);
 }
 
+static err watcher_read(struct watcher *w, struct bytes message, struct arena *a,
+                        struct errtext *reterr)
+{
+    const struct ledger *ledger = w->who.node->ledger;
+    struct watch_request *q;
+    if (message.size > QUERY_BYTES_MAX) {
+        return err_fail(reterr, ERR_LIMIT, "WatchRequest: at most %d bytes", QUERY_BYTES_MAX);
+    }
+    TRY(watch_request_decode(message, a, &q, reterr));
+    if (q->contract.size > NAME_BYTES_MAX || (q->digest.size != 0 && q->digest.size != 32)) {
+        return err_fail(reterr, ERR_INVALID,
+                        "WatchRequest: a contract has at most 64 bytes, a digest 32");
+    }
+    w->from = q->from_position;
+    w->until = q->until_now ? ledger_head(ledger).position : UINT64_MAX;
+    w->doubts = q->digest.size > 0 && q->from_position > 0;
+    if (w->doubts) {
+        memcpy(w->digest, q->digest.data, sizeof w->digest);
+    }
+    return watch_filter_init(&w->filter, q, ledger, reterr);
+}
+
 void watch_call(struct grpc_call *call, struct bytes message)
 {
     struct node *n = grpc_call_server_ctx(call);
-    struct watch_request *request;
+    struct watcher *w = mem_new(1, sizeof *w);
     struct errtext why;
     struct arena a;
-    arena_init(&a, message.size * 4 + (1 << 20));
-    err e = watch_request_decode(message, &a, &request, &why);
-    const bool fits = !failed(e) && request->contract.size <= NAME_BYTES_MAX &&
-                      (request->digest.size == 0 || request->digest.size == 32);
-    if (!fits) {
-        struct refusal no = refusal_of(
-            REASON_BAD_REQUEST, "%s",
-            failed(e) ? why.text : "WatchRequest: a contract has at most 64 bytes, a digest 32");
-        refusal_send(call, &no);
+    *w = (struct watcher){.next = n->watchers,
+                          .prev = &n->watchers,
+                          .ref = grpc_call_ref_of(call),
+                          .who = sight_of(call)};
+    if (w->next != NULL) {
+        w->next->prev = &w->next;
+    }
+    n->watchers = w;
+    arena_init(&a, 1 << 20);
+    err e = watcher_read(w, message, &a, &why);
+    arena_done(&a);
+    if (failed(e)) {
+        const enum reason reason = err_is(e, ERR_NOT_FOUND) ? REASON_NOT_FOUND : REASON_BAD_REQUEST;
+        (void)end_refused(w, call, refusal_of(reason, "%s", why.text));
     } else {
-        struct watcher *w = mem_new(1, sizeof *w);
-        *w = (struct watcher){
-            .next = n->watchers,
-            .prev = &n->watchers,
-            .ref = grpc_call_ref_of(call),
-            .who = sight_of(call),
-            .from = request->from_position,
-            .until = request->until_now ? ledger_head(n->ledger).position : UINT64_MAX,
-            .contract_size = request->contract.size,
-            .doubts = request->digest.size > 0 && request->from_position > 0,
-        };
-        if (w->doubts) {
-            memcpy(w->digest, request->digest.data, sizeof w->digest);
-        }
-        if (w->contract_size > 0) {
-            memcpy(w->contract, request->contract.data, w->contract_size);
-        }
-        if (w->next != NULL) {
-            w->next->prev = &w->next;
-        }
-        n->watchers = w;
         grpc_call_set_user(call, w);
     }
-    arena_done(&a);
 }
 
 void watch_room(struct grpc_call *call)

@@ -130,17 +130,29 @@ def fill(bench):
 def table(paid, noted):
     """Call, fields, what only the data have, and who of ROLES is told it."""
     wallet = {"account": {"contract": PAY, "place": "wallet[c01]"}}
+    by_keys = {"contract": PAY, "place": "wallet", "keys": ["c01"]}
+    in_json = {"contract": PAY, "place": '["wallet","c01"]'}
     payment = {"party": paid["party"], "request_id": bytes.fromhex(paid["request_id"])}
     note = {"party": noted["party"], "request_id": bytes.fromhex(noted["request_id"])}
     admission = noted["outcomes"][0]["position"]
     return [
         ("Query/Balance", wallet, b"48.13", "xx---"),
+        ("Query/Balances", {"accounts": [wallet["account"], by_keys]}, b"48.13", "xx---"),
+        ("Query/Balances", {"accounts": [by_keys], "partial": True}, b"EUR", "xx---"),
         ("Query/Statement", wallet, b"48.13", "xx---"),
+        ("Query/Statement", {"account": in_json, "newest_first": True, "from_time_ns": 1},
+         b"48.13", "xx---"),
+        ("Query/ProveStatement", {"account": by_keys}, b"", "xx---"),
         ("Query/ProveStatement", wallet, b"", "xx---"),
         ("Query/Rows", {"contract": CARE, "place": "status"}, b"anna", "xx--x"),
+        ("Query/Rows", {"contract": CARE, "place": "status", "descending": True,
+                        "through_place": "status[anna.jansen]"}, b"anna", "xx--x"),
         ("Query/TrialBalance", {}, b"wallet", "xx---"),
         ("Ledger/Watch", {"contract": CARE, "until_now": True}, b"anna", "xx--x"),
         ("Ledger/Watch", {"contract": PAY, "until_now": True}, b"48.13", "xx---"),
+        ("Ledger/Watch", {"parties": ["anna.jansen"], "until_now": True}, b"note", "xx--x"),
+        ("Ledger/Watch", {"actions": ["pay"], "ends": [1], "until_now": True}, b"pay", "xx---"),
+        ("Ledger/Watch", {"accounts": [PAY + "/wallet[c01]"], "until_now": True}, b"", "xx---"),
         ("Ledger/GetOutcome", payment, PAY.encode(), "xx---"),
         ("Ledger/GetOutcome", note, CARE.encode(), "-x--x"),
         ("Ledger/GetReceipt", payment, b"", "xx---"),

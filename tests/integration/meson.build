@@ -12,7 +12,7 @@ shared_library('clock', 'clock.c')
 # long; the others repeat it with more nodes, days, kills, or measure times.
 sanitized = [
   'bad_input', 'bank', 'bills', 'chaos_3', 'clients', 'community_3', 'decide', 'disk_faults', 'disk_space',
-  'gateway', 'governance', 'import_files', 'members', 'scrub', 'snapshot', 'status', 'void_blocks',
+  'gateway', 'governance', 'import_files', 'members', 'reading', 'scrub', 'snapshot', 'status', 'void_blocks',
 ]
 
 # What measures times has the machine for itself. The others wait most of the time, for elections,
@@ -75,6 +75,7 @@ foreach name, call : {
   'recover_again': [files('recover_again.py'), []],
   'recover_plan': [files('recover_plan.py'), []],
   'raised': [files('raised.py'), []],
+  'reading': [files('reading.py'), []],
   'real_community': [files('community.py'), ['--nodes', '3', '--data', 'real']],
   'measures': [files('measures.py'), []],
   'members': [files('members.py'), []],

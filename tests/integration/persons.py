@@ -79,6 +79,30 @@ def household(town, lea):
     check("person/nurse" in lea.run("looks"), "also as a table")
 
 
+def looks_of_filters(town, lea):
+    """What a call shows of her is noted; not what it refuses, or filters away."""
+    before, tom = lea.looks(), {"contract": PAY, "place": "wallet[tom]"}
+    credit = {"contract": MEALS, "place": "credit", "keys": ["lea"]}
+    office, kitchen, nurse = (Reader(town, "energie").open(name)
+                              for name in ("pmo.roquefort", "kitchen", "nurse"))
+    refused = (office.ask("Query/Balances", accounts=[WALLET, credit]),
+               kitchen.ask("Ledger/Watch", accounts=[MEALS + "/credit[lea]", PAY + "/wallet[lea]"]))
+    office.start("Query/Balances", accounts=[tom, credit], partial=True)
+    nurse.start("Query/Rows", contract=MEALS, place="diet", from_place="diet[m]", descending=True)
+    shown = nurse.ask("Ledger/Watch", parties=["tom"], until_now=True)
+    check(refused == ("OTHERS_DATA",) * 2 and len(shown) == 1 and lea.looks() == before,
+          "no look at her is noted of calls that were refused, or left her out")
+    office.start("Query/Balances", accounts=[tom, WALLET])
+    kitchen.ask("Ledger/Watch", accounts=[MEALS + "/credit[lea]"], until_now=True)
+    nurse.start("Query/Rows", contract=MEALS, place="diet", before_place="diet[m]")
+    nurse.ask("Ledger/Watch", parties=["lea"], until_now=True)
+    kitchen.start("Query/Statement", account=credit, newest_first=True)
+    looks = [look[1:] for look in lea.looks() if look not in before]
+    check(looks == [("person/kitchen", "records"), ("person/kitchen", "statement"),
+                    ("person/nurse", "records"), ("person/nurse", "rows"),
+                    ("person/pmo.roquefort", "balance")], f"and each that showed her: {looks}")
+
+
 def long_table(town):
     """Her rows stand hundreds of rows apart."""
     town.enter("kitchen", MEALS, "put_seat", *(
@@ -88,6 +112,9 @@ def long_table(town):
         rows = reader.start("Query/Rows", contract=MEALS, place="seat", page_size=50).rows
         keys = [int(json.loads(row.json)["key"][0]) for row in rows]
         check([k for k in keys if k >= 1000] == [1200, 1500, 1800], "one page has all own rows")
+        rows = reader.start("Query/Rows", contract=MEALS, place="seat", descending=True,
+                            from_place="seat[1201]").rows
+        check([int(json.loads(row.json)["key"][0]) for row in rows] == [1800, 1500], "backwards")
         page = reader.start("Query/Rows", contract=MEALS, place="diet", page_size=1)
         check(b"lea\0" in page.next_page_token, "a token names no row of others")
 
@@ -182,6 +209,7 @@ def main(bench, args):
         town.grant(*grant)
     lea = Home(town, "lea")
     household(town, lea)
+    looks_of_filters(town, lea)
     persons_rule.fill(town, draw)
     persons_rule.compare(town, draw, args.reads)
     persons_table.check_table(town)

@@ -70,11 +70,17 @@ def account(role, draw):
     (contract, family), who = draw.choice(FAMILIES), draw.choice(HOUSEHOLDS)
     cents = [e.args["amount"] * (100 if e.args["creditor"] == who else -100)
              for e in role.events if ACTIONS[e.action][2] == family and who in borne(e)]
-    place = {"contract": contract, "place": draw.choice(("{}[{}]", '{}["{}"]')).format(family, who)}
-    call, part, right = draw.choice((
-        ("Query/Balance", lambda r: r.quanta, sum(cents)),
-        ("Query/Statement", lambda r: [p.quanta for p in r.postings], cents)))
-    return (told(role.ask(call, account=place, local=True), part),
+    place = {"contract": contract, **draw.choice((
+        {"place": draw.choice(("{}[{}]", '{}["{}"]', '["{}","{}"]')).format(family, who)},
+        {"place": family, "keys": [who]}))}
+    call, fields, part, right = draw.choice((
+        ("Query/Balance", {"account": place}, lambda r: r.quanta, sum(cents)),
+        ("Query/Balances", {"accounts": [place], "partial": draw.random() < 0.5},
+         lambda r: r.balances[0].refused or r.balances[0].quanta, sum(cents)),
+        ("Query/Statement", {"account": place}, lambda r: [p.quanta for p in r.postings], cents),
+        ("Query/Statement", {"account": place, "newest_first": True, "from_time_ns": 1},
+         lambda r: [p.quanta for p in r.postings], cents[::-1])))
+    return (told(role.ask(call, local=True, **fields), part),
             right if role.whole(contract, family) or who in role.own else NO)
 
 
@@ -85,12 +91,19 @@ def rows(role, draw):
     keys = sorted((e.args["child"] if table == "diet" else "", e.args["no"]) for e in role.events
                   if e.action == "put_" + table and role.sees(e)
                   and child in (None, e.args.get("child")))
+    span = {"descending": draw.random() < 0.5}
+    if (child or table != "diet") and draw.random() < 0.5:
+        low, high = sorted(draw.sample(range(9, 24), 2))
+        keys = [key for key in keys if low <= key[1] <= high]
+        span.update({name: json.dumps([table, *[child] * bool(child), no])
+                     for name, no in (("from_place", low), ("through_place", high))})
+    keys.sort(reverse=span["descending"])
     right = [[no for _, no in keys[i:i + size]] for i in range(0, len(keys), size)] or [[]]
     shut = not role.whole(MEALS, table) and (table == "meeting" or role.kind == "auditor")
     pages, token = [], b""
     while token or not pages:
         page = role.ask("Query/Rows", contract=MEALS, place=f"diet[{child}]" if child else table,
-                        page_size=size, page_token=token, local=True)
+                        page_size=size, page_token=token, local=True, **span)
         if isinstance(page, str):
             return page, NO if shut else right
         pages.append([int(json.loads(row.json)["key"][-1]) for row in page.rows])
@@ -105,6 +118,22 @@ def watch(role, draw):
     return (told(answer, lambda entries: [e.position for e in entries]),
             [e.position for e in role.events
              if e.contract == first.contract and e.position >= first.position and role.sees(e)])
+
+
+def watch_filtered(role, draw):
+    """An account is refused whole; of a party it is told what the role sees anyway."""
+    (contract, family), who = draw.choice(FAMILIES), draw.choice(HOUSEHOLDS)
+    events = [e for e in role.events if role.sees(e) and who in borne(e)]
+    if draw.random() < 0.5:
+        asked, may = {"parties": [who]}, True
+    else:
+        asked = {"accounts": [f"{contract}/{family}[{who}]"]}
+        may = role.whole(contract, family) or who in role.own
+        events = [e for e in events if ACTIONS[e.action][2] == family]
+    actions = draw.sample(sorted(ACTIONS), 4)
+    answer = role.ask("Ledger/Watch", actions=actions, until_now=True, **asked)
+    return (told(answer, lambda entries: [e.position for e in entries]),
+            [e.position for e in events if e.action in actions] if may else NO)
 
 
 def explain(role, draw):
@@ -141,7 +170,8 @@ def compare(town, draw, count):
     refused = collections.Counter()
     for number in range(count):
         role = draw.choice(roles)
-        read = draw.choice((account, account, rows, rows, watch, explain, outcome, receipt, totals))
+        read = draw.choice((account, account, rows, rows, watch, watch_filtered, explain, outcome,
+                            receipt, totals))
         got, right = read(role, draw)
         assert got == right, f"read {number}, {read.__name__} by {role.text}: {got}, not {right}"
         refused[right in (NO, "DENIED")] += 1

@@ -31,6 +31,10 @@ def reads(paid, given, diet):
                 (PAY, "wallet[lea]", "-xxxx--"), (PAY, "wallet[tom]", "--xxx--"),
                 (MEALS, "credit[lea]", "-xxx---"), (MEALS, "credit[tom]", "---h---")):
             yield call, {"account": {"contract": contract, "place": place}}, "", letters
+    credits = [{"contract": MEALS, "place": "credit", "keys": [name]} for name in ("lea", "tom")]
+    yield "Query/Balances", {"accounts": credits[:1]}, "EUR", "-xxx---"
+    yield "Query/Balances", {"accounts": credits}, "EUR", "---h---"
+    yield "Query/Balances", {"accounts": credits[1:], "partial": True}, "quanta", "-00H0--"
     yield "Query/Rows", {"contract": MEALS, "place": "diet"}, "no nuts", "-xxx---"
     yield "Query/Rows", {"contract": MEALS, "place": "diet"}, "no milk", "-00H---"
     yield "Query/Rows", {"contract": MEALS, "place": "meeting"}, "keyless", "---h---"

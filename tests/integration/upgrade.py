@@ -59,6 +59,31 @@ def check_versions(bench, wanted, code):
           f"{len(older)} nodes run an older release; the next one is {told['next']}")
 
 
+def check_reads(bench, new, old):
+    """A node of the released build passes over new fields; none of its answers is shown for them."""
+    party = restart.PARTY
+    bench.run("submit", "transfer.roquefort", "pay", "--as", party, "--arg", "debtor=left", "--arg",
+              "creditor=right", "--arg", "amount=1.00 EUR")
+    wallet = "transfer.roquefort/wallet"
+    with open(bench.lab.profile, encoding="utf-8") as f:
+        profile = json.load(f)
+    profile["nodes"].sort(key=lambda node: node["name"] == new)  # the old ones are asked first
+    with open(bench.lab.path("old-first.json"), "w", encoding="utf-8") as f:
+        json.dump(profile, f)
+    for words, lines in ((("statement", wallet + "[left]", "--newest-first"), 1),
+                         (("statement", wallet + "[left]", "--until", "2020-01-01"), 0),
+                         (("statement", wallet + "[left]", "--to", "1"), 0),
+                         (("balance", wallet, "--key", "left"), 1),
+                         (("balances", wallet + "[left]", wallet + "[right]"), 1),
+                         (("watch", "--account", wallet + "[left]"), 1)):
+        said = bench.run(*words, "--node", old, code=1)
+        check(len(bench.lines(*words, profile=f.name)) == lines and said.stdout == "" and
+              "older release" in said.stderr, f"{' '.join(words)}: only {new} answers")
+    said = bench.run("rows", "transfer.roquefort", "any", "--descending", "--node", old, code=1)
+    check("older release" in said.stderr, "and so with rows")
+    check(len(bench.lines("statement", wallet + "[left]", "--node", old)) == 1, "plain reads work")
+
+
 def replace_all(bench, old, new):
     """One after the other; the second is killed, the last goes back once."""
     first, second, last = bench.nodes
@@ -132,6 +157,9 @@ def main(bench, args):
     bench.up(3)
     bench.build = new
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
+    run_as(bench, bench.nodes[0], new)
+    check_reads(bench, bench.nodes[0], bench.nodes[-1])
+    run_as(bench, bench.nodes[0], old)
     acks = os.path.join(bench.folder, "acks.txt")
     load = start_load(bench, SECONDS_SLOW if harness.sanitized(new) else SECONDS, acks)
     replace_all(bench, old, new)

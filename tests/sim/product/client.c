@@ -219,8 +219,9 @@ static void read_balance(struct client *c)
     c->wallet = (uint32_t)random_of(c, FIXTURE_WALLETS);
     c->floor = local ? 0 : model_floor(c->world->model);
     snprintf(place, sizeof place, "wallet[%s]", fixture_wallet(c->wallet));
-    struct balance_request form = {.account = {bytes_text("transfer.roquefort"), bytes_text(place)},
-                                   .local = local};
+    struct balance_request form = {
+        .account = {.contract = bytes_text("transfer.roquefort"), .place = bytes_text(place)},
+        .local = local};
     struct buf message;
     buf_init(&message, GRPC_MESSAGE_BYTES_MAX);
     balance_request_encode(&form, &message);

@@ -1,4 +1,4 @@
-foreach name : ['profile', 'request', 'sending', 'difference']
+foreach name : ['profile', 'request', 'sending', 'difference', 'reading']
   test(
     'cli_' + name,
     executable(

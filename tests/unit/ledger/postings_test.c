@@ -152,6 +152,8 @@ static void compare(struct book *b)
             }
             assert_false(failed(posting_find(&view, count, want->position, &first, &why)));
             assert_int_equal(first, naive + 1);
+            assert_false(failed(posting_find_time(&view, count, v.time_ns, &first, &why)));
+            assert_int_equal(first, naive + 1);
         }
         struct posting_value none;
         assert_int_equal(posting_load(&view, count + 1, &value, &none, &why).code, ERR_CORRUPT);
@@ -248,6 +250,11 @@ static void the_way_to_a_posting_is_short(void **state)
         assert_false(failed(posting_find(&view, MANY, number * 2 - 2, &found, &why)));
         assert_int_equal(found, number);
         assert_true(view.path_at < 300); /* places that it has learnt of */
+        memset(view.path, 0, sizeof(view.path));
+        view.path_at = 0;
+        assert_false(failed(posting_find_time(&view, MANY, number - 1, &found, &why)));
+        assert_int_equal(found, number);
+        assert_true(view.path_at < 300);
         memset(view.path, 0, sizeof(view.path));
         view.path_at = 0;
         for (uint64_t n = number; n < number + (i % 10 == 0 ? A_PAGE : 1); n++) {

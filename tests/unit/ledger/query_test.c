@@ -109,7 +109,8 @@ static int down(void **state)
 static struct ledger_rows rows_of(struct world *w, const char *place, struct bytes token,
                                   uint32_t limit)
 {
-    struct ledger_rows_query q = {{bytes_text(S), bytes_text(place)}, token, limit};
+    struct ledger_rows_query q = {
+        .place = {bytes_text(S), bytes_text(place)}, .token = token, .limit = limit};
     struct ledger_rows rows;
     struct errtext why;
     assert_ok(ledger_query_rows(w->ledger, &q, &w->arena, &rows, &why));
@@ -154,7 +155,8 @@ static void rows_come_in_pages(void **state)
         token = page.token;
     } while (token.size > 0);
     assert_int_equal(at, all.count);
-    struct ledger_rows_query bad = {{bytes_text(S), bytes_text("supply")}, bytes_text("x"), 4};
+    struct ledger_rows_query bad = {
+        .place = {bytes_text(S), bytes_text("supply")}, .token = bytes_text("x"), .limit = 4};
     struct ledger_rows rows;
     struct errtext why;
     assert_int_equal(ledger_query_rows(w->ledger, &bad, &w->arena, &rows, &why).code, ERR_INVALID);

@@ -7,7 +7,7 @@
 #include "proto/shape.h"
 #include "proto/wire.h"
 
-enum { MESSAGES = 55, PARENTS_MAX = 8 };
+enum { MESSAGES = 57, PARENTS_MAX = 8 };
 
 /* ---- shapes against descriptors ---- */
 
@@ -37,7 +37,7 @@ static void field_compare(const ProtobufCFieldDescriptor *d, const struct shape_
 {
     bool repeated = d->label == PROTOBUF_C_LABEL_REPEATED;
     bool one_of = (d->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) != 0;
-    assert_int_equal(repeated, f->kind == SHAPE_LIST);
+    assert_int_equal(repeated, f->kind == SHAPE_LIST || f->kind == SHAPE_ITEMS);
     assert_int_equal(one_of, f->kind == SHAPE_OPTION);
     if (d->type == PROTOBUF_C_TYPE_MESSAGE) {
         assert_ptr_equal(f->sub->message, d->descriptor);
@@ -45,7 +45,8 @@ static void field_compare(const ProtobufCFieldDescriptor *d, const struct shape_
     } else if (f->kind == SHAPE_FIXED || f->kind == SHAPE_EXACT) {
         assert_int_equal(d->type, PROTOBUF_C_TYPE_BYTES);
     } else {
-        assert_false(repeated);
+        assert_true(!repeated || d->type == PROTOBUF_C_TYPE_STRING ||
+                    d->type == PROTOBUF_C_TYPE_ENUM);
         assert_int_equal(f->size, scalar_size(d));
     }
 }
@@ -74,6 +75,33 @@ static void every_shape_agrees_with_its_descriptor(void **state)
 
 /* ---- every field there and back ---- */
 
+/* Two items, the second one empty or 0: a list keeps what a field would leave out. */
+static void fill_items(const struct shape_field *f, uint8_t *to, struct arena *a, uint64_t seed)
+{
+    const struct bytes texts[] = {bytes_text(arena_printf(a, "item %u", (unsigned)seed)),
+                                  bytes_text("")};
+    const int numbers[] = {1, 0};
+    const size_t count = 2;
+    uint8_t *items = arena_new(a, count, f->size);
+    memcpy(items, f->size == sizeof(int) ? (const void *)numbers : texts, count * f->size);
+    memcpy(to + f->offset, &items, sizeof(items));
+    memcpy(to + f->aux, &count, sizeof(count));
+}
+
+static void compare_items(const struct shape_field *f, const uint8_t *one, const uint8_t *two)
+{
+    const void *items[2];
+    memcpy(&items[0], one + f->offset, sizeof(items[0]));
+    memcpy(&items[1], two + f->offset, sizeof(items[1]));
+    assert_memory_equal(one + f->aux, two + f->aux, sizeof(size_t));
+    if (f->size == sizeof(int)) {
+        assert_memory_equal(items[0], items[1], 2 * f->size);
+        return;
+    }
+    const struct bytes *texts[] = {items[0], items[1]};
+    assert_true(bytes_equal(texts[0][0], texts[1][0]) && bytes_equal(texts[0][1], texts[1][1]));
+}
+
 /* Fills a struct with values that differ from field to field, two items a list. */
 static void fill(const struct shape *shape, uint8_t *to, struct arena *a, uint64_t *seed)
 {
@@ -88,6 +116,8 @@ static void fill(const struct shape *shape, uint8_t *to, struct arena *a, uint64
             const size_t count = 2;
             memcpy(to + f->offset, &items, sizeof(items));
             memcpy(to + f->aux, &count, sizeof(count));
+        } else if (f->kind == SHAPE_ITEMS) {
+            fill_items(f, to, a, *seed);
         } else if (d->type == PROTOBUF_C_TYPE_MESSAGE) {
             fill(f->sub, to + f->offset, a, seed);
         } else if (f->kind == SHAPE_FIXED || f->kind == SHAPE_EXACT) {
@@ -120,6 +150,8 @@ static void compare(const struct shape *shape, const uint8_t *one, const uint8_t
             assert_memory_equal(one + f->aux, two + f->aux, sizeof(size_t));
             compare(f->sub, items[0], items[1]);
             compare(f->sub, items[0] + f->sub->size, items[1] + f->sub->size);
+        } else if (f->kind == SHAPE_ITEMS) {
+            compare_items(f, one, two);
         } else if (d->type == PROTOBUF_C_TYPE_MESSAGE) {
             compare(f->sub, one + f->offset, two + f->offset);
         } else if (f->kind == SHAPE_VALUE && f->size == sizeof(struct bytes)) {

@@ -1,0 +1,137 @@
+/* The messages of concordat/v1/query.proto as plain structs; proto/service.h has their codecs. */
+#ifndef PROTO_QUERY_H
+#define PROTO_QUERY_H
+
+#include "base/bytes.h"
+#include "proto/at.h"
+
+/* Of reads and watches: which of their fields this build honours. */
+enum { READ_REVISION = 1 };
+
+struct account {
+    struct bytes contract, place;
+    const struct bytes *keys;
+    size_t key_count;
+};
+
+struct balance_request {
+    struct account account;
+    bool local;
+};
+
+struct balance_reply {
+    struct at at;
+    int64_t quanta;
+    struct bytes amount, measure;
+    uint64_t postings;
+};
+
+struct balances_request {
+    struct account *accounts;
+    size_t account_count;
+    bool partial, local;
+};
+
+struct account_balance {
+    bool has_quanta;
+    int64_t quanta;
+    struct bytes amount, measure;
+    uint64_t postings;
+    struct bytes refused, text;
+};
+
+struct balances_reply {
+    struct at at;
+    struct account_balance *balances;
+    size_t balance_count;
+};
+
+struct rows_request {
+    struct bytes contract, place;
+    uint32_t page_size;
+    struct bytes page_token;
+    bool local;
+    const struct bytes *keys;
+    size_t key_count;
+    bool descending;
+    struct bytes from_place, through_place, before_place;
+};
+
+struct row {
+    struct bytes json;
+};
+
+struct rows_reply {
+    struct at at;
+    struct row *rows;
+    size_t row_count;
+    struct bytes next_page_token;
+    uint32_t revision;
+};
+
+struct statement_request {
+    struct account account;
+    uint64_t from_position;
+    uint32_t page_size;
+    struct bytes page_token;
+    bool local;
+    uint64_t to_position, from_time_ns, until_time_ns;
+    bool newest_first;
+};
+
+struct posting {
+    uint64_t number, position;
+    uint32_t ordinal;
+    uint64_t time_ns;
+    int64_t quanta, balance_quanta;
+    struct bytes amount, balance, counter, clause, counter_place;
+};
+
+struct statement_reply {
+    struct at at;
+    struct bytes measure;
+    struct posting *postings;
+    size_t posting_count;
+    struct bytes next_page_token;
+    int64_t balance_quanta;
+    struct bytes balance;
+    uint32_t revision;
+};
+
+struct prove_statement_request {
+    struct account account;
+    uint64_t from_position, to_position;
+    uint32_t page_size;
+    struct bytes page_token;
+    bool local;
+};
+
+struct prove_statement_reply {
+    struct at at;
+    uint64_t size;
+    struct bytes text, next_page_token;
+    uint32_t marks;
+};
+
+struct trial_balance_request {
+    uint32_t page_size;
+    struct bytes page_token;
+    bool local;
+};
+
+struct trial_balance_line {
+    struct bytes contract, family, measure;
+    uint64_t accounts;
+    int64_t debit_quanta, credit_quanta;
+    struct bytes debit, credit;
+    int64_t sum_quanta;
+};
+
+struct trial_balance_reply {
+    struct at at;
+    struct trial_balance_line *lines;
+    size_t line_count;
+    struct bytes next_page_token;
+};
+
+#endif

@@ -1,0 +1,181 @@
+#include "server/service/watch_filter.h"
+
+#include <string.h>
+
+#include "rules/borne.h"
+
+enum { FILTER_ARENA_MAX = 32 * QUERY_BYTES_MAX }; /* keys are kept as asked, and as effects say */
+
+static err count_check(size_t count, struct errtext *reterr)
+{
+    return count <= WATCH_ITEMS_MAX
+               ? err_ok()
+               : err_fail(reterr, ERR_INVALID, "at most %d, not %zu", WATCH_ITEMS_MAX, count);
+}
+
+static err in_list(const char *list, err e, struct errtext *reterr)
+{
+    return failed(e) ? err_wrapf(reterr, e, "%s", list) : e;
+}
+
+static err names_add(struct watch_filter *f, struct watch_names *to, const struct bytes *names,
+                     size_t count, struct errtext *reterr)
+{
+    TRY(count_check(to->count + count, reterr));
+    for (size_t i = 0; i < count; i++) {
+        if (names[i].size == 0 || names[i].size > NAME_BYTES_MAX) {
+            return err_fail(reterr, ERR_INVALID, "a name has 1 to %d bytes", NAME_BYTES_MAX);
+        }
+        if (to->items == NULL) {
+            to->items = arena_new(&f->arena, WATCH_ITEMS_MAX, sizeof *to->items);
+        }
+        to->items[to->count++] = arena_copy(&f->arena, names[i]);
+    }
+    return err_ok();
+}
+
+static err ends_add(struct watch_filter *f, const enum end *ends, size_t count,
+                    struct errtext *reterr)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (ends[i] == END_UNSPECIFIED) {
+            return err_fail(reterr, ERR_INVALID,
+                            "ends[%zu]: END_ACCEPTED, END_REJECTED or END_FAULT", i);
+        }
+        f->ends |= 1U << ends[i];
+    }
+    return err_ok();
+}
+
+static err account_read(const struct ledger *l, struct bytes text, struct arena *a,
+                        struct watch_account *ret, struct errtext *reterr)
+{
+    const struct bytes own = arena_copy(a, text);
+    const uint8_t *slash = memchr(own.data, '/', own.size);
+    struct ledger_contract contract;
+    if (slash == NULL) {
+        return err_fail(reterr, ERR_INVALID, "an account is CONTRACT/FAMILY[KEYS]");
+    }
+    const size_t at = (size_t)(slash - own.data);
+    ret->place =
+        (struct ledger_place){bytes_of(own.data, at), bytes_of(slash + 1, own.size - at - 1)};
+    if (!ledger_contract_find(l, ret->place.contract, 0, &contract)) {
+        return err_fail(reterr, ERR_NOT_FOUND, "contract: '%.*s' is not known",
+                        (int)(at < NAME_BYTES_MAX ? at : NAME_BYTES_MAX), (const char *)own.data);
+    }
+    struct buf key;
+    struct buf keys;
+    size_t family = 0;
+    buf_init(&key, ROW_BYTES_MAX);
+    buf_init(&keys, ROW_BYTES_MAX);
+    err e = rules_account_key(contract.program, ret->place.place, &key, &family, reterr);
+    if (!failed(e) && failed(rules_key_print(contract.program, buf_bytes(&key), &keys))) {
+        e = err_fail(reterr, ERR_INVALID, "the keys are too long");
+    }
+    if (!failed(e)) {
+        ret->family = arena_copy(a, rules_program_family(contract.program, family)->name);
+        ret->keys = arena_copy(a, buf_bytes(&keys));
+    }
+    buf_done(&keys);
+    buf_done(&key);
+    return e;
+}
+
+static err accounts_copy(struct watch_filter *f, const struct watch_request *request,
+                         const struct ledger *l, struct errtext *reterr)
+{
+    TRY(in_list("accounts", count_check(request->account_count, reterr), reterr));
+    if (request->account_count > 0) {
+        f->accounts = arena_new(&f->arena, request->account_count, sizeof *f->accounts);
+    }
+    for (; f->account_count < request->account_count; f->account_count++) {
+        const size_t i = f->account_count;
+        err e = account_read(l, request->accounts[i], &f->arena, &f->accounts[i], reterr);
+        if (failed(e)) {
+            return err_wrapf(reterr, e, "accounts[%zu]", i);
+        }
+    }
+    return err_ok();
+}
+
+err watch_filter_init(struct watch_filter *f, const struct watch_request *q, const struct ledger *l,
+                      struct errtext *reterr)
+{
+    *f = (struct watch_filter){.ends = 0};
+    arena_init(&f->arena, FILTER_ARENA_MAX);
+    TRY(in_list("contract", names_add(f, &f->contracts, &q->contract, q->contract.size > 0, reterr),
+                reterr));
+    TRY(in_list("contracts", names_add(f, &f->contracts, q->contracts, q->contract_count, reterr),
+                reterr));
+    TRY(in_list("actions", names_add(f, &f->actions, q->actions, q->action_count, reterr), reterr));
+    TRY(in_list("parties", names_add(f, &f->parties, q->parties, q->party_count, reterr), reterr));
+    TRY(ends_add(f, q->ends, q->end_count, reterr));
+    return accounts_copy(f, q, l, reterr);
+}
+
+void watch_filter_done(struct watch_filter *f)
+{
+    arena_done(&f->arena);
+}
+
+bool watch_filter_permit(const struct watch_filter *f, const struct sight *who, struct refusal *no)
+{
+    for (size_t i = 0; i < f->account_count; i++) {
+        struct refusal one = {.reason = REASON_NONE};
+        sight_account_check(who, &f->accounts[i].place, &one);
+        if (one.reason != REASON_NONE) {
+            *no = refusal_of(one.reason, "accounts[%zu]: %s", i, one.text);
+            return false;
+        }
+    }
+    for (size_t i = 0; i < f->account_count; i++) {
+        sight_account(who, &f->accounts[i].place, LOOK_RECORDS, no);
+    }
+    return true;
+}
+
+static bool names_hold(const struct watch_names *names, struct bytes name)
+{
+    size_t i = 0;
+    while (i < names->count && !bytes_equal(names->items[i], name)) {
+        i++;
+    }
+    return i < names->count;
+}
+
+bool watch_filter_event(const struct watch_filter *f, const struct watch_entry *entry)
+{
+    return (f->ends == 0 || (f->ends & 1U << entry->end) != 0) &&
+           (f->contracts.count == 0 || names_hold(&f->contracts, entry->contract)) &&
+           (f->actions.count == 0 || names_hold(&f->actions, entry->action));
+}
+
+struct finding {
+    const struct watch_names *parties;
+    bool found;
+};
+
+static void find_party(void *ctx, struct bytes party)
+{
+    struct finding *finding = ctx;
+    finding->found = finding->found || names_hold(finding->parties, party);
+}
+
+bool watch_filter_effects(const struct watch_filter *f, const struct ledger *l,
+                          const struct watch_entry *entry)
+{
+    struct finding finding = {.parties = &f->parties};
+    struct ledger_contract contract;
+    for (size_t i = 0; i < f->account_count; i++) {
+        const struct watch_account *account = &f->accounts[i];
+        if (bytes_equal(account->place.contract, entry->contract) &&
+            rules_effects_post(entry->effects, account->family, account->keys)) {
+            return true;
+        }
+    }
+    if (f->parties.count > 0 && ledger_contract_find(l, entry->contract, 0, &contract)) {
+        rules_borne_by_effects(contract.program, entry->effects,
+                               &(struct rules_bearing){find_party, &finding, NULL});
+    }
+    return finding.found || f->account_count + f->parties.count == 0;
+}
