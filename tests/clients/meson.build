@@ -14,3 +14,16 @@ test(
   suite: 'vectors',
   timeout: 0,
 )
+
+# The npm package; whichever comes first builds it.
+foreach name : ['typescript_vectors', 'typescript_ledger']
+  test(
+    name,
+    find_program('/usr/bin/python3', 'python3'),
+    args: files(name + '.py'),
+    suite: 'integration',
+    depends: [concordat, concordatd, concordat_gateway],
+    env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
+    timeout: 1200,
+  )
+endforeach

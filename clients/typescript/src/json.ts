@@ -1,0 +1,37 @@
+/** JSON as the ledger means it: integers stay exact, and no member stands twice. */
+
+/** An integer is a number up to 2^53, and a bigint beyond. */
+export type Json = null | boolean | number | bigint | string | Json[] | { [name: string]: Json };
+
+const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{}]|[^\s,:[\]{}"]+/g;
+
+export function isObject(value: unknown): value is Record<string, unknown> {
+  return Object.prototype.toString.call(value) === "[object Object]";
+}
+
+/** Passes over a byte order mark. Throws SyntaxError. */
+export function parseJson(source: string): Json {
+  const clean = source.replace(/^\uFEFF/, "");
+  JSON.parse(clean); // after this the tokens alone tell the structure
+  const tokens = clean.matchAll(TOKEN);
+  const next = (): string => tokens.next().value?.[0] ?? "";
+  const value = (token: string): Json => {
+    if (token === "[") {
+      const items = [];
+      for (let item = next(); item !== "]"; item = next()) items.push(value(item));
+      return items;
+    }
+    if (token === "{") {
+      const members = new Map<string, Json>();
+      for (let quoted = next(); quoted !== "}"; quoted = next()) {
+        const name: string = JSON.parse(quoted);
+        if (members.has(name)) throw new SyntaxError(`${quoted} is given twice`);
+        members.set(name, value(next()));
+      }
+      return Object.fromEntries(members);
+    }
+    const plain = JSON.parse(token);
+    return /^-?\d+$/.test(token) && !Number.isSafeInteger(plain) ? BigInt(token) : plain;
+  };
+  return value(next());
+}

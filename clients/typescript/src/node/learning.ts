@@ -1,0 +1,48 @@
+/** Who certifies for the institutions, from a node that need not be believed (cli/learning.h). */
+import { createHash, X509Certificate } from "node:crypto";
+import { text } from "../bytes.js";
+import type { Caller } from "../caller.js";
+import { Archive } from "../gen/concordat/v1/archive_pb.js";
+import { Operator } from "../gen/concordat/v1/operator_pb.js";
+import { type Charter, firstCharter, proveCharter } from "../proof/charter.js";
+import { notProved } from "../proof/note.js";
+import type { Authority, Told } from "./trust.js";
+
+const STEPS_MAX = 1024;
+
+function authoritiesOf(charter: Charter, certificates: Uint8Array[]): Authority[] {
+  const hashes = certificates.map((der) => createHash("sha256").update(der).digest("hex"));
+  return [...charter.text.matchAll(/^# authority (\S+) (\S+)$/gm)].flatMap(
+    ([, institution, hash]) => {
+      const der =
+        certificates[hashes.indexOf(`${hash}`)] ?? notProved("a certificate is kept back");
+      try {
+        return { institution, certificate: new X509Certificate(der) };
+      } catch {
+        return []; // it would be in the way of all others
+      }
+    },
+  );
+}
+
+/** The present authorities, if they are later ones than `known`. Throws unless they are proved. */
+export async function learn(node: Caller, ledgerId: string, known: Charter | undefined) {
+  let charter = known?.text
+    ? known
+    : await firstCharter(
+        (await node.call(Archive.method.genesis, { local: true })).genesis,
+        ledgerId,
+      );
+  for (let step = 0; step < STEPS_MAX; step++) {
+    const reply = await node.call(Operator.method.charter, { knownHeight: charter.height });
+    if (reply.height === 0n) break;
+    const told = { height: reply.height, text: text(reply.charter) };
+    await proveCharter(charter, told, text(reply.receipt), ledgerId);
+    charter = told;
+    if (!reply.more) {
+      const certificates = reply.authorities.map(({ certificate }) => certificate);
+      return { charter, authorities: authoritiesOf(charter, certificates) } satisfies Told;
+    }
+  }
+  return undefined;
+}

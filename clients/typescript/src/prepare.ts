@@ -1,0 +1,209 @@
+/** From events with plain arguments to a signed request, by the schemas of their contracts. */
+import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { encodeArgs } from "./args.js";
+import { fromHex, hex } from "./bytes.js";
+import type { Context } from "./context.js";
+import { primitives } from "./crypto.js";
+import { type Id, requestId, saltOf, seal } from "./envelope.js";
+import { BadArgument, checkOptions, messageOf, refusal } from "./errors.js";
+import {
+  Contracts,
+  SchemaLegalDate_Kind as Dated,
+  type SchemaEvent,
+  type SchemaReply,
+  SchemaSigners_Kind as Signed,
+} from "./gen/concordat/v1/contracts_pb.js";
+import {
+  type Body,
+  BodySchema,
+  type Event as Encoded,
+  EnvelopeSchema,
+  EventSchema,
+} from "./gen/concordat/v1/ledger_pb.js";
+import { Operator } from "./gen/concordat/v1/operator_pb.js";
+import { isObject } from "./json.js";
+import { rows } from "./reads.js";
+import { Request } from "./request.js";
+import { checkSigner, type Signer } from "./signer.js";
+import { type DateLike, dayOf, daysOf, type TimeLike } from "./time.js";
+import { Checker, type Key, momentOf } from "./values.js";
+
+/** By the contract's own names; what is undefined is left out. */
+export type Args = object;
+
+export interface Event {
+  contract: string;
+  event: string;
+  args?: Args | undefined;
+}
+
+export interface Options {
+  /** The same id with the same content is recorded once. Default: random. */
+  id?: Id | undefined;
+  /** Whose request it is; default: the ledger's. */
+  as?: string | undefined;
+  /** Who signs besides: names in the profile, or Signers. */
+  signers?: readonly (string | Signer)[] | undefined;
+  /** The day whose rules apply; default: what the contract says. */
+  legalDate?: DateLike | undefined;
+  /** After this it can never enter. */
+  notAfter?: TimeLike | undefined;
+  /** All events are accepted, or none has an effect. */
+  atomic?: boolean | undefined;
+}
+
+const EVENTS_MAX = 4096;
+const SIGNERS_MAX = 8;
+const BODY_BYTES_MAX = 1 << 20;
+
+interface Planned {
+  encoded: Encoded;
+  declared: SchemaEvent;
+}
+
+export function legalDay(date: DateLike | undefined): number | undefined {
+  const day = daysOf(date);
+  if (date !== undefined && day === undefined) {
+    throw new BadArgument("legalDate", `${date} is no date`, 'give a text such as "2026-07-01"');
+  }
+  return day;
+}
+
+/** The legal date, where the arguments or a row that they name tell it. */
+async function dayByArguments(context: Context, schema: SchemaReply, event: Event) {
+  const checker = new Checker(schema);
+  const declared = checker.named("event", event.event, schema.events);
+  const dated = declared.legalDate;
+  const args = isObject(event.args) ? event.args : {};
+  if (dated?.kind === Dated.ROW) {
+    checker.fields(declared.arguments, args, "args");
+    const owner = checker.named("table", dated.table, schema.tables).owner || event.contract;
+    const keys = dated.keys.map((name) => args[name] as Key);
+    for await (const row of rows(context, owner, dated.table, keys, {})) {
+      return daysOf(row[dated.field]);
+    }
+  } else if (dated?.kind === Dated.ARGUMENT || dated?.kind === Dated.DAY_OF_ARGUMENT) {
+    const field = declared.arguments.find(({ name }) => name === dated.argument);
+    try {
+      const { kind, value } = checker.value(field?.type, args[dated.argument], "");
+      return kind === "time" ? dayOf(value, dated.utcOffsetS, dated.summerTime) : Number(value);
+    } catch {
+      return undefined; // the check of all arguments will tell, in their order
+    }
+  }
+  return undefined;
+}
+
+function plan(context: Context, event: Event, given: number | undefined): Promise<Planned> {
+  return context.schemas.use(event.contract, async (schemaOf) => {
+    const day = given ?? (await dayByArguments(context, await schemaOf("today"), event));
+    const schema = await schemaOf(day ?? "today");
+    const checker = new Checker(schema);
+    const declared = checker.named("event", event.event, schema.events);
+    if (declared.signers?.kind === Signed.CLOCK) {
+      checker.fail("", `'${event.event}' is a timer: no request can ask for it`);
+    }
+    const encoded = create(EventSchema, {
+      contract: event.contract,
+      action: event.event,
+      args: encodeArgs(checker.fields(declared.arguments, event.args ?? {}, "args")),
+    });
+    if (day !== undefined) encoded.legalOpt = { case: "legalDate", value: day };
+    return { encoded, declared };
+  });
+}
+
+/** Only the contract can compute its own expression: a dry run tells the day. */
+async function dayByDryRun(context: Context, body: Body, { encoded, declared }: Planned) {
+  const parties = new Set([body.onBehalf, ...(declared.signers?.parties ?? [])]);
+  const alone = { ...body, events: [encoded], signers: [], notAfterNs: 0n };
+  const { events } = await context.caller.call(Contracts.method.simulate, {
+    body: toBinary(BodySchema, alone),
+    signers: [...parties].map((party) => ({ party })),
+  });
+  const outcome = events.find(({ timer }) => !timer)?.outcome;
+  return outcome?.clause === "0.3"
+    ? daysOf(/legal date is (\S{10})/.exec(outcome.text)?.[1])
+    : undefined;
+}
+
+/** Body.signers: who signs, and without whom no event is accepted (cli/cosigners.h). */
+async function namedSigners(context: Context, signers: Signer[], all: Planned[], atomic: boolean) {
+  const needs = all.map(({ declared }) => declared.signers?.parties ?? []);
+  const needed = atomic ? needs.flat() : needs[0]?.filter((p) => needs.every((n) => n.includes(p)));
+  const names = [...new Set([...signers.map(({ party }) => party), ...(needed ?? [])])].sort();
+  if (names.length > SIGNERS_MAX) {
+    throw new BadArgument("signers", `${names.length} parties would sign`, "at most 8 can");
+  }
+  if (names.length > 1 && context.level < 2) {
+    context.level = (await context.caller.call(Operator.method.status, {})).level;
+  }
+  return names.length > 1 && context.level >= 2 ? names : [];
+}
+
+function signersOf(context: Context, options: Options, first: SchemaEvent | undefined): Signer[] {
+  const { signers = [] } = options;
+  if (!Array.isArray(signers)) throw new BadArgument("signers", "no array", "give [party, ...]");
+  const given = signers.map((one) =>
+    typeof one === "string" ? context.keyOf(one) : checkSigner(one),
+  );
+  const parties = first?.signers?.parties ?? [];
+  const party = options.as ?? context.party ?? (parties.length === 1 ? parties[0] : undefined);
+  if (party === undefined) {
+    throw new BadArgument("as", "whose request is it?", "name the party in the option `as`");
+  }
+  const own = given.find((one) => one.party === party) ?? context.keyOf(party);
+  return [own, ...given.filter((one) => one.party !== party)];
+}
+
+export async function prepare(context: Context, events: readonly Event[], options: Options) {
+  checkOptions(options, ["id", "as", "signers", "legalDate", "notAfter", "atomic"]);
+  if (!Array.isArray(events) || events.length < 1 || events.length > EVENTS_MAX) {
+    throw new BadArgument("events", "a request has 1 to 4096 events", "make several requests");
+  }
+  if (typeof (options.atomic ?? false) !== "boolean") {
+    throw new BadArgument("atomic", "bool expected", "give true or false");
+  }
+  const body = create(BodySchema, {
+    ledgerId: fromHex(context.ledgerId) as Uint8Array,
+    requestId: options.id === undefined ? primitives.random(16) : await requestId(options.id),
+    notAfterNs: options.notAfter === undefined ? 0n : momentOf(options.notAfter, "notAfter"),
+    atomic: options.atomic ?? false,
+    salt: primitives.random(32),
+  });
+  const day = legalDay(options.legalDate);
+  const planned = [];
+  for (const event of events) planned.push(await plan(context, event, day));
+  const signers = signersOf(context, options, planned[0]?.declared);
+  const own = signers[0] as Signer;
+  body.onBehalf = own.party;
+  for (const one of planned) {
+    const open = day === undefined && one.declared.legalDate?.kind === Dated.EXPRESSION;
+    const value = open ? await dayByDryRun(context, body, one) : undefined;
+    if (value !== undefined) one.encoded.legalOpt = { case: "legalDate", value };
+    body.events.push(one.encoded);
+  }
+  body.signers = await namedSigners(context, signers, planned, body.atomic);
+  if (options.id !== undefined) body.salt = await saltOf(body, own);
+  const envelope = await seal(body, signers);
+  if (envelope.body.length > BODY_BYTES_MAX) {
+    throw refusal("TOO_LARGE", `the request has ${envelope.body.length} bytes, over 1 MiB`);
+  }
+  return new Request(context, envelope, body, false);
+}
+
+export function restore(context: Context, bytes: Uint8Array): Request {
+  try {
+    if (!(bytes instanceof Uint8Array)) throw new Error("a Uint8Array is expected");
+    const envelope = fromBinary(EnvelopeSchema, Uint8Array.from(bytes));
+    const body = fromBinary(BodySchema, envelope.body);
+    if (body.requestId.length !== 16 || envelope.signatures.length === 0) {
+      throw new Error("it has no id, or no signature");
+    }
+    if (hex(body.ledgerId) !== context.ledgerId) throw new Error("it is for another ledger");
+    return new Request(context, envelope, body, envelope.signatures.length >= body.signers.length);
+  } catch (error) {
+    const what = `no request of this ledger (${messageOf(error)})`;
+    throw new BadArgument("bytes", what, "give request.bytes as they were saved");
+  }
+}

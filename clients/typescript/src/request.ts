@@ -1,0 +1,161 @@
+/** A signed request: save its bytes, and send them until the one true answer comes. */
+import { toBinary } from "@bufbuild/protobuf";
+import { equal, hex } from "./bytes.js";
+import { Attempts } from "./caller.js";
+import type { Context } from "./context.js";
+import { type Done, doneOf, type Simulation, simulationOf } from "./done.js";
+import { addSignature, requestHash } from "./envelope.js";
+import {
+  checkOptions,
+  messageOf,
+  NoQuorum,
+  OutcomeUnknown,
+  Refused,
+  Rejected,
+  ReusedId,
+  Unavailable,
+} from "./errors.js";
+import { Contracts } from "./gen/concordat/v1/contracts_pb.js";
+import {
+  type Body,
+  type Envelope,
+  EnvelopeSchema,
+  Ledger,
+  type SubmitReply,
+  Wait,
+} from "./gen/concordat/v1/ledger_pb.js";
+import { checkSigner, type Signer } from "./signer.js";
+
+export interface SendOptions {
+  /** Seconds; default: the ledger's. */
+  timeout?: number | undefined;
+  /** Also wait until a majority has cosigned, for `done.receipt`. */
+  receipt?: boolean | undefined;
+}
+
+/** Refusals that hold for every copy of these bytes, also for one that is still on its way. */
+const FOR_EVERY_COPY = [
+  ...["MALFORMED", "TOO_LARGE", "TOO_COSTLY", "WRONG_LEDGER", "EXPIRED", "CHANGE_REFUSED"],
+  ...["UNSIGNED", "BAD_SIGNATURE", "SIGNED_TWICE", "NOT_A_SIGNER", "UNKNOWN_KEY", "KEY_REVOKED"],
+];
+
+export const SEND_AGAIN =
+  "send the same request again (it is recorded once), or ask ledger.outcome(id); " +
+  "`concordat status` shows how the nodes are";
+
+function rejected(done: Done): Rejected | undefined {
+  const outcome = done.outcomes.find(({ end }) => end !== "accepted");
+  if (outcome === undefined) return undefined;
+  const { contract, action, position, clause, text, kind } = outcome;
+  const how = outcome.end === "fault" ? `ended in a fault (${kind})` : "was rejected";
+  return new Rejected(
+    done,
+    `${contract} ${action} ${how} by clause ${clause}${text && `: ${text}`}`,
+    `this is recorded: mend the cause and use another id; ledger.explain(${position}) tells more`,
+  );
+}
+
+export class Request {
+  readonly #context: Context;
+  readonly #envelope: Envelope;
+  readonly #body: Body;
+  /** A copy may have entered, or be on its way. */
+  #doubt: boolean;
+
+  /** Ledger.prepare() and Ledger.restore() make them. */
+  constructor(context: Context, envelope: Envelope, body: Body, sentBefore: boolean) {
+    this.#context = context;
+    this.#envelope = envelope;
+    this.#body = body;
+    this.#doubt = sentBefore;
+  }
+
+  /** 16 bytes. With `party` it is answered once and for ever. */
+  get id(): Uint8Array {
+    return Uint8Array.from(this.#body.requestId);
+  }
+
+  get party(): string {
+    return this.#body.onBehalf;
+  }
+
+  /** The envelope, as `concordat submit --save` writes it. */
+  get bytes(): Uint8Array {
+    return toBinary(EnvelopeSchema, this.#envelope);
+  }
+
+  /** Adds the signature of another party: a Signer, or a name in the profile. */
+  async sign(signer: Signer | string): Promise<this> {
+    const own = typeof signer === "string" ? this.#context.keyOf(signer) : checkSigner(signer);
+    await addSignature(this.#envelope, own);
+    return this;
+  }
+
+  /** What would become of it, if all whom it names had signed. Nothing is recorded. */
+  async simulate(options: { language?: string } = {}): Promise<Simulation> {
+    checkOptions(options, ["language"]);
+    const { signers: named } = this.#body;
+    const missing = named.length > this.#envelope.signatures.length;
+    const signers = missing ? named.map((party) => ({ party })) : [];
+    const fields = { envelope: this.bytes, signers, language: options.language ?? "en" };
+    return simulationOf(await this.#context.caller.call(Contracts.method.simulate, fields));
+  }
+
+  /**
+   * Resolves when it is recorded and accepted. Throws Rejected (recorded, not accepted), Refused
+   * (it has not entered), or OutcomeUnknown (send it again).
+   */
+  async send(options: SendOptions = {}): Promise<Done> {
+    checkOptions(options, ["timeout", "receipt"]);
+    const { caller, schemas } = this.#context;
+    const attempts = new Attempts(caller, options.timeout ?? caller.seconds);
+    const fields = { envelope: this.bytes, wait: options.receipt ? Wait.COSIGNED : Wait.COMMITTED };
+    const reply = await caller
+      .call(Ledger.method.submit, fields, attempts)
+      .catch((error) => this.#settle(error, attempts));
+    this.#doubt = true;
+    const done = doneOf(reply);
+    for (const outcome of done.outcomes)
+      schemas.judgedBy(outcome.contract, outcome.contractVersion);
+    if (options.receipt) done.receipt ??= await this.#receipt(attempts);
+    const no = rejected(done);
+    if (no !== undefined) throw no;
+    return done;
+  }
+
+  get #name() {
+    return { party: this.party, requestId: this.id };
+  }
+
+  /** The request is recorded, whatever becomes of this. */
+  #receipt(attempts: Attempts): Promise<string | undefined> {
+    return this.#context.caller.call(Ledger.method.getReceipt, this.#name, attempts).then(
+      (reply) => reply.receipt,
+      () => undefined,
+    );
+  }
+
+  /** A refusal speaks of one attempt: after an unknown end it counts only if it speaks for all. */
+  async #settle(error: unknown, attempts: Attempts): Promise<SubmitReply> {
+    this.#doubt ||= attempts.doubt;
+    if (!this.#doubt && !(error instanceof Unavailable)) throw error;
+    if (error instanceof Refused && FOR_EVERY_COPY.includes(error.reason)) throw error;
+    if (error instanceof ReusedId) {
+      const recorded = await this.#context.caller
+        .call(Ledger.method.getOutcome, this.#name, attempts)
+        .catch(() => undefined);
+      if (recorded && equal(recorded.requestHash, await requestHash(this.#envelope)))
+        return recorded;
+      if (recorded) throw error;
+    }
+    const why = attempts.late
+      ? `after ${attempts.seconds} s (${attempts.summary})`
+      : `(${messageOf(error)})`;
+    const what = `it is not known what became of request ${hex(this.id)} of ${this.party} ${why}`;
+    const unknown =
+      attempts.late && attempts.noQuorum
+        ? new NoQuorum(this, `the nodes have no quorum, and ${what}`, SEND_AGAIN)
+        : new OutcomeUnknown(this, what, SEND_AGAIN);
+    throw Object.assign(unknown, { cause: error });
+  }
+}

@@ -1,0 +1,78 @@
+/** The schemas of contracts, kept until something says that they are stale. */
+import type { Caller } from "./caller.js";
+import { BadArgument, NotFound, UnknownContract } from "./errors.js";
+import { Contracts, type SchemaReply } from "./gen/concordat/v1/contracts_pb.js";
+
+/** Which version: that of a legal date, the latest, or today's. */
+export type Version = number | "latest" | "today";
+
+export function inForce(schema: SchemaReply, day: number): boolean {
+  const until = schema.untilOpt.value ?? Infinity;
+  return (schema.contract?.effectiveDate ?? 0) <= day && day < until;
+}
+
+export class Schemas {
+  readonly #kept = new Map<string, { today?: SchemaReply; all: Map<bigint, SchemaReply> }>();
+
+  constructor(private readonly caller: Caller) {}
+
+  /** `local`: from a node's own state, which it tells also without a quorum. */
+  async ask(contract: string, version: bigint, day: number | undefined, local: boolean) {
+    if (typeof contract !== "string") {
+      throw new BadArgument("contract", "a name is expected", "see `concordat contract list`");
+    }
+    const legalOpt = day === undefined ? undefined : ({ case: "legalDate", value: day } as const);
+    try {
+      const fields = { contract, version, local, ...(legalOpt && { legalOpt }) };
+      return await this.caller.call(Contracts.method.schema, fields);
+    } catch (error) {
+      if (!(error instanceof NotFound)) throw error;
+      throw new UnknownContract(error.what, "`concordat contract list` shows those of this ledger");
+    }
+  }
+
+  async #get(contract: string, which: Version, local: boolean): Promise<SchemaReply> {
+    const kept = this.#kept.get(contract) ?? { all: new Map<bigint, SchemaReply>() };
+    // The ledger's day is at most one ahead of that in UTC.
+    const ending = (kept.today?.untilOpt.value ?? Infinity) <= Date.now() / 86_400_000 + 1;
+    if (kept.today === undefined || (ending && which === "today")) {
+      kept.today = await this.ask(contract, 0n, undefined, local);
+      kept.all.set(kept.today.contract?.version ?? 0n, kept.today);
+      this.#kept.set(contract, kept);
+    }
+    if (which === "today") return kept.today;
+    const { latestVersion } = kept.today;
+    const schema =
+      which === "latest"
+        ? (kept.all.get(latestVersion) ??
+          (await this.ask(contract, latestVersion, undefined, local)))
+        : ([...kept.all.values()].find((one) => inForce(one, which)) ??
+          (await this.ask(contract, 0n, which, local)));
+    kept.all.set(schema.contract?.version ?? 0n, schema);
+    return schema;
+  }
+
+  /** The version that judged an event; one that is not known here makes the others stale. */
+  judgedBy(contract: string, version: bigint): void {
+    if (!this.#kept.get(contract)?.all.has(version)) this.#kept.delete(contract);
+  }
+
+  /** Reads a contract's schemas anew, as they are by the word of a majority. */
+  fresh(contract: string): (which: Version) => Promise<SchemaReply> {
+    this.#kept.delete(contract);
+    return (which) => this.#get(contract, which, false);
+  }
+
+  /** Does the work again with fresh schemas before it believes that the caller is wrong. */
+  async use<T>(
+    contract: string,
+    work: (schemaOf: (which: Version) => Promise<SchemaReply>) => Promise<T>,
+  ): Promise<T> {
+    try {
+      return await work((which) => this.#get(contract, which, true));
+    } catch (error) {
+      if (!(error instanceof BadArgument || error instanceof UnknownContract)) throw error;
+      return work(this.fresh(contract));
+    }
+  }
+}

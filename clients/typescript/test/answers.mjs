@@ -1,0 +1,84 @@
+// What the library makes of answers, in orders that real nodes do not give on demand.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { test } from "node:test";
+import { create, toBinary } from "@bufbuild/protobuf";
+import * as c from "concordat";
+import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
+import { BaseLedger } from "./node_modules/concordat/dist/ledger.js";
+import { Link, Miss } from "./node_modules/concordat/dist/link.js";
+
+const LOST = new Miss("the connection was lost");
+const DOWN = new Miss("nobody listens", { unsent: true });
+const no = (reason, retry = "never") => new Miss("no", { reason, retry, status: 9 });
+const DONE = { outcomes: [{ end: 1, position: 7n }] };
+
+/** Each node answers by its function of the method's name and the message. */
+function ledgerOf(...nodes) {
+  const links = nodes.map((answer, i) => {
+    async function* call(method, input, _session, signal) {
+      for (const reply of [await answer(method.name, input)].flat()) {
+        if (reply instanceof Miss) throw reply;
+        if (reply === "silence") await once(signal, "abort");
+        else yield create(method.output, reply);
+      }
+    }
+    return new Link(`n${i}`, async () => ({ call, close() {} }), undefined, 20);
+  });
+  return new BaseLedger({ ledger_id: "00".repeat(32) }, { links }, {}, { timeout: 60 });
+}
+
+/** One that lacks a signature was never sent before. */
+function requestOf(ledger, signers = ["a", "b"]) {
+  const ids = { ledgerId: new Uint8Array(32), requestId: new Uint8Array(16) };
+  const body = toBinary(BodySchema, create(BodySchema, { ...ids, onBehalf: "a", signers }));
+  return ledger.restore(
+    toBinary(EnvelopeSchema, create(EnvelopeSchema, { body, signatures: [{}] })),
+  );
+}
+
+const send = (...answers) => requestOf(ledgerOf(...answers.map((one) => () => one))).send();
+
+test("a refusal after an unknown end is final only if it holds for every copy", async () => {
+  await assert.rejects(send(DOWN, no("DENIED")), { name: "Refused" });
+  await assert.rejects(send(LOST, no("DENIED")), { name: "OutcomeUnknown" });
+  await assert.rejects(send(no("UNKNOWN_OUTCOME", "yes"), no("NEW")), { name: "OutcomeUnknown" });
+  await assert.rejects(send(LOST, no("EXPIRED")), c.Expired);
+  assert.equal((await send(LOST, no("NEW", "later"), DONE)).position, 7n);
+  const denied = ledgerOf(() => no("DENIED"));
+  await assert.rejects(requestOf(denied, []).send(), { name: "OutcomeUnknown" });
+});
+
+test("after an unknown end an id counts as reused once another body is recorded", async () => {
+  const reused = (outcome) => (method) => (method === "Submit" ? no("REQUEST_ID_REUSED") : outcome);
+  const sent = (outcome) => requestOf(ledgerOf(() => LOST, reused(outcome))).send();
+  await assert.rejects(sent(DONE), c.ReusedId);
+  await assert.rejects(sent(no("NOT_FOUND", "later")), { name: "OutcomeUnknown" });
+});
+
+test("the answer of a node that passes over a filter is never taken", async () => {
+  const [older, newer] = [() => ({ measure: "old" }), () => ({ measure: "new", revision: 1 })];
+  const statement = (ledger, fields) => ledger.call("Query/Statement", fields);
+  assert.equal((await statement(ledgerOf(older, newer), {})).measure, "old");
+  assert.equal((await statement(ledgerOf(older, newer), { newestFirst: true })).measure, "new");
+  await assert.rejects(
+    statement(
+      ledgerOf(older, () => DOWN),
+      { toPosition: 1n },
+    ),
+    /upgrade/,
+  );
+  const checkpoint = { load() {}, save: assert.fail };
+  const watch = ledgerOf(() => ({ nextPosition: 9n })).watch({ actions: "pay", checkpoint });
+  await assert.rejects(watch.next(), /upgrade/);
+});
+
+test("a watch leaves a node that is cut off, and goes on behind what it has told", async () => {
+  const cut = (method) =>
+    method === "Watch" ? [{ nextPosition: 5n }, "silence", LOST] : { status: 2 };
+  const next = (_, { fromPosition }) => ({ nextPosition: fromPosition + 1n });
+  const saved = [];
+  const checkpoint = { load() {}, save: (text) => saved.push(JSON.parse(text).next_position) };
+  await ledgerOf(cut, next).watch({ checkpoint, follow: false }).next();
+  assert.deepEqual(saved, [5, 6]);
+});
