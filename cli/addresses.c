@@ -55,8 +55,8 @@ static size_t read_nodes(const json_t *list, struct arena *a,
         const char *name = json_string_value(json_object_get(item, "name"));
         const char *address = json_string_value(json_object_get(item, "address"));
         if (name != NULL && address != NULL && count < PROFILE_NODES_MAX) {
-            ret[count++] = (struct profile_node){arena_text(a, bytes_text(name)),
-                                                 arena_text(a, bytes_text(address))};
+            ret[count++] = (struct profile_node){.name = arena_text(a, bytes_text(name)),
+                                                 .address = arena_text(a, bytes_text(address))};
         }
     }
     return count;

@@ -40,8 +40,16 @@ static json_t *describe(struct profile *p, const char *party, bool auditor)
 {
     json_t *nodes = json_array();
     for (size_t i = 0; i < p->node_count; i++) {
-        json_array_append_new(
-            nodes, json_pack("{ss ss}", "name", p->nodes[i].name, "address", p->nodes[i].address));
+        const struct profile_node *as_written = &p->nodes[i];
+        for (size_t k = 0; k < p->written_count; k++) {
+            if (strcmp(p->written[k].name, p->nodes[i].name) == 0) {
+                as_written = &p->written[k];
+            }
+        }
+        json_array_append_new(nodes,
+                              json_pack("{ss ss ss* ss*}", "name", p->nodes[i].name, "address",
+                                        p->nodes[i].address, "institution", as_written->institution,
+                                        "gateway", as_written->gateway));
     }
     return json_pack("{ss so so s[] ss s{ss}}", "origin", p->origin, "ledger_id",
                      show_hex(bytes_of(p->ledger_id, sizeof p->ledger_id)), "nodes", nodes, "ca",

@@ -29,6 +29,11 @@ static const char *keep(struct reading *r, const char *text)
     return arena_text(&r->p->arena, bytes_text(text));
 }
 
+static const char *keep_if_text(struct reading *r, const json_t *value)
+{
+    return json_is_string(value) ? keep(r, json_string_value(value)) : NULL;
+}
+
 /* A path of the profile is relative to the profile's folder. */
 static const char *keep_path(struct reading *r, const char *path)
 {
@@ -61,6 +66,8 @@ static err take_nodes(struct reading *r, const json_t *list)
         struct profile_node *node = &r->p->nodes[i];
         TRY(take_text(r, "nodes[].name", json_object_get(item, "name"), &node->name));
         TRY(take_text(r, "nodes[].address", json_object_get(item, "address"), &node->address));
+        node->institution = keep_if_text(r, json_object_get(item, "institution"));
+        node->gateway = keep_if_text(r, json_object_get(item, "gateway"));
         r->p->node_count++;
     }
     return err_ok();
