@@ -24,7 +24,7 @@ GATEWAY_KEYS_PAGE = "concordat-gateway.yaml"
 KEYS_PAGES = {
     KEYS_PAGE: ("concordatd", "node", "who a node is,\nwhere its files and addresses are, and how "
                 "much it may take"),
-    GATEWAY_KEYS_PAGE: ("concordat-gateway", "gateway", "which node a gateway serves,\nwhere it "
+    GATEWAY_KEYS_PAGE: ("concordat-gateway", "gateway", "which node it serves,\nwhere it "
                         "listens, and who may call how often"),
 }
 HEADING = re.compile(r"([a-z][a-z ,-]*):$")

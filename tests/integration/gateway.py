@@ -137,33 +137,48 @@ def forms(town: Town, gateway: Gateway, lea: Caller) -> None:
           and answer.json()["code"] == "permission_denied", "Submit: refused, with its reason")
 
 
+def long_messages(town: Town, gateway: Gateway) -> None:
+    desk = Caller(town, gateway, "desk")
+    body = town.body("nurse", MEALS, "put_meeting", *(
+        {"no": i, "text": f"\N{EURO SIGN}{i}" * 100} for i in range(100, 300)))
+    reply = desk.start("Ledger/Submit", envelope=town.envelope(body))
+    officer = Caller(town, gateway, "chief")
+    direct = town.certified("ville", "ville", "officer")
+    check(len(reply.outcomes) == 200 and
+          officer.ask("Ledger/Watch", until_now=True) == direct.ask("Ledger/Watch", until_now=True)
+          and officer.start("Archive/Blocks", from_height=reply.height).blocks[0] ==
+          direct.start("Archive/Blocks", from_height=reply.height).blocks[0],
+          "a long request, a long answer and all records arrive as they do by gRPC")
+
+
 def errors(gateway: Gateway, lea: Caller) -> None:
     own, desk = {**JSON, **lea.headers()}, {**JSON, **gateway.bearer("desk")}
     toms = json.dumps({"account": {"contract": PAY, "place": "wallet[tom]"}})
     cookie = {"cookie": f"a=b; concordat-session={lea.session}"}
-    for method, path, headers, body, status, reason, words in (
-            ("POST", BALANCE, own, '{"account": {"place": 1}}', 400, "MALFORMED", "account.place"),
-            ("POST", BALANCE + "s/", own, "{}", 404, "MALFORMED", "openapi.json"),
-            ("POST", BALANCE + "?local=true", own, toms, 400, "MALFORMED", "body of a POST"),
-            ("GET", BALANCE, own, None, 405, "MALFORMED", "takes POST"),
-            ("POST", BALANCE, lea.headers(), "{}", 415, "MALFORMED", "application/json"),
-            ("POST", BALANCE, {**own, "content-encoding": "gzip"}, "", 501, "MALFORMED", "ident"),
-            ("POST", BALANCE, {**own, "connect-timeout-ms": "1s"}, "", 400, "MALFORMED", "digits"),
-            ("POST", BALANCE, {**own, "content-length": "4194305"}, "", 413, "TOO_LARGE", "4 MiB"),
-            ("POST", BALANCE, own, toms, 403, "OTHERS_DATA", ""),
-            ("POST", BALANCE, {**desk, **own}, toms, 403, "OTHERS_DATA", ""),
-            ("POST", BALANCE, JSON, toms, 401, "DENIED", "session"),
-            ("POST", BALANCE, {**JSON, **cookie}, json.dumps(WALLET), 401, "DENIED", "session"),
-            ("POST", BALANCE, {**own, "authorization": "Bearer x"}, toms, 401, "DENIED", "token"),
-            ("POST", BALANCE, {**JSON, "authorization": "Bearer"}, toms, 401, "DENIED", "token"),
-            ("POST", BALANCE, {**desk, "concordat-session": ""}, toms, 401, "SESSION_ENDED", ""),
-            ("POST", BALANCE, {**desk, "concordat-session": "x"}, toms, 401, "SESSION_ENDED", ""),
-            ("POST", BALANCE, {**desk, "concordat-session": "\xe9"}, toms, 400, "MALFORMED", ""),
-            ("GET", WATCH, {}, None, 401, "DENIED", "session"),
-            ("GET", WATCH + "?contract=a", own, None, 400, "MALFORMED", "`message`"),
-            ("GET", WATCH + "?message=%7", own, None, 400, "MALFORMED", "`message`"),
-            ("GET", watch_url(digest="AAAA"), own, None, 400, "BAD_REQUEST", "32 bytes"),
-            ("GET", WATCH, {**own, "last-event-id": "1-"}, None, 400, "MALFORMED", "Last-Event")):
+    cases: tuple[tuple[str, str, dict[str, str], str | None, int, str, str], ...] = (
+        ("POST", BALANCE, own, '{"account": {"place": 1}}', 400, "MALFORMED", "account.place"),
+        ("POST", BALANCE + "s/", own, "{}", 404, "MALFORMED", "openapi.json"),
+        ("POST", BALANCE + "?local=true", own, toms, 400, "MALFORMED", "body of a POST"),
+        ("GET", BALANCE, own, None, 405, "MALFORMED", "takes POST"),
+        ("POST", BALANCE, lea.headers(), "{}", 415, "MALFORMED", "application/json"),
+        ("POST", BALANCE, {**own, "content-encoding": "gzip"}, "", 501, "MALFORMED", "ident"),
+        ("POST", BALANCE, {**own, "connect-timeout-ms": "1s"}, "", 400, "MALFORMED", "digits"),
+        ("POST", BALANCE, {**own, "content-length": "4194305"}, "", 413, "TOO_LARGE", "4 MiB"),
+        ("POST", BALANCE, own, toms, 403, "OTHERS_DATA", ""),
+        ("POST", BALANCE, {**desk, **own}, toms, 403, "OTHERS_DATA", ""),
+        ("POST", BALANCE, JSON, toms, 401, "DENIED", "session"),
+        ("POST", BALANCE, {**JSON, **cookie}, json.dumps(WALLET), 401, "DENIED", "session"),
+        ("POST", BALANCE, {**own, "authorization": "Bearer x"}, toms, 401, "DENIED", "token"),
+        ("POST", BALANCE, {**JSON, "authorization": "Bearer"}, toms, 401, "DENIED", "token"),
+        ("POST", BALANCE, {**desk, "concordat-session": ""}, toms, 401, "SESSION_ENDED", ""),
+        ("POST", BALANCE, {**desk, "concordat-session": "x"}, toms, 401, "SESSION_ENDED", ""),
+        ("POST", BALANCE, {**desk, "concordat-session": "\xe9"}, toms, 400, "MALFORMED", ""),
+        ("GET", WATCH, {}, None, 401, "DENIED", "session"),
+        ("GET", WATCH + "?contract=a", own, None, 400, "MALFORMED", "`message`"),
+        ("GET", WATCH + "?message=%7", own, None, 400, "MALFORMED", "`message`"),
+        ("GET", watch_url(digest="AAAA"), own, None, 400, "BAD_REQUEST", "32 bytes"),
+        ("GET", WATCH, {**own, "last-event-id": "1-"}, None, 400, "MALFORMED", "Last-Event"))
+    for method, path, headers, body, status, reason, words in cases:
         answer = gateway.ask(method, path, headers, body)
         assert answer.brief() == (status, reason) and words in answer.json()["message"], (
             method, path, headers, answer)
@@ -175,11 +190,11 @@ def errors(gateway: Gateway, lea: Caller) -> None:
     for option in ("--http1.1", "--http2-prior-knowledge"):
         check("TOO_LARGE" in curl(option, "-H", "transfer-encoding: chunked", "--json", "@" + big,
                                   gateway.url + BALANCE), f"a long body in chunks: {option}")
-    for request, status in ((b"\x16\x03\x01\x00", b"400"),
-                            (b"GET / HTTP/1.1\r\na: " + b"a" * 17000, b"431"),
-                            (b"POST / HTTP/1.1\r\ncontent-length: 1\r\n"
-                             b"transfer-encoding: chunked\r\n\r\n0\r\n\r\n", b"400")):
-        assert raw(gateway, request)[9:12] == status, request[:40]
+    for request, code in ((b"\x16\x03\x01\x00", b"400"),
+                          (b"GET / HTTP/1.1\r\na: " + b"a" * 17000, b"431"),
+                          (b"POST / HTTP/1.1\r\ncontent-length: 1\r\n"
+                           b"transfer-encoding: chunked\r\n\r\n0\r\n\r\n", b"400")):
+        assert raw(gateway, request)[9:12] == code, request[:40]
     _, end = frames(gateway.call("Ledger/Watch", b"{}", {
         "content-type": "application/connect+json"}).body)
     check(end["metadata"]["concordat-reason"] == ["MALFORMED"], "a stream ends with its error")
@@ -353,6 +368,10 @@ def of_lab(town: Town) -> None:
     check(all(town.ledger_id == base64.b64decode(json.loads(curl(
         "--oauth2-bearer", token, "--json", "", node["gateway"] + "/concordat.v1.Operator/Status"
     ))["ledgerId"]).hex() for node in town.profile["nodes"]), "the lab has a gateway for each node")
+    folder = os.path.join(town.bench.folder, "lea")
+    town.bench.run("party", "profile", "lea", "--dir", folder)
+    with open(os.path.join(folder, "profile.json"), encoding="utf-8") as f:
+        check(json.load(f)["nodes"] == town.profile["nodes"], "a person's profile names them")
 
 
 def main(bench: Any, args: Any) -> None:
@@ -372,10 +391,13 @@ def main(bench: Any, args: Any) -> None:
         town.grant(*grant)
     with contextlib.ExitStack() as stack:
         look = slow_senders(town, stack)
-        gateway = stack.enter_context(Gateway(bench, tokens=DESK, origins=[APP], person_streams=2))
+        gateway = stack.enter_context(Gateway(
+            bench, tokens={**DESK, "chief": "ville/officer/officer"}, origins=[APP],
+            person_streams=2))
         lea = Caller(town, gateway).open("lea")
         versions(town, gateway)
         forms(town, gateway, lea)
+        long_messages(town, gateway)
         errors(gateway, lea)
         cors(gateway, lea)
         resuming(town, gateway)

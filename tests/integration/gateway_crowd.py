@@ -86,8 +86,9 @@ def check_crowd(town: Town, count: int, records: int, judge: bool) -> None:
         office = Caller(town, gateway).open("pmo.roquefort")
         slow = [Slow(gateway, url, office.session) for _ in range(count - count // 10)]
         client = Http2(gateway.port)
-        for each in (client, *(reader.socket for reader in slow)):
-            stack.callback(each.close)
+        stack.callback(client.close)
+        for reader in slow:
+            stack.enter_context(reader.socket)
         streams = [client.begin("GET", url, office.headers()) for _ in range(count // 10)]
         assert all(r.socket.recv(12, socket.MSG_PEEK) == b"HTTP/1.1 200" for r in slow)
         while len(client.headers) < len(streams):

@@ -38,7 +38,8 @@ class Caller(Reader):
     """A reader whose way is a gateway."""
 
     def __init__(self, town: Town, gateway: Gateway, certificate: str | None = None) -> None:
-        self.town, self.gateway, self.certificate, self.session = town, gateway, certificate, None
+        self.town, self.gateway, self.certificate = town, gateway, certificate
+        self.session: Any = None
         self.node = gateway.settings["node"]
 
     def headers(self) -> dict[str, str]:

@@ -197,6 +197,7 @@ def installed(bench):
                  "share/man/man1/concordat-submit.1", "share/man/man5/concordat-node.yaml.5",
                  "share/man/man8/concordatd.8", "share/bash-completion/completions/concordat",
                  "share/zsh/site-functions/_concordat", "share/doc/concordat/examples/node.yaml",
+                 "bin/concordat-gateway", "lib/systemd/system/concordat-gateway.service",
                  "share/fish/vendor_completions.d/concordat.fish",
                  f"lib/systemd/system/{UNIT}.service", "share/doc/concordat/docs/OPERATING.md"):
         check(prefix + name in there, f"{name} is installed")
@@ -221,10 +222,10 @@ def upgrade(desks):
 def remove(desks):
     """What purging leaves is the ledger and its keys; of a node that never was, nothing."""
     ville, energie, _ = desks
-    names = "concordat concordat-node concordat-verify"
+    names = "concordat concordat-gateway concordat-node concordat-verify"
     ville.must(f"apt-get remove -y {names}")
     check(ville.machine.show("ActiveState") != "active", "a removed package's node has stopped")
-    said = ville.must("apt-get purge -y concordat-node 2>&1")
+    said = ville.must("apt-get purge -y concordat-node concordat-gateway 2>&1")
     check("stay in /var/lib/concordat /etc/concordat" in said, "purging says where the data is")
     left = ville.must("find / -xdev -name '*concordat*' -not -path '/root/*' -not -path '/proc/*'"
                       " -not -path '/etc/apt/*'"
