@@ -82,7 +82,8 @@ class Site(http.server.SimpleHTTPRequestHandler):
 
 
 def found(bench):
-    bench.up(3, apart=False, options=["--gateways", "--head-interval-ms", "100"])
+    bench.up(3, election_ms=500, apart=False,
+             options=["--gateways", "--head-interval-ms", "100"])
     with open(bench.lab.profile, encoding="utf-8") as f:
         profile = json.load(f)
     for name in ("anna", "ben"):
@@ -92,7 +93,11 @@ def found(bench):
     with open(bench.lab.profile, "w", encoding="utf-8") as f:
         json.dump(profile, f)
     for text in ("vectors/kinds.rules", "typescript/test/club.rules"):
-        bench.run("contract", "deploy", os.path.join(harness.ROOT, "clients", text))
+        with open(os.path.join(harness.ROOT, "clients", text), encoding="utf-8") as f:
+            rules = f.read().replace('day(now, "UTC")', 'day(now, "Europe/Paris")')  # the lab's
+        with open(bench.lab.path("contract.rules"), "w", encoding="utf-8") as f:
+            f.write(rules)
+        bench.run("contract", "deploy", f.name)
     return profile
 
 

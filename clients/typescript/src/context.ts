@@ -20,4 +20,6 @@ export interface Context extends Platform {
   readonly party: string | undefined;
   /** The ledger's level, as far as it was asked; it never falls. */
   level: number;
+  /** Of the ledger's civil day, once it was asked. */
+  zone?: string;
 }

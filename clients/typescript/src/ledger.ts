@@ -11,6 +11,7 @@ import {
 import type { Amount } from "./amount.js";
 import { Caller, type Method, type Nodes } from "./caller.js";
 import type { Context, Platform } from "./context.js";
+import { legalDay } from "./dating.js";
 import { type Done, doneOf, type Explanation, explanationOf } from "./done.js";
 import { type Id, requestId } from "./envelope.js";
 import {
@@ -31,7 +32,7 @@ import { Proposals } from "./gen/concordat/v1/proposals_pb.js";
 import { Query } from "./gen/concordat/v1/query_pb.js";
 import { Health } from "./gen/grpc/health/v1/health_pb.js";
 import { isObject } from "./json.js";
-import { type Args, type Event, legalDay, type Options, prepare, restore } from "./prepare.js";
+import { type Args, type Event, type Options, prepare, restore } from "./prepare.js";
 import type { Profile } from "./profile.js";
 import * as reads from "./reads.js";
 import { type Request, SEND_AGAIN, type SendOptions } from "./request.js";

@@ -1,32 +1,28 @@
 /** From events with plain arguments to a signed request, by the schemas of their contracts. */
-import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { create, fromBinary } from "@bufbuild/protobuf";
 import { encodeArgs } from "./args.js";
 import { fromHex, hex } from "./bytes.js";
 import type { Context } from "./context.js";
 import { primitives } from "./crypto.js";
+import { dayByDryRun, dayBySchema, legalDay } from "./dating.js";
 import { type Id, requestId, saltOf, seal } from "./envelope.js";
 import { BadArgument, checkOptions, messageOf, refusal } from "./errors.js";
 import {
-  Contracts,
-  SchemaLegalDate_Kind as Dated,
   type SchemaEvent,
   type SchemaReply,
   SchemaSigners_Kind as Signed,
 } from "./gen/concordat/v1/contracts_pb.js";
 import {
-  type Body,
   BodySchema,
   type Event as Encoded,
   EnvelopeSchema,
   EventSchema,
 } from "./gen/concordat/v1/ledger_pb.js";
 import { Operator } from "./gen/concordat/v1/operator_pb.js";
-import { isObject } from "./json.js";
-import { rows } from "./reads.js";
 import { Request } from "./request.js";
 import { checkSigner, type Signer } from "./signer.js";
-import { type DateLike, dayOf, daysOf, type TimeLike } from "./time.js";
-import { Checker, type Key, momentOf } from "./values.js";
+import type { DateLike, TimeLike } from "./time.js";
+import { Checker, momentOf } from "./values.js";
 
 /** By the contract's own names; what is undefined is left out. */
 export type Args = object;
@@ -61,42 +57,17 @@ interface Planned {
   declared: SchemaEvent;
 }
 
-export function legalDay(date: DateLike | undefined): number | undefined {
-  const day = daysOf(date);
-  if (date !== undefined && day === undefined) {
-    throw new BadArgument("legalDate", `${date} is no date`, 'give a text such as "2026-07-01"');
-  }
-  return day;
-}
-
-/** The legal date, where the arguments or a row that they name tell it. */
-async function dayByArguments(context: Context, schema: SchemaReply, event: Event) {
-  const checker = new Checker(schema);
-  const declared = checker.named("event", event.event, schema.events);
-  const dated = declared.legalDate;
-  const args = isObject(event.args) ? event.args : {};
-  if (dated?.kind === Dated.ROW) {
-    checker.fields(declared.arguments, args, "args");
-    const owner = checker.named("table", dated.table, schema.tables).owner || event.contract;
-    const keys = dated.keys.map((name) => args[name] as Key);
-    for await (const row of rows(context, owner, dated.table, keys, {})) {
-      return daysOf(row[dated.field]);
-    }
-  } else if (dated?.kind === Dated.ARGUMENT || dated?.kind === Dated.DAY_OF_ARGUMENT) {
-    const field = declared.arguments.find(({ name }) => name === dated.argument);
-    try {
-      const { kind, value } = checker.value(field?.type, args[dated.argument], "");
-      return kind === "time" ? dayOf(value, dated.utcOffsetS, dated.summerTime) : Number(value);
-    } catch {
-      return undefined; // the check of all arguments will tell, in their order
-    }
-  }
-  return undefined;
-}
-
 function plan(context: Context, event: Event, given: number | undefined): Promise<Planned> {
   return context.schemas.use(event.contract, async (schemaOf) => {
-    const day = given ?? (await dayByArguments(context, await schemaOf("today"), event));
+    let day = given;
+    if (day === undefined) {
+      // An event may be dated for a version that is still to come.
+      const find = (schema: SchemaReply) => schema.events.find(({ name }) => name === event.event);
+      const today = await schemaOf("today");
+      const first = find(today) ? today : await schemaOf("latest");
+      const declared = find(first);
+      day = declared && (await dayBySchema(context, first, declared, event.args));
+    }
     const schema = await schemaOf(day ?? "today");
     const checker = new Checker(schema);
     const declared = checker.named("event", event.event, schema.events);
@@ -111,20 +82,6 @@ function plan(context: Context, event: Event, given: number | undefined): Promis
     if (day !== undefined) encoded.legalOpt = { case: "legalDate", value: day };
     return { encoded, declared };
   });
-}
-
-/** Only the contract can compute its own expression: a dry run tells the day. */
-async function dayByDryRun(context: Context, body: Body, { encoded, declared }: Planned) {
-  const parties = new Set([body.onBehalf, ...(declared.signers?.parties ?? [])]);
-  const alone = { ...body, events: [encoded], signers: [], notAfterNs: 0n };
-  const { events } = await context.caller.call(Contracts.method.simulate, {
-    body: toBinary(BodySchema, alone),
-    signers: [...parties].map((party) => ({ party })),
-  });
-  const outcome = events.find(({ timer }) => !timer)?.outcome;
-  return outcome?.clause === "0.3"
-    ? daysOf(/legal date is (\S{10})/.exec(outcome.text)?.[1])
-    : undefined;
 }
 
 /** Body.signers: who signs, and without whom no event is accepted (cli/cosigners.h). */
@@ -172,17 +129,17 @@ export async function prepare(context: Context, events: readonly Event[], option
     salt: primitives.random(32),
   });
   const day = legalDay(options.legalDate);
-  const planned = [];
+  const planned: Planned[] = [];
   for (const event of events) planned.push(await plan(context, event, day));
   const signers = signersOf(context, options, planned[0]?.declared);
   const own = signers[0] as Signer;
   body.onBehalf = own.party;
-  for (const one of planned) {
-    const open = day === undefined && one.declared.legalDate?.kind === Dated.EXPRESSION;
-    const value = open ? await dayByDryRun(context, body, one) : undefined;
-    if (value !== undefined) one.encoded.legalOpt = { case: "legalDate", value };
-    body.events.push(one.encoded);
+  for (const [i, { encoded, declared }] of planned.entries()) {
+    const alone = { ...body, requestId: primitives.random(16), notAfterNs: 0n, events: [encoded] };
+    const found = day === undefined ? await dayByDryRun(context, alone, declared) : undefined;
+    if (found !== undefined) planned[i] = await plan(context, events[i] as Event, found);
   }
+  body.events = planned.map(({ encoded }) => encoded);
   body.signers = await namedSigners(context, signers, planned, body.atomic);
   if (options.id !== undefined) body.salt = await saltOf(body, own);
   const envelope = await seal(body, signers);

@@ -168,14 +168,18 @@ export async function* rows(
   } while (page.pageToken.length > 0);
 }
 
+export async function zoneOf(context: Context): Promise<string> {
+  context.zone ??= (await context.caller.call(Operator.method.status, {})).zone;
+  return context.zone;
+}
+
 /** `after`: 1 for the end of a day. */
 async function boundOf(context: Context, bound: unknown, path: string, after: number) {
   if (bound === undefined) return 0n;
   const day = daysOf(bound);
   if (day === undefined) return momentOf(bound, path);
-  const { zone } = await context.caller.call(Operator.method.status, {});
   const within = Math.min(Math.max(day + after, -1), 200_000); // the ledger's times end in 2262
-  return momentOf(startOfDay(within, zone), path);
+  return momentOf(startOfDay(within, await zoneOf(context)), path);
 }
 
 export async function* statement(

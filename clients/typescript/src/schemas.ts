@@ -6,13 +6,19 @@ import { Contracts, type SchemaReply } from "./gen/concordat/v1/contracts_pb.js"
 /** Which version: that of a legal date, the latest, or today's. */
 export type Version = number | "latest" | "today";
 
-export function inForce(schema: SchemaReply, day: number): boolean {
+function inForce(schema: SchemaReply, day: number): boolean {
   const until = schema.untilOpt.value ?? Infinity;
   return (schema.contract?.effectiveDate ?? 0) <= day && day < until;
 }
 
+interface Kept {
+  today?: SchemaReply;
+  askedAt: number;
+  all: Map<bigint, SchemaReply>;
+}
+
 export class Schemas {
-  readonly #kept = new Map<string, { today?: SchemaReply; all: Map<bigint, SchemaReply> }>();
+  readonly #kept = new Map<string, Kept>();
 
   constructor(private readonly caller: Caller) {}
 
@@ -32,12 +38,16 @@ export class Schemas {
   }
 
   async #get(contract: string, which: Version, local: boolean): Promise<SchemaReply> {
-    const kept = this.#kept.get(contract) ?? { all: new Map<bigint, SchemaReply>() };
+    const kept: Kept = this.#kept.get(contract) ?? { askedAt: 0, all: new Map() };
     // The ledger's day is at most one ahead of that in UTC.
     const ending = (kept.today?.untilOpt.value ?? Infinity) <= Date.now() / 86_400_000 + 1;
-    if (kept.today === undefined || (ending && which === "today")) {
+    if (
+      kept.today === undefined ||
+      (ending && which === "today" && Date.now() > kept.askedAt + 1000)
+    ) {
       kept.today = await this.ask(contract, 0n, undefined, local);
       kept.all.set(kept.today.contract?.version ?? 0n, kept.today);
+      kept.askedAt = Date.now();
       this.#kept.set(contract, kept);
     }
     if (which === "today") return kept.today;

@@ -163,6 +163,10 @@ function offsetMs(zone: string, ms: number): number {
   return (sign === "-" ? -60_000 : 60_000) * (Number(hours) * 60 + Number(minutes));
 }
 
+export function dayIn(time: Date, zone: string): number {
+  return Math.floor((time.getTime() + offsetMs(zone, time.getTime())) / DAY_MS);
+}
+
 /** When a day begins in a zone: "Europe/Paris", "UTC", "+05:30". */
 export function startOfDay(days: number, zone: string): Date {
   const midnight = days * DAY_MS;

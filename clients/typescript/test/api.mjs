@@ -18,9 +18,9 @@ test("an id is recorded once, and the command makes the same bytes", async () =>
   const request = await ledger.prepare(KINDS, "pay", args, { id: "invoice 1" });
   const first = await ledger.restore(request.bytes).send();
   assert.ok(first.accepted);
+  assert.equal((await ledger.outcome(request.id)).position, first.position);
   const again = await pay("once", "12.50 EUR", { id: "invoice 1" });
   assert.deepEqual([again.duplicate, again.position], [true, first.position]);
-  assert.equal((await ledger.outcome(request.id)).position, first.position);
   const id = Buffer.from(request.id).toString("hex");
   const words = ["debtor=anna", "creditor=once", "amount=12.50 EUR"].flatMap((w) => ["--arg", w]);
   const more = ["--as", "anna", "--request-id", id, "--save", path("saved")];
@@ -116,6 +116,10 @@ test("legal dates, and rows of every type", async () => {
   assert.deepEqual(await all(ledger.rows(CLUB, "trip", [row.begun])), [row]);
   await ledger.submit(CLUB, "confirm", { begun });
   await ledger.submit(CLUB, "review", { begun });
+  // One of these zones always has another day than the ledger; a first try may meet a midnight.
+  for (const event of ["east", "west"]) {
+    await ledger.submit(CLUB, event).catch(() => ledger.submit(CLUB, event));
+  }
   await fails(ledger.submit(CLUB, "review", { begun }, { legalDate: "2026-01-01" }), c.Rejected);
 });
 
@@ -124,7 +128,7 @@ test("a new version is found when the kept schema says no", async () => {
     /version 1 (.*)/,
     "version 2 $1 replaces 1",
   );
-  const added = `on greet() signed by anna dated day(now, "UTC") { emit seen { number: 5 } }\n`;
+  const added = `on greet() signed by anna dated day(now, "Europe/Paris") { emit seen { number: 5 } }\n`;
   await fails(ledger.submit(CLUB, "greet"), c.BadArgument);
   writeFileSync(path("club.rules"), text + added);
   await operator("command", "contract", "deploy", path("club.rules"));

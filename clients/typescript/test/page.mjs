@@ -23,7 +23,8 @@ async function withLibrary(profile, signer) {
   const give = (amount, options) =>
     ledger.submit(CLUB, "give", { creditor: "tom", amount }, options);
   const done = await give("2.50 EUR", { id: "first", receipt: true });
-  check((await give("2.5 EUR", { id: "first" })).duplicate, "a session; an id is recorded once");
+  const twice = await give("2.5 EUR", { id: "first" });
+  check(twice.position === done.position, "a session; an id is recorded once");
   check(`${await ledger.balance(CLUB, "purse", "eva")}` === "-2.50 EUR", "her balance");
   const other = await thrown(ledger.balance(CLUB, "purse", "tom"));
   check(other instanceof c.OthersData && other.name === "OthersData", "not another's");
@@ -55,8 +56,7 @@ async function withFetch(profile, signer, request) {
   const call = async (method, message) => {
     const init = { method: "POST", headers, body: JSON.stringify(message) };
     const response = await fetch(`${gateway}/concordat.v1.${method}`, init);
-    if (!["yes", "later"].includes(response.headers.get("concordat-retry"))) return response;
-    if (response.headers.get("concordat-reason") === "OTHERS_DATA") return response;
+    if (response.status < 500 && ![409, 429].includes(response.status)) return response;
     await new Promise((resolve) => setTimeout(resolve, 100));
     return call(method, message);
   };

@@ -47,6 +47,8 @@ export class Cluster implements Nodes {
   readonly #discovering = new Chore();
   readonly #learning = new Chore();
   #discovered = false;
+  /** The node that was last asked who certifies did not answer in time. */
+  #unanswered = false;
 
   constructor(
     private readonly profile: Profile,
@@ -88,7 +90,8 @@ export class Cluster implements Nodes {
     }
     if (this.#changed.authorities > Number(this.#trust.told?.charter.height ?? 0)) {
       const node = this.#addresses.nodes[this.links.indexOf(link)];
-      if (node !== undefined) await this.#learning.run(() => this.#learn(node));
+      if (node !== undefined)
+        await this.#learning.run(() => this.#learn(node, new Limit(SILENCE_MS)));
     }
   }
 
@@ -104,13 +107,16 @@ export class Cluster implements Nodes {
     return true;
   }
 
-  async #learn(node: Address): Promise<boolean> {
-    const caller = new Caller({ links: [this.#link(node, true)] }, SILENCE_MS / 1000);
+  async #learn(node: Address, limit: Limit): Promise<boolean> {
+    const caller = new Caller({ links: [this.#link(node, true)] }, Infinity);
+    limit.reached().then(() => caller.close());
     try {
       const told = await learn(caller, this.profile.ledger_id, this.#trust.told?.charter);
       if (told !== undefined) await this.#trust.adopt(told);
       return told !== undefined;
     } finally {
+      this.#unanswered = limit.signal.aborted;
+      limit.end();
       caller.close();
     }
   }
@@ -121,7 +127,8 @@ export class Cluster implements Nodes {
     try {
       return await dial().catch(async (error) => {
         if (!(error instanceof Stranger)) throw error;
-        await this.#learning.run(() => this.#learn(node));
+        await this.#learning.run(() => this.#learn(node, Limit.background(CONNECT_MS, closing)));
+        if (this.#unanswered) throw new Error(`its certificate is not trusted (${error.message})`);
         return dial();
       });
     } catch (error) {
