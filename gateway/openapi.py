@@ -150,7 +150,8 @@ def components(files: list[Json]) -> Json:
         "parameters": {"timeout": {
             "name": "connect-timeout-ms", "in": "header",
             "schema": {"type": "integer", "format": "int64", "minimum": 1},
-            "description": "How long the caller waits. Absent: 120 s; a stream for ever."}},
+            "description": "How long the caller waits; for one answer at most ten minutes. Absent: "
+                           "two minutes, and for a stream for ever."}},
         "responses": {name: {"description": words, "content": as_json(ref("schemas", "Error")),
                              "headers": {header: ref("headers", header) for header in
                                          ("concordat-reason", "concordat-retry", "retry-after")}}

@@ -85,6 +85,7 @@ foreach name, call : {
   'metrics': [files('metrics.py'), []],
   'snapshot': [files('snapshot.py'), []],
   'status': [files('status.py'), []],
+  'stock_tools': [files('stock_tools.py'), []],
   'void_blocks': [files('void_blocks.py'), []],
   'disk_faults': [files('disk_faults.py'), ['--times', '5']],
   'disk_space': [files('disk_space.py'), []],
