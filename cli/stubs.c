@@ -109,11 +109,12 @@ struct stubs stubs_begin(const struct schema_reply *s, const char *reserved, str
 {
     const size_t most = 1 + 2 * s->record_count + s->table_count + s->event_count;
     struct scope scope = {reserved, arena_new(a, most, sizeof(char *)), 0};
+    const bool governs = bytes_equal(s->contract.name, bytes_text("ledger")); /* Ledger is taken */
     struct stubs g = {
         .schema = s,
         .arena = a,
         .out = out,
-        .contract = claim(&scope, capitalised(s->contract.name, "", a), a),
+        .contract = claim(&scope, governs ? "Governance" : capitalised(s->contract.name, "", a), a),
         .records = {arena_new(a, most, sizeof(char *)), arena_new(a, most, sizeof(char *))},
         .rows = arena_new(a, most, sizeof(char *)),
         .arguments = arena_new(a, most, sizeof(char *)),
@@ -142,6 +143,15 @@ const char *stubs_record(const struct stubs *g, struct bytes record, enum stubs_
     const char *name = g->records[way][record_index(g->schema, record)];
     require(name != NULL);
     return name;
+}
+
+size_t stubs_count_optional(struct schema_fields fields)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < fields.count; i++) {
+        count += fields.at[i].optional;
+    }
+    return count;
 }
 
 bool stubs_is_callable(const struct schema_event *e)

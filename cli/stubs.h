@@ -41,6 +41,8 @@ const char *stubs_record(const struct stubs *g, struct bytes record, enum stubs_
  * that no two names become one: from_, from__. */
 const char *stubs_name(const struct stubs *g, struct bytes name, const char *reserved);
 
+size_t stubs_count_optional(struct schema_fields fields);
+
 /* Whether a request can ask for it. */
 bool stubs_is_callable(const struct schema_event *e);
 

@@ -11,20 +11,15 @@
 static const char PARAMETERS[] = KEYWORDS "self ";
 static const char READERS[] = KEYWORDS TYPES;
 static const char EVENTS[] = KEYWORDS TYPES "prepare rows balance statement ";
-static const char CLASSES[] =
-    " None True False Any Iterator Literal NotRequired Sequence TypedDict "
-    "Amount Done Duration Ledger Options Posting Request Time ";
+static const char CLASSES[] = " None True False Any Iterator Literal Sequence TypedDict "
+                              "Amount Done Duration Ledger Options Posting Request Time ";
 
 static const char PRELUDE[] =
     "from collections.abc import Iterator, Sequence\n"
     "from datetime import date, datetime, timedelta\n"
-    "from typing import Any, Literal, NotRequired, TypedDict, cast as _cast\n"
+    "from typing import Any, Literal, TypedDict, cast as _cast\n"
     "\n"
     "from concordat import Amount, Done, Duration, Ledger, Options, Posting, Request, Time\n"
-    "\n"
-    "\n"
-    "def _given(arguments: dict[str, Any]) -> dict[str, Any]:\n"
-    "    return {name: value for name, value in arguments.items() if value is not None}\n"
     "\n"
     "\n"
     "def _first(*keys: Any) -> tuple[Any, ...]:\n"
@@ -68,24 +63,36 @@ static void put_type(const struct stubs *g, const struct schema_type *t, enum st
     }
 }
 
-static void put_members(const struct stubs *g, struct schema_fields fields, enum stubs_way way)
+static void put_members(const struct stubs *g, struct schema_fields fields, bool optional,
+                        enum stubs_way way)
 {
     for (size_t i = 0; i < fields.count; i++) {
         const struct schema_field *f = &fields.at[i];
-        buf_printf(g->out, "    \"%.*s\": %s", TEXT(f->name), f->optional ? "NotRequired[" : "");
-        put_type(g, &f->type, way);
-        buf_put_text(g->out, f->optional ? "],\n" : ",\n");
+        if (f->optional == optional) {
+            buf_printf(g->out, "    \"%.*s\": ", TEXT(f->name));
+            put_type(g, &f->type, way);
+            buf_put_text(g->out, ",\n");
+        }
     }
 }
 
-/* The form of a call, in which a field may be named like a keyword. */
+/* In the form of a call a field may be named like a keyword. Python 3.10 has no NotRequired, so
+ * optional fields stand in a base of their own. */
 static void put_dict(const struct stubs *g, const char *name, struct schema_fields keys,
                      struct schema_fields fields, enum stubs_way way)
 {
-    buf_printf(g->out, "\n\n%s = TypedDict(\"%s\", {\n", name, name);
-    put_members(g, keys, way);
-    put_members(g, fields, way);
+    const bool parts = stubs_count_optional(fields) > 0;
+    const char *base = parts ? arena_printf(g->arena, "_Has%s", name) : name;
+    buf_printf(g->out, "\n\n%s = TypedDict(\"%s\", {\n", base, base);
+    put_members(g, keys, false, way);
+    put_members(g, fields, false, way);
     buf_put_text(g->out, "})\n");
+    if (parts) {
+        buf_printf(g->out, "_May%s = TypedDict(\"_May%s\", {\n", name, name);
+        put_members(g, fields, true, way);
+        buf_printf(g->out, "}, total=False)\n\n\nclass %s(%s, _May%s):\n    pass\n", name, base,
+                   name);
+    }
 }
 
 static void put_types(const struct stubs *g)
@@ -136,16 +143,15 @@ static void put_events(const struct stubs *g, const char *call, const char *resu
         put_parameters(g, e->arguments, false);
         buf_printf(g->out, "    ) -> %s:\n", result);
         put_docstring(g, stubs_event_doc(g, e), "        ");
-        buf_printf(
-            g->out,
-            "        return self._ledger.%s(self._contract, \"%.*s\", _options, **_given({\n", call,
-            TEXT(e->name));
+        buf_printf(g->out,
+                   "        return self._ledger.%s(self._contract, \"%.*s\", _options, **{\n", call,
+                   TEXT(e->name));
         for (size_t f = 0; f < e->arguments.count; f++) {
             const struct bytes name = e->arguments.at[f].name;
             buf_printf(g->out, "            \"%.*s\": %s,\n", TEXT(name),
                        stubs_name(g, name, PARAMETERS));
         }
-        buf_put_text(g->out, "        }))\n");
+        buf_put_text(g->out, "        })\n");
     }
 }
 

@@ -10,8 +10,7 @@ static const char PARAMETERS[] =
 
 /* With `then` the class would be taken for a promise. */
 static const char EVENTS[] = " constructor then prepare rows balance statement ";
-static const char CLASSES[] =
-    " AsyncIterable Object Parameters Promise Record ReturnType Uint8Array WeakMap ";
+static const char CLASSES[] = " AsyncGenerator Object Promise Record Uint8Array WeakMap ";
 
 /* ---- types ---- */
 
@@ -99,16 +98,6 @@ static void put_comment(const struct stubs *g, struct bytes text, const char *in
     buf_printf(g->out, "%s */\n", indent);
 }
 
-static bool needs_arguments(const struct schema_event *e)
-{
-    for (size_t i = 0; i < e->arguments.count; i++) {
-        if (!e->arguments.at[i].optional) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void put_events(const struct stubs *g, bool prepared)
 {
     for (size_t i = 0; i < g->schema->event_count; i++) {
@@ -117,8 +106,10 @@ static void put_events(const struct stubs *g, bool prepared)
             continue;
         }
         const char *name = stubs_name(g, e->name, EVENTS);
-        const char *parameters = arena_printf(g->arena, "(args: %s%s, options?: concordat.Options)",
-                                              g->arguments[i], needs_arguments(e) ? "" : " = {}");
+        const bool needed = stubs_count_optional(e->arguments) < e->arguments.count;
+        const char *parameters =
+            arena_printf(g->arena, "(args: %s%s, options?: concordat.Options%s)", g->arguments[i],
+                         needed ? "" : " = {}", prepared ? "" : " & concordat.SendOptions");
         buf_put_text(g->out, prepared ? "" : "\n");
         put_comment(g, stubs_event_doc(g, e), prepared ? "    " : "  ");
         if (prepared) {
@@ -161,10 +152,10 @@ static void put_tables(const struct stubs *g)
             put_keys(g, t->keys, count);
         }
         buf_printf(g->out,
-                   " = [],\n      options?: Parameters<concordat.Ledger[\"rows\"]>[3],\n"
-                   "    ) => this.#ledger.rows(this.#contract, \"%.*s\", keys, options) as "
-                   "AsyncIterable<%s>,\n",
-                   TEXT(t->name), g->rows[i]);
+                   " = [],\n      options?: concordat.RowsOptions,\n"
+                   "    ): AsyncGenerator<%s, void> =>\n"
+                   "      this.#ledger.rows<%s>(this.#contract, \"%.*s\", keys, options),\n",
+                   g->rows[i], g->rows[i], TEXT(t->name));
     }
 }
 
@@ -189,8 +180,8 @@ static void put_statements(const struct stubs *g)
         buf_printf(g->out, "    %.*s: (\n      keys: ", TEXT(f->name));
         put_keys(g, f->keys, f->keys.count);
         buf_printf(g->out,
-                   "%s,\n      options?: Parameters<concordat.Ledger[\"statement\"]>[3],\n"
-                   "    ): ReturnType<concordat.Ledger[\"statement\"]> =>\n"
+                   "%s,\n      options?: concordat.StatementOptions,\n"
+                   "    ): AsyncGenerator<concordat.Posting, void> =>\n"
                    "      this.#ledger.statement(this.#contract, \"%.*s\", keys, options),\n",
                    f->keys.count == 0 ? " = []" : "", TEXT(f->name));
     }

@@ -57,8 +57,9 @@ static const struct ledger_contract *pick(struct versions v, const struct schema
     }
     const struct rules_program *in_force = rules_pick(programs, v.count, day);
     for (size_t i = 0; i < v.count; i++) {
-        if (q->version == 0 ? programs[i] == in_force : v.at[i].version == q->version) {
-            return &v.at[i];
+        const struct ledger_contract *c = v.at + i;
+        if (q->version == 0 ? c->program == in_force : c->version == q->version) {
+            return c;
         }
     }
     char since[11];

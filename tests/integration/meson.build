@@ -94,6 +94,7 @@ foreach name, call : {
   'scrub': [files('scrub.py'), []],
   'service': [files('service.py'), []],
   'slow_disk': [files('slow_disk.py'), []],
+  'stubs': [files('stubs.py'), []],
   'tiles': [files('tiles.py'), []],
   'timers': [files('timers.py'), []],
   'compat': [files('compat.py'), []],
