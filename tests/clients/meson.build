@@ -27,3 +27,12 @@ foreach name : ['typescript_vectors', 'typescript_ledger']
     timeout: 1200,
   )
 endforeach
+
+# The wheel; whichever test comes first builds it.
+test(
+  'python_vectors',
+  find_program('/usr/bin/python3', 'python3'),
+  args: [files('python_vectors.py'), meson.project_build_root()],
+  suite: 'vectors',
+  timeout: 0,
+)

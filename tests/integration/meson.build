@@ -71,6 +71,7 @@ foreach name, call : {
   'powerloss': [files('powerloss.py'), []],
   'process': [files('process.py'), []],
   'proposals': [files('proposals.py'), []],
+  'python_library': [files('python_library.py'), []],
   'recover': [files('recover.py'), []],
   'recover_again': [files('recover_again.py'), []],
   'recover_plan': [files('recover_plan.py'), []],

@@ -113,7 +113,7 @@ class Ledger:
         if body.ByteSize() > BODY_BYTES_MAX - 52:  # id and salt
             raise BadArgument("events", f"larger than {BODY_BYTES_MAX} bytes",
                               "put fewer events into one request")
-        return self.restore(seal(body, signers))
+        return Request(self._nodes, self._schemas, seal(body, signers), in_doubt=False)
 
     def _encode(self, lookup: Lookup, parties: list[str], events: list[Event],
                 days: list[int | None]) -> list[tuple[dict[str, object], Message]]:
@@ -165,7 +165,7 @@ class Ledger:
 
     def restore(self, saved: bytes) -> Request:
         """The request whose `bytes` were saved; no node is asked."""
-        return Request(self._nodes, self._schemas, saved)
+        return Request(self._nodes, self._schemas, saved, in_doubt=True)
 
     def outcome(self, id: bytes | str, as_: str | None = None) -> Done | None:
         """What became of a party's request, accepted or not. None: it is not recorded.

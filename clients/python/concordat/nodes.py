@@ -155,7 +155,8 @@ class Nodes:
                 self._discover(link, deadline)
         told = self.trust.told
         if link.changes["concordat-authorities"] > (told.height if told.charter else 0):
-            self.trust.learn(link.node, min(deadline, time.monotonic() + CONNECT_S))
+            with contextlib.suppress(TimeoutError):
+                self.trust.learn(link.node, min(deadline, time.monotonic() + CONNECT_S))
         if link.peer.height < self.trust.told.height:
             link.close("the authorities have changed")
 

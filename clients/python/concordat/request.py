@@ -101,10 +101,10 @@ def seal(body: Message, signers: Sequence[Signer]) -> bytes:
 class Request:
     """Made by Ledger.prepare or Ledger.restore. Save `id` and `bytes` before sending."""
 
-    def __init__(self, nodes: Nodes, schemas: Schemas, envelope: Bytes) -> None:
+    def __init__(self, nodes: Nodes, schemas: Schemas, envelope: Bytes, in_doubt: bool) -> None:
         self._nodes, self._schemas = nodes, schemas
         self._lock = threading.Lock()
-        self._in_doubt = False
+        self._in_doubt = in_doubt  # it may have been sent
         remedy = "give what request.bytes was, or the file of `concordat submit --save`"
         if not isinstance(envelope, (bytes, bytearray, memoryview)):
             raise BadArgument("request", f"bytes expected, not {shown(envelope)}", remedy)

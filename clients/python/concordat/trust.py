@@ -154,7 +154,11 @@ class Trust:
         try:
             return self._meet(node, deadline)
         except CertificateError as error:
-            if error.remedy != CHECK_CA or not self.learn(node, deadline):
+            try:
+                if error.remedy != CHECK_CA or not self.learn(node, deadline):
+                    raise
+            except TimeoutError:  # a slow node is no stranger yet
+                self._pauses.pop(node, None)
                 raise
         return self._meet(node, deadline)
 
@@ -205,6 +209,8 @@ class Trust:
                            if self.signer else "")
                 told = learn(functools.partial(probe.ask, session=session),
                              self.profile.ledger_id, known)
+        except TimeoutError:
+            raise
         except (OSError, ValueError, DecodeError, ConcordatError):
             return False
         with self._lock:

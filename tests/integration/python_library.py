@@ -1,0 +1,364 @@
+#!/usr/bin/python3
+"""The whole Python library, from its wheel, against three nodes that are killed and paused."""
+import contextlib
+import datetime
+import json
+import os
+import pathlib
+import signal
+import sys
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import harness
+from harness import check
+
+sys.path.insert(0, os.path.join(harness.ROOT, "tests", "clients"))
+import python_package  # noqa: E402
+
+SHOP, OFFICE, GRID = "shop.test", "pmo.roquefort", "enedis"
+ODD = 'a "b", c]\\\0é'
+PATIENCE_S = 120
+c = None  # the package, once its wheel is built
+
+
+@contextlib.contextmanager
+def raises(kind, words=""):
+    try:
+        yield
+    except c.ConcordatError as error:
+        check(type(error) is kind and words in str(error) and error.remedy in str(error),
+              f"{type(error).__name__}: {error}")
+    else:
+        raise AssertionError(f"no {kind.__name__}")
+
+
+def opened(bench, as_=OFFICE, **changes):
+    """By a profile of its own beside the lab's, so that it has learned nothing yet."""
+    profile = {**json.loads(pathlib.Path(bench.lab.profile).read_text()), **changes}
+    path = pathlib.Path(bench.lab.path(f"profile-{time.monotonic_ns()}.json"))
+    path.write_text(json.dumps({k: v for k, v in profile.items() if v is not None}))
+    return c.Ledger(path, as_=as_, timeout=PATIENCE_S)
+
+
+def pay(ledger, creditor, amount="1 EUR", **options):
+    return ledger.prepare(SHOP, "pay", c.Options(**options), debtor="lea", creditor=creditor,
+                          amount=amount)
+
+
+class Device:
+    """A signer that shows nothing but the three members."""
+
+    def __init__(self, bench, party, key_of=None):
+        key = c.KeyFile(party, bench.lab.path("parties", f"{key_of or party}.key"))
+        self.party, self.public_key, self.sign = party, key.public_key, key.sign
+
+
+def requests(bench, ledger):
+    request = pay(ledger, "mill", "12.50 EUR", id="invoice 1")
+    check(ledger.outcome("invoice 1") is None, "what was not sent has no outcome")
+    tried = request.simulate()
+    check(tried.accepted and tried.events[0].effects[0][-1] == "12.50 EUR", "a dry run")
+    done = request.send(receipt=True)
+    again = ledger.restore(request.bytes).send()
+    check(again.duplicate and again.outcomes == done.outcomes
+          and ledger.outcome(request.id).position == done.position, "one answer, however often")
+    saved = pathlib.Path(bench.folder, "request")
+    bench.run("submit", SHOP, "pay", "--as", OFFICE, "--arg", "debtor=lea",
+              "--arg", "creditor=mill", "--arg", "amount=12.5 EUR",
+              "--request-id", request.id.hex(), "--save", str(saved))
+    check(saved.read_bytes() == request.bytes, "the command makes the same bytes")
+    policy = ledger.policy()
+    record = c.verify_receipt(done.receipt, policy)
+    check((record.position, record.request_hash, record.time.ns)
+          == (done.position, request.hash, done.time.ns), "its receipt is proved")
+    check(c.verify_receipt(ledger.receipt(0), policy).kind == "governance", "and that of another")
+    check("An amount moves" in ledger.explain(done.position).words, "it is explained")
+    with raises(c.ReusedId, "another id"):
+        pay(ledger, "mill", "12.51 EUR", id="invoice 1").send()
+    for past in ("2020-01-01T00:00:00Z", "1970-01-01T00:00:00Z"):
+        with raises(c.Expired):
+            pay(ledger, "mill", not_after=past).send()
+    both = [c.Event(SHOP, "pay", {"debtor": "lea", "creditor": "mill", "amount": amount})
+            for amount in ("1 EUR", "0 EUR", 1.5)]
+    with raises(c.Rejected, "clause 1: an amount above zero"):
+        ledger.prepare_many(both[:2], c.Options(atomic=True, id="both")).send()
+    check([o.clause for o in ledger.outcome("both").outcomes] == ["0.7", "1"], "that is recorded")
+    with raises(c.BadArgument, "events[2].args.amount: EUR expected"):
+        ledger.prepare_many(both)
+    with raises(c.BadArgument, "did you mean 'creditor'"):
+        ledger.submit(SHOP, "pay", debtor="lea", creditr="mill", amount="1 EUR")
+    with raises(c.UnknownContract):
+        ledger.submit("shop.tests", "pay")
+    with raises(c.BadArgument, "no request"):
+        ledger.restore(request.bytes[:40])
+    check(ledger.call("Contracts/Get", {"name": SHOP}).contract.version == 1
+          and ledger.schema(SHOP).events[0].name == "pay", "any call, and the schema")
+
+
+def signers(bench, ledger):
+    request = ledger.prepare(SHOP, "agree", no=1)
+    with raises(c.Refused, "NOT_A_SIGNER"):
+        request.send()
+    check(ledger.restore(request.bytes).sign(Device(bench, GRID)).send().accepted
+          and ledger.submit(SHOP, "agree", c.Options(signers=[GRID]), no=2).accepted,
+          "two sign, one after the other or at once")
+    content = json.loads(pathlib.Path(bench.lab.profile).read_text())
+    with contextlib.chdir(bench.lab.folder):
+        keyless = c.Ledger({**content, "parties": {}}, signer=Device(bench, OFFICE))
+    with keyless:
+        check(pay(keyless, "x", id="x").bytes == pay(ledger, "x", id="x").bytes,
+              "an external signer makes what the key file makes")
+        with raises(c.UnknownParty):
+            pay(keyless, "x", as_=GRID)
+    broken = Device(bench, GRID)
+    broken.public_key = Device(bench, OFFICE).public_key
+    with raises(c.BadArgument, "does not verify"):
+        request.sign(broken)
+
+
+def dates_and_rows(ledger):
+    today = c.values.day_of(ledger.schema(SHOP).today)
+    full = {"moment": c.Time.from_ns(1782900000_000000001), "span": c.Duration.from_ns(-1500000001),
+            "raw": b"\0\xff", "parts": [{"work": c.Amount("7.25 h")}]}
+    keys = [(ODD, 1), ("a", -1), ("a", 2), ("a", 3), ("b", 1)]
+    ledger.prepare_many([c.Event(SHOP, "book", {"label": label, "no": no, "due": "2024-02-29"})
+                         for label, no in keys]).send()
+    done = ledger.prepare_many([
+        c.Event(SHOP, "fill", {"label": ODD, "no": 1, **full, "parts": [{"work": "435 min"}]}),
+        c.Event(SHOP, "meter", {"start": "2025-06-30T22:00:00Z"}),
+        c.Event(SHOP, "eve", {"due": datetime.date(2025, 1, 1)}),
+        c.Event(SHOP, "eve", {"due": today + datetime.timedelta(1)})]).send()
+    days = [e.outcome["legal"] for e in ledger.watch(from_position=done.position, follow=False)]
+    check(days == ["2024-02-29", "2025-07-01", "2024-12-31", str(today)], "legal dates are found")
+    with raises(c.BadArgument, "no version"):
+        ledger.submit(SHOP, "book", label="a", no=9, due="2019-12-31")
+    [row] = ledger.rows(SHOP, "job", ODD)
+    due = datetime.date(2024, 2, 29)
+    check(row == {"label": ODD, "no": 1, "due": due, **full}
+          and [row[k].ns for k in ("moment", "span")] == [full[k].ns for k in ("moment", "span")],
+          "a row comes back as it went, to the nanosecond")
+    odd = (True, full["moment"], full["span"], full["raw"], due)
+    check([tuple(r.values()) for r in ledger.rows(SHOP, "odd", *odd)] == [(*odd, 1)],
+          "keys of every type name it")
+
+    def listed(*prefix, **options):
+        return [(r["label"], r["no"])
+                for r in ledger.rows(SHOP, "job", *prefix, page_size=2, **options)]
+    check(listed() == sorted(keys) and listed(descending=True) == sorted(keys)[::-1]
+          and listed("a", from_=2) == keys[2:4] and listed(through=("a", 2)) == keys[1:3]
+          and listed(from_=ODD, before="b") == keys[:1], "rows by pages, orders and ranges")
+    check(ledger.balances([(SHOP, "jar", ODD, 1), (SHOP, "wallet", "mill"), (SHOP, "wallet", "no")])
+          == [ledger.balance(SHOP, "jar", ODD, 1), c.Amount("12.5 EUR"), c.Amount("0 EUR")],
+          "balances")
+    with raises(c.Refused, "at most 16384 bytes"):
+        ledger.balances([(SHOP, "jar", "x" * 40, 10**18)] * 256)
+    with raises(c.BadArgument, "has the keys [label, no]"):
+        ledger.balance(SHOP, "jar", "a")
+
+
+def statements(ledger):
+    def listed(**options):
+        return list(ledger.statement(SHOP, "wallet", "ann", page_size=2, **options))
+    for cents in (1, 2, 3):
+        pay(ledger, "ann", c.Amount(cents, 2, "EUR")).send()
+    all_ = listed()
+    check([(p.amount.count, p.balance.count, p.counter) for p in all_]
+          == [(n, total, "wallet[lea]") for n, total in ((1, 1), (2, 3), (3, 6))], "a statement")
+    first, last = (c.values.day_of(c.dating.day_in_zone(p.time.ns, 3600, True))
+                   for p in (all_[0], all_[2]))
+    day = datetime.timedelta(1)
+    check(listed(newest_first=True) == all_[::-1] and listed(since=first, until=str(last)) == all_
+          and listed(until=first - day) == listed(since=last + day) == listed(to_position=0) == []
+          and listed(since=all_[1].time, until=all_[2].time) == all_[1:2]
+          and listed(from_position=all_[1].position, to_position=all_[2].position) == all_[1:2],
+          "by order, days, times and positions")
+    return [p.position for p in all_]
+
+
+def watches(bench, ledger, positions):
+    path = pathlib.Path(bench.folder, "ann.json")
+
+    def ann():
+        return ledger.watch(accounts=[(SHOP, "wallet", "ann")], checkpoint=path, follow=False)
+    with ann() as watch:
+        first, second = next(watch), next(watch)
+    kept = json.loads(path.read_text())
+    check((kept["next_position"], kept["digest"]) == (second.position, first.digest.hex()),
+          "an entry is handled when the next is asked for")
+    check([e.position for e in ann()] == positions[1:] and not list(ann()), "it goes on there")
+    check([e.end for e in ledger.watch(SHOP, actions="pay", ends="rejected", follow=False)]
+          == ["rejected"] * 2, "filters")
+    for changes, kind, words in (({"digest": "00" * 32}, c.Refused, "RECORDS_REPLACED"),
+                                 ({"ledger_id": "00" * 32}, c.BadArgument, "another ledger"),
+                                 ({"next_position": "7"}, c.BadArgument, "no checkpoint")):
+        path.write_text(json.dumps({**kept, **changes}))
+        with raises(kind, words):
+            list(ann())
+
+
+def persons(bench, ledger):
+    with opened(bench, None, person=GRID, cert=None, key=None) as person:
+        person.submit(SHOP, "give", creditor="bob", amount="2 EUR")
+        check(person.balance(SHOP, "wallet", GRID) == c.Amount("-2 EUR"), "a person, by her key")
+        with raises(c.OthersData):
+            person.balance(SHOP, "wallet", "mill")
+    with opened(bench, None, auditor=GRID, cert=None, key=None) as auditor:
+        with raises(c.Refused, "DENIED"):
+            auditor.status()
+        until = c.values.day_of(ledger.schema(SHOP).today + 9)
+        ledger.submit("ledger", "sight_grant",
+                      c.Options(as_="ledger.ville", signers=["ledger.energie", "ledger.social"]),
+                      party=GRID, contract=SHOP, place="wallet", until=str(until))
+    with opened(bench, None, auditor=GRID, cert=None, key=None) as auditor:
+        check(auditor.balance(SHOP, "wallet", "mill") == c.Amount("12.50 EUR"),
+              "an auditor, once the institutions have granted it")
+        request = pay(auditor, "mill", as_=OFFICE)
+        with raises(c.Refused, "DENIED"):
+            request.send()
+        with raises(c.OutcomeUnknown, "an earlier attempt"):
+            auditor.restore(request.bytes).send()
+
+
+def next_version(bench, ledger):
+    """The schema that is kept does not know it."""
+    ledger.schema(SHOP)
+    text = pathlib.Path(harness.HERE, "python_library.rules").read_text()
+    path = pathlib.Path(bench.folder, "next.rules")
+    path.write_text(text.replace("1 effective 2020-01-01", "2 effective 2099-01-01 replaces 1")
+                    .replace("on meter(start: timestamp", "on meter(start: timestamp, no: int"))
+    bench.run("contract", "deploy", str(path))
+    done = ledger.prepare_many([
+        c.Event(SHOP, "meter", {"start": "2098-12-31T22:59:59Z"}),
+        c.Event(SHOP, "meter", {"start": "2098-12-31T23:00:00Z", "no": 1})]).send()
+    check([o.contract_version for o in done.outcomes] == [1, 2], "each event by its own version")
+
+
+def trust(bench):
+    nodes = json.loads(pathlib.Path(bench.lab.profile).read_text())["nodes"]
+    swapped = [{"name": nodes[1]["name"], "address": nodes[0]["address"]}]
+    for changes, kind, words in (({"nodes": swapped}, c.CertificateError, "not node energie"),
+                                 ({"origin": "other.example"}, c.CertificateError, '"origin"'),
+                                 ({"ledger_id": "00" * 32}, c.ProfileError, "another ledger"),
+                                 ({"nodes": nodes[:1], "ca": ["social/keys/ca.crt"]},
+                                  c.CertificateError, '"ca"')):
+        with raises(kind, words), opened(bench, **changes) as ledger:
+            ledger.status()
+
+    made, node = bench.lab.path("social", "next"), bench.lab.path("social", "node")
+    bench.run("keygen", "authority", "--institution-dir", bench.lab.path("social", "keys"),
+              "--dir", made)
+    bench.run("authority", "add", os.path.join(made, "ca.crt"), "--as", "social")
+    os.remove(os.path.join(node, "node.crt"))  # the next one names no host, which gRPC would want
+    bench.run("keygen", "node", "social", "--institution-dir", made, "--dir", node, "--renew")
+    os.kill(bench.lab.pid("social"), signal.SIGHUP)
+    bench.wait_log("social", "certificate reloaded", PATIENCE_S)
+    deadline = time.monotonic() + PATIENCE_S
+    while not (bench.run("node", "list") and os.path.exists(f"{bench.lab.profile}.authorities")):
+        assert time.monotonic() < deadline, "the change of authorities is not cosigned"
+    told = json.loads(pathlib.Path(f"{bench.lab.profile}.authorities").read_text())
+    bench.wait_level(PATIENCE_S)
+    bench.run("receipt", "get", "--position", str(bench.facts()["size"] - 1), "--node", "social",
+              "--deadline", str(PATIENCE_S), timeout=2 * PATIENCE_S)  # it can prove the change
+    for who in ({}, {"person": GRID, "cert": None, "key": None}):
+        with opened(bench, nodes=nodes[2:], **who) as ledger:
+            ledger.status()
+            learned = pathlib.Path(f"{ledger._profile.path}.authorities")
+            check(json.loads(learned.read_text()) == told,
+                  "a new authority is proved by a node that only it certifies, as to the command")
+
+
+def faults(bench):
+    """Threads pay through one Ledger, which was told of one node, while another one watches."""
+    nodes = json.loads(pathlib.Path(bench.lab.profile).read_text())["nodes"]
+    ledger = opened(bench, nodes=nodes[:1])
+    reader = opened(bench, None, person=GRID, cert=None, key=None)
+    watch = reader.watch(SHOP, actions="pay", checkpoint=os.path.join(bench.folder, "all.json"))
+    paid, seen, stop = [], [], threading.Event()
+
+    def payer():
+        while not stop.wait(0.02):
+            paid.append(pay(ledger, GRID).send().position)
+
+    def progress(what):
+        goal, deadline = len(paid) + 12, time.monotonic() + PATIENCE_S
+        while min(len(paid), len(seen)) < goal:
+            assert time.monotonic() < deadline and not any(f.done() and f.result() for f in running)
+            time.sleep(0.02)
+        check(True, f"payments and watch go on {what}")
+
+    with ledger, reader, ThreadPoolExecutor(5) as pool:
+        running = [pool.submit(lambda: [seen.append(e.position) for e in watch]),
+                   *(pool.submit(payer) for _ in range(4))]
+        try:
+            progress("at first")
+            bench.kill("ville")
+            progress("without the only node of the profile")
+            bench.start("ville")
+            bench.wait_well(PATIENCE_S)
+            paused = bench.lab.pid(reader._nodes.first.name)
+            os.kill(paused, signal.SIGSTOP)
+            try:
+                progress("while the watch's node is paused")
+            finally:
+                os.kill(paused, signal.SIGCONT)
+            stop.set()
+            for payer_ in running[1:]:
+                payer_.result()
+            deadline = time.monotonic() + PATIENCE_S
+            while len(seen) < len(paid) and time.monotonic() < deadline:
+                time.sleep(0.02)
+        finally:
+            stop.set()
+            watch.close()
+        running[0].result()
+        check(seen == sorted(paid) and ledger.balance(SHOP, "wallet", GRID).value == len(paid) - 2,
+              f"{len(paid)} payments: each is recorded once, and seen once")
+
+
+def no_quorum(bench):
+    with opened(bench) as ledger:
+        request = pay(ledger, "last")
+        for name in bench.nodes[1:]:
+            bench.kill(name)
+        with raises(c.NoQuorum, "same request again"):
+            request.send(timeout=0.5)
+        check(ledger.balance(SHOP, "wallet", "mill", local=True) == c.Amount("12.50 EUR"),
+              "local reads need no quorum")
+        with ledger.watch(from_position=2**40) as watch, ThreadPoolExecutor(1) as pool:
+            link = ledger._nodes.link(ledger._nodes.known[0], time.monotonic() + PATIENCE_S)
+            waiting, deadline = pool.submit(list, watch), time.monotonic() + PATIENCE_S
+            while not link.closed and time.monotonic() < deadline:
+                time.sleep(0.02)
+            watch.close()
+        check(link.closed and waiting.result() == [], f"a watch leaves a node: {link.closed}")
+        bench.start(bench.nodes[1])
+        request.send()
+        check(ledger.balance(SHOP, "wallet", "last") == c.Amount("1 EUR"), "then it enters, once")
+    with raises(c.ConcordatError, "closed"):
+        ledger.status()
+
+
+def main(bench, _args):
+    """The Python library against three nodes."""
+    global c
+    sys.path.insert(0, python_package.wheel(bench.build))
+    import concordat as c
+    bench.up(3, options=["--head-interval-ms", "100"], apart=False)
+    bench.run("contract", "deploy", os.path.join(harness.HERE, "python_library.rules"))
+    with opened(bench) as ledger:
+        requests(bench, ledger)
+        signers(bench, ledger)
+        dates_and_rows(ledger)
+        watches(bench, ledger, statements(ledger))
+        persons(bench, ledger)
+        next_version(bench, ledger)
+    trust(bench)
+    c.link.SILENCE_S, c.link.HEALTH_S = 0.5, 1.5  # less waiting; a false alarm is one more attempt
+    faults(bench)
+    no_quorum(bench)
+
+
+if __name__ == "__main__":
+    harness.main(main, level=2)
