@@ -344,9 +344,9 @@ struct ledger_statement {
     size_t count;
     struct bytes token;
 
-    /* private: the lowest number; how many are not read yet, from there on */
-    uint64_t first;
-    size_t left;
+    /* private: first <= numbers < end; bounds that are found; postings from first on not read */
+    uint64_t first, end;
+    size_t bounds, left;
     struct account_view *account;
 };
 

@@ -9,6 +9,7 @@
 #include "ledger/state.h"
 
 enum { RECORDS_SCANNED_MAX = 250 }; /* of one filtered page: some 0.5 ms */
+enum { STATEMENT_BOUNDS = 4 };
 
 static bool keep_amount(struct arena *a, struct rules_measure measure, int64_t quanta,
                         struct bytes *ret)
@@ -201,14 +202,9 @@ static err postings_read(const struct statement_scan *scan, struct account_view 
     return failed(e) ? e : closed;
 }
 
-/* Postings by their numbers: first <= number < end. */
-struct span {
-    uint64_t first, end;
-};
-
 /* A token is the number of the next posting. One of a list that goes backwards has a byte more, so
  * that no node reads it the other way. */
-static err token_read(const struct ledger_statement_query *query, struct span *span)
+static err token_read(const struct ledger_statement_query *query, struct ledger_statement *s)
 {
     struct cursor c = cursor_of(query->token);
     const uint64_t number = cursor_u64(&c);
@@ -217,9 +213,9 @@ static err token_read(const struct ledger_statement_query *query, struct span *s
         return (err){ERR_INVALID};
     }
     if (!query->newest_first) {
-        span->first = number;
-    } else if (number < span->end) {
-        span->end = number + 1;
+        s->first = number;
+    } else if (number < s->end) {
+        s->end = number + 1;
     } else {
         return (err){ERR_AGAIN};
     }
@@ -237,48 +233,51 @@ static bool token_keep(struct arena *a, uint64_t number, bool newest_first, stru
     return kept;
 }
 
-/* A token stands for the bounds at its end of the list. */
-static err span_find(struct account_view *account, const struct ledger_statement_query *q,
-                     struct span *span)
+/* Narrows the statement by one more of its bounds: among ten million postings a search takes some
+ * 5 ms. A token stands for the bounds at its end of the list. */
+static err bound_find(const struct ledger_statement_query *q, struct ledger_statement *s)
 {
     const bool has_first = q->token.size > 0 && !q->newest_first;
     const bool has_end = q->token.size > 0 && q->newest_first;
-    uint64_t by_time = 0;
-    if (q->token.size > 0) {
-        TRY(token_read(q, span));
+    const uint64_t bounds[STATEMENT_BOUNDS] = {
+        has_end ? 0 : q->to_position, has_end ? 0 : q->until_time_ns,
+        has_first ? 0 : q->from_position, has_first ? 0 : q->from_time_ns};
+    for (bool searched = false; s->bounds < STATEMENT_BOUNDS; s->bounds++) {
+        const uint64_t bound = bounds[s->bounds];
+        uint64_t found = 0;
+        if (bound == 0) {
+            continue;
+        }
+        if (searched) {
+            break;
+        }
+        searched = true;
+        TRY(s->bounds % 2 == 0 ? posting_find(s->account, s->end - 1, bound, &found, NULL)
+                               : posting_find_time(s->account, s->end - 1, bound, &found, NULL));
+        if (s->bounds < 2) {
+            s->end = found;
+        } else if (found > s->first) {
+            s->first = found;
+        }
     }
-    if (!has_end && q->to_position > 0) {
-        TRY(posting_find(account, span->end - 1, q->to_position, &span->end, NULL));
-    }
-    if (!has_end && q->until_time_ns > 0) {
-        TRY(posting_find_time(account, span->end - 1, q->until_time_ns, &span->end, NULL));
-    }
-    if (!has_first && q->from_position > 0) {
-        TRY(posting_find(account, span->end - 1, q->from_position, &span->first, NULL));
-    }
-    if (!has_first && q->from_time_ns > 0) {
-        TRY(posting_find_time(account, span->end - 1, q->from_time_ns, &by_time, NULL));
-    }
-    span->first = by_time > span->first ? by_time : span->first;
     return err_ok();
 }
 
-/* Which postings the page has. */
-static err statement_range(struct account_view *account, const struct ledger_statement_query *query,
-                           struct arena *a, struct ledger_statement *ret)
+/* Which postings the page has, once all bounds are found. */
+static err statement_range(const struct ledger_statement_query *query, struct arena *a,
+                           struct ledger_statement *s)
 {
-    struct span span = {1, ret->balance.postings + 1};
-    TRY(span_find(account, query, &span));
-    if (span.first >= span.end) {
+    TRY(bound_find(query, s));
+    if (s->bounds < STATEMENT_BOUNDS || s->first >= s->end) {
         return err_ok();
     }
     const uint32_t limit = page_limit(query->limit);
-    const bool more = span.end - span.first > limit;
-    ret->count = ret->left = more ? limit : (size_t)(span.end - span.first);
-    ret->first = query->newest_first ? span.end - ret->count : span.first;
-    ret->postings = arena_try(a, ret->count, sizeof(*ret->postings));
-    const uint64_t next = query->newest_first ? ret->first - 1 : ret->first + ret->count;
-    return ret->postings == NULL || (more && !token_keep(a, next, query->newest_first, &ret->token))
+    const bool more = s->end - s->first > limit;
+    s->count = s->left = more ? limit : (size_t)(s->end - s->first);
+    s->first = query->newest_first ? s->end - s->count : s->first;
+    s->postings = arena_try(a, s->count, sizeof(*s->postings));
+    const uint64_t next = query->newest_first ? s->first - 1 : s->first + s->count;
+    return s->postings == NULL || (more && !token_keep(a, next, query->newest_first, &s->token))
                ? (err){ERR_LIMIT}
                : err_ok();
 }
@@ -309,7 +308,10 @@ err ledger_query_statement_begin(const struct ledger *l, const struct ledger_sta
         e = account_view(l, buf_bytes(&key), s.account, NULL);
         e = failed(e) ? e : balance_keep(s.account, measure, a, &s.balance);
         s.account->key = s.balance.key;
-        e = statement_fail(failed(e) ? e : statement_range(s.account, query, a, &s), reterr);
+        s.first = 1;
+        s.end = s.balance.postings + 1;
+        e = failed(e) || query->token.size == 0 ? e : token_read(query, &s);
+        e = statement_fail(failed(e) ? e : statement_range(query, a, &s), reterr);
     }
     buf_done(&key);
     TRY(e);
@@ -333,6 +335,10 @@ err ledger_query_statement_more(const struct ledger *l, const struct ledger_stat
     TRY(contract_of(l, query->place.contract, &contract, reterr));
     scan.program = contract->program;
     statement->account->kv = l->kv;
+    if (statement->bounds < STATEMENT_BOUNDS) {
+        *ret_more = true;
+        return statement_fail(statement_range(query, a, statement), reterr);
+    }
     e = statement->left > 0 ? postings_read(&scan, statement->account, count, statement) : err_ok();
     *ret_more = statement->left > 0;
     return statement_fail(e, reterr);
@@ -341,9 +347,11 @@ err ledger_query_statement_more(const struct ledger *l, const struct ledger_stat
 err ledger_query_statement(const struct ledger *l, const struct ledger_statement_query *query,
                            struct arena *a, struct ledger_statement *ret, struct errtext *reterr)
 {
-    bool more = false;
     TRY(ledger_query_statement_begin(l, query, a, ret, reterr));
-    return ledger_query_statement_more(l, query, SIZE_MAX, a, ret, &more, reterr);
+    for (bool more = true; more;) {
+        TRY(ledger_query_statement_more(l, query, SIZE_MAX, a, ret, &more, reterr));
+    }
+    return err_ok();
 }
 
 /* ---- records and blocks ---- */

@@ -60,7 +60,7 @@ def check_versions(bench, wanted, code):
 
 
 def check_reads(bench, new, old):
-    """A node of the released build passes over new fields; none of its answers is shown for them."""
+    """The released build passes over new fields; none of its answers is shown for them."""
     party = restart.PARTY
     bench.run("submit", "transfer.roquefort", "pay", "--as", party, "--arg", "debtor=left", "--arg",
               "creditor=right", "--arg", "amount=1.00 EUR")
