@@ -116,8 +116,8 @@ class Vectors(Case):
 
         def run(c):
             ledger = concordat.Ledger(profile, signer=keys["anna"])
-            replies = {"Contracts/Schema": kinds(),
-                       "Operator/Status": wire.METHODS["Operator/Status"].reply(level=c["level"])}
+            status = wire.METHODS["Operator/Status"].reply(level=c["level"], zone="UTC")
+            replies = {"Contracts/Schema": kinds(), "Operator/Status": status}
             ledger._nodes.ask = lambda name, _: replies[name]
             made = ledger.prepare_many(
                 [concordat.Event(e["contract"], e["action"], e["json"], e["given_date"])

@@ -132,6 +132,8 @@ def dates_and_rows(ledger):
         c.Event(SHOP, "eve", {"due": today + datetime.timedelta(1)})]).send()
     days = [e.outcome["legal"] for e in ledger.watch(from_position=done.position, follow=False)]
     check(days == ["2024-02-29", "2025-07-01", "2024-12-31", str(today)], "legal dates are found")
+    check(ledger.submit(SHOP, "east").accepted and ledger.submit(SHOP, "west").accepted,
+          "also today's, in other zones than the ledger's")
     with raises(c.BadArgument, "no version"):
         ledger.submit(SHOP, "book", label="a", no=9, due="2019-12-31")
     [row] = ledger.rows(SHOP, "job", ODD)

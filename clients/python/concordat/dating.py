@@ -41,7 +41,7 @@ def midnight_ns(days: int, zone: str) -> int:
         return to_time_ns(start.replace(tzinfo=zoneinfo.ZoneInfo(zone)), "")
     except zoneinfo.ZoneInfoNotFoundError:
         raise BadArgument("", f"this machine does not know the zone {zone}",
-                          "install tzdata, or give times in place of days") from None
+                          "install tzdata") from None
 
 
 class Dating:
@@ -49,6 +49,7 @@ class Dating:
 
     def __init__(self, nodes: Nodes, lookup: Lookup, parties: list[str]) -> None:
         self._nodes, self._lookup, self._parties = nodes, lookup, parties
+        self._now_ns = 0
 
     def encode(self, event: Event, given: int | None) -> tuple[dict[str, object], Message]:
         """The message Event, by the version in force on its legal date, and its declaration."""
@@ -89,6 +90,8 @@ class Dating:
         """None also where the ledger finds none: it rejects the event, and says why."""
         rule = declared.legal_date
         kind = enum_name(rule, "kind")
+        if kind == "TODAY":
+            return self._by_clock(rule)
         try:
             if kind == "ROW":
                 table = schema.find("table", rule.table)
@@ -103,6 +106,15 @@ class Dating:
             raise BadArgument("legal_date", f"it is {rule.expression}, which this client cannot "
                               f"find ({error.text})", "give Options(legal_date=...)") from None
         return None
+
+    def _by_clock(self, rule: Message) -> int | None:
+        """In the hours in which the contract's zone has another day than the ledger's."""
+        if not rule.zone or rule.zone == self._nodes.zone:
+            return None
+        self._now_ns = self._now_ns or self._nodes.ask("Operator/Status", {}).clock_ns
+        day = day_in_zone(self._now_ns, rule.utc_offset_s, rule.summer_time)
+        begins, ends = (midnight_ns(d, self._nodes.zone) for d in (day, day + 1))
+        return None if begins <= self._now_ns < ends else day
 
     def _by_trial(self, declared: Message, message: dict[str, object]) -> int | None:
         """A date that moves with the clock, and is the day itself, is the ledger's to say."""

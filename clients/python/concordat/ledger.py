@@ -255,7 +255,7 @@ class Ledger:
             ns = to_time_ns(given, path)
         else:  # no block is older than 1970, or younger than 64 bits of nanoseconds
             ns = midnight_ns(min(max(to_days(given, path) + days_later, -1), 10**6),
-                             self.status().zone)
+                             self._nodes.zone)
         return min(max(ns, 0), TIME_NS_MAX)
 
     def _pages(self, method: str, fields: dict[str, Any]) -> Iterator[Message]:

@@ -83,6 +83,7 @@ class Nodes:
         self.closed = threading.Event()
         self._lock = threading.Lock()
         self._slots: dict[Node, Slot] = {}
+        self._zone = ""
         self._pid = 0  # that has connected
 
     def close(self) -> None:
@@ -101,6 +102,12 @@ class Nodes:
     def ask(self, name: str, fields: Mapping[str, Any]) -> Message:
         method = METHODS[name]
         return Tries(self, self.timeout).ask(method, method.request(**fields))
+
+    @property
+    def zone(self) -> str:
+        """Of the ledger's days."""
+        self._zone = self._zone or self.ask("Operator/Status", {}).zone
+        return self._zone
 
     def link(self, node: Node, deadline: float) -> Link:
         """Failure: there is none, and nothing was sent."""
