@@ -3,6 +3,7 @@ import fcntl
 import glob
 import hashlib
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -31,6 +32,9 @@ def npm_install(package, folder):
         f.write('{"private": true, "type": "module"}\n')
     done = subprocess.run(["npm", "install", "--prefer-offline", "--ignore-scripts", "--no-audit",
                            "--no-fund", package], cwd=folder, capture_output=True, text=True)
+    offline = re.search(r"code (ENOTFOUND|EAI_AGAIN|ECONN\w+|ETIMEDOUT)", done.stderr)
+    if done.returncode != 0 and offline:
+        raise harness.Skip(f"npm install: {offline.group(1)}")
     if done.returncode != 0:
         raise AssertionError(f"npm install {package}: {done.stdout}{done.stderr}")
 

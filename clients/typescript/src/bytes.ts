@@ -1,12 +1,15 @@
 /** Bytes, and the texts that stand for them. */
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 
+const encoder = new TextEncoder();
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+
 export function utf8(text: string): Uint8Array {
-  return new TextEncoder().encode(text);
+  return encoder.encode(text);
 }
 
 export function text(bytes: Uint8Array): string {
-  return new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes);
+  return decoder.decode(bytes);
 }
 
 /** Whether UTF-8 can hold it: a lone surrogate would silently become U+FFFD. */
@@ -74,7 +77,7 @@ export class Cursor {
 
   take(size: number): Uint8Array {
     if (size > this.#rest.length) throw new RangeError("it is cut short");
-    const taken = concat(this.#rest.subarray(0, size));
+    const taken = new Uint8Array(this.#rest.subarray(0, size));
     this.#rest = this.#rest.subarray(size);
     return taken;
   }
@@ -84,7 +87,7 @@ export class Cursor {
   }
 
   u64(): bigint {
-    return BigInt(`0x${hex(this.take(8))}`);
+    return (BigInt(this.number(4)) << 32n) | BigInt(this.number(4));
   }
 
   sized(): Uint8Array {

@@ -2,7 +2,7 @@
 import { text } from "./bytes.js";
 import type { ExplainReply, SimulateReply } from "./gen/concordat/v1/contracts_pb.js";
 import { End, type EventOutcome, type SubmitReply } from "./gen/concordat/v1/ledger_pb.js";
-import { type Json, parseJson } from "./json.js";
+import { type Json, parseTold } from "./json.js";
 import { Time } from "./time.js";
 
 export const ENDS = { accepted: End.ACCEPTED, rejected: End.REJECTED, fault: End.FAULT };
@@ -63,7 +63,7 @@ export function endOf(end: End): Outcome["end"] {
 }
 
 export function jsonOf<T extends Json>(bytes: Uint8Array): T | null {
-  return bytes.length === 0 ? null : (parseJson(text(bytes)) as T);
+  return bytes.length === 0 ? null : (parseTold(text(bytes)) as T);
 }
 
 function outcomeOf({ $typeName, $unknown, end, ...rest }: EventOutcome): Outcome {

@@ -149,15 +149,20 @@ export function nearest(name: string, names: readonly string[]): string {
   return best === undefined ? "" : ` (the nearest is '${best}')`;
 }
 
+const FLAGS = ["atomic", "receipt", "follow", "descending", "newestFirst", "local"];
+
 /** A misspelt option that was passed over would ask another question, or lose an id. */
-export function checkOptions(options: object, names: readonly string[]): void {
+export function checkOptions(options: object, names: readonly string[], path = "options"): void {
   if (typeof options !== "object" || options === null || Array.isArray(options)) {
-    throw new BadArgument("options", "an object is expected", `it may have ${names.join(", ")}`);
+    throw new BadArgument(path, "an object is expected", `it may have ${names.join(", ")}`);
   }
-  for (const name of Object.keys(options)) {
+  for (const [name, value] of Object.entries(options)) {
     if (!names.includes(name)) {
-      const what = `no such option${nearest(name, names)}`;
-      throw new BadArgument(`options.${name}`, what, `use ${names.join(", ")}`);
+      const what = `not known${nearest(name, names)}`;
+      throw new BadArgument(`${path}.${name}`, what, `use ${names.join(", ")}`);
+    }
+    if (FLAGS.includes(name) && value !== undefined && typeof value !== "boolean") {
+      throw new BadArgument(`${path}.${name}`, "bool expected", "give true or false");
     }
   }
 }

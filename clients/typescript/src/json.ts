@@ -35,3 +35,8 @@ export function parseJson(source: string): Json {
   };
   return value(next());
 }
+
+/** A node writes no member twice: unless numbers are long, the platform's parser will do. */
+export function parseTold(source: string): Json {
+  return /\d{16}/.test(source) ? parseJson(source) : JSON.parse(source);
+}

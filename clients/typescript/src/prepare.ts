@@ -118,8 +118,8 @@ export async function prepare(context: Context, events: readonly Event[], option
   if (!Array.isArray(events) || events.length < 1 || events.length > EVENTS_MAX) {
     throw new BadArgument("events", "a request has 1 to 4096 events", "make several requests");
   }
-  if (typeof (options.atomic ?? false) !== "boolean") {
-    throw new BadArgument("atomic", "bool expected", "give true or false");
+  for (const [i, event] of events.entries()) {
+    checkOptions(event, ["contract", "event", "args"], `events[${i}]`);
   }
   const body = create(BodySchema, {
     ledgerId: fromHex(context.ledgerId) as Uint8Array,

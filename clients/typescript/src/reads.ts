@@ -5,7 +5,7 @@ import { BadArgument, ConcordatError, checkOptions } from "./errors.js";
 import type { SchemaField, SchemaReply } from "./gen/concordat/v1/contracts_pb.js";
 import { Operator } from "./gen/concordat/v1/operator_pb.js";
 import { Query } from "./gen/concordat/v1/query_pb.js";
-import { type Json, parseJson } from "./json.js";
+import { type Json, parseTold } from "./json.js";
 import { type DateLike, daysOf, startOfDay, Time, type TimeLike } from "./time.js";
 import {
   Checker,
@@ -122,7 +122,7 @@ function paging({ pageSize = 0, local = false }: ListOptions) {
 }
 
 function rowOf(schema: SchemaReply, name: string, json: string): Row | undefined {
-  const { key, row } = parseJson(json) as { key: Json[]; row: Record<string, Json> };
+  const { key, row } = parseTold(json) as { key: Json[]; row: Record<string, Json> };
   const { keys = [], fields = [] } = schema.tables.find((table) => table.name === name) ?? {};
   const keyed = key.map((value, i): [string, Json] => [keys[i]?.name ?? "", value]);
   return typedFields(schema, [...keys, ...fields], [...keyed, ...Object.entries(row)]);

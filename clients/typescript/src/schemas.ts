@@ -33,6 +33,9 @@ export class Schemas {
       return await this.caller.call(Contracts.method.schema, fields);
     } catch (error) {
       if (!(error instanceof NotFound)) throw error;
+      if (day !== undefined && error.what.includes("in force")) {
+        throw new BadArgument("legalDate", error.what, "date the event within the contract's time");
+      }
       throw new UnknownContract(error.what, "`concordat contract list` shows those of this ledger");
     }
   }

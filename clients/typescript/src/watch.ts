@@ -151,6 +151,9 @@ export async function* watch(context: Context, options: WatchOptions): AsyncGene
   checkOptions(options, OPTIONS);
   const { checkpoint, signal, timeout = context.caller.seconds } = options;
   const store = typeof checkpoint === "string" ? context.checkpointFile(checkpoint) : checkpoint;
+  if (store !== undefined && ![store?.load, store?.save].every((f) => typeof f === "function")) {
+    throw new BadArgument("checkpoint", "this is no store", "give a path, or load() and save()");
+  }
   const saved = await store?.load();
   const progress =
     saved === undefined || saved === null

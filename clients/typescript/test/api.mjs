@@ -47,6 +47,11 @@ test("wrong steps", async () => {
   const { done } = await fails(pay("x", "0 EUR", { id: "zero" }), c.Rejected, /6: an amount above/);
   assert.equal((await ledger.outcome("zero")).accepted, false);
   assert.match((await ledger.explain(done.position)).words, /above zero/);
+  await fails(pay("x", "1 EUR", { atomic: "no" }), c.BadArgument, /options.atomic: bool/);
+  await fails(pay("x", "1 EUR", { legalDate: "1969-01-01" }), c.BadArgument, /in force/);
+  const misspelt = [{ contract: KINDS, event: "scalars", arg: { flag: true } }];
+  await fails(ledger.prepareMany(misspelt), c.BadArgument, /events\[0\].arg/);
+  await fails(ledger.watch({ checkpoint: {} }).next(), c.BadArgument, /no store/);
   await fails(ledger.explain(10n ** 9n), c.NotFound);
   await fails(ledger.call("Query/Balance", { acount: {} }), c.BadArgument, /'account'/);
   assert.throws(() => ledger.restore(new Uint8Array(3)), c.BadArgument);

@@ -103,6 +103,7 @@ export class Connection implements Channel {
         maxSessionMemory: 256, // MB; requests that wait count, too
       });
       http.on("error", () => {}).unref();
+      http.once("connect", () => http.destroyed || http.setLocalWindowSize(WINDOW_BYTES));
       const node = nodeOfKey(leaf.publicKey.export({ type: "spki", format: "der" }));
       return new Connection(node, http, socket, dial);
     } catch (error) {
