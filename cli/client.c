@@ -260,7 +260,7 @@ static void end_given_up(struct op *op)
     struct client_result r = {CLIENT_UNKNOWN,       {NULL, 0},       "", op->last,
                               op->link->node->name, op->attempts + 1};
     snprintf(op->last, sizeof op->last, "%s: no answer in %llu s", op->link->node->name,
-             (unsigned long long)(op->client->deadline_ns / NS_PER_S));
+             (unsigned long long)((op->client->deadline_ns + NS_PER_S - 1) / NS_PER_S));
     (void)may_go_on(op);
     op_end(op, &r);
 }

@@ -108,12 +108,33 @@ foreach name, call : {
     suite: sanitized.contains(name) ? ['integration', 'sanitized'] : ['integration'],
     env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
     depends: [concordat, concordatd, concordatd_faulty, concordat_load, concordat_verify, wire,
-      wrong_clock, concordat_gateway],
+      wrong_clock, concordat_gateway, libconcordat],
     is_parallel: not measured.contains(name),
     priority: (measured.contains(name) ? 0 : 10) + (longest.contains(name) ? 10 : 0),
     timeout: 1200,
   )
 endforeach
+
+test(
+  'library',
+  system_python,
+  args: [
+    files('library.py'), '--compiler',
+    ' '.join(cc.cmd_array() + (get_option('b_sanitize') == 'none' ? [] : ['-fsanitize=' + get_option('b_sanitize')])),
+  ],
+  suite: 'integration',
+  env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
+  depends: [
+    concordat, concordatd,
+    executable(
+      'library',
+      files('library.c', 'library_vectors.c'),
+      dependencies: [libconcordat_dep, proto_dep, jansson_dep],
+    ),
+  ],
+  priority: 10,
+  timeout: 1200,
+)
 
 # Whole nodes under ThreadSanitizer; other builds have run the same with more days.
 test(

@@ -222,7 +222,8 @@ def upgrade(desks):
 def remove(desks):
     """What purging leaves is the ledger and its keys; of a node that never was, nothing."""
     ville, energie, _ = desks
-    names = "concordat concordat-gateway concordat-node concordat-verify"
+    names = ("concordat concordat-gateway concordat-node concordat-verify libconcordat0"
+             " libconcordat-dev python3-concordat")
     ville.must(f"apt-get remove -y {names}")
     check(ville.machine.show("ActiveState") != "active", "a removed package's node has stopped")
     said = ville.must("apt-get purge -y concordat-node concordat-gateway 2>&1")

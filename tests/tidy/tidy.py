@@ -13,7 +13,7 @@ import sys
 
 LAYER = {"base": 0, "crypto": 1, "rules": 1, "storage": 1, "proto": 2, "net": 2, "meter": 2,
          "bill": 2, "bank": 3, "ledger": 3, "consensus": 3, "verify": 3, "server": 4, "audit": 4,
-         "cli": 5, "gateway": 5}
+         "cli": 5, "gateway": 5, "clients": 6}
 
 # Rooms of server/ -> those whose functions they may call and whose headers they may include. What
 # stands above them, in server/ itself, composes the node and serves them all.
@@ -37,7 +37,7 @@ FOREIGN = {
     r"yaml\.h": ["server/", "gateway/settings.c"],
     r"http_parser\.h": ["gateway/web_http1.c"],
     r"histedit\.h": ["cli/prompt.c"],
-    r"jansson\.h": ["cli/", "gateway/", "tests/"],
+    r"jansson\.h": ["cli/", "clients/c/", "gateway/", "tests/"],
     r"expat\.h": ["meter/", "tests/"],
     r"zip\.h": ["meter/", "bill/xlsx.c", "tests/"],
     r"cmocka\.h": ["tests/"],

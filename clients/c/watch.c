@@ -1,0 +1,354 @@
+/* A watch. Its connection is its own and is read only when nothing is left to hand out, so
+ * a slow program holds one turn of messages, and the node waits. A stream that ends is begun anew
+ * behind the last entry.
+ *
+ *   stream --> inbox --> reply --> entry --the next call--> place --> checkpoint */
+#include <stdlib.h>
+#include <time.h>
+
+#include "base/mem.h"
+#include "clients/c/checkpoint.h"
+#include "clients/c/errors.h"
+#include "clients/c/ledger.h"
+#include "clients/c/records.h"
+#include "proto/service.h"
+
+enum { ACTIONS_MAX = 64, TEXTS_ARENA = 1 << 20, INBOX_BYTES_MAX = 64 << 20 };
+#define PAUSE_NS (UINT64_C(100) * NS_PER_MS) /* between two streams */
+#define PROGRESS_NS NS_PER_S /* how often progress past records that are left out is saved */
+
+enum stream { STREAM_NONE, STREAM_OPEN, STREAM_OVER };
+
+struct concordat_watch {
+    struct concordat_ledger *ledger;
+    struct connection connection;
+    struct arena texts;
+    char *checkpoint; /* owned, or NULL */
+    struct watch_request request;
+    struct buf sent; /* the request of the stream */
+    enum stream stream;
+    enum client_end end;    /* OVER */
+    struct errtext why;     /* OVER */
+    size_t older;           /* nodes in a row that have passed over the filter */
+    size_t lost;            /* streams since a node last served this watch */
+    uint64_t not_before_ns; /* of the next stream */
+    bool knows_size;
+    uint64_t size; /* until_now: of the ledger when the watch began */
+    bool ended;
+    bool broken;        /* the stream has to be abandoned */
+    struct buf inbox;   /* messages, each behind its size */
+    struct arena arena; /* of the reply */
+    struct watch_reply *reply;
+    size_t at;                /* its next entry */
+    struct watch_place place; /* behind all that was handed out */
+    bool handed, moved;       /* since the place was saved: an entry, anything */
+    uint64_t saved_ns;
+    struct owned_record record;
+    struct concordat_entry entry;
+};
+
+/* ---- streams ---- */
+
+static void on_message(void *ctx, struct bytes message)
+{
+    struct concordat_watch *w = ctx;
+    w->connection.setbacks = (struct setbacks){0};
+    buf_put(&w->inbox, &message.size, sizeof message.size);
+    buf_put_bytes(&w->inbox, message);
+}
+
+static void on_done(void *ctx, const struct client_result *r)
+{
+    struct concordat_watch *w = ctx;
+    w->stream = STREAM_OVER;
+    w->end = r->end;
+    if (r->end == CLIENT_REFUSED) {
+        (void)err_fail(&w->why, ERR_DENIED, "refused by %s: %s: %.300s", r->node, r->reason,
+                       r->text);
+    } else {
+        (void)err_fail(&w->why, ERR_TIMEOUT, "no node answers; the last one said: %.380s", r->text);
+    }
+}
+
+static void start(struct concordat_watch *w)
+{
+    const struct watch_place *p = &w->place;
+    w->request.from_position = p->next;
+    w->request.digest = bytes_of(p->digest, p->has_digest ? sizeof p->digest : 0);
+    buf_clear(&w->sent);
+    watch_request_encode(&w->request, &w->sent);
+    const struct client_call call = {.path = METHOD_WATCH,
+                                     .message = buf_bytes(&w->sent),
+                                     .on_message = on_message,
+                                     .on_done = on_done,
+                                     .ctx = w};
+    w->stream = STREAM_OPEN;
+    client_start(w->connection.s.client, &call);
+}
+
+/* Forgets the stream and what it has brought. */
+static bool abandon(struct concordat_watch *w, size_t next_node, struct concordat_error **error)
+{
+    w->reply = NULL;
+    if (!connection_renew(&w->connection, next_node, error)) {
+        w->broken = true;
+        return false;
+    }
+    buf_clear(&w->inbox);
+    w->stream = STREAM_NONE;
+    w->broken = false;
+    return true;
+}
+
+/* The time limit runs from the first stream that is lost, and every node is tried. */
+static bool settle(struct concordat_watch *w, struct concordat_error **error)
+{
+    struct connection *c = &w->connection;
+    w->stream = STREAM_NONE;
+    w->ended = w->end == CLIENT_ANSWERED && w->request.until_now && w->place.next >= w->size;
+    if (w->ended) {
+        return true;
+    }
+    if (w->end == CLIENT_ANSWERED) {
+        client_rotate(c->s.client);
+        c->setbacks.end = CLIENT_UNKNOWN;
+    }
+    if (w->lost++ == 0) {
+        c->until_ns = connection_now_ns() + w->ledger->timeout_ns;
+    }
+    const bool all_tried = w->lost >= c->s.profile.node_count;
+    const bool refused =
+        w->end == CLIENT_REFUSED && (all_tried || !connection_refused(c, REASON_OTHERS_DATA));
+    w->not_before_ns = all_tried ? connection_now_ns() + PAUSE_NS : 0;
+    if (refused || (all_tried && connection_is_hopeless(c))) {
+        c->s.why = w->why;
+        connection_fail(c, CONNECTION_READS, error);
+        w->lost = 0;
+    }
+    return *error == NULL;
+}
+
+/* A node ends a stream at what it has applied, which may be less than what the program has just
+ * been answered. Any read tells how much is committed. */
+static err ask_size(struct concordat_watch *w)
+{
+    struct session *s = &w->connection.s;
+    struct list_contracts_reply *r = NULL;
+    struct bytes answer;
+    list_contracts_request_encode(&(struct list_contracts_request){.page_size = 1}, &s->request);
+    TRY(connection_ask(&w->connection, METHOD_LIST_CONTRACTS, &answer));
+    TRY(list_contracts_reply_decode(answer, &s->arena, &r, &s->why));
+    w->size = r->at.size;
+    w->knows_size = true;
+    return err_ok();
+}
+
+/* Lets the stream go on for a while. */
+static bool turn(struct concordat_watch *w, uint64_t wait_ns, struct concordat_error **error)
+{
+    const uint64_t now_ns = connection_now_ns();
+    if (w->stream == STREAM_OVER) {
+        return settle(w, error);
+    }
+    if (w->stream == STREAM_NONE && now_ns < w->not_before_ns) {
+        const uint64_t left_ns = w->not_before_ns - now_ns;
+        nanosleep(&(struct timespec){.tv_nsec = (long)(left_ns < wait_ns ? left_ns : wait_ns)},
+                  NULL);
+        return true;
+    }
+    if (w->stream == STREAM_NONE) {
+        if (w->lost == 0) {
+            connection_begin(&w->connection, w->ledger->timeout_ns);
+        }
+        if (w->request.until_now && !w->knows_size && failed(ask_size(w))) {
+            return connection_fail(&w->connection, CONNECTION_READS, error);
+        }
+        connection_discover(&w->connection);
+        start(w);
+    }
+    client_turn(w->connection.s.client, wait_ns);
+    return true;
+}
+
+/* ---- messages ---- */
+
+static bool fail_unread(struct concordat_watch *w, const struct errtext *why,
+                        struct concordat_error **error)
+{
+    return abandon(w, 0, error) &&
+           ERROR_SET(error, CONCORDAT_ERROR, "install the libconcordat of the nodes' release",
+                     "what a node sends cannot be read: %s", why->text);
+}
+
+static bool take_message(struct concordat_watch *w, struct concordat_error **error)
+{
+    struct errtext why = {"too much at once"};
+    size_t size = 0;
+    if (w->inbox.overflow) {
+        return fail_unread(w, &why, error);
+    }
+    memcpy(&size, w->inbox.data, sizeof size);
+    arena_reset(&w->arena);
+    if (failed(watch_reply_decode(bytes_of(w->inbox.data + sizeof size, size), &w->arena, &w->reply,
+                                  &why))) {
+        return fail_unread(w, &why, error);
+    }
+    buf_consume(&w->inbox, sizeof size + size);
+    w->at = 0;
+    w->lost = 0;
+    if (w->request.action_count == 0 || w->reply->revision >= 1) {
+        w->older = 0;
+        return true;
+    }
+    w->older = (w->older + 1) % w->connection.s.profile.node_count;
+    return abandon(w, w->older, error) && (w->older > 0 || connection_fail_older(error));
+}
+
+static bool take_entry(struct concordat_watch *w, struct concordat_error **error)
+{
+    const struct watch_entry *e = &w->reply->entries[w->at++];
+    struct record record;
+    struct errtext why;
+    if (failed(record_decode(e->record, &record, &why))) {
+        return fail_unread(w, &why, error);
+    }
+    records_show(&record, &w->record);
+    w->entry = (struct concordat_entry){.record = &w->record.shown,
+                                        .action = arena_text(&w->arena, e->action),
+                                        .end = (enum concordat_end)e->end,
+                                        .outcome = arena_text(&w->arena, e->outcome),
+                                        .effects = arena_text(&w->arena, e->effects)};
+    w->place = (struct watch_place){.next = record.position + 1, .has_digest = true};
+    memcpy(w->place.digest, record.digest, sizeof record.digest);
+    w->handed = w->moved = true;
+    return true;
+}
+
+static void end_message(struct concordat_watch *w)
+{
+    if (w->reply->next_position > w->place.next) {
+        w->place = (struct watch_place){.next = w->reply->next_position};
+        w->moved = true;
+    }
+    w->reply = NULL;
+}
+
+static bool save(struct concordat_watch *w, struct concordat_error **error)
+{
+    if (w->checkpoint != NULL &&
+        !checkpoint_save(w->checkpoint, w->connection.s.profile.ledger_id, &w->place, error)) {
+        return false;
+    }
+    w->handed = w->moved = false;
+    w->saved_ns = connection_now_ns();
+    return true;
+}
+
+const struct concordat_entry *concordat_watch_next(struct concordat_watch *watch, int wait_ms,
+                                                   struct concordat_error **error)
+{
+    struct concordat_watch *w = watch;
+    if (!error_unless_given(error, w, "watch") || (w->handed && !save(w, error)) ||
+        (w->broken && !abandon(w, 0, error))) {
+        return NULL;
+    }
+    const uint64_t until_ns =
+        wait_ms < 0 ? UINT64_MAX : connection_now_ns() + (uint64_t)wait_ms * NS_PER_MS;
+    for (bool turned = false; *error == NULL;) {
+        const uint64_t now_ns = connection_now_ns();
+        const uint64_t left_ns = until_ns > now_ns ? until_ns - now_ns : 0;
+        if (w->reply != NULL && w->at < w->reply->entry_count) {
+            return take_entry(w, error) ? &w->entry : NULL;
+        }
+        if (w->reply != NULL) {
+            end_message(w);
+        } else if (w->inbox.size > 0) {
+            take_message(w, error);
+        } else if (w->moved && (w->ended || now_ns - w->saved_ns >= PROGRESS_NS)) {
+            save(w, error);
+        } else if (w->ended || (turned && left_ns == 0)) {
+            break;
+        } else {
+            turned = turn(w, left_ns < NS_PER_S ? left_ns : NS_PER_S, error);
+        }
+    }
+    return NULL;
+}
+
+/* ---- its life ---- */
+
+static bool take_options(struct concordat_watch *w, const struct concordat_watch_options *o,
+                         struct concordat_error **error)
+{
+    struct bytes *actions = arena_new(&w->texts, ACTIONS_MAX, sizeof *actions);
+    const char *contract = o->contract == NULL ? "" : o->contract;
+    size_t count = 0;
+    if (!error_unless_zero(error, o->reserved, sizeof o->reserved) ||
+        !error_unless_text(error, contract, "contract")) {
+        return false;
+    }
+    for (; o->actions != NULL && o->actions[count] != NULL; count++) {
+        if (count == ACTIONS_MAX) {
+            return ERROR_MISUSE(error, "a list of at most %d actions ends with NULL", ACTIONS_MAX);
+        }
+        if (!error_unless_text(error, o->actions[count], "an action")) {
+            return false;
+        }
+        actions[count] = arena_copy(&w->texts, bytes_text(o->actions[count]));
+    }
+    if (o->from_position > INT64_MAX) {
+        return ERROR_MISUSE(error, "from_position is beyond every ledger");
+    }
+    w->request = (struct watch_request){.contract = arena_copy(&w->texts, bytes_text(contract)),
+                                        .until_now = o->until_now,
+                                        .actions = actions,
+                                        .action_count = count};
+    w->place.next = o->from_position;
+    w->checkpoint = o->checkpoint == NULL ? NULL : ledger_whole_path(o->checkpoint);
+    return true;
+}
+
+struct concordat_watch *concordat_watch_new(struct concordat_ledger *ledger,
+                                            const struct concordat_watch_options *options,
+                                            struct concordat_error **error)
+{
+    static const struct concordat_watch_options NONE;
+    if (!error_unless_given(error, ledger, "ledger")) {
+        return NULL;
+    }
+    const struct connection *other = &ledger->connection;
+    struct concordat_watch *w = mem_new(1, sizeof *w);
+    w->ledger = ledger;
+    arena_init(&w->texts, TEXTS_ARENA);
+    arena_init(&w->arena, SESSION_ARENA);
+    buf_init(&w->sent, GRPC_MESSAGE_BYTES_MAX);
+    buf_init(&w->inbox, INBOX_BYTES_MAX);
+    if (!take_options(w, options == NULL ? &NONE : options, error) ||
+        !connection_open(&w->connection, other->s.profile.path, other->signer, error) ||
+        (w->checkpoint != NULL &&
+         !checkpoint_load(w->checkpoint, other->s.profile.ledger_id, &w->place, error)) ||
+        !save(w, error)) {
+        concordat_watch_free(w);
+        return NULL;
+    }
+    return w;
+}
+
+bool concordat_watch_ended(const struct concordat_watch *watch)
+{
+    return watch != NULL && watch->ended;
+}
+
+void concordat_watch_free(struct concordat_watch *watch)
+{
+    if (watch == NULL) {
+        return;
+    }
+    connection_close(&watch->connection);
+    free(watch->checkpoint);
+    arena_done(&watch->texts);
+    arena_done(&watch->arena);
+    buf_done(&watch->sent);
+    buf_done(&watch->inbox);
+    free(watch);
+}
