@@ -95,6 +95,7 @@ int main(int argc, char **argv)
         return 2;
     }
     signal(SIGPIPE, SIG_IGN);
+    signal(SIGHUP, SIG_IGN); /* until it serves */
     log_start();
     secret_start();
     return run(path, check);

@@ -13,6 +13,7 @@ import socket
 import ssl
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import harness
@@ -99,14 +100,14 @@ def versions(town: Town, plain: Gateway) -> None:
             stream = curl(*words, "--json", '{"untilNow": true}', gateway.url + WATCH)
             check("EUR" in json.loads(said[0])["amount"] and said[1] == version and
                   stream.endswith("\n\n" + version) and "event: end" in stream and
-                  "error" not in stream, f"a call and a stream: curl {option} {gateway.url}")
+                  '"error"' not in stream, f"a call and a stream: curl {option} {gateway.url}")
         for name, end in (("certificate", ".crt"), ("private_key", ".key")):
             shutil.copy(town.bench.lab.path("energie", "node", "node" + end), own[name])
         secure.process.send_signal(signal.SIGHUP)
         wait_for(lambda: "read again" in secure.log(), "SIGHUP")
         secure.context = ssl.create_default_context(
             cafile=town.bench.lab.path("energie", "keys", "ca.crt"))
-        check(secure.ask("GET", "/health").status == 200, "SIGHUP takes a new certificate")
+        check(secure.ask("GET", "/openapi.json").status == 200, "SIGHUP takes a new certificate")
 
 
 def forms(town: Town, gateway: Gateway, lea: Caller) -> None:
@@ -122,11 +123,11 @@ def forms(town: Town, gateway: Gateway, lea: Caller) -> None:
     head = (f"POST {BALANCE} HTTP/1.1\r\nContent-Type: Application/JSON; charset=utf-8\r\n"
             f"Concordat-Session:  {lea.session} \r\n").encode()
     whole = head + b"content-length: %d\r\n\r\n%b" % (len(body), body)
-    said = raw(gateway, whole[:1], whole[1:] + whole + b"HEAD /health HTTP/1.1\r\n\r\n" + head +
+    said = raw(gateway, whole[:1], whole[1:] + whole, b"HEAD /openapi.json HTTP/1.1\r\n\r\n", head,
                b"transfer-encoding: chunked\r\nexpect: 100-continue\r\nconnection: close\r\n\r\n" +
                b"".join(b"1\r\n%c\r\n" % c for c in body) + b"0\r\nconcordat-session: x\r\n\r\n")
     check(re.findall(rb"HTTP/1.1 (\d+)", said) == [b"200"] * 3 + [b"100", b"200"] and
-          said.count(b'"amount"') == 3 and b"serving" not in said,
+          said.count(b'"amount"') == 3 and b"paths" not in said,
           "requests in a row, in pieces, in chunks, with Expect, and HEAD")
     check(BALANCE in gateway.ask("GET", "/openapi.json").json()["paths"], "/openapi.json")
     submit = submission(town)
@@ -186,7 +187,7 @@ def errors(gateway: Gateway, lea: Caller) -> None:
           "each wrong call has its status and reason; a token alone has a certificate's rights")
     check(positions(gateway.ask("GET", watch_url(untilNow=True), cookie).body),
           "a cookie opens events, and nothing else")
-    big = gateway.write("big", " " * (5 << 20))
+    big = gateway.write("big", " " * ((4 << 20) + 1))
     for option in ("--http1.1", "--http2-prior-knowledge"):
         check("TOO_LARGE" in curl(option, "-H", "transfer-encoding: chunked", "--json", "@" + big,
                                   gateway.url + BALANCE), f"a long body in chunks: {option}")
@@ -217,13 +218,13 @@ def cors(gateway: Gateway, lea: Caller) -> None:
 
 
 def resuming(town: Town, gateway: Gateway) -> None:
-    desk, url = gateway.bearer("desk"), watch_url(contract=PAY, untilNow=True)
-    pay(town, 60)
+    desk, first = gateway.bearer("desk"), pay(town, 60) - 59
+    url = watch_url(contract=PAY, fromPosition=first, untilNow=True)
     whole = gateway.ask("GET", url, desk).body
     *parts, _ = events(io.BytesIO(whole))
     before = [int(e["position"]) for e in parts[0]["data"]["entries"]]
     rest = gateway.ask("GET", url, {**desk, "last-event-id": parts[0]["id"]}).body
-    direct = [e.position for e in town.clerk.ask("Ledger/Watch", contract=PAY, until_now=True)]
+    direct = list(range(first, first + 60))
     check(len(parts) > 1 and before + positions(rest) == positions(whole) == direct,
           "events go on behind Last-Event-ID")
     other = parts[0]["id"][:-64] + "0" * 64
@@ -274,24 +275,24 @@ def limits(town: Town, roomy: Gateway) -> None:
     wait_for(lambda: watch(sessions[0])[1] is None, "a closed stream gives its place back")
 
 
-def slow_senders(town: Town, stack: contextlib.ExitStack) -> Any:
-    """They begin now, and are looked at later."""
-    gateway = stack.enter_context(Gateway(town.bench, request_s=1, stall_s=1, tokens=DESK))
-    sockets = [stack.enter_context(socket.create_connection(("127.0.0.1", gateway.port), PATIENCE))
-               for _ in range(3)]
-    sockets[1].sendall(b"POST / HTTP/1.1\r\na: ")
-    sockets[2].sendall(b"POST / HTTP/1.1\r\ncontent-length: 9\r\n\r\n{")
-    client = stack.enter_context(contextlib.closing(Http2(gateway.port)))
-    unfinished = client.begin("POST", BALANCE, JSON, b"{", end=False)
-    unread = client.begin("GET", "/openapi.json", {})
-
-    def look() -> None:
-        said = [s.makefile("rb").read()[9:12] for s in sockets]
-        check(said[0] == b"" and {*said} <= {b"", b"408"} and
-              client.answer(unfinished).status == 408, "who sends too slowly is sent away")
+def slow_senders(town: Town) -> None:
+    """Waits for seconds, so it runs beside the others."""
+    with contextlib.ExitStack() as stack:
+        gateway = stack.enter_context(Gateway(town.bench, request_s=4, stall_s=3))
+        sockets = []
+        for begun in (b"", b"POST / HTTP/1.1\r\na: ",
+                      b"POST / HTTP/1.1\r\ncontent-length: 9\r\n\r\n{"):
+            sockets.append(stack.enter_context(
+                socket.create_connection(("127.0.0.1", gateway.port), PATIENCE)))
+            sockets[-1].sendall(begun)
+        client = stack.enter_context(contextlib.closing(Http2(gateway.port)))
+        unfinished = client.begin("POST", BALANCE, JSON, b"{", end=False)
+        unread = client.begin("GET", "/openapi.json", {})
+        check(client.answer(unfinished).status == 408 and
+              [s.makefile("rb").read()[9:12] for s in sockets] == [b"", b"408", b"408"],
+              "who sends too slowly is sent away")
         client.answer(unread)
         check(type(client.ends[unread]).__name__ == "StreamReset", "so is who takes nothing")
-    return look
 
 
 def behind_nginx(town: Town) -> None:
@@ -390,7 +391,7 @@ def main(bench: Any, args: Any) -> None:
     for grant in GRANTS[:2]:
         town.grant(*grant)
     with contextlib.ExitStack() as stack:
-        look = slow_senders(town, stack)
+        slow = stack.enter_context(ThreadPoolExecutor()).submit(slow_senders, town)
         gateway = stack.enter_context(Gateway(
             bench, tokens={**DESK, "chief": "ville/officer/officer"}, origins=[APP],
             person_streams=2))
@@ -403,9 +404,9 @@ def main(bench: Any, args: Any) -> None:
         resuming(town, gateway)
         limits(town, gateway)
         check_rights(town)
-        look()
-    behind_nginx(town)
-    check_crowd(town, 250, 400, judge=False)
+        behind_nginx(town)
+        check_crowd(town, 250, 400, judge=False)
+        slow.result()
     node_goes(town)
 
 
