@@ -37,6 +37,7 @@ foreach name, call : {
   'chaos_3': [files('chaos.py'), ['--nodes', '3', '--seconds', '60', '--seed', '12']],
   'chaos_5': [files('chaos.py'), ['--nodes', '5', '--seconds', '60', '--seed', '11']],
   'clients': [files('clients.py'), []],
+  'clients_page': [files('clients_page.py'), []],
   'collective': [files('collective.py'), []],
   'community_3': [files('community.py'), ['--nodes', '3', '--days', '7']],
   'community_5': [files('community.py'), ['--nodes', '5', '--days', '3']],
@@ -49,6 +50,7 @@ foreach name, call : {
   'diverged': [files('diverged.py'), []],
   'ended': [files('ended.py'), []],
   'erasure': [files('erasure.py'), []],
+  'exactly_once': [files('exactly_once.py'), []],
   'exchanged': [files('exchanged.py'), []],
   'expiry': [files('expiry.py'), []],
   'failover': [files('failover.py'), ['--times', '5']], # the machine is not ours alone
