@@ -89,6 +89,8 @@ def requests(bench, ledger):
         ledger.prepare_many(both)
     with raises(c.BadArgument, "did you mean 'creditor'"):
         ledger.submit(SHOP, "pay", debtor="lea", creditr="mill", amount="1 EUR")
+    with raises(c.BadArgument, "atomic: bool expected"):
+        pay(ledger, "mill", atomic="false")
     with raises(c.UnknownContract):
         ledger.submit("shop.tests", "pay")
     with raises(c.BadArgument, "no request"):

@@ -18,7 +18,8 @@ from .request import (AGAIN, RULE_OUT, SIGNATURES_MAX, STATUS, Event, Options, R
 from .schema import Lookup, Schema, Schemas
 from .signers import KeyFile, Signer, checked
 from .trust import Trust
-from .values import DATE, Amount, shown, to_count, to_days, to_name, to_time_ns, told_amount
+from .values import (DATE, Amount, check_flags, shown, to_count, to_days, to_name, to_time_ns,
+                     told_amount)
 from .watch import WATCH, Cursor, Watch
 from .wire import METHODS, Body, DecodeError, Message, find_method
 
@@ -89,6 +90,7 @@ class Ledger:
         if not isinstance(options, Options):
             raise BadArgument("options", f"Options expected, not {shown(options)}",
                               "the event's arguments go by name: meter=..., or **args")
+        check_flags(atomic=options.atomic)
         listed = list(events)
         if not 1 <= len(listed) <= EVENTS_MAX or not all(isinstance(e, Event) for e in listed):
             raise BadArgument("events", f"1 to {EVENTS_MAX} are expected",
@@ -97,7 +99,7 @@ class Ledger:
         parties = [signer.party for signer in signers]
         body = Body(ledger_id=self._profile.ledger_id, on_behalf=parties[0],
                     request_id=None if options.id is None else request_id(options.id),
-                    atomic=bool(options.atomic))
+                    atomic=options.atomic)
         if options.not_after is not None:  # 0 would mean never
             body.not_after_ns = min(max(to_time_ns(options.not_after, "not_after"), 1), TIME_NS_MAX)
         days = [e.legal_date if e.legal_date is not None else options.legal_date for e in listed]
@@ -188,12 +190,14 @@ class Ledger:
 
     def balance(self, contract: str, family: str, *keys: object, local: bool = False) -> Amount:
         """Reads show all that was committed before; `local` ones what a node has."""
+        check_flags(local=local)
         account = self._schemas.use(lambda lookup: lookup.account((contract, family, *keys)))
         reply = self._nodes.ask("Query/Balance", {"account": account, "local": local})
         return told_amount(reply.amount)
 
     def balances(self, accounts: Iterable[Sequence[object]], local: bool = False) -> list[Amount]:
         """Of up to 256 accounts (contract, family, key, ...), all at one moment."""
+        check_flags(local=local)
         listed = list(accounts)
         if len(listed) > BALANCES_MAX:
             raise BadArgument("accounts", f"more than {BALANCES_MAX}", "ask for fewer at once")
@@ -210,6 +214,7 @@ class Ledger:
 
         A bound is the next key, or a tuple of the next keys: from_ <= row <= through, row < before.
         """
+        check_flags(descending=descending, local=local)
         given = {"place": (), "from_place": from_, "through_place": through, "before_place": before}
         bounds = {field: bound if isinstance(bound, (tuple, list)) else (bound,)
                   for field, bound in given.items() if bound is not None}
@@ -235,6 +240,7 @@ class Ledger:
         since and until are days of the ledger's zone, both included, or times: since <= t < until.
         They are compared with the time of the block, not with the legal date.
         """
+        check_flags(newest_first=newest_first, local=local)
         ranges = {
             "to_position": None if to_position is None else to_count(to_position, "to_position"),
             "from_time_ns": self._instant(since, "since", 0),
@@ -276,6 +282,7 @@ class Ledger:
         checkpoint: a file that keeps how far they are handled, and goes before from_position.
         follow: go on for ever; else end behind all that was committed at this call.
         """
+        check_flags(follow=follow)
         numbers = {name: number for number, name in ENDS.items()}
         wanted = names(ends, "ends")
         if any(end not in numbers for end in wanted):

@@ -18,7 +18,7 @@ from .errors import (BadArgument, ConcordatError, NoQuorum, OutcomeUnknown, Refu
 from .nodes import Nodes, Tries, to_timeout
 from .schema import Schemas
 from .signers import Signer, checked, sign
-from .values import shown, to_utf8
+from .values import check_flags, shown, to_utf8
 from .wire import METHODS, Body, DecodeError, Envelope, Message
 
 SIGNATURES_MAX = 8
@@ -162,6 +162,7 @@ class Request:
         OutcomeUnknown: it may have entered. With `receipt` it also waits for a majority to cosign;
         if the time is over first, Done.receipt is None.
         """
+        check_flags(receipt=receipt)
         tries = Tries(self._nodes, self._nodes.timeout if timeout is None else to_timeout(timeout))
         done = self._submit(tries)
         if receipt:

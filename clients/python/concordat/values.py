@@ -235,6 +235,13 @@ def to_count(value: object, path: str, bits: int = 63) -> int:
     return value
 
 
+def check_flags(**flags: object) -> None:
+    """A text such as "false", as settings have it, would count as true."""
+    for name, value in flags.items():
+        if not isinstance(value, bool):
+            raise BadArgument(name, f"bool expected, not {shown(value)}", "give True or False")
+
+
 def to_utf8(value: object, path: str) -> bytes:
     if not isinstance(value, str):
         raise BadArgument(path, f"string expected, not {shown(value)}", "give a str")
