@@ -18,6 +18,7 @@ add_project_arguments(
   cc.get_supported_arguments(
     '-D_GNU_SOURCE',
     '-fno-strict-aliasing',        # libev's headers ask for it (type-punned watchers)
+    '-fno-semantic-interposition', # libraries are position independent: inline within a file too
     '-Wconversion',                # a narrowing conversion of money is a bug, not a detail
     '-Wshadow',                    # a shadowed name reads as the wrong value
     '-Wstrict-prototypes',         # f() would accept anything

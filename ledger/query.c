@@ -356,15 +356,11 @@ err ledger_query_statement(const struct ledger *l, const struct ledger_statement
 
 /* ---- records and blocks ---- */
 
-static bool record_keep(struct arena *a, struct bytes value, struct ledger_record *ret)
+/* Whether it is a record of another contract than the one that is asked for. */
+static bool is_others(struct bytes contract, struct bytes value, struct ledger_record *ret)
 {
-    struct bytes kept;
-    if (!keep(a, value, &kept)) {
-        return false;
-    }
-    err e = record_read(kept, ret);
-    require(!failed(e)); /* the same bytes decoded before */
-    return true;
+    return contract.size > 0 && !failed(record_read(value, ret)) &&
+           !bytes_equal(contract, ret->record.contract);
 }
 
 err ledger_query_records(const struct ledger *l, const struct ledger_records_query *query,
@@ -392,17 +388,17 @@ err ledger_query_records(const struct ledger *l, const struct ledger_records_que
          !failed(e) && found.count < limit && bytes < RECORDS_ANSWER_BYTES_MAX &&
          scanned < RECORDS_SCANNED_MAX && kv_iter_next(it, &key, &value);
          scanned++) {
-        struct ledger_record record;
-        if (failed(record_read(value, &record))) {
-            e = err_fail(reterr, ERR_CORRUPT, "a stored record does not decode");
-        } else if (query->contract.size > 0 &&
-                   !bytes_equal(query->contract, record.record.contract)) {
-            found.next = record.record.position + 1;
-        } else if (!record_keep(a, value, &found.records[found.count])) {
+        struct ledger_record *record = &found.records[found.count];
+        struct bytes kept;
+        if (is_others(query->contract, value, record)) {
+            found.next = record->record.position + 1;
+        } else if (!keep(a, value, &kept)) {
             e = found.count == 0 ? no_room(reterr) : err_ok();
             break;
+        } else if (failed(record_read(kept, record))) {
+            e = err_fail(reterr, ERR_CORRUPT, "a stored record does not decode");
         } else {
-            found.next = record.record.position + 1;
+            found.next = record->record.position + 1;
             found.count++;
             bytes += value.size;
         }

@@ -364,75 +364,23 @@ static size_t list_at(const struct shape_field *f, const uint8_t *message, const
     return count;
 }
 
-/* Of texts, with the tag that each has; of enums, without the one tag that they share. */
-static size_t items_size(const ProtobufCFieldDescriptor *d, const struct shape_field *f,
-                         const uint8_t *message)
-{
-    const uint8_t *items;
-    size_t size = 0;
-    for (size_t i = 0, count = list_at(f, message, &items); i < count; i++) {
-        const uint8_t *item = items + i * f->size;
-        size += is_view(d) ? wire_bytes_size(d->id, view_at(f, item).size)
-                           : wire_varint_size(number_at(d, item));
-    }
-    return size;
-}
-
+/* Each text has its tag; enums share one. */
 static void items_put(const ProtobufCFieldDescriptor *d, const struct shape_field *f,
                       const uint8_t *message, struct buf *buf)
 {
     const uint8_t *items;
     const size_t count = list_at(f, message, &items);
-    if (count > 0 && !is_view(d)) {
-        wire_put_tag(buf, d->id, WIRE_BYTES);
-        wire_put_varint(buf, items_size(d, f, message));
-    }
-    for (size_t i = 0; i < count; i++) {
-        if (is_view(d)) {
+    if (is_view(d)) {
+        for (size_t i = 0; i < count; i++) {
             wire_put_bytes(buf, d->id, view_at(f, items + i * f->size));
-        } else {
+        }
+    } else if (count > 0) {
+        const size_t begun = wire_begin(buf, d->id);
+        for (size_t i = 0; i < count; i++) {
             wire_put_varint(buf, number_at(d, items + i * f->size));
         }
+        wire_end(buf, begun);
     }
-}
-
-static size_t field_size(const ProtobufCFieldDescriptor *d, const struct shape_field *f,
-                         const uint8_t *message);
-
-static size_t message_size(const struct shape *shape, const uint8_t *message)
-{
-    size_t size = 0;
-    for (unsigned i = 0; i < shape->count; i++) {
-        size += field_size(&shape->message->fields[i], &shape->fields[i], message);
-    }
-    return size;
-}
-
-static size_t field_size(const ProtobufCFieldDescriptor *d, const struct shape_field *f,
-                         const uint8_t *message)
-{
-    if (d->type == PROTOBUF_C_TYPE_MESSAGE) {
-        const uint8_t *items;
-        size_t count = list_at(f, message, &items);
-        size_t size = 0;
-        for (size_t i = 0; i < count; i++) {
-            size += wire_bytes_size(d->id, message_size(f->sub, items + i * f->sub->size));
-        }
-        return size;
-    }
-    if (f->kind == SHAPE_ITEMS) {
-        const size_t size = items_size(d, f, message);
-        return is_view(d) || size == 0 ? size : wire_bytes_size(d->id, size);
-    }
-    if (!is_written(d, f, message)) {
-        return 0;
-    }
-    if (is_view(d)) {
-        return wire_bytes_size(d->id, view_at(f, message + f->offset).size);
-    }
-    return wire_tag_size(d->id) + (d->type == PROTOBUF_C_TYPE_FIXED64
-                                       ? 8
-                                       : wire_varint_size(number_at(d, message + f->offset)));
 }
 
 static void message_put(const struct shape *shape, const uint8_t *message, struct buf *buf);
@@ -444,10 +392,9 @@ static void field_put(const ProtobufCFieldDescriptor *d, const struct shape_fiel
         const uint8_t *items;
         size_t count = list_at(f, message, &items);
         for (size_t i = 0; i < count; i++) {
-            const uint8_t *item = items + i * f->sub->size;
-            wire_put_tag(buf, d->id, WIRE_BYTES);
-            wire_put_varint(buf, message_size(f->sub, item));
-            message_put(f->sub, item, buf);
+            const size_t begun = wire_begin(buf, d->id);
+            message_put(f->sub, items + i * f->sub->size, buf);
+            wire_end(buf, begun);
         }
         return;
     }

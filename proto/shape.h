@@ -3,7 +3,7 @@
  *
  *   wire --shape_check--> UTF-8, no NUL, known types
  *        --protobuf-c unpack--> message --copy--> struct
- *   struct --sizes, then fields in order--> wire
+ *   struct --fields in order--> wire
  *
  * A shape lists its fields in the order of the message's descriptor (ascending numbers), so that
  * field i of one is field i of the other; a unit test compares every shape with its descriptor. */

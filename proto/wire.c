@@ -1,5 +1,7 @@
 #include "proto/wire.h"
 
+#include <string.h>
+
 #include "base/require.h"
 #include "base/utf8.h"
 
@@ -122,9 +124,7 @@ void wire_put_uint(struct buf *b, uint32_t number, uint64_t v)
 void wire_put_fixed64(struct buf *b, uint32_t number, uint64_t v)
 {
     wire_put_tag(b, number, WIRE_FIXED64);
-    for (unsigned i = 0; i < 8; i++) {
-        buf_put_u8(b, (uint8_t)(v >> (8 * i)));
-    }
+    buf_put_u64(b, __builtin_bswap64(v)); /* least significant first */
 }
 
 void wire_put_bytes(struct buf *b, uint32_t number, struct bytes bytes)
@@ -132,6 +132,30 @@ void wire_put_bytes(struct buf *b, uint32_t number, struct bytes bytes)
     wire_put_tag(b, number, WIRE_BYTES);
     wire_put_varint(b, bytes.size);
     buf_put_bytes(b, bytes);
+}
+
+size_t wire_begin(struct buf *b, uint32_t number)
+{
+    wire_put_tag(b, number, WIRE_BYTES);
+    buf_put_u8(b, 0);
+    return b->size;
+}
+
+/* One byte was left for the length. Moving the content for more costs less than measuring it. */
+void wire_end(struct buf *b, size_t begun)
+{
+    require(begun <= b->size);
+    const size_t size = b->size - begun;
+    const size_t more = wire_varint_size(size) - 1;
+    if (buf_room(b, more) == NULL) {
+        return;
+    }
+    if (more > 0) {
+        memmove(b->data + begun + more, b->data + begun, size);
+    }
+    b->size = begun - 1;
+    wire_put_varint(b, size);
+    buf_added(b, size);
 }
 
 size_t wire_varint_size(uint64_t v)

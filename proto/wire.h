@@ -29,6 +29,10 @@ void wire_put_uint(struct buf *b, uint32_t number, uint64_t v);
 void wire_put_fixed64(struct buf *b, uint32_t number, uint64_t v);
 void wire_put_bytes(struct buf *b, uint32_t number, struct bytes bytes);
 
+/* A field of bytes whose length is not known yet: what is put between the two calls. */
+size_t wire_begin(struct buf *b, uint32_t number);
+void wire_end(struct buf *b, size_t begun);
+
 /* Bytes that a varint, a tag, and a tag with length and size bytes take. */
 size_t wire_varint_size(uint64_t v);
 size_t wire_tag_size(uint32_t number);

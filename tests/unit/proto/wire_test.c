@@ -24,6 +24,32 @@ static void varints_keep_their_value(void **state)
     }
 }
 
+static void a_length_told_afterwards_gives_the_same_bytes(void **state)
+{
+    (void)state;
+    static const size_t SIZES[] = {0, 1, 127, 128, 16383, 16384};
+    static uint8_t content[16384];
+    for (size_t i = 0; i < sizeof(content); i++) {
+        content[i] = (uint8_t)(i * 7);
+    }
+    for (size_t i = 0; i < 2 * sizeof(SIZES) / sizeof(SIZES[0]); i++) {
+        const struct bytes part = bytes_of(content, SIZES[i / 2]);
+        const size_t lacking = i % 2;
+        struct buf known;
+        struct buf b;
+        buf_init(&known, 2 * sizeof(content));
+        wire_put_bytes(&known, 3, part);
+        buf_init(&b, known.size - lacking);
+        const size_t begun = wire_begin(&b, 3);
+        buf_put_bytes(&b, part);
+        wire_end(&b, begun);
+        assert_int_equal(b.overflow, lacking);
+        assert_true(b.overflow || bytes_equal(buf_bytes(&b), buf_bytes(&known)));
+        buf_done(&known);
+        buf_done(&b);
+    }
+}
+
 static void zigzag_is_its_own_way_back(void **state)
 {
     (void)state;
@@ -76,6 +102,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(varints_keep_their_value),
+        cmocka_unit_test(a_length_told_afterwards_gives_the_same_bytes),
         cmocka_unit_test(zigzag_is_its_own_way_back),
         cmocka_unit_test(bytes_that_are_no_protobuf_are_refused),
         cmocka_unit_test(texts_have_no_nul_and_are_utf8),
