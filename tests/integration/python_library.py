@@ -194,6 +194,18 @@ def watches(bench, ledger, positions):
     check([e.position for e in ann()] == positions[1:] and not list(ann()), "it goes on there")
     check([e.end for e in ledger.watch(SHOP, actions="pay", ends="rejected", follow=False)]
           == ["rejected"] * 2, "filters")
+    with raises(c.BadArgument, "did you mean 'pay'"):
+        ledger.watch(SHOP, actions=["give", "payy"])
+    folder = pathlib.Path(bench.folder, "positions")
+    folder.mkdir()
+    with ledger.watch(accounts=[(SHOP, "wallet", "ann")], checkpoint=folder / "ann",
+                      follow=False) as watch:
+        next(watch)
+        folder.rename(folder.with_name("away"))
+        with raises(c.BadArgument, "can be written"):
+            next(watch)
+        folder.mkdir()
+        check([e.position for e in watch] == positions[1:], "it goes on after an exception")
     for changes, kind, words in (({"digest": "00" * 32}, c.Refused, "RECORDS_REPLACED"),
                                  ({"ledger_id": "00" * 32}, c.BadArgument, "another ledger"),
                                  ({"next_position": "7"}, c.BadArgument, "no checkpoint")):
@@ -231,12 +243,25 @@ def next_version(bench, ledger):
     text = pathlib.Path(harness.HERE, "python_library.rules").read_text()
     path = pathlib.Path(bench.folder, "next.rules")
     path.write_text(text.replace("1 effective 2020-01-01", "2 effective 2099-01-01 replaces 1")
-                    .replace("on meter(start: timestamp", "on meter(start: timestamp, no: int"))
+                    .replace("on meter(start: timestamp", "on meter(start: timestamp, no: int")
+                    .replace("on west(", "on north("))
     bench.run("contract", "deploy", str(path))
     done = ledger.prepare_many([
         c.Event(SHOP, "meter", {"start": "2098-12-31T22:59:59Z"}),
         c.Event(SHOP, "meter", {"start": "2098-12-31T23:00:00Z", "no": 1})]).send()
     check([o.contract_version for o in done.outcomes] == [1, 2], "each event by its own version")
+    check([e.action for e in ledger.watch(SHOP, actions=["west", "north"], follow=False)]
+          == ["west"], "a watch may name the events of any version")
+
+
+def as_people_write(ledger):
+    check(ledger.outcome("ab" * 16) is None, "a name may look like hexadecimal")
+    ledger.submit(SHOP, "east", c.Options(id=b"\xab" * 16))
+    with raises(c.BadArgument, "bytes.fromhex"):
+        ledger.outcome("ab" * 16)
+    check(f"{c.Amount('1.50 EUR'):>10}" == "  1.50 EUR", "an amount in a column")
+    with raises(c.BadArgument, ".value"):
+        format(c.Amount("125.50 EUR"), ".2")
 
 
 def trust(bench):
@@ -357,6 +382,7 @@ def main(bench, _args):
         dates_and_rows(ledger)
         watches(bench, ledger, statements(ledger))
         persons(bench, ledger)
+        as_people_write(ledger)
         next_version(bench, ledger)
     trust(bench)
     c.link.SILENCE_S, c.link.HEALTH_S = 0.5, 1.5  # less waiting; a false alarm is one more attempt

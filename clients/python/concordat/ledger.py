@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import os
+import re
 import threading
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date, datetime
@@ -15,7 +16,7 @@ from .nodes import Nodes, Tries, to_timeout
 from .profile import Profile
 from .request import (AGAIN, RULE_OUT, SIGNATURES_MAX, STATUS, Event, Options, Request, request_id,
                       seal)
-from .schema import Lookup, Schema, Schemas
+from .schema import Lookup, Schema, Schemas, nearest
 from .signers import KeyFile, Signer, checked
 from .trust import Trust
 from .values import (DATE, Amount, check_flags, shown, to_count, to_days, to_name, to_time_ns,
@@ -179,7 +180,13 @@ class Ledger:
         try:
             return done_of(self._nodes.ask("Ledger/GetOutcome", fields))
         except NotFound:
-            return None
+            pass
+        # Messages and the command show ids so; None would invite paying again.
+        if (isinstance(id, str) and re.fullmatch(r"[0-9a-fA-F]{32}", id)
+                and self.outcome(bytes.fromhex(id), as_)):
+            raise BadArgument("id", f"no request is named {id!r}, but one with these 16 bytes is "
+                              "recorded", "give bytes.fromhex(id)")
+        return None
 
     def schema(self, contract: str, legal_date: date | str | None = None) -> Message:
         """The SchemaReply of the version in force on that day, or today; "ledger" has one too."""
@@ -290,14 +297,13 @@ class Ledger:
         contracts, listed = names(contract, "contract"), list(accounts or ())
         if accounts is not None and not listed:
             names([], "accounts")
-        actions = names(actions, "actions")
+        events = names(actions, "actions")
 
         def name(lookup: Lookup) -> list[str]:
-            for one in contracts:  # a misspelt name would be waited for in silence
-                lookup.on(one)
+            self._check_names(lookup, contracts, events)
             return ["{contract}/{place}".format(**lookup.account(a)) for a in listed]
 
-        lists = {"contracts": contracts[1:], "actions": actions,
+        lists = {"contracts": contracts[1:], "actions": events,
                  "ends": [numbers[end] for end in wanted], "accounts": self._schemas.use(name),
                  "parties": names(parties, "parties")}
         request = WATCH.request(contract="".join(contracts[:1]), until_now=not follow, **lists)
@@ -305,6 +311,21 @@ class Ledger:
                         None if checkpoint is None else os.path.abspath(checkpoint))
         end = None if follow else self._nodes.ask("Contracts/List", {"page_size": 1}).at.size
         return Watch(self._nodes, request, cursor, end)
+
+    def _check_names(self, lookup: Lookup, contracts: list[str], actions: list[str]) -> None:
+        """A misspelt one would be waited for in silence, while the checkpoint moves on."""
+        known = {event.name for one in contracts for event in lookup.on(one).reply.events}
+        if not contracts or "ledger" in contracts or known.issuperset(actions):
+            return
+        for page in self._pages("Contracts/List", {}):
+            known.update(event.name for one in page.contracts if one.name in contracts
+                         for event in self._schemas.get(one.name, None, one.version, None)
+                         .reply.events)
+        for action in actions:
+            if action not in known:
+                raise BadArgument("actions", f"no version of {' or '.join(contracts)} has an event "
+                                  f"{shown(action)}{nearest(action, sorted(known))}",
+                                  lookup.on(contracts[0]).see)
 
     def explain(self, position: int, language: str = "en") -> Explanation:
         """A decision told again, in "en", "fr", "nl" or "de"."""

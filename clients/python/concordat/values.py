@@ -78,6 +78,12 @@ class Amount:
     def __str__(self) -> str:
         return f"{self.value:f} {self._unit}"
 
+    def __format__(self, spec: str) -> str:
+        """Alignment and width, as of a text; a precision would cut digits off."""
+        if not re.fullmatch(r"(.?[<>^])?([1-9][0-9]*)?", spec):
+            raise BadArgument("", f"an Amount has no format {spec!r}", "format its .value")
+        return format(str(self), spec)
+
     def __repr__(self) -> str:
         return f'Amount("{self}")'
 

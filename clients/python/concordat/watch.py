@@ -59,7 +59,8 @@ class Cursor:
 class Watch:
     """An iterator of entries. One counts as handled when the next is asked for.
 
-    Unavailable: no node has served it for the Ledger's timeout.
+    Unavailable: no node has served it for the Ledger's timeout. After that, or Ctrl-C, it can be
+    iterated again.
     """
 
     def __init__(self, nodes: Nodes, request: Message, cursor: Cursor, end: int | None) -> None:
@@ -75,7 +76,13 @@ class Watch:
         return self
 
     def __next__(self) -> Entry:
-        return next(self._entries)
+        try:
+            return next(self._entries)
+        except StopIteration:
+            raise
+        except BaseException:  # a generator that has raised would feign the end of the records
+            self._entries = self._reader.entries()
+            raise
 
     def close(self) -> None:
         """Ends the iteration; from any thread."""

@@ -9,6 +9,7 @@ import {
   toBinary,
 } from "@bufbuild/protobuf";
 import type { Amount } from "./amount.js";
+import { fromHex } from "./bytes.js";
 import { Caller, type Method, type Nodes } from "./caller.js";
 import type { Context, Platform } from "./context.js";
 import { legalDay } from "./dating.js";
@@ -136,10 +137,18 @@ export class BaseLedger {
       throw new BadArgument("as", "whose request is it?", "name the party in the option `as`");
     }
     const fields = { party, requestId: await requestId(id) };
-    return this.#context.caller.call(Ledger.method.getOutcome, fields).then(doneOf, (error) => {
-      if (error instanceof NotFound) return null;
-      throw error;
-    });
+    try {
+      return doneOf(await this.#context.caller.call(Ledger.method.getOutcome, fields));
+    } catch (error) {
+      if (!(error instanceof NotFound)) throw error;
+    }
+    // Messages and the command show ids so; null would invite paying again.
+    const bytes = typeof id === "string" ? fromHex(id.toLowerCase()) : undefined;
+    if (bytes?.length === 16 && (await this.outcome(bytes, options))) {
+      const what = `no request is named '${id}', but one with these 16 bytes is recorded`;
+      throw new BadArgument("id", what, "give the bytes, as a Uint8Array");
+    }
+    return null;
   }
 
   /** Of the version in force today, or on a legal date. */

@@ -9,7 +9,8 @@ import {
 } from "./checkpoint.js";
 import type { Context } from "./context.js";
 import { ENDS, endOf, jsonOf, type Outcome } from "./done.js";
-import { BadArgument, checkOptions, Unavailable } from "./errors.js";
+import { BadArgument, checkOptions, nearest, Unavailable } from "./errors.js";
+import { Contracts, type SchemaReply } from "./gen/concordat/v1/contracts_pb.js";
 import {
   Ledger,
   type WatchEntry,
@@ -38,7 +39,7 @@ export interface WatchOptions {
   fromPosition?: IntLike | undefined;
   /** A file (Node), or any store. An entry counts as handled when the next one is asked for. */
   checkpoint?: string | CheckpointStore | undefined;
-  /** False: end behind what is recorded now. Default: go on for ever. */
+  /** False: end behind all that was committed when it began. Default: go on for ever. */
   follow?: boolean | undefined;
   /** Seconds without any node that serves, until Unavailable; default: the ledger's. */
   timeout?: number | undefined;
@@ -97,9 +98,35 @@ function listOf<T>(given: Some<T>, path: string, fits: (item: T) => boolean): T[
   return items;
 }
 
+/** A misspelt one would be waited for in silence, while the checkpoint moves on. */
+async function checkNames({ caller, schemas }: Context, contracts: string[], actions: string[]) {
+  const known: string[] = [];
+  const learn = ({ events }: SchemaReply) => known.push(...events.map(({ name }) => name));
+  const stranger = () => actions.find((action) => !known.includes(action));
+  for (const one of contracts) learn(await schemas.use(one, (schemaOf) => schemaOf("today")));
+  if (contracts.length === 0 || contracts.includes("ledger") || !stranger()) return;
+  let pageToken: Uint8Array = new Uint8Array();
+  do {
+    const page = await caller.call(Contracts.method.list, { pageToken });
+    for (const { name, version } of page.contracts) {
+      if (contracts.includes(name)) learn(await schemas.ask(name, version, undefined, false));
+    }
+    pageToken = page.nextPageToken;
+  } while (pageToken.length > 0);
+  const action = stranger();
+  if (action === undefined) return;
+  throw new BadArgument(
+    "actions",
+    `no version of ${contracts.join(" or ")} has an event '${action}'${nearest(action, known)}`,
+    `\`concordat contract schema ${contracts[0]}\` shows its events`,
+  );
+}
+
 async function requestOf(context: Context, options: WatchOptions): Promise<WatchRequest> {
   const isName = (name: string) => typeof name === "string" && name !== "";
   const contracts = listOf(options.contract, "contract", isName);
+  const actions = listOf(options.actions, "actions", isName);
+  await checkNames(context, contracts, actions);
   const accounts = [];
   for (const account of listOf<Account>(options.accounts, "accounts", Array.isArray)) {
     const { contract, place } = await accountOf(context, account);
@@ -108,7 +135,7 @@ async function requestOf(context: Context, options: WatchOptions): Promise<Watch
   return create(WatchRequestSchema, {
     untilNow: options.follow === false,
     ...(contracts.length === 1 ? { contract: contracts[0] ?? "" } : { contracts }),
-    actions: listOf(options.actions, "actions", isName),
+    actions,
     ends: listOf(options.ends, "ends", (end) => Object.hasOwn(ENDS, end)).map((end) => ENDS[end]),
     parties: listOf(options.parties, "parties", isName),
     accounts,
@@ -123,6 +150,9 @@ async function* replies(
   seconds: number,
   wanted: Limit,
 ): AsyncGenerator<WatchReply, void> {
+  // A node tells what it has, which may be less than was committed.
+  const listed = request.untilNow && (await caller.call(Contracts.method.list, { pageSize: 1 }));
+  const end = listed ? (listed.at?.size ?? 0n) : undefined;
   const attempts = new Attempts(caller, seconds, wanted);
   for (;;) {
     const { link } = caller;
@@ -136,8 +166,10 @@ async function* replies(
         await caller.nodes.answered?.(link);
         yield reply as WatchReply;
       }
-      if (request.untilNow) return;
-      throw new Miss("it has ended the stream");
+      if (end === undefined) throw new Miss("it has ended the stream");
+      if (progress.next >= end) return;
+      served = false;
+      throw new Miss("it is behind the other nodes");
     } catch (error) {
       if (served) attempts.served();
       await attempts.missed(link, error);
@@ -153,6 +185,9 @@ export async function* watch(context: Context, options: WatchOptions): AsyncGene
   const store = typeof checkpoint === "string" ? context.checkpointFile(checkpoint) : checkpoint;
   if (store !== undefined && ![store?.load, store?.save].every((f) => typeof f === "function")) {
     throw new BadArgument("checkpoint", "this is no store", "give a path, or load() and save()");
+  }
+  if (signal !== undefined && typeof signal?.addEventListener !== "function") {
+    throw new BadArgument("signal", "this is no AbortSignal", "give the controller's .signal");
   }
   const saved = await store?.load();
   const progress =

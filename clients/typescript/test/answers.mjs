@@ -82,3 +82,12 @@ test("a watch leaves a node that is cut off, and goes on behind what it has told
   await ledgerOf(cut, next).watch({ checkpoint, follow: false }).next();
   assert.deepEqual(saved, [5, 6]);
 });
+
+test("a watch does not end where a node that is behind ends", async () => {
+  const nodeWith = (size) => (method) =>
+    method === "Watch" ? { nextPosition: size } : { at: { size: 9n } };
+  const saved = [];
+  const checkpoint = { load() {}, save: (text) => saved.push(JSON.parse(text).next_position) };
+  await ledgerOf(nodeWith(5n), nodeWith(9n)).watch({ checkpoint, follow: false }).next();
+  assert.deepEqual(saved, [5, 9]);
+});

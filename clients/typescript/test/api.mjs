@@ -189,6 +189,11 @@ test("a watch goes on where its checkpoint says", async () => {
   writeFileSync(checkpoint, JSON.stringify({ ...saved, ledger_id: "00".repeat(32) }));
   await fails(all(ledger.watch(options)), c.ProfileError, /another ledger/);
   await fails(all(ledger.watch({ actions: [] })), c.BadArgument);
+  const past = (filter) => all(ledger.watch({ ...filter, follow: false }));
+  await fails(past({ contract: "kind" }), c.UnknownContract);
+  await fails(past({ contract: CLUB, actions: "giv" }), c.BadArgument, /'giv'.*'give'/);
+  await past({ contract: [KINDS, CLUB], actions: "give" });
+  await fails(past({ signal: new AbortController() }), c.BadArgument, /AbortSignal/);
   const no = await all(ledger.watch({ contract: [KINDS, CLUB], ends: "rejected", follow: false }));
   assert.ok(no.length > 0 && no.every((entry) => !entry.accepted));
   const other = await open();
@@ -198,6 +203,13 @@ test("a watch goes on where its checkpoint says", async () => {
   other.close();
   assert.ok((await waiting).done);
   await fails(other.status(), c.Unavailable, /closed/);
+});
+
+test("an id in hexadecimal is not told to be unknown", async () => {
+  const id = new Uint8Array(16).fill(0xab);
+  assert.equal(await ledger.outcome("ab".repeat(16)), null);
+  await pay("hex", "1 EUR", { id });
+  await fails(ledger.outcome("ab".repeat(16)), c.BadArgument, /16 bytes/);
 });
 
 test("receipts, and any call", async () => {
