@@ -114,6 +114,9 @@ struct law_event {
  * e->has_legal is not set. Fetches older versions if it must. INVALID with the path. */
 err law_type_event(struct law *law, struct law_event *e, struct arena *a) ERR_MUST_USE;
 
+/* The legal date that a typed event would have at that time; false: it needs the state. */
+bool law_day_at(const struct law_event *e, uint64_t now_ns, int32_t *ret_day);
+
 /* The JSON text of `--arg NAME=VALUE` for that action: by the declared type, a bool, an int or a
  * list is JSON and everything else is a text. */
 err law_args_json(struct law *law, struct bytes action, const struct given *g, struct arena *a,

@@ -160,6 +160,11 @@ static bool try_legal(const struct rules_program *p, const struct law_event *e, 
     return out.has_legal;
 }
 
+bool law_day_at(const struct law_event *e, uint64_t now_ns, int32_t *ret_day)
+{
+    return try_legal(e->program, e, now_ns, ret_day);
+}
+
 /* A date that moves with the clock is the ledger's to say, when it judges. */
 static bool fixed_legal(const struct rules_program *p, const struct law_event *e, int32_t *ret_day)
 {

@@ -1,6 +1,7 @@
 /* Sending a request until its one answer comes, and asking for that answer later. */
 #include <stdlib.h>
 
+#include "base/hex.h"
 #include "base/mem.h"
 #include "clients/c/errors.h"
 #include "clients/c/records.h"
@@ -203,6 +204,24 @@ struct concordat_done *concordat_submit(struct concordat_ledger *ledger, const c
     return done;
 }
 
+/* Messages and the command show ids in hexadecimal: "none" for such a name would invite paying
+ * again. */
+static void refuse_shown_id(struct connection *c, const char *party, const char *name,
+                            struct concordat_error **error)
+{
+    uint8_t id[REQUEST_ID_SIZE];
+    struct submit_reply *reply = NULL;
+    if (name == NULL || failed(hex_decode(bytes_text(name), id, sizeof id))) {
+        return;
+    }
+    if (!failed(ask_outcome(c, bytes_text(party), id, &reply))) {
+        (void)ERROR_SET(error, CONCORDAT_BAD_ARGUMENT, "give the bytes as raw_id",
+                        "no request is named '%s', but one with these 16 bytes is recorded", name);
+    } else if (!connection_refused(c, REASON_NOT_FOUND)) {
+        connection_fail(c, CONNECTION_READS, error);
+    }
+}
+
 struct concordat_done *concordat_outcome_of(struct concordat_ledger *ledger,
                                             const struct concordat_options *options,
                                             struct concordat_error **error)
@@ -227,6 +246,8 @@ struct concordat_done *concordat_outcome_of(struct concordat_ledger *ledger,
         done = done_new(reply);
     } else if (!connection_refused(c, REASON_NOT_FOUND)) {
         connection_fail(c, CONNECTION_READS, error);
+    } else {
+        refuse_shown_id(c, party, options->id, error);
     }
     connection_end(c);
     return done;

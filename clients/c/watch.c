@@ -277,6 +277,50 @@ const struct concordat_entry *concordat_watch_next(struct concordat_watch *watch
 
 /* ---- its life ---- */
 
+static bool has_event(const struct law *law, struct bytes action)
+{
+    for (size_t v = 0; v < law->count; v++) {
+        for (size_t i = 0; i < rules_program_facts(law->programs[v])->event_count; i++) {
+            if (bytes_equal(rules_program_event(law->programs[v], i)->name, action)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* A misspelt one would be waited for in silence, while the checkpoint moves on. */
+static bool check_names(struct concordat_watch *w, const char *contract,
+                        struct concordat_error **error)
+{
+    struct connection *c = &w->connection;
+    const struct rules_program *oldest = NULL;
+    struct law law;
+    if (w->request.contract.size == 0 || strcmp(contract, "ledger") == 0) {
+        return true;
+    }
+    connection_begin(c, w->ledger->timeout_ns);
+    if (failed(law_load(&c->s, contract, &law))) {
+        return connection_refused(c, REASON_NOT_FOUND)
+                   ? ERROR_SET(error, CONCORDAT_UNKNOWN_CONTRACT,
+                               "`concordat contract list` shows all",
+                               "the ledger has no contract '%s'", contract)
+                   : connection_fail(c, CONNECTION_READS, error);
+    }
+    for (size_t i = 0; *error == NULL && i < w->request.action_count; i++) {
+        const struct bytes action = w->request.actions[i];
+        if (!has_event(&law, action) && failed(law_in_force(&law, INT32_MIN, &oldest))) {
+            connection_fail(c, CONNECTION_READS, error);
+        } else if (!has_event(&law, action)) {
+            (void)ERROR_SET(error, CONCORDAT_BAD_ARGUMENT, "`concordat contract schema` shows all",
+                            "no version of %s has an event '%.*s'", contract, (int)action.size,
+                            (const char *)action.data);
+        }
+    }
+    law_done(&law);
+    return *error == NULL;
+}
+
 static bool take_options(struct concordat_watch *w, const struct concordat_watch_options *o,
                          struct concordat_error **error)
 {
@@ -325,6 +369,7 @@ struct concordat_watch *concordat_watch_new(struct concordat_ledger *ledger,
     buf_init(&w->inbox, INBOX_BYTES_MAX);
     if (!take_options(w, options == NULL ? &NONE : options, error) ||
         !connection_open(&w->connection, other->s.profile.path, other->signer, error) ||
+        !check_names(w, options == NULL ? NULL : options->contract, error) ||
         (w->checkpoint != NULL &&
          !checkpoint_load(w->checkpoint, other->s.profile.ledger_id, &w->place, error)) ||
         !save(w, error)) {

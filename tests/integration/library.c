@@ -125,6 +125,11 @@ static void a_request_is_recorded_once(struct concordat_ledger *l)
     struct concordat_done *again = concordat_outcome_of(
         l, &(struct concordat_options){.raw_id = concordat_request_id(r)}, &error);
     GOOD(again != NULL && again->position == done->position && again->time_ns == done->time_ns);
+    char shown[2 * CONCORDAT_ID_SIZE + 1];
+    for (size_t i = 0; i < CONCORDAT_ID_SIZE; i++) {
+        snprintf(shown + 2 * i, 3, "%02x", concordat_request_id(r)[i]);
+    }
+    FAILS(concordat_outcome_of(l, ID(shown), &error), CONCORDAT_BAD_ARGUMENT, "raw_id");
 
     char *policy = concordat_policy(l, &error);
     char *receipt = concordat_receipt(l, done->position, &error);
@@ -292,6 +297,9 @@ static void a_new_version_is_read(struct concordat_ledger *l)
     struct concordat_done *done = concordat_submit(l, KINDS, "added", NULL, NULL, &error);
     GOOD(done != NULL);
     concordat_done_free(done);
+    done = concordat_submit(l, KINDS, "west", NULL, NULL, &error);
+    GOOD(done != NULL);
+    concordat_done_free(done);
 }
 
 /* ---- reading ---- */
@@ -403,6 +411,10 @@ static void a_watch_goes_on_at_its_checkpoint(struct concordat_ledger *l)
     FAILS(concordat_watch_new(l, &o, &error), CONCORDAT_ERROR, "no checkpoint");
     o.checkpoint = "none/place";
     FAILS(concordat_watch_new(l, &o, &error), CONCORDAT_ERROR, "can be written");
+    o.actions = TEXTS("book", "bok");
+    FAILS(concordat_watch_new(l, &o, &error), CONCORDAT_BAD_ARGUMENT, "'bok'");
+    o.contract = "kinds.tset";
+    FAILS(concordat_watch_new(l, &o, &error), CONCORDAT_UNKNOWN_CONTRACT, "contract list");
 }
 
 /* ---- nodes that fail ---- */

@@ -139,7 +139,10 @@ class Hands:
     def deploy(self):
         text = read(VECTORS, "kinds.rules").replace(
             "version 1 effective 1970-01-01", "version 2 effective 1970-01-01 replaces 1")
-        text += 'on added() signed by anna dated day(now, "UTC") { emit seen { number: 0 } }\n'
+        # At every hour one of the two has another day than the ledger.
+        for event, zone in (("added", "+14:00"), ("west", "-12:00")):
+            text += (f'on {event}() signed by anna dated day(now, "{zone}") '
+                     "{ emit seen { number: 0 } }\n")
         self.bench.run("contract", "deploy", write(self.bench.lab.path("kinds.rules"), text))
 
     def spoil(self):
@@ -212,7 +215,7 @@ def everything(bench, args):
 
 
 def main(bench, args):
-    bench.up(3, apart=False)
+    bench.up(3, apart=False, options=["--zone", "UTC"])  # that of the vectors
     example(bench, args.compiler)
     furnish(bench)
     everything(bench, args)
