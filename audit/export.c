@@ -277,6 +277,7 @@ static const struct {
 } FORMER[] = {
     {"verify.js", "77bac3aaebcb4332265002cf8d6546a71aef78801baffe03bbad9e39812e9cb0"}, /* 0.1 */
     {"verify.js", "67dad141d4bb8b142d1c369cbc73403ce0743285ed0ac2366392be904b1afb9b"}, /* 0.2 */
+    {"verify.js", "04971689f3df62db6f8d4970551247fa94c11940e92dbb455c341df8e764a145"},
 };
 
 static bool is_former(const struct exporting *x, const char *name, const char *path)

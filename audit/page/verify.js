@@ -17,7 +17,11 @@ function D(position, record, seal, end, outcome, effects, party, request) {
   store.decisions.set(position, { position, record: bytesOf64(record), seal: bytesOfHex(seal), end, outcome, effects, party, request });
 }
 function R(id, position) { (store.requests.get(id) ?? store.requests.set(id, []).get(id)).push(position); }
-function A(contract, place, postings, positions) { store.accounts.set(contract + " " + place, { contract, place, postings, positions }); }
+function A(contract, place, postings, positions) {
+  const namesake = store.accounts.get(contract + " " + place);
+  if (namesake) { postings += namesake.postings; positions = positions.concat(namesake.positions).sort((a, b) => a - b); }
+  store.accounts.set(contract + " " + place, { contract, place, postings, positions });
+}
 
 /* A script of the export, once. */
 function load(path) {
@@ -224,18 +228,11 @@ async function provedDecision(position) {
 
 /* ---- accounts ---- */
 
-/* "wallet[c01]" -> { family, keys }: components are bare or quoted. */
-function placeOf(text) {
-  const m = /^([^\[ ]+)(?:\[(.*)\])?( \(issued\))?$/s.exec(text);
-  if (!m) throw new Error("write an account as wallet[c01]");
-  const keys = [];
-  const part = /\s*("(?:[^"\\]|\\.)*"|[^,]*)\s*(?:,|$)/gy;
-  while (m[2] !== undefined && part.lastIndex < m[2].length) {
-    const k = part.exec(m[2]);
-    if (!k) break;
-    keys.push(k[1].startsWith('"') ? JSON.parse(k[1]) : k[1].trim());
-  }
-  return { family: m[1], keys, issued: m[3] !== undefined };
+/* An account's name as the export prints it. Keys hold any text, so it cannot be taken apart again:
+ * names are compared, and never parsed. */
+function placeText(family, keys) {
+  const escaped = (c) => c < " " ? "\\u" + c.charCodeAt(0).toString(16).padStart(4, "0") : "\\" + c;
+  return keys.length ? family + "[" + keys.join(", ").replace(/["\\\x00-\x1f]/g, escaped) + "]" : family;
 }
 /* "0.12 EUR" -> [12n, 2, "EUR"]: amounts are exact. */
 function amountOf(text) {
@@ -251,38 +248,41 @@ function amountText(n, decimals, unit) {
 /* The postings of a decision on an account: what its proved effects say. */
 function postingsOn(decision, contract, place) {
   if (decision.end !== 1 || decision.fields.contract !== contract || decision.fields.kind === 3) return [];
-  const here = (family, keys) => !place.issued && family === place.family && keys.length === place.keys.length && keys.every((k, i) => String(k) === place.keys[i]);
   const found = [];
   for (const e of JSON.parse(decision.effects)) {
+    const post = (family, keys, sign, other) => {
+      if (placeText(family, keys) === place) found.push({ account: family + JSON.stringify(keys), clause: e[1], sign, amount: e[e[0] === "transfer" ? 7 : 5], other });
+    };
     if (e[0] === "transfer") {
-      if (here(e[3], e[4])) found.push({ clause: e[1], sign: -1n, amount: e[7], other: placeText(e[5], e[6]) });
-      if (here(e[5], e[6])) found.push({ clause: e[1], sign: 1n, amount: e[7], other: placeText(e[3], e[4]) });
+      post(e[3], e[4], -1n, placeText(e[5], e[6]));
+      post(e[5], e[6], 1n, placeText(e[3], e[4]));
     } else if (e[0] === "issue" || e[0] === "retire") {
-      const sign = e[0] === "issue" ? 1n : -1n;
-      if (here(e[3], e[4])) found.push({ clause: e[1], sign, amount: e[5], other: e[3] + " (issued)" });
-      if (place.issued && e[3] === place.family) found.push({ clause: e[1], sign: -sign, amount: e[5], other: placeText(e[3], e[4]) });
+      post(e[3], e[4], e[0] === "issue" ? 1n : -1n, e[3] + " (issued)");
     }
   }
   return found;
 }
-function placeText(family, keys) { return keys.length ? family + "[" + keys.join(", ") + "]" : family; }
-/* The statement from the listed records, with the running balance. */
-async function statementOf(contract, placeName, positions) {
-  const place = placeOf(placeName), lines = [];
-  let balance = 0n, decimals = 0, unit = "";
+/* The statement from the listed records, with the running balance. Accounts that share a name, as
+ * pair["a, b","c"] and pair["a","b, c"] do, keep their own balances, and each says whose it is. */
+async function statementOf(contract, place, positions) {
+  const lines = [], sums = new Map(), last = new Map();
   for (const position of positions) {
     const d = await provedDecision(position);
     for (const p of postingsOn(d, contract, place)) {
-      const [n, dec, u] = amountOf(p.amount);
-      decimals = dec; unit = u; balance += p.sign * n;
-      lines.push({ ...p, position, fields: d.fields, amount: amountText(p.sign * n, dec, u), balance: amountText(balance, dec, u) });
+      const [n, decimals, unit] = amountOf(p.amount), sum = (sums.get(p.account) ?? 0n) + p.sign * n;
+      sums.set(p.account, sum);
+      lines.push({ ...p, position, fields: d.fields, amount: amountText(p.sign * n, decimals, unit), balance: amountText(sum, decimals, unit) });
     }
   }
-  return { lines, balance: unit ? amountText(balance, decimals, unit) : "" };
+  for (const l of lines) {
+    if (sums.size > 1) l.balance = l.account + " " + l.balance;
+    last.set(l.account, l.balance);
+  }
+  return { lines, balance: [...last.values()].join("; ") };
 }
 /* Reads every record of the ledger: which of them post to the account? */
-async function scanFor(contract, placeName, onProgress) {
-  const place = placeOf(placeName), positions = [];
+async function scanFor(contract, place, onProgress) {
+  const positions = [];
   for (let p = 0; p < store.head.size; p++) {
     const tile = Math.floor(p / TILE);
     const d = await provedDecision(p);

@@ -8,6 +8,8 @@ import json
 import os
 import pathlib
 import random
+import shutil
+import subprocess
 from typing import Any, Callable, Iterator
 
 import harness
@@ -63,6 +65,8 @@ def fill(town: Town, draw: random.Random) -> None:
         submit(town, "enter", [{"name": text, "no": draw.choice(NUMBERS),
                                 "since": draw.choice(DAYS), "who": draw.choice(PEOPLE)}
                                for _ in range(8)])
+    submit(town, "share", [{"name": "a, b", "other": "c", "amount": "1.00 EUR"},
+                           {"name": "a", "other": "b, c", "amount": "2.00 EUR"}] * 2)
     town.enter("pmo.roquefort", PAY, "pay", {"debtor": "lea", "creditor": "eva", "amount": 1},
                {"debtor": "tom", "creditor": "eva", "amount": 2})
     town.settle()
@@ -318,6 +322,15 @@ def export(town: Town, model: Model) -> None:
     check(sorted(json.loads(line[line.rindex("["):-2]) for line in lines) ==
           sorted([p[0] for p in postings] for postings in model.postings.values()),
           f"an export has the postings of all {len(lines)} accounts")
+    if shutil.which("node") is None:
+        print("SKIP: the export's page: node is not installed")
+        return
+    shown = json.loads(subprocess.run(
+        ["node", os.path.join(harness.HERE, "reading_page.js"), ODD], cwd=folder, check=True,
+        stdout=subprocess.PIPE).stdout)
+    check(sorted(shown) == sorted([[p[0] for p in postings], sum(p[2] for p in postings)]
+                                  for postings in model.postings.values()),
+          "its page proves the postings and the balance of each")
 
 
 def commands(town: Town, model: Model) -> None:
