@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "cli/home.h"
 #include "cli/learning.h"
 #include "cli/login.h"
 #include "cli/trust.h"
@@ -60,6 +61,7 @@ struct client {
     const char *only; /* the name of the only node that may be asked, or NULL */
     struct loop *loop;
     struct trust trust;
+    struct home home;
     struct link links[PROFILE_NODES_MAX];
     size_t link_count, at; /* at: the node that calls go to */
     struct op ops[CLIENT_CALLS_MAX];
@@ -192,7 +194,7 @@ static void op_again(struct op *op, const char *why, bool busy)
     struct client *c = op->client;
     size_t index = (size_t)(op->link - c->links);
     uint64_t now = loop_now_ns(c->loop);
-    snprintf(op->last, sizeof op->last, "%s", why);
+    home_explain(&c->home, op->call.path, why, op->last, sizeof op->last);
     if (index == c->at) {
         c->at = (c->at + 1) % c->link_count;
     }
@@ -452,7 +454,10 @@ static void op_send(struct op *op)
             .on_end = on_end,
             .ctx = op};
         op->state = OP_SENT;
-        if (!failed(grpc_client_call(link->channel, &q, &op->sent, &why))) {
+        if (c->only == NULL) {
+            memcpy(c->home.institution, c->trust.officer_of, sizeof c->home.institution);
+        }
+        if (!failed(home_call(&c->home, link->channel, &q, &op->sent, &why))) {
             return;
         }
     }

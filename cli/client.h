@@ -2,7 +2,8 @@
  * patience. A call is sent to one node; when that node does not answer, or answers that another one
  * may, the same bytes go to the next node, with growing pauses, until an answer comes or nothing
  * has been answered for the client's deadline. Requests have identities, so sending the same bytes
- * twice is safe.
+ * twice is safe. An officer's lists and watches pass over nodes that would leave things out
+ * (home.h), unless one node is named.
  *
  * How long a node is waited for: normally CLIENT_ATTEMPT_NS, each call. A client with silence_ns
  * has no limit on a call: it asks a node that says nothing for a sign of life and leaves it when

@@ -3,8 +3,8 @@ client_deps = [verify_dep, proto_dep, net_dep, rules_dep, jansson_dep, ledger_de
 client_lib = static_library(
   'client',
   files(
-    'addresses.c', 'authorities.c', 'client.c', 'client_ask.c', 'cosigners.c', 'law_fetch.c', 'learning.c', 'login.c',
-    'mirror.c', 'profile.c', 'request.c', 'session_ask.c', 'show_text.c', 'trust.c',
+    'addresses.c', 'authorities.c', 'client.c', 'client_ask.c', 'cosigners.c', 'home.c', 'law_fetch.c', 'learning.c',
+    'login.c', 'mirror.c', 'profile.c', 'request.c', 'session_ask.c', 'show_text.c', 'trust.c',
   ),
   include_directories: root_inc,
   dependencies: client_deps,

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "crypto/cert.h"
 #include "crypto/keyfile.h"
 #include "net/grpc.h"
 
@@ -62,6 +63,21 @@ static size_t take_told(const struct authorities *told, struct tls_ca ret[TOLD_M
     return count;
 }
 
+static void note_officer(struct trust *t, struct bytes chain)
+{
+    struct cert *own = NULL;
+    struct cert_facts facts = {0};
+    struct errtext why;
+    if (chain.size > 0 && !failed(cert_from_pem(chain, &own, &why))) {
+        cert_read_facts(own, &facts, NULL);
+        cert_free(own);
+    }
+    t->officer_of[0] = '\0';
+    if (facts.has_identity && facts.identity.kind == IDENTITY_OFFICER) {
+        memcpy(t->officer_of, facts.identity.institution, sizeof t->officer_of);
+    }
+}
+
 static err make_tls(struct trust *t, struct errtext *reterr)
 {
     const struct profile *p = t->profile;
@@ -93,6 +109,7 @@ static err make_tls(struct trust *t, struct errtext *reterr)
     }
     if (!failed(e)) {
         sha256(chain.data, chain.size, t->own);
+        note_officer(t, buf_bytes(&chain));
     }
     for (size_t i = 0; i < p->ca_count; i++) {
         buf_done(&cas[i]);

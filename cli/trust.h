@@ -19,6 +19,7 @@ struct trust {
     struct tls_ctx *tls;
     struct sign_key *key;     /* of the profile's person or auditor; owned; else NULL */
     uint8_t own[SHA256_SIZE]; /* of the file with the client's own certificate */
+    char officer_of[NAME_BYTES_MAX + 1]; /* its institution, if that is an officer's; or empty */
     bool stranger;            /* a node has shown a certificate that nobody known has issued */
 };
 

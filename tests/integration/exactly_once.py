@@ -93,13 +93,18 @@ class Town:
         self.bench, self.net = bench, net
         self.environment = dict(os.environ, PYTHONPATH=wheel)
         self.payers, self.watchers = [], []
+        self.profile = bench.lab.path("programs.json")
+        with open(bench.lab.profile, encoding="utf-8") as f:
+            profile = {**json.load(f), **bench.client()}
+        with open(self.profile, "w", encoding="utf-8") as f:
+            json.dump(profile, f)
 
     def program(self, name, script, place, fates, *arguments):
         """None among the arguments stands for its journal."""
         journal = os.path.join(self.bench.folder, name + ".journal")
         command = [*(self.net.within(place) if self.net else []),
                    sys.executable if script.endswith(".py") else "node",
-                   os.path.join(self.bench.folder, "programs", script), self.bench.lab.profile,
+                   os.path.join(self.bench.folder, "programs", script), self.profile,
                    *(journal if a is None else a for a in arguments)]
         return Program(name, command, journal, fates, self.environment)
 

@@ -142,6 +142,13 @@ class Bench:
             json.dump(profile, f)
         return f.name
 
+    def client(self):
+        """The members of a profile for a plain client of the first node, who reads at any node."""
+        folder = self.lab.path(self.nodes[0], "program")
+        self.run("keygen", "client", "program", "--force", "--dir", folder,
+                 "--institution-dir", self.lab.path(self.nodes[0], "keys"))
+        return {"cert": f"{folder}/client.crt", "key": f"{folder}/client.key"}
+
     def json(self, *arguments, **options):
         return json.loads(self.run(*arguments, "--json", **options).stdout)
 

@@ -443,6 +443,21 @@ static void nodes_are_lost(struct concordat_ledger *l, int count, const char *ho
     concordat_done_free(start);
 }
 
+/* Its node is the last of the profile; the others would leave records out. */
+static void an_officer_misses_nothing(void)
+{
+    struct concordat_ledger *l = open_patient("officer.json", "anna");
+    struct concordat_watch *w =
+        concordat_watch_new(l, &(struct concordat_watch_options){.until_now = true}, &error);
+    uint64_t count = 0;
+    for (const struct concordat_entry *e; (e = concordat_watch_next(w, -1, &error)) != NULL;) {
+        GOOD(e->record->position == count++);
+    }
+    GOOD(count > 0 && concordat_watch_ended(w));
+    concordat_watch_free(w);
+    concordat_close(l);
+}
+
 static void without_a_quorum_nothing_is_known(struct concordat_ledger *l)
 {
     struct concordat_request *r = payment(l, "creditor=late", "amount=1 EUR", NULL);
@@ -489,6 +504,7 @@ int main(int argc, char **argv)
     statements_are_read(l);
     a_watch_goes_on_at_its_checkpoint(l);
     a_new_version_is_read(l);
+    an_officer_misses_nothing();
     concordat_close(l);
     l = open_patient("one_node.json", "anna");
     nodes_are_lost(l, (int)strtol(argv[2], NULL, 10), argv[3]);

@@ -113,11 +113,14 @@ def furnish(bench):
     bench.run("keygen", "institution", "ville", "--origin", profile["origin"], "--dir", path("x"))
     bench.run("keygen", "client", "app", "--institution-dir", path("x"), "--dir", path("x", "app"))
     write(path("expired.crt"), expired(path(profile["cert"]), path("ville", "keys")))
+    bench.run("keygen", "client", "chief", "--officer", "--dir", path("chief"),
+              "--institution-dir", path(bench.nodes[-1], "keys"))
     bare = {name: profile[name] for name in ("origin", "ledger_id", "nodes", "ca")}
     for name, content in {
         "profile": profile,
         "vectors": {**profile, "ledger_id": vectors["ledger_id"]},
-        "one_node": {**profile, "nodes": profile["nodes"][:1]},
+        "one_node": {**profile, **bench.client(), "nodes": profile["nodes"][:1]},
+        "officer": {**profile, "cert": "chief/officer.crt", "key": "chief/officer.key"},
         "person": {**bare, "person": "anna"},
         "ben": {**bare, "person": "ben", "parties": profile["parties"]},
         "auditor": {**bare, "auditor": "ben", "parties": profile["parties"]},

@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import signal
+import subprocess
 import sys
 import threading
 import time
@@ -237,6 +238,66 @@ def persons(bench, ledger):
             auditor.restore(request.bytes).send()
 
 
+def officer_of_last(bench):
+    """What a profile needs for an officer whose node is not the first that it asks."""
+    folder = bench.lab.path("chief")
+    bench.run("keygen", "client", "chief", "--officer", "--force", "--dir", folder,
+              "--institution-dir", bench.lab.path(bench.nodes[-1], "keys"))
+    return {"cert": f"{folder}/officer.crt", "key": f"{folder}/officer.key"}
+
+
+def officers(bench, ledger):
+    """Neither the library nor the command takes a list that another node has shortened."""
+    def change(name, value):
+        ledger.submit("ledger", "setting_change",
+                      c.Options(as_="ledger.ville", signers=["ledger.energie", "ledger.social"]),
+                      name=name, value=value)
+    chief = officer_of_last(bench)
+    with opened(bench, **chief) as officer:
+        profile = officer._nodes.profile.name
+        right = bench.json("trial-balance", "--node", bench.nodes[-1], profile=profile)["lines"]
+        whole = bench.lines("watch", "--node", bench.nodes[-1], profile=profile)
+        check(len(bench.lines("watch", "--node", bench.nodes[0], profile=profile)) < len(whole),
+              "--node chooses freely")
+        check([e.position for e in officer.watch(follow=False)][:len(whole)] ==
+              [e["position"] for e in whole], "an officer's watch begins at its own node")
+    with opened(bench, **chief) as officer:
+        check(len(officer.call("Query/TrialBalance").lines) == len(right) > 0 and
+              bench.json("trial-balance", profile=profile)["lines"] == right, "and its lists")
+    change("closed_books", "false")
+    first = pay(ledger, "open").send().position
+    with opened(bench, **chief) as officer, subprocess.Popen(
+            [os.path.join(bench.build, "cli", "concordat"), "watch", "--profile", profile, "--json",
+             "--follow", "--from", str(first), "--deadline", str(PATIENCE_S)],
+            stdout=subprocess.PIPE) as command:
+        try:
+            watch = officer.watch(from_position=first)
+            both = ((e.position, json.loads(line)["position"])
+                    for e, line in zip(watch, command.stdout))
+            seen = [next(both)]
+            change("closed_books", "true")
+            pay(ledger, "closed").send()
+            change("head_interval_ms", "101")  # every node shows this one
+            seen += [next(both), next(both)]
+        finally:
+            command.kill()
+    check(seen == [(first + i,) * 2 for i in range(3)], f"books close under a watch: {seen}")
+
+
+def officer_without_its_node(bench):
+    with opened(bench, **officer_of_last(bench)) as officer:
+        officer.status()
+        officer._nodes.timeout = 0.3
+        with raises(c.Unavailable):
+            officer.call("Query/TrialBalance", {"local": True})
+        for seconds in (1, 4, 16, 64):  # until the first node has had the time to answer
+            said = bench.run("watch", "--deadline", str(seconds), code=3,
+                             profile=officer._nodes.profile.name).stderr
+            if "only at a node of" in said:
+                break
+        check(f"only at a node of {bench.nodes[-1]}" in said, said.strip())
+
+
 def next_version(bench, ledger):
     """The schema that is kept does not know it."""
     ledger.schema(SHOP)
@@ -355,6 +416,7 @@ def no_quorum(bench):
             request.send(timeout=0.5)
         check(ledger.balance(SHOP, "wallet", "mill", local=True) == c.Amount("12.50 EUR"),
               "local reads need no quorum")
+        officer_without_its_node(bench)
         with ledger.watch(from_position=2**40) as watch, ThreadPoolExecutor(1) as pool:
             link = ledger._nodes.link(ledger._nodes.known[0], time.monotonic() + PATIENCE_S)
             waiting, deadline = pool.submit(list, watch), time.monotonic() + PATIENCE_S
@@ -383,6 +445,7 @@ def main(bench, _args):
         watches(bench, ledger, statements(ledger))
         persons(bench, ledger)
         as_people_write(ledger)
+        officers(bench, ledger)
         next_version(bench, ledger)
     trust(bench)
     c.link.SILENCE_S, c.link.HEALTH_S = 0.5, 1.5  # less waiting; a false alarm is one more attempt

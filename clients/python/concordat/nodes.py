@@ -25,6 +25,8 @@ WISH_REMOVED = 3
 # The node is well, so the next call begins there again.
 OF_THE_CALL = {"NOT_COSIGNED", "OTHERS_DATA", "SESSION_ENDED", "UNIMPLEMENTED"}
 REVISION_1 = {"RowsRequest": 6, "StatementRequest": 6, "WatchRequest": 5}  # its first fields
+LISTS = {"WatchRequest", "RowsRequest", "TrialBalanceRequest", "TimersRequest"}
+AWAY = "AWAY"  # the reason of an attempt that check_sight has ended
 
 
 def to_timeout(value: object) -> float:
@@ -56,6 +58,18 @@ def check_revision(node: Node, request: Message, reply: Message) -> None:
     if first and reply.revision < 1 and any(f.number >= first for f, _ in request.ListFields()):
         text = "its release does not know these filters, ranges or orders"
         raise Failure(text, "UNIMPLEMENTED", refusal("UNIMPLEMENTED", f"node {node.name}: {text}"))
+
+
+def check_sight(link: Link, request: Message, deadline: float) -> None:
+    """With closed books another institution's node silently shortens an officer's lists.
+
+    For before the call and after each reply: the books may be closed meanwhile.
+    """
+    status = METHODS["Operator/Status"]
+    if (link.peer.home and request.DESCRIPTOR.name in LISTS
+            and link.ask(status, status.request(), deadline).closed_books):
+        raise Failure(f"with closed books an officer reads this only at a node of {link.peer.home}",
+                      AWAY)
 
 
 @dataclass
@@ -202,7 +216,10 @@ class Tries:
         while True:
             node = self.next()
             try:
-                reply = self.nodes.link(node, self.deadline).ask(method, request, self.deadline)
+                link = self.nodes.link(node, self.deadline)
+                check_sight(link, request, self.deadline)
+                reply = link.ask(method, request, self.deadline)
+                check_sight(link, request, self.deadline)
                 check_revision(node, request, reply)
                 return reply
             except Failure as failure:
@@ -217,8 +234,10 @@ class Tries:
             self._end_round()
         self.nodes.check_open()
         if time.monotonic() >= self.deadline and self.last:
+            away = any(failure.reason == AWAY for failure in self.last.values())
             raise Unavailable(f"no answer in {self.timeout:g} s ({self.said()})",
-                              "`concordat status` tells how the nodes are; ask again later")
+                              "bring a node of your institution back, or read as a client" if away
+                              else "`concordat status` tells how the nodes are; ask again later")
         at = known.index(first) if first in known else 0
         return next(node for node in known[at:] + known[:at] if node not in self._round)
 

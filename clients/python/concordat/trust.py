@@ -46,6 +46,7 @@ class Peer:
     own_key: bytes | None
     own_chain: bytes | None
     height: int  # of the authorities by which it is trusted
+    home: str  # the institution of an officer who is a guest at this node; else empty
 
 
 def read_certificates(path: str, remedy: str) -> list[Any]:
@@ -190,8 +191,10 @@ class Trust:
             raise CertificateError(f"no authority certifies for {identity[2]}", CHECK_CA)
         own_key, own_chain = self.own()
         issuers = [root for root in roots if root.subject == certificate.issuer]
+        own = own_chain and identity_of(x509.load_pem_x509_certificate(own_chain))
+        home = own[2] if own and own[3] == "officer" and own[2] != identity[2] else ""
         return Peer(probe.target, names_of(certificate, identity[0]), key_of(certificate),
-                    as_pem(issuers or roots), own_key, own_chain, height)
+                    as_pem(issuers or roots), own_key, own_chain, height, home)
 
     def learn(self, node: Node, deadline: float) -> bool:
         """Whether the node has proved later authorities. One that has not is asked ever less."""

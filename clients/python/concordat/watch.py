@@ -4,6 +4,7 @@ from __future__ import annotations
 import os
 import re
 import threading
+import time
 from collections.abc import Generator
 from typing import Any
 
@@ -11,7 +12,7 @@ from .answers import Entry, entry_of
 from .errors import BadArgument, ProfileError
 from .files import read_json, write_json
 from .link import Failure, Link
-from .nodes import Nodes, Tries, check_revision
+from .nodes import Nodes, Tries, check_revision, check_sight
 from .wire import METHODS, Message
 
 WATCH = METHODS["Ledger/Watch"]
@@ -129,10 +130,12 @@ class Reader:
     def _stream(self, link: Link, deadline: float) -> Generator[Entry, None, None]:
         cursor, request = self.cursor, self.request
         request.from_position, request.digest = cursor.position, cursor.digest
+        check_sight(link, request, deadline)
         self.call = link.stream(WATCH, request, deadline)
         try:
             while not self.stop.is_set() and (reply := link.receive(self.call)) is not None:
                 check_revision(link.node, request, reply)
+                check_sight(link, request, time.monotonic() + self.nodes.timeout)
                 self.heard = True
                 for entry in map(entry_of, reply.entries):
                     yield entry

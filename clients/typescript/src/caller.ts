@@ -12,7 +12,7 @@ import {
 } from "@bufbuild/protobuf";
 import { BadArgument, type ConcordatError, refusal, Unavailable } from "./errors.js";
 import { Limit } from "./limit.js";
-import { type Link, Miss, only } from "./link.js";
+import { AWAY, type Link, Miss, only } from "./link.js";
 
 const ATTEMPT_MS = 10_000; // doubles with each round, for calls that do take long
 const PAUSE_MS = { least: 20, most: 1000 };
@@ -160,7 +160,10 @@ export class Attempts {
     if (certificate && !misses.some((miss) => miss.facts.reason)) return certificate;
     this.late = true;
     const what = `no answer in ${this.seconds} s (${this.summary})`;
-    return new Unavailable(what, "try again later; `concordat status` shows how the nodes are");
+    const remedy = misses.some((miss) => miss.facts.reason === AWAY)
+      ? "bring a node of your institution back, or read as a client"
+      : "try again later; `concordat status` shows how the nodes are";
+    return new Unavailable(what, remedy);
   }
 }
 

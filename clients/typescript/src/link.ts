@@ -2,6 +2,7 @@
 import { create, type DescMethod, type Message } from "@bufbuild/protobuf";
 import { concat } from "./bytes.js";
 import { type CertificateError, messageOf } from "./errors.js";
+import { Operator, type StatusReply } from "./gen/concordat/v1/operator_pb.js";
 import { type ChallengeReply, type OpenReply, Persons } from "./gen/concordat/v1/persons_pb.js";
 import {
   Health,
@@ -13,6 +14,10 @@ import { type Signer, signWith } from "./signer.js";
 
 const LIFE_MS = 3000; // for a sign of life
 const LOGIN_MS = 10_000; // for each call that opens a session
+const LISTS = ["WatchRequest", "RowsRequest", "TrialBalanceRequest", "TimersRequest"];
+
+/** The reason of an attempt at a node that would shorten an officer's list. */
+export const AWAY = "AWAY";
 
 export interface MissFacts {
   /** The trailers `concordat-reason` and `concordat-retry`. */
@@ -43,6 +48,8 @@ export interface Channel {
   /** How OpenRequest.node names who is at the other end. */
   readonly node: string;
   readonly closed: boolean;
+  /** The institution of an officer who is a guest at this node. */
+  readonly home?: string | undefined;
   /** The replies; throws Miss, also once the signal aborts. */
   call(method: DescMethod, input: Message, session: string, signal: AbortSignal): Replies;
   close(): void;
@@ -107,12 +114,15 @@ export class Link {
   /** One attempt. Throws Miss; what an external signer throws passes through. */
   async *call(method: DescMethod, input: Message, limit: Limit): Replies {
     const [channel, session] = await this.#ready(limit);
+    const home = LISTS.includes(method.input.name) ? channel.home : undefined;
+    if (home) await this.#checkSight(home, limit);
     const replies = channel.call(method, input, session, limit.signal);
     try {
       for (;;) {
         const stop = this.#watchOver(channel, session, method, limit);
         const next = await replies.next().finally(stop);
         if (next.done) return;
+        if (home) await this.#checkSight(home, limit);
         yield next.value;
       }
     } catch (error) {
@@ -127,6 +137,18 @@ export class Link {
   close(): void {
     this.#closing.abort("the connection was closed");
     this.#channel?.close();
+  }
+
+  /**
+   * With closed books another institution's node silently shortens an officer's lists. For before
+   * the call and after each reply: the books may be closed meanwhile.
+   */
+  async #checkSight(home: string, limit: Limit): Promise<void> {
+    const { status } = Operator.method;
+    if ((await only<StatusReply>(this.call(status, create(status.input), limit))).closedBooks) {
+      const text = `with closed books an officer reads this only at a node of ${home}`;
+      throw new Miss(text, { reason: AWAY });
+    }
   }
 
   /** A slow connection is left for the next node, but goes on being made. */

@@ -3,10 +3,31 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { test } from "node:test";
 import * as c from "concordat";
-import { all, fails, KINDS, open, operator, profile, profileWith } from "./lab.mjs";
+import { all, fails, KINDS, open, operator, path, profile, profileWith } from "./lab.mjs";
 
 const [first, second, third] = profile.nodes.map(({ name }) => name);
 const payment = { debtor: "anna", creditor: "faults", amount: "1 EUR" };
+
+const chief = { cert: path("chief", "officer.crt"), key: path("chief", "officer.key") };
+
+test("an officer's watch leaves another institution's node when the books are closed", async () => {
+  const folders = ["--dir", path("chief"), "--institution-dir", path(third, "keys")];
+  await operator("command", "keygen", "client", "chief", "--officer", ...folders);
+  const [ledger, officer] = [await open(), await open(profileWith("chief", chief))];
+  const voters = { as: `ledger.${first}`, signers: [`ledger.${second}`, `ledger.${third}`] };
+  const set = (name, value) => ledger.submit("ledger", "setting_change", { name, value }, voters);
+  const pay = () => ledger.submit(KINDS, "pay", { ...payment, creditor: "chief" });
+  await set("closed_books", "false");
+  const { position } = await pay();
+  const watch = officer.watch({ fromPosition: position });
+  const next = async () => (await watch.next()).value.position - position;
+  assert.equal(await next(), 0n);
+  await set("closed_books", "true");
+  await pay();
+  await set("head_interval_ms", "101"); // every node shows this one
+  assert.deepEqual([await next(), await next()], [1n, 2n]);
+  await watch.return();
+});
 
 test("a node of an authority that the profile lacks is trusted once that is proved", async () => {
   await operator("exchange", third);
@@ -57,4 +78,6 @@ test("payments and a watch outlive a paused node, a killed one and a lost quorum
     seen,
   );
   await watch.return();
+  const officer = await open(profileWith("chief", chief));
+  await fails(officer.watch({ timeout: 0.3 }).next(), c.Unavailable);
 });

@@ -10,7 +10,15 @@ import { type Address, Addresses } from "./addresses.js";
 import { Beside } from "./files.js";
 import { Connection, type Dial, parseAddress } from "./grpc.js";
 import { learn } from "./learning.js";
-import { type Credentials, checkIssuer, RENEW, Stranger, strangerError, Trust } from "./trust.js";
+import {
+  type Credentials,
+  checkIssuer,
+  homeOfGuest,
+  RENEW,
+  Stranger,
+  strangerError,
+  Trust,
+} from "./trust.js";
 
 const SILENCE_MS = 2000;
 const CONNECT_MS = 10_000;
@@ -156,6 +164,7 @@ export class Cluster implements Nodes {
         if (!anybody) checkIssuer(socket, name, credentials);
         this.#trust.checkName(leaf, name);
       },
+      home: (leaf) => homeOfGuest(credentials, leaf),
       onTrailers: (trailer, channel) => {
         for (const what of ["nodes", "authorities"] as const) {
           this.#changed[what] = Math.max(

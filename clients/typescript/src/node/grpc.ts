@@ -65,6 +65,8 @@ export interface Dial {
   context: SecureContext;
   /** Throws unless the node is to be trusted; nothing was sent to it yet. */
   judge(socket: TLSSocket, leaf: X509Certificate): void;
+  /** For Channel.home. */
+  home(leaf: X509Certificate): string | undefined;
   /** The trailers of each answer. May throw a better Miss. */
   onTrailers(trailer: (name: string) => string | undefined, channel: Channel): void;
 }
@@ -72,6 +74,7 @@ export interface Dial {
 export class Connection implements Channel {
   private constructor(
     readonly node: string,
+    readonly home: string | undefined,
     private readonly http: ClientHttp2Session,
     private readonly socket: TLSSocket,
     private readonly dial: Dial,
@@ -105,7 +108,7 @@ export class Connection implements Channel {
       http.on("error", () => {}).unref();
       http.once("connect", () => http.destroyed || http.setLocalWindowSize(WINDOW_BYTES));
       const node = nodeOfKey(leaf.publicKey.export({ type: "spki", format: "der" }));
-      return new Connection(node, http, socket, dial);
+      return new Connection(node, dial.home(leaf), http, socket, dial);
     } catch (error) {
       socket.destroy();
       throw error;

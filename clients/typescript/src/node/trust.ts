@@ -45,6 +45,15 @@ function identityOf(certificate: X509Certificate) {
   return { origin, institution, kind, name };
 }
 
+/** The institution of an officer, if the node is another one's. */
+export function homeOfGuest({ own }: Credentials, node: X509Certificate): string | undefined {
+  if (own === undefined) return undefined;
+  const { kind, institution } = identityOf(new X509Certificate(own));
+  return kind === "officer" && institution !== identityOf(node).institution
+    ? institution
+    : undefined;
+}
+
 function readCertificates(path: string, remedy: string): [X509Certificate, ...X509Certificate[]] {
   const blocks = readPublic(path).match(
     /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g,

@@ -1,0 +1,31 @@
+/* With closed books a node shows the officer of another institution only what a client sees, and
+ * its lists and watches do not say that they leave things out (docs/PRIVACY.md). So such a node is
+ * asked for its status before the call, and again behind what it has sent, since the books may be
+ * closed meanwhile. Nothing is handed on until the node has said that they are open.
+ *
+ * Thread: that of the channel. */
+#ifndef CLI_HOME_H
+#define CLI_HOME_H
+
+#include "net/grpc_client.h"
+
+struct home {
+    char institution[NAME_BYTES_MAX + 1]; /* of the officer; empty: every node will do */
+    bool needed;                          /* a node was left, and none has served since */
+};
+
+/* Whether calls of this method are guarded. */
+bool home_guards(const struct home *home, const char *path);
+
+/* As grpc_client_call; a call that finds closed books away from home ends with UNAVAILABLE. All
+ * that the arguments point to stays until on_end. Of a unary call, *ret_call is kept the one to
+ * cancel. */
+err home_call(struct home *home, struct grpc_channel *channel,
+              const struct grpc_client_request *request, struct grpc_client_call **ret_call,
+              struct errtext *reterr) ERR_MUST_USE;
+
+/* Why an attempt has failed, with the remedy if only a node at home can help. */
+void home_explain(const struct home *home, const char *path, const char *why, char *ret,
+                  size_t size);
+
+#endif
