@@ -77,7 +77,7 @@ def outlives_the_nodes(bench, officer):
 
 
 def test(bench, _args):
-    bench.up(3, options=["--metrics"])
+    bench.up(3, options=["--metrics", "--zone", "UTC"])  # as the contract has it
     officer = bench.officer()
     register(bench, "teller", "ville")
     bench.run("contract", "deploy", TEXT)
