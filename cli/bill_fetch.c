@@ -137,11 +137,11 @@ static err read_account(struct fetch *f, struct bill_account *a, const char *pla
     struct bill_source *s = &f->source;
     struct session *session = s->session;
     struct bill_move **last = &a->moves;
-    struct statement_request q = {.account = {.contract = bytes_text(s->month->contract),
-                                              .place = bytes_text(place)},
-                                  .from_position = f->before,
-                                  .page_size = PAGE_SIZE_MAX,
-                                  .local = given_has(session->given, "local")};
+    struct statement_request q = {
+        .account = {.contract = bytes_text(s->month->contract), .place = bytes_text(place)},
+        .from_position = f->before,
+        .page_size = PAGE_SIZE_MAX,
+        .local = given_has(session->given, "local")};
     (void)session_next_page(session, bytes_text(""));
     for (bool more = true; more;) {
         struct bytes answer;
