@@ -17,10 +17,10 @@ struct trust {
     bool *late;   /* set by a node whose certificate or authority has expired; NULL: refused */
     struct authorities told;
     struct tls_ctx *tls;
-    struct sign_key *key;     /* of the profile's person or auditor; owned; else NULL */
-    uint8_t own[SHA256_SIZE]; /* of the file with the client's own certificate */
+    struct sign_key *key;                /* of the profile's person or auditor; owned; else NULL */
+    uint8_t own[SHA256_SIZE];            /* of the file with the client's own certificate */
     char officer_of[NAME_BYTES_MAX + 1]; /* its institution, if that is an officer's; or empty */
-    bool stranger;            /* a node has shown a certificate that nobody known has issued */
+    bool stranger; /* a node has shown a certificate that nobody known has issued */
 };
 
 /* Reads everything. On failure nothing is owned. IO, INVALID, DENIED with the reason. */
