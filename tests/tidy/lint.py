@@ -193,7 +193,7 @@ def main():
     root = os.path.realpath(args.root)
     try:
         names = new_files(root, args.since)
-        lint = Lint(root, args.build or os.path.join(root, "build"), names)
+        lint = Lint(root, os.path.abspath(args.build or os.path.join(root, "build")), names)
         files = {}
         for name in names:
             files.setdefault(language(root, name), []).append(name)
