@@ -134,6 +134,12 @@ export class Link {
     }
   }
 
+  /** The session at this node, or "" for who needs none. Throws Miss. */
+  async session(limit: Limit, fresh: boolean): Promise<string> {
+    if (fresh) this.#session = undefined;
+    return (await this.#ready(limit))[1];
+  }
+
   close(): void {
     this.#closing.abort("the connection was closed");
     this.#channel?.close();

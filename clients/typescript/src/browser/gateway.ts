@@ -45,6 +45,13 @@ async function* events(body: ReadableStream<Uint8Array>) {
   }
 }
 
+export function credentials(session: string, token: string | undefined): Record<string, string> {
+  return {
+    ...(session && { "concordat-session": session }),
+    ...(token && { authorization: `Bearer ${token}` }),
+  };
+}
+
 export class Gateway implements Channel {
   /** The browser keeps the connections. */
   readonly closed = false;
@@ -80,11 +87,7 @@ export class Gateway implements Channel {
   async #post(method: DescMethod, input: Message, session: string, signal: AbortSignal) {
     const response = await fetch(`${this.url}/${method.parent.typeName}/${method.name}`, {
       method: "POST",
-      headers: {
-        "content-type": "application/json",
-        ...(session && { "concordat-session": session }),
-        ...(this.token && { authorization: `Bearer ${this.token}` }),
-      },
+      headers: { "content-type": "application/json", ...credentials(session, this.token) },
       body: toJsonString(method.input, input),
       credentials: "omit",
       redirect: "error",

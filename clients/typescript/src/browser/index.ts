@@ -6,13 +6,16 @@ import {
   messageOf,
   ProfileError,
   REGISTER,
+  refusal,
+  Unavailable,
   UnknownParty,
 } from "../errors.js";
 import { BaseLedger, type LedgerOptions as BaseOptions } from "../ledger.js";
-import { Link, type Person } from "../link.js";
+import { Limit } from "../limit.js";
+import { Link, Miss, type Person } from "../link.js";
 import { badProfile, isContent, type Profile, parseProfile } from "../profile.js";
 import { checkSigner, type Signer } from "../signer.js";
-import { Gateway } from "./gateway.js";
+import { credentials, Gateway } from "./gateway.js";
 
 export * from "../api.js";
 
@@ -92,11 +95,38 @@ function platformOf(signer: Signer | undefined): Platform {
 }
 
 export class Ledger extends BaseLedger {
+  #links: readonly Link[] = [];
+  #token: string | undefined;
+
   /** From a profile's URL or content. It connects at the first call. */
   static async open(source: string | URL | Profile, options: LedgerOptions = {}): Promise<Ledger> {
     checkOptions(options, ["as", "signer", "timeout", "token"]);
     const profile = await load(source);
     const signer = options.signer === undefined ? undefined : checkSigner(options.signer);
-    return new Ledger(profile, { links: linksOf(profile, options) }, platformOf(signer), options);
+    const links = linksOf(profile, options);
+    const ledger = new Ledger(profile, { links }, platformOf(signer), options);
+    ledger.#links = links;
+    ledger.#token = options.token;
+    return ledger;
+  }
+
+  /** What shows that node's gateway who calls, for a fetch of one's own. `fresh`: a new session. */
+  async headers(node: string, options: { fresh?: boolean } = {}): Promise<Record<string, string>> {
+    checkOptions(options, ["fresh"]);
+    const link = this.#links.find(({ name }) => name === node);
+    if (link === undefined) {
+      throw new BadArgument("node", `'${node}' has no gateway`, "name a node of the profile");
+    }
+    const session = await new Limit(SILENCE_MS)
+      .during((limit) => link.session(limit, options.fresh ?? false))
+      .catch((error) => {
+        if (!(error instanceof Miss)) throw error;
+        const { reason, retry } = error.facts;
+        const what = `${node}: ${error.message}`;
+        throw reason && retry === "never"
+          ? refusal(reason, what)
+          : new Unavailable(what, "try again, or at another gateway");
+      });
+    return credentials(session, this.#token);
   }
 }
