@@ -1,0 +1,145 @@
+/** What stands around every screen, and which screen an address leads to. */
+import type { ComponentType } from "preact";
+import { useEffect, useErrorBoundary, useState } from "preact/hooks";
+import { type Area, admits, currentPath, href } from "./area";
+import { Page } from "./layout";
+import { Loaded, useLoad, Waiting } from "./load";
+import { Outbox } from "./outbox";
+import { Problem } from "./problem";
+import { loadSite, type Site } from "./site";
+import { currentVisit, resume, signOut, type Visit } from "./visit";
+import { chooseLanguage, language, languageNames, Told, t } from "./words";
+
+interface Parts {
+  areas: Area[];
+  /** For who is not signed in. */
+  Entry: ComponentType<{ path: string[] }>;
+}
+
+async function start(): Promise<Site> {
+  if (!isSecureContext) throw new Told(t("shell.insecure"));
+  const site = await loadSite();
+  await resume();
+  return site;
+}
+
+/** An area that cannot tell is offered: its own screen then says what is the matter. */
+async function offeredTo(visit: Visit | undefined, areas: Area[]): Promise<Area[]> {
+  const admitted = areas.filter((area) => admits(area, visit));
+  const asked = admitted.map((area) => visit && area.concerns?.(visit).catch(() => true));
+  const concerned = await Promise.all(asked);
+  return admitted.filter((_, index) => concerned[index] !== false);
+}
+
+function leave(): void {
+  history.replaceState(null, "", href());
+  void signOut();
+}
+
+export function Nowhere() {
+  return (
+    <Page title={t("shell.nowhere")} lead={t("shell.nowhere.help")}>
+      <a href={href()}>{t("shell.home")}</a>
+    </Page>
+  );
+}
+
+function Screen({ areas, Entry, area }: Parts & { area: Area | undefined }) {
+  const [failure, reset] = useErrorBoundary();
+  const path = currentPath();
+  useEffect(reset, [location.hash]);
+  if (failure) return <Problem error={failure} />;
+  if (area && admits(area, currentVisit())) return <area.View path={path.slice(1)} />;
+  if (currentVisit() === undefined) return <Entry path={path} />;
+  return path.length === 0 && areas.length === 0 ? <Waiting /> : <Nowhere />;
+}
+
+function Links({ areas, current }: { areas: Area[]; current: Area | undefined }) {
+  return (
+    <>
+      {areas.map((area) => (
+        <a key={area.name} href={href(area.name)} aria-current={area === current && "page"}>
+          {t(area.title)}
+        </a>
+      ))}
+    </>
+  );
+}
+
+function Header({ onLanguage }: { onLanguage(): void }) {
+  const visit = currentVisit();
+  function choose(event: { currentTarget: HTMLSelectElement }): void {
+    chooseLanguage(event.currentTarget.value);
+    onLanguage();
+  }
+  return (
+    <div class="bar">
+      <button type="button" class="skip" onClick={() => document.querySelector("h1")?.focus()}>
+        {t("shell.skip")}
+      </button>
+      <a class="brand" href={href()}>
+        <img src="icon.svg" alt="" width="28" height="28" /> Concordat
+      </a>
+      <select aria-label={t("shell.language")} value={language()} onChange={choose}>
+        {languageNames().map(([tag, name]) => (
+          <option key={tag} value={tag} lang={tag}>
+            {name}
+          </option>
+        ))}
+      </select>
+      {visit && (
+        <p class="who">
+          <span>{visit.party || t("shell.staff")}</span>
+          <button type="button" onClick={leave}>
+            {t("shell.sign_out")}
+          </button>
+        </p>
+      )}
+    </div>
+  );
+}
+
+export function App({ areas, Entry }: Parts) {
+  const [, setChanges] = useState(0);
+  const changed = () => setChanges((before) => before + 1);
+  useEffect(() => {
+    for (const event of ["hashchange", "visit"]) addEventListener(event, changed);
+  }, []);
+  const started = useLoad(start, []);
+  const visit = currentVisit();
+  const offered = useLoad(() => offeredTo(visit, areas), [visit]).value ?? [];
+  const menu = offered.filter((area) => !area.aside);
+  const [name] = currentPath();
+  const first = visit && (menu[0] ?? offered[0]);
+  const area = name === undefined ? first : areas.find((one) => one.name === name);
+  const { nodes = [], origin = "" } = started.value?.profile ?? {};
+  document.documentElement.lang = language();
+  return (
+    <>
+      <header>
+        <Header onLanguage={changed} />
+        {menu.length > 1 && (
+          <nav class="menu" aria-label={t("shell.menu")}>
+            <Links areas={menu} current={area} />
+          </nav>
+        )}
+      </header>
+      <main key={visit}>
+        <Loaded load={started}>
+          {() => (
+            <>
+              {visit && <Outbox />}
+              <Screen areas={offered} Entry={Entry} area={area} />
+            </>
+          )}
+        </Loaded>
+      </main>
+      <footer>
+        <p class="links">
+          <Links areas={offered.filter((one) => one.aside)} current={area} />
+        </p>
+        {origin && <p>{t("shell.served", { institution: nodes[0]?.institution ?? "", origin })}</p>}
+      </footer>
+    </>
+  );
+}

@@ -1,0 +1,187 @@
+/** What people press and fill in. */
+import type { ComponentChildren, JSX } from "preact";
+import { useId, useRef, useState } from "preact/hooks";
+import { Waiting } from "./load";
+import { Problem } from "./problem";
+import { t } from "./words";
+
+type Run = () => Promise<unknown> | undefined;
+
+/** Runs one thing at a time, however often it is pressed. */
+export function useAction(run: Run) {
+  const running = useRef(false);
+  const [state, setState] = useState<{ busy: boolean; error?: unknown }>({ busy: false });
+  async function start(): Promise<void> {
+    if (running.current) return;
+    running.current = true;
+    setState({ busy: true });
+    try {
+      await run();
+      setState({ busy: false });
+    } catch (error) {
+      setState({ busy: false, error });
+    }
+    running.current = false;
+  }
+  const note = state.busy ? (
+    <Waiting text={t("shell.working")} />
+  ) : (
+    state.error !== undefined && <Problem error={state.error} />
+  );
+  return { ...state, start, note };
+}
+
+/** A button that is busy stays enabled: a disabled one would lose the focus. */
+export function Action(props: { label: string; run: Run; kind?: "primary" | "danger" }) {
+  const { busy, start, note } = useAction(props.run);
+  return (
+    <>
+      <button type="button" class={props.kind} aria-disabled={busy} onClick={start}>
+        {props.label}
+      </button>
+      {note}
+    </>
+  );
+}
+
+export function Form(props: {
+  label: string;
+  run: Run;
+  /** Further buttons. */
+  beside?: ComponentChildren;
+  children?: ComponentChildren;
+}) {
+  const { busy, start, note } = useAction(props.run);
+  function submit(event: Event): void {
+    event.preventDefault();
+    void start();
+  }
+  return (
+    <form onSubmit={submit}>
+      {props.children}
+      <div class="buttons">
+        <button type="submit" class="primary" aria-disabled={busy}>
+          {props.label}
+        </button>
+        {props.beside}
+      </div>
+      {note}
+    </form>
+  );
+}
+
+interface Labelled {
+  label: string;
+  hint?: string;
+  error?: string;
+}
+
+function Frame(props: Labelled & { children: (attributes: object) => ComponentChildren }) {
+  const id = useId();
+  const { label, hint, error } = props;
+  const described = [hint && `${id}-hint`, error && `${id}-error`].filter(Boolean).join(" ");
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      {hint && (
+        <p class="hint" id={`${id}-hint`}>
+          {hint}
+        </p>
+      )}
+      {props.children({ id, "aria-describedby": described || undefined, "aria-invalid": !!error })}
+      {error && (
+        <p class="error" id={`${id}-error`} role="alert">
+          {error}
+        </p>
+      )}
+    </div>
+  );
+}
+
+type Valued = Labelled & { value: string; onValue(value: string): void };
+type Input = JSX.IntrinsicElements["input"];
+
+export function Field({ label, hint, error, onValue, ...input }: Valued & Input) {
+  return (
+    <Frame label={label} hint={hint} error={error}>
+      {(own) => (
+        <input {...(input as Input)} {...own} onInput={(e) => onValue(e.currentTarget.value)} />
+      )}
+    </Frame>
+  );
+}
+
+/** Options are [value, text]. */
+export function Choice(props: Valued & { options: readonly (readonly [string, string])[] }) {
+  return (
+    <Frame {...props}>
+      {(own) => (
+        <select {...own} value={props.value} onChange={(e) => props.onValue(e.currentTarget.value)}>
+          {props.options.map(([value, text]) => (
+            <option key={value} value={value}>
+              {text}
+            </option>
+          ))}
+        </select>
+      )}
+    </Frame>
+  );
+}
+
+/** The browser's own field lies unseen over the whole place, so it takes keys, clicks and drops. */
+export function Files(props: Labelled & { multiple?: boolean; onFiles(files: File[]): void }) {
+  const [names, setNames] = useState("");
+  function take(files: FileList | null | undefined): void {
+    const taken = [...(files ?? [])].slice(0, props.multiple ? undefined : 1);
+    if (taken.length === 0) return;
+    const first = taken.slice(0, 3).map(({ name }) => name);
+    setNames(first.join(", ") + (taken.length > 3 ? `, … (${taken.length})` : ""));
+    props.onFiles(taken);
+  }
+  function drop(event: DragEvent): void {
+    event.preventDefault();
+    take(event.dataTransfer?.files);
+  }
+  return (
+    <Frame {...props}>
+      {(own) => (
+        <div class="drop">
+          <input
+            {...own}
+            type="file"
+            multiple={props.multiple}
+            onClick={(e) => {
+              e.currentTarget.value = ""; // so that a mended file of the same name counts
+            }}
+            onChange={(e) => take(e.currentTarget.files)}
+            onDrop={drop}
+          />
+          <span aria-hidden="true">
+            <b>{t("shell.choose")}</b> {names || t("shell.drop")}
+          </span>
+        </div>
+      )}
+    </Frame>
+  );
+}
+
+/** A line for a terminal. */
+export function Command({ text }: { text: string }) {
+  const [copied, setCopied] = useState("");
+  const copy = () => navigator.clipboard.writeText(text).then(() => setCopied(text));
+  return (
+    <div class="command">
+      <code>{text}</code>
+      <Action label={t(copied === text ? "shell.copied" : "shell.copy")} run={copy} />
+    </div>
+  );
+}
+
+/** Hands a file to the reader. */
+export function save(name: string, content: string | Uint8Array): void {
+  const link = document.createElement("a");
+  link.href = URL.createObjectURL(new Blob([content as BlobPart]));
+  link.download = name;
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+}

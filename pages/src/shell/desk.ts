@@ -1,0 +1,72 @@
+/** Has the command do a job at a gateway's desk (docs/GATEWAY.md). */
+import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
+import { type Ledger, Refused, Unavailable } from "concordat";
+import { site } from "./site";
+import { visit } from "./visit";
+import { Told, t } from "./words";
+
+export interface Order {
+  options?: Record<string, string>;
+  files?: { role: string; file: File }[];
+}
+
+export interface Work {
+  exit: number;
+  output: string;
+  messages: string;
+  files: { name: string; content: Uint8Array }[];
+}
+
+const EXIT_UNKNOWN = 3;
+
+async function post(ledger: Ledger, node: string, job: string, body: string, fresh = false) {
+  const gateway = site().profile.nodes.find(({ name }) => name === node)?.gateway;
+  const headers = {
+    "content-type": "application/json",
+    ...(await ledger.headers(node, { fresh })),
+  };
+  const away = (why: unknown) => new Unavailable(`${node}: ${why}`, "try again");
+  const response = await fetch(`${gateway}/desk/${job}`, { method: "POST", headers, body }).catch(
+    (error) => Promise.reject(away(error)),
+  );
+  const answer = await response.json().catch(() => ({}));
+  if (response.ok && answer.exit === EXIT_UNKNOWN) throw away(answer.messages);
+  if (response.ok && answer.exit !== undefined) return answer;
+  const { reason, message = `HTTP ${response.status}` } = answer;
+  if (reason === "SESSION_ENDED" && !fresh) return post(ledger, node, job, body, true);
+  if (response.status === 404) throw new Told(t("problem.no_desk"), { cause: message });
+  if (response.status === 413) throw new Refused("TOO_LARGE", message, "send less");
+  if (response.status === 429 || response.status >= 500 || !reason) throw away(message);
+  throw new Refused(reason, message, `ask who runs ${gateway}`);
+}
+
+/** At the first of these nodes' gateways that does it; by default at any, this page's first. */
+export async function desk(
+  job: string,
+  { options = {}, files = [] }: Order,
+  where: { ledger?: Ledger; nodes?: string[] } = {},
+): Promise<Work> {
+  const { ledger = visit().ledger, nodes = site().profile.nodes.map(({ name }) => name) } = where;
+  const encoded = files.map(async ({ role, file }) => {
+    const content = base64Encode(new Uint8Array(await file.arrayBuffer()));
+    return { role, name: file.name, content };
+  });
+  const body = JSON.stringify({ options, files: await Promise.all(encoded) });
+  const until = performance.now() + 30_000;
+  for (;;) {
+    const errors: unknown[] = [];
+    for (const node of nodes) {
+      try {
+        const work = await post(ledger, node, job, body);
+        const made: { name: string; content: string }[] = work.files ?? [];
+        return { ...work, files: made.map((f) => ({ ...f, content: base64Decode(f.content) })) };
+      } catch (error) {
+        if (!(error instanceof Unavailable || error instanceof Told)) throw error;
+        errors.push(error);
+      }
+    }
+    const away = errors.find((error) => error instanceof Unavailable);
+    if (away === undefined || performance.now() > until) throw away ?? errors[0];
+    await new Promise((resolve) => setTimeout(resolve, 500));
+  }
+}

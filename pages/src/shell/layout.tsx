@@ -1,0 +1,138 @@
+/** What screens are made of. */
+import type { ComponentChildren } from "preact";
+import { useEffect, useRef } from "preact/hooks";
+import { currentPath } from "./area";
+import { t } from "./words";
+
+type Children = { children?: ComponentChildren };
+export type Tone = "good" | "warn" | "bad" | "info";
+
+let firstPage = true;
+
+/** A screen. Its heading takes the focus at each new address, so that a screen reader tells it. */
+export function Page(props: { title: string; lead?: string } & Children) {
+  const heading = useRef<HTMLHeadingElement>(null);
+  useEffect(() => {
+    document.title = `${props.title} · Concordat`;
+  }, [props.title]);
+  useEffect(() => {
+    const inside = document.activeElement?.closest("main");
+    if (!firstPage && !inside) heading.current?.focus();
+    firstPage = false;
+  }, [currentPath().join("/")]);
+  return (
+    <>
+      <h1 ref={heading} tabIndex={-1}>
+        {props.title}
+      </h1>
+      {props.lead && <p class="lead">{props.lead}</p>}
+      {props.children}
+    </>
+  );
+}
+
+export function Card({ title, children }: { title?: string } & Children) {
+  return (
+    <section class="card">
+      {title && <h2>{title}</h2>}
+      {children}
+    </section>
+  );
+}
+
+export function Tabs({ tabs }: { tabs: { href: string; label: string; current: boolean }[] }) {
+  return (
+    <nav class="tabs" aria-label={t("shell.sections")}>
+      {tabs.map(({ href, label, current }) => (
+        <a key={href} href={href} aria-current={current ? "page" : undefined}>
+          {label}
+        </a>
+      ))}
+    </nav>
+  );
+}
+
+/** `live` has a screen reader tell it; `focus` is for one that replaces what was pressed. */
+export function Notice(
+  props: { tone: Tone; live?: "alert" | "status"; focus?: boolean } & Children,
+) {
+  const box = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (props.focus) box.current?.focus();
+  }, []);
+  const tabIndex = props.focus ? -1 : undefined;
+  return (
+    <div ref={box} class={`notice ${props.tone}`} role={props.live} tabIndex={tabIndex}>
+      {props.children}
+    </div>
+  );
+}
+
+export function Badge({ tone, children }: { tone: Tone } & Children) {
+  return <span class={`badge ${tone}`}>{children}</span>;
+}
+
+/** One large figure. */
+export function Figure(props: { label: string; value: string; note?: string }) {
+  return (
+    <p class="figure">
+      <span>{props.label}</span> <strong>{props.value}</strong> <small>{props.note}</small>
+    </p>
+  );
+}
+
+export function Facts({ items }: { items: [string, ComponentChildren][] }) {
+  return (
+    <dl class="facts">
+      {items.map(([name, value]) => (
+        <div key={name}>
+          <dt>{name}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+export interface Column<T> {
+  head: string;
+  cell(row: T, index: number): ComponentChildren;
+  figures?: boolean;
+}
+
+/** The first column names the row. On a phone one of more than three columns becomes a list. */
+export function Table<T>(props: { caption: string; columns: Column<T>[]; rows: readonly T[] }) {
+  const { caption, columns, rows } = props;
+  const kind = (column: Column<T>) => (column.figures ? "figures" : undefined);
+  return (
+    <table class={columns.length > 3 ? "wide" : undefined}>
+      <caption class="unseen">{caption}</caption>
+      <thead>
+        <tr>
+          {columns.map((column) => (
+            <th key={column.head} scope="col" class={kind(column)}>
+              {column.head}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map((row, index) => (
+          <tr key={index}>
+            {columns.map((column, at) =>
+              at === 0 ? (
+                <th key={column.head} scope="row" class={kind(column)}>
+                  {column.cell(row, index)}
+                </th>
+              ) : (
+                <td key={column.head} class={kind(column)} data-head={column.head}>
+                  {column.cell(row, index)}
+                </td>
+              ),
+            )}
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}

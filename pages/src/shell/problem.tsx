@@ -1,0 +1,48 @@
+/** What went wrong, in the reader's words; the library's own stand behind a fold. */
+import {
+  NotFound,
+  NotProved,
+  OthersData,
+  OutcomeUnknown,
+  Refused,
+  Rejected,
+  Unavailable,
+} from "concordat";
+import type { ComponentChildren } from "preact";
+import { Notice } from "./layout";
+import { isKeyRefused } from "./visit";
+import { Told, t } from "./words";
+
+export function problemText(error: unknown): string {
+  if (error instanceof Told) return error.message;
+  if (error instanceof Rejected) {
+    const outcome = error.done.outcomes.find(({ end }) => end !== "accepted");
+    const text = outcome?.text || outcome?.kind || "";
+    return t("problem.rejected", { clause: outcome?.clause ?? "", text });
+  }
+  if (error instanceof OutcomeUnknown) return t(error.request ? "problem.unknown" : "problem.away");
+  if (error instanceof Unavailable) return t("problem.away");
+  if (error instanceof OthersData) return t("problem.others");
+  if (error instanceof NotFound) return t("problem.not_found");
+  if (error instanceof NotProved) return t("problem.not_proved");
+  if (isKeyRefused(error)) return t("problem.key");
+  if (error instanceof Refused && error.reason === "DENIED") return t("problem.denied");
+  if (error instanceof Refused && error.reason === "TOO_LARGE") return t("problem.too_large");
+  return t("problem.other");
+}
+
+export function Problem({ error, children }: { error: unknown; children?: ComponentChildren }) {
+  const details = error instanceof Told ? error.cause : error;
+  return (
+    <Notice tone={error instanceof OutcomeUnknown ? "warn" : "bad"} live="alert">
+      <p>{problemText(error)}</p>
+      {details !== undefined && (
+        <details>
+          <summary>{t("shell.details")}</summary>
+          <p lang="en">{details instanceof Error ? details.message : `${details}`}</p>
+        </details>
+      )}
+      {children}
+    </Notice>
+  );
+}

@@ -1,0 +1,114 @@
+/** Who is signed in, and her way to the ledger. */
+import { Ledger, Refused, type Signer, WebCryptoSigner } from "concordat";
+import { Contracts, type SchemaReply } from "concordat/proto/contracts";
+import { site } from "./site";
+import { forget, keep, recall } from "./store";
+
+/** A party by its key, or staff by a token of the gateway. */
+export type Identity = { signer: WebCryptoSigner } | { token: string };
+
+export class Visit {
+  readonly signer: Signer | undefined;
+  /** Empty for staff. */
+  readonly party: string;
+  readonly #others: Ledger[] = [];
+  #schemas: Promise<SchemaReply[]> | undefined;
+
+  private constructor(
+    readonly identity: Identity,
+    readonly ledger: Ledger,
+  ) {
+    this.signer = "signer" in identity ? identity.signer : undefined;
+    this.party = this.signer?.party ?? "";
+  }
+
+  static async open(identity: Identity): Promise<Visit> {
+    return new Visit(identity, await Ledger.open(site().profile, identity));
+  }
+
+  /** A ledger that asks this node alone. It ends with the visit. */
+  async at(node: string, timeout = 5): Promise<Ledger> {
+    const { profile } = site();
+    const nodes = profile.nodes.filter(({ name }) => name === node);
+    const ledger = await Ledger.open({ ...profile, nodes }, { ...this.identity, timeout });
+    this.#others.push(ledger);
+    return ledger;
+  }
+
+  /** Of all contracts, as they were when somebody first asked in this visit. */
+  schemas(): Promise<SchemaReply[]> {
+    this.#schemas ??= this.#askSchemas().catch((error) => {
+      this.#schemas = undefined;
+      throw error;
+    });
+    return this.#schemas;
+  }
+
+  async #askSchemas(): Promise<SchemaReply[]> {
+    const { contracts } = await this.ledger.call(Contracts.method.list, {});
+    const names = [...new Set(contracts.map(({ name }) => name))];
+    return Promise.all(names.map((name) => this.ledger.schema(name)));
+  }
+
+  close(): void {
+    for (const ledger of [this.ledger, ...this.#others]) ledger.close();
+  }
+}
+
+let current: Visit | undefined;
+let ended: unknown;
+
+function become(next: Visit | undefined, why?: unknown): void {
+  current?.close();
+  [current, ended] = [next, why];
+  dispatchEvent(new Event("visit"));
+}
+
+export function currentVisit(): Visit | undefined {
+  return current;
+}
+
+/** For what is shown only to somebody who is signed in. */
+export function visit(): Visit {
+  if (current === undefined) throw new Error("nobody is signed in");
+  return current;
+}
+
+/** The refusal that has ended the last visit, if one has. */
+export function whyEnded(): unknown {
+  return ended;
+}
+
+/** Throws if the nodes do not know her. A key stays until she signs out, a token with the tab. */
+export async function signIn(identity: Identity): Promise<void> {
+  const next = await Visit.open(identity);
+  await next.ledger.status().catch((error) => {
+    next.close();
+    throw error;
+  });
+  if ("token" in identity) {
+    sessionStorage.setItem("token", identity.token);
+  } else {
+    sessionStorage.removeItem("token");
+    await keep("visitor", { party: identity.signer.party, keys: identity.signer.keys });
+  }
+  become(next);
+}
+
+export async function signOut(why?: unknown): Promise<void> {
+  if (current?.signer) await forget("visitor");
+  sessionStorage.removeItem("token");
+  become(undefined, why);
+}
+
+/** Goes on as who was signed in, without asking a node: one may come to see why none answers. */
+export async function resume(): Promise<void> {
+  const token = sessionStorage.getItem("token");
+  if (token) return become(await Visit.open({ token }));
+  const kept = await recall<{ party: string; keys: CryptoKeyPair }>("visitor");
+  if (kept) become(await Visit.open({ signer: await WebCryptoSigner.from(kept.party, kept.keys) }));
+}
+
+export function isKeyRefused(error: unknown): boolean {
+  return error instanceof Refused && ["KEY_REVOKED", "UNKNOWN_KEY"].includes(error.reason);
+}

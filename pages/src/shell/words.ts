@@ -1,0 +1,46 @@
+/** The reader's language, and the texts of words.tsv in it. */
+import { LANGUAGES, WORDS } from "../gen/words";
+
+export type Word = keyof typeof WORDS;
+export type Language = (typeof LANGUAGES)[number];
+
+const known = (tag: string | null): Language | undefined =>
+  LANGUAGES.find((one) => one === tag?.slice(0, 2));
+
+let chosen: Language =
+  known(localStorage.getItem("language")) ?? navigator.languages.map(known).find(Boolean) ?? "en";
+
+export function language(): Language {
+  return chosen;
+}
+
+/** With the browser's region where it has one, so that Belgians and Swiss read their own forms. */
+export function locale(): string {
+  const own = navigator.languages.find((tag) => known(tag) === chosen);
+  return own ?? (chosen === "en" ? "en-GB" : chosen);
+}
+
+export function chooseLanguage(tag: string): void {
+  chosen = known(tag) ?? chosen;
+  localStorage.setItem("language", chosen);
+}
+
+export function languageNames(): [Language, string][] {
+  return LANGUAGES.map((one, column) => [one, WORDS.language[column] ?? one]);
+}
+
+export function isWord(key: string): key is Word {
+  return Object.hasOwn(WORDS, key);
+}
+
+/** With a `count` that is singular in this language, the row KEY.one is taken if there is one. */
+export function t(key: Word, values: Record<string, string | number | bigint> = {}): string {
+  const one = `${key}.one`;
+  const singular =
+    isWord(one) && new Intl.PluralRules(chosen).select(Number(values.count)) === "one";
+  const text = WORDS[singular ? one : key][LANGUAGES.indexOf(chosen)] ?? key;
+  return text.replace(/\{(\w+)\}/g, (hole, name) => `${values[name] ?? hole}`);
+}
+
+/** An error whose message is for the reader, and in her language. */
+export class Told extends Error {}
