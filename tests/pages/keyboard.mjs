@@ -1,0 +1,134 @@
+// What a person does with a page, by keyboard alone. A target is a Locator, or a key of words.tsv.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { ROOT } from "./lab.mjs";
+
+const TABS_MAX = 400;
+const [HEADING, ...ROWS] = readFileSync(join(ROOT, "pages/words.tsv"), "utf8")
+  .split("\n")
+  .filter((line) => line !== "" && !line.startsWith("#"))
+  .map((line) => line.split("\t"));
+const WORDS = new Map(ROWS.map((row) => [row[0], row]));
+
+/** Any blank matches any other, and a placeholder without a value matches anything. */
+function pattern(text) {
+  const literal = text.replace(/[.*+?^$()|[\]\\]/g, "\\$&").replace(/\s+/g, "\\s+");
+  return literal.replace(/\{\w+\}|[{}]/g, (found) => (found.length > 1 ? ".*" : `\\${found}`));
+}
+
+/** In the page: the key that brings the focus nearer to an element; null once it is there. */
+function keyTowards(element) {
+  const focus = document.activeElement;
+  if (focus === element) return null;
+  const radios = [element, focus].every((one) => one?.type === "radio");
+  if (radios && element.name === focus.name) return "ArrowDown";
+  const before = focus?.compareDocumentPosition(element) === Node.DOCUMENT_POSITION_PRECEDING;
+  return before ? "Shift+Tab" : "Tab";
+}
+
+/** In the page: the digits of a date or month in the order in which its field takes them. */
+function digitsOf(_, text) {
+  const [year, month, day] = text.split("-");
+  const parts = new Intl.DateTimeFormat("en-US").formatToParts(new Date());
+  return parts.map(({ type }) => ({ year, month, day })[type]).filter(Boolean);
+}
+
+const person = {
+  t(key, values = {}) {
+    assert.ok(WORDS.has(key), `words.tsv has no ${key}`);
+    const text = WORDS.get(key)[HEADING.indexOf(this.lang)];
+    return text.replace(/\{(\w+)\}/g, (whole, name) => values[name] ?? whole);
+  },
+
+  control(target) {
+    if (typeof target !== "string") return target;
+    const name = new RegExp(`^\\s*${pattern(this.t(target))}\\s*$`);
+    const roles = ["button", "link", "tab", "checkbox", "radio"];
+    const summary = this.locator("summary").filter({ hasText: name, visible: true });
+    return roles.reduce((all, role) => all.or(this.getByRole(role, { name })), summary).first();
+  },
+
+  field(target) {
+    if (typeof target !== "string") return target;
+    const label = new RegExp(`^\\s*${pattern(this.t(target))}`);
+    return this.getByLabel(label).and(this.locator("input, select, textarea")).first();
+  },
+
+  async reach(target) {
+    const control = this.control(target);
+    await control.and(this.locator(":not(:disabled, [aria-disabled=true])")).waitFor();
+    for (let count = 0; count < TABS_MAX; count++) {
+      const key = await control.evaluate(keyTowards);
+      if (key === null) return control;
+      await this.keyboard.press(key);
+    }
+    assert.fail(`the keyboard does not reach ${control}`);
+  },
+
+  async press(target) {
+    const control = await this.reach(target);
+    const box = await control.evaluate(({ type }) => type === "checkbox" || type === "radio");
+    await this.keyboard.press(box ? "Space" : "Enter");
+  },
+
+  async enter(target, text) {
+    const field = await this.reach(this.field(target));
+    if (["date", "month"].includes(await field.getAttribute("type"))) {
+      for (const key of ["ArrowLeft", "ArrowLeft"]) await this.keyboard.press(key);
+      const parts = await field.evaluate(digitsOf, text);
+      await this.keyboard.type(parts[0]);
+      if (parts.length === 2) await this.keyboard.press("ArrowRight");
+      await this.keyboard.type(parts.slice(1).join(""));
+      return assert.equal(await field.inputValue(), text);
+    }
+    await this.keyboard.press("ControlOrMeta+A");
+    await (text === "" ? this.keyboard.press("Delete") : this.keyboard.insertText(text));
+  },
+
+  async choose(target, wanted) {
+    const select = await this.reach(this.field(target));
+    const distance = ({ options, selectedIndex }, text) => {
+      const index = [...options].findIndex(({ label, value }) => [label, value].includes(text));
+      return index < 0 ? null : index - selectedIndex;
+    };
+    const steps = await select.evaluate(distance, wanted);
+    assert.notEqual(steps, null, `${select} does not offer ${wanted}`);
+    for (let count = 0; count < Math.abs(steps); count++) {
+      await this.keyboard.press(steps > 0 ? "ArrowDown" : "ArrowUp");
+    }
+  },
+
+  async upload(target, paths) {
+    const named = typeof target === "string";
+    await this.reach(named ? this.field(target).or(this.control(target)).first() : target);
+    const chooser = this.waitForEvent("filechooser");
+    await this.keyboard.press("Space");
+    await (await chooser).setFiles(paths);
+  },
+
+  async saved(target) {
+    const [download] = await Promise.all([this.waitForEvent("download"), this.press(target)]);
+    const name = download.suggestedFilename();
+    const path = join(tmpdir(), "downloads", name);
+    await download.saveAs(path);
+    return { name, path };
+  },
+
+  async sees(what, values) {
+    const text = WORDS.has(what) ? this.t(what, values) : what;
+    const found = this.getByText(typeof text === "string" ? new RegExp(pattern(text)) : text);
+    await found.filter({ visible: true }).first().waitFor();
+  },
+
+  async go(address) {
+    await this.goto(new URL(address, this.url()).href);
+  },
+};
+
+export function withKeyboard(page, lang) {
+  // With a listener from the start the chooser is always caught, however soon it opens.
+  page.on("filechooser", () => {});
+  return Object.assign(page, person, { lang });
+}

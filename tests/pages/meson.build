@@ -1,0 +1,13 @@
+# Whichever comes first builds the site.
+foreach name : [
+  'check',
+]
+  test(
+    'pages_' + name,
+    find_program('/usr/bin/python3', 'python3'),
+    args: [files('run.py'), '--build', meson.project_build_root(), name],
+    suite: 'integration',
+    depends: [concordat, concordatd, concordat_gateway],
+    timeout: 1200,
+  )
+endforeach

@@ -1,0 +1,183 @@
+// What the tests of the pages share: a lab, one Chromium, and the checks that every screen passes.
+// tests/pages/run.py starts them; docs/TESTING.md has an example.
+import assert from "node:assert/strict";
+import { createPrivateKey } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { parseArgs } from "node:util";
+import axe from "axe-core";
+import { chromium } from "playwright-core";
+import { withKeyboard } from "./keyboard.mjs";
+import { Lab, PATIENCE_MS } from "./lab.mjs";
+
+const DESKTOP = { width: 1280, height: 800 };
+const PHONE = { width: 360, height: 740 };
+const LOCALES = { en: "en-GB", fr: "fr-FR", nl: "nl-NL", de: "de-DE" };
+const RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
+const FLAGS = ["--disable-gpu", "--disable-quic", "--no-proxy-server"];
+const NO_NAMES = "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost";
+
+/** In the page: what axe-core finds, a line each. */
+async function violations(values) {
+  const options = { runOnly: { type: "tag", values }, resultTypes: ["violations"], preload: false };
+  const found = await window.axe.run(document, options);
+  return found.violations.flatMap(({ id, nodes }) =>
+    nodes.map((node) => `${id}: ${node.html.slice(0, 200)}\n${node.failureSummary}`),
+  );
+}
+
+/** In the page: what sticks out at the right, once plots have followed the window's size. */
+async function tooWide() {
+  const { documentElement: root } = document;
+  for (let frame = 0; frame < 3 || (frame < 120 && root.scrollWidth > root.clientWidth); frame++) {
+    await new Promise(requestAnimationFrame);
+  }
+  if (root.scrollWidth <= root.clientWidth) return [];
+  const wide = (element) => element.getBoundingClientRect().right > root.clientWidth;
+  const culprits = [...document.body.querySelectorAll("*")].filter(wide).slice(0, 5);
+  return [`${root.scrollWidth} px`, ...culprits.map(({ outerHTML }) => outerHTML.slice(0, 120))];
+}
+
+/** In the page: leaves a key where pages/src/shell/store.ts keeps the visitor's. */
+async function keepKey({ party, jwk }) {
+  const imported = (key, use) => crypto.subtle.importKey("jwk", key, "Ed25519", !key.d, [use]);
+  const keys = {
+    privateKey: await imported(jwk, "sign"),
+    publicKey: await imported({ ...jwk, d: undefined }, "verify"),
+  };
+  const opening = indexedDB.open("concordat", 1);
+  opening.onupgradeneeded = () => {
+    opening.result.createObjectStore("kept").put({ party, keys }, "visitor");
+  };
+  await new Promise((onsuccess, onerror) => Object.assign(opening, { onsuccess, onerror }));
+  opening.result.close();
+}
+
+class Stage extends Lab {
+  #browser;
+  #faults = [];
+
+  constructor(options) {
+    super(options.lab);
+    this.options = options;
+  }
+
+  ok(text) {
+    this.check();
+    console.log(`ok: ${text}`);
+  }
+
+  check() {
+    assert.deepEqual(this.#faults, [], "the pages have misbehaved");
+  }
+
+  #launch() {
+    const paths = process.env.PATH.split(delimiter).map((folder) => join(folder, "chromium"));
+    const options = { executablePath: paths.find(existsSync), timeout: PATIENCE_MS };
+    this.#browser ??= chromium.launch({ ...options, args: [...FLAGS, NO_NAMES] });
+    return this.#browser;
+  }
+
+  #watch(context) {
+    const gateways = this.profile.nodes.map(({ gateway }) => gateway);
+    const ours = (url) => gateways.includes(new URL(url).origin) || url.startsWith("data:");
+    context.on("request", (request) => {
+      if (!ours(request.url())) this.#faults.push(`a request to ${request.url()}`);
+    });
+    context.on("weberror", (error) => this.#faults.push(`uncaught: ${error.error().stack}`));
+    context.on("console", (message) => {
+      // Chromium itself reports each call that is refused or finds no node.
+      const call = /\/(concordat\.v1\.|grpc\.health\.|desk\b|health$)/.test(message.location().url);
+      const missed = call && message.text().startsWith("Failed to load resource");
+      if (message.type() !== "error" || missed) return;
+      this.#faults.push(`console: ${message.text()} (${message.location().url})`);
+    });
+    return context.addInitScript(() => {
+      addEventListener("securitypolicyviolation", ({ violatedDirective, blockedURI }) => {
+        console.error(`against the policy's ${violatedDirective}: ${blockedURI}`);
+      });
+    });
+  }
+
+  /** A page in a browser of its own; `prepare` runs at the gateway's origin before it loads. */
+  async visit({ lang = "en", at = "", node = "ville", zone = "Europe/Paris" } = {}, prepare) {
+    const options = { locale: LOCALES[lang], timezoneId: zone, viewport: DESKTOP };
+    const context = await (await this.#launch()).newContext(options);
+    context.setDefaultTimeout(PATIENCE_MS);
+    await this.#watch(context);
+    const page = withKeyboard(await context.newPage(), lang);
+    if (prepare !== undefined) {
+      const blank = { contentType: "text/html", body: '<link rel="icon" href="data:,">' };
+      await page.route("**/blank", (route) => route.fulfill(blank), { times: 1 });
+      await page.goto(`${this.url(node)}/blank`);
+      await prepare(page);
+    }
+    await page.goto(`${this.url(node)}/${at}`);
+    return page;
+  }
+
+  /** As if the party had signed up in this browser. */
+  async signIn(party, options = {}) {
+    const jwk = createPrivateKey(readFileSync(await this.party(party))).export({ format: "jwk" });
+    return this.visit(options, (page) => page.evaluate(keepKey, { party, jwk }));
+  }
+
+  staff({ token = this.token, ...options } = {}) {
+    const keep = (text) => sessionStorage.setItem("token", text);
+    return this.visit(options, (page) => page.evaluate(keep, token));
+  }
+
+  async #shoot(page, name) {
+    if (this.options.shots === undefined) return;
+    const path = join(this.options.shots, `${name}.png`);
+    await page.screenshot({ path, fullPage: true, caret: "initial" });
+  }
+
+  /** axe-core comes in by the debugger, so the page's own policy stays as it is. */
+  async audit(page, name) {
+    if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe.source);
+    await this.#shoot(page, `${name}-${page.lang}-desktop`);
+    const found = await page.evaluate(violations, RULES);
+    await page.setViewportSize(PHONE);
+    const wide = await page.evaluate(tooWide);
+    await this.#shoot(page, `${name}-${page.lang}-phone`);
+    await page.setViewportSize(DESKTOP);
+    assert.ok(found.length === 0, `${name}: axe-core finds\n${found.join("\n")}`);
+    assert.ok(wide.length === 0, `${name} scrolls sideways on a phone:\n${wide.join("\n")}`);
+    this.check();
+  }
+
+  /** For who reads of a failure. */
+  async tell() {
+    const pages = (await this.#browser)?.contexts().flatMap((context) => context.pages()) ?? [];
+    for (const [index, page] of pages.entries()) {
+      const text = await page.evaluate(() => document.body.innerText);
+      console.error(`--- page ${index}, ${page.url()}\n${text.slice(0, 2000)}`);
+      await this.#shoot(page, `failed-${index}`);
+    }
+    for (const fault of this.#faults) console.error(fault);
+  }
+
+  async close() {
+    await (await this.#browser)?.close();
+    await super.close(this.options.lab !== undefined);
+  }
+}
+
+/** Runs a test. `options`: its own, for parseArgs; `lab`: more for `deploy/lab up`. */
+export async function play(test, { options = {}, lab = [] } = {}) {
+  const common = { lab: { type: "string" }, shots: { type: "string" } };
+  const stage = new Stage(parseArgs({ options: { ...common, ...options } }).values);
+  let code = 0;
+  try {
+    await stage.up(lab);
+    await test(stage);
+    stage.check();
+  } catch (error) {
+    await stage.tell().catch(console.error);
+    console.error(error);
+    code = 1;
+  }
+  await stage.close();
+  process.exit(code);
+}
