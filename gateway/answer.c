@@ -56,6 +56,7 @@ struct verdict {
 struct head {
     struct h2_field fields[WEB_FIELDS_MAX];
     size_t count;
+    bool kept; /* by caches, which ask each time whether it still holds */
 };
 
 static void add(struct head *h, const char *name, const char *value)
@@ -72,9 +73,9 @@ static void respond(struct call *c, unsigned http, struct head *h, size_t size)
     if (strftime(date, sizeof date, "%a, %d %b %Y %T GMT", gmtime_r(&now, &parts)) > 0) {
         add(h, "date", date);
     }
-    add(h, "cache-control", "no-store");
+    add(h, "cache-control", h->kept ? "no-cache" : "no-store");
     add(h, "x-content-type-options", "nosniff");
-    if (c->gateway->settings->origin_count > 0) {
+    if (c->gateway->settings->origin_count + c->gateway->network.origin_count > 0) {
         add(h, "vary", "origin");
     }
     if (c->origin != NULL) {
@@ -334,6 +335,41 @@ void answer_page(struct call *c, struct bytes json)
     } else {
         answer_refuse(c, 0, REASON_BUSY, "too many answers wait for their readers; try later");
     }
+}
+
+/* A proxy that compresses makes a tag weak, which counts here (RFC 9110 13.1.2). */
+static bool has_already(const struct call *c, const char *tag)
+{
+    struct bytes tags;
+    (void)web_header(c->exchange, WEB_IF_NONE_MATCH, &tags);
+    while (tags.size > 0) {
+        struct bytes one = web_text_take(&tags, ',');
+        if (bytes_has_prefix(one, bytes_text("W/"))) {
+            one = bytes_of(one.data + 2, one.size - 2);
+        }
+        if (bytes_equal(one, bytes_text(tag)) || bytes_equal(one, bytes_text("*"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void answer_file(struct call *c, const struct site_file *f)
+{
+    struct head h = {.kept = true};
+    const bool known = has_already(c, f->tag);
+    if (!known && !web_fits(c->exchange, f->content.size, WEB_SHARED_OUT_BYTES / 2)) {
+        answer_refuse(c, 0, REASON_BUSY, "too many answers wait for their readers; try later");
+        return;
+    }
+    add(&h, "content-type", f->type);
+    add(&h, "etag", f->tag);
+    add(&h, "content-security-policy", (const char *)c->gateway->policy.data);
+    add(&h, "referrer-policy", "no-referrer");
+    add(&h, "cross-origin-opener-policy", "same-origin");
+    respond(c, known ? 304 : 200, &h, f->content.size);
+    web_write(c->exchange, known ? bytes_text("") : buf_bytes(&f->content));
+    end(c, GRPC_OK);
 }
 
 void answer_preflight(struct call *c)

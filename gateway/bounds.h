@@ -22,6 +22,10 @@ enum {
     CALLER_SESSIONS_MAX = 16,      /* known by their party: the newest, one for each window */
     CALLERS_PERSONS_MAX = 1 << 17, /* 500 bytes each; further ones count by their address */
 
+    SITE_FILE_BYTES_MAX = 8 << 20, /* a few of them fit into the answers' share */
+    SITE_BYTES_MAX = 32 << 20,     /* a folder that was named by mistake is refused */
+    SITE_FILES_MAX = 1000,
+
     WATCH_AHEAD_BYTES_MIN = 64 << 10, /* taken from the node before the reader wants it */
     WATCH_AHEAD_BYTES_MAX = 4 << 20,  /* for a fast one: four windows of the node's stream */
     WATCH_AHEAD_SHARED_BYTES = 32 << 20,

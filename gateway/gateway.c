@@ -3,6 +3,8 @@
 #include <signal.h>
 #include <sys/resource.h>
 
+#include <jansson.h>
+
 #include "crypto/keyfile.h"
 #include "gateway/bounds.h"
 #include "gateway/call.h"
@@ -135,6 +137,18 @@ static void on_sweep(struct loop_timer *timer)
     callers_sweep(&g->callers, loop_now_ns(g->loop));
 }
 
+static err open_pages(struct gateway *g, struct errtext *reterr)
+{
+    buf_init(&g->policy, WEB_HEAD_BYTES_MAX);
+    buf_init(&g->public_profile, SITE_FILE_BYTES_MAX);
+    TRY(network_read(g->settings, &g->network, reterr));
+    network_put_policy(&g->network, &g->policy);
+    if (g->network.profile != NULL) {
+        network_put_public(&g->network, json_array(), &g->public_profile);
+    }
+    return g->settings->pages == NULL ? err_ok() : site_read(g->settings->pages, &g->site, reterr);
+}
+
 err gateway_open(struct gateway *g, const struct settings *settings, struct errtext *reterr)
 {
     struct buf authority;
@@ -148,6 +162,7 @@ err gateway_open(struct gateway *g, const struct settings *settings, struct errt
     if (settings->certificate != NULL) {
         TRY(make_own_tls(settings, &g->tls, reterr));
     }
+    TRY(open_pages(g, reterr));
     buf_init(&authority, KEYFILE_BYTES_MAX);
     err e = keyfile_read_public(settings->authority, &authority, reterr);
     if (!failed(e)) {
@@ -173,6 +188,22 @@ static void renew_certificate(struct gateway *g)
     }
 }
 
+static void renew_pages(struct gateway *g)
+{
+    struct site *fresh = NULL;
+    struct errtext why;
+    if (g->site == NULL) {
+        return;
+    }
+    if (failed(site_read(g->settings->pages, &fresh, &why))) {
+        log_error("the pages stay as they are: %s", why.text);
+    } else {
+        site_free(g->site);
+        g->site = fresh;
+        log_info("the pages were read again");
+    }
+}
+
 static void on_signal(void *ctx, int number)
 {
     struct gateway *g = ctx;
@@ -180,6 +211,7 @@ static void on_signal(void *ctx, int number)
         return;
     }
     if (number == SIGHUP) {
+        renew_pages(g);
         renew_certificate(g);
         return;
     }
@@ -235,6 +267,9 @@ err gateway_run(struct gateway *g, struct errtext *reterr)
     log_info("listening on %s://%.*s:%u for the node %s/%s at %s",
              g->tls != NULL ? "https" : "http", (int)(strrchr(s->listen, ':') - s->listen),
              s->listen, web_port(g->web), s->institution, s->node, s->node_address);
+    if (g->site != NULL && g->network.profile == NULL) {
+        log_warn("the pages find no ledger: name a `profile` in the settings, or `pages: none`");
+    }
     loop_run(g->loop);
     return err_ok();
 }
@@ -250,6 +285,10 @@ void gateway_close(struct gateway *g)
         loop_signal_free(g->signals[i]);
     }
     callers_done(&g->callers);
+    site_free(g->site);
+    network_done(&g->network);
+    buf_done(&g->policy);
+    buf_done(&g->public_profile);
     tls_ctx_free(g->tls);
     pool_free(g->pool);
     loop_free(g->loop);

@@ -12,7 +12,9 @@
 
 #include "crypto/sha256.h"
 #include "gateway/callers.h"
+#include "gateway/network.h"
 #include "gateway/settings.h"
+#include "gateway/site.h"
 #include "gateway/uplink.h"
 #include "gateway/web.h"
 
@@ -27,6 +29,10 @@ struct gateway {
     struct pool *pool; /* looks the node's name up */
     struct tls_ctx *tls;
     struct web *web;
+    struct site *site; /* NULL: no pages */
+    struct network network;
+    struct buf policy;         /* of the pages: a text */
+    struct buf public_profile; /* empty: there is none */
     struct uplink *strangers;
     struct gateway_token tokens[SETTINGS_LIST_MAX];
     struct callers callers;

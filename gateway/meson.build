@@ -23,9 +23,12 @@ gateway_deps = [
 gateway_lib = static_library(
   'gateway',
   files(
-    'answer.c', 'call.c', 'callers.c', 'gateway.c', 'proxies.c', 'route.c', 'settings.c',
-    'uplink.c', 'watch.c', 'web.c', 'web_http1.c', 'web_http2.c',
+    'answer.c', 'call.c', 'callers.c', 'gateway.c', 'network.c', 'proxies.c', 'route.c',
+    'settings.c', 'site.c', 'uplink.c', 'watch.c', 'web.c', 'web_http1.c', 'web_http2.c',
   ),
+  c_args: [
+    '-DINSTALLED_PAGES="@0@"'.format(get_option('prefix') / share_dir / 'pages'),
+  ],
   dependencies: gateway_deps,
 )
 gateway_dep = declare_dependency(link_with: gateway_lib, dependencies: gateway_deps)

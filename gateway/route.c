@@ -12,12 +12,18 @@
 
 /* Each step that answers false has ended the call. */
 
-static const char *allowed_origin(const struct settings *s, const struct web_exchange *x)
+static const char *allowed_origin(const struct gateway *g, const struct web_exchange *x)
 {
+    const struct settings *s = g->settings;
     struct bytes origin;
     for (size_t i = 0; i < s->origin_count && web_header(x, WEB_ORIGIN, &origin); i++) {
         if (strcmp(s->origins[i], "*") == 0 || bytes_equal(origin, bytes_text(s->origins[i]))) {
             return s->origins[i];
+        }
+    }
+    for (size_t i = 0; i < g->network.origin_count && web_header(x, WEB_ORIGIN, &origin); i++) {
+        if (bytes_equal(origin, bytes_text(g->network.origins[i]))) {
+            return g->network.origins[i];
         }
     }
     return NULL;
@@ -294,16 +300,42 @@ static void pass_on(struct call *c, struct bytes query)
 
 /* ---- paths ---- */
 
-static void serve_page(struct call *c, bool health)
+static bool admit_reader(struct call *c)
 {
     c->allow = "GET, HEAD";
     if (web_method(c->exchange) != WEB_GET && web_method(c->exchange) != WEB_HEAD) {
         answer_refuse(c, 405, REASON_MALFORMED, "this page takes GET");
-    } else if (admit(c) && health) {
-        call_start_health(c);
-    } else if (!c->ended) {
-        answer_page(c, openapi_json);
+        return false;
     }
+    return admit(c);
+}
+
+/* False: no page has that path. */
+static bool serve_page(struct call *c, struct bytes path)
+{
+    const struct gateway *g = c->gateway;
+    const struct site_file *file = site_find(g->site, path);
+    const bool health = bytes_equal(path, bytes_text("/health"));
+    const bool profile = bytes_equal(path, bytes_text("/profile.json"));
+    const bool openapi = bytes_equal(path, bytes_text("/openapi.json"));
+    if (!health && !profile && !openapi && file == NULL) {
+        return false;
+    }
+    if (!admit_reader(c)) {
+        return true;
+    }
+    if (health) {
+        call_start_health(c);
+    } else if (openapi) {
+        answer_page(c, openapi_json);
+    } else if (!profile) {
+        answer_file(c, file);
+    } else if (g->public_profile.size > 0) {
+        answer_page(c, buf_bytes(&g->public_profile));
+    } else {
+        answer_refuse(c, 404, REASON_MALFORMED, "the settings of this gateway name no `profile`");
+    }
+    return true;
 }
 
 static void serve_options(struct call *c)
@@ -321,12 +353,11 @@ static void serve(struct call *c)
 {
     struct bytes query = web_target(c->exchange);
     const struct bytes path = web_text_take(&query, '?');
-    const bool health = bytes_equal(path, bytes_text("/health"));
     c->method = descriptor_find_method(path);
     if (web_method(c->exchange) == WEB_OPTIONS) {
         serve_options(c);
-    } else if (health || bytes_equal(path, bytes_text("/openapi.json"))) {
-        serve_page(c, health);
+    } else if (c->method == NULL && serve_page(c, path)) {
+        return;
     } else if (c->method == NULL || c->method->client_streams) {
         answer_refuse(c, 404, REASON_MALFORMED,
                       "no such method: a path is /concordat.v1.SERVICE/METHOD; /openapi.json has "
@@ -340,7 +371,7 @@ static void *on_request(void *ctx, struct web_exchange *x, enum web_trouble trou
 {
     struct gateway *g = ctx;
     struct call *c = call_new(g, x);
-    c->origin = allowed_origin(g->settings, x);
+    c->origin = allowed_origin(g, x);
     if (is_whole(c, trouble)) {
         serve(c);
     }

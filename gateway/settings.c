@@ -1,6 +1,7 @@
 #include "gateway/settings.h"
 
 #include <stdlib.h>
+#include <unistd.h>
 
 #include <yaml.h>
 
@@ -10,7 +11,7 @@
 
 enum { FILE_BYTES_MAX = 1 << 20, TEXT_BYTES_MAX = 4096, ARENA_BYTES_MAX = 8 << 20 };
 
-enum kind { TEXT, ADDRESS, PATH, NUMBER, LEVEL, ORIGINS, PROXIES, TOKENS };
+enum kind { TEXT, ADDRESS, PATH, INSTALLED, NUMBER, LEVEL, ORIGINS, PROXIES, TOKENS };
 
 struct key {
     const char *name;
@@ -38,7 +39,7 @@ static const struct key KEYS[] = {
      "PEM, of that certificate, with mode 0600, or 0440 if it is root's; if left out, plain HTTP"},
     {AT(origins), ORIGINS, false, 0, "[\"https://app.ville.example\"]",
      "pages of these origins may call from a browser (CORS); `\"*\"`: of any; if left out, of none "
-     "but the gateway's own"},
+     "but the gateways of `profile`"},
     {AT(trusted_proxies), PROXIES, false, 0, "[127.0.0.1]",
      "addresses or networks (`10.0.0.0/8`) whose `X-Forwarded-For` names the caller; if left out, "
      "none"},
@@ -46,6 +47,11 @@ static const struct key KEYS[] = {
      "[{token_file: desk.token, certificate: desk.crt, private_key: desk.key}]",
      "who bears the token in that file (32 characters or more; modes as for a key) calls with that "
      "client certificate; if left out, nobody"},
+    {AT(pages), INSTALLED, false, 0, INSTALLED_PAGES,
+     "the folder of the pages, or `none`; if left out, the installed ones, if they are there"},
+    {AT(profile), PATH, false, 0, "profile.json",
+     "a profile that names the nodes' gateways; its certificate and keys are not read; if left "
+     "out, the pages find no ledger"},
     {AT(person_calls_per_s), NUMBER, false, 1000000, "100",
      "calls a second of one party; twice as many may come at once"},
     {AT(person_streams), NUMBER, false, 65536, "16", "open streams of one party"},
@@ -235,7 +241,12 @@ static err take_pair(struct reading *r, const yaml_node_pair_t *pair)
     if (k->kind == ORIGINS || k->kind == PROXIES || k->kind == TOKENS) {
         return take_list(r, k, node);
     }
-    TRY(k->kind == PATH ? take_path(r, node, k->name, &text) : take_text(r, node, k->name, &text));
+    TRY(take_text(r, node, k->name, &text));
+    if (k->kind == INSTALLED && strcmp(text, "none") == 0) {
+        text = NULL;
+    } else if (k->kind == PATH || k->kind == INSTALLED) {
+        TRY(take_path(r, node, k->name, &text));
+    }
     return failed(set_scalar(r->s, k, text, &why)) ? refuse(r, node, k->name, why.text) : err_ok();
 }
 
@@ -307,7 +318,8 @@ err settings_load(const char *path, struct settings *ret, struct errtext *reterr
     *ret = (struct settings){.origin_count = 0};
     arena_init(&ret->arena, ARENA_BYTES_MAX);
     for (const struct key *k = KEYS; k < KEYS + KEY_COUNT; k++) {
-        if (!k->needed && strstr(k->meaning, "if left out") == NULL) {
+        if (k->kind == INSTALLED ? access(k->value, F_OK) == 0
+                                 : !k->needed && strstr(k->meaning, "if left out") == NULL) {
             require(!failed(set_scalar(ret, k, k->value, NULL)));
         }
     }

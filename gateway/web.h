@@ -28,6 +28,7 @@ enum web_method { WEB_OTHER, WEB_GET, WEB_HEAD, WEB_POST, WEB_OPTIONS };
     X(COOKIE, "cookie")                                                                            \
     X(EXPECT, "expect")                                                                            \
     X(FORWARDED_FOR, "x-forwarded-for")                                                            \
+    X(IF_NONE_MATCH, "if-none-match")                                                              \
     X(LAST_EVENT_ID, "last-event-id")                                                              \
     X(ORIGIN, "origin")                                                                            \
     X(SESSION, "concordat-session")                                                                \

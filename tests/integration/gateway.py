@@ -377,7 +377,7 @@ def of_lab(town: Town) -> None:
 
 def main(bench: Any, args: Any) -> None:
     """concordat-gateway before real nodes."""
-    bench.up(3, options=["--gateways", "--head-interval-ms", "100"])
+    bench.up(3, options=["--gateways", "--no-pages", "--head-interval-ms", "100"])
     town = Town(bench)
     town.enter("pmo.roquefort", PAY, "pay", {"debtor": "tom", "creditor": "lea", "amount": 5})
     if args.cost:

@@ -1,0 +1,33 @@
+/* The ledger and its gateways, as a profile names them (cli/profile.h). Its certificate and keys
+ * are never looked at. Read once; any thread. */
+#ifndef GATEWAY_NETWORK_H
+#define GATEWAY_NETWORK_H
+
+#include "base/buf.h"
+#include "gateway/settings.h"
+
+enum { NETWORK_NODES_MAX = 16 };
+
+struct network {
+    struct json_t *profile; /* owned; NULL: the settings name none */
+    struct json_t *shown;   /* owned: the nodes that have a gateway, ours first, for browsers */
+    char origins[NETWORK_NODES_MAX][256]; /* of those gateways, as a browser writes them */
+    size_t origin_count;
+};
+
+/* IO, INVALID. network_done follows in any case. */
+err network_read(const struct settings *s, struct network *ret,
+                 struct errtext *reterr) ERR_MUST_USE;
+
+void network_done(struct network *n);
+
+/* The Content-Security-Policy of the pages, with a NUL. */
+void network_put_policy(const struct network *n, struct buf *b);
+
+/* What anybody may know of the profile, as JSON; jobs: a list, which it takes. */
+void network_put_public(const struct network *n, struct json_t *jobs, struct buf *b);
+
+/* A profile's JSON, which may begin with a byte order mark. IO, INVALID. */
+err network_load(const char *path, struct json_t **ret, struct errtext *reterr) ERR_MUST_USE;
+
+#endif

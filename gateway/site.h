@@ -1,0 +1,26 @@
+/* The static pages, in memory: no path of a request touches the disk. */
+#ifndef GATEWAY_SITE_H
+#define GATEWAY_SITE_H
+
+#include "base/buf.h"
+#include "base/err.h"
+
+struct site;
+
+struct site_file {
+    const char *type;
+    char tag[36]; /* its ETag, with the quotes */
+    struct buf content;
+};
+
+/* Reads the regular files below a folder, but for links and what begins with a dot. IO; NOT_FOUND:
+ * there is no index.html; LIMIT. */
+err site_read(const char *folder, struct site **ret, struct errtext *reterr) ERR_MUST_USE;
+
+/* Accepts NULL. */
+void site_free(struct site *site);
+
+/* By the path of a request, or NULL. Accepts NULL for the site. */
+const struct site_file *site_find(const struct site *site, struct bytes path);
+
+#endif
