@@ -34,7 +34,7 @@ static inline struct bytes take_text(struct scan *s)
 
 /* Passes over what is left of a value, and the comma behind it. False: its list or record ends
  * instead, and is left. */
-static inline bool next(struct scan *s)
+static inline __attribute__((always_inline)) bool next(struct scan *s)
 {
     for (size_t depth = 0; s->at < s->end;) {
         const uint8_t c = *s->at;
@@ -103,19 +103,6 @@ static void scan_keys(struct scan *s, const struct field *keys, uint32_t count)
     }
 }
 
-/* The same where nothing behind the keys is read: it stops at the last party. */
-static void scan_first_keys(struct scan *s, const struct field *keys, uint32_t count)
-{
-    while (count > 0 && keys[count - 1].type->kind != TYPE_PARTY) {
-        count--;
-    }
-    for (uint32_t i = 0; i < count && (i == 0 ? take(s, '[') : next(s)); i++) {
-        if (keys[i].type->kind == TYPE_PARTY) {
-            scan_party(s);
-        }
-    }
-}
-
 static bool fields_may_bear(const struct table *t)
 {
     for (uint32_t i = t->key_count; i < t->row->field_count; i++) {
@@ -127,23 +114,45 @@ static bool fields_may_bear(const struct table *t)
     return false;
 }
 
-void rules_borne_by_row(const struct rules_program *program, size_t table, struct bytes json,
-                        const struct rules_bearing *to)
+/* Where only keys bear parties: a row is read as far as the last of them. */
+static void scan_first_keys(struct scan s, const struct field *keys, uint32_t count)
+{
+    for (uint32_t i = 0; i < count && (i == 0 ? take(&s, '[') : next(&s)); i++) {
+        if (keys[i].type->kind == TYPE_PARTY) {
+            scan_party(&s);
+        }
+    }
+}
+
+static void scan_row(struct scan s, const struct table *t)
+{
+    scan_keys(&s, t->row->fields, t->key_count);
+    if (next(&s) && take_text(&s).size > 0 && take(&s, ':')) {
+        scan_record(&s, t->row);
+    }
+}
+
+void rules_borne_by_rows(const struct rules_program *program, size_t table,
+                         const struct bytes *json, size_t count, const struct rules_bearing *to)
 {
     const struct bytes head = bytes_text("{\"key\":");
     require(table < program->table_count);
     const struct table *t = program->tables[table];
-    if (!bytes_has_prefix(json, head)) {
-        return;
+    const bool whole = fields_may_bear(t);
+    uint32_t keys = t->key_count;
+    while (keys > 0 && t->row->fields[keys - 1].type->kind != TYPE_PARTY) {
+        keys--;
     }
-    struct scan s = {json.data + head.size, json.data + json.size, to};
-    if (!fields_may_bear(t)) {
-        scan_first_keys(&s, t->row->fields, t->key_count);
-        return;
-    }
-    scan_keys(&s, t->row->fields, t->key_count);
-    if (next(&s) && take_text(&s).size > 0 && take(&s, ':')) {
-        scan_record(&s, t->row);
+    for (size_t i = 0; i < count; i++) {
+        if (!bytes_has_prefix(json[i], head)) {
+            continue;
+        }
+        const struct scan s = {json[i].data + head.size, json[i].data + json[i].size, to};
+        if (whole) {
+            scan_row(s, t);
+        } else {
+            scan_first_keys(s, t->row->fields, keys);
+        }
     }
 }
 

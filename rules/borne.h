@@ -6,9 +6,9 @@
 
 #include "rules/bears.h"
 
-/* Of a row of that table: {"key":["2026-07-01","c01"],"row":{"energy":"1.000 Wh"}} */
-void rules_borne_by_row(const struct rules_program *program, size_t table, struct bytes json,
-                        const struct rules_bearing *to);
+/* Of rows of that table: {"key":["2026-07-01","c01"],"row":{"energy":"1.000 Wh"}} */
+void rules_borne_by_rows(const struct rules_program *program, size_t table,
+                         const struct bytes *json, size_t count, const struct rules_bearing *to);
 
 /* Of the postings and rows in a list of effects. */
 void rules_borne_by_effects(const struct rules_program *program, struct bytes json,

@@ -18,6 +18,7 @@ struct rows_reading {
     bool begun, whole;
     struct arena sieve; /* of what is being sifted */
     struct buf from;    /* its first key */
+    struct bytes *kept; /* the page that is left of it */
     size_t limit, bytes;
 };
 
@@ -66,7 +67,7 @@ static err sieve_begin(struct node *n, struct rows_reading *r, struct arena *a,
 {
     const uint32_t asked = r->query.limit;
     r->limit = asked == 0 || asked > LEDGER_PAGE_MAX ? LEDGER_PAGE_MAX : asked;
-    r->reply.rows = arena_new(a, r->limit, sizeof *r->reply.rows);
+    r->kept = arena_new(a, r->limit, sizeof *r->kept);
     r->query.limit = SIEVE_ROWS;
     arena_init(&r->sieve, LEDGER_QUERY_ARENA_MAX);
     buf_init(&r->from, (size_t)QUERY_BYTES_MAX + ROW_BYTES_MAX);
@@ -94,7 +95,7 @@ static err sift(struct node *n, struct rows_reading *r, struct arena *a, bool *r
             *ret_more = false;
             break;
         }
-        r->reply.rows[r->reply.row_count++].json = arena_copy(a, r->rows.json[at]);
+        r->kept[r->reply.row_count++] = arena_copy(a, r->rows.json[at]);
         r->bytes += r->rows.json[at].size;
     }
     return err_ok();
@@ -120,21 +121,23 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
                  struct refusal *no, struct errtext *reterr)
 {
     const struct rows_reading *read = request;
+    const struct bytes *json = read->whole ? read->rows.json : read->kept;
     struct rows_reply r = read->reply;
     (void)n;
     (void)reterr;
     if (read->whole) {
         r.next_page_token = read->rows.token;
-        r.rows = arena_try(a, read->rows.count + 1, sizeof *r.rows);
-        for (; r.rows != NULL && r.row_count < read->rows.count; r.row_count++) {
-            r.rows[r.row_count].json = read->rows.json[r.row_count];
-        }
+        r.row_count = read->rows.count;
     }
+    r.rows = arena_try(a, r.row_count + 1, sizeof *r.rows);
     if (r.rows == NULL) {
         *no = refusal_of(REASON_TOO_LARGE, "the rows are too large; ask for a smaller page");
         return err_ok();
     }
-    sight_note_rows(read->who, &read->query.place, r.rows, r.row_count);
+    for (size_t i = 0; i < r.row_count; i++) {
+        r.rows[i].json = json[i];
+    }
+    sight_note_rows(read->who, &read->query.place, json, r.row_count);
     rows_reply_encode(&r, reply);
     return err_ok();
 }

@@ -181,6 +181,12 @@ static void note_party(void *ctx, struct bytes party)
     }
 }
 
+/* For a reader who is no party. */
+static void note_any(void *trail, struct bytes party)
+{
+    trail_note(trail, party);
+}
+
 void sight_note_entries(const struct sight *s, enum look_kind kind,
                         const struct watch_entry *entries, size_t count)
 {
@@ -353,7 +359,7 @@ bool sight_row(const struct sight *s, const struct ledger_place *place, struct b
 }
 
 void sight_note_rows(const struct sight *s, const struct ledger_place *place,
-                     const struct row *rows, size_t count)
+                     const struct bytes *rows, size_t count)
 {
     struct asking a;
     size_t table = 0;
@@ -361,9 +367,11 @@ void sight_note_rows(const struct sight *s, const struct ledger_place *place,
         return;
     }
     struct noting n = {s, trail_in(&a, LOOK_ROWS)};
-    const struct rules_bearing each = {note_party, &n, NULL};
-    for (size_t i = 0; n.trail != NULL && i < count; i++) {
-        rules_borne_by_row(a.book.program, table, rows[i].json, &each);
+    if (n.trail != NULL) {
+        const struct rules_bearing each = s->pass.kind == PASS_NONE
+                                              ? (struct rules_bearing){note_any, n.trail, NULL}
+                                              : (struct rules_bearing){note_party, &n, NULL};
+        rules_borne_by_rows(a.book.program, table, rows, count, &each);
     }
 }
 

@@ -22,7 +22,6 @@
 #include "server/service/trails.h"
 
 struct node;
-struct row;
 struct watch_entry;
 
 /* One caller. */
@@ -93,7 +92,7 @@ bool sight_blocks(const struct sight *s);
 /* ---- notes of what was shown, for each party that it bears ---- */
 
 void sight_note_rows(const struct sight *s, const struct ledger_place *place,
-                     const struct row *rows, size_t count);
+                     const struct bytes *rows, size_t count);
 void sight_note_entries(const struct sight *s, enum look_kind kind,
                         const struct watch_entry *entries, size_t count);
 void sight_note_effects(const struct sight *s, enum look_kind kind, struct bytes contract,

@@ -217,7 +217,7 @@ static void test_all_parties_that_are_borne(void **state)
             if (CASES[i].table == SIZE_MAX) {
                 rules_borne_by_effects(a->law.program, json, &to);
             } else {
-                rules_borne_by_row(a->law.program, CASES[i].table, json, &to);
+                rules_borne_by_rows(a->law.program, CASES[i].table, &json, 1, &to);
             }
             assert_true(bytes_has_prefix(bytes_text(CASES[i].parties), buf_bytes(&found)));
         }
