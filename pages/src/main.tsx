@@ -3,10 +3,12 @@ import "./style.css";
 import { render } from "preact";
 import { check } from "./check";
 import { Entry } from "./entry";
+import { forms } from "./forms";
 import { App } from "./shell/app";
 
 const AREAS = [
   // one a line
+  forms,
   check,
 ];
 

@@ -1,0 +1,154 @@
+/** Between the text of one field and a value of its type. */
+import { Amount, Duration, Time } from "concordat";
+import {
+  SchemaType_Kind as Kind,
+  type SchemaMeasure,
+  type SchemaReply,
+  type SchemaType,
+} from "concordat/proto/contracts";
+import * as format from "../shell/format";
+import { Told, t } from "../shell/words";
+import { typedDay, typedDuration, typedTime } from "./days";
+import { choiceOf } from "./labels";
+
+export interface Codec {
+  /** Throws Told. */
+  read(text: string): unknown;
+  /** As a field holds it, so that read() gives it back. */
+  write(value: unknown): string;
+  /** For the review; default: as it is written. */
+  show?(value: unknown): string;
+  hint?: string;
+  keyboard?: "decimal" | "numeric";
+  /** [text, label]: it is chosen, not typed. */
+  choices?: [string, string][];
+  radio?: boolean;
+}
+
+export type Option = string | { value: string; label: string };
+
+export const hex = (bytes: Uint8Array): string =>
+  Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+
+export function dayCodec(): Codec {
+  const write = (value: unknown) => format.day(`${value}`);
+  return { read: typedDay, write, hint: t("forms.day.hint") };
+}
+
+function within(type: SchemaType, bytes: number, key: "forms.text" | "forms.bytes"): void {
+  const each = key === "forms.bytes" ? 2 : 1;
+  const [over, under] = [bytes - type.maxBytes, type.minBytes - bytes];
+  if (over > 0) throw new Told(t(`${key}.long`, { count: type.maxBytes * each }));
+  if (under > 0) throw new Told(t("forms.short", { count: type.minBytes * each }));
+}
+
+function readText(type: SchemaType, text: string): string {
+  within(type, new TextEncoder().encode(text).length, "forms.text");
+  return text;
+}
+
+function readParty(text: string): string {
+  if (!/^[a-z0-9._:-]{1,64}$/i.test(text)) throw new Told(t("forms.party.bad"));
+  return text.toLowerCase();
+}
+
+function readBytes(type: SchemaType, text: string): string {
+  const digits = text.replace(/[\s:]/g, "").toLowerCase();
+  if (!/^([0-9a-f]{2})+$/.test(digits)) throw new Told(t("forms.bytes.bad"));
+  within(type, digits.length / 2, "forms.bytes");
+  return digits;
+}
+
+function readAmount(measure: SchemaMeasure, text: string): Amount {
+  const signs = text.replace(/€|euros?/i, "EUR").replace("%", "pct");
+  const [, front = "", figure = "", back = ""] = /^([a-z]*)(.*?)([a-z/]*)$/i.exec(signs) ?? [];
+  const named = front + back || measure.name;
+  // Case tells mWh from MWh, so only a currency may be written in any.
+  const unit = measure.units.find(({ name }) => name === named.replace(/^eur/i, "EUR"));
+  if (unit === undefined) {
+    format.typedNumber(figure.replace(/[.,]/g, ""), 0);
+    throw new Told(t("forms.unit", { units: measure.units.map(({ name }) => name).join(", ") }));
+  }
+  const decimals = unit.name === measure.name ? measure.decimals : 9;
+  const digits = format.typedNumber(figure.replace(/[.,]-\s*$/, ""), decimals);
+  const over = BigInt(digits.replace(".", "")) * unit.numerator * 10n ** BigInt(measure.decimals);
+  const under = 10n ** BigInt(decimals) * unit.denominator;
+  if (over % (under * measure.step) !== 0n) {
+    const step = format.amount(new Amount(measure.step, measure.decimals, measure.name));
+    throw new Told(t("forms.step", { step }));
+  }
+  if (BigInt.asIntN(64, over / under) !== over / under) throw new Told(t("forms.large"));
+  return new Amount(over / under, measure.decimals, measure.name);
+}
+
+function amountCodec(measure: SchemaMeasure): Codec {
+  const amountOf = (value: unknown) => (value instanceof Amount ? value : new Amount(`${value}`));
+  function write(value: unknown): string {
+    const [digits = "", unit] = `${value}`.split(" ");
+    const plain = digits.replace(/\.\d{3}$/, "$&0"); // or it would be asked whether it is a thousand
+    const text = plain.replace(".", format.number(0.5).charAt(1));
+    return unit === measure.name ? text : `${text} ${unit}`;
+  }
+  return {
+    read: (text) => readAmount(measure, text),
+    write,
+    show: (value) => format.amount(amountOf(value)),
+    hint: t("forms.in_unit", { unit: measure.name.replace("EUR", "€").replace("pct", "%") }),
+    keyboard: "decimal",
+  };
+}
+
+export function choiceCodec(name: string, options: readonly Option[]): Codec {
+  const choices = options.map((one): [string, string] =>
+    typeof one === "string" ? [one, choiceOf(name, one)] : [one.value, one.label],
+  );
+  const show = (value: unknown) => choices.find(([text]) => text === value)?.[1] ?? `${value}`;
+  return { read: (text) => text, write: String, show, choices };
+}
+
+export function codecOf(schema: SchemaReply, name: string, type: SchemaType): Codec {
+  if (type.words.length > 0) return choiceCodec(name, type.words);
+  const measure = schema.measures.find((one) => one.name === type.measure);
+  if (measure) return amountCodec(measure);
+  switch (type.kind) {
+    case Kind.BOOL:
+      return {
+        read: (text) => text === "true",
+        write: String,
+        show: (value) => t(value ? "forms.yes" : "forms.no"),
+        choices: [
+          ["true", t("forms.yes")],
+          ["false", t("forms.no")],
+        ],
+        radio: true,
+      };
+    case Kind.INT:
+      return { read: (text) => BigInt(format.typedNumber(text, 0)), write: String };
+    case Kind.PARTY:
+      return { read: readParty, write: String };
+    case Kind.BYTES:
+      return {
+        read: (text) => readBytes(type, text),
+        write: (value) => (value instanceof Uint8Array ? hex(value) : `${value}`),
+        hint: t("forms.bytes.hint"),
+      };
+    case Kind.DATE:
+      return dayCodec();
+    case Kind.TIMESTAMP:
+      return {
+        read: typedTime,
+        write: (value) => `${new Time(value as Date)}`,
+        show: (value) =>
+          format.time(new Time(value as Date), { dateStyle: "long", timeStyle: "long" }),
+        hint: t("forms.time.hint"),
+      };
+    case Kind.DURATION:
+      return {
+        read: typedDuration,
+        write: (value) => `${value instanceof Duration ? value : new Duration(`${value}`)}`,
+        hint: t("forms.duration.hint"),
+      };
+    default:
+      return { read: (text) => readText(type, text), write: String };
+  }
+}

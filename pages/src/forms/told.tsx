@@ -1,0 +1,55 @@
+/** What a dry run or the ledger said of an event, in words. */
+import type { Explanation, Json, Outcome } from "concordat";
+import type { SchemaEvent } from "concordat/proto/contracts";
+import { t } from "../shell/words";
+import type { Values } from "./draft";
+
+export interface Told extends Outcome {
+  /** Nothing is recorded yet. */
+  dry: boolean;
+  args: Values;
+  /** Those that the signer may see (docs/RULES.md, 13.3). */
+  effects: Json[][];
+  /** What the contract made known, by name. */
+  emitted: Record<string, Json>;
+  /** The node's account of the decision, for who may see all of it. */
+  words: string;
+}
+
+export function toldOf(outcome: Outcome, args: Values, dry: boolean, more?: Explanation): Told {
+  const effects = (more?.effects ?? []) as Json[][];
+  const emits = effects.filter(([kind]) => kind === "emit");
+  const emitted = Object.fromEntries(emits.map(([, , , name, fields]) => [name, fields]));
+  return { ...outcome, dry, args, effects, emitted, words: more?.words ?? "" };
+}
+
+/** The rows that it writes into a table. */
+export function written(told: Told, table: string): { keys: Json[]; row: Record<string, Json> }[] {
+  return told.effects
+    .filter(([kind, , name]) => kind === "put" && name === table)
+    .map(([, , , keys, row]) => ({ keys: keys as Json[], row: row as Record<string, Json> }));
+}
+
+/** The contract's own words, which nobody has translated. */
+export function Why({ told, declared }: { told: Told; declared: SchemaEvent }) {
+  const { clause, text, kind, end } = told;
+  if (end === "accepted") return null;
+  if (end === "fault") return <p>{t("forms.fault", { clause, kind })}</p>;
+  const title = declared.clauses.find(({ number }) => number === clause)?.title;
+  return (
+    <>
+      {text && <p>{t("forms.why", { text })}</p>}
+      <p>{title ? t("forms.clause.title", { clause, title }) : t("forms.clause", { clause })}</p>
+    </>
+  );
+}
+
+export function Account({ told }: { told: Told }) {
+  if (!told.words) return null;
+  return (
+    <details>
+      <summary>{t("forms.account")}</summary>
+      <pre>{told.words}</pre>
+    </details>
+  );
+}

@@ -1,0 +1,47 @@
+/** An event is tried before anybody signs it. */
+import { fromBinary } from "@bufbuild/protobuf";
+import { Refused, type Signer } from "concordat";
+import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
+import { visit } from "../shell/visit";
+import { language } from "../shell/words";
+import { dateOf } from "./days";
+import type { Values } from "./draft";
+import { type Told, toldOf } from "./told";
+
+export interface Act {
+  contract: string;
+  event: string;
+  args: Values;
+  signer: Signer;
+  /** Default: what the contract says. */
+  legalDate?: string;
+}
+
+export function prepare({ contract, event, args, signer, legalDate }: Act, others: Signer[] = []) {
+  const options = { as: signer.party, signers: [signer, ...others], legalDate };
+  return visit().ledger.prepare(contract, event, args, options);
+}
+
+export interface Tried {
+  /** Absent: the ledger's day. */
+  legalDate?: string;
+  /** Absent: this signer may not try it. */
+  told?: Told;
+}
+
+export async function trial(act: Act): Promise<Tried> {
+  // A true signature would let the node that is asked enter it, though she goes back.
+  const { party, publicKey } = act.signer;
+  const blank = { party, publicKey, sign: () => new Uint8Array(64) };
+  const request = await prepare({ ...act, signer: blank });
+  const { events } = fromBinary(BodySchema, fromBinary(EnvelopeSchema, request.bytes).body);
+  const day = events[0]?.legalOpt.value;
+  const tried = await request.simulate({ language: language() }).catch((error) => {
+    if (!(error instanceof Refused)) throw error;
+  });
+  const own = tried?.events.find(({ timer }) => !timer);
+  return {
+    legalDate: day === undefined ? undefined : dateOf(day),
+    told: own && toldOf(own.outcome, act.args, true, own),
+  };
+}
