@@ -39,6 +39,9 @@ struct merkle {
 /* The hash of a record as a leaf. Any thread. */
 void merkle_leaf(struct bytes record, struct merkle_hash *ret);
 
+/* The same up to sha256_end, for who ends two at once. */
+void merkle_leaf_begin(struct bytes record, struct sha256 *ret);
+
 /* The hash of two subtrees; ret may be one of them. Any thread. */
 void merkle_node(const struct merkle_hash *left, const struct merkle_hash *right,
                  struct merkle_hash *ret);
@@ -60,6 +63,9 @@ void merkle_decode(struct cursor *c, struct merkle *ret);
 
 /* The root over count leaf hashes in memory. */
 void merkle_root_of(const struct merkle_hash leaves[], size_t count, struct merkle_hash *ret);
+
+/* The same, faster, of at least one leaf: they are overwritten, the first one with the root. */
+void merkle_fold(struct merkle_hash leaves[], size_t count);
 
 /* The inclusion path (RFC 6962 section 2.1.1) of leaf index among count leaves, index < count,
  * nearest sibling first. ret has room for MERKLE_DEPTH_MAX hashes; returns how many it wrote.

@@ -42,6 +42,7 @@ void accounts_init(struct accounts *a, struct kv *kv, size_t cache_max, const ui
     map_init(&a->groups, map_seed[0], map_seed[1]);
     map_init(&a->families, map_seed[0], map_seed[1]);
     arena_init(&a->before, SIZE_MAX / 2); /* as many as the block's records post to */
+    arena_init(&a->hashes, SIZE_MAX / 2); /* as many as one record does */
     buf_init(&a->value, ROW_BYTES_MAX);
     buf_init(&a->name, ROW_BYTES_MAX);
     buf_init(&a->leaves, ROW_BYTES_MAX);
@@ -85,6 +86,7 @@ void accounts_done(struct accounts *a)
     free(a->touched.items);
     free(a->undo);
     arena_done(&a->before);
+    arena_done(&a->hashes);
     buf_done(&a->value);
     buf_done(&a->name);
     buf_done(&a->leaves);
@@ -399,10 +401,11 @@ static void touch(struct accounts *a, struct ledger_account *account)
     }
 }
 
-/* Adds a side of the posting to its account, whose balance and chain after it are set in own. */
-static void post(struct accounts *a, const struct posting *p, struct ledger_account *account,
-                 bool credited, struct posting_side *own)
+/* Adds a side of the posting to its account, but for the end of the chain's hash. */
+static void post_side(struct accounts *a, struct posting *p, struct ledger_account *account,
+                      bool credited, struct sha256 *ret_chain)
 {
+    struct posting_side *own = credited ? &p->credit : &p->debit;
     struct account_state *state = &account->posted;
     int64_t quanta = credited ? p->quanta : -p->quanta;
     touch(a, account);
@@ -416,10 +419,29 @@ static void post(struct accounts *a, const struct posting *p, struct ledger_acco
         .counter = credited ? p->debit.account : p->credit.account,
     };
     posting_link(state, own);
-    account_chain_add(&state->head, &link);
+    account_chain_begin(&state->head, &link, ret_chain);
     posting_note(state, a->postings * 2 + (credited ? 1 : 0));
-    memcpy(own->chain, state->head.chain, sizeof(own->chain));
     own->balance = state->balance;
+}
+
+/* Adds the posting to its accounts, whose balances and chains after it are set in its sides. */
+static void post(struct accounts *a, struct posting *p)
+{
+    struct ledger_account *debit = accounts_of(a, p->debit.account);
+    struct ledger_account *credit = accounts_of(a, p->credit.account);
+    struct sha256 s[2];
+    post_side(a, p, debit, false, &s[0]);
+    if (debit == credit) { /* the second link needs the first */
+        sha256_end(&s[0], p->debit.chain);
+        memcpy(debit->posted.head.chain, p->debit.chain, sizeof(p->debit.chain));
+        post_side(a, p, credit, true, &s[1]);
+        sha256_end(&s[1], p->credit.chain);
+    } else {
+        post_side(a, p, credit, true, &s[1]);
+        sha256_end_both(s, p->debit.chain, p->credit.chain);
+        memcpy(debit->posted.head.chain, p->debit.chain, sizeof(p->debit.chain));
+    }
+    memcpy(credit->posted.head.chain, p->credit.chain, sizeof(p->credit.chain));
 }
 
 static int by_key(const void *left, const void *right)
@@ -436,6 +458,24 @@ static void sort(struct account_list *list)
     }
 }
 
+/* The leaves of two accounts. */
+static void leaves_of(const struct ledger_account *const two[2], const uint8_t *seal,
+                      struct merkle_hash ret[2])
+{
+    struct sha256 s[2];
+    uint8_t salts[2][32];
+    if (seal != NULL) {
+        account_salt_begin(seal, account_key(two[0]), &s[0]);
+        account_salt_begin(seal, account_key(two[1]), &s[1]);
+        sha256_end_both(s, salts[0], salts[1]);
+    }
+    for (size_t i = 0; i < 2; i++) {
+        account_leaf_begin(account_key(two[i]), &two[i]->posted.head,
+                           seal == NULL ? NULL : salts[i], &s[i]);
+    }
+    sha256_end_both(s, ret[0].bytes, ret[1].bytes);
+}
+
 static void touched_root(struct accounts *a, const uint8_t *seal, uint8_t ret_root[32])
 {
     memset(ret_root, 0, 32);
@@ -444,24 +484,18 @@ static void touched_root(struct accounts *a, const uint8_t *seal, uint8_t ret_ro
         return;
     }
     sort(&a->touched);
-    struct merkle tree;
-    merkle_init(&tree);
-    for (size_t i = 0; i < a->touched.count; i++) {
-        struct ledger_account *account = a->touched.items[i];
-        struct merkle_hash leaf;
-        uint8_t salt[32];
-        account->touched = false;
-        if (seal != NULL) {
-            account_salt(seal, account_key(account), salt);
-        }
-        account_leaf(account_key(account), &account->posted.head, seal == NULL ? NULL : salt,
-                     &leaf);
-        buf_put(&a->leaves, leaf.bytes, sizeof(leaf.bytes));
-        merkle_add(&tree, &leaf);
+    const size_t count = a->touched.count;
+    struct merkle_hash *leaves = arena_new(&a->hashes, count + 1, sizeof(*leaves));
+    for (size_t i = 0; i < count; i += 2) {
+        struct ledger_account *first = a->touched.items[i];
+        struct ledger_account *second = i + 1 < count ? a->touched.items[i + 1] : first;
+        first->touched = second->touched = false;
+        leaves_of((const struct ledger_account *[]){first, second}, seal, &leaves[i]);
     }
-    struct merkle_hash root;
-    merkle_root(&tree, &root);
-    memcpy(ret_root, root.bytes, 32);
+    buf_put(&a->leaves, leaves, count * sizeof(*leaves));
+    merkle_fold(leaves, count);
+    memcpy(ret_root, leaves[0].bytes, 32);
+    arena_reset(&a->hashes);
 }
 
 void accounts_record(struct accounts *a, const struct posting_source *place,
@@ -481,8 +515,7 @@ void accounts_record(struct accounts *a, const struct posting_source *place,
             .debit.account = from->debit,
             .credit.account = from->credit,
         };
-        post(a, &p, accounts_of(a, from->debit), false, &p.debit);
-        post(a, &p, accounts_of(a, from->credit), true, &p.credit);
+        post(a, &p);
         posting_put(batch, a->kv, a->postings++, &p, &a->value);
     }
     touched_root(a, place->seal, ret_root);

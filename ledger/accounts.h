@@ -108,7 +108,8 @@ struct accounts {
     struct account_list touched; /* by the record being written; then those to be written */
     uint64_t postings;           /* of the whole ledger */
     struct buf value, name;
-    struct buf leaves; /* of the accounts that the last record touched, in key order */
+    struct buf leaves;   /* of the accounts that the last record touched, in key order */
+    struct arena hashes; /* while their root is made */
 };
 
 /* Reads nothing yet. kv must outlive it. Accounts stay in memory while they take up to cache_max

@@ -427,6 +427,17 @@ void rules_digest(rules_sha256 *sha256, uint8_t digest[RULES_HASH_SIZE],
                   const uint8_t event_hash[RULES_HASH_SIZE],
                   const uint8_t text_hash[RULES_HASH_SIZE], const struct rules_out *out)
 {
+    struct rules_hashes hashes;
+    sha256(out->outcome.data, out->outcome.size, hashes.outcome);
+    sha256(out->effects.data, out->effects.size, hashes.effects);
+    sha256(out->trace.data, out->trace.size, hashes.trace);
+    rules_digest_of(sha256, digest, event_hash, text_hash, &hashes);
+}
+
+void rules_digest_of(rules_sha256 *sha256, uint8_t digest[RULES_HASH_SIZE],
+                     const uint8_t event_hash[RULES_HASH_SIZE],
+                     const uint8_t text_hash[RULES_HASH_SIZE], const struct rules_hashes *hashes)
+{
     static const char domain[8] = {'r', 'u', 'l', 'e', 's', ' ', '1', '\n'};
     uint8_t chain[sizeof domain + 6 * RULES_HASH_SIZE];
     uint8_t *at = chain;
@@ -436,8 +447,8 @@ void rules_digest(rules_sha256 *sha256, uint8_t digest[RULES_HASH_SIZE],
     memcpy(at + RULES_HASH_SIZE, event_hash, RULES_HASH_SIZE);
     memcpy(at + 2 * RULES_HASH_SIZE, text_hash, RULES_HASH_SIZE);
     at += 3 * RULES_HASH_SIZE;
-    sha256(out->outcome.data, out->outcome.size, at);
-    sha256(out->effects.data, out->effects.size, at + RULES_HASH_SIZE);
-    sha256(out->trace.data, out->trace.size, at + 2 * RULES_HASH_SIZE);
+    memcpy(at, hashes->outcome, RULES_HASH_SIZE);
+    memcpy(at + RULES_HASH_SIZE, hashes->effects, RULES_HASH_SIZE);
+    memcpy(at + 2 * RULES_HASH_SIZE, hashes->trace, RULES_HASH_SIZE);
     sha256(chain, sizeof chain, digest);
 }

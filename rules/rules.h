@@ -364,6 +364,14 @@ void rules_digest(rules_sha256 *sha256, uint8_t digest[RULES_HASH_SIZE],
                   const uint8_t event_hash[RULES_HASH_SIZE],
                   const uint8_t text_hash[RULES_HASH_SIZE], const struct rules_out *out);
 
+/* The same for a host that has hashed the three texts itself. */
+struct rules_hashes {
+    uint8_t outcome[RULES_HASH_SIZE], effects[RULES_HASH_SIZE], trace[RULES_HASH_SIZE];
+};
+void rules_digest_of(rules_sha256 *sha256, uint8_t digest[RULES_HASH_SIZE],
+                     const uint8_t event_hash[RULES_HASH_SIZE],
+                     const uint8_t text_hash[RULES_HASH_SIZE], const struct rules_hashes *hashes);
+
 /* The day of a text YYYY-MM-DD, and the text of a day (11 bytes with NUL). False: no such day. */
 bool rules_day_parse(struct bytes text, int32_t *ret_day);
 void rules_day_print(int32_t day, char text[11]);

@@ -6,11 +6,13 @@
 #include <string.h>
 
 #include <cmocka.h>
+#include <sodium.h>
 
 #include "base/hex.h"
 #include "crypto/merkle.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
+#include "crypto/sha256_blocks.h"
 #include "crypto/sign.h"
 
 static void assert_hex(const void *data, size_t size, const char *expected)
@@ -47,6 +49,76 @@ static void sha256_gives_the_published_digests(void **state)
         sha256_add(&s, cases[i].text + half, strlen(cases[i].text) - half);
         sha256_end(&s, digest);
         assert_hex(digest, sizeof digest, cases[i].digest);
+    }
+}
+
+enum { TEXT_MAX = 3 * SHA256_HELD_MAX + 70 };
+
+static const uint8_t *some_text(void)
+{
+    static const uint8_t seed[randombytes_SEEDBYTES];
+    static uint8_t text[2 * TEXT_MAX];
+    randombytes_buf_deterministic(text, sizeof text, seed);
+    return text;
+}
+
+static void assert_digest(const uint8_t digest[SHA256_SIZE], const uint8_t *text, size_t size)
+{
+    uint8_t expected[SHA256_SIZE];
+    crypto_hash_sha256(expected, text, size);
+    assert_memory_equal(digest, expected, sizeof expected);
+}
+
+static void sha256_of_any_length_and_pieces_is_that_of_libsodium(void **state)
+{
+    (void)state;
+    const uint8_t *text = some_text();
+    uint8_t digest[SHA256_SIZE];
+    for (size_t size = 0; size <= TEXT_MAX; size++) {
+        for (size_t piece = 1; piece <= TEXT_MAX; piece = piece * 2 + size % 3) {
+            struct sha256 s;
+            sha256_init(&s);
+            for (size_t at = 0; at < size; at += piece) {
+                sha256_add(&s, text + at, piece < size - at ? piece : size - at);
+            }
+            sha256_end(&s, digest);
+            assert_digest(digest, text, size);
+        }
+    }
+}
+
+static void two_hashes_side_by_side_are_each_what_it_is_alone(void **state)
+{
+    (void)state;
+    const uint8_t *first = some_text();
+    const uint8_t *second = first + TEXT_MAX;
+    uint8_t digests[2][SHA256_SIZE];
+    for (size_t size = 0; size <= TEXT_MAX; size++) {
+        for (size_t other = size % 61; other <= TEXT_MAX; other += 61) {
+            const size_t ahead = size / (1 + other % 5);
+            struct sha256 s[2];
+            sha256_init(&s[0]);
+            sha256_init(&s[1]);
+            sha256_add(&s[0], first, ahead);
+            sha256_add_both(s, bytes_of(first + ahead, size - ahead), bytes_of(second, other));
+            sha256_end_both(s, digests[0], digests[1]);
+            assert_digest(digests[0], first, size);
+            assert_digest(digests[1], second, other);
+        }
+    }
+}
+
+static void blocks_give_the_same_on_any_processor(void **state)
+{
+    (void)state;
+    const uint8_t *text = some_text();
+    for (size_t count = 0; count < 8; count++) {
+        uint32_t here[8], anywhere[8];
+        memcpy(here, text + TEXT_MAX + count, sizeof here);
+        memcpy(anywhere, here, sizeof here);
+        sha256_blocks(here, text + count, count);
+        sha256_blocks_portable(anywhere, text + count, count);
+        assert_memory_equal(here, anywhere, sizeof here);
     }
 }
 
@@ -264,6 +336,10 @@ static void merkle_roots_follow_the_definition(void **state)
         merkle_root_of(leaves, count, &c);
         assert_memory_equal(&a, &b, sizeof a);
         assert_memory_equal(&a, &c, sizeof a);
+        struct merkle_hash folded[LEAVES];
+        memcpy(folded, leaves, sizeof folded);
+        merkle_fold(folded, count);
+        assert_memory_equal(&a, &folded[0], sizeof a);
     }
 }
 
@@ -341,6 +417,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(sha256_gives_the_published_digests),
+        cmocka_unit_test(sha256_of_any_length_and_pieces_is_that_of_libsodium),
+        cmocka_unit_test(two_hashes_side_by_side_are_each_what_it_is_alone),
+        cmocka_unit_test(blocks_give_the_same_on_any_processor),
         cmocka_unit_test(numbers_are_hashed_big_endian),
         cmocka_unit_test(a_tag_stands_before_the_parts),
         cmocka_unit_test(ed25519_signs_as_published),
