@@ -82,7 +82,8 @@ static err make_links(struct client *c, const char *only, struct errtext *reterr
     for (size_t i = 0; i < c->profile->node_count; i++) {
         const struct profile_node *node = &c->profile->nodes[i];
         if (only == NULL || strcmp(only, node->name) == 0) {
-            c->links[c->link_count++] = (struct link){.client = c, .node = node};
+            c->links[c->link_count] = (struct link){.client = c, .node = node};
+            login_take(&c->links[c->link_count++].login, c->profile);
         }
     }
     return c->link_count > 0 ? err_ok()
@@ -227,7 +228,8 @@ static enum verdict judge(const struct op *op, const struct grpc_result *r, enum
     if (has_reason) {
         bool final = reason == REASON_NOT_FOUND || reason == REASON_LEDGER_FORKED ||
                      reason == REASON_CHANGE_PENDING || reason == REASON_QUORUM_AT_RISK ||
-                     reason == REASON_CHANGE_REFUSED;
+                     reason == REASON_CHANGE_REFUSED ||
+                     (reason == REASON_SESSION_ENDED && op->client->profile->session != NULL);
         return reason_retry(reason) == RETRY_NEVER || final ? VERDICT_REFUSED : VERDICT_AGAIN;
     }
     bool final = r->status == GRPC_UNIMPLEMENTED || r->status == GRPC_PERMISSION_DENIED ||

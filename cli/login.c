@@ -120,6 +120,14 @@ enum login_state login_step(struct login *l, struct grpc_channel *channel, const
     return l->state;
 }
 
+void login_take(struct login *l, const struct profile *p)
+{
+    if (p->session != NULL) {
+        l->metadata[0] = SESSION_METADATA;
+        l->metadata[1] = p->session;
+    }
+}
+
 void login_forget(struct login *l, enum login_state state)
 {
     l->state = l->state == state ? LOGIN_NONE : l->state;

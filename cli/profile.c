@@ -11,8 +11,9 @@
 #include "base/name.h"
 #include "base/require.h"
 #include "cli/addresses.h"
+#include "crypto/keyfile.h"
 
-enum { PROFILE_BYTES_MAX = 256 << 10, PROFILE_ARENA = 4 << 20 };
+enum { PROFILE_BYTES_MAX = 256 << 10, PROFILE_ARENA = 4 << 20, SESSION_BYTES_MAX = 1024 };
 
 struct reading {
     struct profile *p;
@@ -128,6 +129,33 @@ static err take_path(struct reading *r, const char *key, const json_t *value, co
     return err_ok();
 }
 
+/* It becomes a header. */
+static err take_session(struct reading *r, const char *key, const json_t *value)
+{
+    const char *path;
+    struct buf file;
+    size_t size = 0;
+    TRY(take_path(r, key, value, &path));
+    buf_init(&file, SESSION_BYTES_MAX);
+    err e = keyfile_read_secret(path, &file, r->reterr);
+    while (file.size > 0 && file.data[file.size - 1] <= ' ') {
+        file.size--;
+    }
+    while (size < file.size && file.data[size] > ' ' && file.data[size] <= '~') {
+        size++;
+    }
+    if (failed(e)) {
+        const struct errtext cause = *r->reterr;
+        e = fail(r, key, cause.text);
+    } else if (size == 0 || size < file.size) {
+        e = fail(r, key, "the file holds one word, as Persons/Open has answered it");
+    } else {
+        r->p->session = arena_text(&r->p->arena, buf_bytes(&file));
+    }
+    keyfile_wipe(&file);
+    return e;
+}
+
 static err take_member(struct reading *r, const char *key, json_t *value)
 {
     if (strcmp(key, "origin") == 0) {
@@ -153,6 +181,9 @@ static err take_member(struct reading *r, const char *key, json_t *value)
         return r->p->party == NULL ? take_text(r, key, value, &r->p->party)
                                    : fail(r, key, "one of person and auditor is expected");
     }
+    if (strcmp(key, "session") == 0) {
+        return take_session(r, key, value);
+    }
     if (strcmp(key, "parties") == 0) {
         return take_keys(r, key, value, "");
     }
@@ -161,13 +192,16 @@ static err take_member(struct reading *r, const char *key, json_t *value)
     }
     return fail(r, key,
                 "unknown key: misspelt, or written by a newer release; known: origin, ledger_id, "
-                "nodes, ca, cert, key, person, auditor, parties, governance, officers");
+                "nodes, ca, cert, key, person, auditor, session, parties, governance, officers");
 }
 
 static err check_caller(struct reading *r)
 {
     const struct profile *p = r->p;
     const char *role = p->auditor ? "auditor" : "person";
+    if (p->session != NULL && (p->party == NULL || p->node_count != 1)) {
+        return fail(r, "session", "needs person or auditor, and only the node that opened it");
+    }
     if (p->party == NULL) {
         return p->cert != NULL && p->key != NULL
                    ? err_ok()
@@ -176,7 +210,8 @@ static err check_caller(struct reading *r)
     if (p->cert != NULL || p->key != NULL) {
         return fail(r, role, "reads without a certificate: leave out cert and key");
     }
-    const bool held = p->host.party != NULL && strcmp(p->host.party, p->party) == 0;
+    const bool held =
+        p->session != NULL || (p->host.party != NULL && strcmp(p->host.party, p->party) == 0);
     return name_party_valid(bytes_text(p->party)) && (held || profile_key_path(p, p->party) != NULL)
                ? err_ok()
                : fail(r, role, "a party is expected whose key stands under parties");
@@ -247,7 +282,7 @@ err profile_read(const char *path, const struct profile_host *host, struct profi
     json_decref(root);
     if (failed(e)) {
         profile_done(ret);
-    } else {
+    } else if (ret->session == NULL) { /* no other node is shown a session */
         addresses_take(ret);
     }
     return e;

@@ -8,7 +8,8 @@
  *
  * Paths are relative to the profile's folder. Only origin, ledger_id, nodes, ca, cert and key must
  * be there. In place of cert and key, "person" or "auditor" names one of the parties: the command
- * opens sessions with its key (login.h). */
+ * opens sessions with its key (login.h). Or "session" names a file that holds one which was opened
+ * elsewhere; it counts at one node, so the profile has one. */
 #ifndef CLI_PROFILE_H
 #define CLI_PROFILE_H
 
@@ -54,6 +55,7 @@ struct profile {
     const char *cert, *key; /* both NULL, or ... */
     const char *party;      /* ... this one: who reads by its key */
     bool auditor;
+    const char *session; /* of that party, in place of its key; or NULL */
     /* Names as signing parties: "enedis", "ledger.ville", "ledger.ville.anna". */
     struct profile_key keys[PROFILE_KEYS_MAX];
     size_t key_count;

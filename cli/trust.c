@@ -124,7 +124,7 @@ err trust_open(struct trust *t, const struct profile *p, bool anybody, struct er
     *t = (struct trust){.profile = p, .anybody = anybody};
     authorities_read(p->path, p->ledger_id, &t->told);
     err e = make_tls(t, reterr);
-    if (!failed(e) && p->party != NULL) {
+    if (!failed(e) && p->party != NULL && p->session == NULL) {
         e = p->host.read_key(p, &t->key, reterr);
     }
     if (failed(e)) {

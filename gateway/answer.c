@@ -337,6 +337,17 @@ void answer_page(struct call *c, struct bytes json)
     }
 }
 
+void answer_work(struct call *c, struct bytes json)
+{
+    if (web_fits(c->exchange, json.size, WEB_SHARED_OUT_BYTES)) {
+        send_whole(c, &(struct verdict){.http = 200}, "application/json", json);
+    } else {
+        answer_fail(c, GRPC_RESOURCE_EXHAUSTED,
+                    "the job is done, but too many long answers wait for their readers here; ask "
+                    "again later, or another gateway");
+    }
+}
+
 /* A proxy that compresses makes a tag weak, which counts here (RFC 9110 13.1.2). */
 static bool has_already(const struct call *c, const char *tag)
 {

@@ -28,6 +28,9 @@ void answer_fail(struct call *c, enum grpc_status status, const char *text);
 
 void answer_page(struct call *c, struct bytes json);
 
+/* What a job of the desk has made. */
+void answer_work(struct call *c, struct bytes json);
+
 /* A file of the site, or 304. */
 void answer_file(struct call *c, const struct site_file *f);
 

@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "gateway/answer.h"
 #include "gateway/bounds.h"
+#include "gateway/desk.h"
 #include "gateway/watch.h"
 #include "proto/persons.h"
 
@@ -26,6 +27,7 @@ void call_free(struct call *c)
 {
     uplink_give_up(c->upstream);
     watch_free(c->watch);
+    desk_leave(c->task);
     loop_timer_stop(c->gateway->loop, &c->beat);
     if (c->caller != NULL) {
         caller_leave(c->caller, c->form != CALL_UNARY);
@@ -80,6 +82,7 @@ static void note_party(struct call *c, struct bytes request)
     if (request.size <= SESSION_MESSAGE_BYTES_MAX &&
         !failed(open_request_decode(request, &a, &q, NULL))) {
         c->party = mem_text(arena_text(&a, q->party));
+        c->auditor = q->auditor;
     }
     arena_done(&a);
 }
@@ -91,7 +94,8 @@ static void note_session(const struct call *c, struct bytes reply)
     arena_init(&a, SESSION_ARENA_MAX);
     if (!failed(open_reply_decode(reply, &a, &r, NULL))) {
         const uint64_t lasts_ms = r->lasts_ms < UINT32_MAX ? r->lasts_ms : UINT32_MAX;
-        callers_note_session(&c->gateway->callers, r->session, bytes_text(c->party),
+        callers_note_session(&c->gateway->callers, r->session,
+                             (struct caller_session){c->party, c->auditor},
                              loop_now_ns(c->gateway->loop) + lasts_ms * NS_PER_MS);
     }
     arena_done(&a);

@@ -16,6 +16,8 @@ struct caller {
     uint32_t calls, streams;
     uint64_t until_ns; /* of a person: when her last session ends */
     size_t opened;     /* sessions; 0: it is an address */
+    char *party;       /* owned */
+    bool auditor[CALLER_SESSIONS_MAX];
     uint8_t marks[][MARK_SIZE];
 };
 
@@ -44,6 +46,7 @@ static void sweep(struct callers *all, struct map *map, uint64_t now_ns)
         for (size_t i = 0; i < c->opened && i < CALLER_SESSIONS_MAX; i++) {
             forget_session(all, c, i);
         }
+        free(c->party);
         free(map_remove(map, key));
         at--;
     }
@@ -65,9 +68,10 @@ void callers_done(struct callers *all)
     map_done(&all->sessions);
 }
 
-void callers_note_session(struct callers *all, struct bytes session, struct bytes party,
+void callers_note_session(struct callers *all, struct bytes session, struct caller_session whose,
                           uint64_t until_ns)
 {
+    const struct bytes party = bytes_text(whose.party);
     uint8_t mark[SHA256_SIZE];
     struct caller *c = map_get(&all->persons, party);
     sha256(session.data, session.size, mark);
@@ -78,6 +82,7 @@ void callers_note_session(struct callers *all, struct bytes session, struct byte
     if (c == NULL) {
         c = mem_new(1, sizeof *c + CALLER_SESSIONS_MAX * sizeof *c->marks);
         c->limits = all->person;
+        c->party = mem_text(whose.party);
         map_put(&all->persons, party, c);
     }
     const size_t index = c->opened % CALLER_SESSIONS_MAX;
@@ -85,8 +90,23 @@ void callers_note_session(struct callers *all, struct bytes session, struct byte
         forget_session(all, c, index);
     }
     memcpy(c->marks[index], mark, MARK_SIZE);
+    c->auditor[index] = whose.auditor;
     map_put(&all->sessions, bytes_of(mark, MARK_SIZE), c);
     c->until_ns = until_ns > c->until_ns ? until_ns : c->until_ns;
+}
+
+bool callers_know(const struct callers *all, struct bytes session, struct caller_session *ret)
+{
+    uint8_t mark[SHA256_SIZE];
+    sha256(session.data, session.size, mark);
+    const struct caller *c = map_get(&all->sessions, bytes_of(mark, MARK_SIZE));
+    for (size_t i = 0; c != NULL && i < CALLER_SESSIONS_MAX; i++) {
+        if (memcmp(c->marks[i], mark, MARK_SIZE) == 0) {
+            *ret = (struct caller_session){c->party, c->auditor[i]};
+            return true;
+        }
+    }
+    return false;
 }
 
 struct caller *callers_find(struct callers *all, struct bytes session, const char *address)

@@ -19,6 +19,11 @@ struct callers {
     struct map sessions;
 };
 
+struct caller_session {
+    const char *party;
+    bool auditor;
+};
+
 enum caller_verdict { CALLER_ADMITTED, CALLER_TOO_FAST, CALLER_TOO_MANY_STREAMS };
 
 void callers_init(struct callers *all, struct caller_limits person, struct caller_limits address);
@@ -27,8 +32,11 @@ void callers_init(struct callers *all, struct caller_limits person, struct calle
 void callers_done(struct callers *all);
 
 /* The node has opened this session, which counts until then. */
-void callers_note_session(struct callers *all, struct bytes session, struct bytes party,
+void callers_note_session(struct callers *all, struct bytes session, struct caller_session whose,
                           uint64_t until_ns);
+
+/* Whose session it is; valid until callers_sweep. Whether it has ended only the node knows. */
+bool callers_know(const struct callers *all, struct bytes session, struct caller_session *ret);
 
 /* session may be empty. Valid until callers_sweep, or while it has been admitted and not left. */
 struct caller *callers_find(struct callers *all, struct bytes session, const char *address);

@@ -8,10 +8,12 @@
 #include "crypto/keyfile.h"
 #include "gateway/bounds.h"
 #include "gateway/call.h"
+#include "gateway/desk.h"
 #include "gateway/route.h"
+#include "gateway/work.h"
 #include "net/grpc.h"
 
-enum { TOKEN_BYTES_MIN = 32, TOKEN_BYTES_MAX = 1024, OWN_FILES = 32 };
+enum { TOKEN_BYTES_MIN = 32, TOKEN_BYTES_MAX = 1024, OWN_FILES = 64 };
 
 /* With the certificate and key of these files, if there are any. */
 static err make_tls(struct tls_options o, const char *certificate, const char *private_key,
@@ -143,8 +145,15 @@ static err open_pages(struct gateway *g, struct errtext *reterr)
     buf_init(&g->public_profile, SITE_FILE_BYTES_MAX);
     TRY(network_read(g->settings, &g->network, reterr));
     network_put_policy(&g->network, &g->policy);
+    TRY(desk_new(g, &g->desk, reterr));
     if (g->network.profile != NULL) {
-        network_put_public(&g->network, json_array(), &g->public_profile);
+        json_t *jobs = json_array();
+        for (size_t i = 0; jobs_at(i) != NULL; i++) {
+            if (desk_offers(g->desk, jobs_at(i))) {
+                json_array_append_new(jobs, json_string(jobs_at(i)->name));
+            }
+        }
+        network_put_public(&g->network, jobs, &g->public_profile);
     }
     return g->settings->pages == NULL ? err_ok() : site_read(g->settings->pages, &g->site, reterr);
 }
@@ -260,6 +269,9 @@ err gateway_run(struct gateway *g, struct errtext *reterr)
                                   .request_ns = s->request_s * NS_PER_S,
                                   .stall_ns = s->stall_s * NS_PER_S};
     TRY(web_new(&o, &g->web, reterr));
+    if (g->desk != NULL) {
+        work_sweep();
+    }
     for (size_t i = 0; i < sizeof SIGNALS / sizeof *SIGNALS; i++) {
         g->signals[i] = loop_signal_new(g->loop, SIGNALS[i], on_signal, g);
     }
@@ -277,6 +289,7 @@ err gateway_run(struct gateway *g, struct errtext *reterr)
 void gateway_close(struct gateway *g)
 {
     web_free(g->web);
+    desk_free(g->desk);
     uplink_free(g->strangers);
     for (size_t i = 0; i < SETTINGS_LIST_MAX; i++) {
         uplink_free(g->tokens[i].uplink);

@@ -2,6 +2,7 @@
  *
  *      web (HTTP) > route (what is asked, by whom, within its limits) > call > uplink > node
  *      web        < answer (Connect, events)  < watch (a slow reader is a position) <
+ *                   route > site (the pages), desk > work (the command, in a process) > node
  *
  * It decides nothing about rights: a call reaches the node with the session that it bears, over a
  * connection without a certificate, or with the certificate of the token that it bears. */
@@ -33,6 +34,7 @@ struct gateway {
     struct network network;
     struct buf policy;         /* of the pages: a text */
     struct buf public_profile; /* empty: there is none */
+    struct desk *desk;         /* NULL: there is none */
     struct uplink *strangers;
     struct gateway_token tokens[SETTINGS_LIST_MAX];
     struct callers callers;

@@ -17,6 +17,7 @@ static const char HELP[] =
     "or a token that the file ties to a client certificate.\n"
     "\n"
     "`GET /` gives the pages for households, a community's manager, the council and operators.\n"
+    "For them `POST /desk/JOB` runs one of a few fixed commands, with the caller's rights.\n"
     "\n"
     "SIGTERM and SIGINT end streams, let other calls finish for five seconds, and stop it. SIGHUP\n"
     "reads the pages, and its own certificate and key, again.\n"

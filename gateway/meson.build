@@ -17,16 +17,18 @@ gateway_json_dep = declare_dependency(
 )
 
 gateway_deps = [
-  gateway_json_dep, net_dep, version_dep, yaml_dep,
+  gateway_json_dep, net_dep, storage_dep, version_dep, yaml_dep,
   cc.find_library('http_parser', has_headers: 'http_parser.h'),
 ]
 gateway_lib = static_library(
   'gateway',
   files(
-    'answer.c', 'call.c', 'callers.c', 'gateway.c', 'network.c', 'proxies.c', 'route.c',
-    'settings.c', 'site.c', 'uplink.c', 'watch.c', 'web.c', 'web_http1.c', 'web_http2.c',
+    'answer.c', 'call.c', 'callers.c', 'desk.c', 'gateway.c', 'jobs.c', 'network.c', 'order.c',
+    'proxies.c', 'rights.c', 'route.c', 'settings.c', 'site.c', 'uplink.c', 'watch.c', 'web.c',
+    'web_http1.c', 'web_http2.c', 'work.c',
   ),
   c_args: [
+    '-DINSTALLED_COMMAND="@0@"'.format(get_option('prefix') / get_option('bindir') / 'concordat'),
     '-DINSTALLED_PAGES="@0@"'.format(get_option('prefix') / share_dir / 'pages'),
   ],
   dependencies: gateway_deps,

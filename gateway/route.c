@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "gateway/answer.h"
 #include "gateway/bounds.h"
+#include "gateway/desk.h"
 #include "gateway/json.h"
 #include "gateway/openapi.h"
 #include "gateway/watch.h"
@@ -152,12 +153,12 @@ static bool take_session(struct call *c)
 }
 
 /* NULL: it bears a token that is none of ours. Other schemes are a proxy's affair. */
-static struct uplink *find_uplink(const struct call *c)
+static struct uplink *find_uplink(const struct gateway *g, const struct web_exchange *x,
+                                  const struct settings_token **ret_token)
 {
-    const struct gateway *g = c->gateway;
     struct bytes header;
     uint8_t hash[SHA256_SIZE];
-    (void)web_header(c->exchange, WEB_AUTHORIZATION, &header);
+    (void)web_header(x, WEB_AUTHORIZATION, &header);
     if (!web_text_is(web_text_take(&header, ' '), "bearer")) {
         return g->strangers;
     }
@@ -165,6 +166,7 @@ static struct uplink *find_uplink(const struct call *c)
     sha256(token.data, token.size, hash);
     for (size_t i = 0; i < g->settings->token_count; i++) {
         if (memcmp(hash, g->tokens[i].hash, sizeof hash) == 0) {
+            *ret_token = &g->settings->tokens[i];
             return g->tokens[i].uplink;
         }
     }
@@ -204,7 +206,7 @@ static bool admit(struct call *c)
         call_end_draining(c);
         return false;
     }
-    c->uplink = find_uplink(c);
+    c->uplink = find_uplink(g, c->exchange, &c->token);
     if ((c->uplink == NULL || c->uplink == g->strangers) && !is_within_limits(c)) {
         return false;
     }
@@ -338,6 +340,53 @@ static bool serve_page(struct call *c, struct bytes path)
     return true;
 }
 
+/* False: it is no path of the desk. *ret is NULL if there is no such job. */
+static bool find_job(const struct web_exchange *x, const struct job **ret)
+{
+    const struct bytes desk = bytes_text("/desk/");
+    const struct bytes target = web_target(x);
+    if (web_method(x) == WEB_OPTIONS || !bytes_has_prefix(target, desk)) {
+        return false;
+    }
+    *ret = jobs_find(bytes_of(target.data + desk.size, target.size - desk.size));
+    return true;
+}
+
+static bool is_upload(void *ctx, const struct web_exchange *x)
+{
+    const struct gateway *g = ctx;
+    const struct settings_token *token = NULL;
+    const struct job *job = NULL;
+    struct bytes session;
+    return find_job(x, &job) && find_uplink(g, x, &token) != NULL &&
+           desk_takes_files(g->desk, job, web_header(x, WEB_SESSION, &session) ? &session : NULL,
+                            token != NULL);
+}
+
+/* Who may not ask at all hears that, rather than that the body is too long. */
+static void serve_desk(struct call *c, const struct job *job, enum web_trouble trouble)
+{
+    struct bytes header;
+    c->allow = "POST";
+    (void)web_header(c->exchange, WEB_CONTENT_TYPE, &header);
+    if (!desk_offers(c->gateway->desk, job)) {
+        answer_refuse(c, 404, REASON_MALFORMED,
+                      "this gateway offers no such job; /profile.json names those that it does");
+    } else if (web_method(c->exchange) != WEB_POST) {
+        answer_refuse(c, 405, REASON_MALFORMED, "the desk takes POST");
+    } else if (!web_text_is(web_text_take(&header, ';'), "application/json")) {
+        answer_refuse(c, 415, REASON_MALFORMED,
+                      "content-type: give application/json (curl: --json)");
+    } else if (!take_deadline(c) || !take_session(c) || !admit(c) || !desk_admit(c, job)) {
+        return;
+    } else if (trouble == WEB_LONG_BODY && job_takes(job, JOB_FILE)) {
+        answer_refuse(c, 413, REASON_TOO_LARGE,
+                      "the body is over 64 MiB, which is 48 MiB of files; send fewer at once");
+    } else if (is_whole(c, trouble)) {
+        desk_start(c, job);
+    }
+}
+
 static void serve_options(struct call *c)
 {
     struct bytes origin;
@@ -372,7 +421,10 @@ static void *on_request(void *ctx, struct web_exchange *x, enum web_trouble trou
     struct gateway *g = ctx;
     struct call *c = call_new(g, x);
     c->origin = allowed_origin(g, x);
-    if (is_whole(c, trouble)) {
+    const struct job *job = NULL;
+    if ((trouble == WEB_WHOLE || trouble == WEB_LONG_BODY) && find_job(x, &job)) {
+        serve_desk(c, job, trouble);
+    } else if (is_whole(c, trouble)) {
         serve(c);
     }
     return c;
@@ -391,4 +443,4 @@ static void on_done(void *user)
     call_free(user);
 }
 
-const struct web_events route_events = {on_request, on_drained, on_done};
+const struct web_events route_events = {is_upload, on_request, on_drained, on_done};

@@ -5,13 +5,14 @@
 
 #include <yaml.h>
 
+#include "base/name.h"
 #include "base/require.h"
 #include "crypto/keyfile.h"
 #include "gateway/web.h"
 
 enum { FILE_BYTES_MAX = 1 << 20, TEXT_BYTES_MAX = 4096, ARENA_BYTES_MAX = 8 << 20 };
 
-enum kind { TEXT, ADDRESS, PATH, INSTALLED, NUMBER, LEVEL, ORIGINS, PROXIES, TOKENS };
+enum kind { TEXT, ADDRESS, PATH, INSTALLED, NUMBER, LEVEL, ORIGINS, PROXIES, TOKENS, PARTIES };
 
 struct key {
     const char *name;
@@ -51,7 +52,15 @@ static const struct key KEYS[] = {
      "the folder of the pages, or `none`; if left out, the installed ones, if they are there"},
     {AT(profile), PATH, false, 0, "profile.json",
      "a profile that names the nodes' gateways; its certificate and keys are not read; if left "
-     "out, the pages find no ledger"},
+     "out, the pages find no ledger, and there is no desk"},
+    {AT(desk), INSTALLED, false, 0, INSTALLED_COMMAND,
+     "the command that does the desk's jobs, or `none`; if left out, the installed one, if it is "
+     "there"},
+    {AT(managers), PARTIES, false, 0, "[pmo.roquefort]",
+     "parties that may hand files to the desk, as tokens may; if left out, none"},
+    {AT(registrar), PATH, false, 0, "registrar.json",
+     "a profile with one officer's key, which adds and revokes the keys of whoever has signed in; "
+     "if left out, nobody signs up here"},
     {AT(person_calls_per_s), NUMBER, false, 1000000, "100",
      "calls a second of one party; twice as many may come at once"},
     {AT(person_streams), NUMBER, false, 65536, "16", "open streams of one party"},
@@ -171,6 +180,12 @@ static err take_item(struct reading *r, const struct key *k, const yaml_node_t *
                    : refuse(r, node, k->name,
                             "write 127.0.0.1, ::1 or 10.0.0.0/8: no name or port");
     }
+    if (k->kind == PARTIES) {
+        s->managers[s->manager_count++] = text;
+        return name_party_valid(bytes_text(text))
+                   ? err_ok()
+                   : refuse(r, node, k->name, "write a party's name, or a list: [pmo.roquefort]");
+    }
     s->origins[s->origin_count++] = text;
     return is_origin(text) ? err_ok()
                            : refuse(r, node, k->name,
@@ -238,7 +253,7 @@ static err take_pair(struct reading *r, const yaml_node_pair_t *pair)
     }
     const struct key *k = &KEYS[i];
     r->seen[i] = true;
-    if (k->kind == ORIGINS || k->kind == PROXIES || k->kind == TOKENS) {
+    if (k->kind == ORIGINS || k->kind == PROXIES || k->kind == TOKENS || k->kind == PARTIES) {
         return take_list(r, k, node);
     }
     TRY(take_text(r, node, k->name, &text));

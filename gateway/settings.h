@@ -26,7 +26,10 @@ struct settings {
     struct proxies trusted_proxies;
     struct settings_token tokens[SETTINGS_LIST_MAX];
     size_t token_count;
-    const char *pages, *profile; /* NULL: none */
+    const char *pages, *profile;  /* NULL: none */
+    const char *desk, *registrar; /* likewise */
+    const char *managers[SETTINGS_LIST_MAX];
+    size_t manager_count;
     uint32_t person_calls_per_s, person_streams;
     uint32_t address_calls_per_s, address_streams, address_connections;
     uint32_t connections_max, streams_max;

@@ -23,7 +23,7 @@ struct web {
     struct listener *listener; /* NULL: it drains */
     LIST_HEAD(, web_client) clients;
     struct map places;
-    size_t exchanges, shared_in, shared_out;
+    size_t exchanges, shared_in, shared_out, uploads;
     struct loop_timer second, grace;
 };
 
@@ -93,7 +93,6 @@ struct web_exchange *web_exchange_new(struct web_client *c)
     x->client = c;
     x->begun_ns = x->moved_ns = loop_now_ns(web->options.loop);
     buf_init(&x->target, WEB_HEAD_BYTES_MAX);
-    buf_init(&x->body, WEB_BODY_BYTES_MAX);
     for (size_t i = 0; i < WEB_HEADER_COUNT; i++) {
         buf_init(&x->headers[i], WEB_HEAD_BYTES_MAX);
     }
@@ -127,7 +126,7 @@ void web_exchange_free(struct web_exchange *x)
         free(chunk);
     }
     forget_request(x);
-    web->shared_in -= beyond_own(x->body_size);
+    *(x->upload ? &web->uploads : &web->shared_in) -= beyond_own(x->body_size);
     web->exchanges--;
     if (c->place != NULL) {
         c->place->exchanges--;
@@ -165,15 +164,23 @@ static void hand_in(struct web_exchange *x, enum web_trouble trouble)
     }
 }
 
+static size_t body_max(const struct web_exchange *x)
+{
+    return x->upload ? DESK_BODY_BYTES_MAX : WEB_BODY_BYTES_MAX;
+}
+
 void web_exchange_head(struct web_exchange *x, bool cut)
 {
     struct bytes text;
     uint64_t size = 0;
+    const struct web_options *o = x->client->options;
     x->has_head = true;
+    x->upload = !cut && o->events->is_upload(o->ctx, x);
+    buf_init(&x->body, body_max(x));
     if (cut) {
         hand_in(x, WEB_LONG_HEAD);
     } else if (web_header(x, WEB_CONTENT_LENGTH, &text) && web_text_number(text, &size) &&
-               size > WEB_BODY_BYTES_MAX) {
+               size > body_max(x)) {
         hand_in(x, WEB_LONG_BODY);
     }
 }
@@ -182,14 +189,15 @@ void web_exchange_data(struct web_exchange *x, struct bytes data)
 {
     struct web *web = x->client->web;
     const size_t more = beyond_own(x->body_size + data.size) - beyond_own(x->body_size);
-    if (x->body_size + data.size > WEB_BODY_BYTES_MAX) {
+    size_t *shared = x->upload ? &web->uploads : &web->shared_in;
+    if (x->body_size + data.size > body_max(x)) {
         hand_in(x, WEB_LONG_BODY);
-    } else if (web->shared_in + more > WEB_SHARED_IN_BYTES) {
+    } else if (*shared + more > (x->upload ? DESK_BODIES_BYTES_MAX : WEB_SHARED_IN_BYTES)) {
         hand_in(x, WEB_NO_MEMORY);
     } else if (x->user == NULL) {
         buf_put_bytes(&x->body, data);
         x->body_size += data.size;
-        web->shared_in += more;
+        *shared += more;
     }
 }
 
@@ -202,6 +210,12 @@ void web_exchange_complete(struct web_exchange *x)
 struct bytes web_body(const struct web_exchange *x)
 {
     return buf_bytes(&x->body);
+}
+
+void web_take_body(struct web_exchange *x, struct buf *ret)
+{
+    *ret = x->body;
+    buf_init(&x->body, body_max(x));
 }
 
 enum web_method web_method(const struct web_exchange *x)
@@ -409,7 +423,8 @@ static void look_after(struct web_client *c, uint64_t now_ns)
         return;
     }
     for (struct web_exchange *x = LIST_FIRST(&c->exchanges); x != NULL; x = LIST_NEXT(x, link)) {
-        if (x->has_head && now_ns - x->begun_ns > c->options->request_ns) {
+        const uint64_t time_ns = c->options->request_ns * (x->upload ? DESK_BODY_PATIENCE : 1);
+        if (x->has_head && now_ns - x->begun_ns > time_ns) {
             hand_in(x, WEB_TOO_SLOW);
         }
     }

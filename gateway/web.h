@@ -45,6 +45,8 @@ enum web_header {
 enum web_trouble { WEB_WHOLE, WEB_LONG_HEAD, WEB_LONG_BODY, WEB_NO_MEMORY, WEB_TOO_SLOW };
 
 struct web_events {
+    /* With the head alone: whether the body may be as long as the desk takes it. */
+    bool (*is_upload)(void *ctx, const struct web_exchange *x);
     /* Returns what the other events get. */
     void *(*on_request)(void *ctx, struct web_exchange *x, enum web_trouble trouble);
     /* All that was written has gone on, and the answer is not ended. */
@@ -89,6 +91,9 @@ enum web_method web_method(const struct web_exchange *x);
 struct bytes web_target(const struct web_exchange *x);
 
 struct bytes web_body(const struct web_exchange *x);
+
+/* The caller owns it from here on. */
+void web_take_body(struct web_exchange *x, struct buf *ret);
 
 /* Without blanks around it; several of one name are joined. False: there is none, and it is "". */
 bool web_header(const struct web_exchange *x, enum web_header header, struct bytes *ret);

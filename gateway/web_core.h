@@ -29,6 +29,7 @@ struct web_exchange {
     size_t queued;
     uint64_t begun_ns, moved_ns;
     bool has_head, complete; /* of the request */
+    bool upload;             /* its body counts apart from all others */
     bool responded, ended;
 };
 

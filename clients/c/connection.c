@@ -167,7 +167,8 @@ bool connection_open(struct connection *c, const char *profile,
     }
     arena_init(&c->s.arena, SESSION_ARENA);
     buf_init(&c->s.request, GRPC_MESSAGE_BYTES_MAX);
-    if (p->party != NULL && (signer == NULL || strcmp(signer->party, p->party) != 0)) {
+    if (p->party != NULL && p->session == NULL &&
+        (signer == NULL || strcmp(signer->party, p->party) != 0)) {
         c->person =
             concordat_signer_from_file(p->party, profile_key_path(p, p->party), NULL, error);
     }

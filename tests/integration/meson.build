@@ -12,7 +12,7 @@ shared_library('clock', 'clock.c')
 # long; the others repeat it with more nodes, days, kills, or measure times.
 sanitized = [
   'bad_input', 'bank', 'bills', 'chaos_3', 'clients', 'community_3', 'decide', 'disk_faults', 'disk_space',
-  'gateway', 'governance', 'import_files', 'members', 'reading', 'scrub', 'snapshot', 'status', 'void_blocks',
+  'desk', 'gateway', 'governance', 'import_files', 'members', 'reading', 'scrub', 'snapshot', 'status', 'void_blocks',
 ]
 
 # What measures times has the machine for itself. The others wait most of the time, for elections,
@@ -57,6 +57,7 @@ foreach name, call : {
   'founded_again': [files('founded_again.py'), []],
   'founded_again_raised': [files('founded_again.py'), ['--level', '1', '--raised']],
   'founding': [files('founding.py'), []],
+  'desk': [files('desk.py'), []],
   'gateway': [files('gateway.py'), []],
   'governance': [files('governance.py'), []],
   'heads': [files('heads.py'), ['--times', '5']],

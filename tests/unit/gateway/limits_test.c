@@ -27,11 +27,13 @@ static struct caller *find(struct callers *all, const char *session)
     return callers_find(all, bytes_text(session), "192.0.2.1");
 }
 
+static const struct caller_session LEA = {"lea", false};
+
 static void rate_and_burst(void **state)
 {
     struct callers all;
     callers_init(&all, (struct caller_limits){10, 1}, (struct caller_limits){5, 1});
-    callers_note_session(&all, bytes_text("s"), bytes_text("lea"), 2 * NOW);
+    callers_note_session(&all, bytes_text("s"), LEA, 2 * NOW);
     assert_int_equal(admitted(find(&all, "s"), NOW), 20);
     assert_int_equal(admitted(find(&all, ""), NOW), 10);
     callers_sweep(&all, NOW + NS_PER_S); /* forgives nothing */
@@ -67,8 +69,8 @@ static void newest_sessions_count_by_party(void **state)
     for (int i = 0; i <= CALLER_SESSIONS_MAX; i++) {
         char session[16];
         snprintf(session, sizeof session, "%d", i);
-        callers_note_session(&all, bytes_text(session), bytes_text("lea"), NOW);
-        callers_note_session(&all, bytes_text(session), bytes_text("lea"), NOW);
+        callers_note_session(&all, bytes_text(session), LEA, NOW);
+        callers_note_session(&all, bytes_text(session), LEA, NOW);
     }
     assert_false(caller_is_person(find(&all, "0")));
     assert_true(caller_is_person(find(&all, "1")));

@@ -1,0 +1,322 @@
+#include "gateway/desk.h"
+
+#include <stdlib.h>
+
+#include "base/mem.h"
+#include "base/require.h"
+#include "gateway/answer.h"
+#include "gateway/bounds.h"
+#include "gateway/rights.h"
+#include "gateway/work.h"
+#include "proto/methods.h"
+
+enum task_state { TASK_WAITING, TASK_ASKING, TASK_RUNNING };
+
+struct desk_task {
+    struct pool_job job; /* first */
+    TAILQ_ENTRY(desk_task) link;
+    struct desk *desk;
+    struct call *call; /* NULL: it is over, and the command is being ended */
+    enum task_state state;
+    struct loop_timer deadline;
+    char *party, *profile, *session; /* owned */
+    struct work work;                /* from here on the worker's, while it runs */
+    struct buf answer;
+    err outcome;
+    struct errtext why;
+};
+
+struct desk {
+    struct gateway *gateway;
+    struct rights rights;
+    struct pool *pool;
+    TAILQ_HEAD(, desk_task) tasks;
+    struct loop_task advance;
+};
+
+/* ---- who may ---- */
+
+bool desk_offers(const struct desk *d, const struct job *job)
+{
+    return d != NULL && job != NULL &&
+           (job->callers != JOB_REGISTRAR || d->rights.registrar != NULL);
+}
+
+static bool is_manager(const struct settings *s, const char *party)
+{
+    size_t i = 0;
+    while (i < s->manager_count && strcmp(s->managers[i], party) != 0) {
+        i++;
+    }
+    return i < s->manager_count;
+}
+
+/* NULL if she may, else why not. */
+static const char *objection(const struct desk *d, const struct job *job, struct caller_session who)
+{
+    if (who.auditor) {
+        return "is not for an auditor's session; use the command";
+    }
+    if (job->callers == JOB_STAFF) {
+        return "is for the institution's staff, with a token and without a session";
+    }
+    if (job->callers == JOB_REGISTRAR && (strcmp(who.party, "ledger") == 0 ||
+                                          strncmp(who.party, "ledger.", strlen("ledger.")) == 0)) {
+        return "is not for institutions and officers; use the command";
+    }
+    return (job->callers == JOB_MANAGERS || job_takes(job, JOB_FILE)) &&
+                   !is_manager(d->gateway->settings, who.party)
+               ? "is for the parties in this gateway's `managers`; ask whoever runs it"
+               : NULL;
+}
+
+bool desk_takes_files(const struct desk *d, const struct job *job, const struct bytes *session,
+                      bool token)
+{
+    struct caller_session who;
+    if (!desk_offers(d, job) || !job_takes(job, JOB_FILE)) {
+        return false;
+    }
+    return session == NULL ? token
+                           : callers_know(&d->gateway->callers, *session, &who) &&
+                                 objection(d, job, who) == NULL;
+}
+
+bool desk_admit(struct call *c, const struct job *job)
+{
+    const struct gateway *g = c->gateway;
+    struct caller_session who;
+    if (c->session == NULL && c->token == NULL) {
+        answer_refuse(c, 401, REASON_DENIED, "the desk needs a session or a token; sign in");
+    } else if (c->session == NULL) {
+        if (job->callers == JOB_REGISTRAR) {
+            answer_refuse(c, 0, REASON_DENIED, "%s is for a person's own session", job->name);
+        }
+    } else if (!callers_know(&g->callers, bytes_text(c->session), &who)) {
+        answer_refuse(c, 0, REASON_SESSION_ENDED,
+                      "that session was not opened through this gateway; open another one here");
+    } else if (objection(g->desk, job, who) != NULL) {
+        answer_refuse(c, 0, REASON_DENIED, "%s %s", job->name, objection(g->desk, job, who));
+    }
+    return !c->ended;
+}
+
+/* ---- the life of a task ---- */
+
+static void task_free(struct desk_task *t)
+{
+    struct desk *d = t->desk;
+    TAILQ_REMOVE(&d->tasks, t, link);
+    loop_post(d->gateway->loop, &d->advance);
+    buf_done(&t->work.body);
+    buf_done(&t->answer);
+    free(t->party);
+    free(t->profile);
+    free(t->session);
+    free(t);
+}
+
+void desk_leave(struct desk_task *task)
+{
+    if (task == NULL) {
+        return;
+    }
+    loop_timer_stop(task->desk->gateway->loop, &task->deadline);
+    task->call->task = NULL;
+    task->call = NULL;
+    if (task->state == TASK_RUNNING) {
+        atomic_store(&task->work.unwanted, true);
+    } else {
+        task_free(task);
+    }
+}
+
+static void on_deadline(struct loop_timer *timer)
+{
+    struct desk_task *t = timer->ctx;
+    answer_fail(t->call, GRPC_DEADLINE_EXCEEDED,
+                "the job was not done in its time; ask for less, or for more time with "
+                "connect-timeout-ms");
+    desk_leave(t);
+}
+
+static void run(struct pool_job *job)
+{
+    struct desk_task *t = (struct desk_task *)job;
+    t->outcome = work_do(&t->work, &t->answer, &t->why);
+}
+
+static void tell(struct call *c, const struct desk_task *t)
+{
+    if (!failed(t->outcome)) {
+        answer_work(c, buf_bytes(&t->answer));
+    } else if (err_is(t->outcome, ERR_INVALID)) {
+        answer_refuse(c, 0, REASON_MALFORMED, "%s", t->why.text);
+    } else if (err_is(t->outcome, ERR_LIMIT)) {
+        answer_refuse(c, 413, REASON_TOO_LARGE, "%s", t->why.text);
+    } else {
+        log_error("desk: %s: %s", t->work.order.job->name, t->why.text);
+        answer_fail(c, GRPC_INTERNAL, t->why.text);
+    }
+}
+
+static void on_done(struct pool_job *job)
+{
+    struct desk_task *t = (struct desk_task *)job;
+    if (t->call != NULL) {
+        tell(t->call, t);
+        desk_leave(t);
+    }
+    task_free(t);
+}
+
+static void ask(struct desk_task *t, const char *path, struct bytes message,
+                void (*on_end)(void *ctx, const struct grpc_result *result))
+{
+    const struct grpc_client_request q = {
+        .path = path, .message = message, .on_end = on_end, .ctx = t};
+    const err e = call_ask(t->call, q, false);
+    if (failed(e)) {
+        call_end_unsent(t->call, e);
+        desk_leave(t);
+    }
+}
+
+static bool is_granted(struct desk_task *t, const struct grpc_result *result)
+{
+    t->call->upstream = NULL;
+    if (result->status != GRPC_OK) {
+        answer_result(t->call, result);
+        desk_leave(t);
+    }
+    return result->status == GRPC_OK;
+}
+
+static void on_vouched(void *ctx, const struct grpc_result *result)
+{
+    struct desk_task *t = ctx;
+    if (is_granted(t, result)) {
+        log_debug("desk: %s starts", t->work.order.job->name);
+        t->state = TASK_RUNNING;
+        require(!failed(pool_submit(t->desk->pool, &t->job)));
+    }
+}
+
+static void on_level(void *ctx, const struct grpc_result *result)
+{
+    if (is_granted(ctx, result)) {
+        ask(ctx, METHOD_NODES, bytes_text(""), on_vouched);
+    }
+}
+
+/* A node that is behind has not heard of a key that was revoked, and the registrar signs at any
+ * node. So a read that needs the majority comes first, and the session is judged after it. */
+static void advance(struct loop_task *task)
+{
+    static const char FIRST_PAGE[] = "\x08\x01"; /* ListContractsRequest{page_size: 1} */
+    const struct desk *d = task->ctx;
+    size_t place = 0;
+    for (struct desk_task *t = TAILQ_FIRST(&d->tasks), *next;
+         t != NULL && place++ < DESK_RUNNING_MAX; t = next) {
+        next = TAILQ_NEXT(t, link);
+        if (t->state != TASK_WAITING) {
+            continue;
+        }
+        t->state = TASK_ASKING;
+        if (t->work.registrar != NULL) {
+            ask(t, METHOD_LIST_CONTRACTS, bytes_text(FIRST_PAGE), on_level);
+        } else {
+            ask(t, METHOD_NODES, bytes_text(""), on_vouched);
+        }
+    }
+}
+
+static bool has_room(struct call *c, const char *party)
+{
+    size_t all = 0;
+    size_t own = 0;
+    for (const struct desk_task *t = TAILQ_FIRST(&c->gateway->desk->tasks); t != NULL;
+         t = TAILQ_NEXT(t, link)) {
+        all++;
+        own += party != NULL && t->party != NULL && strcmp(t->party, party) == 0;
+    }
+    if (own >= DESK_TASKS_OF_PARTY_MAX) {
+        answer_refuse(c, 0, REASON_BUSY, "a party may have %d jobs under way; wait for one",
+                      DESK_TASKS_OF_PARTY_MAX);
+    } else if (all >= DESK_TASKS_MAX) {
+        answer_refuse(c, 0, REASON_BUSY,
+                      "%d jobs are under way here; try later, or another gateway", DESK_TASKS_MAX);
+    }
+    return !c->ended;
+}
+
+void desk_start(struct call *c, const struct job *job)
+{
+    struct gateway *g = c->gateway;
+    struct desk *d = g->desk;
+    struct caller_session who = {.party = NULL};
+    require(c->session == NULL || callers_know(&g->callers, bytes_text(c->session), &who));
+    if (!has_room(c, who.party)) {
+        return;
+    }
+    struct desk_task *t = mem_new(1, sizeof *t);
+    t->job = (struct pool_job){.run = run, .done = on_done};
+    t->desk = d;
+    t->call = c;
+    t->party = who.party != NULL ? mem_text(who.party) : NULL;
+    t->work.order = (struct order){job, d->rights.program, t->party, d->rights.officer, -1};
+    if (job->callers == JOB_REGISTRAR) {
+        t->work.registrar = d->rights.registrar;
+    } else if (c->session != NULL) {
+        t->work.profile = t->profile = rights_of_person(&d->rights, t->party);
+        t->work.session = t->session = mem_text(c->session);
+    } else {
+        t->work.profile = t->profile = rights_of_token(&d->rights, c->token);
+    }
+    atomic_init(&t->work.unwanted, false);
+    web_take_body(c->exchange, &t->work.body);
+    buf_init(&t->answer, DESK_ANSWER_BYTES_MAX);
+    c->task = t;
+    TAILQ_INSERT_TAIL(&d->tasks, t, link);
+    loop_timer_init(&t->deadline, on_deadline, t);
+    loop_timer_start(g->loop, &t->deadline, c->deadline_ns - loop_now_ns(g->loop), 0);
+    loop_post(g->loop, &d->advance);
+}
+
+/* ---- the desk ---- */
+
+err desk_new(struct gateway *g, struct desk **ret, struct errtext *reterr)
+{
+    const struct settings *s = g->settings;
+    *ret = NULL;
+    if (s->desk == NULL || s->profile == NULL) {
+        return s->registrar == NULL && s->manager_count == 0
+                   ? err_ok()
+                   : err_fail(reterr, ERR_INVALID,
+                              "`registrar` and `managers` need a desk: give `profile` and `desk`");
+    }
+    struct desk *d = mem_new(1, sizeof *d);
+    d->gateway = g;
+    TAILQ_INIT(&d->tasks);
+    loop_task_init(&d->advance, advance, d);
+    err e = rights_open(&d->rights, s, &g->network, reterr);
+    e = failed(e) ? e : pool_new(g->loop, DESK_RUNNING_MAX, DESK_TASKS_MAX, &d->pool, reterr);
+    if (failed(e)) {
+        desk_free(d);
+        return e;
+    }
+    *ret = d;
+    return e;
+}
+
+void desk_free(struct desk *d)
+{
+    if (d == NULL) {
+        return;
+    }
+    pool_free(d->pool);
+    require(TAILQ_EMPTY(&d->tasks));
+    loop_unpost(d->gateway->loop, &d->advance);
+    rights_close(&d->rights);
+    free(d);
+}

@@ -1,0 +1,53 @@
+/* What the desk does: a job is one command of `concordat`, with the inputs that a caller may give.
+ * Nothing of a request reaches a command line but through a row of jobs.c. */
+#ifndef GATEWAY_JOBS_H
+#define GATEWAY_JOBS_H
+
+#include "base/bytes.h"
+
+enum job_callers {
+    JOB_ANYBODY,   /* a person's session, or a token */
+    JOB_MANAGERS,  /* the session of a party in `managers`, or a token */
+    JOB_STAFF,     /* a token */
+    JOB_REGISTRAR, /* a person's session; it runs with the registrar's profile, --as its officer */
+};
+
+enum job_kind {
+    JOB_WORD,  /* letters, digits and ._:+-=, from a letter or digit on: it names no other folder */
+    JOB_TEXT,  /* any one line: only for what the command never takes for a path */
+    JOB_KEY,   /* "ed25519:..." */
+    JOB_FLAG,  /* "true" or "false" */
+    JOB_FILE,  /* the files of this role; such a job is never anybody's */
+    JOB_PARTY, /* the session's, and no part of the request */
+};
+
+enum {
+    JOB_NEEDED = 1,
+    JOB_ARGUMENT = 2, /* behind "--", in the order of the row; else --NAME=VALUE */
+    JOB_MANY = 4,     /* files, or a value in each line */
+};
+
+enum { JOB_INPUTS_MAX = 24 };
+
+struct job_input {
+    const char *name; /* NULL: the row ends */
+    enum job_kind kind;
+    unsigned flags;
+};
+
+struct job {
+    const char *name;
+    enum job_callers callers;
+    const char *words; /* what it writes below out/ is answered */
+    struct job_input inputs[JOB_INPUTS_MAX + 1];
+};
+
+/* NULL behind the last one. */
+const struct job *jobs_at(size_t index);
+
+/* NULL: there is none. */
+const struct job *jobs_find(struct bytes name);
+
+bool job_takes(const struct job *job, enum job_kind kind);
+
+#endif

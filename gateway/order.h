@@ -1,0 +1,29 @@
+/* What a caller asks of the desk, made into files and a command line. Any thread.
+ *
+ *   {"options": {NAME: TEXT}, "files": [{"name": TEXT, "role": TEXT, "content": BASE64}]} */
+#ifndef GATEWAY_ORDER_H
+#define GATEWAY_ORDER_H
+
+#include "base/arena.h"
+#include "base/err.h"
+#include "gateway/jobs.h"
+
+struct order {
+    const struct job *job;
+    const char *program;
+    const char *party;   /* of the session; NULL: a token asks */
+    const char *officer; /* who signs a registrar's job */
+    int folder;          /* open: where the files go, under their own names */
+};
+
+enum { ORDER_ARENA_BYTES = 16 << 20 };
+
+/* INVALID, LIMIT: the caller's fault, with place and remedy; IO. Files may be left behind. */
+err order_read(const struct order *o, struct bytes body, struct arena *a, char ***ret_argv,
+               struct errtext *reterr) ERR_MUST_USE;
+
+/* Makes a new file of mode 0600. EXISTS, IO. */
+err order_write_file(int folder, const char *name, struct bytes content,
+                     struct errtext *reterr) ERR_MUST_USE;
+
+#endif

@@ -1,0 +1,32 @@
+/* With whose rights a job of the desk runs: the profiles that the command is given. Those of
+ * callers hold no key that signs. Loop only. */
+#ifndef GATEWAY_RIGHTS_H
+#define GATEWAY_RIGHTS_H
+
+#include "gateway/network.h"
+
+struct rights {
+    const struct settings *settings;
+    const struct network *network;
+    struct arena arena;
+    const char *here;           /* paths are made absolute: the command runs elsewhere */
+    const char *program;        /* `concordat` */
+    const char *registrar;      /* NULL: there is none */
+    const char *officer;        /* of that profile */
+    struct json_t *authorities; /* owned */
+};
+
+/* For settings with a desk and a profile. IO, INVALID. rights_close follows in any case. */
+err rights_open(struct rights *r, const struct settings *s, const struct network *n,
+                struct errtext *reterr) ERR_MUST_USE;
+
+void rights_close(struct rights *r);
+
+/* The caller frees these texts. */
+
+/* With the session in the file `session` beside it, at this gateway's node alone. */
+char *rights_of_person(const struct rights *r, const char *party);
+
+char *rights_of_token(const struct rights *r, const struct settings_token *token);
+
+#endif

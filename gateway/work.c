@@ -1,0 +1,317 @@
+#include "gateway/work.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <fts.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/hex.h"
+#include "base/log.h"
+#include "crypto/keyfile.h"
+#include "gateway/bounds.h"
+#include "gateway/json.h"
+#include "storage/dir.h"
+
+#define PREFIX "concordat-desk-"
+
+#if defined(__has_feature)
+#if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer)
+#define SANITIZED
+#endif
+#elif defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#define SANITIZED
+#endif
+
+enum { EXIT_NOT_RUN = 127, ENVIRONMENT_MAX = 12, LOOK_EVERY_NS = 5000000 };
+
+struct place {
+    struct arena arena;
+    const char *path;
+    int folder, work; /* open, or -1 */
+};
+
+static const char *temporary(void)
+{
+    const char *named = getenv("TMPDIR");
+    return named != NULL && named[0] == '/' ? named : "/tmp";
+}
+
+static const char *inside(struct place *p, const char *name)
+{
+    return arena_printf(&p->arena, "%s/%s", p->path, name);
+}
+
+static err furnish(const struct work *w, struct place *p, struct errtext *reterr)
+{
+    p->folder = open(p->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (p->folder >= 0 && mkdirat(p->folder, "tmp", 0700) == 0 &&
+        mkdirat(p->folder, "work", 0700) == 0 && mkdirat(p->folder, "work/out", 0700) == 0) {
+        p->work = openat(p->folder, "work", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    }
+    if (p->work < 0) {
+        return err_fail(reterr, ERR_IO, "a folder cannot be made: %s", strerror(errno));
+    }
+    if (w->registrar != NULL) {
+        return err_ok();
+    }
+    TRY(order_write_file(p->folder, "profile.json", bytes_text(w->profile), reterr));
+    return w->session == NULL
+               ? err_ok()
+               : order_write_file(p->folder, "session", bytes_text(w->session), reterr);
+}
+
+/* ---- the process ---- */
+
+/* Nothing of the gateway's own, which may name its keys. */
+static char **make_environment(const struct work *w, struct place *p)
+{
+    static const char *const KEPT[] = {"TZDIR", "LD_LIBRARY_PATH", "ASAN_OPTIONS", "UBSAN_OPTIONS"};
+    struct arena *a = &p->arena;
+    char **all = arena_new(a, ENVIRONMENT_MAX, sizeof *all);
+    char **at = all;
+    *at++ = arena_printf(a, "CONCORDAT_PROFILE=%s",
+                         w->registrar != NULL ? w->registrar : "../profile.json");
+    *at++ = arena_printf(a, "HOME=%s/tmp", p->path);
+    *at++ = arena_printf(a, "TMPDIR=%s/tmp", p->path);
+    *at++ = arena_printf(a, "LC_ALL=C.UTF-8");
+    for (size_t i = 0; i < sizeof KEPT / sizeof *KEPT; i++) {
+        const char *value = getenv(KEPT[i]);
+        if (value != NULL) {
+            *at++ = arena_printf(a, "%s=%s", KEPT[i], value);
+        }
+    }
+    return all;
+}
+
+static bool limit(int resource, rlim_t most)
+{
+    struct rlimit now;
+    return getrlimit(resource, &now) == 0 &&
+           (now.rlim_cur <= most || setrlimit(resource, &(struct rlimit){most, most}) == 0);
+}
+
+static bool redirect(int folder, const char *name, int flags, int to)
+{
+    const int fd = openat(folder, name, flags, 0600);
+    return fd >= 0 && dup2(fd, to) == to;
+}
+
+/* Between fork and exec of a process with threads: system calls alone. */
+static bool prepare_child(const struct place *p, pid_t parent)
+{
+    sigset_t none;
+    sigemptyset(&none);
+    signal(SIGPIPE, SIG_DFL);
+#ifndef SANITIZED /* whose shadow memory counts */
+    if (!limit(RLIMIT_DATA, (rlim_t)DESK_MEMORY_MIB << 20)) {
+        return false;
+    }
+#endif
+    if (setsid() < 0 || prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent ||
+        !limit(RLIMIT_CORE, 0) || !limit(RLIMIT_FSIZE, DESK_BODY_BYTES_MAX) ||
+        fchdir(p->work) != 0 || !redirect(AT_FDCWD, "/dev/null", O_RDONLY, STDIN_FILENO) ||
+        !redirect(p->folder, "output", O_WRONLY | O_CREAT, STDOUT_FILENO) ||
+        !redirect(p->folder, "messages", O_WRONLY | O_CREAT, STDERR_FILENO)) {
+        return false;
+    }
+    (void)close_range(STDERR_FILENO + 1, UINT_MAX, 0); /* ours close at exec in any case */
+    return sigprocmask(SIG_SETMASK, &none, NULL) == 0;
+}
+
+static bool has_ended(pid_t child)
+{
+    siginfo_t info = {0};
+    return waitid(P_PID, (id_t)child, &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_pid != 0;
+}
+
+static err run(const struct work *w, struct place *p, char **argv, int *ret_exit,
+               struct errtext *reterr)
+{
+    char **environment = make_environment(w, p);
+    const pid_t parent = getpid();
+    int status = 0;
+    const pid_t child = fork();
+    if (child == 0) {
+        if (prepare_child(p, parent)) {
+            execve(argv[0], argv, environment);
+        }
+        _exit(EXIT_NOT_RUN);
+    }
+    if (child < 0) {
+        return err_fail(reterr, ERR_IO, "no process can be made: %s", strerror(errno));
+    }
+    while (!has_ended(child) && !atomic_load(&w->unwanted)) {
+        nanosleep(&(struct timespec){0, LOOK_EVERY_NS}, NULL);
+    }
+    kill(child, SIGKILL);
+    kill(-child, SIGKILL);
+    if (waitpid(child, &status, 0) != child) {
+        return err_fail(reterr, ERR_IO, "the command is lost: %s", strerror(errno));
+    }
+    if (atomic_load(&w->unwanted)) {
+        return (err){ERR_AGAIN};
+    }
+    if (WIFSIGNALED(status) && WTERMSIG(status) == SIGXFSZ) {
+        return err_fail(reterr, ERR_LIMIT, "the job writes too much; ask for less at once");
+    }
+    if (WIFSIGNALED(status)) {
+        return err_fail(reterr, ERR_IO, "the command has ended by signal %d; it may use %d MiB",
+                        WTERMSIG(status), DESK_MEMORY_MIB);
+    }
+    *ret_exit = WEXITSTATUS(status);
+    return *ret_exit != EXIT_NOT_RUN
+               ? err_ok()
+               : err_fail(reterr, ERR_IO, "the command cannot be run; see `desk` in the settings");
+}
+
+/* ---- the answer ---- */
+
+static err too_much(struct errtext *reterr)
+{
+    return err_fail(reterr, ERR_LIMIT,
+                    "the job's answer is over %d MiB, or over %d files; ask for less at once",
+                    DESK_ANSWER_BYTES_MAX >> 20, DESK_FILES_MAX);
+}
+
+static err put_file(const char *path, bool text, struct buf *ret, struct errtext *reterr)
+{
+    struct buf content;
+    buf_init(&content, DESK_ANSWER_BYTES_MAX);
+    err e = keyfile_read_public(path, &content, reterr);
+    if (!failed(e) && text) {
+        json_put_string(ret, buf_bytes(&content));
+    } else if (!failed(e)) {
+        buf_put_text(ret, "\"");
+        char *room = (char *)buf_room(ret, base64_length(content.size) + 1);
+        if (room != NULL) {
+            base64_encode(buf_bytes(&content), room);
+            buf_added(ret, base64_length(content.size));
+        }
+        buf_put_text(ret, "\"");
+    }
+    buf_done(&content);
+    return err_is(e, ERR_LIMIT) || ret->overflow ? too_much(reterr) : e;
+}
+
+static int by_name(const FTSENT **a, const FTSENT **b)
+{
+    return strcmp((*a)->fts_name, (*b)->fts_name);
+}
+
+static err put_files(FTS *walk, size_t root_size, struct buf *ret, struct errtext *reterr)
+{
+    size_t count = 0;
+    for (const FTSENT *at; (at = fts_read(walk)) != NULL;) {
+        if (at->fts_info == FTS_DNR || at->fts_info == FTS_ERR || at->fts_info == FTS_NS) {
+            return err_fail(reterr, ERR_IO, "a file cannot be read: %s", strerror(at->fts_errno));
+        }
+        if (at->fts_info != FTS_F || at->fts_level == 0) {
+            continue;
+        }
+        TRY(++count > DESK_FILES_MAX ? too_much(reterr) : err_ok());
+        buf_put_text(ret, count > 1 ? ",{\"name\":" : "{\"name\":");
+        json_put_string(ret, bytes_text(at->fts_path + root_size + 1));
+        buf_put_text(ret, ",\"content\":");
+        TRY(put_file(at->fts_path, false, ret, reterr));
+        buf_put_text(ret, "}");
+    }
+    return err_ok();
+}
+
+static err put_answer(struct place *p, int code, struct buf *ret, struct errtext *reterr)
+{
+    char *const roots[] = {arena_printf(&p->arena, "%s/work/out", p->path), NULL};
+    buf_printf(ret, "{\"exit\":%d,\"output\":", code);
+    TRY(put_file(inside(p, "output"), true, ret, reterr));
+    buf_put_text(ret, ",\"messages\":");
+    TRY(put_file(inside(p, "messages"), true, ret, reterr));
+    buf_put_text(ret, ",\"files\":[");
+    FTS *walk = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, by_name);
+    if (walk == NULL) {
+        return err_fail(reterr, ERR_IO, "a folder cannot be read: %s", strerror(errno));
+    }
+    const err e = put_files(walk, strlen(roots[0]), ret, reterr);
+    fts_close(walk);
+    buf_put_text(ret, "]}\n");
+    return ret->overflow ? too_much(reterr) : e;
+}
+
+/* ---- folders ---- */
+
+static err work_in(struct work *w, struct place *p, struct buf *ret, struct errtext *reterr)
+{
+    char **argv = NULL;
+    int code = 0;
+    TRY(furnish(w, p, reterr));
+    w->order.folder = p->work;
+    TRY(order_read(&w->order, buf_bytes(&w->body), &p->arena, &argv, reterr));
+    buf_done(&w->body);
+    TRY(atomic_load(&w->unwanted) ? (err){ERR_AGAIN} : run(w, p, argv, &code, reterr));
+    return put_answer(p, code, ret, reterr);
+}
+
+static void remove_folder(const char *path)
+{
+    struct errtext why;
+    if (failed(dir_remove(path, &why))) {
+        log_error("the desk leaves files behind: %s", why.text);
+    }
+}
+
+err work_do(struct work *w, struct buf *ret, struct errtext *reterr)
+{
+    char path[PATH_MAX];
+    struct place p = {.path = path, .folder = -1, .work = -1};
+    snprintf(path, sizeof path, "%.4000s/" PREFIX "%d-XXXXXX", temporary(), (int)getpid());
+    if (mkdtemp(path) == NULL) {
+        return err_fail(reterr, ERR_IO, "no folder can be made in $TMPDIR: %s", strerror(errno));
+    }
+    arena_init(&p.arena, ORDER_ARENA_BYTES);
+    const err e = work_in(w, &p, ret, reterr);
+    arena_done(&p.arena);
+    if (p.work >= 0) {
+        close(p.work);
+    }
+    if (p.folder >= 0) {
+        close(p.folder);
+    }
+    remove_folder(path);
+    return e;
+}
+
+static bool is_left_behind(const char *name)
+{
+    char *end = NULL;
+    const long pid =
+        strncmp(name, PREFIX, strlen(PREFIX)) == 0 ? strtol(name + strlen(PREFIX), &end, 10) : 0;
+    return pid > 0 && pid <= INT_MAX && *end == '-' &&
+           (pid == getpid() || (kill((pid_t)pid, 0) != 0 && errno == ESRCH));
+}
+
+void work_sweep(void)
+{
+    char path[PATH_MAX];
+    struct stat facts;
+    DIR *all = opendir(temporary());
+    if (all == NULL) {
+        return;
+    }
+    for (const struct dirent *at; (at = readdir(all)) != NULL;) {
+        snprintf(path, sizeof path, "%.3800s/%s", temporary(), at->d_name);
+        if (is_left_behind(at->d_name) && lstat(path, &facts) == 0 && S_ISDIR(facts.st_mode) &&
+            facts.st_uid == geteuid()) {
+            remove_folder(path);
+        }
+    }
+    closedir(all);
+}

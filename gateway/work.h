@@ -1,0 +1,33 @@
+/* One job of the desk, from its request to its answer, in a folder of its own below $TMPDIR:
+ *
+ *      concordat-desk-PID-XXXXXX/profile.json, session, output, messages
+ *                               /tmp/            $TMPDIR and $HOME of the command
+ *                               /work/           where it runs: the caller's files
+ *                               /work/out/       what is answered
+ *
+ * It blocks: never on the loop. */
+#ifndef GATEWAY_WORK_H
+#define GATEWAY_WORK_H
+
+#include <stdatomic.h>
+
+#include "base/buf.h"
+#include "gateway/order.h"
+
+struct work {
+    struct order order;    /* but for its folder */
+    struct buf body;       /* freed once it is read */
+    const char *registrar; /* the file of a profile, or NULL: ... */
+    const char *profile;   /* ... this text */
+    const char *session;   /* that it names, or NULL */
+    atomic_bool unwanted;  /* any thread: the command is ended */
+};
+
+/* Appends the answer. The folder is removed in any case. INVALID, LIMIT: the caller's fault; AGAIN:
+ * it is unwanted; IO. */
+err work_do(struct work *w, struct buf *ret, struct errtext *reterr) ERR_MUST_USE;
+
+/* Removes what gateways that were killed have left behind. Before the first job. */
+void work_sweep(void);
+
+#endif
