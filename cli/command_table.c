@@ -27,6 +27,7 @@ const struct command *const COMMANDS[] = {
     &CONTRACT_SHOW,
     &CONTRACT_SCHEMA,
     &PARTY_ADD,
+    &PARTY_INVITE,
     &PARTY_PROFILE,
     &KEY_ADD,
     &KEY_REVOKE,

@@ -50,6 +50,23 @@ static const struct shape_field FIELDS_looks_reply[] = {
 };
 SHAPE(looks_reply);
 
+static const struct shape_field FIELDS_keys_request[] = {
+    F_VALUE(keys_request, party),
+};
+SHAPE(keys_request);
+
+static const struct shape_field FIELDS_held_key[] = {
+    F_EXACT(held_key, public_key),
+    F_VALUE(held_key, added_ns),
+};
+SHAPE(held_key);
+
+static const struct shape_field FIELDS_keys_reply[] = {
+    F_VALUE(keys_reply, institution),
+    F_LIST(keys_reply, keys, key_count, &SHAPE_held_key),
+};
+SHAPE(keys_reply);
+
 PERSONS_MESSAGES(SHAPE_CODEC)
 
 void open_request_text(const struct open_request *q, const uint8_t ledger_id[32], struct buf *ret)

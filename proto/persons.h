@@ -47,12 +47,29 @@ struct looks_reply {
     bool open_books;
 };
 
+struct keys_request {
+    struct bytes party;
+};
+
+struct held_key {
+    uint8_t public_key[32];
+    uint64_t added_ns;
+};
+
+struct keys_reply {
+    struct bytes institution;
+    struct held_key *keys;
+    size_t key_count;
+};
+
 #define PERSONS_MESSAGES(X)                                                                        \
     X(challenge_reply)                                                                             \
     X(open_request)                                                                                \
     X(open_reply)                                                                                  \
     X(looks_request)                                                                               \
-    X(looks_reply)
+    X(looks_reply)                                                                                 \
+    X(keys_request)                                                                                \
+    X(keys_reply)
 
 #define PERSONS_DECLARE(name)                                                                      \
     err name##_decode(struct bytes wire, struct arena *a, struct name **ret,                       \

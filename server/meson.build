@@ -9,7 +9,7 @@ server_lib = static_library(
     'notify.c', 'reload.c',
     'request/apply.c', 'request/astray.c', 'request/builder.c', 'request/doubts.c', 'request/inflight.c', 'request/outcome.c', 'request/queue.c',
     'request/submit.c', 'request/verify.c',
-    'service/answers.c', 'service/archive.c', 'service/charter.c', 'service/decide.c', 'service/erasure.c', 'service/lane.c',
+    'service/answers.c', 'service/archive.c', 'service/charter.c', 'service/decide.c', 'service/erasure.c', 'service/keys.c', 'service/lane.c',
     'service/health.c', 'service/operator.c', 'service/pages.c', 'service/proposals.c', 'service/trials.c',
     'service/query.c', 'service/reads.c', 'service/receipts.c', 'service/sight.c', 'service/statement.c',
     'service/looks.c', 'service/looks_store.c', 'service/pass.c', 'service/rows.c', 'service/sessions.c',

@@ -58,6 +58,7 @@ static const struct grpc_method METHODS[] = {
      .kind = GRPC_UNARY,
      .on_message = looks_call,
      .request_bytes_max = SESSION_MESSAGE_BYTES_MAX},
+    {.path = METHOD_KEYS, .kind = GRPC_UNARY, .on_message = query_call, .on_cancel = query_cancel},
     {.path = METHOD_BALANCE,
      .kind = GRPC_UNARY,
      .on_message = query_call,

@@ -88,6 +88,9 @@ extern const struct query_kind PROPOSALS_KIND, TRIAL_KIND;
 /* That of charter.c. */
 extern const struct query_kind CHARTER_KIND;
 
+/* That of keys.c. */
+extern const struct query_kind KEYS_KIND;
+
 /* That of schema.c. */
 extern const struct query_kind SCHEMA_KIND;
 

@@ -32,7 +32,7 @@ static const struct {
     {METHOD_STATUS, true, true},           {METHOD_NODES, true, true},
     {METHOD_INSTITUTIONS, true, true},     {METHOD_CHARTER, true, true},
     {METHOD_HEALTH_CHECK, true, true},     {METHOD_REFLECTION, true, true},
-    {METHOD_REFLECTION_ALPHA, true, true},
+    {METHOD_REFLECTION_ALPHA, true, true}, {METHOD_KEYS, true, false},
 };
 
 void sessions_done(struct sessions *s)

@@ -30,7 +30,7 @@ OPEN = ("Archive/Erasure", "Contracts/Schema",
         "Ledger/Submit", "Ledger/GetConsistency", "Ledger/GetPolicy", "Operator/Status",
         "Operator/Nodes", "Operator/Institutions", "Operator/Charter", "Operator/Transfer",
         "Proposals/List", "Proposals/Trial",
-        "Persons/Challenge", "Persons/Open", "Persons/Looks",  # persons.py has these
+        "Persons/Challenge", "Persons/Open", "Persons/Looks", "Persons/Keys",  # in persons.py
         "Query/Timers")  # and timers.py this one
 
 

@@ -48,6 +48,8 @@ def reads(paid, given, diet):
     yield "Query/TrialBalance", {}, "school.meals", "--0H0--"
     yield "Query/Timers", {}, "", "--xx---"
     yield "Persons/Looks", {}, "", "-x-----"
+    yield "Persons/Keys", {"party": "lea"}, "added_ns", "-xxx---"
+    yield "Persons/Keys", {"party": "tom"}, "added_ns", "---h---"
     for call, fields in FOR_ALL.items():
         yield call, fields, "", "-xxxx--"
 

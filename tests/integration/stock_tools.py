@@ -252,7 +252,7 @@ def cases(tools, request, position, erased):
     return {V1 + name: fields for name, fields in {
         "Ledger/Submit": request, "Ledger/GetOutcome": named,
         "Ledger/GetReceipt": {"position": position}, "Ledger/GetConsistency": {"oldSize": "1"},
-        "Ledger/GetPolicy": {},
+        "Ledger/GetPolicy": {}, "Persons/Keys": {"party": PARTY},
         "Ledger/Watch": {"untilNow": True, "ends": ["END_ACCEPTED", "END_FAULT"]},
         "Query/Balance": {"account": account}, "Query/Statement": {"account": account},
         "Query/ProveStatement": {"account": account, "toPosition": position},
