@@ -2,14 +2,21 @@
 import "./style.css";
 import { render } from "preact";
 import { check } from "./check";
-import { Entry } from "./entry";
+import { Entry, join } from "./entry";
+import { guardVisits } from "./entry/guard";
+import { keys } from "./entry/keys";
 import { forms } from "./forms";
+import { looks } from "./looks";
 import { App } from "./shell/app";
 
 const AREAS = [
   // one a line
   forms,
+  looks,
+  keys,
   check,
+  join,
 ];
 
+guardVisits();
 render(<App areas={AREAS} Entry={Entry} />, document.body);

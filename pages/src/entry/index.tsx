@@ -1,19 +1,177 @@
 /** For who is not signed in. */
+import "./entry.css";
+import { Refused, WebCryptoSigner } from "concordat";
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { Field, Form } from "../shell/controls";
-import { Card, Page } from "../shell/layout";
-import { signIn } from "../shell/visit";
-import { t } from "../shell/words";
+import { type Area, href } from "../shell/area";
+import { Action, Field, Form } from "../shell/controls";
+import { Card, Notice, Page } from "../shell/layout";
+import { useLoad } from "../shell/load";
+import { problemText } from "../shell/problem";
+import { isKeyRefused, signIn, whyEnded } from "../shell/visit";
+import { Told, t } from "../shell/words";
+import { goOn, type Own, ownKeys, signUp } from "./enrol";
+import { KeyFileField } from "./KeyFileField";
 
-export function Entry() {
-  const [token, setToken] = useState("");
+const VERBATIM = { autocorrect: "off", spellcheck: false, required: true } as const;
+
+/** Names on a ledger are in small letters. */
+function partyOf(typed: string): string {
+  const party = typed.trim().toLowerCase();
+  if (!/^[a-z0-9_:][a-z0-9._:-]{0,63}$/.test(party)) throw new Told(t("entry.name.bad"));
+  return party;
+}
+
+function NameField(props: { value: string; onValue(value: string): void; hint?: string }) {
+  const label = t("entry.name");
   return (
-    <Page title={t("shell.sign_in")}>
-      <Card>
-        <Form label={t("shell.sign_in")} run={() => signIn({ token: token.trim() })}>
-          <Field label={t("entry.token")} type="password" value={token} onValue={setToken} />
-        </Form>
-      </Card>
-    </Page>
+    <Field {...props} {...VERBATIM} label={label} autocomplete="username" autocapitalize="none" />
   );
 }
+
+function ByCode(props: { party?: string; code?: string }) {
+  const [party, setParty] = useState(props.party ?? "");
+  const [code, setCode] = useState(props.code ?? "");
+  async function run(): Promise<void> {
+    const kind = await signUp(partyOf(party), code);
+    // The way back does not lead to the code.
+    location.replace(kind === "once" ? href("keys", "welcome") : href());
+  }
+  return (
+    <Card title={t("entry.code.title")}>
+      <p class="lead">{t("entry.code.help")}</p>
+      <Form label={t("entry.code.go")} run={run}>
+        <NameField value={party} onValue={setParty} hint={t("entry.name.hint")} />
+        <Field
+          {...VERBATIM}
+          label={t("entry.code")}
+          hint={t("entry.code.hint")}
+          class="typed-code"
+          autocomplete="off"
+          autocapitalize="characters"
+          value={code}
+          onValue={setCode}
+        />
+      </Form>
+    </Card>
+  );
+}
+
+function ByFile() {
+  const [party, setParty] = useState("");
+  const [keys, setKeys] = useState<CryptoKeyPair>();
+  function take(opened: CryptoKeyPair | undefined, fileName: string): void {
+    setKeys(opened);
+    setParty((typed) => typed || fileName.replace(/\.(key|pem)$/i, ""));
+  }
+  async function run(): Promise<void> {
+    if (keys === undefined) throw new Told(t("entry.file.none"));
+    const signer = await WebCryptoSigner.from(partyOf(party), keys);
+    await signIn({ signer }).catch((cause) => {
+      throw isKeyRefused(cause) ? new Told(t("entry.file.unknown"), { cause }) : cause;
+    });
+  }
+  return (
+    <Form label={t("entry.file.go")} run={run}>
+      <KeyFileField label={t("entry.file")} hint={t("entry.file.stays")} onKeys={take} />
+      <NameField value={party} onValue={setParty} />
+    </Form>
+  );
+}
+
+function ByToken() {
+  const [token, setToken] = useState("");
+  async function run(): Promise<void> {
+    if (!/^[!-~]+$/.test(token.trim())) throw new Told(t("entry.token.unknown"));
+    await signIn({ token: token.trim() }).catch((cause) => {
+      const denied = cause instanceof Refused && cause.reason === "DENIED";
+      throw denied ? new Told(t("entry.token.unknown"), { cause }) : cause;
+    });
+  }
+  return (
+    <Form label={t("entry.token.go")} run={run}>
+      <Field
+        {...VERBATIM}
+        label={t("entry.token")}
+        hint={t("entry.token.hint")}
+        type="password"
+        autocomplete="current-password"
+        value={token}
+        onValue={setToken}
+      />
+    </Form>
+  );
+}
+
+function Kept({ own }: { own: Own }) {
+  const { party, code } = own;
+  async function enter(...path: string[]): Promise<void> {
+    await goOn(own);
+    if (path.length > 0) location.replace(href(...path));
+  }
+  const next = code?.kind === "once" ? ["keys", "welcome"] : [];
+  return (
+    <Card title={party}>
+      <p class="lead">{t(code ? "entry.kept.begun" : "entry.kept")}</p>
+      <div class="buttons">
+        <Action kind="primary" label={t("entry.kept.go", { party })} run={() => enter(...next)} />
+        {!code && <Action label={t("keys.remove")} run={() => enter("keys", "remove")} />}
+      </div>
+    </Card>
+  );
+}
+
+function Fold({ title, children }: { title: string; children: ComponentChildren }) {
+  return (
+    <details class="card fold">
+      <summary>{title}</summary>
+      {children}
+    </details>
+  );
+}
+
+export function Entry() {
+  const ended = whyEnded();
+  const kept = useLoad(ownKeys, [ended]).value ?? [];
+  return (
+    <div class="narrow">
+      <Page title={t("entry.title")} lead={t("entry.lead")}>
+        {ended !== undefined && (
+          <Notice tone="warn" live="alert">
+            {isKeyRefused(ended) ? t("entry.ended") : problemText(ended)}
+          </Notice>
+        )}
+        {kept.map((own) => (
+          <Kept key={own.party} own={own} />
+        ))}
+        <ByCode key="code" />
+        <Fold key="file" title={t("entry.file.title")}>
+          <ByFile />
+        </Fold>
+        <Fold key="token" title={t("entry.token.title")}>
+          <ByToken />
+        </Fold>
+      </Page>
+    </div>
+  );
+}
+
+/** Opening the address uses nothing up, since programs that check mail open addresses, too. */
+function Join({ path: [party, code] }: { path: string[] }) {
+  return (
+    <div class="narrow">
+      <Page title={t("entry.title")} lead={t("entry.lead")}>
+        <ByCode key={code} party={party} code={code} />
+      </Page>
+    </div>
+  );
+}
+
+/** #/join/PARTY/CODE, as `concordat party invite` prints it. */
+export const join: Area = {
+  name: "join",
+  title: "entry.title",
+  for: "anybody",
+  concerns: async () => false,
+  View: Join,
+};

@@ -7,6 +7,9 @@ import { forget, keep, recall } from "./store";
 /** A party by its key, or staff by a token of the gateway. */
 export type Identity = { signer: WebCryptoSigner } | { token: string };
 
+/** Before its public half, the name in the store of a key that this browser has made. */
+export const OWN = "own/";
+
 export class Visit {
   readonly signer: Signer | undefined;
   /** Empty for staff. */
@@ -95,8 +98,14 @@ export async function signIn(identity: Identity): Promise<void> {
   become(next);
 }
 
+/** A key that this browser has made stays in it, unless it is revoked. */
 export async function signOut(why?: unknown): Promise<void> {
-  if (current?.signer) await forget("visitor");
+  const identity = current?.identity;
+  if (identity && "signer" in identity) {
+    await forget("visitor");
+    const revoked = why instanceof Refused && why.reason === "KEY_REVOKED";
+    if (revoked) await forget(OWN + identity.signer.publicText);
+  }
   sessionStorage.removeItem("token");
   become(undefined, why);
 }

@@ -1,0 +1,33 @@
+/** Ends a visit whose key or token has ended, also on a page that asks for nothing. */
+import { Refused } from "concordat";
+import { recall } from "../shell/store";
+import { currentVisit, isKeyRefused, signOut, type Visit } from "../shell/visit";
+import { Told, t } from "../shell/words";
+
+const EVERY_MS = 5000;
+
+let asking: Visit | undefined;
+
+async function ask(visit: Visit): Promise<void> {
+  const end = (why?: unknown) => (visit === currentVisit() ? signOut(why) : undefined);
+  if (visit.signer && !(await recall("visitor"))) return end(); // signed out in another tab
+  await visit.ledger.call("Health/Check").catch((error) => {
+    if (isKeyRefused(error)) return end(error);
+    const denied = !visit.signer && error instanceof Refused && error.reason === "DENIED";
+    return denied ? end(new Told(t("entry.token.unknown"))) : undefined;
+  });
+}
+
+async function look(): Promise<void> {
+  const visit = currentVisit();
+  if (visit === undefined || visit === asking || document.hidden) return;
+  asking = visit;
+  await ask(visit).finally(() => {
+    asking = undefined;
+  });
+}
+
+export function guardVisits(): void {
+  setInterval(look, EVERY_MS);
+  document.addEventListener("visibilitychange", look);
+}

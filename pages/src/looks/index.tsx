@@ -1,0 +1,157 @@
+/** Who looked at my data. Each node knows only what it has shown itself, so all are asked. */
+import { Contracts } from "concordat/proto/contracts";
+import { Operator } from "concordat/proto/operator";
+import { type Look, type LooksReply, Persons } from "concordat/proto/persons";
+import { useEffect, useState } from "preact/hooks";
+import type { Area } from "../shell/area";
+import * as format from "../shell/format";
+import { Card, Notice, Page, Table } from "../shell/layout";
+import { Loaded, useLoad, Waiting } from "../shell/load";
+import { site } from "../shell/site";
+import { visit } from "../shell/visit";
+import { isWord, t } from "../shell/words";
+
+const PAGES_MAX = 1000;
+const ROWS_AT_ONCE = 50;
+
+interface Node {
+  name: string;
+  institution: string;
+}
+
+/** All notes of a node; "silent": it has not told them; "apart": this page has no way to it. */
+type Answer = LooksReply | "silent" | "apart";
+
+async function ask(node: Node): Promise<Answer> {
+  const same = (one: { name: string; institution?: string | undefined }) =>
+    one.institution === node.institution && one.name.replace(/^.*\//, "") === node.name;
+  const known = site().profile.nodes.find(same);
+  if (known === undefined) return "apart";
+  const ledger = await visit().at(known.name);
+  const looks: Look[] = [];
+  try {
+    let pageToken: Uint8Array = new Uint8Array();
+    for (let page = 0; page < PAGES_MAX; page++) {
+      const reply = await ledger.call(Persons.method.looks, { pageToken });
+      looks.push(...reply.looks);
+      pageToken = reply.nextPageToken;
+      if (pageToken.length === 0) return { ...reply, looks };
+    }
+    return "silent";
+  } finally {
+    ledger.close();
+  }
+}
+
+function readerOf({ reader }: Look): string {
+  const [first = "", role = "", name = ""] = reader.split("/");
+  if (role !== "" && name === "" && (first === "person" || first === "auditor")) {
+    return t(`looks.by.${first}`, { name: role });
+  }
+  const staff = role === "client" || role === "officer";
+  return staff ? t(`looks.by.${role}`, { name, institution: first }) : reader || "?";
+}
+
+function whatOf({ kind, contract, everybody }: Look, titles: Map<string, string>) {
+  const word = `looks.kind.${kind}`;
+  const more = [titles.get(contract) || contract, everybody && t("looks.everybody")];
+  return (
+    <>
+      {isWord(word) ? t(word) : kind}
+      <div class="hint">{more.filter(Boolean).join(" · ")}</div>
+    </>
+  );
+}
+
+const timeOf = (ns: bigint) => new Date(Number(ns / 1_000_000n));
+
+function stateOf(answer: Answer | undefined): string {
+  if (answer === undefined) return t("shell.loading");
+  if (typeof answer === "string") return t(`looks.node.${answer}`);
+  if (answer.keptDays === 0) return t("looks.node.none");
+  const told = t("looks.node.told", { count: answer.looks.length, days: answer.keptDays });
+  return answer.openBooks ? `${told} ${t("looks.node.open")}` : told;
+}
+
+function Looks({ nodes, titles }: { nodes: Node[]; titles: Map<string, string> }) {
+  const [answers, setAnswers] = useState<(Answer | undefined)[]>(nodes.map(() => undefined));
+  const [shown, setShown] = useState(ROWS_AT_ONCE);
+  function askAll(): void {
+    nodes.forEach(async (node, index) => {
+      const put = (answer?: Answer) =>
+        setAnswers((all) => all.map((one, at) => (at === index ? answer : one)));
+      put(undefined);
+      put(await ask(node).catch(() => "silent" as const));
+    });
+  }
+  useEffect(askAll, []);
+  const looks = answers.flatMap((answer) => (typeof answer === "object" ? answer.looks : []));
+  looks.sort((a, b) => Number(b.timeNs - a.timeNs));
+  const waiting = answers.includes(undefined);
+  const lacks = (answer?: Answer) =>
+    typeof answer === "object" ? answer.keptDays === 0 || answer.openBooks : answer !== undefined;
+  const lacking = new Set(nodes.filter((_, at) => lacks(answers[at])).map((n) => n.institution));
+  const short = { dateStyle: "medium", timeStyle: "short" } as const;
+  return (
+    <>
+      {lacking.size > 0 && (
+        <Notice tone="warn" live="alert">
+          {t("looks.lacking", { institutions: format.list([...lacking]) })}
+        </Notice>
+      )}
+      <Card>
+        {looks.length > 0 && (
+          <Table
+            caption={t("looks.title")}
+            rows={looks.slice(0, shown)}
+            columns={[
+              { head: t("looks.when"), cell: (look) => format.time(timeOf(look.timeNs), short) },
+              { head: t("looks.who"), cell: readerOf },
+              { head: t("looks.what"), cell: (look) => whatOf(look, titles) },
+            ]}
+          />
+        )}
+        {waiting && <Waiting />}
+        {!waiting && looks.length === 0 && <p>{t("looks.nobody")}</p>}
+        <div class="buttons">
+          {looks.length > shown && (
+            <button type="button" onClick={() => setShown(shown + ROWS_AT_ONCE)}>
+              {t("looks.more")}
+            </button>
+          )}
+          <button type="button" aria-disabled={waiting} onClick={() => waiting || askAll()}>
+            {t("looks.again")}
+          </button>
+        </div>
+      </Card>
+      <Card title={t("looks.nodes")}>
+        <ul>
+          {nodes.map(({ name, institution }, at) => (
+            <li key={`${institution}/${name}`}>
+              <strong>{name === institution ? name : `${institution} (${name})`}</strong>
+              {" – "}
+              {stateOf(answers[at])}
+            </li>
+          ))}
+        </ul>
+        <p class="hint">{t("looks.limits")}</p>
+      </Card>
+    </>
+  );
+}
+
+function View() {
+  const load = useLoad(async () => {
+    const { ledger } = visit();
+    const { nodes } = await ledger.call(Operator.method.nodes, {});
+    const { contracts } = await ledger.call(Contracts.method.list, { local: true });
+    return { nodes, titles: new Map(contracts.map(({ name, title }) => [name, title])) };
+  }, []);
+  return (
+    <Page title={t("looks.title")} lead={t("looks.lead")}>
+      <Loaded load={load}>{(known) => <Looks {...known} />}</Loaded>
+    </Page>
+  );
+}
+
+export const looks: Area = { name: "looks", title: "looks.title", for: "party", aside: true, View };
