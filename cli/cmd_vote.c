@@ -92,6 +92,7 @@ const struct command PROPOSALS = {"proposals",
 static const struct option SHOW_OPTIONS[] = {
     {"trial", "MONTH", "try the contract on this month; default: the one that the proposal names",
      false},
+    {"no-trial", NULL, "do not wait for the trial that the proposal names", false},
     {"loss", "SUM", "of a trial: how many lose more than that? As '5.00 EUR'", false},
     {"text", NULL, "print the proposed contract alone, byte for byte", false},
     {"lang", "LANG", "words in en, fr, nl or de; default: LC_ALL, LC_MESSAGES or LANG", false},
@@ -136,7 +137,8 @@ static err show(struct session *s, uint64_t number, const struct reader *reader)
     }
     const struct bytes loss = session_text(given_value(s->given, "loss"));
     struct trial_reply *trial = NULL;
-    if (given_has(s->given, "trial") || (p->trial.size > 0 && p->ended_height == 0)) {
+    const bool named = p->trial.size > 0 && p->ended_height == 0;
+    if (given_has(s->given, "trial") || (named && !given_has(s->given, "no-trial"))) {
         TRY(trial_ask(s, number, session_text(given_value(s->given, "trial")), loss, &trial));
     }
     TRY(difference_make(s, p, &difference));
@@ -167,6 +169,9 @@ static int run_show(const struct given *g)
     }
     if (!reader_language(given_value(g, "lang"), &reader.language)) {
         return complain(EXIT_USAGE, "--lang is en, fr, nl or de");
+    }
+    if (given_has(g, "trial") && given_has(g, "no-trial")) {
+        return complain(EXIT_USAGE, "give --trial or --no-trial, not both");
     }
     int code = session_open(g, &s);
     if (code != EXIT_DONE) {

@@ -135,6 +135,8 @@ def try_on(bench, text):
     shown = bench.run("proposal", "show", "3").stdout
     check("-3.54 EUR together" in shown and "fewer than five" in shown,
           "groups under five stay hidden")
+    check(bench.json("proposal", "show", "3", "--no-trial")["trial"] is None,
+          "who is in a hurry reads it without the trial")
     bench.run("withdraw", "3", "--key", key(bench, "energie"))
 
 
