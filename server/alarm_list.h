@@ -28,7 +28,8 @@
       "too few voters answer: nothing can be committed, nothing is lost",                          \
       "bring back the nodes that do not answer")                                                   \
     X(UNREACHABLE, "node-unreachable", FIGURES, "one node is silent",                              \
-      "start concordatd on NODE, or look at its log")                                              \
+      "start concordatd on NODE (`systemctl start concordat-node`), or look at its log "           \
+      "(`journalctl -u concordat-node`)")                                                          \
     X(ONE_WAY, "link-one-way", FIGURES,                                                            \
       "the node that is named reaches others, and they do not reach it: it counts as failed, for " \
       "it could not help when another one fails",                                                  \

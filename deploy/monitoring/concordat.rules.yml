@@ -16,7 +16,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}node-unreachable: one node is silent"
-          remedy: "start concordatd on {{ $labels.node }}, or look at its log"
+          remedy: "start concordatd on {{ $labels.node }} (`systemctl start concordat-node`), or look at its log (`journalctl -u concordat-node`)"
       - alert: ConcordatLinkOneWay
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='link-one-way'}) == 1"
         for: 10s
