@@ -117,8 +117,12 @@ err ledger_tree_entries(const struct ledger *l, const struct ledger_tile *which,
 /* ---- sizes and heights ---- */
 
 /* The block of a record. */
-static err height_of(const struct ledger *l, uint64_t position, uint64_t *ret,
-                     struct errtext *reterr)
+struct stamp {
+    uint64_t height, time_ns;
+};
+
+static err stamp_of(const struct ledger *l, uint64_t position, struct stamp *ret,
+                    struct errtext *reterr)
 {
     struct buf key;
     struct buf value;
@@ -132,7 +136,7 @@ static err height_of(const struct ledger *l, uint64_t position, uint64_t *ret,
         e = err_fail(reterr, ERR_CORRUPT, "record %llu is missing or does not decode",
                      (unsigned long long)position);
     } else if (!failed(e)) {
-        *ret = record.record.height;
+        *ret = (struct stamp){record.record.height, record.record.time_ns};
     }
     buf_done(&key);
     buf_done(&value);
@@ -155,9 +159,30 @@ err ledger_size_at(const struct ledger *l, uint64_t height, uint64_t *ret_size,
     }
     while (low < high) {
         uint64_t middle = low + (high - low) / 2;
-        uint64_t at = 0;
-        TRY(height_of(l, middle, &at, reterr));
-        if (at <= height) {
+        struct stamp at = {0};
+        TRY(stamp_of(l, middle, &at, reterr));
+        if (at.height <= height) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    *ret_size = low;
+    return err_ok();
+}
+
+err ledger_size_before(const struct ledger *l, uint64_t time_ns, uint64_t *ret_size,
+                       struct errtext *reterr)
+{
+    require(l != NULL);
+    require(ret_size != NULL);
+    uint64_t high = l->head.position;
+    uint64_t low = time_ns > l->head.time_ns ? high : 0;
+    while (low < high) {
+        uint64_t middle = low + (high - low) / 2;
+        struct stamp at = {0};
+        TRY(stamp_of(l, middle, &at, reterr));
+        if (at.time_ns < time_ns) {
             low = middle + 1;
         } else {
             high = middle;

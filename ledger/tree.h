@@ -51,6 +51,11 @@ err ledger_tree_entries(const struct ledger *l, const struct ledger_tile *which,
 err ledger_size_at(const struct ledger *l, uint64_t height, uint64_t *ret_size,
                    struct errtext *reterr) ERR_MUST_USE;
 
+/* Records that bear an earlier time. Final once a block bears that time or a later one. The same
+ * cost. */
+err ledger_size_before(const struct ledger *l, uint64_t time_ns, uint64_t *ret_size,
+                       struct errtext *reterr) ERR_MUST_USE;
+
 /* Appends the policy in force at that size (crypto/policy.h): the keys of all nodes that counted
  * then or before, with `# valid` lines in tree sizes, a group for each institution and a majority
  * of institutions as quorum, sealed. A function of the records below that size alone. Of more than

@@ -441,8 +441,16 @@ static const struct shape_field FIELDS_pending_change[] = {
 };
 SHAPE(pending_change, concordat__v1__pending__descriptor);
 
-static const struct shape SHAPE_status_request = {&concordat__v1__status_request__descriptor, NULL,
-                                                  0, sizeof(struct status_request)};
+static const struct shape_field FIELDS_hour_status[] = {
+    F_VALUE(hour_status, from_ns),
+    F_VALUE(hour_status, records),
+};
+SHAPE(hour_status, concordat__v1__hour__descriptor);
+
+static const struct shape_field FIELDS_status_request[] = {
+    F_VALUE(status_request, hours),
+};
+SHAPE(status_request, concordat__v1__status_request__descriptor);
 
 static const struct shape_field FIELDS_status_reply[] = {
     F_INNER(status_reply, at, &SHAPE_at),
@@ -479,6 +487,7 @@ static const struct shape_field FIELDS_status_reply[] = {
     F_VALUE(status_reply, backup_records),
     F_VALUE(status_reply, closed_books),
     F_VALUE(status_reply, read_revision),
+    F_LIST(status_reply, hours, hour_count, &SHAPE_hour_status),
 };
 SHAPE(status_reply, concordat__v1__status_reply__descriptor);
 

@@ -396,8 +396,12 @@ struct pending_change {
     struct bytes what, why;
 };
 
+struct hour_status {
+    uint64_t from_ns, records;
+};
+
 struct status_request {
-    char none; /* the message has no fields */
+    bool hours;
 };
 
 struct status_reply {
@@ -424,6 +428,8 @@ struct status_reply {
     uint64_t backup_proved_ns, backup_records;
     uint32_t level, read_revision;
     bool draft, closed_books;
+    struct hour_status *hours;
+    size_t hour_count;
 };
 
 enum node_wish {

@@ -14,6 +14,7 @@ server_lib = static_library(
     'service/query.c', 'service/reads.c', 'service/receipts.c', 'service/sight.c', 'service/statement.c',
     'service/looks.c', 'service/looks_store.c', 'service/pass.c', 'service/rows.c', 'service/sessions.c',
     'service/schema.c', 'service/timers.c', 'service/trails.c',
+    'service/hours.c',
     'service/reflection.c', 'service/status.c', 'service/watch.c', 'service/watch_filter.c', 'service/balances.c',
     'heads/evidence.c', 'heads/heads.c', 'heads/heads_keep.c', 'heads/heads_note.c', 'heads/heads_plan.c',
     'heads/heads_store.c', 'heads/lies.c', 'heads/marks.c',

@@ -32,6 +32,7 @@
 #include "server/request/outcome.h"
 #include "server/request/queue.h"
 #include "server/request/verify.h"
+#include "server/service/hours.h"
 #include "server/service/lane.h"
 #include "server/service/looks.h"
 #include "server/service/reads.h"
@@ -175,6 +176,7 @@ struct node {
 
     struct scrub *scrub; /* scrub.c; owned */
     struct backups backups;
+    struct hours hours;
 
     /* repair.c */
     struct {

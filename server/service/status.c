@@ -517,7 +517,8 @@ void status_call(struct grpc_call *call, struct bytes message)
     arena_init(&a, (1 << 20) + message.size * 4);
     buf_init(&reply, GRPC_MESSAGE_BYTES_MAX);
     err e = status_request_decode(message, &a, &request, &why);
-    arena_done(&a); /* it asks nothing; what a hostile one left of the room is not enough */
+    const bool hours = !failed(e) && request->hours;
+    arena_done(&a); /* what a hostile one left of the room is not enough */
     arena_init(&a, 1 << 20);
     if (failed(e)) {
         struct refusal no = refusal_of(REASON_BAD_REQUEST, "%s", why.text);
@@ -525,6 +526,9 @@ void status_call(struct grpc_call *call, struct bytes message)
     } else {
         struct status_reply r;
         status_make(n, &a, &r);
+        if (hours) {
+            hours_tell(&n->hours, n->ledger, &a, &r);
+        }
         status_reply_encode(&r, &reply);
         require(!reply.overflow);
         grpc_call_reply(call, buf_bytes(&reply));

@@ -24,6 +24,7 @@ struct grown {
     struct merkle_hash leaves[RECORDS + 16];
     struct merkle_hash roots[RECORDS + 17]; /* roots[n]: over the first n leaves */
     uint64_t size_at[RECORDS + 17];         /* by height */
+    uint64_t time_of[RECORDS + 16];         /* by position */
 };
 
 static const struct ledger_result *block_of(struct world *w, size_t events)
@@ -52,6 +53,7 @@ static void leaves_read(struct grown *g)
         assert_false(failed(ledger_query_records(g->w.ledger, &query, &a, &page, &why)));
         for (size_t i = 0; i < page.count; i++) {
             uint64_t at = page.records[i].record.position;
+            g->time_of[at] = page.records[i].record.time_ns;
             merkle_leaf(page.records[i].bytes, &g->leaves[at]);
             merkle_add(&m, &g->leaves[at]);
             merkle_root(&m, &g->roots[at + 1]);
@@ -268,6 +270,24 @@ static void sizes_by_height(void **state)
                      ERR_NOT_FOUND);
 }
 
+static void sizes_by_time(void **state)
+{
+    struct grown *g = *state;
+    struct errtext why;
+    const uint64_t count = g->w.head.position;
+    assert_true(g->time_of[0] < g->time_of[count - 1]);
+    for (uint64_t i = 0; i < 3 * count; i++) {
+        const uint64_t time_ns = g->time_of[i / 3] + i % 3 - 1;
+        uint64_t earlier = 0;
+        uint64_t size = 0;
+        for (uint64_t k = 0; k < count; k++) {
+            earlier += g->time_of[k] < time_ns;
+        }
+        assert_false(failed(ledger_size_before(g->w.ledger, time_ns, &size, &why)));
+        assert_int_equal(size, earlier);
+    }
+}
+
 static void restarted_and_crashed(void **state)
 {
     struct grown *g = *state;
@@ -423,6 +443,7 @@ int main(void)
         cmocka_unit_test(tiles_hold_the_hashes),
         cmocka_unit_test(entries_are_the_records),
         cmocka_unit_test(sizes_by_height),
+        cmocka_unit_test(sizes_by_time),
         cmocka_unit_test(restarted_and_crashed),
         cmocka_unit_test(a_damaged_tile_is_named),
         cmocka_unit_test(a_tile_changed_below_an_open_tree_is_found),
