@@ -10,6 +10,9 @@ static const struct job JOBS[] = {
         {"party", JOB_PARTY, JOB_ARGUMENT | JOB_NEEDED},
         {"key", JOB_KEY, JOB_NEEDED},
     }},
+    {"proposal", JOB_ANYBODY, "proposal show --json --no-trial", {
+        {"number", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+    }},
 };
 /* clang-format on */
 
