@@ -108,7 +108,7 @@ WITH_SHA static void one(uint32_t state[8], const uint8_t *blocks, size_t count)
     struct variables v = variables_of(state);
     for (size_t at = 0; at < count * SHA256_CBLOCK; at += SHA256_CBLOCK) {
         const struct variables before = v;
-        __m128i w[4];
+        __m128i w[4] = {0};
 #pragma GCC unroll 16
         for (size_t n = 0; n < 16; n++) {
             four_rounds(&v, w, blocks + at, n);
@@ -124,7 +124,7 @@ WITH_SHA static void two(uint32_t first[8], const uint8_t *first_blocks, uint32_
     struct variables v[2] = {variables_of(first), variables_of(second)};
     for (size_t at = 0; at < count * SHA256_CBLOCK; at += SHA256_CBLOCK) {
         const struct variables before[2] = {v[0], v[1]};
-        __m128i w[2][4];
+        __m128i w[2][4] = {0};
 #pragma GCC unroll 16
         for (size_t n = 0; n < 16; n++) {
             four_rounds(&v[0], w[0], first_blocks + at, n);
