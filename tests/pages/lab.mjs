@@ -66,7 +66,8 @@ export class Lab {
   }
 
   #lab(...args) {
-    return execute(join(ROOT, "deploy/lab"), [...args, "--dir", this.#folder]);
+    const env = { TMPDIR: dirname(tmpdir()) }; // for the desk: a kept lab outlives the run's own
+    return execute(join(ROOT, "deploy/lab"), [...args, "--dir", this.#folder], { env });
   }
 
   path(...parts) {
