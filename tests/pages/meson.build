@@ -1,6 +1,7 @@
 # Whichever comes first builds the site.
 foreach name : [
   'check',
+  'staff',
 ]
   test(
     'pages_' + name,

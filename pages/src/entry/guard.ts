@@ -11,7 +11,7 @@ let asking: Visit | undefined;
 async function ask(visit: Visit): Promise<void> {
   const end = (why?: unknown) => (visit === currentVisit() ? signOut(why) : undefined);
   if (visit.signer && !(await recall("visitor"))) return end(); // signed out in another tab
-  await visit.ledger.call("Health/Check").catch((error) => {
+  await (visit.signer ? visit.ledger.call("Health/Check") : visit.checkToken()).catch((error) => {
     if (isKeyRefused(error)) return end(error);
     const denied = !visit.signer && error instanceof Refused && error.reason === "DENIED";
     return denied ? end(new Told(t("entry.token.unknown"))) : undefined;

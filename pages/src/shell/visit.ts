@@ -1,6 +1,8 @@
 /** Who is signed in, and her way to the ledger. */
-import { Ledger, Refused, type Signer, WebCryptoSigner } from "concordat";
+import { Ledger, Refused, type Signer, Unavailable, WebCryptoSigner } from "concordat";
 import { Contracts, type SchemaReply } from "concordat/proto/contracts";
+import { Operator } from "concordat/proto/operator";
+import { askOnce, NoGateway } from "./once";
 import { site } from "./site";
 import { forget, keep, recall } from "./store";
 
@@ -36,6 +38,19 @@ export class Visit {
     const ledger = await Ledger.open({ ...profile, nodes }, { ...this.identity, timeout });
     this.#others.push(ledger);
     return ledger;
+  }
+
+  /**
+   * Throws unless this page's gateway takes the token. Others need not know it, and its node need
+   * not answer: an operator comes just then.
+   */
+  async checkToken(): Promise<void> {
+    const node = site().profile.nodes[0]?.name ?? "";
+    await askOnce({ ledger: this.ledger, node, seconds: 4 }, Operator.method.status, {}).catch(
+      (error) => {
+        if (error instanceof NoGateway || !(error instanceof Unavailable)) throw error;
+      },
+    );
   }
 
   /** Of all contracts, as they were when somebody first asked in this visit. */
@@ -85,7 +100,7 @@ export function whyEnded(): unknown {
 /** Throws if the nodes do not know her. A key stays until she signs out, a token with the tab. */
 export async function signIn(identity: Identity): Promise<void> {
   const next = await Visit.open(identity);
-  await next.ledger.status().catch((error) => {
+  await (next.signer ? next.ledger.status() : next.checkToken()).catch((error) => {
     next.close();
     throw error;
   });
