@@ -2,15 +2,19 @@
 import "./style.css";
 import { render } from "preact";
 import { check } from "./check";
+import { council } from "./council";
 import { Entry, join } from "./entry";
 import { guardVisits } from "./entry/guard";
 import { keys } from "./entry/keys";
 import { forms } from "./forms";
 import { looks } from "./looks";
+import { operator } from "./operator";
 import { App } from "./shell/app";
 
 const AREAS = [
   // one a line
+  council,
+  operator,
   forms,
   looks,
   keys,

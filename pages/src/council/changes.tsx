@@ -1,0 +1,203 @@
+/** What a proposal changes. The difference is the command's (cli/difference.h). */
+import { Operator } from "concordat/proto/operator";
+import { save } from "../shell/controls";
+import { desk } from "../shell/desk";
+import * as format from "../shell/format";
+import { Badge, Card, Facts, Notice } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { visit } from "../shell/visit";
+import { isWord, Told, t } from "../shell/words";
+import { headingOf, hex, type Motion, named } from "./motion";
+
+interface Part {
+  part: string;
+  change: "new" | "changed" | "gone";
+  /** "- old", "+ new" */
+  lines: string[];
+}
+
+type Two = Record<"before" | "after", number>;
+
+interface Difference {
+  parts?: Part[];
+  voters?: Two;
+  failures_survived?: Two;
+}
+
+const TONES = { new: "good", changed: "warn", gone: "bad" } as const;
+
+function useDifference({ proposal: { number } }: Motion) {
+  return useLoad(async (): Promise<Difference> => {
+    const work = await desk("proposal", { options: { number: `${number}` } });
+    if (work.exit !== 0) throw new Told(t("council.no_difference"), { cause: work.messages });
+    return JSON.parse(work.output).difference ?? {};
+  }, [number]);
+}
+
+function titleOf({ part }: Part): string {
+  const [, kind, name = "", title = ""] = /^(\w+)\s+([^\s([{:"]*)\s*(?:"(.*)")?/.exec(part) ?? [];
+  const key = `council.part.${kind}`;
+  return isWord(key) ? t(key, { name, title }) : part;
+}
+
+/** The line, with what it has not in common with the other one at its ends marked. */
+function Marked({ line, other }: { line: string; other: string | undefined }) {
+  if (other === undefined) return <>{line}</>;
+  const [own = [], others = []] = [line, other].map((text) => text.split(/(?<=\s)(?=\S)/));
+  const common = (a: string[], b: string[]) => {
+    const at = a.findIndex((word, index) => word.trim() !== b[index]?.trim());
+    return at < 0 ? a.length : at;
+  };
+  const from = common(own, others);
+  const to = own.length - common(own.slice(from).reverse(), others.slice(from).reverse());
+  return (
+    <>
+      {own.slice(0, from).join("")}
+      <mark>{own.slice(from, to).join("")}</mark>
+      {own.slice(to).join("")}
+    </>
+  );
+}
+
+function Changed({ part }: { part: Part }) {
+  const { change, lines } = part;
+  const paired = lines.length === 2 && lines[0]?.[0] !== lines[1]?.[0];
+  return (
+    <>
+      <h3>
+        <Badge tone={TONES[change]}>{t(`council.change.${change}`)}</Badge> {titleOf(part)}
+      </h3>
+      {lines.map((line, at) => {
+        const old = line.startsWith("-");
+        return (
+          <p key={at} class={`line ${old ? "bad" : "good"}`}>
+            <b class={line[0] === lines[at - 1]?.[0] ? "repeated" : undefined}>
+              {t(old ? "council.before" : "council.after")}
+            </b>
+            <code>
+              <Marked line={line.slice(2)} other={paired ? lines[1 - at]?.slice(2) : undefined} />
+            </code>
+          </p>
+        );
+      })}
+    </>
+  );
+}
+
+function Clauses({ parts }: { parts: Part[] }) {
+  const clauses = parts.filter(({ part }) => part.startsWith("clause "));
+  return (
+    <ul>
+      {clauses.map((part, at) => (
+        <li key={at}>{titleOf(part)}</li>
+      ))}
+    </ul>
+  );
+}
+
+function Contract({ motion }: { motion: Motion }) {
+  const load = useDifference(motion);
+  const { contract, version, effective, replaces } = headingOf(motion) ?? {};
+  const text = motion.args.text ?? "";
+  return (
+    <>
+      <p>
+        {effective && t("council.effective", { day: format.day(effective) })}{" "}
+        {replaces ? t("council.against", { version: replaces }) : t("council.clauses")}
+      </p>
+      <Loaded load={load}>
+        {({ parts = [] }) =>
+          replaces ? (
+            // The heading has just been told in words.
+            parts.map((part, at) => isHeading(part) || <Changed key={at} part={part} />)
+          ) : (
+            <Clauses parts={parts} />
+          )
+        }
+      </Loaded>
+      <details>
+        <summary>{t("council.text")}</summary>
+        <button type="button" onClick={() => save(`${contract}-${version}.rules`, text)}>
+          {t("council.text.save")}
+        </button>
+        <pre>{text}</pre>
+      </details>
+    </>
+  );
+}
+
+function isHeading({ lines }: Part): boolean {
+  return lines.every((line) =>
+    /^. contract \S+ version \d+ effective \S+( replaces \d+)?$/.test(line),
+  );
+}
+
+function Voters({ when, count, spare }: { when: keyof Two; count: number; spare: number }) {
+  return (
+    <div class="voters">
+      <b>{t(`council.${when}`)}</b>
+      <span aria-hidden="true">
+        {Array.from({ length: count }, (_, at) => (
+          <i key={at} class={at < count - spare ? undefined : "spare"} />
+        ))}
+      </span>
+      <span>{t("council.voters", { voters: count, count: spare })}</span>
+    </div>
+  );
+}
+
+function Failures({ motion }: { motion: Motion }) {
+  return (
+    <Loaded load={useDifference(motion)}>
+      {({ voters, failures_survived: spare }) =>
+        voters &&
+        spare && (
+          <>
+            <h3>{t("council.failures")}</h3>
+            <Voters when="before" count={voters.before} spare={spare.before} />
+            <Voters when="after" count={voters.after} spare={spare.after} />
+            {spare.after < spare.before && <Notice tone="warn">{t("council.weaker")}</Notice>}
+          </>
+        )
+      }
+    </Loaded>
+  );
+}
+
+function Setting({ motion: { args } }: { motion: Motion }) {
+  const load = useLoad(() => visit().ledger.call(Operator.method.institutions, {}), []);
+  const today = load.value?.settings.find(({ name }) => name === args.name)?.value;
+  return today && <p>{t("council.today", { value: named("council.value", today) })}</p>;
+}
+
+/** Certificates and long keys are compared by their hash. */
+function Octets({ digits }: { digits: string }) {
+  const load = useLoad(async () => {
+    const bytes = Uint8Array.from(digits.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
+    return `SHA-256 ${hex(new Uint8Array(await crypto.subtle.digest("SHA-256", bytes)))}`;
+  }, [digits]);
+  return <code>{digits.length <= 64 ? digits : load.value}</code>;
+}
+
+/** All arguments, so that nothing is voted on unseen. */
+function Arguments({ motion: { args, node, proposal } }: { motion: Motion }) {
+  function shown(name: string, value: string) {
+    if (name === "node" && node) return `${node.name} (${node.institution})`;
+    if (/(^|_)key$|^certificate$/.test(name)) return <Octets digits={value} />;
+    return proposal.action === "setting_change" ? named("council.value", value) : value;
+  }
+  const items = Object.entries(args);
+  return <Facts items={items.map(([name, v]) => [named("council.arg", name), shown(name, v)])} />;
+}
+
+export function Changes({ motion }: { motion: Motion }) {
+  const { action, endedHeight } = motion.proposal;
+  const pending = endedHeight === 0n;
+  return (
+    <Card title={t("council.changes")}>
+      {action === "contract_deploy" ? <Contract motion={motion} /> : <Arguments motion={motion} />}
+      {pending && action.startsWith("node_") && <Failures motion={motion} />}
+      {pending && action === "setting_change" && <Setting motion={motion} />}
+    </Card>
+  );
+}

@@ -1,0 +1,96 @@
+/** Proposals as the nodes tell them, and what each asks for in the reader's words. */
+import { fromBinary } from "@bufbuild/protobuf";
+import { Time } from "concordat";
+import { type NodeRow, Operator } from "concordat/proto/operator";
+import { Ballot, type Proposal, ProposalState, Proposals } from "concordat/proto/proposals";
+import { ArgsSchema } from "concordat/proto/rules";
+import * as format from "../shell/format";
+import { visit } from "../shell/visit";
+import { isWord, t } from "../shell/words";
+
+export interface Motion {
+  proposal: Proposal;
+  /** Bytes in hex. */
+  args: Record<string, string>;
+  /** That it is about. */
+  node: NodeRow | undefined;
+}
+
+export const hex = (bytes: Uint8Array): string =>
+  Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+
+export const moment = (ns: bigint): string => format.time(new Time(ns));
+
+function argsOf(proposal: Proposal): Motion["args"] {
+  const fields = fromBinary(ArgsSchema, proposal.args).args.map(({ name, value }) => {
+    const kind = value?.kind;
+    return [name, kind?.case === "octets" ? hex(kind.value) : `${kind?.value}`];
+  });
+  return Object.fromEntries(fields);
+}
+
+export async function askMotions(which: { number?: bigint; ended?: boolean }): Promise<Motion[]> {
+  const { ledger } = visit();
+  const proposals: Proposal[] = [];
+  let pageToken: Uint8Array = new Uint8Array();
+  do {
+    const page = await ledger.call(Proposals.method.list, { ...which, pageToken });
+    proposals.push(...page.proposals);
+    pageToken = page.nextPageToken;
+  } while (pageToken.length > 0);
+  const named = proposals.some(({ action }) => action.startsWith("node_"));
+  const nodes = named ? (await ledger.call(Operator.method.nodes, { ever: true })).nodes : [];
+  return proposals.map((proposal) => {
+    const args = argsOf(proposal);
+    return { proposal, args, node: nodes.find(({ id }) => `${id}` === args.node) };
+  });
+}
+
+const HEADING =
+  /^[ \t]*contract\s+(\S+)\s+version\s+(\d+)\s+effective\s+(\d{4}-\d\d-\d\d)(?:\s+replaces\s+(\d+))?/m;
+
+export function headingOf({ args }: Motion) {
+  const [, contract, version = "", effective = "", replaces = ""] =
+    HEADING.exec(args.text ?? "") ?? [];
+  return contract === undefined ? undefined : { contract, version, effective, replaces };
+}
+
+/** A name of the ledger's own, in words if the table has them. */
+export function named(prefix: string, name: string): string {
+  const key = `${prefix}.${name}`;
+  return isWord(key) ? t(key) : name;
+}
+
+export function deedOf(motion: Motion): string {
+  const { proposal, args, node } = motion;
+  const heading = headingOf(motion);
+  if (heading) return t(heading.replaces ? "council.do.version" : "council.do.contract", heading);
+  const key = `council.do.${proposal.action}`;
+  if (!isWord(key)) return t("council.do.other", { action: proposal.action });
+  return t(key, {
+    ...args,
+    node: node?.name ?? args.node ?? "",
+    setting: named("council.setting", args.name ?? ""),
+    until: /^\d{4}-\d\d-\d\d$/.test(args.until ?? "") ? format.day(`${args.until}`) : "",
+  });
+}
+
+export const isOpen = ({ state }: Proposal): boolean => state === ProposalState.OPEN;
+
+export function voters({ votes }: Proposal, ballot: Ballot): string[] {
+  return votes.filter((vote) => vote.ballot === ballot).map(({ institution }) => institution);
+}
+
+/** Where it stands, or why it has ended as it has. */
+export function standingOf(proposal: Proposal): string {
+  const { state, needed, closesNs, fromNs, endedNs, clause, why } = proposal;
+  const yes = voters(proposal, Ballot.YES).length;
+  const restores = proposal.action === "keys_restore";
+  const values = { yes, needed, clause, why, institution: proposal.institution };
+  const time = moment(endedNs || (isOpen(proposal) ? closesNs : fromNs));
+  const objected =
+    restores && voters(proposal, Ballot.NO).includes(`${argsOf(proposal).institution}`);
+  if (state === ProposalState.REFUSED && objected) return t("council.why.objected", { time });
+  const key = `council.why.${ProposalState[state]?.toLowerCase()}`;
+  return isWord(key) ? t(key, { ...values, time }) : "";
+}

@@ -1,0 +1,55 @@
+/** What is being voted on, and what was decided. */
+import { href } from "../shell/area";
+import { Card, Page, Tabs } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { t } from "../shell/words";
+import { askMotions, deedOf, type Motion, standingOf } from "./motion";
+import { State, Tally } from "./tally";
+
+/** Of those to come the most urgent first, of the others the latest. */
+async function ask(ended: boolean): Promise<Motion[]> {
+  const rank = ({ proposal }: Motion) => (ended ? -proposal.endedNs : proposal.closesNs);
+  return (await askMotions({ ended }))
+    .filter(({ proposal }) => proposal.endedHeight > 0n === ended)
+    .sort((a, b) => Number(rank(a) - rank(b)));
+}
+
+function Summary({ motion }: { motion: Motion }) {
+  const { proposal } = motion;
+  const { number, institution, note } = proposal;
+  return (
+    <Card>
+      <p class="hint">
+        <State proposal={proposal} /> {t("council.of", { number, institution })}
+      </p>
+      <h2 class="deed">
+        <a href={href("council", number)}>{deedOf(motion)}</a>
+      </h2>
+      {note && <blockquote class="note">{note}</blockquote>}
+      <p>{standingOf(proposal)}</p>
+      <Tally proposal={proposal} />
+    </Card>
+  );
+}
+
+export function Overview({ ended }: { ended: boolean }) {
+  const load = useLoad(() => ask(ended), [ended]);
+  const tabs = [
+    { href: href("council"), label: t("council.open"), current: !ended },
+    { href: href("council", "decided"), label: t("council.decided"), current: ended },
+  ];
+  return (
+    <Page title={t("council.title")} lead={t("council.lead")}>
+      <Tabs tabs={tabs} />
+      <Loaded load={load}>
+        {(motions) =>
+          motions.length === 0 ? (
+            <Card>{t(ended ? "council.decided.none" : "council.open.none")}</Card>
+          ) : (
+            motions.map((motion) => <Summary key={`${motion.proposal.number}`} motion={motion} />)
+          )
+        }
+      </Loaded>
+    </Page>
+  );
+}

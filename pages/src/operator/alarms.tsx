@@ -1,0 +1,90 @@
+/** What needs an operator, and what mends it. Texts and remedies are the nodes' own. */
+import { Refused } from "concordat";
+import type { Alarm, StatusReply } from "concordat/proto/operator";
+import { Command } from "../shell/controls";
+import { NoGateway } from "../shell/once";
+import { site } from "../shell/site";
+import { isWord, t } from "../shell/words";
+import { ago, msOf } from "./ago";
+import type { Survey } from "./survey";
+
+/** Other words in backticks are keys of node.yaml. */
+const COMMAND = /^(concordat|systemctl|journalctl|chronyc) /;
+
+export function WithCode({ text }: { text: string }) {
+  const pieces = text.split("`");
+  return <>{pieces.map((piece, at) => (at % 2 === 1 ? <code key={at}>{piece}</code> : piece))}</>;
+}
+
+function Remedy({ text }: { text: string }) {
+  const commands = text.split("`").filter((piece, at) => at % 2 === 1 && COMMAND.test(piece));
+  return (
+    <>
+      <p>
+        <b>{t("operator.remedy")}</b>{" "}
+        <span lang="en">
+          <WithCode text={text} />
+        </span>
+      </p>
+      {commands.map((command) => (
+        <Command key={command} text={command} />
+      ))}
+    </>
+  );
+}
+
+function Raised({ alarm, clockNs }: { alarm: Alarm; clockNs: bigint }) {
+  const { code, node, text, remedy, sinceNs } = alarm;
+  const title = `operator.alarm.${code}`;
+  // One that follows from figures is made anew for each answer, and has no beginning.
+  const age = msOf(clockNs - sinceNs);
+  return (
+    <section class={`card alarm ${code === "no-quorum" ? "bad" : "warn"}`} data-alarm={code}>
+      <h2>
+        {isWord(title) ? t(title) : code}
+        {node && ` · ${node}`}
+      </h2>
+      <p>
+        <span lang="en">{text}</span>{" "}
+        <span class="hint">
+          ({code}
+          {age > 60_000 && `, ${ago(age)}`})
+        </span>
+      </p>
+      <Remedy text={remedy} />
+    </section>
+  );
+}
+
+export function Alarms({ status }: { status: StatusReply }) {
+  return (
+    <>
+      {status.alarms.map((alarm) => (
+        <Raised key={`${alarm.code} ${alarm.node}`} alarm={alarm} clockNs={status.clockNs} />
+      ))}
+    </>
+  );
+}
+
+/** What no node can tell: of gateways, and of nodes when none answers. */
+export function Misses({ survey: { misses, silent } }: { survey: Survey }) {
+  const own = site().profile.nodes[0]?.name;
+  return (
+    <>
+      {misses.map(([node, error]) => {
+        const kind =
+          error instanceof NoGateway ? "gateway" : error instanceof Refused ? "refused" : "node";
+        if (!silent && (kind === "node" || node !== own)) return null;
+        const unit = `concordat-${kind}`;
+        return (
+          <section key={node} class="card alarm warn" data-miss={`${node} ${kind}`}>
+            <h2>{t(`operator.miss.${kind}`, { node })}</h2>
+            <p>{t(`operator.miss.${kind}.help`)}</p>
+            {kind !== "refused" && <Command text={`systemctl start ${unit}`} />}
+            {kind !== "refused" && <Command text={`journalctl -u ${unit}`} />}
+          </section>
+        );
+      })}
+    </>
+  );
+}

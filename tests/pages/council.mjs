@@ -1,0 +1,181 @@
+// A new version of contracts/solar.rules is read, tried and voted through in the council's page.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+
+const CONTRACT = "solar.roquefort";
+const NOTE = 'A fairer fee <img src="x"> & a better price';
+
+const keyFile = (stage, institution) => stage.path(institution, "keys", "governance.key");
+const key = (stage, institution) => ["--key", `${institution}=${keyFile(stage, institution)}`];
+const shown = (stage, number, ...more) => stage.json("proposal", "show", number, ...more);
+const euros = (locale, text) =>
+  new Intl.NumberFormat(locale, { style: "currency", currency: "EUR", signDisplay: "exceptZero" })
+    .format(Number.parseFloat(text));
+
+async function propose(stage, ...what) {
+  return (await stage.json("propose", ...what, ...key(stage, "energie"))).proposal.number;
+}
+
+function solar(stage, heading) {
+  const text = readFileSync(join(stage.root, "contracts/solar.rules"), "utf8");
+  return text.split('\ntest "')[0].replace(/version \d+ effective .*/, heading);
+}
+
+/** Fifteen members use a part of what five producers make, and October 2022 is settled. */
+async function liveAMonth(stage) {
+  const names = (letter, length) => Array.from({ length }, (_, i) => `${letter}${i + 10}`);
+  const [members, producers] = [names("c", 15), names("p", 5)];
+  const first = stage.scratch("first.rules", solar(stage, "version 1 effective 2022-10-01"));
+  await stage.run("vote", await propose(stage, "contract", first), "yes", ...key(stage, "ville"));
+  const ledger = await stage.ledger("pmo.roquefort");
+  const admit = (args) => ({ contract: CONTRACT, event: "admit", args });
+  const request = await ledger.prepareMany([
+    ...members.map((meter) => admit({ meter })),
+    ...producers.map((meter) => admit({ meter, price: "0.1 EUR/kWh" })),
+  ]);
+  await request.send();
+  const reading = (point, wh) => `2022-10-04T12:00:00+02:00,${point},${wh}\n`;
+  const lines = [
+    ...members.map((member, i) => reading(member, 1000 * (i + 1))),
+    ...producers.map((producer) => reading(producer, 40_000)),
+  ];
+  const readings = stage.scratch("readings.csv", `ts,point,wh\n${lines.join("")}`);
+  await stage.run("import", "readings", readings, "--contract", CONTRACT, "--as", "enedis");
+  await ledger.submit(CONTRACT, "close", { period: "2022-10-01" });
+}
+
+async function fill(stage, page, institution, ballot, keyOf = institution) {
+  await page.choose("council.vote.for", institution);
+  await page.press(`council.${ballot}`);
+  await page.upload("council.vote.key", keyFile(stage, keyOf));
+  await page.sees("council.vote.signs", { institution, ballot: page.t(`council.${ballot}`) });
+}
+
+/** The page's receipt is of this very vote. */
+async function counted(stage, page, number, institution, ballot) {
+  await page.sees("council.vote.counted", { institution, ballot: page.t(`council.${ballot}`) });
+  const fromPosition = BigInt(await page.locator("[data-receipt]").getAttribute("data-receipt"));
+  const { value } = await (await stage.ledger()).watch({ fromPosition, follow: false }).next();
+  assert.deepEqual(value.effects[0].slice(3).map(String), [`${number}`, institution, ballot]);
+}
+
+async function setting(stage) {
+  const args = ["--arg", "name=agree_contract_deploy", "--arg", "value=two_thirds"];
+  const number = await propose(stage, "action", "setting_change", ...args);
+  const page = await stage.staff({ lang: "en", at: `#/council/${number}` });
+  await page.sees("A setting changes: who has to agree to a contract");
+  await page.sees("council.today", { value: "a majority" });
+  await page.sees("council.value.two_thirds");
+  await stage.audit(page, "council-setting");
+  await fill(stage, page, "ville", "yes");
+  await stage.run("vote", number, "yes", ...key(stage, "social"));
+  await page.press("council.vote.send");
+  await page.sees("council.vote.over");
+  assert.equal((await shown(stage, number)).votes.ville, null);
+  stage.ok("a vote on what has ended meanwhile is not signed");
+  return page;
+}
+
+async function nodeRefused(stage, page) {
+  const folder = stage.scratch("extra");
+  await stage.run("keygen", "node", "extra", "--institution-dir", stage.path("ville", "keys"), "--dir", folder);
+  const number = await propose(
+    ...[stage, "node", "add", "extra", "--institution", "ville"],
+    ...["--peer", "127.0.0.1:1", "--client", "127.0.0.1:2"],
+    ...["--certificate", join(folder, "node.crt"), "--head-key", join(folder, "head.key.pub")],
+  );
+  await stage.run("vote", number, "no", ...key(stage, "social"));
+  await page.go(`#/council/${number}`);
+  await page.sees("council.voters", { voters: 3, count: 1 });
+  await stage.audit(page, "council-node");
+  await fill(stage, page, "ville", "no");
+  await page.press("council.vote.send");
+  await counted(stage, page, number, "ville", "no");
+  await page.sees("council.why.refused", { needed: 2 });
+  assert.equal((await shown(stage, number)).state, "refused");
+  stage.ok("a node's proposal tells the failures that are borne, and is refused in the page");
+}
+
+async function readAndTry(stage, page, number) {
+  const told = await shown(stage, number, "--loss", "0.50 EUR");
+  await page.sees("council.missing");
+  await page.sees(NOTE);
+  await stage.audit(page, "council-open");
+  await page.press(page.getByRole("link", { name: /version 2 du contrat solar\.roquefort/ }));
+  await page.sees("council.part.term", { name: "member_fee" });
+  await page.sees("council.part.clause", { name: "1", title: "As agreed, the organiser admits" });
+  const lines = told.difference.parts.flatMap((part) => part.lines.map((line) => line.slice(2)));
+  assert.deepEqual(
+    await page.locator(".line code").allTextContents(),
+    lines.filter((line) => !line.startsWith("contract ")),
+  );
+  const wallets = told.trial.groups.find((group) => group.family === "wallet");
+  assert.ok(wallets.parts[0].quanta < 0 && wallets.parts.at(-1).quanta > 0);
+  await page.enter("council.trial.loss", "0,50");
+  await page.press("council.trial.run");
+  const losing = page.locator(".figure").filter({ hasText: /plus de 0,50/ });
+  assert.equal(await losing.locator("strong").textContent(), `${wallets.losing}`);
+  await page.sees(euros("fr", wallets.total));
+  await page.press("shell.figures");
+  for (const { average } of wallets.parts) await page.sees(euros("fr", average));
+  stage.ok("difference and trial are those of the command");
+}
+
+async function contract(stage) {
+  const text = solar(stage, "version 2 effective 2026-01-01 replaces 1")
+    .replace("= 0.00500 EUR/kWh", "= 0.08000 EUR/kWh")
+    .replace("= 0.06000 EUR/kWh", "= 0.09000 EUR/kWh")
+    .replace('clause 1 "The', 'clause 1 "As agreed, the');
+  const file = stage.scratch("second.rules", text);
+  const number = await propose(stage, "contract", file, "--trial", "2022-10", "--note", NOTE);
+  await stage.run("vote", number, "abstain", ...key(stage, "energie")); // so both others are needed
+  const french = await stage.staff({ lang: "fr", at: "#/council" });
+  const sent = [];
+  french.on("request", (request) => sent.push(request.postData() ?? ""));
+  await readAndTry(stage, french, number);
+  await fill(stage, french, "ville", "yes", "social");
+  await french.press("council.vote.send");
+  await french.sees("council.vote.wrong_key", { institution: "ville" });
+  await stage.audit(french, "council-contract");
+  await fill(stage, french, "ville", "yes");
+  await french.press("council.vote.send");
+  await counted(stage, french, number, "ville", "yes");
+  await french.sees("council.why.open", { yes: 1, needed: 2 });
+  const secret = readFileSync(keyFile(stage, "ville"), "utf8").split("\n")[1].slice(-40);
+  assert.ok(sent.length > 0 && !sent.some((body) => body.includes(secret)));
+  stage.ok("ville votes in French, once it has taken the right key");
+
+  const node = await stage.leader();
+  const dutch = await stage.staff({ lang: "nl", at: `#/council/${number}`, node });
+  await fill(stage, dutch, "social", "yes");
+  await stage.withoutLeader(async () => {
+    await dutch.press("council.vote.send");
+    await counted(stage, dutch, number, "social", "yes");
+    await dutch.sees("council.why.executed", { yes: 2, needed: 2 });
+  });
+  await stage.audit(dutch, "council-voted");
+  assert.equal(await stage.run("contract", "get", CONTRACT), text);
+  stage.ok("social votes in Dutch at the gateway of a leader that is killed, and the text is law");
+  return number;
+}
+
+export async function council(stage) {
+  await liveAMonth(stage);
+  const page = await setting(stage);
+  await nodeRefused(stage, page);
+  const number = await contract(stage);
+  await page.go("#/council");
+  await page.sees("council.open.none");
+  await page.press("council.decided");
+  await page.sees("council.why.refused");
+  assert.match(await page.locator(".deed").first().textContent(), /^Version 2 of the contract/);
+  await stage.audit(page, "council-decided");
+  await page.go("#/council/99");
+  await page.sees("problem.not_found");
+
+  const person = await stage.signIn("pmo.roquefort", { lang: "de", at: `#/council/${number}` });
+  await person.sees("council.part.term", { name: "surplus_price" });
+  stage.ok("what was decided is told with its reason, also to a person");
+  await Promise.all(page.context().browser().contexts().map((context) => context.close()));
+}

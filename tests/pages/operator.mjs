@@ -1,0 +1,143 @@
+// The operator's page while nodes die one after another, and when they are back.
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+const HOUR_NS = 3_600_000_000_000n;
+
+const verdict = (page, word) => page.locator(".verdict").getByText(page.t(word)).waitFor();
+const role = (page, node, word) => page.locator(`[data-node=${node}]`).getByText(page.t(word)).waitFor();
+
+function everyAlarmHasATitle(stage) {
+  const read = (path) => readFileSync(join(stage.root, path), "utf8");
+  const names = (text, pattern) => new Set([...text.matchAll(pattern)].map(([, name]) => name));
+  assert.deepEqual(
+    names(read("pages/words.tsv"), /^operator\.alarm\.([a-z-]+)\t/gm),
+    names(read("server/alarm_list.h"), /X\(\w+, "([a-z-]+)"/g),
+  );
+}
+
+/** Against the times of all records; an hour may begin at any moment of this test. */
+async function lastDay(stage, page) {
+  const ledger = await stage.ledger();
+  const { hours, at, clockNs } = await ledger.call("Operator/Status", { hours: true });
+  const times = [];
+  for await (const { time } of ledger.watch({ follow: false })) times.push(time.ns);
+  const within = ({ fromNs }) => times.filter((ns) => ns >= fromNs && ns < fromNs + HOUR_NS).length;
+  assert.equal(BigInt(times.length), at.size);
+  assert.equal(hours.length, 24);
+  assert.equal(hours.at(-1).fromNs, clockNs - (clockNs % HOUR_NS));
+  assert.deepEqual(hours.map(({ records }) => Number(records)), hours.map(within));
+  assert.deepEqual((await ledger.status()).hours, []);
+  await page.sees("operator.day.plot", { count: times.length });
+  stage.ok("the last day counts each record in its hour");
+}
+
+/** A token of a plain client, which the gateway of ville alone knows. */
+async function clientToken(stage, page) {
+  const [token, folder] = [randomBytes(32).toString("hex"), stage.scratch("night")];
+  await stage.run("keygen", "client", "night", "--institution-dir", stage.path("ville", "keys"), "--dir", folder);
+  const entry = {
+    token_file: stage.scratch("night.token", token),
+    certificate: join(folder, "client.crt"),
+    private_key: join(folder, "client.key"),
+  };
+  const path = stage.path("ville", "gateway", "gateway.yaml");
+  const settings = readFileSync(path, "utf8");
+  writeFileSync(path, settings.replace("tokens:\n", `tokens:\n  - ${JSON.stringify(entry)}\n`));
+  await stage.kill("ville/gateway");
+  await page.sees("operator.miss.gateway", { node: "ville" });
+  await stage.start("ville/gateway");
+  return token;
+}
+
+async function handOver(page, node) {
+  await page.press("operator.hand");
+  await page.choose("operator.hand.to", node);
+  await page.press("operator.hand.run");
+}
+
+/** Alarms come and go while an election runs: at some moment both say the same. */
+async function sameAlarms(stage, page, node) {
+  await stage.until("the page has the alarms of `concordat status`", async () => {
+    const { alarms } = await stage.json("status", "--node", node, { exit: null });
+    const cards = await page.locator("[data-alarm]").allTextContents();
+    const says = ({ code, remedy }, at) => [code, remedy.replaceAll("`", "")].every((text) => cards[at].includes(text));
+    return alarms.length > 0 && cards.length === alarms.length && alarms.every(says);
+  });
+}
+
+/** The node reads it when it starts again. */
+async function proveBackup(stage) {
+  const [folder, settings] = [stage.scratch("backups"), stage.path("ville", "node.yaml")];
+  await stage.run("backup", folder, "--config", settings);
+  await stage.run("backup", "verify", folder);
+  appendFileSync(settings, `backups: ${JSON.stringify(folder)}\n`);
+}
+
+export async function operator(stage) {
+  everyAlarmHasATitle(stage);
+  await stage.party("sleepless");
+  const page = await stage.staff({ lang: "de", at: "#/operator" });
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+  await verdict(page, "operator.good");
+  await page.sees("operator.backup.none");
+  await lastDay(stage, page);
+  await proveBackup(stage);
+
+  const token = await clientToken(stage, page);
+  const client = await stage.staff({ lang: "fr", at: "#/operator", token });
+  await handOver(client, "social");
+  await client.sees("operator.hand.denied");
+  await stage.run("node", "transfer", "social", { exit: null });
+  await handOver(page, "ville");
+  await page.sees("operator.hand.done", { node: "ville" });
+  await role(page, "ville", "operator.role.leader");
+  assert.equal(await stage.leader(), "ville");
+  stage.ok("an officer's token hands leadership over, a client's does not");
+
+  await stage.kill("ville");
+  await verdict(page, "operator.degraded");
+  await role(page, "ville", "operator.role.away");
+  await page.sees("operator.no_spare");
+  await sameAlarms(stage, page, "energie");
+  assert.equal(await page.evaluate(() => document.activeElement.textContent), page.t("operator.hand.run"));
+  await page.bringToFront();
+  await page.press(page.locator("[data-alarm=node-unreachable] button").first());
+  await page.sees("shell.copied");
+  assert.equal(await page.evaluate(() => navigator.clipboard.readText()), "systemctl start concordat-node");
+  await stage.audit(page, "operator-degraded");
+  stage.ok("with the leader dead, this gateway's own, the page goes on and leaves the focus alone");
+
+  await verdict(client, "operator.silent");
+  await client.sees("operator.miss.node", { node: "ville" });
+  await client.sees("operator.last_known");
+  await stage.audit(client, "operator-silent");
+  await client.press("shell.sign_out");
+  await client.go("#/operator");
+  await client.press("entry.token.title");
+  await client.enter("entry.token", token);
+  await client.press("entry.token.go");
+  await client.sees("operator.miss.node", { node: "ville" });
+  await client.context().close();
+  stage.ok("who has no token for other gateways can sign in all the same, and is told what to start");
+
+  await stage.kill("social");
+  await page.reload();
+  await verdict(page, "operator.no_quorum");
+  await sameAlarms(stage, page, "energie");
+  await stage.audit(page, "operator-no-quorum");
+  stage.ok("with two nodes down it loads, and has the alarms of `concordat status`");
+
+  await stage.start("social");
+  await stage.start("ville");
+  await verdict(page, "operator.good");
+  await page.sees("operator.backup");
+  await stage.audit(page, "operator-well");
+  await page.clock.install();
+  await page.press("operator.refresh");
+  await page.clock.setSystemTime(Date.now() + 3_600_000);
+  await verdict(page, "operator.stale");
+  stage.ok("when they are back it is well and tells the backup; old figures are called old");
+}

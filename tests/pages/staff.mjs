@@ -1,0 +1,13 @@
+// The pages of the institutions' staff, on one ledger. `--only council` or `--only operator` runs one.
+import { council } from "./council.mjs";
+import { operator } from "./operator.mjs";
+import { play } from "./stage.mjs";
+
+await play(
+  async (stage) => {
+    const { only } = stage.options;
+    const parts = { council, operator };
+    for (const name of only === undefined ? Object.keys(parts) : [only]) await parts[name](stage);
+  },
+  { options: { only: { type: "string" } } },
+);
