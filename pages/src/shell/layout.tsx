@@ -40,9 +40,14 @@ export function Card({ title, children }: { title?: string } & Children) {
   );
 }
 
-export function Tabs({ tabs }: { tabs: { href: string; label: string; current: boolean }[] }) {
+/** A second row of them on a screen needs a `label`. */
+export function Tabs(props: {
+  tabs: { href: string; label: string; current: boolean }[];
+  label?: string;
+}) {
+  const { tabs, label = t("shell.sections") } = props;
   return (
-    <nav class="tabs" aria-label={t("shell.sections")}>
+    <nav class="tabs" aria-label={label}>
       {tabs.map(({ href, label, current }) => (
         <a key={href} href={href} aria-current={current ? "page" : undefined}>
           {label}

@@ -1,5 +1,6 @@
 /** A signed request is kept until its one true answer has come, so a reload cannot make it twice. */
 import { type Done, OutcomeUnknown, type Request } from "concordat";
+import { useMemo } from "preact/hooks";
 import { Card } from "./layout";
 import { Loaded, useLoad } from "./load";
 import { Receipt } from "./receipt";
@@ -26,6 +27,8 @@ export async function send(request: Request): Promise<Done> {
 
 function Left({ bytes }: { bytes: Uint8Array }) {
   const load = useLoad(async () => send(visit().ledger.restore(bytes)), [bytes]);
+  const toldAt = useMemo(() => location.hash, [load.state]);
+  if (load.state === "ready" && toldAt !== location.hash) return null;
   return (
     <Card title={t("outbox.title")}>
       <Loaded load={load} waiting={t("problem.unknown")}>
