@@ -13,6 +13,12 @@ static const struct job JOBS[] = {
     {"proposal", JOB_ANYBODY, "proposal show --json --no-trial", {
         {"number", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
     }},
+    {"bill", JOB_ANYBODY, "bill --json --out out", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"member", JOB_PARTY, JOB_NEEDED},
+        {"lang", JOB_WORD, JOB_NEEDED},
+    }},
 };
 /* clang-format on */
 

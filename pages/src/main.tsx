@@ -8,11 +8,13 @@ import { guardVisits } from "./entry/guard";
 import { keys } from "./entry/keys";
 import { forms } from "./forms";
 import { looks } from "./looks";
+import { my } from "./my";
 import { operator } from "./operator";
 import { App } from "./shell/app";
 
 const AREAS = [
   // one a line
+  my,
   council,
   operator,
   forms,

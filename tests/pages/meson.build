@@ -2,6 +2,7 @@
 foreach name : [
   'check',
   'staff',
+  'my',
 ]
   test(
     'pages_' + name,

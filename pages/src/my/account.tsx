@@ -1,0 +1,246 @@
+/** Accounts, their lines, and one line with its reason and its receipt. */
+import { type Amount, OthersData } from "concordat";
+import { href } from "../shell/area";
+import * as format from "../shell/format";
+import { Badge, Card, Facts, Figure, Table, Tabs } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { Proved, Receipt } from "../shell/receipt";
+import { visit } from "../shell/visit";
+import { language, t } from "../shell/words";
+import {
+  type Account,
+  accountName,
+  allAccounts,
+  documentTables,
+  type Holdings,
+  withBalances,
+} from "./holdings";
+import { billedBy, clauseOf, type Line, linesOf, partOf, reasonOf, salesOf } from "./lines";
+import { Screen } from "./screen";
+import { nameOf } from "./shapes";
+
+const PAGE = 15;
+
+const idOf = ({ schema, family, keys }: Account) =>
+  [nameOf(schema), family, ...keys.slice(1)].join("/");
+
+export function accountLink(account: Account): string {
+  return href("my", "account", idOf(account));
+}
+
+export function Balance({ account, balance }: { account: Account; balance: Amount }) {
+  const billed = documentTables(account.schema).length > 0 && !account.family.endsWith("_due");
+  const credit = billed && balance.count > 0n ? t("my.credit") : undefined;
+  const [shown, note] = balance.count < 0n ? [balance.negate(), t("my.owed")] : [balance, credit];
+  return <Figure label={accountName(account)} value={format.amount(shown)} note={note} />;
+}
+
+function Sum({ line }: { line: Line }) {
+  return (
+    <b class={line.amount.count > 0n ? "my-in" : undefined}>
+      {format.amount(line.amount, { signed: true })}
+    </b>
+  );
+}
+
+export function Lines({ lines, named }: { lines: Line[]; named?: boolean }) {
+  if (lines.length === 0) return <p>{t("my.no_lines")}</p>;
+  return (
+    <ul class="my-lines">
+      {lines.map((line) => (
+        <li key={`${line.position} ${idOf(line.account)}`}>
+          <div>
+            <a href={href("my", "entry", line.position)}>{reasonOf(line)}</a>
+            <p class="hint">
+              {format.time(line.time, { dateStyle: "medium" })}
+              {named && ` · ${accountName(line.account)}`}{" "}
+              <Badge tone={line.proof ? "good" : "warn"}>
+                {t(line.proof ? "receipt.proved" : "my.unproved")}
+              </Badge>
+            </p>
+          </div>
+          <div class="figures">
+            <Sum line={line} />
+            {!named && <p class="hint">{t("my.then", { balance: format.amount(line.balance) })}</p>}
+          </div>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+/** `before`: a position. `at`: the address without it. */
+function Listing(props: {
+  accounts: Account[];
+  before: bigint | undefined;
+  at: string[];
+  named?: boolean;
+}) {
+  const { accounts, before, at, named } = props;
+  const load = useLoad(
+    () => linesOf(accounts, PAGE, { toPosition: before }),
+    [accounts.map(idOf).join(), before],
+  );
+  return (
+    <Loaded load={load}>
+      {({ lines, next }) => (
+        <>
+          <Lines lines={lines} named={named} />
+          <p class="links">
+            {before !== undefined && <a href={href("my", ...at)}>{t("my.newest")}</a>}
+            {next !== undefined && <a href={href("my", ...at, next)}>{t("my.older")}</a>}
+          </p>
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+export function Accounts(props: {
+  held: Holdings;
+  id: string | undefined;
+  before: bigint | undefined;
+}) {
+  const { held, id, before } = props;
+  const load = useLoad(async () => withBalances(await allAccounts(held)), [held]);
+  function show(all: [Account, Amount][]) {
+    const shown = all.find(([account]) => id === undefined || idOf(account) === id);
+    if (shown === undefined) return <p>{t(id === undefined ? "my.no_lines" : "my.not_yours")}</p>;
+    const [account, balance] = shown;
+    const tabs = all.map(([one]) => {
+      const name = accountName(one);
+      const twice = all.some(([other]) => other !== one && accountName(other) === name);
+      const label = twice ? `${name} (${nameOf(one.schema)})` : name;
+      return { href: accountLink(one), label, current: one === account };
+    });
+    return (
+      <>
+        {tabs.length > 1 && <Tabs tabs={tabs} label={t("my.accounts")} />}
+        <Card>
+          <Balance account={account} balance={balance} />
+          <Listing accounts={[account]} before={before} at={["account", idOf(account)]} />
+        </Card>
+      </>
+    );
+  }
+  return <Loaded load={load}>{show}</Loaded>;
+}
+
+export function Receipts({ held, before }: { held: Holdings; before: bigint | undefined }) {
+  const load = useLoad(() => allAccounts(held), [held]);
+  return (
+    <Card>
+      <p>{t("my.receipts.help")}</p>
+      <Loaded load={load}>
+        {(accounts) => <Listing accounts={accounts} before={before} at={["receipts"]} named />}
+      </Loaded>
+    </Card>
+  );
+}
+
+/** The node's own words, which only who sees the whole decision is told. */
+async function wordsOf(position: bigint): Promise<string> {
+  try {
+    return (await visit().ledger.explain(position, { language: language() })).words;
+  } catch (error) {
+    if (error instanceof OthersData) return "";
+    throw error;
+  }
+}
+
+function BillParts({ line, month }: { line: Line; month: string }) {
+  const load = useLoad(() => salesOf(line), [line]);
+  return (
+    <>
+      <Loaded load={load}>
+        {(sales) => (
+          <Table
+            caption={reasonOf(line)}
+            rows={line.postings}
+            columns={[
+              { head: t("my.what"), cell: (posting) => partOf(posting, sales) },
+              {
+                head: t("my.amount"),
+                cell: ({ amount }) => format.amount(amount, { signed: true }),
+                figures: true,
+              },
+            ]}
+          />
+        )}
+      </Loaded>
+      <p>
+        <a href={href("my", "bills", month, nameOf(line.account.schema))}>
+          {t("my.bill.see", { month: format.month(month) })}
+        </a>
+      </p>
+    </>
+  );
+}
+
+function LineCard({ line }: { line: Line }) {
+  const month = billedBy(line);
+  const clauses = new Map(line.postings.map((one) => [one.clause, clauseOf(line, one)]));
+  return (
+    <Card>
+      <Figure
+        label={accountName(line.account)}
+        value={format.amount(line.amount, { signed: true })}
+      />
+      <Facts
+        items={[
+          [t("my.when"), format.time(line.time)],
+          [t("my.balance_after"), format.amount(line.balance)],
+        ]}
+      />
+      {month !== undefined && <BillParts line={line} month={month} />}
+      <details>
+        <summary>{t("my.clauses")}</summary>
+        <p>{line.account.schema.contract?.title}</p>
+        {[...clauses].map(([number, title]) => (
+          <p key={number}>
+            <b>{t("my.clause", { number })}</b> {title}
+          </p>
+        ))}
+      </details>
+    </Card>
+  );
+}
+
+function Decision({ position }: { position: bigint }) {
+  const { value } = useLoad(() => wordsOf(position), [position, language()]);
+  if (!value) return null;
+  return (
+    <details>
+      <summary>{t("my.decision")}</summary>
+      <pre>{value}</pre>
+    </details>
+  );
+}
+
+export function Entry({ held, position }: { held: Holdings; position: bigint }) {
+  const range = { fromPosition: position, toPosition: position + 1n };
+  const load = useLoad(
+    async () => (await linesOf(await allAccounts(held), 1, range)).lines,
+    [held, position],
+  );
+  const first = load.value?.[0];
+  return (
+    <Screen held={held} title={first ? reasonOf(first) : t("my.entry", { position })}>
+      <Loaded load={load}>
+        {(lines) =>
+          first === undefined ? (
+            <p>{t("my.not_yours")}</p>
+          ) : (
+            <>
+              {first.proof ? <Proved proof={first.proof} /> : <Receipt position={position} />}
+              {lines.map((line) => (
+                <LineCard key={idOf(line.account)} line={line} />
+              ))}
+              <Decision position={position} />
+            </>
+          )
+        }
+      </Loaded>
+    </Screen>
+  );
+}

@@ -1,0 +1,229 @@
+/** Bills: the list from the ledger's rows, one bill as `concordat bill` makes it at the desk. */
+import { Amount } from "concordat";
+import type { SchemaReply } from "concordat/proto/contracts";
+import { href } from "../shell/area";
+import { save } from "../shell/controls";
+import { desk } from "../shell/desk";
+import * as format from "../shell/format";
+import { Card, Figure, Notice } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { visit } from "../shell/visit";
+import { language, Told, t } from "../shell/words";
+import { documentTables, type Holdings } from "./holdings";
+import { hasTable, nameOf } from "./shapes";
+
+/** A month's documents together, with VAT. */
+export interface Month {
+  contract: string;
+  month: string;
+  bought?: Amount;
+  sold?: Amount;
+}
+
+type Billed = { period: string; payer: string; seller?: string; gross?: Amount; total?: Amount };
+
+/** Newest first. A table `billed` has a payer's sum also of months that have no documents. */
+async function monthsIn(schema: SchemaReply, most: number): Promise<Month[]> {
+  const { ledger, party } = visit();
+  const contract = nameOf(schema);
+  const summed = hasTable(schema, "billed", ["period", "payer"], ["total"]);
+  const months = new Map<string, Month>();
+  for (const table of [...documentTables(schema), ...(summed ? ["billed"] : [])]) {
+    const seen = new Set<string>();
+    const options = { descending: true, pageSize: most === 1 ? 200 : 0 };
+    for await (const row of ledger.rows<Billed>(contract, table, [], options)) {
+      if (row.payer !== party && row.seller !== party) continue;
+      const month = row.period.slice(0, 7);
+      if (seen.add(month).size > most) break;
+      const one: Month = months.get(month) ?? { contract, month };
+      const plus = (sum?: Amount) => (sum && row.gross ? sum.add(row.gross) : row.gross);
+      if (row.payer === party) one.bought = row.total ?? plus(one.bought);
+      if (row.seller === party) one.sold = plus(one.sold);
+      months.set(month, one);
+    }
+  }
+  return [...months.values()];
+}
+
+export async function monthsOf({ billers }: Holdings, most = Infinity): Promise<Month[]> {
+  const all = (await Promise.all(billers.map((schema) => monthsIn(schema, most)))).flat();
+  return all.sort((a, b) => b.month.localeCompare(a.month)).slice(0, most);
+}
+
+export function billLink({ month, contract }: Month): string {
+  return href("my", "bills", month, contract);
+}
+
+function List({ months }: { months: Month[] }) {
+  if (months.length === 0) return <p>{t("my.no_bills")}</p>;
+  return (
+    <ul class="my-lines">
+      {months.map((one) => (
+        <li key={billLink(one)}>
+          <a href={billLink(one)}>{format.month(one.month)}</a>
+          <div class="figures">
+            {(["bought", "sold"] as const).map(
+              (side) =>
+                one[side] && (
+                  <p key={side}>
+                    <span class="hint">{t(`my.bill.${side}`)}</span>{" "}
+                    <b>{format.amount(one[side])}</b>
+                  </p>
+                ),
+            )}
+          </div>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+export function Bills({ held }: { held: Holdings }) {
+  const load = useLoad(() => monthsOf(held), [held]);
+  return (
+    <Card>
+      <Loaded load={load}>{(months) => <List months={months} />}</Loaded>
+    </Card>
+  );
+}
+
+/** docs/BILLS.md, "For programs". */
+interface BillLine {
+  kind: "local" | "fee" | "excise" | "surplus";
+  producer: string | null;
+  net_cents: number;
+  why: string;
+}
+
+interface Document {
+  kind: "invoice" | "credit_note" | "debit_note" | "correction";
+  seller: string;
+  payer: string;
+  number: number | null;
+  issued: string | null;
+  due: string | null;
+  vat_cents: number;
+  earlier_cents: number;
+  gross_cents: number;
+  lines: BillLine[];
+  undone: BillLine[];
+}
+
+interface Bill {
+  notices: { code: string; text: string }[];
+  bought_gross_cents: number;
+  sold_net_cents: number;
+  owed_cents: number;
+  being_collected_cents: number;
+  bought: Document[];
+  sold: Document[];
+}
+
+const euros = (cents: number) => format.amount(new Amount(BigInt(cents), 2, "EUR"));
+
+async function billOf(contract: string, month: string) {
+  const work = await desk("bill", { options: { contract, month, lang: language() } });
+  const [file] = work.files;
+  if (work.output === "" || file === undefined) {
+    throw new Told(t("my.bill.none"), { cause: work.messages });
+  }
+  return { bill: JSON.parse(work.output) as Bill, file };
+}
+
+function Paper({ document, sold }: { document: Document; sold: boolean }) {
+  const { kind, number, issued, due, lines, undone } = document;
+  const title = t(sold ? "my.bill.to" : "my.bill.from", {
+    kind: t(`my.bill.${kind}`),
+    who: sold ? document.payer : document.seller,
+  });
+  const dates = issued &&
+    due && { number: number ?? "", issued: format.day(issued), due: format.day(due) };
+  const row = (line: BillLine, sign: number) => (
+    <li>
+      <div>
+        {sign > 0
+          ? t(`my.line.${line.kind}`)
+          : t("my.line.undone", { what: t(`my.line.${line.kind}`) })}{" "}
+        {line.producer && `(${line.producer})`}
+        {sign > 0 && <p class="hint">{line.why}</p>}
+      </div>
+      <span class="figures">{euros(sign * line.net_cents)}</span>
+    </li>
+  );
+  return (
+    <details class="my-paper" open={!sold}>
+      <summary>
+        <span>{title}</span> <b class="figures">{euros(document.gross_cents)}</b>
+      </summary>
+      {dates && (
+        <p class="hint">{t(document.gross_cents > 0 ? "my.bill.dates" : "my.bill.date", dates)}</p>
+      )}
+      <ul class="my-lines">
+        {lines.map((line) => row(line, 1))}
+        {undone.map((line) => row(line, -1))}
+        <li>
+          {t("my.part.vat_due")} <span class="figures">{euros(document.vat_cents)}</span>
+        </li>
+        {!!document.earlier_cents && (
+          <li>
+            {t("my.bill.earlier")} <span class="figures">{euros(-document.earlier_cents)}</span>
+          </li>
+        )}
+      </ul>
+    </details>
+  );
+}
+
+function Whole({ bill, file }: Awaited<ReturnType<typeof billOf>>) {
+  const { bought, sold, notices, being_collected_cents: collected } = bill;
+  return (
+    <>
+      {notices.map(({ code, text }) => (
+        <Notice key={code} tone={code === "wrong" ? "bad" : "info"}>
+          {text}
+        </Notice>
+      ))}
+      <Card>
+        <div class="my-figures">
+          {bought.length > 0 && (
+            <Figure label={t("my.bill.bought")} value={euros(bill.bought_gross_cents)} />
+          )}
+          {sold.length > 0 && (
+            <Figure label={t("my.bill.sold_net")} value={euros(bill.sold_net_cents)} />
+          )}
+          {bought.length > 0 && <Figure label={t("my.bill.owed")} value={euros(bill.owed_cents)} />}
+        </div>
+        {collected > 0 && (
+          <Notice tone="info">{t("my.bill.collected", { amount: euros(collected) })}</Notice>
+        )}
+        <div class="buttons">
+          <button type="button" class="primary" onClick={() => save(file.name, file.content)}>
+            {t("my.bill.save")}
+          </button>
+          <button type="button" onClick={() => print()}>
+            {t("my.bill.print")}
+          </button>
+        </div>
+        <p class="hint">{t("my.bill.save.help")}</p>
+      </Card>
+      {[bought, sold].map(
+        (papers) =>
+          papers.length > 0 && (
+            <Card
+              key={papers === sold}
+              title={t(papers === sold ? "my.bill.sales" : "my.bill.purchases")}
+            >
+              {papers.map((one, at) => (
+                <Paper key={at} document={one} sold={papers === sold} />
+              ))}
+            </Card>
+          ),
+      )}
+    </>
+  );
+}
+
+export function OneBill({ contract, month }: { contract: string; month: string }) {
+  const load = useLoad(() => billOf(contract, month), [contract, month, language()]);
+  return <Loaded load={load}>{(made) => <Whole {...made} />}</Loaded>;
+}

@@ -1,0 +1,376 @@
+/** Energy by quarter-hour, day and month, with the neighbours' share in colour. */
+import type { Amount } from "concordat";
+import { useState } from "preact/hooks";
+import { go, href } from "../shell/area";
+import * as format from "../shell/format";
+import { Card, Figure, Notice, Tabs } from "../shell/layout";
+import { type Load, Loaded, useLoad, Waiting } from "../shell/load";
+import { Plot, type Series } from "../shell/plot";
+import { Problem } from "../shell/problem";
+import { t } from "../shell/words";
+import { clockOf, partsOf, QUARTER_MS, quartersOf, startOf, step } from "./calendar";
+import { type Meter, type Side, sidesOf } from "./holdings";
+import {
+  type Daily,
+  dayAt,
+  daysOf,
+  NO_ENERGY,
+  type Reading,
+  type Sum,
+  sumOf,
+  todayAt,
+  total,
+} from "./metered";
+import { placeOf, type Shares, sharesOf } from "./shares";
+
+const KINDS = { 4: "year", 7: "month", 10: "day" } as const;
+const kindOf = (span: string) => KINDS[span.length as keyof typeof KINDS];
+
+export function spanText(span: string): string {
+  if (kindOf(span) === "day") return format.day(span, { dateStyle: "full" });
+  return kindOf(span) === "month" ? format.month(span) : span;
+}
+
+const wh = (energy: Amount) => Number(energy.count) / 10 ** energy.decimals;
+
+function seriesOf(
+  label: string,
+  colour: Series["colour"],
+  all: (Amount | undefined)[],
+  unit: string,
+): Series {
+  const text = (one: Amount) =>
+    unit === "Wh" ? format.amount(one, { decimals: 3 }) : format.energy(one, 3);
+  const values = all.map((one) => (one ? wh(one) / (unit === "Wh" ? 1 : 1000) : null));
+  return { label, colour, values, text: (at) => text(all[at] ?? NO_ENERGY) };
+}
+
+type Split = { energy: Amount; local: Amount } | undefined;
+
+function splitSeries(side: Side, bars: Split[], unit: string): Series[] {
+  return [
+    seriesOf(
+      t(`my.${side}.local`),
+      "sun",
+      bars.map((bar) => bar?.local),
+      unit,
+    ),
+    seriesOf(
+      t(`my.${side}.rest`),
+      "grey",
+      bars.map((bar) => bar?.energy.subtract(bar.local)),
+      unit,
+    ),
+  ];
+}
+
+/** A red stub on each bar that lacks readings, since an empty place would look like zero. */
+function withGaps(series: Series[], gaps: number[]): Series[] {
+  if (gaps.every((count) => count <= 0)) return series;
+  const heights = gaps.map((_, at) => series.reduce((sum, one) => sum + (one.values[at] ?? 0), 0));
+  const stub = (Math.max(...heights) || 1) / 30;
+  const values = gaps.map((count) => (count > 0 ? stub : 0));
+  const text = (at: number) => format.number(Math.max(gaps[at] ?? 0, 0));
+  return [...series, { label: t("my.gaps"), colour: "red", values, text }];
+}
+
+export function Totals({ side, sum }: { side: Side; sum: Sum }) {
+  const part = wh(sum.energy) > 0 ? wh(sum.local) / wh(sum.energy) : 0;
+  const percent = (value: number) => format.number(value, { style: "percent" });
+  const rest = sum.energy.subtract(sum.local);
+  return (
+    <>
+      <div class="my-figures">
+        <Figure label={t(`my.${side}`)} value={format.energy(sum.energy, 2)} />
+        <Figure
+          label={t(`my.${side}.local`)}
+          value={format.energy(sum.local, 2)}
+          note={percent(part)}
+        />
+        <Figure label={t(`my.${side}.rest`)} value={format.energy(rest, 2)} />
+      </div>
+      <div class="my-share" aria-hidden="true">
+        <div style={{ width: `${part * 100}%` }} />
+      </div>
+    </>
+  );
+}
+
+export function Lacks({ sum, expected }: { sum: Sum; expected: number }) {
+  const count = expected - Number(sum.slots);
+  const [missing, all] = [format.number(count), format.number(expected)];
+  const estimated = format.number(sum.substitutes ?? 0n);
+  return (
+    <>
+      {count > 0 && <Notice tone="warn">{t("my.missing", { missing, all })}</Notice>}
+      {!!sum.substitutes && <Notice tone="info">{t("my.substitutes", { estimated })}</Notice>}
+    </>
+  );
+}
+
+/** The days of a month, or the months of a year. */
+export function SpanPlot(props: { meter: Meter; side: Side; span: string; days: Daily[] }) {
+  const { meter, side, span, days } = props;
+  const [today, monthly] = [todayAt(meter), kindOf(span) === "year"];
+  const parts = partsOf(span).filter((part) => part <= today);
+  const sums = parts.map((part) => sumOf(days.filter(({ day }) => day.startsWith(part))));
+  const gaps = parts.map(
+    (part, at) => quartersOf(part, meter.zone, today) - Number(sums[at]?.slots),
+  );
+  const bars = sums.map((sum) => (sum.slots > 0n ? sum : undefined));
+  const tick = (part: string) =>
+    monthly ? format.day(`${part}-01`, { month: "short" }) : `${Number(part.slice(8))}`;
+  return (
+    <Plot
+      title={t(monthly ? "my.by_month" : "my.by_day", { span: spanText(span) })}
+      head={t(monthly ? "my.month" : "my.day")}
+      labels={parts.map((part) => (monthly ? format.month(part) : format.day(part)))}
+      ticks={parts.map(tick)}
+      unit="kWh"
+      series={withGaps(splitSeries(side, bars, "kWh"), gaps)}
+    />
+  );
+}
+
+function Empty({ meter, span }: { meter: Meter; span: string }) {
+  return (
+    <Card>
+      <p>{t("my.no_readings", { span: spanText(span) })}</p>
+      <a href={href("my", "energy", meter.last)}>
+        {t("my.last_read", { day: format.day(meter.last) })}
+      </a>
+    </Card>
+  );
+}
+
+function Span({ meter, span }: { meter: Meter; span: string }) {
+  const load = useLoad(() => daysOf(meter, span), [meter, span]);
+  const expected = quartersOf(span, meter.zone, todayAt(meter));
+  function ofSide(side: Side, days: Daily[]) {
+    const over = days.filter(({ day }) => day < todayAt(meter));
+    return (
+      <Card key={side}>
+        <Totals side={side} sum={sumOf(days)} />
+        <SpanPlot meter={meter} side={side} span={span} days={days} />
+        <Lacks sum={sumOf(over)} expected={expected} />
+      </Card>
+    );
+  }
+  return (
+    <Loaded load={load}>
+      {(days) =>
+        days.length === 0 ? (
+          <Empty meter={meter} span={span} />
+        ) : (
+          sidesOf(days).map((side) =>
+            ofSide(
+              side,
+              days.filter((one) => one.side === side),
+            ),
+          )
+        )
+      }
+    </Loaded>
+  );
+}
+
+/** The hour that an autumn night has twice is told apart. */
+function quarterLabels(meter: Meter, starts: number[]): string[] {
+  const clocks = starts.map((start) => clockOf(start, meter.zone));
+  return clocks.map((clock, at) => (clocks.indexOf(clock) < at ? t("my.again", { clock }) : clock));
+}
+
+interface Quarters {
+  meter: Meter;
+  day: string;
+  side: Side;
+  readings: Reading[];
+  shares: Shares | undefined;
+}
+
+function DayPlot({ meter, day, side, readings, shares }: Quarters) {
+  const count = quartersOf(day, meter.zone);
+  const starts = Array.from(
+    { length: count },
+    (_, at) => startOf(day, meter.zone) + at * QUARTER_MS,
+  );
+  const read = new Map(readings.map(({ start, energy }) => [+start, energy]));
+  const bars = starts.map((start) => {
+    const [energy, share = NO_ENERGY] = [read.get(start), shares?.get(placeOf(side, start))];
+    return energy && { energy, local: share.compare(energy) > 0 ? energy : share };
+  });
+  const whole = seriesOf(
+    t(`my.${side}`),
+    "sky",
+    bars.map((bar) => bar?.energy),
+    "Wh",
+  );
+  const gaps = starts.map((start) => +(!read.has(start) && start + QUARTER_MS <= Date.now()));
+  return (
+    <Plot
+      title={t("my.by_quarter")}
+      head={t("my.from")}
+      labels={quarterLabels(meter, starts)}
+      ticks={starts.map((start) => clockOf(start, meter.zone))}
+      steps={[4, 8, 12, 24, 48]}
+      unit="Wh"
+      series={withGaps(shares ? splitSeries(side, bars, "Wh") : [whole], gaps)}
+    />
+  );
+}
+
+/** Says where the colours are not the ledger's last word. */
+function SharesNote(props: { load: Load<Shares | undefined>; readings: Reading[]; sum: Sum }) {
+  const { state, value: shares, error } = props.load;
+  if (state === "loading") return <Waiting text={t("my.shares.loading")} />;
+  if (state === "failed") return <Problem error={error} />;
+  if (shares === undefined)
+    return (
+      <Notice tone="info" live="status">
+        {t("my.shares.unknown")}
+      </Notice>
+    );
+  const shown = props.readings.map(
+    ({ side, start }) => shares.get(placeOf(side, +start)) ?? NO_ENERGY,
+  );
+  const change = props.sum.local.subtract(total(shown));
+  if (change.count === 0n) return null;
+  const by = format.amount(change, { decimals: 3, signed: true });
+  return (
+    <Notice tone="info" live="status">
+      {t("my.shares.corrected", { by })}
+    </Notice>
+  );
+}
+
+interface DayProps {
+  meter: Meter;
+  day: string;
+  readings: Reading[];
+  days: Daily[];
+}
+
+function DayRead({ meter, day, readings, days }: DayProps) {
+  const [coloured, setColoured] = useState(localStorage.getItem("my.shares") !== null);
+  const load = useLoad(
+    async () => (coloured ? sharesOf(meter, day, readings) : undefined),
+    [coloured, readings],
+  );
+  function colour(wanted: boolean): void {
+    if (wanted) localStorage.setItem("my.shares", "yes");
+    else localStorage.removeItem("my.shares");
+    setColoured(wanted);
+  }
+  const over = Math.floor((Date.now() - startOf(day, meter.zone)) / QUARTER_MS);
+  const expected = Math.min(quartersOf(day, meter.zone), over);
+  const cards = sidesOf(readings).map((side) => {
+    const own = readings.filter((one) => one.side === side);
+    const sum = sumOf(days.filter((one) => one.side === side));
+    const summed = sum.slots === BigInt(own.length); // a contract's older versions kept no sums
+    return (
+      <Card key={side}>
+        {summed && <Totals side={side} sum={sum} />}
+        <DayPlot meter={meter} day={day} side={side} readings={own} shares={load.value} />
+        <Lacks sum={{ ...sum, slots: BigInt(own.length) }} expected={expected} />
+        {coloured && <SharesNote load={load} readings={own} sum={sum} />}
+      </Card>
+    );
+  });
+  return (
+    <>
+      <label class="my-check">
+        <input
+          type="checkbox"
+          checked={coloured}
+          onChange={(e) => colour(e.currentTarget.checked)}
+        />
+        {t("my.shares")}
+      </label>
+      {cards}
+      {quartersOf(day, meter.zone) !== 96 && (
+        <p class="hint">{t("my.clocks", { hours: quartersOf(day, meter.zone) / 4 })}</p>
+      )}
+    </>
+  );
+}
+
+function Day({ meter, day }: { meter: Meter; day: string }) {
+  const load = useLoad(() => dayAt(meter, day), [meter, day]);
+  return (
+    <Loaded load={load}>
+      {(read) =>
+        read.readings.length === 0 ? (
+          <Empty meter={meter} span={day} />
+        ) : (
+          <DayRead meter={meter} day={day} {...read} />
+        )
+      }
+    </Loaded>
+  );
+}
+
+/** One step down: a month of the year, or a day of the month. */
+function Parts({ span, today }: { span: string; today: string }) {
+  const monthly = kindOf(span) === "year";
+  const text = (part: string) =>
+    monthly ? format.day(`${part}-01`, { month: "short" }) : Number(part.slice(8));
+  return (
+    <nav class="my-parts" aria-label={t(monthly ? "my.pick_month" : "my.pick_day")}>
+      <p class="hint">{t(monthly ? "my.pick_month" : "my.pick_day")}</p>
+      {partsOf(span)
+        .filter((part) => part <= today)
+        .map((part) => (
+          <a key={part} href={href("my", "energy", part)}>
+            {text(part)}
+          </a>
+        ))}
+    </nav>
+  );
+}
+
+export function Energy({ meters, span: asked }: { meters: Meter[]; span: string | undefined }) {
+  const newest = meters.reduce((a, b) => (b.last > a.last ? b : a));
+  const span = asked ?? newest.last;
+  const day = newest.last.startsWith(span) ? newest.last : `${span}-01-01`.slice(0, 10);
+  const tabs = [day, day.slice(0, 7), day.slice(0, 4)].map((one) => ({
+    href: href("my", "energy", one),
+    label: t(`my.${kindOf(one)}`),
+    current: one === span,
+  }));
+  const today = todayAt(newest);
+  return (
+    <>
+      <div class="my-when">
+        <Tabs tabs={tabs} label={t("my.span")} />
+        <div class="my-step">
+          <button
+            type="button"
+            aria-label={t("my.earlier")}
+            onClick={() => go("my", "energy", step(span, -1))}
+          >
+            ‹
+          </button>
+          <h2 aria-live="polite">{spanText(span)}</h2>
+          <button
+            type="button"
+            aria-label={t("my.later")}
+            onClick={() => go("my", "energy", step(span, 1))}
+          >
+            ›
+          </button>
+        </div>
+      </div>
+      {meters.map((meter) => (
+        <div key={meter.schema}>
+          {meters.length > 1 && <h3>{meter.schema.contract?.title}</h3>}
+          {kindOf(span) === "day" ? (
+            <Day meter={meter} day={span} />
+          ) : (
+            <Span meter={meter} span={span} />
+          )}
+        </div>
+      ))}
+      {kindOf(span) !== "day" && span <= today && <Parts span={span} today={today} />}
+    </>
+  );
+}

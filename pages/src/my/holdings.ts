@@ -1,0 +1,190 @@
+/** What concerns the visitor, found by the shapes of tables, accounts and events. */
+import type { Amount, Key, Row } from "concordat";
+import {
+  SchemaLegalDate_Kind as Dated,
+  SchemaType_Kind as Kind,
+  type SchemaFamily,
+  type SchemaField,
+  type SchemaReply,
+} from "concordat/proto/contracts";
+import { Query } from "concordat/proto/query";
+import { gather } from "../shell/load";
+import { site } from "../shell/site";
+import { keep, recall } from "../shell/store";
+import { type Visit, visit } from "../shell/visit";
+import { isWord, t } from "../shell/words";
+import type { Zone } from "./calendar";
+import { type Way, waysOf } from "./payment";
+import { hasTable, isParty, nameOf } from "./shapes";
+
+export type Side = "used" | "made";
+
+export interface Meter {
+  schema: SchemaReply;
+  /** The event that enters a quarter-hour. */
+  event: string;
+  zone: Zone;
+  /** The last day with a reading. */
+  last: string;
+  sides: Side[];
+}
+
+export interface Account {
+  schema: SchemaReply;
+  family: string;
+  /** The visitor, and of a voucher its category. */
+  keys: string[];
+}
+
+export interface Holdings {
+  meters: Meter[];
+  accounts: Account[];
+  /** The contracts that issue bills and have her account. */
+  billers: SchemaReply[];
+  ways: Way[];
+}
+
+const BALANCES_MAX = 256;
+const FRESH_MS = 60_000;
+
+export function sidesOf(rows: readonly { side: Side }[]): Side[] {
+  return (["used", "made"] as const).filter((side) => rows.some((row) => row.side === side));
+}
+
+async function meterOf({ ledger, party }: Visit, schema: SchemaReply): Promise<Meter[]> {
+  const dated = schema.events.find(({ legalDate }) => legalDate?.kind === Dated.DAY_OF_ARGUMENT);
+  const fits =
+    hasTable(schema, "daily", ["period", "meter", "side", "day"], ["energy", "local", "slots"]) &&
+    hasTable(schema, "reading", ["start", "side", "meter"], ["energy"]) &&
+    schema.measures.some(({ name }) => name === "Wh");
+  if (!fits || dated?.legalDate === undefined) return [];
+  const newest = ledger.rows<Row>(nameOf(schema), "daily", [], { descending: true, pageSize: 1 });
+  const [row] = await gather(newest, 1);
+  if (row === undefined) return [];
+  // The office sees everybody's rows, so her own are asked for by name.
+  const keys = [row.period as Key, party];
+  const own = await gather(ledger.rows<{ side: Side; day: string }>(nameOf(schema), "daily", keys));
+  const last = own
+    .map(({ day }) => day)
+    .sort()
+    .at(-1);
+  if (last === undefined) return [];
+  return [{ schema, event: dated.name, zone: dated.legalDate, last, sides: sidesOf(own) }];
+}
+
+function holdsMoney({ keys, measure }: SchemaFamily): boolean {
+  return isParty(keys[0]) && measure !== "Wh";
+}
+
+/** Those that were ever posted to. */
+async function accountsOf({ ledger, party }: Visit, schemas: SchemaReply[]): Promise<Account[]> {
+  const all = schemas.flatMap((schema) =>
+    schema.families
+      .filter((family) => holdsMoney(family) && family.keys.length === 1)
+      .map(({ name }) => ({ schema, family: name, keys: [party] })),
+  );
+  const used: Account[] = [];
+  for (let from = 0; from < all.length; from += BALANCES_MAX) {
+    const some = all.slice(from, from + BALANCES_MAX);
+    const accounts = some.map((a) => ({
+      contract: nameOf(a.schema),
+      place: a.family,
+      keys: a.keys,
+    }));
+    const { balances } = await ledger.call(Query.method.balances, { accounts, partial: true });
+    used.push(...some.filter((_, at) => (balances[at]?.postings ?? 0n) > 0n));
+  }
+  return used;
+}
+
+/** The tables whose rows are invoices and notes. */
+export function documentTables(schema: SchemaReply): string[] {
+  const has = (fields: SchemaField[], name: string) => fields.some((one) => one.name === name);
+  return schema.tables
+    .filter(({ owner, keys }) => !owner && keys[0]?.name === "period" && has(keys, "payer"))
+    .filter(({ fields }) => has(fields, "gross"))
+    .map(({ name }) => name);
+}
+
+async function find(visitor: Visit): Promise<Holdings> {
+  const schemas = await visitor.schemas();
+  const [meters, accounts] = await Promise.all([
+    Promise.all(schemas.map((schema) => meterOf(visitor, schema))),
+    accountsOf(visitor, schemas),
+  ]);
+  const own = schemas.filter((schema) => accounts.some((account) => account.schema === schema));
+  const ways = await Promise.all(schemas.map((one) => waysOf(visitor, one, own.includes(one))));
+  const billers = own.filter((schema) => documentTables(schema).length > 0);
+  const billed = (account: Account) => +billers.includes(account.schema);
+  accounts.sort((a, b) => billed(b) - billed(a));
+  return { meters: meters.flat(), accounts, billers, ways: ways.flat() };
+}
+
+/** While this stays the same, no screen has to load anew. */
+function outline({ meters, accounts, ways }: Holdings): string {
+  return JSON.stringify([
+    meters.map(({ schema, last, sides }) => [nameOf(schema), last, sides]),
+    accounts.map(({ schema, family }) => [nameOf(schema), family]),
+    ways.map(({ schema, event }) => [nameOf(schema), event]),
+  ]);
+}
+
+const found = new WeakMap<Visit, { asked: number; held: Promise<Holdings> }>();
+
+/** Kept for a while only, since a first payment or reading may come during the visit. */
+export function holdings(visitor = visit(), fresh = false): Promise<Holdings> {
+  const known = found.get(visitor);
+  if (known && !fresh && performance.now() < known.asked + FRESH_MS) return known.held;
+  const held = Promise.all([known?.held.catch(() => undefined), find(visitor)]).then(
+    ([old, now]) => (old && outline(old) === outline(now) ? old : now),
+  );
+  found.set(visitor, { asked: performance.now(), held });
+  held.catch(() => found.delete(visitor));
+  return held;
+}
+
+/** Accounts cannot be listed, so her records tell the categories. Each is read once a browser. */
+async function vouchersOf(schema: SchemaReply): Promise<Account[]> {
+  const { ledger, party } = visit();
+  const families = schema.families
+    .filter((family) => holdsMoney(family) && family.keys.length === 2)
+    .filter(({ keys }) => keys[1]?.type?.kind === Kind.STRING)
+    .map(({ name }) => name);
+  const name = `vouchers/${site().profile.ledger_id}/${nameOf(schema)}/${party}`;
+  const known = (await recall<{ next: bigint; places: [string, string][] }>(name)) ?? {
+    next: 0n,
+    places: [],
+  };
+  const filter = { contract: nameOf(schema), parties: party, fromPosition: known.next };
+  for await (const { position, effects } of ledger.watch({ ...filter, follow: false })) {
+    known.next = position + 1n;
+    for (const effect of effects as unknown[][]) {
+      const [family, keys] = effect.slice(effect[0] === "transfer" ? 5 : 3) as [string, string[]];
+      if (!families.includes(family) || keys[0] !== party) continue;
+      if (!known.places.some((place) => place[0] === family && place[1] === keys[1])) {
+        known.places.push([family, `${keys[1]}`]);
+      }
+    }
+  }
+  await keep(name, known);
+  return known.places.map(([family, category]) => ({ schema, family, keys: [party, category] }));
+}
+
+export async function allAccounts({ accounts, ways }: Holdings): Promise<Account[]> {
+  const vouchers = ways.filter((way) => way.earmark).map(({ schema }) => vouchersOf(schema));
+  return [...accounts, ...(await Promise.all(vouchers)).flat()];
+}
+
+export async function withBalances(accounts: Account[]): Promise<[Account, Amount][]> {
+  const named = accounts.map((a) => [nameOf(a.schema), a.family, ...a.keys] as const);
+  const balances = await visit().ledger.balances(named);
+  return accounts.map((account, at) => [account, balances[at] as Amount]);
+}
+
+export function accountName({ schema, family, keys: [, category] }: Account): string {
+  if (category !== undefined) return t("my.account.voucher", { category });
+  if (family === "wallet" && documentTables(schema).length > 0) return t("my.account.energy");
+  const word = `my.family.${family}`;
+  const unit = schema.families.find(({ name }) => name === family)?.measure ?? "";
+  return isWord(word) ? t(word, { unit }) : t("my.account.other", { name: family });
+}

@@ -1,0 +1,84 @@
+/** My page: a household's, a producer's or a shop's energy, accounts, bills and payments. */
+import "./my.css";
+import type { JSX } from "preact";
+import { useEffect } from "preact/hooks";
+import { Nowhere } from "../shell/app";
+import type { Area } from "../shell/area";
+import * as format from "../shell/format";
+import { Page } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { Receipt } from "../shell/receipt";
+import { t } from "../shell/words";
+import { Accounts, Entry, Receipts } from "./account";
+import { Bills, OneBill } from "./bills";
+import { isSpan } from "./calendar";
+import { Energy } from "./energy";
+import { type Holdings, holdings } from "./holdings";
+import { Overview } from "./overview";
+import { Pay } from "./pay";
+import { Screen } from "./screen";
+import { nameOf } from "./shapes";
+
+function positionOf(text = ""): bigint | undefined {
+  return /^\d{1,18}$/.test(text) ? BigInt(text) : undefined;
+}
+
+/** The title and the content of a section; no address names a party. */
+function sectionOf(held: Holdings, [name, first, second]: string[]) {
+  const { meters, billers, ways } = held;
+  const position = positionOf(first);
+  const biller = billers.find((schema) => second === undefined || nameOf(schema) === second);
+  const show = (title: string, content: JSX.Element) => ({ title, content });
+  if (name === undefined) return show(t("my.title"), <Overview held={held} />);
+  if (name === "energy" && meters.length > 0 && (first === undefined || isSpan(first))) {
+    return show(t("my.energy"), <Energy meters={meters} span={first} />);
+  }
+  if (name === "account") {
+    return show(t("my.account"), <Accounts held={held} id={first} before={positionOf(second)} />);
+  }
+  if (name === "bills" && first === undefined) return show(t("my.bills"), <Bills held={held} />);
+  if (name === "bills" && biller && first?.length === 7 && isSpan(first)) {
+    const title = t("my.why.billed", { month: format.month(first) });
+    return show(title, <OneBill contract={nameOf(biller)} month={first} />);
+  }
+  if (name === "pay" && ways.length > 0) return show(t("my.pay"), <Pay held={held} id={first} />);
+  if (name === "paid" && position !== undefined) {
+    return show(t("receipt.title"), <Receipt position={position} />);
+  }
+  if (name !== "receipts") return undefined;
+  return show(t("my.receipts"), <Receipts held={held} before={position} />);
+}
+
+function View({ path }: { path: string[] }) {
+  const load = useLoad(() => holdings(), []);
+  useEffect(load.again, [path[0]]);
+  const held = load.value;
+  if (held === undefined) {
+    return (
+      <Page title={t("my.title")}>
+        <Loaded load={load}>{() => null}</Loaded>
+      </Page>
+    );
+  }
+  const position = positionOf(path[1]);
+  if (path[0] === "entry" && position !== undefined)
+    return <Entry held={held} position={position} />;
+  const section = sectionOf(held, path);
+  if (section === undefined) return <Nowhere />;
+  return (
+    <Screen held={held} title={section.title}>
+      {section.content}
+    </Screen>
+  );
+}
+
+export const my: Area = {
+  name: "my",
+  title: "my.title",
+  for: "party",
+  async concerns(visit) {
+    const { meters, accounts, ways } = await holdings(visit);
+    return meters.length + accounts.length + ways.length > 0;
+  },
+  View,
+};

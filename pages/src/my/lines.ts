@@ -1,0 +1,144 @@
+/** A line of an account: all that one record has posted to it, and why. */
+import { type Amount, NotProved, type Posting, type StatementOptions } from "concordat";
+import { Contracts, type SchemaEvent, type SchemaReply } from "concordat/proto/contracts";
+import * as format from "../shell/format";
+import { gather } from "../shell/load";
+import { type Proof, prove } from "../shell/receipt";
+import { visit } from "../shell/visit";
+import { isWord, t } from "../shell/words";
+import type { Account } from "./holdings";
+import { nameOf } from "./shapes";
+
+export interface Line {
+  account: Account;
+  position: bigint;
+  time: Date;
+  postings: Posting[];
+  amount: Amount;
+  /** After it. */
+  balance: Amount;
+  /** Absent while there is no receipt, or it does not hold. */
+  proof?: Proof;
+  event?: SchemaEvent;
+}
+
+export function postingsOf({ schema, family, keys }: Account, options: StatementOptions) {
+  return visit().ledger.statement(nameOf(schema), family, keys, { ...options, newestFirst: true });
+}
+
+async function linesOfOne(account: Account, most: number, range: StatementOptions) {
+  const lines: Line[] = [];
+  for await (const posting of postingsOf(account, { ...range, pageSize: 200 })) {
+    const { position, time, amount, balance } = posting;
+    const last = lines.at(-1);
+    if (last?.position === position) {
+      last.postings.unshift(posting);
+      last.amount = last.amount.add(amount);
+    } else if (lines.length === most) {
+      break;
+    } else {
+      lines.push({ account, position, time, postings: [posting], amount, balance });
+    }
+  }
+  return lines;
+}
+
+const versions = new WeakMap<SchemaReply, Map<bigint, SchemaReply>>();
+
+async function versionOf(today: SchemaReply, version: bigint): Promise<SchemaReply> {
+  const known = versions.get(today) ?? new Map([[today.contract?.version ?? 0n, today]]);
+  versions.set(today, known);
+  const fields = { contract: nameOf(today), version };
+  const schema = known.get(version) ?? (await visit().ledger.call(Contracts.method.schema, fields));
+  known.set(version, schema);
+  return schema;
+}
+
+/** Clauses are numbered by the version that judged, which the receipt names. */
+async function withProof(line: Line, policy: string): Promise<Line> {
+  const proof = await prove(await visit().ledger.receipt(line.position), policy);
+  if (proof.record.position !== line.position) throw new NotProved("another record", "ask again");
+  const { events } = await versionOf(line.account.schema, proof.record.contractVersion);
+  const clause = line.postings[0]?.clause;
+  const event = events.find(({ clauses }) => clauses.some(({ number }) => number === clause));
+  return { ...line, proof, event };
+}
+
+/** Of the newest `most` records in the range. `next`: the position before which there are more. */
+export async function linesOf(accounts: Account[], most: number, range: StatementOptions = {}) {
+  const [policy, ...each] = await Promise.all([
+    visit().ledger.policy(),
+    ...accounts.map((account) => linesOfOne(account, most + 1, range)),
+  ]);
+  const all = each.flat().sort((a, b) => Number(b.position - a.position));
+  const positions = [...new Set(all.map(({ position }) => position))];
+  const next = positions.length > most ? positions[most - 1] : undefined;
+  const shown = all.filter(({ position }) => position >= (next ?? 0n));
+  const lines = await Promise.all(shown.map((line) => withProof(line, policy).catch(() => line)));
+  return { lines, next };
+}
+
+/** The account on the other side: "wallet[c01]", "vat_due", or a place in JSON. */
+export function counterOf({ counter }: Posting): { family: string; who: string | undefined } {
+  const [family = "", who] = counter.startsWith("[")
+    ? (JSON.parse(counter) as string[])
+    : counter.replace(/ \(issued\)$/, "").split(/[[\],]/);
+  return { family, who };
+}
+
+/** The month that the line bills, if it does. */
+export function billedBy({ event, proof }: Line): string | undefined {
+  const bills = event?.name === "close" || event?.name === "settle";
+  const dated = event?.legalDate?.argument === "period";
+  return bills && dated ? proof?.record.legalDate?.slice(0, 7) : undefined;
+}
+
+export function clauseOf({ event }: Line, { clause }: Posting): string | undefined {
+  return event?.clauses.find(({ number }) => number === clause)?.title;
+}
+
+/** In the reader's language for the events that the pages know, else in the contract's words. */
+export function reasonOf(line: Line): string {
+  const month = billedBy(line);
+  if (month !== undefined) return t("my.why.billed", { month: format.month(month) });
+  const [first] = line.postings as [Posting];
+  const { who } = counterOf(first);
+  const event = `my.why.${line.event?.name}`;
+  const word = [`${event}.${line.amount.count < 0n ? "out" : "in"}`, event].find(isWord);
+  if (word !== undefined && (who !== undefined || !t(word).includes("{who}"))) {
+    return t(word, { who: who ?? "" });
+  }
+  return clauseOf(line, first) ?? t("my.entry", { position: line.position });
+}
+
+interface Sale {
+  kind: "local" | "fee" | "surplus";
+  payer: string;
+  seller?: string;
+  payee?: string;
+}
+
+/** What was billed in the line's month: rows that say of which kind, and between whom. */
+export async function salesOf(line: Line): Promise<Sale[]> {
+  const { schema } = line.account;
+  const month = billedBy(line);
+  const table = schema.tables.find(({ keys, fields }) =>
+    [...keys, ...fields].some(({ name, type }) => name === "kind" && type?.words.includes("local")),
+  );
+  if (month === undefined || table?.keys[0]?.name !== "period") return [];
+  return gather(visit().ledger.rows<Sale>(nameOf(schema), table.name, [`${month}-01`]));
+}
+
+/** One posting of a bill. */
+export function partOf(posting: Posting, sales: Sale[]): string {
+  const { party } = visit();
+  const { family, who } = counterOf(posting);
+  const tax = `my.part.${family}`;
+  if (isWord(tax)) return t(tax);
+  const kinds = sales.flatMap(({ kind, payer, payee, seller = payee }) => {
+    if (payer === party && seller === who) return [`my.part.${kind}.bought`];
+    return payer === who && seller === party ? [`my.part.${kind}.sold`] : [];
+  });
+  const [word = "", another] = new Set(kinds);
+  return t(isWord(word) && !another ? word : "my.part.other", { who: who ?? family });
+}

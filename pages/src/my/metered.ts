@@ -1,0 +1,90 @@
+/** A meter's energy: days from the table `daily`, quarter-hours from `reading`. */
+import { Amount, type Time } from "concordat";
+import { gather } from "../shell/load";
+import { visit } from "../shell/visit";
+import { dayOf, partsOf, startOf, step } from "./calendar";
+import type { Meter, Side } from "./holdings";
+import { nameOf } from "./shapes";
+
+export interface Sum {
+  energy: Amount;
+  local: Amount;
+  slots: bigint;
+  substitutes?: bigint;
+}
+
+export interface Daily extends Sum {
+  side: Side;
+  day: string;
+}
+
+export interface Reading {
+  start: Time;
+  side: Side;
+  meter: string;
+  energy: Amount;
+  substitute?: boolean;
+}
+
+export const NO_ENERGY = new Amount("0 Wh");
+const FRESH_MS = 300_000;
+
+const months = new WeakMap<Meter, Map<string, { asked: number; days: Promise<Daily[]> }>>();
+
+export function todayAt({ zone }: Meter): string {
+  return dayOf(Date.now(), zone);
+}
+
+/** Kept for a while, so that going from day to day asks for the readings alone. */
+function monthOf(meter: Meter, month: string, fresh: boolean): Promise<Daily[]> {
+  const kept = months.get(meter) ?? new Map();
+  months.set(meter, kept);
+  if (fresh || !(Date.now() < kept.get(month)?.asked + FRESH_MS)) {
+    const { ledger, party } = visit();
+    const days = gather(ledger.rows<Daily>(nameOf(meter.schema), "daily", [`${month}-01`, party]));
+    kept.set(month, { asked: Date.now(), days });
+    days.catch(() => kept.delete(month));
+  }
+  return kept.get(month).days;
+}
+
+/** Month and meter are the first keys of `daily`: no row of a neighbour is passed over. */
+export async function daysOf(meter: Meter, span: string, fresh = false): Promise<Daily[]> {
+  const wanted = span.length === 4 ? partsOf(span) : [span.slice(0, 7)];
+  const all = await Promise.all(wanted.map((month) => monthOf(meter, month, fresh)));
+  return all.flat().filter(({ day }) => day.startsWith(span));
+}
+
+export function boundsOf({ zone }: Meter, day: string) {
+  return { from: new Date(startOf(day, zone)), before: new Date(startOf(step(day, 1), zone)) };
+}
+
+/** One call: the node leaves the neighbours' rows out. */
+export async function readingsOf(meter: Meter, day: string): Promise<Reading[]> {
+  const { ledger, party } = visit();
+  const rows = ledger.rows<Reading>(nameOf(meter.schema), "reading", [], boundsOf(meter, day));
+  return (await gather(rows)).filter((row) => row.meter === party);
+}
+
+export function total(amounts: readonly Amount[]): Amount {
+  return amounts.reduce((sum, one) => sum.add(one), NO_ENERGY);
+}
+
+export function sumOf(days: readonly Sum[]): Sum {
+  return {
+    energy: total(days.map(({ energy }) => energy)),
+    local: total(days.map(({ local }) => local)),
+    slots: days.reduce((sum, { slots }) => sum + slots, 0n),
+    substitutes: days.reduce((sum, { substitutes = 0n }) => sum + substitutes, 0n),
+  };
+}
+
+/** A day's readings and sums; sums that were kept from before a correction are asked anew. */
+export async function dayAt(meter: Meter, day: string) {
+  const [readings, kept] = await Promise.all([readingsOf(meter, day), daysOf(meter, day)]);
+  const sum = sumOf(kept);
+  const agree =
+    sum.slots === BigInt(readings.length) &&
+    sum.energy.equals(total(readings.map((r) => r.energy)));
+  return { readings, days: agree ? kept : await daysOf(meter, day, true) };
+}

@@ -1,0 +1,98 @@
+/** What a household wants to know first: yesterday's energy, the last bill, its balances. */
+import { href } from "../shell/area";
+import * as format from "../shell/format";
+import { Card, Figure } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { t } from "../shell/words";
+import { accountLink, Balance, Lines } from "./account";
+import { billLink, monthsOf } from "./bills";
+import { quartersOf, step } from "./calendar";
+import { Lacks, SpanPlot, spanText, Totals } from "./energy";
+import { allAccounts, type Holdings, type Meter, sidesOf, withBalances } from "./holdings";
+import { linesOf } from "./lines";
+import { daysOf, sumOf, todayAt } from "./metered";
+
+/** Yesterday, or the last day before it that has readings. */
+function LastDay({ meter }: { meter: Meter }) {
+  const yesterday = step(todayAt(meter), -1);
+  const [day = yesterday] = [meter.last, yesterday].sort();
+  const month = day.slice(0, 7);
+  const load = useLoad(() => daysOf(meter, month), [meter, month]);
+  return (
+    <Card title={day === yesterday ? t("my.yesterday") : spanText(day)}>
+      {day !== yesterday && <p class="hint">{t("my.not_yet")}</p>}
+      <Loaded load={load}>
+        {(all) =>
+          sidesOf(all).map((side) => {
+            const days = all.filter((one) => one.side === side);
+            const sum = sumOf(days.filter((one) => one.day === day));
+            return (
+              <div key={side}>
+                {sum.slots > 0n && <Totals side={side} sum={sum} />}
+                <Lacks sum={sum} expected={quartersOf(day, meter.zone)} />
+                <SpanPlot meter={meter} side={side} span={month} days={days} />
+              </div>
+            );
+          })
+        }
+      </Loaded>
+      <p>
+        <a href={href("my", "energy", day)}>{t("my.see_day")}</a>
+      </p>
+    </Card>
+  );
+}
+
+async function moneyOf(held: Holdings) {
+  const accounts = await allAccounts(held);
+  const [balances, [bill]] = await Promise.all([withBalances(accounts), monthsOf(held, 1)]);
+  return { balances, bill };
+}
+
+function Money({ balances, bill }: Awaited<ReturnType<typeof moneyOf>>) {
+  const sum = bill?.bought ?? bill?.sold;
+  return (
+    <div class="grid my-money">
+      {bill && sum && (
+        <Card>
+          <Figure
+            label={t("my.last_bill")}
+            value={format.amount(sum)}
+            note={t(bill.bought ? "my.bill.bought" : "my.bill.sold")}
+          />
+          <a href={billLink(bill)}>{t("my.bill.see", { month: format.month(bill.month) })}</a>
+        </Card>
+      )}
+      {balances.map(([account, balance]) => (
+        <Card key={accountLink(account)}>
+          <Balance account={account} balance={balance} />
+          <a href={accountLink(account)}>{t("my.see_lines")}</a>
+        </Card>
+      ))}
+    </div>
+  );
+}
+
+function Latest({ held }: { held: Holdings }) {
+  const load = useLoad(async () => (await linesOf(await allAccounts(held), 3)).lines, [held]);
+  return (
+    <Card title={t("my.latest")}>
+      <Loaded load={load}>{(lines) => <Lines lines={lines} named />}</Loaded>
+    </Card>
+  );
+}
+
+export function Overview({ held }: { held: Holdings }) {
+  const money = useLoad(() => moneyOf(held), [held]);
+  const { meters, accounts, ways } = held;
+  if (meters.length + accounts.length + ways.length === 0) return <p>{t("my.nothing")}</p>;
+  return (
+    <>
+      {meters.map((meter) => (
+        <LastDay key={meter.schema} meter={meter} />
+      ))}
+      <Loaded load={money}>{(value) => <Money {...value} />}</Loaded>
+      {meters.length === 0 && <Latest held={held} />}
+    </>
+  );
+}

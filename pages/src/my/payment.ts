@@ -1,0 +1,93 @@
+/** The ways in which the visitor can pay, and why a payment is refused. */
+import { Amount, type Outcome, type Row } from "concordat";
+import {
+  SchemaType_Kind as Kind,
+  type SchemaEvent,
+  type SchemaField,
+  type SchemaReply,
+  SchemaSigners_Kind as Signed,
+} from "concordat/proto/contracts";
+import * as format from "../shell/format";
+import { gather } from "../shell/load";
+import type { Visit } from "../shell/visit";
+import { isWord, Told, t } from "../shell/words";
+import { hasTable, isParty, nameOf } from "./shapes";
+
+/** An event, and what its arguments are for. */
+export interface Way {
+  schema: SchemaReply;
+  event: "pay" | "redeem";
+  /** Of the account that it takes from. */
+  family: string;
+  amount: string;
+  unit: string;
+  decimals: number;
+  /** Only where an office signs for others. */
+  payer?: string;
+  payee?: string;
+  memo?: SchemaField;
+  /** The category of a voucher. */
+  earmark?: string;
+}
+
+function wayOf(schema: SchemaReply, event: SchemaEvent, party: string): Way[] {
+  const { name, signers, arguments: all } = event;
+  if (name !== "pay" && name !== "redeem") return [];
+  if (signers?.kind !== Signed.ANYONE && signers?.parties.join() !== party) return [];
+  const needed = all.filter(({ optional }) => !optional);
+  const isText = ({ type }: SchemaField) => type?.kind === Kind.STRING;
+  const parties = needed.filter(isParty).slice(0, 2);
+  const amount = needed.find(({ type }) => type?.kind === Kind.AMOUNT);
+  const memo = needed.find((field) => isText(field) && field.name === "memo");
+  const measure = schema.measures.find((one) => one.name === amount?.type?.measure);
+  const family = schema.families.find(
+    (one) => one.measure === measure?.name && one.keys.length === 1 && isParty(one.keys[0]),
+  );
+  const understood = parties.length + 1 + (memo ? 1 : 0) === needed.length;
+  const hasPayee = parties.length > 0;
+  if (!amount || !measure || !family || !understood || hasPayee !== (name === "pay")) return [];
+  const way: Way = {
+    ...{ schema, event: name, family: family.name, memo },
+    ...{ amount: amount.name, unit: measure.name, decimals: measure.decimals },
+    payer: parties.at(-2)?.name,
+    payee: parties.at(-1)?.name,
+    earmark: all.find((field) => field.optional && isText(field) && field.name === "earmark")?.name,
+  };
+  return [way];
+}
+
+/** Where the contract has members, only they pay, and only businesses redeem. */
+export async function waysOf(visitor: Visit, schema: SchemaReply, hasAccount: boolean) {
+  const ways = schema.events.flatMap((event) => wayOf(schema, event, visitor.party));
+  if (ways.length === 0 || !hasTable(schema, "member", ["who"], ["kind"])) {
+    return ways.filter(({ payer }) => hasAccount || payer !== undefined);
+  }
+  const [member] = await gather<Row>(
+    visitor.ledger.rows(nameOf(schema), "member", [visitor.party]),
+  );
+  return ways.filter(({ event }) => member && (event === "pay" || member.kind === "business"));
+}
+
+/** "12,50", also with its own unit behind it. Throws Told. */
+export function typedAmount(typed: string, { unit, decimals }: Way): Amount {
+  const sign = unit === "EUR" ? "|€" : "";
+  const bare = typed.trim().replace(new RegExp(`^(${unit}${sign})|(${unit}${sign})$`, "i"), "");
+  const amount = new Amount(`${format.typedNumber(bare, decimals)} ${unit}`);
+  if (amount.count <= 0n) throw new Told(t("my.pay.above_zero"));
+  return amount;
+}
+
+/** Names of parties have no capitals, which phones put in unasked. Throws Told. */
+export function typedParty(typed: string): string {
+  const name = typed.trim().toLowerCase();
+  if (!/^[a-z0-9._:-]{1,64}$/.test(name)) throw new Told(t("my.pay.bad_name"));
+  return name;
+}
+
+/** By the code with which the contract's reason begins; clause 0.4 is the ledger's own. */
+export function refusalOf({ clause, text, kind }: Outcome, payee: string): string {
+  const code = clause === "0.4" ? "FUNDS" : /^[A-Z_]{4,}/.exec(text)?.[0];
+  const whose = code === "NOT_A_MEMBER" && !text.includes("receiver") ? ".own" : "";
+  const word = `my.refused.${code?.toLowerCase()}${whose}`;
+  return isWord(word) ? t(word, { payee }) : t("problem.rejected", { clause, text: text || kind });
+}
