@@ -124,6 +124,7 @@ static bool prepare_child(const struct place *p, pid_t parent)
         !redirect(p->folder, "messages", O_WRONLY | O_CREAT, STDERR_FILENO)) {
         return false;
     }
+    (void)prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0); /* a service's, for port 443 */
     (void)close_range(STDERR_FILENO + 1, UINT_MAX, 0); /* ours close at exec in any case */
     return sigprocmask(SIG_SETMASK, &none, NULL) == 0;
 }

@@ -32,6 +32,7 @@ foreach name, call : {
   'bad_input': [files('bad_input.py'), []],
   'behind': [files('behind.py'), []],
   'booted': [files('booted.py'), []],
+  'booted_gateway': [files('booted_gateway.py'), []],
   'busy': [files('busy.py'), []],
   'care': [files('care.py'), []],
   'chaos_3': [files('chaos.py'), ['--nodes', '3', '--seconds', '60', '--seed', '12']],

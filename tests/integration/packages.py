@@ -263,6 +263,8 @@ def machines(bench, debs, base):
               f"{host.name}: installed, and not started before it is configured")
         check("NAME" in host.must("man concordat && man concordat-node.yaml && man concordatd"),
               f"{host.name}: the manual is there")
+        check("<script" in host.must("cat /usr/share/concordat/pages/index.html"),
+              f"{host.name}: and the gateway's pages")
     return hosts
 
 

@@ -30,3 +30,8 @@ test(
   executable('gateway_limits_test', 'limits_test.c', dependencies: [gateway_dep, cmocka_dep]),
   suite: 'unit',
 )
+test(
+  'gateway_order',
+  executable('gateway_order_test', 'order_test.c', dependencies: [gateway_dep, cmocka_dep]),
+  suite: 'unit',
+)

@@ -1,0 +1,161 @@
+/* What of a request to the desk becomes a file or a word of the command line. */
+#include <fcntl.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#include "base/buf.h"
+#include "crypto/keyfile.h"
+#include "gateway/bounds.h"
+#include "gateway/order.h"
+#include "storage/dir.h"
+
+static const struct job JOB = {"all",
+                               JOB_MANAGERS,
+                               "import readings --json",
+                               {{"meter", JOB_FILE, JOB_ARGUMENT | JOB_MANY},
+                                {"month", JOB_WORD, 0},
+                                {"member", JOB_WORD, JOB_MANY},
+                                {"title", JOB_TEXT, 0},
+                                {"all", JOB_FLAG, 0},
+                                {"registry", JOB_FILE, 0},
+                                {"as", JOB_PARTY, 0}}};
+
+/* The words, each behind a bar, and the content of a.csv; or why there are none. */
+static err read_order(struct bytes body, struct errtext *ret)
+{
+    char folder[256];
+    char path[300];
+    char **argv = NULL;
+    struct arena a;
+    struct buf said;
+    snprintf(folder, sizeof folder, "%s/order-XXXXXX",
+             getenv("TMPDIR") ? getenv("TMPDIR") : "/tmp");
+    assert_non_null(mkdtemp(folder));
+    snprintf(path, sizeof path, "%s/a.csv", folder);
+    const struct order o = {&JOB, "c", "lea", NULL, open(folder, O_RDONLY | O_DIRECTORY)};
+    arena_init(&a, ORDER_ARENA_BYTES);
+    buf_init(&said, sizeof ret->text - 1);
+    const err e = order_read(&o, body, &a, &argv, ret);
+    if (!failed(e)) {
+        struct errtext why;
+        (void)failed(keyfile_read_public(path, &said, &why));
+        for (; *argv != NULL; argv++) {
+            buf_printf(&said, "|%s", *argv);
+        }
+        snprintf(ret->text, sizeof ret->text, "%.*s", (int)said.size, (const char *)said.data);
+    }
+    buf_done(&said);
+    arena_done(&a);
+    close(o.folder);
+    assert_false(failed(dir_remove(folder, NULL)));
+    return e;
+}
+
+#define FILE_OF(name, role) "{\"name\":\"" name "\",\"role\":\"" role "\",\"content\":\"aGk\\/\"}"
+#define FILES(list) "{\"files\":[" list "]}"
+#define OPTION(name, value) "{\"options\":{\"" name "\":\"" value "\"}}"
+#define START "|c|import|readings|--json"
+
+static void words(void **state)
+{
+    static const char *const CASES[][2] = {
+        {"", START "|--as=lea|--"},
+        {"\xef\xbb\xbf{\"files\": [], \"options\": {}}\n", START "|--as=lea|--"},
+        {OPTION("member", "c01\\nc02\\n"), START "|--member=c01|--member=c02|--as=lea|--"},
+        {OPTION("title", "--profile /a $(b)"), START "|--title=--profile /a $(b)|--as=lea|--"},
+        {OPTION("all", "true"), START "|--all|--as=lea|--"},
+        {OPTION("all", "false"), START "|--as=lea|--"},
+        {FILES(
+             FILE_OF("a.csv", "meter") "," FILE_OF("r", "registry") "," FILE_OF("é (1)", "meter")),
+         "hi?" START "|--registry=r|--as=lea|--|a.csv|é (1)"},
+    };
+    struct errtext said;
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        assert_false(failed(read_order(bytes_text(CASES[i][0]), &said)));
+        assert_string_equal(said.text, CASES[i][1]);
+    }
+}
+
+static void refusals(void **state)
+{
+    static const char *const CASES[][2] = {
+        {OPTION("month", "--all"), "begin with a letter"},
+        {OPTION("month", ".."), "begin with a letter"},
+        {OPTION("month", "a/../../b"), "give letters"},
+        {OPTION("month", "a\\nb"), "give letters"},
+        {OPTION("member", "a\\n\\nb"), "give letters"},
+        {OPTION("title", "a\\u0000b"), "one line"},
+        {OPTION("all", "yes"), "\"true\" or"},
+        {OPTION("registry", "a"), "no option 'registry'"},
+        {OPTION("as", "tom"), "it has month, member, title, all"},
+        {FILES(FILE_OF("../a", "meter")), "rename"},
+        {FILES(FILE_OF("out/a", "meter")), "rename"},
+        {FILES(FILE_OF("-", "meter")), "rename"},
+        {FILES(FILE_OF("", "meter")), "rename"},
+        {FILES(FILE_OF("a\\u0000", "meter")), "rename"},
+        {FILES(FILE_OF("a", "meter") "," FILE_OF("a", "meter")), "'a' is taken"},
+        {FILES(FILE_OF("a", "registry") "," FILE_OF("b", "registry")), "twice"},
+        {FILES(FILE_OF("a", "month")), "no files of the role"},
+        {FILES("{\"name\":\"a\",\"role\":\"meter\"}"), "all three"},
+        {FILES("{\"name\":\"a\",\"role\":\"meter\",\"content\":\"!\"}"), "base64"},
+        {"{\"option\":{}}", "options and files"},
+    };
+    struct errtext said;
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        assert_true(err_is(read_order(bytes_text(CASES[i][0]), &said), ERR_INVALID));
+        if (strstr(said.text, CASES[i][1]) == NULL) {
+            fail_msg("%s: %s", CASES[i][0], said.text);
+        }
+    }
+}
+
+static void most_files(void **state)
+{
+    struct errtext said;
+    struct buf body;
+    buf_init(&body, 1 << 20);
+    for (int count = DESK_FILES_MAX; count <= DESK_FILES_MAX + 1; count++) {
+        buf_clear(&body);
+        for (int i = 0; i < count; i++) {
+            buf_printf(&body, "%s" FILE_OF("%d", "meter"), i == 0 ? "{\"files\":[" : ",", i);
+        }
+        buf_put_text(&body, "]}");
+        assert_true(err_is(read_order(buf_bytes(&body), &said),
+                           count > DESK_FILES_MAX ? ERR_LIMIT : ERR_OK));
+    }
+    buf_done(&body);
+}
+
+static void rows_of_the_table(void **state)
+{
+    for (size_t i = 0; jobs_at(i) != NULL; i++) {
+        const struct job *job = jobs_at(i);
+        assert_ptr_equal(jobs_find(bytes_text(job->name)), job);
+        assert_null(job->inputs[JOB_INPUTS_MAX].name);
+        assert_true(!job_takes(job, JOB_FILE) || job->callers == JOB_MANAGERS ||
+                    job->callers == JOB_STAFF);
+        for (const struct job_input *in = job->inputs; in->name != NULL; in++) {
+            assert_string_not_equal(in->name, "profile");
+            assert_true(job->callers != JOB_REGISTRAR || in->kind == JOB_PARTY ||
+                        in->kind == JOB_KEY);
+        }
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(words),
+        cmocka_unit_test(refusals),
+        cmocka_unit_test(most_files),
+        cmocka_unit_test(rows_of_the_table),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
