@@ -93,7 +93,7 @@ static char **make_environment(const struct work *w, struct place *p)
     return all;
 }
 
-static bool limit(int resource, rlim_t most)
+static bool limit(unsigned resource, rlim_t most)
 {
     struct rlimit now;
     return getrlimit(resource, &now) == 0 &&
@@ -219,7 +219,9 @@ static err put_files(FTS *walk, size_t root_size, struct buf *ret, struct errtex
         if (at->fts_info != FTS_F || at->fts_level == 0) {
             continue;
         }
-        TRY(++count > DESK_FILES_MAX ? too_much(reterr) : err_ok());
+        if (++count > DESK_FILES_MAX) {
+            return too_much(reterr);
+        }
         buf_put_text(ret, count > 1 ? ",{\"name\":" : "{\"name\":");
         json_put_string(ret, bytes_text(at->fts_path + root_size + 1));
         buf_put_text(ret, ",\"content\":");

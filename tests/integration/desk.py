@@ -222,7 +222,7 @@ def refusals(town: Town, gateway: Gateway, stand_in: StandIn) -> None:
                  {**good, "files": [{"name": "a", "role": "key", "content": ""}]}):
         assert post(gateway, "key-add", lea, body).brief() == (400, "MALFORMED"), body
     assert post(gateway, "key-add", {**lea, "content-length": str(5 << 20)}, b"").status == 413
-    assert [post(gateway, job, lea, good).status for job in ("", "keygen", "key-add?a")] == [404] * 3
+    assert {post(gateway, job, lea, good).status for job in ("", "keygen", "key-add?a")} == {404}
     assert gateway.ask("GET", "/desk/key-add", lea).status == 405
     check(not stand_in.started() and not left_behind(), "what is refused starts no process")
 
