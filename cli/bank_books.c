@@ -351,9 +351,6 @@ static const char *signer_of(struct books *b, const char *action)
 static err find_key(struct books *b, const char *party, struct signers *ret)
 {
     size_t i = 0;
-    if (party == NULL) {
-        return err_fail(&b->session.why, ERR_INVALID, "who signs? Give --as PARTY");
-    }
     while (i < b->keys.count && strcmp(b->keys.list[i].party, party) != 0) {
         i++;
     }
@@ -393,11 +390,18 @@ static err send_parcel(struct books *b, struct parcel *p)
         return err_ok();
     }
     p->fill = (struct request_fill){0};
-    TRY(find_key(b, signer_of(b, p->of[0]->action), &signer));
-    body.on_behalf = bytes_text(signer.list[0].party);
+    const char *party = signer_of(b, p->of[0]->action);
+    if (party == NULL) {
+        return err_fail(&s->why, ERR_INVALID, "who signs? Give --as PARTY");
+    }
+    body.on_behalf = bytes_text(party);
     memcpy(body.ledger_id, s->profile.ledger_id, sizeof body.ledger_id);
     random_bytes(body.request_id, sizeof body.request_id);
     random_bytes(body.salt, sizeof body.salt);
+    if (given_has(s->given, "unsigned")) {
+        return unsigned_add(&b->unsent, &b->law, &body);
+    }
+    TRY(find_key(b, party, &signer));
     buf_init(&wire, GRPC_MESSAGE_BYTES_MAX);
     request_sign(&body, &signer, &wire);
     submit_request_encode(&(struct submit_request){.envelope = buf_bytes(&wire)}, &s->request);
@@ -471,6 +475,7 @@ err books_send(struct books *b, struct books_event *events, size_t count)
     }
     e = failed(e) ? e : send_parcel(b, p);
     progress_end(&progress, done, "");
+    e = failed(e) ? e : unsigned_write(&b->unsent, &b->session);
     for (size_t i = 0; i < count; i++) {
         json_decref(events[i].args);
         events[i].args = NULL;
@@ -550,6 +555,7 @@ int books_close(struct books *b, err e, int code)
     free(b->known);
     holders_done(&b->holders);
     signers_done(&b->keys);
+    unsigned_done(&b->unsent);
     law_done(&b->law);
     arena_done(&b->arena);
     return failed(e) ? session_fail(&b->session, e) : session_close(&b->session, code);

@@ -8,6 +8,7 @@
 #include "cli/bank_holders.h"
 #include "cli/law.h"
 #include "cli/request.h"
+#include "cli/unsigned.h"
 
 /* For option tables. */
 #define BANK_PEOPLE_OPTIONS                                                                        \
@@ -35,6 +36,7 @@ struct books {
     struct law law;
     struct arena arena;
     struct signers keys; /* read so far */
+    struct unsigned_requests unsent;
     struct holders holders;
     const struct sepa_holder *own;
     const char *who_type; /* "party", "string(40)" */
@@ -80,7 +82,8 @@ const struct books_batch *books_batch(const struct books *b, const char *name);
 err books_type(struct books *b, const char *action, const json_t *args,
                struct law_event *ret) ERR_MUST_USE;
 
-/* Signs and enters events in their order. TIMEOUT: what became of some is not known. */
+/* Signs and enters events in their order. TIMEOUT: what became of some is not known. With
+ * --unsigned it writes that file instead. */
 err books_send(struct books *b, struct books_event *events, size_t count) ERR_MUST_USE;
 
 /* "12.50 EUR" and "2026-07-01", in the arena. */

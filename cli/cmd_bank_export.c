@@ -32,6 +32,7 @@ static const struct option EXPORT_OPTIONS[] = {
      "2009: pain.008.001.02 and pain.001.001.03",
      false},
     {"dry-run", NULL, "say what would be ordered; record and write nothing", false},
+    UNSIGNED_OPTION,
     BANK_SIGNER_OPTION,
     REGISTRY_OPTION,
     SESSION_OPTIONS,
@@ -48,7 +49,9 @@ struct export
     int32_t due, today;
     size_t list_max; /* of one bank_order */
     uint32_t serial; /* of the last batch that was named */
-    bool dry, refused;
+    bool dry;        /* nothing is ordered */
+    bool writes;     /* the files of what is ordered, and that of --unsigned */
+    bool refused;
     struct match_order *owed; /* owned; of the way that is being looked at */
     size_t owed_count;
     json_t *fresh;                 /* names of the batches of this run */
@@ -69,7 +72,8 @@ static bool take_options(struct export *x)
     const char *only = given_value(g, "only");
     const char *edition = given_value(g, "edition");
     struct rules_time now = rules_time_of_ns(clock_system().wall_ns(NULL));
-    x->dry = given_has(g, "dry-run");
+    x->dry = given_has(g, "dry-run") || given_has(g, "unsigned");
+    x->writes = !x->dry || given_has(g, "unsigned");
     x->folder = given_has(g, "out") ? given_value(g, "out") : ".";
     x->edition = edition != NULL && strcmp(edition, "2009") == 0 ? PAIN_2009 : PAIN_2019;
     (void)rules_day_in_zone(now, "Europe/Berlin", &x->today); /* TARGET's clock */
@@ -350,12 +354,12 @@ static err order_all(struct export *x)
     size_t count = 0;
     err e = is_wanted(x, true) ? plan_way(x, true, events, &count) : err_ok();
     e = failed(e) || !is_wanted(x, false) ? e : plan_way(x, false, events, &count);
-    if (!failed(e) && !x->dry &&
+    if (!failed(e) && x->writes &&
         ((mkdir(x->folder, 0700) != 0 && errno != EEXIST) ||
          access(arena_printf(&b->arena, "%s/.", x->folder), W_OK) != 0)) {
         e = err_fail(&b->session.why, ERR_INVALID, "--out %s: %s", x->folder, strerror(errno));
     }
-    if (failed(e) || x->dry) {
+    if (failed(e) || !x->writes) {
         for (size_t i = 0; i < count; i++) {
             json_decref(events[i].args);
         }
@@ -427,7 +431,7 @@ static err write_all(struct export *x)
             continue;
         }
         json_t *told = batch_json(x, one, b->orders + one->first);
-        if (x->dry || one->due != x->due || counts[MATCH_BOOKED] > 0 ||
+        if (!x->writes || one->due != x->due || counts[MATCH_BOOKED] > 0 ||
             !is_wanted(x, one->collects)) {
             json_array_append_new(x->open, told);
             continue;
@@ -466,7 +470,7 @@ static void print_report(struct export *x)
     json_array_foreach(x->batches, i, one)
     {
         bool fresh = json_is_true(json_object_get(one, "new"));
-        print_batch(one, field(one, x->dry ? "batch" : "file"),
+        print_batch(one, field(one, x->dry && fresh ? "batch" : "file"),
                     fresh ? "" : "; ordered before: send it only if the bank does not have it");
         json_array_foreach(json_object_get(one, "orders"), k, order)
         {

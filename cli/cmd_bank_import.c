@@ -14,6 +14,7 @@ static const struct option OPTIONS[] = {
      true},
     {"skip", "REF", "this payment is not the contract's money; 'fees': no fee is", true},
     {"dry-run", NULL, "say what would be booked; record nothing", false},
+    UNSIGNED_OPTION,
     BANK_SIGNER_OPTION,
     REGISTRY_OPTION,
     SESSION_OPTIONS,
@@ -134,7 +135,7 @@ static err book(struct importing *u)
     match_run(m);
     TRY(check_words(u));
     u->events = arena_new(&b->arena, m->step_count + 1, sizeof *u->events);
-    if (u->dry || m->step_count == 0) {
+    if (!given_has(b->session.given, "unsigned") && (u->dry || m->step_count == 0)) {
         return err_ok();
     }
     for (size_t i = 0; i < m->step_count; i++) {
@@ -328,7 +329,7 @@ static bool read_statements(struct importing *u)
 
 static int run(const struct given *g)
 {
-    struct importing u = {.dry = given_has(g, "dry-run")};
+    struct importing u = {.dry = given_has(g, "dry-run") || given_has(g, "unsigned")};
     int code = books_open(g, &u.books);
     if (code != EXIT_DONE) {
         return code;

@@ -15,6 +15,7 @@ static const struct option OPTIONS[] = {
     {"contract", "NAME", "the contract that takes the readings", false},
     {"as", "PARTY", "who signs: the grid operator", false},
     {"check", NULL, "show the table and all faults; send nothing", false},
+    UNSIGNED_OPTION,
     {"print", NULL, "only show what the files say, as CSV; needs no contract, node or profile",
      false},
     {"without", "MEMBER", "it is right that the files lack this member", true},
@@ -34,6 +35,11 @@ static const struct option OPTIONS[] = {
      false},
     {NULL, NULL, NULL, false},
 };
+
+static bool only_checks(const struct given *g)
+{
+    return given_has(g, "check") || given_has(g, "unsigned");
+}
 
 /* Says all findings; false: there are faults, or the files could not be read. */
 static bool open_meter(const struct given *g, const struct meter_options *o, struct meter **ret)
@@ -120,6 +126,7 @@ static void report_json(const struct import *im, double seconds)
     json_object_set_new(all, "ignored_columns", show_text(bytes_text(meter_left_out(im->meter))));
     json_object_set_new(all, "corrected", json_integer((json_int_t)c->corrected));
     json_object_set_new(all, "differ", json_integer((json_int_t)im->summary.change_count));
+    json_object_set_new(all, "changes", summary_changes_json(&im->summary));
     json_object_set_new(all, "not_sent", reasons_json(&im->kept));
     json_object_set_new(all, "waiting", reasons_json(&im->waits));
     json_object_set_new(all, "missing", missing);
@@ -141,7 +148,7 @@ static void print_reasons(const struct import_reasons *list, const char *what)
 static void report_text(const struct import *im, double seconds)
 {
     const struct import_counts *c = &im->counts;
-    if (given_has(im->session->given, "check")) {
+    if (only_checks(im->session->given)) {
         printf("to be sent: %zu new, %zu corrections\n", c->fresh, c->corrected);
     }
     printf("%zu slots with %zu readings in %zu requests, %.1f s (%.0f readings/s)\n", c->slots,
@@ -200,7 +207,7 @@ static void check_missing(struct plan *p)
         buf_printf(&options, " --without %s", p->missing[i]);
     }
     buf_put_u8(&options, 0);
-    if (p->missing_count > 0 && (given_has(g, "check") || p->fault_count > 0 ||
+    if (p->missing_count > 0 && (only_checks(g) || p->fault_count > 0 ||
                                  !agrees(g, "Members are missing in the files. Is that right?"))) {
         plan_fault(p,
                    "%zu members of %s are missing in the files, and every share depends on all; "
@@ -308,7 +315,7 @@ static int import_all(struct import *im, struct meter_given *given, err *ret)
     struct clock clock = clock_system();
     uint64_t began = clock_monotonic_ns(&clock);
     bool good = false;
-    *ret = given_has(g, "check")
+    *ret = only_checks(g)
                ? err_ok()
                : signers_add_party(&im->signers, &s->profile, given_value(g, "as"), &s->why);
     *ret = failed(*ret) ? *ret : law_load(s, given_value(g, "contract"), im->law);
@@ -318,7 +325,14 @@ static int import_all(struct import *im, struct meter_given *given, err *ret)
     }
     count_settled(im);
     im->counts.requests = im->counts.planned;
-    if (good && !given_has(g, "check")) {
+    if (good && given_has(g, "unsigned")) {
+        im->counts.requests = 0;
+        im->unsigned_as = party_of(im);
+        *ret = im->unsigned_as[0] == '\0'
+                   ? err_fail(&s->why, ERR_INVALID, "who will sign? Give --as PARTY")
+                   : import_send(im);
+        *ret = failed(*ret) ? *ret : unsigned_write(&im->unsent, s);
+    } else if (good && !given_has(g, "check")) {
         im->counts.requests = im->counts.fresh = im->counts.corrected = 0;
         *ret = import_send(im);
     }
@@ -343,7 +357,7 @@ static int run(const struct given *g)
     if (given_has(g, "print")) {
         return run_print(g);
     }
-    if (!given_has(g, "contract") || (!given_has(g, "as") && !given_has(g, "check"))) {
+    if (!given_has(g, "contract") || (!given_has(g, "as") && !only_checks(g))) {
         return complain(EXIT_USAGE, "import readings needs --contract NAME and --as PARTY; to see "
                                     "only what the files say: --print");
     }

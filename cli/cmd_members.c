@@ -7,6 +7,7 @@
 #include "cli/members.h"
 #include "cli/request.h"
 #include "cli/show.h"
+#include "cli/unsigned.h"
 #include "crypto/random.h"
 
 static const struct option OPTIONS[] = {
@@ -14,6 +15,7 @@ static const struct option OPTIONS[] = {
     {"as", "PARTY", "who signs; default whom the contract names", false},
     {"event", "NAME", "its event, if several take the columns of the list", false},
     {"check", NULL, "only say what would be done", false},
+    UNSIGNED_OPTION,
     REGISTRY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -23,19 +25,29 @@ struct counts {
     size_t admitted, refused;
 };
 
-static err send_request(struct session *s, const struct signers *signers, struct event *events,
-                        uint32_t count, struct counts *ret)
+/* Who signs; without a key, requests are kept for --unsigned. */
+struct sender {
+    const char *party;
+    struct signers signers;
+    struct unsigned_requests unsent;
+};
+
+static err send_request(struct members *m, struct sender *by, struct event *events, uint32_t count,
+                        struct counts *ret)
 {
+    struct session *s = m->session;
     struct buf wire;
     struct bytes answer;
     struct submit_reply *r;
-    struct body body = {
-        .events = events, .event_count = count, .on_behalf = bytes_text(signers->list[0].party)};
+    struct body body = {.events = events, .event_count = count, .on_behalf = bytes_text(by->party)};
     memcpy(body.ledger_id, s->profile.ledger_id, sizeof body.ledger_id);
     random_bytes(body.request_id, sizeof body.request_id);
     random_bytes(body.salt, sizeof body.salt);
+    if (by->signers.count == 0) {
+        return unsigned_add(&by->unsent, m->law, &body);
+    }
     buf_init(&wire, GRPC_MESSAGE_BYTES_MAX);
-    request_sign(&body, signers, &wire);
+    request_sign(&body, &by->signers, &wire);
     struct submit_request q = {.envelope = buf_bytes(&wire)};
     submit_request_encode(&q, &s->request);
     buf_done(&wire);
@@ -53,7 +65,7 @@ static err send_request(struct session *s, const struct signers *signers, struct
 }
 
 /* What is there already is left alone: the same list read again changes nothing. */
-static err send_all(struct members *m, const struct signers *signers, struct counts *ret)
+static err send_all(struct members *m, struct sender *by, struct counts *ret)
 {
     struct event *events = arena_new(&m->arena, EVENTS_MAX, sizeof *events);
     for (size_t i = 0; i < m->row_count;) {
@@ -69,13 +81,13 @@ static err send_all(struct members *m, const struct signers *signers, struct cou
             }
         }
         if (count > 0) {
-            TRY(send_request(m->session, signers, events, count, ret));
+            TRY(send_request(m, by, events, count, ret));
         }
     }
     return err_ok();
 }
 
-static err find_signer(struct members *m, struct signers *ret)
+static err find_signer(struct members *m, struct sender *ret)
 {
     struct session *s = m->session;
     const char *as = given_value(s->given, "as");
@@ -83,8 +95,10 @@ static err find_signer(struct members *m, struct signers *ret)
     if (as == NULL && (e == NULL || e->signer_count != 1)) {
         return err_fail(&s->why, ERR_INVALID, "who signs? Give --as PARTY");
     }
-    as = as == NULL ? arena_text(&m->arena, e->signers[0]) : as;
-    return signers_add_party(ret, &s->profile, as, &s->why);
+    ret->party = as == NULL ? arena_text(&m->arena, e->signers[0]) : as;
+    return given_has(s->given, "unsigned")
+               ? err_ok()
+               : signers_add_party(&ret->signers, &s->profile, ret->party, &s->why);
 }
 
 static void report(const struct members *m, const struct counts *c, bool check)
@@ -107,9 +121,10 @@ static int run(const struct given *g)
     struct session s;
     struct law law = {0};
     struct members m = {0};
-    struct signers signers = {0};
+    struct sender by = {0};
     struct counts counts = {0};
-    bool check = given_has(g, "check");
+    bool keeps = given_has(g, "unsigned");
+    bool check = keeps || given_has(g, "check");
     if (!given_has(g, "contract")) {
         return complain(EXIT_USAGE, "import members needs --contract NAME");
     }
@@ -120,15 +135,17 @@ static int run(const struct given *g)
     err e = law_load(&s, given_value(g, "contract"), &law);
     e = failed(e) ? e : members_read(&m, &s, &law, g->arguments[0]);
     bool good = !failed(e) && m.faults == 0;
-    if (good && !check && m.there < m.row_count) {
-        e = find_signer(&m, &signers);
-        e = failed(e) ? e : send_all(&m, &signers, &counts);
+    if (good && (keeps || !check) && m.there < m.row_count) {
+        e = find_signer(&m, &by);
+        e = failed(e) ? e : send_all(&m, &by, &counts);
     }
+    e = failed(e) || !good ? e : unsigned_write(&by.unsent, &s);
     if (good && !failed(e)) {
         report(&m, &counts, check);
     }
     code = !good ? EXIT_USAGE : counts.refused > 0 ? EXIT_REFUSED : EXIT_DONE;
-    signers_done(&signers);
+    signers_done(&by.signers);
+    unsigned_done(&by.unsent);
     members_done(&m);
     law_done(&law);
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);

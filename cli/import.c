@@ -155,9 +155,9 @@ static void keep_failure(struct import *im, err e, const struct errtext *why)
     }
 }
 
-static bool next_message(void *ctx, struct buf *message, struct sending_item *ret)
+/* Gathers the next request that is not empty; how many events it has, 0: there is none. */
+static uint32_t next_request(struct import *im, struct sending_item *ret)
 {
-    struct import *im = ctx;
     uint32_t count = 0;
     *ret = (struct sending_item){.tag = im->cut_count};
     struct import_cut cut = {.from = (uint32_t)im->next_unit};
@@ -165,7 +165,7 @@ static bool next_message(void *ctx, struct buf *message, struct sending_item *re
         keep_failure(im, gather(im, false, ret, &count), &im->session->why);
     }
     if (count == 0 || failed(im->failure)) {
-        return false;
+        return 0;
     }
     cut.until = (uint32_t)im->next_unit;
     if (im->cut_count % 256 == 0) {
@@ -173,8 +173,16 @@ static bool next_message(void *ctx, struct buf *message, struct sending_item *re
     }
     im->cuts[im->cut_count++] = cut;
     im->counts.requests++;
-    make_message(im, count, message);
-    return true;
+    return count;
+}
+
+static bool next_message(void *ctx, struct buf *message, struct sending_item *ret)
+{
+    uint32_t count = next_request(ctx, ret);
+    if (count > 0) {
+        make_message(ctx, count, message);
+    }
+    return count > 0;
 }
 
 /* ---- answers ---- */
@@ -220,7 +228,7 @@ static err take_answer(struct import *im, const struct import_cut *cut,
     for (uint32_t i = cut->from; i < cut->until && !failed(e); i++) {
         if (im->units[i].state == UNIT_SENT) {
             take_outcome(im, &im->units[i], &reply->outcomes[at++],
-                         reply->duplicate && r->attempts == 1);
+                         im->unsigned_as != NULL || (reply->duplicate && r->attempts == 1));
         }
     }
     arena_done(&a);
@@ -253,6 +261,35 @@ static bool on_answer(void *ctx, const struct sending_item *item, const struct c
 
 /* ---- turns ---- */
 
+/* An answer that is there already counts as it would after sending, so that what was refused before
+ * gets the same new id. */
+static err keep_request(struct import *im, const struct import_cut *cut, uint32_t count)
+{
+    struct session *s = im->session;
+    struct body body = {
+        .events = im->events, .event_count = count, .on_behalf = bytes_text(im->unsigned_as)};
+    struct get_outcome_request q = {.party = body.on_behalf};
+    struct client_result known = {.node = "the ledger"};
+    make_id(im, count, body.request_id);
+    memcpy(q.request_id, body.request_id, sizeof q.request_id);
+    get_outcome_request_encode(&q, &s->request);
+    err e = session_ask(s, METHOD_GET_OUTCOME, &known.message);
+    if (err_is(e, ERR_DENIED)) {
+        return unsigned_add(&im->unsent, im->law, &body); /* there is no such request */
+    }
+    TRY(e);
+    im->counts.requests--;
+    return take_answer(im, cut, &known, &s->why);
+}
+
+static void keep_requests(struct import *im)
+{
+    struct sending_item item;
+    for (uint32_t count; (count = next_request(im, &item)) > 0;) {
+        keep_failure(im, keep_request(im, &im->cuts[item.tag], count), &im->session->why);
+    }
+}
+
 /* Sends all units of one state; how many there were. */
 static size_t send_turn(struct import *im, enum unit_state turn)
 {
@@ -271,7 +308,11 @@ static size_t send_turn(struct import *im, enum unit_state turn)
     if (count > 0 && !failed(im->failure)) {
         im->turn = turn;
         import_begin(im);
-        sending_run(&sending);
+        if (im->unsigned_as != NULL) {
+            keep_requests(im);
+        } else {
+            sending_run(&sending);
+        }
     }
     return count;
 }
@@ -390,6 +431,7 @@ void import_done(struct import *im)
     mirror_free(im->mirror);
     summary_done(&im->summary);
     signers_done(&im->signers);
+    unsigned_done(&im->unsent);
     arena_done(&im->arena);
     free(im->merged);
     free(im->units);

@@ -21,6 +21,7 @@
 #include "cli/settled.h"
 #include "cli/slots.h"
 #include "cli/summary.h"
+#include "cli/unsigned.h"
 
 enum { IMPORT_REASONS_MAX = 64, IMPORT_ARENA = 64 << 20 };
 
@@ -77,6 +78,8 @@ struct import {
     const char **arguments; /* of each intake */
     struct signers signers; /* one; none when only checking */
     uint64_t rate;          /* readings a second at most; 0: as fast as the nodes answer */
+    const char *unsigned_as; /* not NULL: this party's requests are kept, and not sent */
+    struct unsigned_requests unsent;
     struct summary summary;
     struct unit *units; /* owned */
     size_t unit_count, unit_room;
@@ -112,7 +115,8 @@ err import_judge(struct import *im) ERR_MUST_USE;
 err import_recall(struct import *im, const char *party) ERR_MUST_USE;
 
 /* Sends what is new, what corrects, and what was refused before but would not be now. DENIED: a
- * request was refused; TIMEOUT: no answer for the client's deadline. */
+ * request was refused; TIMEOUT: no answer for the client's deadline. With unsigned_as, requests that
+ * have no answer yet go into `unsent` instead. */
 err import_send(struct import *im) ERR_MUST_USE;
 
 /* Frees what it has; accepts an all-zero struct. */

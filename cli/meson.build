@@ -41,7 +41,7 @@ cli_lib = static_library(
     'losses.c', 'measures.c', 'members.c', 'meter_options.c', 'node_change.c', 'passphrase.c', 'plan.c',
     'progress.c', 'proofs.c', 'proposals.c', 'recovery_begin.c', 'recovery_file.c', 'replaying.c', 'roster.c', 'scratch.c', 'sending.c',
     'session.c', 'settled.c', 'show.c', 'slots.c', 'summary.c', 'survivor.c', 'survivor_copy.c', 'trial.c',
-    'cmd_balances.c', 'reading.c',
+    'cmd_balances.c', 'reading.c', 'unsigned.c',
     'cmd_looks.c', 'profile_given.c', 'cmd_party_invite.c', 'cmd_party_profile.c',
     'cmd_rules_check.c', 'cmd_rules_try.c', 'mending.c', 'prompt.c', 'sandbox.c', 'sandbox_save.c',
     'sandbox_show.c', 'spoken.c', 'succession.c', 'trying.c',

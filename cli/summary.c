@@ -194,14 +194,31 @@ json_t *summary_json(const struct summary *s)
             const struct summary_cell *c = &s->months[m].cells[i];
             char remarks[REMARKS_MAX];
             remark(s, c, i, remarks);
-            json_array_append_new(list, json_pack("{s:s,s:s,s:b,s:I,s:I,s:I,s:I,s:s}", "month",
-                                                  month, "member", s->plan->points[i].party,
-                                                  "produces", s->plan->points[i].inlet->made, "mwh",
-                                                  (json_int_t)c->sum_mwh, "readings",
-                                                  (json_int_t)c->readings, "missing",
-                                                  (json_int_t)gaps(s, &s->months[m], i), "differ",
-                                                  (json_int_t)c->changes, "look_at", remarks));
+            json_array_append_new(
+                list,
+                json_pack("{s:s,s:s,s:b,s:I,s:I,s:I,s:I,s:s,s:f,s:I,s:I}", "month", month, "member",
+                          s->plan->points[i].party, "produces", s->plan->points[i].inlet->made,
+                          "mwh", (json_int_t)c->sum_mwh, "readings", (json_int_t)c->readings,
+                          "missing", (json_int_t)gaps(s, &s->months[m], i), "differ",
+                          (json_int_t)c->changes, "look_at", remarks, "peak_kw", peak_kw(s, c),
+                          "before_mwh", (json_int_t)c->before_mwh, "after_mwh",
+                          (json_int_t)c->after_mwh));
         }
+    }
+    return list;
+}
+
+json_t *summary_changes_json(const struct summary *s)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < s->change_count && i < SUMMARY_CHANGES_MAX; i++) {
+        const struct summary_change *c = &s->changes[i];
+        char time[CIVIL_TIME_TEXT_MAX];
+        civil_time_print((struct civil_time){.seconds = c->start_s}, time);
+        json_array_append_new(
+            list, json_pack("{s:s,s:s,s:o,s:I}", "start", time, "member", c->party, "before_mwh",
+                            c->before_mwh < 0 ? json_null() : json_integer(c->before_mwh),
+                            "after_mwh", (json_int_t)c->after_mwh));
     }
     return list;
 }

@@ -53,4 +53,7 @@ void summary_print(const struct summary *s);
 /* The same, a new array. */
 json_t *summary_json(const struct summary *s);
 
+/* The changes that are shown one by one, a new array. */
+json_t *summary_changes_json(const struct summary *s);
+
 #endif

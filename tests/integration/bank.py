@@ -133,6 +133,19 @@ def lists(desk: Desk) -> None:
           "none of this recorded or wrote anything")
 
 
+def unsigned(desk: Desk) -> None:
+    before = desk.records()
+    shown = desk.export("--unsigned", desk.path("requests"), out="unsigned")
+    [request] = [json.loads(line) for line in read(desk.path("requests")).splitlines()]
+    check(shown == desk.export("--dry-run") and desk.records() == before
+          and not os.listdir(desk.path("unsigned")),
+          "--unsigned shows the preview, and orders nothing")
+    check(request["as"] == OWN and [event["args"] for event in request["events"]] == [
+        {"batch": b["batch"], "way": b["way"], "due": b["due"],
+         "whom": [order["who"] for order in b["orders"]]} for b in shown["batches"]],
+        "its request has the orders of the preview")
+
+
 def export_twice(desk: Desk) -> Any:
     first = desk.export()
     files = [read(b["file"]) for b in first["batches"]]
@@ -248,6 +261,7 @@ def solar(bench: Any) -> None:
     desk = Desk(bench, SOLAR, OWN, ["bakery", "home", "roof"])
     bill_july(desk)
     lists(desk)
+    unsigned(desk)
     returns(desk, refused_order(desk, export_twice(desk)))
     transfers(desk)
     foreign_statements(desk)

@@ -1,0 +1,74 @@
+#include "cli/unsigned.h"
+
+#include <stdlib.h>
+
+#include "base/hex.h"
+#include "cli/proofs.h"
+#include "cli/show.h"
+
+enum { LINES_MAX = 1 << 30, ARGS_JSON_MAX = 16 << 20 };
+
+/* Names of contracts and events have no character that JSON escapes. */
+#define NAME(b) (int)(b).size, (const char *)(b).data
+
+static bool put_args(const struct law *law, const struct event *e, struct buf *out)
+{
+    struct buf json;
+    bool fits = false;
+    buf_init(&json, ARGS_JSON_MAX);
+    for (size_t i = 0; i < law->count && !fits; i++) {
+        buf_clear(&json);
+        fits = rules_args_to_json(law->programs[i], e->action, e->args, &json) && !json.overflow;
+    }
+    buf_put_bytes(out, buf_bytes(&json));
+    buf_done(&json);
+    return fits;
+}
+
+err unsigned_add(struct unsigned_requests *u, const struct law *law, const struct body *body)
+{
+    char id[2 * REQUEST_ID_SIZE + 1];
+    json_t *party = show_text(body->on_behalf);
+    char *as = json_dumps(party, JSON_ENCODE_ANY);
+    if (u->count++ == 0) {
+        buf_init(&u->lines, LINES_MAX);
+    }
+    hex_encode(bytes_of(body->request_id, REQUEST_ID_SIZE), id);
+    buf_printf(&u->lines, "{\"id\":\"%s\",\"as\":%s,\"atomic\":%s,\"events\":[", id, as,
+               body->atomic ? "true" : "false");
+    free(as);
+    json_decref(party);
+    for (uint32_t i = 0; i < body->event_count; i++) {
+        const struct event *e = &body->events[i];
+        buf_printf(&u->lines,
+                   "%s{\"contract\":\"%.*s\",\"action\":\"%.*s\",\"args\":", i == 0 ? "" : ",",
+                   NAME(e->contract), NAME(e->action));
+        if (!put_args(law, e, &u->lines)) {
+            return err_fail(&law->session->why, ERR_INVALID,
+                            "no version of %s takes the arguments of %.*s", law->name,
+                            NAME(e->action));
+        }
+        buf_put_text(&u->lines, "}");
+    }
+    buf_put_text(&u->lines, "]}\n");
+    return err_ok();
+}
+
+err unsigned_write(const struct unsigned_requests *u, struct session *s)
+{
+    const char *path = given_value(s->given, "unsigned");
+    if (u->lines.overflow) {
+        return err_fail(&s->why, ERR_LIMIT, "--unsigned: more than 1 GiB; take fewer files");
+    }
+    return path == NULL
+               ? err_ok()
+               : proofs_write(path, u->count == 0 ? bytes_text("") : buf_bytes(&u->lines), &s->why);
+}
+
+void unsigned_done(struct unsigned_requests *u)
+{
+    if (u->count > 0) {
+        buf_done(&u->lines);
+    }
+    *u = (struct unsigned_requests){.count = 0};
+}

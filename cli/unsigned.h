@@ -1,0 +1,33 @@
+/* --unsigned FILE: the requests that a command would send, for whoever holds the key, as a page in
+ * a browser does. One JSON object a line, in the order of sending:
+ *
+ *   {"id": HEX, "as": PARTY, "atomic": false, "events": [{"contract", "action", "args"}]} */
+#ifndef CLI_UNSIGNED_H
+#define CLI_UNSIGNED_H
+
+#include "cli/law.h"
+#include "proto/envelope.h"
+
+/* For option tables. */
+#define UNSIGNED_OPTION                                                                            \
+    {                                                                                              \
+        "unsigned", "FILE", "record nothing, need no key: write the requests there, as JSON",      \
+            false                                                                                  \
+    }
+
+/* All zero: none yet. */
+struct unsigned_requests {
+    struct buf lines;
+    size_t count;
+};
+
+/* Adds a body whose events were typed by this law. INVALID: no version takes their arguments. */
+err unsigned_add(struct unsigned_requests *u, const struct law *law,
+                 const struct body *body) ERR_MUST_USE;
+
+/* Writes the file of --unsigned, also an empty one; nothing without that option. LIMIT, IO. */
+err unsigned_write(const struct unsigned_requests *u, struct session *s) ERR_MUST_USE;
+
+void unsigned_done(struct unsigned_requests *u);
+
+#endif
