@@ -1,5 +1,5 @@
 /** A receipt, checked here in the browser. */
-import { NotProved, type ProvedRecord, verifyReceipt } from "concordat";
+import { type Ledger, NotProved, type ProvedRecord, verifyReceipt } from "concordat";
 import { save } from "./controls";
 import * as format from "./format";
 import { Notice } from "./layout";
@@ -43,9 +43,15 @@ export function Proved({ proof }: { proof: Proof }) {
   );
 }
 
-export function Receipt({ position }: { position: bigint }) {
+/** `ledger`: of a party that sees the record, where the visitor does not. */
+export function Receipt({
+  position,
+  ledger = visit().ledger,
+}: {
+  position: bigint;
+  ledger?: Ledger;
+}) {
   const load = useLoad(async () => {
-    const { ledger } = visit();
     const proof = await prove(await ledger.receipt(position), await ledger.policy());
     if (proof.record.position === position) return proof;
     throw new NotProved(`it is the receipt of ${proof.record.position}`, "ask another node");
