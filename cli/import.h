@@ -115,8 +115,8 @@ err import_judge(struct import *im) ERR_MUST_USE;
 err import_recall(struct import *im, const char *party) ERR_MUST_USE;
 
 /* Sends what is new, what corrects, and what was refused before but would not be now. DENIED: a
- * request was refused; TIMEOUT: no answer for the client's deadline. With unsigned_as, requests that
- * have no answer yet go into `unsent` instead. */
+ * request was refused; TIMEOUT: no answer for the client's deadline. With unsigned_as, requests
+ * that have no answer yet go into `unsent` instead. */
 err import_send(struct import *im) ERR_MUST_USE;
 
 /* Frees what it has; accepts an all-zero struct. */

@@ -2,6 +2,7 @@
 import "./style.css";
 import { render } from "preact";
 import { check } from "./check";
+import { community } from "./community";
 import { council } from "./council";
 import { Entry, join } from "./entry";
 import { guardVisits } from "./entry/guard";
@@ -15,6 +16,7 @@ import { App } from "./shell/app";
 const AREAS = [
   // one a line
   my,
+  community,
   council,
   operator,
   forms,

@@ -3,6 +3,7 @@ foreach name : [
   'check',
   'staff',
   'my',
+  'community',
 ]
   test(
     'pages_' + name,

@@ -1,0 +1,90 @@
+/** An energy community's contract, known by what it declares, and who takes part in it. */
+import { Amount, type Key, type Ledger, type RowsOptions } from "concordat";
+import type { SchemaReply } from "concordat/proto/contracts";
+import { gather } from "../shell/load";
+import { type Visit, visit } from "../shell/visit";
+
+export interface Community {
+  name: string;
+  /** Signs everything but readings. */
+  organiser: string;
+  /** Signs the readings, and alone sees them all. */
+  grid: string;
+  zone: string;
+  summerTime: boolean;
+}
+
+const EVENTS = ["admit", "leave", "metering", "correct", "close"];
+const TABLES = ["producer", "member", "presence", "tariff", "daily", "closed", "document"];
+const BALANCES_MAX = 256;
+
+export function declares(list: { name: string }[], names: string[]): boolean {
+  return names.every((name) => list.some((one) => one.name === name));
+}
+
+export function signerOf(schema: SchemaReply, event: string): string {
+  return schema.events.find(({ name }) => name === event)?.signers?.parties[0] ?? "";
+}
+
+/** Those that this visitor signs for. */
+export async function communitiesOf(who: Visit): Promise<Community[]> {
+  return (await who.schemas())
+    .filter(({ events, tables }) => declares(events, EVENTS) && declares(tables, TABLES))
+    .map((schema) => {
+      const dated = schema.events.find(({ name }) => name === "metering")?.legalDate;
+      return {
+        name: schema.contract?.name ?? "",
+        organiser: signerOf(schema, "close"),
+        grid: signerOf(schema, "metering"),
+        zone: dated?.zone || "UTC",
+        summerTime: dated?.summerTime ?? false,
+      };
+    })
+    .filter(({ organiser, grid }) => [organiser, grid].includes(who.party));
+}
+
+export function rowsOf<T>(c: Community, table: string, keys: Key[] = [], options?: RowsOptions) {
+  return gather(visit().ledger.rows<T>(c.name, table, keys, { pageSize: 1000, ...options }));
+}
+
+export async function balancesOf(ledger: Ledger, contract: string, family: string, of: string[]) {
+  const all: Amount[] = [];
+  for (let at = 0; at < of.length; at += BALANCES_MAX) {
+    const some = of.slice(at, at + BALANCES_MAX);
+    all.push(...(await ledger.balances(some.map((who) => [contract, family, who]))));
+  }
+  return all;
+}
+
+export function total(amounts: Amount[], unit: string, decimals = 0): Amount {
+  return amounts.reduce((sum, one) => sum.add(one), new Amount(0n, decimals, unit));
+}
+
+export interface Member {
+  meter: string;
+  /** Who both produces and consumes is two members. */
+  side: "made" | "used";
+  /** A producer's first one. */
+  price?: Amount;
+  presence: { since: string; inside: boolean }[];
+}
+
+export async function membersOf(c: Community): Promise<Member[]> {
+  const [producers, consumers, presence] = await Promise.all([
+    rowsOf<{ meter: string; price: Amount }>(c, "producer"),
+    rowsOf<{ meter: string }>(c, "member"),
+    rowsOf<{ meter: string; since: string; inside: boolean }>(c, "presence"),
+  ]);
+  return [
+    ...producers.map(({ meter, price }) => ({ meter, price, side: "made" as const })),
+    ...consumers.map(({ meter }) => ({ meter, side: "used" as const })),
+  ].map((one) => ({ ...one, presence: presence.filter(({ meter }) => meter === one.meter) }));
+}
+
+export function metersOf(members: Member[]): string[] {
+  return [...new Set(members.map(({ meter }) => meter))];
+}
+
+export function takesPart({ presence }: Member, day: string): boolean {
+  return presence.filter(({ since }) => since <= day).at(-1)?.inside ?? true;
+}

@@ -1,0 +1,92 @@
+/** The manager of an energy community: from the grid operator's files to bills and payments. */
+import "./community.css";
+import { useState } from "preact/hooks";
+import { type Area, go, href } from "../shell/area";
+import { Choice } from "../shell/controls";
+import { Card, Page, Tabs } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { visit } from "../shell/visit";
+import { t } from "../shell/words";
+import { isMonth } from "./calendar";
+import { type Community, communitiesOf } from "./contract";
+import { Members } from "./members";
+import { Month } from "./month";
+import { Ordering } from "./orders";
+import { Origin } from "./origin";
+import { PeopleField, useList } from "./parts";
+import { Readings } from "./readings";
+import { Statements } from "./statements";
+
+const TABS = ["month", "import", "members", "bank", "origin"] as const;
+const GRID_TABS = ["month", "import", "origin"] as const;
+
+function Bank({ of }: { of: Community }) {
+  const list = `${of.name} people`;
+  const [people] = useList(list);
+  const [bookings, setBookings] = useState(0); // what was due before a booking is out of date
+  return (
+    <>
+      <Card>
+        {!people && <p>{t("community.bank.help")}</p>}
+        <PeopleField name={list} />
+      </Card>
+      {people && <Statements of={of} people={people} onDone={() => setBookings(bookings + 1)} />}
+      {people && <Ordering key={bookings} of={of} people={people} />}
+    </>
+  );
+}
+
+/** #/community/CONTRACT/TAB, and for a month .../month/2026-07. */
+function Screens({ all, path }: { all: Community[]; path: string[] }) {
+  const [name = all[0]?.name, tab = "month", month] = path;
+  const of = all.find((one) => one.name === name);
+  const tabs = visit().party === of?.organiser ? TABS : GRID_TABS;
+  if (!of || !tabs.some((one) => one === tab) || (month !== undefined && !isMonth(month))) {
+    return <p>{t("shell.nowhere.help")}</p>;
+  }
+  return (
+    <>
+      {all.length > 1 ? (
+        <Choice
+          label={t("check.contract")}
+          options={all.map((one) => [one.name, one.name])}
+          value={of.name}
+          onValue={(other) => go("community", other)}
+        />
+      ) : (
+        <p class="lead">{of.name}</p>
+      )}
+      <Tabs
+        tabs={tabs.map((one) => ({
+          href: href("community", of.name, one),
+          label: t(`community.tab.${one}`),
+          current: one === tab,
+        }))}
+      />
+      <div key={of.name}>
+        {tab === "month" && <Month of={of} month={month} />}
+        {tab === "import" && <Readings of={of} />}
+        {tab === "members" && <Members of={of} />}
+        {tab === "bank" && <Bank of={of} />}
+        {tab === "origin" && <Origin of={of} />}
+      </div>
+    </>
+  );
+}
+
+function View({ path }: { path: string[] }) {
+  const load = useLoad(() => communitiesOf(visit()), []);
+  return (
+    <Page title={t("community.title")}>
+      <Loaded load={load}>{(all) => <Screens all={all} path={path} />}</Loaded>
+    </Page>
+  );
+}
+
+export const community: Area = {
+  name: "community",
+  title: "community.title",
+  for: "party",
+  concerns: async (who) => (await communitiesOf(who)).length > 0,
+  View,
+};

@@ -1,0 +1,76 @@
+/** What a job of the desk has found, and the requests that it gives to be signed. */
+import { desk, type Order, type Work } from "../shell/desk";
+import { Told, t } from "../shell/words";
+import type { Community } from "./contract";
+import { type Actor, acting } from "./keys";
+
+/** Arguments are as JSON has them: an amount is "12.50 EUR". */
+export interface Event<Args> {
+  contract: string;
+  action: string;
+  args: Args;
+}
+
+/** A line of the command's --unsigned. */
+export interface Unsigned<Args = object> {
+  id: string;
+  as: string;
+  atomic: boolean;
+  events: Event<Args>[];
+}
+
+export interface Job<Report, Args> {
+  exit: number;
+  /** The command's --json; none if it could not read the files. */
+  report: Report | undefined;
+  messages: string[];
+  files: Work["files"];
+  requests: Unsigned<Args>[];
+  events: Event<Args>[];
+}
+
+const REQUESTS = "requests.jsonl";
+
+export function linesOf(text: string): string[] {
+  return text.split("\n").filter((line) => line.trim() !== "");
+}
+
+export function messagesOf(work: Work): string[] {
+  return linesOf(work.messages).map((line) => line.replace(/^concordat: /, ""));
+}
+
+export function filesOf(role: string, files: (File | undefined)[]) {
+  return files.flatMap((file) => (file ? [{ role, file }] : []));
+}
+
+/** The desk is one institution's program: its requests are believed no further than this. */
+export function insist(holds: boolean, what: string): void {
+  if (!holds) throw new Told(t("community.mismatch"), { cause: what });
+}
+
+/** Options without a value are left out. */
+export async function runJob<Report, Args>(
+  job: { name: string; actions: string[]; of: Community; as: Actor },
+  order: Order,
+): Promise<Job<Report, Args>> {
+  const given = Object.entries(order.options ?? {}).filter(([, value]) => value !== "");
+  const options = { ...Object.fromEntries(given), contract: job.of.name };
+  const work = await acting(job.as, desk(job.name, { ...order, options }, job.as));
+  const text = new TextDecoder().decode(work.files.find(({ name }) => name === REQUESTS)?.content);
+  const requests = linesOf(text).map((line): Unsigned<Args> => JSON.parse(line));
+  const events = requests.flatMap((request) => request.events);
+  for (const { id, as } of requests) {
+    insist(as === job.as.party && /^[0-9a-f]{32}$/.test(id), `a request ${id} of ${as}`);
+  }
+  for (const { contract, action } of events) {
+    insist(contract === job.of.name && job.actions.includes(action), `${contract} ${action}`);
+  }
+  return {
+    exit: work.exit,
+    report: work.output.trim() === "" ? undefined : JSON.parse(work.output),
+    messages: messagesOf(work),
+    files: work.files.filter(({ name }) => name !== REQUESTS),
+    requests,
+    events,
+  };
+}

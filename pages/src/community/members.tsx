@@ -1,0 +1,188 @@
+/** Who takes part, at which price and with which balance; joining and leaving. */
+import { Amount } from "concordat";
+import { useState } from "preact/hooks";
+import { Form } from "../forms/Form";
+import { Files } from "../shell/controls";
+import * as format from "../shell/format";
+import { Card, Notice, Table } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { visit } from "../shell/visit";
+import { t } from "../shell/words";
+import { addDays, todayIn } from "./calendar";
+import {
+  balancesOf,
+  type Community,
+  type Member,
+  membersOf,
+  metersOf,
+  rowsOf,
+  takesPart,
+} from "./contract";
+import { filesOf, runJob } from "./job";
+import { Fold, Said, shortDay } from "./parts";
+import { Recording } from "./recording";
+
+type Tariff = { meter: string; since: string; price: Amount };
+type Listed = Member & { balance: Amount; tariffs: Tariff[] };
+
+async function listOf(of: Community): Promise<Listed[]> {
+  const [members, tariffs] = await Promise.all([membersOf(of), rowsOf<Tariff>(of, "tariff")]);
+  const meters = members.map(({ meter }) => meter);
+  const balances = await balancesOf(visit().ledger, of.name, "wallet", meters);
+  return members.map((member, index) => ({
+    ...member,
+    balance: balances[index] as Amount,
+    tariffs: tariffs.filter(({ meter }) => meter === member.meter),
+  }));
+}
+
+/** Without the zeros at its end, but with cents. */
+function perKwh(price: Amount): string {
+  const fraction = /\.(\d*?)0* /.exec(`${price}`)?.[1] ?? "";
+  return format.amount(price, { decimals: Math.max(fraction.length, 2) });
+}
+
+function priceOf({ price, tariffs }: Listed, today: string): string {
+  if (price === undefined) return "";
+  const now = tariffs.filter(({ since }) => since <= today).at(-1)?.price ?? price;
+  const later = tariffs
+    .filter(({ since }) => since > today)
+    .map((one) => t("community.from", { what: perKwh(one.price), day: shortDay(one.since) }));
+  return [perKwh(now), ...later].join("; ");
+}
+
+function presenceOf(member: Member, today: string): string {
+  const inside = takesPart(member, today);
+  const next = member.presence.find((one) => one.since > today && one.inside !== inside);
+  const last = member.presence.filter(({ since }) => since <= today).at(-1);
+  const before = (since: string) => ({ day: shortDay(addDays(since, -1)) });
+  if (next?.inside) return t("community.joins", { day: shortDay(next.since) });
+  if (next) return t("community.leaves", before(next.since));
+  if (last === undefined) return t("community.inside");
+  if (inside) return t("community.since", { day: shortDay(last.since) });
+  return t("community.has_left", before(last.since));
+}
+
+function List({ of, members }: { of: Community; members: Listed[] }) {
+  const today = todayIn(of);
+  if (members.length === 0) return <p>{t("community.no_members")}</p>;
+  return (
+    <>
+      <Table
+        caption={t("community.members")}
+        rows={members}
+        columns={[
+          { head: t("community.member"), cell: (one) => one.meter },
+          { head: t("community.does"), cell: (one) => t(`community.${one.side}`) },
+          { head: t("community.presence"), cell: (one) => presenceOf(one, today) },
+          { head: t("community.price"), cell: (one) => priceOf(one, today) || undefined },
+          {
+            head: t("community.balance"),
+            cell: (one) => format.amount(one.balance),
+            figures: true,
+          },
+        ]}
+      />
+      <p class="hint">{t("community.balance.hint")}</p>
+    </>
+  );
+}
+
+type Admission = { meter: string; price?: string; since?: string };
+
+/** The table is made of the events themselves: what is shown is what is signed. */
+function Admissions({ of, file, onDone }: { of: Community; file: File; onDone(): void }) {
+  const job = { name: "import-members", actions: ["admit"], of, as: visit() };
+  const order = { files: filesOf("list", [file]) };
+  const load = useLoad(() => runJob<{ there: number }, Admission>(job, order), [file]);
+  const side = ({ price }: Admission) => t(price ? "community.made" : "community.used");
+  return (
+    <Loaded load={load} waiting={t("community.reading")}>
+      {({ report, messages, events, requests }) => {
+        if (!report) return <Said tone="bad" title={t("community.faults")} lines={messages} />;
+        return (
+          <>
+            <Notice tone="info" live="status">
+              <p>{t("community.list.says", { fresh: events.length, there: report.there })}</p>
+            </Notice>
+            {events.length > 0 && (
+              <>
+                <Table
+                  caption={t("community.list.table")}
+                  rows={events.map(({ args }) => args)}
+                  columns={[
+                    { head: t("community.member"), cell: (one) => one.meter },
+                    { head: t("community.does"), cell: side },
+                    {
+                      head: t("community.price"),
+                      cell: ({ price }) => price && perKwh(new Amount(price)),
+                    },
+                    {
+                      head: t("community.first_day"),
+                      cell: ({ since }) => since && shortDay(since),
+                    },
+                  ]}
+                />
+                <Recording
+                  as={job.as}
+                  requests={requests}
+                  label={t("community.list.admit")}
+                  onDone={onDone}
+                />
+              </>
+            )}
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}
+
+function FromList({ of, onDone }: { of: Community; onDone(): void }) {
+  const [file, setFile] = useState<File>();
+  return (
+    <>
+      <Files
+        label={t("community.list.file")}
+        hint={t("community.list.hint")}
+        onFiles={([one]) => setFile(one)}
+      />
+      {file && <Admissions of={of} file={file} onDone={onDone} />}
+    </>
+  );
+}
+
+export function Members({ of }: { of: Community }) {
+  const load = useLoad(() => listOf(of), [of.name]);
+  const members = load.value ?? [];
+  const producers = metersOf(members.filter(({ side }) => side === "made"));
+  const form = { contract: of.name, onDone: load.again };
+  return (
+    <>
+      <Card title={t("community.changes")}>
+        <Fold title={t("community.list")}>
+          <FromList of={of} onDone={load.again} />
+        </Fold>
+        <Fold title={t("community.admit")}>
+          <p>{t("community.admit.help")}</p>
+          <Form {...form} event="admit" />
+        </Fold>
+        {members.length > 0 && (
+          <Fold title={t("community.leave")}>
+            <p>{t("community.leave.help")}</p>
+            <Form {...form} event="leave" options={{ meter: metersOf(members) }} />
+          </Fold>
+        )}
+        {producers.length > 0 && (
+          <Fold title={t("community.reprice")}>
+            <p>{t("community.reprice.help")}</p>
+            <Form {...form} event="correct_price" options={{ meter: producers }} />
+          </Fold>
+        )}
+      </Card>
+      <Card title={t("community.members")}>
+        <Loaded load={load}>{(all) => <List of={of} members={all} />}</Loaded>
+      </Card>
+    </>
+  );
+}

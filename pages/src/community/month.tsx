@@ -1,0 +1,225 @@
+/** A month: whether its readings are there, its closing, and what follows from that. */
+import type { Amount } from "concordat";
+import { Form } from "../forms/Form";
+import { href } from "../shell/area";
+import * as format from "../shell/format";
+import { Card, Figure, Notice, Table } from "../shell/layout";
+import { gather, Loaded, useLoad } from "../shell/load";
+import { visit } from "../shell/visit";
+import { t } from "../shell/words";
+import { Bills } from "./bills";
+import { addMonths, todayIn } from "./calendar";
+import { type Community, membersOf, rowsOf, total } from "./contract";
+import { type Daily, Gaps, stripsOf } from "./gaps";
+import { Fold, shortDay } from "./parts";
+
+interface Of {
+  of: Community;
+  month: string;
+}
+
+/** The last one with readings, else the last one that is over. */
+async function usualMonth(of: Community): Promise<string> {
+  const options = { descending: true, pageSize: 1 };
+  const [last] = await gather(visit().ledger.rows<Daily>(of.name, "daily", [], options), 1);
+  return last?.day.slice(0, 7) ?? addMonths(todayIn(of).slice(0, 7), -1);
+}
+
+type Share = { producer: string; member?: string; energy?: Amount };
+
+/** What only the organiser sees. A month is stale when its shares are not those that were billed. */
+async function billingOf({ of, month }: Of) {
+  const rows = <T,>(table: string) => rowsOf<T>(of, table, [`${month}-01`]);
+  const [[closed], billed, ...shares] = await Promise.all([
+    rows<{ first: Date }>("closed"),
+    rows<{ total: Amount }>("billed"),
+    ...["supply", "surplus", "invoiced", "bought"].map((table) => rows<Share>(table)),
+  ]);
+  const key = ({ producer, member }: Share) => `${producer} ${member}`;
+  const was = new Map(shares.slice(2).flatMap((all) => all.map((one) => [key(one), one.energy])));
+  const differs = (one: Share) =>
+    was.has(key(one))
+      ? was.get(key(one))?.equals(one.energy as Amount) === false
+      : one.energy?.count !== 0n;
+  const sums = billed.map((row) => row.total);
+  return { closed, stale: shares.slice(0, 2).flat().some(differs), sum: total(sums, "EUR", 2) };
+}
+
+async function stateOf({ of, month }: Of) {
+  const [members, daily, billing] = await Promise.all([
+    membersOf(of),
+    rowsOf<Daily>(of, "daily", [`${month}-01`]),
+    visit().party === of.organiser ? billingOf({ of, month }) : undefined,
+  ]);
+  const strips = stripsOf(of, month, members, daily);
+  const missing = strips.reduce((sum, strip) => sum + strip.missing, 0);
+  return { members, daily, billing, strips, missing };
+}
+
+type State = Awaited<ReturnType<typeof stateOf>>;
+
+function Energy({ daily }: { daily: Daily[] }) {
+  const sum = (side: string, field: "energy" | "local") => {
+    const amounts = daily.filter((row) => row.side === side).map((row) => row[field]);
+    return format.energy(total(amounts, daily[0]?.energy.unit ?? "Wh"));
+  };
+  return (
+    <div class="grid">
+      <Figure label={t("community.sum.made")} value={sum("made", "energy")} />
+      <Figure label={t("community.sum.used")} value={sum("used", "energy")} />
+      <Figure label={t("community.sum.local")} value={sum("used", "local")} />
+    </div>
+  );
+}
+
+function Recorded({ of, month, state }: Of & { state: State }) {
+  const { members, daily, strips, missing } = state;
+  const next = members.length === 0 && state.billing ? "members" : "import";
+  return (
+    <Card title={t("community.readings")}>
+      {daily.length === 0 ? (
+        <p>{t(members.length === 0 ? "community.no_members" : "community.no_readings")}</p>
+      ) : (
+        <>
+          <Energy daily={daily} />
+          <Notice tone={missing > 0 ? "warn" : "good"}>
+            <p>
+              {missing > 0
+                ? t("community.gaps.some", { number: format.number(missing) })
+                : t("community.gaps.none")}
+            </p>
+          </Notice>
+          <Gaps month={month} strips={strips} />
+        </>
+      )}
+      {(daily.length === 0 || missing > 0) && (
+        <p>
+          <a class="button" href={href("community", of.name, next)}>
+            {t(`community.go.${next}`)}
+          </a>
+        </p>
+      )}
+    </Card>
+  );
+}
+
+function Closing({ of, month, state, onDone }: Of & { state: State; onDone(): void }) {
+  const { closed, stale, sum } = state.billing as NonNullable<State["billing"]>;
+  const over = month < todayIn(of).slice(0, 7);
+  const since = closed && { time: format.time(closed.first), sum: format.amount(sum) };
+  return (
+    <Card title={t("community.closing")}>
+      <p>{since ? t("community.closed", since) : t(over ? "community.open" : "community.early")}</p>
+      {closed && stale && (
+        <Notice tone="warn">
+          <p>{t("community.stale")}</p>
+        </Notice>
+      )}
+      {over && (
+        <Fold title={t(closed ? "community.close.again" : "community.close")}>
+          {state.missing > 0 && (
+            <Notice tone="warn">
+              <p>{t("community.close.gaps")}</p>
+            </Notice>
+          )}
+          <Form
+            contract={of.name}
+            event="close"
+            name={month}
+            fixed={{ period: `${month}-01` }}
+            onDone={onDone}
+          />
+        </Fold>
+      )}
+    </Card>
+  );
+}
+
+function Afterwards({ of, month }: Of) {
+  type Reminder = { who: string; day: string; overdue: Amount; pay_by: string };
+  const fixed = { period: `${month}-01` };
+  const load = useLoad(async () => {
+    const [vat, reminders] = await Promise.all([
+      visit().ledger.balance(of.name, "vat_due"),
+      rowsOf<Reminder>(of, "reminder"),
+    ]);
+    const since = reminders.filter(({ day }) => day > fixed.period);
+    return { vat, last: [...new Map(since.map((one) => [one.who, one])).values()] };
+  }, [of.name, month]);
+  const form = { contract: of.name, name: month, fixed, onDone: load.again };
+  return (
+    <Card title={t("community.afterwards")}>
+      <Loaded load={load}>
+        {({ vat, last }) => (
+          <>
+            <p>{t("community.vat.due", { sum: format.amount(vat) })}</p>
+            <Fold title={t("community.vat")}>
+              <Form {...form} event="pay_vat" />
+            </Fold>
+            <Fold title={t("community.remind")}>
+              <p>{t("community.remind.help")}</p>
+              <Form {...form} event="remind" />
+            </Fold>
+            {last.length > 0 && (
+              <Table
+                caption={t("community.reminders")}
+                rows={last}
+                columns={[
+                  { head: t("community.member"), cell: (one) => one.who },
+                  { head: t("community.reminded"), cell: (one) => shortDay(one.day) },
+                  { head: t("community.pay_by"), cell: (one) => shortDay(one.pay_by) },
+                  {
+                    head: t("community.overdue"),
+                    cell: (one) => format.amount(one.overdue),
+                    figures: true,
+                  },
+                ]}
+              />
+            )}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+function OneMonth({ of, month }: Of) {
+  const load = useLoad(() => stateOf({ of, month }), [of.name, month]);
+  const link = (by: number) => (
+    <a href={href("community", of.name, "month", addMonths(month, by))}>
+      {by < 0 && <span aria-hidden="true">‹ </span>}
+      {format.month(addMonths(month, by))}
+      {by > 0 && <span aria-hidden="true"> ›</span>}
+    </a>
+  );
+  return (
+    <>
+      <nav class="community-months" aria-label={t("community.months")}>
+        <h2>{format.month(month)}</h2>
+        {link(-1)}
+        {link(1)}
+      </nav>
+      <Loaded load={load}>
+        {(state) => (
+          <>
+            <Recorded of={of} month={month} state={state} />
+            {state.billing && state.daily.length > 0 && (
+              <Closing of={of} month={month} state={state} onDone={load.again} />
+            )}
+            {state.billing?.closed && (
+              <>
+                <Bills key={state} of={of} month={month} />
+                <Afterwards key={state.billing} of={of} month={month} />
+              </>
+            )}
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+export function Month({ of, month }: { of: Community; month: string | undefined }) {
+  const load = useLoad(async () => month ?? usualMonth(of), [of.name, month === undefined]);
+  return <Loaded load={load}>{(usual) => <OneMonth of={of} month={month ?? usual} />}</Loaded>;
+}

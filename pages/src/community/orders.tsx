@@ -1,0 +1,237 @@
+/** Direct debits and transfers: ordered in the ledger first, and then written as the bank's files. */
+import { useState } from "preact/hooks";
+import { Form as EventForm } from "../forms/Form";
+import { Choice, Field, Form, save } from "../shell/controls";
+import * as format from "../shell/format";
+import { Card, Notice, Table } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { visit } from "../shell/visit";
+import { Told, t, type Word } from "../shell/words";
+import { addDays, todayIn } from "./calendar";
+import type { Community } from "./contract";
+import { filesOf, insist, type Job, runJob } from "./job";
+import { Fold, money, Person, Said } from "./parts";
+import { Recording } from "./recording";
+
+interface Batch {
+  batch: string;
+  way: "collect" | "pay";
+  due: string;
+  sum: string;
+  new: boolean;
+  orders: { who: string; name: string; amount: string }[];
+}
+
+interface Report {
+  batches: Batch[];
+  open: Batch[];
+  left: { who: string; way: Batch["way"]; amount: string; why: string }[];
+}
+
+type Export = Job<Report, { batch: string; way: string; due: string; whom: string[] }>;
+type Asked = { options: Record<string, string>; people: File };
+
+const HINDRANCES: Record<string, Word> = {
+  "no IBAN in the list": "community.why.iban",
+  "no mandate in the list": "community.why.mandate",
+  "it is the contract's own account": "community.why.own",
+};
+
+async function exportOf(of: Community, { options, people }: Asked): Promise<Export> {
+  const job: Export = await runJob(
+    { name: "bank-export", actions: ["bank_order"], of, as: visit() },
+    { options, files: filesOf("people", [people]) },
+  );
+  const shown = (job.report?.batches ?? [])
+    .filter((batch) => batch.new)
+    .map(({ batch, way, due, orders }) => [batch, way, due, orders.map(({ who }) => who)]);
+  const signed = job.events.map(({ args }) => [args.batch, args.way, args.due, args.whom]);
+  insist(JSON.stringify(shown) === JSON.stringify(signed), "other orders than those shown");
+  return job;
+}
+
+const titleOf = ({ way, sum, due }: Batch) =>
+  t(`community.batch.${way}`, { sum: money(sum), day: format.day(due) });
+
+function Orders({ batch }: { batch: Batch }) {
+  return (
+    <>
+      <h3>{titleOf(batch)}</h3>
+      <Table
+        caption={titleOf(batch)}
+        rows={batch.orders}
+        columns={[
+          {
+            head: t("community.member"),
+            cell: (order) => <Person party={order.who} name={order.name} />,
+          },
+          { head: t("community.amount"), cell: (order) => money(order.amount), figures: true },
+        ]}
+      />
+    </>
+  );
+}
+
+function SaveFile({ batch, job }: { batch: Batch; job: Export }) {
+  const file = job.files.find(({ name }) => name === `${batch.batch}.xml`);
+  if (file === undefined) return null;
+  return (
+    <button type="button" class="primary" onClick={() => save(file.name, file.content)}>
+      {t("community.save.file", { name: file.name })}
+    </button>
+  );
+}
+
+/** The files of batches that have just been ordered. */
+function Fresh({ of, asked, batches }: { of: Community; asked: Asked; batches: Batch[] }) {
+  const load = useLoad(async () => {
+    const job = await exportOf(of, asked);
+    if (job.report) return { job, all: job.report.batches };
+    throw new Told(t("community.faults"), { cause: job.messages.join(" ") });
+  }, [asked]);
+  // Amounts are the ledger's of the moment of ordering: a payment may have come in between.
+  return (
+    <Loaded load={load}>
+      {({ job, all }) => (
+        <>
+          <p>{t("community.upload")}</p>
+          {all
+            .filter((one) => !one.new && batches.some(({ batch }) => batch === one.batch))
+            .map((batch) => (
+              <p key={batch.batch} class="community-key">
+                {titleOf(batch)} <SaveFile batch={batch} job={job} />
+              </p>
+            ))}
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+function Withdraw({ of, batch }: { of: Community; batch: Batch }) {
+  return (
+    <Fold title={t("community.withdraw", { name: batch.batch })}>
+      <p>{t("community.withdraw.help")}</p>
+      <EventForm
+        contract={of.name}
+        event="bank_withdraw"
+        name={batch.batch}
+        fixed={{ batch: batch.batch }}
+        options={{ who: batch.orders.map(({ who }) => who) }}
+      />
+    </Fold>
+  );
+}
+
+function Left({ left }: { left: Report["left"] }) {
+  const why = (text: string) => {
+    const known = HINDRANCES[text];
+    return known ? t(known) : <span lang="en">{text}</span>;
+  };
+  return (
+    <>
+      <h3>{t("community.not_ordered")}</h3>
+      <Table
+        caption={t("community.not_ordered")}
+        rows={left}
+        columns={[
+          { head: t("community.member"), cell: (one) => one.who },
+          { head: t("community.what"), cell: (one) => t(`community.way.${one.way}`) },
+          { head: t("community.why"), cell: (one) => why(one.why) },
+          { head: t("community.amount"), cell: (one) => money(one.amount), figures: true },
+        ]}
+      />
+    </>
+  );
+}
+
+function Due(props: { of: Community; asked: Asked; job: Export; report: Report }) {
+  const { of, asked, job, report } = props;
+  const [ordered, setOrdered] = useState(false);
+  const fresh = report.batches.filter((batch) => batch.new);
+  const before = [...report.batches.filter((batch) => !batch.new), ...report.open];
+  return (
+    <>
+      <Notice tone="info" live="status">
+        <p>{t(fresh.length > 0 ? "community.order.look" : "community.order.none")}</p>
+      </Notice>
+      {fresh.map((batch) => (
+        <Orders key={batch.batch} batch={batch} />
+      ))}
+      {report.left.length > 0 && <Left left={report.left} />}
+      {fresh.length > 0 && (
+        <Recording
+          as={visit()}
+          requests={job.requests}
+          label={t("community.order")}
+          onDone={() => setOrdered(true)}
+        />
+      )}
+      {ordered && <Fresh of={of} asked={asked} batches={fresh} />}
+      {before.map((batch) => (
+        <section key={batch.batch}>
+          <Orders batch={batch} />
+          <p>{t("community.order.before")}</p>
+          <p>
+            <SaveFile batch={batch} job={job} />
+          </p>
+          <Withdraw of={of} batch={batch} />
+        </section>
+      ))}
+    </>
+  );
+}
+
+export function Ordering({ of, people }: { of: Community; people: File }) {
+  const first = { due: addDays(todayIn(of), 7), only: "collect", text: "", edition: "2019" };
+  const [options, setOptions] = useState(first);
+  const [shown, setShown] = useState<{ asked: Asked; job: Export }>();
+  const field = (name: keyof typeof first) => ({
+    value: options[name],
+    onValue: (value: string) => setOptions({ ...options, [name]: value }),
+  });
+  async function look(): Promise<void> {
+    const asked = { options, people };
+    setShown({ asked, job: await exportOf(of, asked) });
+  }
+  const current = shown?.asked.options === options && shown.asked.people === people && shown;
+  return (
+    <Card title={t("community.orders")}>
+      <Form label={t("community.orders.look")} run={look}>
+        <Choice
+          label={t("community.what")}
+          options={[
+            ["collect", t("community.way.collect")],
+            ["pay", t("community.way.pay")],
+            ["", t("community.way.both")],
+          ]}
+          {...field("only")}
+        />
+        <Field
+          type="date"
+          required
+          label={t("community.due")}
+          hint={t("community.due.hint")}
+          {...field("due")}
+        />
+        <Fold title={t("community.more")}>
+          <Field label={t("community.text")} maxLength={70} {...field("text")} />
+          <Choice
+            label={t("community.edition")}
+            options={[
+              ["2019", "2019 (pain.008.001.08, pain.001.001.09)"],
+              ["2009", "2009 (pain.008.001.02, pain.001.001.03)"],
+            ]}
+            {...field("edition")}
+          />
+        </Fold>
+      </Form>
+      {current &&
+        (current.job.report ? (
+          <Due key={current} of={of} {...current} report={current.job.report} />
+        ) : (
+          <Said tone="bad" title={t("community.faults")} lines={current.job.messages} />
+        ))}
+    </Card>
+  );
+}

@@ -1,0 +1,105 @@
+/** What the community's screens share. */
+import { Amount } from "concordat";
+import type { ComponentChildren } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { Files } from "../shell/controls";
+import * as format from "../shell/format";
+import { Notice, type Tone } from "../shell/layout";
+import { t } from "../shell/words";
+
+/** A task that is folded away. It begins anew each time that it is opened. */
+export function Fold({ title, children }: { title: string; children: ComponentChildren }) {
+  const [open, setOpen] = useState(false);
+  return (
+    <details class="community-fold" onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary>{title}</summary>
+      {open && children}
+    </details>
+  );
+}
+
+/** The command's own lines, which are English, under a sentence in the reader's language. */
+export function Said(props: { tone: Tone; title: string; lines: string[] }) {
+  return (
+    <Notice tone={props.tone} live={props.tone === "bad" ? "alert" : "status"}>
+      <p>{props.title}</p>
+      <Lines lines={props.lines} />
+    </Notice>
+  );
+}
+
+export function Lines({ lines }: { lines: string[] }) {
+  if (lines.length === 0) return null;
+  return (
+    <ul class="community-lines" lang="en">
+      {lines.map((line, index) => (
+        <li key={index}>{line}</li>
+      ))}
+    </ul>
+  );
+}
+
+/** Lists that the manager has chosen in this visit, so that she is asked once. */
+const lists = new Map<string, File>();
+addEventListener("visit", () => lists.clear());
+
+export function useList(name: string): [File | undefined, (file: File | undefined) => void] {
+  const [, setChanges] = useState(0);
+  useEffect(() => {
+    const changed = () => setChanges((before) => before + 1);
+    addEventListener("community-list", changed);
+    return () => removeEventListener("community-list", changed);
+  }, []);
+  function choose(file: File | undefined): void {
+    if (file) lists.set(name, file);
+    else lists.delete(name);
+    dispatchEvent(new Event("community-list"));
+  }
+  return [lists.get(name), choose];
+}
+
+export function ListField(props: { name: string; label: string; hint: string }) {
+  const [file, choose] = useList(props.name);
+  const [round, setRound] = useState(0);
+  const box = useRef<HTMLDivElement>(null);
+  const earlier = useRef(file).current; // the field itself names only what was chosen in it
+  useEffect(() => {
+    if (round > 0) box.current?.querySelector("input")?.focus();
+  }, [round]);
+  function drop(): void {
+    choose(undefined);
+    setRound(round + 1);
+  }
+  return (
+    <div ref={box}>
+      <Files key={round} label={props.label} hint={props.hint} onFiles={([one]) => choose(one)} />
+      {file && (
+        <p class="community-key hint">
+          {file === earlier && t("community.list.taken", { name: file.name })}
+          <button type="button" onClick={drop}>
+            {t("community.list.drop")}
+          </button>
+        </p>
+      )}
+    </div>
+  );
+}
+
+export function PeopleField({ name }: { name: string }) {
+  return <ListField name={name} label={t("community.people")} hint={t("community.people.hint")} />;
+}
+
+export function Person({ party, name }: { party: string; name: string }) {
+  return (
+    <span class="community-who">
+      {party} <small>{name}</small>
+    </span>
+  );
+}
+
+export const money = (text: string) => format.amount(new Amount(text));
+
+export const kwh = (mwh: number, decimals = 3) =>
+  format.amount(new Amount(BigInt(mwh), 6, "kWh"), { decimals });
+
+export const shortDay = (day: string) => format.day(day, { dateStyle: "medium" });

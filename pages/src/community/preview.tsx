@@ -1,0 +1,175 @@
+/** What `concordat import readings --check` shows, and whether the requests are what it shows. */
+import { Amount } from "concordat";
+import * as format from "../shell/format";
+import { Badge, Table } from "../shell/layout";
+import { t, type Word } from "../shell/words";
+import type { Community } from "./contract";
+import { insist, type Job } from "./job";
+import { kwh, Said } from "./parts";
+
+interface Line {
+  month: string;
+  member: string;
+  produces: boolean;
+  mwh: number;
+  peak_kw: number;
+  readings: number;
+  missing: number;
+  look_at: string;
+  differ: number;
+  before_mwh: number;
+  after_mwh: number;
+}
+
+interface Reason {
+  clause: string;
+  why: string;
+  count: number;
+}
+
+export interface Report {
+  slots: number;
+  skipped: number;
+  corrected: number;
+  differ: number;
+  members: Line[];
+  missing: string[];
+  changes: { start: string; member: string; before_mwh: number | null; after_mwh: number }[];
+  reasons: Reason[];
+  not_sent: Reason[];
+  waiting: Reason[];
+}
+
+type Readings = { meter: string; energy: string }[];
+export type ReadingsJob = Job<Report, { made: Readings; used: Readings }>;
+
+const REMARKS: Record<string, Word> = {
+  "zero throughout": "community.remark.zero",
+  "more at night than at noon": "community.remark.night",
+};
+
+function milliwattHours(text: string): bigint {
+  const { count, decimals, unit } = new Amount(text);
+  return (count * 10n ** (unit === "kWh" ? 6n : 3n)) / 10n ** BigInt(decimals);
+}
+
+/** New readings add up to the table's energy, or to less where some quarter-hours are not new. */
+export function checkReadings({ report, events }: ReadingsJob): void {
+  const rest = new Map<string, bigint>();
+  const add = (key: string, mwh: bigint) => rest.set(key, (rest.get(key) ?? 0n) + mwh);
+  for (const { member, produces, mwh } of report?.members ?? []) {
+    add(`${member} ${produces ? "made" : "used"}`, BigInt(mwh));
+  }
+  const fresh = events.filter(({ action }) => action === "metering");
+  for (const { args } of fresh) {
+    for (const side of ["made", "used"] as const) {
+      for (const { meter, energy } of args[side]) add(`${meter} ${side}`, -milliwattHours(energy));
+    }
+  }
+  for (const [key, mwh] of rest) {
+    insist(fresh.length === report?.slots ? mwh === 0n : mwh >= 0n, `${key}: ${mwh} mWh apart`);
+  }
+  insist(events.length <= (report?.slots ?? 0), "more events than quarter-hours");
+  insist(
+    events.length - fresh.length <= (report?.corrected ?? 0),
+    "corrections beyond those shown",
+  );
+}
+
+function remarkOf({ look_at }: Line) {
+  const known = REMARKS[look_at];
+  return look_at && <Badge tone="warn">{known ? t(known) : look_at}</Badge>;
+}
+
+function Month({ month, lines }: { month: string; lines: Line[] }) {
+  const peak = { minimumFractionDigits: 1, maximumFractionDigits: 1 };
+  const missing = ({ missing }: Line) =>
+    missing > 0 ? <Badge tone="warn">{format.number(missing)}</Badge> : "0";
+  return (
+    <>
+      <h3>{format.month(month)}</h3>
+      <Table
+        caption={t("community.preview.table", { month: format.month(month) })}
+        rows={lines}
+        columns={[
+          { head: t("community.member"), cell: (line) => line.member },
+          {
+            head: t("community.does"),
+            cell: (line) => t(line.produces ? "community.made" : "community.used"),
+          },
+          { head: t("community.energy"), cell: (line) => kwh(line.mwh), figures: true },
+          {
+            head: t("community.peak"),
+            cell: (line) => `${format.number(line.peak_kw, peak)}\u00a0kW`,
+            figures: true,
+          },
+          {
+            head: t("community.readings"),
+            cell: (line) => format.number(line.readings),
+            figures: true,
+          },
+          { head: t("community.missing"), cell: missing, figures: true },
+          ...(lines.some((line) => line.look_at)
+            ? [{ head: t("community.remark"), cell: remarkOf }]
+            : []),
+        ]}
+      />
+    </>
+  );
+}
+
+function Changes({ of, report }: { of: Community; report: Report }) {
+  const when = { dateStyle: "medium", timeStyle: "short", timeZone: of.zone } as const;
+  const [before, after] = [t("community.before"), t("community.after")];
+  return (
+    <>
+      <h3>{t("community.differ", { count: report.differ })}</h3>
+      <Table
+        caption={t("community.differ.table")}
+        rows={report.changes}
+        columns={[
+          { head: t("community.slot"), cell: (one) => format.time(new Date(one.start), when) },
+          { head: t("community.member"), cell: (one) => one.member },
+          {
+            head: before,
+            cell: (one) => (one.before_mwh === null ? t("shell.missing") : kwh(one.before_mwh, 6)),
+            figures: true,
+          },
+          { head: after, cell: (one) => kwh(one.after_mwh, 6), figures: true },
+        ]}
+      />
+      {report.differ > report.changes.length && (
+        <>
+          <p>{t("community.differ.more", { count: report.changes.length })}</p>
+          <Table
+            caption={t("community.differ.sums")}
+            rows={report.members.filter((line) => line.differ > 0)}
+            columns={[
+              { head: t("community.member"), cell: (line) => line.member },
+              { head: t("community.month"), cell: (line) => format.month(line.month) },
+              { head: t("community.readings"), cell: (line) => line.differ, figures: true },
+              { head: before, cell: (line) => kwh(line.before_mwh), figures: true },
+              { head: after, cell: (line) => kwh(line.after_mwh), figures: true },
+            ]}
+          />
+        </>
+      )}
+    </>
+  );
+}
+
+export function Preview({ of, report }: { of: Community; report: Report }) {
+  const lines = report.members.filter(({ readings, missing }) => readings + missing > 0);
+  const left = [...report.not_sent, ...report.waiting, ...report.reasons];
+  const told = ({ count, clause, why }: Reason) =>
+    `${count} × ${clause && `clause ${clause}: `}${why}`;
+  return (
+    <>
+      {[...new Set(lines.map(({ month }) => month))].map((month) => (
+        <Month key={month} month={month} lines={lines.filter((line) => line.month === month)} />
+      ))}
+      {report.differ > 0 && <Changes of={of} report={report} />}
+      {left.length > 0 && <Said tone="warn" title={t("community.left")} lines={left.map(told)} />}
+    </>
+  );
+}

@@ -1,0 +1,84 @@
+/** Where files can be read in two ways, the command's message names the option that settles it. */
+import { Choice, Field } from "../shell/controls";
+import { isWord, t } from "../shell/words";
+
+export interface Question {
+  option: string;
+  /** The meter or member that a repeated option is asked about. */
+  about?: string;
+}
+
+/** By the id of their question. */
+export type Answers = Record<string, string>;
+
+const CHOICES: Record<string, string[]> = {
+  unit: ["kWh", "Wh", "MWh", "kW", "W", "MW"],
+  stamped: ["start", "end"],
+  dates: ["dmy", "mdy"],
+  decimal: ["point", "comma"],
+  zone: ["UTC", "+01:00", "+02:00"],
+  step: ["15", "30", "60"],
+  steps: ["split"],
+  plausible: ["true"],
+  "meter-id": [],
+};
+
+const STRANGERS = [
+  /give --leave-out (.+)$/,
+  /--leave-out '(.+)' if it is no meter/,
+  /: (.+) and (.+); --leave-out one of them/,
+];
+
+export const idOf = ({ option, about = "" }: Question) => `${option} ${about}`;
+
+export function questionsOf(messages: string[], missing: string[]): Question[] {
+  const named = messages.flatMap((line) => line.match(/(?<=--)[a-z-]+/g) ?? []);
+  const strangers = messages.flatMap((line) =>
+    STRANGERS.flatMap((pattern) => pattern.exec(line)?.slice(1) ?? []),
+  );
+  return [
+    ...Object.keys(CHOICES)
+      .filter((option) => named.includes(option))
+      .map((option) => ({ option })),
+    ...[...new Set(strangers)].map((about) => ({ option: "leave-out", about })),
+    ...missing.map((about) => ({ option: "without", about })),
+  ];
+}
+
+/** The desk repeats an option for each line of its value. */
+export function optionsOf(questions: Question[], answers: Answers): Record<string, string> {
+  const options: Record<string, string> = {};
+  for (const question of questions) {
+    const answer = answers[idOf(question)]?.trim();
+    if (answer)
+      options[question.option] = [options[question.option] ?? [], answer].flat().join("\n");
+  }
+  return options;
+}
+
+function word(key: string, otherwise: string, values = {}): string {
+  return isWord(key) ? t(key, values) : otherwise;
+}
+
+export function Ask(props: { question: Question; value: string; onValue(value: string): void }) {
+  const { question, ...answer } = props;
+  const { option, about } = question;
+  const label = word(`community.ask.${option}`, option, { name: about });
+  const choices = CHOICES[option] ?? [];
+  if (about !== undefined || choices.length === 1) {
+    const yes = about ?? choices[0] ?? "";
+    return (
+      <label class="community-check">
+        <input
+          type="checkbox"
+          checked={answer.value === yes}
+          onChange={(event) => answer.onValue(event.currentTarget.checked ? yes : "")}
+        />
+        {label}
+      </label>
+    );
+  }
+  if (choices.length === 0) return <Field label={label} {...answer} />;
+  const texts = choices.map((one) => [one, word(`community.ask.${option}.${one}`, one)] as const);
+  return <Choice label={label} options={[["", t("community.choose")], ...texts]} {...answer} />;
+}

@@ -1,0 +1,168 @@
+/** The grid operator's files: read by the desk, looked at, and recorded with its key. */
+import { useState } from "preact/hooks";
+import { href } from "../shell/area";
+import { Files, Form } from "../shell/controls";
+import * as format from "../shell/format";
+import { Card, Facts, Notice } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { t } from "../shell/words";
+import type { Community } from "./contract";
+import { filesOf, runJob } from "./job";
+import { type Actor, As } from "./keys";
+import { Fold, Lines, ListField, Said, useList } from "./parts";
+import { checkReadings, Preview, type ReadingsJob } from "./preview";
+import { type Answers, Ask, idOf, optionsOf, type Question, questionsOf } from "./questions";
+import { Recording } from "./recording";
+
+const EXIT_FAULTS = 2;
+
+function askedIn({ exit, messages, report }: ReadingsJob): Question[] {
+  return exit === EXIT_FAULTS ? questionsOf(messages, report?.missing ?? []) : [];
+}
+
+function ToRecord({ of, as, job }: { of: Community; as: Actor; job: ReadingsJob }) {
+  const [done, setDone] = useState(false);
+  const fresh = job.events.filter(({ action }) => action === "metering").length;
+  const corrections = job.events.length - fresh;
+  const month = job.report?.members.at(-1)?.month ?? "";
+  if (job.events.length === 0) {
+    return (
+      <Notice tone={job.exit === 0 ? "good" : "warn"} live="status">
+        <p>{t(job.exit === 0 ? "community.all_there" : "community.nothing")}</p>
+      </Notice>
+    );
+  }
+  return (
+    <>
+      <h3>{t("community.to_record")}</h3>
+      <Facts
+        items={[
+          [t("community.fresh"), format.number(fresh)],
+          [t("community.corrections"), format.number(corrections)],
+          [t("community.there"), format.number(job.report?.skipped ?? 0)],
+        ]}
+      />
+      <Recording
+        as={as}
+        requests={job.requests}
+        label={t(fresh > 0 ? "community.record" : "community.record.corrections")}
+        onDone={() => setDone(true)}
+      />
+      {done && (
+        <p>
+          <a class="button" href={href("community", of.name, "month", month)}>
+            {t("community.to_month", { month: format.month(month) })}
+          </a>
+        </p>
+      )}
+    </>
+  );
+}
+
+/** Answers belong to their files: give it those as its key. */
+function Check(props: { of: Community; as: Actor; files: File[]; points: File | undefined }) {
+  const { of, as, files, points } = props;
+  const [questions, setQuestions] = useState<Question[]>([]);
+  const [answers, setAnswers] = useState<Answers>({});
+  const [given, setGiven] = useState<Answers>(answers);
+  const load = useLoad(async () => {
+    const job: ReadingsJob = await runJob(
+      { name: "import-readings", actions: ["metering", "correct"], of, as },
+      {
+        options: optionsOf(questions, given),
+        files: [...filesOf("meter", files), ...filesOf("points", [points])],
+      },
+    );
+    checkReadings(job);
+    setQuestions((before) => [
+      ...new Map([...before, ...askedIn(job)].map((one) => [idOf(one), one])).values(),
+    ]);
+    return job;
+  }, [given, points]);
+  const faulty = load.value?.exit === EXIT_FAULTS;
+  const messages = load.value?.messages ?? [];
+  const asks = load.value && askedIn(load.value).some((question) => !given[idOf(question)]);
+  async function again(): Promise<void> {
+    const same = { ...answers };
+    setAnswers(same);
+    setGiven(same);
+  }
+  return (
+    <>
+      {faulty && !asks && <Said tone="bad" title={t("community.faults")} lines={messages} />}
+      {asks && (
+        <Notice tone="warn" live="status">
+          <p>{t("community.asks")}</p>
+          <details>
+            <summary>{t("community.taken_for")}</summary>
+            <Lines lines={messages} />
+          </details>
+        </Notice>
+      )}
+      {questions.length > 0 && (
+        <Form label={t("community.check_again")} run={again}>
+          {questions.map((question) => (
+            <Ask
+              key={idOf(question)}
+              question={question}
+              value={answers[idOf(question)] ?? ""}
+              onValue={(value) => setAnswers({ ...answers, [idOf(question)]: value })}
+            />
+          ))}
+        </Form>
+      )}
+      <Loaded load={load} waiting={t("community.reading")}>
+        {(job) => (
+          <>
+            {job.report && <Preview of={of} report={job.report} />}
+            {!faulty && job.report && job.messages.length > 0 && (
+              <>
+                <h3>{t("community.taken_for")}</h3>
+                <Lines lines={job.messages} />
+              </>
+            )}
+            {!faulty && !job.report && (
+              <Said tone="bad" title={t("community.faults")} lines={job.messages} />
+            )}
+            {!faulty && job.report && answers === given && (
+              <ToRecord key={job} of={of} as={as} job={job} />
+            )}
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+export function Readings({ of }: { of: Community }) {
+  const [files, setFiles] = useState<File[]>([]);
+  const [points] = useList(`${of.name} points`);
+  return (
+    <>
+      <Card title={t("community.import.title")}>
+        <Files
+          multiple
+          label={t("community.files")}
+          hint={t("community.files.hint")}
+          onFiles={setFiles}
+        />
+        <Fold
+          title={points ? `${t("community.points")}: ${points.name}` : t("community.points.if")}
+        >
+          <ListField
+            name={`${of.name} points`}
+            label={t("community.points")}
+            hint={t("community.points.hint")}
+          />
+        </Fold>
+      </Card>
+      {files.length > 0 && (
+        <Card title={t("community.preview")}>
+          <As party={of.grid} why={t("community.key.readings", { party: of.grid })}>
+            {(as) => <Check key={files} of={of} as={as} files={files} points={points} />}
+          </As>
+        </Card>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,98 @@
+/** Signs and submits a job's requests in their order. Pressed again, it goes on where it stopped. */
+import { type Done, type Outcome, Rejected, type Request, ReusedId } from "concordat";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { Action } from "../shell/controls";
+import * as format from "../shell/format";
+import { Notice } from "../shell/layout";
+import { Receipt } from "../shell/receipt";
+import { t } from "../shell/words";
+import type { Unsigned } from "./job";
+import { type Actor, acting } from "./keys";
+
+function prepare({ ledger }: Actor, { id, atomic, events }: Unsigned): Promise<Request> {
+  const bytes = Uint8Array.from(id.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
+  const named = events.map(({ contract, action, args }) => ({ contract, event: action, args }));
+  return ledger.prepareMany(named, { id: bytes, atomic });
+}
+
+/** A used id is of the same events, signed with another key of the party or in another window. */
+async function answerOf({ ledger }: Actor, request: Request): Promise<Done> {
+  try {
+    return await request.send({ timeout: 60 });
+  } catch (error) {
+    if (error instanceof Rejected) return error.done;
+    const before = error instanceof ReusedId && (await ledger.outcome(request.id));
+    if (!before) throw error;
+    return before;
+  }
+}
+
+function Ended({ as, answers }: { as: Actor; answers: Done[] }) {
+  const outcomes = answers.flatMap((done) => done.outcomes);
+  const refused = outcomes.filter(({ end }) => end !== "accepted");
+  const reason = ({ clause, text, kind }: Outcome) =>
+    t("problem.rejected", { clause, text: text || kind });
+  const reasons = refused.map(reason);
+  const count = format.number(outcomes.length - refused.length);
+  return (
+    <>
+      <Notice tone={refused.length > 0 ? "bad" : "good"} focus>
+        <p>{t("community.recorded", { count, all: format.number(outcomes.length) })}</p>
+        {[...new Set(reasons)].map((text) => (
+          <p key={text}>
+            {reasons.filter((one) => one === text).length} × {text}
+          </p>
+        ))}
+      </Notice>
+      <Receipt position={answers.at(-1)?.position ?? 0n} ledger={as.ledger} />
+    </>
+  );
+}
+
+/** It belongs to one list of requests: give it that as its key. */
+export function Recording(props: {
+  as: Actor;
+  requests: Unsigned[];
+  label: string;
+  onDone?(): void;
+}) {
+  const { as, requests } = props;
+  const run = useRef({ answers: [] as Done[], signed: undefined as Request | undefined }).current;
+  const [answered, setAnswered] = useState<number>();
+  const shown = useRef(true);
+  useEffect(() => {
+    return () => {
+      shown.current = false;
+    };
+  }, []);
+  const ended = answered === requests.length;
+  useEffect(() => {
+    if (answered === undefined || ended) return;
+    const warn = (event: Event) => event.preventDefault();
+    addEventListener("beforeunload", warn);
+    return () => removeEventListener("beforeunload", warn);
+  }, [answered === undefined || ended]);
+  async function record(): Promise<void> {
+    setAnswered(run.answers.length);
+    for (const request of requests.slice(run.answers.length)) {
+      if (!shown.current) return; // its preview is gone, perhaps because an answer was wrong
+      run.signed ??= await prepare(as, request);
+      run.answers.push(await answerOf(as, run.signed));
+      run.signed = undefined;
+      setAnswered(run.answers.length);
+    }
+    props.onDone?.();
+  }
+  if (ended) return <Ended as={as} answers={run.answers} />;
+  return (
+    <>
+      <p class="hint">{t("community.repeat")}</p>
+      <div class="buttons">
+        <Action kind="primary" label={props.label} run={() => acting(as, record())} />
+      </div>
+      {answered !== undefined && (
+        <progress aria-label={t("community.progress")} max={requests.length} value={answered} />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,344 @@
+// The manager's way in the page, beside the same way with the command in a twin of the contract.
+// --full: a whole month of 150 consumers and 20 producers.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { play } from "./stage.mjs";
+
+const [OWN, GRID] = ["pmo.roquefort", "enedis"];
+const RUN = randomBytes(3).toString("hex"); // a kept lab gets new contracts
+const [PAGE, TWIN] = [`valley.r${RUN}`, `twin.r${RUN}`];
+const dayAt = (days) => new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10);
+const MONTH = dayAt(-40).slice(0, 7); // it is over, and may still be corrected
+const DUE = dayAt(20);
+const read = (path) => readFileSync(path, "utf8");
+
+const BANK = `
+import datetime, sys, play_bank
+own, order, path = sys.argv[1:]
+bank = play_bank.Bank(own)
+bank.take(order)
+bank.receive(bank.entries[0].day, 1250, play_bank.iban("FR", 999), "thanks", "<b>Unknown</b>")
+bank.write(path)
+print(bank.entries[-1].ref)`;
+
+function python(stage, ...args) {
+  const options = { cwd: join(stage.root, "tests/integration"), encoding: "utf8" };
+  return execFileSync("/usr/bin/python3", ["-B", "-c", ...args], options).trim();
+}
+
+/** It names no unit, lacks two hours of c03, and has a meter that is no member. */
+function meterFile(stage, name, { meters, days }, change = () => undefined) {
+  const columns = [...meters, "c999"];
+  const lines = [`start;${columns.join(";")}`];
+  const first = Date.parse(`${MONTH}-01T00:00:00Z`);
+  for (let slot = 0; slot < days * 96; slot++) {
+    const sun = Math.max(0, 24 - Math.abs((slot % 96) - 48));
+    const cells = columns.map((meter, at) => {
+      if (meter === "c03" && slot >= 72 && slot < 80) return "";
+      const wh = meter.startsWith("p") ? sun * 60 : 100 + ((slot * 37 + at * 91) % 300);
+      return change(meter, slot) ?? wh;
+    });
+    const start = new Date(first + slot * 900_000).toISOString().replace(".000", "");
+    lines.push([start, ...cells].join(";"));
+  }
+  return stage.scratch(name, `\ufeff${lines.join("\r\n")}\r\n`);
+}
+
+async function prepare(stage) {
+  const names = (letter, count) =>
+    Array.from({ length: count }, (_, at) => letter + `${at + 1}`.padStart(2, "0"));
+  const [consumers, producers, days] = stage.options.full ? [150, 20, 27] : [3, 1, 2];
+  const meters = [...names("c", consumers), ...names("p", producers)];
+  const text = read(join(stage.root, "contracts/solar.rules"));
+  for (const name of [PAGE, TWIN]) {
+    const renamed = text.replace("contract solar.roquefort", `contract ${name}`);
+    await stage.run("contract", "deploy", stage.scratch(`${name}.rules`, renamed));
+  }
+  const prices = meters.map((meter) => `${meter};${meter.startsWith("p") ? "0,12" : ""}`);
+  const people = stage.scratch("people.csv");
+  const write = "import sys, play_bank as b; print(b.write_people(*sys.argv[1:3], sys.argv[3:])[sys.argv[2]])";
+  return {
+    meters,
+    days,
+    people,
+    iban: python(stage, write, people, OWN, ...meters),
+    members: stage.scratch("members.csv", ["meter;price", ...prices].join("\n")),
+  };
+}
+
+/** Everything that the two contracts must have alike. */
+async function compare(stage, { meters }, tables) {
+  const [page, twin] = await Promise.all(
+    [PAGE, TWIN].map(async (contract) => {
+      const all = {};
+      for (const table of tables) {
+        all[table] = [];
+        for await (const row of stage.books.rows(contract, table, [], { pageSize: 1000 })) {
+          const { issued, due, since, ...timeless } = row; // midnight may lie between the two
+          all[table].push(Object.values(timeless).join());
+        }
+        assert.ok(all[table].length > 0, `${contract} has no ${table}`);
+      }
+      for (const family of ["wallet", "origin"]) {
+        const accounts = meters.map((meter) => [contract, family, meter]);
+        all[family] = (await stage.books.balances(accounts)).join();
+      }
+      return all;
+    }),
+  );
+  assert.deepEqual(page, twin);
+}
+
+async function receiptOf(stage, page, action) {
+  const position = await page.locator("[data-receipt]").last().getAttribute("data-receipt");
+  const { outcome } = await stage.books.explain(BigInt(position));
+  assert.deepEqual([outcome.contract, outcome.action, outcome.end], [PAGE, action, "accepted"]);
+}
+
+async function cellsOf(page, caption, values) {
+  const table = page.getByRole("table", { name: page.t(caption, values).split("{")[0] });
+  await table.waitFor();
+  return table.locator("tbody tr").evaluateAll((rows) => {
+    return rows.map((row) => [...row.children].map((cell) => cell.textContent));
+  });
+}
+
+const digits = (text) => text.replace(/\D/g, "");
+
+async function admit(stage, page, data) {
+  await page.sees("community.no_members");
+  await stage.audit(page, "community-empty");
+  await page.press("community.go.members");
+  await page.press("community.list");
+  await page.upload("community.list.file", stage.scratch("bad.csv", "meter;price\np01;7 EUR/kWh\n"));
+  await page.sees(/bad\.csv:2: clause 1: price outside the statutes/);
+  await page.upload("community.list.file", data.members);
+  await page.sees("community.list.says", { fresh: data.meters.length, there: 0 });
+  await page.press("community.list.admit");
+  await receiptOf(stage, page, "admit");
+  await stage.audit(page, "community-members");
+  await stage.run("import", "members", data.members, "--contract", TWIN);
+  await compare(stage, data, ["member", "producer"]);
+  stage.ok("members come from a list; a bad one is refused with its line");
+}
+
+async function answer(page) {
+  await page.choose("community.ask.unit", "Wh");
+  await page.press("community.check_again");
+  await page.press(page.getByLabel(page.t("community.ask.leave-out", { name: "c999" })));
+  await page.press("community.check_again");
+}
+
+function command(file, contract, ...more) {
+  const answers = ["--unit", "Wh", "--leave-out", "c999"];
+  return ["import", "readings", file, "--contract", contract, ...answers, ...more];
+}
+
+/** The desk's answer with other requests, as a gateway that was tampered with might give it. */
+async function tamper(page, change) {
+  const altered = async (route) => {
+    const json = await (await route.fetch()).json();
+    const text = Buffer.from(json.files[0].content, "base64").toString();
+    json.files[0].content = Buffer.from(change(text)).toString("base64");
+    await route.fulfill({ json });
+  };
+  await page.route("**/desk/import-readings", altered, { times: 1 });
+  await page.press("community.check_again");
+  await page.sees("community.mismatch");
+  assert.equal(await page.control("community.record").count(), 0);
+  await page.press("shell.again");
+  await page.control("community.record").waitFor();
+}
+
+async function importReadings(stage, page, data) {
+  const file = meterFile(stage, "month.csv", data);
+  await page.press("community.tab.import");
+  const dataTransfer = await page.evaluateHandle((text) => {
+    const dropped = new DataTransfer();
+    dropped.items.add(new File([text], "month.csv"));
+    return dropped;
+  }, read(file));
+  await page.field("community.files").dispatchEvent("drop", { dataTransfer });
+  await page.upload("community.key", await stage.party(OWN));
+  await page.sees("community.key.wrong");
+  await page.upload("community.key", await stage.party(GRID));
+  await page.sees("community.asks");
+  await stage.audit(page, "community-questions");
+  await answer(page);
+  await page.control("community.record").waitFor();
+
+  const table = (await stage.run(...command(file, PAGE, "--check"))).split("\n");
+  const lines = table.filter((line) => line.startsWith(MONTH)).map((line) => line.split(/ +/));
+  assert.deepEqual(
+    (await cellsOf(page, "community.preview.table")).map(([who, , ...rest]) => [who, ...rest.map(digits)]),
+    lines.map(([, who, , ...rest]) => [who, ...rest.map(digits)]),
+  );
+  await stage.audit(page, "community-preview");
+  stage.ok("the files' questions are answered, and the preview is the command's");
+
+  if (!stage.options.full) {
+    await tamper(page, (text) => text.replace(PAGE, TWIN));
+    await tamper(page, (text) => text.replace('"metering"', '"leave"'));
+    await tamper(page, (text) => text.replace('"energy":"1', '"energy":"2'));
+    stage.ok("requests of another contract, event or energy are not signed");
+  }
+
+  await stage.run(...command(file, PAGE, "--unsigned", stage.scratch("requests")));
+  await stage.withoutLeader(async () => {
+    await page.press("community.record");
+    await page.locator("[data-receipt]").waitFor({ timeout: 1_000_000 });
+    await page.sees("community.recorded");
+  });
+  await receiptOf(stage, page, "metering");
+  const { id } = JSON.parse(read(stage.scratch("requests")).split("\n")[0]);
+  assert.ok((await stage.books.outcome(Buffer.from(id, "hex"), { as: GRID })).accepted);
+  await stage.run(...command(file, TWIN, "--as", GRID));
+  await compare(stage, data, ["interval", "daily", "supply"]);
+  assert.equal((await stage.json(...command(file, PAGE, "--as", GRID))).requests, 0);
+  await page.press("community.check_again");
+  await page.sees("community.all_there");
+  stage.ok("without the leader the readings are recorded as by the command, and only once");
+}
+
+async function closeMonth(stage, page, data, fold) {
+  await page.press(fold);
+  await page.press("forms.sign");
+  await receiptOf(stage, page, "close");
+  await stage.run("submit", TWIN, "close", "--as", OWN, "--arg", `period=${MONTH}-01`);
+  await compare(stage, data, ["document", "billed"]);
+}
+
+async function bills(stage, page, data) {
+  await page.press("community.tab.month");
+  await page.sees("community.gaps.some");
+  const lacking = async (meter) => {
+    const row = page.locator(".community-gaps > li", { hasText: new RegExp(`^${meter} `) });
+    return Number(digits((await row.locator(".community-lacks").textContent()).split(",")[0]));
+  };
+  assert.equal((await lacking("c03")) - (await lacking("c01")), 8);
+  await closeMonth(stage, page, data, "community.close");
+  await page.upload("community.people", data.people);
+  await page.press("community.bills.make");
+  await page.sees("community.bills.not"); // the list has no addresses
+  await page.press("community.bills.anyway");
+  const saved = await page.saved(page.getByRole("button", { name: / c01$/ }));
+  const own = ["--people", data.people, "--lang", page.lang, "--out", stage.scratch("bills")];
+  await stage.run("bill", PAGE, MONTH, ...own);
+  const amounts = (text) => text.replace(/\s+/g, " ").split(/(?=<)/).filter((part) => /€/.test(part));
+  assert.ok(amounts(read(saved.path)).length > 5);
+  assert.deepEqual(amounts(read(saved.path)), amounts(read(stage.scratch(`bills/${saved.name}`))));
+  await stage.audit(page, "community-month");
+  stage.ok("the month shows its gaps, is closed, and its bills have the command's amounts");
+}
+
+async function correct(stage, page, data) {
+  const higher = (meter, slot) => (meter === "c02" && slot === 48 ? 950 : undefined);
+  const file = meterFile(stage, "corrected.csv", data, higher);
+  await page.upload("community.files", file);
+  await page.upload("community.key", await stage.party(GRID));
+  await answer(page);
+  await page.control("community.record.corrections").waitFor();
+  const [, ...said] = /c02 +([\d.]+) -> ([\d.]+) kWh/.exec(
+    await stage.run(...command(file, PAGE, "--check")),
+  );
+  const shown = await cellsOf(page, "community.differ.table");
+  assert.deepEqual(shown.map(([, who, ...kwh]) => [who, ...kwh.map(digits)]), [["c02", ...said.map(digits)]]);
+  await page.press("community.record.corrections");
+  await receiptOf(stage, page, "correct");
+  await stage.audit(page, "community-correction");
+  await stage.run(...command(file, TWIN, "--as", GRID));
+  await page.press("community.to_month");
+  await page.sees("community.stale");
+  await closeMonth(stage, page, data, "community.close.again");
+  await page.getByText(page.t("community.stale")).waitFor({ state: "detached" });
+  stage.ok("a corrected file shows what differs, is recorded, and the month is closed again");
+}
+
+async function bank(stage, page, data) {
+  await page.press("community.tab.bank");
+  await page.upload("community.people", data.people);
+  await page.enter("community.due", DUE);
+  await page.press("community.orders.look");
+  await page.press("community.order");
+  const file = await page.saved("community.save.file");
+  await receiptOf(stage, page, "bank_order");
+  await stage.audit(page, "community-orders");
+  const common = ["--people", data.people];
+  const order = ["--due", DUE, "--only", "collect", "--out", stage.scratch("bank"), ...common];
+  const [again] = (await stage.json("bank", "export", PAGE, ...order)).batches;
+  assert.deepEqual([again.new, read(again.file)], [false, read(file.path)]);
+  const [twin] = (await stage.json("bank", "export", TWIN, ...order)).batches;
+
+  const [statement, other] = [stage.scratch("page.xml"), stage.scratch("twin.xml")];
+  python(stage, BANK, data.iban, file.path, statement);
+  const ref = python(stage, BANK, data.iban, twin.file, other);
+  await page.upload("community.statement", statement);
+  await page.sees("community.unequal");
+  await page.sees("<b>Unknown</b>");
+  await page.choose(page.getByRole("combobox", { name: /12[.,]50/ }), "c02");
+  await page.press("community.check_again");
+  await page.sees("community.equal");
+  await page.press("community.book");
+  await page.control("community.save.file").waitFor({ state: "detached" });
+  await receiptOf(stage, page, "bank_received");
+  await stage.audit(page, "community-statement");
+  await stage.run("bank", "import", TWIN, other, ...common, "--assign", `${ref}=c02`);
+  await compare(stage, data, ["bank_asked"]);
+  assert.equal(`${await stage.books.balance(PAGE, "wallet", "c02")}`, "12.50 EUR");
+  assert.deepEqual((await stage.json("bank", "import", PAGE, statement, ...common)).booked, []);
+  stage.ok("direct debits are the command's file, and a statement is booked as by the command");
+}
+
+async function certificates(stage, page) {
+  await page.press("community.tab.origin");
+  const origin = await stage.books.balance(PAGE, "origin", "c01");
+  const row = page.getByRole("table", { name: PAGE }).getByRole("row", { name: /^c01 / });
+  assert.equal(BigInt(digits(await row.getByRole("cell").textContent())), (origin.count + 500n) / 1000n);
+  await page.getByRole("table", { name: "energy.certificates" }).getByText("roofer").waitFor();
+  await stage.audit(page, "community-origin");
+  stage.ok("certificates are the ledger's");
+}
+
+async function register(stage) {
+  const text = read(join(stage.root, "contracts/certificates.rules"));
+  const own = stage.scratch("certificates.rules", text.replaceAll("grid.operator", GRID));
+  await stage.run("contract", "deploy", own);
+  const grid = await stage.ledger(GRID);
+  const device = { id: "roof", fuel: "solar", zone: "valley", owner: "roofer" };
+  const made = { id: "roof", start: `${MONTH}-01T12:00:00Z`, energy: "1500 Wh", shares: [] };
+  await grid.submit("energy.certificates", "register", device);
+  await grid.submit("energy.certificates", "issue_made", made);
+}
+
+async function leave(stage, page) {
+  await page.press("community.tab.members");
+  await page.press("community.leave");
+  await page.choose("arg.meter", "c03");
+  await page.enter("arg.last_day", dayAt(-5));
+  await page.press("forms.check");
+  await page.press("forms.sign");
+  await receiptOf(stage, page, "leave");
+  await page.sees("community.has_left");
+  stage.ok("a member leaves");
+}
+
+await play(
+  async (stage) => {
+    stage.books = await stage.ledger();
+    const data = await prepare(stage);
+    await stage.once("register", () => register(stage));
+    const french = await stage.signIn(OWN, { lang: "fr", at: `#/community/${PAGE}` });
+    await admit(stage, french, data);
+    await importReadings(stage, french, data);
+    await bills(stage, french, data);
+    const german = await stage.signIn(OWN, { lang: "de", at: `#/community/${PAGE}/import` });
+    await correct(stage, german, data);
+    await bank(stage, german, data);
+    await certificates(stage, german);
+    await leave(stage, german);
+  },
+  { options: { full: { type: "boolean" } } },
+);
