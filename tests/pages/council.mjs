@@ -10,8 +10,11 @@ const keyFile = (stage, institution) => stage.path(institution, "keys", "governa
 const key = (stage, institution) => ["--key", `${institution}=${keyFile(stage, institution)}`];
 const shown = (stage, number, ...more) => stage.json("proposal", "show", number, ...more);
 const euros = (locale, text) =>
-  new Intl.NumberFormat(locale, { style: "currency", currency: "EUR", signDisplay: "exceptZero" })
-    .format(Number.parseFloat(text));
+  new Intl.NumberFormat(locale, {
+    style: "currency",
+    currency: "EUR",
+    signDisplay: "exceptZero",
+  }).format(Number.parseFloat(text));
 
 async function propose(stage, ...what) {
   return (await stage.json("propose", ...what, ...key(stage, "energie"))).proposal.number;
@@ -60,6 +63,14 @@ async function counted(stage, page, number, institution, ballot) {
   assert.deepEqual(value.effects[0].slice(3).map(String), [`${number}`, institution, ballot]);
 }
 
+/** The number has gone to a proposal with other arguments. */
+async function asAfterARecovery(route) {
+  const response = await route.fetch();
+  const json = await response.json();
+  for (const proposal of json.proposals ?? []) proposal.args = "";
+  await route.fulfill({ response, json });
+}
+
 async function setting(stage) {
   const args = ["--arg", "name=agree_contract_deploy", "--arg", "value=two_thirds"];
   const number = await propose(stage, "action", "setting_change", ...args);
@@ -69,17 +80,29 @@ async function setting(stage) {
   await page.sees("council.value.two_thirds");
   await stage.audit(page, "council-setting");
   await fill(stage, page, "ville", "yes");
+  await page.route("**/concordat.v1.Proposals/List", asAfterARecovery);
+  await page.press("council.vote.send");
+  await page.sees("council.vote.other");
+  await page.unrouteAll({ behavior: "wait" });
   await stage.run("vote", number, "yes", ...key(stage, "social"));
   await page.press("council.vote.send");
   await page.sees("council.vote.over");
   assert.equal((await shown(stage, number)).votes.ville, null);
-  stage.ok("a vote on what has ended meanwhile is not signed");
+  stage.ok("nothing is signed for another proposal than the one shown, or for one that has ended");
   return page;
 }
 
 async function nodeRefused(stage, page) {
   const folder = stage.scratch("extra");
-  await stage.run("keygen", "node", "extra", "--institution-dir", stage.path("ville", "keys"), "--dir", folder);
+  await stage.run(
+    "keygen",
+    "node",
+    "extra",
+    "--institution-dir",
+    stage.path("ville", "keys"),
+    "--dir",
+    folder,
+  );
   const number = await propose(
     ...[stage, "node", "add", "extra", "--institution", "ville"],
     ...["--peer", "127.0.0.1:1", "--client", "127.0.0.1:2"],
@@ -177,5 +200,11 @@ export async function council(stage) {
   const person = await stage.signIn("pmo.roquefort", { lang: "de", at: `#/council/${number}` });
   await person.sees("council.part.term", { name: "surplus_price" });
   stage.ok("what was decided is told with its reason, also to a person");
-  await Promise.all(page.context().browser().contexts().map((context) => context.close()));
+  await Promise.all(
+    page
+      .context()
+      .browser()
+      .contexts()
+      .map((context) => context.close()),
+  );
 }

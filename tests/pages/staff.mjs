@@ -1,4 +1,4 @@
-// The pages of the institutions' staff, on one ledger. `--only council` or `--only operator` runs one.
+// The pages of the institutions' staff, on one ledger. One alone: `--only council|operator`.
 import { council } from "./council.mjs";
 import { operator } from "./operator.mjs";
 import { play } from "./stage.mjs";

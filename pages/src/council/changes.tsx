@@ -43,7 +43,7 @@ function titleOf({ part }: Part): string {
 /** The line, with what it has not in common with the other one at its ends marked. */
 function Marked({ line, other }: { line: string; other: string | undefined }) {
   if (other === undefined) return <>{line}</>;
-  const [own = [], others = []] = [line, other].map((text) => text.split(/(?<=\s)(?=\S)/));
+  const [own = [], others = []] = [line, other].map((text) => text.split(/(\s+)/));
   const common = (a: string[], b: string[]) => {
     const at = a.findIndex((word, index) => word.trim() !== b[index]?.trim());
     return at < 0 ? a.length : at;
@@ -195,8 +195,8 @@ export function Changes({ motion }: { motion: Motion }) {
   const pending = endedHeight === 0n;
   return (
     <Card title={t("council.changes")}>
-      {action === "contract_deploy" ? <Contract motion={motion} /> : <Arguments motion={motion} />}
       {pending && action.startsWith("node_") && <Failures motion={motion} />}
+      {action === "contract_deploy" ? <Contract motion={motion} /> : <Arguments motion={motion} />}
       {pending && action === "setting_change" && <Setting motion={motion} />}
     </Card>
   );

@@ -9,7 +9,11 @@ const UNITS = [
 /** "90 seconds ago", "2 minutes ago": in the largest unit of which there are two. */
 export function ago(ms: number): string {
   const [unit, size] = UNITS.find(([, size]) => ms >= 2 * size) ?? ["second", 1000];
-  return new Intl.RelativeTimeFormat(locale()).format(-Math.floor(Math.max(ms, 0) / size), unit);
+  const numeric = unit === "second" ? "auto" : "always";
+  return new Intl.RelativeTimeFormat(locale(), { numeric }).format(
+    -Math.floor(Math.max(ms, 0) / size),
+    unit,
+  );
 }
 
 export const msOf = (ns: bigint): number => Number(ns / 1_000_000n);

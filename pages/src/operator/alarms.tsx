@@ -2,6 +2,7 @@
 import { Refused } from "concordat";
 import type { Alarm, StatusReply } from "concordat/proto/operator";
 import { Command } from "../shell/controls";
+import * as format from "../shell/format";
 import { NoGateway } from "../shell/once";
 import { site } from "../shell/site";
 import { isWord, t } from "../shell/words";
@@ -42,7 +43,7 @@ function Raised({ alarm, clockNs }: { alarm: Alarm; clockNs: bigint }) {
     <section class={`card alarm ${code === "no-quorum" ? "bad" : "warn"}`} data-alarm={code}>
       <h2>
         {isWord(title) ? t(title) : code}
-        {node && ` · ${node}`}
+        {node && ` (${node})`}
       </h2>
       <p>
         <span lang="en">{text}</span>{" "}
@@ -66,25 +67,29 @@ export function Alarms({ status }: { status: StatusReply }) {
   );
 }
 
-/** What no node can tell: of gateways, and of nodes when none answers. */
+function Miss({ node, kind }: { node: string; kind: "gateway" | "node" }) {
+  return (
+    <section class="card alarm warn">
+      <h2>{t(`operator.miss.${kind}`, { node })}</h2>
+      <p>{t(`operator.miss.${kind}.help`)}</p>
+      <Command text={`systemctl start concordat-${kind}`} />
+      <Command text={`journalctl -u concordat-${kind}`} />
+    </section>
+  );
+}
+
+/** What no node can tell: of this page's gateway, and of all when none answers. */
 export function Misses({ survey: { misses, silent } }: { survey: Survey }) {
   const own = site().profile.nodes[0]?.name;
+  const refusing = misses.filter(([, error]) => error instanceof Refused).map(([node]) => node);
   return (
     <>
       {misses.map(([node, error]) => {
-        const kind =
-          error instanceof NoGateway ? "gateway" : error instanceof Refused ? "refused" : "node";
-        if (!silent && (kind === "node" || node !== own)) return null;
-        const unit = `concordat-${kind}`;
-        return (
-          <section key={node} class="card alarm warn" data-miss={`${node} ${kind}`}>
-            <h2>{t(`operator.miss.${kind}`, { node })}</h2>
-            <p>{t(`operator.miss.${kind}.help`)}</p>
-            {kind !== "refused" && <Command text={`systemctl start ${unit}`} />}
-            {kind !== "refused" && <Command text={`journalctl -u ${unit}`} />}
-          </section>
-        );
+        const kind = error instanceof NoGateway ? "gateway" : "node";
+        const told = silent ? !refusing.includes(node) : kind === "gateway" && node === own;
+        return told && <Miss key={node} node={node} kind={kind} />;
       })}
+      {refusing.length > 0 && <p>{t("operator.miss.refused", { nodes: format.list(refusing) })}</p>}
     </>
   );
 }

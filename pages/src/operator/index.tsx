@@ -48,7 +48,12 @@ function Verdict({ survey }: { survey: Survey }) {
       </p>
       <p>{more}</p>
       {best && (
-        <p class="hint">{t("operator.age", { node: best.node, ago: ago(now - best.at) })}</p>
+        <p class="hint">
+          {t(survey.silent ? "operator.age.last" : "operator.age", {
+            node: best.node,
+            ago: ago(now - best.at),
+          })}
+        </p>
       )}
     </Notice>
   );
@@ -116,7 +121,7 @@ function Screen() {
       {survey && <Misses survey={survey} />}
       {status && survey.silent && <p class="lead last">{t("operator.last_known")}</p>}
       {status && !survey.silent && <Alarms status={status} />}
-      {status && <Nodes status={status} />}
+      {status && <Nodes status={status} old={survey.silent} />}
       {status && <Backups survey={survey} />}
       {status && <LastDay status={status} />}
       <label>

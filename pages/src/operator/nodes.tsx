@@ -30,7 +30,7 @@ function factsOf(node: Node): string[] {
   ].filter((fact): fact is string => Boolean(fact));
 }
 
-function Row({ node }: { node: Node }) {
+function Row({ node, old }: { node: Node; old: boolean }) {
   const other: [Word, Tone] = node.connected
     ? ["operator.role.unknown", "warn"]
     : ["operator.role.away", "bad"];
@@ -40,7 +40,7 @@ function Row({ node }: { node: Node }) {
       <p>
         <strong>{node.name}</strong>{" "}
         {node.name !== node.institution && <span class="hint">{node.institution}</span>}{" "}
-        <Badge tone={tone}>{t(role)}</Badge>
+        {old ? <span class="hint">({t(role)})</span> : <Badge tone={tone}>{t(role)}</Badge>}
       </p>
       <p class="hint">{factsOf(node).join(" · ")}</p>
     </li>
@@ -62,15 +62,15 @@ async function handOver({ id }: Node): Promise<void> {
 
 function Handover({ status }: { status: StatusReply }) {
   const [chosen, setChosen] = useState("");
-  const [leader, setLeader] = useState<Node>();
+  const [done, setDone] = useState<{ node: string; at: Date }>();
   // All stay in the list, so that a refresh does not change what is chosen.
   const options = status.nodes.map(({ id, name }) => [`${id}`, name] as const);
   async function run(): Promise<void> {
     const node = status.nodes.find(({ id }) => `${id}` === chosen);
-    setLeader(undefined);
+    setDone(undefined);
     if (node === undefined) throw new Told(t("operator.hand.choose"));
     await handOver(node);
-    setLeader(node);
+    setDone({ node: node.name, at: new Date() });
   }
   return (
     <details>
@@ -84,22 +84,25 @@ function Handover({ status }: { status: StatusReply }) {
           onValue={setChosen}
         />
       </Form>
-      {leader && (
+      {done && (
         <Notice tone="good" live="status">
-          {t("operator.hand.done", { node: leader.name })}
+          {t("operator.hand.done", {
+            node: done.node,
+            time: format.time(done.at, { timeStyle: "medium" }),
+          })}
         </Notice>
       )}
     </details>
   );
 }
 
-export function Nodes({ status }: { status: StatusReply }) {
+export function Nodes({ status, old }: { status: StatusReply; old: boolean }) {
   const { nodes, pending, level, draft } = status;
   return (
     <Card title={t("operator.nodes")}>
       <ul class="nodes">
         {nodes.map((node) => (
-          <Row key={`${node.id}`} node={node} />
+          <Row key={`${node.id}`} node={node} old={old} />
         ))}
       </ul>
       {pending.map(({ node, what, why }) => (

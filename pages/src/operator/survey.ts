@@ -23,7 +23,7 @@ export interface Survey {
 }
 
 const ANSWER_S = 4;
-const PAUSE_MS = 3000;
+const PAUSE_MS = 2000;
 
 /**
  * As `concordat status`: the first answer counts, unless that node is cut off. All nodes of this

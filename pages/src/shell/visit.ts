@@ -46,7 +46,7 @@ export class Visit {
    */
   async checkToken(): Promise<void> {
     const node = site().profile.nodes[0]?.name ?? "";
-    await askOnce({ ledger: this.ledger, node, seconds: 4 }, Operator.method.status, {}).catch(
+    await askOnce({ ledger: this.ledger, node, seconds: 10 }, Operator.method.status, {}).catch(
       (error) => {
         if (error instanceof NoGateway || !(error instanceof Unavailable)) throw error;
       },
