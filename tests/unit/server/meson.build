@@ -27,6 +27,17 @@ test(
   timeout: 300, # a fault at every file operation, with real syncs
 )
 
+test(
+  'server_hours',
+  executable(
+    'server_hours_test',
+    'hours_test.c',
+    c_args: ['-Wno-missing-field-initializers'],
+    dependencies: [server_dep, ledger_world_dep, cmocka_dep],
+  ),
+  suite: 'unit',
+)
+
 # The state in another layout. With the data directory of a stopped node: docs/TESTING.md.
 test(
   'server_layout',
