@@ -174,9 +174,10 @@ async function contract(stage) {
   await fill(stage, dutch, "social", "yes");
   await stage.withoutLeader(async () => {
     await dutch.press("council.vote.send");
-    await counted(stage, dutch, number, "social", "yes");
+    await dutch.sees("receipt.proved");
     await dutch.sees("council.why.executed", { yes: 2, needed: 2 });
   });
+  await counted(stage, dutch, number, "social", "yes"); // the officer's watch needs ville's node
   await stage.audit(dutch, "council-voted");
   assert.equal(await stage.run("contract", "get", CONTRACT), text);
   stage.ok("social votes in Dutch at the gateway of a leader that is killed, and the text is law");

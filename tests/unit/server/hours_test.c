@@ -10,7 +10,7 @@
 #include "base/clock.h"
 #include "proto/service.h"
 #include "server/service/hours.h"
-#include "tests/unit/ledger/world.h"
+#include "world.h"
 
 #define HOUR_NS (UINT64_C(3600) * NS_PER_S)
 
