@@ -1,0 +1,21 @@
+# The plain evaluator, and the test that the product's answers the same.
+reference_lib = static_library(
+  'reference',
+  'apply.c', 'apportion.c', 'args.c', 'canon.c', 'eval.c', 'eval_call.c', 'exec.c',
+  'exec_effect.c', 'input.c', 'missing.c', 'num.c', 'overlay.c', 'print.c', 'tree.c',
+  dependencies: rules_dep,
+)
+rules_differ = executable(
+  'rules_differ',
+  'both.c', 'differ.c', 'vary.c', '../vectors/rules_random.c', '../../bench/law.c',
+  link_with: reference_lib,
+  link_args: '-Wl,--wrap=rules_apply',
+  dependencies: [rules_dep, crypto_dep],
+)
+test(
+  'rules_reference',
+  python,
+  args: [files('compare.py'), rules_differ],
+  suite: 'vectors',
+  timeout: 600,
+)
