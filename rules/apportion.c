@@ -2,14 +2,6 @@
 #include "rules/apportion.h"
 
 #include "base/require.h"
-#include "rules/order.h"
-
-/* Larger remainder first, then the earlier item. */
-static bool larger_remainder(const void *ctx, uint32_t a, uint32_t b)
-{
-    const uint128 *remainders = ctx;
-    return remainders[a] != remainders[b] ? remainders[a] > remainders[b] : a < b;
-}
 
 /* Quotient and remainder; the 64-bit case, which is nearly every one, is several times faster. */
 static uint128 divide(uint128 a, uint128 b, uint128 *ret_rest)
@@ -35,7 +27,7 @@ static enum num_end sum_weights(const int128 *weights, size_t count, int128 *ret
         if (weights[i] < 0) {
             return NUM_NEGATIVE;
         }
-        overflow = overflow || num_add(sum, weights[i], &sum) != NUM_OK;
+        overflow |= __builtin_add_overflow(sum, weights[i], &sum);
         greatest = weights[i] > greatest ? weights[i] : greatest;
     }
     if (overflow) {
@@ -59,6 +51,51 @@ static int128 share_floors(int128 total, int128 sum, const int128 *weights, size
     require(left >= 0);
     require(count == 0 || left < (int128)count);
     return left;
+}
+
+enum { DIGIT_BITS = 6, DIGITS = 1 << DIGIT_BITS };
+
+static unsigned count_bits(uint128 v)
+{
+    uint64_t high = (uint64_t)(v >> 64);
+    return (unsigned)(high != 0 ? 128 - __builtin_clzll(high) : 64 - __builtin_clzll((uint64_t)v));
+}
+
+/* One unit each to the `left` largest remainders, which are below `sum`. They need no sorting: the
+ * highest digit decides for all but those that share it with the last winner, among those the next
+ * digit, and so on. Who is undecided stays in order, so ties go to the earlier item. */
+static void share_rest(size_t left, uint128 sum, size_t count, struct apportion_scratch scratch,
+                       int128 *shares)
+{
+    uint32_t *open = scratch.heap;
+    for (size_t i = 0; i < count; i++) {
+        open[i] = (uint32_t)i;
+    }
+    for (unsigned shift = count_bits(sum); shift > 0 && left > 0;) {
+        shift = shift > DIGIT_BITS ? shift - DIGIT_BITS : 0;
+        uint32_t having[DIGITS] = {0};
+        for (size_t i = 0; i < count; i++) {
+            having[(scratch.remainders[open[i]] >> shift) % DIGITS]++;
+        }
+        unsigned deciding = DIGITS - 1;
+        require(left < count);
+        for (; having[deciding] <= left; deciding--) {
+            left -= having[deciding];
+        }
+        size_t kept = 0;
+        for (size_t i = 0; i < count; i++) {
+            uint32_t item = open[i];
+            unsigned digit = (unsigned)((scratch.remainders[item] >> shift) % DIGITS);
+            shares[item] += digit > deciding;
+            open[kept] = item;
+            kept += digit == deciding;
+        }
+        count = kept;
+    }
+    for (size_t i = 0; i < left; i++) {
+        require(scratch.remainders[open[i]] > 0); /* so weight 0 gets 0 */
+        shares[open[i]]++;
+    }
 }
 
 enum num_end apportion(int128 total, const int128 *weights, size_t count,
@@ -88,15 +125,6 @@ enum num_end apportion(int128 total, const int128 *weights, size_t count,
         return NUM_OK;
     }
     int128 left = share_floors(total, sum, weights, count, scratch, ret_shares);
-    if (left == 0) {
-        return NUM_OK;
-    }
-    struct order order = {scratch.heap, count, scratch.remainders, larger_remainder};
-    order_build(&order);
-    for (; left > 0; left--) {
-        uint32_t i = order_pop(&order);
-        require(scratch.remainders[i] > 0); /* so weight 0 gets 0 and nobody gains a whole unit */
-        ret_shares[i]++;
-    }
+    share_rest((size_t)left, (uint128)sum, count, scratch, ret_shares);
     return NUM_OK;
 }

@@ -18,7 +18,7 @@ struct apportion_scratch {
 /* Shares total over count weights into ret_shares (count entries, not overlapping weights; written
  * on NUM_OK only). Checked in this order: NEGATIVE (the total or any weight), OVERFLOW of the sum
  * of weights (128 bits, also when the total is 0), total 0 gives zeros, WEIGHTS (sum 0), OVERFLOW
- * of total * weight (128 bits). count is below 2^32. O(n), plus O(log n) per missing unit. */
+ * of total * weight (128 bits). count is below 2^32. O(n) for each six bits of the sum at worst. */
 enum num_end apportion(int128 total, const int128 *weights, size_t count,
                        struct apportion_scratch scratch, int128 *ret_shares) NUM_MUST_USE;
 

@@ -2,6 +2,7 @@
  * bytes that nodes agree on. */
 #include "rules/canon.h"
 
+#include <endian.h>
 #include <string.h>
 
 #include "base/limits.h"
@@ -19,13 +20,18 @@ static void put_span(struct buf *out, struct bytes text, size_t from, size_t to)
     }
 }
 
-void canon_put_string(struct buf *out, struct bytes text)
+static bool is_plain(uint8_t c)
+{
+    return c >= 0x20 && c != '"' && c != '\\';
+}
+
+static void put_escaped(struct buf *out, struct bytes text)
 {
     buf_put_u8(out, '"');
     size_t plain = 0;
     for (size_t i = 0; i < text.size; i++) {
         uint8_t c = text.data[i];
-        if (c >= 0x20 && c != '"' && c != '\\') {
+        if (is_plain(c)) {
             continue;
         }
         put_span(out, text, plain, i);
@@ -41,46 +47,108 @@ void canon_put_string(struct buf *out, struct bytes text)
     buf_put_u8(out, '"');
 }
 
+/* Closes the quotes around `size` octets that stand at to + 1. */
+static void end_quoted(struct buf *out, uint8_t *to, size_t size)
+{
+    out->size += size + 2;
+    to[0] = '"';
+    to[size + 1] = '"';
+}
+
+void canon_put_string(struct buf *out, struct bytes text)
+{
+    uint8_t *to = canon_spare(out, text.size + 2);
+    size_t i = 0;
+    for (; to != NULL && i < text.size && is_plain(text.data[i]); i++) {
+        to[i + 1] = text.data[i];
+    }
+    if (to != NULL && i == text.size) {
+        end_quoted(out, to, text.size);
+    } else {
+        put_escaped(out, text);
+    }
+}
+
+void canon_put_name(struct buf *out, struct bytes name)
+{
+    uint8_t *to = canon_spare(out, name.size + 2);
+    if (to == NULL || name.size == 0) {
+        put_escaped(out, name);
+        return;
+    }
+    end_quoted(out, to, name.size);
+    memcpy(to + 1, name.data, name.size);
+}
+
+/* A number, day or time is printed in place where there is room for the longest, else aside. */
+struct piece {
+    char *text;
+    char aside[NUM_TEXT_MAX + 2];
+};
+static_assert((int)NUM_TEXT_MAX >= (int)CIVIL_TIME_TEXT_MAX, "one size for all pieces");
+
+static inline char *piece_begin(struct piece *p, const struct buf *out)
+{
+    char *spare = (char *)canon_spare(out, sizeof p->aside);
+    return p->text = spare != NULL ? spare : p->aside;
+}
+
+static inline void piece_end(const struct piece *p, struct buf *out, size_t size)
+{
+    if (p->text == p->aside) {
+        buf_put(out, p->aside, size);
+    } else {
+        out->size += size;
+    }
+}
+
+/* The same for `size` octets that were printed behind the place of the first quote. */
+static inline void piece_end_quoted(struct piece *p, struct buf *out, size_t size)
+{
+    p->text[0] = '"';
+    p->text[size + 1] = '"';
+    piece_end(p, out, size + 2);
+}
+
 void canon_put_uint(struct buf *out, uint64_t v)
 {
-    char text[20];
-    size_t at = sizeof text;
-    do {
-        text[--at] = (char)('0' + v % 10);
-        v /= 10;
-    } while (v > 0);
-    buf_put(out, text + at, sizeof text - at);
+    struct piece p;
+    piece_end(&p, out, num_print_unsigned(v, 0, piece_begin(&p, out)));
 }
 
 void canon_put_day(struct buf *out, int32_t day)
 {
-    char text[CIVIL_DATE_TEXT_MAX + 2] = "\"";
-    size_t size = civil_day_print(day, text + 1);
-    text[size + 1] = '"';
-    buf_put(out, text, size + 2);
+    struct piece p;
+    piece_end_quoted(&p, out, civil_day_print(day, piece_begin(&p, out) + 1));
 }
 
 void canon_put_time(struct buf *out, struct civil_time time)
 {
-    char text[CIVIL_TIME_TEXT_MAX + 2] = "\"";
-    size_t size = civil_time_print(time, text + 1);
-    text[size + 1] = '"';
-    buf_put(out, text, size + 2);
+    struct piece p;
+    piece_end_quoted(&p, out, civil_time_print(time, piece_begin(&p, out) + 1));
 }
 
 static void put_number(struct buf *out, int128 v)
 {
-    char text[NUM_TEXT_MAX];
-    size_t size = num_print(v, text);
-    buf_put(out, text, size);
+    struct piece p;
+    piece_end(&p, out, num_print(v, piece_begin(&p, out)));
 }
 
 static void put_amount(struct buf *out, const struct rules_registry *r, const struct type *t,
                        int128 v)
 {
+    const struct measure *m = t->measure;
+    uint8_t *to = m == NULL ? NULL : canon_spare(out, NUM_TEXT_MAX + m->name.size + 2);
+    if (to != NULL) {
+        size_t size = num_print_decimal(v, m->multiple, m->decimals, (char *)to + 1);
+        to[1 + size] = ' ';
+        end_quoted(out, to, size + 1 + m->name.size);
+        memcpy(to + size + 2, m->name.data, m->name.size);
+        return;
+    }
     buf_put_u8(out, '"');
-    if (t->measure != NULL) {
-        measure_print(t->measure, v, out);
+    if (m != NULL) {
+        measure_print(m, v, out);
     } else {
         put_number(out, v);
         unit_print_suffix(r, &t->unit, out);
@@ -144,7 +212,7 @@ void canon_put_fields(struct buf *out, const struct rules_registry *r, const str
             buf_put_u8(out, ',');
         }
         first = false;
-        canon_put_string(out, fields[i].name);
+        canon_put_name(out, fields[i].name);
         buf_put_u8(out, ':');
         canon_put_value(out, r, fields[i].type, values[i]);
     }
@@ -203,9 +271,16 @@ void canon_put_value(struct buf *out, const struct rules_registry *r, const stru
 /* ---- stored form ---- */
 
 /* Numbers with the sign bit flipped, so that their octets order as they do. */
-static void put_int(struct buf *out, int64_t v)
+static inline void put_int(struct buf *out, int64_t v)
 {
-    buf_put_u64(out, (uint64_t)v ^ UINT64_C(1) << 63);
+    uint64_t big = htobe64((uint64_t)v ^ UINT64_C(1) << 63);
+    canon_put(out, bytes_of(&big, sizeof big));
+}
+
+static inline void put_u32(struct buf *out, uint32_t v)
+{
+    uint32_t big = htobe32(v);
+    canon_put(out, bytes_of(&big, sizeof big));
 }
 
 static int64_t read_int(struct cursor *c)
@@ -213,30 +288,44 @@ static int64_t read_int(struct cursor *c)
     return (int64_t)(cursor_u64(c) ^ UINT64_C(1) << 63);
 }
 
+static inline void put_key_text(struct buf *out, struct bytes text)
+{
+    uint8_t *to = canon_spare(out, text.size + 2);
+    size_t i = 0;
+    for (; to != NULL && i < text.size && text.data[i] != 0; i++) {
+        to[i] = text.data[i];
+    }
+    if (to != NULL && i == text.size) {
+        out->size += text.size + 2;
+        to[i] = to[i + 1] = 0;
+        return;
+    }
+    size_t plain = 0;
+    for (i = 0; i < text.size; i++) {
+        if (text.data[i] == 0) {
+            put_span(out, text, plain, i + 1);
+            buf_put_u8(out, 0xFF);
+            plain = i + 1;
+        }
+    }
+    put_span(out, text, plain, text.size);
+    buf_put_u16(out, 0);
+}
+
 void canon_put_key(struct buf *out, const struct type *t, struct value v)
 {
-    require(type_is_key(t));
-    if (t->kind == TYPE_INT || t->kind == TYPE_DURATION) {
+    if (type_is_text(t)) {
+        put_key_text(out, v.as.text);
+    } else if (t->kind == TYPE_INT || t->kind == TYPE_DURATION) {
         put_int(out, (int64_t)v.as.number);
     } else if (t->kind == TYPE_DATE) {
-        buf_put_u32(out, (uint32_t)(int32_t)v.as.number ^ UINT32_C(1) << 31);
+        put_u32(out, (uint32_t)(int32_t)v.as.number ^ UINT32_C(1) << 31);
     } else if (t->kind == TYPE_TIMESTAMP) {
         put_int(out, v.as.time.seconds);
-        buf_put_u32(out, v.as.time.nanos);
-    } else if (t->kind == TYPE_BOOL) {
-        buf_put_u8(out, v.as.truth ? 1 : 0);
+        put_u32(out, v.as.time.nanos);
     } else {
-        struct bytes text = v.as.text;
-        size_t plain = 0;
-        for (size_t i = 0; i < text.size; i++) {
-            if (text.data[i] == 0) {
-                put_span(out, text, plain, i + 1);
-                buf_put_u8(out, 0xFF);
-                plain = i + 1;
-            }
-        }
-        put_span(out, text, plain, text.size);
-        buf_put_u16(out, 0);
+        require(t->kind == TYPE_BOOL);
+        buf_put_u8(out, v.as.truth ? 1 : 0);
     }
 }
 

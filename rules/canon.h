@@ -6,8 +6,28 @@
 #include "base/cursor.h"
 #include "rules/program.h"
 
+/* Where size more octets fit without growing, or NULL. Unlike buf_room it never sets `overflow`, so
+ * a writer may ask for the most that it could need. */
+static inline uint8_t *canon_spare(const struct buf *out, size_t size)
+{
+    return size < out->capacity - out->size && !out->overflow ? out->data + out->size : NULL;
+}
+
+/* buf_put in line: an event writes thousands of short pieces, most of them of a known size. */
+static inline void canon_put(struct buf *out, struct bytes piece)
+{
+    uint8_t *to = canon_spare(out, piece.size);
+    if (to == NULL || piece.size == 0) {
+        buf_put_bytes(out, piece);
+        return;
+    }
+    out->size += piece.size;
+    memcpy(to, piece.data, piece.size);
+}
+
 /* ---- JSON ---- */
 void canon_put_string(struct buf *out, struct bytes text); /* quoted and escaped */
+void canon_put_name(struct buf *out, struct bytes name);   /* of the language: needs no escapes */
 void canon_put_uint(struct buf *out, uint64_t v);
 void canon_put_day(struct buf *out, int32_t day);
 void canon_put_time(struct buf *out, struct civil_time time);

@@ -13,9 +13,10 @@ enum {
     HOUR_S = 3600,
     DAY_1997 = 9862, /* 1997-01-01, from when the EU rule is the law of all its zones */
     DAYS_400Y = 146097,
-    DAYS_100Y = 36524,
     DAYS_4Y = 1461,
     DAYS_1Y = 365,
+    DAYS_FROM_MARCH = 306, /* to the next January */
+    DAYS_5M = 153,         /* March to July, and August to December */
 };
 #define NANOS_PER_S INT64_C(1000000000)
 
@@ -70,20 +71,16 @@ enum num_end civil_day_make(struct civil_date d, int32_t *ret)
 struct civil_date civil_day_split(int32_t day)
 {
     require(civil_day_valid(day));
-    int32_t n = day - CIVIL_DAY_MIN; /* cycles of 400, 100, 4 and 1 years, from year 1 */
-    int32_t year = 1 + n / DAYS_400Y * 400;
-    n %= DAYS_400Y;
-    int32_t centuries = n / DAYS_100Y < 3 ? n / DAYS_100Y : 3; /* the 4th has a day more */
-    n -= centuries * DAYS_100Y;
-    int32_t fours = n / DAYS_4Y;
-    n %= DAYS_4Y;
-    int32_t ones = n / DAYS_1Y < 3 ? n / DAYS_1Y : 3; /* and so has each 4th year */
-    n -= ones * DAYS_1Y;
-    year += centuries * 100 + fours * 4 + ones;
-    const int32_t *before = days_before[leap(year)];
-    int32_t month = n / 31 + 1; /* never too large, at most one too small */
-    month += n >= before[month] ? 1 : 0;
-    return (struct civil_date){year, month, n - before[month - 1] + 1};
+    /* Years that begin in March end with their leap day. So centuries, years and months each have
+     * one mean length, and a division finds them; the first two are counted in quarters of days. */
+    uint32_t quarters = 4 * (uint32_t)(day - CIVIL_DAY_MIN + DAYS_FROM_MARCH) + 3;
+    uint32_t of_century = quarters % DAYS_400Y | 3;
+    uint32_t year = quarters / DAYS_400Y * 100 + of_century / DAYS_4Y;
+    uint32_t of_year = of_century % DAYS_4Y / 4;
+    uint32_t month = (5 * of_year + 2) / DAYS_5M;
+    uint32_t of_month = of_year - (DAYS_5M * month + 2) / 5;
+    return (struct civil_date){(int32_t)(month < 10 ? year : year + 1),
+                               (int32_t)(month < 10 ? month + 3 : month - 9), (int32_t)of_month + 1};
 }
 
 int32_t civil_day_weekday(int32_t day)
@@ -249,8 +246,9 @@ enum num_end civil_day_parse(struct bytes text, int32_t *ret)
 }
 
 /* Writes v with exactly count digits; returns the position after them. */
-static char *put_number(char *at, uint32_t v, unsigned count)
+static inline char *put_number(char *at, uint32_t v, unsigned count)
 {
+#pragma GCC unroll 4
     for (unsigned i = count; i > 0; i--) {
         at[i - 1] = (char)('0' + v % 10);
         v /= 10;

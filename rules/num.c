@@ -23,6 +23,29 @@ enum {
 };
 #define CHUNK UINT64_C(1000000000000000000)
 
+static const uint64_t powers10[] = {
+    UINT64_C(1),
+    UINT64_C(10),
+    UINT64_C(100),
+    UINT64_C(1000),
+    UINT64_C(10000),
+    UINT64_C(100000),
+    UINT64_C(1000000),
+    UINT64_C(10000000),
+    UINT64_C(100000000),
+    UINT64_C(1000000000),
+    UINT64_C(10000000000),
+    UINT64_C(100000000000),
+    UINT64_C(1000000000000),
+    UINT64_C(10000000000000),
+    UINT64_C(100000000000000),
+    UINT64_C(1000000000000000),
+    UINT64_C(10000000000000000),
+    UINT64_C(100000000000000000),
+    UINT64_C(1000000000000000000),
+    UINT64_C(10000000000000000000),
+};
+
 const char *num_end_name(enum num_end end)
 {
     require((unsigned)end < END_COUNT);
@@ -360,10 +383,53 @@ static char *put_digits(uint64_t v, unsigned least, char *end)
     return at;
 }
 
+static unsigned count_digits(uint64_t v)
+{
+    unsigned least = (unsigned)(64 - __builtin_clzll(v | 1)) * 1233 >> 12; /* times log10 2 */
+    return least + ((v | 1) >= powers10[least]);
+}
+
+/* Writes the last `count` digits of v, two at a time; returns what is left of v. */
+static inline uint64_t take_last_digits(uint64_t v, unsigned count, char *at)
+{
+    static const char pairs[] = "00010203040506070809101112131415161718192021222324"
+                                "25262728293031323334353637383940414243444546474849"
+                                "50515253545556575859606162636465666768697071727374"
+                                "75767778798081828384858687888990919293949596979899";
+    for (; count >= 2; count -= 2, v /= 100) {
+        memcpy(at + count - 2, &pairs[v % 100 * 2], 2);
+    }
+    if (count == 1) {
+        *at = (char)('0' + v % 10);
+        v /= 10;
+    }
+    return v;
+}
+
+size_t num_print_unsigned(uint64_t v, unsigned decimals, char *text)
+{
+    unsigned digits = count_digits(v);
+    unsigned whole = digits > decimals ? digits - decimals : 1;
+    size_t length = whole;
+    if (decimals > 0) {
+        text[whole] = '.';
+        v = take_last_digits(v, decimals, text + whole + 1);
+        length += 1 + decimals;
+    }
+    (void)take_last_digits(v, whole, text);
+    text[length] = 0;
+    return length;
+}
+
 size_t num_print_decimal(int128 count, uint64_t multiple, unsigned decimals, char *text)
 {
     require(decimals <= NUM_DECIMALS_MAX);
     require(text != NULL);
+    uint64_t narrow = 0;
+    if (count >= 0 && count <= UINT64_MAX &&
+        !__builtin_mul_overflow((uint64_t)count, multiple, &narrow)) {
+        return num_print_unsigned(narrow, decimals, text);
+    }
     char digits[NUM_TEXT_MAX];
     char *end = digits + sizeof digits, *at = end;
     struct wide w = wide_mul(num_abs(count), multiple);
@@ -397,11 +463,7 @@ size_t num_print(int128 v, char *text)
 int128 num_power10(unsigned n)
 {
     require(n <= 37);
-    int128 r = 1;
-    for (unsigned i = 0; i < n; i++) {
-        r *= 10;
-    }
-    return r;
+    return (int128)powers10[n / 2] * powers10[n - n / 2];
 }
 
 enum num_end num_quantum_decimals(struct num_ratio quantum, uint64_t *ret_multiple,
