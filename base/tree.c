@@ -1,9 +1,8 @@
 #include "base/tree.h"
 
-#include "base/require.h"
+#include <assert.h>
 
-/* A tree of level l holds at least 2^l - 1 nodes and no path is longer than 2 l. */
-enum { PATH_MAX_NODES = 2 * 48 };
+#include "base/require.h"
 
 struct tree_node *tree_find(const struct tree *t, struct bytes key)
 {
@@ -34,96 +33,135 @@ static void refresh(struct tree_node *n)
     n->any = n->live || any_of(n->left) || any_of(n->right);
 }
 
-/* A left child of the same level is turned up. */
-static struct tree_node *skew(struct tree_node *n)
+struct tree_node *tree_reach(struct tree *t, struct bytes key)
 {
-    struct tree_node *left = n->left;
-    if (left == NULL || left->level != n->level) {
-        return n;
+    struct tree_node *n = t->near;
+    if (n != NULL) {
+        int order = n->next == NULL ? -1 : bytes_compare(key, n->next->key);
+        if (order == 0) {
+            return t->near = n->next;
+        }
+        if (order < 0 && (order = bytes_compare(key, n->key)) >= 0) {
+            return order == 0 ? n : NULL;
+        }
     }
-    n->left = left->right;
-    left->right = n;
-    refresh(n);
-    return left;
+    t->near = NULL;
+    for (n = t->root; n != NULL;) {
+        int order = bytes_compare(key, n->key);
+        t->near = order >= 0 ? n : t->near;
+        if (order == 0) {
+            break;
+        }
+        n = order < 0 ? n->left : n->right;
+    }
+    return n;
 }
 
-/* Two right children of the same level are split. */
-static struct tree_node *split(struct tree_node *n)
+/* A rotation: the node and its parent change places. */
+static inline void rotate_up(struct tree *t, struct tree_node *n)
 {
-    struct tree_node *right = n->right;
-    if (right == NULL || right->right == NULL || right->right->level != n->level) {
-        return n;
+    struct tree_node *parent = n->up;
+    struct tree_node *above = parent->up;
+    struct tree_node **inner = parent->left == n ? &n->right : &n->left;
+    *(parent->left == n ? &parent->left : &parent->right) = *inner;
+    if (*inner != NULL) {
+        (*inner)->up = parent;
     }
-    n->right = right->left;
-    right->left = n;
-    right->level++;
-    refresh(n);
-    return right;
+    *inner = parent;
+    parent->up = n;
+    *(above == NULL ? &t->root : above->left == parent ? &above->left : &above->right) = n;
+    n->up = above;
+    n->any = parent->any;
+    refresh(parent);
 }
 
-/* Recursion goes as deep as the tree is high: at most twice the logarithm of its size. */
-static struct tree_node *insert(struct tree_node *at, struct tree_node *added)
+/* From a new leaf upwards. A node looks no further than its grandchildren, so all is well above two
+ * nodes in a row that need no change. */
+static void balance(struct tree *t, struct tree_node *leaf)
 {
-    if (at == NULL) {
-        return added;
+    unsigned calm = 0;
+    for (struct tree_node *n = leaf->up; n != NULL && calm < 2; n = n->up) {
+        calm++;
+        if (n->left != NULL && n->left->level == n->level) {
+            n = n->left; /* skew */
+            rotate_up(t, n);
+            calm = 0;
+        }
+        if (n->right != NULL && n->right->right != NULL && n->right->right->level == n->level) {
+            n = n->right; /* split */
+            rotate_up(t, n);
+            n->level++;
+            calm = 0;
+        }
     }
-    int order = bytes_compare(added->key, at->key);
-    require(order != 0);
-    if (order < 0) {
-        added->next = at;
-        at->left = insert(at->left, added);
-    } else {
-        added->prev = at;
-        at->right = insert(at->right, added);
-    }
-    struct tree_node *top = split(skew(at));
-    refresh(top);
-    return top;
 }
 
-struct tree_node *tree_add(struct tree *t, struct bytes key, size_t size, bool live)
+/* A node with its value and its key behind it. */
+static struct tree_node *new_node(struct arena *arena, struct bytes key, size_t size)
+{
+    static_assert(sizeof(struct tree_node) % 16 == 0, "a value is aligned as the arena aligns");
+    struct tree_node *n = arena_new(arena, 1, sizeof *n + size + key.size + 1);
+    uint8_t *text = (uint8_t *)(n + 1) + size;
+    if (key.size > 0) {
+        memcpy(text, key.data, key.size);
+    }
+    n->key = bytes_of(text, key.size);
+    n->value = n + 1;
+    n->level = 1;
+    return n;
+}
+
+struct tree_node *tree_add_reached(struct tree *t, struct bytes key, size_t size, bool live)
 {
     require(t->arena != NULL);
     require(size > 0);
-    struct tree_node *n = arena_new(t->arena, 1, sizeof *n);
-    n->key = arena_copy(t->arena, key);
-    n->value = arena_new(t->arena, 1, size);
-    n->level = 1;
-    n->live = n->any = live;
-    t->root = insert(t->root, n); /* the last turns left and right were at its neighbours */
+    struct tree_node *n = new_node(t->arena, key, size);
+    n->prev = t->near;
+    n->next = n->prev != NULL ? n->prev->next : tree_first(t);
+    /* Of two neighbours one has no child on the side of the other. */
+    if (n->prev != NULL && n->prev->right == NULL) {
+        n->up = n->prev;
+        n->up->right = n;
+    } else {
+        n->up = n->next;
+        *(n->up != NULL ? &n->up->left : &t->root) = n;
+    }
     if (n->next != NULL) {
         n->next->prev = n;
     }
     if (n->prev != NULL) {
         n->prev->next = n;
     }
+    balance(t, n);
+    tree_set_live(t, n, live);
     t->count++;
-    return n;
+    return t->near = n;
+}
+
+struct tree_node *tree_add(struct tree *t, struct bytes key, size_t size, bool live)
+{
+    require(tree_reach(t, key) == NULL);
+    return tree_add_reached(t, key, size, live);
 }
 
 void tree_set_live(struct tree *t, struct tree_node *n, bool live)
 {
-    struct tree_node *path[PATH_MAX_NODES];
-    size_t depth = 0;
-    if (n->live == live) {
-        return;
-    }
     n->live = live;
-    for (struct tree_node *at = t->root; at != n;) {
-        require(at != NULL);
-        require(depth < PATH_MAX_NODES);
-        path[depth++] = at;
-        at = bytes_compare(n->key, at->key) < 0 ? at->left : at->right;
-    }
-    refresh(n);
-    while (depth > 0) {
-        refresh(path[--depth]);
+    for (; n != NULL && n->any != live; n = n->up) {
+        refresh(n);
+        if (n->any != live) {
+            break; /* another one below it lives */
+        }
     }
 }
 
 struct tree_node *tree_first(const struct tree *t)
 {
-    return tree_at_least(t, bytes_of("", 0));
+    struct tree_node *n = t->root;
+    while (n != NULL && n->left != NULL) {
+        n = n->left;
+    }
+    return n;
 }
 
 struct tree_node *tree_at_least(const struct tree *t, struct bytes key)

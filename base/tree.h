@@ -17,13 +17,14 @@ struct tree_node {
     void *value;                   /* in the arena, never NULL */
     struct tree_node *next, *prev; /* in order of keys */
     struct tree_node *floor;       /* for tree_floor; set by whoever walks the store */
-    struct tree_node *left, *right;
+    struct tree_node *left, *right, *up;
     uint32_t level;
     bool live, any; /* itself; itself or one in its subtree */
 };
 
 struct tree {
     struct tree_node *root;
+    struct tree_node *near; /* the last node not above the key that was reached or added last */
     struct arena *arena;
     size_t count;
 };
@@ -32,8 +33,15 @@ struct tree {
 struct tree_node *tree_find(const struct tree *t, struct bytes key);
 void *tree_get(const struct tree *t, struct bytes key);
 
+/* Finds a key too, but looks first where the last one was reached or added: keys that ascend or
+ * repeat cost two comparisons each, however large the tree is. */
+struct tree_node *tree_reach(struct tree *t, struct bytes key);
+
 /* Adds a key that is not there, copied, with a zeroed value of size bytes. */
 struct tree_node *tree_add(struct tree *t, struct bytes key, size_t size, bool live);
+
+/* The same without a search, for the key that tree_reach has just missed. */
+struct tree_node *tree_add_reached(struct tree *t, struct bytes key, size_t size, bool live);
 
 /* Says whether what the node stands for is there. */
 void tree_set_live(struct tree *t, struct tree_node *n, bool live);

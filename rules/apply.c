@@ -17,6 +17,7 @@ const char *rules_fault_name(enum rules_fault fault)
 
 /* Room beyond what section 12.2 counts: effects and trace share its limit but each may have it. */
 enum { PART_BYTES_MAX = RULES_BYTES_MAX + 4096 };
+enum { KEY_BYTES_MAX = 2 * NAME_BYTES_MAX + 2 + RULES_KEYS_MAX * (2 * CONTRACT_BYTES_MAX + 2) };
 
 void machine_init(struct machine *m, const struct rules_program *p, const struct rules_store *store,
                   struct arena *arena)
@@ -27,14 +28,10 @@ void machine_init(struct machine *m, const struct rules_program *p, const struct
     m->clause = bytes_text("0");
     m->first_trace = true;
     m->first_effect = true;
-    m->rows.arena = arena;
-    m->accounts.arena = arena;
-    m->tallies.arena = arena;
-    m->counts.arena = arena;
-    m->issuances = arena_new(arena, p->family_count + 1, sizeof *m->issuances);
-    m->layouts = arena_new(arena, p->table_count + 1, sizeof(struct type *));
-    buf_init_in(&m->key, arena, 2 + (size_t)RULES_KEYS_MAX * (2 * CONTRACT_BYTES_MAX + 2));
-    buf_init_in(&m->full, arena, 2 * NAME_BYTES_MAX + m->key.size_max);
+    m->families = arena_new(arena, p->family_count + 1, sizeof *m->families);
+    m->tables = arena_new(arena, p->table_count + 1, sizeof(struct table_overlay *));
+    buf_init_in(&m->key, arena, KEY_BYTES_MAX);
+    buf_init_in(&m->full, arena, KEY_BYTES_MAX);
     buf_init_in(&m->row, arena, 2 * PART_BYTES_MAX);
     buf_init_in(&m->trace, arena, PART_BYTES_MAX);
     buf_init_in(&m->effects, arena, PART_BYTES_MAX);
@@ -164,9 +161,9 @@ static struct bytes limit_text(struct machine *m, const struct account_entry *e)
     return buf_bytes(&out);
 }
 
-static void check_limits(struct machine *m)
+static void check_limits(struct machine *m, const struct tree *accounts)
 {
-    for (const struct tree_node *n = tree_first(&m->accounts); n != NULL; n = n->next) {
+    for (const struct tree_node *n = tree_first(accounts); n != NULL; n = n->next) {
         const struct account_entry *e = n->value;
         const struct family *f = e->family;
         if (f->unlimited || e->now >= e->before) {
@@ -197,7 +194,7 @@ static void put_change(struct machine *m, const struct row_entry *e, const struc
     const struct rules_registry *r = m->p->env.registry;
     const struct type *row = e->table->row;
     effect_begin(m, e->now != NULL ? "put" : "del", false, e->line);
-    canon_put_string(&m->effects, e->table->name);
+    canon_put_name(&m->effects, e->table->name);
     buf_put_u8(&m->effects, ',');
     canon_put_keys(&m->effects, r, row->fields, keys, row->key_count);
     if (e->now != NULL) {
@@ -213,27 +210,25 @@ void effect_row(struct machine *m, const struct row_entry *e, const struct value
     const struct type *type = e->table->row;
     put_change(m, e, keys);
     struct rules_row_change *change = machine_push(m, &m->changes, sizeof *change);
-    struct bytes parts[2] = {e->table->prefix, row_components(e)};
-    uint8_t *key = arena_new(m->arena, parts[0].size + parts[1].size + 1, 1);
-    memcpy(key, parts[0].data, parts[0].size);
-    memcpy(key + parts[0].size, parts[1].data, parts[1].size);
-    change->key = bytes_of(key, parts[0].size + parts[1].size);
+    change->key = e->node->key;
     change->removed = e->now == NULL;
     change->table = e->table->index;
     change->line = e->line;
     if (e->now != NULL) {
         buf_clear(&m->row);
         canon_put_row(&m->row, type, e->now);
-        buf_put_bytes(&m->row, overlay_rest(m, e));
+        if (e->rest > 0) {
+            buf_put_bytes(&m->row, overlay_rest(m, e));
+        }
         change->row = arena_copy(m->arena, buf_bytes(&m->row));
     }
     require(!m->row.overflow);
 }
 
-static void collect_rows(struct machine *m)
+/* *rest sums what newer versions added, which is in no bound of this one. */
+static void collect_table(struct machine *m, const struct tree *rows, size_t *rest)
 {
-    size_t rest = 0; /* what newer versions added is in no bound of this one */
-    for (const struct tree_node *n = tree_first(&m->rows); n != NULL; n = n->next) {
+    for (const struct tree_node *n = tree_first(rows); n != NULL; n = n->next) {
         const struct row_entry *e = n->value;
         const struct type *type = e->table->row;
         bool same = e->now == e->before ||
@@ -241,11 +236,21 @@ static void collect_rows(struct machine *m)
         if (!e->written || same) {
             continue;
         }
-        rest += e->rest;
-        if (rest > RULES_BYTES_MAX) {
+        *rest += e->rest;
+        if (*rest > RULES_BYTES_MAX) {
             machine_fault(m, RULES_FAULT_OVERFLOW);
         }
         effect_row(m, e, e->now != NULL ? e->now : e->before);
+    }
+}
+
+static void collect_rows(struct machine *m)
+{
+    size_t rest = 0;
+    for (size_t i = 0; i < m->p->table_count; i++) {
+        if (m->tables[i] != NULL) {
+            collect_table(m, &m->tables[i]->rows, &rest);
+        }
     }
 }
 
@@ -361,7 +366,9 @@ static void run(struct machine *m, const struct rules_event *ev)
     find_legal(m, ev);
     check_legal(m, ev);
     exec_block(m, m->event->body);
-    check_limits(m);
+    for (size_t i = 0; i < m->p->family_count; i++) {
+        check_limits(m, &m->families[i].accounts);
+    }
 }
 
 static void require_bounds(const struct machine *m)

@@ -312,7 +312,7 @@ static inline void put_key_text(struct buf *out, struct bytes text)
     buf_put_u16(out, 0);
 }
 
-void canon_put_key(struct buf *out, const struct type *t, struct value v)
+static inline void put_key(struct buf *out, const struct type *t, struct value v)
 {
     if (type_is_text(t)) {
         put_key_text(out, v.as.text);
@@ -326,6 +326,19 @@ void canon_put_key(struct buf *out, const struct type *t, struct value v)
     } else {
         require(t->kind == TYPE_BOOL);
         buf_put_u8(out, v.as.truth ? 1 : 0);
+    }
+}
+
+void canon_put_key(struct buf *out, const struct type *t, struct value v)
+{
+    put_key(out, t, v);
+}
+
+void canon_put_components(struct buf *out, const struct field *fields, const struct value *values,
+                          uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        put_key(out, fields[i].type, values[i]);
     }
 }
 

@@ -42,6 +42,8 @@ void canon_put_keys(struct buf *out, const struct rules_registry *registry,
 
 /* ---- stored form ---- */
 void canon_put_key(struct buf *out, const struct type *t, struct value v);
+void canon_put_components(struct buf *out, const struct field *fields, const struct value *values,
+                          uint32_t count);
 
 /* Reads one key component; false: malformed. Texts are unescaped into the arena. */
 bool canon_read_key(struct cursor *c, const struct type *t, struct arena *arena, struct value *ret);

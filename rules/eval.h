@@ -17,7 +17,7 @@ struct vector {
     size_t count, capacity;
 };
 
-/* A row as the event sees it; key: u16 table index, components. */
+/* A row as the event sees it. */
 struct row_entry {
     const struct table *table;
     struct tree_node *node;     /* of this entry; live while `now` is a row */
@@ -28,16 +28,11 @@ struct row_entry {
     bool written;
 };
 
-static inline struct bytes row_components(const struct row_entry *e)
-{
-    return bytes_of(e->node->key.data + 2, e->node->key.size - 2);
-}
-
-/* key: u16 family index, components. */
 struct account_entry {
     const struct family *family;
     const struct value *keys;
-    struct bytes key; /* full, as stored */
+    struct bytes key;  /* full, as stored */
+    struct bytes json; /* as postings name it; empty before the first */
     int64_t before, now;
 };
 
@@ -53,6 +48,18 @@ struct tally_entry {
 /* Rows under one first key. */
 struct count_entry {
     int64_t count;
+};
+
+/* Each table, family and tally has a tree of its own, so that a loop over an ordered list finds
+ * every key beside the last one. Rows and accounts stand under their stored keys. */
+struct table_overlay {
+    const struct type *layout; /* how its stored rows are written */
+    struct tree rows, counts;
+};
+
+struct family_overlay {
+    struct tree accounts;
+    struct issuance_entry issuance;
 };
 
 struct machine {
@@ -72,10 +79,10 @@ struct machine {
     struct bytes clause;
     uint32_t line;
     /* overlay */
-    struct tree rows, accounts, tallies, counts;
-    struct issuance_entry *issuances; /* one per family */
-    const struct type **layouts;      /* one per table: how its stored rows are written */
-    struct buf key, full, row;        /* scratch */
+    struct table_overlay **tables; /* by index; NULL: not touched */
+    struct family_overlay *families;
+    struct vector tallies;     /* of struct tree, by index */
+    struct buf key, full, row; /* scratch */
     /* results */
     struct buf trace, effects;
     bool first_trace, first_effect;
@@ -132,6 +139,8 @@ void exec_clear(struct machine *m, const struct stmt *s);
 
 /* ---- the overlay: overlay.c ---- */
 struct row_entry *overlay_row(struct machine *m, const struct table *t, const struct value *keys);
+/* Room for a row, with its keys; its fields are absent. */
+struct value *overlay_new_row(struct machine *m, const struct table *t, const struct value *keys);
 /* The row with the greatest last key not above keys[last], or NULL. */
 struct row_entry *overlay_seek(struct machine *m, const struct table *t, const struct value *keys);
 struct value overlay_scan(struct machine *m, const struct table *t, const struct value *keys,

@@ -38,12 +38,21 @@ static void eval_place(struct machine *m, const struct place *place, struct valu
 
 /* ---- postings ---- */
 
-static void put_account(struct machine *m, const struct family *f, const struct value *keys)
+/* Written once, and copied for each later posting. */
+static void put_account(struct machine *m, struct account_entry *e)
 {
-    canon_put_string(&m->effects, f->name);
+    if (e->json.size > 0) {
+        canon_put(&m->effects, e->json);
+        return;
+    }
+    const struct family *f = e->family;
+    size_t start = m->effects.size;
+    canon_put_name(&m->effects, f->name);
     buf_put_u8(&m->effects, ',');
-    canon_put_keys(&m->effects, m->p->env.registry, f->keys, keys, f->key_count);
+    canon_put_keys(&m->effects, m->p->env.registry, f->keys, e->keys, f->key_count);
     buf_put_u8(&m->effects, ',');
+    /* a buffer in an arena leaves its former place behind when it grows */
+    e->json = bytes_of(m->effects.data + start, m->effects.size - start);
 }
 
 static void move(struct machine *m, int64_t *balance, int64_t quanta, bool debit)
@@ -101,15 +110,12 @@ void exec_posting(struct machine *m, const struct stmt *s)
     } else {
         sides[1] = overlay_account(m, s->to.ref.family, to_keys);
     }
-    const struct account_entry *from = sides[0];
-    const struct account_entry *to = sides[1];
     effect_post(m, s->line, sides[0], sides[1], (int64_t)amount.as.number);
     effect_begin(m, kinds[s->kind - STMT_TRANSFER], true, s->line);
-    if (from != NULL) {
-        put_account(m, from->family, from->keys);
-    }
-    if (to != NULL) {
-        put_account(m, to->family, to->keys);
+    for (size_t i = 0; i < 2; i++) {
+        if (sides[i] != NULL) {
+            put_account(m, sides[i]);
+        }
     }
     canon_put_value(&m->effects, m->p->env.registry, s->value->type, amount);
     effect_end(m);
@@ -137,8 +143,7 @@ void exec_set(struct machine *m, const struct stmt *s)
     }
     struct row_entry *e = overlay_row(m, t, keys);
     if (s->to.kind == PLACE_ROW) {
-        struct value *row = arena_new(m->arena, t->row->field_count, sizeof *row);
-        memcpy(row, keys, t->key_count * sizeof *row);
+        struct value *row = overlay_new_row(m, t, keys);
         uint32_t fields = t->row->field_count - t->key_count;
         if (fields > 0) {
             memcpy(row + t->key_count, v.as.fields, fields * sizeof *row);
@@ -157,8 +162,7 @@ void exec_set(struct machine *m, const struct stmt *s)
 /* A row that `add` begins: numbers at zero, optional fields absent; fault if it has others. */
 static struct value *new_row(struct machine *m, const struct table *t, const struct value *keys)
 {
-    struct value *row = arena_new(m->arena, t->row->field_count, sizeof *row);
-    memcpy(row, keys, t->key_count * sizeof *row);
+    struct value *row = overlay_new_row(m, t, keys);
     for (uint32_t i = t->key_count; i < t->row->field_count; i++) {
         const struct field *f = &t->row->fields[i];
         bool number = f->type->kind == TYPE_INT || f->type->kind == TYPE_AMOUNT;
@@ -192,13 +196,7 @@ void exec_add(struct machine *m, const struct stmt *s)
     machine_charge(m, COST_EFFECT);
     const struct table *t = s->to.ref.table;
     struct row_entry *e = overlay_row(m, t, keys);
-    struct value *row = NULL;
-    if (e->now == NULL) {
-        row = new_row(m, t, keys);
-        overlay_write(m, e, row);
-    } else {
-        row = copy_row(m, t->row, e->now);
-    }
+    struct value *row = e->now == NULL ? new_row(m, t, keys) : copy_row(m, t->row, e->now);
     struct value *field = &row[s->to.index];
     int64_t sum = 0;
     int64_t old = field->present ? (int64_t)field->as.number : 0;

@@ -19,7 +19,7 @@ struct stored_row { /* its node is live */
 static bool get_row(void *ctx, struct bytes key, struct bytes *ret_row)
 {
     struct memory *m = ctx;
-    const struct tree_node *n = tree_find(&m->rows, key);
+    const struct tree_node *n = tree_reach(&m->rows, key);
     if (n == NULL || !n->live) {
         return false;
     }
@@ -105,9 +105,9 @@ void memory_done(struct memory *m)
 
 void memory_put(struct memory *m, struct bytes key, struct bytes row)
 {
-    struct tree_node *n = tree_find(&m->rows, key);
+    struct tree_node *n = tree_reach(&m->rows, key);
     if (n == NULL) {
-        n = tree_add(&m->rows, key, sizeof(struct stored_row), true);
+        n = tree_add_reached(&m->rows, key, sizeof(struct stored_row), true);
     }
     tree_set_live(&m->rows, n, true);
     struct stored_row *r = n->value;

@@ -5,94 +5,87 @@
 #include "rules/canon.h"
 #include "rules/eval.h"
 
-/* Builds u16 index and key components in the scratch buffer. */
-static struct bytes make_key(struct machine *m, uint32_t index, const struct field *fields,
+/* Builds a prefix and key components in the scratch buffer. */
+static struct bytes make_key(struct machine *m, struct bytes prefix, const struct field *fields,
                              const struct value *keys, uint32_t count)
 {
-    require(index <= UINT16_MAX);
-    buf_clear(&m->key);
-    buf_put_u16(&m->key, (uint16_t)index);
-    for (uint32_t i = 0; i < count; i++) {
-        canon_put_key(&m->key, fields[i].type, keys[i]);
+    m->key.size = 0;
+    if (prefix.size > 0) {
+        canon_put(&m->key, prefix);
     }
+    canon_put_components(&m->key, fields, keys, count);
     require(!m->key.overflow);
     return buf_bytes(&m->key);
 }
 
-static struct bytes components(struct bytes key)
+static struct bytes row_key(struct machine *m, const struct table *t, const struct value *keys,
+                            uint32_t count)
 {
-    require(key.size >= 2);
-    return bytes_of(key.data + 2, key.size - 2);
-}
-
-/* prefix and components as one text, in the arena. */
-static struct bytes join(struct machine *m, struct bytes prefix, struct bytes rest)
-{
-    uint8_t *text = arena_new(m->arena, prefix.size + rest.size + 1, 1);
-    memcpy(text, prefix.data, prefix.size);
-    if (rest.size > 0) {
-        memcpy(text + prefix.size, rest.data, rest.size);
-    }
-    return bytes_of(text, prefix.size + rest.size);
-}
-
-/* The same in a second scratch buffer, valid until its next use. */
-static struct bytes full_key(struct machine *m, struct bytes prefix, struct bytes rest)
-{
-    buf_clear(&m->full);
-    buf_put_bytes(&m->full, prefix);
-    if (rest.size > 0) {
-        buf_put_bytes(&m->full, rest);
-    }
-    require(!m->full.overflow);
-    return buf_bytes(&m->full);
+    return make_key(m, t->prefix, t->row->fields, keys, count);
 }
 
 /* ---- rows ---- */
 
-/* Finds out how the rows of a table were written; before any view into the store is held, because
- * it may ask the store. */
-static void find_layout(struct machine *m, const struct table *t)
+/* How the rows of a table were written. */
+static const struct type *find_layout(struct machine *m, const struct table *t)
 {
-    if (m->layouts[t->index] != NULL) {
-        return;
-    }
-    m->layouts[t->index] = t->row;
     if (!t->uses || m->store->owner == NULL) {
-        return;
+        return t->row;
     }
     const struct rules_program *owner = m->store->owner(m->store->ctx, t->owner);
-    if (owner != NULL) {
-        const struct table *own = program_table(owner, t->name);
-        require(own != NULL); /* rules_uses_check saw it */
-        m->layouts[t->index] = own->row;
+    if (owner == NULL) {
+        return t->row;
     }
+    const struct table *own = program_table(owner, t->name);
+    require(own != NULL); /* rules_uses_check saw it */
+    return own->row;
 }
 
+/* To be called before any view into the store is held, because it may ask the store. */
+static struct tree *open_table(struct machine *m, const struct table *t)
+{
+    if (m->tables[t->index] == NULL) {
+        struct table_overlay *o = arena_new(m->arena, 1, sizeof *o);
+        o->layout = find_layout(m, t);
+        o->rows.arena = m->arena;
+        o->counts.arena = m->arena;
+        m->tables[t->index] = o;
+    }
+    return &m->tables[t->index]->rows;
+}
+
+/* For a key that tree_reach has just missed. */
 static struct row_entry *add_entry(struct machine *m, const struct table *t, struct bytes key,
                                    const struct value *row)
 {
-    struct tree_node *n = tree_add(&m->rows, key, sizeof(struct row_entry), row != NULL);
+    struct tree_node *n =
+        tree_add_reached(&m->tables[t->index]->rows, key, sizeof(struct row_entry), row != NULL);
     struct row_entry *e = n->value;
-    *e = (struct row_entry){.table = t, .node = n, .before = row, .now = row};
+    e->table = t;
+    e->node = n;
+    e->before = row;
+    e->now = row;
     return e;
 }
 
-/* The same for a stored row: keys from its components, fields from its bytes. */
+/* The same for a stored row, whose keys stand in `values` already. */
 static struct row_entry *add_stored(struct machine *m, const struct table *t, struct bytes key,
-                                    struct bytes row)
+                                    struct bytes row, struct value *values)
 {
-    struct value *values = arena_new(m->arena, t->row->field_count, sizeof *values);
-    struct cursor at = cursor_of(components(key));
     struct cursor fields = cursor_of(row);
-    for (uint32_t i = 0; i < t->key_count; i++) {
-        require(canon_read_key(&at, t->row->fields[i].type, m->arena, &values[i]));
-    }
-    require(cursor_done(&at));
-    require(canon_read_row(&fields, m->layouts[t->index], t->row, m->arena, values));
+    require(canon_read_row(&fields, m->tables[t->index]->layout, t->row, m->arena, values));
     struct row_entry *e = add_entry(m, t, key, values);
     e->rest = (uint32_t)cursor_left(&fields);
     return e;
+}
+
+struct value *overlay_new_row(struct machine *m, const struct table *t, const struct value *keys)
+{
+    struct value *row = arena_new(m->arena, t->row->field_count, sizeof *row);
+    for (uint32_t i = 0; i < t->key_count; i++) {
+        row[i] = keys[i];
+    }
+    return row;
 }
 
 /* What stands for a row that is not stored: none, but a table without keys always has its row. */
@@ -110,40 +103,43 @@ static const struct value *unwritten(struct machine *m, const struct table *t)
 
 struct row_entry *overlay_row(struct machine *m, const struct table *t, const struct value *keys)
 {
-    find_layout(m, t);
-    struct bytes key = make_key(m, t->index, t->row->fields, keys, t->key_count);
-    struct row_entry *e = tree_get(&m->rows, key);
-    if (e != NULL) {
-        return e;
+    struct tree *rows = open_table(m, t);
+    struct bytes key = row_key(m, t, keys, t->key_count);
+    const struct tree_node *n = tree_reach(rows, key);
+    if (n != NULL) {
+        return n->value;
     }
     struct bytes row;
-    bool found = m->store->get(m->store->ctx, full_key(m, t->prefix, components(key)), &row);
-    return found ? add_stored(m, t, key, row) : add_entry(m, t, key, unwritten(m, t));
+    if (m->store->get(m->store->ctx, key, &row)) {
+        return add_stored(m, t, key, row, overlay_new_row(m, t, keys));
+    }
+    return add_entry(m, t, key, unwritten(m, t));
 }
 
 struct bytes overlay_rest(struct machine *m, const struct row_entry *e)
 {
     struct bytes row;
-    if (e->rest == 0) {
-        return bytes_of(NULL, 0);
-    }
-    require(m->store->get(m->store->ctx, full_key(m, e->table->prefix, row_components(e)), &row));
+    require(m->store->get(m->store->ctx, e->node->key, &row));
     require(row.size >= e->rest);
     return bytes_of(row.data + row.size - e->rest, e->rest);
 }
 
 /* Takes a row of the store into the overlay, unless it is there already. */
-static struct row_entry *take_row(struct machine *m, const struct table *t,
-                                  struct bytes key_components, struct bytes row)
+static struct row_entry *take_row(struct machine *m, const struct table *t, struct bytes key,
+                                  struct bytes row)
 {
-    buf_clear(&m->key);
-    buf_put_u16(&m->key, (uint16_t)t->index);
-    buf_put_bytes(&m->key, key_components);
-    struct row_entry *e = tree_get(&m->rows, buf_bytes(&m->key));
-    if (e != NULL) {
-        return e;
+    const struct tree_node *n = tree_reach(&m->tables[t->index]->rows, key);
+    if (n != NULL) {
+        return n->value;
     }
-    return add_stored(m, t, buf_bytes(&m->key), row);
+    require(bytes_has_prefix(key, t->prefix));
+    struct value *values = arena_new(m->arena, t->row->field_count, sizeof *values);
+    struct cursor at = cursor_of(bytes_of(key.data + t->prefix.size, key.size - t->prefix.size));
+    for (uint32_t i = 0; i < t->key_count; i++) {
+        require(canon_read_key(&at, t->row->fields[i].type, m->arena, &values[i]));
+    }
+    require(cursor_done(&at));
+    return add_stored(m, t, key, row, values);
 }
 
 /* Lowers a number at the end of a key by one; false: it was the least. The last key component of
@@ -163,35 +159,40 @@ static bool step_below(uint8_t *key, size_t size, size_t first)
 static struct tree_node *seek_store(struct machine *m, const struct table *t, struct bytes key,
                                     size_t group, bool below)
 {
-    struct bytes at = full_key(m, t->prefix, components(key));
-    size_t first = t->prefix.size + group - 2;
     struct bytes found;
     struct bytes row;
-    if (below && !step_below(m->full.data, at.size, first)) {
+    if (below) {
+        buf_clear(&m->full);
+        buf_put_bytes(&m->full, key);
+        require(!m->full.overflow);
+        key = buf_bytes(&m->full);
+        if (!step_below(m->full.data, key.size, group)) {
+            return NULL;
+        }
+    }
+    if (!m->store->seek_at_most(m->store->ctx, bytes_of(key.data, group), key, &found, &row)) {
         return NULL;
     }
-    if (!m->store->seek_at_most(m->store->ctx, bytes_of(at.data, first), at, &found, &row)) {
-        return NULL;
-    }
-    require(found.size == at.size);
-    require(bytes_has_prefix(found, bytes_of(at.data, first)));
-    return take_row(m, t, bytes_of(found.data + t->prefix.size, found.size - t->prefix.size), row)
-        ->node;
+    require(found.size == key.size);
+    require(bytes_has_prefix(found, bytes_of(key.data, group)));
+    return take_row(m, t, found, row)->node;
 }
 
 /* The store is asked where the overlay does not know it yet: once below the key, and once more for
  * each row that the event has removed since, however often it seeks. */
 struct row_entry *overlay_seek(struct machine *m, const struct table *t, const struct value *keys)
 {
-    find_layout(m, t);
-    size_t group = make_key(m, t->index, t->row->fields, keys, t->key_count - 1).size;
-    struct bytes made = make_key(m, t->index, t->row->fields, keys, t->key_count);
-    struct bytes key = arena_copy(m->arena, made);
-    struct tree_node *live = tree_live_at_most(&m->rows, key);
+    struct tree *rows = open_table(m, t);
+    const uint32_t final = t->key_count - 1;
+    size_t group = row_key(m, t, keys, final).size;
+    canon_put_components(&m->key, &t->row->fields[final], &keys[final], 1);
+    require(!m->key.overflow);
+    struct bytes key = buf_bytes(&m->key);
+    struct tree_node *live = tree_live_at_most(rows, key);
     if (live != NULL && !bytes_has_prefix(live->key, bytes_of(key.data, group))) {
         live = NULL;
     }
-    struct tree_node *from = tree_find(&m->rows, key); /* the store is known from here up */
+    struct tree_node *from = tree_reach(rows, key); /* the store is known from here up */
     while (from == NULL || live == NULL || bytes_compare(tree_floor(from)->key, live->key) > 0) {
         struct bytes last = from == NULL ? key : tree_floor(from)->key;
         struct tree_node *stored = seek_store(m, t, last, group, from != NULL);
@@ -199,6 +200,7 @@ struct row_entry *overlay_seek(struct machine *m, const struct table *t, const s
             break;
         }
         if (from == NULL && !bytes_equal(stored->key, key)) {
+            require(tree_reach(rows, key) == NULL);
             from = add_entry(m, t, key, NULL)->node;
         }
         if (from != NULL) {
@@ -222,10 +224,7 @@ struct scan {
 static bool scan_row(void *to, struct bytes key, struct bytes row)
 {
     struct scan *s = to;
-    size_t prefix = s->table->prefix.size;
-    require(key.size >= prefix);
-    struct bytes rest = bytes_of(key.data + prefix, key.size - prefix);
-    s->live += take_row(s->m, s->table, rest, row)->now != NULL;
+    s->live += take_row(s->m, s->table, key, row)->now != NULL;
     return s->live <= s->table->max;
 }
 
@@ -239,13 +238,12 @@ _Noreturn static void reject_full(struct machine *m, const struct table *t)
 struct value overlay_scan(struct machine *m, const struct table *t, const struct value *keys,
                           uint32_t count)
 {
-    find_layout(m, t);
-    struct bytes made = make_key(m, t->index, t->row->fields, keys, count);
-    struct bytes prefix = arena_copy(m->arena, made);
+    const struct tree *known = open_table(m, t);
+    struct bytes prefix = row_key(m, t, keys, count);
     struct scan s = {m, t, 0};
-    m->store->scan(m->store->ctx, full_key(m, t->prefix, components(prefix)), &s, scan_row);
+    m->store->scan(m->store->ctx, prefix, &s, scan_row);
     struct vector rows = {0};
-    const struct tree_node *n = tree_at_least(&m->rows, prefix);
+    const struct tree_node *n = tree_at_least(known, prefix);
     for (; n != NULL && bytes_has_prefix(n->key, prefix); n = n->next) {
         const struct row_entry *e = n->value;
         if (e->now != NULL) {
@@ -259,26 +257,23 @@ struct value overlay_scan(struct machine *m, const struct table *t, const struct
     return (struct value){.as.list = {rows.at, rows.count}, .present = true};
 }
 
-/* Clause 0.5 counts rows per first key; of a table of one key, all. */
+/* Clause 0.5 counts rows per first key; of a table of one key, all. Every row that comes or goes is
+ * counted here, so the first one finds the store's number still true. */
 static struct count_entry *rows_beside(struct machine *m, const struct row_entry *e,
                                        const struct value *keys)
 {
     const struct table *t = e->table;
-    struct bytes key = make_key(m, t->index, t->row->fields, keys, t->key_count > 1 ? 1 : 0);
-    struct count_entry *count = tree_get(&m->counts, key);
-    if (count == NULL) {
-        struct bytes full = full_key(m, t->prefix, components(key));
-        uint64_t stored = m->store->count(m->store->ctx, full);
-        count = tree_add(&m->counts, key, sizeof *count, true)->value;
-        count->count = (int64_t)stored;
-        /* rows that the event wrote before the first count of this key */
-        struct bytes prefix = arena_copy(m->arena, key);
-        const struct tree_node *n = tree_at_least(&m->rows, prefix);
-        for (; n != NULL && bytes_has_prefix(n->key, prefix); n = n->next) {
-            const struct row_entry *other = n->value;
-            count->count += (other->now != NULL) - (other->before != NULL);
-        }
+    struct tree *counts = &m->tables[t->index]->counts;
+    if (counts->near != NULL && bytes_has_prefix(e->node->key, counts->near->key)) {
+        return counts->near->value; /* no component begins with another one */
     }
+    struct bytes key = row_key(m, t, keys, t->key_count > 1 ? 1 : 0);
+    const struct tree_node *n = tree_reach(counts, key);
+    if (n != NULL) {
+        return n->value;
+    }
+    struct count_entry *count = tree_add_reached(counts, key, sizeof *count, true)->value;
+    count->count = (int64_t)m->store->count(m->store->ctx, key);
     return count;
 }
 
@@ -294,7 +289,7 @@ void overlay_write(struct machine *m, struct row_entry *e, const struct value *n
         count->count += now != NULL ? 1 : -1;
     }
     e->now = now;
-    tree_set_live(&m->rows, e->node, now != NULL);
+    tree_set_live(&m->tables[t->index]->rows, e->node, now != NULL);
     e->rest = now != NULL ? e->rest : 0;
     e->line = m->line;
     e->written = true;
@@ -306,20 +301,23 @@ void overlay_write(struct machine *m, struct row_entry *e, const struct value *n
 static struct account_entry *account_entry(struct machine *m, const struct family *f,
                                            const struct value *keys, bool *ret_new)
 {
-    struct bytes key = make_key(m, f->index, f->keys, keys, f->key_count);
-    struct account_entry *e = tree_get(&m->accounts, key);
-    *ret_new = e == NULL;
-    if (e != NULL) {
-        return e;
+    struct tree *accounts = &m->families[f->index].accounts;
+    struct bytes key = make_key(m, f->prefix, f->keys, keys, f->key_count);
+    const struct tree_node *n = tree_reach(accounts, key);
+    *ret_new = n == NULL;
+    if (n != NULL) {
+        return n->value;
     }
-    e = tree_add(&m->accounts, key, sizeof *e, true)->value;
+    accounts->arena = m->arena;
+    n = tree_add_reached(accounts, key, sizeof(struct account_entry), true);
+    struct account_entry *e = n->value;
     struct value *kept = arena_new(m->arena, (size_t)f->key_count + 1, sizeof *kept);
     if (f->key_count > 0) {
         memcpy(kept, keys, f->key_count * sizeof *kept);
     }
     e->family = f;
     e->keys = kept;
-    e->key = join(m, f->prefix, components(key));
+    e->key = n->key;
     return e;
 }
 
@@ -361,7 +359,7 @@ void overlay_accounts(struct machine *m, const struct family *const families[2],
 struct issuance_entry *overlay_issuance(struct machine *m, const struct family *f)
 {
     require(f->index < m->p->family_count);
-    struct issuance_entry *e = &m->issuances[f->index];
+    struct issuance_entry *e = &m->families[f->index].issuance;
     if (!e->loaded) {
         e->now = m->store->balance(m->store->ctx, f->issuance);
         e->loaded = true;
@@ -372,7 +370,12 @@ struct issuance_entry *overlay_issuance(struct machine *m, const struct family *
 struct tally_entry *overlay_tally(struct machine *m, const struct tally *t,
                                   const struct value *keys)
 {
-    struct bytes key = make_key(m, t->index, t->keys, keys, t->key_count);
-    struct tally_entry *e = tree_get(&m->tallies, key);
-    return e != NULL ? e : tree_add(&m->tallies, key, sizeof *e, true)->value;
+    while (m->tallies.count <= t->index) {
+        *(struct tree *)machine_push(m, &m->tallies, sizeof(struct tree)) =
+            (struct tree){.arena = m->arena};
+    }
+    struct tree *sums = (struct tree *)m->tallies.at + t->index;
+    struct bytes key = make_key(m, bytes_of(NULL, 0), t->keys, keys, t->key_count);
+    const struct tree_node *n = tree_reach(sums, key);
+    return (n != NULL ? n : tree_add_reached(sums, key, sizeof(struct tally_entry), true))->value;
 }

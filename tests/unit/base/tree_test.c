@@ -50,6 +50,23 @@ static void check_near(const struct tree *t, const struct model *m, uint32_t i)
     }
 }
 
+/* The invariants of an AA tree, the links upwards, and what lives below each node. */
+static void check_shape(const struct tree_node *n, const struct tree_node *up)
+{
+    if (n == NULL) {
+        return;
+    }
+    const struct tree_node *left = n->left;
+    const struct tree_node *right = n->right;
+    assert_ptr_equal(n->up, up);
+    assert_int_equal(left == NULL ? 0 : left->level, n->level - 1);
+    assert_in_range(right == NULL ? 0 : right->level, n->level - 1, n->level);
+    assert_true(right == NULL || right->right == NULL || right->right->level < n->level);
+    assert_int_equal(n->any, n->live || (left != NULL && left->any) || (right != NULL && right->any));
+    check_shape(left, n);
+    check_shape(right, n);
+}
+
 static void answers_like_an_array(void **state)
 {
     struct arena a;
@@ -72,6 +89,12 @@ static void answers_like_an_array(void **state)
         m.live[i] = live;
         check_near(&t, &m, i);
         check_near(&t, &m, (uint32_t)(random >> 20) % KEYS);
+        check_shape(step < 4 * KEYS ? t.root : NULL, NULL);
+        for (uint32_t j = i; j < KEYS && j < i + 4; j += (uint32_t)(step % 2 + 1)) {
+            k = key_of(j);
+            assert_ptr_equal(tree_reach(&t, bytes_of(k.data, sizeof k.data)), m.nodes[j]);
+            assert_ptr_equal(t.near, nearest(&m, (int)j, -1, false));
+        }
     }
     assert_int_equal(t.count, KEYS);
     assert_ptr_equal(tree_first(&t), m.nodes[0]);
@@ -88,6 +111,7 @@ static void sorted_keys_keep_it_flat(void **state)
         struct key k = key_of(i);
         (void)tree_add(&t, bytes_of(k.data, sizeof k.data), 1, i == 0);
     }
+    check_shape(t.root, NULL);
     assert_true(t.root->level <= 17); /* no path is longer than twice that */
     assert_ptr_equal(tree_live_at_most(&t, bytes_text("\xff\xff")), tree_first(&t));
     arena_done(&a);
