@@ -104,7 +104,7 @@ static void adopt_row(struct effect *e, bool removed)
     }
     entry->now = removed ? NULL : row;
     entry->line = m->line;
-    effect_row(m, entry, row);
+    effect_row(m, entry, &(struct row_effect){0});
 }
 
 static bool is(struct bytes kind, const char *name)

@@ -189,26 +189,53 @@ static bool rows_equal(const struct type *row, const struct value *a, const stru
     return true;
 }
 
-static void put_change(struct machine *m, const struct row_entry *e, const struct value *keys)
+/* An effect up to the end of its last key. */
+static void put_row_keys(struct machine *m, const struct row_entry *e, struct row_effect *last)
 {
-    const struct rules_registry *r = m->p->env.registry;
     const struct type *row = e->table->row;
-    effect_begin(m, e->now != NULL ? "put" : "del", false, e->line);
-    canon_put_name(&m->effects, e->table->name);
-    buf_put_u8(&m->effects, ',');
-    canon_put_keys(&m->effects, r, row->fields, keys, row->key_count);
+    const struct row_entry *like = last->entry;
+    uint32_t same = 0;
+    if (like != NULL && like->line == e->line && (like->now == NULL) == (e->now == NULL)) {
+        while (same < row->key_count &&
+               datum_identical(row->fields[same].type, like->keys[same].as, e->keys[same].as)) {
+            same++;
+        }
+    }
+    size_t start = effect_next(m);
+    if (same > 0) {
+        canon_put(&m->effects, bytes_of(m->effects.data + last->start, last->key_ends[same - 1]));
+    } else {
+        effect_head(m, e->now != NULL ? "put" : "del", false, e->line);
+        canon_put_name(&m->effects, e->table->name);
+        canon_put(&m->effects, bytes_text(",["));
+    }
+    for (uint32_t i = same; i < row->key_count; i++) {
+        if (i > 0) {
+            buf_put_u8(&m->effects, ',');
+        }
+        canon_put_datum(&m->effects, m->p->env.registry, row->fields[i].type, e->keys[i].as);
+        last->key_ends[i] = m->effects.size - start;
+    }
+    last->entry = e;
+    last->start = start;
+}
+
+static void put_change(struct machine *m, const struct row_entry *e, struct row_effect *last)
+{
+    const struct type *row = e->table->row;
+    put_row_keys(m, e, last);
+    canon_put(&m->effects, e->now != NULL ? bytes_text("],") : bytes_text("]"));
     if (e->now != NULL) {
-        buf_put_u8(&m->effects, ',');
-        canon_put_fields(&m->effects, r, row->fields + row->key_count, e->now + row->key_count,
-                         row->field_count - row->key_count);
+        canon_put_fields(&m->effects, m->p->env.registry, row->fields + row->key_count,
+                         e->now + row->key_count, row->field_count - row->key_count);
     }
     effect_end(m);
 }
 
-void effect_row(struct machine *m, const struct row_entry *e, const struct value *keys)
+void effect_row(struct machine *m, const struct row_entry *e, struct row_effect *last)
 {
     const struct type *type = e->table->row;
-    put_change(m, e, keys);
+    put_change(m, e, last);
     struct rules_row_change *change = machine_push(m, &m->changes, sizeof *change);
     change->key = e->node->key;
     change->removed = e->now == NULL;
@@ -228,6 +255,7 @@ void effect_row(struct machine *m, const struct row_entry *e, const struct value
 /* *rest sums what newer versions added, which is in no bound of this one. */
 static void collect_table(struct machine *m, const struct tree *rows, size_t *rest)
 {
+    struct row_effect last = {0};
     for (const struct tree_node *n = tree_first(rows); n != NULL; n = n->next) {
         const struct row_entry *e = n->value;
         const struct type *type = e->table->row;
@@ -240,7 +268,7 @@ static void collect_table(struct machine *m, const struct tree *rows, size_t *re
         if (*rest > RULES_BYTES_MAX) {
             machine_fault(m, RULES_FAULT_OVERFLOW);
         }
-        effect_row(m, e, e->now != NULL ? e->now : e->before);
+        effect_row(m, e, &last);
     }
 }
 

@@ -9,6 +9,9 @@
 #include "base/require.h"
 #include "rules/compile.h"
 
+/* Not in line: the rare case would make the usual one save registers and set up a frame. */
+#define APART __attribute__((noinline))
+
 /* ---- JSON ---- */
 
 /* Octets from..to of a text, which may be empty and then without address. */
@@ -25,7 +28,7 @@ static bool is_plain(uint8_t c)
     return c >= 0x20 && c != '"' && c != '\\';
 }
 
-static void put_escaped(struct buf *out, struct bytes text)
+APART static void put_escaped(struct buf *out, struct bytes text)
 {
     buf_put_u8(out, '"');
     size_t plain = 0;
@@ -58,15 +61,17 @@ static void end_quoted(struct buf *out, uint8_t *to, size_t size)
 void canon_put_string(struct buf *out, struct bytes text)
 {
     uint8_t *to = canon_spare(out, text.size + 2);
-    size_t i = 0;
-    for (; to != NULL && i < text.size && is_plain(text.data[i]); i++) {
-        to[i + 1] = text.data[i];
-    }
-    if (to != NULL && i == text.size) {
-        end_quoted(out, to, text.size);
-    } else {
+    if (to == NULL) {
         put_escaped(out, text);
+        return;
     }
+    for (size_t i = 0; i < text.size; i++) {
+        if (!is_plain(to[i + 1] = text.data[i])) {
+            put_escaped(out, text);
+            return;
+        }
+    }
+    end_quoted(out, to, text.size);
 }
 
 void canon_put_name(struct buf *out, struct bytes name)
@@ -110,10 +115,16 @@ static inline void piece_end_quoted(struct piece *p, struct buf *out, size_t siz
     piece_end(p, out, size + 2);
 }
 
-void canon_put_uint(struct buf *out, uint64_t v)
+APART static void put_number(struct buf *out, int128 v)
 {
     struct piece p;
-    piece_end(&p, out, num_print_unsigned(v, 0, piece_begin(&p, out)));
+    char *text = piece_begin(&p, out);
+    piece_end(&p, out, num_is_short(v, 0) ? num_print_short((uint32_t)v, 0, text) : num_print(v, text));
+}
+
+void canon_put_uint(struct buf *out, uint64_t v)
+{
+    put_number(out, v);
 }
 
 void canon_put_day(struct buf *out, int32_t day)
@@ -128,27 +139,12 @@ void canon_put_time(struct buf *out, struct civil_time time)
     piece_end_quoted(&p, out, civil_time_print(time, piece_begin(&p, out) + 1));
 }
 
-static void put_number(struct buf *out, int128 v)
+APART static void put_any_amount(struct buf *out, const struct rules_registry *r,
+                                 const struct type *t, int128 v)
 {
-    struct piece p;
-    piece_end(&p, out, num_print(v, piece_begin(&p, out)));
-}
-
-static void put_amount(struct buf *out, const struct rules_registry *r, const struct type *t,
-                       int128 v)
-{
-    const struct measure *m = t->measure;
-    uint8_t *to = m == NULL ? NULL : canon_spare(out, NUM_TEXT_MAX + m->name.size + 2);
-    if (to != NULL) {
-        size_t size = num_print_decimal(v, m->multiple, m->decimals, (char *)to + 1);
-        to[1 + size] = ' ';
-        end_quoted(out, to, size + 1 + m->name.size);
-        memcpy(to + size + 2, m->name.data, m->name.size);
-        return;
-    }
     buf_put_u8(out, '"');
-    if (m != NULL) {
-        measure_print(m, v, out);
+    if (t->measure != NULL) {
+        measure_print(t->measure, v, out);
     } else {
         put_number(out, v);
         unit_print_suffix(r, &t->unit, out);
@@ -156,7 +152,23 @@ static void put_amount(struct buf *out, const struct rules_registry *r, const st
     buf_put_u8(out, '"');
 }
 
-static void put_ratio(struct buf *out, const struct rules_registry *r, const struct type *t,
+APART static void put_amount(struct buf *out, const struct rules_registry *r, const struct type *t,
+                             int128 v)
+{
+    const struct measure *m = t->measure;
+    bool plain = m != NULL && m->multiple == 1 && num_is_short(v, m->decimals);
+    uint8_t *to = plain ? canon_spare(out, NUM_TEXT_MAX + m->name.size + 2) : NULL;
+    if (to == NULL) {
+        put_any_amount(out, r, t, v);
+        return;
+    }
+    size_t size = num_print_short((uint32_t)v, m->decimals, (char *)to + 1);
+    to[1 + size] = ' ';
+    end_quoted(out, to, size + 1 + m->name.size);
+    memcpy(to + size + 2, m->name.data, m->name.size);
+}
+
+APART static void put_ratio(struct buf *out, const struct rules_registry *r, const struct type *t,
                       const struct num_ratio *v)
 {
     buf_put_text(out, "\"(");
@@ -168,7 +180,7 @@ static void put_ratio(struct buf *out, const struct rules_registry *r, const str
     buf_put_u8(out, '"');
 }
 
-static void put_octets(struct buf *out, struct bytes octets)
+APART static void put_octets(struct buf *out, struct bytes octets)
 {
     static const char digits[] = "0123456789abcdef";
     buf_put_u8(out, '"');
@@ -179,7 +191,7 @@ static void put_octets(struct buf *out, struct bytes octets)
     buf_put_u8(out, '"');
 }
 
-static void put_duration(struct buf *out, int128 nanos)
+APART static void put_duration(struct buf *out, int128 nanos)
 {
     char text[CIVIL_DURATION_TEXT_MAX];
     size_t size = civil_duration_print((int64_t)nanos, text);
@@ -194,7 +206,7 @@ void canon_put_keys(struct buf *out, const struct rules_registry *r, const struc
         if (i > 0) {
             buf_put_u8(out, ',');
         }
-        canon_put_value(out, r, fields[i].type, values[i]);
+        canon_put_datum(out, r, fields[i].type, values[i].as);
     }
     buf_put_u8(out, ']');
 }
@@ -214,58 +226,70 @@ void canon_put_fields(struct buf *out, const struct rules_registry *r, const str
         first = false;
         canon_put_name(out, fields[i].name);
         buf_put_u8(out, ':');
-        canon_put_value(out, r, fields[i].type, values[i]);
+        canon_put_datum(out, r, fields[i].type, values[i].as);
     }
     buf_put_u8(out, '}');
 }
 
+APART static void put_list(struct buf *out, const struct rules_registry *r, const struct type *t,
+                           union datum v)
+{
+    buf_put_u8(out, '[');
+    for (size_t i = 0; i < v.list.count; i++) {
+        if (i > 0) {
+            buf_put_u8(out, ',');
+        }
+        canon_put_datum(out, r, t->item, v.list.items[i].as);
+    }
+    buf_put_u8(out, ']');
+}
+
 /* Recursion follows the type, whose nesting the parser limits. */
-void canon_put_value(struct buf *out, const struct rules_registry *r, const struct type *t,
-                     struct value v)
+void canon_put_datum(struct buf *out, const struct rules_registry *r, const struct type *t,
+                     union datum v)
 {
     switch (t->kind) {
     case TYPE_BOOL:
-        buf_put_text(out, v.as.truth ? "true" : "false");
+        canon_put(out, v.truth ? bytes_text("true") : bytes_text("false"));
         return;
     case TYPE_INT:
-        put_number(out, v.as.number);
+        put_number(out, v.number);
         return;
     case TYPE_STRING:
     case TYPE_PARTY:
-        canon_put_string(out, v.as.text);
+        canon_put_string(out, v.text);
         return;
     case TYPE_BYTES:
-        put_octets(out, v.as.text);
+        put_octets(out, v.text);
         return;
     case TYPE_DATE:
-        canon_put_day(out, (int32_t)v.as.number);
+        canon_put_day(out, (int32_t)v.number);
         return;
     case TYPE_DURATION:
-        put_duration(out, v.as.number);
+        put_duration(out, v.number);
         return;
     case TYPE_TIMESTAMP:
-        canon_put_time(out, v.as.time);
+        canon_put_time(out, v.time);
         return;
     case TYPE_AMOUNT:
-        put_amount(out, r, t, v.as.number);
+        put_amount(out, r, t, v.number);
         return;
     case TYPE_RATIO:
-        put_ratio(out, r, t, v.as.ratio);
+        put_ratio(out, r, t, v.ratio);
         return;
     case TYPE_RECORD:
-        canon_put_fields(out, r, t->fields, v.as.fields, t->field_count);
+        canon_put_fields(out, r, t->fields, v.fields, t->field_count);
         return;
     case TYPE_LIST:
-        buf_put_u8(out, '[');
-        for (size_t i = 0; i < v.as.list.count; i++) {
-            if (i > 0) {
-                buf_put_u8(out, ',');
-            }
-            canon_put_value(out, r, t->item, v.as.list.items[i]);
-        }
-        buf_put_u8(out, ']');
+        put_list(out, r, t, v);
         return;
     }
+}
+
+void canon_put_value(struct buf *out, const struct rules_registry *r, const struct type *t,
+                     struct value v)
+{
+    canon_put_datum(out, r, t, v.as);
 }
 
 /* ---- stored form ---- */
@@ -288,20 +312,10 @@ static int64_t read_int(struct cursor *c)
     return (int64_t)(cursor_u64(c) ^ UINT64_C(1) << 63);
 }
 
-static inline void put_key_text(struct buf *out, struct bytes text)
+APART static void put_key_escaped(struct buf *out, struct bytes text)
 {
-    uint8_t *to = canon_spare(out, text.size + 2);
-    size_t i = 0;
-    for (; to != NULL && i < text.size && text.data[i] != 0; i++) {
-        to[i] = text.data[i];
-    }
-    if (to != NULL && i == text.size) {
-        out->size += text.size + 2;
-        to[i] = to[i + 1] = 0;
-        return;
-    }
     size_t plain = 0;
-    for (i = 0; i < text.size; i++) {
+    for (size_t i = 0; i < text.size; i++) {
         if (text.data[i] == 0) {
             put_span(out, text, plain, i + 1);
             buf_put_u8(out, 0xFF);
@@ -312,34 +326,48 @@ static inline void put_key_text(struct buf *out, struct bytes text)
     buf_put_u16(out, 0);
 }
 
-static inline void put_key(struct buf *out, const struct type *t, struct value v)
+static inline void put_key_text(struct buf *out, struct bytes text)
 {
-    if (type_is_text(t)) {
-        put_key_text(out, v.as.text);
-    } else if (t->kind == TYPE_INT || t->kind == TYPE_DURATION) {
-        put_int(out, (int64_t)v.as.number);
-    } else if (t->kind == TYPE_DATE) {
-        put_u32(out, (uint32_t)(int32_t)v.as.number ^ UINT32_C(1) << 31);
-    } else if (t->kind == TYPE_TIMESTAMP) {
-        put_int(out, v.as.time.seconds);
-        put_u32(out, v.as.time.nanos);
-    } else {
-        require(t->kind == TYPE_BOOL);
-        buf_put_u8(out, v.as.truth ? 1 : 0);
+    uint8_t *to = canon_spare(out, text.size + 2);
+    if (to == NULL) {
+        put_key_escaped(out, text);
+        return;
     }
-}
-
-void canon_put_key(struct buf *out, const struct type *t, struct value v)
-{
-    put_key(out, t, v);
+    for (size_t i = 0; i < text.size; i++) {
+        if ((to[i] = text.data[i]) == 0) {
+            put_key_escaped(out, text);
+            return;
+        }
+    }
+    out->size += text.size + 2;
+    memset(to + text.size, 0, 2);
 }
 
 void canon_put_components(struct buf *out, const struct field *fields, const struct value *values,
                           uint32_t count)
 {
     for (uint32_t i = 0; i < count; i++) {
-        put_key(out, fields[i].type, values[i]);
+        const struct type *t = fields[i].type;
+        const union datum *v = &values[i].as;
+        if (type_is_text(t)) {
+            put_key_text(out, v->text);
+        } else if (t->kind == TYPE_DATE) {
+            put_u32(out, (uint32_t)(int32_t)v->number ^ UINT32_C(1) << 31);
+        } else if (t->kind == TYPE_INT || t->kind == TYPE_DURATION) {
+            put_int(out, (int64_t)v->number);
+        } else if (t->kind == TYPE_TIMESTAMP) {
+            put_int(out, v->time.seconds);
+            put_u32(out, v->time.nanos);
+        } else {
+            require(t->kind == TYPE_BOOL);
+            buf_put_u8(out, v->truth ? 1 : 0);
+        }
     }
+}
+
+void canon_put_key(struct buf *out, const struct type *t, struct value v)
+{
+    canon_put_components(out, &(struct field){.type = t}, &v, 1);
 }
 
 static bool read_key_text(struct cursor *c, struct arena *arena, struct bytes *ret)
@@ -425,8 +453,11 @@ void canon_put_row(struct buf *out, const struct type *row, const struct value *
 {
     for (uint32_t i = row->key_count; i < row->field_count; i++) {
         buf_put_u8(out, values[i].present ? 1 : 0);
-        if (values[i].present) {
-            put_stored(out, row->fields[i].type, values[i]);
+        const struct type *t = row->fields[i].type;
+        if (values[i].present && (t->kind == TYPE_AMOUNT || t->kind == TYPE_INT)) {
+            put_int(out, (int64_t)values[i].as.number);
+        } else if (values[i].present) {
+            put_stored(out, t, values[i]);
         }
     }
 }

@@ -31,6 +31,8 @@ void canon_put_name(struct buf *out, struct bytes name);   /* of the language: n
 void canon_put_uint(struct buf *out, uint64_t v);
 void canon_put_day(struct buf *out, int32_t day);
 void canon_put_time(struct buf *out, struct civil_time time);
+void canon_put_datum(struct buf *out, const struct rules_registry *registry, const struct type *t,
+                     union datum v);
 void canon_put_value(struct buf *out, const struct rules_registry *registry, const struct type *t,
                      struct value v);
 /* {"name":value,...} of some fields, absent ones left out. */

@@ -25,11 +25,9 @@ _Noreturn void machine_reject(struct machine *m, const char *clause, uint32_t li
     longjmp(m->stop, 1);
 }
 
-void machine_check(struct machine *m, enum num_end end)
+_Noreturn void machine_fail(struct machine *m, enum num_end end)
 {
     switch (end) {
-    case NUM_OK:
-        return;
     case NUM_OVERFLOW:
         machine_fault(m, RULES_FAULT_OVERFLOW);
     case NUM_DIVIDE:
@@ -44,69 +42,79 @@ void machine_check(struct machine *m, enum num_end end)
         machine_fault(m, RULES_FAULT_WEIGHTS);
     case NUM_CIVIL:
         machine_fault(m, RULES_FAULT_CIVIL);
+    case NUM_OK:
     case NUM_INEXACT:
         break;
     }
-    require(false);
+    require_failed("a fault of the language", __FILE__, __LINE__);
 }
 
-void *machine_push(struct machine *m, struct vector *v, size_t size)
+void machine_reserve(struct machine *m, struct vector *v, size_t capacity, size_t size)
 {
-    require(v->count <= v->capacity);
-    if (v->count == v->capacity) {
-        size_t capacity = v->capacity == 0 ? 8 : v->capacity * 2;
-        void *at = arena_new(m->arena, capacity, size);
-        if (v->count > 0) {
-            memcpy(at, v->at, v->count * size);
-        }
-        v->at = at;
-        v->capacity = capacity;
+    require(v->count <= capacity);
+    void *at = arena_new(m->arena, capacity, size);
+    if (v->count > 0) {
+        memcpy(at, v->at, v->count * size);
     }
-    return (char *)v->at + size * v->count++;
+    v->at = at;
+    v->capacity = capacity;
 }
 
-static struct value of_number(int128 number)
+static union datum of_number(int128 number)
 {
-    return (struct value){.as.number = number, .present = true};
+    return (union datum){.number = number};
 }
 
-static struct value of_truth(bool truth)
+static union datum of_truth(bool truth)
 {
-    return (struct value){.as.truth = truth, .present = true};
+    return (union datum){.truth = truth};
 }
 
-static struct value of_text(struct bytes text)
+static struct value value_of(union datum datum)
 {
-    return (struct value){.as.text = text, .present = true};
+    return (struct value){datum, true};
 }
 
 /* ---- arithmetic ---- */
 
-static int128 scaled(struct machine *m, int128 v, int128 factor)
+static int128 multiply_wide(struct machine *m, int128 a, int128 b)
 {
-    if (factor > 1) {
-        machine_check(m, num_mul(v, factor, &v));
-    }
-    return v;
+    int128 product = 0;
+    machine_check(m, num_mul(a, b, &product));
+    return product;
 }
 
-static struct value concatenate(struct machine *m, const struct node *n, struct value a,
-                                struct value b)
+static inline int128 scaled(struct machine *m, int128 v, int128 factor)
+{
+    return factor > 1 ? multiply_wide(m, v, factor) : v;
+}
+
+/* Into a place, or as an `int`: 64 bits. */
+static inline union datum narrowed(struct machine *m, int128 v)
+{
+    if (v != (int64_t)v) {
+        machine_fault(m, RULES_FAULT_OVERFLOW);
+    }
+    return of_number(v);
+}
+
+static union datum concatenate(struct machine *m, const struct node *n, union datum a,
+                                union datum b)
 {
     if (n->type->kind == TYPE_LIST) {
-        size_t count = a.as.list.count + b.as.list.count;
+        size_t count = a.list.count + b.list.count;
         machine_charge(m, (int64_t)count);
         struct value *items = arena_new(m->arena, count + 1, sizeof *items);
-        if (a.as.list.count > 0) {
-            memcpy(items, a.as.list.items, a.as.list.count * sizeof *items);
+        if (a.list.count > 0) {
+            memcpy(items, a.list.items, a.list.count * sizeof *items);
         }
-        if (b.as.list.count > 0) {
-            memcpy(items + a.as.list.count, b.as.list.items, b.as.list.count * sizeof *items);
+        if (b.list.count > 0) {
+            memcpy(items + a.list.count, b.list.items, b.list.count * sizeof *items);
         }
-        return (struct value){.as.list = {items, count}, .present = true};
+        return (union datum){.list = {items, count}};
     }
-    struct bytes x = a.as.text;
-    struct bytes y = b.as.text;
+    struct bytes x = a.text;
+    struct bytes y = b.text;
     machine_charge(m, (int64_t)(x.size / COST_TEXT + y.size / COST_TEXT));
     uint8_t *text = arena_new(m->arena, x.size + y.size + 1, 1);
     if (x.size > 0) {
@@ -115,54 +123,54 @@ static struct value concatenate(struct machine *m, const struct node *n, struct 
     if (y.size > 0) {
         memcpy(text + x.size, y.data, y.size);
     }
-    return of_text(bytes_of(text, x.size + y.size));
+    return (union datum){.text = bytes_of(text, x.size + y.size)};
 }
 
 /* Sums with an instant or a duration. */
-static struct value eval_time_sum(struct machine *m, const struct node *n, struct value a,
-                                  struct value b)
+static union datum eval_time_sum(struct machine *m, const struct node *n, union datum a,
+                                  union datum b)
 {
     bool add = n->kind == NODE_ADD;
     enum type_kind ka = n->a->type->kind;
     enum type_kind kb = n->b->type->kind;
-    struct value v = {.present = true};
     if (ka == TYPE_TIMESTAMP && kb == TYPE_TIMESTAMP) {
         int64_t nanos = 0;
-        machine_check(m, civil_time_sub(a.as.time, b.as.time, &nanos));
+        machine_check(m, civil_time_sub(a.time, b.time, &nanos));
         return of_number(nanos);
     }
     if (ka == TYPE_DURATION && kb == TYPE_DURATION) {
         int64_t nanos = 0;
-        int64_t x = (int64_t)a.as.number;
-        int64_t y = (int64_t)b.as.number;
+        int64_t x = (int64_t)a.number;
+        int64_t y = (int64_t)b.number;
         machine_check(m, add ? num_int_add(x, y, &nanos) : num_int_sub(x, y, &nanos));
         return of_number(nanos);
     }
-    struct value instant = ka == TYPE_TIMESTAMP ? a : b;
-    struct value delta = ka == TYPE_TIMESTAMP ? b : a;
-    int128 nanos = add ? delta.as.number : -delta.as.number;
-    machine_check(m, civil_time_add(instant.as.time, nanos, &v.as.time));
+    union datum instant = ka == TYPE_TIMESTAMP ? a : b;
+    union datum delta = ka == TYPE_TIMESTAMP ? b : a;
+    int128 nanos = add ? delta.number : -delta.number;
+    union datum v = {.number = 0};
+    machine_check(m, civil_time_add(instant.time, nanos, &v.time));
     return v;
 }
 
-static struct value eval_sum(struct machine *m, const struct node *n)
+static union datum eval_sum(struct machine *m, const struct node *n)
 {
-    struct value a = eval(m, n->a);
-    struct value b = eval(m, n->b);
+    union datum a = eval_datum(m, n->a);
+    union datum b = eval_datum(m, n->b);
     bool add = n->kind == NODE_ADD;
     if (n->type->kind == TYPE_AMOUNT) {
         int128 sum = 0;
-        int128 x = scaled(m, a.as.number, n->factor_a);
-        int128 y = scaled(m, b.as.number, n->factor_b);
-        machine_check(m, add ? num_add(x, y, &sum) : num_sub(x, y, &sum));
+        int128 x = scaled(m, a.number, n->factor_a);
+        int128 y = scaled(m, b.number, n->factor_b);
+        if (add ? __builtin_add_overflow(x, y, &sum) : __builtin_sub_overflow(x, y, &sum)) {
+            machine_fault(m, RULES_FAULT_OVERFLOW);
+        }
         return of_number(sum);
     }
     if (n->type->kind == TYPE_INT) {
-        int64_t sum = 0;
-        int64_t x = (int64_t)a.as.number;
-        int64_t y = (int64_t)b.as.number;
-        machine_check(m, add ? num_int_add(x, y, &sum) : num_int_sub(x, y, &sum));
-        return of_number(sum);
+        int128 x = (int64_t)a.number;
+        int128 y = (int64_t)b.number;
+        return narrowed(m, add ? x + y : x - y);
     }
     if (n->type->kind == TYPE_TIMESTAMP || n->type->kind == TYPE_DURATION) {
         return eval_time_sum(m, n, a, b);
@@ -170,19 +178,20 @@ static struct value eval_sum(struct machine *m, const struct node *n)
     return concatenate(m, n, a, b);
 }
 
-static struct value of_ratio(struct machine *m, struct num_ratio ratio)
+static union datum of_ratio(struct machine *m, struct num_ratio ratio)
 {
     struct num_ratio *kept = arena_new(m->arena, 1, sizeof *kept);
     *kept = ratio;
-    return (struct value){.as.ratio = kept, .present = true};
+    return (union datum){.ratio = kept};
 }
 
-static struct value eval_int_product(struct machine *m, const struct node *n, int64_t a, int64_t b)
+static union datum eval_int_product(struct machine *m, const struct node *n, int64_t a, int64_t b)
 {
-    int64_t v = 0;
     if (n->kind == NODE_MULTIPLY) {
-        machine_check(m, num_int_mul(a, b, &v));
-    } else if (n->kind == NODE_DIVIDE) {
+        return narrowed(m, (int128)a * b);
+    }
+    int64_t v = 0;
+    if (n->kind == NODE_DIVIDE) {
         machine_check(m, num_int_div(a, b, &v));
     } else {
         machine_check(m, num_int_mod(a, b, &v));
@@ -190,123 +199,115 @@ static struct value eval_int_product(struct machine *m, const struct node *n, in
     return of_number(v);
 }
 
-static struct value eval_product(struct machine *m, const struct node *n)
+static union datum eval_product(struct machine *m, const struct node *n)
 {
-    struct value a = eval(m, n->a);
-    struct value b = eval(m, n->b);
+    union datum a = eval_datum(m, n->a);
+    union datum b = eval_datum(m, n->b);
     if (n->type->kind == TYPE_INT) {
-        return eval_int_product(m, n, (int64_t)a.as.number, (int64_t)b.as.number);
+        return eval_int_product(m, n, (int64_t)a.number, (int64_t)b.number);
     }
     struct num_ratio r = {0};
     if (n->kind == NODE_DIVIDE) {
         if (n->a->type->kind == TYPE_RATIO) {
-            machine_check(m, num_ratio_div(*a.as.ratio, b.as.number, &r));
+            machine_check(m, num_ratio_div(*a.ratio, b.number, &r));
         } else {
-            machine_check(m, num_ratio_make(a.as.number, b.as.number, &r));
+            machine_check(m, num_ratio_make(a.number, b.number, &r));
         }
         return of_ratio(m, r);
     }
     if (n->type->kind == TYPE_RATIO) {
         bool first = n->a->type->kind == TYPE_RATIO;
-        machine_check(m, num_ratio_mul(first ? *a.as.ratio : *b.as.ratio,
-                                       first ? b.as.number : a.as.number, &r));
+        machine_check(m, num_ratio_mul(first ? *a.ratio : *b.ratio,
+                                       first ? b.number : a.number, &r));
         return of_ratio(m, r);
     }
-    int128 v = 0;
-    machine_check(m, num_mul(a.as.number, b.as.number, &v));
-    return of_number(v);
+    return of_number(multiply_wide(m, a.number, b.number));
 }
 
-static struct value eval_negate(struct machine *m, const struct node *n)
+static union datum eval_negate(struct machine *m, const struct node *n)
 {
-    struct value a = eval(m, n->a);
+    union datum a = eval_datum(m, n->a);
     if (n->type->kind == TYPE_AMOUNT) {
         int128 v = 0;
-        machine_check(m, num_neg(a.as.number, &v));
+        machine_check(m, num_neg(a.number, &v));
         return of_number(v);
     }
     int64_t v = 0;
-    machine_check(m, num_int_neg((int64_t)a.as.number, &v));
+    machine_check(m, num_int_neg((int64_t)a.number, &v));
     return of_number(v);
 }
 
-static struct value eval_convert(struct machine *m, const struct node *n)
+static union datum eval_convert(struct machine *m, const struct node *n)
 {
-    struct value a = eval(m, n->a);
-    a.as.number = scaled(m, a.as.number, n->factor_a);
-    if (n->index != 0) {
-        int64_t narrow = 0; /* into a place: 64 bits */
-        machine_check(m, num_narrow(a.as.number, &narrow));
-    }
-    return a;
+    int128 v = scaled(m, eval_datum(m, n->a).number, n->factor_a);
+    return n->index != 0 ? narrowed(m, v) : of_number(v);
 }
 
-static struct value eval_round(struct machine *m, const struct node *n)
+static union datum eval_round(struct machine *m, const struct node *n)
 {
-    struct value a = eval(m, n->a);
+    union datum a = eval_datum(m, n->a);
     machine_charge(m, 1);
     struct num_ratio exact = {0};
     if (n->a->type->kind == TYPE_RATIO) {
-        exact = *a.as.ratio;
+        exact = *a.ratio;
     } else {
-        exact = (struct num_ratio){a.as.number, 1};
+        exact = (struct num_ratio){a.number, 1};
     }
     int64_t rounded = 0;
     machine_check(m, num_round(exact, n->factor, n->mode, &rounded));
-    struct value v = of_number(rounded);
+    union datum v = of_number(rounded);
     const struct rules_registry *r = m->p->env.registry;
     trace_begin(m, "round");
-    canon_put_value(&m->trace, r, n->a->type, a);
+    canon_put_datum(&m->trace, r, n->a->type, a);
     buf_put_u8(&m->trace, ',');
-    canon_put_value(&m->trace, r, n->type, v);
-    buf_printf(&m->trace, ",\"%s\"", num_mode_name(n->mode));
+    canon_put_datum(&m->trace, r, n->type, v);
+    buf_put_u8(&m->trace, ',');
+    canon_put_name(&m->trace, bytes_text(num_mode_name(n->mode)));
     trace_end(m);
     return v;
 }
 
 /* ---- comparison ---- */
 
-static bool is_number(const struct type *t)
+static inline bool holds(enum node_kind kind, int order)
 {
-    return t->kind == TYPE_INT || t->kind == TYPE_AMOUNT;
+    enum { BELOW = 1, EQUAL = 2, ABOVE = 4 };
+    static const uint8_t when[] = {
+        [NODE_EQ] = EQUAL,         [NODE_NE] = BELOW | ABOVE, [NODE_LT] = BELOW,
+        [NODE_LE] = BELOW | EQUAL, [NODE_GT] = ABOVE,         [NODE_GE] = ABOVE | EQUAL,
+    };
+    return (when[kind] & (order < 0 ? BELOW : order == 0 ? EQUAL : ABOVE)) != 0;
 }
 
-static bool holds(enum node_kind kind, int order)
+static bool compare_others(struct machine *m, const struct node *n, union datum a, union datum b)
 {
-    if (kind == NODE_EQ || kind == NODE_NE) {
-        return (order == 0) == (kind == NODE_EQ);
+    const struct type *t = n->a->type;
+    if (type_is_text(t)) {
+        machine_charge(m, cost_text(a.text.size < b.text.size ? a.text.size : b.text.size));
+        return holds(n->kind, bytes_compare(a.text, b.text));
     }
-    if (kind == NODE_LT || kind == NODE_LE) {
-        return order < 0 || (order == 0 && kind == NODE_LE);
+    if (t->kind == TYPE_LIST) {
+        size_t x = a.list.count;
+        size_t y = b.list.count;
+        machine_charge(m, COST_LIST_PAIR * (int64_t)(x < y ? x : y));
+        const struct type *list = t->item != NULL ? t : n->b->type;
+        bool equal = (x == 0 && y == 0) || (x == y && value_equal(list, value_of(a), value_of(b)));
+        return equal == (n->kind == NODE_EQ);
     }
-    require(kind == NODE_GT || kind == NODE_GE);
-    return order > 0 || (order == 0 && kind == NODE_GE);
+    return holds(n->kind, value_compare(t, value_of(a), value_of(b)));
 }
 
 /* The operands of a comparison that are evaluated already. */
-static bool compare(struct machine *m, const struct node *n, struct value a, struct value b)
+static inline bool compare(struct machine *m, const struct node *n, union datum a, union datum b)
 {
-    const struct type *t = n->a->type;
-    if (is_number(t)) {
-        int128 x = scaled(m, a.as.number, n->factor_a);
-        int128 y = scaled(m, b.as.number, n->factor_b);
-        return holds(n->kind, (x > y) - (x < y));
+    enum type_kind kind = n->a->type->kind;
+    if (kind == TYPE_INT || kind == TYPE_AMOUNT) {
+        a.number = scaled(m, a.number, n->factor_a);
+        b.number = scaled(m, b.number, n->factor_b);
+    } else if (kind != TYPE_DATE) {
+        return compare_others(m, n, a, b);
     }
-    if (type_is_text(t)) {
-        struct bytes x = a.as.text;
-        struct bytes y = b.as.text;
-        machine_charge(m, cost_text(x.size < y.size ? x.size : y.size));
-        return holds(n->kind, bytes_compare(x, y));
-    }
-    if (t->kind == TYPE_LIST) {
-        size_t x = a.as.list.count;
-        size_t y = b.as.list.count;
-        machine_charge(m, COST_LIST_PAIR * (int64_t)(x < y ? x : y));
-        const struct type *list = t->item != NULL ? t : n->b->type;
-        bool equal = (x == 0 && y == 0) || (x == y && value_equal(list, a, b));
-        return equal == (n->kind == NODE_EQ);
-    }
-    return holds(n->kind, value_compare(t, a, b));
+    return holds(n->kind, (a.number > b.number) - (a.number < b.number));
 }
 
 bool eval_conjuncts(struct machine *m, const struct node *n, struct conjunct *ret)
@@ -318,11 +319,11 @@ bool eval_conjuncts(struct machine *m, const struct node *n, struct conjunct *re
     bool held = false;
     if (node_is_comparison(n->kind)) {
         machine_charge(m, 1);
-        ret->left = eval(m, n->a);
-        ret->right = eval(m, n->b);
-        held = compare(m, n, ret->left, ret->right);
+        eval_into(m, n->a, &ret->left);
+        eval_into(m, n->b, &ret->right);
+        held = compare(m, n, ret->left.as, ret->right.as);
     } else {
-        held = eval(m, n).as.truth;
+        held = eval_datum(m, n).truth;
     }
     if (!held) {
         ret->failed = n;
@@ -332,14 +333,14 @@ bool eval_conjuncts(struct machine *m, const struct node *n, struct conjunct *re
     return true;
 }
 
-static struct value eval_in_list(struct machine *m, const struct node *n)
+static union datum eval_in_list(struct machine *m, const struct node *n)
 {
-    struct value x = eval(m, n->a);
-    struct value list = eval(m, n->b);
-    int64_t each = type_is_text(n->a->type) ? cost_text(x.as.text.size) : 1;
-    machine_charge(m, (int64_t)list.as.list.count * each);
-    for (size_t i = 0; i < list.as.list.count; i++) {
-        if (value_equal(n->a->type, x, list.as.list.items[i])) {
+    union datum x = eval_datum(m, n->a);
+    union datum list = eval_datum(m, n->b);
+    int64_t each = type_is_text(n->a->type) ? cost_text(x.text.size) : 1;
+    machine_charge(m, (int64_t)list.list.count * each);
+    for (size_t i = 0; i < list.list.count; i++) {
+        if (value_equal(n->a->type, value_of(x), list.list.items[i])) {
             return of_truth(true);
         }
     }
@@ -348,10 +349,10 @@ static struct value eval_in_list(struct machine *m, const struct node *n)
 
 /* ---- reads ---- */
 
-static void eval_keys(struct machine *m, const struct node *n, struct value *keys)
+static inline void eval_keys(struct machine *m, const struct node *n, struct value *keys)
 {
     for (uint32_t i = 0; i < n->count; i++) {
-        keys[i] = eval(m, n->items[i]);
+        eval_into(m, n->items[i], &keys[i]);
     }
 }
 
@@ -365,33 +366,33 @@ static const struct value *find_row(struct machine *m, const struct node *n, str
     return e == NULL ? NULL : e->now;
 }
 
-static struct value eval_row(struct machine *m, const struct node *n)
+static union datum eval_row(struct machine *m, const struct node *n)
 {
     struct value keys[RULES_KEYS_MAX];
     const struct value *row = find_row(m, n, keys);
     if (row == NULL) {
         machine_miss(m, n->ref.table, keys, n->kind == NODE_SEEK);
     }
-    return (struct value){.as.fields = row, .present = true};
+    return (union datum){.fields = row};
 }
 
-static struct value eval_scan(struct machine *m, const struct node *n)
+static union datum eval_scan(struct machine *m, const struct node *n)
 {
     struct value keys[RULES_KEYS_MAX];
     eval_keys(m, n, keys);
-    struct value rows = overlay_scan(m, n->ref.table, keys, n->count);
-    machine_charge(m, COST_ROW * (int64_t)rows.as.list.count);
+    union datum rows = overlay_scan(m, n->ref.table, keys, n->count).as;
+    machine_charge(m, COST_ROW * (int64_t)rows.list.count);
     return rows;
 }
 
-static struct value eval_in_table(struct machine *m, const struct node *n)
+static union datum eval_in_table(struct machine *m, const struct node *n)
 {
     struct value key[1] = {eval(m, n->a)};
     machine_charge(m, COST_ROW);
     return of_truth(overlay_row(m, n->ref.table, key)->now != NULL);
 }
 
-static struct value eval_tally(struct machine *m, const struct node *n)
+static union datum eval_tally(struct machine *m, const struct node *n)
 {
     struct value keys[RULES_KEYS_MAX];
     eval_keys(m, n, keys);
@@ -399,7 +400,7 @@ static struct value eval_tally(struct machine *m, const struct node *n)
     return of_number(overlay_tally(m, n->ref.tally, keys)->sum);
 }
 
-static struct value eval_balance(struct machine *m, const struct node *n)
+static union datum eval_balance(struct machine *m, const struct node *n)
 {
     struct value keys[RULES_KEYS_MAX];
     eval_keys(m, n, keys);
@@ -413,7 +414,7 @@ struct value eval_term_on(struct machine *m, const struct term *t, int32_t day)
     for (size_t i = 0; i < t->count && t->values[i].from <= day; i++) {
         written = &t->values[i];
     }
-    const struct value since = of_number(day);
+    const struct value since = value_of(of_number(day));
     const struct row_entry *set = t->changes == NULL ? NULL : overlay_seek(m, t->changes, &since);
     if (set != NULL && (written == NULL || set->now[0].as.number >= written->from)) {
         return set->now[1];
@@ -424,131 +425,119 @@ struct value eval_term_on(struct machine *m, const struct term *t, int32_t day)
     return written->value;
 }
 
-static struct value eval_term(struct machine *m, const struct node *n)
+static union datum eval_term(struct machine *m, const struct node *n)
 {
     int32_t day = m->legal;
     if (n->a != NULL) {
-        day = (int32_t)eval(m, n->a).as.number;
+        day = (int32_t)eval_datum(m, n->a).number;
         machine_charge(m, COST_LOOK_UP);
     }
     machine_charge(m, n->ref.term->changes != NULL ? COST_ROW : 0);
-    return eval_term_on(m, n->ref.term, day);
+    return eval_term_on(m, n->ref.term, day).as;
 }
 
-static struct value eval_defined(struct machine *m, const struct node *n)
+static union datum eval_defined(struct machine *m, const struct node *n)
 {
     for (uint32_t i = 0; i < n->count; i++) {
-        m->frame[n->order[i]] = eval(m, n->items[i]);
+        eval_into(m, n->items[i], &m->frame[n->order[i]]);
     }
-    return eval(m, n->b);
+    return eval_datum(m, n->b);
 }
 
-static struct value eval_item(struct machine *m, const struct node *n)
+static union datum eval_item(struct machine *m, const struct node *n)
 {
-    struct value list = eval(m, n->a);
-    int128 index = eval(m, n->b).as.number;
-    if (index < 0 || index >= (int128)list.as.list.count) {
+    union datum list = eval_datum(m, n->a);
+    int128 index = eval_datum(m, n->b).number;
+    if (index < 0 || index >= (int128)list.list.count) {
         machine_fault(m, RULES_FAULT_ITEM);
     }
-    return list.as.list.items[(size_t)index];
+    return list.list.items[(size_t)index].as;
 }
 
-static struct value eval_field(struct machine *m, const struct node *n)
+static union datum eval_field(struct machine *m, const struct node *n)
 {
-    struct value v = eval(m, n->a).as.fields[n->index];
-    if (!v.present) {
+    const struct value *v = &eval_datum(m, n->a).fields[n->index];
+    if (!v->present) {
         require(m->in_test); /* elsewhere the checker has seen to it */
         machine_fault(m, RULES_FAULT_ROW);
     }
-    return v;
+    return v->as;
 }
 
 /* ---- makers ---- */
 
-static struct value eval_list(struct machine *m, const struct node *n)
+static union datum eval_list(struct machine *m, const struct node *n)
 {
     struct value *items = arena_new(m->arena, (size_t)n->count + 1, sizeof *items);
     for (uint32_t i = 0; i < n->count; i++) {
-        items[i] = eval(m, n->items[i]);
+        eval_into(m, n->items[i], &items[i]);
     }
-    return (struct value){.as.list = {items, n->count}, .present = true};
+    return (union datum){.list = {items, n->count}};
 }
 
-static struct value eval_record(struct machine *m, const struct node *n)
+static union datum eval_record(struct machine *m, const struct node *n)
 {
     struct value *fields = arena_new(m->arena, (size_t)n->type->field_count + 1, sizeof *fields);
     for (uint32_t i = 0; i < n->count; i++) {
-        fields[n->order[i]] = eval(m, n->items[i]);
+        eval_into(m, n->items[i], &fields[n->order[i]]);
     }
-    return (struct value){.as.fields = fields, .present = true};
+    return (union datum){.fields = fields};
 }
 
 /* ---- leaves and logic ---- */
 
-static struct value eval_literal(struct machine *m, const struct node *n)
+static union datum eval_now(struct machine *m, const struct node *n)
 {
-    return n->constant;
+    return (union datum){.time = m->now};
 }
 
-static struct value eval_slot(struct machine *m, const struct node *n)
-{
-    return m->frame[n->slot];
-}
-
-static struct value eval_now(struct machine *m, const struct node *n)
-{
-    return (struct value){.as.time = m->now, .present = true};
-}
-
-static struct value eval_has_row(struct machine *m, const struct node *n)
+static union datum eval_has_row(struct machine *m, const struct node *n)
 {
     struct value keys[RULES_KEYS_MAX];
     return of_truth(find_row(m, n->a, keys) != NULL);
 }
 
-static struct value eval_has_field(struct machine *m, const struct node *n)
+static union datum eval_has_field(struct machine *m, const struct node *n)
 {
-    return of_truth(eval(m, n->a).as.fields[n->index].present);
+    return of_truth(eval_datum(m, n->a).fields[n->index].present);
 }
 
-static struct value eval_has_slot(struct machine *m, const struct node *n)
+static union datum eval_has_slot(struct machine *m, const struct node *n)
 {
     return of_truth(m->frame[n->slot].present);
 }
 
-static struct value eval_not(struct machine *m, const struct node *n)
+static union datum eval_not(struct machine *m, const struct node *n)
 {
-    return of_truth(!eval(m, n->a).as.truth);
+    return of_truth(!eval_datum(m, n->a).truth);
 }
 
-static struct value eval_comparison(struct machine *m, const struct node *n)
+static union datum eval_comparison(struct machine *m, const struct node *n)
 {
-    struct value a = eval(m, n->a);
-    struct value b = eval(m, n->b);
+    union datum a = eval_datum(m, n->a);
+    union datum b = eval_datum(m, n->b);
     return of_truth(compare(m, n, a, b));
 }
 
-static struct value eval_and(struct machine *m, const struct node *n)
+static union datum eval_and(struct machine *m, const struct node *n)
 {
-    return of_truth(eval(m, n->a).as.truth && eval(m, n->b).as.truth);
+    return of_truth(eval_datum(m, n->a).truth && eval_datum(m, n->b).truth);
 }
 
-static struct value eval_or(struct machine *m, const struct node *n)
+static union datum eval_or(struct machine *m, const struct node *n)
 {
-    return of_truth(eval(m, n->a).as.truth || eval(m, n->b).as.truth);
+    return of_truth(eval_datum(m, n->a).truth || eval_datum(m, n->b).truth);
 }
 
-static struct value eval_choice(struct machine *m, const struct node *n)
+static union datum eval_choice(struct machine *m, const struct node *n)
 {
-    return eval(m, eval(m, n->a).as.truth ? n->b : n->c);
+    return eval_datum(m, eval_datum(m, n->a).truth ? n->b : n->c);
 }
 
 /* ---- the walk ---- */
 
-/* The kinds that only the parser makes have no entry. */
-static struct value (*const walkers[])(struct machine *m, const struct node *n) = {
-    [NODE_LITERAL] = eval_literal,
-    [NODE_SLOT] = eval_slot,
+/* No entry have the kinds that only the parser makes, and those that eval_datum does itself. */
+union datum (*const eval_walkers[])(struct machine *m, const struct node *n) = {
     [NODE_NOW] = eval_now,
     [NODE_TERM] = eval_term,
     [NODE_FIELD] = eval_field,
@@ -587,10 +576,3 @@ static struct value (*const walkers[])(struct machine *m, const struct node *n) 
     [NODE_CONVERT] = eval_convert,
     [NODE_DEFINED] = eval_defined,
 };
-
-struct value eval(struct machine *m, const struct node *n)
-{
-    require(walkers[n->kind] != NULL);
-    machine_charge(m, 1);
-    return walkers[n->kind](m, n);
-}

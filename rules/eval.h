@@ -17,8 +17,9 @@ struct vector {
     size_t count, capacity;
 };
 
-/* A row as the event sees it. */
+/* A row as the event sees it. This and the next two entries begin with their keys. */
 struct row_entry {
+    struct value *keys; /* with room for the fields; `before`, if the row is stored */
     const struct table *table;
     struct tree_node *node;     /* of this entry; live while `now` is a row */
     const struct value *before; /* all fields, keys first; NULL: no such row */
@@ -29,20 +30,21 @@ struct row_entry {
 };
 
 struct account_entry {
+    struct value *keys;
     const struct family *family;
-    const struct value *keys;
     struct bytes key;  /* full, as stored */
     struct bytes json; /* as postings name it; empty before the first */
     int64_t before, now;
 };
 
+struct tally_entry {
+    struct value *keys;
+    int64_t sum;
+};
+
 struct issuance_entry {
     bool loaded;
     int64_t now;
-};
-
-struct tally_entry {
-    int128 sum;
 };
 
 /* Rows under one first key. */
@@ -86,6 +88,8 @@ struct machine {
     /* results */
     struct buf trace, effects;
     bool first_trace, first_effect;
+    const struct stmt *posted; /* the last posting, and how its effect began */
+    struct bytes posted_head;
     struct vector postings, changes, schedules, emits;
     enum rules_end end;
     enum rules_fault fault;
@@ -101,20 +105,70 @@ _Noreturn void machine_miss(struct machine *m, const struct table *t, const stru
 /* Rejection by a rule of clause 0 at the present line (or, with line 0, after all). */
 _Noreturn void machine_reject(struct machine *m, const char *clause, uint32_t line,
                               struct bytes why);
-/* Turns the end of a function of num or civil into a fault; returns on NUM_OK. */
-void machine_check(struct machine *m, enum num_end end);
+/* Turns the end of a function of num or civil into a fault; machine_check returns on NUM_OK. */
+_Noreturn void machine_fail(struct machine *m, enum num_end end);
+
+static inline void machine_check(struct machine *m, enum num_end end)
+{
+    if (end != NUM_OK) {
+        machine_fail(m, end);
+    }
+}
+
+/* a + b of the language's `int`, and of whatever has its 64 bits. */
+static inline int64_t machine_add(struct machine *m, int64_t a, int64_t b)
+{
+    int64_t sum = 0;
+    if (__builtin_add_overflow(a, b, &sum)) {
+        machine_fault(m, RULES_FAULT_OVERFLOW);
+    }
+    return sum;
+}
 
 static inline void machine_charge(struct machine *m, int64_t steps)
 {
     m->spent += steps;
 }
 
-void *machine_push(struct machine *m, struct vector *v, size_t size);
+void machine_reserve(struct machine *m, struct vector *v, size_t capacity, size_t size);
+
+static inline void *machine_push(struct machine *m, struct vector *v, size_t size)
+{
+    if (v->count == v->capacity) {
+        machine_reserve(m, v, v->capacity == 0 ? 4 : v->capacity * 2, size);
+    }
+    return (char *)v->at + size * v->count++;
+}
 
 /* ---- expressions: eval.c, eval_call.c ---- */
-struct value eval(struct machine *m, const struct node *n);
-struct value eval_macro(struct machine *m, const struct node *n);
-struct value eval_call(struct machine *m, const struct node *n);
+
+/* By kind of node; its own step is charged already. */
+extern union datum (*const eval_walkers[])(struct machine *m, const struct node *n);
+
+/* The checker lets no expression be absent. Names and literals, half of all nodes, cost no call. */
+static inline union datum eval_datum(struct machine *m, const struct node *n)
+{
+    machine_charge(m, 1);
+    if (n->kind == NODE_SLOT) {
+        return m->frame[n->slot].as;
+    }
+    return n->kind == NODE_LITERAL ? n->constant.as : eval_walkers[n->kind](m, n);
+}
+
+/* Evaluates into a slot, key, field or item. */
+static inline void eval_into(struct machine *m, const struct node *n, struct value *ret)
+{
+    ret->as = eval_datum(m, n);
+    ret->present = true;
+}
+
+static inline struct value eval(struct machine *m, const struct node *n)
+{
+    return (struct value){eval_datum(m, n), true};
+}
+
+union datum eval_macro(struct machine *m, const struct node *n);
+union datum eval_call(struct machine *m, const struct node *n);
 /* The value of a term or parameter on a day; charges nothing. */
 struct value eval_term_on(struct machine *m, const struct term *t, int32_t day);
 /* A condition, conjunct by conjunct, for the trace of a require. */
@@ -139,8 +193,8 @@ void exec_clear(struct machine *m, const struct stmt *s);
 
 /* ---- the overlay: overlay.c ---- */
 struct row_entry *overlay_row(struct machine *m, const struct table *t, const struct value *keys);
-/* Room for a row, with its keys; its fields are absent. */
-struct value *overlay_new_row(struct machine *m, const struct table *t, const struct value *keys);
+/* Room for the next content of a row, with its keys; the fields are absent. */
+struct value *overlay_blank(struct machine *m, const struct row_entry *e);
 /* The row with the greatest last key not above keys[last], or NULL. */
 struct row_entry *overlay_seek(struct machine *m, const struct table *t, const struct value *keys);
 struct value overlay_scan(struct machine *m, const struct table *t, const struct value *keys,
@@ -162,7 +216,10 @@ struct tally_entry *overlay_tally(struct machine *m, const struct tally *t,
 /* ---- trace: begins an entry [clause,line,kind ; the caller writes the rest and closes it ---- */
 void trace_begin(struct machine *m, const char *kind);
 void trace_end(struct machine *m);
-void effect_begin(struct machine *m, const char *kind, bool with_clause, uint32_t line);
+
+/* ---- the same for effects; effect_next writes the comma alone, and says where the effect is ---- */
+size_t effect_next(struct machine *m);
+void effect_head(struct machine *m, const char *kind, bool with_clause, uint32_t line);
 void effect_end(struct machine *m);
 
 /* ---- effects whose operands are known; timers and rows also write their JSON ---- */
@@ -176,8 +233,13 @@ struct timer_due {
 };
 void effect_schedule(struct machine *m, uint32_t line, const struct timer_due *due,
                      const struct value *args);
+/* The effect of the last row of a table: the next one copies as much of it as is the same. */
+struct row_effect {
+    const struct row_entry *entry; /* NULL: none yet */
+    size_t start, key_ends[RULES_KEYS_MAX]; /* in the effects; from start */
+};
 /* The net change of a row. */
-void effect_row(struct machine *m, const struct row_entry *e, const struct value *keys);
+void effect_row(struct machine *m, const struct row_entry *e, struct row_effect *last);
 
 /* ---- the life of an event: apply.c ---- */
 void machine_init(struct machine *m, const struct rules_program *p, const struct rules_store *store,

@@ -426,7 +426,7 @@ const char *builtin_name(const struct builtin *b)
 
 enum { CALL_ARGS_INLINE = 8 };
 
-struct value eval_call(struct machine *m, const struct node *n)
+union datum eval_call(struct machine *m, const struct node *n)
 {
     struct value few[CALL_ARGS_INLINE];
     struct value *args = few;
@@ -436,7 +436,7 @@ struct value eval_call(struct machine *m, const struct node *n)
     size_t sizes[BUILTIN_SIZES] = {0};
     for (uint32_t i = 0; i < n->count; i++) {
         const struct type *t = n->items[i]->type;
-        args[i] = eval(m, n->items[i]);
+        eval_into(m, n->items[i], &args[i]);
         if (i < BUILTIN_SIZES && (t->kind == TYPE_LIST || type_is_text(t))) {
             sizes[i] = t->kind == TYPE_LIST ? args[i].as.list.count : args[i].as.text.size;
         }
@@ -444,7 +444,7 @@ struct value eval_call(struct machine *m, const struct node *n)
     machine_charge(m, n->ref.builtin->steps(n, sizes));
     struct value v = {.present = true};
     n->ref.builtin->apply(m, n, args, &v);
-    return v;
+    return v.as;
 }
 
 /* ---- macros ---- */
@@ -452,26 +452,24 @@ struct value eval_call(struct machine *m, const struct node *n)
 static void add_to_sum(struct machine *m, const struct type *t, int128 v, int128 *sum)
 {
     if (t->kind == TYPE_INT) {
-        int64_t narrow = 0;
-        machine_check(m, num_int_add((int64_t)*sum, (int64_t)v, &narrow));
-        *sum = narrow;
+        *sum = machine_add(m, (int64_t)*sum, (int64_t)v);
     } else {
         machine_check(m, num_add(*sum, v, sum));
     }
 }
 
 /* all, exists: stop as soon as the value is decided. */
-static struct value eval_quantifier(struct machine *m, const struct node *n, struct value list)
+static union datum eval_quantifier(struct machine *m, const struct node *n, union datum list)
 {
     bool wanted = n->ref.macro == MACRO_EXISTS;
-    for (size_t i = 0; i < list.as.list.count; i++) {
+    for (size_t i = 0; i < list.list.count; i++) {
         machine_charge(m, 1);
-        m->frame[n->slot] = list.as.list.items[i];
-        if (eval(m, n->b).as.truth == wanted) {
-            return (struct value){.as.truth = wanted, .present = true};
+        m->frame[n->slot] = list.list.items[i];
+        if (eval_datum(m, n->b).truth == wanted) {
+            return (union datum){.truth = wanted};
         }
     }
-    return (struct value){.as.truth = !wanted, .present = true};
+    return (union datum){.truth = !wanted};
 }
 
 struct sorting {
@@ -487,15 +485,15 @@ static bool sorts_before(const void *ctx, uint32_t a, uint32_t b)
     return order < 0 || (order == 0 && a < b);
 }
 
-static struct value eval_sort(struct machine *m, const struct node *n, struct value list)
+static union datum eval_sort(struct machine *m, const struct node *n, union datum list)
 {
-    size_t count = list.as.list.count;
+    size_t count = list.list.count;
     struct value *keys = arena_new(m->arena, count + 1, sizeof *keys);
     struct value *items = arena_new(m->arena, count + 1, sizeof *items);
     for (size_t i = 0; i < count; i++) {
         machine_charge(m, 1);
-        m->frame[n->slot] = list.as.list.items[i];
-        keys[i] = eval(m, n->c);
+        m->frame[n->slot] = list.list.items[i];
+        eval_into(m, n->c, &keys[i]);
     }
     machine_charge(m, cost_sort(n->c->type, count));
     const struct sorting by = {n->c->type, keys};
@@ -503,14 +501,14 @@ static struct value eval_sort(struct machine *m, const struct node *n, struct va
                           sorts_before};
     order_build(&order);
     for (size_t i = 0; i < count; i++) {
-        items[i] = list.as.list.items[order_pop(&order)];
+        items[i] = list.list.items[order_pop(&order)];
     }
-    return (struct value){.as.list = {items, count}, .present = true};
+    return (union datum){.list = {items, count}};
 }
 
-struct value eval_macro(struct machine *m, const struct node *n)
+union datum eval_macro(struct machine *m, const struct node *n)
 {
-    struct value list = eval(m, n->a);
+    union datum list = eval_datum(m, n->a);
     if (n->ref.macro == MACRO_SORT) {
         return eval_sort(m, n, list);
     }
@@ -522,31 +520,28 @@ struct value eval_macro(struct machine *m, const struct node *n)
     size_t count = 0;
     int128 sum = 0;
     if (makes_list) {
-        items = arena_new(m->arena, list.as.list.count + 1, sizeof *items);
+        items = arena_new(m->arena, list.list.count + 1, sizeof *items);
     }
-    for (size_t i = 0; i < list.as.list.count; i++) {
+    for (size_t i = 0; i < list.list.count; i++) {
         machine_charge(m, 1);
-        m->frame[n->slot] = list.as.list.items[i];
-        if (n->b != NULL && !eval(m, n->b).as.truth) {
+        m->frame[n->slot] = list.list.items[i];
+        if (n->b != NULL && !eval_datum(m, n->b).truth) {
             continue;
         }
         if (n->ref.macro == MACRO_SUM) {
-            add_to_sum(m, n->type, eval(m, n->c).as.number, &sum);
+            add_to_sum(m, n->type, eval_datum(m, n->c).number, &sum);
         } else if (n->ref.macro == MACRO_MAP) {
-            items[count] = eval(m, n->c);
+            eval_into(m, n->c, &items[count]);
         } else if (makes_list) {
-            items[count] = list.as.list.items[i];
+            items[count] = list.list.items[i];
         }
         count++;
     }
-    struct value v = {.present = true};
     if (makes_list) {
-        v.as.list.items = items;
-        v.as.list.count = count;
-    } else if (n->ref.macro == MACRO_SUM) {
-        v.as.number = sum;
-    } else {
-        v.as.truth = count == 1; /* exists_one */
+        return (union datum){.list = {items, count}};
     }
-    return v;
+    if (n->ref.macro == MACRO_SUM) {
+        return (union datum){.number = sum};
+    }
+    return (union datum){.truth = count == 1}; /* exists_one */
 }

@@ -12,14 +12,14 @@
 
 void trace_begin(struct machine *m, const char *kind)
 {
-    buf_put_text(&m->trace, m->first_trace ? "[" : ",[");
+    canon_put(&m->trace, m->first_trace ? bytes_text("[") : bytes_text(",["));
     m->first_trace = false;
     canon_put_string(&m->trace, m->clause);
     buf_put_u8(&m->trace, ',');
     canon_put_uint(&m->trace, m->line);
-    buf_put_text(&m->trace, ",\"");
-    buf_put_text(&m->trace, kind);
-    buf_put_text(&m->trace, "\",");
+    buf_put_u8(&m->trace, ',');
+    canon_put_name(&m->trace, bytes_text(kind));
+    buf_put_u8(&m->trace, ',');
 }
 
 void trace_end(struct machine *m)
@@ -30,7 +30,7 @@ void trace_end(struct machine *m)
 
 static void put_value(struct machine *m, const struct type *t, struct value v)
 {
-    canon_put_value(&m->trace, m->p->env.registry, t, v);
+    canon_put_datum(&m->trace, m->p->env.registry, t, v.as);
 }
 
 /* ---- conditions ---- */
@@ -40,7 +40,7 @@ static void exec_let(struct machine *m, const struct stmt *s)
     struct value v = eval(m, s->value);
     m->frame[s->slot] = v;
     trace_begin(m, "let");
-    canon_put_string(&m->trace, s->name);
+    canon_put_name(&m->trace, s->name);
     buf_put_u8(&m->trace, ',');
     put_value(m, s->value->type, v);
     trace_end(m);
@@ -57,7 +57,7 @@ static void exec_require(struct machine *m, const struct stmt *s)
     bool held = eval_conjuncts(m, s->value, &c);
     trace_begin(m, "require");
     if (held) {
-        buf_put_text(&m->trace, "true");
+        canon_put(&m->trace, bytes_text("true"));
         trace_end(m);
         return;
     }
@@ -78,7 +78,7 @@ static void exec_if(struct machine *m, const struct stmt *s)
 {
     bool truth = eval(m, s->value).as.truth;
     trace_begin(m, "if");
-    buf_put_text(&m->trace, truth ? "true" : "false");
+    canon_put(&m->trace, truth ? bytes_text("true") : bytes_text("false"));
     trace_end(m);
     if (truth) {
         exec_block(m, s->body);

@@ -8,12 +8,20 @@
 #include "rules/eval.h"
 #include "rules/input.h"
 
-void effect_begin(struct machine *m, const char *kind, bool with_clause, uint32_t line)
+size_t effect_next(struct machine *m)
 {
-    buf_put_text(&m->effects, m->first_effect ? "[\"" : ",[\"");
-    buf_put_text(&m->effects, kind);
-    buf_put_text(&m->effects, "\",");
+    if (!m->first_effect) {
+        buf_put_u8(&m->effects, ',');
+    }
     m->first_effect = false;
+    return m->effects.size;
+}
+
+void effect_head(struct machine *m, const char *kind, bool with_clause, uint32_t line)
+{
+    buf_put_u8(&m->effects, '[');
+    canon_put_name(&m->effects, bytes_text(kind));
+    buf_put_u8(&m->effects, ',');
     if (with_clause) {
         canon_put_string(&m->effects, m->clause);
         buf_put_u8(&m->effects, ',');
@@ -22,17 +30,23 @@ void effect_begin(struct machine *m, const char *kind, bool with_clause, uint32_
     buf_put_u8(&m->effects, ',');
 }
 
+/* It stays valid: a buffer in an arena leaves its former place behind when it grows. */
+static struct bytes written_since(const struct machine *m, size_t start)
+{
+    return bytes_of(m->effects.data + start, m->effects.size - start);
+}
+
 void effect_end(struct machine *m)
 {
     buf_put_u8(&m->effects, ']');
     require(!m->effects.overflow); /* the static bound says so */
 }
 
-static void eval_place(struct machine *m, const struct place *place, struct value *keys)
+static inline void eval_place(struct machine *m, const struct place *place, struct value *keys)
 {
     machine_charge(m, 1);
     for (uint32_t i = 0; i < place->key_count; i++) {
-        keys[i] = eval(m, place->keys[i]);
+        eval_into(m, place->keys[i], &keys[i]);
     }
 }
 
@@ -51,14 +65,20 @@ static void put_account(struct machine *m, struct account_entry *e)
     buf_put_u8(&m->effects, ',');
     canon_put_keys(&m->effects, m->p->env.registry, f->keys, e->keys, f->key_count);
     buf_put_u8(&m->effects, ',');
-    /* a buffer in an arena leaves its former place behind when it grows */
-    e->json = bytes_of(m->effects.data + start, m->effects.size - start);
+    e->json = written_since(m, start);
 }
 
-static void move(struct machine *m, int64_t *balance, int64_t quanta, bool debit)
+static void put_posting_head(struct machine *m, const struct stmt *s)
 {
-    machine_check(m, debit ? num_int_sub(*balance, quanta, balance)
-                           : num_int_add(*balance, quanta, balance));
+    static const char *const kinds[] = {"transfer", "issue", "retire"};
+    size_t start = effect_next(m);
+    if (m->posted == s) {
+        canon_put(&m->effects, m->posted_head);
+        return;
+    }
+    effect_head(m, kinds[s->kind - STMT_TRANSFER], true, s->line);
+    m->posted = s;
+    m->posted_head = written_since(m, start);
 }
 
 void effect_post(struct machine *m, uint32_t line, struct account_entry *from,
@@ -67,8 +87,9 @@ void effect_post(struct machine *m, uint32_t line, struct account_entry *from,
     const struct family *f = from != NULL ? from->family : to->family;
     int64_t *debit = from != NULL ? &from->now : &overlay_issuance(m, f)->now;
     int64_t *credit = to != NULL ? &to->now : &overlay_issuance(m, f)->now;
-    move(m, debit, quanta, true);
-    move(m, credit, quanta, false);
+    require(quanta > 0);
+    *debit = machine_add(m, *debit, -quanta);
+    *credit = machine_add(m, *credit, quanta);
     struct rules_posting *p = machine_push(m, &m->postings, sizeof *p);
     p->kind = from == NULL ? RULES_ISSUE : to == NULL ? RULES_RETIRE : RULES_TRANSFER;
     p->debit = from != NULL ? from->key : f->issuance;
@@ -83,7 +104,6 @@ void effect_post(struct machine *m, uint32_t line, struct account_entry *from,
 
 void exec_posting(struct machine *m, const struct stmt *s)
 {
-    static const char *const kinds[] = {"transfer", "issue", "retire"};
     struct value from_keys[RULES_KEYS_MAX];
     struct value to_keys[RULES_KEYS_MAX];
     struct value amount = eval(m, s->value);
@@ -111,13 +131,13 @@ void exec_posting(struct machine *m, const struct stmt *s)
         sides[1] = overlay_account(m, s->to.ref.family, to_keys);
     }
     effect_post(m, s->line, sides[0], sides[1], (int64_t)amount.as.number);
-    effect_begin(m, kinds[s->kind - STMT_TRANSFER], true, s->line);
+    put_posting_head(m, s);
     for (size_t i = 0; i < 2; i++) {
         if (sides[i] != NULL) {
             put_account(m, sides[i]);
         }
     }
-    canon_put_value(&m->effects, m->p->env.registry, s->value->type, amount);
+    canon_put_datum(&m->effects, m->p->env.registry, s->value->type, amount.as);
     effect_end(m);
 }
 
@@ -143,7 +163,7 @@ void exec_set(struct machine *m, const struct stmt *s)
     }
     struct row_entry *e = overlay_row(m, t, keys);
     if (s->to.kind == PLACE_ROW) {
-        struct value *row = overlay_new_row(m, t, keys);
+        struct value *row = overlay_blank(m, e);
         uint32_t fields = t->row->field_count - t->key_count;
         if (fields > 0) {
             memcpy(row + t->key_count, v.as.fields, fields * sizeof *row);
@@ -160,14 +180,15 @@ void exec_set(struct machine *m, const struct stmt *s)
 }
 
 /* A row that `add` begins: numbers at zero, optional fields absent; fault if it has others. */
-static struct value *new_row(struct machine *m, const struct table *t, const struct value *keys)
+static struct value *new_row(struct machine *m, const struct row_entry *e)
 {
-    struct value *row = overlay_new_row(m, t, keys);
+    const struct table *t = e->table;
+    struct value *row = overlay_blank(m, e);
     for (uint32_t i = t->key_count; i < t->row->field_count; i++) {
         const struct field *f = &t->row->fields[i];
         bool number = f->type->kind == TYPE_INT || f->type->kind == TYPE_AMOUNT;
         if (!number && !f->optional) {
-            machine_miss(m, t, keys, false);
+            machine_miss(m, t, e->keys, false);
         }
         row[i].present = !f->optional;
     }
@@ -179,9 +200,7 @@ static void add_to_tally(struct machine *m, const struct stmt *s, const struct v
 {
     machine_charge(m, COST_TALLY_ADD);
     struct tally_entry *e = overlay_tally(m, s->to.ref.tally, keys);
-    int64_t sum = 0;
-    machine_check(m, num_int_add((int64_t)e->sum, (int64_t)v, &sum));
-    e->sum = sum;
+    e->sum = machine_add(m, e->sum, (int64_t)v);
 }
 
 void exec_add(struct machine *m, const struct stmt *s)
@@ -196,12 +215,9 @@ void exec_add(struct machine *m, const struct stmt *s)
     machine_charge(m, COST_EFFECT);
     const struct table *t = s->to.ref.table;
     struct row_entry *e = overlay_row(m, t, keys);
-    struct value *row = e->now == NULL ? new_row(m, t, keys) : copy_row(m, t->row, e->now);
+    struct value *row = e->now == NULL ? new_row(m, e) : copy_row(m, t->row, e->now);
     struct value *field = &row[s->to.index];
-    int64_t sum = 0;
-    int64_t old = field->present ? (int64_t)field->as.number : 0;
-    machine_check(m, num_int_add(old, (int64_t)v, &sum));
-    field->as.number = sum;
+    field->as.number = machine_add(m, field->present ? (int64_t)field->as.number : 0, (int64_t)v);
     field->present = true;
     overlay_write(m, e, row);
 }
@@ -223,14 +239,15 @@ void exec_emit(struct machine *m, const struct stmt *s)
 {
     struct value v = eval(m, s->value);
     machine_charge(m, COST_EFFECT);
-    effect_begin(m, "emit", true, s->line);
+    (void)effect_next(m);
+    effect_head(m, "emit", true, s->line);
     canon_put_string(&m->effects, s->name);
     buf_put_u8(&m->effects, ',');
     size_t start = m->effects.size;
     canon_put_value(&m->effects, m->p->env.registry, s->value->type, v);
     struct rules_emit *e = machine_push(m, &m->emits, sizeof *e);
     e->name = s->name;
-    e->json = arena_copy(m->arena, bytes_of(m->effects.data + start, m->effects.size - start));
+    e->json = arena_copy(m->arena, written_since(m, start));
     e->clause = m->clause;
     e->line = s->line;
     effect_end(m);
@@ -264,8 +281,8 @@ static void put_schedule(struct machine *m, const struct event *h, const struct 
 {
     const struct rules_registry *r = m->p->env.registry;
     struct civil_time at = {timer->at.seconds, timer->at.nanos};
-    size_t start = m->effects.size + (m->first_effect ? 0 : 1); /* the comma before it */
-    effect_begin(m, "schedule", true, timer->line);
+    size_t start = effect_next(m);
+    effect_head(m, "schedule", true, timer->line);
     canon_put_string(&m->effects, h->name);
     buf_put_u8(&m->effects, ',');
     canon_put_fields(&m->effects, r, h->args, args, h->arg_count);

@@ -1,6 +1,7 @@
 /* Checked 64- and 128-bit arithmetic, rounding in one step, scales (sections 4.3, 5.2, 21.1). */
 #include "rules/num.h"
 
+#include <endian.h>
 #include <string.h>
 
 #include "base/require.h"
@@ -22,29 +23,6 @@ enum {
     CHUNK_DIGITS = 18, /* the largest power of ten a 64-bit division takes off at once */
 };
 #define CHUNK UINT64_C(1000000000000000000)
-
-static const uint64_t powers10[] = {
-    UINT64_C(1),
-    UINT64_C(10),
-    UINT64_C(100),
-    UINT64_C(1000),
-    UINT64_C(10000),
-    UINT64_C(100000),
-    UINT64_C(1000000),
-    UINT64_C(10000000),
-    UINT64_C(100000000),
-    UINT64_C(1000000000),
-    UINT64_C(10000000000),
-    UINT64_C(100000000000),
-    UINT64_C(1000000000000),
-    UINT64_C(10000000000000),
-    UINT64_C(100000000000000),
-    UINT64_C(1000000000000000),
-    UINT64_C(10000000000000000),
-    UINT64_C(100000000000000000),
-    UINT64_C(1000000000000000000),
-    UINT64_C(10000000000000000000),
-};
 
 const char *num_end_name(enum num_end end)
 {
@@ -383,40 +361,36 @@ static char *put_digits(uint64_t v, unsigned least, char *end)
     return at;
 }
 
-static unsigned count_digits(uint64_t v)
+/* The eight digits of a number below 10^8, one in each octet, the first in the lowest. All halves,
+ * then all quarters of the word are divided at once, by multiplying. */
+static uint64_t spread_digits(uint64_t v)
 {
-    unsigned least = (unsigned)(64 - __builtin_clzll(v | 1)) * 1233 >> 12; /* times log10 2 */
-    return least + ((v | 1) >= powers10[least]);
+    uint64_t fours = v / 10000 | v % 10000 << 32;
+    uint64_t hundreds = (fours * 10486 >> 20) & UINT64_C(0x0000007F0000007F);
+    uint64_t twos = hundreds | (fours - 100 * hundreds) << 16;
+    uint64_t tens = (twos * 103 >> 10) & UINT64_C(0x000F000F000F000F);
+    return tens | (twos - 10 * tens) << 8;
 }
 
-/* Writes the last `count` digits of v, two at a time; returns what is left of v. */
-static inline uint64_t take_last_digits(uint64_t v, unsigned count, char *at)
+/* Writes eight octets, of which the first are the digits from the `first`th on. */
+static void put_spread(uint64_t digits, unsigned first, char *at)
 {
-    static const char pairs[] = "00010203040506070809101112131415161718192021222324"
-                                "25262728293031323334353637383940414243444546474849"
-                                "50515253545556575859606162636465666768697071727374"
-                                "75767778798081828384858687888990919293949596979899";
-    for (; count >= 2; count -= 2, v /= 100) {
-        memcpy(at + count - 2, &pairs[v % 100 * 2], 2);
-    }
-    if (count == 1) {
-        *at = (char)('0' + v % 10);
-        v /= 10;
-    }
-    return v;
+    uint64_t text = htole64((digits | UINT64_C(0x3030303030303030)) >> 8 * first);
+    memcpy(at, &text, sizeof text);
 }
 
-size_t num_print_unsigned(uint64_t v, unsigned decimals, char *text)
+size_t num_print_short(uint32_t v, unsigned decimals, char *text)
 {
-    unsigned digits = count_digits(v);
-    unsigned whole = digits > decimals ? digits - decimals : 1;
-    size_t length = whole;
+    uint64_t digits = spread_digits(v);
+    unsigned point = 8 - decimals;
+    unsigned zeros = (unsigned)__builtin_ctzll(digits | UINT64_C(1) << 8 * (point - 1)) / 8;
+    size_t length = point - zeros;
+    put_spread(digits, zeros, text);
     if (decimals > 0) {
-        text[whole] = '.';
-        v = take_last_digits(v, decimals, text + whole + 1);
+        text[length] = '.';
+        put_spread(digits, point, text + length + 1);
         length += 1 + decimals;
     }
-    (void)take_last_digits(v, whole, text);
     text[length] = 0;
     return length;
 }
@@ -425,10 +399,8 @@ size_t num_print_decimal(int128 count, uint64_t multiple, unsigned decimals, cha
 {
     require(decimals <= NUM_DECIMALS_MAX);
     require(text != NULL);
-    uint64_t narrow = 0;
-    if (count >= 0 && count <= UINT64_MAX &&
-        !__builtin_mul_overflow((uint64_t)count, multiple, &narrow)) {
-        return num_print_unsigned(narrow, decimals, text);
+    if (multiple == 1 && num_is_short(count, decimals)) {
+        return num_print_short((uint32_t)count, decimals, text);
     }
     char digits[NUM_TEXT_MAX];
     char *end = digits + sizeof digits, *at = end;
@@ -463,7 +435,11 @@ size_t num_print(int128 v, char *text)
 int128 num_power10(unsigned n)
 {
     require(n <= 37);
-    return (int128)powers10[n / 2] * powers10[n - n / 2];
+    int128 r = 1;
+    for (unsigned i = 0; i < n; i++) {
+        r *= 10;
+    }
+    return r;
 }
 
 enum num_end num_quantum_decimals(struct num_ratio quantum, uint64_t *ret_multiple,

@@ -24,6 +24,43 @@ static struct bytes row_key(struct machine *m, const struct table *t, const stru
     return make_key(m, t->prefix, t->row->fields, keys, count);
 }
 
+static inline bool has_keys(const struct tree_node *n, const struct field *fields,
+                            const struct value *keys, uint32_t count)
+{
+    const struct value *own = *(struct value **)n->value; /* with which every entry begins */
+    for (uint32_t i = count; i > 0; i--) {
+        if (!datum_identical(fields[i - 1].type, own[i - 1].as, keys[i - 1].as)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The entry that was used last or the one after it, if it has these very keys; no key is built and
+ * no text compared. NULL proves nothing. */
+static inline void *recall(struct tree *t, const struct field *fields, const struct value *keys,
+                           uint32_t count)
+{
+    const struct tree_node *n = t->near;
+    if (n != NULL && n->next != NULL && has_keys(n->next, fields, keys, count)) {
+        t->near = n->next;
+        return n->next->value;
+    }
+    return n != NULL && has_keys(n, fields, keys, count) ? n->value : NULL;
+}
+
+/* `room` values, of which the first are the keys. */
+static struct value *keep_keys(struct machine *m, const struct value *keys, uint32_t count,
+                               size_t room)
+{
+    struct value *kept = arena_new(m->arena, room, sizeof *kept);
+    for (uint32_t i = 0; i < count; i++) {
+        kept[i].as = keys[i].as;
+        kept[i].present = true;
+    }
+    return kept;
+}
+
 /* ---- rows ---- */
 
 /* How the rows of a table were written. */
@@ -56,11 +93,12 @@ static struct tree *open_table(struct machine *m, const struct table *t)
 
 /* For a key that tree_reach has just missed. */
 static struct row_entry *add_entry(struct machine *m, const struct table *t, struct bytes key,
-                                   const struct value *row)
+                                   struct value *keys, const struct value *row)
 {
     struct tree_node *n =
         tree_add_reached(&m->tables[t->index]->rows, key, sizeof(struct row_entry), row != NULL);
     struct row_entry *e = n->value;
+    e->keys = keys;
     e->table = t;
     e->node = n;
     e->before = row;
@@ -74,18 +112,20 @@ static struct row_entry *add_stored(struct machine *m, const struct table *t, st
 {
     struct cursor fields = cursor_of(row);
     require(canon_read_row(&fields, m->tables[t->index]->layout, t->row, m->arena, values));
-    struct row_entry *e = add_entry(m, t, key, values);
+    struct row_entry *e = add_entry(m, t, key, values, values);
     e->rest = (uint32_t)cursor_left(&fields);
     return e;
 }
 
-struct value *overlay_new_row(struct machine *m, const struct table *t, const struct value *keys)
+static struct value *new_row(struct machine *m, const struct table *t, const struct value *keys)
 {
-    struct value *row = arena_new(m->arena, t->row->field_count, sizeof *row);
-    for (uint32_t i = 0; i < t->key_count; i++) {
-        row[i] = keys[i];
-    }
-    return row;
+    return keep_keys(m, keys, t->key_count, t->row->field_count);
+}
+
+struct value *overlay_blank(struct machine *m, const struct row_entry *e)
+{
+    bool unused = e->before == NULL && !e->written;
+    return unused ? e->keys : new_row(m, e->table, e->keys);
 }
 
 /* What stands for a row that is not stored: none, but a table without keys always has its row. */
@@ -104,6 +144,10 @@ static const struct value *unwritten(struct machine *m, const struct table *t)
 struct row_entry *overlay_row(struct machine *m, const struct table *t, const struct value *keys)
 {
     struct tree *rows = open_table(m, t);
+    struct row_entry *e = recall(rows, t->row->fields, keys, t->key_count);
+    if (e != NULL) {
+        return e;
+    }
     struct bytes key = row_key(m, t, keys, t->key_count);
     const struct tree_node *n = tree_reach(rows, key);
     if (n != NULL) {
@@ -111,9 +155,9 @@ struct row_entry *overlay_row(struct machine *m, const struct table *t, const st
     }
     struct bytes row;
     if (m->store->get(m->store->ctx, key, &row)) {
-        return add_stored(m, t, key, row, overlay_new_row(m, t, keys));
+        return add_stored(m, t, key, row, new_row(m, t, keys));
     }
-    return add_entry(m, t, key, unwritten(m, t));
+    return add_entry(m, t, key, new_row(m, t, keys), unwritten(m, t));
 }
 
 struct bytes overlay_rest(struct machine *m, const struct row_entry *e)
@@ -201,7 +245,7 @@ struct row_entry *overlay_seek(struct machine *m, const struct table *t, const s
         }
         if (from == NULL && !bytes_equal(stored->key, key)) {
             require(tree_reach(rows, key) == NULL);
-            from = add_entry(m, t, key, NULL)->node;
+            from = add_entry(m, t, key, new_row(m, t, keys), NULL)->node;
         }
         if (from != NULL) {
             tree_floor(from)->floor = stored;
@@ -302,21 +346,22 @@ static struct account_entry *account_entry(struct machine *m, const struct famil
                                            const struct value *keys, bool *ret_new)
 {
     struct tree *accounts = &m->families[f->index].accounts;
+    struct account_entry *e = recall(accounts, f->keys, keys, f->key_count);
+    *ret_new = false;
+    if (e != NULL) {
+        return e;
+    }
     struct bytes key = make_key(m, f->prefix, f->keys, keys, f->key_count);
     const struct tree_node *n = tree_reach(accounts, key);
-    *ret_new = n == NULL;
     if (n != NULL) {
         return n->value;
     }
+    *ret_new = true;
     accounts->arena = m->arena;
-    n = tree_add_reached(accounts, key, sizeof(struct account_entry), true);
-    struct account_entry *e = n->value;
-    struct value *kept = arena_new(m->arena, (size_t)f->key_count + 1, sizeof *kept);
-    if (f->key_count > 0) {
-        memcpy(kept, keys, f->key_count * sizeof *kept);
-    }
+    n = tree_add_reached(accounts, key, sizeof *e, true);
+    e = n->value;
+    e->keys = keep_keys(m, keys, f->key_count, f->key_count);
     e->family = f;
-    e->keys = kept;
     e->key = n->key;
     return e;
 }
@@ -367,15 +412,30 @@ struct issuance_entry *overlay_issuance(struct machine *m, const struct family *
     return e;
 }
 
-struct tally_entry *overlay_tally(struct machine *m, const struct tally *t,
-                                  const struct value *keys)
+static struct tally_entry *find_tally(struct machine *m, const struct tally *t,
+                                      const struct value *keys)
 {
     while (m->tallies.count <= t->index) {
-        *(struct tree *)machine_push(m, &m->tallies, sizeof(struct tree)) =
-            (struct tree){.arena = m->arena};
+        struct tree *added = machine_push(m, &m->tallies, sizeof *added);
+        added->arena = m->arena;
     }
     struct tree *sums = (struct tree *)m->tallies.at + t->index;
     struct bytes key = make_key(m, bytes_of(NULL, 0), t->keys, keys, t->key_count);
     const struct tree_node *n = tree_reach(sums, key);
-    return (n != NULL ? n : tree_add_reached(sums, key, sizeof(struct tally_entry), true))->value;
+    if (n != NULL) {
+        return n->value;
+    }
+    struct tally_entry *e = tree_add_reached(sums, key, sizeof *e, true)->value;
+    e->keys = keep_keys(m, keys, t->key_count, t->key_count);
+    return e;
+}
+
+struct tally_entry *overlay_tally(struct machine *m, const struct tally *t,
+                                  const struct value *keys)
+{
+    struct tally_entry *e = NULL;
+    if (t->index < m->tallies.count) {
+        e = recall((struct tree *)m->tallies.at + t->index, t->keys, keys, t->key_count);
+    }
+    return e != NULL ? e : find_tally(m, t, keys);
 }

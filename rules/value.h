@@ -45,21 +45,34 @@ struct type {
     int32_t by; /* LIST: field that ascends, or -1 */
 };
 
+/* What a value is if it is present. It fits two registers, and the evaluator passes it so. */
+union datum {
+    bool truth;
+    int128 number; /* INT, DATE, DURATION, AMOUNT */
+    struct civil_time time;
+    struct bytes text; /* STRING, BYTES, PARTY */
+    const struct num_ratio *ratio;
+    const struct value *fields; /* RECORD: field_count of them */
+    struct {
+        const struct value *items;
+        size_t count;
+    } list;
+};
+
 struct value {
-    union {
-        bool truth;
-        int128 number; /* INT, DATE, DURATION, AMOUNT */
-        struct civil_time time;
-        struct bytes text; /* STRING, BYTES, PARTY */
-        const struct num_ratio *ratio;
-        const struct value *fields; /* RECORD: field_count of them */
-        struct {
-            const struct value *items;
-            size_t count;
-        } list;
-    } as;
+    union datum as;
     bool present; /* false only for optional fields and arguments */
 };
+
+/* Of two keys of one type: true only if they are equal, and it is cheap. Equal texts at different
+ * addresses are not seen, so false proves nothing. */
+static inline bool datum_identical(const struct type *t, union datum a, union datum b)
+{
+    if (t->kind == TYPE_TIMESTAMP) {
+        return a.time.seconds == b.time.seconds && a.time.nanos == b.time.nanos;
+    }
+    return t->kind == TYPE_BOOL ? a.truth == b.truth : a.number == b.number;
+}
 
 static inline bool type_is_text(const struct type *t)
 {
