@@ -39,7 +39,7 @@ static bool read_varint(struct bytes b, size_t *at, uint64_t *ret)
 }
 
 /* The next field of a message at *at, which is not its end. False: malformed. */
-static bool read_item(struct bytes b, size_t *at, struct item *ret)
+static bool read_any_item(struct bytes b, size_t *at, struct item *ret)
 {
     uint64_t key = 0;
     uint64_t size = 0;
@@ -65,6 +65,24 @@ static bool read_item(struct bytes b, size_t *at, struct item *ret)
     ret->bytes = bytes_of(b.data + *at, (size_t)size);
     *at += (size_t)size;
     return true;
+}
+
+/* The same; in line where the tag and the length or number have one octet each, as most do. */
+static inline bool read_item(struct bytes b, size_t *at, struct item *ret)
+{
+    if (b.size - *at >= 2) {
+        const uint8_t tag = b.data[*at];
+        const uint8_t next = b.data[*at + 1];
+        const enum wire wire = (enum wire)(tag & 7);
+        const size_t size = wire == WIRE_BYTES ? next : 0;
+        if ((tag | next) < 0x80 && tag >> 3 != 0 && (wire == WIRE_BYTES || wire == WIRE_VARINT) &&
+            size <= b.size - *at - 2) {
+            *ret = (struct item){tag >> 3, wire, next, bytes_of(b.data + *at + 2, size)};
+            *at += 2 + size;
+            return true;
+        }
+    }
+    return read_any_item(b, at, ret);
 }
 
 static int64_t unzigzag(uint64_t v)

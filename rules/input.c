@@ -219,6 +219,13 @@ static bool read_amount(struct validation *v, const struct raw *raw, struct amou
            parse_unit_text(v->registry, bytes_of(space + 1, text.size - at - 1), &ret->unit);
 }
 
+/* An amount that is written as its measure prints it: its count is its quanta. */
+static bool is_in_quanta(const struct raw *raw, const struct measure *m)
+{
+    return raw->kind == RAW_AMOUNT && m != NULL && m->multiple == 1 &&
+           raw->as.amount.decimals == m->decimals && bytes_equal(raw->as.amount.unit, m->name);
+}
+
 static const char *check_amount(struct validation *v, const struct raw *raw, const struct type *t,
                                 const struct path *path, struct value *ret)
 {
@@ -316,13 +323,26 @@ static const char *find_undeclared(struct validation *v, const struct raw *recor
     return NULL;
 }
 
+/* Whether it has all declared fields, in their order, and no others. */
+static bool is_as_declared(const struct raw *record, const struct field *fields, uint32_t count)
+{
+    bool same = record->as.record.count == count;
+    for (uint32_t f = 0; same && f < count; f++) {
+        same = bytes_equal(record->as.record.fields[f].name, fields[f].name);
+    }
+    return same;
+}
+
 static const char *check_fields(struct validation *v, const struct raw *record,
                                 const struct field *fields, uint32_t count, const struct path *path,
                                 struct value *ret)
 {
+    const bool as_declared = is_as_declared(record, fields, count);
+    size_t found = 0;
     for (uint32_t f = 0; f < count; f++) {
         bool twice = false;
-        const struct raw *raw = find_field(record, fields[f].name, &twice);
+        const struct raw *raw = as_declared ? &record->as.record.fields[f].value
+                                            : find_field(record, fields[f].name, &twice);
         if (raw == NULL && fields[f].optional) {
             continue;
         }
@@ -334,8 +354,9 @@ static const char *check_fields(struct validation *v, const struct raw *record,
         if (why != NULL) {
             return why;
         }
+        found++;
     }
-    return find_undeclared(v, record, fields, count, path);
+    return found == record->as.record.count ? NULL : find_undeclared(v, record, fields, count, path);
 }
 
 static const char *check_scalar(struct validation *v, const struct raw *raw, const struct type *t,
@@ -374,6 +395,10 @@ static const char *check_value(struct validation *v, const struct raw *raw, cons
                                const struct path *path, struct value *ret)
 {
     *ret = (struct value){.present = true};
+    if (t->kind == TYPE_AMOUNT && is_in_quanta(raw, t->measure)) {
+        ret->as.number = raw->as.amount.count;
+        return NULL;
+    }
     if (t->kind == TYPE_AMOUNT) {
         return check_amount(v, raw, t, path, ret);
     }
