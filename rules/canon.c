@@ -119,7 +119,8 @@ APART static void put_number(struct buf *out, int128 v)
 {
     struct piece p;
     char *text = piece_begin(&p, out);
-    piece_end(&p, out, num_is_short(v, 0) ? num_print_short((uint32_t)v, 0, text) : num_print(v, text));
+    piece_end(&p, out,
+              num_is_short(v, 0) ? num_print_short((uint32_t)v, 0, text) : num_print(v, text));
 }
 
 void canon_put_uint(struct buf *out, uint64_t v)

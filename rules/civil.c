@@ -80,7 +80,8 @@ struct civil_date civil_day_split(int32_t day)
     uint32_t month = (5 * of_year + 2) / DAYS_5M;
     uint32_t of_month = of_year - (DAYS_5M * month + 2) / 5;
     return (struct civil_date){(int32_t)(month < 10 ? year : year + 1),
-                               (int32_t)(month < 10 ? month + 3 : month - 9), (int32_t)of_month + 1};
+                               (int32_t)(month < 10 ? month + 3 : month - 9),
+                               (int32_t)of_month + 1};
 }
 
 int32_t civil_day_weekday(int32_t day)

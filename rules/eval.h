@@ -217,7 +217,7 @@ struct tally_entry *overlay_tally(struct machine *m, const struct tally *t,
 void trace_begin(struct machine *m, const char *kind);
 void trace_end(struct machine *m);
 
-/* ---- the same for effects; effect_next writes the comma alone, and says where the effect is ---- */
+/* ---- the same for effects; effect_next writes the comma, and says where the effect is ---- */
 size_t effect_next(struct machine *m);
 void effect_head(struct machine *m, const char *kind, bool with_clause, uint32_t line);
 void effect_end(struct machine *m);

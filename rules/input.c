@@ -356,7 +356,8 @@ static const char *check_fields(struct validation *v, const struct raw *record,
         }
         found++;
     }
-    return found == record->as.record.count ? NULL : find_undeclared(v, record, fields, count, path);
+    return found == record->as.record.count ? NULL
+                                            : find_undeclared(v, record, fields, count, path);
 }
 
 static const char *check_scalar(struct validation *v, const struct raw *raw, const struct type *t,

@@ -62,7 +62,8 @@ static void check_shape(const struct tree_node *n, const struct tree_node *up)
     assert_int_equal(left == NULL ? 0 : left->level, n->level - 1);
     assert_in_range(right == NULL ? 0 : right->level, n->level - 1, n->level);
     assert_true(right == NULL || right->right == NULL || right->right->level < n->level);
-    assert_int_equal(n->any, n->live || (left != NULL && left->any) || (right != NULL && right->any));
+    assert_int_equal(n->any,
+                     n->live || (left != NULL && left->any) || (right != NULL && right->any));
     check_shape(left, n);
     check_shape(right, n);
 }
