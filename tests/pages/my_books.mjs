@@ -144,9 +144,9 @@ export async function fillYear(stage) {
   const first = YEAR_STARTS.indexOf(Date.parse("2025-06-30T22:00:00Z"));
   const few = (start) => slot(start, made.slice(0, 1), used.slice(0, 2));
   const all = (start) => slot(start, made, used);
-  await enter(ledger, GRID, YEAR, "metering", YEAR_STARTS.slice(0, first).map(few), 1000);
+  await enter(ledger, GRID, YEAR, "metering", YEAR_STARTS.slice(0, first).map(few), 384);
   await enter(ledger, GRID, YEAR, "metering", YEAR_STARTS.slice(first, first + 96).map(all), 4);
-  await enter(ledger, GRID, YEAR, "metering", YEAR_STARTS.slice(first + 96).map(few), 1000);
+  await enter(ledger, GRID, YEAR, "metering", YEAR_STARTS.slice(first + 96).map(few), 384);
   const months = numbered("", 12).map((month) => ({ period: `2025-${month.slice(1)}-01` }));
   await enter(ledger, OFFICE, YEAR, "close", months, 1);
 }
