@@ -1,5 +1,5 @@
 // My page: a household, a producer and a shop read their energy, accounts and bills, and pay.
-// --year: also a household with 35,040 quarter-hours. --limit-ms N: its year must show in that time.
+// --year: instead a household with 35,040 quarter-hours, whose year must show within --limit-ms.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as books from "./my_books.mjs";
@@ -21,7 +21,9 @@ async function all(items) {
 
 async function settled(page, heading) {
   if (heading) await page.getByRole("heading", { name: heading }).first().waitFor();
-  await page.waitForFunction(() => document.querySelector("h1") && !document.querySelector(".waiting"));
+  await page.waitForFunction(
+    () => document.querySelector("h1") && !document.querySelector(".waiting"),
+  );
 }
 
 /** The rows of the plot's table, as texts. */
@@ -46,6 +48,7 @@ async function showDay(page, day) {
 
 /** Without the tab's icon, and the check of the key that every page makes now and then. */
 async function callsOf(page, work) {
+  await page.control("check.title").waitFor(); // each area has said whether it concerns her
   const calls = [];
   const note = (request) => calls.push(new URL(request.url()).pathname);
   page.on("request", note);
@@ -79,7 +82,10 @@ async function energy(stage, ledger, page) {
   assert.deepEqual(calls, ["/concordat.v1.Query/Rows"]);
   const starts = DAYS["2025-10-26"];
   const long = await figures(page);
-  assert.deepEqual(long.map((row) => digits(row[1])), starts.map((at) => wh("c01", at) * 1000));
+  assert.deepEqual(
+    long.map((row) => digits(row[1])),
+    starts.map((at) => wh("c01", at) * 1000),
+  );
   assert.deepEqual([long[8][0], long[12][0]], ["02:00", page.t("my.again", { clock: "02:00" })]);
   stage.ok("a day of 100 quarter-hours is drawn from one call, with the readings that were sent");
 
@@ -121,7 +127,9 @@ async function accountAndBill(stage, ledger, page) {
   await page.sees("my.why.bank_received.in");
   await settled(page);
   await stage.audit(page, "my-account");
-  await page.press(page.getByRole("link", { name: page.t("my.why.billed", { month: "octobre 2025" }) }));
+  await page.press(
+    page.getByRole("link", { name: page.t("my.why.billed", { month: "octobre 2025" }) }),
+  );
   await page.sees("my.part.local.bought", { who: "p01" });
   await page.sees("my.part.fee.bought");
   const [{ total }] = await all(ledger.rows(SOLAR, "billed", ["2025-10-01", "c01"]));
@@ -144,7 +152,18 @@ async function accountAndBill(stage, ledger, page) {
   await page.press("my.bills");
   await page.sees("mars 2025");
   await stage.audit(page, "my-bills");
-  stage.ok("the bill that she saves has the figures of the command's");
+  await page.press(page.getByRole("link", { name: "mars 2025" }));
+  await page.sees("my.line.undone");
+  const papers = await page.locator(".my-paper").all();
+  let billed = 0;
+  for (const paper of papers) {
+    const [gross, ...lines] = (await paper.locator(".figures").allTextContents()).map(digits);
+    assert.equal(sum(lines), gross);
+    billed += gross;
+  }
+  const [march] = await all(ledger.rows(SOLAR, "billed", ["2025-03-01", "c01"]));
+  assert.equal(billed, digits(march.total));
+  stage.ok("the bill that she saves has the command's figures; a corrected one adds up");
 
   const [others] = await all(ledger.statement(books.BILL, "ar", ["flat1"]));
   await page.go(`#/my/entry/${others.position}`);
@@ -162,7 +181,10 @@ async function paysOnce(ledger, amount, work, account = [COINS, "wallet", ["c01"
   const before = (await all(ledger.statement(...account))).length;
   await work();
   const added = (await all(ledger.statement(...account))).slice(before);
-  assert.deepEqual(added.map((posting) => `${posting.amount}`), [amount]);
+  assert.deepEqual(
+    added.map((posting) => `${posting.amount}`),
+    [amount],
+  );
   return added[0].position;
 }
 
@@ -245,17 +267,22 @@ async function shop(stage, ledger) {
     assert.equal(await page.locator(".my-lines .good").count(), links.length);
     more = await page.control("my.older").isVisible();
     if (more) await page.press("my.older");
-    if (more) await page.locator(`.my-lines a[href="${links[0]}"]`).first().waitFor({ state: "detached" });
+    if (more)
+      await page.locator(`.my-lines a[href="${links[0]}"]`).first().waitFor({ state: "detached" });
     await settled(page);
   }
   const postings = await all(ledger.statement(COINS, "wallet", ["bakery"], { newestFirst: true }));
-  assert.deepEqual(shown, postings.map(({ position }) => Number(position)));
+  assert.deepEqual(
+    shown,
+    postings.map(({ position }) => Number(position)),
+  );
   stage.ok("a shop changes into euros, and finds each receipt once, page after page");
 }
 
 async function producer(stage, ledger) {
   const page = await stage.signIn("p02", { lang: "de", zone: "America/New_York" });
-  await page.addInitScript(`Date.now = () => ${Date.parse("2025-10-27T23:30:00Z")}`); // the 28th in Paris
+  const now = Date.parse("2025-10-27T23:30:00Z"); // the 28th in Paris
+  await page.addInitScript(`Date.now = () => ${now}`);
   await page.reload();
   await settled(page, page.t("my.yesterday"));
   await page.sees("my.made.local");
@@ -279,7 +306,10 @@ async function otherContracts(stage, ledger) {
   await page.locator(".legend .sun").waitFor();
   const cells = (await all(ledger.rows(books.SHARES, "cell"))).filter((c) => c.member === "flat1");
   const shares = (await figures(page)).slice(40, 56).map((row) => digits(row[1]));
-  assert.deepEqual(shares, cells.map((cell) => digits(cell.energy)));
+  assert.deepEqual(
+    shares,
+    cells.map((cell) => digits(cell.energy)),
+  );
   await page.press("my.account");
   await page.press("my.why.billed");
   await page.sees("my.part.local.bought", { who: "p.roof" });
@@ -324,7 +354,10 @@ async function year(stage, ledger) {
   await stage.audit(page, "my-full-overview");
   const limit = Number(stage.options["limit-ms"] ?? Infinity);
   assert.ok(Math.max(...times) <= limit, `the year took ${times.join(", ")} ms`);
-  stage.ok(`35,040 quarter-hours: ${times.join(", ")} ms from a reload to the year's plot; a day among 170 meters: 1 call, ${day} ms`);
+  stage.ok(
+    `35,040 quarter-hours: ${times.join(", ")} ms from a reload to the year's plot; ` +
+      `a day among 170 meters: 1 call, ${day} ms`,
+  );
 }
 
 async function test(stage) {

@@ -79,6 +79,10 @@ async function solar(ledger) {
   const more = (meter, start) => wh(meter, start) + (meter === "c02" ? 900 : 0);
   await enter(ledger, GRID, SOLAR, "correct", [{ ...slot(NOON, made, used, more), no: 1 }]);
   await enter(ledger, OFFICE, SOLAR, "close", [{ period: "2025-03-01" }, { period: "2025-10-01" }]);
+  const spring = DAYS["2025-03-30"][50];
+  const large = (meter, start) => wh(meter, start) + (meter === "c02" ? 0 : 3000);
+  await enter(ledger, GRID, SOLAR, "correct", [{ ...slot(spring, made, used, large), no: 1 }]);
+  await enter(ledger, OFFICE, SOLAR, "close", [{ period: "2025-03-01" }]);
   const payment = { ref: "b1", who: "c01", amount: "0.10 EUR", booked: "2025-11-05" };
   await enter(ledger, OFFICE, SOLAR, "bank_received", [payment]);
 }

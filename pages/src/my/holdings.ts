@@ -108,16 +108,17 @@ export function documentTables(schema: SchemaReply): string[] {
 
 async function find(visitor: Visit): Promise<Holdings> {
   const schemas = await visitor.schemas();
-  const [meters, accounts] = await Promise.all([
+  const [meters, accounts, all] = await Promise.all([
     Promise.all(schemas.map((schema) => meterOf(visitor, schema))),
     accountsOf(visitor, schemas),
+    Promise.all(schemas.map((schema) => waysOf(visitor, schema))),
   ]);
   const own = schemas.filter((schema) => accounts.some((account) => account.schema === schema));
-  const ways = await Promise.all(schemas.map((one) => waysOf(visitor, one, own.includes(one))));
+  const ways = all.flat().filter((way) => way.member || way.payer || own.includes(way.schema));
   const billers = own.filter((schema) => documentTables(schema).length > 0);
   const billed = (account: Account) => +billers.includes(account.schema);
   accounts.sort((a, b) => billed(b) - billed(a));
-  return { meters: meters.flat(), accounts, billers, ways: ways.flat() };
+  return { meters: meters.flat(), accounts, billers, ways };
 }
 
 /** While this stays the same, no screen has to load anew. */

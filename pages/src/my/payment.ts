@@ -28,6 +28,8 @@ export interface Way {
   memo?: SchemaField;
   /** The category of a voucher. */
   earmark?: string;
+  /** The contract has admitted the visitor. */
+  member?: boolean;
 }
 
 function wayOf(schema: SchemaReply, event: SchemaEvent, party: string): Way[] {
@@ -57,15 +59,13 @@ function wayOf(schema: SchemaReply, event: SchemaEvent, party: string): Way[] {
 }
 
 /** Where the contract has members, only they pay, and only businesses redeem. */
-export async function waysOf(visitor: Visit, schema: SchemaReply, hasAccount: boolean) {
-  const ways = schema.events.flatMap((event) => wayOf(schema, event, visitor.party));
-  if (ways.length === 0 || !hasTable(schema, "member", ["who"], ["kind"])) {
-    return ways.filter(({ payer }) => hasAccount || payer !== undefined);
-  }
-  const [member] = await gather<Row>(
-    visitor.ledger.rows(nameOf(schema), "member", [visitor.party]),
-  );
-  return ways.filter(({ event }) => member && (event === "pay" || member.kind === "business"));
+export async function waysOf({ ledger, party }: Visit, schema: SchemaReply): Promise<Way[]> {
+  const ways = schema.events.flatMap((event) => wayOf(schema, event, party));
+  if (ways.length === 0 || !hasTable(schema, "member", ["who"], ["kind"])) return ways;
+  const [member] = await gather<Row>(ledger.rows(nameOf(schema), "member", [party]));
+  return ways
+    .filter(({ event }) => member && (event === "pay" || member.kind === "business"))
+    .map((way) => ({ ...way, member: true }));
 }
 
 /** "12,50", also with its own unit behind it. Throws Told. */
