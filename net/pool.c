@@ -18,7 +18,10 @@ struct job_list {
 };
 
 struct pool {
+    struct loop *loop;
     struct loop_wake *wake; /* owned */
+    struct loop_task task;  /* runs `lone` */
+    struct pool_job *lone;  /* a brief job that came when there was no other; loop thread only */
     size_t busy, queue_max; /* loop thread only */
     bool draining;          /* loop thread only */
     size_t thread_count;
@@ -79,9 +82,11 @@ static void *worker_main(void *ctx)
         pthread_mutex_lock(&p->lock);
         bool first = p->finished.head == NULL;
         list_add(&p->finished, job);
-        if (first) {
+        if (first) { /* not under the lock, which is the first thing that the loop asks for */
+            pthread_mutex_unlock(&p->lock);
             pthread_cond_signal(&p->news);
             loop_wake_trigger(p->wake);
+            pthread_mutex_lock(&p->lock);
         }
     }
     pthread_mutex_unlock(&p->lock);
@@ -105,6 +110,33 @@ static void take_finished(struct pool *p)
 static void on_wake(void *ctx)
 {
     take_finished(ctx);
+}
+
+static void hand_over(struct pool *p, struct pool_job *job)
+{
+    pthread_mutex_lock(&p->lock);
+    list_add(&p->waiting, job);
+    pthread_mutex_unlock(&p->lock);
+    pthread_cond_signal(&p->work);
+}
+
+static void hand_over_lone(struct pool *p)
+{
+    if (p->lone != NULL) {
+        loop_unpost(p->loop, &p->task);
+        hand_over(p, p->lone);
+        p->lone = NULL;
+    }
+}
+
+static void run_lone(struct loop_task *task)
+{
+    struct pool *p = task->ctx;
+    struct pool_job *job = p->lone;
+    p->lone = NULL;
+    job->run(job);
+    p->busy--;
+    job->done(job);
 }
 
 static void stop_threads(struct pool *p)
@@ -136,7 +168,9 @@ err pool_new(struct loop *loop, size_t thread_count, size_t queue_max, struct po
     require(queue_max >= 1);
     struct pool *p = mem_new(1, sizeof(*p));
     p->queue_max = queue_max;
+    p->loop = loop;
     p->wake = loop_wake_new(loop, on_wake, p);
+    loop_task_init(&p->task, run_lone, p);
     pthread_mutex_init(&p->lock, NULL);
     pthread_cond_init(&p->work, NULL);
     pthread_cond_init(&p->news, NULL);
@@ -210,10 +244,13 @@ err pool_submit(struct pool *pool, struct pool_job *job)
         return (err){ERR_FULL};
     }
     pool->busy++;
-    pthread_mutex_lock(&pool->lock);
-    list_add(&pool->waiting, job);
-    pthread_cond_signal(&pool->work);
-    pthread_mutex_unlock(&pool->lock);
+    if (job->brief && pool->busy == 1) {
+        pool->lone = job;
+        loop_post(pool->loop, &pool->task);
+    } else {
+        hand_over_lone(pool);
+        hand_over(pool, job);
+    }
     return err_ok();
 }
 
@@ -227,6 +264,7 @@ void pool_drain(struct pool *pool)
     require(!pool->draining);
     pool->draining = true;
     set_drained(pool, true);
+    hand_over_lone(pool);
     while (pool->busy > 0) {
         pthread_mutex_lock(&pool->lock);
         while (pool->finished.head == NULL) {

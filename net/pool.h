@@ -7,6 +7,7 @@
 #ifndef NET_POOL_H
 #define NET_POOL_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/err.h"
@@ -19,6 +20,9 @@ struct pool_job {
     void (*run)(struct pool_job *job);  /* on a worker thread */
     void (*done)(struct pool_job *job); /* on the loop thread, exactly once; may free the job */
     struct pool_job *next;              /* private */
+    /* It never waits, and takes about as long as waking a worker and being woken by it: if it is the
+     * only job at the end of the loop's turn, the loop runs it. */
+    bool brief;
 };
 
 /* Starts the threads (1 to POOL_THREADS_MAX). At most queue_max jobs are submitted and not done.

@@ -224,8 +224,8 @@ err logstore_submit(struct logstore *ls, struct logstore_job *job)
     *q->waiting_tail = job;
     q->waiting_tail = &job->own.next;
     q->unfinished++;
-    pthread_cond_signal(&q->work);
     pthread_mutex_unlock(&q->lock);
+    pthread_cond_signal(&q->work); /* not before: the writer would wake to wait for the lock */
     return err_ok();
 }
 

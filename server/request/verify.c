@@ -83,7 +83,8 @@ static void checks_done(struct pool_job *pj)
 err verify_submit(struct verify_job *job)
 {
     require(job->on_done != NULL);
-    job->job = (struct pool_job){.run = run_checks, .done = checks_done};
+    const bool one = job->count == 1 && job->items[0].check_count <= 1;
+    job->job = (struct pool_job){.run = run_checks, .done = checks_done, .brief = one};
     return pool_submit(job->owner->pool, &job->job);
 }
 

@@ -282,6 +282,56 @@ static void test_pool_runs_every_job_once(void **state)
     free(s);
 }
 
+struct brief_job {
+    struct pool_job job;
+    pthread_t thread;
+    int done;
+};
+
+static void brief_run(struct pool_job *job)
+{
+    ((struct brief_job *)job)->thread = pthread_self();
+}
+
+static void brief_done(struct pool_job *job)
+{
+    ((struct brief_job *)job)->done++;
+}
+
+/* How many of so many brief jobs, which come in one turn, the loop runs itself. */
+static size_t run_by_loop(struct loop *loop, struct pool *pool, size_t count, bool drain)
+{
+    struct brief_job jobs[3];
+    size_t own = 0;
+    for (size_t i = 0; i < count; i++) {
+        jobs[i] = (struct brief_job){.job = {.run = brief_run, .done = brief_done, .brief = true}};
+        assert_false(failed(pool_submit(pool, &jobs[i].job)));
+        assert_int_equal(jobs[i].done, 0);
+    }
+    if (drain) {
+        pool_drain(pool);
+    }
+    do {
+        loop_turn(loop, NS_PER_MS);
+    } while (pool_busy(pool) > 0);
+    for (size_t i = 0; i < count; i++) {
+        assert_int_equal(jobs[i].done, 1);
+        own += pthread_equal(jobs[i].thread, pthread_self()) != 0;
+    }
+    return own;
+}
+
+static void test_pool_leaves_a_lone_brief_job_to_the_loop(void **state)
+{
+    struct pool *pool = NULL;
+    assert_false(failed(pool_new(*state, 2, 4, &pool, NULL)));
+    assert_int_equal(run_by_loop(*state, pool, 1, false), 1);
+    assert_int_equal(run_by_loop(*state, pool, 3, false), 0);
+    assert_int_equal(run_by_loop(*state, pool, 1, true), 0);
+    assert_int_equal(run_by_loop(*state, pool, 1, false), 1);
+    pool_free(pool);
+}
+
 /* A job that takes its time gives the processor back each time it is asked to rest. */
 struct slow_job {
     struct pool_job job;
@@ -355,6 +405,7 @@ int main(void)
         T(test_no_wake_is_lost),
         T(test_signal_arrives_on_the_loop),
         T(test_pool_runs_every_job_once),
+        T(test_pool_leaves_a_lone_brief_job_to_the_loop),
         T(test_a_job_rests_unless_it_is_waited_for),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
