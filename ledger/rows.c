@@ -2,10 +2,18 @@
 
 #include <stdlib.h>
 
+#include "base/crc32c.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
 #include "ledger/range.h"
+
+enum {
+    SHORTCUTS = 1 << 14,     /* a quarter-hour of 150 + 20 members changes 3,500 rows */
+    SHORTCUTS_FROM = 64,     /* nodes: fewer are found as fast in the tree */
+    SOUGHT_MAX = 1 << 12,    /* answers that a block keeps */
+    SOUGHT_BYTES_MAX = 1024, /* of the two keys and the row of one */
+};
 
 struct row_cached {
     size_t size, capacity;
@@ -18,6 +26,12 @@ struct row_change {
     struct bytes row;
     size_t capacity; /* bytes at row.data that may be overwritten */
     bool changed;    /* false: as the last block left it */
+};
+
+/* The greatest key of the database with a prefix that is not above another; empty: there is none. */
+struct row_sought {
+    size_t prefix_size;
+    struct bytes key, row;
 };
 
 struct rows_undo {
@@ -34,9 +48,10 @@ void rows_init(struct rows *r, struct kv *kv, size_t family, const uint64_t map_
     map_init(&r->cache, map_seed[0], map_seed[1]);
     arena_init(&r->arena, OVERLAY_BYTES_MAX);
     arena_init(&r->counts_arena, ROW_COUNTS_BYTES_MAX);
-    r->overlay.arena = &r->arena;
+    r->overlay.arena = r->sought.arena = &r->arena;
     r->counts.arena = &r->counts_arena;
     buf_init(&r->got, ROW_BYTES_MAX);
+    buf_init(&r->upper, ROW_BYTES_MAX);
     buf_init(&r->found_key, ROW_BYTES_MAX);
     buf_init(&r->found_row, ROW_BYTES_MAX);
 }
@@ -61,6 +76,7 @@ void rows_done(struct rows *r)
     arena_done(&r->counts_arena);
     free(r->undo);
     buf_done(&r->got);
+    buf_done(&r->upper);
     buf_done(&r->found_key);
     buf_done(&r->found_row);
     *r = (struct rows){0};
@@ -110,11 +126,47 @@ static bool committed_get(struct rows *r, struct bytes key, struct bytes *ret_ro
     return present;
 }
 
+static struct tree_node **shortcut_of(const struct rows *r, struct bytes key)
+{
+    return &r->shortcuts[crc32c(0, key.data, key.size) % SHORTCUTS];
+}
+
+/* The node of a key in the overlay, or NULL. Keys of a table begin alike, so the way down the tree
+ * is slow; keys that share a shortcut only have to go it. */
+static struct tree_node *overlay_find(struct rows *r, struct bytes key)
+{
+    if (r->overlay.count < SHORTCUTS_FROM) {
+        return tree_find(&r->overlay, key);
+    }
+    if (r->shortcuts == NULL) {
+        r->shortcuts = arena_new(&r->arena, SHORTCUTS, sizeof(struct tree_node *));
+        for (struct tree_node *n = tree_first(&r->overlay); n != NULL; n = n->next) {
+            *shortcut_of(r, n->key) = n;
+        }
+    }
+    struct tree_node **shortcut = shortcut_of(r, key);
+    if (*shortcut == NULL || bytes_equal((*shortcut)->key, key)) {
+        return *shortcut; /* each node has filled its place */
+    }
+    struct tree_node *node = tree_find(&r->overlay, key);
+    *shortcut = node != NULL ? node : *shortcut;
+    return node;
+}
+
+static struct tree_node *overlay_add(struct rows *r, struct bytes key, bool live)
+{
+    struct tree_node *node = tree_add(&r->overlay, key, sizeof(struct row_change), live);
+    if (r->shortcuts != NULL) {
+        *shortcut_of(r, key) = node;
+    }
+    return node;
+}
+
 bool rows_get(struct rows *r, struct bytes key, struct bytes *ret_row)
 {
     require(r != NULL);
     require(ret_row != NULL);
-    const struct tree_node *node = tree_find(&r->overlay, key);
+    const struct tree_node *node = overlay_find(r, key);
     if (node != NULL) {
         *ret_row = ((struct row_change *)node->value)->row;
         return node->live;
@@ -129,6 +181,14 @@ static struct kv_iter *open_below(struct rows *r, struct bytes prefix, struct by
     return kv_iter_open(r->kv, &range);
 }
 
+static void found_keep(struct rows *r, struct bytes key, struct bytes row)
+{
+    buf_clear(&r->found_key);
+    buf_clear(&r->found_row);
+    buf_put_bytes(&r->found_key, key);
+    buf_put_bytes(&r->found_row, row);
+}
+
 /* Goes down the database from `it` to the first key that the overlay says nothing about, which is
  * copied into found_*. Where the overlay knows the keys further down already, *ret_from is the
  * lowest of them and the walk must go on there. */
@@ -138,12 +198,9 @@ static bool walk_down(struct rows *r, struct kv_iter *it, struct bytes above,
     struct bytes key;
     struct bytes row;
     while (kv_iter_next(it, &key, &row) && bytes_compare(key, above) > 0) {
-        struct tree_node *known = tree_find(&r->overlay, key);
+        struct tree_node *known = overlay_find(r, key);
         if (known == NULL) {
-            buf_clear(&r->found_key);
-            buf_clear(&r->found_row);
-            buf_put_bytes(&r->found_key, key);
-            buf_put_bytes(&r->found_row, row);
+            found_keep(r, key, row);
             return true;
         }
         if (*ret_from != NULL) {
@@ -163,7 +220,7 @@ static bool walk_down(struct rows *r, struct kv_iter *it, struct bytes above,
 static bool committed_at_most(struct rows *r, struct bytes prefix, struct bytes above,
                               struct bytes key)
 {
-    struct tree_node *from = tree_find(&r->overlay, key);
+    struct tree_node *from = overlay_find(r, key);
     from = from == NULL ? NULL : tree_floor(from);
     if (from != NULL && bytes_compare(from->key, above) <= 0) {
         return false;
@@ -188,6 +245,48 @@ static bool committed_at_most(struct rows *r, struct bytes prefix, struct bytes 
     return found;
 }
 
+/* What the database answers, which is the same throughout the block; NULL: it is not kept. Each
+ * quarter-hour of an import asks the same for each meter, and a seek costs RocksDB 4 us. */
+static const struct row_sought *sought_of(struct rows *r, struct bytes prefix, struct bytes key)
+{
+    struct row_sought *s = tree_get(&r->sought, key);
+    if (s != NULL || !r->cached || r->sought.count == SOUGHT_MAX) {
+        return s != NULL && s->prefix_size == prefix.size ? s : NULL;
+    }
+    struct bytes found = {0};
+    struct bytes row = {0};
+    buf_clear(&r->upper);
+    buf_put_bytes(&r->upper, key);
+    buf_put_u8(&r->upper, 0); /* the first key above `key` */
+    struct kv_iter *it = open_below(r, prefix, buf_bytes(&r->upper));
+    const bool any = kv_iter_next(it, &found, &row);
+    if (key.size + (any ? found.size + row.size : 0) <= SOUGHT_BYTES_MAX) {
+        s = tree_add(&r->sought, key, sizeof(*s), true)->value;
+        s->prefix_size = prefix.size;
+        if (any) {
+            s->key = arena_copy(&r->arena, found);
+            s->row = arena_copy(&r->arena, row);
+        }
+    }
+    range_close(it);
+    return s;
+}
+
+/* committed_at_most, from what is kept unless the block has touched that row. */
+static bool stored_at_most(struct rows *r, struct bytes prefix, struct bytes above,
+                           struct bytes key)
+{
+    const struct row_sought *s = overlay_find(r, key) == NULL ? sought_of(r, prefix, key) : NULL;
+    if (s != NULL && bytes_compare(s->key, above) <= 0) {
+        return false;
+    }
+    if (s == NULL || overlay_find(r, s->key) != NULL) {
+        return committed_at_most(r, prefix, above, key);
+    }
+    found_keep(r, s->key, s->row);
+    return true;
+}
+
 bool rows_seek_at_most(struct rows *r, struct bytes prefix, struct bytes key, struct bytes *ret_key,
                        struct bytes *ret_row)
 {
@@ -199,7 +298,7 @@ bool rows_seek_at_most(struct rows *r, struct bytes prefix, struct bytes key, st
     if (node != NULL && !bytes_has_prefix(node->key, prefix)) {
         node = NULL;
     }
-    if (committed_at_most(r, prefix, node == NULL ? bytes_of("", 0) : node->key, key)) {
+    if (stored_at_most(r, prefix, node == NULL ? bytes_of("", 0) : node->key, key)) {
         *ret_key = buf_bytes(&r->found_key);
         *ret_row = buf_bytes(&r->found_row);
         return true;
@@ -275,17 +374,16 @@ static int64_t *count_of(struct rows *r, struct bytes key)
     return node != NULL && bytes_has_prefix(key, node->key) ? node->value : NULL;
 }
 
-/* The node of a key, which begins as the last block left it. */
-static struct tree_node *node_of(struct rows *r, struct bytes key)
+/* A node for a key that has none. It begins as the last block left the row, if the change can be
+ * taken back; else as it is about to be. */
+static struct tree_node *node_add(struct rows *r, struct bytes key, bool will_live)
 {
-    struct tree_node *node = tree_find(&r->overlay, key);
-    if (node != NULL) {
-        return node;
-    }
     struct bytes row = {0};
-    bool live = r->undo_on && committed_get(r, key, &row); /* else nobody comes back to it */
-    node = tree_add(&r->overlay, key, sizeof(struct row_change), live);
-    if (live) {
+    if (!r->undo_on) {
+        return overlay_add(r, key, will_live);
+    }
+    struct tree_node *node = overlay_add(r, key, committed_get(r, key, &row));
+    if (node->live) {
         struct row_change *c = node->value;
         c->row = arena_copy(&r->arena, row);
     }
@@ -294,12 +392,13 @@ static struct tree_node *node_of(struct rows *r, struct bytes key)
 
 static void change(struct rows *r, struct bytes key, const struct bytes *row)
 {
-    int64_t *count = count_of(r, key);
+    struct tree_node *node = overlay_find(r, key);
+    int64_t *count = node == NULL || node->live != (row != NULL) ? count_of(r, key) : NULL;
     if (count != NULL) {
         struct bytes old;
-        *count += (row != NULL) - rows_get(r, key, &old);
+        *count += (row != NULL) - (node != NULL ? node->live : committed_get(r, key, &old));
     }
-    struct tree_node *node = node_of(r, key);
+    node = node != NULL ? node : node_add(r, key, row != NULL);
     struct row_change *c = node->value;
     if (r->undo_on) {
         if (r->undo_count == r->undo_capacity) {
@@ -395,7 +494,8 @@ void rows_write(struct rows *r, struct kv_batch *batch)
         cache_set(r, n->key, n->live, n->live ? c->row : bytes_of(NULL, 0));
     }
     arena_reset(&r->arena);
-    r->overlay = (struct tree){.arena = &r->arena};
+    r->overlay = r->sought = (struct tree){.arena = &r->arena};
+    r->shortcuts = NULL;
     if (r->counts_arena.used >= ROW_COUNTS_BYTES_MAX / 2) {
         counts_clear(r);
     }

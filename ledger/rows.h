@@ -2,6 +2,7 @@
  * over the database. Serves rules' store. A database that cannot answer stops the process.
  *
  *   get        overlay, then cache, then database (kept in the cache, absence too)
+ *   seek       overlay, and database, whose answer is kept until the block ends
  *   scan       database in key order, merged with the overlay
  *   count      kept per first key once asked for, since a full scan at every new row would make a
  *              table of N rows cost N * N
@@ -24,12 +25,14 @@ struct rows {
     size_t cache_bytes;
     struct arena arena; /* of the overlay */
     struct tree overlay;
+    struct tree_node **shortcuts; /* to nodes of a large overlay, by their keys' CRC; or NULL */
+    struct tree sought;           /* in its arena too: key to struct row_sought */
     struct arena counts_arena;
     struct tree counts; /* first-key prefix to number of rows, overlay included */
     struct rows_undo *undo;
     size_t undo_count, undo_capacity;
     bool undo_on;
-    struct buf got, found_key, found_row;
+    struct buf got, upper, found_key, found_row;
 };
 
 /* No rows changed yet; cached is true. kv must outlive it. */

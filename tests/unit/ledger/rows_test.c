@@ -15,7 +15,7 @@
 #include "ledger/ledger.h"
 #include "ledger/rows.h"
 
-enum { GROUPS = 6, ROWS = 16, STEPS = 6000 };
+enum { GROUPS = 6, ROWS = 16, STEPS = 6000, CROWD = 40000 };
 
 struct model {
     bool present[GROUPS][ROWS];
@@ -120,7 +120,25 @@ static void change(struct rows *r, struct model *m, uint64_t random)
         m->present[group][row] = false;
     }
     check_row(r, m, group, row);
+    check_row(r, m, group, (uint32_t)(random >> 27) % ROWS);
+    check_row(r, m, (uint32_t)(random >> 47) % GROUPS, (uint32_t)(random >> 51) % ROWS);
     check_group(r, m, (uint32_t)(random >> 33) % GROUPS);
+}
+
+/* Rows of another table: so many that the block finds its own by shortcuts, which they share. */
+static void crowd(struct rows *r, uint32_t count)
+{
+    for (int round = 0; round < 2; round++) {
+        for (uint32_t i = 0; i < count; i++) {
+            const uint32_t key[2] = {'u', i * 2654435761U};
+            struct bytes row;
+            if (round == 0) {
+                rows_put(r, bytes_of(key, sizeof(key)), bytes_of(&i, sizeof(i)));
+            }
+            assert_true(rows_get(r, bytes_of(key, sizeof(key)), &row));
+            assert_true(bytes_equal(row, bytes_of(&i, sizeof(i))));
+        }
+    }
 }
 
 static void rows_answer_like_a_model(void **state)
@@ -158,6 +176,8 @@ static void rows_answer_like_a_model(void **state)
             rows_write(&r, batch);
             assert_false(failed(kv_commit(kv, batch, false, &why)));
             kv_batch_clear(batch);
+        } else if (what < 12 && !marked) {
+            crowd(&r, step % 8 == 0 ? CROWD : 100);
         } else {
             change(&r, &model, random);
         }
