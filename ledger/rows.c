@@ -28,7 +28,7 @@ struct row_change {
     bool changed;    /* false: as the last block left it */
 };
 
-/* The greatest key of the database with a prefix that is not above another; empty: there is none. */
+/* The greatest key of the database with a prefix that is not above another; empty: none. */
 struct row_sought {
     size_t prefix_size;
     struct bytes key, row;
