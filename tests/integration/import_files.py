@@ -348,6 +348,16 @@ def real_ids(bench, files):
               what="the same in Concordat's form")
 
 
+def unsigned(bench, contract, path, code=0):
+    """The requests that an import would send."""
+    kept = os.path.join(bench.folder, "unsigned.jsonl")
+    before = height(bench)
+    load(bench, contract, path, "--unsigned", kept, code=code)
+    check(height(bench) == before, "--unsigned records nothing")
+    with open(kept, encoding="utf-8") as f:
+        return [json.loads(line) for line in f]
+
+
 def refused(bench, files):
     """What was refused is settled once the cause is gone; its request keeps its old answer."""
     path = os.path.join(bench.folder, "gate.rules")
@@ -357,13 +367,18 @@ def refused(bench, files):
     for c in MEMBERS:
         submit(bench, "test.gate", "aufnehmen", "enedis", wer=c)
     path = files.write("gate.csv", files.readings([0], MEMBERS))
+    [first] = unsigned(bench, "test.gate", path)
     report, _ = load(bench, "test.gate", path, code=1)
     check(report["rejected"] == 96 and report["reasons"][0]["why"] == "the gate is shut",
           "the ledger refuses, with its reason")
     report = unchanged(bench, "test.gate", path, code=1,
                        what="while the cause stands, a second run")
     check(report["skipped"] == 96 and report["reasons"][0]["clause"] == "3", "it says why again")
+    check(unsigned(bench, "test.gate", path, code=1) == [], "and gives nothing to sign")
     submit(bench, "test.gate", "oeffnen", "enedis", was="tor")
+    [second] = unsigned(bench, "test.gate", path)
+    check(second["events"] == first["events"] and second["id"] != first["id"],
+          "what was refused is given to sign under a new id")
     report, _ = load(bench, "test.gate", path)
     check(report["accepted"] == 96, "once the gate is open, the same command settles all")
     unchanged(bench, "test.gate", path)

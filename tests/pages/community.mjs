@@ -1,5 +1,5 @@
 // The manager's way in the page, beside the same way with the command in a twin of the contract.
-// --full: a whole month of 150 consumers and 20 producers.
+// --all: also the rarer questions and forms. --full: 27 days of 150 consumers and 20 producers.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -325,6 +325,73 @@ async function leave(stage, page) {
   stage.ok("a member leaves");
 }
 
+/** A file that leaves open whatever it can. */
+async function questions(stage, page, data) {
+  const [year, month] = MONTH.split("-");
+  const rows = [15, 30, 45].map((minute) => `02/${month}/${year} 10:${minute},1.250,2`);
+  const file = stage.scratch("open.csv", ["time,09900000000001,09900000000002", ...rows].join("\n"));
+  const points = stage.scratch("meters.csv", "PRM;Point\n09900000000001;c01\n09900000000002;p01\n");
+  await page.press("community.tab.import");
+  await page.upload("community.files", file);
+  await page.press("community.points.if");
+  await page.upload("community.points", points);
+  const answers = { unit: "kWh", stamped: "end", dates: "dmy" };
+  const others = data.meters.filter((meter) => !["c01", "p01"].includes(meter));
+  const asked = new Set();
+  await stage.until("all is answered", async () => {
+    await page.getByText(page.t("community.reading")).waitFor({ state: "detached" });
+    if (await page.control("community.record.corrections").count()) return true;
+    for (const [option, value] of Object.entries(answers)) {
+      if (asked.has(option) || !(await page.field(`community.ask.${option}`).count())) continue;
+      await page.choose(`community.ask.${option}`, value);
+      asked.add(option);
+    }
+    for (const box of await page.getByRole("checkbox").all()) await box.check();
+    await page.press("community.check_again");
+  });
+  const options = [...asked].flatMap((option) => [`--${option}`, answers[option]]);
+  const without = others.flatMap((meter) => ["--without", meter]);
+  const check = ["--contract", PAGE, "--points", points, "--check", ...options, ...without];
+  const { changes } = await stage.json("import", "readings", file, ...check);
+  assert.deepEqual(
+    (await cellsOf(page, "community.differ.table")).map((row) => [row[1], Number(digits(row[3]))]),
+    changes.map(({ member, after_mwh }) => [member, after_mwh]),
+  );
+  assert.equal(changes.find(({ member }) => member === "c01").after_mwh, 1_250_000);
+  stage.ok(`a list of meters, and the questions of ${[...asked].join(", ")} and missing members`);
+}
+
+async function smallForms(stage, page) {
+  const fill = async (fold, action, fields) => {
+    await page.press(fold);
+    for (const [name, value] of Object.entries(fields)) {
+      const isChoice = await page.field(name).evaluate(({ tagName }) => tagName === "SELECT");
+      await (isChoice ? page.choose(name, value) : page.enter(name, value));
+    }
+    if (Object.keys(fields).length > 0) await page.press("forms.check");
+    await page.press("forms.sign");
+    await receiptOf(stage, page, action);
+    await stage.audit(page, `community-${action}`);
+    await page.press(fold);
+    await page.locator("[data-receipt]").waitFor({ state: "detached" });
+  };
+  await page.press("community.tab.month");
+  await fill("community.vat", "pay_vat", { "arg.amount": "0,50" });
+  await fill("community.remind", "remind", {});
+  await page.press("community.tab.members");
+  await fill("community.admit", "admit", { "arg.meter": "bakery" });
+  const price = { "arg.meter": "p01", "arg.period": `${MONTH}-01`, "arg.price": "0,11" };
+  await fill("community.reprice", "correct_price", { ...price, "arg.reason": "typo" });
+  await page.press("community.tab.bank");
+  await page.choose("community.what", "pay");
+  await page.press("community.orders.look");
+  await page.press("community.order");
+  await page.control("community.save.file").waitFor();
+  await page.press("community.orders.look");
+  await fill("community.withdraw", "bank_withdraw", { "arg.who": "p01" });
+  stage.ok("VAT, reminders, one admission, a corrected price, a withdrawn transfer");
+}
+
 await play(
   async (stage) => {
     stage.books = await stage.ledger();
@@ -339,6 +406,10 @@ await play(
     await bank(stage, german, data);
     await certificates(stage, german);
     await leave(stage, german);
+    if (stage.options.all) {
+      await questions(stage, german, data);
+      await smallForms(stage, german);
+    }
   },
-  { options: { full: { type: "boolean" } } },
+  { options: { full: { type: "boolean" }, all: { type: "boolean" } } },
 );

@@ -99,6 +99,11 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
           </details>
         </Notice>
       )}
+      {faulty && !points && messages.some((line) => line.includes("--points")) && (
+        <Notice tone="info">
+          <p>{t("community.points.wanted")}</p>
+        </Notice>
+      )}
       {questions.length > 0 && (
         <Form label={t("community.check_again")} run={again}>
           {questions.map((question) => (
