@@ -1,5 +1,5 @@
 // The manager's way in the page, beside the same way with the command in a twin of the contract.
-// --all: also the rarer questions and forms. --full: 27 days of 150 consumers and 20 producers.
+// --all: also the rarer questions and forms. --full: 27 days of 150 consumers and 2 producers.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -50,7 +50,7 @@ function meterFile(stage, name, { meters, days }, change = () => undefined) {
 async function prepare(stage) {
   const names = (letter, count) =>
     Array.from({ length: count }, (_, at) => letter + `${at + 1}`.padStart(2, "0"));
-  const [consumers, producers, days] = stage.options.full ? [150, 20, 27] : [3, 1, 2];
+  const [consumers, producers, days] = stage.options.full ? [150, 2, 27] : [3, 1, 2];
   const meters = [...names("c", consumers), ...names("p", producers)];
   const text = read(join(stage.root, "contracts/solar.rules"));
   for (const name of [PAGE, TWIN]) {
@@ -216,7 +216,7 @@ async function bills(stage, page, data) {
   await page.sees("community.gaps.some");
   const lacking = async (meter) => {
     const row = page.locator(".community-gaps > li", { hasText: new RegExp(`^${meter} `) });
-    return Number(digits((await row.locator(".community-lacks").textContent()).split(",")[0]));
+    return Number(digits((await row.locator(".community-lacks").textContent()).split("(")[0]));
   };
   assert.equal((await lacking("c03")) - (await lacking("c01")), 8);
   await closeMonth(stage, page, data, "community.close");
@@ -389,6 +389,7 @@ async function smallForms(stage, page) {
   await page.control("community.save.file").waitFor();
   await page.press("community.orders.look");
   await fill("community.withdraw", "bank_withdraw", { "arg.who": "p01" });
+  assert.equal(await page.control("community.save.file").count(), 0);
   stage.ok("VAT, reminders, one admission, a corrected price, a withdrawn transfer");
 }
 

@@ -36,10 +36,10 @@ export function quarterHoursOf({ summerTime }: Community, day: string): number {
   return { "03": 92, "10": 100 }[day.slice(5, 7)] ?? 96;
 }
 
-/** The days 1, 2, 3 and 7 as "1–3, 7". */
+/** The days 1, 2, 3 and 7 as "1–3, 7"; no line ends within a range. */
 export function ranges(days: string[]): string {
   const numbers = days.map((day) => Number(day.slice(8)));
   const firsts = numbers.filter((one) => !numbers.includes(one - 1));
   const lasts = numbers.filter((one) => !numbers.includes(one + 1));
-  return firsts.map((one, i) => (one === lasts[i] ? one : `${one}–${lasts[i]}`)).join(", ");
+  return firsts.map((one, i) => (one === lasts[i] ? one : `${one}–\u2060${lasts[i]}`)).join(", ");
 }

@@ -108,18 +108,36 @@ function Fresh({ of, asked, batches }: { of: Community; asked: Asked; batches: B
   );
 }
 
-function Withdraw({ of, batch }: { of: Community; batch: Batch }) {
+/** Its file is not offered once it holds an order that is withdrawn: that would be paid twice. */
+function Earlier({ of, batch, job }: { of: Community; batch: Batch; job: Export }) {
+  const [changed, setChanged] = useState(false);
   return (
-    <Fold title={t("community.withdraw", { name: batch.batch })}>
-      <p>{t("community.withdraw.help")}</p>
-      <EventForm
-        contract={of.name}
-        event="bank_withdraw"
-        name={batch.batch}
-        fixed={{ batch: batch.batch }}
-        options={{ who: batch.orders.map(({ who }) => who) }}
-      />
-    </Fold>
+    <section>
+      {changed ? (
+        <Notice tone="warn" live="status">
+          <p>{t("community.withdrawn")}</p>
+        </Notice>
+      ) : (
+        <>
+          <Orders batch={batch} />
+          <p>{t("community.order.before")}</p>
+          <p>
+            <SaveFile batch={batch} job={job} />
+          </p>
+        </>
+      )}
+      <Fold title={t("community.withdraw", { name: batch.batch })}>
+        <p>{t("community.withdraw.help")}</p>
+        <EventForm
+          contract={of.name}
+          event="bank_withdraw"
+          name={batch.batch}
+          fixed={{ batch: batch.batch }}
+          options={{ who: batch.orders.map(({ who }) => who) }}
+          onDone={({ accepted }) => accepted && setChanged(true)}
+        />
+      </Fold>
+    </section>
   );
 }
 
@@ -169,14 +187,7 @@ function Due(props: { of: Community; asked: Asked; job: Export; report: Report }
       )}
       {ordered && <Fresh of={of} asked={asked} batches={fresh} />}
       {before.map((batch) => (
-        <section key={batch.batch}>
-          <Orders batch={batch} />
-          <p>{t("community.order.before")}</p>
-          <p>
-            <SaveFile batch={batch} job={job} />
-          </p>
-          <Withdraw of={of} batch={batch} />
-        </section>
+        <Earlier key={batch.batch} of={of} batch={batch} job={job} />
       ))}
     </>
   );
