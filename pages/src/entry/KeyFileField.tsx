@@ -37,7 +37,7 @@ export function KeyFileField(props: {
 
   function unlock(event: Event): void {
     event.preventDefault(); // Enter opens the file, and does not send the form around it
-    if (locked && state !== "open") void open(locked, passphrase);
+    if (locked) void open(locked, passphrase);
   }
 
   return (
@@ -48,7 +48,7 @@ export function KeyFileField(props: {
         error={state === "format" ? t("entry.file.format") : undefined}
         onFiles={([file]) => file && void open(file, "")}
       />
-      {locked && (
+      {locked && state !== "open" && (
         <>
           <Field
             label={t("entry.passphrase")}
@@ -67,9 +67,11 @@ export function KeyFileField(props: {
           </div>
         </>
       )}
-      <div role="status">
-        {locked && state === "open" && <Notice tone="good">{t("entry.unlocked")}</Notice>}
-      </div>
+      {locked && state === "open" && (
+        <Notice tone="good" focus>
+          {t("entry.unlocked")}
+        </Notice>
+      )}
     </>
   );
 }

@@ -58,11 +58,13 @@ function ByCode(props: { party?: string; code?: string }) {
 }
 
 function ByFile() {
-  const [party, setParty] = useState("");
+  const [typed, setParty] = useState<string>();
+  const [named, setNamed] = useState("");
+  const party = typed ?? named;
   const [keys, setKeys] = useState<CryptoKeyPair>();
   function take(opened: CryptoKeyPair | undefined, fileName: string): void {
     setKeys(opened);
-    setParty((typed) => typed || fileName.replace(/\.(key|pem)$/i, ""));
+    setNamed(fileName.replace(/\.(key|pem)$/i, ""));
   }
   async function run(): Promise<void> {
     if (keys === undefined) throw new Told(t("entry.file.none"));

@@ -1,5 +1,4 @@
 /** Who looked at my data. Each node knows only what it has shown itself, so all are asked. */
-import { Contracts } from "concordat/proto/contracts";
 import { Operator } from "concordat/proto/operator";
 import { type Look, type LooksReply, Persons } from "concordat/proto/persons";
 import { useEffect, useState } from "preact/hooks";
@@ -52,15 +51,9 @@ function readerOf({ reader }: Look): string {
   return staff ? t(`looks.by.${role}`, { name, institution: first }) : reader || "?";
 }
 
-function whatOf({ kind, contract, everybody }: Look, titles: Map<string, string>) {
+function whatOf({ kind, everybody }: Look): string {
   const word = `looks.kind.${kind}`;
-  const more = [titles.get(contract) || contract, everybody && t("looks.everybody")];
-  return (
-    <>
-      {isWord(word) ? t(word) : kind}
-      <div class="hint">{more.filter(Boolean).join(" · ")}</div>
-    </>
-  );
+  return `${isWord(word) ? t(word) : kind}${everybody ? ` (${t("looks.everybody")})` : ""}`;
 }
 
 const timeOf = (ns: bigint) => new Date(Number(ns / 1_000_000n));
@@ -73,7 +66,7 @@ function stateOf(answer: Answer | undefined): string {
   return answer.openBooks ? `${told} ${t("looks.node.open")}` : told;
 }
 
-function Looks({ nodes, titles }: { nodes: Node[]; titles: Map<string, string> }) {
+function Looks({ nodes }: { nodes: Node[] }) {
   const [answers, setAnswers] = useState<(Answer | undefined)[]>(nodes.map(() => undefined));
   const [shown, setShown] = useState(ROWS_AT_ONCE);
   function askAll(): void {
@@ -107,7 +100,8 @@ function Looks({ nodes, titles }: { nodes: Node[]; titles: Map<string, string> }
             columns={[
               { head: t("looks.when"), cell: (look) => format.time(timeOf(look.timeNs), short) },
               { head: t("looks.who"), cell: readerOf },
-              { head: t("looks.what"), cell: (look) => whatOf(look, titles) },
+              { head: t("looks.what"), cell: whatOf },
+              { head: t("check.contract"), cell: (look) => look.contract },
             ]}
           />
         )}
@@ -141,15 +135,10 @@ function Looks({ nodes, titles }: { nodes: Node[]; titles: Map<string, string> }
 }
 
 function View() {
-  const load = useLoad(async () => {
-    const { ledger } = visit();
-    const { nodes } = await ledger.call(Operator.method.nodes, {});
-    const { contracts } = await ledger.call(Contracts.method.list, { local: true });
-    return { nodes, titles: new Map(contracts.map(({ name, title }) => [name, title])) };
-  }, []);
+  const load = useLoad(() => visit().ledger.call(Operator.method.nodes, {}), []);
   return (
     <Page title={t("looks.title")} lead={t("looks.lead")}>
-      <Loaded load={load}>{(known) => <Looks {...known} />}</Loaded>
+      <Loaded load={load}>{({ nodes }) => <Looks nodes={nodes} />}</Loaded>
     </Page>
   );
 }

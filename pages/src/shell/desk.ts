@@ -21,11 +21,12 @@ const EXIT_UNKNOWN = 3;
 
 async function post(ledger: Ledger, node: string, job: string, body: string, fresh = false) {
   const gateway = site().profile.nodes.find(({ name }) => name === node)?.gateway;
-  const headers = {
-    "content-type": "application/json",
-    ...(await ledger.headers(node, { fresh })),
-  };
   const away = (why: unknown) => new Unavailable(`${node}: ${why}`, "try again");
+  const credentials = await ledger.headers(node, { fresh }).catch((error) => {
+    // A node that has just come back may not have heard of a new key yet.
+    throw error instanceof Refused && error.reason === "UNKNOWN_KEY" ? away(error.what) : error;
+  });
+  const headers = { "content-type": "application/json", ...credentials };
   const response = await fetch(`${gateway}/desk/${job}`, { method: "POST", headers, body }).catch(
     (error) => Promise.reject(away(error)),
   );
