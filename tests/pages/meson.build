@@ -4,13 +4,14 @@ foreach name : [
   'staff',
   'my',
   'community',
+  'entry',
 ]
   test(
     'pages_' + name,
     find_program('/usr/bin/python3', 'python3'),
     args: [files('run.py'), '--build', meson.project_build_root(), name],
     suite: 'integration',
-    depends: [concordat, concordatd, concordat_gateway],
+    depends: [concordat, concordatd, concordat_gateway, concordat_verify],
     timeout: 1200,
   )
 endforeach
