@@ -3,7 +3,9 @@
 
 Builds, starts the nodes of a city, an energy supplier and a social service on this machine, deploys
 contracts/solar.rules, imports a month of readings, kills the leader in the middle of it, closes the
-month and shows a household's bill. Everything it starts it stops, unless you say --keep.
+month and shows a household's bill. It ends with the address of the pages and that household's code;
+at a terminal they stay up until you press Enter. Everything it starts it stops, unless you say
+--keep.
 """
 import argparse
 import csv
@@ -12,6 +14,7 @@ import json
 import os
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -168,11 +171,12 @@ class Demo:
     def build(self):
         if not os.path.exists(os.path.join(self.args.build, "build.ninja")):
             run("meson", "setup", "--buildtype=debugoptimized", self.args.build, ROOT, quiet=True)
-        run("ninja", "-C", self.args.build, "cli/concordat", "server/concordatd", quiet=True)
+        run("ninja", "-C", self.args.build, "cli/concordat", "server/concordatd",
+            "gateway/concordat-gateway", quiet=True)
         say(f"built in {os.path.relpath(self.args.build)}")
 
     def found(self):
-        run(LAB, "up", "--nodes", "3", "--dir", self.lab, "--build", self.args.build)
+        run(LAB, "up", "--nodes", "3", "--gateways", "--dir", self.lab, "--build", self.args.build)
 
     def readings(self):
         paths = self.args.data
@@ -281,8 +285,44 @@ class Demo:
         self.concordat(*command, "--html", page, quiet=True)
         say(f"to read and print, with the reason for each line: {os.path.relpath(page)}")
 
-    def show(self, closed):
-        household = next((p for p in self.points if p[0] == "c"), self.points[0])
+    def propose(self, closed):
+        """For the council's page: the city would lower the fee, from the month after next."""
+        path = os.path.join(self.folder, "solar.rules")
+        with open(path, encoding="utf-8") as f:
+            text = f.read()
+        start = month_bounds(month_bounds(datetime.datetime.now(ZONE).date())[1])[1]
+        text = re.sub(r"version 1 effective \S+", f"version 2 effective {start} replaces 1", text)
+        text = re.sub(r"(term member_fee: .*)", rf"\1, 0.00400 EUR/kWh from {start}", text)
+        with open(path, "w", encoding="utf-8") as f:
+            f.write(text)
+        self.concordat("propose", "contract", path, "--note", "A lower fee for members",
+                       "--key", f"ville={self.lab}/ville/keys/governance.key",
+                       *(["--trial", closed[-1]] if closed else []))
+
+    def invite(self, household):
+        with open(os.path.join(self.lab, "lab.json"), encoding="utf-8") as f:
+            if not json.load(f)["pages"]:
+                say("there are none: npm could not build them; `pages/build build/pages` says why")
+                return
+        letter = json.loads(self.concordat("party", "invite", household, "--as", "ville.officer",
+                                           "--json", quiet=True))
+        say(f"At {letter['address'].partition('#')[0]} sign in\n"
+            f"  as the community's manager  with the key file {self.lab}/parties/{ORGANISER}.key\n"
+            f"  as council or operator      with the token in {self.lab}/gateway.token\n"
+            f"                              and vote with {self.lab}/energie/keys/governance.key\n"
+            f"  as household {household:14} with the code {letter['code']}, or simply open\n\n"
+            f"  {letter['address']}\n")
+        if self.args.keep:
+            return
+        if not (sys.stdin.isatty() and sys.stdout.isatty()):
+            say("this is no terminal, so the pages end here; --keep leaves them running")
+            return
+        try:
+            input("The pages are there until you press Enter. ")
+        except (EOFError, KeyboardInterrupt):
+            say()
+
+    def show(self, household, closed):
         step(f"The account of household {household}")
         self.concordat("statement", f"{CONTRACT}/wallet[{household}]", "--limit", "1000")
         step("The trial balance")
@@ -311,8 +351,13 @@ class Demo:
         step("Close the month")
         closed = self.close()
         say(f"closed: {', '.join(closed) or 'nothing'}")
-        self.show(closed)
+        household = next((p for p in self.points if p[0] == "c"), self.points[0])
+        self.show(household, closed)
+        step("Propose a new version, on which the institutions have yet to vote")
+        self.propose(closed)
         say(f"\ndone in {time.time() - began:.0f} s")
+        step("The pages")
+        self.invite(household)
 
     def end(self):
         kept = os.path.exists(os.path.join(self.lab, "lab.json")) and self.args.keep
@@ -342,6 +387,8 @@ def main():
     args = parser.parse_args()
     args.build = os.path.abspath(args.build)
     demo = Demo(args)
+    for number in (signal.SIGHUP, signal.SIGTERM):  # a terminal that is closed leaves no nodes
+        signal.signal(number, signal.default_int_handler)
     try:
         demo.run()
         return 0
