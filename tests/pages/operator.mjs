@@ -113,7 +113,9 @@ export async function operator(stage) {
   await proveBackup(stage);
 
   const token = await clientToken(stage, page);
-  const client = await stage.staff({ lang: "fr", at: "#/operator", token });
+  const client = await stage.staff({ lang: "fr", at: "#/operator", token, abroad: false });
+  const shownTo = new Set();
+  client.on("request", (request) => shownTo.add(new URL(request.url()).origin));
   await handOver(client, "social");
   await client.sees("operator.hand.denied");
   await stage.run("node", "transfer", "social", { exit: null });
@@ -157,9 +159,8 @@ export async function operator(stage) {
   await client.press("entry.token.go");
   await client.sees("operator.miss.node", { node: "ville" });
   await client.context().close();
-  stage.ok(
-    "who has no token for other gateways can sign in all the same, and is told what to start",
-  );
+  assert.deepEqual([...shownTo], [stage.url("ville")]);
+  stage.ok("a token stays at its own gateway, and its bearer is told what to start");
 
   await stage.kill("social");
   await page.reload();

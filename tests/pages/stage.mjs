@@ -122,9 +122,9 @@ class Stage extends Lab {
     return this.visit(options, (page) => page.evaluate(keepKey, { party, jwk }));
   }
 
-  staff({ token = this.token, ...options } = {}) {
+  staff({ token = this.token, abroad = true, ...options } = {}) {
     const keep = (text) => sessionStorage.setItem("token", text);
-    return this.visit(options, (page) => page.evaluate(keep, token));
+    return this.visit(options, (page) => page.evaluate(keep, JSON.stringify({ token, abroad })));
   }
 
   async #shoot(page, name) {

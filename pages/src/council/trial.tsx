@@ -13,7 +13,6 @@ import { Card, Figure } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { askOnce } from "../shell/once";
 import { Plot, type Series } from "../shell/plot";
-import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { Told, t } from "../shell/words";
 
@@ -28,8 +27,7 @@ const PATIENCE_MS = 30_000;
 
 /** Not at the desk: a trial may take minutes, in which it would keep other jobs waiting. */
 async function ask(number: bigint, question: Question): Promise<TrialReply> {
-  const { ledger } = visit();
-  const { nodes } = site().profile;
+  const { ledger, nodes } = visit();
   const until = performance.now() + PATIENCE_MS;
   for (let attempt = 1; ; attempt++) {
     const node = nodes[(attempt - 1) % nodes.length]?.name ?? "";

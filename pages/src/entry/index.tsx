@@ -83,9 +83,10 @@ function ByFile() {
 
 function ByToken() {
   const [token, setToken] = useState("");
+  const [abroad, setAbroad] = useState(false);
   async function run(): Promise<void> {
     if (!/^[!-~]+$/.test(token.trim())) throw new Told(t("entry.token.unknown"));
-    await signIn({ token: token.trim() }).catch((cause) => {
+    await signIn({ token: token.trim(), abroad }).catch((cause) => {
       const denied = cause instanceof Refused && cause.reason === "DENIED";
       throw denied ? new Told(t("entry.token.unknown"), { cause }) : cause;
     });
@@ -101,6 +102,10 @@ function ByToken() {
         value={token}
         onValue={setToken}
       />
+      <label>
+        <input type="checkbox" checked={abroad} onChange={() => setAbroad(!abroad)} />
+        {t("entry.token.abroad")}
+      </label>
     </Form>
   );
 }

@@ -2,7 +2,6 @@
 import { Health, Operator, type StatusReply } from "concordat/proto/operator";
 import { useEffect, useState } from "preact/hooks";
 import { askOnce } from "../shell/once";
-import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 
 export interface Answer {
@@ -27,11 +26,10 @@ const PAUSE_MS = 2000;
 
 /**
  * As `concordat status`: the first answer counts, unless that node is cut off. All nodes of this
- * gateway's institution are asked, for their backups; the others, who see the token, only in need.
+ * gateway's institution are asked, for their backups; others only in need.
  */
 async function round(before: Survey | undefined): Promise<Survey> {
-  const { ledger } = visit();
-  const { nodes } = site().profile;
+  const { ledger, nodes } = visit();
   const fresh: Answer[] = [];
   const misses: Survey["misses"] = [];
   const decides = ({ status }: Answer) => status.health !== Health.NO_QUORUM;

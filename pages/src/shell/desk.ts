@@ -47,7 +47,7 @@ export async function desk(
   { options = {}, files = [] }: Order,
   where: { ledger?: Ledger; nodes?: string[] } = {},
 ): Promise<Work> {
-  const { ledger = visit().ledger, nodes = site().profile.nodes.map(({ name }) => name) } = where;
+  const { ledger = visit().ledger, nodes = visit().nodes.map(({ name }) => name) } = where;
   const encoded = files.map(async ({ role, file }) => {
     const content = base64Encode(new Uint8Array(await file.arrayBuffer()));
     return { role, name: file.name, content };

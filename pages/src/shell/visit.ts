@@ -1,21 +1,42 @@
 /** Who is signed in, and her way to the ledger. */
-import { Ledger, Refused, type Signer, Unavailable, WebCryptoSigner } from "concordat";
+import {
+  Ledger,
+  type Profile,
+  Refused,
+  type Signer,
+  Unavailable,
+  WebCryptoSigner,
+} from "concordat";
 import { Contracts, type SchemaReply } from "concordat/proto/contracts";
 import { Operator } from "concordat/proto/operator";
 import { askOnce, NoGateway } from "./once";
 import { site } from "./site";
 import { forget, keep, recall } from "./store";
 
-/** A party by its key, or staff by a token of the gateway. */
-export type Identity = { signer: WebCryptoSigner } | { token: string };
+/** A party by its key, or staff by a token; `abroad`: other institutions' gateways may see it. */
+export type Identity = { signer: WebCryptoSigner } | { token: string; abroad: boolean };
 
 /** Before its public half, the name in the store of a key that this browser has made. */
 export const OWN = "own/";
+
+/** Who has seen a token can use it, so it stays with its institution. A session is of one node. */
+function profileOf(identity: Identity): Profile {
+  const { profile } = site();
+  if ("signer" in identity || identity.abroad) return profile;
+  const home = profile.nodes[0]?.institution;
+  return { ...profile, nodes: profile.nodes.filter(({ institution }) => institution === home) };
+}
+
+function optionsOf(identity: Identity): { signer: Signer } | { token: string } {
+  return "signer" in identity ? identity : { token: identity.token };
+}
 
 export class Visit {
   readonly signer: Signer | undefined;
   /** Empty for staff. */
   readonly party: string;
+  /** Those whose gateways she may call; this page's first. */
+  readonly nodes: Profile["nodes"];
   readonly #others: Ledger[] = [];
   #schemas: Promise<SchemaReply[]> | undefined;
 
@@ -25,17 +46,17 @@ export class Visit {
   ) {
     this.signer = "signer" in identity ? identity.signer : undefined;
     this.party = this.signer?.party ?? "";
+    this.nodes = profileOf(identity).nodes;
   }
 
   static async open(identity: Identity): Promise<Visit> {
-    return new Visit(identity, await Ledger.open(site().profile, identity));
+    return new Visit(identity, await Ledger.open(profileOf(identity), optionsOf(identity)));
   }
 
   /** A ledger that asks this node alone. It ends with the visit. */
   async at(node: string, timeout = 5): Promise<Ledger> {
-    const { profile } = site();
-    const nodes = profile.nodes.filter(({ name }) => name === node);
-    const ledger = await Ledger.open({ ...profile, nodes }, { ...this.identity, timeout });
+    const profile = { ...site().profile, nodes: this.nodes.filter(({ name }) => name === node) };
+    const ledger = await Ledger.open(profile, { ...optionsOf(this.identity), timeout });
     this.#others.push(ledger);
     return ledger;
   }
@@ -105,7 +126,7 @@ export async function signIn(identity: Identity): Promise<void> {
     throw error;
   });
   if ("token" in identity) {
-    sessionStorage.setItem("token", identity.token);
+    sessionStorage.setItem("token", JSON.stringify(identity));
   } else {
     sessionStorage.removeItem("token");
     await keep("visitor", { party: identity.signer.party, keys: identity.signer.keys });
@@ -128,7 +149,7 @@ export async function signOut(why?: unknown): Promise<void> {
 /** Goes on as who was signed in, without asking a node: one may come to see why none answers. */
 export async function resume(): Promise<void> {
   const token = sessionStorage.getItem("token");
-  if (token) return become(await Visit.open({ token }));
+  if (token) return become(await Visit.open(JSON.parse(token)));
   const kept = await recall<{ party: string; keys: CryptoKeyPair }>("visitor");
   if (kept) become(await Visit.open({ signer: await WebCryptoSigner.from(kept.party, kept.keys) }));
 }
