@@ -33,6 +33,7 @@ struct kv_family {
     bool point_lookup; /* read by whole key: gets a Bloom filter, so that a miss costs no read */
     bool gathers;  /* keys come in any order, in great number, and ranges of them are seldom read:
                     * its new tables are merged later, many at a time */
+    bool wordy;    /* names and texts that repeat: its newest tables are compressed, too */
     bool sequence; /* keys are u64 that only grow: neighbours of a batch are stored together
                     * (storage/kv_pack.h). What is stored is not put again unless it was
                     * deleted; deleting costs the writing of its neighbours. */

@@ -171,12 +171,13 @@ static rocksdb_options_t *options_of_db(const struct kv_options *o)
 }
 
 /* What lies in the upper levels is soon merged and written again, so it is compressed only below
- * them: 7 % less time for a block of transfers. Packs come compressed (storage/kv_pack.h). */
+ * them: 7 % less time for a block of transfers. But for what shrinks to a third or less: these
+ * levels hold all of a small ledger. Packs come compressed (storage/kv_pack.h). */
 static void set_compression(rocksdb_options_t *x, const struct kv_family *family)
 {
     int levels[LEVELS];
     for (size_t i = 0; i < LEVELS; i++) {
-        bool plain = family->sequence || i < LEVELS_PLAIN;
+        bool plain = family->sequence || (i < LEVELS_PLAIN && !family->wordy);
         levels[i] = plain ? rocksdb_no_compression : rocksdb_lz4_compression;
     }
     rocksdb_options_set_compression_per_level(x, levels, LEVELS);

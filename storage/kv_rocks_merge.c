@@ -14,7 +14,7 @@
 #include "storage/kv_rocks.h"
 
 enum {
-    SMALL_BYTES = 8 << 20, /* a quarter of what RocksDB makes of them */
+    SMALL_BYTES = 6 << 20, /* clearly less than the 8 MB of postings in a buffer of transfers */
     RUN_FILES_MIN = 8,     /* neighbours: fewer wait for more */
     FORCE = 2, /* BottommostLevelCompaction::kForce: else what lies deepest is skipped */
 };
