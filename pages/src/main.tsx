@@ -1,6 +1,7 @@
 /** The pages: which areas there are, in the order of the menu. */
 import "./style.css";
 import { render } from "preact";
+import { care } from "./care";
 import { check } from "./check";
 import { community } from "./community";
 import { council } from "./council";
@@ -16,6 +17,7 @@ import { App } from "./shell/app";
 const AREAS = [
   // one a line
   my,
+  care,
   community,
   council,
   operator,

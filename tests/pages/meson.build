@@ -1,5 +1,6 @@
 # Whichever comes first builds the site.
 foreach name : [
+  'care',
   'check',
   'staff',
   'my',

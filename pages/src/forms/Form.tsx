@@ -134,7 +134,7 @@ function Steps(props: Known) {
     const shared = { draft, faults, onDraft, check };
     return <Filling {...shared} shape={typed} focus={act === null} form={props} />;
   }
-  const telling = { act, declared, tell: props.tell, action: props.action };
+  const telling = { act, declared, tell: props.tell, action: props.action, tone: props.tone };
   if (done) return <Outcome {...telling} done={done} />;
   return (
     <Review

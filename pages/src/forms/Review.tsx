@@ -5,12 +5,13 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { useAction } from "../shell/controls";
 import * as format from "../shell/format";
-import { Facts, Notice } from "../shell/layout";
+import { Facts, Notice, type Tone } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { send } from "../shell/outbox";
 import { Receipt } from "../shell/receipt";
 import { visit } from "../shell/visit";
 import { Told as Complaint, language, t } from "../shell/words";
+import { Cosigners } from "./Cosigners";
 import type { Shape } from "./draft";
 import { Summary } from "./Fields";
 import { Account, type Told, toldOf, Why } from "./told";
@@ -21,6 +22,8 @@ export interface Telling {
   action?: string;
   /** Own words for a dry run and for the outcome, in place of the contract's. */
   tell?(told: Told): ComponentChildren;
+  /** Of an event that is accepted, where that need not be good news. */
+  tone?: Tone;
 }
 
 type Common = Telling & { act: Act; declared: SchemaEvent };
@@ -106,6 +109,7 @@ export function Review(props: ReviewProps) {
             <>
               <Facts items={[[t("forms.legal"), format.day(legalDate)]]} />
               <Forecast {...props} told={told} />
+              <Cosigners parties={others} keys={keys} />
             </>
           )
         }
@@ -139,7 +143,7 @@ export function Outcome(props: Common & { done: Done }) {
   const more = useLoad(() => visit().ledger.explain(done.position, { language: language() }), []);
   return (
     <>
-      <Notice tone={done.accepted ? "good" : "bad"} focus>
+      <Notice tone={done.accepted ? (props.tone ?? "good") : "bad"} focus>
         <p>
           <strong>{t(done.accepted ? "forms.accepted" : "forms.rejected")}</strong>
         </p>

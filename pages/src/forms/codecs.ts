@@ -18,6 +18,8 @@ export interface Codec {
   write(value: unknown): string;
   /** For the review; default: as it is written. */
   show?(value: unknown): string;
+  /** In place of the argument's, if the field takes it in other terms. */
+  label?: string;
   hint?: string;
   keyboard?: "decimal" | "numeric";
   /** [text, label]: it is chosen, not typed. */
@@ -62,15 +64,19 @@ function readBytes(type: SchemaType, text: string): string {
 function readAmount(measure: SchemaMeasure, text: string): Amount {
   const signs = text.replace(/€|euros?/i, "EUR").replace("%", "pct");
   const [, front = "", figure = "", back = ""] = /^([a-z]*)(.*?)([a-z/]*)$/i.exec(signs) ?? [];
-  const named = front + back || measure.name;
-  // Case tells mWh from MWh, so only a currency may be written in any.
-  const unit = measure.units.find(({ name }) => name === named.replace(/^eur/i, "EUR"));
+  // Case tells mWh from MWh, so only a currency may be written in any. "€ 20" will do for a rate.
+  const said = (front + back).replace(/^eur/i, "EUR");
+  const named = said === "" || measure.name.startsWith(`${said}/`) ? measure.name : said;
+  const unit = measure.units.find(({ name }) => name === named);
   if (unit === undefined) {
     format.typedNumber(figure.replace(/[.,]/g, ""), 0);
     throw new Told(t("forms.unit", { units: measure.units.map(({ name }) => name).join(", ") }));
   }
   const decimals = unit.name === measure.name ? measure.decimals : 9;
-  const digits = format.typedNumber(figure.replace(/[.,]-\s*$/, ""), decimals);
+  const digits = format.typedNumber(
+    figure.replace(/([.,])-\s*$/, (_, mark) => `${mark}0`),
+    decimals,
+  );
   const over = BigInt(digits.replace(".", "")) * unit.numerator * 10n ** BigInt(measure.decimals);
   const under = 10n ** BigInt(decimals) * unit.denominator;
   if (over % (under * measure.step) !== 0n) {

@@ -51,8 +51,9 @@ export function shapeOf(
     return { ...named, is: "record", fields: shapes };
   }
   const options = how.options?.[path];
-  const codec = options ? choiceCodec(name, options) : codecOf(schema, name, type);
-  return { ...named, is: "leaf", codec: how.codecs?.[path] ?? codec };
+  const codec =
+    how.codecs?.[path] ?? (options ? choiceCodec(name, options) : codecOf(schema, name, type));
+  return { ...named, is: "leaf", codec, label: codec.label ?? named.label };
 }
 
 export function draftOf(shape: Shape, value?: unknown): Draft {

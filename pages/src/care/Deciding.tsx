@@ -1,0 +1,116 @@
+/** For officers: what waits, proposing, and confirming another's proposal. */
+import { href } from "../shell/area";
+import * as format from "../shell/format";
+import { Badge, Card, Notice, Table } from "../shell/layout";
+import { visit } from "../shell/visit";
+import { Told, t } from "../shell/words";
+import { asReviewer, CARE, type Claim, isOpen, type Standing, waiting } from "./books";
+import { hoursCodec, period } from "./hours";
+import { type Case, caseOf, Decided } from "./Letter";
+import { Asked, Doing, Go, type Screen, StatusBadge } from "./parts";
+
+function openClaims(): Promise<Claim[]> {
+  return asReviewer(async (ledger) => {
+    const open: Claim[] = [];
+    for await (const claim of ledger.rows<Claim>(CARE, "claim"))
+      if (isOpen(claim)) open.push(claim);
+    return open.sort((a, b) => a.decided.localeCompare(b.decided));
+  });
+}
+
+function Next({ standing, claim }: { standing: Standing; claim: Claim }) {
+  const { id, first, first_of } = claim;
+  if (claim.by.includes(visit().party)) return <>{t("care.decide.others")}</>;
+  const second = first !== undefined && first_of !== standing.officerOf;
+  const text = second ? "care.confirm" : first ? "care.propose.anew" : "care.propose";
+  return <a href={href("care", second ? "confirm" : "propose", id)}>{t(text)}</a>;
+}
+
+export function Waiting({ standing }: Screen) {
+  const stands = (claim: Claim) => (
+    <span>
+      <StatusBadge status={claim.status} />{" "}
+      {claim.overdue && <Badge tone="bad">{t("care.overdue")}</Badge>}{" "}
+      {claim.first && <Badge tone="warn">{t("care.decide.second")}</Badge>}
+    </span>
+  );
+  return (
+    <Card title={t("care.decide.waits")}>
+      <Asked ask={openClaims}>
+        {(claims) =>
+          claims.length === 0 ? (
+            <p>{t("care.decide.none")}</p>
+          ) : (
+            <Table
+              caption={t("care.decide.waits")}
+              rows={claims}
+              columns={[
+                { head: t("care.claim"), cell: ({ id }) => id },
+                { head: t("care.period"), cell: ({ from, before }) => period(from, before) },
+                { head: t("care.stands"), cell: stands },
+                {
+                  head: t("care.budget.held"),
+                  cell: (it) => format.amount(waiting(it)),
+                  figures: true,
+                },
+                { head: t("care.next"), cell: (it) => <Next standing={standing} claim={it} /> },
+              ]}
+            />
+          )
+        }
+      </Asked>
+    </Card>
+  );
+}
+
+async function reviewed(id: string): Promise<Case> {
+  const found = await asReviewer((ledger) => caseOf(id, ledger));
+  if (found === undefined) throw new Told(t("care.unknown"));
+  return found;
+}
+
+function File({ found, anew }: { found: Case; anew?: boolean }) {
+  const { id, first, pay } = found.claim;
+  return (
+    <Card>
+      <Decided {...found} />
+      {first && pay && isOpen(found.claim) && (
+        <Notice tone="info">
+          <p>{t("care.proposed", { officer: first, amount: format.amount(pay) })}</p>
+          {anew && <Go to={["propose", id]} text={t("care.propose.anew")} />}
+        </Notice>
+      )}
+    </Card>
+  );
+}
+
+export function Propose({ path: [id = ""] }: Screen) {
+  async function ask() {
+    const found = await reviewed(id);
+    const held = found.lines.filter(({ state }) => state === "held");
+    const days = held.map(({ day }) => ({ value: day, label: format.day(day) }));
+    return {
+      above: <File found={found} />,
+      legalDate: found.claim.from,
+      fixed: { id, allow: held.length === 0 ? [] : undefined },
+      given: { allow: held.map(({ day, minutes }) => ({ day, minutes })) },
+      options: { "allow.day": days },
+      codecs: { "allow.minutes": hoursCodec() },
+    };
+  }
+  return (
+    <Doing contract={CARE} event="propose" lead="care.propose.lead" back={["decide"]} ask={ask} />
+  );
+}
+
+export function Confirm({ path: [id = ""] }: Screen) {
+  async function ask() {
+    const found = await reviewed(id);
+    const { from, pay } = found.claim;
+    if (pay === undefined) throw new Told(t("care.confirm.nothing"));
+    return { above: <File found={found} anew />, legalDate: from, fixed: { id, pay } };
+  }
+  return (
+    <Doing contract={CARE} event="confirm" lead="care.confirm.lead" back={["decide"]} ask={ask} />
+  );
+}

@@ -1,0 +1,248 @@
+/** A holder's, a representative's and a caregiver's first screen. */
+import type { Amount } from "concordat";
+import { href } from "../shell/area";
+import * as format from "../shell/format";
+import { Badge, Card, Facts, Figure, Table } from "../shell/layout";
+import { visit } from "../shell/visit";
+import { t, type Word } from "../shell/words";
+import type { Agreement, Attestation, Award, Budget, Claim, Paper } from "./books";
+import { CARE, DOCUMENTS, MANDATES, one, rows, sum, waiting } from "./books";
+import { claimedBy, type Filing, turnedAway } from "./filings";
+import { period } from "./hours";
+import { Asked, Go, StatusBadge } from "./parts";
+
+interface Paid {
+  who: string;
+  amount: Amount;
+  booked: string;
+  undone: boolean;
+}
+
+async function ask() {
+  const { party, ledger } = visit();
+  // One of each contract first: calls that begin together would each fetch its schema.
+  const [awards, agreements, mandates] = await Promise.all([
+    rows<Award>(CARE, "awarded", [party]),
+    rows<Agreement>(DOCUMENTS, "agreement"),
+    rows<Attestation>(MANDATES, "attestation"),
+  ]);
+  const [claims, papers, entries, items, balances] = await Promise.all([
+    rows<Claim>(CARE, "claim"),
+    rows<Paper>(DOCUMENTS, "document"),
+    rows<Paid>(CARE, "bank_entry"),
+    rows<{ who: string; amount: Amount; state: string }>(CARE, "bank_item"),
+    ledger.balances(["deposit", "payable"].map((family) => [CARE, family, party])),
+  ]);
+  const budgets = awards.map(async (award) => ({
+    ...award,
+    ...(await one<Budget>(CARE, "budget", [award.id])),
+  }));
+  const own = claims.filter(({ holder, actor }) => holder === party || actor === party);
+  const approved = ({ id, no }: Paper) => agreements.some((it) => it.id === id && it.no >= no);
+  const hers = mandates.filter(({ agent, scope }) => agent === party && scope === "approve");
+  const ordered = items.filter(({ who, state }) => who === party && state === "open");
+  return {
+    claims: own,
+    filings: await turnedAway(own),
+    budgets: await Promise.all(budgets),
+    agreements: agreements.filter(({ holder }) => holder === party),
+    isCaregiver: agreements.some(({ caregiver }) => caregiver === party),
+    papers: papers.filter((it) => it.issuer === party && it.type === "agreement" && !approved(it)),
+    holders: [...new Set(hers.map(({ holder }) => holder))],
+    paid: entries.filter(
+      ({ who, amount, undone }) => who === party && amount.count < 0n && !undone,
+    ),
+    ordered: sum(ordered.map(({ amount }) => amount)),
+    deposit: sum(balances.slice(0, 1)),
+    owed: sum(balances.slice(1)),
+  };
+}
+
+type Own = Awaited<ReturnType<typeof ask>>;
+
+function Purse(props: { spent: Amount; held: Amount; left: Amount }) {
+  const parts: [Word, string, Amount][] = [
+    ["care.budget.spent", "sky", props.spent],
+    ["care.budget.held", "sun", props.held],
+    ["care.budget.left", "leaf", props.left],
+  ];
+  const counts = parts.map(([, , { count }]) => Math.max(Number(count), 0));
+  const upTo = (end: number) => counts.slice(0, end).reduce((a, b) => a + b, 0);
+  const share = (count: number) => `${(100 * count) / (upTo(3) || 1)}%`;
+  return (
+    <>
+      <svg class="purse" aria-hidden="true">
+        {parts.map(([name, colour], at) => (
+          <rect
+            key={name}
+            class={colour}
+            x={share(upTo(at))}
+            width={share(counts[at] ?? 0)}
+            height="100%"
+          />
+        ))}
+      </svg>
+      <ul class="legend">
+        {parts.map(([name, colour, amount]) => (
+          <li key={name} class={colour}>
+            {t(name)} <b>{format.amount(amount)}</b>
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}
+
+/** The budget's accounts bear no party, so they are closed to her; her claims tell the same. */
+function BudgetCard({ budget, claims }: { budget: Award & Budget; claims: Claim[] }) {
+  const its = claims.filter((claim) => claim.budget === budget.id);
+  const [spent, held] = [sum(its.map(({ paid }) => paid)), sum(its.map(waiting))];
+  const left = budget.amount.subtract(spent).subtract(held);
+  const values = { amount: format.amount(budget.amount), funder: budget.funder };
+  return (
+    <Card title={t("care.budget", { id: budget.id, law: budget.law })}>
+      <Figure
+        label={t("care.budget.left")}
+        value={format.amount(left)}
+        note={period(budget.from, budget.before)}
+      />
+      <Purse spent={spent} held={held} left={left} />
+      <p class="hint">{t("care.budget.first", values)}</p>
+    </Card>
+  );
+}
+
+function Claims({ claims, filings }: { claims: Claim[]; filings: Filing[] }) {
+  const lines = [
+    ...filings.map((filing) => ({
+      ...{ id: filing.id, from: filing.args.since, before: filing.args.before },
+      ...{ claimed: claimedBy(filing), paid: sum([]) },
+      badge: <Badge tone="bad">{t("care.status.turned_away")}</Badge>,
+    })),
+    ...claims.map((claim) => ({
+      ...claim,
+      paid: claim.paid.add(claim.own),
+      badge: <StatusBadge status={claim.status} />,
+    })),
+  ].sort(
+    (a, b) => b.from.localeCompare(a.from) || b.id.localeCompare(a.id, "en", { numeric: true }),
+  );
+  if (lines.length === 0) return <p>{t("care.claims.none")}</p>;
+  return (
+    <Table
+      caption={t("care.claims")}
+      rows={lines}
+      columns={[
+        { head: t("care.claim"), cell: ({ id }) => <a href={href("care", "claim", id)}>{id}</a> },
+        { head: t("care.period"), cell: ({ from, before }) => period(from, before) },
+        { head: t("care.stands"), cell: ({ badge }) => badge },
+        { head: t("care.claimed"), cell: (it) => format.amount(it.claimed), figures: true },
+        { head: t("care.to_carer"), cell: (it) => format.amount(it.paid), figures: true },
+      ]}
+    />
+  );
+}
+
+function Agreements({ agreements, papers }: Own) {
+  return (
+    <Card title={t("care.agreements")}>
+      {agreements.map(({ id, caregiver, rate, from }) => (
+        <p key={id}>
+          {t("care.agreement", { id, caregiver, rate: format.amount(rate), day: format.day(from) })}
+        </p>
+      ))}
+      {papers.map(({ id, no }) => (
+        <p key={`${id}/${no}`}>{t("care.agreement.waits", { id })}</p>
+      ))}
+      {agreements.length + papers.length === 0 && <p>{t("care.agreements.none")}</p>}
+      <div class="buttons">
+        <Go to={["register"]} text={t("event.documents.care.register")} />
+      </div>
+    </Card>
+  );
+}
+
+function Represented({ holder, claims }: { holder: string; claims: Claim[] }) {
+  const its = claims.filter((claim) => claim.holder === holder);
+  const [spent, held] = [sum(its.map(({ paid }) => paid)), sum(its.map(waiting))];
+  return (
+    <Card title={t("care.for", { holder })}>
+      <Facts
+        items={[
+          [t("care.budget.spent"), format.amount(spent)],
+          [t("care.budget.held"), format.amount(held)],
+        ]}
+      />
+      <p class="hint">{t("care.for.closed", { holder })}</p>
+      <div class="buttons">
+        <Go to={["file", holder]} text={t("care.file.for", { holder })} primary />
+        <Go to={["register", holder]} text={t("event.documents.care.register")} />
+      </div>
+    </Card>
+  );
+}
+
+function Pay({ owed, ordered, paid }: Own) {
+  const newest = paid.toSorted((a, b) => b.booked.localeCompare(a.booked));
+  return (
+    <Card title={t("care.mine")}>
+      <div class="grid">
+        <Figure label={t("care.mine.owed")} value={format.amount(owed)} />
+        <Figure label={t("care.mine.ordered")} value={format.amount(ordered)} />
+      </div>
+      {paid.length > 0 && (
+        <Table
+          caption={t("care.mine")}
+          rows={newest}
+          columns={[
+            { head: t("care.mine.paid"), cell: ({ booked }) => format.day(booked) },
+            {
+              head: t("arg.amount"),
+              cell: (it) => format.amount(it.amount.negate()),
+              figures: true,
+            },
+          ]}
+        />
+      )}
+    </Card>
+  );
+}
+
+function Shown(own: Own) {
+  const { claims, budgets, agreements, holders, deposit } = own;
+  const isPaid = own.isCaregiver || own.paid.length > 0 || own.owed.add(own.ordered).count > 0n;
+  const isHolder = budgets.length + agreements.length > 0 || (holders.length === 0 && !isPaid);
+  return (
+    <>
+      {budgets.map((budget) => (
+        <BudgetCard key={budget.id} budget={budget} claims={claims} />
+      ))}
+      {isHolder && budgets.length === 0 && <p>{t("care.budget.none")}</p>}
+      {deposit.count > 0n && <p>{t("care.deposit", { amount: format.amount(deposit) })}</p>}
+      {holders.map((holder) => (
+        <Represented key={holder} holder={holder} claims={claims} />
+      ))}
+      {(isHolder || holders.length > 0) && (
+        <Card title={t("care.claims")}>
+          <Claims claims={claims} filings={own.filings} />
+          <div class="buttons">
+            {agreements.map(({ id, holder, caregiver }) => (
+              <Go
+                key={id}
+                to={["file", holder, id]}
+                text={t("care.file.of", { caregiver, id })}
+                primary
+              />
+            ))}
+          </div>
+        </Card>
+      )}
+      {isHolder && <Agreements {...own} />}
+      {isPaid && <Pay {...own} />}
+    </>
+  );
+}
+
+export function Overview() {
+  return <Asked ask={ask}>{(own) => <Shown {...own} />}</Asked>;
+}

@@ -1,0 +1,48 @@
+/** The contract counts minutes, and ends a period before a day; people think of hours and last days. */
+import { type Codec, dayCodec } from "../forms/codecs";
+import { addDays, typedDay } from "../forms/days";
+import * as format from "../shell/format";
+import { Told, t } from "../shell/words";
+
+export function hours(minutes: bigint): string {
+  return `${minutes / 60n}:${`${minutes % 60n}`.padStart(2, "0")}`;
+}
+
+/** "4", "4,5", "4:30", "4 h 30". To some "4,30" is half past, and to others 4:18. */
+function typedMinutes(typed: string): bigint {
+  const text = typed.toLowerCase().replace(/\s/g, "");
+  const [, whole, mark, rest = ""] =
+    /^(\d{1,3})(?:([:hu.,])(\d\d?)?)?(?:h|u|min)?$/.exec(text) ?? [];
+  if (whole === undefined) throw new Told(t("care.hours.bad"));
+  const readings = new Set<bigint>();
+  if (rest === "" || /^[0-5]\d$/.test(rest)) readings.add(BigInt(rest));
+  const hundredths = BigInt(rest.padEnd(2, "0"));
+  if (mark === "." || mark === ",") {
+    if (hundredths % 5n !== 0n) throw new Told(t("care.hours.bad"));
+    readings.add((hundredths * 60n) / 100n);
+  }
+  const [one, other] = [...readings].map((minutes) => BigInt(whole) * 60n + minutes);
+  if (one === undefined) throw new Told(t("care.hours.bad"));
+  if (other === undefined) return one;
+  throw new Told(t("forms.which", { one: hours(other), other: hours(one) }));
+}
+
+export function hoursCodec(label = t("care.field.hours")): Codec {
+  const write = (minutes: unknown) => hours(minutes as bigint);
+  return { read: typedMinutes, write, label, hint: t("care.hours.hint") };
+}
+
+export function lastDayCodec(): Codec {
+  const write = (before: unknown) => format.day(addDays(`${before}`, -1));
+  return {
+    ...dayCodec(),
+    read: (text) => addDays(typedDay(text), 1),
+    write,
+    label: t("care.field.last_day"),
+  };
+}
+
+export function period(from: string, before: string): string {
+  const style = { dateStyle: "medium" } as const;
+  return `${format.day(from, style)} – ${format.day(addDays(before, -1), style)}`;
+}

@@ -1,0 +1,169 @@
+/** What the screens of care share. */
+import { Amount } from "concordat";
+import type { ComponentChildren } from "preact";
+import { Form, type FormProps } from "../forms/Form";
+import { titleOf } from "../forms/labels";
+import { type Told, written } from "../forms/told";
+import { href } from "../shell/area";
+import * as format from "../shell/format";
+import { Badge, Card, Facts, Page, type Tone } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { isWord, t, type Word } from "../shell/words";
+import { type Decision, isOpen, type Reason, type Standing, type Status, waiting } from "./books";
+
+export interface Screen {
+  standing: Standing;
+  /** What follows the screen's own name in the address. */
+  path: string[];
+}
+
+/** Asks once: a screen is made anew for each address. */
+export function Asked<T>(props: { ask(): Promise<T>; children(value: T): ComponentChildren }) {
+  return <Loaded load={useLoad(props.ask, [])}>{props.children}</Loaded>;
+}
+
+export function Go(props: { to: (string | bigint)[]; text: string; primary?: boolean }) {
+  return (
+    <a class={props.primary ? "button primary" : "button"} href={href("care", ...props.to)}>
+      {props.text}
+    </a>
+  );
+}
+
+/** A screen with one form; `ask` gives what the form needs to know. */
+export function Doing(props: {
+  contract: string;
+  event: string;
+  lead?: Word;
+  back: string[];
+  ask(): Promise<Partial<FormProps> & { above?: ComponentChildren }>;
+}) {
+  const { contract, event, lead } = props;
+  return (
+    <Page title={titleOf({ contract, event })} lead={lead && t(lead)}>
+      <Asked ask={props.ask}>
+        {({ above, ...form }) => (
+          <>
+            {above}
+            <Card>
+              <Form contract={contract} event={event} name={location.hash} tell={tell} {...form} />
+            </Card>
+          </>
+        )}
+      </Asked>
+      <div class="buttons">
+        <Go to={props.back} text={t("shell.back")} />
+      </div>
+    </Page>
+  );
+}
+
+const TONES: Record<Status, Tone> = {
+  approved: "good",
+  revised: "good",
+  approved_cut: "warn",
+  upheld: "warn",
+  held: "info",
+  objected: "info",
+  withdrawn: "info",
+  rejected: "bad",
+};
+
+export function StatusBadge({ status }: { status: Status }) {
+  return <Badge tone={TONES[status]}>{t(`care.status.${status}`)}</Badge>;
+}
+
+export function Amounts({ decision }: { decision: Decision }) {
+  const { claimed, paid, own } = decision;
+  const parts: [Word, Amount][] = [
+    ["care.own", own],
+    ["care.waiting", waiting(decision)],
+    ["care.unpaid", claimed.subtract(paid).subtract(own).subtract(waiting(decision))],
+  ];
+  const all: [Word, Amount][] = [
+    ["care.claimed", claimed],
+    ["care.paid", paid],
+    ...parts.filter(([, amount]) => amount.count !== 0n),
+  ];
+  return <Facts items={all.map(([name, amount]) => [t(name), format.amount(amount)])} />;
+}
+
+/** R01 to R22, and the few refusals that the contract names by a word. */
+export function codeOf(text: string): string | undefined {
+  const [code] = text.split(" ");
+  return isWord(`care.code.${code}`) ? code : undefined;
+}
+
+export function Code(props: { code: string; cost?: string; cure?: boolean }) {
+  const [why, cure] = [`care.code.${props.code}`, `care.cure.${props.code}`];
+  return (
+    <div class="code" data-code={props.code}>
+      <p>
+        <span>
+          {isWord(why) && t(why)} {/^R\d/.test(props.code) && <small>({props.code})</small>}
+        </span>
+        <strong>{props.cost}</strong>
+      </p>
+      {props.cure && isWord(cure) && <p class="cure">{t(cure)}</p>}
+    </div>
+  );
+}
+
+export function Reasons(props: { decision: Decision; reasons: Reason[]; cure?: boolean }) {
+  const cost = ({ amount, hold }: Reason) =>
+    hold && amount.count === 0n && isOpen(props.decision)
+      ? t("care.reason.waits")
+      : format.amount(amount);
+  return (
+    <>
+      {props.reasons.map((one) => (
+        <Code key={one.code} code={one.code} cost={cost(one)} cure={props.cure} />
+      ))}
+    </>
+  );
+}
+
+/** A refusal by its code, or the claim as the event leaves it. */
+export function tell(told: Told): ComponentChildren {
+  const code = told.end === "rejected" && codeOf(told.text);
+  if (code) {
+    return (
+      <>
+        <Code code={code} cure />
+        <p class="hint">{t("forms.why", { text: told.text })}</p>
+      </>
+    );
+  }
+  const [{ row, keys } = { row: undefined, keys: [] }] = written(told, "claim");
+  if (row === undefined) return undefined;
+  const euros = (text: unknown) => new Amount(`${text}`);
+  if (told.action === "propose") {
+    return <p>{t("care.proposed.pay", { amount: format.amount(euros(row.pay)) })}</p>;
+  }
+  const decision: Decision = {
+    status: row.status as Status,
+    claimed: euros(row.claimed),
+    taken: euros(row.taken),
+    paid: euros(row.paid),
+    own: euros(row.own),
+  };
+  const reasons = written(told, "reason").map(({ keys: [, name], row: { amount, hold } }) => ({
+    code: `${name}`,
+    amount: euros(amount),
+    hold: hold === true,
+  }));
+  return (
+    <>
+      <p>
+        <StatusBadge status={decision.status} />
+      </p>
+      <Amounts decision={decision} />
+      <Reasons decision={decision} reasons={reasons} />
+      {!told.dry && told.action !== "confirm" && (
+        <p>
+          <a href={href("care", "claim", `${keys[0]}`)}>{t("care.read")}</a>
+        </p>
+      )}
+    </>
+  );
+}
