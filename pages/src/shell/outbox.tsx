@@ -1,9 +1,9 @@
 /** A signed request is kept until its one true answer has come, so a reload cannot make it twice. */
-import { type Done, OutcomeUnknown, type Request } from "concordat";
+import { type Done, OutcomeUnknown, Rejected, type Request } from "concordat";
 import { useMemo } from "preact/hooks";
 import { Card } from "./layout";
 import { Loaded, useLoad } from "./load";
-import { Receipt } from "./receipt";
+import { Receipt, sent } from "./receipt";
 import { site } from "./site";
 import { forget, keep, recallAll } from "./store";
 import { visit } from "./visit";
@@ -15,11 +15,15 @@ const prefix = () => `outbox/${site().profile.ledger_id}/${visit().party}/`;
 export async function send(request: Request): Promise<Done> {
   const name = `${prefix()}${request.party}/${request.id.join()}`;
   await keep(name, request.bytes);
+  const note = ({ position }: Done) =>
+    sent.set(position, { party: request.party, requestId: request.id });
   try {
     const done = await request.send({ timeout: 60 });
+    note(done);
     await forget(name);
     return done;
   } catch (error) {
+    if (error instanceof Rejected) note(error.done);
     if (!(error instanceof OutcomeUnknown)) await forget(name);
     throw error;
   }

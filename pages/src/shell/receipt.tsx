@@ -1,5 +1,6 @@
 /** A receipt, checked here in the browser. */
-import { type Ledger, NotProved, type ProvedRecord, verifyReceipt } from "concordat";
+import { type Ledger, NotProved, OthersData, type ProvedRecord, verifyReceipt } from "concordat";
+import { Ledger as Writing } from "concordat/proto/ledger";
 import { save } from "./controls";
 import * as format from "./format";
 import { Notice } from "./layout";
@@ -43,16 +44,33 @@ export function Proved({ proof }: { proof: Proof }) {
   );
 }
 
+export interface RequestName {
+  party: string;
+  requestId: Uint8Array;
+}
+
+/**
+ * The requests that were sent from this page, by their position. A record of which the signer sees
+ * no effect, as a refusal, is told to her only by the name of her request.
+ */
+export const sent = new Map<bigint, RequestName>();
+
 /** `ledger`: of a party that sees the record, where the visitor does not. */
 export function Receipt({
   position,
   ledger = visit().ledger,
+  request = sent.get(position),
 }: {
   position: bigint;
+  request?: RequestName;
   ledger?: Ledger;
 }) {
   const load = useLoad(async () => {
-    const proof = await prove(await ledger.receipt(position), await ledger.policy());
+    const receipt = await ledger.receipt(position).catch(async (error) => {
+      if (!(error instanceof OthersData && request)) throw error;
+      return (await ledger.call(Writing.method.getReceipt, request)).receipt;
+    });
+    const proof = await prove(receipt, await ledger.policy());
     if (proof.record.position === position) return proof;
     throw new NotProved(`it is the receipt of ${proof.record.position}`, "ask another node");
   }, [position]);
