@@ -1,7 +1,8 @@
-// The carer's way in the pages: mandate, claim, refusal with its reason, objection, decision, payment.
-// The claims are worked examples, moved to the weeks before today: approved (A), cut by a highest rate
-// that changes within the period (B), turned away because a parent's authority has ended and cured by
-// a mandate (D). The command only deploys, and enters what the offices keep in their registers.
+// The carer's way in the pages: mandate, claim, refusal with its reason, objection, decision and
+// payment. The claims are worked examples, moved to the weeks before today: approved (A), cut by a
+// highest rate that changes within the period (B), turned away because a parent's authority has
+// ended and cured by a mandate (D). --full adds what is off that way.
+// The command only deploys, and enters what the offices keep in their registers.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -37,6 +38,21 @@ const first = async (...where) => (await ledger.rows(...where).next()).value;
 const open = (party, lang) => stage.signIn(party, { lang, at: "#/care", zone: ZONE });
 const close = (...pages) => Promise.all(pages.map((page) => page.context().close()));
 const link = (page, name) => page.getByRole("link", { name, exact: true });
+
+/** For screens that were walked by the Tab key before: the focus jumps, except with --full. */
+async function again(pages, work) {
+  if (stage.options.full) return work();
+  const walking = pages.map((page) => page.reach);
+  for (const page of pages) {
+    page.reach = async (target) => {
+      const control = page.control(target);
+      await control.and(page.locator(":not([aria-disabled=true])")).focus();
+      return control;
+    };
+  }
+  await work();
+  for (const [index, page] of pages.entries()) page.reach = walking[index];
+}
 
 async function balances(expected) {
   const found = {};
@@ -74,7 +90,8 @@ async function deploy() {
   const parties = [OFFICE, CITY, COURT, PAYER, ...Object.keys(OFFICERS), ...PEOPLE];
   for (const party of parties) await stage.party(party);
   for (const name of ["mandates", "documents", "care-office", "care"]) {
-    const [text] = readFileSync(join(stage.root, `contracts/${name}.rules`), "utf8").split('\ntest "');
+    const whole = readFileSync(join(stage.root, `contracts/${name}.rules`), "utf8");
+    const [text] = whole.split('\ntest "'); // its own tests are dated
     const early = `${text.replace("effective 2026-01-01", "effective 2019-01-01")}\n`;
     await stage.run("contract", "deploy", stage.scratch(`${name}.rules`, early));
   }
@@ -206,7 +223,8 @@ async function cut(page, payer) {
   await payer.enter("arg.amount", "5");
   await send(payer, "bank_received");
   await page.press("care.file.of");
-  await enterClaim(page, [40, 5], [[30, "4"], [26, "4"], [21, "4"], [20, "5"], [15, "5"]]);
+  const lines = [[30, "4"], [26, "4"], [21, "4"], [20, "5"], [15, "5"]];
+  await again([page], () => enterClaim(page, [40, 5], lines));
   await page.sees("forms.would_pass");
   await stage.withoutLeader(async () => {
     await page.press("forms.sign");
@@ -230,7 +248,8 @@ async function cured(parent, holder) {
   await parent.enter("arg.care.pgb.agreement_id", "AG-d");
   await parent.enter("arg.care.pgb.budget_id", "D");
   const more = { "arg.care.pgb.rate": "21", "arg.care.pgb.care": "personal_care" };
-  await enterClaim(parent, [40, 20], [36, 33, 29, 25, 22].map((back) => [back, "4"]), more);
+  const lines = [36, 29].map((back) => [back, "10"]);
+  await again([parent], () => enterClaim(parent, [40, 20], lines, more));
   await parent.sees("forms.would_fail");
   await sign(parent, "submit", "rejected");
   await parent.press("care.read");
@@ -252,6 +271,7 @@ async function cured(parent, holder) {
   await stage.audit(holder, "care-mandates");
 
   await parent.reload();
+  await receipt(parent);
   await parent.press("care.again");
   await send(parent, "submit");
   await parent.press("care.read");
@@ -276,7 +296,7 @@ async function cured(parent, holder) {
 
 async function objected(page) {
   await page.press("care.file.of");
-  await enterClaim(page, [4, 1], [[3, "4"]], { "arg.care.pgb.rate": "25" });
+  await again([page], () => enterClaim(page, [4, 1], [[3, "4"]], { "arg.care.pgb.rate": "25" }));
   await sign(page, "submit");
   await page.press("care.read");
   await page.sees("care.said.rejected");
@@ -324,6 +344,11 @@ async function decided(a, b) {
   await balances({ "avail A": "28756.87", "held A": "0.00", "payable carer.a": "1243.13" });
   stage.ok("two officers allow three of the four hours: revised, 67.50");
 
+  if (stage.options.full) await dismissed(b, proposer, confirmer);
+  await close(proposer, confirmer);
+}
+
+async function dismissed(b, proposer, confirmer) {
   await b.press("event.care.pgb.object");
   await sign(b, "object");
   await proposer.reload();
@@ -332,7 +357,6 @@ async function decided(a, b) {
   await b.sees("care.said.upheld");
   await shows(b, { "care.paid": "447.30", "care.own": "5.00", "care.unpaid": "3.76" });
   await balances({ "spent B": "447.30", "held B": "0.00", "payable carer.b": "452.30" });
-  await close(proposer, confirmer);
   stage.ok("B: the objection to the highest rate is dismissed");
 }
 
@@ -362,6 +386,45 @@ async function paid(payer) {
   stage.ok("1243.13, 452.30 and 420.00 are ordered and booked; the caregiver sees it");
 }
 
+/** What is off the main way: a claim that is held, a budget amended, an order withdrawn. */
+async function byways(holder, office, payer) {
+  const stay = { holder: "holder.a", what: "admission", since: day(44), until: day(42) };
+  await ledger.submit(REGISTERS, "note", stay);
+  await holder.go("#/care");
+  await holder.press("care.file.of");
+  await enterClaim(holder, [45, 41], [[43, "2"]]);
+  await sign(holder, "submit");
+  await holder.press("care.read");
+  await holder.sees("care.cure.R19");
+  await shows(holder, { "care.waiting": "45.00" });
+  await stage.audit(holder, "care-held");
+  await holder.press("event.care.pgb.withdraw");
+  await sign(holder, "withdraw");
+  await holder.press("shell.back");
+  await holder.press("care.again");
+  await holder.enter("arg.day", typed(45));
+  await send(holder, "submit");
+  await balances({ "held A": "0.00", "payable carer.a": "45.00" });
+  assert.equal((await first(CARE, "claim", ["AG-a/3/2"])).status, "approved");
+
+  await office.press("shell.back");
+  await office.press("event.care.pgb.amend");
+  await office.enter("arg.amount", "20 000");
+  await stage.audit(office, "care-amend");
+  await send(office, "amend");
+  await balances({ "granted A": "-20000.00" });
+
+  await payer.press("shell.back");
+  await payer.press("event.care.pgb.bank_order");
+  await send(payer, "bank_order");
+  await payer.press("shell.back");
+  await payer.press("care.pay.recall");
+  await sign(payer, "bank_withdraw");
+  await payer.press("shell.back");
+  await shows(payer, { "carer.a ": "45.00" });
+  stage.ok("a held claim is withdrawn and filed again; a budget is amended, an order withdrawn");
+}
+
 async function way(given) {
   stage = given;
   await deploy();
@@ -373,19 +436,20 @@ async function way(given) {
   await agreement(a, office, "a", "22,50", true);
   await approved(a);
   const [b, payer] = [await open("holder.b", "nl"), await open(PAYER, "en")];
-  await agreement(b, office, "b", "€ 20,73");
+  await again([b, office], () => agreement(b, office, "b", "€ 20,73"));
   await cut(b, payer);
   const [d, parent] = [await open("holder.d", "fr"), await open("parent.d", "de")];
-  await agreement(d, office, "d", "21");
+  await again([d, office], () => agreement(d, office, "d", "21"));
   await cured(parent, d);
   await close(d, parent);
   await objected(a);
   await decided(a, b);
   await paid(payer);
+  if (stage.options.full) await byways(a, office, payer);
   await close(b, payer);
   await anyEvent(stage, a, "holder.a");
   await office.reload();
   await signedByTwo(stage, office, "holder.a");
 }
 
-await play(way, { lab: ["--zone", ZONE] });
+await play(way, { options: { full: { type: "boolean" } }, lab: ["--zone", ZONE] });

@@ -1,5 +1,5 @@
-// A form from a schema: every type as people type it, signed once, and signed by two. It is a part of
-// care.mjs, whose ledger it uses.
+// A form from a schema: every type as people type it, signed once, and signed by two. It is a part
+// of care.mjs, whose ledger it uses.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { Amount } from "concordat";
@@ -103,19 +103,21 @@ export async function anyEvent(stage, page, party) {
   await page.reload();
   await page.press("forms.title");
   await page.sees("Every type of argument");
-  assert.equal(await page.getByRole("link", { name: /^(Clear|Remind|Set cap)$/ }).count(), 0);
+  assert.equal(await page.getByRole("link", { name: /^(Erase sheet|Remind|Set cap)$/ }).count(), 0);
   await stage.audit(page, "forms-all");
   await page.getByRole("link", { name: "Fill", exact: true }).press("Enter");
   const field = (label) => page.getByLabel(new RegExp(`^${label}( \\(optional\\))?$`)).first();
   await mistakes(stage, page, field);
 
   const bodies = [];
-  page.on("request", (it) => /Simulate$/.test(it.url()) && bodies.push(it.postDataBuffer()));
+  page.on("request", (it) => /Simulate$/.test(it.url()) && bodies.push(it.postDataJSON()));
   await fill(page, field);
   await page.sees("forms.would_pass");
   await page.sees("<b>é</b>");
   await page.sees(/Judged by the rules of\s*4 March 2026/);
-  assert.ok(bodies.length > 0 && bodies.every((body) => body.includes(Buffer.alloc(64))));
+  const isBlank = ({ envelope }) => Buffer.from(envelope, "base64").includes(Buffer.alloc(64));
+  assert.ok(bodies.length > 0 && bodies.every(isBlank));
+  await page.sees("1 h 30 min");
   await stage.audit(page, "forms-review");
   assert.deepEqual(await sheets(ledger), []);
   const position = await signThrice(page);
@@ -134,12 +136,13 @@ export async function anyEvent(stage, page, party) {
 }
 
 export async function signedByTwo(stage, page, party) {
-  await page.go(`#/forms/${CONTRACT}/clear`);
+  await page.go(`#/forms/${CONTRACT}/erase_sheet`);
   await page.enter("arg.who", party);
   await page.press("forms.check");
   await page.press("forms.sign");
   await page.sees("forms.key.missing", { party: "betaalkantoor" });
   await page.upload("forms.key", await stage.party("betaalkantoor"));
+  await page.sees("forms.key.open");
   await stage.audit(page, "forms-two");
   await page.press("forms.sign");
   await receipt(page);

@@ -6,6 +6,7 @@ import type { FormProps } from "../forms/Form";
 import type { Told } from "../forms/told";
 import { href } from "../shell/area";
 import { Card } from "../shell/layout";
+import { sent } from "../shell/receipt";
 import { visit } from "../shell/visit";
 import { Told as Complaint, t } from "../shell/words";
 import type { Agreement, Budget, Claim } from "./books";
@@ -43,7 +44,8 @@ async function filing(holder: string, agreementId: string | undefined) {
     .map((it) => ({ value: it.id, label: `${it.id} (${it.law}, ${period(it.from, it.before)})` }));
   function onDone({ accepted, outcomes: [outcome], position }: Done, args: Values): void {
     if (isReplay(outcome?.text)) return;
-    void keepFiling(holder, args, accepted ? undefined : { text: outcome?.text ?? "", position });
+    const refusal = { text: outcome?.text ?? "", position, request: sent.get(position) };
+    void keepFiling(holder, args, accepted ? undefined : refusal);
   }
   const form: Partial<FormProps> = {
     options: {

@@ -67,9 +67,9 @@ export function Decided(props: Case & { cure?: boolean }) {
       <p>{t(`care.said.${claim.status}`, { day })}</p>
       <Amounts decision={claim} />
       {claim.by.length > 0 && <p>{t("care.letter.by", { officers: format.list(claim.by) })}</p>}
-      {lines.length > 0 && <Days {...props} />}
       {reasons.length > 0 && <h2>{t(isFirst ? "care.letter.why" : "care.letter.why_first")}</h2>}
       <Reasons decision={claim} reasons={reasons} cure={props.cure && isFirst} />
+      {lines.length > 0 && <Days {...props} />}
       {claim.overdue && isOpen(claim) && (
         <Notice tone="warn">
           <Code code="R22" cure={props.cure} />
@@ -125,7 +125,7 @@ function Remedies(props: { standing: Standing; claim: Claim; filing?: Filing; la
 }
 
 function TurnedAway({ standing, filing }: { standing: Standing; filing: Filing }) {
-  const { id, args, refusal: { text = "", position } = {} } = filing;
+  const { id, args, refusal: { text = "", position, request } = {} } = filing;
   const code = codeOf(text);
   const until = fileUntil(standing, args.since, args.before, args.handed_over);
   return (
@@ -144,7 +144,7 @@ function TurnedAway({ standing, filing }: { standing: Standing; filing: Filing }
       <h2>{t("care.letter.can")}</h2>
       <Again id={id} until={until} today={standing.today} />
       <p>{t("care.letter.ask")}</p>
-      {position !== undefined && <Receipt position={position} />}
+      {position !== undefined && <Receipt position={position} request={request} />}
       <Action label={t("care.forget")} run={() => forgetFiling(id).then(() => go("care"))} />
     </>
   );

@@ -96,7 +96,15 @@ export function End({ standing: { today }, path: [id = ""] }: Screen) {
   );
 }
 
-function terms({ type, scope, from, until, limit }: Attestation) {
+function terms({ type, scope, from, until, limit, effective }: Attestation) {
+  if (effective) {
+    const days = { from: format.day(from), day: format.day(effective) };
+    return (
+      <p>
+        {choiceOf("type", type)}. {t("care.mandate.ended_on", days)}
+      </p>
+    );
+  }
   return (
     <p>
       {choiceOf("type", type)}.{" "}
@@ -144,7 +152,6 @@ function List({ mandates, other }: { mandates: Mandate[]; other: "agent" | "hold
             {it[other]} <Badge tone={it.stands[0]}>{t(it.stands[1])}</Badge>
           </h3>
           {terms(it)}
-          {it.effective && <p>{t("care.mandate.ended_on", { day: format.day(it.effective) })}</p>}
           {it.issuer === visit().party && it.stands[1] !== "care.mandate.ended" && (
             <Go to={["end", it.id]} text={t("care.end", { agent: it.agent })} />
           )}

@@ -4,6 +4,7 @@
  */
 import { Amount } from "concordat";
 import type { Values } from "../forms/draft";
+import type { RequestName } from "../shell/receipt";
 import { site } from "../shell/site";
 import { forget, keep, recall, recallAll } from "../shell/store";
 import { visit } from "../shell/visit";
@@ -20,7 +21,7 @@ export interface Filing {
     lines: { day: string; minutes: bigint; rate: string; care: string }[];
   };
   /** If it was turned away: why, and by which record. */
-  refusal?: { text: string; position: bigint };
+  refusal?: { text: string; position: bigint; request?: RequestName };
 }
 
 const prefix = () => `care/${site().profile.ledger_id}/${visit().party}/filed/`;

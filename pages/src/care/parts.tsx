@@ -1,6 +1,7 @@
 /** What the screens of care share. */
 import { Amount } from "concordat";
 import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
 import { Form, type FormProps } from "../forms/Form";
 import { titleOf } from "../forms/labels";
 import { type Told, written } from "../forms/told";
@@ -39,14 +40,25 @@ export function Doing(props: {
   ask(): Promise<Partial<FormProps> & { above?: ComponentChildren }>;
 }) {
   const { contract, event, lead } = props;
+  const [isDone, setDone] = useState(false); // then what was asked before is out of date
   return (
-    <Page title={titleOf({ contract, event })} lead={lead && t(lead)}>
+    <Page title={titleOf({ contract, event })} lead={lead && !isDone ? t(lead) : undefined}>
       <Asked ask={props.ask}>
         {({ above, ...form }) => (
           <>
-            {above}
+            {!isDone && above}
             <Card>
-              <Form contract={contract} event={event} name={location.hash} tell={tell} {...form} />
+              <Form
+                contract={contract}
+                event={event}
+                name={location.hash}
+                tell={tell}
+                {...form}
+                onDone={(done, args) => {
+                  setDone(true);
+                  form.onDone?.(done, args);
+                }}
+              />
             </Card>
           </>
         )}
@@ -85,7 +97,11 @@ export function Amounts({ decision }: { decision: Decision }) {
     ["care.paid", paid],
     ...parts.filter(([, amount]) => amount.count !== 0n),
   ];
-  return <Facts items={all.map(([name, amount]) => [t(name), format.amount(amount)])} />;
+  return (
+    <div class="amounts">
+      <Facts items={all.map(([name, amount]) => [t(name), format.amount(amount)])} />
+    </div>
+  );
 }
 
 /** R01 to R22, and the few refusals that the contract names by a word. */

@@ -100,7 +100,7 @@ export function Review(props: ReviewProps) {
   return (
     <div class="review">
       <p ref={top} tabIndex={-1}>
-        <strong>{t("forms.review")}</strong>
+        <strong>{t(isSigned ? "forms.signed" : "forms.review")}</strong>
       </p>
       <Summary fields={props.fields} values={act.args} />
       <Loaded load={tried} waiting={t("forms.trying")}>

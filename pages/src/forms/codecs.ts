@@ -8,7 +8,7 @@ import {
 } from "concordat/proto/contracts";
 import * as format from "../shell/format";
 import { Told, t } from "../shell/words";
-import { typedDay, typedDuration, typedTime } from "./days";
+import { typedDay, typedDuration, typedTime, writtenDuration } from "./days";
 import { choiceOf } from "./labels";
 
 export interface Codec {
@@ -151,7 +151,7 @@ export function codecOf(schema: SchemaReply, name: string, type: SchemaType): Co
     case Kind.DURATION:
       return {
         read: typedDuration,
-        write: (value) => `${value instanceof Duration ? value : new Duration(`${value}`)}`,
+        write: (value) => writtenDuration(new Duration(`${value}`)),
         hint: t("forms.duration.hint"),
       };
     default:

@@ -88,3 +88,10 @@ export function typedDuration(typed: string): Duration {
     throw new Told(t("forms.duration.bad"));
   }
 }
+
+export function writtenDuration({ ns }: Duration): string {
+  const MINUTE = 60_000_000_000n;
+  if (ns <= 0n || ns % MINUTE !== 0n) return `${new Duration(ns)}`;
+  const [hours, minutes] = [ns / MINUTE / 60n, (ns / MINUTE) % 60n];
+  return `${hours > 0n ? `${hours} h` : ""} ${minutes > 0n ? `${minutes} min` : ""}`.trim();
+}

@@ -64,7 +64,9 @@ function View({ path: [contract, event = ""] }: { path: string[] }) {
             <Card>
               <Form contract={contract} event={event} />
             </Card>
-            <a href={href("forms")}>{t("forms.title")}</a>
+            <a class="button" href={href("forms")}>
+              {t("shell.back")}
+            </a>
           </Page>
         );
       }}
