@@ -156,6 +156,9 @@ def keys(town: Town) -> None:
     old = town.read(town.profile["parties"]["lea"] + ".pub").decode().strip()
     with with_desk(town) as gateway:
         lea, tom = (Caller(town, gateway).open(party) for party in ("lea", "tom"))
+        for who in (lea.headers(), gateway.bearer("staff")):
+            done = post(gateway, "proposal", who, {"options": {"number": "1"}}).json()
+            assert done["exit"] == 0 and PAY in done["output"], done
         check(post(gateway, "key-add", tom.headers(), key(public)).json()["exit"] == 1,
               "a registrar adds no key to another institution's party")
         for job, text in (("key-add", public), ("key-revoke", old)):
@@ -241,6 +244,38 @@ def answers(town: Town, gateway: Gateway) -> None:
           "a job that says too much, or dies")
 
 
+def uploads(town: Town, gateway: Gateway, stand_in: StandIn) -> None:
+    def order(size: int) -> Any:
+        content = base64.b64encode(bytes(size)).decode()
+        return {"options": {"contract": "a"},
+                "files": [{"name": "été 1.csv", "role": "meter", "content": content}]}
+
+    def announced(headers: Headers, size: int) -> tuple[int, str | None]:
+        return post(gateway, job, {**headers, "content-length": str(size)}, b"").brief()
+    job, staff, before = "import-readings", gateway.bearer("staff"), stand_in.started()
+    lea, pmo = (Caller(town, gateway).open(party).headers() for party in ("lea", "pmo.roquefort"))
+    check(post(gateway, job, lea, order(1)).brief() == announced(lea, 5 << 20) ==
+          post(gateway, job, {**staff, **lea}, order(1)).brief() == (403, "DENIED") and
+          announced({}, 5 << 20) == (401, "DENIED") and
+          announced(pmo, (64 << 20) + 1) == (413, "TOO_LARGE") and stand_in.started() == before,
+          "files are for managers and tokens, up to the limit")
+    month = 170 * 31 * 96 * 95
+    seen = json.loads(post(gateway, job, pmo, order(month)).json()["output"])
+    check(seen["files"] == {"été 1.csv": month} and seen["argv"][-2:] == ["--", "été 1.csv"],
+          "a month of 170 members fits")
+    check(set(seen["profile"]) == {"origin", "ledger_id", "nodes", "ca", "person", "session"} and
+          [n["name"] for n in seen["profile"]["nodes"]] == ["ville"] and
+          pmo["concordat-session"] not in json.dumps(seen), "with her session and nothing else")
+    seen = json.loads(subprocess.check_output([
+        "curl", "-sS", "--noproxy", "*", "--http2-prior-knowledge", "--oauth2-bearer",
+        gateway.tokens["staff"], "--json", "@-", f"{gateway.url}/desk/{job}"
+    ], input=json.dumps(order(5 << 20)).encode()))
+    profile = json.loads(seen["output"])["profile"]
+    check(set(profile) == {"origin", "ledger_id", "nodes", "ca", "cert", "key"} and
+          profile["cert"] == town.bench.lab.path(TOKENS["staff"] + ".crt") and not left_behind(),
+          "by HTTP/2 too, with the token's certificate and nothing else")
+
+
 def crowd(town: Town, gateway: Gateway, stand_in: StandIn) -> None:
     lea, tom, eva = (Caller(town, gateway).open(p).headers() for p in ("lea", "tom", "eva"))
     wait = key("ed25519:wait")
@@ -306,6 +341,7 @@ def main(bench: Any, _: Any) -> None:
     with with_desk(town, desk=stand_in.path) as gateway:
         refusals(town, gateway, stand_in)
         answers(town, gateway)
+        uploads(town, gateway, stand_in)
         crowd(town, gateway, stand_in)
         documented(gateway)
     endings(town, stand_in)
