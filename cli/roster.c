@@ -34,6 +34,9 @@ static err read_page(struct session *s, const struct rows_request *q,
     rows_request_encode(q, &s->request);
     TRY(session_ask(s, METHOD_ROWS, &answer));
     TRY(rows_reply_decode(answer, &s->arena, &r, &s->why));
+    if (r->sifted && q->page_token.size == 0) {
+        session_warn_sifted(q->place);
+    }
     if (r->row_count > ROSTER_MAX - ret->count) {
         return err_fail(&s->why, ERR_LIMIT, "more than %d meters in %.*s", ROSTER_MAX,
                         (int)from->place.size, (const char *)from->place.data);

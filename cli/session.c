@@ -59,3 +59,11 @@ int session_fail(struct session *s, err e)
 {
     return session_close(s, complain_err(e, &s->why));
 }
+
+void session_warn_sifted(struct bytes place)
+{
+    (void)complain(0,
+                   "this profile sees only some rows of '%.*s', so what is said of the ledger may "
+                   "be wrong; use one of the party that signs readings, or of its institution",
+                   (int)place.size, (const char *)place.data);
+}

@@ -52,6 +52,9 @@ err session_level(struct session *s, uint32_t *ret) ERR_MUST_USE;
 /* Keeps the token of the next page and forgets the answers so far; false: there is none. */
 bool session_next_page(struct session *s, struct bytes token);
 
+/* Says that what is computed from this table lacks the rows of others (RowsReply.sifted). */
+void session_warn_sifted(struct bytes place);
+
 /* A view of text, empty for NULL. */
 struct bytes session_text(const char *text);
 

@@ -36,6 +36,7 @@ struct settled {
     size_t walk_count;
     struct settled_reading *found; /* owned */
     size_t room;
+    bool warned;
 };
 
 /* ---- pages ---- */
@@ -92,6 +93,10 @@ static err next_page(struct settled *s, struct walk *w)
     buf_clear(&session->request);
     TRY(e);
     TRY(rows_reply_decode(answer, &w->arena, &r, &session->why));
+    if (r->sifted && !s->warned) {
+        session_warn_sifted(q.place);
+        s->warned = true;
+    }
     w->rows = arena_new(&w->arena, r->row_count + 1, sizeof *w->rows);
     for (size_t i = 0; i < r->row_count; i++) {
         struct bytes json = r->rows[i].json;

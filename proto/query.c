@@ -67,6 +67,7 @@ static const struct shape_field FIELDS_rows_reply[] = {
     F_LIST(rows_reply, rows, row_count, &SHAPE_row),
     F_VALUE(rows_reply, next_page_token),
     F_VALUE(rows_reply, revision),
+    F_VALUE(rows_reply, sifted),
 };
 SHAPE_DEFINE(rows_reply, concordat__v1__rows_reply__descriptor);
 

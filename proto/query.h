@@ -67,6 +67,7 @@ struct rows_reply {
     size_t row_count;
     struct bytes next_page_token;
     uint32_t revision;
+    bool sifted;
 };
 
 struct statement_request {

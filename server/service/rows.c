@@ -129,6 +129,7 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
         r.next_page_token = read->rows.token;
         r.row_count = read->rows.count;
     }
+    r.sifted = !read->whole;
     r.rows = arena_try(a, r.row_count + 1, sizeof *r.rows);
     if (r.rows == NULL) {
         *no = refusal_of(REASON_TOO_LARGE, "the rows are too large; ask for a smaller page");

@@ -10,6 +10,7 @@ import os
 import pty
 import random
 import re
+import shutil
 import subprocess
 import zoneinfo
 
@@ -153,6 +154,21 @@ def same_requests(bench, files):
              "energy=energy"]
     unchanged(bench, "solar.roquefort", path, *["--" + name for name in names],
               what="the same with every name given")
+
+
+def part_sight(bench, files):
+    """Who sees only her own rows is told that the comparison with the ledger lacks the others."""
+    del files
+    for party, tables in (("pmo.roquefort", ["reading"]), ("enedis", []),
+                          ("supplier.surplus", ["member", "producer"])):
+        folder = os.path.join(bench.folder, party)
+        bench.run("party", "profile", party, "--dir", folder)
+        shutil.copy(bench.lab.path("parties", party + ".key"), folder)
+        said = bench.run("import", "readings", os.path.join(bench.folder, "two.csv"), "--check",
+                         "--contract", "solar.roquefort", code=(0, 1, 2),
+                         profile=os.path.join(folder, "profile.json")).stderr
+        check(sorted(re.findall(r"sees only some rows of '(\w+)'", said)) == tables,
+              f"{party} is warned of {tables}")
 
 
 def corrections(bench, files):
@@ -472,8 +488,8 @@ def main(bench, args):
     del args
     files = Files(bench.folder)
     bench.up(3, apart=False)
-    for part in (same_requests, corrections, members, stays, lists, questions, both_ways,
-                 real_ids, refused, shares, substitutes, rejoined, certificates):
+    for part in (same_requests, part_sight, corrections, members, stays, lists, questions,
+                 both_ways, real_ids, refused, shares, substitutes, rejoined, certificates):
         print(f"-- {part.__doc__.splitlines()[0]}")
         part(bench, files)
 
