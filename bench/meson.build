@@ -7,7 +7,7 @@ concordat_load = executable(
 )
 concordat_bench_rules = executable(
   'rules',
-  'law.c', 'rules.c',
+  'hand.c', 'law.c', 'rules.c',
   dependencies: [rules_dep, crypto_dep],
 )
 # Ten million leaves by hand (docs/PERFORMANCE.md); the test is the small form, without times.

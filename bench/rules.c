@@ -2,14 +2,17 @@
  *
  *   node    one node of a typed tree: sums over a list of 10,000 numbers
  *   solar   a full quarter-hour of solar.rules: 150 members, 20 producers
+ *   hand    its sharing alone, written in C (hand.c), and how many times that the contract takes
  *   care    a claim of care.rules, with its lines
  *
- * Each is evaluated for half a second; the figure is the least of ten parts' means. Cost: 3 s. */
+ * Each is evaluated for half a second; the figure is the least of ten parts' means. Cost: 3 s.
+ * Beside another build: bench/against COMMIT --suite rules */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/clock.h"
+#include "bench/hand.h"
 #include "bench/law.h"
 
 enum { PARTS = 10 };
@@ -81,6 +84,30 @@ static void show(const struct figure *f, bool json)
     }
 }
 
+static void bench_hand(const struct figure *solar, bool json)
+{
+    struct clock clock = clock_system();
+    uint64_t ns = UINT64_MAX;
+    uint64_t round = 0;
+    for (int part = 0; part < PARTS; part++) {
+        const uint64_t begin = clock_monotonic_ns(&clock);
+        const uint64_t first = round;
+        uint64_t spent = 0;
+        while (spent < PART_NS) {
+            (void)hand_share(round++);
+            spent = clock_monotonic_ns(&clock) - begin;
+        }
+        ns = spent / (round - first) < ns ? spent / (round - first) : ns;
+    }
+    const double times = (double)solar->ns / (double)ns;
+    if (json) {
+        printf("{\"figure\":\"rules_hand\",\"ns\":%llu,\"solar_times\":%.2f}\n",
+               (unsigned long long)ns, times);
+    } else {
+        printf("%-6s %10.1f us  solar takes %.1f times that\n", "hand", (double)ns / 1000, times);
+    }
+}
+
 static void bench_nodes(bool json)
 {
     struct law_host h;
@@ -127,6 +154,7 @@ static void bench_solar(const char *root, bool json)
     char *line = law_host_solar(&h);
     struct figure f = measure(&h, "solar", bytes_text(line));
     show(&f, json);
+    bench_hand(&f, json);
     free(line);
     law_host_done(&h);
 }
