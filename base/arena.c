@@ -17,6 +17,11 @@ struct arena_chunk {
     _Alignas(ARENA_ALIGN) uint8_t data[];
 };
 
+static size_t aligned(size_t size)
+{
+    return (size + ARENA_ALIGN - 1) / ARENA_ALIGN * ARENA_ALIGN;
+}
+
 void arena_init(struct arena *a, size_t size_max)
 {
     require(a != NULL);
@@ -91,14 +96,15 @@ void arena_reserve(struct arena *a, size_t size)
     (void)add_chunk(a, size);
 }
 
-void *arena_try(struct arena *a, size_t count, size_t size)
+/* NULL beyond the limit. */
+static void *take(struct arena *a, size_t count, size_t size)
 {
     size_t bytes = 0;
     require(a->size_max > 0);
     if (__builtin_mul_overflow(count, size, &bytes) || bytes > a->size_max - a->used) {
         return NULL;
     }
-    bytes = (bytes + ARENA_ALIGN - 1) / ARENA_ALIGN * ARENA_ALIGN;
+    bytes = aligned(bytes);
     struct arena_chunk *c = a->chunks;
     if (c == NULL || bytes > c->capacity - c->at) {
         c = add_chunk(a, bytes);
@@ -106,17 +112,42 @@ void *arena_try(struct arena *a, size_t count, size_t size)
     void *p = c->data + c->at;
     c->at += bytes;
     a->used += bytes < a->size_max - a->used ? bytes : a->size_max - a->used;
-    memset(p, 0, bytes);
     return p;
 }
 
-void *arena_new(struct arena *a, size_t count, size_t size)
+void *arena_try(struct arena *a, size_t count, size_t size)
 {
-    void *p = arena_try(a, count, size);
+    void *p = take(a, count, size);
+    return p == NULL ? NULL : memset(p, 0, aligned(count * size));
+}
+
+void *arena_room(struct arena *a, size_t count, size_t size)
+{
+    void *p = take(a, count, size);
     if (p == NULL) {
         die("an arena of %zu bytes is too small for %zu x %zu more", a->size_max, count, size);
     }
     return p;
+}
+
+/* Not in line, so that the usual case needs no frame. */
+__attribute__((noinline)) static void *new_anywhere(struct arena *a, size_t count, size_t size)
+{
+    return memset(arena_room(a, count, size), 0, aligned(count * size));
+}
+
+void *arena_new(struct arena *a, size_t count, size_t size)
+{
+    struct arena_chunk *c = a->chunks;
+    size_t bytes = aligned(count * size);
+    if (c == NULL || (count | size) > UINT16_MAX || bytes > c->capacity - c->at ||
+        bytes > a->size_max - a->used) {
+        return new_anywhere(a, count, size);
+    }
+    void *p = c->data + c->at;
+    c->at += bytes;
+    a->used += bytes;
+    return memset(p, 0, bytes);
 }
 
 struct bytes arena_copy(struct arena *a, struct bytes b)

@@ -33,6 +33,9 @@ void *arena_try(struct arena *a, size_t count, size_t size);
 /* The same for sizes that a limit proves: beyond the limit it dies. */
 void *arena_new(struct arena *a, size_t count, size_t size);
 
+/* The same without the zeros, for room of which much may never be written. */
+void *arena_room(struct arena *a, size_t count, size_t size);
+
 /* A copy of the bytes, followed by a NUL that size does not count. Dies beyond the limit. */
 struct bytes arena_copy(struct arena *a, struct bytes b);
 

@@ -80,19 +80,19 @@ static inline void rotate_up(struct tree *t, struct tree_node *n)
 static void balance(struct tree *t, struct tree_node *leaf)
 {
     unsigned calm = 0;
-    for (struct tree_node *n = leaf->up; n != NULL && calm < 2; n = n->up) {
+    for (struct tree_node *below = leaf; below->up != NULL && calm < 2;) {
+        struct tree_node *n = below->up;
         calm++;
-        if (n->left != NULL && n->left->level == n->level) {
-            n = n->left; /* skew */
-            rotate_up(t, n);
+        if (n->left == below && below->level == n->level) {
+            rotate_up(t, n = below); /* skew */
             calm = 0;
         }
         if (n->right != NULL && n->right->right != NULL && n->right->right->level == n->level) {
-            n = n->right; /* split */
-            rotate_up(t, n);
+            rotate_up(t, n = n->right); /* split */
             n->level++;
             calm = 0;
         }
+        below = n;
     }
 }
 

@@ -19,6 +19,8 @@ const char *rules_fault_name(enum rules_fault fault)
 enum { PART_BYTES_MAX = RULES_BYTES_MAX + 4096 };
 enum { KEY_BYTES_MAX = 2 * NAME_BYTES_MAX + 2 + RULES_KEYS_MAX * (2 * CONTRACT_BYTES_MAX + 2) };
 
+static const struct stmt_label BEFORE_ALL = {"\"0\",0,\"", 7};
+
 void machine_init(struct machine *m, const struct rules_program *p, const struct rules_store *store,
                   struct arena *arena)
 {
@@ -26,13 +28,14 @@ void machine_init(struct machine *m, const struct rules_program *p, const struct
     require(arena != NULL);
     *m = (struct machine){.p = p, .store = store, .arena = arena};
     m->clause = bytes_text("0");
+    m->label = &BEFORE_ALL;
     m->first_trace = true;
     m->first_effect = true;
     m->families = arena_new(arena, p->family_count + 1, sizeof *m->families);
     m->tables = arena_new(arena, p->table_count + 1, sizeof(struct table_overlay *));
     buf_init_in(&m->key, arena, KEY_BYTES_MAX);
     buf_init_in(&m->full, arena, KEY_BYTES_MAX);
-    buf_init_in(&m->row, arena, 2 * PART_BYTES_MAX);
+    buf_init_in(&m->stored, arena, 4 * PART_BYTES_MAX);
     buf_init_in(&m->trace, arena, PART_BYTES_MAX);
     buf_init_in(&m->effects, arena, PART_BYTES_MAX);
 }
@@ -237,19 +240,21 @@ void effect_row(struct machine *m, const struct row_entry *e, struct row_effect 
     const struct type *type = e->table->row;
     put_change(m, e, last);
     struct rules_row_change *change = machine_push(m, &m->changes, sizeof *change);
-    change->key = e->node->key;
-    change->removed = e->now == NULL;
-    change->table = e->table->index;
-    change->line = e->line;
+    *change = (struct rules_row_change){
+        .removed = e->now == NULL, .key = e->node->key, .table = e->table->index, .line = e->line};
     if (e->now != NULL) {
-        buf_clear(&m->row);
-        canon_put_row(&m->row, type, e->now);
-        if (e->rest > 0) {
-            buf_put_bytes(&m->row, overlay_rest(m, e));
+        if (m->stored.size > RULES_BYTES_MAX) {
+            buf_done(&m->stored); /* it begins anew; the rows so far stay in the arena */
         }
-        change->row = arena_copy(m->arena, buf_bytes(&m->row));
+        machine_make_room(m, &m->stored);
+        size_t start = m->stored.size;
+        canon_put_row(&m->stored, type, e->now);
+        if (e->rest > 0) {
+            buf_put_bytes(&m->stored, overlay_rest(m, e));
+        }
+        require(!m->stored.overflow);
+        change->row = machine_written(&m->stored, start);
     }
-    require(!m->row.overflow);
 }
 
 /* *rest sums what newer versions added, which is in no bound of this one. */
@@ -275,6 +280,7 @@ static void collect_table(struct machine *m, const struct tree *rows, size_t *re
 static void collect_rows(struct machine *m)
 {
     size_t rest = 0;
+    machine_reserve(m, &m->changes, m->written, sizeof(struct rules_row_change));
     for (size_t i = 0; i < m->p->table_count; i++) {
         if (m->tables[i] != NULL) {
             collect_table(m, &m->tables[i]->rows, &rest);
@@ -288,39 +294,39 @@ static void put_outcome(struct buf *out, struct bytes event, struct civil_time n
                         const struct rules_out *r)
 {
     static const char *const ends[] = {"", "accepted", "rejected", "fault"};
-    buf_put_text(out, "{\"event\":");
+    canon_put(out, bytes_text("{\"event\":"));
     canon_put_string(out, event);
-    buf_put_text(out, ",\"version\":");
+    canon_put(out, bytes_text(",\"version\":"));
     canon_put_uint(out, (uint64_t)r->version);
-    buf_put_text(out, ",\"now\":");
+    canon_put(out, bytes_text(",\"now\":"));
     canon_put_time(out, now);
-    buf_put_text(out, ",\"legal\":");
+    canon_put(out, bytes_text(",\"legal\":"));
     if (r->has_legal) {
         canon_put_day(out, r->legal);
     } else {
-        buf_put_text(out, "null");
+        canon_put(out, bytes_text("null"));
     }
-    buf_put_text(out, ",\"end\":\"");
+    canon_put(out, bytes_text(",\"end\":\""));
     buf_put_text(out, ends[r->end]);
-    buf_put_text(out, "\"");
+    canon_put(out, bytes_text("\""));
     if (r->end == RULES_FAULT) {
-        buf_put_text(out, ",\"kind\":\"");
+        canon_put(out, bytes_text(",\"kind\":\""));
         buf_put_text(out, rules_fault_name(r->fault));
-        buf_put_text(out, "\"");
+        canon_put(out, bytes_text("\""));
     }
     if (r->end != RULES_ACCEPTED) {
-        buf_put_text(out, ",\"clause\":");
+        canon_put(out, bytes_text(",\"clause\":"));
         canon_put_string(out, r->clause);
-        buf_put_text(out, ",\"line\":");
+        canon_put(out, bytes_text(",\"line\":"));
         canon_put_uint(out, r->line);
     }
     if (r->end == RULES_REJECTED) {
-        buf_put_text(out, ",\"why\":");
+        canon_put(out, bytes_text(",\"why\":"));
         canon_put_string(out, r->why);
     }
-    buf_put_text(out, ",\"spent\":");
+    canon_put(out, bytes_text(",\"spent\":"));
     canon_put_uint(out, (uint64_t)r->spent);
-    buf_put_text(out, "}");
+    canon_put(out, bytes_text("}"));
 }
 
 static struct bytes outcome_bytes(struct bytes event, struct civil_time now,
@@ -329,20 +335,25 @@ static struct bytes outcome_bytes(struct bytes event, struct civil_time now,
     struct buf out;
     /* a name from the input may be escaped sixfold */
     buf_init_in(&out, arena, 4 * RULES_JSON_BYTES_MAX);
+    (void)buf_room(&out, 250);
     put_outcome(&out, event, now, r);
     require(!out.overflow);
     return buf_bytes(&out);
 }
 
-static struct bytes json_list(struct machine *m, const struct buf *items)
+/* Effects and trace are written where they are handed over. */
+static void open_list(struct machine *m, struct buf *list)
 {
-    uint8_t *text = arena_new(m->arena, items->size + 3, 1);
-    text[0] = '[';
-    if (items->size > 0) {
-        memcpy(text + 1, items->data, items->size);
-    }
-    text[items->size + 1] = ']';
-    return bytes_of(text, items->size + 2);
+    machine_make_room(m, list);
+    buf_put_u8(list, '[');
+}
+
+/* A NUL follows it. */
+static struct bytes close_list(struct buf *list)
+{
+    canon_put(list, bytes_of("]", 2));
+    require(!list->overflow);
+    return bytes_of(list->data, list->size - 1);
 }
 
 void machine_effects(const struct machine *m, struct rules_out *ret)
@@ -369,7 +380,7 @@ static void finish(struct machine *m, const struct rules_event *ev, struct rules
     };
     if (m->end == RULES_ACCEPTED) {
         machine_effects(m, ret);
-        ret->effects = json_list(m, &m->effects);
+        ret->effects = close_list(&m->effects);
     } else {
         ret->clause = m->clause;
         ret->line = m->line;
@@ -377,7 +388,7 @@ static void finish(struct machine *m, const struct rules_event *ev, struct rules
         ret->fault = m->end == RULES_FAULT ? m->fault : RULES_FAULT_NONE;
         ret->effects = bytes_text("[]");
     }
-    ret->trace = json_list(m, &m->trace);
+    ret->trace = close_list(&m->trace);
     /* not m->now: that is a timer's while its `dated` is evaluated */
     struct civil_time now = {ev->now.seconds, ev->now.nanos};
     ret->outcome = outcome_bytes(ev->name, now, ret, m->arena);
@@ -406,7 +417,7 @@ static void require_bounds(const struct machine *m)
     }
     const struct rules_bound *b = &m->event->facts.bound;
     require(m->spent <= b->steps);
-    require((int64_t)m->trace.size + (int64_t)m->effects.size <= b->bytes);
+    require((int64_t)m->trace.size + (int64_t)m->effects.size - 2 <= b->bytes); /* two [ */
     require((int64_t)(m->postings.count + m->changes.count + m->emits.count + m->schedules.count) <=
             b->effects);
 }
@@ -426,6 +437,8 @@ void rules_apply(const struct rules_program *program, const struct rules_event *
     m->timers_waiting = event->timers_waiting;
     require(civil_time_valid(m->now));
     m->end = RULES_ACCEPTED;
+    open_list(m, &m->trace);
+    open_list(m, &m->effects);
     if (setjmp(m->stop) == 0) {
         run(m, event);
         collect_rows(m);
@@ -438,8 +451,8 @@ void rules_apply(const struct rules_program *program, const struct rules_event *
         m->line = 0;
         m->why = bytes_text(why);
     }
-    finish(m, event, ret);
     require_bounds(m);
+    finish(m, event, ret);
 }
 
 void rules_refuse(const struct rules_event *event, const char *why, struct arena *arena,

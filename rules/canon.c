@@ -8,9 +8,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "rules/compile.h"
-
-/* Not in line: the rare case would make the usual one save registers and set up a frame. */
-#define APART __attribute__((noinline))
+#include "rules/digits.h"
 
 /* ---- JSON ---- */
 
@@ -77,50 +75,28 @@ void canon_put_string(struct buf *out, struct bytes text)
 void canon_put_name(struct buf *out, struct bytes name)
 {
     uint8_t *to = canon_spare(out, name.size + 2);
-    if (to == NULL || name.size == 0) {
+    if (to == NULL) {
         put_escaped(out, name);
         return;
     }
     end_quoted(out, to, name.size);
-    memcpy(to + 1, name.data, name.size);
+    canon_copy(to + 1, name);
 }
 
-/* A number, day or time is printed in place where there is room for the longest, else aside. */
-struct piece {
-    char *text;
-    char aside[NUM_TEXT_MAX + 2];
-};
-static_assert((int)NUM_TEXT_MAX >= (int)CIVIL_TIME_TEXT_MAX, "one size for all pieces");
-
-static inline char *piece_begin(struct piece *p, const struct buf *out)
+APART static void put_any_number(struct buf *out, int128 v)
 {
-    char *spare = (char *)canon_spare(out, sizeof p->aside);
-    return p->text = spare != NULL ? spare : p->aside;
-}
-
-static inline void piece_end(const struct piece *p, struct buf *out, size_t size)
-{
-    if (p->text == p->aside) {
-        buf_put(out, p->aside, size);
-    } else {
-        out->size += size;
-    }
-}
-
-/* The same for `size` octets that were printed behind the place of the first quote. */
-static inline void piece_end_quoted(struct piece *p, struct buf *out, size_t size)
-{
-    p->text[0] = '"';
-    p->text[size + 1] = '"';
-    piece_end(p, out, size + 2);
+    char text[NUM_TEXT_MAX];
+    buf_put(out, text, num_print(v, text));
 }
 
 APART static void put_number(struct buf *out, int128 v)
 {
-    struct piece p;
-    char *text = piece_begin(&p, out);
-    piece_end(&p, out,
-              num_is_short(v, 0) ? num_print_short((uint32_t)v, 0, text) : num_print(v, text));
+    char *to = (char *)canon_spare(out, NUM_TEXT_MAX);
+    if (to == NULL || !digits_fit(v, 0)) {
+        put_any_number(out, v);
+        return;
+    }
+    out->size += digits_print((uint32_t)v, 0, to);
 }
 
 void canon_put_uint(struct buf *out, uint64_t v)
@@ -130,14 +106,19 @@ void canon_put_uint(struct buf *out, uint64_t v)
 
 void canon_put_day(struct buf *out, int32_t day)
 {
-    struct piece p;
-    piece_end_quoted(&p, out, civil_day_print(day, piece_begin(&p, out) + 1));
+    char aside[CIVIL_DATE_TEXT_MAX];
+    uint8_t *to = canon_spare(out, sizeof aside + 2);
+    if (to != NULL) {
+        end_quoted(out, to, civil_day_print(day, (char *)to + 1));
+    } else {
+        put_escaped(out, bytes_of(aside, civil_day_print(day, aside)));
+    }
 }
 
 void canon_put_time(struct buf *out, struct civil_time time)
 {
-    struct piece p;
-    piece_end_quoted(&p, out, civil_time_print(time, piece_begin(&p, out) + 1));
+    char text[CIVIL_TIME_TEXT_MAX];
+    canon_put_name(out, bytes_of(text, civil_time_print(time, text)));
 }
 
 APART static void put_any_amount(struct buf *out, const struct rules_registry *r,
@@ -153,20 +134,71 @@ APART static void put_any_amount(struct buf *out, const struct rules_registry *r
     buf_put_u8(out, '"');
 }
 
+/* A measure that counts in a power of ten, whose short amounts write_amount can write. */
+static inline bool is_decimal(const struct measure *m)
+{
+    return m != NULL && m->multiple == 1 && digits_fit(0, m->decimals);
+}
+
+enum { AMOUNT_ROOM = 32 }; /* that write_amount needs besides the unit */
+
+/* Returns the end. */
+ALWAYS uint8_t *write_amount(uint8_t *at, uint32_t quanta, unsigned decimals, struct bytes unit)
+{
+    *at++ = '"';
+    at += digits_print(quanta, decimals, (char *)at);
+    *at++ = ' ';
+    canon_copy(at, unit);
+    at[unit.size] = '"';
+    return at + unit.size + 1;
+}
+
 APART static void put_amount(struct buf *out, const struct rules_registry *r, const struct type *t,
                              int128 v)
 {
     const struct measure *m = t->measure;
-    bool plain = m != NULL && m->multiple == 1 && num_is_short(v, m->decimals);
-    uint8_t *to = plain ? canon_spare(out, NUM_TEXT_MAX + m->name.size + 2) : NULL;
+    bool plain = is_decimal(m) && digits_fit(v, 0);
+    uint8_t *to = plain ? canon_spare(out, AMOUNT_ROOM + m->name.size) : NULL;
     if (to == NULL) {
         put_any_amount(out, r, t, v);
         return;
     }
-    size_t size = num_print_short((uint32_t)v, m->decimals, (char *)to + 1);
-    to[1 + size] = ' ';
-    end_quoted(out, to, size + 1 + m->name.size);
-    memcpy(to + size + 2, m->name.data, m->name.size);
+    out->size += (size_t)(write_amount(to, (uint32_t)v, m->decimals, m->name) - to);
+}
+
+/* Writes short amounts, each with a comma after it, while there is room; returns how many. */
+static size_t put_short_amounts(struct buf *out, const struct measure *m, const int128 *numbers,
+                                size_t count)
+{
+    const struct bytes unit = m->name;
+    const unsigned decimals = m->decimals;
+    uint8_t *at = canon_spare(out, AMOUNT_ROOM + unit.size);
+    if (at == NULL) {
+        return 0;
+    }
+    const uint8_t *last = out->data + out->capacity - AMOUNT_ROOM - unit.size;
+    size_t i = 0;
+    for (; i < count && at < last && digits_fit(numbers[i], 0); i++) {
+        at = write_amount(at, (uint32_t)numbers[i], decimals, unit);
+        *at++ = ',';
+    }
+    out->size = (size_t)(at - out->data);
+    return i;
+}
+
+void canon_put_numbers(struct buf *out, const struct rules_registry *r, const struct type *t,
+                       const int128 *numbers, size_t count)
+{
+    const bool decimal = t->kind == TYPE_AMOUNT && is_decimal(t->measure);
+    buf_put_u8(out, '[');
+    for (size_t i = 0; i < count; i++) {
+        i += decimal ? put_short_amounts(out, t->measure, numbers + i, count - 1 - i) : 0;
+        canon_put_datum(out, r, t, (union datum){.number = numbers[i]});
+        if (i + 1 < count) {
+            buf_put_u8(out, ',');
+        }
+    }
+    buf_put_u8(out, ']');
 }
 
 APART static void put_ratio(struct buf *out, const struct rules_registry *r, const struct type *t,
@@ -212,22 +244,37 @@ void canon_put_keys(struct buf *out, const struct rules_registry *r, const struc
     buf_put_u8(out, ']');
 }
 
+/* {"name": or ,"name": */
+static inline void put_label(struct buf *out, uint8_t before, struct bytes name)
+{
+    uint8_t *to = canon_spare(out, name.size + 4);
+    if (to == NULL) {
+        buf_put_u8(out, before);
+        put_escaped(out, name);
+        buf_put_u8(out, ':');
+        return;
+    }
+    out->size += name.size + 4;
+    to[0] = before;
+    to[1] = '"';
+    canon_copy(to + 2, name);
+    to[name.size + 2] = '"';
+    to[name.size + 3] = ':';
+}
+
 void canon_put_fields(struct buf *out, const struct rules_registry *r, const struct field *fields,
                       const struct value *values, uint32_t count)
 {
-    bool first = true;
-    buf_put_u8(out, '{');
+    uint8_t before = '{';
     for (uint32_t i = 0; i < count; i++) {
-        if (!values[i].present) {
-            continue;
+        if (values[i].present) {
+            put_label(out, before, fields[i].name);
+            canon_put_datum(out, r, fields[i].type, values[i].as);
+            before = ',';
         }
-        if (!first) {
-            buf_put_u8(out, ',');
-        }
-        first = false;
-        canon_put_name(out, fields[i].name);
-        buf_put_u8(out, ':');
-        canon_put_datum(out, r, fields[i].type, values[i].as);
+    }
+    if (before == '{') {
+        buf_put_u8(out, '{');
     }
     buf_put_u8(out, '}');
 }
@@ -442,7 +489,8 @@ static void put_stored(struct buf *out, const struct type *t, struct value v)
             put_stored(out, t->item, v.as.list.items[i]);
         }
     } else if (type_is_text(t)) {
-        buf_put_sized(out, v.as.text);
+        put_u32(out, (uint32_t)v.as.text.size);
+        canon_put(out, v.as.text);
     } else if (t->kind == TYPE_AMOUNT) {
         put_int(out, (int64_t)v.as.number);
     } else {

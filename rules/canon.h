@@ -6,6 +6,11 @@
 #include "base/cursor.h"
 #include "rules/program.h"
 
+/* Not in line: the rare case would make the usual one save registers and set up a frame. */
+#define APART __attribute__((noinline))
+/* In line even where the compiler finds it too long: most of it folds away. */
+#define ALWAYS __attribute__((always_inline)) static inline
+
 /* Where size more octets fit without growing, or NULL. Unlike buf_room it never sets `overflow`, so
  * a writer may ask for the most that it could need. */
 static inline uint8_t *canon_spare(const struct buf *out, size_t size)
@@ -13,16 +18,35 @@ static inline uint8_t *canon_spare(const struct buf *out, size_t size)
     return size < out->capacity - out->size && !out->overflow ? out->data + out->size : NULL;
 }
 
+/* memcpy without a call for names and units, which are short. The parts may overlap each other. */
+ALWAYS void canon_copy(uint8_t *to, struct bytes piece)
+{
+    const size_t size = piece.size;
+    if (size > 16) {
+        memcpy(to, piece.data, size);
+    } else if (size >= 8) {
+        memcpy(to, piece.data, 8);
+        memcpy(to + size - 8, piece.data + size - 8, 8);
+    } else if (size >= 4) {
+        memcpy(to, piece.data, 4);
+        memcpy(to + size - 4, piece.data + size - 4, 4);
+    } else if (size > 0) {
+        to[0] = piece.data[0];
+        to[size / 2] = piece.data[size / 2];
+        to[size - 1] = piece.data[size - 1];
+    }
+}
+
 /* buf_put in line: an event writes thousands of short pieces, most of them of a known size. */
-static inline void canon_put(struct buf *out, struct bytes piece)
+ALWAYS void canon_put(struct buf *out, struct bytes piece)
 {
     uint8_t *to = canon_spare(out, piece.size);
-    if (to == NULL || piece.size == 0) {
+    if (to == NULL) {
         buf_put_bytes(out, piece);
         return;
     }
     out->size += piece.size;
-    memcpy(to, piece.data, piece.size);
+    canon_copy(to, piece);
 }
 
 /* ---- JSON ---- */
@@ -35,6 +59,9 @@ void canon_put_datum(struct buf *out, const struct rules_registry *registry, con
                      union datum v);
 void canon_put_value(struct buf *out, const struct rules_registry *registry, const struct type *t,
                      struct value v);
+/* [value,...] of ints or amounts. */
+void canon_put_numbers(struct buf *out, const struct rules_registry *registry, const struct type *t,
+                       const int128 *numbers, size_t count);
 /* {"name":value,...} of some fields, absent ones left out. */
 void canon_put_fields(struct buf *out, const struct rules_registry *registry,
                       const struct field *fields, const struct value *values, uint32_t count);

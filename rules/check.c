@@ -9,6 +9,7 @@
 #include "base/require.h"
 #include "rules/cost.h"
 #include "rules/eval.h"
+#include "rules/plain.h"
 
 /* ---- terms ---- */
 
@@ -213,6 +214,7 @@ static void check_events(struct checker *k)
         char name[RULES_NAME_MAX + 3];
         (void)snprintf(name, sizeof name, "'%.*s'", BYTES_ARG(e->name));
         check_bound(k, e->token, &e->facts.bound, name, "an event");
+        plain_mark(e);
     }
 }
 

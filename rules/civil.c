@@ -68,7 +68,8 @@ enum num_end civil_day_make(struct civil_date d, int32_t *ret)
     return NUM_OK;
 }
 
-struct civil_date civil_day_split(int32_t day)
+/* In line where it is hot: the result comes back through memory otherwise. */
+static inline struct civil_date split(int32_t day)
 {
     require(civil_day_valid(day));
     /* Years that begin in March end with their leap day. So centuries, years and months each have
@@ -82,6 +83,11 @@ struct civil_date civil_day_split(int32_t day)
     return (struct civil_date){(int32_t)(month < 10 ? year : year + 1),
                                (int32_t)(month < 10 ? month + 3 : month - 9),
                                (int32_t)of_month + 1};
+}
+
+struct civil_date civil_day_split(int32_t day)
+{
+    return split(day);
 }
 
 int32_t civil_day_weekday(int32_t day)
@@ -108,7 +114,7 @@ int32_t civil_day_iso_week(int32_t day, int32_t *ret_year)
 
 int32_t civil_day_month(int32_t day)
 {
-    return day - civil_day_split(day).day + 1;
+    return day - split(day).day + 1;
 }
 
 enum num_end civil_day_monday(int32_t day, int32_t *ret)
@@ -276,7 +282,7 @@ static char *put_fraction(char *at, uint32_t nanos)
 size_t civil_day_print(int32_t day, char *text)
 {
     require(text != NULL);
-    struct civil_date d = civil_day_split(day);
+    struct civil_date d = split(day);
     char *at = put_number(text, (uint32_t)d.year, 4);
     *at++ = '-';
     at = put_number(at, (uint32_t)d.month, 2);
@@ -328,7 +334,7 @@ static int64_t last_sunday(int32_t year, int32_t month)
 /* Whether the EU rule's summer time is in force. */
 static bool summer_at(int64_t seconds)
 {
-    struct civil_date date = civil_day_split((int32_t)floor_div(seconds, DAY_S));
+    struct civil_date date = split((int32_t)floor_div(seconds, DAY_S));
     if (date.month != 3 && date.month != 10) {
         return date.month > 3 && date.month < 10;
     }

@@ -52,12 +52,25 @@ _Noreturn void machine_fail(struct machine *m, enum num_end end)
 void machine_reserve(struct machine *m, struct vector *v, size_t capacity, size_t size)
 {
     require(v->count <= capacity);
-    void *at = arena_new(m->arena, capacity, size);
+    void *at = arena_room(m->arena, capacity, size);
     if (v->count > 0) {
         memcpy(at, v->at, v->count * size);
     }
     v->at = at;
     v->capacity = capacity;
+}
+
+void machine_widen(struct machine *m, struct buf *list)
+{
+    size_t capacity = list->capacity < MACHINE_ROOM ? 4 * MACHINE_ROOM : 4 * list->capacity;
+    capacity = capacity < list->size_max ? capacity : list->size_max;
+    require(capacity - list->size > MACHINE_ROOM); /* the static bound says so */
+    uint8_t *data = arena_room(m->arena, capacity, 1);
+    if (list->size > 0) {
+        memcpy(data, list->data, list->size);
+    }
+    list->data = data;
+    list->capacity = capacity;
 }
 
 static union datum of_number(int128 number)
@@ -77,11 +90,17 @@ static struct value value_of(union datum datum)
 
 /* ---- arithmetic ---- */
 
-static int128 multiply_wide(struct machine *m, int128 a, int128 b)
+APART static int128 multiply_wide(struct machine *m, int128 a, int128 b)
 {
     int128 product = 0;
     machine_check(m, num_mul(a, b, &product));
     return product;
+}
+
+static inline int128 multiply(struct machine *m, int128 a, int128 b)
+{
+    bool narrow = a == (int64_t)a && b == (int64_t)b;
+    return narrow ? (int128)(int64_t)a * (int64_t)b : multiply_wide(m, a, b);
 }
 
 static inline int128 scaled(struct machine *m, int128 v, int128 factor)
@@ -98,8 +117,8 @@ static inline union datum narrowed(struct machine *m, int128 v)
     return of_number(v);
 }
 
-static union datum concatenate(struct machine *m, const struct node *n, union datum a,
-                                union datum b)
+APART static union datum concatenate(struct machine *m, const struct node *n, union datum a,
+                                     union datum b)
 {
     if (n->type->kind == TYPE_LIST) {
         size_t count = a.list.count + b.list.count;
@@ -127,8 +146,8 @@ static union datum concatenate(struct machine *m, const struct node *n, union da
 }
 
 /* Sums with an instant or a duration. */
-static union datum eval_time_sum(struct machine *m, const struct node *n, union datum a,
-                                  union datum b)
+APART static union datum eval_time_sum(struct machine *m, const struct node *n, union datum a,
+                                       union datum b)
 {
     bool add = n->kind == NODE_ADD;
     enum type_kind ka = n->a->type->kind;
@@ -153,19 +172,24 @@ static union datum eval_time_sum(struct machine *m, const struct node *n, union 
     return v;
 }
 
+static inline union datum add_amounts(struct machine *m, const struct node *n, int128 a, int128 b)
+{
+    int128 sum = 0;
+    if (n->kind == NODE_ADD ? __builtin_add_overflow(a, b, &sum)
+                            : __builtin_sub_overflow(a, b, &sum)) {
+        machine_fault(m, RULES_FAULT_OVERFLOW);
+    }
+    return of_number(sum);
+}
+
 static union datum eval_sum(struct machine *m, const struct node *n)
 {
     union datum a = eval_datum(m, n->a);
     union datum b = eval_datum(m, n->b);
     bool add = n->kind == NODE_ADD;
     if (n->type->kind == TYPE_AMOUNT) {
-        int128 sum = 0;
         int128 x = scaled(m, a.number, n->factor_a);
-        int128 y = scaled(m, b.number, n->factor_b);
-        if (add ? __builtin_add_overflow(x, y, &sum) : __builtin_sub_overflow(x, y, &sum)) {
-            machine_fault(m, RULES_FAULT_OVERFLOW);
-        }
-        return of_number(sum);
+        return add_amounts(m, n, x, scaled(m, b.number, n->factor_b));
     }
     if (n->type->kind == TYPE_INT) {
         int128 x = (int64_t)a.number;
@@ -221,7 +245,7 @@ static union datum eval_product(struct machine *m, const struct node *n)
                                        first ? b.number : a.number, &r));
         return of_ratio(m, r);
     }
-    return of_number(multiply_wide(m, a.number, b.number));
+    return of_number(multiply(m, a.number, b.number));
 }
 
 static union datum eval_negate(struct machine *m, const struct node *n)
@@ -279,7 +303,8 @@ static inline bool holds(enum node_kind kind, int order)
     return (when[kind] & (order < 0 ? BELOW : order == 0 ? EQUAL : ABOVE)) != 0;
 }
 
-static bool compare_others(struct machine *m, const struct node *n, union datum a, union datum b)
+APART static bool compare_others(struct machine *m, const struct node *n, union datum a,
+                                 union datum b)
 {
     const struct type *t = n->a->type;
     if (type_is_text(t)) {
@@ -351,9 +376,7 @@ static union datum eval_in_list(struct machine *m, const struct node *n)
 
 static inline void eval_keys(struct machine *m, const struct node *n, struct value *keys)
 {
-    for (uint32_t i = 0; i < n->count; i++) {
-        eval_into(m, n->items[i], &keys[i]);
-    }
+    eval_all(m, n->items, n->count, keys);
 }
 
 /* The row that a ROW or SEEK node finds, or NULL. */
@@ -454,14 +477,15 @@ static union datum eval_item(struct machine *m, const struct node *n)
     return list.list.items[(size_t)index].as;
 }
 
+_Noreturn void eval_absent(struct machine *m)
+{
+    require(m->in_test); /* elsewhere the checker has seen to it */
+    machine_fault(m, RULES_FAULT_ROW);
+}
+
 static union datum eval_field(struct machine *m, const struct node *n)
 {
-    const struct value *v = &eval_datum(m, n->a).fields[n->index];
-    if (!v->present) {
-        require(m->in_test); /* elsewhere the checker has seen to it */
-        machine_fault(m, RULES_FAULT_ROW);
-    }
-    return v->as;
+    return eval_present(m, &eval_datum(m, n->a).fields[n->index]);
 }
 
 /* ---- makers ---- */
@@ -534,45 +558,82 @@ static union datum eval_choice(struct machine *m, const struct node *n)
     return eval_datum(m, eval_datum(m, n->a).truth ? n->b : n->c);
 }
 
+/* ---- plain nodes (plain.h) ---- */
+
+static union datum plain_comparison(struct machine *m, const struct node *n)
+{
+    int128 a = eval_datum(m, n->a).number;
+    int128 b = eval_datum(m, n->b).number;
+    return of_truth(holds(n->kind, (a > b) - (a < b)));
+}
+
+static union datum plain_sum(struct machine *m, const struct node *n)
+{
+    int128 a = eval_datum(m, n->a).number;
+    return add_amounts(m, n, a, eval_datum(m, n->b).number);
+}
+
+static union datum plain_convert(struct machine *m, const struct node *n)
+{
+    return narrowed(m, eval_datum(m, n->a).number);
+}
+
 /* ---- the walk ---- */
 
-/* No entry have the kinds that only the parser makes, and those that eval_datum does itself. */
-union datum (*const eval_walkers[])(struct machine *m, const struct node *n) = {
-    [NODE_NOW] = eval_now,
-    [NODE_TERM] = eval_term,
-    [NODE_FIELD] = eval_field,
-    [NODE_ITEM] = eval_item,
-    [NODE_ROW] = eval_row,
-    [NODE_SEEK] = eval_row,
-    [NODE_SCAN] = eval_scan,
-    [NODE_TALLY] = eval_tally,
-    [NODE_BALANCE] = eval_balance,
-    [NODE_HAS_ROW] = eval_has_row,
-    [NODE_HAS_FIELD] = eval_has_field,
-    [NODE_HAS_SLOT] = eval_has_slot,
-    [NODE_IN_TABLE] = eval_in_table,
-    [NODE_IN_LIST] = eval_in_list,
-    [NODE_NOT] = eval_not,
-    [NODE_NEGATE] = eval_negate,
-    [NODE_ADD] = eval_sum,
-    [NODE_SUBTRACT] = eval_sum,
-    [NODE_MULTIPLY] = eval_product,
-    [NODE_DIVIDE] = eval_product,
-    [NODE_MODULO] = eval_product,
-    [NODE_EQ] = eval_comparison,
-    [NODE_NE] = eval_comparison,
-    [NODE_LT] = eval_comparison,
-    [NODE_LE] = eval_comparison,
-    [NODE_GT] = eval_comparison,
-    [NODE_GE] = eval_comparison,
-    [NODE_AND] = eval_and,
-    [NODE_OR] = eval_or,
-    [NODE_COND] = eval_choice,
-    [NODE_LIST] = eval_list,
-    [NODE_RECORD] = eval_record,
-    [NODE_ROUND] = eval_round,
-    [NODE_CALL] = eval_call,
-    [NODE_MACRO] = eval_macro,
-    [NODE_CONVERT] = eval_convert,
-    [NODE_DEFINED] = eval_defined,
+/* The kinds that only the parser makes have no entry, nor has what eval_datum does itself. */
+union datum (*const eval_walkers[2][NODE_DEFINED + 1])(struct machine *m, const struct node *n) =
+    {
+        [false] =
+            {
+                [NODE_NOW] = eval_now,
+                [NODE_TERM] = eval_term,
+                [NODE_FIELD] = eval_field,
+                [NODE_ITEM] = eval_item,
+                [NODE_ROW] = eval_row,
+                [NODE_SEEK] = eval_row,
+                [NODE_SCAN] = eval_scan,
+                [NODE_TALLY] = eval_tally,
+                [NODE_BALANCE] = eval_balance,
+                [NODE_HAS_ROW] = eval_has_row,
+                [NODE_HAS_FIELD] = eval_has_field,
+                [NODE_HAS_SLOT] = eval_has_slot,
+                [NODE_IN_TABLE] = eval_in_table,
+                [NODE_IN_LIST] = eval_in_list,
+                [NODE_NOT] = eval_not,
+                [NODE_NEGATE] = eval_negate,
+                [NODE_ADD] = eval_sum,
+                [NODE_SUBTRACT] = eval_sum,
+                [NODE_MULTIPLY] = eval_product,
+                [NODE_DIVIDE] = eval_product,
+                [NODE_MODULO] = eval_product,
+                [NODE_EQ] = eval_comparison,
+                [NODE_NE] = eval_comparison,
+                [NODE_LT] = eval_comparison,
+                [NODE_LE] = eval_comparison,
+                [NODE_GT] = eval_comparison,
+                [NODE_GE] = eval_comparison,
+                [NODE_AND] = eval_and,
+                [NODE_OR] = eval_or,
+                [NODE_COND] = eval_choice,
+                [NODE_LIST] = eval_list,
+                [NODE_RECORD] = eval_record,
+                [NODE_ROUND] = eval_round,
+                [NODE_CALL] = eval_call,
+                [NODE_MACRO] = eval_macro,
+                [NODE_CONVERT] = eval_convert,
+                [NODE_DEFINED] = eval_defined,
+            },
+        [true] =
+            {
+                [NODE_ADD] = plain_sum,
+                [NODE_SUBTRACT] = plain_sum,
+                [NODE_EQ] = plain_comparison,
+                [NODE_NE] = plain_comparison,
+                [NODE_LT] = plain_comparison,
+                [NODE_LE] = plain_comparison,
+                [NODE_GT] = plain_comparison,
+                [NODE_GE] = plain_comparison,
+                [NODE_CALL] = eval_free_call,
+                [NODE_CONVERT] = plain_convert,
+            },
 };

@@ -2,22 +2,26 @@
  * trace, and lays the event's own effects over the store. The first fault or rejection ends the
  * event: machine_fault and machine_reject jump to the frame of rules_apply; everything lies in the
  * caller's arena or in the machine's buffers, so a jump leaks nothing. Recursion follows the tree,
- * whose depth the parser limits. */
+ * whose depth the parser limits.
+ *
+ * The store's answers are kept for explanations, so even the order of the questions must stay.
+ * tests/reference holds the same machine without any short cut, and compares the two. */
 #ifndef RULES_EVAL_H
 #define RULES_EVAL_H
 
 #include <setjmp.h>
 
 #include "base/limits.h"
+#include "base/require.h"
 #include "base/tree.h"
-#include "rules/program.h"
+#include "rules/canon.h"
 
 struct vector {
     void *at; /* in the arena */
     size_t count, capacity;
 };
 
-/* A row as the event sees it. This and the next two entries begin with their keys. */
+/* A row as the event sees it. Every kind of entry in a tree begins with its keys. */
 struct row_entry {
     struct value *keys; /* with room for the fields; `before`, if the row is stored */
     const struct table *table;
@@ -49,6 +53,7 @@ struct issuance_entry {
 
 /* Rows under one first key. */
 struct count_entry {
+    struct value *keys;
     int64_t count;
 };
 
@@ -80,13 +85,15 @@ struct machine {
     /* where it stands */
     struct bytes clause;
     uint32_t line;
+    const struct stmt_label *label; /* of both */
     /* overlay */
     struct table_overlay **tables; /* by index; NULL: not touched */
     struct family_overlay *families;
-    struct vector tallies;     /* of struct tree, by index */
-    struct buf key, full, row; /* scratch */
+    struct vector tallies; /* of struct tree, by index */
+    size_t written;        /* rows */
+    struct buf key, full;  /* scratch */
     /* results */
-    struct buf trace, effects;
+    struct buf trace, effects, stored; /* stored: the changed rows, one after the other */
     bool first_trace, first_effect;
     const struct stmt *posted; /* the last posting, and how its effect began */
     struct bytes posted_head;
@@ -132,34 +139,79 @@ static inline void machine_charge(struct machine *m, int64_t steps)
 
 void machine_reserve(struct machine *m, struct vector *v, size_t capacity, size_t size);
 
+/* Room for one more, which is not zeroed. */
 static inline void *machine_push(struct machine *m, struct vector *v, size_t size)
 {
     if (v->count == v->capacity) {
-        machine_reserve(m, v, v->capacity == 0 ? 4 : v->capacity * 2, size);
+        machine_reserve(m, v, v->capacity == 0 ? 4 : v->capacity * 4, size);
     }
     return (char *)v->at + size * v->count++;
 }
 
+/* Gives a buffer of results four times its room. Most of it is never written, so it is not zeroed,
+ * as it would be if the buffer grew by itself. */
+void machine_widen(struct machine *m, struct buf *list);
+
+/* Before an entry: after it MACHINE_ROOM octets are spare. */
+enum { MACHINE_ROOM = 512 };
+static inline void machine_make_room(struct machine *m, struct buf *list)
+{
+    if (list->capacity - list->size <= MACHINE_ROOM) {
+        machine_widen(m, list);
+    }
+}
+
+/* It stays valid: a buffer in an arena leaves its former place behind when it grows. */
+static inline struct bytes machine_written(const struct buf *list, size_t start)
+{
+    return bytes_of(list->data + start, list->size - start);
+}
+
 /* ---- expressions: eval.c, eval_call.c ---- */
 
-/* By kind of node; its own step is charged already. */
-extern union datum (*const eval_walkers[])(struct machine *m, const struct node *n);
+/* A field that is read and not there: the fault `row`, which only a test can meet. */
+_Noreturn void eval_absent(struct machine *m);
 
-/* The checker lets no expression be absent. Names and literals, half of all nodes, cost no call. */
-static inline union datum eval_datum(struct machine *m, const struct node *n)
+/* By whether a node is plain, and its kind; its own step is charged already. */
+extern union datum (*const eval_walkers[2][NODE_DEFINED + 1])(struct machine *m,
+                                                              const struct node *n);
+
+static inline union datum eval_present(struct machine *m, const struct value *field)
+{
+    if (!field->present) {
+        eval_absent(m);
+    }
+    return field->as;
+}
+
+/* The checker lets no expression be absent. Names, their fields and literals, which are most of all
+ * nodes, cost no call. */
+ALWAYS union datum eval_datum(struct machine *m, const struct node *n)
 {
     machine_charge(m, 1);
     if (n->kind == NODE_SLOT) {
         return m->frame[n->slot].as;
     }
-    return n->kind == NODE_LITERAL ? n->constant.as : eval_walkers[n->kind](m, n);
+    if (n->kind == NODE_FIELD && n->plain) {
+        machine_charge(m, 1); /* of the name */
+        return eval_present(m, &m->frame[n->slot].as.fields[n->index]);
+    }
+    return n->kind == NODE_LITERAL ? n->constant.as : eval_walkers[n->plain][n->kind](m, n);
 }
 
 /* Evaluates into a slot, key, field or item. */
-static inline void eval_into(struct machine *m, const struct node *n, struct value *ret)
+ALWAYS void eval_into(struct machine *m, const struct node *n, struct value *ret)
 {
     ret->as = eval_datum(m, n);
     ret->present = true;
+}
+
+ALWAYS void eval_all(struct machine *m, struct node *const *nodes, uint32_t count,
+                     struct value *ret)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        eval_into(m, nodes[i], &ret[i]);
+    }
 }
 
 static inline struct value eval(struct machine *m, const struct node *n)
@@ -169,6 +221,7 @@ static inline struct value eval(struct machine *m, const struct node *n)
 
 union datum eval_macro(struct machine *m, const struct node *n);
 union datum eval_call(struct machine *m, const struct node *n);
+union datum eval_free_call(struct machine *m, const struct node *n);
 /* The value of a term or parameter on a day; charges nothing. */
 struct value eval_term_on(struct machine *m, const struct term *t, int32_t day);
 /* A condition, conjunct by conjunct, for the trace of a require. */
@@ -214,13 +267,39 @@ struct tally_entry *overlay_tally(struct machine *m, const struct tally *t,
                                   const struct value *keys);
 
 /* ---- trace: begins an entry [clause,line,kind ; the caller writes the rest and closes it ---- */
-void trace_begin(struct machine *m, const char *kind);
-void trace_end(struct machine *m);
+void trace_place(struct machine *m); /* up to the quote that opens the kind */
+
+ALWAYS void trace_begin(struct machine *m, const char *kind)
+{
+    trace_place(m);
+    canon_put(&m->trace, bytes_text(kind));
+    canon_put(&m->trace, bytes_text("\","));
+}
+
+static inline void trace_end(struct machine *m)
+{
+    buf_put_u8(&m->trace, ']');
+    require(!m->trace.overflow); /* the static bound says so */
+}
 
 /* ---- the same for effects; effect_next writes the comma, and says where the effect is ---- */
-size_t effect_next(struct machine *m);
+static inline size_t effect_next(struct machine *m)
+{
+    machine_make_room(m, &m->effects);
+    if (!m->first_effect) {
+        m->effects.data[m->effects.size++] = ',';
+    }
+    m->first_effect = false;
+    return m->effects.size;
+}
+
 void effect_head(struct machine *m, const char *kind, bool with_clause, uint32_t line);
-void effect_end(struct machine *m);
+
+static inline void effect_end(struct machine *m)
+{
+    buf_put_u8(&m->effects, ']');
+    require(!m->effects.overflow); /* the static bound says so */
+}
 
 /* ---- effects whose operands are known; timers and rows also write their JSON ---- */
 /* from or to is NULL: issued, retired. */

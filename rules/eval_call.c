@@ -424,6 +424,21 @@ const char *builtin_name(const struct builtin *b)
     return b->name;
 }
 
+bool builtin_is_free(const struct node *call)
+{
+    static const size_t none[BUILTIN_SIZES] = {0}; /* even an empty text costs a step */
+    return call->ref.builtin->steps == by_texts && by_texts(call, none) == 0;
+}
+
+union datum eval_free_call(struct machine *m, const struct node *n)
+{
+    struct value args[BUILTIN_SIZES];
+    eval_all(m, n->items, n->count, args);
+    struct value v = {.present = true};
+    n->ref.builtin->apply(m, n, args, &v);
+    return v.as;
+}
+
 enum { CALL_ARGS_INLINE = 8 };
 
 union datum eval_call(struct machine *m, const struct node *n)

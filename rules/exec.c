@@ -10,39 +10,33 @@
 
 /* ---- the trace ---- */
 
-void trace_begin(struct machine *m, const char *kind)
+void trace_place(struct machine *m)
 {
-    canon_put(&m->trace, m->first_trace ? bytes_text("[") : bytes_text(",["));
+    machine_make_room(m, &m->trace);
+    const struct stmt_label *label = m->label;
+    uint8_t *at = m->trace.data + m->trace.size;
+    *at = ',';
+    at += !m->first_trace;
     m->first_trace = false;
-    canon_put_string(&m->trace, m->clause);
-    buf_put_u8(&m->trace, ',');
-    canon_put_uint(&m->trace, m->line);
-    buf_put_u8(&m->trace, ',');
-    canon_put_name(&m->trace, bytes_text(kind));
-    buf_put_u8(&m->trace, ',');
+    *at++ = '[';
+    memcpy(at, label->text, sizeof label->text);
+    m->trace.size = (size_t)(at - m->trace.data) + label->size;
 }
 
-void trace_end(struct machine *m)
+static void put_value(struct machine *m, const struct type *t, union datum v)
 {
-    buf_put_u8(&m->trace, ']');
-    require(!m->trace.overflow); /* the static bound says so */
-}
-
-static void put_value(struct machine *m, const struct type *t, struct value v)
-{
-    canon_put_datum(&m->trace, m->p->env.registry, t, v.as);
+    canon_put_datum(&m->trace, m->p->env.registry, t, v);
 }
 
 /* ---- conditions ---- */
 
-static void exec_let(struct machine *m, const struct stmt *s)
+APART static void exec_let(struct machine *m, const struct stmt *s)
 {
-    struct value v = eval(m, s->value);
-    m->frame[s->slot] = v;
+    eval_into(m, s->value, &m->frame[s->slot]);
     trace_begin(m, "let");
     canon_put_name(&m->trace, s->name);
     buf_put_u8(&m->trace, ',');
-    put_value(m, s->value->type, v);
+    put_value(m, s->value->type, m->frame[s->slot].as);
     trace_end(m);
 }
 
@@ -51,7 +45,7 @@ static bool shows_sides(const struct node *n)
     return node_is_comparison(n->kind) && n->a->type->kind != TYPE_LIST;
 }
 
-static void exec_require(struct machine *m, const struct stmt *s)
+APART static void exec_require(struct machine *m, const struct stmt *s)
 {
     struct conjunct c = {0};
     bool held = eval_conjuncts(m, s->value, &c);
@@ -64,9 +58,9 @@ static void exec_require(struct machine *m, const struct stmt *s)
     buf_printf(&m->trace, "false,%u", c.index);
     if (shows_sides(c.failed)) {
         buf_put_u8(&m->trace, ',');
-        put_value(m, c.failed->a->type, c.left);
+        put_value(m, c.failed->a->type, c.left.as);
         buf_put_u8(&m->trace, ',');
-        put_value(m, c.failed->b->type, c.right);
+        put_value(m, c.failed->b->type, c.right.as);
     }
     trace_end(m);
     m->end = RULES_REJECTED;
@@ -74,7 +68,7 @@ static void exec_require(struct machine *m, const struct stmt *s)
     longjmp(m->stop, 1);
 }
 
-static void exec_if(struct machine *m, const struct stmt *s)
+APART static void exec_if(struct machine *m, const struct stmt *s)
 {
     bool truth = eval(m, s->value).as.truth;
     trace_begin(m, "if");
@@ -87,7 +81,7 @@ static void exec_if(struct machine *m, const struct stmt *s)
     }
 }
 
-static void exec_for(struct machine *m, const struct stmt *s)
+APART static void exec_for(struct machine *m, const struct stmt *s)
 {
     struct value list = eval(m, s->value);
     trace_begin(m, "for");
@@ -105,17 +99,10 @@ static void exec_for(struct machine *m, const struct stmt *s)
 static void put_numbers(struct machine *m, const struct type *t, const int128 *numbers,
                         size_t count)
 {
-    buf_put_u8(&m->trace, '[');
-    for (size_t i = 0; i < count; i++) {
-        if (i > 0) {
-            buf_put_u8(&m->trace, ',');
-        }
-        put_value(m, t, (struct value){.as.number = numbers[i], .present = true});
-    }
-    buf_put_u8(&m->trace, ']');
+    canon_put_numbers(&m->trace, m->p->env.registry, t, numbers, count);
 }
 
-void exec_apportion(struct machine *m, const struct stmt *s)
+APART void exec_apportion(struct machine *m, const struct stmt *s)
 {
     struct value total = eval(m, s->value);
     struct value list = eval(m, s->list);
@@ -133,7 +120,7 @@ void exec_apportion(struct machine *m, const struct stmt *s)
     }
     machine_check(m, apportion(total.as.number, weights, count, scratch, shares));
     trace_begin(m, "apportion");
-    put_value(m, s->value->type, total);
+    put_value(m, s->value->type, total.as);
     buf_put_u8(&m->trace, ',');
     put_numbers(m, s->weight->type, weights, count);
     buf_put_u8(&m->trace, ',');
@@ -141,7 +128,8 @@ void exec_apportion(struct machine *m, const struct stmt *s)
     trace_end(m);
     for (size_t i = 0; i < count; i++) {
         m->frame[s->slot] = list.as.list.items[i];
-        m->frame[s->share_slot] = (struct value){.as.number = shares[i], .present = true};
+        m->frame[s->share_slot].as.number = shares[i];
+        m->frame[s->share_slot].present = true;
         exec_block(m, s->body);
     }
 }
@@ -186,7 +174,7 @@ static void serve(struct machine *m, const struct stmt *s, const struct orders *
     }
 }
 
-void exec_clear(struct machine *m, const struct stmt *s)
+APART void exec_clear(struct machine *m, const struct stmt *s)
 {
     struct orders bids;
     struct orders offers;
@@ -202,7 +190,7 @@ void exec_clear(struct machine *m, const struct stmt *s)
     struct value v = {.as.number = price.price, .present = true};
     trace_begin(m, "clear");
     if (price.traded) {
-        put_value(m, s->sides[0].price->type, v);
+        put_value(m, s->sides[0].price->type, v.as);
     } else {
         buf_put_text(&m->trace, "null");
     }
@@ -224,6 +212,7 @@ static void exec_statement(struct machine *m, const struct stmt *s)
 {
     m->clause = s->clause;
     m->line = s->line;
+    m->label = &s->label;
     machine_charge(m, 1);
     switch (s->kind) {
     case STMT_CLAUSE:

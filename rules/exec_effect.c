@@ -8,15 +8,6 @@
 #include "rules/eval.h"
 #include "rules/input.h"
 
-size_t effect_next(struct machine *m)
-{
-    if (!m->first_effect) {
-        buf_put_u8(&m->effects, ',');
-    }
-    m->first_effect = false;
-    return m->effects.size;
-}
-
 void effect_head(struct machine *m, const char *kind, bool with_clause, uint32_t line)
 {
     buf_put_u8(&m->effects, '[');
@@ -30,24 +21,10 @@ void effect_head(struct machine *m, const char *kind, bool with_clause, uint32_t
     buf_put_u8(&m->effects, ',');
 }
 
-/* It stays valid: a buffer in an arena leaves its former place behind when it grows. */
-static struct bytes written_since(const struct machine *m, size_t start)
-{
-    return bytes_of(m->effects.data + start, m->effects.size - start);
-}
-
-void effect_end(struct machine *m)
-{
-    buf_put_u8(&m->effects, ']');
-    require(!m->effects.overflow); /* the static bound says so */
-}
-
 static inline void eval_place(struct machine *m, const struct place *place, struct value *keys)
 {
     machine_charge(m, 1);
-    for (uint32_t i = 0; i < place->key_count; i++) {
-        eval_into(m, place->keys[i], &keys[i]);
-    }
+    eval_all(m, place->keys, place->key_count, keys);
 }
 
 /* ---- postings ---- */
@@ -65,7 +42,7 @@ static void put_account(struct machine *m, struct account_entry *e)
     buf_put_u8(&m->effects, ',');
     canon_put_keys(&m->effects, m->p->env.registry, f->keys, e->keys, f->key_count);
     buf_put_u8(&m->effects, ',');
-    e->json = written_since(m, start);
+    e->json = machine_written(&m->effects, start);
 }
 
 static void put_posting_head(struct machine *m, const struct stmt *s)
@@ -78,7 +55,7 @@ static void put_posting_head(struct machine *m, const struct stmt *s)
     }
     effect_head(m, kinds[s->kind - STMT_TRANSFER], true, s->line);
     m->posted = s;
-    m->posted_head = written_since(m, start);
+    m->posted_head = machine_written(&m->effects, start);
 }
 
 void effect_post(struct machine *m, uint32_t line, struct account_entry *from,
@@ -156,7 +133,7 @@ void exec_set(struct machine *m, const struct stmt *s)
     struct value keys[RULES_KEYS_MAX];
     const struct table *t = s->to.ref.table;
     eval_place(m, &s->to, keys);
-    struct value v = eval(m, s->value);
+    union datum v = eval_datum(m, s->value);
     machine_charge(m, COST_EFFECT);
     if (t->parameter && keys[0].as.number < m->legal) {
         machine_fault(m, RULES_FAULT_RANGE); /* what held stays */
@@ -166,7 +143,7 @@ void exec_set(struct machine *m, const struct stmt *s)
         struct value *row = overlay_blank(m, e);
         uint32_t fields = t->row->field_count - t->key_count;
         if (fields > 0) {
-            memcpy(row + t->key_count, v.as.fields, fields * sizeof *row);
+            memcpy(row + t->key_count, v.fields, fields * sizeof *row);
         }
         overlay_write(m, e, row);
         return;
@@ -175,7 +152,8 @@ void exec_set(struct machine *m, const struct stmt *s)
         machine_miss(m, t, keys, false);
     }
     struct value *row = copy_row(m, t->row, e->now);
-    row[s->to.index] = v;
+    row[s->to.index].as = v;
+    row[s->to.index].present = true;
     overlay_write(m, e, row);
 }
 
@@ -195,31 +173,31 @@ static struct value *new_row(struct machine *m, const struct row_entry *e)
     return row;
 }
 
-static void add_to_tally(struct machine *m, const struct stmt *s, const struct value *keys,
-                         int128 v)
+APART static void add_to_row(struct machine *m, const struct stmt *s, const struct value *keys,
+                             int64_t v)
 {
-    machine_charge(m, COST_TALLY_ADD);
-    struct tally_entry *e = overlay_tally(m, s->to.ref.tally, keys);
-    e->sum = machine_add(m, e->sum, (int64_t)v);
-}
-
-void exec_add(struct machine *m, const struct stmt *s)
-{
-    struct value keys[RULES_KEYS_MAX];
-    int128 v = eval(m, s->value).as.number;
-    eval_place(m, &s->to, keys);
-    if (s->to.kind == PLACE_TALLY) {
-        add_to_tally(m, s, keys, v);
-        return;
-    }
     machine_charge(m, COST_EFFECT);
     const struct table *t = s->to.ref.table;
     struct row_entry *e = overlay_row(m, t, keys);
     struct value *row = e->now == NULL ? new_row(m, e) : copy_row(m, t->row, e->now);
     struct value *field = &row[s->to.index];
-    field->as.number = machine_add(m, field->present ? (int64_t)field->as.number : 0, (int64_t)v);
+    field->as.number = machine_add(m, field->present ? (int64_t)field->as.number : 0, v);
     field->present = true;
     overlay_write(m, e, row);
+}
+
+void exec_add(struct machine *m, const struct stmt *s)
+{
+    struct value keys[RULES_KEYS_MAX];
+    int64_t v = (int64_t)eval_datum(m, s->value).number;
+    eval_place(m, &s->to, keys);
+    if (s->to.kind != PLACE_TALLY) {
+        add_to_row(m, s, keys, v);
+        return;
+    }
+    machine_charge(m, COST_TALLY_ADD);
+    struct tally_entry *e = overlay_tally(m, s->to.ref.tally, keys);
+    e->sum = machine_add(m, e->sum, v);
 }
 
 void exec_remove(struct machine *m, const struct stmt *s)
@@ -247,7 +225,7 @@ void exec_emit(struct machine *m, const struct stmt *s)
     canon_put_value(&m->effects, m->p->env.registry, s->value->type, v);
     struct rules_emit *e = machine_push(m, &m->emits, sizeof *e);
     e->name = s->name;
-    e->json = arena_copy(m->arena, written_since(m, start));
+    e->json = arena_copy(m->arena, machine_written(&m->effects, start));
     e->clause = m->clause;
     e->line = s->line;
     effect_end(m);

@@ -1,10 +1,10 @@
 /* Checked 64- and 128-bit arithmetic, rounding in one step, scales (sections 4.3, 5.2, 21.1). */
 #include "rules/num.h"
 
-#include <endian.h>
 #include <string.h>
 
 #include "base/require.h"
+#include "rules/digits.h"
 
 static const char *const end_names[] = {
     [NUM_OK] = "ok",           [NUM_OVERFLOW] = "overflow", [NUM_DIVIDE] = "divide",
@@ -361,46 +361,14 @@ static char *put_digits(uint64_t v, unsigned least, char *end)
     return at;
 }
 
-/* The eight digits of a number below 10^8, one in each octet, the first in the lowest. All halves,
- * then all quarters of the word are divided at once, by multiplying. */
-static uint64_t spread_digits(uint64_t v)
-{
-    uint64_t fours = v / 10000 | v % 10000 << 32;
-    uint64_t hundreds = (fours * 10486 >> 20) & UINT64_C(0x0000007F0000007F);
-    uint64_t twos = hundreds | (fours - 100 * hundreds) << 16;
-    uint64_t tens = (twos * 103 >> 10) & UINT64_C(0x000F000F000F000F);
-    return tens | (twos - 10 * tens) << 8;
-}
-
-/* Writes eight octets, of which the first are the digits from the `first`th on. */
-static void put_spread(uint64_t digits, unsigned first, char *at)
-{
-    uint64_t text = htole64((digits | UINT64_C(0x3030303030303030)) >> 8 * first);
-    memcpy(at, &text, sizeof text);
-}
-
-size_t num_print_short(uint32_t v, unsigned decimals, char *text)
-{
-    uint64_t digits = spread_digits(v);
-    unsigned point = 8 - decimals;
-    unsigned zeros = (unsigned)__builtin_ctzll(digits | UINT64_C(1) << 8 * (point - 1)) / 8;
-    size_t length = point - zeros;
-    put_spread(digits, zeros, text);
-    if (decimals > 0) {
-        text[length] = '.';
-        put_spread(digits, point, text + length + 1);
-        length += 1 + decimals;
-    }
-    text[length] = 0;
-    return length;
-}
-
 size_t num_print_decimal(int128 count, uint64_t multiple, unsigned decimals, char *text)
 {
     require(decimals <= NUM_DECIMALS_MAX);
     require(text != NULL);
-    if (multiple == 1 && num_is_short(count, decimals)) {
-        return num_print_short((uint32_t)count, decimals, text);
+    if (multiple == 1 && digits_fit(count, decimals)) {
+        size_t length = digits_print((uint32_t)count, decimals, text);
+        text[length] = 0;
+        return length;
     }
     char digits[NUM_TEXT_MAX];
     char *end = digits + sizeof digits, *at = end;

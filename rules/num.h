@@ -148,15 +148,6 @@ size_t num_print(int128 v, char *text);
  * bits. decimals <= NUM_DECIMALS_MAX. Returns the length; text has room for NUM_TEXT_MAX. */
 size_t num_print_decimal(int128 count, uint64_t multiple, unsigned decimals, char *text);
 
-/* Most numbers have at most eight digits and no sign; they are printed without a loop. */
-static inline bool num_is_short(int128 v, unsigned decimals)
-{
-    return (uint128)v < 100000000 && decimals < 8;
-}
-
-/* num_print_decimal of such a count, with the multiple 1. */
-size_t num_print_short(uint32_t v, unsigned decimals, char *text);
-
 /* A quantum as multiple / 10^decimals with the fewest decimals, for num_print_decimal:
  * 1/100 is {1, 2}, 1/4 is {25, 2}. INEXACT if its decimals do not end within NUM_DECIMALS_MAX,
  * OVERFLOW if the multiple does not fit. */

@@ -24,22 +24,24 @@ static struct bytes row_key(struct machine *m, const struct table *t, const stru
     return make_key(m, t->prefix, t->row->fields, keys, count);
 }
 
-static inline bool has_keys(const struct tree_node *n, const struct field *fields,
-                            const struct value *keys, uint32_t count)
+ALWAYS bool has_keys(const struct tree_node *n, const struct field *fields,
+                     const struct value *keys, uint32_t count)
 {
     const struct value *own = *(struct value **)n->value; /* with which every entry begins */
-    for (uint32_t i = count; i > 0; i--) {
-        if (!datum_identical(fields[i - 1].type, own[i - 1].as, keys[i - 1].as)) {
-            return false;
-        }
+    if (count == 1) {
+        return datum_identical(fields->type, own->as, keys->as);
     }
-    return true;
+    while (count > 0 &&
+           datum_identical(fields[count - 1].type, own[count - 1].as, keys[count - 1].as)) {
+        count--;
+    }
+    return count == 0;
 }
 
 /* The entry that was used last or the one after it, if it has these very keys; no key is built and
  * no text compared. NULL proves nothing. */
-static inline void *recall(struct tree *t, const struct field *fields, const struct value *keys,
-                           uint32_t count)
+ALWAYS void *recall(struct tree *t, const struct field *fields, const struct value *keys,
+                    uint32_t count)
 {
     const struct tree_node *n = t->near;
     if (n != NULL && n->next != NULL && has_keys(n->next, fields, keys, count)) {
@@ -49,16 +51,24 @@ static inline void *recall(struct tree *t, const struct field *fields, const str
     return n != NULL && has_keys(n, fields, keys, count) ? n->value : NULL;
 }
 
-/* `room` values, of which the first are the keys. */
-static struct value *keep_keys(struct machine *m, const struct value *keys, uint32_t count,
-                               size_t room)
+static void copy_keys(struct value *to, const struct value *keys, uint32_t count)
 {
-    struct value *kept = arena_new(m->arena, room, sizeof *kept);
     for (uint32_t i = 0; i < count; i++) {
-        kept[i].as = keys[i].as;
-        kept[i].present = true;
+        to[i].as = keys[i].as;
+        to[i].present = true;
     }
-    return kept;
+}
+
+/* An entry of `size` octets for the key that tree_reach has just missed. Behind it stand `room`
+ * values, absent so far, to which its first member points. */
+static inline struct tree_node *add_node(struct tree *t, struct bytes key, size_t size, size_t room,
+                                         bool live)
+{
+    const size_t align = _Alignof(struct value);
+    const size_t offset = (size + align - 1) / align * align;
+    struct tree_node *n = tree_add_reached(t, key, offset + room * sizeof(struct value), live);
+    *(void **)n->value = (char *)n->value + offset;
+    return n;
 }
 
 /* ---- rows ---- */
@@ -78,66 +88,69 @@ static const struct type *find_layout(struct machine *m, const struct table *t)
     return own->row;
 }
 
+APART static void add_table(struct machine *m, const struct table *t)
+{
+    struct table_overlay *o = arena_new(m->arena, 1, sizeof *o);
+    o->layout = find_layout(m, t);
+    o->rows.arena = m->arena;
+    o->counts.arena = m->arena;
+    m->tables[t->index] = o;
+}
+
 /* To be called before any view into the store is held, because it may ask the store. */
-static struct tree *open_table(struct machine *m, const struct table *t)
+static inline struct tree *open_table(struct machine *m, const struct table *t)
 {
     if (m->tables[t->index] == NULL) {
-        struct table_overlay *o = arena_new(m->arena, 1, sizeof *o);
-        o->layout = find_layout(m, t);
-        o->rows.arena = m->arena;
-        o->counts.arena = m->arena;
-        m->tables[t->index] = o;
+        add_table(m, t);
     }
     return &m->tables[t->index]->rows;
 }
 
-/* For a key that tree_reach has just missed. */
+/* For a key that tree_reach has just missed; its keys are still to be filled in. */
 static struct row_entry *add_entry(struct machine *m, const struct table *t, struct bytes key,
-                                   struct value *keys, const struct value *row)
+                                   bool live)
 {
-    struct tree_node *n =
-        tree_add_reached(&m->tables[t->index]->rows, key, sizeof(struct row_entry), row != NULL);
+    struct tree_node *n = add_node(&m->tables[t->index]->rows, key, sizeof(struct row_entry),
+                                   t->row->field_count, live);
     struct row_entry *e = n->value;
-    e->keys = keys;
     e->table = t;
     e->node = n;
-    e->before = row;
-    e->now = row;
     return e;
 }
 
-/* The same for a stored row, whose keys stand in `values` already. */
+/* The same for a stored row. */
 static struct row_entry *add_stored(struct machine *m, const struct table *t, struct bytes key,
-                                    struct bytes row, struct value *values)
+                                    struct bytes row)
 {
+    struct row_entry *e = add_entry(m, t, key, true);
     struct cursor fields = cursor_of(row);
-    require(canon_read_row(&fields, m->tables[t->index]->layout, t->row, m->arena, values));
-    struct row_entry *e = add_entry(m, t, key, values, values);
+    require(canon_read_row(&fields, m->tables[t->index]->layout, t->row, m->arena, e->keys));
+    e->before = e->now = e->keys;
     e->rest = (uint32_t)cursor_left(&fields);
     return e;
 }
 
-static struct value *new_row(struct machine *m, const struct table *t, const struct value *keys)
+/* The same for a row that is not stored: there is none, but a table without keys always has its
+ * row. */
+static struct row_entry *add_unwritten(struct machine *m, const struct table *t, struct bytes key)
 {
-    return keep_keys(m, keys, t->key_count, t->row->field_count);
+    struct row_entry *e = add_entry(m, t, key, t->key_count == 0);
+    if (t->key_count == 0) {
+        for (uint32_t i = 0; i < t->row->field_count; i++) {
+            e->keys[i].present = !t->row->fields[i].optional;
+        }
+        e->before = e->now = e->keys;
+    }
+    return e;
 }
 
 struct value *overlay_blank(struct machine *m, const struct row_entry *e)
 {
-    bool unused = e->before == NULL && !e->written;
-    return unused ? e->keys : new_row(m, e->table, e->keys);
-}
-
-/* What stands for a row that is not stored: none, but a table without keys always has its row. */
-static const struct value *unwritten(struct machine *m, const struct table *t)
-{
-    if (t->key_count > 0) {
-        return NULL;
+    if (e->before == NULL && !e->written) {
+        return e->keys; /* nobody has seen it as a row */
     }
-    struct value *row = arena_new(m->arena, t->row->field_count, sizeof *row);
-    for (uint32_t i = 0; i < t->row->field_count; i++) {
-        row[i].present = !t->row->fields[i].optional;
-    }
+    struct value *row = arena_new(m->arena, e->table->row->field_count, sizeof *row);
+    copy_keys(row, e->keys, e->table->key_count);
     return row;
 }
 
@@ -154,10 +167,10 @@ struct row_entry *overlay_row(struct machine *m, const struct table *t, const st
         return n->value;
     }
     struct bytes row;
-    if (m->store->get(m->store->ctx, key, &row)) {
-        return add_stored(m, t, key, row, new_row(m, t, keys));
-    }
-    return add_entry(m, t, key, new_row(m, t, keys), unwritten(m, t));
+    bool found = m->store->get(m->store->ctx, key, &row);
+    e = found ? add_stored(m, t, key, row) : add_unwritten(m, t, key);
+    copy_keys(e->keys, keys, t->key_count);
+    return e;
 }
 
 struct bytes overlay_rest(struct machine *m, const struct row_entry *e)
@@ -177,13 +190,13 @@ static struct row_entry *take_row(struct machine *m, const struct table *t, stru
         return n->value;
     }
     require(bytes_has_prefix(key, t->prefix));
-    struct value *values = arena_new(m->arena, t->row->field_count, sizeof *values);
+    struct row_entry *e = add_stored(m, t, key, row);
     struct cursor at = cursor_of(bytes_of(key.data + t->prefix.size, key.size - t->prefix.size));
     for (uint32_t i = 0; i < t->key_count; i++) {
-        require(canon_read_key(&at, t->row->fields[i].type, m->arena, &values[i]));
+        require(canon_read_key(&at, t->row->fields[i].type, m->arena, &e->keys[i]));
     }
     require(cursor_done(&at));
-    return add_stored(m, t, key, row, values);
+    return e;
 }
 
 /* Lowers a number at the end of a key by one; false: it was the least. The last key component of
@@ -245,7 +258,9 @@ struct row_entry *overlay_seek(struct machine *m, const struct table *t, const s
         }
         if (from == NULL && !bytes_equal(stored->key, key)) {
             require(tree_reach(rows, key) == NULL);
-            from = add_entry(m, t, key, new_row(m, t, keys), NULL)->node;
+            struct row_entry *absent = add_unwritten(m, t, key);
+            copy_keys(absent->keys, keys, t->key_count);
+            from = absent->node;
         }
         if (from != NULL) {
             tree_floor(from)->floor = stored;
@@ -303,20 +318,21 @@ struct value overlay_scan(struct machine *m, const struct table *t, const struct
 
 /* Clause 0.5 counts rows per first key; of a table of one key, all. Every row that comes or goes is
  * counted here, so the first one finds the store's number still true. */
-static struct count_entry *rows_beside(struct machine *m, const struct row_entry *e,
-                                       const struct value *keys)
+static struct count_entry *rows_beside(struct machine *m, const struct row_entry *e)
 {
     const struct table *t = e->table;
     struct tree *counts = &m->tables[t->index]->counts;
-    if (counts->near != NULL && bytes_has_prefix(e->node->key, counts->near->key)) {
-        return counts->near->value; /* no component begins with another one */
+    const uint32_t first = t->key_count > 1 ? 1 : 0;
+    if (counts->near != NULL && has_keys(counts->near, t->row->fields, e->keys, first)) {
+        return counts->near->value;
     }
-    struct bytes key = row_key(m, t, keys, t->key_count > 1 ? 1 : 0);
+    struct bytes key = row_key(m, t, e->keys, first);
     const struct tree_node *n = tree_reach(counts, key);
     if (n != NULL) {
         return n->value;
     }
     struct count_entry *count = tree_add_reached(counts, key, sizeof *count, true)->value;
+    count->keys = e->keys;
     count->count = (int64_t)m->store->count(m->store->ctx, key);
     return count;
 }
@@ -326,7 +342,7 @@ void overlay_write(struct machine *m, struct row_entry *e, const struct value *n
     const struct table *t = e->table;
     require(!t->uses || m->in_test);
     if (t->max > 0 && (t->key_count > 1 || t->walked) && (e->now == NULL) != (now == NULL)) {
-        struct count_entry *count = rows_beside(m, e, now != NULL ? now : e->now);
+        struct count_entry *count = rows_beside(m, e);
         if (now != NULL && count->count >= (int64_t)t->max) {
             reject_full(m, t);
         }
@@ -336,31 +352,27 @@ void overlay_write(struct machine *m, struct row_entry *e, const struct value *n
     tree_set_live(&m->tables[t->index]->rows, e->node, now != NULL);
     e->rest = now != NULL ? e->rest : 0;
     e->line = m->line;
+    m->written += !e->written;
     e->written = true;
 }
 
 /* ---- accounts ---- */
 
 /* The entry of an account; *ret_new: it was not there, and its balance is still to be asked for. */
-static struct account_entry *account_entry(struct machine *m, const struct family *f,
-                                           const struct value *keys, bool *ret_new)
+APART static struct account_entry *account_entry(struct machine *m, const struct family *f,
+                                                 const struct value *keys, bool *ret_new)
 {
     struct tree *accounts = &m->families[f->index].accounts;
-    struct account_entry *e = recall(accounts, f->keys, keys, f->key_count);
-    *ret_new = false;
-    if (e != NULL) {
-        return e;
-    }
     struct bytes key = make_key(m, f->prefix, f->keys, keys, f->key_count);
     const struct tree_node *n = tree_reach(accounts, key);
+    *ret_new = n == NULL;
     if (n != NULL) {
         return n->value;
     }
-    *ret_new = true;
     accounts->arena = m->arena;
-    n = tree_add_reached(accounts, key, sizeof *e, true);
-    e = n->value;
-    e->keys = keep_keys(m, keys, f->key_count, f->key_count);
+    n = add_node(accounts, key, sizeof(struct account_entry), f->key_count, true);
+    struct account_entry *e = n->value;
+    copy_keys(e->keys, keys, f->key_count);
     e->family = f;
     e->key = n->key;
     return e;
@@ -375,8 +387,12 @@ static void ask_balance(struct machine *m, struct account_entry *e)
 struct account_entry *overlay_account(struct machine *m, const struct family *f,
                                       const struct value *keys)
 {
+    struct account_entry *e = recall(&m->families[f->index].accounts, f->keys, keys, f->key_count);
+    if (e != NULL) {
+        return e;
+    }
     bool fresh = false;
-    struct account_entry *e = account_entry(m, f, keys, &fresh);
+    e = account_entry(m, f, keys, &fresh);
     if (fresh) {
         ask_balance(m, e);
     }
@@ -412,12 +428,12 @@ struct issuance_entry *overlay_issuance(struct machine *m, const struct family *
     return e;
 }
 
-static struct tally_entry *find_tally(struct machine *m, const struct tally *t,
-                                      const struct value *keys)
+APART static struct tally_entry *find_tally(struct machine *m, const struct tally *t,
+                                            const struct value *keys)
 {
     while (m->tallies.count <= t->index) {
         struct tree *added = machine_push(m, &m->tallies, sizeof *added);
-        added->arena = m->arena;
+        *added = (struct tree){.arena = m->arena};
     }
     struct tree *sums = (struct tree *)m->tallies.at + t->index;
     struct bytes key = make_key(m, bytes_of(NULL, 0), t->keys, keys, t->key_count);
@@ -425,8 +441,8 @@ static struct tally_entry *find_tally(struct machine *m, const struct tally *t,
     if (n != NULL) {
         return n->value;
     }
-    struct tally_entry *e = tree_add_reached(sums, key, sizeof *e, true)->value;
-    e->keys = keep_keys(m, keys, t->key_count, t->key_count);
+    struct tally_entry *e = add_node(sums, key, sizeof *e, t->key_count, true)->value;
+    copy_keys(e->keys, keys, t->key_count);
     return e;
 }
 

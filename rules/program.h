@@ -82,29 +82,18 @@ enum macro {
 
 struct builtin;
 
+/* What the evaluator reads of most nodes stands first, so that it meets few lines of the cache. */
 struct node {
-    enum node_kind kind;
-    uint32_t token;          /* where errors about it point */
-    const struct type *type; /* checked */
-    struct node *a, *b, *c;
-    struct node **items;
-    uint32_t count;        /* of items */
-    uint32_t depth;        /* of the tree under it, for the limit */
-    struct bytes name;     /* NAME, DOT, APPLY, RECORD; macro variable in `names[0]` */
-    struct bytes *names;   /* RECORD: field names as written */
-    uint32_t *order;       /* RECORD, checked: index of each written field */
-    bool at_most;          /* INDEX */
-    bool in_parens;        /* written in parentheses: its minus was not folded */
-    uint32_t slot;         /* SLOT, HAS_SLOT, MACRO */
-    uint32_t index;        /* FIELD, HAS_FIELD */
     struct value constant; /* LITERAL */
-    enum num_mode mode;    /* ROUND */
-    int128 factor_a,
-        factor_b;            /* bring operands to one scale: ADD, SUBTRACT, comparisons; CONVERT */
-    struct num_ratio factor; /* ROUND: scale / quantum */
-    struct type_syntax *type_named; /* ROUND, as parsed */
-    struct civil_zone zone;         /* CALL with a literal zone */
-    uint32_t choice;                /* CALL: add_months' mode, a getter's part */
+    enum node_kind kind;
+    uint32_t slot;  /* SLOT, HAS_SLOT, MACRO; a plain FIELD */
+    uint32_t index; /* FIELD, HAS_FIELD */
+    bool plain;     /* it has a shorter walk: plain.h */
+    struct node *a, *b;
+    const struct type *type; /* checked */
+    struct node **items;
+    uint32_t count;  /* of items */
+    uint32_t choice; /* CALL: add_months' mode, a getter's part */
     union {
         const struct term *term;
         const struct table *table;
@@ -114,6 +103,19 @@ struct node {
         const struct definition *definition;
         enum macro macro;
     } ref;
+    struct node *c;
+    uint32_t *order;                /* RECORD, checked: index of each written field */
+    uint32_t token;                 /* where errors about it point */
+    int128 factor_a, factor_b;      /* to one scale: ADD, SUBTRACT, comparisons; CONVERT */
+    uint32_t depth;                 /* of the tree under it, for the limit */
+    struct bytes name;              /* NAME, DOT, APPLY, RECORD; macro variable in `names[0]` */
+    struct bytes *names;            /* RECORD: field names as written */
+    bool at_most;                   /* INDEX */
+    bool in_parens;                 /* written in parentheses: its minus was not folded */
+    enum num_mode mode;             /* ROUND */
+    struct num_ratio factor;        /* ROUND: scale / quantum */
+    struct type_syntax *type_named; /* ROUND, as parsed */
+    struct civil_zone zone;         /* CALL with a literal zone */
 };
 
 /* ---- statements ---- */
@@ -164,18 +166,26 @@ struct side {
     struct bytes name;
 };
 
+/* "clause",line," as an entry of the trace says it. */
+struct stmt_label {
+    char text[19];
+    uint8_t size;
+};
+
 struct stmt {
     enum stmt_kind kind;
-    uint32_t token, line;
+    uint32_t line;
     struct bytes clause; /* under which it stands; "0" before the first */
-    struct bytes name;   /* let, for, tally, emit, schedule, apportion: variable */
-    uint32_t name_token;
-    struct bytes reason; /* require */
-    uint32_t slot, share_slot, price_slot;
-    struct bytes share_name, price_name;
-    struct node *value, *list, *weight, *when;
+    struct node *value;
     struct block *body, *other;
-    struct place from, to;
+    struct bytes name; /* let, for, tally, emit, schedule, apportion: variable */
+    struct stmt_label label; /* checked */
+    uint32_t slot, share_slot, price_slot;
+    uint32_t token, name_token;
+    struct place to, from;
+    struct node *list, *weight, *when;
+    struct bytes reason; /* require */
+    struct bytes share_name, price_name;
     struct tally *tally;  /* TALLY */
     struct side sides[2]; /* CLEAR: bids, offers */
     struct node **args;   /* SCHEDULE, as written */
