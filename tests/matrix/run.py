@@ -43,7 +43,8 @@ PROGRAMS = {
 def sources():
     base = set(glob.glob(ROOT + "/base/*.c")) - {ROOT + "/base/version.c"}  # the build writes its text
     return sorted(list(base) + glob.glob(ROOT + "/rules/*.c")
-                  + [f"{ROOT}/crypto/{name}.c" for name in ("sha256", "openssl", "secret")])
+                  + [f"{ROOT}/crypto/{name}.c"
+                     for name in ("sha256", "sha256_blocks", "openssl", "secret")])
 
 
 def command(arguments, env=None):
