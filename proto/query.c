@@ -63,10 +63,8 @@ static const struct shape_field FIELDS_row[] = {
 static SHAPE_DEFINE(row, concordat__v1__row__descriptor);
 
 static const struct shape_field FIELDS_rows_reply[] = {
-    F_INNER(rows_reply, at, &SHAPE_at),
-    F_LIST(rows_reply, rows, row_count, &SHAPE_row),
-    F_VALUE(rows_reply, next_page_token),
-    F_VALUE(rows_reply, revision),
+    F_INNER(rows_reply, at, &SHAPE_at),   F_LIST(rows_reply, rows, row_count, &SHAPE_row),
+    F_VALUE(rows_reply, next_page_token), F_VALUE(rows_reply, revision),
     F_VALUE(rows_reply, sifted),
 };
 SHAPE_DEFINE(rows_reply, concordat__v1__rows_reply__descriptor);
