@@ -82,6 +82,14 @@ async function signUp(stage) {
 /** As docs/VERIFYING.md tells it. */
 async function checkElsewhere(stage, page, [receipt, policy]) {
   await page.press("check.title");
+  await page.upload("check.policy", receipt.path);
+  await page.upload("receipt.title", policy.path);
+  await page.sees("check.no_receipt", { name: policy.name });
+  const mailed = readFileSync(receipt.path, "utf8").replaceAll("\n", "\r\n");
+  await page.upload("receipt.title", stage.scratch("mailed.txt", mailed));
+  await page.sees("check.edited");
+  await page.upload("receipt.title", receipt.path);
+  await page.sees("check.no_policy", { name: receipt.name });
   await page.upload("check.policy", policy.path);
   const moved = readFileSync(receipt.path, "utf8").replace(/^index \d+/m, "index 0");
   await page.upload("receipt.title", stage.scratch("moved.tlog-proof", moved));

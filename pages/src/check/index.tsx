@@ -6,12 +6,23 @@ import { Card, Facts, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { Proved, prove } from "../shell/receipt";
 import { currentVisit } from "../shell/visit";
-import { t } from "../shell/words";
+import { Told, t, type Word } from "../shell/words";
+
+/** A slip with the files is no reason to doubt the institutions. */
+async function textOf(file: File, mark: RegExp, other: Word): Promise<string> {
+  const text = await file.text();
+  if (!mark.test(text)) throw new Told(t(other, { name: file.name }));
+  if (text.includes("\r\n")) throw new Told(t("check.edited", { name: file.name }));
+  return text;
+}
 
 function Verdict({ receipt, policy }: { receipt: File; policy: File | undefined }) {
   const load = useLoad(async () => {
-    const list = (await policy?.text()) ?? (await currentVisit()?.ledger.policy());
-    return prove(await receipt.text(), list ?? "");
+    const text = await textOf(receipt, /^c2sp\.org\/tlog-proof/, "check.no_receipt");
+    const list = policy
+      ? await textOf(policy, /^log /m, "check.no_policy")
+      : await currentVisit()?.ledger.policy();
+    return prove(text, list ?? "");
   }, [receipt, policy]);
   return (
     <Loaded load={load}>
@@ -41,7 +52,7 @@ function Check() {
         <Files label={t("receipt.title")} onFiles={([file]) => setReceipt(file)} />
         <Files
           label={t("check.policy")}
-          hint={signedIn ? t("check.policy.own") : undefined}
+          hint={t(signedIn ? "check.policy.own" : "check.policy.needed")}
           onFiles={([file]) => setPolicy(file)}
         />
         {receipt && (policy || signedIn) && <Verdict receipt={receipt} policy={policy} />}
