@@ -149,6 +149,9 @@ async function accountAndBill(stage, ledger, page) {
   assert.equal(name, "2025-10-c01.html");
   assert.deepEqual(amounts(path), amounts(own));
   await stage.audit(page, "my-bill");
+  await page.emulateMedia({ media: "print" });
+  assert.match(await page.locator("main").innerText(), /\bc01\b/, "the paper says whose it is");
+  await page.emulateMedia({ media: "screen" });
   await page.press("my.bills");
   await page.sees("mars 2025");
   await stage.audit(page, "my-bills");

@@ -178,6 +178,9 @@ function Whole({ bill, file }: Awaited<ReturnType<typeof billOf>>) {
   const { bought, sold, notices, being_collected_cents: collected } = bill;
   return (
     <>
+      <p class="on-paper">
+        {t("entry.name")}: <b>{visit().party}</b>
+      </p>
       {notices.map(({ code, text }) => (
         <Notice key={code} tone={code === "wrong" ? "bad" : "info"}>
           {text}
@@ -204,7 +207,7 @@ function Whole({ bill, file }: Awaited<ReturnType<typeof billOf>>) {
             {t("my.bill.print")}
           </button>
         </div>
-        <p class="hint">{t("my.bill.save.help")}</p>
+        <p class="hint on-screen">{t("my.bill.save.help")}</p>
       </Card>
       {[bought, sold].map(
         (papers) =>
