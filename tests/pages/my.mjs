@@ -296,7 +296,11 @@ async function producer(stage, ledger) {
   const sold = (await figures(page, 1)).map((row) => digits(row[1]));
   const [row] = await all(ledger.rows(SOLAR, "daily", ["2025-10-01", "p02", "made", "2025-10-26"]));
   assert.equal(sum(sold), digits(row.local));
+  await page.route("**/desk/bill", (route) => route.fulfill({ status: 400, json: {} }));
   await page.go("#/my/bills/2025-10");
+  await page.control("shell.again").waitFor();
+  await page.unroute("**/desk/bill");
+  await page.evaluate(() => dispatchEvent(new Event("online"))); // it asks again by itself
   await page.sees("my.bill.to", { who: "c01" });
   await stage.audit(page, "my-sales");
   stage.ok("who produces and consumes sees both, by the contract's days and not her browser's");

@@ -1,6 +1,6 @@
 /** Asking for something, and showing that it comes, that it failed, or what it is. */
 import type { ComponentChildren } from "preact";
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { Problem } from "./problem";
 import { currentVisit, isKeyRefused, signOut } from "./visit";
 import { t } from "./words";
@@ -33,13 +33,18 @@ export function useLoad<T>(ask: () => Promise<T>, inputs: readonly unknown[]): L
     };
   }, [question, round]);
   const again = () => setRound((before) => before + 1);
+  useLayoutEffect(() => {
+    if (answer?.state !== "failed") return;
+    addEventListener("online", again);
+    return () => removeEventListener("online", again);
+  }, [answer]);
   return answer?.question === question ? { ...answer, again } : { state: "loading", again };
 }
 
 export function Waiting({ text = t("shell.loading") }: { text?: string }) {
   return (
     <p class="waiting" role="status">
-      {text}
+      {text} {navigator.onLine || t("shell.offline")}
     </p>
   );
 }
