@@ -96,6 +96,12 @@ async function checkElsewhere(stage, page, [receipt, policy]) {
   await page.sees("problem.not_proved");
   await page.upload("receipt.title", receipt.path);
   await page.sees("receipt.proved");
+  const opened = await page.evaluate(() => {
+    const init = { dataTransfer: new DataTransfer(), bubbles: true, cancelable: true };
+    init.dataTransfer.items.add(new File([], "stray.pdf"));
+    return document.querySelector("h1").dispatchEvent(new DragEvent("drop", init));
+  });
+  assert.ok(!opened, "a file that is dropped beside its place does not replace the page");
   await stage.audit(page, "check");
   const verify = `${stage.build}/verify/concordat-verify`;
   execFileSync(verify, ["receipt", receipt.path, "--policy", policy.path]);

@@ -36,6 +36,15 @@ function leave(): void {
   void signOut();
 }
 
+/** The browser would open it, and what was entered might be gone. */
+function refuseStrayFile(event: DragEvent): void {
+  const { dataTransfer, target } = event;
+  const wanted = target instanceof HTMLInputElement && target.type === "file";
+  if (wanted || !dataTransfer?.types.includes("Files")) return;
+  event.preventDefault();
+  dataTransfer.dropEffect = "none";
+}
+
 export function Nowhere() {
   return (
     <Page title={t("shell.nowhere")} lead={t("shell.nowhere.help")}>
@@ -104,6 +113,7 @@ export function App({ areas, Entry }: Parts) {
   const changed = () => setChanges((before) => before + 1);
   useEffect(() => {
     for (const event of ["hashchange", "visit"]) addEventListener(event, changed);
+    for (const event of ["dragover", "drop"] as const) addEventListener(event, refuseStrayFile);
   }, []);
   const started = useLoad(start, []);
   const visit = currentVisit();
