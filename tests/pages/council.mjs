@@ -196,7 +196,7 @@ export async function council(stage) {
   assert.match(await page.locator(".deed").first().textContent(), /^Version 2 of the contract/);
   await stage.audit(page, "council-decided");
   await page.go("#/council/99");
-  await page.sees("problem.not_found");
+  await page.sees("council.none", { number: 99 });
 
   const person = await stage.signIn("pmo.roquefort", { lang: "de", at: `#/council/${number}` });
   await person.sees("council.part.term", { name: "surplus_price" });

@@ -6,7 +6,7 @@ import { href } from "../shell/area";
 import { Card, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
-import { t } from "../shell/words";
+import { Told, t } from "../shell/words";
 import { Changes } from "./changes";
 import {
   askMotions,
@@ -23,9 +23,12 @@ import { Trial } from "./trial";
 import { type Cast, Counted, VoteForm } from "./vote";
 
 async function ask(number: bigint): Promise<Motion> {
-  const [motion] = await askMotions({ number });
+  const [motion] = await askMotions({ number }).catch((error) => {
+    if (error instanceof NotFound) return [];
+    throw error;
+  });
   if (motion?.proposal.number === number) return motion;
-  throw new NotFound("NOT_FOUND", `there is no proposal ${number}`, "check the address");
+  throw new Told(t("council.none", { number }));
 }
 
 /** What becomes of an open one when enough agree. */
