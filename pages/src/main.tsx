@@ -16,9 +16,9 @@ import { App } from "./shell/app";
 
 const AREAS = [
   // one a line
+  community,
   my,
   care,
-  community,
   council,
   operator,
   forms,
