@@ -308,6 +308,7 @@ class Demo:
                                            "--json", quiet=True))
         say(f"At {letter['address'].partition('#')[0]} sign in\n"
             f"  as the community's manager  with the key file {self.lab}/parties/{ORGANISER}.key\n"
+            f"                              and sign readings with {self.lab}/parties/{GRID}.key\n"
             f"  as council or operator      with the token in {self.lab}/gateway.token\n"
             f"                              and vote with {self.lab}/energie/keys/governance.key\n"
             f"  as household {household:14} with the code {letter['code']}, or simply open\n\n"
