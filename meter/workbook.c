@@ -58,9 +58,17 @@ static bool is_compound(struct source *s)
     return begins_with(s, "\xd0\xcf\x11\xe0", 4);
 }
 
+/* PDF, PNG, JPEG. Read as text, their bytes can pass for a table. */
+static bool is_picture(struct source *s)
+{
+    return begins_with(s, "%PDF-", 5) || begins_with(s, "\x89PNG", 4) ||
+           begins_with(s, "\xff\xd8\xff", 3);
+}
+
 bool workbook_known(struct source *s)
 {
-    return is_compound(s) || begins_with(s, "PK\x03\x04", 4) || begins_with(s, "PK\x05\x06", 4);
+    return is_compound(s) || is_picture(s) || begins_with(s, "PK\x03\x04", 4) ||
+           begins_with(s, "PK\x05\x06", 4);
 }
 
 /* ---- relations: ECMA-376 part 2, 9 ---- */
@@ -268,6 +276,11 @@ static err open_book(struct opening *o, struct errtext *reterr)
         return err_fail(reterr, ERR_UNSUPPORTED,
                         "is an old workbook (.xls) or one with a password;"
                         " take the password off, or " SAVE);
+    }
+    if (is_picture(w->source)) {
+        return err_fail(reterr, ERR_UNSUPPORTED,
+                        "is a PDF or a picture, which cannot be read as a table;"
+                        " get the data as .xlsx or CSV");
     }
     err e = archive_open(w->source, &w->archive, reterr);
     if (failed(e)) {

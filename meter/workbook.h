@@ -7,7 +7,7 @@
 
 struct workbook;
 
-/* Whether the source is an archive, or what only looks like a workbook (.xls, encrypted). */
+/* Whether the source is an archive, or what is taken for a workbook (.xls, encrypted, PDF). */
 bool workbook_known(struct source *s);
 
 /* Opens it; NULL after a fault (damaged, encrypted, .xls, .ods: with a word on how to save as .xlsx

@@ -278,6 +278,11 @@ static void old_and_damaged_files_are_told(void **state)
     write_plain(path, "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", 8);
     print_file(path, &out);
     assert_non_null(strstr((const char *)out.data, "(.xls) or one with a password"));
+    unlink(path);
+    buf_clear(&out);
+    write_plain(path, "%PDF-1.4\n", 9);
+    print_file(path, &out);
+    assert_non_null(strstr((const char *)out.data, "is a PDF or a picture"));
     write_zip(path, parts, 5);
     FILE *file = fopen(path, "rb");
     size_t size = fread(data, 1, sizeof data, file);
