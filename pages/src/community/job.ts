@@ -55,7 +55,8 @@ export async function runJob<Report, Args>(
 ): Promise<Job<Report, Args>> {
   const given = Object.entries(order.options ?? {}).filter(([, value]) => value !== "");
   const options = { ...Object.fromEntries(given), contract: job.of.name };
-  const work = await acting(job.as, desk(job.name, { ...order, options }, job.as));
+  const { ledger } = job.as;
+  const work = await acting(job.as, desk(job.name, { ...order, options }, { ledger }));
   const text = new TextDecoder().decode(work.files.find(({ name }) => name === REQUESTS)?.content);
   const requests = linesOf(text).map((line): Unsigned<Args> => JSON.parse(line));
   const events = requests.flatMap((request) => request.events);
