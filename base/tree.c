@@ -6,6 +6,7 @@
 
 struct tree_node *tree_find(const struct tree *t, struct bytes key)
 {
+    require(t->waiting == NULL);
     struct tree_node *n = t->root;
     while (n != NULL) {
         int order = bytes_compare(key, n->key);
@@ -33,6 +34,23 @@ static void refresh(struct tree_node *n)
     n->any = n->live || any_of(n->left) || any_of(n->right);
 }
 
+/* Not in line, so that the look beside the last key needs a small frame. */
+__attribute__((noinline)) static struct tree_node *reach_from_root(struct tree *t, struct bytes key)
+{
+    tree_settle(t);
+    t->near = NULL;
+    struct tree_node *n = t->root;
+    while (n != NULL) {
+        int order = bytes_compare(key, n->key);
+        t->near = order >= 0 ? n : t->near;
+        if (order == 0) {
+            break;
+        }
+        n = order < 0 ? n->left : n->right;
+    }
+    return n;
+}
+
 struct tree_node *tree_reach(struct tree *t, struct bytes key)
 {
     struct tree_node *n = t->near;
@@ -45,16 +63,7 @@ struct tree_node *tree_reach(struct tree *t, struct bytes key)
             return order == 0 ? n : NULL;
         }
     }
-    t->near = NULL;
-    for (n = t->root; n != NULL;) {
-        int order = bytes_compare(key, n->key);
-        t->near = order >= 0 ? n : t->near;
-        if (order == 0) {
-            break;
-        }
-        n = order < 0 ? n->left : n->right;
-    }
-    return n;
+    return t->root == NULL ? NULL : reach_from_root(t, key);
 }
 
 /* A rotation: the node and its parent change places. */
@@ -107,17 +116,15 @@ static struct tree_node *new_node(struct arena *arena, struct bytes key, size_t 
     }
     n->key = bytes_of(text, key.size);
     n->value = n + 1;
-    n->level = 1;
     return n;
 }
 
-struct tree_node *tree_add_reached(struct tree *t, struct bytes key, size_t size, bool live)
+/* Puts a node of the list into the tree, which holds the one before it. */
+static void attach(struct tree *t, struct tree_node *n)
 {
-    require(t->arena != NULL);
-    require(size > 0);
-    struct tree_node *n = new_node(t->arena, key, size);
-    n->prev = t->near;
-    n->next = n->prev != NULL ? n->prev->next : tree_first(t);
+    const bool live = n->live;
+    n->live = n->any = false;
+    n->level = 1;
     /* Of two neighbours one has no child on the side of the other. */
     if (n->prev != NULL && n->prev->right == NULL) {
         n->up = n->prev;
@@ -126,16 +133,45 @@ struct tree_node *tree_add_reached(struct tree *t, struct bytes key, size_t size
         n->up = n->next;
         *(n->up != NULL ? &n->up->left : &t->root) = n;
     }
+    balance(t, n);
+    tree_set_live(t, n, live);
+}
+
+void tree_settle(struct tree *t)
+{
+    for (; t->waiting != NULL; t->waiting = t->waiting->next) {
+        attach(t, t->waiting);
+    }
+}
+
+struct tree_node *tree_add_lazily(struct tree *t, struct bytes key, size_t size, bool live)
+{
+    require(t->arena != NULL);
+    require(size > 0);
+    struct tree_node *n = new_node(t->arena, key, size);
+    n->live = live;
+    n->prev = t->near;
+    n->next = n->prev != NULL ? n->prev->next : tree_first(t);
     if (n->next != NULL) {
         n->next->prev = n;
     }
     if (n->prev != NULL) {
         n->prev->next = n;
     }
-    balance(t, n);
-    tree_set_live(t, n, live);
+    if (n->prev == NULL || (n->next != NULL && n->next->level > 0)) {
+        attach(t, n);
+    } else if (n->prev->level > 0) {
+        t->waiting = n;
+    }
     t->count++;
     return t->near = n;
+}
+
+struct tree_node *tree_add_reached(struct tree *t, struct bytes key, size_t size, bool live)
+{
+    struct tree_node *n = tree_add_lazily(t, key, size, live);
+    tree_settle(t);
+    return n;
 }
 
 struct tree_node *tree_add(struct tree *t, struct bytes key, size_t size, bool live)
@@ -166,6 +202,7 @@ struct tree_node *tree_first(const struct tree *t)
 
 struct tree_node *tree_at_least(const struct tree *t, struct bytes key)
 {
+    require(t->waiting == NULL);
     struct tree_node *best = NULL;
     for (struct tree_node *n = t->root; n != NULL;) {
         int order = bytes_compare(n->key, key);
@@ -177,6 +214,7 @@ struct tree_node *tree_at_least(const struct tree *t, struct bytes key)
 
 struct tree_node *tree_at_most(const struct tree *t, struct bytes key)
 {
+    require(t->waiting == NULL);
     struct tree_node *best = NULL;
     for (struct tree_node *n = t->root; n != NULL;) {
         int order = bytes_compare(n->key, key);
@@ -205,6 +243,7 @@ static struct tree_node *last_live(struct tree_node *n, struct bytes key)
 
 struct tree_node *tree_live_at_most(const struct tree *t, struct bytes key)
 {
+    require(t->waiting == NULL);
     return last_live(t->root, key);
 }
 

@@ -18,13 +18,14 @@ struct tree_node {
     struct tree_node *next, *prev; /* in order of keys */
     struct tree_node *floor;       /* for tree_floor; set by whoever walks the store */
     struct tree_node *left, *right, *up;
-    uint32_t level;
+    uint32_t level; /* 0: it waits */
     bool live, any; /* itself; itself or one in its subtree */
 };
 
 struct tree {
     struct tree_node *root;
     struct tree_node *near; /* the last node not above the key that was reached or added last */
+    struct tree_node *waiting; /* from it on the nodes are in the list only (tree_add_lazily) */
     struct arena *arena;
     size_t count;
 };
@@ -42,6 +43,12 @@ struct tree_node *tree_add(struct tree *t, struct bytes key, size_t size, bool l
 
 /* The same without a search, for the key that tree_reach has just missed. */
 struct tree_node *tree_add_reached(struct tree *t, struct bytes key, size_t size, bool live);
+
+/* The same, but a key above all that are in the tree only joins the list: ascending keys that are
+ * never searched for cost no balancing. tree_first and tree_reach see such nodes; before any other
+ * search tree_settle must put them into the tree. */
+struct tree_node *tree_add_lazily(struct tree *t, struct bytes key, size_t size, bool live);
+void tree_settle(struct tree *t);
 
 /* Says whether what the node stands for is there. */
 void tree_set_live(struct tree *t, struct tree_node *n, bool live);

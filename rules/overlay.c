@@ -66,7 +66,7 @@ static inline struct tree_node *add_node(struct tree *t, struct bytes key, size_
 {
     const size_t align = _Alignof(struct value);
     const size_t offset = (size + align - 1) / align * align;
-    struct tree_node *n = tree_add_reached(t, key, offset + room * sizeof(struct value), live);
+    struct tree_node *n = tree_add_lazily(t, key, offset + room * sizeof(struct value), live);
     *(void **)n->value = (char *)n->value + offset;
     return n;
 }
@@ -245,6 +245,7 @@ struct row_entry *overlay_seek(struct machine *m, const struct table *t, const s
     canon_put_components(&m->key, &t->row->fields[final], &keys[final], 1);
     require(!m->key.overflow);
     struct bytes key = buf_bytes(&m->key);
+    tree_settle(rows);
     struct tree_node *live = tree_live_at_most(rows, key);
     if (live != NULL && !bytes_has_prefix(live->key, bytes_of(key.data, group))) {
         live = NULL;
@@ -297,11 +298,12 @@ _Noreturn static void reject_full(struct machine *m, const struct table *t)
 struct value overlay_scan(struct machine *m, const struct table *t, const struct value *keys,
                           uint32_t count)
 {
-    const struct tree *known = open_table(m, t);
+    struct tree *known = open_table(m, t);
     struct bytes prefix = row_key(m, t, keys, count);
     struct scan s = {m, t, 0};
     m->store->scan(m->store->ctx, prefix, &s, scan_row);
     struct vector rows = {0};
+    tree_settle(known);
     const struct tree_node *n = tree_at_least(known, prefix);
     for (; n != NULL && bytes_has_prefix(n->key, prefix); n = n->next) {
         const struct row_entry *e = n->value;

@@ -102,6 +102,38 @@ static void answers_like_an_array(void **state)
     arena_done(&a);
 }
 
+/* Keys mostly ascend, so that many wait; some fall between those, or into the tree. */
+static void lazy_nodes_are_found_like_others(void **state)
+{
+    struct arena a;
+    struct model m = {0};
+    uint64_t random = 7;
+    int waited = 0;
+    arena_init(&a, 1 << 20);
+    struct tree t = {.arena = &a};
+    (void)state;
+    for (uint32_t step = 0; step < 4 * KEYS; step++) {
+        random = random * UINT64_C(6364136223846793005) + 1442695040888963407u;
+        uint32_t i = (step / 4 + (uint32_t)(random >> 33) % 8) % KEYS;
+        struct key k = key_of(i);
+        m.live[i] = (random >> 62) == 0;
+        assert_ptr_equal(tree_reach(&t, bytes_of(k.data, sizeof k.data)), m.nodes[i]);
+        if (m.nodes[i] == NULL) {
+            m.nodes[i] = tree_add_lazily(&t, bytes_of(k.data, sizeof k.data), 1, m.live[i]);
+        }
+        tree_set_live(&t, m.nodes[i], m.live[i]);
+        waited += t.waiting != NULL;
+        if (step % 16 == 0) {
+            tree_settle(&t);
+            check_shape(t.root, NULL);
+            check_near(&t, &m, i);
+            check_near(&t, &m, (uint32_t)(random >> 20) % KEYS);
+        }
+    }
+    assert_true(waited > 0);
+    arena_done(&a);
+}
+
 static void sorted_keys_keep_it_flat(void **state)
 {
     struct arena a;
@@ -142,6 +174,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(answers_like_an_array),
+        cmocka_unit_test(lazy_nodes_are_found_like_others),
         cmocka_unit_test(sorted_keys_keep_it_flat),
         cmocka_unit_test(a_floor_is_found_through_all_below),
     };
