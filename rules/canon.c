@@ -10,6 +10,57 @@
 #include "rules/compile.h"
 #include "rules/digits.h"
 
+/* ---- texts, eight octets at a time ---- */
+
+#define EACH_OCTET UINT64_C(0x0101010101010101)
+
+/* Not zero if an octet of the word is below n, which is at most 128. */
+static inline uint64_t any_below(uint64_t word, uint8_t n)
+{
+    return (word - EACH_OCTET * n) & ~word & EACH_OCTET * 0x80;
+}
+
+/* Whether an octet of the word must be escaped in JSON, or else in a key. */
+ALWAYS bool any_special(uint64_t word, bool json)
+{
+    if (!json) {
+        return any_below(word, 1) != 0;
+    }
+    return (any_below(word, 0x20) | any_below(word ^ EACH_OCTET * '"', 1) |
+            any_below(word ^ EACH_OCTET * '\\', 1)) != 0;
+}
+
+/* Copies a text; false: it needs escapes, and the copy is void. Pieces overlap at its end. */
+ALWAYS bool copy_plain(uint8_t *to, struct bytes text, bool json)
+{
+    const size_t size = text.size;
+    uint64_t word = 0;
+    if (size >= 8) {
+        for (size_t i = 0; i < size - 8; i += 8) {
+            memcpy(&word, text.data + i, 8);
+            memcpy(to + i, &word, 8);
+            if (any_special(word, json)) {
+                return false;
+            }
+        }
+        memcpy(&word, text.data + size - 8, 8);
+        memcpy(to + size - 8, &word, 8);
+    } else if (size >= 4) {
+        uint32_t head = 0;
+        uint32_t tail = 0;
+        memcpy(&head, text.data, 4);
+        memcpy(&tail, text.data + size - 4, 4);
+        memcpy(to, &head, 4);
+        memcpy(to + size - 4, &tail, 4);
+        word = (uint64_t)head << 32 | tail;
+    } else if (size > 0) {
+        canon_copy(to, text);
+        word = EACH_OCTET * text.data[0] << 16 | (uint64_t)text.data[size / 2] << 8 |
+               text.data[size - 1];
+    }
+    return size == 0 || !any_special(word, json);
+}
+
 /* ---- JSON ---- */
 
 /* Octets from..to of a text, which may be empty and then without address. */
@@ -59,15 +110,9 @@ static void end_quoted(struct buf *out, uint8_t *to, size_t size)
 void canon_put_string(struct buf *out, struct bytes text)
 {
     uint8_t *to = canon_spare(out, text.size + 2);
-    if (to == NULL) {
+    if (to == NULL || !copy_plain(to + 1, text, true)) {
         put_escaped(out, text);
         return;
-    }
-    for (size_t i = 0; i < text.size; i++) {
-        if (!is_plain(to[i + 1] = text.data[i])) {
-            put_escaped(out, text);
-            return;
-        }
     }
     end_quoted(out, to, text.size);
 }
@@ -170,17 +215,23 @@ APART static void put_amount(struct buf *out, const struct rules_registry *r, co
 static size_t put_short_amounts(struct buf *out, const struct measure *m, const int128 *numbers,
                                 size_t count)
 {
-    const struct bytes unit = m->name;
+    uint8_t suffix[16] = {' '}; /* copied whole, whatever the unit's size */
+    const size_t suffix_size = m->name.size + 3;
     const unsigned decimals = m->decimals;
-    uint8_t *at = canon_spare(out, AMOUNT_ROOM + unit.size);
-    if (at == NULL) {
+    uint8_t *at = canon_spare(out, AMOUNT_ROOM + sizeof suffix);
+    if (at == NULL || m->name.size > sizeof suffix - 3) {
         return 0;
     }
-    const uint8_t *last = out->data + out->capacity - AMOUNT_ROOM - unit.size;
+    canon_copy(suffix + 1, m->name);
+    suffix[suffix_size - 2] = '"';
+    suffix[suffix_size - 1] = ',';
+    const uint8_t *last = out->data + out->capacity - AMOUNT_ROOM - sizeof suffix;
     size_t i = 0;
     for (; i < count && at < last && digits_fit(numbers[i], 0); i++) {
-        at = write_amount(at, (uint32_t)numbers[i], decimals, unit);
-        *at++ = ',';
+        *at++ = '"';
+        at += digits_print((uint32_t)numbers[i], decimals, (char *)at);
+        memcpy(at, suffix, sizeof suffix);
+        at += suffix_size;
     }
     out->size = (size_t)(at - out->data);
     return i;
@@ -377,15 +428,9 @@ APART static void put_key_escaped(struct buf *out, struct bytes text)
 static inline void put_key_text(struct buf *out, struct bytes text)
 {
     uint8_t *to = canon_spare(out, text.size + 2);
-    if (to == NULL) {
+    if (to == NULL || !copy_plain(to, text, false)) {
         put_key_escaped(out, text);
         return;
-    }
-    for (size_t i = 0; i < text.size; i++) {
-        if ((to[i] = text.data[i]) == 0) {
-            put_key_escaped(out, text);
-            return;
-        }
     }
     out->size += text.size + 2;
     memset(to + text.size, 0, 2);

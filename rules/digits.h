@@ -39,9 +39,25 @@ static inline bool digits_fit(int128 v, unsigned decimals)
     return (uint128)v < 100000000 && decimals < 8;
 }
 
-/* num_print_decimal of a count that fits, with the multiple 1; but no NUL follows it. */
-static inline size_t digits_print(uint32_t v, unsigned decimals, char *text)
+/* A whole number below 1000; writes four octets. */
+static inline size_t digits_print_few(uint32_t v, char *text)
 {
+    uint32_t hundreds = v * 41 >> 12;
+    uint32_t tens = v * 205 >> 11;
+    uint32_t digits = hundreds | (tens - 10 * hundreds) << 8 | (v - 10 * tens) << 16;
+    unsigned zeros = (unsigned)(v < 100) + (unsigned)(v < 10);
+    uint32_t few = htole32((digits | 0x303030U) >> 8 * zeros);
+    memcpy(text, &few, sizeof few);
+    return 3 - zeros;
+}
+
+/* num_print_decimal of a count that fits, with the multiple 1; but no NUL follows it. */
+__attribute__((always_inline)) static inline size_t digits_print(uint32_t v, unsigned decimals,
+                                                                 char *text)
+{
+    if (v < 1000 && decimals == 0) {
+        return digits_print_few(v, text);
+    }
     uint64_t digits = digits_spread(v);
     unsigned count = digits_count(v);
     unsigned whole = count > decimals ? count - decimals : 1;
