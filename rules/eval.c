@@ -415,12 +415,22 @@ static union datum eval_in_table(struct machine *m, const struct node *n)
     return of_truth(overlay_row(m, n->ref.table, key)->now != NULL);
 }
 
-static union datum eval_tally(struct machine *m, const struct node *n)
+APART static union datum eval_any_tally(struct machine *m, const struct node *n)
 {
     struct value keys[RULES_KEYS_MAX];
     eval_keys(m, n, keys);
     machine_charge(m, COST_LOOK_UP);
     return of_number(overlay_tally(m, n->ref.tally, keys)->sum);
+}
+
+static union datum eval_tally(struct machine *m, const struct node *n)
+{
+    if (n->count != 1) {
+        return eval_any_tally(m, n);
+    }
+    union datum key = eval_datum(m, n->items[0]);
+    machine_charge(m, COST_LOOK_UP);
+    return of_number(overlay_tally_of(m, n->ref.tally, key)->sum);
 }
 
 static union datum eval_balance(struct machine *m, const struct node *n)

@@ -30,6 +30,7 @@ struct row_entry {
     const struct value *now;
     uint32_t line; /* of the last write */
     uint32_t rest; /* octets at the end of the stored row, of fields that newer versions added */
+    uint32_t lead; /* octets of the key before its last component; 0: not known */
     bool written;
 };
 
@@ -214,6 +215,20 @@ ALWAYS void eval_all(struct machine *m, struct node *const *nodes, uint32_t coun
     }
 }
 
+/* The 64 bits that go into a place; their narrowing costs no call. */
+ALWAYS int64_t eval_quanta(struct machine *m, const struct node *n)
+{
+    if (n->kind == NODE_CONVERT && n->plain) {
+        machine_charge(m, 1);
+        int128 v = eval_datum(m, n->a).number;
+        if (v != (int64_t)v) {
+            machine_fault(m, RULES_FAULT_OVERFLOW);
+        }
+        return (int64_t)v;
+    }
+    return (int64_t)eval_datum(m, n).number;
+}
+
 static inline struct value eval(struct machine *m, const struct node *n)
 {
     return (struct value){eval_datum(m, n), true};
@@ -265,6 +280,24 @@ void overlay_accounts(struct machine *m, const struct family *const families[2],
 struct issuance_entry *overlay_issuance(struct machine *m, const struct family *f);
 struct tally_entry *overlay_tally(struct machine *m, const struct tally *t,
                                   const struct value *keys);
+
+struct tally_entry *overlay_tally_far(struct machine *m, const struct tally *t, union datum key);
+
+/* The same for a tally of one key, as most are: in line if the entry follows the last one used. */
+ALWAYS struct tally_entry *overlay_tally_of(struct machine *m, const struct tally *t,
+                                            union datum key)
+{
+    if (t->index < m->tallies.count) {
+        struct tree *sums = (struct tree *)m->tallies.at + t->index;
+        struct tree_node *n = sums->near != NULL ? sums->near->next : NULL;
+        struct tally_entry *e = n != NULL ? n->value : NULL;
+        if (n != NULL && datum_identical(t->keys->type, e->keys->as, key)) {
+            sums->near = n;
+            return e;
+        }
+    }
+    return overlay_tally_far(m, t, key);
+}
 
 /* ---- trace: begins an entry [clause,line,kind ; the caller writes the rest and closes it ---- */
 void trace_place(struct machine *m); /* up to the quote that opens the kind */

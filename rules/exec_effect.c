@@ -21,7 +21,7 @@ void effect_head(struct machine *m, const char *kind, bool with_clause, uint32_t
     buf_put_u8(&m->effects, ',');
 }
 
-static inline void eval_place(struct machine *m, const struct place *place, struct value *keys)
+ALWAYS void eval_place(struct machine *m, const struct place *place, struct value *keys)
 {
     machine_charge(m, 1);
     eval_all(m, place->keys, place->key_count, keys);
@@ -173,7 +173,7 @@ static struct value *new_row(struct machine *m, const struct row_entry *e)
     return row;
 }
 
-APART static void add_to_row(struct machine *m, const struct stmt *s, const struct value *keys,
+static void add_to_row(struct machine *m, const struct stmt *s, const struct value *keys,
                              int64_t v)
 {
     machine_charge(m, COST_EFFECT);
@@ -189,14 +189,16 @@ APART static void add_to_row(struct machine *m, const struct stmt *s, const stru
 void exec_add(struct machine *m, const struct stmt *s)
 {
     struct value keys[RULES_KEYS_MAX];
-    int64_t v = (int64_t)eval_datum(m, s->value).number;
+    int64_t v = eval_quanta(m, s->value);
     eval_place(m, &s->to, keys);
     if (s->to.kind != PLACE_TALLY) {
         add_to_row(m, s, keys, v);
         return;
     }
     machine_charge(m, COST_TALLY_ADD);
-    struct tally_entry *e = overlay_tally(m, s->to.ref.tally, keys);
+    const struct tally *t = s->to.ref.tally;
+    struct tally_entry *e =
+        t->key_count == 1 ? overlay_tally_of(m, t, keys->as) : overlay_tally(m, t, keys);
     e->sum = machine_add(m, e->sum, v);
 }
 

@@ -154,6 +154,28 @@ struct value *overlay_blank(struct machine *m, const struct row_entry *e)
     return row;
 }
 
+/* Builds the key of a row in the scratch buffer, and returns its size before the last component.
+ * That much is copied from the row that was used last, if only the last component differs. */
+static uint32_t next_key(struct machine *m, const struct table *t, const struct tree_node *near,
+                         const struct value *keys)
+{
+    const uint32_t leading = t->key_count > 0 ? t->key_count - 1 : 0;
+    const struct field *fields = t->row->fields;
+    const struct row_entry *like = near != NULL ? near->value : NULL;
+    const bool same = like != NULL && like->lead > 0 && has_keys(near, fields, keys, leading);
+    m->key.size = 0;
+    canon_put(&m->key, same ? bytes_of(near->key.data, like->lead) : t->prefix);
+    if (!same && leading > 0) {
+        canon_put_components(&m->key, fields, keys, leading);
+    }
+    const size_t lead = m->key.size;
+    if (t->key_count > 0) {
+        canon_put_components(&m->key, &fields[leading], &keys[leading], 1);
+    }
+    require(!m->key.overflow);
+    return (uint32_t)lead;
+}
+
 struct row_entry *overlay_row(struct machine *m, const struct table *t, const struct value *keys)
 {
     struct tree *rows = open_table(m, t);
@@ -161,7 +183,8 @@ struct row_entry *overlay_row(struct machine *m, const struct table *t, const st
     if (e != NULL) {
         return e;
     }
-    struct bytes key = row_key(m, t, keys, t->key_count);
+    const uint32_t lead = next_key(m, t, rows->near, keys);
+    struct bytes key = buf_bytes(&m->key);
     const struct tree_node *n = tree_reach(rows, key);
     if (n != NULL) {
         return n->value;
@@ -169,6 +192,7 @@ struct row_entry *overlay_row(struct machine *m, const struct table *t, const st
     struct bytes row;
     bool found = m->store->get(m->store->ctx, key, &row);
     e = found ? add_stored(m, t, key, row) : add_unwritten(m, t, key);
+    e->lead = lead;
     copy_keys(e->keys, keys, t->key_count);
     return e;
 }
@@ -456,4 +480,9 @@ struct tally_entry *overlay_tally(struct machine *m, const struct tally *t,
         e = recall((struct tree *)m->tallies.at + t->index, t->keys, keys, t->key_count);
     }
     return e != NULL ? e : find_tally(m, t, keys);
+}
+
+struct tally_entry *overlay_tally_far(struct machine *m, const struct tally *t, union datum key)
+{
+    return overlay_tally(m, t, &(struct value){key, true});
 }
