@@ -227,8 +227,10 @@ static void put_change(struct machine *m, const struct row_entry *e, struct row_
 {
     const struct type *row = e->table->row;
     put_row_keys(m, e, last);
-    canon_put(&m->effects, e->now != NULL ? bytes_text("],") : bytes_text("]"));
-    if (e->now != NULL) {
+    if (e->now == NULL) {
+        buf_put_u8(&m->effects, ']');
+    } else {
+        canon_put(&m->effects, bytes_text("],"));
         canon_put_fields(&m->effects, m->p->env.registry, row->fields + row->key_count,
                          e->now + row->key_count, row->field_count - row->key_count);
     }

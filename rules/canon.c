@@ -222,7 +222,7 @@ static size_t put_short_amounts(struct buf *out, const struct measure *m, const 
     if (at == NULL || m->name.size > sizeof suffix - 3) {
         return 0;
     }
-    canon_copy(suffix + 1, m->name);
+    memcpy(suffix + 1, m->name.data, m->name.size);
     suffix[suffix_size - 2] = '"';
     suffix[suffix_size - 1] = ',';
     const uint8_t *last = out->data + out->capacity - AMOUNT_ROOM - sizeof suffix;
@@ -282,6 +282,17 @@ APART static void put_duration(struct buf *out, int128 nanos)
     canon_put_string(out, bytes_of(text, size));
 }
 
+/* Amounts, which most values are, go without the switch. */
+static inline void put_datum(struct buf *out, const struct rules_registry *r, const struct type *t,
+                             union datum v)
+{
+    if (t->kind == TYPE_AMOUNT) {
+        put_amount(out, r, t, v.number);
+    } else {
+        canon_put_datum(out, r, t, v);
+    }
+}
+
 void canon_put_keys(struct buf *out, const struct rules_registry *r, const struct field *fields,
                     const struct value *values, uint32_t count)
 {
@@ -320,7 +331,7 @@ void canon_put_fields(struct buf *out, const struct rules_registry *r, const str
     for (uint32_t i = 0; i < count; i++) {
         if (values[i].present) {
             put_label(out, before, fields[i].name);
-            canon_put_datum(out, r, fields[i].type, values[i].as);
+            put_datum(out, r, fields[i].type, values[i].as);
             before = ',';
         }
     }
@@ -543,9 +554,10 @@ static void put_stored(struct buf *out, const struct type *t, struct value v)
     }
 }
 
-void canon_put_row(struct buf *out, const struct type *row, const struct value *values)
+APART static void put_row_from(struct buf *out, const struct type *row, const struct value *values,
+                               uint32_t first)
 {
-    for (uint32_t i = row->key_count; i < row->field_count; i++) {
+    for (uint32_t i = first; i < row->field_count; i++) {
         buf_put_u8(out, values[i].present ? 1 : 0);
         const struct type *t = row->fields[i].type;
         if (values[i].present && (t->kind == TYPE_AMOUNT || t->kind == TYPE_INT)) {
@@ -553,6 +565,27 @@ void canon_put_row(struct buf *out, const struct type *row, const struct value *
         } else if (values[i].present) {
             put_stored(out, t, values[i]);
         }
+    }
+}
+
+/* Most rows begin with numbers, which need one look at the room for all. */
+void canon_put_row(struct buf *out, const struct type *row, const struct value *values)
+{
+    const uint32_t count = row->field_count;
+    uint32_t i = row->key_count;
+    uint8_t *at = canon_spare(out, 9 * (size_t)count);
+    for (; at != NULL && i < count && values[i].present; i++, at += 9) {
+        const enum type_kind kind = row->fields[i].type->kind;
+        if (kind != TYPE_AMOUNT && kind != TYPE_INT) {
+            break;
+        }
+        const uint64_t big = htobe64((uint64_t)values[i].as.number ^ UINT64_C(1) << 63);
+        at[0] = 1;
+        memcpy(at + 1, &big, sizeof big);
+        out->size += 9;
+    }
+    if (i < count) {
+        put_row_from(out, row, values, i);
     }
 }
 

@@ -18,22 +18,30 @@ static inline uint8_t *canon_spare(const struct buf *out, size_t size)
     return size < out->capacity - out->size && !out->overflow ? out->data + out->size : NULL;
 }
 
-/* memcpy without a call for names and units, which are short. The parts may overlap each other. */
+/* memcpy without a call for short pieces, as most are. The parts may overlap each other. */
 ALWAYS void canon_copy(uint8_t *to, struct bytes piece)
 {
     const size_t size = piece.size;
-    if (size > 16) {
-        memcpy(to, piece.data, size);
-    } else if (size >= 8) {
-        memcpy(to, piece.data, 8);
-        memcpy(to + size - 8, piece.data + size - 8, 8);
-    } else if (size >= 4) {
+    if (size < 4) {
+        if (size > 0) {
+            to[0] = piece.data[0];
+            to[size / 2] = piece.data[size / 2];
+            to[size - 1] = piece.data[size - 1];
+        }
+    } else if (size < 8) {
         memcpy(to, piece.data, 4);
         memcpy(to + size - 4, piece.data + size - 4, 4);
-    } else if (size > 0) {
-        to[0] = piece.data[0];
-        to[size / 2] = piece.data[size / 2];
-        to[size - 1] = piece.data[size - 1];
+    } else if (size <= 16) {
+        memcpy(to, piece.data, 8);
+        memcpy(to + size - 8, piece.data + size - 8, 8);
+    } else if (size <= 32) {
+        memcpy(to, piece.data, 16);
+        memcpy(to + size - 16, piece.data + size - 16, 16);
+    } else if (size <= 64) {
+        memcpy(to, piece.data, 32);
+        memcpy(to + size - 32, piece.data + size - 32, 32);
+    } else {
+        memcpy(to, piece.data, size);
     }
 }
 

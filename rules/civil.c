@@ -7,6 +7,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "rules/cities.h"
+#include "rules/digits.h"
 
 enum {
     DAY_S = 86400,
@@ -283,13 +284,15 @@ size_t civil_day_print(int32_t day, char *text)
 {
     require(text != NULL);
     struct civil_date d = split(day);
-    char *at = put_number(text, (uint32_t)d.year, 4);
-    *at++ = '-';
-    at = put_number(at, (uint32_t)d.month, 2);
-    *at++ = '-';
-    at = put_number(at, (uint32_t)d.day, 2);
-    *at = 0;
-    return (size_t)(at - text);
+    char digits[8];
+    digits_put(digits_spread((uint32_t)(d.year * 10000 + d.month * 100 + d.day)), 0, digits);
+    memcpy(text, digits, 4);
+    text[4] = '-';
+    memcpy(text + 5, digits + 4, 2);
+    text[7] = '-';
+    memcpy(text + 8, digits + 6, 2);
+    text[10] = 0;
+    return 10;
 }
 
 /* ---- zones ---- */

@@ -441,7 +441,7 @@ union datum eval_free_call(struct machine *m, const struct node *n)
 
 enum { CALL_ARGS_INLINE = 8 };
 
-union datum eval_call(struct machine *m, const struct node *n)
+APART static union datum eval_any_call(struct machine *m, const struct node *n)
 {
     struct value few[CALL_ARGS_INLINE];
     struct value *args = few;
@@ -460,6 +460,20 @@ union datum eval_call(struct machine *m, const struct node *n)
     struct value v = {.present = true};
     n->ref.builtin->apply(m, n, args, &v);
     return v.as;
+}
+
+/* The lesser or greater of two numbers needs neither a list of arguments nor their sizes. */
+union datum eval_call(struct machine *m, const struct node *n)
+{
+    const enum type_kind kind = n->type->kind;
+    if (n->ref.builtin->apply != call_extreme || n->count != 2 ||
+        (kind != TYPE_AMOUNT && kind != TYPE_INT && kind != TYPE_DATE)) {
+        return eval_any_call(m, n);
+    }
+    const int128 a = eval_datum(m, n->items[0]).number;
+    const int128 b = eval_datum(m, n->items[1]).number;
+    machine_charge(m, by_arguments(n, (const size_t[BUILTIN_SIZES]){0}));
+    return (union datum){.number = (n->choice == 1 ? b > a : b < a) ? b : a};
 }
 
 /* ---- macros ---- */

@@ -72,7 +72,11 @@ APART static void exec_if(struct machine *m, const struct stmt *s)
 {
     bool truth = eval(m, s->value).as.truth;
     trace_begin(m, "if");
-    canon_put(&m->trace, truth ? bytes_text("true") : bytes_text("false"));
+    if (truth) {
+        canon_put(&m->trace, bytes_text("true"));
+    } else {
+        canon_put(&m->trace, bytes_text("false"));
+    }
     trace_end(m);
     if (truth) {
         exec_block(m, s->body);
@@ -108,11 +112,11 @@ APART void exec_apportion(struct machine *m, const struct stmt *s)
     struct value list = eval(m, s->list);
     size_t count = list.as.list.count;
     machine_charge(m, COST_APPORTION + cost_sorted(count));
-    int128 *weights = arena_new(m->arena, count + 1, sizeof *weights);
-    int128 *shares = arena_new(m->arena, count + 1, sizeof *shares);
+    int128 *weights = arena_room(m->arena, count + 1, sizeof *weights);
+    int128 *shares = arena_room(m->arena, count + 1, sizeof *shares);
     struct apportion_scratch scratch = {
-        arena_new(m->arena, count + 1, sizeof *scratch.remainders),
-        arena_new(m->arena, count + 1, sizeof *scratch.heap),
+        arena_room(m->arena, count + 1, sizeof *scratch.remainders),
+        arena_room(m->arena, count + 1, sizeof *scratch.heap),
     };
     for (size_t i = 0; i < count; i++) {
         m->frame[s->slot] = list.as.list.items[i];

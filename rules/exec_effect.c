@@ -58,12 +58,18 @@ static void put_posting_head(struct machine *m, const struct stmt *s)
     m->posted_head = machine_written(&m->effects, start);
 }
 
+static inline int64_t *issued(struct machine *m, const struct family *f)
+{
+    struct issuance_entry *e = &m->families[f->index].issuance;
+    return &(e->loaded ? e : overlay_issuance(m, f))->now;
+}
+
 void effect_post(struct machine *m, uint32_t line, struct account_entry *from,
                  struct account_entry *to, int64_t quanta)
 {
     const struct family *f = from != NULL ? from->family : to->family;
-    int64_t *debit = from != NULL ? &from->now : &overlay_issuance(m, f)->now;
-    int64_t *credit = to != NULL ? &to->now : &overlay_issuance(m, f)->now;
+    int64_t *debit = from != NULL ? &from->now : issued(m, f);
+    int64_t *credit = to != NULL ? &to->now : issued(m, f);
     require(quanta > 0);
     *debit = machine_add(m, *debit, -quanta);
     *credit = machine_add(m, *credit, quanta);
