@@ -66,6 +66,9 @@ static void check_input(struct machine *m, const struct rules_event *ev)
         machine_reject(m, "0.1", 0, undeclared(m, ev->name));
     }
     m->frame = arena_new(m->arena, (size_t)m->event->slot_count + 1, sizeof *m->frame);
+    if (ev->parsed == NULL && input_take(ev->args, m->p, m->event, m->arena, m->frame)) {
+        return;
+    }
     struct raw decoded;
     const struct raw *raw = ev->parsed;
     if (raw == NULL && input_decode(ev->args, m->arena, &decoded)) {

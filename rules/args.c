@@ -277,6 +277,110 @@ bool input_decode(struct bytes args, struct arena *arena, struct raw *ret)
     return args.size <= RULES_JSON_BYTES_MAX && decode_record(args, arena, 0, ret);
 }
 
+/* ---- decoding straight into values ---- */
+
+struct taking {
+    const struct rules_registry *registry;
+    struct arena *arena;
+};
+
+/* The next field of a message, if it has this number and a length. */
+static inline bool read_part(struct bytes b, size_t *at, uint32_t number, struct bytes *ret)
+{
+    struct item f;
+    if (*at == b.size || !read_item(b, at, &f) || f.number != number || f.wire != WIRE_BYTES) {
+        return false;
+    }
+    *ret = f.bytes;
+    return true;
+}
+
+static bool take_value(const struct taking *k, struct bytes b, const struct type *t, unsigned depth,
+                       struct value *ret);
+
+static bool take_fields(const struct taking *k, struct bytes b, const struct field *fields,
+                        uint32_t count, unsigned depth, struct value *ret)
+{
+    uint32_t f = 0;
+    for (size_t at = 0; at < b.size; f++) {
+        struct bytes field, name, value;
+        size_t in = 0;
+        if (!read_part(b, &at, 1, &field) || !read_part(field, &in, 1, &name) ||
+            !read_part(field, &in, 2, &value) || in != field.size) {
+            return false;
+        }
+        for (; f < count && !bytes_equal(fields[f].name, name); f++) {
+            if (!fields[f].optional) {
+                return false;
+            }
+        }
+        if (f == count || !take_value(k, value, fields[f].type, depth + 1, &ret[f])) {
+            return false;
+        }
+    }
+    while (f < count && fields[f].optional) {
+        f++;
+    }
+    return f == count;
+}
+
+static bool take_items(const struct taking *k, struct bytes b, const struct type *t, unsigned depth,
+                       struct value *ret)
+{
+    size_t count = 0;
+    if (!count_items(b, &count) || count > t->list_max) {
+        return false;
+    }
+    struct value *items = arena_new(k->arena, count + 1, sizeof *items);
+    struct bytes item;
+    for (size_t at = 0, i = 0; at < b.size; i++) {
+        if (!read_part(b, &at, 1, &item) || !take_value(k, item, t->item, depth + 1, &items[i])) {
+            return false;
+        }
+        if (t->by >= 0 && i > 0 &&
+            value_compare(t->item->fields[t->by].type, items[i - 1].as.fields[t->by],
+                          items[i].as.fields[t->by]) >= 0) {
+            return false;
+        }
+    }
+    *ret = (struct value){.as.list = {items, count}, .present = true};
+    return true;
+}
+
+/* Recursion goes at most RULES_ARGS_DEPTH_MAX deep. */
+static bool take_value(const struct taking *k, struct bytes b, const struct type *t, unsigned depth,
+                       struct value *ret)
+{
+    if (t->kind != TYPE_LIST && t->kind != TYPE_RECORD) {
+        struct raw raw;
+        return decode_value(b, k->arena, depth, &raw) &&
+               input_valid(&raw, t, k->registry, k->arena, ret);
+    }
+    struct bytes inner;
+    size_t at = 0;
+    if (depth > RULES_ARGS_DEPTH_MAX || !read_part(b, &at, t->kind == TYPE_LIST ? 9 : 10, &inner) ||
+        at != b.size) {
+        return false;
+    }
+    if (t->kind == TYPE_LIST) {
+        return take_items(k, inner, t, depth, ret);
+    }
+    struct value *fields = arena_new(k->arena, (size_t)t->field_count + 1, sizeof *fields);
+    *ret = (struct value){.as.fields = fields, .present = true};
+    return take_fields(k, inner, t->fields, t->field_count, depth, fields);
+}
+
+bool input_take(struct bytes args, const struct rules_program *p, const struct event *e,
+                struct arena *arena, struct value *ret)
+{
+    const struct taking k = {p->env.registry, arena};
+    if (args.size <= RULES_JSON_BYTES_MAX && take_fields(&k, args, e->args, e->arg_count, 0, ret)) {
+        return true;
+    }
+    memset(ret, 0, e->arg_count * sizeof *ret);
+    return false;
+}
+
 /* ---- encoding ---- */
 
 static void put_varint(struct buf *out, uint64_t v)

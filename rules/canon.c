@@ -9,57 +9,7 @@
 #include "base/require.h"
 #include "rules/compile.h"
 #include "rules/digits.h"
-
-/* ---- texts, eight octets at a time ---- */
-
-#define EACH_OCTET UINT64_C(0x0101010101010101)
-
-/* Not zero if an octet of the word is below n, which is at most 128. */
-static inline uint64_t any_below(uint64_t word, uint8_t n)
-{
-    return (word - EACH_OCTET * n) & ~word & EACH_OCTET * 0x80;
-}
-
-/* Whether an octet of the word must be escaped in JSON, or else in a key. */
-ALWAYS bool any_special(uint64_t word, bool json)
-{
-    if (!json) {
-        return any_below(word, 1) != 0;
-    }
-    return (any_below(word, 0x20) | any_below(word ^ EACH_OCTET * '"', 1) |
-            any_below(word ^ EACH_OCTET * '\\', 1)) != 0;
-}
-
-/* Copies a text; false: it needs escapes, and the copy is void. Pieces overlap at its end. */
-ALWAYS bool copy_plain(uint8_t *to, struct bytes text, bool json)
-{
-    const size_t size = text.size;
-    uint64_t word = 0;
-    if (size >= 8) {
-        for (size_t i = 0; i < size - 8; i += 8) {
-            memcpy(&word, text.data + i, 8);
-            memcpy(to + i, &word, 8);
-            if (any_special(word, json)) {
-                return false;
-            }
-        }
-        memcpy(&word, text.data + size - 8, 8);
-        memcpy(to + size - 8, &word, 8);
-    } else if (size >= 4) {
-        uint32_t head = 0;
-        uint32_t tail = 0;
-        memcpy(&head, text.data, 4);
-        memcpy(&tail, text.data + size - 4, 4);
-        memcpy(to, &head, 4);
-        memcpy(to + size - 4, &tail, 4);
-        word = (uint64_t)head << 32 | tail;
-    } else if (size > 0) {
-        canon_copy(to, text);
-        word = EACH_OCTET * text.data[0] << 16 | (uint64_t)text.data[size / 2] << 8 |
-               text.data[size - 1];
-    }
-    return size == 0 || !any_special(word, json);
-}
+#include "rules/escapes.h"
 
 /* ---- JSON ---- */
 
@@ -110,7 +60,7 @@ static void end_quoted(struct buf *out, uint8_t *to, size_t size)
 void canon_put_string(struct buf *out, struct bytes text)
 {
     uint8_t *to = canon_spare(out, text.size + 2);
-    if (to == NULL || !copy_plain(to + 1, text, true)) {
+    if (to == NULL || !escapes_copy_plain(to + 1, text, true)) {
         put_escaped(out, text);
         return;
     }
@@ -439,7 +389,7 @@ APART static void put_key_escaped(struct buf *out, struct bytes text)
 static inline void put_key_text(struct buf *out, struct bytes text)
 {
     uint8_t *to = canon_spare(out, text.size + 2);
-    if (to == NULL || !copy_plain(to, text, false)) {
+    if (to == NULL || !escapes_copy_plain(to, text, false)) {
         put_key_escaped(out, text);
         return;
     }

@@ -305,8 +305,11 @@ void trace_place(struct machine *m); /* up to the quote that opens the kind */
 ALWAYS void trace_begin(struct machine *m, const char *kind)
 {
     trace_place(m);
-    canon_put(&m->trace, bytes_text(kind));
-    canon_put(&m->trace, bytes_text("\","));
+    const size_t size = strlen(kind);
+    uint8_t *at = m->trace.data + m->trace.size; /* within MACHINE_ROOM */
+    m->trace.size += size + 2;
+    canon_copy(at, bytes_of(kind, size));
+    canon_copy(at + size, bytes_text("\","));
 }
 
 static inline void trace_end(struct machine *m)

@@ -448,3 +448,11 @@ const char *input_validate_one(const struct raw *raw, const struct type *type,
     struct path root = {.name = bytes_text(path)};
     return check_value(&v, raw, type, &root, ret);
 }
+
+bool input_valid(const struct raw *raw, const struct type *type,
+                 const struct rules_registry *registry, struct arena *arena, struct value *ret)
+{
+    static const struct path nowhere = {.name = {(const uint8_t *)"", 0}};
+    struct validation v = {.registry = registry, .arena = arena};
+    return check_value(&v, raw, type, &nowhere, ret) == NULL;
+}

@@ -56,6 +56,12 @@ struct raw_field {
  * deep. */
 bool input_decode(struct bytes args, struct arena *arena, struct raw *ret);
 
+/* Decodes and validates at once, without a raw tree, the arguments of an event whose fields stand
+ * once each and in their declared order, as encoders write them. False: they are written otherwise
+ * or are wrong, ret is as it was (all absent), and the two steps must decide. */
+bool input_take(struct bytes args, const struct rules_program *p, const struct event *e,
+                struct arena *arena, struct value *ret);
+
 /* Validates a RAW_RECORD against declared fields into ret (one per field). NULL, or the reason of a
  * 0.1 rejection in the arena. `path` begins it: "args". */
 const char *input_validate(const struct raw *record, const struct field *fields, uint32_t count,
@@ -71,6 +77,10 @@ struct bytes input_arguments(const struct raw *record, const struct rules_progra
 const char *input_validate_one(const struct raw *raw, const struct type *type,
                                const struct rules_registry *registry, const char *path,
                                struct arena *arena, struct value *ret);
+
+/* Whether it is valid, without the reason. */
+bool input_valid(const struct raw *raw, const struct type *type,
+                 const struct rules_registry *registry, struct arena *arena, struct value *ret);
 
 /* Appends values as an Args message; absent ones are left out. Sets out->overflow if an amount's
  * count does not fit the message's 64 bits. */

@@ -29,9 +29,29 @@ static bool once(uint64_t n)
     return seed_below(&seed, n) == 0;
 }
 
+/* A message with an octet changed, or cut short, or followed by a beginning of itself. */
+static struct bytes damaged(struct bytes args)
+{
+    uint8_t *octets = arena_new(&scratch, 2, args.size);
+    memcpy(octets, args.data, args.size);
+    memcpy(octets + args.size, args.data, args.size);
+    const size_t at = seed_below(&seed, args.size);
+    if (once(4)) {
+        const size_t first = 2 + (size_t)octets[1]; /* the size of the first field, if short */
+        const size_t part = once(2) && first <= args.size ? first : at;
+        return bytes_of(octets, part + (once(2) ? args.size : 0));
+    }
+    octets[at] ^= (uint8_t)(1U << seed_below(&seed, 8));
+    return bytes_of(octets, args.size);
+}
+
 /* The event with other arguments, in the scratch arena. */
 static struct rules_event varied(struct rules_event ev)
 {
+    if (ev.parsed == NULL && ev.args.size > 0 && once(3)) {
+        ev.args = damaged(ev.args);
+        return ev;
+    }
     struct raw *args = arena_new(&scratch, 1, sizeof *args);
     if (ev.parsed != NULL) {
         *args = *ev.parsed;
