@@ -43,7 +43,15 @@ static int128 share_floors(int128 total, int128 sum, const int128 *weights, size
                            struct apportion_scratch scratch, int128 *shares)
 {
     int128 left = total;
-    for (size_t i = 0; i < count; i++) {
+    size_t i = 0;
+    /* No weight exceeds the sum, so all products fit 64 bits. */
+    for (; total <= UINT32_MAX && sum <= UINT32_MAX && i < count; i++) {
+        const uint64_t product = (uint64_t)total * (uint64_t)weights[i];
+        shares[i] = product / (uint64_t)sum;
+        scratch.remainders[i] = product % (uint64_t)sum;
+        left -= shares[i];
+    }
+    for (; i < count; i++) {
         uint128 product = (uint128)total * (uint128)weights[i]; /* fits: checked for the greatest */
         shares[i] = (int128)divide(product, (uint128)sum, &scratch.remainders[i]);
         left -= shares[i];

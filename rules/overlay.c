@@ -375,7 +375,9 @@ void overlay_write(struct machine *m, struct row_entry *e, const struct value *n
         count->count += now != NULL ? 1 : -1;
     }
     e->now = now;
-    tree_set_live(&m->tables[t->index]->rows, e->node, now != NULL);
+    if (e->node->live != (now != NULL)) {
+        tree_set_live(&m->tables[t->index]->rows, e->node, now != NULL);
+    }
     e->rest = now != NULL ? e->rest : 0;
     e->line = m->line;
     m->written += !e->written;
