@@ -29,13 +29,22 @@ static bool once(uint64_t n)
     return seed_below(&seed, n) == 0;
 }
 
-/* A message with an octet changed, or cut short, or followed by a beginning of itself. */
+/* A message with an octet changed, or cut short, or followed by a beginning of itself, or with more
+ * in its first field than name and value. */
 static struct bytes damaged(struct bytes args)
 {
     uint8_t *octets = arena_new(&scratch, 2, args.size);
     memcpy(octets, args.data, args.size);
     memcpy(octets + args.size, args.data, args.size);
     const size_t at = seed_below(&seed, args.size);
+    if (args.size >= 2 && octets[1] < 126 && 2U + octets[1] <= args.size && once(8)) {
+        const size_t end = 2U + octets[1];
+        octets[end] = 0x0a; /* an empty name, which replaces the first */
+        octets[end + 1] = 0;
+        memcpy(octets + end + 2, args.data + end, args.size - end);
+        octets[1] += 2;
+        return bytes_of(octets, args.size + 2);
+    }
     if (once(4)) {
         const size_t first = 2 + (size_t)octets[1]; /* the size of the first field, if short */
         const size_t part = once(2) && first <= args.size ? first : at;
