@@ -15,7 +15,7 @@ rules_differ = executable(
 test(
   'rules_reference',
   python,
-  args: [files('compare.py'), rules_differ],
+  args: [files('compare.py'), rules_differ, '--seed', '1'],
   suite: 'vectors',
   timeout: 600,
 )
