@@ -176,6 +176,16 @@ def found(bench):
     bench.run("upgrade", "raise")
 
 
+def tell(town, load):
+    """Logs do not say whether the ledger stands still, or one command does not get in."""
+    before = load.done
+    for node in town.homes:
+        said = town.bench.run("status", "--node", node, "--deadline", "3", code=(0, 1, 2, 3))
+        print(f"--- {node} says\n{said.stdout}{said.stderr}")
+    time.sleep(2)
+    print(f"--- other clients: {load.done - before} requests meanwhile; {load.errors[-2:]}")
+
+
 def main(bench, args):
     """Twelve years of a ledger that the first release has founded."""
     del args
@@ -188,9 +198,13 @@ def main(bench, args):
     visitor = Visitor(bench)
     for year in range(1, YEARS + 1):
         clock.next_year()
-        town.renew()
-        history(town, year)
-        visitor.come()
+        try:
+            town.renew()
+            history(town, year)
+            visitor.come()
+        except AssertionError:
+            tell(town, load)
+            raise
         print(f"year {year}: {len(town.homes)} nodes, {load.done} requests", flush=True)
     done = load.end()
     check(not load.errors, f"no error in {done} requests of clients that retry, the longest "
