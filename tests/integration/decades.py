@@ -180,7 +180,7 @@ def tell(town, load):
     """Logs do not say whether the ledger stands still, or one command does not get in."""
     before = load.done
     for node in town.homes:
-        said = town.bench.run("status", "--node", node, "--deadline", "3", code=(0, 1, 2, 3))
+        said = town.bench.run("status", "--node", node, code=(0, 1, 2, 3))
         print(f"--- {node} says\n{said.stdout}{said.stderr}")
     time.sleep(2)
     print(f"--- other clients: {load.done - before} requests meanwhile; {load.errors[-2:]}")
