@@ -230,6 +230,7 @@ static void on_link(void *ctx, uint64_t id, enum peer_direction direction,
              state == PEER_LINK_UP ? "" : peer_reason_text(reason));
     members_link(n, id, direction, state == PEER_LINK_UP);
     if (state == PEER_LINK_UP && direction == PEER_DIRECTION_OUT) {
+        gossip_send(n); /* whoever is connected is known: its release, its height */
         astray_link(&n->astray, id);
         lies_link(n, id);
     }

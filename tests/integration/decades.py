@@ -173,7 +173,7 @@ def found(bench):
     bench.lab.facts["concordat"] = bench.cli
     for name in bench.nodes:
         upgrade.run_as(bench, name, present)
-    bench.run("upgrade", "raise")
+    bench.raise_level()
 
 
 def tell(town, load):

@@ -123,7 +123,7 @@ def attack(bench, level, raised):
           f"level {level}: one of the trial " + ("passes for one of it" if level == 1 else
                                                  "proves nothing in it"))
     if raised:
-        bench.run("upgrade", "raise")
+        bench.raise_level()
         for name in bench.nodes:  # a head that names the ledger
             signs(client, name, name)
     notes, accused = evidence_of(trial, real)

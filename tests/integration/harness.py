@@ -86,11 +86,6 @@ class Bench:
                    self.build, "--dir", self.lab.folder, "--election-ms", str(election_ms), *options,
                    *[f"--set={key}={value}" for key, value in keys.items()]]
         done = subprocess.run(command, text=True, capture_output=True)
-        if "Address already in use" in done.stdout + done.stderr:
-            # Another test has taken a port between the choice of it and the node's start.
-            self.down()
-            shutil.rmtree(self.lab.folder)
-            done = subprocess.run(command, text=True, capture_output=True)
         if done.returncode != 0:
             raise AssertionError(f"lab up: {done.stdout}{done.stderr}")
         FOUNDED_AT[self.folder] = self.level
@@ -189,6 +184,17 @@ class Bench:
 
     def wait_well(self, seconds=60):
         lab_module.wait_ready(self.lab, self.nodes, seconds)
+
+    def raise_level(self, *options, seconds=30):
+        """Once each node has heard from all others: after a start their links come up one by one."""
+        deadline = time.time() + seconds
+        for name in self.nodes:
+            while time.time() < deadline:
+                said = self.run("upgrade", "status", "--json", "--node", name, code=(0, 1, 3))
+                if said.returncode != 3 and not json.loads(said.stdout)["level"]["missing"]:
+                    break
+                time.sleep(0.1)
+        self.run("upgrade", "raise", *options)
 
     def wait_level(self, seconds=120):
         """Waits until every node, asked by itself, says the same height and digest."""

@@ -115,7 +115,7 @@ def main(bench, args):
     bench.run("balance", f"{restart.CONTRACT}/wallet[nobody]", code=(0, 2))
     check(not any(MAKES in bench.log(name) for name in bench.nodes),
           "until the level is raised the state stays as the old build can open it")
-    bench.run("upgrade", "raise")
+    bench.raise_level()
     bench.wait_log(full, "until there is room to make it again")
     check(process_of(bench, full) is None, "a node without room goes on as it is")
     bench.run("erase", "1")

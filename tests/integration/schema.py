@@ -285,7 +285,7 @@ def main(bench: harness.Bench, _args: Any) -> None:
     first = [e["name"] for e in node.agrees("ledger")["events"]]
     check("party_add" in first and "vote" not in first, "level 1 has no votes")
     bench.wait_well()
-    bench.run("upgrade", "raise")
+    bench.raise_level()
     governance(node)
     bench.run("contract", "deploy", EVERY)
     node.agrees("every.kind")

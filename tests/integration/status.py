@@ -57,6 +57,21 @@ def every_status_says_it(bench):
     bench.wait_well()
 
 
+def knows_the_others_at_once(bench):
+    """A node that has just started and says that all are connected knows what they run: `upgrade
+    raise` rests on it. A question may fall between a link and its first frame, but seldom."""
+    name, starts, ignorant = bench.nodes[2], 5, 0
+    for _ in range(starts):
+        bench.kill(name, 15)
+        bench.start(name)
+        deadline, nodes = time.time() + 30, []
+        while time.time() < deadline and not (nodes and all(n["connected"] for n in nodes)):
+            nodes = (bench.status(name)[1] or {"nodes": []})["nodes"]
+        ignorant += not (nodes and all(n["software_version"] for n in nodes))
+        bench.wait_well()
+    check(ignorant <= 2, f"just started, it knows all releases: {starts - ignorant} of {starts} times")
+
+
 def main(bench, _args):
     """Roles, term, height, lag, last contact, quorum, failures survived; exit 0, 1, 2."""
     bench.up(3)
@@ -71,6 +86,7 @@ def main(bench, _args):
                   f"{name}: says term, height, lag and last contact of {node['name']}")
         check(not facts["alarms"], f"{name}: no alarm")
     every_status_says_it(bench)
+    knows_the_others_at_once(bench)
     leader = bench.leader()
     others = [n for n in bench.nodes if n != leader]
     bench.kill(others[0])
