@@ -100,7 +100,7 @@ def suite_batch(bench, args):
                                    accounts=args.batch_accounts)
             best = figure if best is None or figure["rate_per_s"] > best["rate_per_s"] else best
             yield figure
-    yield steady(transfers, best, args.seconds, accounts=args.batch_accounts)
+    yield steady(transfers, args.pace or best, args.seconds, accounts=args.batch_accounts)
 
 
 def steady(transfers, best, seconds, **options):
@@ -120,7 +120,7 @@ def suite_steady(bench, args):
     known = {"prefix": FILLED, "accounts": args.restart_accounts}
     best = transfers.run("batch", events=1000, in_flight=4, **known)
     yield best
-    yield steady(transfers, best, args.steady_seconds, **known)
+    yield steady(transfers, args.pace or best, args.steady_seconds, **known)
 
 
 # ---- readings, rules ----
