@@ -190,8 +190,10 @@ class Bench:
         deadline = time.time() + seconds
         for name in self.nodes:
             while time.time() < deadline:
-                said = self.run("upgrade", "status", "--json", "--node", name, code=(0, 1, 3))
-                if said.returncode != 3 and not json.loads(said.stdout)["level"]["missing"]:
+                said = self.run("status", "--json", "--node", name, code=(0, 1, 2, 3)).stdout
+                facts = json.loads(said) if said else {}
+                if "nodes" in facts and all(n["connected"] and (n["level_known"] or 0) > facts["level"]
+                                            for n in facts["nodes"]):
                     break
                 time.sleep(0.1)
         self.run("upgrade", "raise", *options)
