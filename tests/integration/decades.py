@@ -177,13 +177,16 @@ def found(bench):
 
 
 def tell(town, load):
-    """Logs do not say whether the ledger stands still, or one command does not get in."""
-    before = load.done
+    """Logs do not say whether the ledger stands still, or one command does not get in. It is short,
+    since a run of all tests repeats only the last lines of one that failed."""
+    before, lines = load.done, []
     for node in town.homes:
-        said = town.bench.run("status", "--node", node, code=(0, 1, 2, 3))
-        print(f"--- {node} says\n{said.stdout}{said.stderr}")
+        facts = town.bench.status(node)[1] or {"nodes": [], "alarms": []}
+        seen = [f"{n['role']} {n['term']}/{n['height']}" for n in facts["nodes"]]
+        lines.append(f"{node} sees {seen}, alarms {[a['code'] for a in facts['alarms']]}")
     time.sleep(2)
-    print(f"--- other clients: {load.done - before} requests meanwhile; {load.errors[-2:]}")
+    return "\n".join([*lines, f"other clients: {load.done - before} requests meanwhile, "
+                              f"the longest {load.longest:.1f} s; {load.errors[-2:]}"])
 
 
 def main(bench, args):
@@ -202,9 +205,8 @@ def main(bench, args):
             town.renew()
             history(town, year)
             visitor.come()
-        except AssertionError:
-            tell(town, load)
-            raise
+        except AssertionError as failure:
+            raise AssertionError(f"year {year}: {failure}{tell(town, load)}") from None
         print(f"year {year}: {len(town.homes)} nodes, {load.done} requests", flush=True)
     done = load.end()
     check(not load.errors, f"no error in {done} requests of clients that retry, the longest "
