@@ -201,6 +201,17 @@ err remake_carry(struct kv *from, struct kv *to, struct errtext *reterr)
     return e;
 }
 
+err remake_carry_heads(struct kv *from, struct kv *to, struct errtext *reterr)
+{
+    struct kv_batch *b = kv_batch_new();
+    err e = family_copy(from, to, FAMILY_HEADS, b, reterr);
+    if (!failed(e)) {
+        e = kv_commit(to, b, true, reterr);
+    }
+    kv_batch_free(b);
+    return e;
+}
+
 err remake_stands(struct kv *kv, uint64_t *ret_height, uint64_t *ret_applied,
                   struct errtext *reterr)
 {

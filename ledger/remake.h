@@ -32,6 +32,10 @@ err remake_compare(struct kv *from, struct kv *to, struct errtext *reterr) ERR_M
  * the same head. */
 err remake_carry(struct kv *from, struct kv *to, struct errtext *reterr) ERR_MUST_USE;
 
+/* Copies the signed heads alone, of a `from` that may have gone on: blocks that `to` lacks come
+ * from the log, heads from nowhere. Durable on return. */
+err remake_carry_heads(struct kv *from, struct kv *to, struct errtext *reterr) ERR_MUST_USE;
+
 /* The height and the applied index that a state tells. CORRUPT, UNSUPPORTED, IO. */
 err remake_stands(struct kv *kv, uint64_t *ret_height, uint64_t *ret_applied,
                   struct errtext *reterr) ERR_MUST_USE;

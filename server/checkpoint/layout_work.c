@@ -149,17 +149,38 @@ err layout_give_up(const struct checkpoint_paths *p, struct errtext *reterr)
 
 /* ---- switching ---- */
 
+static err open_briefly(const char *state, bool read_only, struct kv **ret, struct errtext *reterr)
+{
+    struct kv_options options = {.read_only = read_only,
+                                 .files_max = KV_READ_THROUGH_FILES,
+                                 .block_cache_bytes = CHECKPOINT_CACHE_BYTES};
+    ledger_kv_families(&options);
+    return kv_open(state, &options, ret, reterr);
+}
+
 static err read_stands(const char *state, uint64_t *ret_height, uint64_t *ret_applied,
                        struct errtext *reterr)
 {
-    struct kv_options options = {.read_only = true,
-                                 .files_max = KV_READ_THROUGH_FILES,
-                                 .block_cache_bytes = CHECKPOINT_CACHE_BYTES};
     struct kv *kv = NULL;
-    ledger_kv_families(&options);
-    TRY(kv_open(state, &options, &kv, reterr));
+    TRY(open_briefly(state, true, &kv, reterr));
     err e = remake_stands(kv, ret_height, ret_applied, reterr);
     kv_close(kv);
+    return e;
+}
+
+/* Heads were signed since the second state was made. A client that has an older charter may be
+ * convinced by these alone (server/service/charter.c). */
+static err carry_heads(const char *state, const char *made, struct errtext *reterr)
+{
+    struct kv *from = NULL;
+    struct kv *to = NULL;
+    TRY(open_briefly(state, true, &from, reterr));
+    err e = open_briefly(made, false, &to, reterr);
+    if (!failed(e)) {
+        e = remake_carry_heads(from, to, reterr);
+    }
+    kv_close(to);
+    kv_close(from);
     return e;
 }
 
@@ -170,6 +191,7 @@ static err exchange(const struct checkpoint_paths *p, struct errtext *reterr)
     bool there = false;
     TRY(tree_exists(p->files, now.text, &there, reterr));
     if (there) {
+        TRY(carry_heads(now.text, made_of(p).text, reterr));
         TRY(tree_remove(p->files, before.text, reterr));
         TRY(tree_move(p->files, now.text, before.text, reterr));
     }

@@ -26,9 +26,9 @@ struct layout_plan {
 err layout_make(const struct checkpoint_paths *p, const struct layout_plan *plan,
                 struct errtext *reterr) ERR_MUST_USE;
 
-/* Puts data/state.made in the place of data/state, which must not be open. log_first, log_last: the
- * entries that the log has. *ret_switched: false if there is none that it goes on from; then
- * data/state is as it was, also on failure. */
+/* Puts data/state.made in the place of data/state, which must not be open and whose signed heads it
+ * gets. log_first, log_last: the entries that the log has. *ret_switched: false if there is none
+ * that it goes on from; then data/state is as it was, also on failure. */
 err layout_switch(const struct checkpoint_paths *p, uint64_t log_first, uint64_t log_last,
                   bool *ret_switched, struct errtext *reterr) ERR_MUST_USE;
 

@@ -20,6 +20,7 @@
 #include "base/hex.h"
 #include "base/require.h"
 #include "faulty_files.h"
+#include "ledger/families.h"
 #include "server/checkpoint/layout_work.h"
 #include "storage/dir.h"
 #include "storage/tree.h"
@@ -297,6 +298,47 @@ static void a_log_that_does_not_follow_is_waited_for(void **state)
     assert_false(failed(dir_remove(dir, NULL)));
 }
 
+static struct kv *open_state(const struct place *p)
+{
+    struct kv_options options = {0};
+    struct kv *kv = NULL;
+    struct errtext why;
+    ledger_kv_families(&options);
+    assert_false(
+        failed(kv_open(checkpoint_path(&p->paths, "state", NULL).text, &options, &kv, &why)));
+    return kv;
+}
+
+/* No block brings them back, and clients that were away find today's charter through them. */
+static void heads_that_were_signed_meanwhile_stay(void **state)
+{
+    const struct bytes key = bytes_of("\0\0\0\0\0\0\0\7", 8);
+    struct place p;
+    struct told told;
+    struct errtext why;
+    struct buf value;
+    char dir[64];
+    bool switched = false;
+    place_open(&p, dir);
+    assert_true(make_for(&p, 0));
+    examine(dir, "state", &told);
+    struct kv *kv = open_state(&p);
+    struct kv_batch *b = kv_batch_new();
+    kv_batch_put(b, kv, FAMILY_HEADS, key, bytes_text("a head"));
+    assert_false(failed(kv_commit(kv, b, false, &why)));
+    kv_batch_free(b);
+    kv_close(kv);
+    assert_false(failed(layout_switch(&p.paths, 1, told.facts.applied_index, &switched, &why)));
+    kv = open_state(&p);
+    assert_int_equal(kv_layout(kv), KV_LAYOUT_LAST);
+    buf_init(&value, 64);
+    assert_false(failed(kv_get(kv, FAMILY_HEADS, key, &value, &why)));
+    assert_true(bytes_equal(buf_bytes(&value), bytes_text("a head")));
+    buf_done(&value);
+    kv_close(kv);
+    assert_false(failed(dir_remove(dir, NULL)));
+}
+
 /* ---- by hand ---- */
 
 static void tell(const char *what, const struct told *t)
@@ -340,6 +382,7 @@ int main(int argc, char **argv)
         cmocka_unit_test(it_goes_on_after_each_kill),
         cmocka_unit_test(a_switch_survives_a_fault_at_every_step),
         cmocka_unit_test(a_log_that_does_not_follow_is_waited_for),
+        cmocka_unit_test(heads_that_were_signed_meanwhile_stay),
     };
     const uint64_t seed = argc > 3 ? strtoull(argv[3], NULL, 10) : (uint64_t)time(NULL);
     (void)setvbuf(stdout, NULL, _IONBF, 0); /* children must not print it again */
