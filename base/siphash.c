@@ -8,7 +8,7 @@ static uint64_t rotate(uint64_t x, unsigned by)
     return x << by | x >> (64 - by);
 }
 
-static void sip_round(uint64_t v[4])
+static inline __attribute__((always_inline)) void sip_round(uint64_t v[4])
 {
     v[0] += v[1];
     v[1] = rotate(v[1], 13) ^ v[0];
@@ -46,7 +46,9 @@ uint32_t siphash(const uint64_t seed[2], struct bytes b)
         v[0] ^= word;
     }
     uint64_t last = (uint64_t)b.size << 56;
-    if (b.size > whole) {
+    if (b.size > whole && whole > 0) { /* one load, which begins in the word before */
+        last |= load_little_endian(b.data + b.size - 8, 8) >> 8 * (8 - (b.size - whole));
+    } else if (b.size > whole) {
         last |= load_little_endian(b.data + whole, b.size - whole);
     }
     v[3] ^= last;
