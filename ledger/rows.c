@@ -50,6 +50,7 @@ void rows_init(struct rows *r, struct kv *kv, size_t family, const uint64_t map_
     arena_init(&r->counts_arena, ROW_COUNTS_BYTES_MAX);
     r->overlay.arena = r->sought.arena = &r->arena;
     r->counts.arena = &r->counts_arena;
+    buf_init(&r->vacant, ROW_BYTES_MAX);
     buf_init(&r->got, ROW_BYTES_MAX);
     buf_init(&r->upper, ROW_BYTES_MAX);
     buf_init(&r->found_key, ROW_BYTES_MAX);
@@ -75,6 +76,7 @@ void rows_done(struct rows *r)
     arena_done(&r->arena);
     arena_done(&r->counts_arena);
     free(r->undo);
+    buf_done(&r->vacant);
     buf_done(&r->got);
     buf_done(&r->upper);
     buf_done(&r->found_key);
@@ -82,10 +84,10 @@ void rows_done(struct rows *r)
     *r = (struct rows){0};
 }
 
-/* Sets the cached state of a key; beyond the bound new keys are left out. */
-static void cache_set(struct rows *r, struct bytes key, bool present, struct bytes row)
+/* Sets the cached state of a key, which was `old`; beyond the bound new keys are left out. */
+static void cache_set(struct rows *r, struct row_cached *old, struct bytes key, bool present,
+                      struct bytes row)
 {
-    struct row_cached *old = map_get(&r->cache, key);
     if (old != NULL && row.size <= old->capacity) {
         old->present = present;
         old->size = row.size;
@@ -109,6 +111,10 @@ static void cache_set(struct rows *r, struct bytes key, bool present, struct byt
 /* The row as the last finished block left it. */
 static bool committed_get(struct rows *r, struct bytes key, struct bytes *ret_row)
 {
+    if (r->vacant.size > 0 && bytes_has_prefix(key, buf_bytes(&r->vacant))) {
+        *ret_row = bytes_of(NULL, 0);
+        return false;
+    }
     struct row_cached *cached = map_get(&r->cache, key);
     if (cached != NULL) {
         *ret_row = bytes_of(cached->data, cached->size);
@@ -122,7 +128,7 @@ static bool committed_get(struct rows *r, struct bytes key, struct bytes *ret_ro
     }
     bool present = !failed(e);
     *ret_row = present ? buf_bytes(&r->got) : bytes_of(NULL, 0);
-    cache_set(r, key, present, *ret_row);
+    cache_set(r, NULL, key, present, *ret_row);
     return present;
 }
 
@@ -310,16 +316,16 @@ bool rows_seek_at_most(struct rows *r, struct bytes prefix, struct bytes key, st
     return node != NULL;
 }
 
-void rows_scan(struct rows *r, struct bytes prefix, void *to,
-               bool (*on_row)(void *to, struct bytes key, struct bytes row))
+/* rows_scan; whether the database has any key with the prefix. */
+static bool scan(struct rows *r, struct bytes prefix, void *to,
+                 bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
-    require(r != NULL);
-    require(on_row != NULL);
     struct kv_iter *it = range_open(r->kv, r->family, prefix, bytes_of(NULL, 0));
     const struct tree_node *node = tree_at_least(&r->overlay, prefix);
     struct bytes key;
     struct bytes row;
     bool below = kv_iter_next(it, &key, &row);
+    const bool stored = below;
     bool more = true;
     while (more) {
         bool above = node != NULL && bytes_has_prefix(node->key, prefix);
@@ -341,6 +347,15 @@ void rows_scan(struct rows *r, struct bytes prefix, void *to,
         node = node->next;
     }
     range_close(it);
+    return stored;
+}
+
+void rows_scan(struct rows *r, struct bytes prefix, void *to,
+               bool (*on_row)(void *to, struct bytes key, struct bytes row))
+{
+    require(r != NULL);
+    require(on_row != NULL);
+    (void)scan(r, prefix, to, on_row);
 }
 
 static bool count_row(void *to, struct bytes key, struct bytes row)
@@ -359,7 +374,10 @@ uint64_t rows_count(struct rows *r, struct bytes prefix)
         return (uint64_t)*known;
     }
     uint64_t count = 0;
-    rows_scan(r, prefix, &count, count_row);
+    if (!scan(r, prefix, &count, count_row) && r->cached) {
+        buf_clear(&r->vacant);
+        buf_put_bytes(&r->vacant, prefix);
+    }
     if (r->counts_arena.used < ROW_COUNTS_BYTES_MAX / 2) {
         *(int64_t *)tree_add(&r->counts, prefix, sizeof(int64_t), true)->value = (int64_t)count;
     }
@@ -491,11 +509,15 @@ void rows_write(struct rows *r, struct kv_batch *batch)
         } else {
             kv_batch_delete(batch, r->kv, r->family, n->key);
         }
-        cache_set(r, n->key, n->live, n->live ? c->row : bytes_of(NULL, 0));
+        struct row_cached *old = map_get(&r->cache, n->key);
+        if (old != NULL) { /* what nobody has read may never be: a year of readings */
+            cache_set(r, old, n->key, n->live, n->live ? c->row : bytes_of(NULL, 0));
+        }
     }
     arena_reset(&r->arena);
     r->overlay = r->sought = (struct tree){.arena = &r->arena};
     r->shortcuts = NULL;
+    buf_clear(&r->vacant);
     if (r->counts_arena.used >= ROW_COUNTS_BYTES_MAX / 2) {
         counts_clear(r);
     }

@@ -1,7 +1,8 @@
 /* The rows of all contracts: a block's own changes (an ordered overlay) over a cache of whole rows
  * over the database. Serves rules' store. A database that cannot answer stops the process.
  *
- *   get        overlay, then cache, then database (kept in the cache, absence too)
+ *   get        overlay, then cache, then database (kept in the cache, absence too); not where
+ *              the last count has found nothing, as under each new quarter-hour
  *   seek       overlay, and database, whose answer is kept until the block ends
  *   scan       database in key order, merged with the overlay
  *   count      kept per first key once asked for, since a full scan at every new row would make a
@@ -27,6 +28,7 @@ struct rows {
     struct tree overlay;
     struct tree_node **shortcuts; /* to nodes of a large overlay, by their keys' CRC; or NULL */
     struct tree sought;           /* in its arena too: key to struct row_sought */
+    struct buf vacant;            /* a prefix of no key in the database, this block; or empty */
     struct arena counts_arena;
     struct tree counts; /* first-key prefix to number of rows, overlay included */
     struct rows_undo *undo;
