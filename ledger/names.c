@@ -103,8 +103,11 @@ struct taking {
 static void take(void *ctx, struct bytes name)
 {
     const struct taking *t = ctx;
-    const struct party *party = parties_find(&t->l->parties, name);
-    if (party == NULL && names_owner(t->l, name)[0] == '\0') {
+    const char *known = map_get(&t->l->names.known, name);
+    if (known != NULL && known[0] != '\0') {
+        return; /* as nearly all are: a quarter-hour names each meter dozens of times */
+    }
+    if (parties_find(&t->l->parties, name) == NULL && names_owner(t->l, name)[0] == '\0') {
         name_put(t->l, name, t->institution);
     }
 }
@@ -117,8 +120,7 @@ void names_take(struct ledger *l, const struct rules_program *program, const str
     for (size_t i = 0; i < out->row_count; i++) {
         const struct rules_row_change *change = &out->rows[i];
         if (!change->removed) {
-            rules_key_parties(program, change->key, &to);
-            rules_row_parties(program, change->table, change->row, &to);
+            rules_change_parties(program, change, &to);
         }
     }
     const struct account_list *touched = &l->accounts.touched;

@@ -28,6 +28,20 @@ static void value_parties(const struct type *type, struct value v, const struct 
     }
 }
 
+/* A view of a key's text, if it has no zero that would have to be read back. */
+static bool plain_text(struct cursor *c, struct bytes *ret)
+{
+    const size_t left = cursor_left(c);
+    const uint8_t *text = c->data + c->at;
+    const uint8_t *zero = left < 2 ? NULL : memchr(text, 0, left - 1);
+    if (zero == NULL || zero[1] != 0) {
+        return false;
+    }
+    *ret = bytes_of(text, (size_t)(zero - text));
+    c->at += ret->size + 2;
+    return true;
+}
+
 /* The keys of a table or family with that prefix. */
 static void components(const struct field *keys, uint32_t count, struct bytes rest,
                        const struct rules_bearing *to)
@@ -35,7 +49,8 @@ static void components(const struct field *keys, uint32_t count, struct bytes re
     struct cursor c = cursor_of(rest);
     for (uint32_t i = 0; i < count; i++) {
         struct value v = {.present = true};
-        const bool sound = canon_read_key(&c, keys[i].type, to->arena, &v);
+        const bool sound = (type_is_text(keys[i].type) && plain_text(&c, &v.as.text)) ||
+                           canon_read_key(&c, keys[i].type, to->arena, &v);
         require(sound); /* the language made it */
         if (keys[i].type->kind == TYPE_PARTY) {
             to->on_party(to->ctx, v.as.text);
@@ -65,14 +80,32 @@ void rules_key_parties(const struct rules_program *program, struct bytes key,
     }
 }
 
-void rules_row_parties(const struct rules_program *program, size_t table, struct bytes row,
-                       const struct rules_bearing *to)
+bool bears_in_fields(const struct table *t)
+{
+    for (uint32_t i = t->key_count; i < t->row->field_count; i++) {
+        const struct type *type = t->row->fields[i].type;
+        if (type->kind == TYPE_PARTY || type->kind == TYPE_RECORD || type->kind == TYPE_LIST) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void rules_change_parties(const struct rules_program *program,
+                          const struct rules_row_change *change, const struct rules_bearing *to)
 {
     require(program != NULL);
-    require(table < program->table_count);
-    const struct type *t = program->tables[table]->row;
+    require(change->table < program->table_count);
+    const struct table *table = program->tables[change->table];
+    const struct type *t = table->row;
+    const size_t prefix = table->prefix.size;
+    components(t->fields, t->key_count,
+               bytes_of(change->key.data + prefix, change->key.size - prefix), to);
+    if (!bears_in_fields(table)) {
+        return;
+    }
     struct value *values = arena_new(to->arena, t->field_count, sizeof *values);
-    struct cursor c = cursor_of(row);
+    struct cursor c = cursor_of(change->row);
     const bool sound = canon_read_row(&c, t, t, to->arena, values);
     require(sound); /* the language made it */
     for (uint32_t i = t->key_count; i < t->field_count; i++) {

@@ -15,8 +15,12 @@ struct rules_bearing {
 void rules_key_parties(const struct rules_program *program, struct bytes key,
                        const struct rules_bearing *to);
 
-/* Of a row without its key. */
-void rules_row_parties(const struct rules_program *program, size_t table, struct bytes row,
-                       const struct rules_bearing *to);
+/* Of a row that an event has put, with its key. */
+void rules_change_parties(const struct rules_program *program,
+                          const struct rules_row_change *change, const struct rules_bearing *to);
+
+/* Whether a field of the table, but for its keys, is of a type that may hold a party. */
+struct table;
+bool bears_in_fields(const struct table *t);
 
 #endif

@@ -103,17 +103,6 @@ static void scan_keys(struct scan *s, const struct field *keys, uint32_t count)
     }
 }
 
-static bool fields_may_bear(const struct table *t)
-{
-    for (uint32_t i = t->key_count; i < t->row->field_count; i++) {
-        const struct type *type = t->row->fields[i].type;
-        if (type->kind == TYPE_PARTY || type->kind == TYPE_RECORD || type->kind == TYPE_LIST) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Where only keys bear parties: a row is read as far as the last of them. */
 static void scan_first_keys(struct scan s, const struct field *keys, uint32_t count)
 {
@@ -138,7 +127,7 @@ void rules_borne_by_rows(const struct rules_program *program, size_t table,
     const struct bytes head = bytes_text("{\"key\":");
     require(table < program->table_count);
     const struct table *t = program->tables[table];
-    const bool whole = fields_may_bear(t);
+    const bool whole = bears_in_fields(t);
     uint32_t keys = t->key_count;
     while (keys > 0 && t->row->fields[keys - 1].type->kind != TYPE_PARTY) {
         keys--;
@@ -178,7 +167,7 @@ static void scan_effect(struct scan *s, const struct rules_program *program)
             t = program_table(program, take_text(s));
         } else if (t != NULL && part == 3) {
             scan_keys(s, t->row->fields, t->key_count);
-        } else if (t != NULL && part == 4 && fields_may_bear(t)) {
+        } else if (t != NULL && part == 4 && bears_in_fields(t)) {
             scan_record(s, t->row);
         }
     }
