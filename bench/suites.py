@@ -125,16 +125,30 @@ def suite_steady(bench, args):
 
 # ---- readings, rules ----
 
+def disk_mb_at_rest(bench):
+    """Of each node, once all that it had in memory is on its disk: it ends, and starts again."""
+    for name in bench.nodes:
+        bench.kill(name, 15)
+    sizes = [round(size / 1e6, 1) for size in disk_bytes(bench)]
+    for name in bench.nodes:
+        bench.start(name)
+    bench.wait_well(120)
+    return sizes
+
+
 def suite_import(bench, args):
     path = os.path.join(bench.folder, "readings.csv")
-    community.generate(path, args.days)
+    names = community.points_of(args.members, args.producers)
+    community.generate(path, args.days, names=names)
     bench.run("contract", "deploy", harness.contract_for(bench.folder))
-    community.admit_all(bench, bench.folder)
+    community.admit_all(bench, bench.folder, names)
     slots = args.days * 96
     readings = sum(len(values) for _, values in community.read_wide(path))
+    command = community.import_command(bench, path, names=names)
     check_state(bench)
+    term = bench.facts()["term"]
     before, began = Cost(bench), time.time()
-    done = subprocess.run(community.import_command(bench, path), capture_output=True, text=True)
+    done = subprocess.run(command, capture_output=True, text=True)
     seconds, after = time.time() - began, Cost(bench)
     if done.returncode != 0:
         raise Trouble(f"the import failed: {done.stderr[-2000:]}")
@@ -147,7 +161,8 @@ def suite_import(bench, args):
         raise Trouble(f"{recorded} slots are recorded instead of {slots}")
     figure = {"figure": "import", "days": args.days, "readings": readings, "unit": "readings/s",
               "rate_per_s": round(readings / seconds, 1), "events": slots,
-              "events_per_s": round(slots / seconds, 1), "seconds": round(seconds, 2)}
+              "events_per_s": round(slots / seconds, 1), "seconds": round(seconds, 2),
+              "elections": bench.facts()["term"] - term, "disk_mb": disk_mb_at_rest(bench)}
     figure.update(cost_figures(before, after, slots))
     figure["checked"] = "counts, rows, equal digests, trial balance zero"
     yield figure

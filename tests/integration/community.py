@@ -21,15 +21,19 @@ from harness import check
 CONTRACT = "solar.roquefort"
 ZONE = zoneinfo.ZoneInfo("Europe/Berlin")
 CONSUMERS, PRODUCERS = 28, 6
-POINTS = [f"c{i:02d}" for i in range(1, CONSUMERS + 1)] + [f"p{i:02d}" for i in range(1, PRODUCERS + 1)]
 
 
-def generate(path, days, seed=1):
+def points_of(consumers, producers):
+    return [f"c{i:02d}" for i in range(1, consumers + 1)] + [f"p{i:02d}" for i in range(1, producers + 1)]
+
+
+POINTS = points_of(CONSUMERS, PRODUCERS)
+
+
+def generate(path, days, seed=1, names=tuple(POINTS)):
     """Readings of an invented community: no third party's data. Deterministic, integers only."""
     rng = random.Random(seed)
     start = int(datetime.datetime(2022, 10, 4, tzinfo=ZONE).timestamp())
-    names = [f"c{i:02d}" for i in range(1, CONSUMERS + 1)] + \
-            [f"p{i:02d}" for i in range(1, PRODUCERS + 1)]
     with open(path, "w", encoding="utf-8") as f:
         f.write("ts," + ",".join(names) + "\n")
         for slot in range(days * 96):
@@ -49,7 +53,7 @@ def read_wide(path):
         for row in csv.DictReader(f):
             values = {}
             for name, text in row.items():
-                if len(name) == 3 and name[0] in "cp" and name[1:].isdigit() and text:
+                if len(name) in (3, 4) and name[0] in "cp" and name[1:].isdigit() and text:
                     whole, _, part = text.partition(".")
                     values[name] = int(whole) * 1000 + int((part + "000")[:3])
             yield int(row["ts"]), values
@@ -153,22 +157,19 @@ def compare(got, want, what):
             check(got[key][part] == want[key][part], f"{what}: {key}: {part} {want[key][part]} mWh")
 
 
-def admit_all(bench, folder):
+def admit_all(bench, folder, names=tuple(POINTS)):
     events = os.path.join(folder, "admit.jsonl")
     with open(events, "w", encoding="utf-8") as f:
-        for i in range(1, CONSUMERS + 1):
+        for name in names:
+            price = {"price": f"0.{10 + int(name[1:])}000 EUR/kWh"} if name[0] == "p" else {}
             f.write(json.dumps({"contract": CONTRACT, "action": "admit",
-                                "args": {"meter": f"c{i:02d}"}}) + "\n")
-        for i in range(1, PRODUCERS + 1):
-            f.write(json.dumps({"contract": CONTRACT, "action": "admit",
-                                "args": {"meter": f"p{i:02d}", "price": f"0.{10 + i}000 EUR/kWh"}})
-                    + "\n")
+                                "args": {"meter": name, **price}}) + "\n")
     bench.run("submit", "--events", events, "--as", "pmo.roquefort")
 
 
-def import_command(bench, path, rate=0):
+def import_command(bench, path, rate=0, names=tuple(POINTS)):
     there = {name for _, values in read_wide(path) for name in values}
-    late = [name for name in POINTS if name not in there]  # they join after the days of this file
+    late = [name for name in names if name not in there]  # they join after the days of this file
     return [bench.cli, "import", "readings", path, "--contract", CONTRACT, "--as", "enedis", "--json",
             "--profile", bench.lab.profile, *(["--rate", str(rate)] if rate else []),
             *(f"--without={name}" for name in late)]
