@@ -270,9 +270,11 @@ static_assert((int)ENVELOPE_BYTES_MAX < (int)SIMULATE_BYTES_MAX, "an envelope ca
 
 /* ---- storage: the Raft log ---- */
 enum {
-    LOG_SEGMENT_BYTES = 64 << 20,     /* a new file every 60 full blocks; read at once at start */
-    LOG_SEGMENT_BYTES_MAX = 256 << 20, /* of a file that is read: more is not ours */
-    LOG_SEGMENTS_MAX = 4096,          /* 256 GiB of log: snapshots should have cut it long before */
+    LOG_SEGMENT_BYTES = 64 << 20, /* a new file every 60 full blocks; read at once at start */
+    LOG_SEGMENT_PRESSED_BYTES = 16 << 20, /* as many blocks, compressed */
+    LOG_PRESSED_BYTES_MIN = 16 << 10,     /* of an entry: shorter ones would only wait for it */
+    LOG_SEGMENT_BYTES_MAX = 256 << 20,    /* of a file that is read: more is not ours */
+    LOG_SEGMENTS_MAX = 4096,          /* 64 GiB or more: snapshots should have cut it long before */
     LOG_ENTRY_BYTES_MAX = 2 << 20,    /* what a peer frame may carry */
     LOG_JOB_BYTES_MAX = 16 << 20,     /* entries of one job, heads included: atomic in one write */
     LOG_GROUP_BYTES_MAX = 4 << 20,    /* jobs that share a sync: 20 ms of a disk of 200 MB/s */
@@ -322,19 +324,21 @@ static_assert((int)CHECKPOINT_RECORD_BYTES_MAX <= (int)LOG_MANIFEST_BYTES_MAX,
 
 /* ---- storage: key-value ---- */
 enum {
-    KV_FAMILIES_MAX = 32,              /* each costs a memtable and files */
+    KV_FAMILIES_MAX = 32, /* each costs a memtable and files */
     KV_FAMILY_NAME_MAX = 32,
-    KV_PACK_VALUES = 64,               /* stored together: reading one walks past these */
-    KV_PACK_BYTES = 32 << 10,          /* and reads two or three blocks of a table */
+    KV_PACK_VALUES = 64,              /* stored together: reading one walks past these */
+    KV_PACK_BYTES = 32 << 10,         /* and reads two or three blocks of a table */
+    KV_FOLDED_VALUES = 1024,          /* reading one takes some 40 ns for each of them */
+    KV_FOLDED_TEXT_BYTES = 256 << 10, /* of records: a dozen quarter-hours, unpacked in 50 us */
     KV_PREFIX_BYTES_MAX = 255,
-    KV_WRITE_BUFFER_BYTES = 48 << 20,  /* all families; twice that while one flush runs */
-    KV_FILLED_BYTES = 64 << 10,        /* of the memtable that is filled to begin a flush */
-    KV_UNFLUSHED_MAX = 1 << 13,        /* commits; a killed node applies them again: 1 s */
-    KV_BLOCK_CACHE_BYTES = 24 << 20,   /* a node stays under 256 MiB with 250,000 readings */
-    KV_MERGE_EVERY_BYTES = 256 << 20,  /* written: a few hundred small tables more */
-    KV_OPEN_FILES_MAX = 256,           /* table files kept open */
-    KV_READ_THROUGH_FILES = 64,        /* of a state that is read from end to end */
-    KV_BACKGROUND_JOBS = 3,            /* a flush, a compaction, and small tables beside them */
+    KV_WRITE_BUFFER_BYTES = 48 << 20, /* all families; twice that while one flush runs */
+    KV_FILLED_BYTES = 64 << 10,       /* of the memtable that is filled to begin a flush */
+    KV_UNFLUSHED_MAX = 1 << 13,       /* commits; a killed node applies them again: 1 s */
+    KV_BLOCK_CACHE_BYTES = 24 << 20,  /* a node stays under 256 MiB with 250,000 readings */
+    KV_MERGE_EVERY_BYTES = 256 << 20, /* written: a few hundred small tables more */
+    KV_OPEN_FILES_MAX = 256,          /* table files kept open */
+    KV_READ_THROUGH_FILES = 64,       /* of a state that is read from end to end */
+    KV_BACKGROUND_JOBS = 3,           /* a flush, a compaction, and small tables beside them */
 };
 
 /* ---- sessions of persons, and notes of who looked ---- */

@@ -46,6 +46,7 @@ void accounts_init(struct accounts *a, struct kv *kv, size_t cache_max, const ui
     buf_init(&a->value, ROW_BYTES_MAX);
     buf_init(&a->name, ROW_BYTES_MAX);
     buf_init(&a->leaves, ROW_BYTES_MAX);
+    posting_run_init(&a->run);
 }
 
 static void free_values(struct map *m)
@@ -90,6 +91,7 @@ void accounts_done(struct accounts *a)
     buf_done(&a->value);
     buf_done(&a->name);
     buf_done(&a->leaves);
+    posting_run_done(&a->run);
     *a = (struct accounts){0};
 }
 
@@ -214,6 +216,7 @@ static struct ledger_account *account_held(struct accounts *a, struct bytes key)
 {
     for (size_t i = 0; i < ACCOUNTS_RECENT; i++) {
         if (a->recent[i] != NULL && bytes_equal(account_key(a->recent[i]), key)) {
+            a->recent_at = (i + 1) % ACCOUNTS_RECENT; /* an issuance account stays */
             return a->recent[i];
         }
     }
@@ -425,12 +428,14 @@ static void post_side(struct accounts *a, struct posting *p, struct ledger_accou
 }
 
 /* Adds the posting to its accounts, whose balances and chains after it are set in its sides. */
-static void post(struct accounts *a, struct posting *p)
+static void post(struct accounts *a, struct posting *p, struct account_state ret_before[2])
 {
     struct ledger_account *debit = accounts_of(a, p->debit.account);
     struct ledger_account *credit = accounts_of(a, p->credit.account);
     struct sha256 s[2];
+    ret_before[0] = debit->posted;
     post_side(a, p, debit, false, &s[0]);
+    ret_before[1] = credit->posted;
     if (debit == credit) { /* the second link needs the first */
         sha256_end(&s[0], p->debit.chain);
         memcpy(debit->posted.head.chain, p->debit.chain, sizeof(p->debit.chain));
@@ -515,8 +520,14 @@ void accounts_record(struct accounts *a, const struct posting_source *place,
             .debit.account = from->debit,
             .credit.account = from->credit,
         };
-        post(a, &p);
-        posting_put(batch, a->kv, a->postings++, &p, &a->value);
+        struct account_state before[2];
+        post(a, &p, before);
+        if (kv_layout(a->kv) < KV_LAYOUT_FOLDED) {
+            posting_put(batch, a->kv, a->postings, &p, &a->value);
+        } else if (posting_run_add(&a->run, a->postings, &p, before)) {
+            posting_run_put(&a->run, batch, a->kv);
+        }
+        a->postings++;
     }
     touched_root(a, place->seal, ret_root);
 }
@@ -571,6 +582,7 @@ void accounts_write(struct accounts *a, struct kv_batch *batch)
     require(!a->undo_on);
     struct account_list *due = &a->touched;
     add_to_sums(a);
+    posting_run_put(&a->run, batch, a->kv);
     due->count = 0;
     take_due(a, due);
     sort(due); /* neighbours cost the database a third of what scattered keys do */

@@ -27,7 +27,7 @@
 #include "base/buf.h"
 #include "base/map.h"
 #include "base/slab.h"
-#include "ledger/postings.h"
+#include "ledger/postings_fold.h"
 #include "rules/rules.h"
 #include "storage/kv.h"
 
@@ -107,6 +107,7 @@ struct accounts {
     bool undo_on;
     struct account_list touched; /* by the record being written; then those to be written */
     uint64_t postings;           /* of the whole ledger */
+    struct posting_run run;      /* the last ones, where the layout folds them */
     struct buf value, name;
     struct buf leaves;   /* of the accounts that the last record touched, in key order */
     struct arena hashes; /* while their root is made */
@@ -156,7 +157,8 @@ void accounts_record(struct accounts *a, const struct posting_source *place,
                      const struct rules_out *out, struct kv_batch *batch, uint8_t ret_root[32]);
 
 /* End of a block: checks that evaluation and records agree and that every measure of every contract
- * sums to zero (dies otherwise), and adds the accounts whose time has come to the batch. */
+ * sums to zero (dies otherwise), and adds the last postings, and the accounts whose time has come, to
+ * the batch. */
 void accounts_write(struct accounts *a, struct kv_batch *batch);
 
 /* The batch is committed: reads see the block from now on. Without it nothing else may follow. */

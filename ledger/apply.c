@@ -643,6 +643,7 @@ const struct ledger_result *ledger_apply_finish(struct ledger *l)
     rows_write(&l->timers, l->batch);
     rows_write(&l->proposals, l->batch);
     accounts_write(&l->accounts, l->batch);
+    record_run_put(&l->records, l->batch, l->kv);
     for (const struct tree_node *n = tree_first(&ap->requests); n != NULL; n = n->next) {
         kv_batch_put(l->batch, l->kv, FAMILY_REQUESTS, n->key, *(const struct bytes *)n->value);
     }

@@ -2,6 +2,8 @@
 
 #include "base/require.h"
 #include "ledger/ledger.h"
+#include "ledger/postings_fold.h"
+#include "ledger/records_fold.h"
 #include "storage/kv.h"
 
 static const struct kv_family FAMILIES[FAMILIES_COUNT] = {
@@ -14,8 +16,8 @@ static const struct kv_family FAMILIES[FAMILIES_COUNT] = {
     [FAMILY_REQUESTS] = {.name = "requests", .point_lookup = true, .gathers = true},
     [FAMILY_VOIDS] = {.name = "voids", .point_lookup = true},
     [FAMILY_BLOCKS] = {.name = "blocks", .wordy = true},
-    [FAMILY_RECORDS] = {.name = "records", .sequence = true},
-    [FAMILY_POSTINGS] = {.name = "postings", .sequence = true},
+    [FAMILY_RECORDS] = {.name = "records", .sequence = true, .folding = &RECORDS_FOLDING},
+    [FAMILY_POSTINGS] = {.name = "postings", .sequence = true, .folding = &POSTINGS_FOLDING},
     [FAMILY_NODES] = {.name = "nodes"},
     [FAMILY_TREE] = {.name = "tree", .gathers = true},
     [FAMILY_LOCAL] = {.name = "local", .point_lookup = true},

@@ -189,6 +189,7 @@ static void prepare(struct ledger *l, struct kv *kv)
     l->batch = kv_batch_new();
     l->timer_next_ns = UINT64_MAX;
     names_init(&l->names, seed);
+    record_run_init(&l->records);
     accounts_init(&l->accounts, kv,
                   l->options.accounts_bytes != 0 ? l->options.accounts_bytes
                                                  : ACCOUNTS_CACHE_BYTES_MAX,
@@ -249,6 +250,7 @@ void ledger_close(struct ledger *l)
         contracts_done(&l->contracts);
     }
     accounts_done(&l->accounts);
+    record_run_done(&l->records);
     rows_done(&l->rows);
     rows_done(&l->timers);
     rows_done(&l->proposals);

@@ -79,8 +79,7 @@ static void side_put(struct buf *value, const struct posting_side *side)
 
 /* u8 version | u64 position | u32 ordinal | u64 time | i64 quanta | sized clause | debit | credit,
  * a side: sized account | i64 balance | 32 chain | u8 links, u64 place each */
-void posting_put(struct kv_batch *batch, const struct kv *kv, uint64_t number,
-                 const struct posting *posting, struct buf *value)
+void posting_encode(const struct posting *posting, struct buf *value)
 {
     require(posting != NULL);
     buf_clear(value);
@@ -93,6 +92,12 @@ void posting_put(struct kv_batch *batch, const struct kv *kv, uint64_t number,
     side_put(value, &posting->debit);
     side_put(value, &posting->credit);
     require(!value->overflow);
+}
+
+void posting_put(struct kv_batch *batch, const struct kv *kv, uint64_t number,
+                 const struct posting *posting, struct buf *value)
+{
+    posting_encode(posting, value);
     uint8_t key[KV_PACK_KEY_SIZE];
     pack_key_put(number, key);
     kv_batch_put(batch, kv, FAMILY_POSTINGS, bytes_of(key, sizeof(key)), buf_bytes(value));

@@ -53,6 +53,9 @@ struct posting {
     struct posting_side debit, credit;
 };
 
+/* Sets value (initialised) to the stored form. */
+void posting_encode(const struct posting *posting, struct buf *value);
+
 /* Adds posting `number` of the ledger (from 0) to the batch. value (initialised): room to work. */
 void posting_put(struct kv_batch *batch, const struct kv *kv, uint64_t number,
                  const struct posting *posting, struct buf *value);

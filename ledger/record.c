@@ -76,6 +76,19 @@ static void value_put(struct ledger *l, const struct ledger_outcome *outcome,
     require(!value->overflow);
 }
 
+/* l->key holds the position, l->value the value. */
+static void value_store(struct ledger *l, uint64_t position)
+{
+    if (kv_layout(l->kv) < KV_LAYOUT_FOLDED) {
+        kv_batch_put(l->batch, l->kv, FAMILY_RECORDS, buf_bytes(&l->key), buf_bytes(&l->value));
+        return;
+    }
+    if (!record_run_takes(&l->records, l->value.size)) {
+        record_run_put(&l->records, l->batch, l->kv);
+    }
+    record_run_add(&l->records, position, buf_bytes(&l->value));
+}
+
 static void record_count(struct ledger_result *result, enum rules_end end)
 {
     switch (end) {
@@ -187,7 +200,7 @@ void record_write(struct ledger *l, const struct recording *what, const struct r
     tiles_add(l->tiles, buf_bytes(&l->record));
     buf_clear(&l->key);
     buf_put_u64(&l->key, head->position);
-    kv_batch_put(l->batch, l->kv, FAMILY_RECORDS, buf_bytes(&l->key), buf_bytes(&l->value));
+    value_store(l, head->position);
     if (what->erased == NULL && (l->options.keep_traces || out->end != RULES_ACCEPTED)) {
         kv_batch_put(l->batch, l->kv, FAMILY_TRACES, buf_bytes(&l->key), out->trace);
     }

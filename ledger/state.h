@@ -11,16 +11,17 @@
 #include "ledger/grants.h"
 #include "ledger/inputs.h"
 #include "ledger/institutions.h"
-#include "ledger/settings.h"
 #include "ledger/ledger.h"
 #include "ledger/level.h"
 #include "ledger/measures.h"
 #include "ledger/names.h"
 #include "ledger/nodes.h"
 #include "ledger/parties.h"
+#include "ledger/records_fold.h"
 #include "ledger/recovery.h"
 #include "ledger/request.h"
 #include "ledger/rows.h"
+#include "ledger/settings.h"
 #include "ledger/tiles.h"
 #include "ledger/timers_list.h"
 #include "proto/block.h"
@@ -88,6 +89,7 @@ struct ledger {
     uint64_t timer_next_ns; /* UINT64_MAX: no timer waits */
     struct ledger_timers_refused timers_refused;
     struct accounts accounts;
+    struct record_run records; /* the last ones of the block, where the layout folds them */
     struct rows rows, timers;
     struct rows proposals; /* of FAMILY_META: theirs alone */
     struct parties parties;

@@ -4,27 +4,9 @@
 
 #include "base/require.h"
 #include "base/utf8.h"
+#include "base/varint.h"
 
-enum { VARINT_BYTES_MAX = 10, FIELD_NUMBER_MAX = (1 << 29) - 1 };
-
-/* Protobuf encoding guide, "Base 128 Varints": least significant group first. The tenth byte may
- * only hold the top bit; more would be cut off silently, and differently by different readers. */
-static uint64_t varint_read(struct cursor *c)
-{
-    uint64_t v = 0;
-    for (unsigned i = 0; i < VARINT_BYTES_MAX; i++) {
-        uint8_t byte = cursor_u8(c);
-        if (i == VARINT_BYTES_MAX - 1 && byte > 1) {
-            break;
-        }
-        v |= (uint64_t)(byte & 0x7f) << (7 * i);
-        if ((byte & 0x80) == 0) {
-            return v;
-        }
-    }
-    cursor_fail(c);
-    return 0;
-}
+enum { FIELD_NUMBER_MAX = (1 << 29) - 1 };
 
 static uint64_t fixed_read(struct cursor *c, unsigned size)
 {
@@ -101,11 +83,7 @@ bool wire_next_packed(struct cursor *c, enum wire_type type, uint64_t *ret)
 
 void wire_put_varint(struct buf *b, uint64_t v)
 {
-    while (v >= 0x80) {
-        buf_put_u8(b, (uint8_t)(v | 0x80));
-        v >>= 7;
-    }
-    buf_put_u8(b, (uint8_t)v);
+    varint_put(b, v);
 }
 
 void wire_put_tag(struct buf *b, uint32_t number, enum wire_type type)

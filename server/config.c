@@ -282,7 +282,6 @@ static const struct config DEFAULTS = {
     .scrub_rate_mib = SCRUB_RATE_MIB,
     .checkpoint_bytes = CHECKPOINT_BYTES_DEFAULT,
     .log_tail_bytes = LOG_TAIL_BYTES_DEFAULT,
-    .log_segment_bytes = LOG_SEGMENT_BYTES,
     .snapshot_rate = SNAPSHOT_RATE_DEFAULT,
     .log_level = LOG_LEVEL_INFO,
 };

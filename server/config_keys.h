@@ -73,8 +73,9 @@
       "be compared and no log is cut")                                                             \
     X(log_tail_bytes, U64, OPTIONAL, 0, UINT64_C(1) << 40, "",                                     \
       "log kept behind a checkpoint, for followers that are slow or restart")                      \
-    X(log_segment_bytes, U64, OPTIONAL, 1 << 20, LOG_SEGMENT_BYTES_MAX, "",                        \
-      "size of the log's files")                                                                   \
+    X(log_segment_bytes, U64, OPTIONAL, 1 << 20, LOG_SEGMENT_BYTES_MAX, "16777216",                \
+      "size of the log's files; if left out, 64 MiB at level 1, and above it 16, since they are "  \
+      "compressed")                                                                                \
     X(snapshot_rate, U64, OPTIONAL, 1 << 20, UINT64_C(1) << 40, "",                                \
       "bytes a second that this node sends to nodes that are too far behind, to all of them "      \
       "together")                                                                                  \

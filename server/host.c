@@ -8,6 +8,8 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/random.h"
+#include "ledger/level.h"
+#include "server/checkpoint/layout.h"
 #include "server/checkpoint/scrub.h"
 #include "server/gossip.h"
 #include "server/host.h"
@@ -514,6 +516,7 @@ err host_open_log(struct node *n, struct errtext *reterr)
         .done_ctx = n,
         .on_done = log_wakes_loop,
         .segment_bytes = n->config.log_segment_bytes,
+        .press = n->layout.founded >= KV_LAYOUT_FOLDED,
     };
     snprintf(path, sizeof path, "%s/log", n->config.data);
     TRY(dir_make(path, reterr));
@@ -554,6 +557,9 @@ err host_open(struct node *n, struct errtext *reterr)
         return err_fail(reterr, ERR_CORRUPT,
                         "%s/log ends at entry %llu although entry %llu is applied", n->config.data,
                         (unsigned long long)r->last, (unsigned long long)applied);
+    }
+    if (layout_of_level(ledger_level(n->ledger)) >= KV_LAYOUT_FOLDED) {
+        logstore_press(n->log);
     }
     TRY(start_driver(n, reterr));
     loop_hook_add(n->loop, &n->after_turn);

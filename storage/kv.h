@@ -28,6 +28,22 @@
 #include "base/bytes.h"
 #include "base/err.h"
 
+/* Values of a sequence that follow each other, in a short form that only their owner knows. */
+struct kv_folded {
+    uint64_t first;
+    uint32_t count; /* 1 to KV_FOLDED_VALUES */
+    struct bytes bytes;
+};
+
+/* How the owner gives them back. Any thread. */
+struct kv_folding {
+    /* NULL: these bytes, which may be any, are no such values. They stay until close. */
+    void *(*open)(const struct kv_folded *folded);
+    /* A view that is valid until the next call. */
+    struct bytes (*value)(void *opened, uint32_t index);
+    void (*close)(void *opened);
+};
+
 struct kv_family {
     const char *name;  /* 1 to KV_FAMILY_NAME_MAX letters of [a-z0-9_] */
     bool point_lookup; /* read by whole key: gets a Bloom filter, so that a miss costs no read */
@@ -37,10 +53,12 @@ struct kv_family {
     bool sequence; /* keys are u64 that only grow: neighbours of a batch are stored together
                     * (storage/kv_pack.h). What is stored is not put again unless it was
                     * deleted; deleting costs the writing of its neighbours. */
+    const struct kv_folding *folding; /* of a sequence that takes kv_batch_put_folded; static */
 };
 
-/* 1: as the first release writes. 2: packs are compressed with Zstandard (storage/kv_pack.h). */
-enum { KV_LAYOUT_FIRST = 1, KV_LAYOUT_LAST = 2 };
+/* 1: as the first release writes. 2: packs are compressed with Zstandard (storage/kv_pack.h).
+ * 3: they may be folded. */
+enum { KV_LAYOUT_FIRST = 1, KV_LAYOUT_FOLDED = 3, KV_LAYOUT_LAST = 3 };
 
 /* All files are opened at once and stay open: a store that is read only can then be read to its end
  * while another process goes on writing to it and removes them. */
@@ -90,6 +108,9 @@ void kv_batch_clear(struct kv_batch *b);
 /* Adds a write; key and value are copied. family is one of kv's. */
 void kv_batch_put(struct kv_batch *b, const struct kv *kv, size_t family, struct bytes key,
                   struct bytes value);
+/* As a put of each of the values, from KV_LAYOUT_FOLDED on. */
+void kv_batch_put_folded(struct kv_batch *b, const struct kv *kv, size_t family,
+                         const struct kv_folded *folded);
 /* Of a sequence: one key that is stored, not put by the same batch, of each neighbourhood. */
 void kv_batch_delete(struct kv_batch *b, const struct kv *kv, size_t family, struct bytes key);
 /* Deletes every key from first (included) to last (excluded). */
@@ -157,10 +178,10 @@ void kv_flush_begin(struct kv *kv);
 err kv_checkpoint(struct kv *kv, const char *dir, atomic_bool *ret_marked,
                   struct errtext *reterr) ERR_MUST_USE;
 
-/* Of a family whose keys are u64: no file of the store holds any more what stood from first to last
- * before it was replaced or deleted; copies keep theirs. Cost: a flush, and the tables with these
- * keys are written again; a thread that may wait. AGAIN: a copy is being made, or an iterator holds
- * on to the old files. FULL, IO. */
+/* Of a family whose keys are u64, and that is not folded: no file of the store holds any more what
+ * stood from first to last before it was replaced or deleted; copies keep theirs. Cost: a flush, and
+ * the tables with these keys are written again; a thread that may wait. AGAIN: a copy is being made,
+ * or an iterator holds on to the old files. FULL, IO. */
 err kv_purge(struct kv *kv, size_t family, uint64_t first, uint64_t last,
              struct errtext *reterr) ERR_MUST_USE;
 

@@ -9,12 +9,12 @@
 
 #include "base/cursor.h"
 #include "base/require.h"
-#include "storage/kv.h"
 
 enum {
     FORM_PLAIN = 1,
     FORM_LZ4 = 2,
     FORM_ZSTD = 3,
+    FORM_FOLDED = 0x80, /* added to one of them */
     SIZE_SIZE = 4,
     PRESSED_BYTES_MIN = 256,     /* of values: fewer gain nothing */
     PRESSED_BYTES_MAX = 1 << 20, /* a millisecond; longer values stay as they are */
@@ -22,7 +22,8 @@ enum {
     ZSTD_LEVEL = 1, /* of a community's year 3 saves 0.4 % more and takes a third longer */
 };
 
-static_assert(KV_PACK_VALUES <= UINT16_MAX, "the count has two octets");
+static_assert(KV_PACK_VALUES <= UINT16_MAX && KV_FOLDED_VALUES <= UINT16_MAX,
+              "the count has two octets");
 static_assert(ZSTD_COMPRESSBOUND(PRESSED_BYTES_MAX) <= LZ4_COMPRESSBOUND(PRESSED_BYTES_MAX),
               "both have room");
 
@@ -49,7 +50,7 @@ void pack_done(struct pack *p)
 bool pack_takes(const struct pack *p, uint64_t number, size_t size)
 {
     require(p != NULL);
-    require(p->count <= KV_PACK_VALUES);
+    require(p->count <= KV_PACK_VALUES && !p->folded);
     return p->count == 0 || (number == p->first + p->count && p->count < KV_PACK_VALUES &&
                              p->values.size + size <= KV_PACK_BYTES);
 }
@@ -70,6 +71,15 @@ void pack_add(struct pack *p, uint64_t number, struct bytes value)
     p->count++;
     require(!p->head.overflow);
     require(!p->values.overflow);
+}
+
+void pack_add_folded(struct pack *p, const struct kv_folded *folded)
+{
+    require(p->count == 0);
+    require(folded->count > 0 && folded->count <= KV_FOLDED_VALUES);
+    pack_add(p, folded->first, folded->bytes);
+    p->count = folded->count;
+    p->folded = true;
 }
 
 /* The size of what it made in p->packed; 0: it could not. */
@@ -107,7 +117,7 @@ struct bytes pack_seal(struct pack *p, uint32_t layout)
         buf_added(&p->packed, size);
     }
     bool shorter = size > 0 && size < v->size;
-    p->head.data[0] = shorter ? form : FORM_PLAIN;
+    p->head.data[0] = (uint8_t)((shorter ? form : FORM_PLAIN) + (p->folded ? FORM_FOLDED : 0));
     p->head.data[1] = (uint8_t)(p->count >> 8);
     p->head.data[2] = (uint8_t)p->count;
     return buf_bytes(shorter ? &p->packed : v);
@@ -117,18 +127,28 @@ void pack_clear(struct pack *p)
 {
     require(p != NULL);
     p->count = 0;
+    p->folded = false;
 }
 
 void pack_room_init(struct pack_room *room)
 {
     require(room != NULL);
+    *room = (struct pack_room){.zstd = NULL};
     buf_init(&room->values, PRESSED_BYTES_MAX);
-    room->zstd = NULL;
+}
+
+static void close_folded(struct pack_room *room)
+{
+    if (room->opened != NULL) {
+        room->folding->close(room->opened);
+        room->opened = NULL;
+    }
 }
 
 void pack_room_done(struct pack_room *room)
 {
     require(room != NULL);
+    close_folded(room);
     buf_done(&room->values);
     ZSTD_freeDCtx(room->zstd); /* accepts NULL */
     room->zstd = NULL;
@@ -165,17 +185,20 @@ err pack_open(struct bytes key, struct bytes value, struct pack_room *room, stru
     require(room != NULL);
     struct pack_view view = {0};
     struct cursor c = cursor_of(value);
+    close_folded(room);
     uint8_t form = cursor_u8(&c);
+    const bool folded = form >= FORM_FOLDED && room->folding != NULL;
+    form = folded ? form - FORM_FOLDED : form;
     view.count = cursor_u16(&c);
-    view.sizes = cursor_bytes(&c, (size_t)view.count * SIZE_SIZE);
+    view.sizes = cursor_bytes(&c, (size_t)(folded ? 1 : view.count) * SIZE_SIZE);
     if (!pack_key_read(key, &view.first) || !cursor_ok(&c) || form < FORM_PLAIN ||
-        form > FORM_ZSTD || view.count == 0 || view.count > KV_PACK_VALUES ||
+        form > FORM_ZSTD || view.count == 0 ||
+        view.count > (folded ? KV_FOLDED_VALUES : KV_PACK_VALUES) ||
         view.first > UINT64_MAX - view.count) {
         return (err){ERR_CORRUPT};
     }
     uint64_t sum = 0;
-    struct cursor sizes = cursor_of(view.sizes);
-    for (uint32_t i = 0; i < view.count; i++) {
+    for (struct cursor sizes = cursor_of(view.sizes); cursor_left(&sizes) > 0;) {
         sum += cursor_u32(&sizes);
     }
     view.values = cursor_bytes(&c, cursor_left(&c));
@@ -188,6 +211,14 @@ err pack_open(struct bytes key, struct bytes value, struct pack_room *room, stru
     if (sum != view.values.size) {
         return (err){ERR_CORRUPT};
     }
+    if (folded) {
+        room->opened =
+            room->folding->open(&(struct kv_folded){view.first, view.count, view.values});
+        if (room->opened == NULL) {
+            return (err){ERR_CORRUPT};
+        }
+        view.folded = room;
+    }
     *ret = view;
     return err_ok();
 }
@@ -196,6 +227,9 @@ struct bytes pack_value(struct pack_view *view, uint32_t index)
 {
     require(view != NULL);
     require(index < view->count);
+    if (view->folded != NULL) {
+        return view->folded->folding->value(view->folded->opened, index);
+    }
     if (index < view->index) {
         view->index = 0;
         view->at = 0;

@@ -10,6 +10,9 @@
  * It is made here, once and before the write buffer: RocksDB would do it in each flush and merge
  * again. Which form is written goes by the layout of the store; all are read in any.
  *
+ * With 0x80 added to the form the pack is folded (storage/kv.h): one size, and the owner's bytes for
+ * all its values.
+ *
  * The numbers of a pack follow each other. A pack holds at most KV_PACK_VALUES values and takes
  * none beyond KV_PACK_BYTES, so that one value is found by reading little more than itself. Any
  * thread. */
@@ -24,6 +27,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/limits.h"
+#include "storage/kv.h"
 
 enum { KV_PACK_KEY_SIZE = 8, KV_PACK_HEAD_SIZE = 3 };
 
@@ -34,6 +38,7 @@ struct ZSTD_DCtx_s;
 struct pack {
     uint64_t first;
     uint32_t count;
+    bool folded;
     struct buf head, values, packed;
     struct ZSTD_CCtx_s *zstd; /* owned; NULL: not needed yet */
 };
@@ -49,12 +54,17 @@ bool pack_takes(const struct pack *p, uint64_t number, size_t size);
 /* Adds a value that pack_takes allows. */
 void pack_add(struct pack *p, uint64_t number, struct bytes value);
 
+/* Makes an empty pack a folded one, which takes nothing more. */
+void pack_add_folded(struct pack *p, const struct kv_folded *folded);
+
 /* Writes the head for what waits into p->head, and gives what is stored behind it: a view that is
  * valid until the next call. layout: of the store (storage/kv.h). */
 struct bytes pack_seal(struct pack *p, uint32_t layout);
 
 /* Forgets what waits. */
 void pack_clear(struct pack *p);
+
+struct pack_room;
 
 /* A stored pack: views. */
 struct pack_view {
@@ -63,12 +73,15 @@ struct pack_view {
     struct bytes sizes, values;
     uint32_t index; /* of the value asked for last, */
     size_t at;      /* which begins here in values */
+    const struct pack_room *folded; /* of a folded one: where it is open; else NULL */
 };
 
 /* What an opened pack may need to be laid out in. The owner ends with pack_room_done. */
 struct pack_room {
     struct buf values;
-    struct ZSTD_DCtx_s *zstd; /* owned; NULL: not needed yet */
+    struct ZSTD_DCtx_s *zstd;         /* owned; NULL: not needed yet */
+    const struct kv_folding *folding; /* the family's, set by the owner; NULL: it has none */
+    void *opened;                     /* owned; by it */
 };
 
 void pack_room_init(struct pack_room *room);
@@ -79,7 +92,7 @@ err pack_open(struct bytes key, struct bytes value, struct pack_room *room,
               struct pack_view *ret) ERR_MUST_USE;
 
 /* The value at an index below count; costs a sum over the sizes since the one asked for last, or
- * over all before it if that comes later. */
+ * over all before it if that comes later. That of a folded pack is valid until the next call. */
 struct bytes pack_value(struct pack_view *view, uint32_t index);
 
 /* A number as key, and back; false: the key is no number. */

@@ -39,7 +39,9 @@ enum {
     TURNS = 8,            /* of merging: a majority answers fast while one node is busy with it */
     NEW_TABLES_APART = 4, /* from one turn to the next */
     LEVELS = 7,           /* RocksDB's own number */
-    LEVELS_PLAIN = 2, /* that are not compressed: the newest tables, and those merged from them */
+    ZSTD_LEVEL = 1,
+    WINDOW_BITS = -14, /* RocksDB's own number, of no use to Zstandard */
+    LEVELS_PLAIN = 2,  /* that are not compressed: the newest tables, and those merged from them */
     ARENA_BYTES = 128 << 10, /* steps in which a memtable grows: many families share the buffer */
 };
 
@@ -173,12 +175,17 @@ static rocksdb_options_t *options_of_db(const struct kv_options *o)
 /* What lies in the upper levels is soon merged and written again, so it is compressed only below
  * them: 7 % less time for a block of transfers. But for what shrinks to a third or less: these
  * levels hold all of a small ledger. Packs come compressed (storage/kv_pack.h). */
-static void set_compression(rocksdb_options_t *x, const struct kv_family *family)
+static void set_compression(rocksdb_options_t *x, const struct kv_family *family, uint32_t layout)
 {
+    const bool zstd = family->wordy && layout >= KV_LAYOUT_FOLDED;
+    const int kind = zstd ? rocksdb_zstd_compression : rocksdb_lz4_compression;
     int levels[LEVELS];
     for (size_t i = 0; i < LEVELS; i++) {
         bool plain = family->sequence || (i < LEVELS_PLAIN && !family->wordy);
-        levels[i] = plain ? rocksdb_no_compression : rocksdb_lz4_compression;
+        levels[i] = plain ? rocksdb_no_compression : kind;
+    }
+    if (zstd) {
+        rocksdb_options_set_compression_options(x, WINDOW_BITS, ZSTD_LEVEL, 0, 0);
     }
     rocksdb_options_set_compression_per_level(x, levels, LEVELS);
 }
@@ -218,7 +225,7 @@ static rocksdb_options_t *options_of_family(const struct kv *kv, const struct kv
         int later = (int)(o->turn % TURNS) * NEW_TABLES_APART;
         rocksdb_options_set_level0_file_num_compaction_trigger(x, NEW_TABLES_GATHERED + later);
     }
-    set_compression(x, family);
+    set_compression(x, family, kv->layout);
     rocksdb_block_based_options_destroy(table);
     return x;
 }
@@ -245,6 +252,7 @@ static void kv_prepare(struct kv *kv, const struct kv_options *o)
         memcpy(kv->name_room[i], o->families[i].name, strlen(o->families[i].name) + 1);
         kv->names[i] = kv->name_room[i];
         kv->sequence[i] = o->families[i].sequence;
+        kv->folding[i] = o->families[i].folding;
         kv->family_options[i] = options_of_family(kv, o, &o->families[i]);
     }
     const struct kv_family plain = {0};
@@ -356,6 +364,7 @@ static err get_packed(struct kv *kv, size_t family, struct bytes key, struct buf
     struct pack_room room;
     err e = err_ok();
     pack_room_init(&room);
+    room.folding = kv->folding[family];
     if (!rocksdb_iter_valid(it)) {
         char *text = NULL;
         rocksdb_iter_get_error(it, &text);
@@ -452,22 +461,39 @@ static void settle_all(const struct kv_batch *b)
     }
 }
 
+static struct waiting *waiting_of(struct kv_batch *b, size_t family)
+{
+    if (b->waiting[family] == NULL) {
+        b->waiting[family] = mem_new(1, sizeof *b->waiting[family]);
+        pack_init(&b->waiting[family]->pack);
+    }
+    return b->waiting[family];
+}
+
 static void put_packed(struct kv_batch *b, const struct kv *kv, size_t family, struct bytes key,
                        struct bytes value)
 {
     uint64_t number = 0;
     bool whole = pack_key_read(key, &number);
     require(whole);
-    if (b->waiting[family] == NULL) {
-        b->waiting[family] = mem_new(1, sizeof *b->waiting[family]);
-        pack_init(&b->waiting[family]->pack);
-    }
-    struct waiting *w = b->waiting[family];
+    struct waiting *w = waiting_of(b, family);
     if (!pack_takes(&w->pack, number, value.size) || w->kv != kv) {
         settle(b, family);
     }
     w->kv = kv;
     pack_add(&w->pack, number, value);
+}
+
+void kv_batch_put_folded(struct kv_batch *b, const struct kv *kv, size_t family,
+                         const struct kv_folded *folded)
+{
+    require(family < kv->families_count && kv->folding[family] != NULL);
+    require(kv->layout >= KV_LAYOUT_FOLDED);
+    struct waiting *w = waiting_of(b, family);
+    settle(b, family);
+    w->kv = kv;
+    pack_add_folded(&w->pack, folded);
+    settle(b, family);
 }
 
 void kv_batch_clear(struct kv_batch *b)
@@ -514,6 +540,7 @@ static void delete_packed(struct kv_batch *b, const struct kv *kv, size_t family
     struct pack_view view;
     struct pack_room room;
     pack_room_init(&room);
+    room.folding = kv->folding[family];
     settle(b, family);
     rocksdb_iterator_t *it =
         rocksdb_create_iterator_cf(kv->db, kv->read, kv_rocks_family(kv, family));

@@ -31,6 +31,7 @@ struct kv {
     char name_room[KV_FAMILIES_MAX][KV_FAMILY_NAME_MAX + 1];
     size_t families_count; /* without "default" (kv_rocks_flush.c) */
     bool sequence[KV_FAMILIES_MAX];
+    const struct kv_folding *folding[KV_FAMILIES_MAX];
     rocksdb_cache_t *cache;
     rocksdb_readoptions_t *read;
     rocksdb_writeoptions_t *write, *write_at_once;

@@ -64,6 +64,7 @@ struct kv_iter *kv_iter_open(struct kv *kv, const struct kv_range *range)
     it->sequence = kv->sequence[range->family];
     buf_init(&it->sought, KV_PREFIX_BYTES_MAX);
     pack_room_init(&it->room);
+    it->room.folding = kv->folding[range->family];
     it->read = rocksdb_readoptions_create();
     rocksdb_readoptions_set_verify_checksums(it->read, 1);
     rocksdb_readoptions_set_fill_cache(it->read, range->fill_cache);

@@ -11,7 +11,7 @@
 
 const char *kv_rocks_mark(uint32_t layout)
 {
-    static const char *const MARKS[KV_LAYOUT_LAST + 1] = {[2] = "layout_2"};
+    static const char *const MARKS[KV_LAYOUT_LAST + 1] = {[2] = "layout_2", [3] = "layout_3"};
     require(layout >= KV_LAYOUT_FIRST);
     require(layout <= KV_LAYOUT_LAST);
     return MARKS[layout];

@@ -169,6 +169,7 @@ err kv_purge(struct kv *kv, size_t family, uint64_t first, uint64_t last, struct
     require(first <= last && last < UINT64_MAX);
     const uint64_t errors = kv_rocks_errors(kv);
     const uint64_t before = kv->sequence[family] ? KV_PACK_VALUES : 0; /* where its pack began */
+    require(kv->folding[family] == NULL);
     uint8_t from[KV_PACK_KEY_SIZE];
     uint8_t to[KV_PACK_KEY_SIZE];
     pack_key_put(first > before ? first - before : 0, from);

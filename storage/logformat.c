@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include <lz4.h>
+
 #include "base/crc32c.h"
 #include "base/cursor.h"
 #include "base/limits.h"
@@ -30,7 +32,8 @@ static void block_finish(struct buf *b, uint8_t *ret, size_t size)
 }
 
 /* A cursor behind magic and version of a block whose crc is right. */
-static err block_open(struct bytes block, const char *magic, struct cursor *ret)
+static err block_open_any(struct bytes block, const char *magic, struct cursor *ret,
+                          uint32_t *ret_version)
 {
     require(block.size > MAGIC_BYTES + 8);
     struct cursor tail = cursor_of(bytes_of(block.data + block.size - 4, 4));
@@ -41,11 +44,16 @@ static err block_open(struct bytes block, const char *magic, struct cursor *ret)
     if (!bytes_equal(cursor_bytes(&c, MAGIC_BYTES), bytes_text(magic))) {
         return err_fail(NULL, ERR_CORRUPT, "magic");
     }
-    if (cursor_u32(&c) != LOG_FORMAT_VERSION) {
-        return err_fail(NULL, ERR_UNSUPPORTED, "version");
-    }
+    *ret_version = cursor_u32(&c);
     *ret = c;
     return err_ok();
+}
+
+static err block_open(struct bytes block, const char *magic, struct cursor *ret)
+{
+    uint32_t version = 0;
+    TRY(block_open_any(block, magic, ret, &version));
+    return version == LOG_FORMAT_VERSION ? err_ok() : err_fail(NULL, ERR_UNSUPPORTED, "version");
 }
 
 static bool rest_is_zero(struct cursor *c)
@@ -64,7 +72,7 @@ void log_segment_encode(const struct log_segment *s, uint8_t *ret)
     struct buf b;
     buf_init(&b, LOG_SEGMENT_HEAD_BYTES);
     buf_put_text(&b, magic_segment);
-    buf_put_u32(&b, LOG_FORMAT_VERSION);
+    buf_put_u32(&b, s->pressed ? LOG_PRESSED_VERSION : LOG_FORMAT_VERSION);
     buf_put_u32(&b, 0);
     buf_put_u64(&b, s->number);
     buf_put_u64(&b, s->salt);
@@ -78,9 +86,13 @@ err log_segment_decode(struct bytes head, struct log_segment *ret)
         return err_fail(NULL, ERR_CORRUPT, "size");
     }
     struct cursor c;
-    TRY(block_open(head, magic_segment, &c));
+    uint32_t version = 0;
+    TRY(block_open_any(head, magic_segment, &c, &version));
+    if (version != LOG_FORMAT_VERSION && version != LOG_PRESSED_VERSION) {
+        return err_fail(NULL, ERR_UNSUPPORTED, "version");
+    }
     uint32_t reserved = cursor_u32(&c);
-    struct log_segment s = {0};
+    struct log_segment s = {.pressed = version == LOG_PRESSED_VERSION};
     s.number = cursor_u64(&c);
     s.salt = cursor_u64(&c);
     s.group_first = cursor_u64(&c);
@@ -130,13 +142,50 @@ static void record_head_put(struct buf *b, const struct log_record *r)
 void log_record_put(struct buf *b, const struct log_record *r, uint32_t seed)
 {
     require(r->data.size <= LOG_ENTRY_BYTES_MAX);
-    require(r->type >= 1 && r->type <= LOG_ENTRY_TYPE_MAX);
+    require((r->type >= 1 && r->type <= LOG_ENTRY_TYPE_MAX) || r->type == LOG_TYPE_PRESSED);
     size_t at = b->size;
     record_head_put(b, r);
     buf_put_bytes(b, r->data);
     if (!b->overflow) {
         put_at_u32(b, at + 4, log_record_crc(b->data + at, r->data, seed));
     }
+}
+
+enum { PRESSED_HEAD_BYTES = 1 + 4 };
+
+size_t log_press(const struct log_record *entry, struct buf *b)
+{
+    const size_t size = entry->data.size;
+    require(size > PRESSED_HEAD_BYTES + 1 && size <= LOG_ENTRY_BYTES_MAX);
+    char *room = (char *)buf_room(b, size);
+    require(room != NULL);
+    const int made = LZ4_compress_default((const char *)entry->data.data, room + PRESSED_HEAD_BYTES,
+                                          (int)size, (int)(size - PRESSED_HEAD_BYTES - 1));
+    if (made <= 0) {
+        return 0;
+    }
+    buf_added(b, PRESSED_HEAD_BYTES + (size_t)made);
+    room[0] = (char)entry->type;
+    put_at_u32(b, b->size - (size_t)made - 4, (uint32_t)size);
+    return PRESSED_HEAD_BYTES + (size_t)made;
+}
+
+bool log_record_entry(const struct log_record *r, uint8_t *ret_type, uint32_t *ret_size)
+{
+    const bool pressed = r->type == LOG_TYPE_PRESSED;
+    struct cursor c = cursor_of(r->data);
+    *ret_type = pressed ? cursor_u8(&c) : r->type;
+    *ret_size = pressed ? cursor_u32(&c) : (uint32_t)r->data.size;
+    return *ret_type >= 1 && *ret_type <= LOG_ENTRY_TYPE_MAX && *ret_size <= LOG_ENTRY_BYTES_MAX &&
+           (!pressed || *ret_size > r->data.size);
+}
+
+bool log_unpress(struct bytes data, uint8_t *ret, uint32_t size)
+{
+    require(data.size <= LOG_ENTRY_BYTES_MAX && size <= LOG_ENTRY_BYTES_MAX);
+    return data.size > PRESSED_HEAD_BYTES &&
+           LZ4_decompress_safe((const char *)data.data + PRESSED_HEAD_BYTES, (char *)ret,
+                               (int)(data.size - PRESSED_HEAD_BYTES), (int)size) == (int)size;
 }
 
 void log_record_head_decode(const uint8_t *head, struct log_record_head *ret)
@@ -252,7 +301,8 @@ bool log_record_next(struct bytes *body, struct log_record *ret, bool *ret_bad)
     }
     log_record_head_decode(body->data, &head);
     if (head.size > LOG_ENTRY_BYTES_MAX || head.size > body->size - LOG_RECORD_HEAD_BYTES ||
-        head.index == 0 || head.term == 0 || head.type == 0 || head.type > LOG_ENTRY_TYPE_MAX) {
+        head.index == 0 || head.term == 0 || head.type == 0 ||
+        (head.type > LOG_ENTRY_TYPE_MAX && head.type != LOG_TYPE_PRESSED)) {
         return false;
     }
     *ret_bad = false;

@@ -20,6 +20,8 @@
 
 enum {
     LOG_FORMAT_VERSION = 1,
+    LOG_PRESSED_VERSION =
+        3, /* of a segment that may hold pressed entries: they came with layout 3 */
     LOG_SEGMENT_HEAD_BYTES = 64,
     LOG_RECORD_HEAD_BYTES = 25,
     LOG_GROUP_HEAD_BYTES = LOG_RECORD_HEAD_BYTES + 16,
@@ -29,12 +31,15 @@ enum {
     LOG_ROOT_FILE_BYTES = 2 * LOG_ROOT_SLOT_STRIDE,
     LOG_SNAPSHOT_HEAD_BYTES = 48,
     LOG_TYPE_GROUP = 0x80,
+    LOG_TYPE_PRESSED =
+        0x81, /* its data: u8 type and u32 size of an entry, and that as an LZ4 block */
 };
 
 struct log_segment {
     uint64_t number; /* the first is 1 */
     uint64_t salt;
     uint64_t group_first; /* number of the first group; all before it were synced earlier */
+    bool pressed;         /* its entries may be */
 };
 
 /* LOG_SEGMENT_HEAD_BYTES. */
@@ -53,6 +58,16 @@ struct log_record {
 
 /* Appends a record. */
 void log_record_put(struct buf *b, const struct log_record *r, uint32_t seed);
+
+/* Appends the data of a pressed record for this entry, and says how long it is; 0: that would not be
+ * shorter, and nothing is appended. */
+size_t log_press(const struct log_record *entry, struct buf *b);
+
+/* Type and size of the entry in a record, pressed or not; false: it is none. */
+bool log_record_entry(const struct log_record *r, uint8_t *ret_type, uint32_t *ret_size);
+
+/* The entry in the data of a pressed record, into ret, which has its size; false: it is not that. */
+bool log_unpress(struct bytes data, uint8_t *ret, uint32_t size);
 
 struct log_record_head {
     uint32_t size, crc;

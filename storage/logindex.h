@@ -13,6 +13,7 @@ struct logplace {
     uint32_t offset;  /* of the record in it */
     uint32_t size;    /* of the data */
     uint8_t type;
+    uint32_t pressed; /* size of the record's data, if the entry is pressed; else 0 */
 };
 
 struct logindex {

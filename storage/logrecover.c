@@ -146,7 +146,13 @@ static err check_segments(struct recovery *r)
 static bool take_record(struct recovery *r, const struct log_record *record, size_t offset)
 {
     struct logindex *x = &r->ls->index;
-    if (record->index > r->last + 1) {
+    const bool pressed = record->type == LOG_TYPE_PRESSED;
+    struct logplace place = {.term = record->term,
+                             .segment = r->head.number,
+                             .offset = (uint32_t)offset,
+                             .pressed = pressed ? (uint32_t)record->data.size : 0};
+    if (record->index > r->last + 1 || (pressed && !r->head.pressed) ||
+        !log_record_entry(record, &place.type, &place.size)) {
         return false;
     }
     if (record->index < x->first) {
@@ -158,8 +164,6 @@ static bool take_record(struct recovery *r, const struct log_record *record, siz
     if (before != NULL && before->term > record->term) {
         return false;
     }
-    struct logplace place = {record->term, r->head.number, (uint32_t)offset,
-                             (uint32_t)record->data.size, record->type};
     logindex_add(x, &place);
     r->last = record->index;
     return true;
@@ -371,11 +375,14 @@ static err open_writer(struct recovery *r)
     w->group_next = r->group_next != 0 ? r->group_next : 1;
     uint64_t newest = r->head.number;
     if (newest == 0) {
+        w->presses = ls->queue.press;
         return logwriter_roll(ls, 0, r->reterr);
     }
     struct log_segment head;
     TRY(logdir_open_segment(&ls->dir, newest, &w->segment_fd, &head, r->reterr));
     w->segment_number = newest;
+    w->presses = head.pressed;
+    ls->queue.press = ls->queue.press || head.pressed;
     TRY(settle_end(r));
     struct log_root root = r->root;
     root.segment_last = newest;

@@ -50,6 +50,12 @@ static void close_fd(struct logstore *ls, int fd)
     }
 }
 
+static void forget_pressed(struct logstore_job *job)
+{
+    free(job->own.pressed);
+    job->own.pressed = NULL;
+}
+
 /* Frees a store whose thread does not run. */
 static void store_free(struct logstore *ls)
 {
@@ -58,7 +64,11 @@ static void store_free(struct logstore *ls)
     close_fd(ls, ls->writer.segment_fd);
     close_fd(ls, ls->read_fd);
     close_fd(ls, ls->lock_fd);
+    for (struct logstore_job *job = ls->queue.done; job != NULL; job = job->own.next) {
+        forget_pressed(job);
+    }
     buf_done(&ls->writer.group);
+    buf_done(&ls->writer.pressed);
     logindex_done(&ls->index);
     free((void *)(uintptr_t)ls->snapshot.manifest.data);
     pthread_cond_destroy(&ls->queue.idle);
@@ -80,7 +90,11 @@ static struct logstore *store_new(const char *dir, const struct logstore_options
     ls->read_fd = -1;
     ls->writer.root_fd = -1;
     ls->writer.segment_fd = -1;
-    ls->writer.segment_bytes = o->segment_bytes != 0 ? o->segment_bytes : LOG_SEGMENT_BYTES;
+    ls->writer.segment_bytes = o->segment_bytes;
+    ls->writer.press_bytes_min =
+        o->press_bytes_min != 0 ? o->press_bytes_min : LOG_PRESSED_BYTES_MIN;
+    ls->queue.press = o->press;
+    buf_init(&ls->writer.pressed, LOG_JOB_BYTES_MAX);
     buf_init(&ls->writer.group, log_group_size(LOG_JOB_BYTES_MAX));
     logindex_init(&ls->index, 1);
     queue_init(&ls->queue);
@@ -221,12 +235,18 @@ err logstore_submit(struct logstore *ls, struct logstore_job *job)
     }
     struct logqueue *q = &ls->queue;
     pthread_mutex_lock(&q->lock);
+    job->own.pressed = NULL;
     *q->waiting_tail = job;
     q->waiting_tail = &job->own.next;
     q->unfinished++;
     pthread_mutex_unlock(&q->lock);
     pthread_cond_signal(&q->work); /* not before: the writer would wake to wait for the lock */
     return err_ok();
+}
+
+static uint32_t stored_size(const struct logplace *place)
+{
+    return place->pressed > 0 ? place->pressed : place->size;
 }
 
 static void settle_entries(struct logstore *ls, const struct logstore_job *job)
@@ -238,10 +258,12 @@ static void settle_entries(struct logstore *ls, const struct logstore_job *job)
     uint64_t offset = job->own.offset;
     for (size_t i = 0; i < job->entries_count; i++) {
         const struct logstore_entry *entry = &job->entries[i];
-        struct logplace place = {entry->term, job->own.segment, (uint32_t)offset,
-                                 (uint32_t)entry->data.size, entry->type};
+        struct logplace place = {
+            entry->term,      job->own.segment,
+            (uint32_t)offset, (uint32_t)entry->data.size,
+            entry->type,      job->own.pressed == NULL ? 0 : job->own.pressed[i]};
         logindex_add(x, &place);
-        offset += LOG_RECORD_HEAD_BYTES + entry->data.size;
+        offset += LOG_RECORD_HEAD_BYTES + stored_size(&place);
     }
     ls->segment_newest = job->own.segment;
 }
@@ -265,6 +287,21 @@ static void settle_snapshot(struct logstore *ls, const struct logstore_job *job)
     pthread_mutex_unlock(&ls->queue.lock);
 }
 
+static void settle(struct logstore *ls, const struct logstore_job *job)
+{
+    switch (job->kind) {
+    case LOGSTORE_HARD:
+        break;
+    case LOGSTORE_ENTRIES:
+        settle_entries(ls, job);
+        break;
+    case LOGSTORE_SNAPSHOT:
+    case LOGSTORE_INSTALL:
+        settle_snapshot(ls, job);
+        break;
+    }
+}
+
 struct logstore_job *logstore_completed(struct logstore *ls)
 {
     require(ls != NULL);
@@ -278,20 +315,13 @@ struct logstore_job *logstore_completed(struct logstore *ls)
         }
     }
     pthread_mutex_unlock(&q->lock);
-    if (job == NULL || failed(job->result)) {
-        return job;
+    if (job == NULL) {
+        return NULL;
     }
-    switch (job->kind) {
-    case LOGSTORE_HARD:
-        break;
-    case LOGSTORE_ENTRIES:
-        settle_entries(ls, job);
-        break;
-    case LOGSTORE_SNAPSHOT:
-    case LOGSTORE_INSTALL:
-        settle_snapshot(ls, job);
-        break;
+    if (!failed(job->result)) {
+        settle(ls, job);
     }
+    forget_pressed(job);
     return job;
 }
 
@@ -348,6 +378,13 @@ bool logstore_sealed_gone(struct logstore *ls)
     return gone;
 }
 
+void logstore_press(struct logstore *ls)
+{
+    pthread_mutex_lock(&ls->queue.lock);
+    ls->queue.press = true;
+    pthread_mutex_unlock(&ls->queue.lock);
+}
+
 /* ---- reading back ---- */
 
 err logstore_peek(const struct logstore *ls, uint64_t index, struct logstore_info *ret)
@@ -382,6 +419,48 @@ static int64_t read_at(struct logstore *ls, void *ret, size_t size, uint64_t off
     return ls->dir.ops.pread(ls->dir.ops.ctx, ls->read_fd, ret, size, offset);
 }
 
+static err damaged(const struct logstore *ls, const struct logplace *place, struct errtext *reterr)
+{
+    return err_fail(reterr, ERR_CORRUPT, "%s: damaged at offset %" PRIu32,
+                    logdir_segment_path(&ls->dir, place->segment).text, place->offset);
+}
+
+/* The data of the entry's record, as it is stored, into room. */
+static err read_record(struct logstore *ls, uint64_t index, const struct logplace *place,
+                       uint8_t *room, struct errtext *reterr)
+{
+    TRY(reader_open(ls, place->segment, reterr));
+    const struct bytes data = bytes_of(room, stored_size(place));
+    uint8_t head[LOG_RECORD_HEAD_BYTES];
+    int64_t have = read_at(ls, head, sizeof head, place->offset);
+    int64_t have_data = have < 0 ? 0 : read_at(ls, room, data.size, place->offset + sizeof head);
+    if (have < 0 || have_data < 0) {
+        struct logpath path = logdir_segment_path(&ls->dir, place->segment);
+        return logdir_fail(reterr, "read", path.text, (int)(have < 0 ? have : have_data));
+    }
+    struct log_record_head h;
+    log_record_head_decode(head, &h);
+    if (have != sizeof head || have_data != (int64_t)data.size || h.size != data.size ||
+        h.index != index || h.term != place->term ||
+        h.type != (place->pressed > 0 ? LOG_TYPE_PRESSED : place->type) ||
+        h.crc != log_record_crc(head, data, ls->read_seed)) {
+        return damaged(ls, place, reterr);
+    }
+    return err_ok();
+}
+
+static err read_pressed(struct logstore *ls, uint64_t index, const struct logplace *place,
+                        uint8_t *room, struct errtext *reterr)
+{
+    uint8_t *stored = mem_resize(NULL, place->pressed, 1);
+    err e = read_record(ls, index, place, stored, reterr);
+    if (!failed(e) && !log_unpress(bytes_of(stored, place->pressed), room, place->size)) {
+        e = damaged(ls, place, reterr);
+    }
+    free(stored);
+    return e;
+}
+
 err logstore_read(struct logstore *ls, uint64_t index, struct buf *ret, struct errtext *reterr)
 {
     require(ls != NULL);
@@ -396,23 +475,7 @@ err logstore_read(struct logstore *ls, uint64_t index, struct buf *ret, struct e
         buf_clear(ret);
         return err_fail(reterr, ERR_LIMIT, "entry %" PRIu64 " is too large here", index);
     }
-    TRY(reader_open(ls, place->segment, reterr));
-    struct logpath path = logdir_segment_path(&ls->dir, place->segment);
-    uint8_t head[LOG_RECORD_HEAD_BYTES];
-    int64_t have = read_at(ls, head, sizeof head, place->offset);
-    int64_t have_data = have < 0 ? 0 : read_at(ls, room, place->size, place->offset + sizeof head);
-    if (have < 0 || have_data < 0) {
-        return logdir_fail(reterr, "read", path.text, (int)(have < 0 ? have : have_data));
-    }
-    struct bytes data = bytes_of(room, place->size);
-    struct log_record_head h;
-    log_record_head_decode(head, &h);
-    if (have != sizeof head || have_data != (int64_t)place->size || h.size != place->size ||
-        h.index != index || h.term != place->term || h.type != place->type ||
-        h.crc != log_record_crc(head, data, ls->read_seed)) {
-        return err_fail(reterr, ERR_CORRUPT, "%s: damaged at offset %" PRIu32, path.text,
-                        place->offset);
-    }
+    TRY((place->pressed > 0 ? read_pressed : read_record)(ls, index, place, room, reterr));
     buf_added(ret, place->size);
     return err_ok();
 }
@@ -437,5 +500,5 @@ void logstore_stats(struct logstore *ls, struct logstore_stats *ret)
     };
     pthread_mutex_unlock(&ls->queue.lock);
     ret->segments_count = ls->segment_newest - ls->segment_first + 1;
-    ret->disk_bytes = ret->segments_count * ls->writer.segment_bytes;
+    ret->disk_bytes = ret->segments_count * logwriter_segment_bytes(&ls->writer, ls->queue.press);
 }

@@ -59,13 +59,16 @@ struct logstore_job {
     struct {                              /* the store's own */
         struct logstore_job *next;
         uint64_t segment, offset; /* ENTRIES: where entries[0] is */
+        uint32_t *pressed;        /* ENTRIES: as in struct logplace, of each; NULL: none is */
     } own;
 };
 
 struct logstore_options {
     struct fileops files;   /* zero: the operating system's */
     struct clock clock;     /* zero: the system's; measures syncs only */
-    uint64_t segment_bytes; /* zero: LOG_SEGMENT_BYTES; tests use small ones */
+    uint64_t segment_bytes; /* zero: LOG_SEGMENT_BYTES, or LOG_SEGMENT_PRESSED_BYTES */
+    bool press;             /* logstore_press, before the first segment is made */
+    size_t press_bytes_min; /* zero: LOG_PRESSED_BYTES_MIN; tests use less, but at least 8 */
     bool no_thread;         /* jobs are executed by logstore_run instead of a writer thread */
     void *done_ctx;
     void (*on_done)(void *done_ctx); /* writer thread: jobs are ready for logstore_completed */
@@ -142,6 +145,10 @@ void logstore_seal(struct logstore *ls);
 bool logstore_is_sealed(const struct logstore *ls);
 /* It was sealed, and the files of those segments are removed. */
 bool logstore_sealed_gone(struct logstore *ls);
+
+/* From the next segment on, which the next entries begin, long ones are stored compressed; a release
+ * that does not know that refuses the log by name. It stays so, also when it is opened again. */
+void logstore_press(struct logstore *ls);
 
 /* Figures for status. */
 void logstore_stats(struct logstore *ls, struct logstore_stats *ret);

@@ -67,8 +67,11 @@ struct logwriter {
     uint32_t seed;
     uint64_t group_next;
     uint64_t last; /* index of the last entry written and synced */
-    uint64_t segment_bytes;
+    uint64_t segment_bytes; /* of the options */
+    size_t press_bytes_min;
+    bool presses;     /* entries of the present segment */
     struct buf group; /* owned */
+    struct buf pressed; /* owned; the data of the group's pressed records, in their order */
     err failed;       /* the first failure; everything after it fails the same way */
 };
 
@@ -89,6 +92,7 @@ struct logqueue {
     uint64_t unlink_below; /* segments that nobody needs any more; 0: none */
     uint64_t sealed;       /* segments up to this one take no more; written by the loop alone */
     uint64_t gone_below;   /* the files before this one are removed; 0: none was since opening */
+    bool press;            /* entries from now on; written by the loop alone */
     bool stop;
     struct logfigures figures;
     struct errtext failure; /* written once, before the first failed job is done */
@@ -125,6 +129,9 @@ struct logstore {
 /* Writes term, vote and progress into both slots, each synced. */
 err logwriter_root(struct logstore *ls, const struct log_root *root,
                    struct errtext *reterr) ERR_MUST_USE;
+
+/* The size of a new segment, with pressed entries or without. Any thread. */
+uint64_t logwriter_segment_bytes(const struct logwriter *w, bool pressed);
 
 /* Starts a new segment; its first group is the next one. */
 err logwriter_roll(struct logstore *ls, uint64_t size_min, struct errtext *reterr) ERR_MUST_USE;

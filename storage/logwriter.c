@@ -3,7 +3,9 @@
 #include <fcntl.h>
 #include <string.h>
 
+#include "base/cursor.h"
 #include "base/limits.h"
+#include "base/mem.h"
 #include "base/require.h"
 #include "storage/logstore_own.h"
 
@@ -52,12 +54,19 @@ err logwriter_root(struct logstore *ls, const struct log_root *root, struct errt
     return err_ok();
 }
 
+uint64_t logwriter_segment_bytes(const struct logwriter *w, bool pressed)
+{
+    const uint64_t usual = pressed ? LOG_SEGMENT_PRESSED_BYTES : LOG_SEGMENT_BYTES;
+    return w->segment_bytes != 0 ? w->segment_bytes : usual;
+}
+
 err logwriter_roll(struct logstore *ls, uint64_t size_min, struct errtext *reterr)
 {
     struct logwriter *w = &ls->writer;
     struct log_segment s = {w->segment_number + 1, ls->dir.ops.random(ls->dir.ops.ctx),
-                            w->group_next};
-    uint64_t size = size_min > w->segment_bytes ? size_min : w->segment_bytes;
+                            w->group_next, w->presses};
+    uint64_t size = logwriter_segment_bytes(w, w->presses);
+    size = size_min > size ? size_min : size;
     int fd = -1;
     TRY(logdir_make_segment(&ls->dir, &s, size, &fd, reterr));
     if (w->segment_fd >= 0) {
@@ -83,27 +92,58 @@ static size_t job_body_bytes(const struct logstore_job *job)
     return bytes;
 }
 
-static void job_encode(struct logwriter *w, struct logstore_job *job)
+/* Presses the long entries of a job into w->pressed; returns how many bytes that saves. */
+static size_t job_press(struct logwriter *w, struct logstore_job *job)
+{
+    size_t saved = 0;
+    for (size_t i = 0; i < job->entries_count; i++) {
+        const struct logstore_entry *entry = &job->entries[i];
+        const struct log_record r = {.type = entry->type, .data = entry->data};
+        const size_t size = r.data.size < w->press_bytes_min ? 0 : log_press(&r, &w->pressed);
+        if (size == 0) {
+            continue;
+        }
+        if (job->own.pressed == NULL) {
+            job->own.pressed = mem_new(job->entries_count, sizeof *job->own.pressed);
+        }
+        job->own.pressed[i] = (uint32_t)size;
+        saved += r.data.size - size;
+    }
+    return saved;
+}
+
+static void job_encode(struct logwriter *w, struct logstore_job *job, struct cursor *pressed)
 {
     job->own.segment = w->segment_number;
     job->own.offset = w->offset + w->group.size;
     for (size_t i = 0; i < job->entries_count; i++) {
         const struct logstore_entry *entry = &job->entries[i];
         struct log_record r = {job->first + i, entry->term, entry->type, entry->data};
+        if (job->own.pressed != NULL && job->own.pressed[i] > 0) {
+            r.type = LOG_TYPE_PRESSED;
+            r.data = cursor_bytes(pressed, job->own.pressed[i]);
+        }
         log_record_put(&w->group, &r, w->seed);
     }
     w->last = job->first + job->entries_count - 1;
 }
 
-/* Jobs from first up to (not including) end, body_size bytes of records, in one write and sync. */
+/* Jobs from first up to (not including) end, body_size bytes of records before any is pressed, in
+ * one write and sync. */
 static err write_group(struct logstore *ls, struct logstore_job *first,
                        const struct logstore_job *end, size_t body_size, struct errtext *reterr)
 {
     struct logwriter *w = &ls->writer;
-    size_t size = log_group_size(body_size);
     pthread_mutex_lock(&ls->queue.lock);
-    const bool sealed = w->segment_number <= ls->queue.sealed;
+    const bool sealed = w->segment_number <= ls->queue.sealed || w->presses != ls->queue.press;
+    w->presses = ls->queue.press;
     pthread_mutex_unlock(&ls->queue.lock);
+    buf_clear(&w->pressed);
+    for (struct logstore_job *job = first; w->presses && job != end; job = job->own.next) {
+        body_size -= job_press(w, job);
+    }
+    struct cursor pressed = cursor_of(buf_bytes(&w->pressed));
+    size_t size = log_group_size(body_size);
     if (sealed || size > w->segment_size - w->offset) {
         TRY(logwriter_roll(ls, LOG_SEGMENT_HEAD_BYTES + size, reterr));
     }
@@ -113,7 +153,7 @@ static err write_group(struct logstore *ls, struct logstore_job *first,
     size_t at = log_group_begin(&w->group);
     for (struct logstore_job *job = first; job != end; job = job->own.next) {
         g.count += (uint32_t)job->entries_count;
-        job_encode(w, job);
+        job_encode(w, job, &pressed);
     }
     log_group_end(&w->group, at, &g, w->seed);
     require(w->group.size == size);

@@ -34,6 +34,13 @@ static bool on_group(void *ctx, const struct log_group *g, size_t at)
             sum += r.data.data[i];
         }
         require(r.index > 0);
+        uint8_t type = 0;
+        uint32_t size = 0;
+        if (log_record_entry(&r, &type, &size) && r.type == LOG_TYPE_PRESSED) {
+            uint8_t *entry = malloc(size);
+            (void)log_unpress(r.data, entry, size);
+            free(entry);
+        }
     }
     w->next++;
     w->groups += sum != 1;

@@ -3,6 +3,7 @@
  * list of (family, key) and a journal of how to take what was written since then back. */
 #include "storage/kv.h"
 
+#include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -28,6 +29,7 @@ struct kv_disk {
 struct kv {
     struct machine *machine;
     struct store *store;
+    const struct kv_folding *folding[KV_FAMILIES_MAX];
 };
 
 struct write_op {
@@ -312,6 +314,9 @@ err kv_open(const char *dir, const struct kv_options *o, struct kv **ret, struct
     struct kv *kv = mem_new(1, sizeof *kv);
     kv->machine = m;
     kv->store = s;
+    for (size_t i = 0; i < o->families_count; i++) {
+        kv->folding[i] = o->families[i].folding;
+    }
     *ret = kv;
     return err_ok();
 }
@@ -420,6 +425,19 @@ void kv_batch_put(struct kv_batch *b, const struct kv *kv, size_t family, struct
     full_key(&full, family, key);
     batch_add(b, buf_bytes(&full), true, value);
     buf_done(&full);
+}
+
+void kv_batch_put_folded(struct kv_batch *b, const struct kv *kv, size_t family,
+                         const struct kv_folded *folded)
+{
+    const struct kv_folding *folding = kv->folding[family];
+    void *opened = folding->open(folded);
+    require(opened != NULL);
+    for (uint32_t i = 0; i < folded->count; i++) {
+        const uint64_t key = htobe64(folded->first + i);
+        kv_batch_put(b, kv, family, bytes_of(&key, sizeof key), folding->value(opened, i));
+    }
+    folding->close(opened);
 }
 
 void kv_batch_delete(struct kv_batch *b, const struct kv *kv, size_t family, struct bytes key)

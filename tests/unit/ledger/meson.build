@@ -19,7 +19,7 @@ foreach name : [
   'institutions', 'institutions_property',
   'proposals', 'proposals_property', 'preview',
   'settings', 'restore', 'measures', 'days', 'grants', 'language', 'names', 'erasures',
-  'timers_refused',
+  'timers_refused', 'postings_fold', 'records_fold',
 ]
   test(
     'ledger_' + name,

@@ -23,8 +23,10 @@ static struct history after;
 static err open_on(struct simdisk *d, struct logstore **ls, struct logstore_recovered *r,
                    struct errtext *why)
 {
-    struct logstore_options o = {
-        .files = simdisk_ops(d), .segment_bytes = MODEL_SEGMENT_BYTES, .no_thread = true};
+    struct logstore_options o = {.files = simdisk_ops(d),
+                                 .segment_bytes = MODEL_SEGMENT_BYTES,
+                                 .press_bytes_min = 16,
+                                 .no_thread = true};
     return logstore_open("log", &o, ls, r, why);
 }
 
@@ -121,7 +123,13 @@ static bool play_round(const struct round *r)
     history_start(&history, NULL, &empty, r->seed);
     if (!failed(open_on(&d, &ls, &recovered, &why))) {
         history.ls = ls;
-        history_play(&history, JOBS);
+        history_play(&history, JOBS / 2);
+        if (r->seed % 2 == 1) {
+            logstore_press(ls);
+        }
+        if (!history.failed) {
+            history_play(&history, JOBS - JOBS / 2);
+        }
         if (history.after_fail_ok) {
             bad(r, "a job after a failed one was acknowledged", NULL);
         }

@@ -56,7 +56,7 @@ static void put_example(struct buf *b)
 static void golden_bytes(void **state)
 {
     uint8_t block[64];
-    struct log_segment segment = {2, SALT, 5};
+    struct log_segment segment = {2, SALT, 5, false};
     log_segment_encode(&segment, block);
     assert_golden("a segment's head", bytes_of(block, 64), golden_segment);
     struct buf b;
@@ -76,11 +76,12 @@ static void golden_bytes(void **state)
 static void round_trip(void **state)
 {
     uint8_t block[64];
-    struct log_segment segment = {2, SALT, 5};
+    struct log_segment segment = {2, SALT, 5, false};
     struct log_segment segment_back;
     log_segment_encode(&segment, block);
     assert_false(failed(log_segment_decode(bytes_of(block, 64), &segment_back)));
-    assert_memory_equal(&segment, &segment_back, sizeof segment);
+    assert_memory_equal(&segment, &segment_back, offsetof(struct log_segment, pressed));
+    assert_false(segment_back.pressed);
     struct buf b;
     buf_init(&b, 1024);
     put_example(&b);

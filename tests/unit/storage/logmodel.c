@@ -5,10 +5,12 @@
 #include "base/require.h"
 #include "simdisk.h"
 
+/* Every other one repeats itself, and is pressed by a log that does that. */
 static void payload_fill(uint8_t *data, size_t size, uint64_t tag)
 {
+    const size_t period = tag % 2 == 0 ? size : 7;
     for (size_t i = 0; i < size; i++) {
-        data[i] = (uint8_t)simdisk_draw(&tag);
+        data[i] = i < period ? (uint8_t)simdisk_draw(&tag) : data[i - period];
     }
 }
 

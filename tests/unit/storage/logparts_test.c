@@ -24,7 +24,7 @@ static void index_grows_cuts_and_trims(void **state)
     assert_null(logindex_get(&x, 0));
     assert_null(logindex_get(&x, 1));
     for (uint64_t i = 1; i <= 5000; i++) {
-        struct logplace p = {i, 1, (uint32_t)i, 0, 1};
+        struct logplace p = {i, 1, (uint32_t)i, 0, 1, 0};
         logindex_add(&x, &p);
         if (i % 3 == 0) {
             logindex_trim(&x, i - 1);

@@ -360,6 +360,66 @@ static void damage_is_met_when_read(void **state)
     logstore_close(ls);
 }
 
+static uint64_t written(struct logstore *ls)
+{
+    struct logstore_stats stats;
+    logstore_stats(ls, &stats);
+    return stats.bytes_written;
+}
+
+static void segment_access(unsigned number, bool write, uint8_t *octet, off_t offset)
+{
+    char path[120];
+    snprintf(path, sizeof path, "%s/segment-%016x", dir, number);
+    int fd = open(path, O_RDWR);
+    assert_int_equal(write ? pwrite(fd, octet, 1, offset) : pread(fd, octet, 1, offset), 1);
+    close(fd);
+}
+
+/* In a segment of another version, by which the first release refuses them; and for good. */
+static void long_entries_are_pressed_once_that_is_allowed(void **state)
+{
+    enum { SIZE = 4 * LOG_PRESSED_BYTES_MIN, VERSION_AT = 11 };
+    static char text[SIZE + 1];
+    struct logstore_recovered r;
+    struct logstore_info info;
+    uint8_t octet = 0;
+    for (size_t i = 0; i < SIZE; i++) {
+        text[i] = "a reading, "[i % 11];
+    }
+    struct logstore *ls = open_log(&r);
+    set_term(ls, 1, 0);
+    append(ls, 1, 1, text);
+    assert_in_range(written(ls), SIZE, SIZE + 100);
+    logstore_press(ls);
+    append(ls, 2, 1, text);
+    append(ls, 3, 1, "short");
+    assert_in_range(written(ls), SIZE, SIZE + 1000);
+    assert_entry(ls, 2, text);
+    logstore_close(ls);
+    segment_access(1, false, &octet, VERSION_AT);
+    assert_int_equal(octet, 1);
+    segment_access(2, false, &octet, VERSION_AT);
+    assert_int_equal(octet, 3);
+
+    ls = open_log(&r);
+    append(ls, 4, 1, text);
+    assert_in_range(written(ls), 100, 1000);
+    assert_false(failed(logstore_peek(ls, 2, &info)));
+    assert_true(info.size == SIZE && info.type == 1);
+    for (uint64_t index = 1; index <= 4; index++) {
+        assert_entry(ls, index, index == 3 ? "short" : text);
+    }
+    struct buf b;
+    struct errtext why = {""};
+    buf_init(&b, SIZE);
+    segment_access(2, true, &octet, 64 + 41 + 25 + 8);
+    assert_true(err_is(logstore_read(ls, 2, &b, &why), ERR_CORRUPT));
+    assert_non_null(strstr(why.text, "segment-0000000000000002: damaged at offset 105"));
+    buf_done(&b);
+    logstore_close(ls);
+}
+
 /* Room that was never written is not read; but zeros at the end of an entry are entry, also when a
  * copy has made a hole of them, as cp --sparse does. */
 static void holes_are_not_read(void **state)
@@ -502,6 +562,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(loop_and_writer_work_at_once, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(snapshots_drop_segments, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(damage_is_met_when_read, make_dir, drop_dir),
+        cmocka_unit_test_setup_teardown(long_entries_are_pressed_once_that_is_allowed, make_dir,
+                                        drop_dir),
         cmocka_unit_test_setup_teardown(holes_are_not_read, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(kill_loses_nothing, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(opens_fast, make_dir, drop_dir),
