@@ -18,6 +18,7 @@ from harness import check
 
 HOUR = 3600
 PLACE = ("127.77.144.1", 7100)
+OLDER_LAYOUTS = {"b4dabbf.tar.xz"}  # than their level allows
 # What a question says of the moment at which it is asked, and texts that may be worded better.
 MOMENT = {"leader_id", "node_states", "words"}
 
@@ -173,6 +174,14 @@ def goes_on(bench, clock, said):
     check(told["ok"], f"and the audit of all {told['records']} records finds nothing wrong")
 
 
+def new_layout(bench, said):
+    """The fixture of level 2 has an older one: each node makes its state again, and says the same."""
+    for name in bench.nodes:
+        bench.wait_log(name, "the state has its new layout", 120)
+    bench.wait_level()
+    same_answers(bench, said)
+
+
 # ---- files of a release that is yet to come ----
 
 def crc32c(data):
@@ -247,6 +256,8 @@ def main(bench, args):
         check(bench.facts()["void_blocks"] == said["void_blocks"],
               "what is no block in their logs is void again")
         same_answers(bench, said)
+        if os.path.basename(path) in OLDER_LAYOUTS:
+            new_layout(bench, said)
         goes_on(bench, clock, said)
         bench.down()
         later_versions(bench, bench.nodes[0])

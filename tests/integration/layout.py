@@ -80,7 +80,8 @@ def refused_by(bench, name, build):
                            bench.lab.path(name, "node.yaml")], capture_output=True, text=True,
                           timeout=60)
     said = done.stderr.strip().splitlines()[-1]
-    check(done.returncode != 0 and "layout_" in said and "damaged" not in done.stderr,
+    named = "layout_" in said or said.endswith("a newer format")  # of the log, if that has grown
+    check(done.returncode != 0 and named and "damaged" not in done.stderr,
           f"the old build refuses it by name: {said}")
 
 

@@ -109,7 +109,7 @@ def check_refused(bench, why, *options):
 def wait_refused(bench, name):
     """The old build is told nothing; or it ends, once its own state is of the new level or layout:
     that depends on what was flushed and made again until it was started."""
-    own = ("start the release that wrote it", "not opened: layout_")
+    own = ("start the release that wrote it", "not opened: layout_", "a newer format")
     deadline = time.time() + 30
     while time.time() < deadline:
         _, facts = bench.status(bench.nodes[0])
