@@ -193,6 +193,29 @@ static void snapshot_refusals(void **state)
     buf_done(&b);
 }
 
+/* Type 2, 32 octets: one "a", 26 more from one back, and five as they are. */
+static void a_pressed_entry_is_read(void **state)
+{
+    uint8_t data[] = "\2\0\0\0\x20\x1f"
+                     "a\1\0\7\x50"
+                     "aaaaa";
+    const struct log_record r = {10, 3, LOG_TYPE_PRESSED, bytes_of(data, sizeof data - 1)};
+    uint8_t entry[33];
+    uint8_t type = 0;
+    uint32_t size = 0;
+    assert_true(log_record_entry(&r, &type, &size));
+    assert_true(type == 2 && size == 32);
+    assert_true(log_unpress(r.data, entry, size));
+    assert_memory_equal(entry, "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa", 32);
+    assert_false(log_unpress(r.data, entry, 31));
+    assert_false(log_unpress(r.data, entry, 33));
+    data[0] = LOG_TYPE_PRESSED;
+    assert_false(log_record_entry(&r, &type, &size));
+    data[0] = 2;
+    data[1] = 1; /* longer than any entry */
+    assert_false(log_record_entry(&r, &type, &size));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -200,6 +223,7 @@ int main(void)
         cmocka_unit_test(round_trip),
         cmocka_unit_test(foreign_salt_is_no_group),
         cmocka_unit_test(every_byte_of_a_group_counts),
+        cmocka_unit_test(a_pressed_entry_is_read),
         cmocka_unit_test(root_slots),
         cmocka_unit_test(snapshot_refusals),
     };
