@@ -157,8 +157,8 @@ void accounts_record(struct accounts *a, const struct posting_source *place,
                      const struct rules_out *out, struct kv_batch *batch, uint8_t ret_root[32]);
 
 /* End of a block: checks that evaluation and records agree and that every measure of every contract
- * sums to zero (dies otherwise), and adds the last postings, and the accounts whose time has come, to
- * the batch. */
+ * sums to zero (dies otherwise), and adds the last postings, and the accounts whose time has come,
+ * to the batch. */
 void accounts_write(struct accounts *a, struct kv_batch *batch);
 
 /* The batch is committed: reads see the block from now on. Without it nothing else may follow. */

@@ -179,9 +179,9 @@ err kv_checkpoint(struct kv *kv, const char *dir, atomic_bool *ret_marked,
                   struct errtext *reterr) ERR_MUST_USE;
 
 /* Of a family whose keys are u64, and that is not folded: no file of the store holds any more what
- * stood from first to last before it was replaced or deleted; copies keep theirs. Cost: a flush, and
- * the tables with these keys are written again; a thread that may wait. AGAIN: a copy is being made,
- * or an iterator holds on to the old files. FULL, IO. */
+ * stood from first to last before it was replaced or deleted; copies keep theirs. Cost: a flush,
+ * and the tables with these keys are written again; a thread that may wait. AGAIN: a copy is being
+ * made, or an iterator holds on to the old files. FULL, IO. */
 err kv_purge(struct kv *kv, size_t family, uint64_t first, uint64_t last,
              struct errtext *reterr) ERR_MUST_USE;
 

@@ -10,8 +10,8 @@
  * It is made here, once and before the write buffer: RocksDB would do it in each flush and merge
  * again. Which form is written goes by the layout of the store; all are read in any.
  *
- * With 0x80 added to the form the pack is folded (storage/kv.h): one size, and the owner's bytes for
- * all its values.
+ * With 0x80 added to the form the pack is folded (storage/kv.h): one size, and the owner's bytes
+ * for all its values.
  *
  * The numbers of a pack follow each other. A pack holds at most KV_PACK_VALUES values and takes
  * none beyond KV_PACK_BYTES, so that one value is found by reading little more than itself. Any

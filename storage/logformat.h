@@ -59,14 +59,15 @@ struct log_record {
 /* Appends a record. */
 void log_record_put(struct buf *b, const struct log_record *r, uint32_t seed);
 
-/* Appends the data of a pressed record for this entry, and says how long it is; 0: that would not be
- * shorter, and nothing is appended. */
+/* Appends the data of a pressed record for this entry, and says how long it is; 0: that would not
+ * be shorter, and nothing is appended. */
 size_t log_press(const struct log_record *entry, struct buf *b);
 
 /* Type and size of the entry in a record, pressed or not; false: it is none. */
 bool log_record_entry(const struct log_record *r, uint8_t *ret_type, uint32_t *ret_size);
 
-/* The entry in the data of a pressed record, into ret, which has its size; false: it is not that. */
+/* The entry in the data of a pressed record, into ret, which has its size; false: it is not
+ * that. */
 bool log_unpress(struct bytes data, uint8_t *ret, uint32_t size);
 
 struct log_record_head {

@@ -146,8 +146,9 @@ bool logstore_is_sealed(const struct logstore *ls);
 /* It was sealed, and the files of those segments are removed. */
 bool logstore_sealed_gone(struct logstore *ls);
 
-/* From the next segment on, which the next entries begin, long ones are stored compressed; a release
- * that does not know that refuses the log by name. It stays so, also when it is opened again. */
+/* From the next segment on, which the next entries begin, long ones are stored compressed; a
+ * release that does not know that refuses the log by name. It stays so, also when it is opened
+ * again. */
 void logstore_press(struct logstore *ls);
 
 /* Figures for status. */

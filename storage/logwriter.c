@@ -135,7 +135,7 @@ static err write_group(struct logstore *ls, struct logstore_job *first,
 {
     struct logwriter *w = &ls->writer;
     pthread_mutex_lock(&ls->queue.lock);
-    const bool sealed = w->segment_number <= ls->queue.sealed || w->presses != ls->queue.press;
+    const bool ended = w->segment_number <= ls->queue.sealed || w->presses != ls->queue.press;
     w->presses = ls->queue.press;
     pthread_mutex_unlock(&ls->queue.lock);
     buf_clear(&w->pressed);
@@ -144,7 +144,7 @@ static err write_group(struct logstore *ls, struct logstore_job *first,
     }
     struct cursor pressed = cursor_of(buf_bytes(&w->pressed));
     size_t size = log_group_size(body_size);
-    if (sealed || size > w->segment_size - w->offset) {
+    if (ended || size > w->segment_size - w->offset) {
         TRY(logwriter_roll(ls, LOG_SEGMENT_HEAD_BYTES + size, reterr));
     }
     require(size <= w->segment_size - w->offset);

@@ -175,7 +175,7 @@ def goes_on(bench, clock, said):
 
 
 def new_layout(bench, said):
-    """The fixture of level 2 has an older one: each node makes its state again, and says the same."""
+    """Each node makes its state again by itself, and says the same."""
     for name in bench.nodes:
         bench.wait_log(name, "the state has its new layout", 120)
     bench.wait_level()
