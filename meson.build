@@ -46,6 +46,11 @@ threads_dep = dependency('threads')
 openssl_dep = dependency('openssl', version: '>= 3.0')
 crypto_ssl_dep = dependency('libcrypto', version: '>= 3.0')
 sodium_dep = dependency('libsodium', version: '>= 1.0.18')
+# libdecaf has no file for pkg-config, and its headers lie one folder down.
+decaf_dep = declare_dependency(
+  dependencies: cc.find_library('decaf', has_headers: 'decaf/decaf.h'),
+  compile_args: '-isystem/usr/include/decaf',
+)
 nghttp2_dep = dependency('libnghttp2', version: '>= 1.52')
 protobuf_c_dep = dependency('libprotobuf-c', version: '>= 1.4')
 yaml_dep = dependency('yaml-0.1')

@@ -94,6 +94,7 @@ def versions(bench, build):
             "rocksdb": package_version("librocksdb-dev"),
             "openssl": package_version("libssl-dev", "libssl3"),
             "libsodium": package_version("libsodium-dev", "libsodium23"),
+            "libdecaf": package_version("libdecaf-dev", "libdecaf0"),
             "nghttp2": package_version("libnghttp2-dev"),
             "libev": package_version("libev-dev")}
 

@@ -4,13 +4,13 @@ crypto_lib = static_library(
     'account.c', 'ca_form.c', 'cert.c', 'cert_issue.c', 'cert_request.c', 'checkpoint.c', 'consistency.c',
     'cipher.c', 'erasure.c',
     'hmac.c', 'identity.c', 'keyfile.c', 'lines.c', 'merkle.c', 'note.c', 'openssl.c', 'policy.c', 'proof.c', 'random.c',
-    'secret.c', 'sha256.c', 'sha256_blocks.c', 'sign.c', 'statement.c', 'tilepath.c',
+    'secret.c', 'sha256.c', 'sha256_blocks.c', 'sign.c', 'sign_cache.c', 'sign_table.c', 'statement.c', 'tilepath.c',
   ),
   include_directories: root_inc,
-  dependencies: [base_dep, crypto_ssl_dep, sodium_dep],
+  dependencies: [base_dep, crypto_ssl_dep, sodium_dep, decaf_dep, threads_dep],
 )
 crypto_dep = declare_dependency(
   link_with: crypto_lib,
   include_directories: root_inc,
-  dependencies: [base_dep, crypto_ssl_dep, sodium_dep],
+  dependencies: [base_dep, crypto_ssl_dep, sodium_dep, decaf_dep, threads_dep],
 )

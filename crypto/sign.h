@@ -1,8 +1,8 @@
 /* Ed25519 keys and signatures (RFC 8032, pure): requests, governance and tree heads. A key is named
  * by its key id, SHA-256 of the 32 public bytes.
  *
- * Implementations differ on edge cases (cofactor, points of small order), so every node checks with
- * this one, libsodium's, which takes 40 us where OpenSSL takes 70. */
+ * Implementations differ on edge cases (cofactor, points of small order), so the verdict is always
+ * that of this one, libsodium's, which takes 40 us where OpenSSL takes 70. */
 #ifndef CRYPTO_SIGN_H
 #define CRYPTO_SIGN_H
 

@@ -5,10 +5,11 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "crypto/sign.h"
+#include "crypto/sign_cache.h"
 
 struct verify {
     struct pool *pool;
+    struct sign_cache *keys;
 };
 
 err verify_new(struct loop *loop, uint32_t threads, struct verify **ret, struct errtext *reterr)
@@ -20,6 +21,7 @@ err verify_new(struct loop *loop, uint32_t threads, struct verify **ret, struct 
         free(v);
         return e;
     }
+    v->keys = sign_cache_new();
     *ret = v;
     return err_ok();
 }
@@ -30,6 +32,7 @@ void verify_free(struct verify *v)
         return;
     }
     pool_free(v->pool);
+    sign_cache_free(v->keys);
     free(v);
 }
 
@@ -58,7 +61,7 @@ void verify_job_set(struct verify_job *job, size_t i, const struct ledger_admiss
     item->check_count = a->check_count;
 }
 
-/* Worker thread. Some 40 us of CPU a signature. */
+/* Worker thread. */
 static void run_checks(struct pool_job *pj)
 {
     struct verify_job *job = (struct verify_job *)pj;
@@ -66,9 +69,9 @@ static void run_checks(struct pool_job *pj)
         struct verify_item *item = &job->items[i];
         bool valid = item->check_count > 0;
         for (size_t k = 0; k < item->check_count && valid; k++) {
-            valid =
-                sign_check(item->checks[k].public_key, bytes_of(item->message, item->message_size),
-                           item->checks[k].signature);
+            const struct ledger_check *check = &item->checks[k];
+            valid = sign_cache_check(job->owner->keys, check->public_key,
+                                     bytes_of(item->message, item->message_size), check->signature);
         }
         item->valid = valid;
     }

@@ -32,6 +32,7 @@ FOREIGN = {
     r"ev\.h": ["net/"],
     r"nghttp2/.*": ["net/", "tests/unit/net/"],
     r"openssl/.*": ["crypto/", "net/", "tests/unit/net/", "tests/unit/crypto/"],
+    r"decaf/.*": ["crypto/sign_table.c"],
     r"protobuf-c/.*": ["proto/"],
     r".*\.pb-c\.h": ["proto/"],
     r"yaml\.h": ["server/", "gateway/settings.c"],

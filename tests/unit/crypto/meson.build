@@ -1,4 +1,4 @@
-foreach name : ['hash', 'hmac', 'identity', 'cert', 'merkle', 'note', 'receipt', 'secret', 'tilepath']
+foreach name : ['hash', 'hmac', 'identity', 'cert', 'merkle', 'note', 'receipt', 'secret', 'sign_table', 'tilepath']
   test(
     'crypto_' + name,
     executable(
