@@ -216,6 +216,8 @@ enum {
     BLOCK_EVENTS_WANTED = 1024,       /* likewise: what a block changes goes into the state in one
                                        piece, some 10 us an event, and heartbeats wait so long */
     BLOCKS_PROPOSED_MAX = 4,          /* proposed and not applied here: more adds only latency */
+    COMMIT_TELL_MS = 2,               /* a commit waits for the next block to take it along: one
+                                       whole millisecond at least, enough for a client nearby */
     APPLY_STEP_EVENTS = 1,            /* between two looks at the clock: an event may take 40 ms */
     ARCHIVE_ANSWER_BYTES_MAX = 1 << 20, /* of blocks, and one block more: a page holds both */
     ARCHIVE_BLOCKS_MAX = 256,     /* small ones */

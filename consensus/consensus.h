@@ -98,6 +98,7 @@ struct consensus_options {
     uint32_t heartbeat_ms;    /* 100; should exceed the p99 of a disk sync */
     uint32_t install_ms;      /* repeat a manifest after: 5000 to 10000 */
     uint32_t pin_ms;          /* a peer that fetches holds back newer snapshots at most this long */
+    uint32_t tell_ms;         /* what is committed waits so long for entries to take it along */
     uint32_t inflight;        /* blocks of the largest size under way to a follower, or what weighs
                                  as much: BLOCKS_IN_FLIGHT_MAX */
     uint64_t cache_bytes_max; /* payloads kept in memory: LOG_CACHE_BYTES_MAX */
@@ -205,6 +206,10 @@ struct consensus_position {
  * that it is committed: promise 3. BUSY when twice the window is uncommitted. */
 enum consensus_answer consensus_submit(struct consensus *c, struct bytes data,
                                        struct consensus_position *ret) ERR_MUST_USE;
+
+/* Somebody waits at a follower for the last entry: its commit is told without the wait of
+ * tell_ms. */
+void consensus_awaited(struct consensus *c);
 
 /* Asks for a linearizable read: read(cookie, ok) is called once, now or later. All reads that wait
  * share one round of confirmation; those that come while it runs share the next. BUSY at

@@ -497,7 +497,7 @@ int driver_submit(struct consensus *c, struct entry *e, uint64_t *ret_index)
 
 /* T12: on a leader each RAFT_TIMEOUT checks its contacts, and raft_timeout() can stay in the past;
  * so it is never fed more often than the heartbeat. */
-uint64_t consensus_timeout_ms(const struct consensus *c)
+static uint64_t core_timeout_ms(const struct consensus *c)
 {
     uint64_t timeout = raft_timeout(&c->raft);
     uint64_t least = c->last_tick_ms + c->pace_ms;
@@ -508,10 +508,24 @@ uint64_t consensus_timeout_ms(const struct consensus *c)
     return haste < timeout ? haste : timeout;
 }
 
+uint64_t consensus_timeout_ms(const struct consensus *c)
+{
+    uint64_t core = core_timeout_ms(c);
+    uint64_t tell = tell_timeout_ms(c);
+    return tell < core ? tell : core;
+}
+
 void consensus_tick(struct consensus *c)
 {
     uint64_t now = now_ms(c);
-    if (driver_failed(c) || now < consensus_timeout_ms(c)) {
+    if (driver_failed(c)) {
+        return;
+    }
+    if (now >= tell_timeout_ms(c)) {
+        tell_committed(c);
+        pace_set(c);
+    }
+    if (now < core_timeout_ms(c)) {
         return;
     }
     struct raft_event e = {.type = RAFT_TIMEOUT};

@@ -92,6 +92,13 @@ struct haste {
     uint64_t pause_ms;      /* from turn to turn */
 };
 
+/* A commit that waits for entries to take it along (tell.c). */
+struct notice {
+    uint64_t index;   /* the commit that waits, or did last */
+    uint64_t at_ms;   /* until when; 0: it does not wait */
+    uint64_t awaited; /* the last entry that somebody waits for at a follower */
+};
+
 struct consensus_counters { /* for tests: how often a guard had work */
     uint64_t steps, regressions, orphans, splits, confirms, stale_first, stale_rejects, loads,
         rounds;
@@ -124,6 +131,7 @@ struct consensus {
     struct pin pins[NODES_MAX];
     struct contact contacts[NODES_MAX];
     uint64_t told;            /* as leader: the commit index that every peer was told */
+    struct notice notice;
     uint64_t term_first;      /* leader: index of our first own-term entry; else 0 */
     enum consensus_role role; /* as last told */
     uint64_t term;            /* as last told */
@@ -257,5 +265,8 @@ void window_set(struct consensus *c);
 
 /* A leader with nothing under way tells its peers what is committed, each once. */
 void tell_committed(struct consensus *c);
+
+/* When tell_committed wants to be called; UINT64_MAX: not by time. */
+uint64_t tell_timeout_ms(const struct consensus *c);
 
 #endif

@@ -1,9 +1,10 @@
 /* A leader's commit index travels with its next message, which on a quiet ledger is the next
  * heartbeat: whoever waits at a follower for an answer would wait for that. So a leader that has
- * nothing more on its way says at once what is committed, to each peer that has it on disk. The
- * message is one that the core could have sent as a heartbeat: no entries, after an entry that the
- * peer has acknowledged and that can never be replaced. So it is never rejected, and lost, late or
- * doubled it is as harmless as a heartbeat. */
+ * nothing more on its way says what is committed, to each peer that has it on disk: at once if
+ * somebody waits there, else after tell_ms, in which a client that sends request after request
+ * brings the next entry. The message is one that the core could have sent as a heartbeat: no
+ * entries, after an entry that the peer has acknowledged and that can never be replaced. So it is
+ * never rejected, and lost, late or doubled it is as harmless as a heartbeat. */
 #include "base/require.h"
 #include "consensus/driver.h"
 
@@ -20,12 +21,35 @@ static void tell(struct consensus *c, uint64_t id, uint64_t index)
     driver_post(c, p, id);
 }
 
+/* Whether the commit of `last` still waits for further entries. */
+static bool lingers(struct consensus *c, uint64_t last)
+{
+    struct notice *n = &c->notice;
+    if (n->index != last) {
+        n->index = last;
+        n->at_ms = now_ms(c) + c->options.tell_ms;
+    }
+    if (n->awaited > c->told || now_ms(c) >= n->at_ms) {
+        n->at_ms = 0;
+    }
+    return n->at_ms != 0;
+}
+
+uint64_t tell_timeout_ms(const struct consensus *c)
+{
+    return c->notice.at_ms == 0 ? UINT64_MAX : c->notice.at_ms;
+}
+
 void tell_committed(struct consensus *c)
 {
     uint64_t last = raft_last_index(&c->raft);
     if (core_role(c) != CONSENSUS_LEADER || raft_commit_index(&c->raft) != last ||
         c->told == last) {
+        c->notice.at_ms = 0;
         return; /* what is still on its way takes the commit index along */
+    }
+    if (lingers(c, last)) {
+        return;
     }
     struct conf conf;
     bool all = true;
@@ -43,4 +67,12 @@ void tell_committed(struct consensus *c)
         }
     }
     c->told = all ? last : c->told;
+}
+
+void consensus_awaited(struct consensus *c)
+{
+    if (!driver_failed(c)) {
+        c->notice.awaited = raft_last_index(&c->raft);
+        tell_committed(c);
+    }
 }

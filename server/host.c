@@ -476,6 +476,7 @@ static err start_driver(struct node *n, struct errtext *reterr)
         .heartbeat_ms = n->config.heartbeat_ms,
         .install_ms = 10000,
         .pin_ms = 600000,
+        .tell_ms = COMMIT_TELL_MS,
         .inflight = BLOCKS_IN_FLIGHT_MAX,
         .cache_bytes_max = LOG_CACHE_BYTES_MAX,
         .pre_vote = true,

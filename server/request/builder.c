@@ -145,6 +145,22 @@ static bool decree_holds(struct node *n, uint64_t stamp)
     return !stands;
 }
 
+/* The requests, chained by queue_next, are in a block of this term. */
+static void note_proposed(struct node *n, struct inflight *first, uint64_t term)
+{
+    for (struct inflight *r = first, *next; r != NULL; r = next) {
+        next = r->queue_next;
+        inflight_move(r, INFLIGHT_PROPOSED);
+        r->term = term;
+        r->queue_next = NULL;
+        for (const struct waiter *w = r->waiters; w != NULL; w = w->next) {
+            if (w->peer != 0 || w->cosigned) { /* a follower answers it, or signs its receipt */
+                consensus_awaited(n->consensus);
+            }
+        }
+    }
+}
+
 void builder_pump(struct loop_task *task)
 {
     struct node *n = task->ctx;
@@ -179,12 +195,6 @@ void builder_pump(struct loop_task *task)
             queue_return(&n->queue, first);
             return; /* Role, transfer or window: each of them posts this task when it changes. */
         }
-        for (struct inflight *r = first; r != NULL;) {
-            struct inflight *next = r->queue_next;
-            inflight_move(r, INFLIGHT_PROPOSED);
-            r->term = at.term;
-            r->queue_next = NULL;
-            r = next;
-        }
+        note_proposed(n, first, at.term);
     }
 }

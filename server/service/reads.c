@@ -143,6 +143,9 @@ void reads_begin(struct node *n, struct read_wait *w)
     put(n, &n->reads.waiting, w);
     (void)map_put(&n->reads.tokens, token_key(w), w);
     if (n->role == CONSENSUS_LEADER) {
+        if (w->peer != 0) {
+            consensus_awaited(n->consensus);
+        }
         if (consensus_read(n->consensus, w->token) != CONSENSUS_OK) {
             settle(n, w, false);
         }

@@ -195,6 +195,7 @@ void lab_up(struct lab *l, uint64_t id)
         .heartbeat_ms = 100,
         .install_ms = 30000,
         .pin_ms = 20000,
+        .tell_ms = l->tell_ms,
         .inflight = l->inflight,
         .cache_bytes_max = l->cache_bytes,
         .pre_vote = l->pre_vote,

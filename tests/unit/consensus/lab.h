@@ -39,6 +39,7 @@ struct lab_node {
 struct lab {
     uint64_t now_ms;
     uint32_t inflight;
+    uint32_t tell_ms;
     uint64_t cache_bytes;
     uint32_t switches_off; /* used when built with the switches */
     bool pre_vote;

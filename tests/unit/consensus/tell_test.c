@@ -106,6 +106,76 @@ static void nothing_is_told_while_more_is_under_way(void **state)
     lab_free(l);
 }
 
+/* A leader whose commits wait 2 ms, and one entry that all have and it alone has applied. */
+static struct lab *lab_lingering(void)
+{
+    struct lab *l = mem_new(1, sizeof *l);
+    l->inflight = 8;
+    l->tell_ms = 2;
+    l->cache_bytes = 1 << 20;
+    lab_init(l, "vvv");
+    lab_campaign(l, 1, LAB_ALL);
+    lab_settle(l, 1, LAB_ALL);
+    assert_int_equal(lab_command(l, 1, 10), CONSENSUS_OK);
+    lab_deliver(l, LAB_ALL, ROUNDS);
+    assert_int_equal(l->nodes[2].applied + 1, l->nodes[1].applied);
+    assert_int_equal(l->nodes[3].applied + 1, l->nodes[1].applied);
+    return l;
+}
+
+static void assert_level(struct lab *l)
+{
+    lab_deliver(l, LAB_ALL, ROUNDS);
+    assert_int_equal(l->nodes[2].applied, l->nodes[1].applied);
+    assert_int_equal(l->nodes[3].applied, l->nodes[1].applied);
+}
+
+static void a_commit_that_waited_in_vain_is_told(void **state)
+{
+    (void)state;
+    struct lab *l = lab_lingering();
+    assert_int_equal(consensus_timeout_ms(l->nodes[1].c), l->now_ms + 2);
+    l->now_ms++;
+    consensus_tick(l->nodes[1].c);
+    assert_int_equal(l->net_count, 0);
+    l->now_ms++;
+    consensus_tick(l->nodes[1].c);
+    assert_int_equal(l->net_count, 2);
+    assert_true(consensus_timeout_ms(l->nodes[1].c) > l->now_ms + 50);
+    assert_level(l);
+    lab_free(l);
+}
+
+static void the_next_entry_takes_a_commit_along(void **state)
+{
+    (void)state;
+    struct lab *l = lab_lingering();
+    const uint64_t first = l->nodes[1].applied;
+    assert_int_equal(lab_command(l, 1, 10), CONSENSUS_OK);
+    assert_int_equal(l->net_count, 2);
+    assert_true(consensus_timeout_ms(l->nodes[1].c) > l->now_ms + 50);
+    lab_deliver(l, LAB_ALL, ROUNDS);
+    assert_int_equal(l->nodes[1].applied, first + 1);
+    assert_int_equal(l->nodes[2].applied, first);
+    lab_free(l);
+}
+
+/* Whether the wish comes after the commit or before it; and the commit after that waits again. */
+static void what_is_awaited_is_told_at_once(void **state)
+{
+    (void)state;
+    struct lab *l = lab_lingering();
+    consensus_awaited(l->nodes[1].c);
+    assert_level(l);
+    assert_int_equal(lab_command(l, 1, 10), CONSENSUS_OK);
+    consensus_awaited(l->nodes[1].c);
+    assert_level(l);
+    assert_int_equal(lab_command(l, 1, 10), CONSENSUS_OK);
+    lab_deliver(l, LAB_ALL, ROUNDS);
+    assert_int_equal(l->nodes[2].applied + 1, l->nodes[1].applied);
+    lab_free(l);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -113,6 +183,9 @@ int main(void)
         cmocka_unit_test(who_stores_late_is_told_late),
         cmocka_unit_test(each_commit_is_told_once),
         cmocka_unit_test(nothing_is_told_while_more_is_under_way),
+        cmocka_unit_test(a_commit_that_waited_in_vain_is_told),
+        cmocka_unit_test(the_next_entry_takes_a_commit_along),
+        cmocka_unit_test(what_is_awaited_is_told_at_once),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
