@@ -20,8 +20,8 @@ struct job_list {
 struct pool {
     struct loop *loop;
     struct loop_wake *wake; /* owned */
-    struct loop_task task;  /* runs `lone` */
-    struct pool_job *lone;  /* a brief job that came when there was no other; loop thread only */
+    struct loop_task task;  /* ends the gathering */
+    struct job_list gathered; /* the brief jobs of this turn; loop thread only */
     size_t busy, queue_max; /* loop thread only */
     bool draining;          /* loop thread only */
     size_t thread_count;
@@ -112,28 +112,34 @@ static void on_wake(void *ctx)
     take_finished(ctx);
 }
 
-static void hand_over(struct pool *p, struct pool_job *job)
+/* What was gathered goes to the workers, with one waking for all. */
+static void hand_over(struct pool *p)
 {
+    const struct job_list jobs = p->gathered;
+    if (jobs.head == NULL) {
+        return;
+    }
+    loop_unpost(p->loop, &p->task);
     pthread_mutex_lock(&p->lock);
-    list_add(&p->waiting, job);
+    for (struct pool_job *job; (job = list_take(&p->gathered)) != NULL;) {
+        list_add(&p->waiting, job);
+    }
     pthread_mutex_unlock(&p->lock);
-    pthread_cond_signal(&p->work);
-}
-
-static void hand_over_lone(struct pool *p)
-{
-    if (p->lone != NULL) {
-        loop_unpost(p->loop, &p->task);
-        hand_over(p, p->lone);
-        p->lone = NULL;
+    if (jobs.head == jobs.tail) {
+        pthread_cond_signal(&p->work);
+    } else {
+        pthread_cond_broadcast(&p->work);
     }
 }
 
-static void run_lone(struct loop_task *task)
+static void end_gathering(struct loop_task *task)
 {
     struct pool *p = task->ctx;
-    struct pool_job *job = p->lone;
-    p->lone = NULL;
+    if (p->busy > 1) {
+        hand_over(p);
+        return;
+    }
+    struct pool_job *job = list_take(&p->gathered);
     job->run(job);
     p->busy--;
     job->done(job);
@@ -170,7 +176,7 @@ err pool_new(struct loop *loop, size_t thread_count, size_t queue_max, struct po
     p->queue_max = queue_max;
     p->loop = loop;
     p->wake = loop_wake_new(loop, on_wake, p);
-    loop_task_init(&p->task, run_lone, p);
+    loop_task_init(&p->task, end_gathering, p);
     pthread_mutex_init(&p->lock, NULL);
     pthread_cond_init(&p->work, NULL);
     pthread_cond_init(&p->news, NULL);
@@ -244,12 +250,11 @@ err pool_submit(struct pool *pool, struct pool_job *job)
         return (err){ERR_FULL};
     }
     pool->busy++;
-    if (job->brief && pool->busy == 1) {
-        pool->lone = job;
+    list_add(&pool->gathered, job);
+    if (job->brief) {
         loop_post(pool->loop, &pool->task);
     } else {
-        hand_over_lone(pool);
-        hand_over(pool, job);
+        hand_over(pool);
     }
     return err_ok();
 }
@@ -264,7 +269,7 @@ void pool_drain(struct pool *pool)
     require(!pool->draining);
     pool->draining = true;
     set_drained(pool, true);
-    hand_over_lone(pool);
+    hand_over(pool);
     while (pool->busy > 0) {
         pthread_mutex_lock(&pool->lock);
         while (pool->finished.head == NULL) {

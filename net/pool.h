@@ -20,8 +20,8 @@ struct pool_job {
     void (*run)(struct pool_job *job);  /* on a worker thread */
     void (*done)(struct pool_job *job); /* on the loop thread, exactly once; may free the job */
     struct pool_job *next;              /* private */
-    /* It never waits, and takes about as long as waking a worker and being woken by it: if it is
-     * the only job at the end of the loop's turn, the loop runs it. */
+    /* It never waits, and takes about as long as waking a worker and being woken by it. Such jobs
+     * gather until the end of the loop's turn; if one is the only job then, the loop runs it. */
     bool brief;
 };
 
