@@ -121,7 +121,8 @@ void *arena_try(struct arena *a, size_t count, size_t size)
     return p == NULL ? NULL : memset(p, 0, aligned(count * size));
 }
 
-void *arena_room(struct arena *a, size_t count, size_t size)
+/* Not in line, so that the usual case needs no frame. */
+__attribute__((noinline)) static void *room_anywhere(struct arena *a, size_t count, size_t size)
 {
     void *p = take(a, count, size);
     if (p == NULL) {
@@ -130,24 +131,23 @@ void *arena_room(struct arena *a, size_t count, size_t size)
     return p;
 }
 
-/* Not in line, so that the usual case needs no frame. */
-__attribute__((noinline)) static void *new_anywhere(struct arena *a, size_t count, size_t size)
-{
-    return memset(arena_room(a, count, size), 0, aligned(count * size));
-}
-
-void *arena_new(struct arena *a, size_t count, size_t size)
+void *arena_room(struct arena *a, size_t count, size_t size)
 {
     struct arena_chunk *c = a->chunks;
     size_t bytes = aligned(count * size);
     if (c == NULL || (count | size) > UINT16_MAX || bytes > c->capacity - c->at ||
         bytes > a->size_max - a->used) {
-        return new_anywhere(a, count, size);
+        return room_anywhere(a, count, size);
     }
     void *p = c->data + c->at;
     c->at += bytes;
     a->used += bytes;
-    return memset(p, 0, bytes);
+    return p;
+}
+
+void *arena_new(struct arena *a, size_t count, size_t size)
+{
+    return memset(arena_room(a, count, size), 0, aligned(count * size));
 }
 
 struct bytes arena_copy(struct arena *a, struct bytes b)

@@ -435,7 +435,7 @@ void rules_apply(const struct rules_program *program, const struct rules_event *
     require(store != NULL);
     require(ret != NULL);
     /* in the arena, not in this frame: what changes after setjmp must be in memory */
-    struct machine *m = arena_new(arena, 1, sizeof *m);
+    struct machine *m = arena_room(arena, 1, sizeof *m);
     machine_init(m, program, store, arena);
     m->event = program_event(program, event->name);
     m->now = (struct civil_time){event->now.seconds, event->now.nanos};

@@ -28,7 +28,7 @@ struct builtin {
 const struct builtin *builtin_at(size_t index); /* NULL at the end */
 const char *builtin_name(const struct builtin *b);
 
-/* Whether a checked call has few arguments and costs no steps of its own, whatever they are. */
-bool builtin_is_free(const struct node *call);
+/* The walk of a checked call (plain.h). */
+unsigned builtin_walk(const struct node *call);
 
 #endif

@@ -386,7 +386,7 @@ APART static void put_key_escaped(struct buf *out, struct bytes text)
     buf_put_u16(out, 0);
 }
 
-static inline void put_key_text(struct buf *out, struct bytes text)
+APART static void put_key_text(struct buf *out, struct bytes text)
 {
     uint8_t *to = canon_spare(out, text.size + 2);
     if (to == NULL || !escapes_copy_plain(to, text, false)) {

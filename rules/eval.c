@@ -172,14 +172,13 @@ APART static union datum eval_time_sum(struct machine *m, const struct node *n, 
     return v;
 }
 
-static inline union datum add_amounts(struct machine *m, const struct node *n, int128 a, int128 b)
+static inline int128 add_numbers(struct machine *m, bool add, int128 a, int128 b)
 {
     int128 sum = 0;
-    if (n->kind == NODE_ADD ? __builtin_add_overflow(a, b, &sum)
-                            : __builtin_sub_overflow(a, b, &sum)) {
+    if (add ? __builtin_add_overflow(a, b, &sum) : __builtin_sub_overflow(a, b, &sum)) {
         machine_fault(m, RULES_FAULT_OVERFLOW);
     }
-    return of_number(sum);
+    return sum;
 }
 
 static union datum eval_sum(struct machine *m, const struct node *n)
@@ -189,12 +188,10 @@ static union datum eval_sum(struct machine *m, const struct node *n)
     bool add = n->kind == NODE_ADD;
     if (n->type->kind == TYPE_AMOUNT) {
         int128 x = scaled(m, a.number, n->factor_a);
-        return add_amounts(m, n, x, scaled(m, b.number, n->factor_b));
+        return of_number(add_numbers(m, add, x, scaled(m, b.number, n->factor_b)));
     }
     if (n->type->kind == TYPE_INT) {
-        int128 x = (int64_t)a.number;
-        int128 y = (int64_t)b.number;
-        return narrowed(m, add ? x + y : x - y);
+        return narrowed(m, add_numbers(m, add, a.number, b.number));
     }
     if (n->type->kind == TYPE_TIMESTAMP || n->type->kind == TYPE_DURATION) {
         return eval_time_sum(m, n, a, b);
@@ -502,7 +499,7 @@ static union datum eval_field(struct machine *m, const struct node *n)
 
 static union datum eval_list(struct machine *m, const struct node *n)
 {
-    struct value *items = arena_new(m->arena, (size_t)n->count + 1, sizeof *items);
+    struct value *items = arena_room(m->arena, (size_t)n->count + 1, sizeof *items);
     for (uint32_t i = 0; i < n->count; i++) {
         eval_into(m, n->items[i], &items[i]);
     }
@@ -555,12 +552,12 @@ static union datum eval_comparison(struct machine *m, const struct node *n)
 
 static union datum eval_and(struct machine *m, const struct node *n)
 {
-    return of_truth(eval_datum(m, n->a).truth && eval_datum(m, n->b).truth);
+    return eval_datum(m, n->a).truth ? eval_datum(m, n->b) : of_truth(false);
 }
 
 static union datum eval_or(struct machine *m, const struct node *n)
 {
-    return of_truth(eval_datum(m, n->a).truth || eval_datum(m, n->b).truth);
+    return eval_datum(m, n->a).truth ? of_truth(true) : eval_datum(m, n->b);
 }
 
 static union datum eval_choice(struct machine *m, const struct node *n)
@@ -570,80 +567,157 @@ static union datum eval_choice(struct machine *m, const struct node *n)
 
 /* ---- plain nodes (plain.h) ---- */
 
-static union datum plain_comparison(struct machine *m, const struct node *n)
+#define PLAIN_COMPARISON(name, holds)                                                              \
+    static union datum name(struct machine *m, const struct node *n)                               \
+    {                                                                                              \
+        const int128 a = eval_datum(m, n->a).number;                                               \
+        const int128 b = eval_datum(m, n->b).number;                                               \
+        return of_truth(holds);                                                                    \
+    }
+
+PLAIN_COMPARISON(plain_eq, a == b)
+PLAIN_COMPARISON(plain_ne, a != b)
+PLAIN_COMPARISON(plain_lt, a < b)
+PLAIN_COMPARISON(plain_le, a <= b)
+PLAIN_COMPARISON(plain_gt, a > b)
+PLAIN_COMPARISON(plain_ge, a >= b)
+
+static union datum plain_same_text(struct machine *m, const struct node *n)
 {
-    int128 a = eval_datum(m, n->a).number;
-    int128 b = eval_datum(m, n->b).number;
-    return of_truth(holds(n->kind, (a > b) - (a < b)));
+    const struct bytes a = eval_datum(m, n->a).text;
+    const struct bytes b = eval_datum(m, n->b).text;
+    machine_charge(m, cost_text(a.size < b.size ? a.size : b.size));
+    return of_truth(bytes_equal(a, b) == (n->kind == NODE_EQ));
 }
 
-static union datum plain_sum(struct machine *m, const struct node *n)
+/* An `int` has 64 bits; an amount has 128 until it goes into a place. */
+static inline union datum of_type(struct machine *m, const struct node *n, int128 v)
 {
-    int128 a = eval_datum(m, n->a).number;
-    return add_amounts(m, n, a, eval_datum(m, n->b).number);
+    return v == (int64_t)v || n->type->kind == TYPE_AMOUNT ? of_number(v) : narrowed(m, v);
 }
 
-static union datum plain_convert(struct machine *m, const struct node *n)
+static union datum plain_add(struct machine *m, const struct node *n)
+{
+    int128 a = eval_datum(m, n->a).number;
+    return of_type(m, n, add_numbers(m, true, a, eval_datum(m, n->b).number));
+}
+
+static union datum plain_subtract(struct machine *m, const struct node *n)
+{
+    int128 a = eval_datum(m, n->a).number;
+    return of_type(m, n, add_numbers(m, false, a, eval_datum(m, n->b).number));
+}
+
+APART static union datum product_of(struct machine *m, const struct node *n, int128 a, int128 b)
+{
+    return of_type(m, n, multiply(m, a, b));
+}
+
+static union datum plain_multiply(struct machine *m, const struct node *n)
+{
+    const int128 a = eval_datum(m, n->a).number;
+    const int128 b = eval_datum(m, n->b).number;
+    int64_t product = 0;
+    if (a != (int64_t)a || b != (int64_t)b ||
+        __builtin_mul_overflow((int64_t)a, (int64_t)b, &product)) {
+        return product_of(m, n, a, b);
+    }
+    return of_number(product);
+}
+
+ALWAYS int32_t eval_day(struct machine *m, const struct node *n)
+{
+    return (int32_t)eval_datum(m, n).number;
+}
+
+static union datum plain_monday(struct machine *m, const struct node *n)
+{
+    const int32_t day = eval_day(m, n->items[0]);
+    return of_number(day + 1 - civil_day_weekday(day)); /* the first day of all is a Monday */
+}
+
+static union datum plain_days(struct machine *m, const struct node *n)
+{
+    const int32_t from = eval_day(m, n->items[0]);
+    return of_number(eval_day(m, n->items[1]) - from);
+}
+
+static union datum plain_add_days(struct machine *m, const struct node *n)
+{
+    int32_t day = eval_day(m, n->items[0]);
+    machine_check(m, civil_day_add(day, (int64_t)eval_datum(m, n->items[1]).number, &day));
+    return of_number(day);
+}
+
+static union datum plain_narrow(struct machine *m, const struct node *n)
 {
     return narrowed(m, eval_datum(m, n->a).number);
 }
 
 /* ---- the walk ---- */
 
+static union datum eval_unmarked(struct machine *m, const struct node *n)
+{
+    if (n->kind == NODE_SLOT) {
+        return m->frame[n->slot].as;
+    }
+    require(n->kind != NODE_NAME);
+    return n->kind == NODE_LITERAL ? n->constant.as : eval_walkers[n->kind](m, n);
+}
+
 /* The kinds that only the parser makes have no entry, nor has what eval_datum does itself. */
-union datum (*const eval_walkers[2][NODE_DEFINED + 1])(struct machine *m, const struct node *n) =
-    {
-        [false] =
-            {
-                [NODE_NOW] = eval_now,
-                [NODE_TERM] = eval_term,
-                [NODE_FIELD] = eval_field,
-                [NODE_ITEM] = eval_item,
-                [NODE_ROW] = eval_row,
-                [NODE_SEEK] = eval_row,
-                [NODE_SCAN] = eval_scan,
-                [NODE_TALLY] = eval_tally,
-                [NODE_BALANCE] = eval_balance,
-                [NODE_HAS_ROW] = eval_has_row,
-                [NODE_HAS_FIELD] = eval_has_field,
-                [NODE_HAS_SLOT] = eval_has_slot,
-                [NODE_IN_TABLE] = eval_in_table,
-                [NODE_IN_LIST] = eval_in_list,
-                [NODE_NOT] = eval_not,
-                [NODE_NEGATE] = eval_negate,
-                [NODE_ADD] = eval_sum,
-                [NODE_SUBTRACT] = eval_sum,
-                [NODE_MULTIPLY] = eval_product,
-                [NODE_DIVIDE] = eval_product,
-                [NODE_MODULO] = eval_product,
-                [NODE_EQ] = eval_comparison,
-                [NODE_NE] = eval_comparison,
-                [NODE_LT] = eval_comparison,
-                [NODE_LE] = eval_comparison,
-                [NODE_GT] = eval_comparison,
-                [NODE_GE] = eval_comparison,
-                [NODE_AND] = eval_and,
-                [NODE_OR] = eval_or,
-                [NODE_COND] = eval_choice,
-                [NODE_LIST] = eval_list,
-                [NODE_RECORD] = eval_record,
-                [NODE_ROUND] = eval_round,
-                [NODE_CALL] = eval_call,
-                [NODE_MACRO] = eval_macro,
-                [NODE_CONVERT] = eval_convert,
-                [NODE_DEFINED] = eval_defined,
-            },
-        [true] =
-            {
-                [NODE_ADD] = plain_sum,
-                [NODE_SUBTRACT] = plain_sum,
-                [NODE_EQ] = plain_comparison,
-                [NODE_NE] = plain_comparison,
-                [NODE_LT] = plain_comparison,
-                [NODE_LE] = plain_comparison,
-                [NODE_GT] = plain_comparison,
-                [NODE_GE] = plain_comparison,
-                [NODE_CALL] = eval_free_call,
-                [NODE_CONVERT] = plain_convert,
-            },
+union datum (*const eval_walkers[WALK_COUNT])(struct machine *m, const struct node *n) = {
+    [WALK_UNMARKED] = eval_unmarked,
+    [NODE_NOW] = eval_now,
+    [NODE_TERM] = eval_term,
+    [NODE_FIELD] = eval_field,
+    [NODE_ITEM] = eval_item,
+    [NODE_ROW] = eval_row,
+    [NODE_SEEK] = eval_row,
+    [NODE_SCAN] = eval_scan,
+    [NODE_TALLY] = eval_tally,
+    [NODE_BALANCE] = eval_balance,
+    [NODE_HAS_ROW] = eval_has_row,
+    [NODE_HAS_FIELD] = eval_has_field,
+    [NODE_HAS_SLOT] = eval_has_slot,
+    [NODE_IN_TABLE] = eval_in_table,
+    [NODE_IN_LIST] = eval_in_list,
+    [NODE_NOT] = eval_not,
+    [NODE_NEGATE] = eval_negate,
+    [NODE_ADD] = eval_sum,
+    [NODE_SUBTRACT] = eval_sum,
+    [NODE_MULTIPLY] = eval_product,
+    [NODE_DIVIDE] = eval_product,
+    [NODE_MODULO] = eval_product,
+    [NODE_EQ] = eval_comparison,
+    [NODE_NE] = eval_comparison,
+    [NODE_LT] = eval_comparison,
+    [NODE_LE] = eval_comparison,
+    [NODE_GT] = eval_comparison,
+    [NODE_GE] = eval_comparison,
+    [NODE_AND] = eval_and,
+    [NODE_OR] = eval_or,
+    [NODE_COND] = eval_choice,
+    [NODE_LIST] = eval_list,
+    [NODE_RECORD] = eval_record,
+    [NODE_ROUND] = eval_round,
+    [NODE_CALL] = eval_call,
+    [NODE_MACRO] = eval_macro,
+    [NODE_CONVERT] = eval_convert,
+    [NODE_DEFINED] = eval_defined,
+    [WALK_ADD] = plain_add,
+    [WALK_SUBTRACT] = plain_subtract,
+    [WALK_MULTIPLY] = plain_multiply,
+    [WALK_EQ] = plain_eq,
+    [WALK_NE] = plain_ne,
+    [WALK_LT] = plain_lt,
+    [WALK_LE] = plain_le,
+    [WALK_GT] = plain_gt,
+    [WALK_GE] = plain_ge,
+    [WALK_SAME_TEXT] = plain_same_text,
+    [WALK_NARROW] = plain_narrow,
+    [WALK_FREE_CALL] = eval_free_call,
+    [WALK_MONDAY] = plain_monday,
+    [WALK_DAYS] = plain_days,
+    [WALK_ADD_DAYS] = plain_add_days,
 };

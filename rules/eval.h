@@ -15,6 +15,7 @@
 #include "base/require.h"
 #include "base/tree.h"
 #include "rules/canon.h"
+#include "rules/plain.h"
 
 struct vector {
     void *at; /* in the arena */
@@ -173,9 +174,8 @@ static inline struct bytes machine_written(const struct buf *list, size_t start)
 /* A field that is read and not there: the fault `row`, which only a test can meet. */
 _Noreturn void eval_absent(struct machine *m);
 
-/* By whether a node is plain, and its kind; its own step is charged already. */
-extern union datum (*const eval_walkers[2][NODE_DEFINED + 1])(struct machine *m,
-                                                              const struct node *n);
+/* By the walk of a node, whose own step is charged already. */
+extern union datum (*const eval_walkers[WALK_COUNT])(struct machine *m, const struct node *n);
 
 static inline union datum eval_present(struct machine *m, const struct value *field)
 {
@@ -190,14 +190,14 @@ static inline union datum eval_present(struct machine *m, const struct value *fi
 ALWAYS union datum eval_datum(struct machine *m, const struct node *n)
 {
     machine_charge(m, 1);
-    if (n->kind == NODE_SLOT) {
+    if (n->walk == NODE_SLOT) {
         return m->frame[n->slot].as;
     }
-    if (n->kind == NODE_FIELD && n->plain) {
+    if (n->walk == WALK_FIELD) {
         machine_charge(m, 1); /* of the name */
         return eval_present(m, &m->frame[n->slot].as.fields[n->index]);
     }
-    return n->kind == NODE_LITERAL ? n->constant.as : eval_walkers[n->plain][n->kind](m, n);
+    return n->walk == NODE_LITERAL ? n->constant.as : eval_walkers[n->walk](m, n);
 }
 
 /* Evaluates into a slot, key, field or item. */
@@ -218,7 +218,7 @@ ALWAYS void eval_all(struct machine *m, struct node *const *nodes, uint32_t coun
 /* The 64 bits that go into a place; their narrowing costs no call. */
 ALWAYS int64_t eval_quanta(struct machine *m, const struct node *n)
 {
-    if (n->kind == NODE_CONVERT && n->plain) {
+    if (n->walk == WALK_NARROW) {
         machine_charge(m, 1);
         int128 v = eval_datum(m, n->a).number;
         if (v != (int64_t)v) {

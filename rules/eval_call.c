@@ -424,10 +424,17 @@ const char *builtin_name(const struct builtin *b)
     return b->name;
 }
 
-bool builtin_is_free(const struct node *call)
+unsigned builtin_walk(const struct node *call)
 {
     static const size_t none[BUILTIN_SIZES] = {0}; /* even an empty text costs a step */
-    return call->ref.builtin->steps == by_texts && by_texts(call, none) == 0;
+    const struct builtin *b = call->ref.builtin;
+    if (b->steps != by_texts || by_texts(call, none) != 0) {
+        return NODE_CALL;
+    }
+    return b->apply == call_monday     ? WALK_MONDAY
+           : b->apply == call_days     ? WALK_DAYS
+           : b->apply == call_add_days ? WALK_ADD_DAYS
+                                       : WALK_FREE_CALL;
 }
 
 union datum eval_free_call(struct machine *m, const struct node *n)
@@ -535,42 +542,72 @@ static union datum eval_sort(struct machine *m, const struct node *n, union datu
     return (union datum){.list = {items, count}};
 }
 
+static inline void enter_item(struct machine *m, const struct node *n, const struct value *item)
+{
+    machine_charge(m, 1);
+    m->frame[n->slot] = *item;
+}
+
+ALWAYS bool passes(struct machine *m, const struct node *n)
+{
+    return n->b == NULL || eval_datum(m, n->b).truth;
+}
+
+static union datum eval_total(struct machine *m, const struct node *n, union datum list)
+{
+    int128 sum = 0;
+    for (size_t i = 0; i < list.list.count; i++) {
+        enter_item(m, n, &list.list.items[i]);
+        if (passes(m, n)) {
+            add_to_sum(m, n->type, eval_datum(m, n->c).number, &sum);
+        }
+    }
+    return (union datum){.number = sum};
+}
+
+static union datum eval_map(struct machine *m, const struct node *n, union datum list)
+{
+    struct value *items = arena_room(m->arena, list.list.count + 1, sizeof *items);
+    size_t count = 0;
+    for (size_t i = 0; i < list.list.count; i++) {
+        enter_item(m, n, &list.list.items[i]);
+        if (passes(m, n)) {
+            eval_into(m, n->c, &items[count++]);
+        }
+    }
+    return (union datum){.list = {items, count}};
+}
+
+static union datum eval_filter(struct machine *m, const struct node *n, union datum list)
+{
+    struct value *items = arena_room(m->arena, list.list.count + 1, sizeof *items);
+    size_t count = 0;
+    for (size_t i = 0; i < list.list.count; i++) {
+        enter_item(m, n, &list.list.items[i]);
+        if (passes(m, n)) {
+            items[count++] = list.list.items[i];
+        }
+    }
+    return (union datum){.list = {items, count}};
+}
+
+static union datum eval_exists_one(struct machine *m, const struct node *n, union datum list)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < list.list.count; i++) {
+        enter_item(m, n, &list.list.items[i]);
+        count += passes(m, n);
+    }
+    return (union datum){.truth = count == 1};
+}
+
 union datum eval_macro(struct machine *m, const struct node *n)
 {
-    union datum list = eval_datum(m, n->a);
-    if (n->ref.macro == MACRO_SORT) {
-        return eval_sort(m, n, list);
-    }
-    if (n->ref.macro == MACRO_ALL || n->ref.macro == MACRO_EXISTS) {
-        return eval_quantifier(m, n, list);
-    }
-    bool makes_list = n->ref.macro == MACRO_MAP || n->ref.macro == MACRO_FILTER;
-    struct value *items = NULL;
-    size_t count = 0;
-    int128 sum = 0;
-    if (makes_list) {
-        items = arena_new(m->arena, list.list.count + 1, sizeof *items);
-    }
-    for (size_t i = 0; i < list.list.count; i++) {
-        machine_charge(m, 1);
-        m->frame[n->slot] = list.list.items[i];
-        if (n->b != NULL && !eval_datum(m, n->b).truth) {
-            continue;
-        }
-        if (n->ref.macro == MACRO_SUM) {
-            add_to_sum(m, n->type, eval_datum(m, n->c).number, &sum);
-        } else if (n->ref.macro == MACRO_MAP) {
-            eval_into(m, n->c, &items[count]);
-        } else if (makes_list) {
-            items[count] = list.list.items[i];
-        }
-        count++;
-    }
-    if (makes_list) {
-        return (union datum){.list = {items, count}};
-    }
-    if (n->ref.macro == MACRO_SUM) {
-        return (union datum){.number = sum};
-    }
-    return (union datum){.truth = count == 1}; /* exists_one */
+    static union datum (*const macros[])(struct machine *, const struct node *, union datum) = {
+        [MACRO_ALL] = eval_quantifier, [MACRO_EXISTS] = eval_quantifier,
+        [MACRO_MAP] = eval_map,        [MACRO_EXISTS_ONE] = eval_exists_one,
+        [MACRO_FILTER] = eval_filter,  [MACRO_SUM] = eval_total,
+        [MACRO_SORT] = eval_sort,
+    };
+    return macros[n->ref.macro](m, n, eval_datum(m, n->a));
 }

@@ -28,6 +28,14 @@ static void put_value(struct machine *m, const struct type *t, union datum v)
     canon_put_datum(&m->trace, m->p->env.registry, t, v);
 }
 
+/* A whole entry that says no more than that; it fits into MACHINE_ROOM. */
+ALWAYS void trace_truth(struct machine *m, const char *kind, bool truth)
+{
+    trace_begin(m, kind);
+    memcpy(m->trace.data + m->trace.size, truth ? "true]\0\0" : "false]\0", 8);
+    m->trace.size += truth ? 5 : 6;
+}
+
 /* ---- conditions ---- */
 
 APART static void exec_let(struct machine *m, const struct stmt *s)
@@ -49,12 +57,11 @@ APART static void exec_require(struct machine *m, const struct stmt *s)
 {
     struct conjunct c = {0};
     bool held = eval_conjuncts(m, s->value, &c);
-    trace_begin(m, "require");
     if (held) {
-        canon_put(&m->trace, bytes_text("true"));
-        trace_end(m);
+        trace_truth(m, "require", true);
         return;
     }
+    trace_begin(m, "require");
     buf_printf(&m->trace, "false,%u", c.index);
     if (shows_sides(c.failed)) {
         buf_put_u8(&m->trace, ',');
@@ -71,13 +78,7 @@ APART static void exec_require(struct machine *m, const struct stmt *s)
 APART static void exec_if(struct machine *m, const struct stmt *s)
 {
     bool truth = eval(m, s->value).as.truth;
-    trace_begin(m, "if");
-    if (truth) {
-        canon_put(&m->trace, bytes_text("true"));
-    } else {
-        canon_put(&m->trace, bytes_text("false"));
-    }
-    trace_end(m);
+    trace_truth(m, "if", truth);
     if (truth) {
         exec_block(m, s->body);
     } else if (s->other != NULL) {

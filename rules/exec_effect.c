@@ -129,7 +129,7 @@ void exec_posting(struct machine *m, const struct stmt *s)
 /* A copy of a row that may be changed. */
 static struct value *copy_row(struct machine *m, const struct type *row, const struct value *from)
 {
-    struct value *copy = arena_new(m->arena, row->field_count, sizeof *copy);
+    struct value *copy = arena_room(m->arena, row->field_count, sizeof *copy);
     memcpy(copy, from, row->field_count * sizeof *copy);
     return copy;
 }

@@ -176,13 +176,12 @@ static uint32_t next_key(struct machine *m, const struct table *t, const struct 
     return (uint32_t)lead;
 }
 
-struct row_entry *overlay_row(struct machine *m, const struct table *t, const struct value *keys)
+/* A row that is not beside the last one. */
+APART static struct row_entry *find_row(struct machine *m, const struct table *t,
+                                        const struct value *keys)
 {
     struct tree *rows = open_table(m, t);
-    struct row_entry *e = recall(rows, t->row->fields, keys, t->key_count);
-    if (e != NULL) {
-        return e;
-    }
+    struct row_entry *e = NULL;
     const uint32_t lead = next_key(m, t, rows->near, keys);
     struct bytes key = buf_bytes(&m->key);
     const struct tree_node *n = tree_reach(rows, key);
@@ -195,6 +194,13 @@ struct row_entry *overlay_row(struct machine *m, const struct table *t, const st
     e->lead = lead;
     copy_keys(e->keys, keys, t->key_count);
     return e;
+}
+
+struct row_entry *overlay_row(struct machine *m, const struct table *t, const struct value *keys)
+{
+    struct table_overlay *o = m->tables[t->index];
+    struct row_entry *e = o == NULL ? NULL : recall(&o->rows, t->row->fields, keys, t->key_count);
+    return e != NULL ? e : find_row(m, t, keys);
 }
 
 struct bytes overlay_rest(struct machine *m, const struct row_entry *e)

@@ -10,23 +10,39 @@
 static_assert(sizeof(struct node) == 256, "a node takes as much of the arena in every release");
 static_assert((sizeof(struct stmt) + 15) / 16 == 28, "and so does a statement");
 
-static bool is_plain(const struct node *n)
+static_assert((int)WALK_UNMARKED == (int)NODE_NAME, "no checked node is of this kind");
+static_assert(WALK_GE - WALK_EQ == NODE_GE - NODE_EQ, "comparisons stand in one order");
+
+static unsigned walk_of_comparison(const struct node *n, bool one_scale)
+{
+    const enum type_kind kind = n->a->type->kind;
+    if (kind == TYPE_DATE || (one_scale && (kind == TYPE_INT || kind == TYPE_AMOUNT))) {
+        return WALK_EQ + (n->kind - NODE_EQ);
+    }
+    const bool sameness = n->kind == NODE_EQ || n->kind == NODE_NE;
+    return sameness && kind == TYPE_STRING ? WALK_SAME_TEXT : n->kind;
+}
+
+static unsigned walk_of(const struct node *n)
 {
     const bool one_scale = n->factor_a <= 1 && n->factor_b <= 1;
     if (node_is_comparison(n->kind)) {
-        const enum type_kind kind = n->a->type->kind;
-        return kind == TYPE_DATE || (one_scale && (kind == TYPE_INT || kind == TYPE_AMOUNT));
+        return walk_of_comparison(n, one_scale);
     }
     if (n->kind == NODE_ADD || n->kind == NODE_SUBTRACT) {
-        return one_scale && n->type->kind == TYPE_AMOUNT;
+        const bool plain = n->type->kind == TYPE_INT || (one_scale && n->type->kind == TYPE_AMOUNT);
+        return !plain ? n->kind : n->kind == NODE_ADD ? WALK_ADD : WALK_SUBTRACT;
+    }
+    if (n->kind == NODE_MULTIPLY) {
+        return n->type->kind == TYPE_INT || n->type->kind == TYPE_AMOUNT ? WALK_MULTIPLY : n->kind;
     }
     if (n->kind == NODE_CONVERT) {
-        return one_scale && n->index != 0;
+        return one_scale && n->index != 0 ? WALK_NARROW : n->kind;
     }
     if (n->kind == NODE_CALL) {
-        return builtin_is_free(n);
+        return builtin_walk(n);
     }
-    return n->kind == NODE_FIELD && n->a->kind == NODE_SLOT;
+    return n->kind == NODE_FIELD && n->a->kind == NODE_SLOT ? WALK_FIELD : n->kind;
 }
 
 static void mark(struct node *n);
@@ -48,8 +64,8 @@ static void mark(struct node *n)
     mark(n->b);
     mark(n->c);
     mark_all(n->items, n->count);
-    n->plain = is_plain(n);
-    if (n->plain && n->kind == NODE_FIELD) {
+    n->walk = (uint8_t)walk_of(n);
+    if (n->walk == WALK_FIELD) {
         n->slot = n->a->slot;
     }
 }

@@ -1,19 +1,33 @@
-/* What types and scales say about a node is decided once, after the check, and not at each visit.
- * A node is plain if the evaluator needs to look at neither:
- *
- *   FIELD            of a name, whose slot it then has itself
- *   comparison       of numbers at one scale, or of dates
- *   ADD, SUBTRACT    of amounts at one scale
- *   CONVERT          of a number that keeps its scale and must fit 64 bits
- *   CALL             that costs no steps besides its own and its arguments'
- *
- * A node that is not marked gives the same value, steps and faults by the general walk. */
+/* What types and scales say about a node is decided once, after the check, and not at each visit:
+ * it is given its walk. That is its kind, or for a plain node a shorter one that looks at neither.
+ * A node that is not marked gives the same value, steps and faults by the walk of its kind. */
 #ifndef RULES_PLAIN_H
 #define RULES_PLAIN_H
 
 #include "rules/program.h"
 
-/* Marks the plain nodes of a checked event, and writes the labels of its statements. */
+enum walk {
+    WALK_UNMARKED,                 /* after it, the values of enum node_kind */
+    WALK_FIELD = NODE_DEFINED + 1, /* of a name, whose slot it then has itself */
+    WALK_ADD,                      /* these three: of ints, or of amounts that need no scaling */
+    WALK_SUBTRACT,
+    WALK_MULTIPLY,
+    WALK_EQ, /* these six: of numbers at one scale, or of dates; in the order of the kinds */
+    WALK_NE,
+    WALK_LT,
+    WALK_LE,
+    WALK_GT,
+    WALK_GE,
+    WALK_SAME_TEXT, /* == and != of strings */
+    WALK_NARROW,    /* a CONVERT that keeps the scale and must fit 64 bits */
+    WALK_FREE_CALL, /* costs no steps besides its own and its arguments' */
+    WALK_MONDAY,    /* these three: calls that count days, as every term of law does */
+    WALK_DAYS,
+    WALK_ADD_DAYS,
+    WALK_COUNT,
+};
+
+/* Marks the nodes of a checked event, and writes the labels of its statements. */
 void plain_mark(const struct event *e);
 
 #endif

@@ -86,9 +86,9 @@ struct builtin;
 struct node {
     struct value constant; /* LITERAL */
     enum node_kind kind;
-    uint32_t slot;  /* SLOT, HAS_SLOT, MACRO; a plain FIELD */
+    uint32_t slot;  /* SLOT, HAS_SLOT, MACRO; a FIELD of a name */
     uint32_t index; /* FIELD, HAS_FIELD */
-    bool plain;     /* it has a shorter walk: plain.h */
+    uint8_t walk;   /* enum walk of plain.h */
     struct node *a, *b;
     const struct type *type; /* checked */
     struct node **items;

@@ -177,7 +177,9 @@ static void print_powers(const struct rules_registry *r, const struct dim *d, bo
         if (power <= 0) {
             continue;
         }
-        buf_put_text(out, first ? "" : "*");
+        if (!first) {
+            buf_put_u8(out, '*');
+        }
         buf_put_text(out, r->bases[d->parts[i].base]);
         if (power > 1) {
             buf_printf(out, "^%d", power);
@@ -222,17 +224,15 @@ void unit_print_suffix(const struct rules_registry *r, const struct unit *u, str
 {
     char text[NUM_TEXT_MAX];
     if (u->scale.num != 1 || u->scale.den != 1) {
-        (void)num_print(u->scale.num, text);
-        buf_put_text(out, "*");
-        buf_put_text(out, text);
+        buf_put_u8(out, '*');
+        buf_put(out, text, num_print(u->scale.num, text));
     }
     if (u->scale.den != 1) {
-        (void)num_print(u->scale.den, text);
-        buf_put_text(out, "/");
-        buf_put_text(out, text);
+        buf_put_u8(out, '/');
+        buf_put(out, text, num_print(u->scale.den, text));
     }
     if (u->dim.count > 0) {
-        buf_put_text(out, " ");
+        buf_put_u8(out, ' ');
         dim_print(r, &u->dim, out);
     }
 }
@@ -252,7 +252,7 @@ void measure_print(const struct measure *m, int128 quanta, struct buf *out)
     char text[NUM_TEXT_MAX];
     size_t size = num_print_decimal(quanta, m->multiple, m->decimals, text);
     buf_put(out, text, size);
-    buf_put_text(out, " ");
+    buf_put_u8(out, ' ');
     buf_put_bytes(out, m->name);
 }
 
