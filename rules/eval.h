@@ -106,7 +106,7 @@ struct machine {
     jmp_buf stop;
 };
 
-/* ---- ends ---- */
+/* ---- ends, and room: machine.c ---- */
 _Noreturn void machine_fault(struct machine *m, enum rules_fault fault);
 /* The fault `row`, which keeps the name of the row (missing.c). */
 _Noreturn void machine_miss(struct machine *m, const struct table *t, const struct value *keys,
