@@ -4,6 +4,7 @@
 
 #include "base/require.h"
 #include "rules/canon.h"
+#include "rules/direct.h"
 #include "rules/eval.h"
 #include "rules/input.h"
 
@@ -195,18 +196,25 @@ static bool rows_equal(const struct type *row, const struct value *a, const stru
     return true;
 }
 
-/* An effect up to the end of its last key. */
-static void put_row_keys(struct machine *m, const struct row_entry *e, struct row_effect *last)
+/* How many leading keys the effect of a row shares with the last one's, after the same head. */
+ALWAYS uint32_t keys_shared(const struct row_entry *e, const struct row_entry *like)
 {
     const struct type *row = e->table->row;
-    const struct row_entry *like = last->entry;
     uint32_t same = 0;
     if (like != NULL && like->line == e->line && (like->now == NULL) == (e->now == NULL)) {
-        while (same < row->key_count &&
+        while (same + 1 < row->key_count &&
                datum_identical(row->fields[same].type, like->keys[same].as, e->keys[same].as)) {
             same++;
         }
     }
+    return same;
+}
+
+/* An effect up to the bracket after its keys. */
+APART static void put_row_keys(struct machine *m, const struct row_entry *e, uint32_t same,
+                               struct row_effect *last)
+{
+    const struct type *row = e->table->row;
     size_t start = effect_next(m);
     if (same > 0) {
         canon_put(&m->effects, bytes_of(m->effects.data + last->start, last->key_ends[same - 1]));
@@ -222,18 +230,33 @@ static void put_row_keys(struct machine *m, const struct row_entry *e, struct ro
         canon_put_datum(&m->effects, m->p->env.registry, row->fields[i].type, e->keys[i].as);
         last->key_ends[i] = m->effects.size - start;
     }
-    last->entry = e;
+    buf_put_u8(&m->effects, ']');
     last->start = start;
+}
+
+/* The same where only the last key is new. */
+ALWAYS bool put_row_keys_again(struct machine *m, const struct row_entry *e, uint32_t final,
+                               const struct row_effect *last)
+{
+    machine_make_room(m, &m->effects);
+    struct direct d = direct_begin(&m->effects);
+    direct_mark(&d, ',');
+    direct_bytes(&d, bytes_of(m->effects.data + last->start, last->key_ends[final - 1] + 1));
+    direct_datum(&d, e->table->row->fields[final].type, e->keys[final].as);
+    direct_mark(&d, ']');
+    return direct_end(&m->effects, d);
 }
 
 static void put_change(struct machine *m, const struct row_entry *e, struct row_effect *last)
 {
     const struct type *row = e->table->row;
-    put_row_keys(m, e, last);
-    if (e->now == NULL) {
-        buf_put_u8(&m->effects, ']');
-    } else {
-        canon_put(&m->effects, bytes_text("],"));
+    const uint32_t same = keys_shared(e, last->entry);
+    if (same == 0 || same + 1 < row->key_count || !put_row_keys_again(m, e, same, last)) {
+        put_row_keys(m, e, same, last);
+    }
+    last->entry = e;
+    if (e->now != NULL) {
+        buf_put_u8(&m->effects, ',');
         canon_put_fields(&m->effects, m->p->env.registry, row->fields + row->key_count,
                          e->now + row->key_count, row->field_count - row->key_count);
     }

@@ -8,8 +8,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "rules/compile.h"
-#include "rules/digits.h"
-#include "rules/escapes.h"
+#include "rules/direct.h"
 
 /* ---- JSON ---- */
 
@@ -49,65 +48,43 @@ APART static void put_escaped(struct buf *out, struct bytes text)
     buf_put_u8(out, '"');
 }
 
-/* Closes the quotes around `size` octets that stand at to + 1. */
-static void end_quoted(struct buf *out, uint8_t *to, size_t size)
-{
-    out->size += size + 2;
-    to[0] = '"';
-    to[size + 1] = '"';
-}
-
 void canon_put_string(struct buf *out, struct bytes text)
 {
-    uint8_t *to = canon_spare(out, text.size + 2);
-    if (to == NULL || !escapes_copy_plain(to + 1, text, true)) {
+    struct direct d = direct_begin(out);
+    direct_string(&d, text);
+    if (!direct_end(out, d)) {
         put_escaped(out, text);
-        return;
     }
-    end_quoted(out, to, text.size);
 }
 
 void canon_put_name(struct buf *out, struct bytes name)
 {
-    uint8_t *to = canon_spare(out, name.size + 2);
-    if (to == NULL) {
+    struct direct d = direct_begin(out);
+    direct_name(&d, name);
+    if (!direct_end(out, d)) {
         put_escaped(out, name);
-        return;
     }
-    end_quoted(out, to, name.size);
-    canon_copy(to + 1, name);
 }
 
-APART static void put_any_number(struct buf *out, int128 v)
+APART static void put_number(struct buf *out, int128 v)
 {
     char text[NUM_TEXT_MAX];
     buf_put(out, text, num_print(v, text));
 }
 
-APART static void put_number(struct buf *out, int128 v)
-{
-    char *to = (char *)canon_spare(out, NUM_TEXT_MAX);
-    if (to == NULL || !digits_fit(v, 0)) {
-        put_any_number(out, v);
-        return;
-    }
-    out->size += digits_print((uint32_t)v, 0, to);
-}
-
 void canon_put_uint(struct buf *out, uint64_t v)
 {
-    put_number(out, v);
+    struct direct d = direct_begin(out);
+    direct_int(&d, v);
+    if (!direct_end(out, d)) {
+        put_number(out, v);
+    }
 }
 
 void canon_put_day(struct buf *out, int32_t day)
 {
-    char aside[CIVIL_DATE_TEXT_MAX];
-    uint8_t *to = canon_spare(out, sizeof aside + 2);
-    if (to != NULL) {
-        end_quoted(out, to, civil_day_print(day, (char *)to + 1));
-    } else {
-        put_escaped(out, bytes_of(aside, civil_day_print(day, aside)));
-    }
+    char text[CIVIL_DATE_TEXT_MAX];
+    canon_put_name(out, bytes_of(text, civil_day_print(day, text)));
 }
 
 void canon_put_time(struct buf *out, struct civil_time time)
@@ -116,8 +93,8 @@ void canon_put_time(struct buf *out, struct civil_time time)
     canon_put_name(out, bytes_of(text, civil_time_print(time, text)));
 }
 
-APART static void put_any_amount(struct buf *out, const struct rules_registry *r,
-                                 const struct type *t, int128 v)
+APART static void put_amount(struct buf *out, const struct rules_registry *r, const struct type *t,
+                             int128 v)
 {
     buf_put_u8(out, '"');
     if (t->measure != NULL) {
@@ -129,38 +106,6 @@ APART static void put_any_amount(struct buf *out, const struct rules_registry *r
     buf_put_u8(out, '"');
 }
 
-/* A measure that counts in a power of ten, whose short amounts write_amount can write. */
-static inline bool is_decimal(const struct measure *m)
-{
-    return m != NULL && m->multiple == 1 && digits_fit(0, m->decimals);
-}
-
-enum { AMOUNT_ROOM = 32 }; /* that write_amount needs besides the unit */
-
-/* Returns the end. */
-ALWAYS uint8_t *write_amount(uint8_t *at, uint32_t quanta, unsigned decimals, struct bytes unit)
-{
-    *at++ = '"';
-    at += digits_print(quanta, decimals, (char *)at);
-    *at++ = ' ';
-    canon_copy(at, unit);
-    at[unit.size] = '"';
-    return at + unit.size + 1;
-}
-
-APART static void put_amount(struct buf *out, const struct rules_registry *r, const struct type *t,
-                             int128 v)
-{
-    const struct measure *m = t->measure;
-    bool plain = is_decimal(m) && digits_fit(v, 0);
-    uint8_t *to = plain ? canon_spare(out, AMOUNT_ROOM + m->name.size) : NULL;
-    if (to == NULL) {
-        put_any_amount(out, r, t, v);
-        return;
-    }
-    out->size += (size_t)(write_amount(to, (uint32_t)v, m->decimals, m->name) - to);
-}
-
 /* Writes short amounts, each with a comma after it, while there is room; returns how many. */
 static size_t put_short_amounts(struct buf *out, const struct measure *m, const int128 *numbers,
                                 size_t count)
@@ -168,14 +113,14 @@ static size_t put_short_amounts(struct buf *out, const struct measure *m, const 
     uint8_t suffix[16] = {' '}; /* copied whole, whatever the unit's size */
     const size_t suffix_size = m->name.size + 3;
     const unsigned decimals = m->decimals;
-    uint8_t *at = canon_spare(out, AMOUNT_ROOM + sizeof suffix);
+    uint8_t *at = canon_spare(out, DIRECT_SPARE + sizeof suffix);
     if (at == NULL || m->name.size > sizeof suffix - 3) {
         return 0;
     }
     memcpy(suffix + 1, m->name.data, m->name.size);
     suffix[suffix_size - 2] = '"';
     suffix[suffix_size - 1] = ',';
-    const uint8_t *last = out->data + out->capacity - AMOUNT_ROOM - sizeof suffix;
+    const uint8_t *last = out->data + out->capacity - DIRECT_SPARE - sizeof suffix;
     size_t i = 0;
     for (; i < count && at < last && digits_fit(numbers[i], 0); i++) {
         *at++ = '"';
@@ -190,7 +135,7 @@ static size_t put_short_amounts(struct buf *out, const struct measure *m, const 
 void canon_put_numbers(struct buf *out, const struct rules_registry *r, const struct type *t,
                        const int128 *numbers, size_t count)
 {
-    const bool decimal = t->kind == TYPE_AMOUNT && is_decimal(t->measure);
+    const bool decimal = t->kind == TYPE_AMOUNT && direct_is_decimal(t->measure);
     buf_put_u8(out, '[');
     for (size_t i = 0; i < count; i++) {
         i += decimal ? put_short_amounts(out, t->measure, numbers + i, count - 1 - i) : 0;
@@ -232,17 +177,6 @@ APART static void put_duration(struct buf *out, int128 nanos)
     canon_put_string(out, bytes_of(text, size));
 }
 
-/* Amounts, which most values are, go without the switch. */
-static inline void put_datum(struct buf *out, const struct rules_registry *r, const struct type *t,
-                             union datum v)
-{
-    if (t->kind == TYPE_AMOUNT) {
-        put_amount(out, r, t, v.number);
-    } else {
-        canon_put_datum(out, r, t, v);
-    }
-}
-
 void canon_put_keys(struct buf *out, const struct rules_registry *r, const struct field *fields,
                     const struct value *values, uint32_t count)
 {
@@ -256,22 +190,16 @@ void canon_put_keys(struct buf *out, const struct rules_registry *r, const struc
     buf_put_u8(out, ']');
 }
 
-/* {"name": or ,"name": */
-static inline void put_label(struct buf *out, uint8_t before, struct bytes name)
+APART static void put_any(struct buf *out, const struct rules_registry *r, const struct type *t,
+                          union datum v);
+
+APART static void put_field(struct buf *out, const struct rules_registry *r, uint8_t before,
+                            const struct field *f, union datum v)
 {
-    uint8_t *to = canon_spare(out, name.size + 4);
-    if (to == NULL) {
-        buf_put_u8(out, before);
-        put_escaped(out, name);
-        buf_put_u8(out, ':');
-        return;
-    }
-    out->size += name.size + 4;
-    to[0] = before;
-    to[1] = '"';
-    canon_copy(to + 2, name);
-    to[name.size + 2] = '"';
-    to[name.size + 3] = ':';
+    buf_put_u8(out, before);
+    canon_put_name(out, f->name);
+    buf_put_u8(out, ':');
+    put_any(out, r, f->type, v);
 }
 
 void canon_put_fields(struct buf *out, const struct rules_registry *r, const struct field *fields,
@@ -279,11 +207,18 @@ void canon_put_fields(struct buf *out, const struct rules_registry *r, const str
 {
     uint8_t before = '{';
     for (uint32_t i = 0; i < count; i++) {
-        if (values[i].present) {
-            put_label(out, before, fields[i].name);
-            put_datum(out, r, fields[i].type, values[i].as);
-            before = ',';
+        if (!values[i].present) {
+            continue;
         }
+        struct direct d = direct_begin(out);
+        direct_mark(&d, before);
+        direct_name(&d, fields[i].name);
+        direct_mark(&d, ':');
+        direct_datum(&d, fields[i].type, values[i].as);
+        if (!direct_end(out, d)) {
+            put_field(out, r, before, &fields[i], values[i].as);
+        }
+        before = ',';
     }
     if (before == '{') {
         buf_put_u8(out, '{');
@@ -305,8 +240,8 @@ APART static void put_list(struct buf *out, const struct rules_registry *r, cons
 }
 
 /* Recursion follows the type, whose nesting the parser limits. */
-void canon_put_datum(struct buf *out, const struct rules_registry *r, const struct type *t,
-                     union datum v)
+static void put_any(struct buf *out, const struct rules_registry *r, const struct type *t,
+                    union datum v)
 {
     switch (t->kind) {
     case TYPE_BOOL:
@@ -343,6 +278,16 @@ void canon_put_datum(struct buf *out, const struct rules_registry *r, const stru
     case TYPE_LIST:
         put_list(out, r, t, v);
         return;
+    }
+}
+
+void canon_put_datum(struct buf *out, const struct rules_registry *r, const struct type *t,
+                     union datum v)
+{
+    struct direct d = direct_begin(out);
+    direct_datum(&d, t, v);
+    if (!direct_end(out, d)) {
+        put_any(out, r, t, v);
     }
 }
 
@@ -397,31 +342,31 @@ APART static void put_key_text(struct buf *out, struct bytes text)
     memset(to + text.size, 0, 2);
 }
 
-void canon_put_components(struct buf *out, const struct field *fields, const struct value *values,
-                          uint32_t count)
+APART static void put_key_time(struct buf *out, struct civil_time time)
 {
-    for (uint32_t i = 0; i < count; i++) {
-        const struct type *t = fields[i].type;
-        const union datum *v = &values[i].as;
-        if (type_is_text(t)) {
-            put_key_text(out, v->text);
-        } else if (t->kind == TYPE_DATE) {
-            put_u32(out, (uint32_t)(int32_t)v->number ^ UINT32_C(1) << 31);
-        } else if (t->kind == TYPE_INT || t->kind == TYPE_DURATION) {
-            put_int(out, (int64_t)v->number);
-        } else if (t->kind == TYPE_TIMESTAMP) {
-            put_int(out, v->time.seconds);
-            put_u32(out, v->time.nanos);
-        } else {
-            require(t->kind == TYPE_BOOL);
-            buf_put_u8(out, v->truth ? 1 : 0);
-        }
+    put_int(out, time.seconds);
+    put_u32(out, time.nanos);
+}
+
+void canon_put_component(struct buf *out, const struct type *t, union datum v)
+{
+    if (type_is_text(t)) {
+        put_key_text(out, v.text);
+    } else if (t->kind == TYPE_DATE) {
+        put_u32(out, (uint32_t)(int32_t)v.number ^ UINT32_C(1) << 31);
+    } else if (t->kind == TYPE_INT || t->kind == TYPE_DURATION) {
+        put_int(out, (int64_t)v.number);
+    } else if (t->kind == TYPE_TIMESTAMP) {
+        put_key_time(out, v.time);
+    } else {
+        require(t->kind == TYPE_BOOL);
+        buf_put_u8(out, v.truth ? 1 : 0);
     }
 }
 
 void canon_put_key(struct buf *out, const struct type *t, struct value v)
 {
-    canon_put_components(out, &(struct field){.type = t}, &v, 1);
+    canon_put_component(out, t, v.as);
 }
 
 static bool read_key_text(struct cursor *c, struct arena *arena, struct bytes *ret)

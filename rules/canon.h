@@ -79,8 +79,15 @@ void canon_put_keys(struct buf *out, const struct rules_registry *registry,
 
 /* ---- stored form ---- */
 void canon_put_key(struct buf *out, const struct type *t, struct value v);
-void canon_put_components(struct buf *out, const struct field *fields, const struct value *values,
-                          uint32_t count);
+void canon_put_component(struct buf *out, const struct type *t, union datum v);
+
+static inline void canon_put_components(struct buf *out, const struct field *fields,
+                                        const struct value *values, uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        canon_put_component(out, fields[i].type, values[i].as);
+    }
+}
 
 /* Reads one key component; false: malformed. Texts are unescaped into the arena. */
 bool canon_read_key(struct cursor *c, const struct type *t, struct arena *arena, struct value *ret);

@@ -52,11 +52,6 @@ static int64_t floor_div(int64_t a, int64_t b)
     return a / b - (a % b < 0 ? 1 : 0);
 }
 
-bool civil_day_valid(int64_t day)
-{
-    return day >= CIVIL_DAY_MIN && day <= CIVIL_DAY_MAX;
-}
-
 enum num_end civil_day_make(struct civil_date d, int32_t *ret)
 {
     require(ret != NULL);
@@ -91,12 +86,6 @@ struct civil_date civil_day_split(int32_t day)
     return split(day);
 }
 
-int32_t civil_day_weekday(int32_t day)
-{
-    require(civil_day_valid(day));
-    return (day - CIVIL_DAY_MIN) % 7 + 1; /* 0001-01-01 is a Monday */
-}
-
 int32_t civil_day_of_year(int32_t day)
 {
     return day - year_start(civil_day_split(day).year) + 1;
@@ -121,18 +110,6 @@ int32_t civil_day_month(int32_t day)
 enum num_end civil_day_monday(int32_t day, int32_t *ret)
 {
     return civil_day_add(day, 1 - civil_day_weekday(day), ret);
-}
-
-enum num_end civil_day_add(int32_t day, int64_t n, int32_t *ret)
-{
-    require(civil_day_valid(day));
-    require(ret != NULL);
-    int64_t sum;
-    if (__builtin_add_overflow((int64_t)day, n, &sum) || !civil_day_valid(sum)) {
-        return NUM_RANGE;
-    }
-    *ret = (int32_t)sum;
-    return NUM_OK;
 }
 
 enum num_end civil_day_add_months(int32_t day, int64_t n, enum civil_missing missing, int32_t *ret)

@@ -11,6 +11,7 @@
 #ifndef RULES_CIVIL_H
 #define RULES_CIVIL_H
 
+#include "base/require.h"
 #include "rules/num.h"
 
 enum {
@@ -41,7 +42,10 @@ struct civil_zone {
 /* ---- days ---- */
 
 /* The day is within the years 1 to 9999. */
-bool civil_day_valid(int64_t day);
+static inline bool civil_day_valid(int64_t day)
+{
+    return day >= CIVIL_DAY_MIN && day <= CIVIL_DAY_MAX;
+}
 
 /* The day of a calendar date. FORM if there is no such date within years 1 to 9999. */
 enum num_end civil_day_make(struct civil_date date, int32_t *ret) NUM_MUST_USE;
@@ -56,7 +60,11 @@ enum num_end civil_day_parse(struct bytes text, int32_t *ret) NUM_MUST_USE;
 size_t civil_day_print(int32_t day, char *text);
 
 /* Day of the week, Monday 1 to Sunday 7 (ISO 8601). */
-int32_t civil_day_weekday(int32_t day);
+static inline int32_t civil_day_weekday(int32_t day)
+{
+    require(civil_day_valid(day));
+    return (int32_t)((uint32_t)(day - CIVIL_DAY_MIN) % 7) + 1; /* 0001-01-01 is a Monday */
+}
 
 /* Day of the year, 1 January is 1. */
 int32_t civil_day_of_year(int32_t day);
@@ -71,7 +79,17 @@ int32_t civil_day_month(int32_t day);
 enum num_end civil_day_monday(int32_t day, int32_t *ret) NUM_MUST_USE;
 
 /* day + n days. RANGE. */
-enum num_end civil_day_add(int32_t day, int64_t n, int32_t *ret) NUM_MUST_USE;
+NUM_MUST_USE static inline enum num_end civil_day_add(int32_t day, int64_t n, int32_t *ret)
+{
+    require(civil_day_valid(day));
+    require(ret != NULL);
+    int64_t sum = 0;
+    if (__builtin_add_overflow((int64_t)day, n, &sum) || !civil_day_valid(sum)) {
+        return NUM_RANGE;
+    }
+    *ret = (int32_t)sum;
+    return NUM_OK;
+}
 
 /* What to do when the target month has no such day. */
 enum civil_missing {

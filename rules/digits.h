@@ -7,21 +7,22 @@
 
 #include "rules/num.h"
 
-/* The eight digits of a number below 10^8, one in each octet, the first in the lowest. All halves,
- * then all quarters of the word are divided at once, by multiplying. */
-static inline uint64_t digits_spread(uint64_t v)
+/* The three digits of each number below 1000 as text, the first in the lowest octet. */
+extern const uint32_t digits_of[1000] __attribute__((visibility("hidden")));
+
+/* The same of the eight digits of a number below 10^8. */
+static inline uint64_t digits_spread(uint32_t v)
 {
-    uint64_t fours = v / 10000 | v % 10000 << 32;
-    uint64_t hundreds = (fours * 10486 >> 20) & UINT64_C(0x0000007F0000007F);
-    uint64_t twos = hundreds | (fours - 100 * hundreds) << 16;
-    uint64_t tens = (twos * 103 >> 10) & UINT64_C(0x000F000F000F000F);
-    return tens | (twos - 10 * tens) << 8;
+    const uint32_t thousands = v / 1000;
+    const uint32_t millions = v / 1000000;
+    return digits_of[millions] >> 8 | (uint64_t)digits_of[thousands - 1000 * millions] << 16 |
+           (uint64_t)digits_of[v - 1000 * thousands] << 40;
 }
 
 /* Writes eight octets, of which the first are the digits from the `first`th on. */
 static inline void digits_put(uint64_t digits, unsigned first, char *at)
 {
-    uint64_t text = htole64((digits | UINT64_C(0x3030303030303030)) >> 8 * first);
+    uint64_t text = htole64(digits >> 8 * first);
     memcpy(at, &text, sizeof text);
 }
 
@@ -42,11 +43,8 @@ static inline bool digits_fit(int128 v, unsigned decimals)
 /* A whole number below 1000; writes four octets. */
 static inline size_t digits_print_few(uint32_t v, char *text)
 {
-    uint32_t hundreds = v * 41 >> 12;
-    uint32_t tens = v * 205 >> 11;
-    uint32_t digits = hundreds | (tens - 10 * hundreds) << 8 | (v - 10 * tens) << 16;
     unsigned zeros = (unsigned)(v < 100) + (unsigned)(v < 10);
-    uint32_t few = htole32((digits | 0x303030U) >> 8 * zeros);
+    uint32_t few = htole32(digits_of[v] >> 8 * zeros);
     memcpy(text, &few, sizeof few);
     return 3 - zeros;
 }

@@ -6,6 +6,7 @@
 #include "base/require.h"
 #include "rules/canon.h"
 #include "rules/cost.h"
+#include "rules/direct.h"
 
 static union datum of_number(int128 number)
 {
@@ -198,6 +199,20 @@ static union datum eval_convert(struct machine *m, const struct node *n)
     return n->index != 0 ? narrowed(m, v) : of_number(v);
 }
 
+static void trace_exact(struct machine *m, const struct node *n, union datum exact)
+{
+    if (n->exact_unit.size > 0) {
+        struct direct d = direct_begin(&m->trace);
+        direct_mark(&d, '"');
+        direct_int(&d, exact.number);
+        direct_bytes(&d, bytes_of(n->exact_unit.text, n->exact_unit.size));
+        if (direct_end(&m->trace, d)) {
+            return;
+        }
+    }
+    canon_put_datum(&m->trace, m->p->env.registry, n->a->type, exact);
+}
+
 static union datum eval_round(struct machine *m, const struct node *n)
 {
     union datum a = eval_datum(m, n->a);
@@ -211,11 +226,10 @@ static union datum eval_round(struct machine *m, const struct node *n)
     int64_t rounded = 0;
     machine_check(m, num_round(exact, n->factor, n->mode, &rounded));
     union datum v = of_number(rounded);
-    const struct rules_registry *r = m->p->env.registry;
     trace_begin(m, "round");
-    canon_put_datum(&m->trace, r, n->a->type, a);
+    trace_exact(m, n, a);
     buf_put_u8(&m->trace, ',');
-    canon_put_datum(&m->trace, r, n->type, v);
+    canon_put_datum(&m->trace, m->p->env.registry, n->type, v);
     buf_put_u8(&m->trace, ',');
     canon_put_name(&m->trace, bytes_text(num_mode_name(n->mode)));
     trace_end(m);
@@ -346,22 +360,19 @@ static union datum eval_in_table(struct machine *m, const struct node *n)
     return of_truth(overlay_row(m, n->ref.table, key)->now != NULL);
 }
 
-APART static union datum eval_any_tally(struct machine *m, const struct node *n)
+APART struct tally_entry *eval_any_tally(struct machine *m, const struct tally *t,
+                                         struct node *const *nodes)
 {
     struct value keys[RULES_KEYS_MAX];
-    eval_keys(m, n, keys);
-    machine_charge(m, COST_LOOK_UP);
-    return of_number(overlay_tally(m, n->ref.tally, keys)->sum);
+    eval_all(m, nodes, t->key_count, keys);
+    return overlay_tally(m, t, keys);
 }
 
 static union datum eval_tally(struct machine *m, const struct node *n)
 {
-    if (n->count != 1) {
-        return eval_any_tally(m, n);
-    }
-    union datum key = eval_datum(m, n->items[0]);
+    const int64_t sum = eval_tally_entry(m, n->ref.tally, n->items)->sum;
     machine_charge(m, COST_LOOK_UP);
-    return of_number(overlay_tally_of(m, n->ref.tally, key)->sum);
+    return of_number(sum);
 }
 
 static union datum eval_balance(struct machine *m, const struct node *n)

@@ -283,10 +283,18 @@ struct tally_entry *overlay_tally(struct machine *m, const struct tally *t,
 
 struct tally_entry *overlay_tally_far(struct machine *m, const struct tally *t, union datum key);
 
-/* The same for a tally of one key, as most are: in line if the entry follows the last one used. */
-ALWAYS struct tally_entry *overlay_tally_of(struct machine *m, const struct tally *t,
-                                            union datum key)
+/* The entry of a tally under keys that are still to be evaluated: eval.c. */
+struct tally_entry *eval_any_tally(struct machine *m, const struct tally *t,
+                                   struct node *const *nodes);
+
+/* The same, but in line if it has one key, as most do, and the entry follows the last one used. */
+ALWAYS struct tally_entry *eval_tally_entry(struct machine *m, const struct tally *t,
+                                            struct node *const *nodes)
 {
+    if (t->key_count != 1) {
+        return eval_any_tally(m, t, nodes);
+    }
+    const union datum key = eval_datum(m, nodes[0]);
     if (t->index < m->tallies.count) {
         struct tree *sums = (struct tree *)m->tallies.at + t->index;
         struct tree_node *n = sums->near != NULL ? sums->near->next : NULL;
@@ -348,7 +356,8 @@ struct timer_due {
 };
 void effect_schedule(struct machine *m, uint32_t line, const struct timer_due *due,
                      const struct value *args);
-/* The effect of the last row of a table: the next one copies as much of it as is the same. */
+/* The last row of a table, and an effect that begins as its own does: the next one copies as much
+ * of that as is the same. */
 struct row_effect {
     const struct row_entry *entry; /* NULL: none yet */
     size_t start, key_ends[RULES_KEYS_MAX]; /* in the effects; from start */

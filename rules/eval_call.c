@@ -489,8 +489,8 @@ static void add_to_sum(struct machine *m, const struct type *t, int128 v, int128
 {
     if (t->kind == TYPE_INT) {
         *sum = machine_add(m, (int64_t)*sum, (int64_t)v);
-    } else {
-        machine_check(m, num_add(*sum, v, sum));
+    } else if (__builtin_add_overflow(*sum, v, sum)) {
+        machine_fault(m, RULES_FAULT_OVERFLOW);
     }
 }
 

@@ -5,6 +5,7 @@
 #include "base/require.h"
 #include "rules/canon.h"
 #include "rules/cost.h"
+#include "rules/direct.h"
 #include "rules/eval.h"
 #include "rules/input.h"
 
@@ -45,17 +46,49 @@ static void put_account(struct machine *m, struct account_entry *e)
     e->json = machine_written(&m->effects, start);
 }
 
-static void put_posting_head(struct machine *m, const struct stmt *s)
+APART static void put_posting(struct machine *m, const struct stmt *s,
+                              struct account_entry *const sides[2], union datum amount)
 {
     static const char *const kinds[] = {"transfer", "issue", "retire"};
     size_t start = effect_next(m);
     if (m->posted == s) {
         canon_put(&m->effects, m->posted_head);
-        return;
+    } else {
+        effect_head(m, kinds[s->kind - STMT_TRANSFER], true, s->line);
+        m->posted = s;
+        m->posted_head = machine_written(&m->effects, start);
     }
-    effect_head(m, kinds[s->kind - STMT_TRANSFER], true, s->line);
-    m->posted = s;
-    m->posted_head = machine_written(&m->effects, start);
+    for (size_t i = 0; i < 2; i++) {
+        if (sides[i] != NULL) {
+            put_account(m, sides[i]);
+        }
+    }
+    canon_put_datum(&m->effects, m->p->env.registry, s->value->type, amount);
+    effect_end(m);
+}
+
+/* The same in a loop, where all but the amount has been written before; false: it has not. */
+ALWAYS bool put_posting_again(struct machine *m, const struct stmt *s,
+                              struct account_entry *const sides[2], int128 amount)
+{
+    if (m->posted != s) {
+        return false;
+    }
+    machine_make_room(m, &m->effects);
+    struct direct d = direct_begin(&m->effects);
+    direct_mark(&d, ',');
+    direct_bytes(&d, m->posted_head);
+    for (size_t i = 0; i < 2; i++) {
+        if (sides[i] != NULL && sides[i]->json.size == 0) {
+            return false;
+        }
+        if (sides[i] != NULL) {
+            direct_bytes(&d, sides[i]->json);
+        }
+    }
+    direct_amount(&d, s->value->type->measure, amount);
+    direct_mark(&d, ']');
+    return direct_end(&m->effects, d);
 }
 
 static inline int64_t *issued(struct machine *m, const struct family *f)
@@ -114,14 +147,9 @@ void exec_posting(struct machine *m, const struct stmt *s)
         sides[1] = overlay_account(m, s->to.ref.family, to_keys);
     }
     effect_post(m, s->line, sides[0], sides[1], (int64_t)amount.as.number);
-    put_posting_head(m, s);
-    for (size_t i = 0; i < 2; i++) {
-        if (sides[i] != NULL) {
-            put_account(m, sides[i]);
-        }
+    if (!put_posting_again(m, s, sides, amount.as.number)) {
+        put_posting(m, s, sides, amount.as);
     }
-    canon_put_datum(&m->effects, m->p->env.registry, s->value->type, amount.as);
-    effect_end(m);
 }
 
 /* ---- rows ---- */
@@ -179,9 +207,10 @@ static struct value *new_row(struct machine *m, const struct row_entry *e)
     return row;
 }
 
-static void add_to_row(struct machine *m, const struct stmt *s, const struct value *keys,
-                             int64_t v)
+APART static void add_to_row(struct machine *m, const struct stmt *s, int64_t v)
 {
+    struct value keys[RULES_KEYS_MAX];
+    eval_place(m, &s->to, keys);
     machine_charge(m, COST_EFFECT);
     const struct table *t = s->to.ref.table;
     struct row_entry *e = overlay_row(m, t, keys);
@@ -194,17 +223,14 @@ static void add_to_row(struct machine *m, const struct stmt *s, const struct val
 
 void exec_add(struct machine *m, const struct stmt *s)
 {
-    struct value keys[RULES_KEYS_MAX];
-    int64_t v = eval_quanta(m, s->value);
-    eval_place(m, &s->to, keys);
+    const int64_t v = eval_quanta(m, s->value);
     if (s->to.kind != PLACE_TALLY) {
-        add_to_row(m, s, keys, v);
+        add_to_row(m, s, v);
         return;
     }
+    machine_charge(m, 1); /* of the place */
+    struct tally_entry *e = eval_tally_entry(m, s->to.ref.tally, s->to.keys);
     machine_charge(m, COST_TALLY_ADD);
-    const struct tally *t = s->to.ref.tally;
-    struct tally_entry *e =
-        t->key_count == 1 ? overlay_tally_of(m, t, keys->as) : overlay_tally(m, t, keys);
     e->sum = machine_add(m, e->sum, v);
 }
 

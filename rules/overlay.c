@@ -165,12 +165,12 @@ static uint32_t next_key(struct machine *m, const struct table *t, const struct 
     const bool same = like != NULL && like->lead > 0 && has_keys(near, fields, keys, leading);
     m->key.size = 0;
     canon_put(&m->key, same ? bytes_of(near->key.data, like->lead) : t->prefix);
-    if (!same && leading > 0) {
+    if (!same) {
         canon_put_components(&m->key, fields, keys, leading);
     }
     const size_t lead = m->key.size;
     if (t->key_count > 0) {
-        canon_put_components(&m->key, &fields[leading], &keys[leading], 1);
+        canon_put_component(&m->key, fields[leading].type, keys[leading].as);
     }
     require(!m->key.overflow);
     return (uint32_t)lead;
@@ -272,7 +272,7 @@ struct row_entry *overlay_seek(struct machine *m, const struct table *t, const s
     struct tree *rows = open_table(m, t);
     const uint32_t final = t->key_count - 1;
     size_t group = row_key(m, t, keys, final).size;
-    canon_put_components(&m->key, &t->row->fields[final], &keys[final], 1);
+    canon_put_component(&m->key, t->row->fields[final].type, keys[final].as);
     require(!m->key.overflow);
     struct bytes key = buf_bytes(&m->key);
     tree_settle(rows);

@@ -45,28 +45,48 @@ static unsigned walk_of(const struct node *n)
     return n->kind == NODE_FIELD && n->a->kind == NODE_SLOT ? WALK_FIELD : n->kind;
 }
 
-static void mark(struct node *n);
+/* What is rounded is mostly a product, whose unit is spelt out in the trace. */
+static void write_exact_unit(const struct rules_registry *r, struct node *n)
+{
+    const struct type *exact = n->a->type;
+    if (exact->kind != TYPE_AMOUNT || exact->measure != NULL) {
+        return;
+    }
+    struct buf text;
+    buf_init(&text, sizeof n->exact_unit.text);
+    unit_print_suffix(r, &exact->unit, &text);
+    buf_put_u8(&text, '"');
+    if (!text.overflow) {
+        memcpy(n->exact_unit.text, text.data, text.size);
+        n->exact_unit.size = (uint8_t)text.size;
+    }
+    buf_done(&text);
+}
 
-static void mark_all(struct node *const *nodes, size_t count)
+static void mark(const struct rules_registry *r, struct node *n);
+
+static void mark_all(const struct rules_registry *r, struct node *const *nodes, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        mark(nodes[i]);
+        mark(r, nodes[i]);
     }
 }
 
 /* Recursion follows the tree, whose depth the parser limits. */
-static void mark(struct node *n)
+static void mark(const struct rules_registry *r, struct node *n)
 {
     if (n == NULL) {
         return;
     }
-    mark(n->a);
-    mark(n->b);
-    mark(n->c);
-    mark_all(n->items, n->count);
+    mark(r, n->a);
+    mark(r, n->b);
+    mark(r, n->c);
+    mark_all(r, n->items, n->count);
     n->walk = (uint8_t)walk_of(n);
     if (n->walk == WALK_FIELD) {
         n->slot = n->a->slot;
+    } else if (n->kind == NODE_ROUND) {
+        write_exact_unit(r, n);
     }
 }
 
@@ -83,23 +103,23 @@ static void write_label(struct stmt *s)
 }
 
 /* Recursion follows the blocks, whose nesting the parser limits. */
-static void mark_block(const struct block *block)
+static void mark_block(const struct rules_registry *r, const struct block *block)
 {
     for (size_t i = 0; block != NULL && i < block->count; i++) {
         struct stmt *s = block->at[i];
         write_label(s);
-        mark(s->value);
-        mark(s->list);
-        mark(s->weight);
-        mark_all(s->from.keys, s->from.key_count);
-        mark_all(s->to.keys, s->to.key_count);
-        mark_block(s->body);
-        mark_block(s->other);
+        mark(r, s->value);
+        mark(r, s->list);
+        mark(r, s->weight);
+        mark_all(r, s->from.keys, s->from.key_count);
+        mark_all(r, s->to.keys, s->to.key_count);
+        mark_block(r, s->body);
+        mark_block(r, s->other);
     }
 }
 
-void plain_mark(const struct event *e)
+void plain_mark(const struct rules_registry *r, const struct event *e)
 {
-    mark(e->dated);
-    mark_block(e->body);
+    mark(r, e->dated);
+    mark_block(r, e->body);
 }

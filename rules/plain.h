@@ -27,7 +27,7 @@ enum walk {
     WALK_COUNT,
 };
 
-/* Marks the nodes of a checked event, and writes the labels of its statements. */
-void plain_mark(const struct event *e);
+/* Marks the nodes of a checked event, and writes the labels of its statements and roundings. */
+void plain_mark(const struct rules_registry *r, const struct event *e);
 
 #endif

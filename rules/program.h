@@ -83,8 +83,17 @@ enum macro {
 struct builtin;
 
 /* What the evaluator reads of most nodes stands first, so that it meets few lines of the cache. */
+/* A unit as it follows a count in JSON, with the closing quote; size 0: it was not written down. */
+struct unit_label {
+    uint8_t text[31];
+    uint8_t size;
+};
+
 struct node {
-    struct value constant; /* LITERAL */
+    union {
+        struct value constant;        /* LITERAL */
+        struct unit_label exact_unit; /* ROUND of an amount that has no measure */
+    };
     enum node_kind kind;
     uint32_t slot;  /* SLOT, HAS_SLOT, MACRO; a FIELD of a name */
     uint32_t index; /* FIELD, HAS_FIELD */

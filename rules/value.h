@@ -68,10 +68,12 @@ struct value {
  * addresses are not seen, so false proves nothing. */
 static inline bool datum_identical(const struct type *t, union datum a, union datum b)
 {
-    if (t->kind == TYPE_TIMESTAMP) {
-        return a.time.seconds == b.time.seconds && a.time.nanos == b.time.nanos;
+    const unsigned shorter = 1U << TYPE_BOOL | 1U << TYPE_TIMESTAMP; /* than the whole datum */
+    if (__builtin_expect((shorter >> t->kind & 1) == 0, true)) {
+        return a.number == b.number;
     }
-    return t->kind == TYPE_BOOL ? a.truth == b.truth : a.number == b.number;
+    return t->kind == TYPE_BOOL ? a.truth == b.truth
+                                : a.time.seconds == b.time.seconds && a.time.nanos == b.time.nanos;
 }
 
 static inline bool type_is_text(const struct type *t)

@@ -4,7 +4,7 @@
 rules_leaf_dep = declare_dependency(
   sources: files(
     '../../../rules/apportion.c', '../../../rules/civil.c', '../../../rules/clear.c',
-    '../../../rules/cities.c', '../../../rules/num.c', '../../../rules/order.c',
+    '../../../rules/cities.c', '../../../rules/digits.c', '../../../rules/num.c', '../../../rules/order.c',
   ),
   include_directories: root_inc,
   dependencies: base_dep,
@@ -22,7 +22,7 @@ foreach name : ['num', 'apportion', 'clear', 'civil']
 endforeach
 
 # ---- the language ----
-foreach name : ['apply', 'args', 'expr', 'grown', 'limits', 'program', 'seen', 'sight', 'versions']
+foreach name : ['apply', 'args', 'direct', 'expr', 'grown', 'limits', 'program', 'seen', 'sight', 'versions']
   test(
     'rules_' + name,
     executable(
