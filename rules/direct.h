@@ -1,7 +1,7 @@
 /* The JSON of short scalars, as nearly all are, written through a pointer that stays in a register.
- * Each function takes the place to write at and returns the place after it; or NULL if the value is
- * not short or the room does not suffice, and then canon.c writes it. A place may be NULL already,
- * so that a whole entry is tried in a row and asked about once. */
+ * Each function moves the place `at` behind what it wrote; or makes it NULL if the value is not
+ * short or the room does not suffice. After that the others write nothing, so a whole entry is
+ * tried in a row and direct_end is asked once; if it says no, the caller uses canon.h. */
 #ifndef RULES_DIRECT_H
 #define RULES_DIRECT_H
 

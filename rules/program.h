@@ -82,13 +82,13 @@ enum macro {
 
 struct builtin;
 
-/* What the evaluator reads of most nodes stands first, so that it meets few lines of the cache. */
 /* A unit as it follows a count in JSON, with the closing quote; size 0: it was not written down. */
 struct unit_label {
     uint8_t text[31];
     uint8_t size;
 };
 
+/* What the evaluator reads of most nodes stands first, so that it meets few lines of the cache. */
 struct node {
     union {
         struct value constant;        /* LITERAL */
