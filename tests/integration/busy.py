@@ -20,6 +20,7 @@ from harness import check
 
 HOGS = 2
 MORE_DAYS = 6   # for the import that loses its node
+HELD_S = 4      # an import that is to be interrupted takes so long at least
 HUNG_S = 60     # 10 s of silence, an election, the rest of the readings
 
 
@@ -29,10 +30,11 @@ def hog():
 
 
 class Terminal:
-    """The import as a person sees it: standard error is a terminal."""
+    """The import as a person sees it: standard error is a terminal. It is held to a rate, or
+    fast nodes would be done before the test can step in."""
 
-    def __init__(self, bench, path, rate=0):
-        command = community.import_command(bench, path, rate)
+    def __init__(self, bench, path, days):
+        command = community.import_command(bench, path, days * 96 * len(community.POINTS) // HELD_S)
         command.remove("--json")
         ours, theirs = pty.openpty()
         self.began, self.lines, self.screen = time.monotonic(), [], ours
@@ -65,9 +67,10 @@ class Terminal:
         return self.process.wait()
 
 
-def killed_half_way(bench, path):
-    """Gives the seconds to the first line of progress."""
-    terminal = Terminal(bench, path)
+def killed_half_way(bench, path, days):
+    """Gives the seconds to the first line of progress. Nodes finish the requests that are under
+    way, up to eight of a day each: the days after the kill must be more."""
+    terminal = Terminal(bench, path, days)
     terminal.percent()
     first_s = time.monotonic() - terminal.began
     at = terminal.reach(40)
@@ -80,7 +83,7 @@ def killed_half_way(bench, path):
 
 def left_when_hung(bench, path):
     """The node that the import speaks to, the first of the profile, stops without a word."""
-    terminal = Terminal(bench, path, rate=MORE_DAYS * 96 * 34 // 4)
+    terminal = Terminal(bench, path, MORE_DAYS)
     terminal.reach(20)
     os.kill(bench.lab.pid(bench.nodes[0]), signal.SIGSTOP)
     began = time.monotonic()
@@ -116,7 +119,7 @@ def main(bench, args):
     community.admit_all(bench, bench.folder)
     hogs = [hog() for _ in range(HOGS)]
     try:
-        first_s = killed_half_way(bench, path)
+        first_s = killed_half_way(bench, path, args.days)
         began = time.monotonic()
         done = subprocess.run(community.import_command(bench, path), capture_output=True, text=True)
         seconds = time.monotonic() - began
@@ -132,7 +135,8 @@ def main(bench, args):
     figures = {key: value for key, value in report.items() if isinstance(value, int)}
     print(f"first progress after {first_s:.1f} s; second run: {seconds:.1f} s, {figures}")
     check(report["sent_again"] == 0, "no request was sent again")
-    check(report["skipped"] > 0 and report["accepted"] > 0, "it went on where the first stopped")
+    check(report["skipped"] > 0 and report["accepted"] > 0,
+          f"it went on where the first stopped: {report['skipped']} of {slots} slots were there")
     check(report["accepted"] + report["skipped"] == slots, f"all {slots} slots have their answer")
     check(first_s < 5 + args.days / 10 or harness.busy() or harness.sanitized(args.build),
           f"progress shows after {first_s:.1f} s, as soon as the files are read")
@@ -145,4 +149,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, days=14)
+    harness.main(main, days=28)
