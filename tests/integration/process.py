@@ -2,6 +2,7 @@
 """Nodes and commands as their machine treats them: signals at any moment, a log that nobody reads,
 --check before a start, a node that hangs under a watch."""
 import fcntl
+import glob
 import json
 import os
 import shutil
@@ -159,9 +160,8 @@ def audit_leaves_nothing(bench):
         audit = subprocess.Popen([bench.cli, "audit", "--profile", bench.lab.profile],
                                  env=dict(os.environ, TMPDIR=folder), stdout=subprocess.DEVNULL,
                                  stderr=subprocess.DEVNULL)
-        while not os.listdir(folder) and audit.poll() is None:
+        while not glob.glob(f"{folder}/*/**/CURRENT", recursive=True) and audit.poll() is None:
             time.sleep(0.002)
-        time.sleep(0.05)
         running = audit.poll() is None
         audit.send_signal(number)
         audit.wait(30)
