@@ -637,8 +637,11 @@ void client_learn(struct client *c, bool changed)
         (!changed && (!has_news(c) || loop_update_now(c->loop) < c->learn_ns))) {
         return;
     }
-    const bool learnt = learning_run(&ask, &c->trust.told);
-    c->pause_ns = learnt || c->pause_ns == 0 ? LEARN_MIN_NS : 2 * c->pause_ns;
+    const enum learning_end end = learning_run(&ask, &c->trust.told);
+    if (end == LEARNING_TOO_LATE) {
+        trust_too_late(&c->trust);
+    }
+    c->pause_ns = end == LEARNING_DONE || c->pause_ns == 0 ? LEARN_MIN_NS : 2 * c->pause_ns;
     c->pause_ns = c->pause_ns > LEARN_MAX_NS ? LEARN_MAX_NS : c->pause_ns;
     c->learn_ns = loop_update_now(c->loop) + c->pause_ns;
     client_trust(c);

@@ -22,8 +22,22 @@ struct learning {
     uint64_t height;
     const struct charter_reply *last; /* the present one; NULL: there is no later one than known */
     bool lied;                        /* why says what does not hold */
+    bool too_late;                    /* it has no checkpoint that would convince */
     struct errtext why;
 };
+
+static bool go_on(void *ctx, const struct client_setback *setback)
+{
+    (void)ctx;
+    (void)setback;
+    return true;
+}
+
+static void on_result(void *ctx, const struct client_result *r)
+{
+    struct learning *l = ctx;
+    l->too_late = r->end == CLIENT_REFUSED && strcmp(r->reason, "NOT_FOUND") == 0;
+}
 
 static err lie(struct learning *l, err e)
 {
@@ -156,7 +170,8 @@ static err learn(struct learning *l, struct authorities *known)
     return e;
 }
 
-static void ask_node(const struct learning_ask *q, const struct profile_node *node,
+/* True: it has no checkpoint that would convince. */
+static bool ask_node(const struct learning_ask *q, const struct profile_node *node,
                      struct authorities *known)
 {
     struct learning l = {.profile = q->profile};
@@ -164,7 +179,8 @@ static void ask_node(const struct learning_ask *q, const struct profile_node *no
                                      .node = node->name,
                                      .deadline_ns = q->patient ? PATIENCE_NS : SOON_NS,
                                      .once = !q->patient,
-                                     .anybody = true};
+                                     .anybody = true,
+                                     .observer = {go_on, on_result, &l}};
     arena_init(&l.arena, LEARNING_ARENA);
     buf_init(&l.charter, POLICY_BYTES_MAX);
     err e = client_open(&o, &l.client, &l.why);
@@ -178,20 +194,22 @@ static void ask_node(const struct learning_ask *q, const struct profile_node *no
     client_free(l.client);
     buf_done(&l.charter);
     arena_done(&l.arena);
+    return l.too_late;
 }
 
-bool learning_run(const struct learning_ask *ask, struct authorities *known)
+enum learning_end learning_run(const struct learning_ask *ask, struct authorities *known)
 {
     const struct profile *p = ask->profile;
     const uint64_t before = known->charter.size > 0 ? known->height : 0;
     bool enough = false;
+    bool too_late = false;
     for (size_t i = 0; i < p->node_count && !enough; i++) {
         const struct profile_node *node = &p->nodes[(ask->first + i) % p->node_count];
         if (ask->node == NULL || strcmp(ask->node, node->name) == 0) {
-            ask_node(ask, node, known);
+            too_late = ask_node(ask, node, known) || too_late;
             enough = known->charter.size > 0 && known->height >= ask->wanted &&
                      (known->height > before || ask->wanted > 0);
         }
     }
-    return enough;
+    return enough ? LEARNING_DONE : too_late ? LEARNING_TOO_LATE : LEARNING_NOTHING;
 }

@@ -20,9 +20,15 @@ struct learning_ask {
     bool patient;     /* waits until a change that was just made is cosigned */
 };
 
+enum learning_end {
+    LEARNING_DONE,
+    LEARNING_NOTHING,  /* nobody has proved any, or none as late as wanted */
+    LEARNING_TOO_LATE, /* the same, and a node says that it has no checkpoint old enough */
+};
+
 /* Asks node after node until one proves later authorities than *known, and puts them in its place
  * and into the file beside the profile. Which node was not believed, and why, is told to the
- * profile's host. False: nobody has proved any, or none as late as wanted. */
-bool learning_run(const struct learning_ask *ask, struct authorities *known);
+ * profile's host. */
+enum learning_end learning_run(const struct learning_ask *ask, struct authorities *known);
 
 #endif

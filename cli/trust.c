@@ -158,3 +158,18 @@ void trust_again(struct trust *t)
         tls_ctx_free(old);
     }
 }
+
+void trust_too_late(struct trust *t)
+{
+    struct errtext text;
+    if (t->stranger && !t->warned && t->profile->host.warn != NULL) {
+        t->warned = true;
+        (void)err_fail(&text, ERR_DENIED,
+                       "no node that was asked can prove the ledger's present authorities to this "
+                       "profile: most keys that it knows were exchanged. Get the file "
+                       "PROFILE.authorities of somebody you trust, whose profile gets in, and save "
+                       "it as %s.authorities",
+                       t->profile->path);
+        t->profile->host.warn(text.text);
+    }
+}

@@ -21,6 +21,7 @@ struct trust {
     uint8_t own[SHA256_SIZE];            /* of the file with the client's own certificate */
     char officer_of[NAME_BYTES_MAX + 1]; /* its institution, if that is an officer's; or empty */
     bool stranger; /* a node has shown a certificate that nobody known has issued */
+    bool warned;   /* by trust_too_late */
 };
 
 /* Reads everything. On failure nothing is owned. IO, INVALID, DENIED with the reason. */
@@ -33,5 +34,9 @@ void trust_close(struct trust *t);
 /* Reads everything again, also what another command has written beside the profile. What cannot be
  * read stays as it was. */
 void trust_again(struct trust *t);
+
+/* No node has a proof of the present authorities for this profile. If that keeps it from a node,
+ * the profile's host is told the remedy, once. */
+void trust_too_late(struct trust *t);
 
 #endif

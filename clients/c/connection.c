@@ -12,7 +12,8 @@ enum { NODES_ARENA = 2 * GRPC_MESSAGE_BYTES_MAX };
 #define REMEDY_OWN "get a certificate from your institution: `concordat keygen client`"
 #define REMEDY_NODES                                                                               \
     "the profile's \"ca\" must hold the authorities of the nodes, and its \"origin\" and "         \
-    "\"nodes\" must be this ledger's"
+    "\"nodes\" must be this ledger's. If the authorities were exchanged long ago, take the file "  \
+    "PROFILE.authorities of somebody you trust"
 #define REMEDY_AGAIN "send the same request again: it is recorded once; "
 #define REMEDY_STATUS "`concordat status` shows which nodes answer"
 

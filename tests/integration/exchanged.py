@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What clients notice when every institution exchanges its authority: nothing. An import runs
 through it, a profile of the first day gets in afterwards, and a node that lies about who certifies
-is named and not believed.
+is named and not believed. Who comes too late for any proof is told why, and what to do.
 """
 import json
 import os
@@ -15,6 +15,7 @@ try:
     import authorities
     import community
     import faulty
+    import members
 except ImportError as skip:
     print(f"SKIP: {skip}")
     raise SystemExit(77) from skip
@@ -104,6 +105,20 @@ def liar(bench):
     forget(bench)
     done = bench.run("node", "list", "--node", name, "--deadline", "2", code=3)
     check("was altered" in done.stderr, "alone it convinces nobody")
+    faulty.set_fault(bench, name, "charter")
+
+
+def too_late(bench):
+    """The last of three new machines has seen no checkpoint that two founders' keys signed."""
+    for name in bench.nodes:
+        last = members.replace_live(bench, name, "next").name
+    known = forget(bench)
+    said = bench.run("node", "list", "--node", last, "--deadline", "8", code=3).stderr
+    check(said.count(f"{bench.lab.profile}.authorities") == 1 and "can prove" in said,
+          f"a profile that no node can convince is told the remedy, once: {said.strip()}")
+    with open(bench.lab.profile + ".authorities", "w", encoding="utf-8") as f:
+        json.dump(known, f)
+    check(not bench.run("node", "list", "--node", last).stderr, "and gets in with it")
 
 
 def main(bench, args):
@@ -114,6 +129,7 @@ def main(bench, args):
     import_through_exchange(bench)
     first_day(bench)
     liar(bench)
+    too_late(bench)
 
 
 if __name__ == "__main__":

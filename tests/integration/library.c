@@ -240,7 +240,8 @@ static void profiles_are_checked(void)
     static const char *const CERTIFICATES[][2] = {{"foreign.json", "concordat keygen client"},
                                                   {"expired.json", "expired"},
                                                   {"unfit.json", "\"key\""},
-                                                  {"other_ca.json", "\"ca\""}};
+                                                  {"other_ca.json", "\"ca\""},
+                                                  {"other_ca.json", "PROFILE.authorities"}};
     FAILS(concordat_open("none.json", NULL, &error), CONCORDAT_PROFILE_ERROR, "none.json");
     FAILS(concordat_open("ben.key", NULL, &error), CONCORDAT_PROFILE_ERROR, "ben.key:1:");
     FAILS(concordat_open("profile.json", "dora", &error), CONCORDAT_UNKNOWN_PARTY, "\"parties\"");

@@ -76,12 +76,12 @@ def save_profile(bench, change):
 class Machine:
     """A machine that is not in the genesis: keys, addresses, and later a configuration."""
 
-    def __init__(self, bench, institution, name):
+    def __init__(self, bench, institution, name, keys="keys"):
         self.bench, self.institution, self.name = bench, institution, name
         self.client, self.peer = harness.lab_module.free_ports(2, 0)
         self.folder = bench.lab.path(name)
         os.makedirs(self.folder, mode=0o700)
-        bench.run("keygen", "node", name, "--institution-dir", bench.lab.path(institution, "keys"),
+        bench.run("keygen", "node", name, "--institution-dir", bench.lab.path(institution, keys),
                   "--dir", os.path.join(self.folder, "node"), "--host", "127.0.0.1")
 
     def said(self):
@@ -168,9 +168,9 @@ def grow_and_shrink(bench, sizes):
           f"{load.longest:.1f} s{''.join(load.errors[:2])}")
 
 
-def replace_live(bench, old):
+def replace_live(bench, old, keys="keys"):
     institution = node_of(bench, old)["institution"]
-    machine = Machine(bench, institution, f"{institution}.for.{old}")
+    machine = Machine(bench, institution, f"{institution}.for.{old}", keys)
     bench.run("node", "replace", old, machine.name, *machine.said())
     machine.start()
     wait_stopped(bench, old, "was removed from the ledger", 120)

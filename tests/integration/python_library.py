@@ -332,7 +332,9 @@ def trust(bench):
                                  ({"origin": "other.example"}, c.CertificateError, '"origin"'),
                                  ({"ledger_id": "00" * 32}, c.ProfileError, "another ledger"),
                                  ({"nodes": nodes[:1], "ca": ["social/keys/ca.crt"]},
-                                  c.CertificateError, '"ca"')):
+                                  c.CertificateError, '"ca"'),
+                                 ({"nodes": nodes[:1], "ca": ["social/keys/ca.crt"]},
+                                  c.CertificateError, "PROFILE.authorities")):
         with raises(kind, words), opened(bench, **changes) as ledger:
             ledger.status()
 

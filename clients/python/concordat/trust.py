@@ -26,6 +26,8 @@ from .wire import DecodeError
 
 RENEW = "have your institution issue one with `concordat keygen client`"
 CHECK_CA = 'check "ca" in the profile: it names the authorities of the institutions'
+STRANGER = (f"{CHECK_CA}. If those were exchanged long ago, take the file PROFILE.authorities of "
+            "somebody you trust")
 CHECK_NODE = 'check "origin" and "nodes" in the profile'
 PEM = re.compile(rb"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.S)
 IDENTITY = re.compile(r"concordat://(.+)/([^/]+)/(node|client|officer)/([^/]+)")
@@ -156,7 +158,7 @@ class Trust:
             return self._meet(node, deadline)
         except CertificateError as error:
             try:
-                if error.remedy != CHECK_CA or not self.learn(node, deadline):
+                if error.remedy != STRANGER or not self.learn(node, deadline):
                     raise
             except TimeoutError:  # a slow node is no stranger yet
                 self._pauses.pop(node, None)
@@ -174,7 +176,7 @@ class Trust:
                     f"the certificate of node {node.name}, or its authority, has expired",
                     "its operator renews it with `concordat keygen node --renew`") from None
             raise CertificateError(f"the certificate of node {node.name} is not trusted "
-                                   f"({error.verify_message})", CHECK_CA) from None
+                                   f"({error.verify_message})", STRANGER) from None
         except ssl.SSLError as error:
             if alert := OUR_FAULT.search(error.reason or ""):
                 raise CertificateError(f"node {node.name} does not take the certificate "
@@ -188,7 +190,7 @@ class Trust:
                                    f"{self.profile.origin}", CHECK_NODE)
         height, roots = self.told.height, self._roots(identity[2])
         if not roots:
-            raise CertificateError(f"no authority certifies for {identity[2]}", CHECK_CA)
+            raise CertificateError(f"no authority certifies for {identity[2]}", STRANGER)
         own_key, own_chain = self.own()
         issuers = [root for root in roots if root.subject == certificate.issuer]
         own = own_chain and identity_of(x509.load_pem_x509_certificate(own_chain))

@@ -33,7 +33,8 @@ export class Stranger extends Error {}
 export function strangerError(name: string, { message }: Stranger): CertificateError {
   return new CertificateError(
     `the certificate of node ${name} is not trusted (${message})`,
-    CHECK_CA,
+    `${CHECK_CA}. If those were exchanged long ago, take the file PROFILE.authorities of ` +
+      "somebody you trust",
   );
 }
 
