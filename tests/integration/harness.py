@@ -47,6 +47,16 @@ def check(fact, text):
     print(f"ok: {text}", flush=True)
 
 
+def note(text):
+    """Prints progress; unlike check(), it claims nothing."""
+    print(f"    {text}", flush=True)
+
+
+def skip_part(part, reason):
+    """Reports a part of the test that cannot run here; tests/run counts and names it."""
+    print(f"SKIP: {part}: {reason}", flush=True)
+
+
 def shared(*parts):
     path = os.path.join(SHARED, *parts)
     if not os.path.exists(path):
@@ -136,6 +146,21 @@ class Bench:
         with open(self.lab.path("reviewer.json"), "w", encoding="utf-8") as f:
             json.dump(profile, f)
         return f.name
+
+    def role(self, party):
+        """The profile of one of the lab's parties: its own key and no other, with a plain client
+        certificate of the institution that registered it."""
+        with open(self.lab.path("genesis.json"), encoding="utf-8") as f:
+            home = {p["name"]: p["institution"] for p in json.load(f)["parties"]}[party]
+        with open(self.lab.profile, encoding="utf-8") as f:
+            profile = json.load(f)
+        profile.update(cert=f"{home}/client/client.crt", key=f"{home}/client/client.key",
+                       parties={party: profile["parties"][party]}, governance={}, officers={})
+        with tempfile.NamedTemporaryFile("w", dir=self.lab.folder, delete=False) as f:
+            json.dump(profile, f)
+        path = self.lab.path(f"role-{party}.json")
+        os.replace(f.name, path)  # a running command may be reading it
+        return path
 
     def client(self):
         """The members of a profile for a plain client of the first node, who reads at any node."""
