@@ -16,7 +16,6 @@ import argparse
 import json
 import re
 import sys
-import tempfile
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from decimal import Decimal
@@ -139,16 +138,14 @@ def main() -> int:
     options = parser.parse_intermixed_args()
     cases = options.cases or sorted((ROOT / "tests/vectors/cases").glob("*.jsonl"))
     failures = 0
-    with tempfile.TemporaryDirectory() as folder:
-        def text_of(name: str) -> Path:
-            if not options.released:
-                return ROOT / "contracts" / f"{name}.rules"
-            return released_text(name, Path(folder)) or sys.exit(f"no {name} in {RELEASED}")
 
-        for path in cases:
-            wrong = play_case(options.concordat, path, text_of, {})
-            failures += bool(wrong) != options.released
-            print(f"{path.name}: {'wrong' if wrong else 'right'}", *wrong[:8], sep="\n    ")
+    def text_of(name: str) -> Path:
+        return released_text(name) if options.released else ROOT / "contracts" / f"{name}.rules"
+
+    for path in cases:
+        wrong = play_case(options.concordat, path, text_of, {})
+        failures += bool(wrong) != options.released
+        print(f"{path.name}: {'wrong' if wrong else 'right'}", *wrong[:8], sep="\n    ")
     print(f"contracts_cases: {len(cases)} cases, {failures} failures")
     return 1 if failures else 0
 

@@ -432,16 +432,13 @@ def check_delivered(options: argparse.Namespace) -> int:
 
 def check_released(options: argparse.Namespace, folder: Path) -> int:
     failures = 0
-    if released_text("tax", folder) is None:
-        print(f"SKIP: the texts of {RELEASED} are not at hand")
-        sys.exit(77)
-    cases = streams(options.concordat, lambda name: released_text(name, folder))
+    cases = streams(options.concordat, released_text)
     for name in sorted({name for _, name, _ in KNOWN}):
         known = [(kind, words) for kind, where, words in KNOWN + [PLANTED[:3]] if where == name]
-        path = released_text(name, folder)
-        assert path
+        path = released_text(name)
         if name == PLANTED[1]:
-            path.write_text(path.read_text().replace(*PLANTED[3:]))
+            path = folder / path.name
+            path.write_text(released_text(name).read_text().replace(*PLANTED[3:]))
         found = findings(Text(options.probe, path, cases[name]),
                          "".join({kind for kind, _ in known}))
         print(f"{name} of {RELEASED}:", *found, sep="\n    ")

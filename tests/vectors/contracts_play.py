@@ -22,16 +22,8 @@ class Unplayable(Exception):
     """The text does not compile, or a line is malformed."""
 
 
-def released_text(name: str, folder: Path) -> Path | None:
-    """Writes the released text of a contract into the folder; None without the git history."""
-    try:
-        done = subprocess.run(["git", "-C", ROOT, "show", f"{RELEASED}:contracts/{name}.rules"],
-                              capture_output=True, check=True)
-    except (OSError, subprocess.CalledProcessError):
-        return None
-    path = folder / f"{name}.rules"
-    path.write_bytes(done.stdout)
-    return path
+def released_text(name: str, release: str = "0.1") -> Path:
+    return ROOT / "contracts" / "released" / release / f"{name}.rules"
 
 
 def read_lines(path: Path) -> list[tuple[int, Line]]:

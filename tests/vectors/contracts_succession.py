@@ -2,8 +2,9 @@
 """The delivered contracts take over from the released ones, on a ledger that has lived.
 
 Each file of succession/ is a case (contracts_cases.py) with one line {"tick":T,"upgrade":true}.
-Before it the released texts run at level 1. Then the level is raised and the delivered texts are
-deployed, in the order that docs/CONTRACTS.md gives; no row and no balance may change by that.
+Before it the texts of release 0.1 run at level 1; in succession/0.2/, those of 0.2 at level 2.
+Then every later version is deployed at level 2, in the order that docs/CONTRACTS.md gives; no row
+and no balance may change by that.
 Afterwards the old timers fire and business goes on. Last, all are deployed on an empty ledger.
 """
 import argparse
@@ -11,14 +12,14 @@ import json
 import re
 import subprocess
 import sys
-import tempfile
 from pathlib import Path
 from typing import Any
 
 from contracts_cases import Contract, ends_wrongly, fits, look_up
-from contracts_play import RELEASED, ROOT, Line, ledger_name, read_lines, released_text
+from contracts_play import ROOT, Line, ledger_name, read_lines, released_text
 
 FOUNDED = "2026-01-01T00:00:00Z"
+CASES = {"0.1": ROOT / "tests/vectors/succession", "0.2": ROOT / "tests/vectors/succession/0.2"}
 DELIVERED = {path.stem: path for path in sorted((ROOT / "contracts").glob("*.rules"))}
 
 
@@ -55,24 +56,33 @@ def in_order(names: list[str]) -> list[str]:
     return sorted(names, key=lambda name: order.index(name) if name in order else len(order))
 
 
-def upgrade(ledger: Ledger, contracts: dict[str, Contract], released: dict[str, Path]) -> list[str]:
+def successors(name: str, release: str) -> list[Path]:
+    """The later versions in order: a version replaces only its direct predecessor."""
+    paths = [released_text(name, r) for r in CASES if r >= release] + [DELIVERED[name]]
+    return [new for old, new in zip(paths, paths[1:]) if old.read_bytes() != new.read_bytes()]
+
+
+def upgrade(ledger: Ledger, contracts: dict[str, Contract], release: str) -> list[str]:
     before = ledger.state(contracts)
-    ledger.ask({"raise": 2})
+    if release == "0.1":
+        ledger.ask({"raise": 2})
     for name in in_order(list(contracts)):
-        if DELIVERED[name].read_bytes() != released[name].read_bytes():
-            ledger.ask({"deploy": str(DELIVERED[name])})
+        for path in successors(name, release):
+            ledger.ask({"deploy": str(path)})
     ledger.ask({"restart": True})
     wrong = [f"changed: {item}" for item in sorted(set(before) ^ set(ledger.state(contracts)))]
     return wrong + [f"{name} has no state to take over" for name in contracts
                     if not any(item.startswith(f"{name}[") for item in before)]
 
 
-def live(ledger: Ledger, lines: list[tuple[int, Line]], released: dict[str, Path]) -> list[str]:
+def live(ledger: Ledger, lines: list[tuple[int, Line]], release: str) -> list[str]:
     names = in_order(list({line["contract"]: 0 for _, line in lines if "contract" in line}))
     contracts = {name: Contract(DELIVERED[name]) for name in names}
     by_ledger_name = {ledger_name(contract.text): contract for contract in contracts.values()}
+    if release != "0.1":
+        ledger.ask({"raise": 2})
     for name in names:
-        ledger.ask({"deploy": str(released[name])})
+        ledger.ask({"deploy": str(released_text(name, release))})
     wrong, contract = [], contracts[names[0]]
     for at, line in lines:
         if "contract" in line:
@@ -89,7 +99,7 @@ def live(ledger: Ledger, lines: list[tuple[int, Line]], released: dict[str, Path
                 by_ledger_name[result["contract"]].books.take({}, [result])
             wrong += [f"line {at}: {what}" for what in ends_wrongly(line, results)]
             if "upgrade" in line:
-                wrong += upgrade(ledger, contracts, released)
+                wrong += upgrade(ledger, contracts, release)
     return wrong
 
 
@@ -98,29 +108,27 @@ def main() -> int:
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("ledger", help="the program contracts_ledger")
     program = parser.parse_args().ledger
-    failures, seen = 0, set()
-    with tempfile.TemporaryDirectory() as folder:
-        released = {name: path for name in DELIVERED if (path := released_text(name, Path(folder)))}
-        if not released:
-            print(f"SKIP: the texts of {RELEASED} are not at hand")
-            return 77
-        for path in sorted((ROOT / "tests/vectors/succession").glob("*.jsonl")):
+    failures = 0
+    for release, folder in CASES.items():
+        seen = set()
+        for path in sorted(folder.glob("*.jsonl")):
             lines = read_lines(path)
             with Ledger(program) as ledger:
-                wrong = live(ledger, lines, released)
+                wrong = live(ledger, lines, release)
             if any("upgrade" in line for _, line in lines):
                 seen |= {line["contract"] for _, line in lines if "contract" in line}
             failures += bool(wrong) or ledger.returncode != 0
-            print(f"{path.name}: {'wrong' if wrong else 'right'}", *wrong, sep="\n    ", flush=True)
-        for name in released.keys() - seen:
-            if DELIVERED[name].read_bytes() != released[name].read_bytes():
+            print(f"{path.name} from {release}: {'wrong' if wrong else 'right'}", *wrong,
+                  sep="\n    ", flush=True)
+        for name in DELIVERED.keys() - seen:
+            if released_text(name, release).exists() and successors(name, release):
                 failures += 1
-                print(f"{name}: changed, and in no life")
+                print(f"{name}: changed since {release}, but no case in {folder} upgrades it")
     with Ledger(program) as ledger:
         ledger.ask({"raise": 2})
         for name in in_order(list(DELIVERED)):
             ledger.ask({"deploy": str(DELIVERED[name])})
-    print(f"contracts_succession: {len(seen)} contracts, {failures} failures")
+    print(f"contracts_succession: {len(DELIVERED)} contracts, {failures} failures")
     return 1 if failures or ledger.returncode != 0 else 0
 
 
