@@ -27,10 +27,10 @@ static err ask(struct reading *reading, const struct balances_request *q,
  * officer sees everything. */
 static err fetch(struct session *s, struct balances_request *q, struct balances_reply **ret)
 {
-    err e = ask(&(struct reading){.s = s, .revision = READ_REVISION}, q, ret);
+    err e = ask(&(struct reading){.s = s, .revision = READ_REVISION_FILTERS}, q, ret);
     if (err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID)) {
         q->partial = true;
-        e = ask(&(struct reading){.s = s, .revision = READ_REVISION}, q, ret);
+        e = ask(&(struct reading){.s = s, .revision = READ_REVISION_FILTERS}, q, ret);
     }
     return e;
 }

@@ -45,7 +45,8 @@ static int run_balance(const struct given *g)
         return code;
     }
     const bool exact = reading_is_exact(q.account.place, q.account.key_count);
-    err e = reading_find_node(&(struct reading){.s = &s, .revision = exact ? READ_REVISION : 0});
+    err e = reading_find_node(
+        &(struct reading){.s = &s, .revision = exact ? READ_REVISION_FILTERS : 0});
     if (!failed(e)) {
         balance_request_encode(&q, &s.request);
         e = session_ask(&s, METHOD_BALANCE, &answer);
@@ -160,7 +161,7 @@ static err rows_print(struct session *s, struct rows_request *q, uint64_t limit)
     TRY(bound_given(s, "before", q, &q->before_place));
     const bool plain = !reading_is_exact(q->place, q->key_count) && !q->descending &&
                        q->from_place.size + q->through_place.size + q->before_place.size == 0;
-    struct reading reading = {.s = s, .revision = plain ? 0 : READ_REVISION};
+    struct reading reading = {.s = s, .revision = plain ? 0 : READ_REVISION_FILTERS};
     TRY(reading_find_node(&reading));
     while (limit > 0) {
         TRY(rows_page(&reading, q, &limit));
@@ -362,7 +363,7 @@ static err statement_begin(struct statement_walk *w)
     const bool plain = !reading_is_exact(q->account.place, q->account.key_count) &&
                        !q->newest_first && q->from_time_ns == 0 && q->until_time_ns == 0 &&
                        (q->to_position == 0 || given_has(g, "prove"));
-    w->reading.revision = plain ? 0 : READ_REVISION;
+    w->reading.revision = plain ? 0 : READ_REVISION_FILTERS;
     TRY(reading_find_node(&w->reading));
     (void)reading_times(g, w->reading.zone, &q->from_time_ns, &q->until_time_ns);
     return q->until_time_ns == 0 || q->from_time_ns < q->until_time_ns

@@ -211,7 +211,7 @@ static bool filter_given(const struct given *g, struct filter *f, struct watchin
     }
     const size_t items =
         q->contract_count + q->action_count + q->account_count + q->party_count + q->end_count;
-    w->revision = items > 0 ? READ_REVISION : 0;
+    w->revision = items > 0 ? READ_REVISION_FILTERS : 0;
     return true;
 }
 

@@ -47,7 +47,7 @@ proto_lib = static_library(
     'block.c', 'envelope.c', 'genesis.c', 'genesis_build.c', 'genesis_check.c', 'reason.c',
     'persons.c', 'query.c', 'record.c', 'schema.c', 'service.c', 'shape.c', 'timers.c', 'wire.c',
   ),
-  files('descriptor.c', 'reflection.c'),
+  files('chunks.c', 'descriptor.c', 'reflection.c'),
   descriptor_tables[0],
   proto_headers,
   include_directories: [root_inc, include_directories('.')],

@@ -130,7 +130,7 @@ static const struct shape_field FIELDS_trial_balance_line[] = {
     F_VALUE(trial_balance_line, measure),      F_VALUE(trial_balance_line, accounts),
     F_VALUE(trial_balance_line, debit_quanta), F_VALUE(trial_balance_line, credit_quanta),
     F_VALUE(trial_balance_line, debit),        F_VALUE(trial_balance_line, credit),
-    F_VALUE(trial_balance_line, sum_quanta),
+    F_VALUE(trial_balance_line, sum_quanta),   F_VALUE(trial_balance_line, sifted),
 };
 static SHAPE_DEFINE(trial_balance_line, concordat__v1__trial_balance_line__descriptor);
 
@@ -138,5 +138,7 @@ static const struct shape_field FIELDS_trial_balance_reply[] = {
     F_INNER(trial_balance_reply, at, &SHAPE_at),
     F_LIST(trial_balance_reply, lines, line_count, &SHAPE_trial_balance_line),
     F_VALUE(trial_balance_reply, next_page_token),
+    F_VALUE(trial_balance_reply, sifted),
+    F_VALUE(trial_balance_reply, revision),
 };
 SHAPE_DEFINE(trial_balance_reply, concordat__v1__trial_balance_reply__descriptor);

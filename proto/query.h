@@ -6,7 +6,11 @@
 #include "proto/at.h"
 
 /* Of reads and watches: which of their fields this build honours. */
-enum { READ_REVISION = 1 };
+enum {
+    READ_REVISION_FILTERS = 1, /* keys, ranges and the lists of a watch */
+    READ_REVISION_SIFTED = 2,  /* every partial view is marked; digests and chunks in watches */
+    READ_REVISION = READ_REVISION_SIFTED,
+};
 
 struct account {
     struct bytes contract, place;
@@ -126,6 +130,7 @@ struct trial_balance_line {
     int64_t debit_quanta, credit_quanta;
     struct bytes debit, credit;
     int64_t sum_quanta;
+    bool sifted;
 };
 
 struct trial_balance_reply {
@@ -133,6 +138,8 @@ struct trial_balance_reply {
     struct trial_balance_line *lines;
     size_t line_count;
     struct bytes next_page_token;
+    bool sifted;
+    uint32_t revision;
 };
 
 #endif

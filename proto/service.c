@@ -114,6 +114,8 @@ static const struct shape_field FIELDS_watch_request[] = {
     F_ITEMS(watch_request, ends, end_count),
     F_ITEMS(watch_request, accounts, account_count),
     F_ITEMS(watch_request, parties, party_count),
+    F_VALUE(watch_request, chunks),
+    F_VALUE(watch_request, effects_offset),
 };
 SHAPE(watch_request, concordat__v1__watch_request__descriptor);
 
@@ -139,6 +141,11 @@ static const struct shape_field FIELDS_watch_reply[] = {
     F_VALUE(watch_reply, next_position),
     F_VALUE(watch_reply, size),
     F_VALUE(watch_reply, revision),
+    F_VALUE(watch_reply, digest),
+    F_VALUE(watch_reply, sifted),
+    F_VALUE(watch_reply, effects_chunk),
+    F_VALUE(watch_reply, effects_offset),
+    F_VALUE(watch_reply, effects_size),
 };
 SHAPE(watch_reply, concordat__v1__watch_reply__descriptor);
 
@@ -228,6 +235,7 @@ static const struct shape_field FIELDS_simulated[] = {
     F_VALUE(simulated, effects),
     F_VALUE(simulated, trace),
     F_VALUE(simulated, words),
+    F_VALUE(simulated, sifted),
 };
 SHAPE(simulated, concordat__v1__simulated__descriptor);
 
@@ -246,6 +254,8 @@ static const struct shape_field FIELDS_explain_request[] = {
     F_VALUE(explain_request, event_index),
     F_VALUE(explain_request, language),
     F_VALUE(explain_request, local),
+    F_VALUE(explain_request, chunks),
+    F_VALUE(explain_request, effects_offset),
 };
 SHAPE(explain_request, concordat__v1__explain_request__descriptor);
 
@@ -254,7 +264,8 @@ static const struct shape_field FIELDS_explain_reply[] = {
     F_VALUE(explain_reply, height),        F_VALUE(explain_reply, time_ns),
     F_VALUE(explain_reply, outcome_json),  F_VALUE(explain_reply, effects),
     F_VALUE(explain_reply, trace),         F_VALUE(explain_reply, recomputed),
-    F_VALUE(explain_reply, words),
+    F_VALUE(explain_reply, words),         F_VALUE(explain_reply, sifted),
+    F_VALUE(explain_reply, effects_size),
 };
 SHAPE(explain_reply, concordat__v1__explain_reply__descriptor);
 

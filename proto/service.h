@@ -105,6 +105,8 @@ struct watch_request {
     const struct bytes *contracts, *actions, *accounts, *parties;
     const enum end *ends;
     size_t contract_count, action_count, account_count, party_count, end_count;
+    bool chunks;
+    uint64_t effects_offset;
 };
 
 struct watch_entry {
@@ -125,6 +127,10 @@ struct watch_reply {
     size_t entry_count;
     uint64_t next_position, size;
     uint32_t revision;
+    struct bytes digest; /* of the record before next_position, or empty */
+    bool sifted;
+    struct bytes effects_chunk;
+    uint64_t effects_offset, effects_size;
 };
 
 /* ---- contracts.proto ---- */
@@ -198,6 +204,7 @@ struct simulated {
     struct event_outcome outcome;
     bool timer;
     struct bytes outcome_json, effects, trace, words;
+    bool sifted;
 };
 
 struct simulate_reply {
@@ -214,7 +221,8 @@ struct explain_request {
     struct bytes party, request_id;
     uint32_t event_index;
     struct bytes language;
-    bool local;
+    bool local, chunks;
+    uint64_t effects_offset;
 };
 
 struct explain_reply {
@@ -224,6 +232,8 @@ struct explain_reply {
     struct bytes outcome_json, effects, trace;
     bool recomputed;
     struct bytes words;
+    bool sifted;
+    uint64_t effects_size;
 };
 
 /* ---- proposals.proto ---- */

@@ -24,6 +24,7 @@ static const struct shape_field FIELDS_timers_reply[] = {
     F_INNER(timers_reply, at, &SHAPE_at),
     F_LIST(timers_reply, timers, timer_count, &SHAPE_timer_shown),
     F_VALUE(timers_reply, next_page_token),
+    F_VALUE(timers_reply, sifted),
 };
 static SHAPE_DEFINE(timers_reply, concordat__v1__timers_reply__descriptor);
 

@@ -27,6 +27,7 @@ struct timers_reply {
     struct timer_shown *timers;
     size_t timer_count;
     struct bytes next_page_token;
+    bool sifted;
 };
 
 err timers_request_decode(struct bytes wire, struct arena *a, struct timers_request **ret,
