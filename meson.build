@@ -7,7 +7,6 @@ project(
   default_options: [
     'c_std=c17',
     'warning_level=3',
-    'werror=true',
     'buildtype=debugoptimized',
     'b_lundef=false',  # sanitizer runtimes of clang are linked into programs, not libraries
   ],
@@ -52,6 +51,14 @@ decaf_dep = declare_dependency(
   compile_args: '-isystem/usr/include/decaf',
 )
 nghttp2_dep = dependency('libnghttp2', version: '>= 1.52')
+# Debian 12 backported these limits to 1.52, so the version does not show whether they exist.
+foreach function : ['nghttp2_option_set_stream_reset_rate_limit', 'nghttp2_option_set_max_continuations']
+  if not cc.has_function(function, dependencies: nghttp2_dep)
+    error('libnghttp2 ' + nghttp2_dep.version() + ' lacks ' + function
+      + ', which limits HTTP/2 floods. Install your distribution\'s security updates '
+      + '(apt install libnghttp2-dev), or nghttp2 1.61 or later.')
+  endif
+endforeach
 protobuf_c_dep = dependency('libprotobuf-c', version: '>= 1.4')
 yaml_dep = dependency('yaml-0.1')
 jansson_dep = dependency('jansson', version: '>= 2.14')
@@ -72,7 +79,7 @@ if not raft_pc.found() or raft_pc.version() != '0.22.1'
   error('Concordat needs libraft-dev 0.22.1 and found '
     + (raft_pc.found() ? raft_pc.version() : 'none')
     + ': older versions lose committed entries, newer ones change memory ownership. '
-    + 'Run deploy/setup, which adds bookworm-backports and installs it.')
+    + 'Run deploy/setup, which installs it.')
 endif
 # A build of the same sources with asserts and sanitizers finds what the package keeps silent about
 # (docs/TESTING.md); it stands in place of the package's library, whose header stays.

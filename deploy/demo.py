@@ -49,6 +49,8 @@ def step(text):
 def run(*command, quiet=False):
     done = subprocess.run(command, text=True, stdout=subprocess.PIPE if quiet else None)
     if done.returncode != 0:
+        if quiet:  # meson and ninja report errors on standard output
+            sys.stderr.write(re.sub(r"(?m)^\[\d+/\d+\] .*\n", "", done.stdout))
         raise Failure(f"`{' '.join(command)}` ended with code {done.returncode}")
     return done.stdout
 

@@ -1,4 +1,7 @@
-protoc_c = find_program('protoc-c')
+protoc_c = [
+  find_program('protoc'),
+  '--plugin=protoc-gen-c=' + find_program('protoc-gen-c').full_path(),
+]
 proto_source_dir = meson.current_source_dir()
 proto_build_dir = meson.current_build_dir()
 proto_generated = []

@@ -126,12 +126,12 @@ class Lint:
             yield {**entry, "file": source}
 
     def c(self, files):
-        places = self.run("clang-format-14", f"--style=file:{self.root}/.clang-format", "--dry-run",
+        places = self.run("clang-format-19", f"--style=file:{self.root}/.clang-format", "--dry-run",
                           "-Werror", *files)
         for name in {place[0] for place in places}:
             lines = [int(line) for found, line, _ in places if found == name]
             self.report(name, min(lines), f"{len(lines)} places are not formatted: run "
-                                          f"clang-format-14 -i {name}")
+                                          f"clang-format-19 -i {name}")
         # Headers are read where they are included; tidy.py finds those that never are.
         commands = list(self.compile_commands(f for f in files if f.endswith(".c")))
         if not commands:
@@ -140,7 +140,7 @@ class Lint:
             with open(os.path.join(folder, "compile_commands.json"), "w", encoding="utf-8") as f:
                 json.dump(commands, f)
             # gcc judges the warnings that the build asks for.
-            self.check("clang-tidy-14", "--quiet", "-p", folder, "--extra-arg=-Wno-everything",
+            self.check("clang-tidy", "--quiet", "-p", folder, "--extra-arg=-Wno-everything",
                        f"--config-file={CHECKS}",
                        *(entry["file"] for entry in commands))
             project = os.path.join(folder, "cppcheck.json")

@@ -22,8 +22,8 @@ CLEAN = {
     "notes": "no program\n",
 }
 FAULTS = {
-    "format of C": ("y.c", UNFORMATTED, "y.c:1: ", "clang-format-14 -i y.c"),
-    "format of a header": ("y.h", UNFORMATTED, "y.h:1: ", "clang-format-14 -i y.h"),
+    "format of C": ("y.c", UNFORMATTED, "y.c:1: ", "clang-format-19 -i y.c"),
+    "format of a header": ("y.h", UNFORMATTED, "y.h:1: ", "clang-format-19 -i y.h"),
     "leak": ("y.c", "#include <stdlib.h>\n\nvoid f(void)\n{\n    char *p = malloc(1);\n"
              "    p[0] = 1;\n}\n", "y.c:7: ", "[memleak]"),
     "stray semicolon": ("y.c", "int f(int a)\n{\n    if (a > 0);\n    {\n        a = 1;\n    }\n"
