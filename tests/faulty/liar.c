@@ -39,6 +39,7 @@ void __wrap_rules_apply(const struct rules_program *program, const struct rules_
 /* ---- drop: the first event of a request is left out ---- */
 
 static bool dropping; /* what effects_apply was told last; the loop's */
+static bool dropped;  /* the last event has no record */
 
 void __real_effects_apply(struct ledger *l, const struct effects_of *of,
                           const struct rules_out *out);
@@ -63,6 +64,7 @@ void __wrap_record_write(struct ledger *l, const struct recording *what,
 void __wrap_record_write(struct ledger *l, const struct recording *what,
                          const struct rules_out *out, struct ledger_outcome *ret)
 {
+    dropped = dropping;
     if (!dropping) {
         __real_record_write(l, what, out, ret);
         return;
@@ -75,6 +77,21 @@ void __wrap_record_write(struct ledger *l, const struct recording *what,
         .action = arena_copy(&l->apply.arena, what->action),
         .contract_version = (uint64_t)out->version,
     };
+}
+
+void __real_names_take(struct ledger *l, const struct rules_program *program,
+                       const struct rules_out *out, const char *institution);
+void __wrap_names_take(struct ledger *l, const struct rules_program *program,
+                       const struct rules_out *out, const char *institution);
+
+/* names_take reads the accounts that record_write has listed. After a dropped record, the list is
+ * that of an earlier block, whose memory is gone. */
+void __wrap_names_take(struct ledger *l, const struct rules_program *program,
+                       const struct rules_out *out, const char *institution)
+{
+    if (!dropped) {
+        __real_names_take(l, program, out, institution);
+    }
 }
 
 /* ---- swap: two events of a request change places ---- */
