@@ -25,6 +25,7 @@ enum {
     ROWS,
     RARE, /* written by some batches only */
     BULK,
+    RECORDS, /* a sequence, which each layout packs differently */
     FAMILIES,
     ROW_TABLES = 12,
     ROW_KEYS = 20,
@@ -38,11 +39,13 @@ enum {
 
 static const struct kv_family families[FAMILIES] = {
     {.name = "meta", .point_lookup = true},
-    {.name = "rows"},
+    {.name = "rows", .wordy = true},
     {.name = "rare"},
     {.name = "bulk"},
+    {.name = "records", .sequence = true},
 };
 static char dir[64];
+static uint32_t layout;
 static struct errtext why;
 
 static int make_dir(void **state)
@@ -58,10 +61,13 @@ static int drop_dir(void **state)
 
 static struct kv *open_kv(void)
 {
-    struct kv_options o = {
-        .families = families, .families_count = FAMILIES, .write_buffer_bytes = 16 << 20};
+    struct kv_options o = {.families = families,
+                           .families_count = FAMILIES,
+                           .write_buffer_bytes = 16 << 20,
+                           .layout = layout};
     struct kv *kv = NULL;
     assert_false(failed(kv_open(dir, &o, &kv, &why)));
+    assert_int_equal(kv_layout(kv), layout);
     return kv;
 }
 
@@ -87,6 +93,8 @@ static void commit(struct kv *kv, struct kv_batch *b, long n)
 {
     put(b, kv, META, 0, n);
     put(b, kv, ROWS, SOLO_ROW, n);
+    const uint8_t position[8] = {[6] = (uint8_t)(n >> 8), [7] = (uint8_t)n};
+    kv_batch_put(b, kv, RECORDS, bytes_of(position, sizeof position), bytes_text("record"));
     if (n > SOLO) {
         put(b, kv, RARE, 0, n);
     }
@@ -193,16 +201,28 @@ static long value_of(struct kv *kv, size_t family, long key)
     return value;
 }
 
+static bool has_record(struct kv *kv, long n)
+{
+    const uint8_t position[8] = {[6] = (uint8_t)(n >> 8), [7] = (uint8_t)n};
+    struct buf v;
+    buf_init(&v, 24);
+    err e = kv_get(kv, RECORDS, bytes_of(position, sizeof position), &v, &why);
+    buf_done(&v);
+    return !failed(e);
+}
+
 static void kill_in(size_t step, struct death death)
 {
     char which[24];
     char after[24];
+    char form[24];
     int status = 0;
+    snprintf(form, sizeof form, "%u", layout);
     snprintf(which, sizeof which, "%zu", step);
     snprintf(after, sizeof after, "%u%s", death.after_us, death.anywhere ? "!" : "");
     pid_t child = fork();
     if (child == 0) { /* RocksDB's threads do not outlive a fork */
-        execl("/proc/self/exe", "storage_kill", dir, which, after, NULL);
+        execl("/proc/self/exe", "storage_kill", dir, which, after, form, NULL);
         _exit(1);
     }
     waitpid(child, &status, 0);
@@ -211,12 +231,15 @@ static void kill_in(size_t step, struct death death)
     const long n = value_of(kv, META, 0);
     assert_int_equal(value_of(kv, ROWS, SOLO_ROW), n);
     assert_int_equal(value_of(kv, RARE, 0), n > SOLO ? n : 0);
+    for (long batch = SOLO; batch <= SOLO + BATCHES; batch++) {
+        assert_int_equal(has_record(kv, batch), batch <= n);
+    }
     kv_close(kv);
     assert_false(failed(dir_remove(dir, NULL)));
     assert_int_equal(mkdir(dir, 0700), 0);
 }
 
-static void comes_back_after_a_whole_batch(void **state)
+static void kill_in_each_step(void)
 {
     for (size_t i = 0; i < sizeof STEPS / sizeof *STEPS; i++) {
         print_message("%s\n", STEPS[i].name);
@@ -226,6 +249,18 @@ static void comes_back_after_a_whole_batch(void **state)
     }
 }
 
+static void comes_back_after_a_whole_batch(void **state)
+{
+    layout = KV_LAYOUT_LAST;
+    kill_in_each_step();
+}
+
+static void comes_back_in_the_first_layout(void **state)
+{
+    layout = KV_LAYOUT_FIRST;
+    kill_in_each_step();
+}
+
 static unsigned kills;
 
 static void comes_back_whenever_it_is_killed(void **state)
@@ -233,13 +268,15 @@ static void comes_back_whenever_it_is_killed(void **state)
     unsigned random = kills;
     for (unsigned i = 0; i < kills; i++) {
         useconds_t after = 1 + (useconds_t)rand_r(&random) % (KILLS * KILL_STEP_US);
+        layout = i % 2 == 0 ? KV_LAYOUT_LAST : KV_LAYOUT_FIRST;
         kill_in(i % (sizeof STEPS / sizeof *STEPS), (struct death){after, .anywhere = true});
     }
 }
 
 int main(int argc, char **argv)
 {
-    if (argc > 3) {
+    if (argc > 4) {
+        layout = (uint32_t)strtoul(argv[4], NULL, 10);
         snprintf(dir, sizeof dir, "%s", argv[1]);
         char *end = NULL;
         useconds_t after = (useconds_t)strtoul(argv[3], &end, 10);
@@ -254,6 +291,7 @@ int main(int argc, char **argv)
     }
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(comes_back_after_a_whole_batch, make_dir, drop_dir),
+        cmocka_unit_test_setup_teardown(comes_back_in_the_first_layout, make_dir, drop_dir),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
