@@ -3,7 +3,6 @@
 faults are planted; then the exported page in a browser that has no server to ask."""
 import glob
 import html
-import json
 import os
 import re
 import shutil
@@ -20,9 +19,9 @@ BROWSER = ["chromium", "--headless", "--no-sandbox", "--disable-gpu", "--disable
            "--disable-sync", "--virtual-time-budget=600000"]
 
 
-def audit(bench, *source, code=0, timeout=600):
+def audit(bench, *source, code=0, timeout=600, profile=None):
     began = time.time()
-    told = json.loads(bench.run("audit", *source, "--json", code=code, timeout=timeout).stdout)
+    told = bench.json("audit", *source, code=code, timeout=timeout, profile=profile)
     return told, time.time() - began
 
 
@@ -32,7 +31,7 @@ def wait_covered(bench, size, seconds=60):
     folder = os.path.join(bench.folder, "probe")
     while time.time() < deadline:
         done = bench.run("receipt", "get", "--position", str(size - 1), "--out", folder,
-                         code=(0, 1, 3))
+                         code=(0, 1, 3), profile=bench.role("enedis"))
         if done.returncode == 0:
             return
         time.sleep(0.3)
@@ -197,7 +196,7 @@ def account_of(folder):
 def main(bench, args):
     """Export, audit, find what was planted, and prove in a browser."""
     if args.data == "real":
-        path = harness.shared("data", "energy", "at_eeg28_15min_2022q4.csv")
+        path = harness.real_readings()
     else:
         path = os.path.join(bench.folder, "readings.csv")
         community.generate(path, args.days)
@@ -209,11 +208,12 @@ def main(bench, args):
     bench.wait_level()
     _, facts = bench.status()
     wait_covered(bench, facts["size"])
-    told, seconds = audit(bench)
+    officer = bench.officer()
+    told, seconds = audit(bench, profile=officer)
     check(told["ok"] and told["heads"] > 0, f"a node: {told['records']} records, {told['heads']} heads, "
                                             f"{seconds:.1f} s")
     folder = os.path.join(bench.folder, "export")
-    bench.run("export", folder, timeout=600)
+    bench.run("export", folder, timeout=600, profile=officer)
     check(os.path.exists(f"{folder}/index.html"), "the export is there")
     told, seconds = audit(bench, folder, "--policy", f"{folder}/policy")
     check(told["ok"], f"the directory: {told['records']} records in {seconds:.1f} s")

@@ -125,10 +125,11 @@ def test(bench: harness.Bench, args: object) -> None:
     right_form(bench)
     missing_row(bench)
     upgrade(bench, old)
-    needs_level(bench, grown)
-    bench.run("upgrade", "raise")
+    if bench.level == 1:
+        needs_level(bench, grown)
+        bench.run("upgrade", "raise")
     bench.run("contract", "deploy", grown)
-    check(True, "after the raise the ledger takes it")
+    harness.note("a ledger of level 2 takes the text that needs it")
 
 
 if __name__ == "__main__":

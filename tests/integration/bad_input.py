@@ -150,7 +150,8 @@ def terminals(c, bench):
     """What somebody names an event does nothing to the screen of whoever reads the ledger."""
     name = "x\x1b[2J\u009b1m\u202ey"
     outcome = c.outcome(contract=name, action=name)
-    told = bench.run("watch", "--from", str(outcome.position)).stdout
+    told = bench.run("watch", "--from", str(outcome.position), "--node", bench.nodes[0],
+                     profile=bench.officer()).stdout
     check("x?[2J?1m?y" in told, f"a name that speaks to terminals is shown as {told.split()[4:5]}")
 
 
@@ -208,7 +209,9 @@ def certificates(bench, c, folder):
         channel.unary_unary("/concordat.v1.Operator/Status")(b"", timeout=5)
         raise AssertionError("a client without certificate was served")
     except grpc.RpcError as error:
-        check(error.code().name == "UNAVAILABLE", "client without certificate: not connected")
+        # From level 2 on, persons connect without one to open sessions.
+        wanted = "UNAVAILABLE" if bench.level == 1 else "UNAUTHENTICATED"
+        check(error.code().name == wanted, f"client without certificate: {error.code().name}")
     foreign = os.path.join(folder, "foreign")
     bench.run("keygen", "institution", "ville", "--origin", harness.lab_module.ORIGIN, "--dir",
               foreign)
@@ -273,7 +276,8 @@ def files(bench, folder):
             ("c01,p01\n1,2\n", "bad.csv:", "time")):
         with open(csv, "w", encoding="utf-8") as f:
             f.write(text)
-        done = bench.run("import", "readings", csv, "--contract", CONTRACT, "--as", "enedis", code=2)
+        done = bench.run("import", "readings", csv, "--contract", CONTRACT, "--as", "enedis", code=2,
+                         profile=bench.role("enedis"))
         check(where in done.stderr and words in done.stderr, f"CSV: {done.stderr.strip()[-120:]}")
     check(bench.facts()["height"] == height, "nothing of these files was imported")
     yaml = bench.lab.path("ville", "bad.yaml")

@@ -142,4 +142,4 @@ def main(bench: Any, _args: object) -> None:
 
 
 if __name__ == "__main__":
-    harness.main(main, level=2)
+    harness.main(main)

@@ -237,7 +237,7 @@ def check_sight(town: Community, contract: str, bills: Json, profiles: Json) -> 
 
 def check_print(town: Community, page: str) -> None:
     if shutil.which("chromium") is None:
-        print("no chromium here: the page is not printed")
+        harness.skip_part("printing the bill", "chromium is not installed")
         return
     subprocess.run(["chromium", "--headless", "--no-sandbox", "--disable-gpu",
                     "--no-proxy-server", "--host-resolver-rules=MAP * ~NOTFOUND",
@@ -432,7 +432,7 @@ def released(town: Community) -> None:
             if not shutil.which("git") or subprocess.run(
                     ["git", "-C", harness.ROOT, "show", f"{RELEASED}:contracts/{shipped}"],
                     stdout=f, check=False).returncode != 0:
-                print("no git history here: months of the released texts are not tried")
+                harness.skip_part("months of the released contracts", "no git history here")
                 return
         play(town, f.name)
 
@@ -476,4 +476,4 @@ def test(bench: Any, args: Any) -> None:
 
 
 if __name__ == "__main__":
-    harness.main(test, level=2, members=3, producers=2, days=2, every=1)
+    harness.main(test, members=3, producers=2, days=2, every=1)

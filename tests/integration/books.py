@@ -18,7 +18,7 @@ from harness import check
 try:
     import grpc
     import lab_client
-except (ImportError, SystemExit) as skip:
+except ImportError as skip:
     print(f"SKIP: {skip}")
     raise SystemExit(77) from skip
 
@@ -244,4 +244,5 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, gateway=False)
+    # Level 1: open books are closed by a vote.
+    harness.main(main, level=1, gateway=False)

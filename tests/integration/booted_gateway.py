@@ -88,4 +88,4 @@ def main(bench: Any, _: Any) -> None:
 
 
 if __name__ == "__main__":
-    harness.main(main, level=2)
+    harness.main(main)

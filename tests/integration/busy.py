@@ -144,7 +144,7 @@ def main(bench, args):
     rows = community.rows(bench, "interval")
     check(len(rows) == slots and len({row["key"][0] for row in rows}) == slots,
           f"each of {slots} slots is settled exactly once")
-    totals = bench.json("trial-balance")["totals"]
+    totals = bench.trial_balance()["totals"]
     check(totals and all(t["sum"] == 0 for t in totals), "the trial balance holds")
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""By hand: catching up at size. Two tests of an hour's evidence each, not in the suite.
+"""Catching up at size. The full tier runs a small --behind; by hand each takes an hour.
 
   --behind N        a follower sleeps while N records are written, as fast as they go, and catches up
                     under load
@@ -14,7 +14,8 @@ of `concordat status --json`: a leader in sending, another node in hearing), and
 process beyond what it had before. --late-ms 0 judges no times: on a machine that others use they say
 little; compare them with what the same load does before anybody catches up.
 
-As root the kernel's autogroups are switched off meanwhile. With them all threads of a node share one
+When times are judged, root switches the kernel's autogroups off meanwhile.
+With them all threads of a node share one
 part of the processor, and a node that merges tables waits for its neighbours with its loop as well
 (heartbeats 120 ms late, and 20 without, measured on two cores). A node that has its machine to itself,
 as it should, has no neighbours.
@@ -324,7 +325,7 @@ def main(bench, args):
     """Catching up at size, by hand; see the text at the head of the file."""
     if not args.behind and not args.join:
         raise harness.Skip("by hand: --behind 2000000 or --join 5")
-    with no_autogroup():
+    with no_autogroup() if args.late_ms else contextlib.nullcontext():
         (behind if args.behind else join)(bench, args)
 
 

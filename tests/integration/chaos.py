@@ -145,7 +145,7 @@ def judge(bench, access, watcher, path, strangers=0):
             show(faults, text)
     for faults, text in found:
         check(not faults, text)
-    trial = bench.json("trial-balance")["lines"]
+    trial = bench.trial_balance()["lines"]
     check(trial and all(int(line["sum"]) == 0 for line in trial), "every family sums to zero")
     recorded = {r.ident for r in records}
     unknown = [o for o in ops if o.kind == "pay" and o.end is None]

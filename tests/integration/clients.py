@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 """Stock gRPC clients in Python and Node.js, written against the .proto alone, against every node.
 
-And the same programs as the first release had them, with its .proto files: against a ledger of its
-level, and against one that is founded today."""
+And the same programs as the first release had them, with its .proto files; with --level 1 against
+a ledger of its level."""
 import json
 import os
 import shutil
@@ -19,11 +19,12 @@ import released  # noqa: E402
 
 def options(bench, node, meter):
     lab = bench.lab
+    reader = "social" if bench.level == 1 else "ville"  # closed books: the party's institution
     with open(lab.profile, encoding="utf-8") as f:
         address = {n["name"]: n["address"] for n in json.load(f)["nodes"]}[node]
     return ["--target", address, "--ca", lab.path(node, "keys", "ca.crt"),
-            "--cert", lab.path("social", "client", "client.crt"),
-            "--key", lab.path("social", "client", "client.key"),
+            "--cert", lab.path(reader, "client", "client.crt"),
+            "--key", lab.path(reader, "client", "client.key"),
             "--party", "pmo.roquefort", "--party-key", lab.path("parties", "pmo.roquefort.key"),
             "--contract", "solar.roquefort", "--action", "admit",
             "--args", json.dumps({"meter": {"text": meter}})]
@@ -83,28 +84,21 @@ def main(bench, _args):
                       capture_output=True).returncode == 0:
         run(bench, "py", [python, os.path.join(CLIENTS, "python", "submit.py")], leader)
     else:
-        print("SKIP: python3-grpcio is not installed")
+        harness.skip_part("the Python client", "python3-grpcio is not installed")
     command, why = node_client(bench)
     if command:
         run(bench, "js", command, leader)
     else:
-        print(f"SKIP: {why}")
+        harness.skip_part("the JavaScript client", why)
     watched = bench.lines("watch", "--contract", "solar.roquefort")
     check(watched and all(r["action"] == "admit" and r["end"] == "accepted" for r in watched),
           f"Watch names contract, action and end of all {len(watched)} records")
     check(bench.status()[0] == 0, "the ledger is well")
     old = os.path.join(bench.folder, "released")
     if not released.unpack(released.FIRST, old, "proto", "tests/clients"):
-        print(f"SKIP: commit {released.FIRST} is not in this checkout's history")
+        harness.skip_part("released clients", f"commit {released.FIRST} is not in this checkout")
         return
     first_release(bench, old, bool(command))
-    every_call(bench, old)
-    bench.down()
-    check(not bench.findings(), "no log tells of an internal error")
-    shutil.rmtree(bench.lab.folder)
-    bench.level = harness.lab_module.LEVEL
-    bench.up(3, apart=False)
-    bench.run("contract", "deploy", harness.contract_for(bench.folder))
     every_call(bench, old)
 
 

@@ -231,4 +231,4 @@ def main(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=harness.lab_module.LEVEL)
+    harness.main(main)

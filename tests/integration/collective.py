@@ -65,4 +65,4 @@ def main(bench: Any, args: Any) -> None:
 
 
 if __name__ == "__main__":
-    harness.main(main, level=2)
+    harness.main(main)

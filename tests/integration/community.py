@@ -120,7 +120,7 @@ def mwh(text):
 
 
 def rows(bench, place):
-    return bench.lines("rows", CONTRACT, place)
+    return bench.lines("rows", CONTRACT, place, profile=bench.role("enedis"))
 
 
 def recorded(bench):
@@ -164,14 +164,15 @@ def admit_all(bench, folder, names=tuple(POINTS)):
             price = {"price": f"0.{10 + int(name[1:])}000 EUR/kWh"} if name[0] == "p" else {}
             f.write(json.dumps({"contract": CONTRACT, "action": "admit",
                                 "args": {"meter": name, **price}}) + "\n")
-    bench.run("submit", "--events", events, "--as", "pmo.roquefort")
+    bench.run("submit", "--events", events, "--as", "pmo.roquefort",
+              profile=bench.role("pmo.roquefort"))
 
 
 def import_command(bench, path, rate=0, names=tuple(POINTS)):
     there = {name for _, values in read_wide(path) for name in values}
     late = [name for name in names if name not in there]  # they join after the days of this file
     return [bench.cli, "import", "readings", path, "--contract", CONTRACT, "--as", "enedis", "--json",
-            "--profile", bench.lab.profile, *(["--rate", str(rate)] if rate else []),
+            "--profile", bench.role("enedis"), *(["--rate", str(rate)] if rate else []),
             *(f"--without={name}" for name in late)]
 
 
@@ -233,7 +234,7 @@ def run_import(bench, path, faults):
 def dump(bench):
     """Everything a reader sees that must not depend on how the ledger got there."""
     state = {t: rows(bench, t) for t in ("interval", "supply", "surplus", "producer")}
-    state["trial"] = bench.json("trial-balance")["lines"]
+    state["trial"] = bench.trial_balance()["lines"]
     return json.dumps(state, sort_keys=True)
 
 
@@ -241,14 +242,15 @@ def main(bench, args):
     """Import a community, compare every total, on 3, 5 or 7 nodes, with or without faults."""
     vector = None
     if args.data == "real":
-        path = harness.shared("data", "energy", "at_eeg28_15min_2022q4.csv")
-        vector, want = expected_of_vector(harness.shared("vectors", "community28.json"))
+        path = harness.real_readings()
+        vector, want = expected_of_vector(
+            os.path.join(harness.ROOT, "tests", "vectors", "data", "community28.json"))
     else:
         path = os.path.join(bench.folder, "readings.csv")
         generate(path, args.days)
         want = settle(path)
     slots = sum(1 for _ in read_wide(path))
-    bench.up(args.nodes, apart=False)
+    bench.up(args.nodes)
     bench.run("contract", "deploy", harness.contract_for(bench.folder))
     admit_all(bench, bench.folder)
     report, seconds = run_import(bench, path, args.faults)
@@ -262,9 +264,9 @@ def main(bench, args):
     check(sum(m["slots"] for m in got.values()) == slots, f"{slots} slots are recorded once")
     if vector:
         check(slots == vector["total"]["slots"], "the vector counts as many slots")
-    trials = [bench.json("trial-balance", "--local", "--node", n)["lines"] for n in bench.nodes]
+    trials = [bench.trial_balance("--local", node=n)["lines"] for n in bench.nodes]
     check(all(t == trials[0] for t in trials), "the trial balance is the same on every node")
-    totals = bench.json("trial-balance")["totals"]
+    totals = bench.trial_balance()["totals"]
     check(totals and all(t["sum"] == 0 for t in totals), "every measure sums to zero")
     before = dump(bench)
     again, _ = run_import(bench, path, False)
@@ -279,5 +281,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=2, nodes=3, faults=False, data="generated", days=7, dump="",
-                 same_as="")
+    harness.main(main, nodes=3, faults=False, data="generated", days=7, dump="", same_as="")

@@ -2,8 +2,8 @@
 """A year of a solar community, by the command alone: meter files, bills, bank files, reminders.
 
 Members come, one leaves, a meter is exchanged, a price changes, a billed month is corrected, and a
-debtor's direct debits come back. Readings are those of a real community from 4 October to
-17 December 2022, and generated ones after that. The clocks of nodes and command go through that
+debtor's direct debits come back. Readings are generated; with --data real, those from 4 October to
+17 December 2022 are a real community's. The clocks of nodes and command go through that
 year (clock.c). What the ledger must say is computed here, in integers, from the readings alone.
 
 Without --year: three months, of which only the days on which something happens.
@@ -34,6 +34,7 @@ ORGANISER, SUPPLIER, TAX_OFFICE = "pmo.roquefort", "supplier.surplus", "tax.offi
 FIRST = Day(2022, 10, 4)
 FEE, SURPLUS, BANK_FEE = 500, 6000, 300  # prices in 0.00001 EUR/kWh; cents
 
+JOINERS = {"c11": Day(2022, 10, 8), "p03": Day(2022, 10, 21), "c20": Day(2022, 11, 24)}
 LEAVER, LAST_DAY = "c03", Day(2022, 11, 15)
 EXCHANGED, EXCHANGE = "c02", datetime.datetime(2022, 11, 10, 11, tzinfo=ZONE)
 REPRICED, ANNOUNCED, NEW_PRICE = "p02", Day(2022, 11, 10), 19000
@@ -68,12 +69,11 @@ def same(got: Any, want: Any, what: str) -> None:
 class Meters:
     """The grid operator: what its meters read, and its files."""
 
-    def __init__(self, folder: str) -> None:
+    def __init__(self, folder: str, real: bool) -> None:
         self.folder = folder
         self.real: dict[Day, Readings] = defaultdict(dict)
-        self.since: dict[str, Day] = {}
-        for start, values in community.read_wide(
-                harness.shared("data", "energy", "at_eeg28_15min_2022q4.csv")):
+        self.since = {} if real else dict.fromkeys(community.POINTS, FIRST) | JOINERS
+        for start, values in community.read_wide(harness.real_readings()) if real else ():
             day = datetime.datetime.fromtimestamp(start, ZONE).date()
             self.real[day][start] = values
             self.since = dict.fromkeys(values, day) | self.since
@@ -93,7 +93,8 @@ class Meters:
         rng = random.Random(day.toordinal())
         light = 16 + 16 * min(abs((day - Day(2022, 12, 21)).days), 182) // 182  # quarter-hours
         return {start: {p: rng.randrange(20_000, 300_000) if p[0] == "c" else
-                        max(0, light - abs(i - 48)) * rng.randrange(60_000) for p in self.since}
+                        max(0, light - abs(i - 48)) * rng.randrange(60_000)
+                        for p, since in self.since.items() if since <= day}
                 for i, start in enumerate(range(midnight(day), midnight(day + ONE_DAY), 900))}
 
     def write(self, readings: Readings) -> str:
@@ -221,7 +222,7 @@ class Year:
     def load(self, day: Day, readings: Readings, *options: str) -> dict[str, Any]:
         report: dict[str, Any] = self.bench.lines(
             "import", "readings", self.meters.write(readings), "--contract", CONTRACT, "--points",
-            self.meters.points, "--as", GRID, *options)[-1]
+            self.meters.points, "--as", GRID, *options, profile=self.bench.role(GRID))[-1]
         self.books.share(day, readings)
         return report
 
@@ -345,7 +346,7 @@ class Year:
         return [step[1:] for step in plan if step[0]]
 
     def trial_balance(self, today: Day) -> None:
-        trial = self.bench.json("trial-balance")
+        trial = self.bench.trial_balance()
         same([t["sum"] for t in trial["totals"] if t["sum"]], [], f"the trial balance of {today}")
         # Certificates are issued, so their family sums to zero by itself.
         sums = Counter({line["family"]: line["credit_quanta" if line["measure"] == "Wh" else "sum"]
@@ -356,7 +357,7 @@ class Year:
 
 def main(bench: harness.Bench, args: argparse.Namespace) -> None:
     """A solar community from meter files to bills, bank files, payments and reminders."""
-    meters = Meters(bench.folder)
+    meters = Meters(bench.folder, args.data == "real")
     days = [FIRST + n * ONE_DAY for n in range(365)] if args.year else FEW_DAYS
     clock = decades.Clock(bench.build, bench.folder)
 
@@ -364,7 +365,7 @@ def main(bench: harness.Bench, args: argparse.Namespace) -> None:
         clock.go((midnight(day) + 10 * 3600 - time.time()) / decades.DAY)
 
     go(FIRST - ONE_DAY)
-    bench.up(3, apart=False)
+    bench.up(3)
     bench.run("contract", "deploy", harness.contract_for(bench.folder, zone=ZONE.key))
     year = Year(bench, days, meters)
     end = (days[-1].replace(day=28) + 4 * ONE_DAY).replace(day=20)
@@ -389,4 +390,4 @@ def main(bench: harness.Bench, args: argparse.Namespace) -> None:
 
 
 if __name__ == "__main__":
-    harness.main(main, level=2, year=False)
+    harness.main(main, year=False, data="generated")

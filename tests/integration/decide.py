@@ -8,6 +8,7 @@ import os
 import subprocess
 import sys
 
+import governance
 import harness
 from harness import check
 
@@ -50,16 +51,18 @@ def by_command(bench):
 
 
 def refusals(bench):
-    tried = bench.json("simulate", CONTRACT, "admit", "--as", "enedis", "--arg", "meter=t02", code=1)
+    grid = bench.role("enedis")
+    wrong = (CONTRACT, "admit", "--as", "enedis", "--arg", "meter=t02")
+    tried = bench.json("simulate", *wrong, code=1, profile=grid)
     event = tried["events"][0]
     check(not tried["accepted"] and event["end"] == "rejected" and event["clause"] == "0.2",
           f"a dry run by the wrong party says why not: {event.get('why')}")
-    done = bench.json("submit", CONTRACT, "admit", "--as", "enedis", "--arg", "meter=t02", code=1)
+    done = json.loads(governance.admit_as(bench, "enedis", "--json", profile=grid).stdout)
     position = done["outcomes"][0]["position"]
-    told = bench.json("explain", str(position), "--lang", "fr", "--node", OWN)
+    told = bench.json("explain", str(position), "--lang", "fr", "--node", OWN, profile=grid)
     check(not told["recomputed"] and told["clause"] == "0.2" and told["words"],
           "a refusal is told from its kept trace")
-    words = bench.run("explain", str(position), "--lang", "fr", "--node", OWN).stdout
+    words = bench.run("explain", str(position), "--lang", "fr", "--node", OWN, profile=grid).stdout
     check("refus" in words.lower(), "in French: " + words.splitlines()[0])
     unknown = bench.run("explain", "999999", code=1)
     check("there is no record 999999" in unknown.stderr, "a record that is not there is named")
@@ -86,14 +89,15 @@ def request_files(bench):
 
 
 class Caller:
-    def __init__(self, bench, submit, modules, node, cert):
+    def __init__(self, bench, submit, modules, node, cert, officer=False):
         lab = bench.lab
+        holder = lab.path(cert, "reviewer", "officer") if officer else lab.path(cert, "client", "client")
         with open(lab.profile, encoding="utf-8") as f:
             profile = json.load(f)
         address = {n["name"]: n["address"] for n in profile["nodes"]}[node]
         options = argparse.Namespace(
             target=address, server_name=None, ca=[lab.path(node, "keys", "ca.crt")],
-            cert=lab.path(cert, "client", "client.crt"), key=lab.path(cert, "client", "client.key"),
+            cert=holder + ".crt", key=holder + ".key",
             party="pmo.roquefort", party_key=lab.path("parties", "pmo.roquefort.key"),
             ledger_id=profile["ledger_id"], request_id=None, contract=CONTRACT, action="admit",
             args='{"meter": {"text": "g01"}}', timeout=20)
@@ -107,7 +111,7 @@ def stock_clients(bench, position, told):
         import grpc
         submit = load_client()
     except ImportError as missing:
-        print(f"SKIP the grpcio part: {missing}")
+        harness.skip_part("calls with grpcio", missing)
         return
     modules = submit.load_messages(bench.folder)
     subprocess.run(["protoc", "-I" + submit.PROTO, "--python_out=" + bench.folder,
@@ -116,8 +120,10 @@ def stock_clients(bench, position, told):
     from concordat.v1 import archive_pb2 as archive
     from concordat.v1 import contracts_pb2 as contracts
     institutions = {}
+    closed = bench.level > 1  # then an institution's rights at its own node are its officers'
     for node in bench.nodes:
-        caller = Caller(bench, submit, modules, node, node)
+        bench.officer(node=node)
+        caller = Caller(bench, submit, modules, node, node, closed and node != OWN)
         body = caller.client.body(caller.ledger_id)
         wire = body.SerializeToString()
         unsigned = caller.client.call("/concordat.v1.Contracts/Simulate",
@@ -139,7 +145,7 @@ def stock_clients(bench, position, told):
     denied = 0
     for node in bench.nodes:
         for other in bench.nodes:
-            caller = Caller(bench, submit, modules, node, other)
+            caller = Caller(bench, submit, modules, node, other, closed)
             try:
                 caller.client.call("/concordat.v1.Contracts/Explain",
                                    contracts.ExplainRequest(position=position),
@@ -152,7 +158,7 @@ def stock_clients(bench, position, told):
     check(denied == 4, "two institutions of three are strangers to the request at two nodes each")
     for node in bench.nodes:
         for other in bench.nodes:
-            caller = Caller(bench, submit, modules, node, other)
+            caller = Caller(bench, submit, modules, node, other, closed)
             try:
                 reply = caller.client.call("/concordat.v1.Archive/Blocks", archive.BlocksRequest(from_height=1),
                                            archive.BlocksReply)
@@ -200,8 +206,8 @@ def main(bench, _args):
         again = bench.json("explain", str(position), "--lang", "nl", "--node", node)
         check(again["words"] == told["words"] and again["recomputed"],
               f"{node}: after kill -9 of all nodes the same words")
-    check(bench.json("explain", str(refused), "--node", OWN)["clause"] == "0.2",
-          "and the refusal")
+    check(bench.json("explain", str(refused), "--node", OWN,
+                     profile=bench.role("enedis"))["clause"] == "0.2", "and the refusal")
 
 
 if __name__ == "__main__":

@@ -133,4 +133,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=2)
+    harness.main(main)

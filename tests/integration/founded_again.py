@@ -11,20 +11,14 @@ import os
 import re
 import shutil
 import struct
-import sys
 import time
 
 import compat
 import faulty
 import harness
 import heads
+import lab_client
 from harness import check
-
-try:
-    import lab_client
-except SystemExit as skip:
-    print(skip)
-    sys.exit(77)
 
 COSIGNED = 1
 HEAD, EVIDENCE = 20, 21  # frames
@@ -202,4 +196,4 @@ def test(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(test, level=2, raised=False)
+    harness.main(test, raised=False)

@@ -2,6 +2,7 @@
 """Three people found a ledger by the commands of docs/FOUNDING.md, as they stand there. Each has a
 folder of their own, the test carries the mail, and what belongs to a whole machine (root, systemd,
 /etc, ports) is replaced."""
+import json
 import os
 import pty
 import re
@@ -135,10 +136,10 @@ def start_nodes(bench, desks):
 def wait_well(desk, seconds=30):
     deadline = time.time() + seconds
     while time.time() < deadline:
-        done = subprocess.run(["concordat", "status"], env=desk.environment, capture_output=True,
-                              text=True, cwd=desk.folder)
+        done = subprocess.run(["concordat", "status", "--json"], env=desk.environment,
+                              capture_output=True, text=True, cwd=desk.folder)
         if done.returncode == 0:
-            return
+            return json.loads(done.stdout)
         time.sleep(0.2)
     raise AssertionError(f"the ledger is not well: {done.stdout}{done.stderr}")
 
@@ -172,9 +173,8 @@ def follow(bench, desks):
         elif "systemctl" in command:
             start_nodes(bench, desks)
         elif command == "concordat status":
-            for name in who:
-                wait_well(desks[name])
-            check(True, "the ledger runs, and each institution's profile shows it")
+            check({wait_well(desks[name])["level"] for name in who} == {bench.level},
+                  "each institution's profile shows the ledger, at the level that tests use")
         else:
             if "found check" in command:
                 blocked_port(desks)

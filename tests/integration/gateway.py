@@ -299,7 +299,7 @@ def behind_nginx(town: Town) -> None:
     """The block of docs/GATEWAY.md, with this test's port and files."""
     nginx = shutil.which("nginx", path=os.environ["PATH"] + ":/usr/sbin")
     if nginx is None:
-        print("nginx is not installed: its block is not tried")
+        harness.skip_part("the documented nginx block", "nginx is not installed")
         return
     with open(PAGE, encoding="utf-8") as f:
         block = f.read().partition("```nginx\n")[2].partition("```")[0]
@@ -411,4 +411,4 @@ def main(bench: Any, args: Any) -> None:
 
 
 if __name__ == "__main__":
-    harness.main(main, level=2, readers=0, cost=0)
+    harness.main(main, readers=0, cost=0)

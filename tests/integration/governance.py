@@ -41,6 +41,19 @@ def deploy(bench):
     check(names == [CONTRACT], "two signatures of three: the contract is in force")
 
 
+def admit_as(bench, party, *options, profile=None):
+    """Submits `admit` without the organiser's signature. The command holds back a request whose
+    events all lack the same signer, so a second event, which the contract rejects, goes with it."""
+    path = os.path.join(bench.folder, "unsigned.jsonl")
+    slot = {"start": "2022-10-04T00:00:00Z", "made": [{"meter": "nobody", "energy": "1 Wh"}],
+            "used": []}
+    with open(path, "w", encoding="utf-8") as f:
+        for action, args in (("admit", {"meter": "c09"}), ("metering", slot)):
+            f.write(json.dumps({"action": action, "args": args}) + "\n")
+    return bench.run("submit", CONTRACT, "--events", path, "--as", party, *options, code=1,
+                     profile=profile)
+
+
 def keys(bench):
     for name in ("first", "second"):
         bench.run("keygen", "party", name, "--out", os.path.join(bench.folder, name + ".key"))
@@ -49,14 +62,14 @@ def keys(bench):
     done = bench.run("key", "add", "grid2", "--key", second + ".pub", "--as", "ville.officer", code=1)
     check("belongs to energie" in done.stdout, "an officer of another institution is rejected")
     use_key(bench, "grid2", first)
-    done = bench.run("submit", CONTRACT, "admit", "--as", "grid2", "--arg", "meter=c09", code=1)
+    done = admit_as(bench, "grid2")
     check("not signed by pmo.roquefort" in done.stdout, "a new party signs, and has only its own rights")
     bench.run("key", "add", "grid2", "--key", second + ".pub", "--as", "energie.officer")
     bench.run("key", "revoke", "grid2", "--key", first + ".pub", "--as", "energie.officer")
-    done = bench.run("submit", CONTRACT, "admit", "--as", "grid2", "--arg", "meter=c09", code=1)
+    done = admit_as(bench, "grid2")
     check("KEY_REVOKED" in done.stderr, "the revoked key counts no more")
     use_key(bench, "grid2", second)
-    done = bench.run("submit", CONTRACT, "admit", "--as", "grid2", "--arg", "meter=c09", code=1)
+    done = admit_as(bench, "grid2")
     check("clause 0.2" in done.stdout, "the other key does")
 
 
@@ -96,11 +109,12 @@ def settle_long_file(bench):
     bench.run("submit", CONTRACT, "admit", "--as", "pmo.roquefort", "--arg", "meter=p01", "--arg",
               "price=0.1 EUR/kWh")
     command = ["import", "readings", path, "--contract", CONTRACT, "--as", "enedis"]
-    said = bench.run(*command, code=2).stderr
+    grid = bench.role("enedis")
+    said = bench.run(*command, code=2, profile=grid).stderr
     check("--decimal point" in said, "100.125 beside 235: a thousand, or decimals?")
-    report = bench.json(*command, "--decimal", "point")
+    report = bench.json(*command, "--decimal", "point", profile=grid)
     check(report["accepted"] == 2 and report["readings"] == 4, "two slots of the long file")
-    report = bench.json(*command, "--decimal", "point")
+    report = bench.json(*command, "--decimal", "point", profile=grid)
     check(report["skipped"] == 2 and report["accepted"] == 0, "and nothing twice")
     row = bench.lines("rows", CONTRACT, "supply")[0]
     check(row == {"key": ["2022-10-01", "p01", "c01"], "row": {"energy": "300.125 Wh"}},
@@ -110,7 +124,7 @@ def settle_long_file(bench):
               for a in ("c01", "p01", "supplier.surplus")}
     check(amount == {"c01": "-0.04 EUR", "p01": "0.04 EUR", "supplier.surplus": "-0.01 EUR"},
           f"the month is closed: {amount}")
-    totals = bench.json("trial-balance")["totals"]
+    totals = bench.trial_balance()["totals"]
     check(len(totals) == 2 and all(t["sum"] == 0 for t in totals), "euros and Wh sum to zero")
 
 

@@ -18,7 +18,6 @@ import traceback
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
-SHARED = os.environ.get("CONCORDAT_SHARED", os.path.join(ROOT, "..", "shared"))
 os.environ["LC_ALL"] = "C.UTF-8"  # checks look for English words
 
 FOUNDED_AT = {}  # the folder of a test: the level at which its ledger was founded
@@ -57,10 +56,15 @@ def skip_part(part, reason):
     print(f"SKIP: {part}: {reason}", flush=True)
 
 
-def shared(*parts):
-    path = os.path.join(SHARED, *parts)
+def real_readings():
+    """The path of a real community's meter readings, which are third-party data."""
+    name = "data/energy/at_eeg28_15min_2022q4.csv"
+    source = "converted from github.com/eegfaktura/eegfaktura-energystore (docs/TESTING.md)"
+    if not os.environ.get("CONCORDAT_SHARED"):
+        raise Skip(f"CONCORDAT_SHARED is not set; its {name} is {source}")
+    path = os.path.join(os.environ["CONCORDAT_SHARED"], name)
     if not os.path.exists(path):
-        raise Skip(f"{os.path.join(*parts)} is not beside this checkout")
+        raise Skip(f"{path} is missing; it is {source}")
     return path
 
 
@@ -88,7 +92,7 @@ class Bench:
         self.lab = lab_module.Lab(os.path.join(folder, "lab"))
         self.cli = lab_module.binary(build, "concordat")
         self.expected = None  # words in a log that the test itself has caused
-        self.level = 1        # at which ledgers are founded
+        self.level = lab_module.default_level(self.cli)  # at which ledgers are founded
 
     def up(self, nodes=3, election_ms=1000, options=(), apart=True, **keys):
         options = [*options, "--level", str(self.level), *(["--apart"] if apart else [])]
@@ -135,15 +139,16 @@ class Bench:
                                  f"{done.stdout[-3000:]}{done.stderr[-3000:]}")
         return done
 
-    def officer(self, keys="keys"):
-        """A profile of an officer of the first node, who gets its blocks with closed books, too."""
-        folder = self.lab.path(self.nodes[0], "reviewer")
+    def officer(self, keys="keys", node=None):
+        """A profile of an officer who reads everything at this node, by default the first."""
+        node = node or self.nodes[0]
+        folder = self.lab.path(node, "reviewer")
         self.run("keygen", "client", "reviewer", "--officer", "--force", "--dir", folder,
-                 "--institution-dir", self.lab.path(self.nodes[0], keys))
+                 "--institution-dir", self.lab.path(node, keys))
         with open(self.lab.profile, encoding="utf-8") as f:
             profile = json.load(f)
         profile.update(cert=f"{folder}/officer.crt", key=f"{folder}/officer.key")
-        with open(self.lab.path("reviewer.json"), "w", encoding="utf-8") as f:
+        with open(self.lab.path(f"reviewer-{node}.json"), "w", encoding="utf-8") as f:
             json.dump(profile, f)
         return f.name
 
@@ -168,6 +173,12 @@ class Bench:
         self.run("keygen", "client", "program", "--force", "--dir", folder,
                  "--institution-dir", self.lab.path(self.nodes[0], "keys"))
         return {"cert": f"{folder}/client.crt", "key": f"{folder}/client.key"}
+
+    def trial_balance(self, *options, node=None):
+        """Of all accounts, so by an officer at the node of its institution: a client's trial balance
+        leaves out the families that it does not see whole."""
+        node = node or self.nodes[0]
+        return self.json("trial-balance", "--node", node, *options, profile=self.officer(node=node))
 
     def json(self, *arguments, **options):
         return json.loads(self.run(*arguments, "--json", **options).stdout)
@@ -281,8 +292,8 @@ def main(test, **defaults):
     parser.add_argument("--build", default=os.environ.get("CONCORDAT_BUILD",
                                                           os.path.join(ROOT, "build")))
     parser.add_argument("--keep", action="store_true", help="leave the folder of the test")
-    parser.add_argument("--level", type=int, default=defaults.pop("level", 1),
-                        help="found ledgers at this level")
+    parser.add_argument("--level", type=int, default=defaults.pop("level", None),
+                        help="found ledgers at this level (default: that of `concordat found`)")
     for name, value in defaults.items():
         name = name.replace("_", "-")
         if isinstance(value, bool):
@@ -295,7 +306,7 @@ def main(test, **defaults):
     bench = None
     try:
         bench = Bench(args.build, folder)
-        bench.level = args.level
+        args.level = bench.level = args.level or bench.level
         test(bench, args)
         code = 0
     except Skip as skip:

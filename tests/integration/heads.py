@@ -6,17 +6,11 @@ import os
 import random
 import statistics
 import subprocess
-import sys
 import time
 
 import harness
+import lab_client
 from harness import check
-
-try:
-    import lab_client
-except SystemExit as skip:
-    print(skip)
-    sys.exit(77)
 
 COSIGNED = 1
 HEAD_INTERVAL_S = 1.0  # of a genesis that does not say otherwise

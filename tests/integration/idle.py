@@ -64,7 +64,8 @@ def main(bench, args):
               flush=True)
     percent = 100 * total / seconds
     if slow or harness.busy():  # where many wait, each wake-up costs several times as much
-        print(f"    {percent:.2f} % of a core (not judged in this build or on a busy machine)")
+        harness.skip_part(f"the limit on CPU use ({percent:.2f} % of a core)",
+                          "the machine is busy, or the build has sanitizers")
     else:
         bound = CPU_PERCENT * args.times
         check(percent < bound, f"three idle nodes take {percent:.2f} % of a core, under {bound} %")

@@ -14,7 +14,8 @@ try:
     import grpc
     from cryptography.hazmat.primitives import serialization
 except ImportError as error:
-    raise SystemExit(f"SKIP: {error}; deploy/setup installs it") from error
+    print(f"SKIP: {error}; deploy/setup installs it")
+    raise SystemExit(77) from error
 
 sys.path.insert(0, os.path.join(harness.ROOT, "tests", "clients", "python"))
 import submit as stock  # noqa: E402  pylint: disable=wrong-import-position

@@ -80,4 +80,5 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main)
+    # Level 1: raised during the test.
+    harness.main(main, level=1)

@@ -142,4 +142,5 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, commit="144274c", records=20000, kills=2, seed=0)
+    # Level 1: founded by the first release.
+    harness.main(main, level=1, commit="144274c", records=20000, kills=2, seed=0)

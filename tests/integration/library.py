@@ -225,4 +225,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=2, compiler="cc", payments=30, pause=False, seed=1)
+    harness.main(main, compiler="cc", payments=30, pause=False, seed=1)

@@ -6,7 +6,7 @@ system_python = find_program('/usr/bin/python3', 'python3')
 wire = executable('wire', 'wire.c', include_directories: root_inc)
 
 # The wall clock of whole ledgers, preloaded.
-shared_library('clock', 'clock.c')
+ledger_clock = shared_library('clock', 'clock.c')
 
 # Those that together reach the code of a node run under sanitizers too, where all take twice as
 # long; the others repeat it with more nodes, days, kills, or measure times.
@@ -17,13 +17,23 @@ sanitized = [
 
 # What measures times has the machine for itself. The others wait most of the time, for elections,
 # timers and disks, so several of them run side by side.
-measured = ['failover', 'flood', 'heads', 'idle', 'restart', 'slow_disk']
+measured = ['failover', 'flood', 'heads', 'idle', 'restart', 'slow_disk', 'catchup', 'years', 'persons_cost']
 longest = ['snapshot', 'void_blocks', 'chaos_5', 'care', 'chaos_3', 'community_faults', 'disk_faults']
+
+# These run again as NAME_level1 in the full tier: ledgers founded by release 0.1 have another
+# storage layout and no read access control.
+also_level1 = [
+  'audit', 'backup', 'bad_input', 'behind', 'chaos_3', 'community_faults', 'decide', 'disk_faults',
+  'disk_space', 'diverged', 'failover', 'governance', 'lies', 'lost_disks', 'members', 'powerloss',
+  'recover', 'recover_again', 'recover_plan', 'restart', 'schema', 'scrub', 'slow_disk', 'snapshot',
+  'tiles', 'void_blocks',
+]
 
 foreach name, call : {
   'audit': [files('audit.py'), []],
   'authorities': [files('authorities.py'), []],
   'authors': [files('authors.py'), []],
+  'authors_raised': [files('authors.py'), ['--level', '1']],
   'backup': [files('backup.py'), []],
   'bank': [files('bank.py'), []],
   'bank_contracts': [files('bank_contracts.py'), []],
@@ -35,9 +45,11 @@ foreach name, call : {
   'booted_gateway': [files('booted_gateway.py'), []],
   'busy': [files('busy.py'), []],
   'care': [files('care.py'), []],
+  'catchup': [files('catchup.py'), ['--behind', '200000', '--rate', '2000', '--late-ms', '0']],
   'chaos_3': [files('chaos.py'), ['--nodes', '3', '--seconds', '60', '--seed', '12']],
   'chaos_5': [files('chaos.py'), ['--nodes', '5', '--seconds', '60', '--seed', '11']],
   'clients': [files('clients.py'), []],
+  'clients_open_books': [files('clients.py'), ['--level', '1']],
   'clients_page': [files('clients_page.py'), []],
   'collective': [files('collective.py'), []],
   'community_3': [files('community.py'), ['--nodes', '3', '--days', '7']],
@@ -72,6 +84,7 @@ foreach name, call : {
   'packages': [files('packages.py'), []],
   'paying': [files('paying.py'), []],
   'persons': [files('persons.py'), []],
+  'persons_cost': [files('persons_cost.py'), []],
   'powerloss': [files('powerloss.py'), []],
   'process': [files('process.py'), []],
   'proposals': [files('proposals.py'), []],
@@ -82,11 +95,12 @@ foreach name, call : {
   'raised': [files('raised.py'), []],
   'reading': [files('reading.py'), []],
   'real_community': [files('community.py'), ['--nodes', '3', '--data', 'real']],
+  'real_community_year': [files('community_year.py'), ['--data', 'real']],
   'measures': [files('measures.py'), []],
   'members': [files('members.py'), []],
   'restart': [files('restart.py'), ['--times', '5']],
   'receipts': [files('receipts.py'), []],
-  'receipts_salted': [files('receipts.py'), ['--level', '2']],
+  'receipts_unsalted': [files('receipts.py'), ['--level', '1']],
   'metrics': [files('metrics.py'), []],
   'snapshot': [files('snapshot.py'), []],
   'status': [files('status.py'), []],
@@ -102,21 +116,24 @@ foreach name, call : {
   'stubs': [files('stubs.py'), []],
   'tiles': [files('tiles.py'), []],
   'timers': [files('timers.py'), []],
+  'years': [files('years.py'), ['--rows', '500000', '--months', '12']],
   'compat': [files('compat.py'), []],
   'upgrade': [files('upgrade.py'), []], # builds the released commit first
 }
-  test(
-    name,
-    system_python,
-    args: [call[0], call[1]],
-    suite: sanitized.contains(name) ? ['integration', 'sanitized'] : ['integration'],
-    env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
-    depends: [concordat, concordatd, concordatd_faulty, concordat_load, concordat_verify, wire,
-      wrong_clock, concordat_gateway, libconcordat],
-    is_parallel: not measured.contains(name),
-    priority: (measured.contains(name) ? 0 : 10) + (longest.contains(name) ? 10 : 0),
-    timeout: 1200,
-  )
+  foreach suffix : also_level1.contains(name) ? ['', '_level1'] : ['']
+    test(
+      name + suffix,
+      system_python,
+      args: [call[0], call[1], suffix == '' ? [] : ['--level', '1']],
+      suite: sanitized.contains(name + suffix) ? ['integration', 'sanitized'] : ['integration'],
+      env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
+      depends: [concordat, concordatd, concordatd_faulty, concordat_load, concordat_verify, wire,
+        ledger_clock, wrong_clock, concordat_gateway, libconcordat],
+      is_parallel: not measured.contains(name),
+      priority: (measured.contains(name) ? 0 : 10) + (longest.contains(name) ? 10 : 0),
+      timeout: 1200,
+    )
+  endforeach
 endforeach
 
 test(

@@ -101,4 +101,4 @@ def test(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(test, level=2)
+    harness.main(test)

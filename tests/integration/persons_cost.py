@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """What closed books and their notes cost a local read: instructions of one node, all threads,
-counted by callgrind, against the same reads with open books. It takes minutes: not a part of CI."""
+counted by callgrind, against the same reads with open books. It takes minutes: full tier only."""
 import glob
 import json
 import os
@@ -114,4 +114,4 @@ def main(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=2)
+    harness.main(main)

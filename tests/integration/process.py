@@ -157,7 +157,7 @@ def audit_leaves_nothing(bench):
     folder = os.path.join(bench.folder, "tmp")
     for number in (signal.SIGHUP, signal.SIGTERM):
         os.mkdir(folder)
-        audit = subprocess.Popen([bench.cli, "audit", "--profile", bench.lab.profile],
+        audit = subprocess.Popen([bench.cli, "audit", "--profile", bench.officer()],
                                  env=dict(os.environ, TMPDIR=folder), stdout=subprocess.DEVNULL,
                                  stderr=subprocess.DEVNULL)
         while not glob.glob(f"{folder}/*/**/CURRENT", recursive=True) and audit.poll() is None:

@@ -4,17 +4,11 @@ Receipts and statements of before and after are proved by one policy; nodes that
 go on.
 """
 import os
-import sys
 
 import harness
 import heads
+import lab_client
 from harness import check
-
-try:
-    import lab_client
-except SystemExit as skip:
-    print(skip)
-    sys.exit(77)
 
 COSIGNED = 1
 
@@ -83,4 +77,5 @@ def test(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(test)
+    # Level 1: raised during the test.
+    harness.main(test, level=1)

@@ -146,7 +146,7 @@ def after(bench, acknowledged, receipt, size, policy):
     bench.run("policy", "--out", policy + ".new")
     recover_plan.pay(bench, "afterwards", "--receipt", new)
     bench.run("receipt", "verify", new, "--policy", policy + ".new")
-    said = bench.json("audit")
+    said = bench.json("audit", profile=bench.officer())
     check(said["cosigned_size"] == said["size"] == bench.facts()["epoch_size"] + 2,
           "business goes on, cosigned by the new nodes, and an audit from genesis is clean")
 

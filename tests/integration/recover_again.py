@@ -68,7 +68,7 @@ def from_export(bench):
     recover_plan.pay(bench, "third", "--receipt", os.path.join(bench.folder, "third.receipt"))
     size = bench.facts()["size"]
     export = os.path.join(bench.folder, "export")
-    bench.run("export", export)
+    bench.run("export", export, profile=bench.officer())
     burn(bench, "third")
     epoch = Epoch(bench, 4, export)
     epoch.propose()
@@ -103,7 +103,7 @@ def main(bench, _args):
     from_export(bench)
     members.add(bench, bench.nodes[0], "newcomer")
     bench.wait_level()
-    said = bench.json("audit", "newcomer")
+    said = bench.json("audit", "newcomer", profile=bench.officer())
     check(said["size"] == bench.facts()["size"], "a node that joins later has the whole ledger")
 
 

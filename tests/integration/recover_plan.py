@@ -235,7 +235,7 @@ def main(bench, _args):
     behind = bench.facts()["size"]
     acknowledged = [pay(bench, "late", "--receipt", late)] + [pay(bench, f"n{i}") for i in range(4)]
     export = os.path.join(bench.folder, "export")
-    bench.run("export", export)
+    bench.run("export", export, profile=bench.officer())
     acknowledged += killed_at_work(bench, os.path.join(bench.folder, "acks.txt"))
     shutil.rmtree(data[0])
     survivors(bench, data[1], data[2], export, (early, late, both, acknowledged, behind))

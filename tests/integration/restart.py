@@ -232,7 +232,7 @@ def main(bench, args):
     check_memory(bench, "after the restarts", slow)
     drain(bench, limit)
     check_memory(bench, "at the end", slow)
-    trial = bench.json("trial-balance")["lines"]
+    trial = bench.trial_balance()["lines"]
     check(trial and all(int(line["sum"]) == 0 for line in trial), "every family sums to zero")
 
 

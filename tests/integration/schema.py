@@ -282,10 +282,11 @@ def main(bench: harness.Bench, _args: Any) -> None:
     every_kind(bench)
     bench.up(3)
     node = Node(bench)
-    first = [e["name"] for e in node.agrees("ledger")["events"]]
-    check("party_add" in first and "vote" not in first, "level 1 has no votes")
-    bench.wait_well()
-    bench.raise_level()
+    if bench.level == 1:
+        first = [e["name"] for e in node.agrees("ledger")["events"]]
+        check("party_add" in first and "vote" not in first, "level 1 has no votes")
+        bench.wait_well()
+        bench.raise_level()
     governance(node)
     bench.run("contract", "deploy", EVERY)
     node.agrees("every.kind")

@@ -167,6 +167,7 @@ def stops(manager):
 def comes_back(bench, manager, name):
     """A start that fetches a checkpoint takes long, and is well."""
     bench.start(name)
+    bench.wait_level()
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     snapshot.fall_behind(bench, name, 2)
     manager.heard.clear()

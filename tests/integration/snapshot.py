@@ -284,7 +284,7 @@ def main(bench, args):
         check(size <= 3 * spacing + TAIL + 4 * SEGMENT, f"the log of {name} takes {size >> 10} KiB")
         check(len(checkpoints(bench, name)) <= 3, f"{name} keeps {len(checkpoints(bench, name))} "
                                                   "checkpoints")
-    trial = bench.json("trial-balance")["lines"]
+    trial = bench.trial_balance()["lines"]
     check(trial and all(int(line["sum"]) == 0 for line in trial), "every family sums to zero")
     check(not any("alarm:" in bench.log(n) for n in bench.nodes), "no alarm was raised")
 

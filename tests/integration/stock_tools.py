@@ -59,7 +59,8 @@ def install(folder):
         ["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--prefer-offline"],
         cwd=folder, capture_output=True, text=True, timeout=300)
     if not done or done.returncode != 0:
-        print("SKIP: buf curl and the validator:", done.stderr[-300:] if done else "no npm")
+        why = "npm ci: " + " ".join(done.stderr.split())[:300] if done else "npm is not installed"
+        harness.skip_part("buf curl and the validator", why)
         return None
     return glob.glob(os.path.join(folder, "node_modules", "@bufbuild", "buf-*", "bin", "buf"))[0]
 
@@ -336,4 +337,4 @@ def main(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=2)
+    harness.main(main)

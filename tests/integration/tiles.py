@@ -202,7 +202,11 @@ def closed(bench):
     bench.up(3)
     name = bench.nodes[0]
     status, _, _ = curl(bench, name, "/checkpoint")
-    check(status is None, "no certificate: the handshake fails")
+    if bench.level == 1:
+        check(status is None, "no certificate: the handshake fails")
+    else:  # persons connect without one, to open sessions
+        check([status] + [curl(bench, name, f"/tile/{kind}/000.p/1")[0] for kind in (0, "entries")]
+              == [403] * 3, "no certificate: the head, tiles and entries are refused")
     own = certified(bench, name)
     status, _, _ = curl(bench, name, "/tile/0/x999/999", *own)
     check(status == 404, "a client's certificate: answered")

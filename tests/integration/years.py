@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """What a ledger costs after many years: ten million rows in a table, 180 closed months.
 
-By hand, some ten minutes. Reading a row of the full table costs at most twice what it cost at a
+Some ten minutes; the full tier runs a twentieth of it.
+Reading a row of the full table costs at most twice what it cost at a
 hundredth of it, the nodes keep to their memory, and the ledger can be audited and exported.
 """
 import datetime
@@ -51,7 +52,7 @@ def submit(bench, contract, action, party, events):
     with open(path, "w", encoding="utf-8") as f:
         f.writelines(json.dumps({"args": args}) + "\n" for args in events)
     bench.run("submit", contract, action, "--events", path, "--as", party, "--deadline", "120",
-              timeout=300)
+              timeout=300, profile=bench.role(party))
 
 
 def fill(bench, first, last):
@@ -107,7 +108,7 @@ def close_months(bench, months):
 
 def timed(bench, *arguments):
     began = time.time()
-    done = bench.run(*arguments, timeout=3600)
+    done = bench.run(*arguments, timeout=3600, profile=bench.officer())
     last = (done.stdout + done.stderr).strip().splitlines()[-1]
     check(True, f"{arguments[0]} after {time.time() - began:.0f} s: {last}")
 
@@ -132,7 +133,7 @@ def main(bench, args):
     for node in bench.nodes:
         now, peak = restart.memory_mb(bench, node)
         check(peak <= MEMORY_MB, f"{node}: {now} MB now, {peak} MB at most, under {MEMORY_MB}")
-    own = bench.nodes[0]  # blocks are for clients of the institution that runs the node
+    own = bench.nodes[0]  # blocks are for officers of the institution that runs the node
     timed(bench, "audit", own, "--deadline", "60")
     timed(bench, "export", os.path.join(bench.folder, "export"), own, "--deadline", "60")
     done = subprocess.run(["du", "-sm", os.path.join(bench.folder, "export")], capture_output=True,

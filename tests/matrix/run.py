@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """The contract language in several builds: all must print the same bytes.
 
-Each build runs every events file of tests/vectors (and of ../shared/vectors/rules when it is there)
-against its results byte for byte, and prints the digest of the same random events as every other
+Each build runs every events file of tests/vectors against its results byte for byte, and prints
+the digest of the same random events as every other
 build. It does so twice: with the two programs below, which need base, crypto and rules alone, and,
 unless --reduced is given, with the whole command: `concordat rules run`, built by meson.
 
@@ -101,13 +101,11 @@ def run_command(program):
 
 
 def cases():
-    """(contract, events, results) of the project and, when it is there, of the folder beside it."""
+    """(contract, events, results) of every events file."""
     vectors = os.path.join(ROOT, "tests", "vectors")
-    beside = os.path.join(ROOT, "..", "shared")
     found = []
     for folder, texts in ((vectors + "/rules", [vectors + "/rules"]),
-                          (vectors + "/contracts_events", [ROOT + "/contracts"]),
-                          (beside + "/vectors/rules", [beside + "/design/contracts"])):
+                          (vectors + "/contracts_events", [ROOT + "/contracts"])):
         for events in sorted(glob.glob(folder + "/*.events.jsonl")):
             name = os.path.basename(events)[:-len(".events.jsonl")]
             text = next((t for t in (f"{d}/{name}.rules" for d in texts) if os.path.exists(t)), None)
@@ -131,8 +129,9 @@ def main():
             parser.error(f"there is no build {name}")
     missing = {BUILDS[n][0] for n in names if not shutil.which(BUILDS[n][0])}
     names = [n for n in names if BUILDS[n][0] not in missing]
-    if len(names) < 2:
+    if missing:
         print(f"SKIP: {', '.join(sorted(missing))} not installed")
+    if len(names) < 2:
         return 77
     contracts = sorted(glob.glob(ROOT + "/contracts/*.rules"))
     digests = {}

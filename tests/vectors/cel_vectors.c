@@ -1,5 +1,6 @@
 /* cel_vectors: the core tests of the public conformance suite of CEL, read in place from
- * CEL_SPEC_DIR, evaluated by the language's own compiler and evaluator. 534 of the 543 give the
+ * $CONCORDAT_SHARED/vectors/cel or from the folder given as argument,
+ * evaluated by the language's own compiler and evaluator. 534 of the 543 give the
  * identical result; the other nine are listed here, and what each gives instead. Exit 1 names every
  * difference; exit 77 (skipped) when the suite is absent. */
 #include <errno.h>
@@ -382,17 +383,17 @@ static void run_files(struct suite *s, const char *folder)
 
 int main(int argc, char **argv)
 {
-    const char *folder = getenv("CEL_SPEC_DIR");
-    char first[1024];
-    folder = folder != NULL && folder[0] != '\0' ? folder : argc > 1 ? argv[1] : ".";
-    (void)snprintf(first, sizeof first, "%s/%s.textproto", folder, FILES[0].name);
-    FILE *probe = fopen(first, "rb");
-    if (probe == NULL) {
-        printf("SKIP: %s is absent; set CEL_SPEC_DIR to tests/simple/testdata of cel-spec\n",
-               first);
+    const char *data = getenv("CONCORDAT_SHARED");
+    char folder[768];
+    if (argc > 1) {
+        (void)snprintf(folder, sizeof folder, "%s", argv[1]);
+    } else if (data != NULL && data[0] != '\0') {
+        (void)snprintf(folder, sizeof folder, "%s/vectors/cel", data);
+    } else {
+        puts("SKIP: CONCORDAT_SHARED is not set; its vectors/cel is tests/simple/testdata of "
+             "github.com/google/cel-spec (docs/TESTING.md)");
         return 77;
     }
-    (void)fclose(probe);
     struct rules_registry *registry = rules_registry_default();
     struct suite s = {.env = {registry, sha256, RULES_LEVEL_LAST}};
     run_files(&s, folder);

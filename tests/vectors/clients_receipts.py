@@ -216,4 +216,4 @@ def make(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(make)
+    harness.main(make, level=1)  # raised half-way: the vectors cover both levels

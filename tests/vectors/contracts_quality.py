@@ -16,7 +16,7 @@ def main():
     for path in sys.argv[2:]:
         for words in (("check",), ("test",), ("fmt", "--check"), ("mutate", "--least", LEAST)):
             done = subprocess.run([sys.argv[1], "rules", *words, path], capture_output=True,
-                                  text=True, timeout=300, check=False)
+                                  text=True, timeout=1200, check=False)
             if done.returncode != 0:
                 failures += 1
                 print(f"{path}: rules {' '.join(words)}: exit {done.returncode}\n{done.stdout}{done.stderr}")

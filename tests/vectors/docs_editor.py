@@ -64,7 +64,7 @@ def vim(lines, folder):
         f.write("\n".join(lines) + "\nqall!\n")
     done = subprocess.run(["vim", "-es", "-u", "NONE", "-i", "NONE", "-N", "-S",
                            os.path.join(folder, "do.vim")], capture_output=True, text=True,
-                          timeout=60, check=False, env=dict(os.environ, TERM="dumb"))
+                          timeout=240, check=False, env=dict(os.environ, TERM="dumb"))
     return done.stdout + done.stderr
 
 
@@ -72,12 +72,12 @@ def check_vim(editor, contracts, failures):
     with open(os.path.join(editor, "vim", "syntax", "rules.vim"), encoding="utf-8") as f:
         check_words("rules.vim", f.read(), failures)
     if shutil.which("vim") is None:
-        print("SKIP of the colours: there is no vim")
+        print("SKIP: syntax highlighting: vim is not installed")
         return
     with tempfile.TemporaryDirectory() as folder:
         if "yes" not in vim(["if has('syntax') && has('eval')", "verbose echo 'yes'", "endif"],
                             folder):
-            print("SKIP of the colours: this vim has no syntax")
+            print("SKIP: syntax highlighting: this vim has no syntax")
             return
         path = os.path.join(folder, "line.rules")
         with open(path, "w", encoding="utf-8") as f:

@@ -49,7 +49,7 @@ foreach name : ['solar', 'local', 'care', 'market']
   )
 endforeach
 
-# The conformance suite of CEL, read in place; skipped when it is absent.
+# The conformance suite of CEL, third-party data (docs/TESTING.md); skipped without it.
 test(
   'cel_vectors',
   executable(
@@ -57,7 +57,6 @@ test(
     'cel_vectors.c', 'cel_select.c', 'cel_textproto.c',
     dependencies: [rules_dep, crypto_dep],
   ),
-  args: meson.project_source_root() / '../shared/vectors/cel',
   suite: 'vectors',
 )
 

@@ -47,12 +47,12 @@ def offered(command, script, words, env):
 def main():
     program = os.path.abspath(sys.argv[1])
     env = dict(os.environ, PATH=os.path.dirname(program) + os.pathsep + os.environ["PATH"])
-    failed, absent = 0, []
+    failed = 0
     with tempfile.TemporaryDirectory() as folder:
         env["HOME"] = folder
         for shell, (command, text) in SHELLS.items():
             if shutil.which(shell) is None:
-                absent.append(shell)
+                print(f"SKIP: completion in {shell}: {shell} is not installed")
                 continue
             script = os.path.join(folder, shell)
             with open(script, "w", encoding="utf-8") as f:
@@ -66,7 +66,7 @@ def main():
     if run.returncode != 2 or "bash, fish and zsh" not in run.stderr:
         failed += 1
         print(f"tcsh: exit {run.returncode}: {run.stderr}")
-    print(f"completion: {failed} failures" + (f"; without {', '.join(absent)}" if absent else ""))
+    print(f"completion: {failed} failures")
     return 1 if failed else 0
 
 

@@ -12,7 +12,7 @@ import time
 try:
     import grpc
 except ImportError:
-    print("grpcio is not installed")
+    print("SKIP: grpcio is not installed")
     sys.exit(77)
 
 BIG = [("grpc.max_receive_message_length", 16 << 20)]
