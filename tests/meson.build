@@ -1,5 +1,7 @@
 python = import('python').find_installation('python3')
 
+test('runner_selftest', python, args: files('runner/selftest.py'), suite: 'tidy', timeout: 300)
+
 subdir('tidy')
 subdir('unit')
 subdir('vectors')

@@ -1,185 +1,159 @@
 #!/usr/bin/env python3
-"""Builds Concordat in every way it is tested and runs all tests.
+"""Builds Concordat and runs a tier of its tests (docs/TESTING.md).
 
-The last line is "N passed, N failed, N skipped"; before it stands each failed test with the last
-lines of its output. Exit 0 only if nothing failed and something ran.
+The last line is "N passed, N failed, N skipped". Before it come the slowest tests, every skip, and
+each failed test with the end of its output. Exit 0 only if nothing failed and something ran.
 """
 import argparse
-import json
 import os
-import subprocess
+import signal
 import sys
 import time
 
-ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-EPILOG = """examples:
-  tests/run                      everything, as CI does
-  tests/run --stages plain       the plain build only
-  tests/run --suites unit,vectors --stages plain
-  tests/run --fuzz-seconds 60    a longer fuzz stage
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "runner"))
+import schedule  # noqa: E402
+import tiers  # noqa: E402
+from builds import ROOT, Build, say, stop_children  # noqa: E402
+from results import Result, summarize  # noqa: E402
+
+EPILOG = """Unless a tier is given, NAME, --stages, --suites and --fuzz-seconds select from all
+tests.
+
+examples:
+  tests/run                      the quick tier, in build/
+  tests/run --ci                 what CI runs
+  tests/run --full               everything, before a release
+  tests/run --full --without-ci  only what --full adds to --ci
+  tests/run --ci --list          show a tier and run nothing
+  tests/run backup 'ledger_*'    tests by name, in build/
+  tests/run --stages asan backup
+  tests/run --stages plain --suites unit,vectors
+  tests/run --stages fuzz --fuzz-seconds 60
   tests/run --stages asan --suites integration
-                                 all of it under sanitizers, by hand: half an hour more
 """
-
-WAITING = {"integration", "sanitized"}  # suites whose tests mostly wait: one more than cores at once
-LAST_LINES = 15  # of a failed test's output, repeated at the end
-
-# stage -> (build folder, compiler, meson options, suites)
-STAGES = {
-    "plain": ("build-test", "gcc", [], ["tidy", "unit", "vectors", "sim", "integration"]),
-    "asan": ("build-asan", "gcc", ["-Db_sanitize=address,undefined", "-Doptimization=1"],
-             ["unit", "vectors", "sim", "sanitized"]),
-    "tsan": ("build-tsan", "gcc", ["-Db_sanitize=thread", "-Doptimization=1"], ["threads"]),
-    "fuzz": ("build-fuzz", "clang", ["-Dfuzz=true", "-Db_sanitize=address,undefined",
-                                     "-Doptimization=1"], ["fuzz-smoke"]),
-}
+STAGES = [*tiers.STAGES, *tiers.SCRIPTS]
 
 
-def say(text):
-    print(text, flush=True)
+def some_of(kind, known):
+    def parse(text):
+        for word in text.split(","):
+            if word not in known:
+                raise argparse.ArgumentTypeError(
+                    f"unknown {kind} '{word}'; one of {', '.join(known)}")
+        return list(dict.fromkeys(text.split(",")))
+    return parse
 
 
-def configure(folder, compiler, options):
-    path = os.path.join(ROOT, folder)
-    if not os.path.exists(os.path.join(path, "build.ninja")):
-        env = dict(os.environ, CC=compiler)
-        command = ["meson", "setup", path, ROOT, *options]
-        run = subprocess.run(command, env=env, capture_output=True, text=True)
-        if run.returncode != 0:
-            sys.stdout.write(run.stdout + run.stderr)
-            return False
-    return True
-
-
-def introspect(folder, what):
-    run = subprocess.run(["meson", "introspect", what, os.path.join(ROOT, folder)], check=True,
-                         capture_output=True, text=True)
-    return json.loads(run.stdout)
-
-
-def needed(folder, suites):
-    """The files that the tests of these suites run."""
-    ids = {i for test in introspect(folder, "--tests") for i in test["depends"]
-           if any(s.split(":")[-1] in suites for s in test["suite"])}
-    return [os.path.relpath(f, os.path.join(ROOT, folder))
-            for target in introspect(folder, "--targets") if target["id"] in ids
-            for f in target["filename"]]
-
-
-def build(folder, targets):
-    run = subprocess.run(["ninja", "-C", os.path.join(ROOT, folder), *targets],
-                         capture_output=True, text=True)
-    if run.returncode != 0:
-        sys.stdout.write(run.stdout[-20000:])
-    return run.returncode == 0
-
-
-class Failure:
-    """What failed, and the last lines it said."""
-
-    def __init__(self, name, words):
-        self.name, self.words = name, words
-
-
-def last_words(test):
-    """The last lines of a test's output: what it printed, then what it said on stderr."""
-    lines = []
-    for stream in ("stdout", "stderr"):
-        lines += (test.get(stream) or "").rstrip().splitlines()
-    return lines[-LAST_LINES:]
-
-
-def run_suites(stage, folder, suites, env):
-    """Runs meson's tests; returns how many passed, what failed, how many were skipped."""
-    command = ["meson", "test", "-C", os.path.join(ROOT, folder), "--no-rebuild",
-               "--print-errorlogs", "--logbase", "testlog"]
-    if WAITING.intersection(suites):
-        command += ["--num-processes", str((os.cpu_count() or 1) + 1)]
-    for suite in suites:
-        command += ["--suite", suite]
-    log = os.path.join(ROOT, folder, "meson-logs", "testlog.json")
-    if os.path.exists(log):
-        os.remove(log)
-    code = subprocess.run(command, env=env).returncode
-    passed = skipped = 0
-    failed = []
-    if os.path.exists(log):
-        with open(log, encoding="utf-8") as f:
-            for line in f:
-                test = json.loads(line)
-                if test["result"] in ("OK", "EXPECTEDFAIL"):
-                    passed += 1
-                elif test["result"] == "SKIP":
-                    skipped += 1
-                    reasons = [r for r in (test.get("stdout") or "").split("\n")
-                               if r.startswith("SKIP")]
-                    say(f"{stage}: {test['name']}: {reasons[0] if reasons else 'SKIP'}")
-                else:
-                    failed.append(Failure(f"{stage}: {test['name']} ({test['result']})",
-                                          last_words(test)))
-    if code != 0 and not failed:
-        failed.append(Failure(f"{stage}: the test runner itself failed with {code}", []))
-    return passed, failed, skipped
-
-
-def tell(failures):
-    """Every failed test at the very end, where nothing scrolls it away."""
-    for failure in failures:
-        say(f"FAILED {failure.name}")
-        for line in failure.words:
-            say(f"    | {line}")
-
-
-def main():
+def parse_arguments():
     parser = argparse.ArgumentParser(
         prog="tests/run", description=__doc__, epilog=EPILOG,
         formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--stages", default=",".join(STAGES), help="of plain,asan,tsan,fuzz")
-    parser.add_argument("--suites", help="only these suites of each stage")
-    parser.add_argument("--fuzz-seconds", type=int, default=5, help="for each fuzz target")
-    parser.add_argument("--no-setup", action="store_true", help="packages are there already (tests/run looks at this)")
-    args = parser.parse_args()
-    stages = args.stages.split(",")
-    for stage in stages:
-        if stage not in STAGES:
-            parser.error(f"unknown stage '{stage}'; one of {', '.join(STAGES)}")
-    passed = skipped = 0
-    failures = []
-    env = dict(os.environ, CONCORDAT_FUZZ_SECONDS=str(args.fuzz_seconds),
-               ASAN_OPTIONS="detect_leaks=1:abort_on_error=0",
-               UBSAN_OPTIONS="halt_on_error=1:print_stacktrace=1",
-               TSAN_OPTIONS="halt_on_error=1:suppressions=" +
-               os.path.join(ROOT, "tests", "tsan.supp"))
-    for stage in stages:
-        folder, compiler, options, suites = STAGES[stage]
-        if args.suites:
-            allowed = suites + ["integration"] * (stage == "asan")
-            suites = [s for s in allowed if s in args.suites.split(",")]
-        if not suites:
+    add, tier = parser.add_argument, parser.add_mutually_exclusive_group().add_argument
+    add("names", nargs="*", metavar="NAME", help="only these tests; shell patterns work")
+    tier("--ci", action="store_true", help="the CI tier; warnings and undeclared skips fail it")
+    tier("--full", action="store_true", help="all tests, as strict as --ci")
+    add("--without-ci", action="store_true", help="with --full: leave out what --ci runs")
+    add("--list", action="store_true", help="print stage, suites and name of the selected tests")
+    add("--stages", type=some_of("stage", STAGES), help=f"only these of {','.join(STAGES)}")
+    add("--suites", type=some_of("suite", sorted(tiers.SUITES)),
+        help="only these suites of each stage")
+    add("--fuzz-seconds", type=int, metavar="N", help="for each fuzz target (default 5)")
+    add("--build", metavar="DIR", type=os.path.abspath,
+        help="run the plain stage in this build directory, with the options that it has")
+    add("--no-setup", action="store_true", help="do not run deploy/setup first")
+    args = parser.parse_intermixed_args()
+    if args.without_ci and not args.full:
+        parser.error("--without-ci needs --full")
+    args.strict = args.ci or args.full
+    chosen = args.names or args.stages or args.suites or args.fuzz_seconds is not None
+    args.tier = "ci" if args.ci else "full" if args.full or chosen else "quick"
+    if not args.stages:
+        args.stages = STAGES if args.strict else ["plain"] if args.names else list(tiers.STAGES)
+    return parser, args
+
+
+def requested_suites(args, stage):
+    """Suites outside the tiers that this command line asks for."""
+    asked = args.tier == "full" and (args.suites or (args.names and not args.strict))
+    return tiers.STAGES[stage].on_request if asked else ()
+
+
+def is_selected(args, stage, test):
+    if args.names and not tiers.matches(test.name, args.names):
+        return False
+    if args.suites and test.suites.isdisjoint(args.suites):
+        return False
+    if args.without_ci and tiers.includes("ci", stage, test):
+        return False
+    if test.suites.intersection(requested_suites(args, stage)):
+        if args.names or not tiers.matches(test.name, tiers.FULL_ONLY):
+            return True
+    return tiers.includes(args.tier, stage, test)
+
+
+def select_builds(args, results):
+    """Configures the stages that may have a selected test; returns those that do."""
+    builds = []
+    for name in filter(tiers.STAGES.get, args.stages):
+        stage = tiers.STAGES[name]
+        suites = {*tiers.suites_of(args.tier, name), *requested_suites(args, name)}
+        if suites.isdisjoint(args.suites or suites):
             continue
-        began = time.time()
-        say(f"== {stage}: building with {compiler} {' '.join(options)}")
-        few = stage in ("tsan", "fuzz")  # the plain stage builds all there is
-        if not configure(folder, compiler, options) or \
-                not build(folder, needed(folder, suites) if few else []):
-            failures.append(Failure(f"{stage}: to build", []))
-            say(f"{stage}: FAILED to build")
-            continue
-        say(f"== {stage}: {', '.join(suites)} (built in {time.time() - began:.0f} s)")
-        failed = []
-        for part in ([s for s in suites if s not in WAITING], [s for s in suites if s in WAITING]):
-            if part:
-                more, wrong, without = run_suites(stage, folder, part, env)
-                passed += more
-                skipped += without
-                failed += wrong
-        failures += failed
-        for failure in failed:
-            say(f"FAILED {failure.name}")
-        say(f"== {stage}: done after {time.time() - began:.0f} s")
-    tell(failures)
-    say(f"{passed} passed, {len(failures)} failed, {skipped} skipped")
-    return 1 if failures or not passed else 0
+        if name == "plain" and (args.build or not args.strict):
+            build = Build(name, args.build or "build")
+            failure = build.configure([])
+        else:
+            # -g1 is enough for stack traces, and compiles and links faster than -g.
+            options = [*stage.options, "-Dc_args=-g1", *["-Dwerror=true"] * args.strict]
+            build = Build(name, stage.folder)
+            failure = build.configure(options, CC=stage.compiler)
+        build.spare_targets = name == "plain" and args.strict and not (args.names or args.suites)
+        build.selected = [test for test in build.registered if is_selected(args, name, test)]
+        if failure:
+            results.append(failure)
+        elif build.selected:
+            builds.append(build)
+    return builds
+
+
+def run(parser, args, results):
+    builds = select_builds(args, results)
+    if results:  # stop now, not after the other stages have run
+        return
+    scripts = [s for s in args.stages if s in tiers.SCRIPTS and args.tier == "full"
+               and not args.suites and tiers.matches(s, args.names or "*")]
+    rows = [(build.stage, "+".join(sorted(test.suites)), test.name)
+            for build in builds for test in build.selected] + [(s, "script", s) for s in scripts]
+    for name in tiers.unmatched(args.names, [row[2] for row in rows]):
+        parser.error(f"no selected test matches '{name}'; --full --list shows tests and stages")
+    if args.list:
+        for stage, suites, name in sorted(rows, key=lambda row: (STAGES.index(row[0]), row)):
+            print(f"{stage:10}{suites:22} {name}")
+        sys.exit(0)
+    began = time.monotonic()
+    schedule.run_builds(builds, results)
+    results.extend(map(schedule.run_script, scripts))
+    say(f"== {len(rows)} tests and their builds took {(time.monotonic() - began) / 60:.1f} minutes")
+
+
+def main():
+    parser, args = parse_arguments()
+    os.environ.update(
+        CONCORDAT_FUZZ_SECONDS=str(5 if args.fuzz_seconds is None else args.fuzz_seconds),
+        ASAN_OPTIONS="detect_leaks=1:abort_on_error=0",
+        UBSAN_OPTIONS="halt_on_error=1:print_stacktrace=1",
+        TSAN_OPTIONS="halt_on_error=1:suppressions=" + os.path.join(ROOT, "tests", "tsan.supp"))
+    if os.environ.get("CONCORDAT_SHARED"):  # tests run in the build directory
+        os.environ["CONCORDAT_SHARED"] = os.path.abspath(os.environ["CONCORDAT_SHARED"])
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    results = []
+    try:
+        run(parser, args, results)
+    except KeyboardInterrupt:
+        finished = [*results, Result("runner", "remaining tests", "interrupted")]
+        stop_children()
+        os._exit(summarize(finished, args.strict))  # without waiting for the background thread
+    return summarize(results, args.strict)
 
 
 if __name__ == "__main__":

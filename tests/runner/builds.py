@@ -1,0 +1,135 @@
+"""A meson build directory: configuring it, building what tests need, and running them."""
+import contextlib
+import json
+import os
+import subprocess
+import sys
+import threading
+import time
+from typing import Any
+
+import tiers
+from results import Result
+from tiers import Test
+
+ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+COMPILER_LINES = 40  # of a failed build, repeated in the summary
+
+children: list[subprocess.Popen[str]] = []
+starting = threading.Lock()
+
+
+def say(text: str) -> None:
+    sys.stdout.write(text + "\n")  # one write: two threads print
+    sys.stdout.flush()
+
+
+def execute(command: list[str], label: str = "", **variables: str) -> tuple[int, str]:
+    """The exit code and output of a command. With a label, lines are printed as they come."""
+    try:
+        with starting:
+            child = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                                     stderr=subprocess.STDOUT, text=True, errors="replace",
+                                     env=os.environ | variables)
+            children.append(child)
+    except OSError as error:
+        return 127, f"cannot run {command[0]}: {error.strerror}"
+    lines = []
+    for line in child.stdout or ():
+        lines.append(line)
+        if label and line.strip():
+            say(f"{label} | {line.rstrip()}")
+    return child.wait(), "".join(lines)
+
+
+def stop_children() -> None:
+    """Ends the running commands; no thread can start another one afterwards."""
+    starting.acquire()
+    for child in children:
+        child.terminate()
+    for child in children:
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            child.wait(10)
+
+
+class Build:
+    def __init__(self, stage: str, folder: str) -> None:
+        self.stage, self.folder = stage, os.path.join(ROOT, folder)
+        self.registered: list[Test] = []
+        self.selected: list[Test] = []
+        self.spare_targets = False  # also build what no test needs, such as benchmarks
+
+    def introspect(self, what: str) -> Any:
+        with open(f"{self.folder}/meson-info/intro-{what}.json", encoding="utf-8") as f:
+            return json.load(f)
+
+    def configure(self, options: list[str], **variables: str) -> Result | None:
+        """Returns the failure, if any. An existing directory is reconfigured, because it may date
+        from before the test packages were installed."""
+        again = ["--reconfigure"] * os.path.exists(f"{self.folder}/meson-private/coredata.dat")
+        code, output = execute(["meson", "setup", *again, self.folder, ROOT, "-Dtests=true",
+                                *options], **variables)
+        if code != 0:
+            return Result(self.stage, "configuration", f"exit {code}", output)
+        self.registered = [Test(t["name"], frozenset(s.partition(":")[2] for s in t["suite"]),
+                                frozenset(t["depends"]), t["is_parallel"])
+                           for t in self.introspect("tests")]
+        mistakes = tiers.mistakes(self.stage, self.registered) if self.registered else [
+            "meson registered no test because cmocka is missing; deploy/setup installs it"]
+        if mistakes:
+            return Result(self.stage, "list of tests", "invalid", "\n".join(mistakes))
+        return None
+
+    def targets(self) -> list[str]:
+        needed = {target for test in self.selected for target in test.depends}
+        tested = {target for test in self.registered for target in test.depends}
+        product = tiers.STAGES[self.stage].whole_product
+        return [os.path.relpath(os.path.join(os.path.realpath(os.path.dirname(path)),
+                                             os.path.basename(path)), os.path.realpath(self.folder))
+                for t in self.introspect("targets")
+                if t["id"] in needed or (product and t["installed"])
+                or (self.spare_targets and t["build_by_default"] and t["id"] not in tested)
+                for path in t["filename"]]
+
+    def compile(self, niceness: int) -> Result | None:
+        """Returns the failure, if any, with the compiler's first messages."""
+        began = time.monotonic()
+        say(f"== {self.stage}: building in {os.path.relpath(self.folder)}")
+        code, output = execute(["nice", f"-n{niceness}", "ninja", "-C", self.folder,
+                                *self.targets()], NINJA_STATUS="[step] ")
+        if code == 0:
+            say(f"== {self.stage}: built in {time.monotonic() - began:.0f} s")
+            return None
+        lines = [line for line in output[max(0, output.find("FAILED: ")):].splitlines()
+                 if not line.startswith("[step] ")]
+        say("\n".join(lines))
+        return Result(self.stage, f"build for {len(self.selected)} tests", f"exit {code}",
+                      "\n".join(lines[:COMPILER_LINES]), shown_lines=COMPILER_LINES)
+
+    def run(self, tests: list[Test], group: str, jobs: int, niceness: int,
+            timeout_factor: int) -> list[Result]:
+        """One result for each test, also if meson ends early."""
+        began = time.monotonic()
+        log = f"{self.folder}/meson-logs/testlog-{group}.json"
+        with contextlib.suppress(FileNotFoundError):
+            os.remove(log)
+        suites = {suite for test in tests for suite in test.suites}  # names repeat across suites
+        missing = [test.name for test in tests]
+        code, output = execute(
+            ["nice", f"-n{niceness}", "meson", "test", "-C", self.folder, "--no-rebuild",
+             "--print-errorlogs", f"--logbase=testlog-{group}", f"--num-processes={jobs}",
+             f"--timeout-multiplier={timeout_factor}", *(f"--suite={s}" for s in sorted(suites)),
+             *dict.fromkeys(missing)], f"{self.stage} {group}")
+        results = []
+        with contextlib.suppress(FileNotFoundError), open(log, encoding="utf-8") as f:
+            for entry in map(json.loads, f):
+                name = entry["name"].rpartition(" / ")[2].rpartition(":")[2]
+                text = "\n".join((entry.get(s) or "").rstrip() for s in ("stdout", "stderr"))
+                results.append(Result(self.stage, name, entry["result"], text, entry["duration"]))
+                if name in missing:
+                    missing.remove(name)
+        results += [Result(self.stage, name, "not run") for name in missing]
+        if code != 0 and not any(result.failed for result in results):
+            results.append(Result(self.stage, "meson test", f"exit {code}", output))
+        say(f"== {self.stage} {group}: {len(tests)} tests in {time.monotonic() - began:.0f} s")
+        return results

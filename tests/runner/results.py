@@ -1,0 +1,62 @@
+"""The results of a test run, and the summary that ends it."""
+import re
+from dataclasses import dataclass
+
+import tiers
+
+LAST_LINES = 15  # of a failed test's output, repeated in the summary
+SLOWEST = 20
+SKIP_LINE = re.compile(r"^[ \t]*SKIP\b:?[ \t]*(.*)$", re.M)
+# How cmocka, TAP (node --test) and unittest report a skipped case.
+FRAMEWORK_SKIP = re.compile(r"^(?:\[  SKIPPED \] \w+|[ \t]*ok .*# SKIP.*|OK \(skipped=.*)$", re.M)
+
+
+@dataclass(frozen=True)
+class Result:
+    stage: str
+    name: str
+    status: str  # OK, SKIP, or the kind of failure
+    output: str = ""
+    seconds: float = 0.0
+    shown_lines: int = LAST_LINES
+
+    @property
+    def failed(self) -> bool:
+        return self.status not in ("OK", "EXPECTEDFAIL", "SKIP")
+
+    def skips(self) -> list[str]:
+        """What the test did not run, and why."""
+        found = SKIP_LINE.findall(self.output) or FRAMEWORK_SKIP.findall(self.output)
+        if not found and self.status == "SKIP":
+            return self.output.strip().splitlines()[-1:] or ["no reason given"]
+        return list(dict.fromkeys(found))
+
+
+def summarize(results: list[Result], strict: bool) -> int:
+    """Prints the summary and returns the exit code. Each test counts once: one that left out a part
+    counts as skipped, and as failed if strict is set and the skip is not declared."""
+    slowest = sorted((r for r in results if r.seconds), key=lambda r: -r.seconds)[:SLOWEST]
+    if slowest:
+        print("== slowest tests")
+    for result in slowest:
+        print(f"{result.seconds:7.1f} s  {result.stage}: {result.name}")
+    failures = []
+    passed = skipped = 0
+    for result in results:
+        title, skips = f"{result.stage}: {result.name}", result.skips()
+        undeclared = [skip for skip in skips if not tiers.is_declared(result.name, skip)]
+        for skip in skips:
+            print(f"SKIPPED {title}{'' if result.status == 'SKIP' else ' (in part)'}: {skip}")
+        if result.failed:
+            failures.append((f"{title} ({result.status})",
+                             result.output.strip().splitlines()[-result.shown_lines:]))
+        elif strict and undeclared:
+            failures.append((f"{title} (skip not declared in tests/runner/tiers.py)", undeclared))
+        elif skips:
+            skipped += 1
+        else:
+            passed += 1
+    for title, lines in failures:
+        print(f"FAILED {title}", *lines, sep="\n    | ")
+    print(f"{passed} passed, {len(failures)} failed, {skipped} skipped", flush=True)
+    return 1 if failures or all(result.status == "SKIP" for result in results) else 0

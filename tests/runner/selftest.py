@@ -1,0 +1,91 @@
+#!/usr/bin/env python3
+"""Runs a copy of the test runner, with real meson and ninja, on a project of a few small tests."""
+import pathlib
+import shutil
+import subprocess
+import sys
+import tempfile
+
+HERE = pathlib.Path(__file__).resolve().parent
+FILES = {
+    "meson.build": """project('toy', 'c')
+sh = find_program('sh')
+test('small', executable('small', 'small.c'), suite: 'unit')
+test('long', executable('long', 'long.c'), suite: 'sim')
+test('new', sh, args: ['-c', 'true'], suite: 'integration', is_parallel: false)
+test('data', sh, args: ['-c', 'echo SKIP: no data; exit 77'], suite: 'vectors')
+test('varies', sh, args: files('varies.sh'), suite: 'integration')
+""",
+    "meson_options.txt": "option('tests', type: 'boolean')\n",
+    "small.c": "int main(void) { return 0; }\n",
+    "long.c": "int main(void) { return 0; }\n",
+    "varies.sh": "echo 'SKIP: the proxy: no nginx' >&2\n",
+    "tests/platforms/run": "#!/bin/sh\necho fresh root\n",
+}
+LISTS = """
+STAGES = {"plain": STAGES["plain"], "asan": Stage("build-asan", "gcc", (), ("unit", "sim"),
+                                                  ("unit",), ("integration",))}
+QUICK, FULL_ONLY, DECLARED_SKIPS = ["varies"], ["lo*"], [("data", "no data")]
+"""
+
+
+def expect(root, arguments, code, last, *words):
+    done = subprocess.run([sys.executable, "-B", root / "tests/run.py", *arguments.split()],
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    assert done.returncode == code and done.stdout.endswith(last + "\n") and all(
+        word in done.stdout for word in words), f"{arguments}: {done.returncode}\n{done.stdout}"
+    print(f"ok: tests/run {arguments}")
+    return done.stdout
+
+
+def append(path, text):
+    path.write_text(path.read_text() + text)
+
+
+def tiers_and_skips(root):
+    expect(root, "", 0, "1 passed, 0 failed, 1 skipped", "slowest tests", " s  plain: small",
+           "SKIPPED plain: varies (in part): the proxy: no nginx")
+    assert (root / "build/small").exists() and not (root / "build-test").exists()
+    expect(root, "--ci", 1, "3 passed, 1 failed, 1 skipped", "SKIPPED plain: data: no data",
+           "FAILED plain: varies (skip not declared", "| the proxy: no nginx", "asan: small")
+    assert not list(root.glob("build*/long")), "only what a tier needs is built"
+    expect(root, "--full --without-ci", 0, "3 passed, 0 failed, 0 skipped", "plain: long",
+           "asan: long", "platforms | fresh root")
+    assert len(expect(root, "--full --list", 0, "platforms").splitlines()) == 8
+    expect(root, "--stages asan --suites integration --list", 0, "varies", "new")
+    expect(root, "small smal", 2, "", "no selected test matches 'smal'")
+    for script, shown in (("exit 77", "no reason given"),
+                          ("echo SKIP: no data", "no data"),  # declared for another test
+                          ("echo '[  SKIPPED ] a_case'", "[  SKIPPED ] a_case"),
+                          ("echo wrong sum; exit 1", "wrong sum")):
+        (root / "varies.sh").write_text(script)
+        expect(root, "--ci --stages plain varies", 1, f"| {shown}\n0 passed, 1 failed, 0 skipped")
+
+
+def broken_projects(root):
+    (root / "small.c").write_text("int main(void) { int spare; return 0; }\n")
+    expect(root, "small", 0, "1 passed, 0 failed, 0 skipped")
+    output = expect(root, "--ci --stages plain", 1, "0 passed, 1 failed, 0 skipped")
+    assert "-Werror=unused-variable" in output.partition("FAILED plain: build")[2], output
+    append(root / "tests/runner/tiers.py", "QUICK += ['vareis']\n")
+    append(root / "meson.build", "test('lost', sh, suite: 'uint')\n")
+    expect(root, "", 1, "0 passed, 1 failed, 0 skipped", "'vareis', which matches no test",
+           "no stage runs the test 'lost'")
+
+
+def main():
+    with tempfile.TemporaryDirectory() as folder:
+        root = pathlib.Path(folder)
+        shutil.copytree(HERE, root / "tests/runner", ignore=shutil.ignore_patterns("__pycache__"))
+        shutil.copy(HERE.parent / "run.py", root / "tests")
+        append(root / "tests/runner/tiers.py", LISTS)
+        for name, text in FILES.items():
+            (root / name).parent.mkdir(exist_ok=True)
+            (root / name).write_text(text)
+        (root / "tests/platforms/run").chmod(0o755)
+        tiers_and_skips(root)
+        broken_projects(root)
+
+
+if __name__ == "__main__":
+    main()

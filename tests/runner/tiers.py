@@ -1,0 +1,112 @@
+"""Which tests each tier runs, in which builds, and which skips are accepted.
+
+Test names are shell patterns; one that matches no test is an error. A test that is not named here
+runs in the ci and full tiers.
+"""
+from collections.abc import Iterable
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
+
+
+@dataclass(frozen=True)
+class Stage:
+    """One way of building the project, and the meson suites that run in it."""
+
+    folder: str
+    compiler: str
+    options: tuple[str, ...]
+    suites: tuple[str, ...]
+    ci_suites: tuple[str, ...]
+    on_request: tuple[str, ...] = ()  # suites that run only when they or their tests are named
+    whole_product: bool = True        # build all that is installed, besides the tests' dependencies
+
+
+@dataclass(frozen=True)
+class Test:
+    name: str
+    suites: frozenset[str]
+    depends: frozenset[str]  # ids of meson's targets
+    parallel: bool
+
+
+PLAIN = ("tidy", "unit", "vectors", "sim", "integration")
+ASAN = ("-Db_sanitize=address,undefined", "-Doptimization=1")
+STAGES = {
+    "plain": Stage("build-test", "gcc", (), PLAIN, PLAIN),
+    "asan": Stage("build-asan", "gcc", ASAN, ("unit", "vectors", "sim", "sanitized"),
+                  ("unit", "sanitized"), on_request=("integration",)),
+    "tsan": Stage("build-tsan", "gcc", ("-Db_sanitize=thread", "-Doptimization=1"), ("threads",),
+                  ("threads",), whole_product=False),
+    "fuzz": Stage("build-fuzz", "clang", ("-Dfuzz=true", *ASAN), ("fuzz-smoke",), (),
+                  whole_product=False),
+}
+SUITES = {suite for stage in STAGES.values() for suite in stage.suites}
+
+# Stages of the full tier that are one script each.
+SCRIPTS = {"platforms": "tests/platforms/run"}
+
+# The quick tier: the unit suite and these.
+QUICK = [
+    "tidy", "tidy_selftest",
+    "apportion_vectors", "auction_vectors", "calendar_vectors", "keys_vectors", "language_vectors",
+    "rules_vectors_*", "clients_vectors", "contracts_vectors", "contracts_auction",
+    "contracts_care", "contracts_currency", "contracts_keys", "contracts_settlement",
+    "contracts_life_*", "docs_*",
+    "driver_directed", "product_1", "product_council", "product_same",
+    "community_3", "backup", "gateway", "python_library", "compat",
+]
+
+FULL_ONLY = [
+    "product_bug_*", "driver_without_*",      # planted bugs: they test the simulators
+    "chaos_5", "community_5", "community_7",  # CI runs them with three nodes
+    "*_level1",                               # CI runs them at the default level
+    "catchup", "years", "persons_cost",       # costs at size
+]
+
+# The only skips that the ci and full tiers accept: a test, and words of its SKIP line.
+DECLARED_SKIPS = [
+    # Third-party data is not part of the repository.
+    ("cel_vectors", "CONCORDAT_SHARED is not set"),
+    ("real_community*", "CONCORDAT_SHARED is not set"),
+    # Properties of the machine that no package changes.
+    ("storage_logstore", "this file system makes no holes"),
+    ("slow_disk*", "one of a hundred syncs takes"),
+    ("idle", "the machine is busy"),
+]
+
+
+def matches(name: str, patterns: Iterable[str]) -> bool:
+    return any(fnmatchcase(name, pattern) for pattern in patterns)
+
+
+def unmatched(patterns: Iterable[str], names: list[str]) -> list[str]:
+    return [p for p in patterns if not any(fnmatchcase(name, p) for name in names)]
+
+
+def suites_of(tier: str, stage: str) -> tuple[str, ...]:
+    if tier == "quick" and stage != "plain":
+        return ()
+    return STAGES[stage].suites if tier == "full" else STAGES[stage].ci_suites
+
+
+def includes(tier: str, stage: str, test: Test) -> bool:
+    if test.suites.isdisjoint(suites_of(tier, stage)):
+        return False
+    if tier != "full" and matches(test.name, FULL_ONLY):
+        return False
+    return tier != "quick" or "unit" in test.suites or matches(test.name, QUICK)
+
+
+def is_declared(name: str, skip: str) -> bool:
+    return any(fnmatchcase(name, pattern) and words in skip for pattern, words in DECLARED_SKIPS)
+
+
+def mistakes(stage: str, tests: list[Test]) -> list[str]:
+    """What would lose a test unnoticed. The lists above name tests of the plain stage."""
+    found = [f"no stage runs the test '{test.name}'; give it one of the suites "
+             f"{', '.join(sorted(SUITES))}" for test in tests if test.suites.isdisjoint(SUITES)]
+    if stage == "plain":
+        listed = [*QUICK, *FULL_ONLY, *(pattern for pattern, _ in DECLARED_SKIPS)]
+        found += [f"tests/runner/tiers.py lists '{pattern}', which matches no test"
+                  for pattern in unmatched(listed, [test.name for test in tests])]
+    return found
