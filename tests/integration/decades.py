@@ -34,7 +34,7 @@ class Clock:
     def go(self, days):
         """It is so many days ahead."""
         with open(self.path, "r+", encoding="utf-8") as f:
-            f.write(f"{days * DAY:<20}")
+            f.write(f"{int(days * DAY):<20}")
 
     def next_year(self):
         self.years += 1

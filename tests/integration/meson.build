@@ -37,6 +37,7 @@ foreach name, call : {
   'backup': [files('backup.py'), []],
   'bank': [files('bank.py'), []],
   'bank_contracts': [files('bank_contracts.py'), []],
+  'bank_dates': [files('bank_dates.py'), []],
   'bills': [files('bills.py'), []],
   'books': [files('books.py'), ['--gateway']],
   'bad_input': [files('bad_input.py'), []],

@@ -171,6 +171,14 @@ test(
   timeout: 300,
 )
 
+test(
+  'contracts_punctual',
+  python,
+  args: [files('contracts_punctual.py'), concordat],
+  suite: 'vectors',
+  timeout: 300,
+)
+
 # Ten kinds of faults as properties of every text, and that each finds its kind in the released ones.
 contracts_probe = executable(
   'contracts_probe',

@@ -1,0 +1,95 @@
+#!/usr/bin/python3
+"""Taxes are collected on the due date, a Sunday, and the statements are imported late. Only the
+late payer is charged. Each party has only its own key and a plain client certificate."""
+import datetime
+import json
+import os
+import time
+
+import harness
+from bank import Desk, ordered
+from decades import Clock
+from harness import check
+
+TAX = "city.tax"
+HOMES = {"tax.office": "ville", "council.dam": "ville", "tax.collector": "social",
+         "bank.gateway": "energie"}
+
+
+def register(bench, *parties):
+    """Registers parties of one institution; returns a profile with their keys alone."""
+    home = HOMES[parties[0]]
+    keys = {party: bench.lab.path(f"{party}.key") for party in parties}
+    for party, key in keys.items():
+        bench.run("keygen", "party", party, "--out", key)
+        bench.run("party", "add", party, "--key", key + ".pub", "--as", f"{home}.officer")
+    with open(bench.lab.profile, encoding="utf-8") as f:
+        profile = json.load(f)
+    profile.update(cert=f"{home}/client/client.crt", key=f"{home}/client/client.key",
+                   parties=keys, governance={}, officers={})
+    with open(bench.lab.path(f"{parties[0]}.json"), "w", encoding="utf-8") as f:
+        json.dump(profile, f)
+    return f.name
+
+
+def main(bench, _args):
+    clock = Clock(bench.build, bench.folder)
+    bench.up(3)
+    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "tax.rules"))
+    office = register(bench, "tax.office", "council.dam")
+    collector, gateway = register(bench, "tax.collector"), register(bench, "bank.gateway")
+    desk = Desk(bench, TAX, "tax.collector", ["ines", "omar", "piet"])
+    today = datetime.date.today()
+    due = today + datetime.timedelta(55 - today.weekday())
+
+    def day(after_due):
+        return due + datetime.timedelta(after_due)
+
+    def go(to):
+        noon = datetime.datetime.combine(to, datetime.time(12), datetime.timezone.utc)
+        clock.go((noon.timestamp() - time.time()) / 86400)
+        deadline = time.time() + 60  # the ledger's time follows the clocks by a heartbeat
+        while bench.json("submit", TAX, "bank_withdraw", "--as", desk.own, "--arg=batch=none",
+                         "--arg=who=none", code=1, profile=collector)["time"] < str(to):
+            assert time.time() < deadline, f"the ledger does not reach {to}"
+
+    def submit(event, *signers, **args):
+        bench.run("submit", TAX, event, *(f"--as={signer}" for signer in signers),
+                  *(f"--arg={name}={value}" for name, value in args.items()), profile=office)
+
+    def book(first, last):
+        statement = desk.bank.write(desk.path(f"{first}.xml"), day(first), day(last))
+        desk.book(statement, "--own", desk.own, profile=gateway)
+
+    def state():
+        bills = bench.lines("rows", TAX, "bill", profile=office)
+        charges = [int(bench.json("balance", f"{TAX}/{account}", profile=office)["quanta"])
+                   for account in ("costs", "penalties")]
+        return [bill["row"]["status"] for bill in bills] + charges
+
+    submit("set_rate", "council.dam", "tax.office", kind="waste", since=day(-45), part="10 pct",
+           free="0 EUR")
+    go(day(-45))
+    for n, payer in enumerate(("ines", "omar", "piet"), 1):
+        submit("assess", "tax.office", id=f"W-00{n}", payer=payer, kind="waste", base_day=day(-45),
+               base="3000 EUR")
+    desk.day = due
+    exported = desk.export("--except", "W-002", "--except", "W-003", profile=collector)
+    check(ordered(exported) == {"W-001": 30000} and exported["due"] > str(due),
+          "the direct debit moves to the next business day")
+    desk.bank.receive(day(-2), 30000, desk.ibans["omar"], "W-002")
+    desk.send(exported)
+    desk.bank.receive(day(2), 30000, desk.ibans["piet"], "W-003")
+    go(day(4))
+    check(state() == ["due", "due", "due", 0, 0], "reminders wait for the statement")
+    book(0, 3)
+    go(day(60))
+    check(state() == ["paid", "enforcement", "reminded", 1600, 3000],
+          "the direct debit was in time, the transfer after the due date was not")
+    book(-3, -1)
+    check(state() == ["paid", "paid", "reminded", 800, 0],
+          "a forgotten statement reverses the fee, the penalty and the enforcement")
+
+
+if __name__ == "__main__":
+    harness.main(main, level=2)
