@@ -1,10 +1,13 @@
-/* The actions of the reserved contract `ledger` and what they take; for govern*.c alone. */
+/* The actions of the reserved contract `ledger` and what they take. */
 #ifndef LEDGER_GOVERN_FORMS_H
 #define LEDGER_GOVERN_FORMS_H
 
 #include "rules/rules.h"
 
 enum { GOVERNANCE_VERSION = 1 };
+
+/* The action in the records of its timers. */
+#define GOVERNANCE_TIMER_EVENT "proposal_due"
 
 struct deed;
 

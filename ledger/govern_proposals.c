@@ -17,8 +17,6 @@ enum {
                       makes all nodes compile them, and run their examples */
 };
 
-#define TIMER_EVENT "proposal_due"
-
 static int64_t block_seconds(const struct ledger *l)
 {
     return rules_time_of_ns(l->apply.head.time_ns).seconds;
@@ -139,7 +137,7 @@ static struct timer timer_of(const struct ledger_proposal *p)
         .at = {.seconds = p->state == PROPOSAL_AGREED ? p->from : p->closes},
         .position = p->timer,
         .contract = bytes_text(GOVERNANCE_CONTRACT),
-        .event = bytes_text(TIMER_EVENT),
+        .event = bytes_text(GOVERNANCE_TIMER_EVENT),
     };
 }
 

@@ -133,6 +133,7 @@ static const struct shape_field FIELDS_watch_entry[] = {
     F_VALUE(watch_entry, contract_version),
     F_VALUE(watch_entry, action),
     F_VALUE(watch_entry, end),
+    F_VALUE(watch_entry, sifted),
 };
 SHAPE(watch_entry, concordat__v1__watch_entry__descriptor);
 

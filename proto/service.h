@@ -120,6 +120,7 @@ struct watch_entry {
     uint64_t contract_version;
     struct bytes action;
     enum end end;
+    bool sifted;
 };
 
 struct watch_reply {

@@ -135,6 +135,7 @@ struct node {
 
     /* query.c: queries that are read piece by piece */
     struct long_queries {
+        size_t large_count; /* open queries of over QUERY_BYTES_MAX */
         struct query *first, **last;
         struct loop_task task;
         const void *trial; /* trials.c: the one that is computed; NULL: none */

@@ -4,12 +4,23 @@
 #include "server/parts.h"
 #include "server/service/query.h"
 
+enum { ACCOUNT_BYTES = 512 }; /* on average: contract, family and five keys of 64 bytes each */
+
 struct balances_reading {
     const struct balances_request *q;
     const struct sight *who;
     struct balances_reply reply;
     struct refusal no; /* of the whole call */
 };
+
+static size_t place_size(const struct account *account)
+{
+    size_t size = account->place.size;
+    for (size_t i = 0; i < account->key_count; i++) {
+        size += account->keys[i].size + 1;
+    }
+    return size;
+}
 
 static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_local,
                   struct errtext *reterr)
@@ -21,6 +32,10 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
                         BALANCES_MAX, q->account_count);
     }
     for (size_t i = 0; i < q->account_count; i++) {
+        if (place_size(&q->accounts[i]) > QUERY_BYTES_MAX) {
+            return err_fail(reterr, ERR_LIMIT, "accounts[%zu]: at most %d bytes", i,
+                            QUERY_BYTES_MAX);
+        }
         query_account(&q->accounts[i], a);
     }
     struct balances_reading *r = arena_new(a, 1, sizeof *r);
@@ -112,5 +127,9 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
     return err_ok();
 }
 
-const struct query_kind BALANCES_KIND = {
-    .path = METHOD_BALANCES, .decode = decode, .permit = permit, .serve = serve, .piece = piece};
+const struct query_kind BALANCES_KIND = {.path = METHOD_BALANCES,
+                                         .bytes_max = (size_t)BALANCES_MAX * ACCOUNT_BYTES,
+                                         .decode = decode,
+                                         .permit = permit,
+                                         .serve = serve,
+                                         .piece = piece};

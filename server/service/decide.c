@@ -130,10 +130,12 @@ static void answer_simulated(struct decide *d, const struct ledger_simulation *s
             .timer = from->timer,
             .outcome_json = from->outcome_json,
         };
+        events[i].sifted =
+            !is_governance(contract) && !sight_decision(&d->who, contract, from->outcome.action);
         if (from->trace_json.size == 0 || is_governance(contract)) {
             continue;
         }
-        if (sight_decision(&d->who, contract, from->outcome.action)) {
+        if (!events[i].sifted) {
             events[i].effects = from->effects_json;
             events[i].trace = trace_of(from->trace_json);
             events[i].words = words_of(d, from->program, &all);
@@ -284,6 +286,24 @@ static err find_position(struct decide *d, uint64_t *ret, struct refusal *no,
     return err_ok();
 }
 
+/* Reduces the effects to the requested part, if they do not fit beside the rest of the reply. */
+static void cut_effects(const struct explain_request *q, struct explain_reply *r)
+{
+    const size_t size = r->effects.size;
+    const size_t offset = q->effects_offset < size ? (size_t)q->effects_offset : size;
+    if (q->effects_offset > 0) {
+        r->trace = r->words = bytes_of(NULL, 0);
+    }
+    const size_t used =
+        1024 + r->outcome_json.size + r->outcome.text.size + r->trace.size + r->words.size;
+    const size_t room = used < GRPC_MESSAGE_BYTES_MAX ? GRPC_MESSAGE_BYTES_MAX - used : 0;
+    if (offset > 0 || size > room) {
+        r->effects_size = size;
+        r->effects =
+            bytes_of(r->effects.data + offset, size - offset < room ? size - offset : room);
+    }
+}
+
 static void answer_explained(struct decide *d, const struct ledger_explanation *x,
                              struct buf *reply)
 {
@@ -304,10 +324,14 @@ static void answer_explained(struct decide *d, const struct ledger_explanation *
         r.words = words_of(d, x->program, &all);
         sight_note_trace(&d->who, LOOK_EXPLANATION, contract, x->trace_json);
     } else { /* A person has signed it, but the trace tells what others have. */
+        r.sifted = true;
         r.trace = bytes_of(NULL, 0);
         r.effects = sight_effects(&d->who, contract, r.effects, &d->arena);
     }
     sight_note_effects(&d->who, LOOK_EXPLANATION, contract, r.effects);
+    if (d->explain->chunks) {
+        cut_effects(d->explain, &r);
+    }
     explain_reply_encode(&r, reply);
 }
 
@@ -362,8 +386,9 @@ static void answer(struct decide *d, struct grpc_call *call)
     } else if (no.reason != REASON_NONE) {
         refusal_send(call, &no);
     } else if (reply.overflow) {
-        no = refusal_of(REASON_TOO_LARGE, "the answer is over %d bytes; try fewer events",
-                        GRPC_MESSAGE_BYTES_MAX);
+        no = refusal_of(REASON_TOO_LARGE, "the answer is over %d bytes; %s", GRPC_MESSAGE_BYTES_MAX,
+                        d->simulate != NULL ? "try fewer events"
+                                            : "upgrade the client, or set `chunks` in the request");
         refusal_send(call, &no);
     } else {
         grpc_call_reply(call, buf_bytes(&reply));

@@ -19,6 +19,7 @@
 enum {
     PIECE_ITEMS = 16, /* postings: some 0.1 ms */
     TURNS_MAX = 8,    /* long queries that are read in turns: each holds what it has read so far */
+    LARGE_MAX = 1024, /* queries over QUERY_BYTES_MAX at once: less memory than READS_MAX others */
 };
 
 struct query {
@@ -28,6 +29,7 @@ struct query {
     const struct query_kind *kind;
     struct grpc_call_ref ref;
     struct arena arena;
+    bool large; /* counts towards LARGE_MAX */
     void *request;
     struct sight who;
     struct marks_wait *marks; /* owned; NULL for most kinds, as it is larger than all the rest */
@@ -99,7 +101,6 @@ QUERY_DECODE(statement_request)
 QUERY_DECODE(list_contracts_request)
 QUERY_DECODE(get_contract_request)
 QUERY_DECODE(measures_request)
-QUERY_DECODE(trial_balance_request)
 
 static err decode_balance(struct bytes wire, struct arena *a, void **ret, bool *ret_local,
                           struct errtext *reterr)
@@ -224,15 +225,9 @@ static err serve_statement(struct node *n, const void *request, struct arena *a,
     return err_ok();
 }
 
-/* The part of a list that a reply shows. */
-struct page {
-    size_t from, count;
-    struct buf next; /* the token of what follows, or empty; freed by who asked for the page */
-};
-
-static struct page page_of(struct bytes token, uint32_t page_size, size_t all)
+struct query_page query_page_of(struct bytes token, uint32_t page_size, size_t all)
 {
-    struct page p = {0};
+    struct query_page p = {0};
     size_t most = page_size == 0 || page_size > PAGE_SIZE_MAX ? PAGE_SIZE_MAX : page_size;
     if (token.size == 8) {
         struct cursor c = cursor_of(token);
@@ -270,7 +265,7 @@ static err serve_list_contracts(struct node *n, const void *request, struct aren
     const struct ledger_contract *all = ledger_contracts(n->ledger, a, &count);
     (void)no;
     (void)reterr;
-    struct page page = page_of(q->page_token, q->page_size, count);
+    struct query_page page = query_page_of(q->page_token, q->page_size, count);
     struct list_contracts_reply r = {.contract_count = page.count,
                                      .next_page_token = buf_bytes(&page.next)};
     r.contracts = arena_new(a, r.contract_count, sizeof *r.contracts);
@@ -342,80 +337,6 @@ err query_answer(const struct node *n, const struct ledger_request_id *request, 
     return err_ok();
 }
 
-struct trial_reading {
-    const struct trial_balance_request *q;
-    const struct sight *who;
-};
-
-static err decode_trial_balance(struct bytes wire, struct arena *a, void **ret, bool *ret_local,
-                                struct errtext *reterr)
-{
-    void *request;
-    TRY(decode_trial_balance_request(wire, a, &request, ret_local, reterr));
-    struct trial_reading *r = arena_new(a, 1, sizeof *r);
-    r->q = request;
-    *ret = r;
-    return err_ok();
-}
-
-static void permit_trial_balance(const struct sight *who, void *request, struct refusal *no)
-{
-    struct trial_reading *r = request;
-    (void)no;
-    r->who = who;
-}
-
-/* Leaves out the families of which the caller does not see all accounts. */
-static void keep_seen(const struct sight *who, struct ledger_trial *trial)
-{
-    size_t kept = 0;
-    for (size_t i = 0; i < trial->count; i++) {
-        if (sight_family(who, trial->lines[i].contract, trial->lines[i].family)) {
-            trial->lines[kept++] = trial->lines[i];
-        }
-    }
-    trial->count = kept;
-}
-
-static err serve_trial_balance(struct node *n, const void *request, struct arena *a,
-                               struct buf *reply, struct refusal *no, struct errtext *reterr)
-{
-    const struct trial_reading *read = request;
-    const struct trial_balance_request *q = read->q;
-    struct ledger_trial trial;
-    err e = ledger_query_trial(n->ledger, a, &trial, reterr);
-    if (failed(e)) {
-        return query_or_refuse(e, no, reterr);
-    }
-    keep_seen(read->who, &trial);
-    struct page page = page_of(q->page_token, q->page_size, trial.count);
-    struct trial_balance_reply r = {.line_count = page.count,
-                                    .next_page_token = buf_bytes(&page.next)};
-    r.lines = reply_room(a, r.line_count, sizeof *r.lines, no);
-    if (r.lines == NULL) {
-        buf_done(&page.next);
-        return err_ok();
-    }
-    for (size_t i = 0; i < r.line_count; i++) {
-        const struct ledger_trial_line *l = &trial.lines[page.from + i];
-        r.lines[i] = (struct trial_balance_line){
-            .contract = l->contract,
-            .family = l->family,
-            .measure = l->measure,
-            .accounts = l->accounts,
-            .debit_quanta = l->debits,
-            .credit_quanta = l->credits,
-            .debit = l->debits_amount,
-            .credit = l->credits_amount,
-            .sum_quanta = l->debits + l->credits,
-        };
-    }
-    query_at(n, &r.at);
-    trial_balance_reply_encode(&r, reply);
-    buf_done(&page.next);
-    return err_ok();
-}
-
 static const struct query_kind KINDS[] = {
     {.path = METHOD_BALANCE,
      .decode = decode_balance,
@@ -438,10 +359,6 @@ static const struct query_kind KINDS[] = {
      .decode = decode_measures_request,
      .permit = query_everybody,
      .serve = serve_measures},
-    {.path = METHOD_TRIAL_BALANCE,
-     .decode = decode_trial_balance,
-     .permit = permit_trial_balance,
-     .serve = serve_trial_balance},
 };
 
 static const struct query_kind *kind_in(const struct query_kind *kinds, size_t count,
@@ -460,6 +377,7 @@ static const struct query_kind *find_kind(const char *path)
     const struct query_kind *kind = kind_in(KINDS, sizeof KINDS / sizeof *KINDS, path);
     kind = kind == NULL ? kind_in(&ROWS_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&BALANCES_KIND, 1, path) : kind;
+    kind = kind == NULL ? kind_in(&TRIAL_BALANCE_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(RECEIPT_KINDS, RECEIPT_KIND_COUNT, path) : kind;
     kind = kind == NULL ? kind_in(ARCHIVE_KINDS, ARCHIVE_KIND_COUNT, path) : kind;
     kind = kind == NULL ? kind_in(&ERASURE_KIND, 1, path) : kind;
@@ -509,6 +427,7 @@ static void query_free(struct query *q)
         q->kind->done(q->node, q->request);
     }
     arena_done(&q->arena);
+    q->node->long_queries.large_count -= q->large;
     free(q->marks);
     free(q);
 }
@@ -634,11 +553,16 @@ void query_call(struct grpc_call *call, struct bytes message)
     q->who = sight_of(call);
     q->wait.on_ready = read_ready;
     arena_init(&q->arena, LEDGER_QUERY_ARENA_MAX);
-    err e = message.size > QUERY_BYTES_MAX
-                ? err_fail(&why, ERR_LIMIT, "a query is at most %d bytes", QUERY_BYTES_MAX)
+    const size_t most = q->kind->bytes_max > 0 ? q->kind->bytes_max : QUERY_BYTES_MAX;
+    q->large = message.size > QUERY_BYTES_MAX;
+    n->long_queries.large_count += q->large;
+    err e = message.size > most ? err_fail(&why, ERR_LIMIT, "a query is at most %zu bytes", most)
+            : n->long_queries.large_count > LARGE_MAX
+                ? err_fail(&why, ERR_AGAIN, "%d large queries are waiting already", LARGE_MAX)
                 : q->kind->decode(message, &q->arena, &q->request, &local, &why);
     if (failed(e)) {
-        struct refusal no = refusal_of(REASON_BAD_REQUEST, "%s", why.text);
+        struct refusal no =
+            refusal_of(err_is(e, ERR_AGAIN) ? REASON_BUSY : REASON_BAD_REQUEST, "%s", why.text);
         refusal_send(call, &no);
         query_free(q);
     } else {

@@ -19,6 +19,7 @@ struct marks_wait;
  * refusal; an err is the database's. */
 struct query_kind {
     const char *path;
+    size_t bytes_max; /* of a request; 0: QUERY_BYTES_MAX */
     err (*decode)(struct bytes wire, struct arena *a, void **ret, bool *ret_local,
                   struct errtext *reterr);
     /* Refuses what the caller may not see, or notes in the request what is left out for it: who
@@ -63,6 +64,14 @@ struct bytes query_place(struct bytes place, const struct bytes *keys, size_t ke
 /* Makes the place of an account name its keys, so that nothing else needs to look at them. */
 void query_account(struct account *account, struct arena *a);
 
+/* The part of a list that a reply shows. */
+struct query_page {
+    size_t from, count;
+    struct buf next; /* the token of what follows, or empty; freed by who asked for the page */
+};
+
+struct query_page query_page_of(struct bytes token, uint32_t page_size, size_t all);
+
 /* The state that an answer speaks of. */
 void query_at(const struct node *n, struct at *ret);
 
@@ -84,6 +93,9 @@ extern const struct query_kind BALANCES_KIND, ROWS_KIND, STATEMENT_KIND, TIMERS_
 
 /* Those of proposals.c and trials.c. */
 extern const struct query_kind PROPOSALS_KIND, TRIAL_KIND;
+
+/* That of trial_balance.c. */
+extern const struct query_kind TRIAL_BALANCE_KIND;
 
 /* That of charter.c. */
 extern const struct query_kind CHARTER_KIND;

@@ -68,6 +68,7 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
                              .next_page_token = page.token};
     for (size_t i = 0; i < page.count; i++) {
         r.timers[i] = shown_to(read->who, &page.list[i], a);
+        r.sifted = r.sifted || r.timers[i].event.size == 0;
     }
     query_at(n, &r.at);
     timers_reply_encode(&r, reply);

@@ -1,9 +1,11 @@
 /* Ledger.Watch: the records from any position, as they come. A watcher is a cursor; a slow reader
- * holds a position, not memory. */
+ * holds a position, not memory. That is also true of a large record, which is read again for each
+ * of its chunks. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/require.h"
 #include "ledger/recovery.h"
 #include "proto/service.h"
 #include "server/parts.h"
@@ -14,17 +16,26 @@ enum {
     WATCH_BATCH = 64,        /* records asked of the ledger at once: a fraction of a slice */
     WATCH_BATCH_ALONE = 256, /* the same while nobody writes */
     QUIET_MAX = 10000, /* records of others between two messages: the watcher hears how far it is */
+    CHUNK_BYTES = GRPC_MESSAGE_BYTES_MAX / 2,
+    UNSPLIT_BYTES_MAX = GRPC_MESSAGE_BYTES_MAX / 4 * 3, /* of effects; the rest of an entry fits */
 };
 
 struct watcher {
+    struct read_wait wait; /* first */
+    struct buf request;    /* not empty: kept while the node catches up, to be validated again */
     struct watcher *next, **prev;
     struct grpc_call_ref ref;
     uint64_t from, until; /* until: UINT64_MAX: for ever */
     struct watch_filter filter;
     uint64_t told; /* next_position of the last message */
+    uint64_t quiet_from; /* `from` after the last message */
     bool first_sent;
-    bool doubts; /* the record before `from` must have this digest */
+    bool doubts;     /* the caller's digest is not verified yet */
+    bool has_digest; /* of the record before `told` */
     uint8_t digest[32];
+    bool sifted; /* since the last message */
+    bool chunks;
+    uint64_t offset; /* bytes of the next entry's effects that the caller has */
     struct sight who;
 };
 
@@ -34,6 +45,8 @@ static void watcher_free(struct watcher *w)
     if (w->next != NULL) {
         w->next->prev = w->prev;
     }
+    reads_cancel(w->who.node, &w->wait);
+    buf_done(&w->request);
     watch_filter_done(&w->filter);
     free(w);
 }
@@ -65,7 +78,7 @@ static void fill_entry(const struct ledger_record *r, struct watch_entry *ret)
 }
 
 /* What the watcher sees and wants of the records before `end`. */
-static void take_seen(const struct watcher *w, const struct ledger_records *found, uint64_t end,
+static void take_seen(struct watcher *w, const struct ledger_records *found, uint64_t end,
                       struct arena *a, struct watch_reply *reply)
 {
     const bool all = sight_all(&w->who);
@@ -84,34 +97,84 @@ static void take_seen(const struct watcher *w, const struct ledger_records *foun
             whole = sight_decision(&w->who, r->record.contract, r->outcome.action);
             judged = r;
         }
+        w->sifted = w->sifted || !whole;
+        entry->sifted = !whole && entry->kind != RECORD_GOVERNANCE; /* those are whole or hidden */
         reply->entry_count += (whole || sight_record(&w->who, r, a, &entry->effects)) &&
                               watch_filter_effects(&w->filter, w->who.node->ledger, entry);
+    }
+    /* A large record ends a page of the ledger. It gets a message of its own. */
+    if (reply->entry_count > 1) {
+        const struct watch_entry *last = &reply->entries[reply->entry_count - 1];
+        if (last->outcome.size + last->effects.size > CHUNK_BYTES) {
+            reply->next_position = last->position;
+            reply->entry_count--;
+        }
     }
     sight_note_entries(&w->who, LOOK_RECORDS, reply->entries, reply->entry_count);
 }
 
-/* The reply, with as many of its entries as fit one message; false: not even one does. */
-static bool encode_reply(struct watch_reply *reply, struct buf *message)
+/* Reduces a reply with one large entry to the next part of its effects. */
+static void cut_chunk(const struct watcher *w, struct watch_reply *reply)
 {
-    buf_init(message, GRPC_MESSAGE_BYTES_MAX);
-    watch_reply_encode(reply, message);
-    while (message->overflow && reply->entry_count > 1) {
-        reply->entry_count /= 2;
-        reply->next_position = reply->entries[reply->entry_count - 1].position + 1;
-        buf_clear(message);
-        watch_reply_encode(reply, message);
+    struct watch_entry *entry = reply->entries;
+    if (!w->chunks || reply->entry_count != 1 || entry->effects.size <= UNSPLIT_BYTES_MAX) {
+        return;
     }
-    return !message->overflow;
+    const size_t offset = w->offset < entry->effects.size ? (size_t)w->offset : 0;
+    reply->effects_size = entry->effects.size;
+    reply->effects_offset = offset;
+    entry->effects = bytes_of(entry->effects.data + offset, entry->effects.size - offset);
+    if (entry->effects.size > CHUNK_BYTES) {
+        reply->effects_chunk = bytes_of(entry->effects.data, CHUNK_BYTES);
+        reply->next_position = entry->position;
+        reply->entry_count = 0;
+    }
 }
 
-static void end_too_large(struct watcher *w, struct grpc_call *call, uint64_t position)
+/* From the page if it is there, otherwise from the ledger. */
+static err find_record(const struct node *n, const struct ledger_records *page, uint64_t position,
+                       struct arena *a, const struct record **ret, struct errtext *reterr)
 {
-    struct refusal no =
-        refusal_of(REASON_TOO_LARGE,
-                   "record %llu is over %d bytes with its effects; go on from the one after it",
-                   (unsigned long long)position, GRPC_MESSAGE_BYTES_MAX);
-    refusal_send(call, &no);
-    watcher_free(w);
+    const struct ledger_records_query query = {.from = position, .limit = 1};
+    struct ledger_records found;
+    for (size_t i = page->count; i-- > 0;) {
+        if (page->records[i].record.position == position) {
+            *ret = &page->records[i].record;
+            return err_ok();
+        }
+    }
+    TRY(ledger_query_records(n->ledger, &query, a, &found, reterr));
+    if (found.count != 1) {
+        return err_fail(reterr, ERR_CORRUPT, "record %llu is missing",
+                        (unsigned long long)position);
+    }
+    *ret = &found.records[0].record;
+    return err_ok();
+}
+
+/* Digests of level 1 are not salted: two in a row would confirm a guess at a hidden record. Among
+ * such records a restricted caller's next_position stays behind its last entry until it reaches
+ * the end of the ledger, whose digest every read reports. */
+static err add_digest(const struct watcher *w, const struct ledger_records *page, struct arena *a,
+                      struct watch_reply *reply, struct errtext *reterr)
+{
+    const uint64_t next = reply->next_position;
+    const struct record *record = NULL;
+    reply->digest = bytes_of(w->digest, w->has_digest ? sizeof w->digest : 0);
+    if (next == 0 || next > reply->size || (next == w->told && w->has_digest)) {
+        return err_ok();
+    }
+    TRY(find_record(w->who.node, page, next - 1, a, &record, reterr));
+    if (!record->salted && next != reply->size && next != w->until && !sight_all(&w->who)) {
+        if (reply->entry_count == 0) {
+            reply->next_position = w->told;
+            return err_ok();
+        }
+        reply->next_position = reply->entries[reply->entry_count - 1].position + 1;
+        TRY(find_record(w->who.node, page, reply->next_position - 1, a, &record, reterr));
+    }
+    reply->digest = bytes_of(record->digest, sizeof record->digest);
+    return err_ok();
 }
 
 /* Ends the call, and the watcher with it; false. */
@@ -122,46 +185,110 @@ static bool end_refused(struct watcher *w, struct grpc_call *call, struct refusa
     return false;
 }
 
+static bool end_broken(struct watcher *w, struct grpc_call *call, const struct errtext *why)
+{
+    refusal_send_broken(call, why);
+    watcher_free(w);
+    return false;
+}
+
+static struct refusal refusal_replaced(const struct watcher *w)
+{
+    const struct ledger_epoch epoch = ledger_epoch(w->who.node->ledger);
+    return refusal_of(REASON_RECORDS_REPLACED,
+                      "record %llu is not the one that you have seen: the ledger was recovered "
+                      "without it; epoch %u began with %llu records, so read again from there",
+                      (unsigned long long)(w->from - 1), epoch.number,
+                      (unsigned long long)epoch.size);
+}
+
 /* Whether the ledger still has the record that this watcher has seen last. After a recovery from a
  * poorer disk others may stand there. False: it waits for that record, or the call is over. */
 static bool cursor_holds(struct node *n, struct watcher *w, struct grpc_call *call)
 {
-    const struct ledger_head head = ledger_head(n->ledger);
-    const struct ledger_epoch epoch = ledger_epoch(n->ledger);
-    const struct ledger_records_query query = {.from = w->from - 1, .limit = 1};
-    struct ledger_records found;
+    const struct ledger_records none = {.count = 0};
+    const struct record *record = NULL;
     struct errtext why;
     struct arena a;
-    if (w->from > head.position) {
-        return w->until == UINT64_MAX
-                   ? false
-                   : end_refused(w, call,
-                                 refusal_of(REASON_CATCHING_UP,
-                                            "there are %llu records here, and you have seen %llu; "
-                                            "epoch %u began with %llu",
-                                            (unsigned long long)head.position,
-                                            (unsigned long long)w->from, epoch.number,
-                                            (unsigned long long)epoch.size));
+    if (w->from > ledger_head(n->ledger).position) {
+        return false; /* the node has gone back to a snapshot since the request was validated */
     }
     arena_init(&a, LEDGER_QUERY_ARENA_MAX);
-    err e = ledger_query_records(n->ledger, &query, &a, &found, &why);
-    const bool same = !failed(e) && found.count == 1 &&
-                      memcmp(found.records[0].record.digest, w->digest, sizeof w->digest) == 0;
+    err e = find_record(n, &none, w->from - 1, &a, &record, &why);
+    w->doubts = failed(e) || memcmp(record->digest, w->digest, sizeof w->digest) != 0;
     arena_done(&a);
     if (failed(e)) {
-        refusal_send_broken(call, &why); /* which says nothing of the record */
-        watcher_free(w);
-        return false;
+        return end_broken(w, call, &why); /* which says nothing of the record */
     }
-    w->doubts = !same;
-    return same ? true
-                : end_refused(w, call,
-                              refusal_of(REASON_RECORDS_REPLACED,
-                                         "record %llu is not the one that you have seen: the "
-                                         "ledger was recovered without it; epoch %u began with "
-                                         "%llu records, so read again from there",
-                                         (unsigned long long)(w->from - 1), epoch.number,
-                                         (unsigned long long)epoch.size));
+    return !w->doubts || end_refused(w, call, refusal_replaced(w));
+}
+
+/* Moves the cursor to `next` if the reply is sent. False: no room, or the call is over. */
+static bool send_reply(struct watcher *w, struct grpc_call *call, const struct watch_reply *reply,
+                       uint64_t next)
+{
+    struct buf message;
+    buf_init(&message, GRPC_MESSAGE_BYTES_MAX);
+    watch_reply_encode(reply, &message);
+    const bool fits = !message.overflow;
+    const bool sent = fits && !failed(grpc_call_send(call, buf_bytes(&message)));
+    buf_done(&message);
+    if (!fits) {
+        return end_refused(w, call,
+                           refusal_of(REASON_TOO_LARGE,
+                                      "record %llu is over %d bytes with its effects; upgrade the "
+                                      "client, or set `chunks` in the request",
+                                      (unsigned long long)reply->entries[0].position,
+                                      GRPC_MESSAGE_BYTES_MAX));
+    }
+    if (sent) {
+        w->from = w->quiet_from = next;
+        w->told = reply->next_position;
+        w->offset = reply->entry_count > 0 ? 0 : reply->effects_offset + reply->effects_chunk.size;
+        w->first_sent = true;
+        w->sifted = false;
+        w->has_digest = reply->digest.size > 0;
+        memmove(w->digest, reply->digest.data, reply->digest.size);
+    }
+    return sent;
+}
+
+/* Whether a reply that only reports progress can be left out. None comes between two chunks. */
+static bool is_quiet(const struct watcher *w, const struct watch_reply *reply, uint64_t end)
+{
+    return reply->entry_count == 0 && reply->next_position < end &&
+           (w->offset > 0 || (w->first_sent && reply->next_position - w->quiet_from < QUIET_MAX));
+}
+
+static bool send_page(struct watcher *w, struct grpc_call *call, uint64_t end, struct arena *a)
+{
+    const struct node *n = w->who.node;
+    const struct watch_names *contracts = &w->filter.contracts;
+    const struct ledger_records_query query = {
+        w->from, n->lane.alone ? WATCH_BATCH_ALONE : WATCH_BATCH,
+        contracts->count == 1 ? contracts->items[0] : bytes_of(NULL, 0)};
+    struct watch_reply reply = {.size = ledger_head(n->ledger).position, .revision = READ_REVISION};
+    struct ledger_records found;
+    struct errtext why;
+    if (failed(ledger_query_records(n->ledger, &query, a, &found, &why))) {
+        return end_broken(w, call, &why);
+    }
+    reply.next_position = found.next < end ? found.next : end;
+    if (reply.next_position < w->from) {
+        reply.next_position = w->from; /* it asked for what is not recorded here yet */
+    }
+    take_seen(w, &found, end, a, &reply);
+    if (is_quiet(w, &reply, end)) {
+        w->from = reply.next_position;
+        return true;
+    }
+    cut_chunk(w, &reply);
+    const uint64_t next = reply.next_position;
+    if (failed(add_digest(w, &found, a, &reply, &why))) {
+        return end_broken(w, call, &why);
+    }
+    reply.sifted = w->sifted || watch_filter_sifted(&w->filter, &w->who, a);
+    return send_reply(w, call, &reply, next);
 }
 
 /* Sends what fits one message; false: nothing more now, or the call is over. */
@@ -169,55 +296,21 @@ static bool send_some(struct node *n, struct watcher *w, struct grpc_call *call)
 {
     struct ledger_head head = ledger_head(n->ledger);
     uint64_t end = w->until < head.position ? w->until : head.position;
-    struct ledger_records found;
     struct refusal no;
-    struct errtext why;
     struct arena a;
     if (w->doubts && !cursor_holds(n, w, call)) {
         return false;
     }
-    if (w->from >= end && (w->first_sent || w->until <= w->from)) {
+    if (w->from >= end && w->first_sent) {
         return false;
     }
     if (!watch_filter_permit(&w->filter, &w->who, &no)) { /* rights may end while it runs */
         return end_refused(w, call, no);
     }
-    const struct watch_names *contracts = &w->filter.contracts;
-    const struct ledger_records_query query = {
-        w->from, n->lane.alone ? WATCH_BATCH_ALONE : WATCH_BATCH,
-        contracts->count == 1 ? contracts->items[0] : bytes_of(NULL, 0)};
     arena_init(&a, LEDGER_QUERY_ARENA_MAX);
-    err e = ledger_query_records(n->ledger, &query, &a, &found, &why);
-    if (failed(e)) {
-        refusal_send_broken(call, &why);
-        watcher_free(w);
-        arena_done(&a);
-        return false;
-    }
-    struct watch_reply reply = {.size = head.position, .revision = READ_REVISION};
-    reply.next_position = found.next < end ? found.next : end;
-    if (reply.next_position < w->from) {
-        reply.next_position = w->from; /* it asked for what is not recorded here yet */
-    }
-    take_seen(w, &found, end, &a, &reply);
-    if (reply.entry_count == 0 && w->first_sent && reply.next_position < end &&
-        reply.next_position - w->told < QUIET_MAX) {
-        w->from = reply.next_position;
-        arena_done(&a);
-        return true;
-    }
-    struct buf message;
-    bool sent = false;
-    if (!encode_reply(&reply, &message)) {
-        end_too_large(w, call, reply.entries[0].position);
-    } else if (!failed(grpc_call_send(call, buf_bytes(&message)))) {
-        w->from = w->told = reply.next_position;
-        w->first_sent = true;
-        sent = true;
-    }
-    buf_done(&message);
+    const bool more = send_page(w, call, end, &a);
     arena_done(&a);
-    return sent;
+    return more;
 }
 
 /* Sends while there is something, room and time; false: the time was over first, the task goes on.
@@ -237,7 +330,7 @@ static bool advance(struct node *n, struct watcher *w, struct grpc_call *call)
     }
     /* An error ends the call, and the watcher with it. */
     call = grpc_server_find(n->grpc, ref);
-    if (call != NULL && w->from >= w->until) {
+    if (call != NULL && w->first_sent && w->from >= w->until) {
         watcher_free(w);
         grpc_call_finish(call, GRPC_OK, NULL);
     }
@@ -271,7 +364,7 @@ static void run_watchers(struct loop_task *task)
     for (struct watcher *w = n->watchers, *next; w != NULL && !more; w = next) {
         next = w->next;
         struct grpc_call *call = grpc_server_find(n->grpc, w->ref);
-        more = call != NULL && !advance(n, w, call);
+        more = call != NULL && w->request.size == 0 && !advance(n, w, call);
         if (more) {
             rotate(n, next);
         }
@@ -297,22 +390,68 @@ static err watcher_read(struct watcher *w, struct bytes message, struct arena *a
         return err_fail(reterr, ERR_INVALID,
                         "WatchRequest: a contract has at most 64 bytes, a digest 32");
     }
-    w->from = q->from_position;
+    w->from = w->told = q->from_position;
+    w->chunks = q->chunks;
+    w->offset = q->chunks ? q->effects_offset : 0;
     w->until = q->until_now ? ledger_head(ledger).position : UINT64_MAX;
-    w->doubts = q->digest.size > 0 && q->from_position > 0;
+    w->doubts = w->has_digest = q->digest.size > 0 && q->from_position > 0;
     if (w->doubts) {
         memcpy(w->digest, q->digest.data, sizeof w->digest);
     }
-    return watch_filter_init(&w->filter, q, ledger, reterr);
+    TRY(watch_filter_init(&w->filter, q, ledger, reterr));
+    return watch_filter_check_names(&w->filter, ledger, a, reterr);
+}
+
+/* Reads the request into the watcher; REASON_NONE if it is valid. *ret_missing: the refusal is for
+ * a name or position that this node may just not have applied yet. */
+static struct refusal validate(struct watcher *w, struct bytes message, bool *ret_missing)
+{
+    const uint64_t size = ledger_head(w->who.node->ledger).position;
+    struct errtext why;
+    struct arena a;
+    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
+    err e = watcher_read(w, message, &a, &why);
+    arena_done(&a);
+    if (failed(e)) {
+        *ret_missing = err_is(e, ERR_NOT_FOUND);
+        return refusal_of(*ret_missing ? REASON_NOT_FOUND : REASON_BAD_REQUEST, "%s", why.text);
+    }
+    *ret_missing = w->from > size && (w->doubts || w->until != UINT64_MAX);
+    if (!*ret_missing) {
+        return (struct refusal){.reason = REASON_NONE};
+    }
+    return w->doubts ? refusal_replaced(w)
+                     : refusal_of(REASON_BAD_REQUEST,
+                                  "from_position: %llu is beyond the end of the ledger, which has "
+                                  "%llu records",
+                                  (unsigned long long)w->from, (unsigned long long)size);
+}
+
+static void caught_up(struct read_wait *wait, const struct refusal *refusal)
+{
+    struct watcher *w = (struct watcher *)wait;
+    struct grpc_call *call = grpc_server_find(w->who.node->grpc, w->ref);
+    bool missing = false;
+    require(call != NULL); /* watch_cancel takes the wait back */
+    watch_filter_done(&w->filter);
+    w->filter = (struct watch_filter){.ends = 0};
+    const struct refusal no =
+        refusal != NULL ? *refusal : validate(w, buf_bytes(&w->request), &missing);
+    buf_clear(&w->request);
+    if (no.reason != REASON_NONE) {
+        (void)end_refused(w, call, no);
+    } else {
+        watch_wake(w->who.node);
+    }
 }
 
 void watch_call(struct grpc_call *call, struct bytes message)
 {
     struct node *n = grpc_call_server_ctx(call);
     struct watcher *w = mem_new(1, sizeof *w);
-    struct errtext why;
-    struct arena a;
-    *w = (struct watcher){.next = n->watchers,
+    bool missing = false;
+    *w = (struct watcher){.wait.on_ready = caught_up,
+                          .next = n->watchers,
                           .prev = &n->watchers,
                           .ref = grpc_call_ref_of(call),
                           .who = sight_of(call)};
@@ -320,14 +459,14 @@ void watch_call(struct grpc_call *call, struct bytes message)
         w->next->prev = &w->next;
     }
     n->watchers = w;
-    arena_init(&a, 1 << 20);
-    err e = watcher_read(w, message, &a, &why);
-    arena_done(&a);
-    if (failed(e)) {
-        const enum reason reason = err_is(e, ERR_NOT_FOUND) ? REASON_NOT_FOUND : REASON_BAD_REQUEST;
-        (void)end_refused(w, call, refusal_of(reason, "%s", why.text));
-    } else {
-        grpc_call_set_user(call, w);
+    buf_init(&w->request, QUERY_BYTES_MAX);
+    grpc_call_set_user(call, w);
+    const struct refusal no = validate(w, message, &missing);
+    if (missing) {
+        buf_put_bytes(&w->request, message);
+        reads_begin(n, &w->wait);
+    } else if (no.reason != REASON_NONE) {
+        (void)end_refused(w, call, no);
     }
 }
 

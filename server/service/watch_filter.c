@@ -2,7 +2,10 @@
 
 #include <string.h>
 
+#include "ledger/contracts.h"
+#include "ledger/govern_forms.h"
 #include "rules/borne.h"
+#include "server/parts.h"
 
 enum { FILTER_ARENA_MAX = 32 * QUERY_BYTES_MAX }; /* keys are kept as asked, and as effects say */
 
@@ -143,11 +146,94 @@ static bool names_hold(const struct watch_names *names, struct bytes name)
     return i < names->count;
 }
 
+/* Whether a record of this contract and action can match at all. */
+static bool wants(const struct watch_filter *f, struct bytes contract, struct bytes action)
+{
+    bool may_touch = f->parties.count > 0 ? !bytes_equal(contract, bytes_text(GOVERNANCE_CONTRACT))
+                                          : f->account_count == 0;
+    for (size_t i = 0; !may_touch && i < f->account_count; i++) {
+        may_touch = bytes_equal(f->accounts[i].place.contract, contract);
+    }
+    return may_touch && (f->contracts.count == 0 || names_hold(&f->contracts, contract)) &&
+           (f->actions.count == 0 || names_hold(&f->actions, action));
+}
+
 bool watch_filter_event(const struct watch_filter *f, const struct watch_entry *entry)
 {
     return (f->ends == 0 || (f->ends & 1U << entry->end) != 0) &&
-           (f->contracts.count == 0 || names_hold(&f->contracts, entry->contract)) &&
-           (f->actions.count == 0 || names_hold(&f->actions, entry->action));
+           wants(f, entry->contract, entry->action);
+}
+
+typedef bool action_test(const void *ctx, struct bytes contract, struct bytes action);
+
+/* Whether the test holds for a governance action, or for an event of any version of a contract. */
+static bool any_action(const struct ledger *l, action_test *test, const void *ctx, struct arena *a)
+{
+    size_t count = 0;
+    const struct action_form *forms = deed_action_forms(&count);
+    for (size_t i = 0; i < count; i++) {
+        if (test(ctx, bytes_text(GOVERNANCE_CONTRACT), bytes_text(forms[i].name))) {
+            return true;
+        }
+    }
+    const struct ledger_contract *all = ledger_contracts(l, a, &count);
+    for (size_t i = 0; i < count; i++) {
+        for (size_t k = 0; k < rules_program_facts(all[i].program)->event_count; k++) {
+            if (test(ctx, all[i].name, rules_program_event(all[i].program, k)->name)) {
+                return true;
+            }
+        }
+    }
+    return test(ctx, bytes_text(GOVERNANCE_CONTRACT), bytes_text(GOVERNANCE_TIMER_EVENT));
+}
+
+static bool is_named(const void *name, struct bytes contract, struct bytes action)
+{
+    (void)contract;
+    return bytes_equal(*(const struct bytes *)name, action);
+}
+
+err watch_filter_check_names(const struct watch_filter *f, const struct ledger *l, struct arena *a,
+                             struct errtext *reterr)
+{
+    for (size_t i = 0; i < f->contracts.count; i++) {
+        const struct bytes name = f->contracts.items[i];
+        struct ledger_contract contract;
+        if (!bytes_equal(name, bytes_text(GOVERNANCE_CONTRACT)) &&
+            !ledger_contract_find(l, name, 0, &contract)) {
+            return err_fail(reterr, ERR_NOT_FOUND,
+                            "contracts: no contract '%.*s' on this ledger; `concordat contract "
+                            "list` shows all",
+                            (int)name.size, (const char *)name.data);
+        }
+    }
+    for (size_t i = 0; i < f->actions.count; i++) {
+        const struct bytes name = f->actions.items[i];
+        if (!any_action(l, is_named, &name, a)) {
+            return err_fail(reterr, ERR_NOT_FOUND,
+                            "actions: no contract has an event '%.*s'; `concordat contract schema "
+                            "CONTRACT` shows all",
+                            (int)name.size, (const char *)name.data);
+        }
+    }
+    return err_ok();
+}
+
+struct filtered_sight {
+    const struct watch_filter *filter;
+    const struct sight *who;
+};
+
+static bool is_hidden(const void *ctx, struct bytes contract, struct bytes action)
+{
+    const struct filtered_sight *s = ctx;
+    return wants(s->filter, contract, action) && !sight_decision(s->who, contract, action);
+}
+
+bool watch_filter_sifted(const struct watch_filter *f, const struct sight *who, struct arena *a)
+{
+    return !sight_all(who) &&
+           any_action(who->node->ledger, is_hidden, &(struct filtered_sight){f, who}, a);
 }
 
 struct finding {

@@ -33,6 +33,14 @@ err watch_filter_init(struct watch_filter *f, const struct watch_request *q, con
                       struct errtext *reterr) ERR_MUST_USE;
 void watch_filter_done(struct watch_filter *f);
 
+/* NOT_FOUND: a contract or action that the ledger does not know. The arena is scratch space. */
+err watch_filter_check_names(const struct watch_filter *f, const struct ledger *l, struct arena *a,
+                             struct errtext *reterr) ERR_MUST_USE;
+
+/* Whether the filter admits an action whose records the caller does not see whole. It depends on
+ * contracts and read rights, not on what was recorded. The arena is scratch space. */
+bool watch_filter_sifted(const struct watch_filter *f, const struct sight *who, struct arena *a);
+
 /* False, with *no: the caller would see only some postings of an account. Else all are noted. */
 bool watch_filter_permit(const struct watch_filter *f, const struct sight *who, struct refusal *no);
 

@@ -12,7 +12,7 @@ foreach folder, parts : {
   'meter': [['workbook', 'documents', 'table'], [meter_dep], []],
   'net': [['frame', 'http', 'session', 'wire'], [net_dep], files('../unit/net/echo.c')],
   'proto': [
-    ['envelope', 'block', 'record', 'genesis', 'service'], [proto_dep, protobuf_c_dep], [],
+    ['envelope', 'block', 'record', 'genesis', 'service', 'chunks'], [proto_dep, protobuf_c_dep], [],
   ],
   'rules': [
     ['num', 'civil', 'text', 'lines', 'args', 'pair', 'layout', 'told'], [rules_dep, crypto_dep], [],

@@ -182,7 +182,7 @@ def touched(entry: Any) -> set[str]:
 
 def some_records(model: Model, draw: random.Random) -> tuple[Any, Any]:
     choices: dict[str, Any] = {
-        "contracts": (ODD, PAY, "ledger", "none"), "ends": (1, 2, 3), "parties": (*PEOPLE, "a"),
+        "contracts": (ODD, PAY, "ledger"), "ends": (1, 2, 3), "parties": (*PEOPLE, "a"),
         "actions": ("move", "mint", "enter", "pay", "party_add"),
         "accounts": [f"{PAY}/{place('wallet', 'tom')}", f"{ODD}/{place('fund')}",
                      *(f"{ODD}/{place(*one)}" for one in draw.sample(model.accounts, 6))]}

@@ -343,6 +343,11 @@ static void take_records(struct client *c, struct bytes message)
         c->position++;
         w->counts.watched++;
     }
+    if (reply->entry_count > 0 &&
+        !bytes_equal(reply->digest, bytes_of(c->digest, sizeof c->digest))) {
+        violation(w, "a watch reply lacks the digest of record %llu",
+                  (unsigned long long)c->position - 1);
+    }
     arena_done(&a);
 }
 

@@ -1,4 +1,4 @@
-foreach name : ['wire', 'envelope', 'block', 'record', 'genesis', 'reason', 'service']
+foreach name : ['wire', 'envelope', 'block', 'record', 'genesis', 'reason', 'service', 'chunks']
   test(
     'proto_' + name,
     executable(
