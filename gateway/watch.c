@@ -11,8 +11,9 @@
 #include "proto/wire.h"
 
 /* Of ledger.proto. All other fields pass as they are, also those of a newer release. */
-enum { REQUEST_FROM = 1, REQUEST_UNTIL_NOW = 3, REQUEST_DIGEST = 4 };
-enum { REPLY_ENTRY = 1, REPLY_NEXT = 2, REPLY_SIZE = 3 };
+enum { REQUEST_FROM = 1, REQUEST_UNTIL_NOW = 3, REQUEST_DIGEST = 4, REQUEST_OFFSET = 11 };
+enum { REPLY_ENTRY = 1, REPLY_NEXT = 2, REPLY_SIZE = 3, REPLY_DIGEST = 5 };
+enum { REPLY_CHUNK = 7, REPLY_OFFSET = 8 };
 enum { ENTRY_POSITION = 1, ENTRY_RECORD = 2 };
 
 enum {
@@ -25,6 +26,7 @@ struct position {
     uint64_t next;
     bool has_digest; /* of the record before next */
     uint8_t digest[DIGEST_SIZE];
+    uint64_t offset; /* bytes of the next entry's effects that were written as chunks */
 };
 
 /* A message of the node that the reader has not got, or not all of it. */
@@ -59,19 +61,39 @@ static struct wire_field field_of(struct bytes message, uint32_t number)
 
 /* ---- writing ---- */
 
+/* Moves behind a part of a reply. last: its last entry, or empty; whole: it ends the reply. */
+static void move_behind(struct position *at, struct bytes reply, struct bytes last, bool whole)
+{
+    const uint64_t behind = field_of(last, ENTRY_POSITION).value + 1;
+    const uint64_t next = whole ? field_of(reply, REPLY_NEXT).value : behind;
+    const struct bytes digest = field_of(reply, REPLY_DIGEST).bytes;
+    const size_t chunk_size = field_of(reply, REPLY_CHUNK).bytes.size;
+    struct record record;
+    if (whole && digest.size == DIGEST_SIZE) {
+        memcpy(at->digest, digest.data, DIGEST_SIZE);
+        at->has_digest = true;
+    } else if (next != at->next) {
+        at->has_digest = last.size > 0 && next == behind &&
+                         !failed(record_decode(field_of(last, ENTRY_RECORD).bytes, &record, NULL));
+        if (at->has_digest) {
+            memcpy(at->digest, record.digest, DIGEST_SIZE);
+        }
+    }
+    at->next = next;
+    at->offset = chunk_size > 0 ? field_of(reply, REPLY_OFFSET).value + chunk_size : 0;
+}
+
 /* Of a reply, the next few entries that the reader has not got; returns whether they are its last.
  */
 static bool cut_part(struct bytes reply, struct position *at, struct buf *ret)
 {
     struct cursor c = cursor_of(reply);
     struct bytes last = {NULL, 0};
-    uint64_t next = 0;
     size_t taken = 0;
     size_t begin = 0;
     bool whole = true;
     for (struct wire_field f; wire_next(&c, &f); begin = c.at) {
-        if (f.number == REPLY_NEXT) {
-            next = f.value;
+        if (f.number == REPLY_NEXT || f.number == REPLY_DIGEST) {
             continue;
         }
         if (f.number == REPLY_ENTRY) {
@@ -87,18 +109,11 @@ static bool cut_part(struct bytes reply, struct position *at, struct buf *ret)
         }
         buf_put(ret, reply.data + begin, c.at - begin);
     }
-    const uint64_t behind = field_of(last, ENTRY_POSITION).value + 1;
-    struct record record;
-    next = whole ? next : behind;
-    if (next != at->next) {
-        at->has_digest = taken > 0 && next == behind &&
-                         !failed(record_decode(field_of(last, ENTRY_RECORD).bytes, &record, NULL));
-        if (at->has_digest) {
-            memcpy(at->digest, record.digest, DIGEST_SIZE);
-        }
+    move_behind(at, reply, last, whole);
+    wire_put_uint(ret, REPLY_NEXT, at->next);
+    if (at->has_digest) {
+        wire_put_bytes(ret, REPLY_DIGEST, bytes_of(at->digest, DIGEST_SIZE));
     }
-    at->next = next;
-    wire_put_uint(ret, REPLY_NEXT, next);
     return whole;
 }
 
@@ -116,6 +131,7 @@ static bool parse_id(struct bytes id, struct position *ret)
 {
     const size_t size = id.size;
     const struct bytes number = web_text_take(&id, '-');
+    ret->offset = 0;
     ret->has_digest = number.size < size;
     return web_text_number(number, &ret->next) &&
            (!ret->has_digest || !failed(hex_decode(id, ret->digest, DIGEST_SIZE)));
@@ -126,7 +142,7 @@ static bool write_reply(struct watch *w, struct bytes reply)
 {
     struct buf part;
     bool whole = false;
-    buf_init(&part, reply.size + 32);
+    buf_init(&part, reply.size + 2 * (size_t)DIGEST_SIZE);
     while (!whole && !w->call->ended && web_queued(w->call->exchange) <= PART_BYTES) {
         struct position at = w->at;
         char id[ID_SIZE];
@@ -219,6 +235,9 @@ static err ask(struct watch *w, bool patient)
     if (w->at.has_digest) {
         wire_put_bytes(&w->request, REQUEST_DIGEST, bytes_of(w->at.digest, DIGEST_SIZE));
     }
+    if (w->at.offset > 0) {
+        wire_put_uint(&w->request, REQUEST_OFFSET, w->at.offset);
+    }
     const struct grpc_client_request request = {.path = METHOD_WATCH,
                                                 .message = buf_bytes(&w->request),
                                                 .on_message = on_message,
@@ -238,7 +257,7 @@ static void go_on(struct watch *w)
         return;
     }
     /* A node that has started again may have other records: a reader must notice the break. */
-    if (uplink_losses(c->uplink) != w->losses && !w->at.has_digest) {
+    if (uplink_losses(c->uplink) != w->losses && (!w->at.has_digest || w->at.offset > 0)) {
         answer_fail(c, GRPC_UNAVAILABLE, "the gateway has lost its node meanwhile; ask again");
         return;
     }
@@ -296,6 +315,8 @@ static bool read_request(struct watch *w, struct bytes request)
     for (struct wire_field f; wire_next(&c, &f); begin = c.at) {
         if (f.number == REQUEST_FROM && f.type == WIRE_VARINT) {
             w->at.next = f.value;
+        } else if (f.number == REQUEST_OFFSET && f.type == WIRE_VARINT) {
+            w->at.offset = f.value;
         } else if (f.number == REQUEST_DIGEST && f.bytes.size == DIGEST_SIZE) {
             memcpy(w->at.digest, f.bytes.data, DIGEST_SIZE);
             w->at.has_digest = true;
