@@ -86,6 +86,13 @@ static err each_row(struct books *b, const char *table, on_row *take, void *ctx)
         rows_request_encode(&q, &s->request);
         TRY(session_ask(s, METHOD_ROWS, &answer));
         TRY(rows_reply_decode(answer, &s->arena, &r, &s->why));
+        if (r->sifted && bytes_has_prefix(q.place, bytes_text("bank_"))) {
+            /* A file or a match from some of the orders would look complete. */
+            return err_fail(&s->why, ERR_DENIED,
+                            "this profile may read only some rows of %s/%s; use one of the party "
+                            "that signs the bank events, or of its institution",
+                            b->law.name, table);
+        }
         for (size_t i = 0; i < r->row_count; i++) {
             struct bytes text = r->rows[i].json;
             json_t *j = json_loadb((const char *)text.data, text.size, 0, NULL);

@@ -3,6 +3,7 @@
 #include "base/limits.h"
 #include "cli/bill_books.h"
 #include "cli/progress.h"
+#include "cli/reading.h"
 #include "proto/service.h"
 
 enum { SLOT_S = 900 };
@@ -201,6 +202,7 @@ static err read_members(struct fetch *f, bool named)
         if (named ? one->wanted : may_see(f, one)) {
             e = read_accounts(f, one);
             one->wanted = !failed(e);
+            f->source.sifted = f->source.sifted || source_hidden(&f->source, e);
             e = !named && source_hidden(&f->source, e) ? err_ok() : e;
             e = failed(e) ? err_wrapf(&f->source.session->why, e, "the account of %s", one->party)
                           : e;
@@ -242,6 +244,10 @@ static err read_month(struct fetch *f)
     TRY(read_energy(s));
     TRY(source_read(s, &(struct source_rows){s->newest, "bank_asked", NULL, true, on_asked, m}));
     TRY(read_members(f, named));
+    if (s->sifted && !named) {
+        reading_warn_sifted("bills and figures of other members may be missing; the organiser's "
+                            "profile reads the whole month");
+    }
     const uint64_t now_ns = clock_system().wall_ns(NULL); /* an idle ledger's time stands still */
     m->today = day_of(s, now_ns > s->time_ns ? now_ns : s->time_ns);
     return err_ok();

@@ -174,6 +174,7 @@ err source_read(struct bill_source *s, const struct source_rows *rows)
         for (size_t i = 0; i < r->row_count; i++) {
             TRY(take_row(s, rows, t, r->rows[i].json));
         }
+        s->sifted = s->sifted || r->sifted;
         s->time_ns = r->at.time_ns;
         s->month->records = r->at.size;
         more = session_next_page(session, r->next_page_token);

@@ -18,6 +18,7 @@ struct bill_source {
     struct civil_zone zone;
     struct map clauses; /* by number, in the month's arena */
     uint64_t time_ns;   /* of the last answer */
+    bool sifted;        /* rows or accounts were hidden from the reader */
 };
 
 /* Valid during on_row. What is asked of it and is not as a bill needs it ends the reading. */

@@ -7,17 +7,21 @@
 #include "base/hex.h"
 #include "base/require.h"
 #include "cli/events.h"
+#include "cli/reading.h"
 #include "cli/request.h"
 #include "cli/session.h"
 #include "cli/show.h"
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
+#include "proto/chunks.h"
 #include "rules/civil.h"
 
 #define LANGUAGE_OPTION                                                                            \
     {                                                                                              \
         "lang", "LANG", "words in en, fr, nl or de; default en", false                             \
     }
+
+static const char SIFTED[] = "the trace and the effects that concern others are left out";
 
 /* ---- simulate ---- */
 
@@ -122,6 +126,12 @@ static err ask_simulate(struct simulating *u, bool file, bool *ret_accepted)
     TRY(session_ask(s, METHOD_SIMULATE, &answer));
     TRY(simulate_reply_decode(answer, &s->arena, &r, &s->why));
     show_simulation(r, s->given->json);
+    for (size_t i = 0; i < r->event_count; i++) {
+        if (r->events[i].sifted) {
+            reading_warn_sifted(SIFTED);
+            break;
+        }
+    }
     *ret_accepted = r->accepted;
     return err_ok();
 }
@@ -208,7 +218,7 @@ static void show_explained(const struct explain_reply *r, bool json)
     if (!json) {
         char time[SHOW_TIME_SIZE];
         show_time(r->time_ns, time);
-        if (r->words.size == 0 && r->trace.size == 0) {
+        if (r->words.size == 0) {
             show_outcome_line(&r->outcome);
         }
         printf("%.*s", (int)r->words.size, (const char *)r->words.data);
@@ -226,17 +236,47 @@ static void show_explained(const struct explain_reply *r, bool json)
     json_object_set_new(j, "effects", show_parsed(r->effects));
     json_object_set_new(j, "trace", show_parsed(r->trace));
     json_object_set_new(j, "words", show_text(r->words));
-    show_json_line(j);
+    show_json_line(show_sifted(j, r->sifted));
+}
+
+static err ask_explain(struct session *s, const struct explain_request *q,
+                       struct explain_reply **ret)
+{
+    struct bytes answer;
+    explain_request_encode(q, &s->request);
+    TRY(session_ask(s, METHOD_EXPLAIN, &answer));
+    return explain_reply_decode(answer, &s->arena, ret, &s->why);
+}
+
+static err explain(struct session *s, struct explain_request *q, struct chunks *effects)
+{
+    struct explain_reply *r = NULL;
+    TRY(ask_explain(s, q, &r));
+    if (r->effects_size > 0 && s->given->json) { /* the text output has the words instead */
+        TRY(chunks_add(effects, r->effects, 0, r->effects_size, &s->why));
+        while (effects->effects.size < effects->size) {
+            struct explain_reply *part = NULL;
+            q->effects_offset = effects->effects.size;
+            TRY(ask_explain(s, q, &part));
+            TRY(chunks_add(effects, part->effects, q->effects_offset, part->effects_size, &s->why));
+        }
+        r->effects = buf_bytes(&effects->effects);
+    }
+    show_explained(r, s->given->json);
+    if (r->sifted) {
+        reading_warn_sifted(SIFTED);
+    }
+    return err_ok();
 }
 
 static int run_explain(const struct given *g)
 {
     struct session s;
-    struct bytes answer;
-    struct explain_reply *r = NULL;
+    struct chunks effects;
     uint8_t id[REQUEST_ID_SIZE];
     const char *lang = given_value(g, "lang");
-    struct explain_request q = {.local = given_has(g, "local"),
+    struct explain_request q = {.chunks = true,
+                                .local = given_has(g, "local"),
                                 .language = bytes_text(lang == NULL ? "en" : lang)};
     if (!take_decision(g, id, &q)) {
         return EXIT_USAGE;
@@ -245,16 +285,10 @@ static int run_explain(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
-    explain_request_encode(&q, &s.request);
-    err e = session_ask(&s, METHOD_EXPLAIN, &answer);
-    if (!failed(e)) {
-        e = explain_reply_decode(answer, &s.arena, &r, &s.why);
-    }
-    if (failed(e)) {
-        return session_fail(&s, e);
-    }
-    show_explained(r, g->json);
-    return session_close(&s, EXIT_DONE);
+    chunks_init(&effects);
+    err e = explain(&s, &q, &effects);
+    chunks_done(&effects);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
 }
 
 const struct command EXPLAIN = {

@@ -1,4 +1,4 @@
-/* concordat balance, rows, statement, trial-balance, outcome: what the ledger says. */
+/* concordat balance, rows, statement, outcome: what the ledger says. */
 #include "cli/commands.h"
 
 #include <stdio.h>
@@ -144,6 +144,10 @@ static err rows_page(struct reading *reading, struct rows_request *q, uint64_t *
         return reading_pass_node(reading);
     }
     reading->passed = 0;
+    if (r->sifted && !reading->sifted) {
+        reading->sifted = true;
+        reading_warn_sifted("only rows that name one of its parties are listed");
+    }
     for (size_t i = 0; i < r->row_count; i++) {
         printf("%.*s\n", TEXT(r->rows[i].json));
     }
@@ -429,139 +433,6 @@ const struct command STATEMENT = {
     "  concordat statement 'solar.roquefort/wallet[c01]' --since 2026-07-01 --until 2026-07-31\n"
     "  concordat statement 'solar.roquefort/wallet[c01]' --prove c01.statement\n",
     run_statement};
-
-/* ---- trial balance ---- */
-
-static json_t *line_json(const struct trial_balance_line *t)
-{
-    return json_pack("{s:o,s:o,s:o,s:I,s:o,s:o,s:I,s:I,s:I}", "contract", show_text(t->contract),
-                     "family", show_text(t->family), "measure", show_text(t->measure), "accounts",
-                     (json_int_t)t->accounts, "debit", show_text(t->debit), "credit",
-                     show_text(t->credit), "debit_quanta", (json_int_t)t->debit_quanta,
-                     "credit_quanta", (json_int_t)t->credit_quanta, "sum",
-                     (json_int_t)t->sum_quanta);
-}
-
-enum { TOTALS_MAX = 256, TOTAL_NAME_MAX = 96 };
-
-/* All families of one contract and measure together: a transfer may go from one to another. */
-struct total {
-    char contract[TOTAL_NAME_MAX], measure[TOTAL_NAME_MAX];
-    int64_t sum;
-};
-
-struct trial {
-    struct session *s;
-    json_t *lines;
-    struct total totals[TOTALS_MAX];
-    size_t total_count;
-    uint64_t height;
-};
-
-static err add_total(struct trial *t, const struct trial_balance_line *l)
-{
-    struct total one = {.sum = l->sum_quanta};
-    snprintf(one.contract, sizeof one.contract, "%.*s", TEXT(l->contract));
-    snprintf(one.measure, sizeof one.measure, "%.*s", TEXT(l->measure));
-    for (size_t i = 0; i < t->total_count; i++) {
-        struct total *have = &t->totals[i];
-        if (strcmp(have->contract, one.contract) == 0 && strcmp(have->measure, one.measure) == 0) {
-            return __builtin_add_overflow(have->sum, one.sum, &have->sum)
-                       ? err_fail(&t->s->why, ERR_LIMIT, "the sums of %s overflow", one.contract)
-                       : err_ok();
-        }
-    }
-    if (t->total_count == TOTALS_MAX) {
-        return err_fail(&t->s->why, ERR_LIMIT, "more than %d contracts and measures", TOTALS_MAX);
-    }
-    t->totals[t->total_count++] = one;
-    return err_ok();
-}
-
-static err trial_page(struct trial *t, bool *ret_more)
-{
-    struct session *s = t->s;
-    struct bytes answer;
-    struct trial_balance_reply *r;
-    struct trial_balance_request q = {.page_size = PAGE_SIZE_MAX,
-                                      .page_token = buf_bytes(&s->token),
-                                      .local = given_has(s->given, "local")};
-    trial_balance_request_encode(&q, &s->request);
-    TRY(session_ask(s, METHOD_TRIAL_BALANCE, &answer));
-    TRY(trial_balance_reply_decode(answer, &s->arena, &r, &s->why));
-    for (size_t i = 0; i < r->line_count; i++) {
-        const struct trial_balance_line *l = &r->lines[i];
-        TRY(add_total(t, l));
-        json_array_append_new(t->lines, line_json(l));
-        if (!s->given->json) {
-            printf("%-24.*s %-14.*s %9llu %20.*s %20.*s\n", TEXT(l->contract), TEXT(l->family),
-                   (unsigned long long)l->accounts, TEXT(l->debit), TEXT(l->credit));
-        }
-    }
-    t->height = r->at.height;
-    *ret_more = session_next_page(s, r->next_page_token);
-    return err_ok();
-}
-
-static bool show_totals(const struct trial *t)
-{
-    bool balanced = true;
-    json_t *totals = json_array();
-    for (size_t i = 0; i < t->total_count; i++) {
-        const struct total *one = &t->totals[i];
-        balanced = balanced && one->sum == 0;
-        json_array_append_new(totals, json_pack("{s:s,s:s,s:I}", "contract", one->contract,
-                                                "measure", one->measure, "sum",
-                                                (json_int_t)one->sum));
-        if (!t->s->given->json) {
-            printf("%-24s all accounts in %s sum to %lld\n", one->contract, one->measure,
-                   (long long)one->sum);
-        }
-    }
-    if (t->s->given->json) {
-        show_json_line(json_pack("{s:I,s:b,s:O,s:O}", "height", (json_int_t)t->height, "balanced",
-                                 balanced, "lines", t->lines, "totals", totals));
-    } else {
-        printf("%s at height %llu\n", balanced ? "balanced" : "NOT BALANCED",
-               (unsigned long long)t->height);
-    }
-    json_decref(totals);
-    return balanced;
-}
-
-static int run_trial(const struct given *g)
-{
-    struct session s;
-    struct trial t = {.s = &s};
-    int code = session_open(g, &s);
-    if (code != EXIT_DONE) {
-        return code;
-    }
-    t.lines = json_array();
-    if (!g->json) {
-        printf("%-24s %-14s %9s %20s %20s\n", "CONTRACT", "FAMILY", "ACCOUNTS", "DEBIT", "CREDIT");
-    }
-    err e = err_ok();
-    for (bool more = true; more && !failed(e);) {
-        e = trial_page(&t, &more);
-    }
-    bool balanced = !failed(e) && show_totals(&t);
-    json_decref(t.lines);
-    return failed(e) ? session_fail(&s, e)
-                     : session_close(&s, balanced ? EXIT_DONE : EXIT_REFUSED);
-}
-
-const struct command TRIAL_BALANCE = {
-    "trial-balance",
-    "",
-    0,
-    0,
-    "Sums all accounts: every contract and measure must give zero\n\n"
-    "A transfer may go from one family of a contract to another (a payment and its tax), so the\n"
-    "families of a measure are summed together. Exit 1 when a sum is not zero.",
-    READ_OPTIONS,
-    "  concordat trial-balance\n",
-    run_trial};
 
 /* ---- outcome ---- */
 

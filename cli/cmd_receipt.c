@@ -8,8 +8,9 @@
 
 #include "base/hex.h"
 #include "cli/proofs.h"
-#include "cli/session.h"
+#include "cli/reading.h"
 #include "cli/show.h"
+#include "proto/chunks.h"
 #include "proto/envelope.h"
 #include "verify/run.h"
 
@@ -30,6 +31,7 @@ struct content {
     struct session *s;
     const char *prefix;
     uint64_t position;
+    struct chunks chunks;
     bool done, written;
     err e;
 };
@@ -40,6 +42,10 @@ static err write_content(struct content *c, const struct watch_entry *w)
     (void)snprintf(path, sizeof path, "%s.outcome", c->prefix);
     TRY(proofs_write(path, w->outcome, &c->s->why));
     (void)snprintf(path, sizeof path, "%s.effects", c->prefix);
+    if (w->sifted) {
+        reading_warn_sifted("effects that concern others are left out; if there are any, the "
+                            ".effects file does not verify against the receipt");
+    }
     return proofs_write(path, w->effects, &c->s->why);
 }
 
@@ -50,7 +56,7 @@ static void on_message(void *ctx, struct bytes message)
     if (failed(c->e) || c->written) {
         return;
     }
-    c->e = watch_reply_decode(message, &c->s->arena, &r, &c->s->why);
+    c->e = chunks_watch_decode(&c->chunks, message, &c->s->arena, &r, &c->s->why);
     if (!failed(c->e) && r->entry_count > 0 && r->entries[0].position == c->position) {
         c->e = write_content(c, &r->entries[0]);
         c->written = true;
@@ -71,7 +77,7 @@ static void on_done(void *ctx, const struct client_result *r)
 static err get_content(struct content *c)
 {
     struct session *s = c->s;
-    struct watch_request q = {.from_position = c->position, .until_now = true};
+    struct watch_request q = {.from_position = c->position, .until_now = true, .chunks = true};
     buf_clear(&s->request);
     watch_request_encode(&q, &s->request);
     struct client_call call = {.path = METHOD_WATCH,
@@ -79,10 +85,17 @@ static err get_content(struct content *c)
                                .on_message = on_message,
                                .on_done = on_done,
                                .ctx = c};
-    client_start(s->client, &call);
-    while (!c->done && !c->written && !failed(c->e)) {
-        client_turn(s->client, NS_PER_S);
+    chunks_init(&c->chunks);
+    /* A stream is not retried by the client: the node may be down, or not the officer's own. */
+    for (size_t i = 0; i == 0 || (i <= s->profile.node_count && err_is(c->e, ERR_TIMEOUT)); i++) {
+        c->done = false;
+        c->e = err_ok();
+        client_start(s->client, &call);
+        while (!c->done && !c->written && !failed(c->e)) {
+            client_turn(s->client, NS_PER_S);
+        }
     }
+    chunks_done(&c->chunks);
     TRY(c->e);
     return c->written ? err_ok()
                       : err_fail(&s->why, ERR_NOT_FOUND, "the node does not show record %llu",

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "cli/govern.h"
+#include "cli/reading.h"
 #include "cli/show.h"
 #include "proto/timers.h"
 #include "rules/civil.h"
@@ -61,7 +62,7 @@ static void print_json(const struct timer_shown *t, const char *due)
     if (t->refused && t->event.size > 0) {
         json_object_set_new(j, "outcome", show_outcome(&t->outcome));
     }
-    show_json_line(j);
+    show_json_line(show_sifted(j, t->event.size == 0));
 }
 
 static void print_line(const struct timer_shown *t, const char *due)
@@ -118,6 +119,9 @@ static int run_list(const struct given *g)
             hidden += r->timers[i].event.size == 0;
         }
         more = session_next_page(&s, r->next_page_token);
+    }
+    if (hidden > 0) {
+        reading_warn_sifted("the events and arguments of some timers are left out");
     }
     if (!g->json && hidden > 0) {
         printf("An officer sees all of them at the node of its own institution (--node).\n");

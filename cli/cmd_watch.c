@@ -8,6 +8,7 @@
 #include "base/hex.h"
 #include "cli/reading.h"
 #include "cli/show.h"
+#include "proto/chunks.h"
 #include "proto/reason.h"
 #include "proto/record.h"
 
@@ -38,6 +39,8 @@ struct watching {
     uint64_t next;
     uint64_t last; /* of the digest, which goes on with it: the next position then; 0: none */
     uint8_t digest[32];
+    struct chunks chunks;
+    bool sifted;      /* a reply was, and the notice is printed */
     bool done, heard; /* heard: the node has answered, if only that there is nothing new */
     enum client_end end;
     size_t turned_away; /* so often in a row; an officer's own node may yet take it */
@@ -51,25 +54,19 @@ static const char *kind_name(uint32_t kind)
     return kind < sizeof names / sizeof *names ? names[kind] : names[0];
 }
 
-static json_t *parsed(struct bytes text)
-{
-    json_t *value = json_loadb((const char *)text.data, text.size, JSON_DECODE_ANY, NULL);
-    return value == NULL ? json_null() : value;
-}
-
 static void print_entry(const struct watch_entry *w, const uint8_t digest[32], bool json)
 {
     char time[SHOW_TIME_SIZE];
     if (json) {
-        show_json_line(json_pack("{s:I,s:I,s:o,s:s,s:o,s:I,s:o,s:s,s:o,s:i,s:o,s:o,s:o}",
-                                 "position", (json_int_t)w->position, "height",
-                                 (json_int_t)w->height, "time", show_time_json(w->time_ns), "kind",
-                                 kind_name(w->kind), "contract", show_text(w->contract), "version",
-                                 (json_int_t)w->contract_version, "action", show_text(w->action),
-                                 "end", show_end(w->end), "request_hash",
-                                 show_hex(bytes_of(w->request_hash, 32)), "event_index",
-                                 (int)w->event_index, "outcome", parsed(w->outcome), "effects",
-                                 parsed(w->effects), "digest", show_hex(bytes_of(digest, 32))));
+        show_json_line(
+            json_pack("{s:I,s:I,s:o,s:s,s:o,s:I,s:o,s:s,s:o,s:i,s:o,s:o,s:o}", "position",
+                      (json_int_t)w->position, "height", (json_int_t)w->height, "time",
+                      show_time_json(w->time_ns), "kind", kind_name(w->kind), "contract",
+                      show_text(w->contract), "version", (json_int_t)w->contract_version, "action",
+                      show_text(w->action), "end", show_end(w->end), "request_hash",
+                      show_hex(bytes_of(w->request_hash, 32)), "event_index", (int)w->event_index,
+                      "outcome", show_parsed(w->outcome), "effects", show_parsed(w->effects),
+                      "digest", show_hex(bytes_of(digest, 32))));
         return;
     }
     show_time(w->time_ns, time);
@@ -89,17 +86,19 @@ static void on_message(void *ctx, struct bytes message)
         return;
     }
     arena_reset(&w->s->arena);
-    w->e = watch_reply_decode(message, &w->s->arena, &r, &w->s->why);
+    w->e = chunks_watch_decode(&w->chunks, message, &w->s->arena, &r, &w->s->why);
     if (!failed(w->e) && r->revision < w->revision) {
         w->e = err_fail(&w->s->why, ERR_DENIED,
                         "the watch came to a node of an older release, which knows no filters; "
                         "go on with --from %llu",
                         (unsigned long long)w->next);
-        w->end = CLIENT_REFUSED;
-        w->done = true;
     }
     if (failed(w->e)) {
         return;
+    }
+    if (r->sifted && !w->sifted) {
+        w->sifted = true;
+        reading_warn_sifted("records and effects that concern others are left out");
     }
     for (size_t i = 0; i < r->entry_count && !failed(w->e); i++) {
         struct record record;
@@ -114,6 +113,10 @@ static void on_message(void *ctx, struct bytes message)
         fflush(stdout);
     }
     w->next = r->next_position;
+    if (r->digest.size > 0) {
+        memcpy(w->digest, r->digest.data, sizeof w->digest);
+        w->last = w->next;
+    }
     w->heard = true;
 }
 
@@ -138,6 +141,7 @@ static void follow_once(struct watching *w)
     struct session *s = w->s;
     struct watch_request q = w->asked;
     q.from_position = w->next;
+    q.chunks = true;
     q.until_now = !given_has(s->given, "follow");
     if (w->last > 0 && w->last == w->next) { /* it may have been recovered without what was shown */
         q.digest = bytes_of(w->digest, sizeof w->digest);
@@ -151,10 +155,13 @@ static void follow_once(struct watching *w)
                                .ctx = w};
     w->done = w->heard = false;
     w->e = err_ok();
+    w->end = CLIENT_REFUSED; /* if the stream is left for a reply that cannot be used */
+    chunks_init(&w->chunks);
     client_start(s->client, &call);
-    while (!w->done && !ferror(stdout)) {
+    while (!w->done && !failed(w->e) && !ferror(stdout)) {
         client_turn(s->client, NS_PER_S);
     }
+    chunks_done(&w->chunks);
     w->last_ns = w->heard ? clock_system().monotonic_ns(NULL) : w->last_ns;
 }
 
@@ -255,25 +262,30 @@ static int run(const struct given *g)
     }
 }
 
-const struct command WATCH = {"watch",
-                              "",
-                              0,
-                              0,
-                              "Prints the records of the ledger in order\n\n"
-                              "The node filters. An option that is given several times means any "
-                              "of its values, and so do\n"
-                              "--account and --party together. These two match what a record has "
-                              "posted and written, not who\n"
-                              "signed it.\n\n"
-                              "With --json: one JSON object a record and line. Whoever goes on "
-                              "later gives the position after\n"
-                              "the last one, and its digest: if the ledger was recovered without "
-                              "that record, the command says\n"
-                              "so and ends with exit code 1.",
-                              OPTIONS,
-                              "  concordat watch --from 100 --follow\n"
-                              "  concordat watch --from 100 --digest 9f86d081884c7d65... --follow\n"
-                              "  concordat watch --contract solar.roquefort --json\n"
-                              "  concordat watch --end rejected --end fault --follow\n"
-                              "  concordat watch --account 'solar.roquefort/wallet[c01]'\n",
-                              run};
+const struct command WATCH = {
+    "watch",
+    "",
+    0,
+    0,
+    "Prints the records of the ledger in order\n\n"
+    "The node filters. An option that is given several times means any "
+    "of its values, and so do\n"
+    "--account and --party together. These two match what a record has "
+    "posted and written, not who\n"
+    "signed it.\n\n"
+    "With --json: one JSON object a record and line. Whoever goes on "
+    "later gives the position after\n"
+    "the last one, and its digest: if the ledger was recovered without "
+    "that record, the command says\n"
+    "so and ends with exit code 1. So it does for an unknown contract or "
+    "action and, without\n"
+    "--follow, for a position beyond the end. If the profile may not read "
+    "everything that it asks\n"
+    "for, a notice on standard error says so.",
+    OPTIONS,
+    "  concordat watch --from 100 --follow\n"
+    "  concordat watch --from 100 --digest 9f86d081884c7d65... --follow\n"
+    "  concordat watch --contract solar.roquefort --json\n"
+    "  concordat watch --end rejected --end fault --follow\n"
+    "  concordat watch --account 'solar.roquefort/wallet[c01]'\n",
+    run};

@@ -29,7 +29,7 @@ cli_lib = static_library(
     'cmd_audit.c', 'cmd_authority.c', 'cmd_backup.c', 'cmd_completion.c', 'cmd_contract.c', 'cmd_contract_show.c', 'cmd_decide.c',
     'bank_books.c', 'bank_holders.c', 'cmd_bank_export.c', 'cmd_bank_import.c', 'people.c',
     'bill_fetch.c', 'bill_files.c', 'bill_json.c', 'bill_lines.c', 'bill_source.c', 'bill_wallets.c', 'cmd_bill.c',
-    'cmd_setting.c', 'cmd_timers.c',
+    'cmd_setting.c', 'cmd_timers.c', 'cmd_trial_balance.c',
     'cmd_contract_schema.c', 'schema_show.c', 'stubs.c', 'stubs_python.c', 'stubs_typescript.c',
     'cmd_found.c', 'cmd_found_check.c', 'cmd_genesis.c', 'cmd_import.c', 'cmd_institution.c', 'cmd_keygen.c',
     'cmd_keygen_cert.c', 'cmd_members.c', 'cmd_node.c', 'cmd_node_list.c', 'cmd_party.c', 'cmd_propose.c',

@@ -40,6 +40,7 @@ struct mirror {
     struct arena balance_arena;
     struct tree balances;
     err failure;
+    bool sifted;
 };
 
 static int order(struct bytes a, struct bytes b)
@@ -93,7 +94,13 @@ static err fetch(struct mirror *m, size_t table, struct bytes from, struct page 
     buf_clear(&s->request);
     TRY(e);
     TRY(rows_reply_decode(answer, &page->arena, &r, &s->why));
+    m->sifted = m->sifted || r->sifted;
     return read_rows(m, page, r);
+}
+
+bool mirror_sifted(const struct mirror *m)
+{
+    return m->sifted;
 }
 
 static size_t table_of(const struct mirror *m, struct bytes key)

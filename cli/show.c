@@ -114,11 +114,19 @@ void show_reply(const struct submit_reply *r, bool json)
     }
 }
 
+json_t *show_sifted(json_t *object, bool sifted)
+{
+    if (sifted) {
+        json_object_set_new(object, "sifted", json_true());
+    }
+    return object;
+}
+
 json_t *show_parsed(struct bytes json)
 {
-    json_t *value = json.size == 0
-                        ? json_null()
-                        : json_loadb((const char *)json.data, json.size, JSON_DECODE_ANY, NULL);
+    json_t *value = json.size == 0 ? json_null()
+                                   : json_loadb((const char *)json.data, json.size,
+                                                JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
     return value == NULL ? json_null() : value;
 }
 
@@ -129,7 +137,7 @@ static json_t *simulated_json(const struct simulated *e)
     json_object_set_new(j, "effects", show_parsed(e->effects));
     json_object_set_new(j, "trace", show_parsed(e->trace));
     json_object_set_new(j, "words", show_text(e->words));
-    return j;
+    return show_sifted(j, e->sifted);
 }
 
 void show_simulation(const struct simulate_reply *r, bool json)

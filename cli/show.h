@@ -43,6 +43,9 @@ json_t *show_reply_json(const struct submit_reply *r);
 /* A JSON text of the ledger as a value, so that it is read and not quoted again; empty: null. */
 json_t *show_parsed(struct bytes json);
 
+/* Adds "sifted": true to a partial view, and nothing to a complete one. Returns the object. */
+json_t *show_sifted(json_t *object, bool sifted);
+
 /* The answer to a dry run. */
 void show_simulation(const struct simulate_reply *r, bool json);
 

@@ -231,6 +231,8 @@ def check_sight(town: Community, contract: str, bills: Json, profiles: Json) -> 
     others = town.bills(contract, profile=profiles["energie"], code=(0, 1))
     print(f"another institution's client in {time.monotonic() - began:.2f} s")
     check(others == {p: bills[p] for p in bills if p == SUPPLIER}, "a client gets its parties'")
+    check(["partial view" in town.run(contract, profile=profiles[party]).stderr
+           for party in ("c01", OFFICE)] == [True, False], "only a partial list has a notice")
     said = town.run(contract, "--member", "c02", profile=profiles["c01"], code=1)
     check("OTHERS_DATA" in said.stderr and not said.stdout, "a neighbour's is refused")
 

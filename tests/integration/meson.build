@@ -95,6 +95,8 @@ foreach name, call : {
   'recover_plan': [files('recover_plan.py'), []],
   'raised': [files('raised.py'), []],
   'reading': [files('reading.py'), []],
+  'partial_views': [files('partial_views.py'), []],
+  'partial_views_level_1': [files('partial_views.py'), ['--level', '1']],
   'real_community': [files('community.py'), ['--nodes', '3', '--data', 'real']],
   'real_community_year': [files('community_year.py'), ['--data', 'real']],
   'measures': [files('measures.py'), []],

@@ -38,7 +38,7 @@ def from_backup(bench, backup, receipt, late, seen):
           "a receipt whose record the backup lacks is named, and the document is written")
     epoch.run()
     check(not kept(bench, late), "what came after the backup is lost")
-    check("RECORDS_REPLACED" in watch_on(bench, {**seen, "position": 999}, code=1).stderr,
+    check("recovered without" in watch_on(bench, {**seen, "position": 999}, code=1).stderr,
           "a watcher who is ahead of the recovered ledger is told at once")
     recover_plan.pay(bench, "second")
     said = watch_on(bench, seen, code=1).stderr
