@@ -8,7 +8,7 @@ ledger_lib = static_library(
     'apply_stub.c', 'erasures.c', 'govern_erase.c', 'stub.c',
     'govern_timers.c', 'timers_list.c',
     'govern_schema.c', 'schema.c',
-    'rows.c', 'simulate.c', 'store.c', 'stored.c', 'tiles.c', 'timers.c', 'trial.c', 'tree.c', 'voidblock.c',
+    'rows.c', 'scan_hints.c', 'simulate.c', 'store.c', 'stored.c', 'tiles.c', 'timers.c', 'trial.c', 'tree.c', 'voidblock.c',
   ),
   include_directories: root_inc,
   dependencies: [base_dep, crypto_dep, rules_dep, storage_dep, proto_dep],

@@ -320,12 +320,16 @@ bool rows_seek_at_most(struct rows *r, struct bytes prefix, struct bytes key, st
 static bool scan(struct rows *r, struct bytes prefix, void *to,
                  bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
-    struct kv_iter *it = range_open(r->kv, r->family, prefix, bytes_of(NULL, 0));
+    struct bytes start;
+    struct kv_iter *it = scan_hints_start(&r->hints, prefix, &start)
+                             ? range_open(r->kv, r->family, prefix, start)
+                             : NULL;
     const struct tree_node *node = tree_at_least(&r->overlay, prefix);
-    struct bytes key;
-    struct bytes row;
-    bool below = kv_iter_next(it, &key, &row);
+    struct bytes key = {0};
+    struct bytes row = {0};
+    bool below = it != NULL && kv_iter_next(it, &key, &row);
     const bool stored = below;
+    scan_hints_record(&r->hints, prefix, stored ? key : bytes_of(NULL, 0));
     bool more = true;
     while (more) {
         bool above = node != NULL && bytes_has_prefix(node->key, prefix);
@@ -346,7 +350,9 @@ static bool scan(struct rows *r, struct bytes prefix, void *to,
         }
         node = node->next;
     }
-    range_close(it);
+    if (it != NULL) {
+        range_close(it);
+    }
     return stored;
 }
 
@@ -514,6 +520,7 @@ void rows_write(struct rows *r, struct kv_batch *batch)
             cache_set(r, old, n->key, n->live, n->live ? c->row : bytes_of(NULL, 0));
         }
     }
+    scan_hints_commit(&r->hints, &r->overlay);
     arena_reset(&r->arena);
     r->overlay = r->sought = (struct tree){.arena = &r->arena};
     r->shortcuts = NULL;

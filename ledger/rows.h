@@ -4,7 +4,7 @@
  *   get        overlay, then cache, then database (kept in the cache, absence too); not where
  *              the last count has found nothing, as under each new quarter-hour
  *   seek       overlay, and database, whose answer is kept until the block ends
- *   scan       database in key order, merged with the overlay
+ *   scan       database in key order from its first key (scan_hints.h), merged with the overlay
  *   count      kept per first key once asked for, since a full scan at every new row would make a
  *              table of N rows cost N * N
  *
@@ -15,6 +15,7 @@
 #include "base/buf.h"
 #include "base/map.h"
 #include "base/tree.h"
+#include "ledger/scan_hints.h"
 #include "storage/kv.h"
 
 struct rows_undo;
@@ -29,6 +30,7 @@ struct rows {
     struct tree_node **shortcuts; /* to nodes of a large overlay, by their keys' CRC; or NULL */
     struct tree sought;           /* in its arena too: key to struct row_sought */
     struct buf vacant;            /* a prefix of no key in the database, this block; or empty */
+    struct scan_hints hints;
     struct arena counts_arena;
     struct tree counts; /* first-key prefix to number of rows, overlay included */
     struct rows_undo *undo;

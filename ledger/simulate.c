@@ -46,6 +46,8 @@ static struct ledger *shadow_open(const struct ledger *l, uint64_t now_ns)
     rows_init(&s->rows, s->kv, FAMILY_ROWS, seed);
     rows_init(&s->timers, s->kv, FAMILY_TIMERS, seed);
     s->timers.cached = false;
+    s->rows.hints = l->rows.hints;
+    s->timers.hints = l->timers.hints;
     buf_init(&s->key, ROW_BYTES_MAX);
     buf_init(&s->value, ROW_BYTES_MAX);
     buf_init(&s->record, RECORD_BYTES_MAX);

@@ -40,6 +40,7 @@ enum {
     NEW_TABLES_APART = 4, /* from one turn to the next */
     LEVELS = 7,           /* RocksDB's own number */
     ZSTD_LEVEL = 1,
+    TOMBSTONE_WINDOW = 8192, /* entries in a row; a table is compacted if half are deletions */
     WINDOW_BITS = -14, /* RocksDB's own number, of no use to Zstandard */
     LEVELS_PLAIN = 2,  /* that are not compressed: the newest tables, and those merged from them */
     ARENA_BYTES = 128 << 10, /* steps in which a memtable grows: many families share the buffer */
@@ -221,6 +222,12 @@ static rocksdb_options_t *options_of_family(const struct kv *kv, const struct kv
     rocksdb_options_set_target_file_size_base(x, TABLE_FILE_BYTES);
     rocksdb_options_set_level0_slowdown_writes_trigger(x, NEW_TABLES_MAX);
     rocksdb_options_set_level0_stop_writes_trigger(x, NEW_TABLES_MAX);
+    if (!family->sequence && !family->gathers) {
+        /* Fired timers, thinned tree heads and removed rows leave runs of tombstones, which each
+         * scan steps over. A family with few writes would keep them for a long time. */
+        rocksdb_options_add_compact_on_deletion_collector_factory(x, TOMBSTONE_WINDOW,
+                                                                  TOMBSTONE_WINDOW / 2);
+    }
     if (family->gathers) {
         int later = (int)(o->turn % TURNS) * NEW_TABLES_APART;
         rocksdb_options_set_level0_file_num_compaction_trigger(x, NEW_TABLES_GATHERED + later);

@@ -19,7 +19,7 @@ foreach name : [
   'institutions', 'institutions_property',
   'proposals', 'proposals_property', 'preview',
   'settings', 'restore', 'measures', 'days', 'grants', 'language', 'names', 'erasures',
-  'timers_refused', 'postings_fold', 'records_fold',
+  'timers_refused', 'postings_fold', 'records_fold', 'tombstones',
 ]
   test(
     'ledger_' + name,
