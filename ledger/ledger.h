@@ -431,6 +431,9 @@ struct ledger_simulation_query {
     const struct bytes *signers; /* parties that are assumed to have signed, too */
     size_t signer_count;         /* none at all: on_behalf alone is assumed */
     uint64_t now_ns;             /* block time to assume */
+    /* Optional: called for each party whose rows or balances the request's events read. */
+    void (*on_read)(void *ctx, struct bytes contract, struct bytes party);
+    void *ctx;
 };
 
 struct ledger_simulated {

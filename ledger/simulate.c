@@ -12,6 +12,7 @@
 #include "ledger/apply.h"
 #include "ledger/govern.h"
 #include "ledger/read.h"
+#include "ledger/read_observer.h"
 
 struct trial {
     struct ledger *shadow;
@@ -320,6 +321,21 @@ static bool run_retried(struct trial *t, struct ledger_refusal *refusal)
     return done;
 }
 
+/* Runs the request under a read observer. What due timers read is not the caller's doing. */
+static bool run_observed(struct trial *t, struct ledger_refusal *refusal)
+{
+    struct arena scratch;
+    arena_init(&scratch, RULES_APPLY_ARENA_MAX);
+    struct read_observer observer = {t->shadow->store, t->query->on_read, t->query->ctx, &scratch};
+    if (observer.on_party != NULL) {
+        t->shadow->store = read_observer_store(&observer);
+    }
+    const bool done = run_events(t, refusal) && run_retried(t, refusal);
+    t->shadow->store = observer.store;
+    arena_done(&scratch);
+    return done;
+}
+
 bool ledger_simulate(const struct ledger *l, const struct ledger_simulation_query *query,
                      struct arena *a, struct ledger_simulation *ret,
                      struct ledger_refusal *refusal)
@@ -335,7 +351,7 @@ bool ledger_simulate(const struct ledger *l, const struct ledger_simulation_quer
     t.shadow = shadow_open(l, query->now_ns);
     struct request *request = &t.shadow->apply.request;
     bool done = decode(&t, &request_arena, request, refusal) && make_room(&t, refusal) &&
-                run_timers(&t, refusal) && run_events(&t, refusal) && run_retried(&t, refusal);
+                run_timers(&t, refusal) && run_observed(&t, refusal);
     shadow_close(t.shadow);
     arena_done(&request_arena);
     if (done) {

@@ -47,7 +47,7 @@ static void components(const struct field *keys, uint32_t count, struct bytes re
                        const struct rules_bearing *to)
 {
     struct cursor c = cursor_of(rest);
-    for (uint32_t i = 0; i < count; i++) {
+    for (uint32_t i = 0; i < count && cursor_left(&c) > 0; i++) {
         struct value v = {.present = true};
         const bool sound = (type_is_text(keys[i].type) && plain_text(&c, &v.as.text)) ||
                            canon_read_key(&c, keys[i].type, to->arena, &v);
@@ -111,4 +111,18 @@ void rules_change_parties(const struct rules_program *program,
     for (uint32_t i = t->key_count; i < t->field_count; i++) {
         value_parties(t->fields[i].type, values[i], to);
     }
+}
+
+void rules_stored_parties(const struct rules_program *program, struct bytes key,
+                          const struct bytes *row, const struct rules_bearing *to)
+{
+    require(program != NULL);
+    for (uint32_t i = 0; row != NULL && i < program->table_count; i++) {
+        if (bytes_has_prefix(key, program->tables[i]->prefix)) {
+            rules_change_parties(
+                program, &(struct rules_row_change){.table = i, .key = key, .row = *row}, to);
+            return;
+        }
+    }
+    rules_key_parties(program, key, to);
 }

@@ -15,6 +15,11 @@ struct rules_bearing {
 void rules_key_parties(const struct rules_program *program, struct bytes key,
                        const struct rules_bearing *to);
 
+/* Of an account key, a row key or its first components, and of the stored row unless that is NULL.
+ * The program is the newest version of the contract that owns the key. */
+void rules_stored_parties(const struct rules_program *program, struct bytes key,
+                          const struct bytes *row, const struct rules_bearing *to);
+
 /* Of a row that an event has put, with its key. */
 void rules_change_parties(const struct rules_program *program,
                           const struct rules_row_change *change, const struct rules_bearing *to);

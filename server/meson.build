@@ -12,7 +12,7 @@ server_lib = static_library(
     'service/answers.c', 'service/archive.c', 'service/charter.c', 'service/decide.c', 'service/erasure.c', 'service/keys.c', 'service/lane.c',
     'service/health.c', 'service/operator.c', 'service/pages.c', 'service/proposals.c', 'service/trials.c',
     'service/trial_balance.c',
-    'service/query.c', 'service/reads.c', 'service/receipts.c', 'service/sight.c', 'service/statement.c',
+    'service/query.c', 'service/reads.c', 'service/receipts.c', 'service/redact.c', 'service/sight.c', 'service/statement.c',
     'service/looks.c', 'service/looks_store.c', 'service/pass.c', 'service/rows.c', 'service/sessions.c',
     'service/schema.c', 'service/timers.c', 'service/trails.c',
     'service/hours.c',

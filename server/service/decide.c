@@ -16,6 +16,7 @@
 #include "server/service/answers.h"
 #include "server/service/decide.h"
 #include "server/service/query.h"
+#include "server/service/redact.h"
 
 enum decide_state { DECIDE_READING, DECIDE_QUEUED };
 
@@ -213,6 +214,11 @@ static void permit_simulate(struct decide *d, struct refusal *no)
     }
 }
 
+static void log_read(void *who, struct bytes contract, struct bytes party)
+{
+    sight_note_dry_run(who, contract, party);
+}
+
 static err run_simulate(struct decide *d, struct buf *reply, struct refusal *no)
 {
     const struct simulate_request *q = d->simulate;
@@ -228,6 +234,8 @@ static err run_simulate(struct decide *d, struct buf *reply, struct refusal *no)
         .signers = signers,
         .signer_count = count,
         .now_ns = time_of(n, q),
+        .on_read = log_read,
+        .ctx = &d->who,
     };
     permit_simulate(d, no);
     if (no->reason != REASON_NONE) {
@@ -244,6 +252,7 @@ static err run_simulate(struct decide *d, struct buf *reply, struct refusal *no)
         *no = refusal_of(refused.reason, "%s", refused.text);
         return err_ok();
     }
+    redact_simulation(&d->who, &s, &d->arena);
     answer_simulated(d, &s, reply);
     return err_ok();
 }

@@ -233,6 +233,14 @@ void sight_note_trace(const struct sight *s, enum look_kind kind, struct bytes c
     }
 }
 
+void sight_note_dry_run(const struct sight *s, struct bytes contract, struct bytes party)
+{
+    struct noting n = {s, is_open(s) ? NULL : trail_of(s, LOOK_SIMULATION, contract)};
+    if (n.trail != NULL) {
+        note_party(&n, party);
+    }
+}
+
 /* ---- accounts ---- */
 
 static struct refusal of_others(const struct sight *s, const char *what)
@@ -256,7 +264,7 @@ static bool sees_family(const struct asking *a, struct bytes family)
 }
 
 /* Who sees a whole family is known by its name, without reading the keys. */
-static bool sees_account(const struct asking *a, struct bytes place)
+static bool sees_account(const struct asking *a, struct bytes place, bool if_invalid)
 {
     const uint8_t *bracket = place.size == 0 ? NULL : memchr(place.data, '[', place.size);
     struct errtext why;
@@ -266,9 +274,10 @@ static bool sees_account(const struct asking *a, struct bytes place)
         return true;
     }
     buf_init(&key, ROW_BYTES_MAX);
-    const bool sees = failed(rules_account_key(a->book.program, place, &key, &family, &why)) ||
-                      rules_account_bears(a->book.program, buf_bytes(&key), &a->who) ||
-                      rules_sees_family(&a->book, family, &a->who);
+    const bool sees = failed(rules_account_key(a->book.program, place, &key, &family, &why))
+                          ? if_invalid
+                          : rules_account_bears(a->book.program, buf_bytes(&key), &a->who) ||
+                                rules_sees_family(&a->book, family, &a->who);
     buf_done(&key);
     return sees;
 }
@@ -300,7 +309,7 @@ void sight_account(const struct sight *s, const struct ledger_place *place, enum
     if (is_open(s) || !open_book(s, place->contract, &a)) {
         return;
     }
-    if (sight_all(s) || sees_account(&a, place->place)) {
+    if (sight_all(s) || sees_account(&a, place->place, true)) {
         note_account(&a, place->place, kind);
     } else {
         *no = of_others(s, "this account concerns");
@@ -311,9 +320,16 @@ void sight_account_check(const struct sight *s, const struct ledger_place *place
                          struct refusal *no)
 {
     struct asking a;
-    if (!sight_all(s) && open_book(s, place->contract, &a) && !sees_account(&a, place->place)) {
+    if (!sight_all(s) && open_book(s, place->contract, &a) &&
+        !sees_account(&a, place->place, true)) {
         *no = of_others(s, "this account concerns");
     }
+}
+
+bool sight_account_readable(const struct sight *s, struct bytes contract, struct bytes account)
+{
+    struct asking a;
+    return sight_all(s) || (open_book(s, contract, &a) && sees_account(&a, account, false));
 }
 
 bool sight_family(const struct sight *s, struct bytes contract, struct bytes family)

@@ -54,6 +54,9 @@ void sight_account(const struct sight *s, const struct ledger_place *place, enum
 void sight_account_check(const struct sight *s, const struct ledger_place *place,
                          struct refusal *no);
 
+/* Whether the name is a valid account that the caller may read. */
+bool sight_account_readable(const struct sight *s, struct bytes contract, struct bytes account);
+
 /* Refuses a table of which the caller sees no row; *ret_whole: it sees them all. */
 void sight_table(const struct sight *s, const struct ledger_place *place, bool *ret_whole,
                  struct refusal *no);
@@ -101,6 +104,9 @@ void sight_note_effects(const struct sight *s, enum look_kind kind, struct bytes
 /* A trace or an argument has no types: each word counts that is the name of a registered party. */
 void sight_note_trace(const struct sight *s, enum look_kind kind, struct bytes contract,
                       struct bytes trace);
+
+/* Logs that the caller's dry run has read this party's data, whether or not any is shown. */
+void sight_note_dry_run(const struct sight *s, struct bytes contract, struct bytes party);
 
 /* ---- what the contracts' texts say, kept for the next call ---- */
 

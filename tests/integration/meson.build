@@ -62,6 +62,7 @@ foreach name, call : {
   'decades': [files('decades.py'), []],
   'decide': [files('decide.py'), []],
   'diverged': [files('diverged.py'), []],
+  'dry_runs': [files('dry_runs.py'), []],
   'ended': [files('ended.py'), []],
   'erasure': [files('erasure.py'), []],
   'exactly_once': [files('exactly_once.py'), []],

@@ -1,0 +1,13 @@
+/* Removes other people's data from the outcomes of a dry run. Effects and traces are filtered
+ * where they are encoded (sight.h). */
+#ifndef SERVER_REDACT_H
+#define SERVER_REDACT_H
+
+#include "server/service/sight.h"
+
+/* Drops the due timers of which the caller may read nothing: a dry run at a later time would list
+ * everybody's. Replaces a rejection that states the balance of an account that it may not read. */
+void redact_simulation(const struct sight *who, struct ledger_simulation *simulation,
+                       struct arena *arena);
+
+#endif
