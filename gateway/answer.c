@@ -75,7 +75,12 @@ static void respond(struct call *c, unsigned http, struct head *h, size_t size)
     }
     add(h, "cache-control", h->kept ? "no-cache" : "no-store");
     add(h, "x-content-type-options", "nosniff");
-    if (c->gateway->settings->origin_count + c->gateway->network.origin_count > 0) {
+    if (c->gateway->tls != NULL) {
+        add(h, "strict-transport-security", "max-age=31536000"); /* a year (RFC 6797) */
+    }
+    if (h->kept) {
+        add(h, "vary", "origin, accept-encoding");
+    } else if (c->gateway->settings->origin_count + c->gateway->network.origin_count > 0) {
         add(h, "vary", "origin");
     }
     if (c->origin != NULL) {
@@ -368,18 +373,24 @@ static bool has_already(const struct call *c, const char *tag)
 void answer_file(struct call *c, const struct site_file *f)
 {
     struct head h = {.kept = true};
-    const bool known = has_already(c, f->tag);
-    if (!known && !web_fits(c->exchange, f->content.size, WEB_SHARED_OUT_BYTES / 2)) {
+    struct bytes accepted;
+    (void)web_header(c->exchange, WEB_ACCEPT_ENCODING, &accepted);
+    const struct site_variant *v = site_negotiate(f, accepted);
+    const bool known = has_already(c, v->tag);
+    if (!known && !web_fits(c->exchange, v->content.size, WEB_SHARED_OUT_BYTES / 2)) {
         answer_refuse(c, 0, REASON_BUSY, "too many answers wait for their readers; try later");
         return;
     }
     add(&h, "content-type", f->type);
-    add(&h, "etag", f->tag);
+    if (v == &f->gzip) {
+        add(&h, "content-encoding", "gzip");
+    }
+    add(&h, "etag", v->tag);
     add(&h, "content-security-policy", (const char *)c->gateway->policy.data);
     add(&h, "referrer-policy", "no-referrer");
     add(&h, "cross-origin-opener-policy", "same-origin");
-    respond(c, known ? 304 : 200, &h, f->content.size);
-    web_write(c->exchange, known ? bytes_text("") : buf_bytes(&f->content));
+    respond(c, known ? 304 : 200, &h, v->content.size);
+    web_write(c->exchange, known ? bytes_text("") : buf_bytes(&v->content));
     end(c, GRPC_OK);
 }
 

@@ -4,6 +4,7 @@
 #include <fts.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <zlib.h>
 
 #include "base/hex.h"
 #include "base/map.h"
@@ -12,6 +13,7 @@
 #include "crypto/random.h"
 #include "crypto/sha256.h"
 #include "gateway/bounds.h"
+#include "gateway/web.h"
 
 struct site {
     struct map files; /* owns them; by their paths, from the slash on */
@@ -44,19 +46,46 @@ static const char *type_of(const char *name)
     return "application/octet-stream";
 }
 
+static void set_tag(struct site_variant *v)
+{
+    uint8_t digest[SHA256_SIZE];
+    char hex[SHA256_SIZE + 1];
+    sha256(v->content.data, v->content.size, digest);
+    hex_encode(bytes_of(digest, SHA256_SIZE / 2), hex);
+    snprintf(v->tag, sizeof v->tag, "\"%s\"", hex);
+}
+
+/* Kept only if it saves a tenth. */
+static void add_gzip(struct site_file *f)
+{
+    enum { GZIP_WINDOW_BITS = MAX_WBITS + 16 };
+    const uInt size = (uInt)f->identity.content.size;
+    uint8_t *out = mem_new((size_t)size + 1, 1);
+    z_stream z = {.next_in = f->identity.content.data,
+                  .avail_in = size,
+                  .next_out = out,
+                  .avail_out = size - size / 10};
+    if (deflateInit2(&z, Z_DEFAULT_COMPRESSION, Z_DEFLATED, GZIP_WINDOW_BITS, MAX_MEM_LEVEL,
+                     Z_DEFAULT_STRATEGY) == Z_OK &&
+        deflate(&z, Z_FINISH) == Z_STREAM_END) {
+        buf_put(&f->gzip.content, out, z.total_out);
+        set_tag(&f->gzip);
+    }
+    deflateEnd(&z);
+    free(out);
+}
+
 static err add_file(struct site *site, const char *path, const char *name, struct errtext *reterr)
 {
-    uint8_t hash[SHA256_SIZE];
-    char digits[SHA256_SIZE + 1];
     struct site_file *f = mem_new(1, sizeof *f);
-    buf_init(&f->content, SITE_FILE_BYTES_MAX);
+    buf_init(&f->identity.content, SITE_FILE_BYTES_MAX);
+    buf_init(&f->gzip.content, SITE_FILE_BYTES_MAX);
     map_put(&site->files, bytes_text(name), f);
-    TRY(keyfile_read_public(path, &f->content, reterr));
-    sha256(f->content.data, f->content.size, hash);
-    hex_encode(bytes_of(hash, SHA256_SIZE / 2), digits);
-    snprintf(f->tag, sizeof f->tag, "\"%s\"", digits);
+    TRY(keyfile_read_public(path, &f->identity.content, reterr));
+    set_tag(&f->identity);
+    add_gzip(f);
     f->type = type_of(name);
-    site->size += f->content.size;
+    site->size += f->identity.content.size;
     if (site->size > SITE_BYTES_MAX || site->files.count > SITE_FILES_MAX) {
         return err_fail(reterr, ERR_LIMIT, "%s: the pages are over %d MiB, or over %d files", path,
                         SITE_BYTES_MAX >> 20, SITE_FILES_MAX);
@@ -113,7 +142,8 @@ void site_free(struct site *site)
     }
     for (size_t at = 0; map_next(&site->files, &at, &path, &value);) {
         struct site_file *f = value;
-        buf_done(&f->content);
+        buf_done(&f->identity.content);
+        buf_done(&f->gzip.content);
         free(f);
     }
     map_done(&site->files);
@@ -124,4 +154,25 @@ const struct site_file *site_find(const struct site *site, struct bytes path)
 {
     const bool root = bytes_equal(path, bytes_text("/"));
     return site == NULL ? NULL : map_get(&site->files, root ? bytes_text("/index.html") : path);
+}
+
+/* "q=0" to "q=0.000" */
+static bool is_zero_weight(struct bytes parameter)
+{
+    return web_text_is(web_text_take(&parameter, '='), "q") &&
+           bytes_has_prefix(bytes_text("0.000"), parameter);
+}
+
+const struct site_variant *site_negotiate(const struct site_file *f, struct bytes accepted)
+{
+    bool gzip = false;
+    for (bool named = false; accepted.size > 0 && !named;) {
+        struct bytes item = web_text_take(&accepted, ',');
+        const struct bytes coding = web_text_take(&item, ';');
+        named = web_text_is(coding, "gzip");
+        if (named || web_text_is(coding, "*")) {
+            gzip = !is_zero_weight(item);
+        }
+    }
+    return gzip && f->gzip.content.size > 0 ? &f->gzip : &f->identity;
 }

@@ -7,10 +7,16 @@
 
 struct site;
 
-struct site_file {
-    const char *type;
+/* A representation of a file. */
+struct site_variant {
     char tag[36]; /* its ETag, with the quotes */
     struct buf content;
+};
+
+struct site_file {
+    const char *type;
+    struct site_variant identity;
+    struct site_variant gzip; /* empty if compression saves too little */
 };
 
 /* Reads the regular files below a folder, but for links and what begins with a dot. IO; NOT_FOUND:
@@ -22,5 +28,8 @@ void site_free(struct site *site);
 
 /* By the path of a request, or NULL. Accepts NULL for the site. */
 const struct site_file *site_find(const struct site *site, struct bytes path);
+
+/* The representation for a request with this Accept-Encoding (RFC 9110 section 12.5.3). */
+const struct site_variant *site_negotiate(const struct site_file *f, struct bytes accepted);
 
 #endif

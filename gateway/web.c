@@ -76,6 +76,15 @@ bool web_text_number(struct bytes text, uint64_t *ret)
 
 /* ---- requests ---- */
 
+enum web_method web_method_of(struct bytes name)
+{
+    return bytes_equal(name, bytes_text("GET"))       ? WEB_GET
+           : bytes_equal(name, bytes_text("HEAD"))    ? WEB_HEAD
+           : bytes_equal(name, bytes_text("POST"))    ? WEB_POST
+           : bytes_equal(name, bytes_text("OPTIONS")) ? WEB_OPTIONS
+                                                      : WEB_OTHER;
+}
+
 static size_t beyond_own(size_t size)
 {
     return size > WEB_OWN_BYTES ? size - WEB_OWN_BYTES : 0;

@@ -20,6 +20,7 @@ enum web_method { WEB_OTHER, WEB_GET, WEB_HEAD, WEB_POST, WEB_OPTIONS };
 
 /* The headers that are kept. */
 #define WEB_HEADERS(X)                                                                             \
+    X(ACCEPT_ENCODING, "accept-encoding")                                                          \
     X(AUTHORIZATION, "authorization")                                                              \
     X(CONNECT_ENCODING, "connect-content-encoding")                                                \
     X(CONTENT_ENCODING, "content-encoding")                                                        \
@@ -103,7 +104,7 @@ void web_origin(const struct web_exchange *x, char ret[ADDRESS_TEXT_SIZE]);
 
 /* ---- the answer ---- */
 
-enum { WEB_FIELDS_MAX = 24 };
+enum { WEB_FIELDS_MAX = 25 };
 #define WEB_STREAM SIZE_MAX
 
 /* Once. size: of what will be written, or WEB_STREAM. */

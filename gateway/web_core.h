@@ -60,6 +60,8 @@ struct web_client {
     uint64_t busy_ns;
 };
 
+enum web_method web_method_of(struct bytes name);
+
 /* NULL: there are too many. */
 struct web_exchange *web_exchange_new(struct web_client *c);
 void web_exchange_free(struct web_exchange *x);

@@ -1,135 +1,109 @@
-/* HTTP/1.1 and 1.0 (RFC 9112), read by http-parser: one exchange at a time. */
-#include <http_parser.h>
+/* HTTP/1.1 and 1.0 (RFC 9112) on a connection: one exchange at a time. */
 #include <stdlib.h>
 
 #include "base/mem.h"
 #include "base/require.h"
 #include "gateway/bounds.h"
+#include "gateway/http1_parser.h"
 #include "gateway/web_core.h"
 
-enum { NAME_SIZE_MAX = 64 }; /* longer ones are not kept */
-
 struct http1 {
-    http_parser parser;
-    struct buf name;   /* of the header that is being read */
-    struct buf *value; /* where that goes, or NULL */
-    struct buf later;  /* requests that were sent before their turn: one read of the socket */
-    bool in_value;
-    bool old;     /* HTTP/1.0: no chunks */
-    bool chunked; /* the answer */
-    bool last;    /* the connection ends with this exchange */
+    struct http1_parser *parser; /* of the current request */
+    struct buf later; /* requests that were sent before their turn: one read of the socket */
+    bool failed;      /* further input is dropped */
+    bool old;         /* HTTP/1.0: no chunks */
+    bool chunked;     /* the answer */
+    bool last;        /* the connection ends with this exchange */
 };
 
-static struct web_exchange *exchange_of(const http_parser *parser)
+static struct web_exchange *exchange_of(const struct web_client *c)
 {
-    const struct web_client *c = parser->data;
     return LIST_FIRST(&c->exchanges);
 }
 
-static int on_begin(http_parser *parser)
+static bool on_begin(void *client)
 {
-    return web_exchange_new(parser->data) == NULL;
+    return web_exchange_new(client) != NULL;
 }
 
-static int on_url(http_parser *parser, const char *at, size_t size)
+static void on_field(void *client, struct bytes name, struct bytes value)
 {
-    buf_put(&exchange_of(parser)->target, at, size);
-    return 0;
-}
-
-static int on_name(http_parser *parser, const char *at, size_t size)
-{
-    struct http1 *h = exchange_of(parser)->client->state;
-    if (h->in_value) {
-        h->in_value = false;
-        buf_clear(&h->name);
+    struct buf *kept = web_exchange_header(exchange_of(client), name);
+    if (kept != NULL) {
+        buf_put_bytes(kept, value);
     }
-    buf_put(&h->name, at, size);
-    return 0;
 }
 
-static int on_value(http_parser *parser, const char *at, size_t size)
+static void on_head(void *client, const struct http1_head *head)
 {
-    struct web_exchange *x = exchange_of(parser);
-    struct http1 *h = x->client->state;
-    if (!h->in_value) {
-        h->in_value = true;
-        h->value =
-            x->has_head || h->name.overflow ? NULL : web_exchange_header(x, buf_bytes(&h->name));
-    }
-    if (h->value != NULL) {
-        buf_put(h->value, at, size);
-    }
-    return 0;
-}
-
-static int on_head(http_parser *parser)
-{
-    struct web_exchange *x = exchange_of(parser);
+    struct web_exchange *x = exchange_of(client);
     struct http1 *h = x->client->state;
     struct bytes expect;
-    x->method = parser->method == HTTP_GET       ? WEB_GET
-                : parser->method == HTTP_HEAD    ? WEB_HEAD
-                : parser->method == HTTP_POST    ? WEB_POST
-                : parser->method == HTTP_OPTIONS ? WEB_OPTIONS
-                                                 : WEB_OTHER;
-    h->old = parser->http_major != 1 || parser->http_minor == 0;
-    h->last =
-        h->last || h->old || parser->method == HTTP_CONNECT || http_should_keep_alive(parser) == 0;
+    x->method = web_method_of(head->method);
+    buf_put_bytes(&x->target, head->target);
+    h->old = head->version_1_0;
+    h->last = h->last || !head->keep_alive;
     const bool waits =
         !h->old && web_header(x, WEB_EXPECT, &expect) && web_text_is(expect, "100-continue");
     web_exchange_head(x, false);
     if (waits && !x->responded) {
-        return failed(conn_write(x->client->conn, bytes_text("HTTP/1.1 100 Continue\r\n\r\n"))) ? -1
-                                                                                                : 0;
+        h->failed =
+            failed(conn_write(x->client->conn, bytes_text("HTTP/1.1 100 Continue\r\n\r\n")));
     }
-    return 0;
 }
 
-static int on_body(http_parser *parser, const char *at, size_t size)
+static void on_body(void *client, struct bytes data)
 {
-    web_exchange_data(exchange_of(parser), bytes_of(at, size));
-    return 0;
+    web_exchange_data(exchange_of(client), data);
 }
 
-static int on_complete(http_parser *parser)
+static void on_complete(void *client)
 {
-    web_exchange_complete(exchange_of(parser));
-    http_parser_pause(parser, 1);
-    return 0;
+    web_exchange_complete(exchange_of(client));
 }
 
-static const http_parser_settings SETTINGS = {
-    .on_message_begin = on_begin,
-    .on_url = on_url,
-    .on_header_field = on_name,
-    .on_header_value = on_value,
-    .on_headers_complete = on_head,
-    .on_body = on_body,
-    .on_message_complete = on_complete,
-};
-
-static void begin_request(struct web_client *c)
-{
-    struct http1 *h = c->state;
-    http_parser_init(&h->parser, HTTP_REQUEST);
-    h->parser.data = c;
-    h->in_value = true;
-}
+static const struct http1_events EVENTS = {on_begin, on_field, on_head, on_body, on_complete};
 
 static void open_client(struct web_client *c)
 {
     struct http1 *h = mem_new(1, sizeof *h);
-    http_parser_set_max_header_size(WEB_HEAD_BYTES_MAX);
-    buf_init(&h->name, NAME_SIZE_MAX);
+    h->parser = http1_parser_new(&EVENTS, c);
     buf_init(&h->later, 2 * (size_t)LOOP_SCRATCH_BYTES);
     c->state = h;
-    begin_request(c);
 }
 
+/* The reason phrase is optional (section 4). */
 static const char *status_text(unsigned status)
 {
-    return status == 499 ? "Client Closed Request" : http_status_str((enum http_status)status);
+    static const struct {
+        unsigned status;
+        const char *text;
+    } PHRASES[] = {
+        {200, "OK"},
+        {304, "Not Modified"},
+        {400, "Bad Request"},
+        {401, "Unauthorized"},
+        {403, "Forbidden"},
+        {404, "Not Found"},
+        {405, "Method Not Allowed"},
+        {408, "Request Timeout"},
+        {409, "Conflict"},
+        {413, "Payload Too Large"},
+        {415, "Unsupported Media Type"},
+        {429, "Too Many Requests"},
+        {431, "Request Header Fields Too Large"},
+        {499, "Client Closed Request"},
+        {500, "Internal Server Error"},
+        {501, "Not Implemented"},
+        {503, "Service Unavailable"},
+        {504, "Gateway Timeout"},
+    };
+    for (size_t i = 0; i < sizeof PHRASES / sizeof *PHRASES; i++) {
+        if (PHRASES[i].status == status) {
+            return PHRASES[i].text;
+        }
+    }
+    return "";
 }
 
 /* Of what is no request, or not a whole one in time. */
@@ -151,20 +125,18 @@ static void give_up(struct web_client *c, unsigned status)
 static void take_data(struct web_client *c, struct bytes data)
 {
     struct http1 *h = c->state;
-    const struct web_exchange *x = LIST_FIRST(&c->exchanges);
-    size_t taken = 0;
-    if (x == NULL || !x->complete) {
-        taken = http_parser_execute(&h->parser, &SETTINGS, (const char *)data.data, data.size);
-        const enum http_errno said = HTTP_PARSER_ERRNO(&h->parser);
-        if (said != HPE_OK && said != HPE_PAUSED) {
-            give_up(c, said == HPE_HEADER_OVERFLOW    ? 431
-                       : said == HPE_CB_message_begin ? 503
-                                                      : 400);
-            return;
-        }
+    if (h->failed) {
+        return;
     }
-    if (taken < data.size) {
-        buf_put(&h->later, data.data + taken, data.size - taken);
+    const unsigned status = http1_parser_feed(h->parser, &data);
+    struct web_exchange *x = exchange_of(c);
+    h->failed = h->failed || status != 0;
+    if (status == 431 && x != NULL && !x->has_head) {
+        web_exchange_head(x, true);
+    } else if (status != 0) {
+        give_up(c, status);
+    } else if (data.size > 0) {
+        buf_put_bytes(&h->later, data);
         conn_read_pause(c->conn);
     }
     if (h->later.overflow) {
@@ -176,7 +148,8 @@ static void next_request(struct web_client *c)
 {
     struct http1 *h = c->state;
     struct buf later = h->later;
-    begin_request(c);
+    http1_parser_free(h->parser);
+    h->parser = http1_parser_new(&EVENTS, c);
     buf_init(&h->later, later.size_max);
     conn_read_resume(c->conn);
     if (later.size > 0) {
@@ -274,7 +247,7 @@ static void close_client(struct web_client *c)
     if (!LIST_EMPTY(&c->exchanges)) {
         web_exchange_free(LIST_FIRST(&c->exchanges));
     }
-    buf_done(&h->name);
+    http1_parser_free(h->parser);
     buf_done(&h->later);
     free(h);
 }

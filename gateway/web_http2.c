@@ -12,15 +12,6 @@ struct http2 {
     bool broken; /* its GOAWAY leaves, then the connection ends */
 };
 
-static enum web_method method_of(struct bytes name)
-{
-    return bytes_equal(name, bytes_text("GET"))       ? WEB_GET
-           : bytes_equal(name, bytes_text("HEAD"))    ? WEB_HEAD
-           : bytes_equal(name, bytes_text("POST"))    ? WEB_POST
-           : bytes_equal(name, bytes_text("OPTIONS")) ? WEB_OPTIONS
-                                                      : WEB_OTHER;
-}
-
 static void on_headers(void *ctx, struct h2_stream *stream)
 {
     struct web_exchange *x = web_exchange_new(ctx);
@@ -37,7 +28,7 @@ static void on_headers(void *ctx, struct h2_stream *stream)
         if (kept != NULL) {
             buf_put_bytes(kept, value);
         } else if (web_text_is(name, ":method")) {
-            x->method = method_of(value);
+            x->method = web_method_of(value);
         }
     }
     web_exchange_head(x, h2_stream_headers_overflow(stream));

@@ -3,6 +3,7 @@
 may ask for which job, what reaches a command line, limits, and that nothing stays behind."""
 import base64
 import glob
+import gzip
 import json
 import os
 import re
@@ -78,10 +79,26 @@ def left_behind() -> list[str]:
 
 # ---- pages ----
 
+def compression(gateway: Gateway) -> None:
+    plain = gateway.ask("GET", "/long.js")
+    for accepted, coded in (("br, GZIP;q=0.5", True), ("*", True), ("br", False), ("", False),
+                            ("gzip; q=0.0, *", False), ("*;q=0", False)):
+        got = gateway.ask("GET", "/long.js", {"accept-encoding": accepted})
+        assert (got.headers.get("content-encoding") == "gzip") == coded, accepted
+        assert (gzip.decompress(got.body) if coded else got.body) == plain.body, accepted
+        assert (got.headers["etag"] != plain.headers["etag"]) == coded, accepted
+        again = {"accept-encoding": accepted, "if-none-match": got.headers["etag"]}
+        assert gateway.ask("GET", "/long.js", again).status == 304, accepted
+    check("accept-encoding" in plain.headers["vary"] and
+          gateway.ask("GET", "/", {"accept-encoding": "gzip"}).body == b"index.html",
+          "files are compressed where the client accepts it and it saves bytes")
+
+
 def pages(town: Town) -> None:
     site = os.path.join(town.bench.folder, "site")
     for name in ("index.html", "pages.js", "a/pages.css", ".hidden"):
         write(os.path.join(site, name), name)
+    write(os.path.join(site, "long.js"), "let a = 1;\n" * 1000)
     os.symlink(write(site + ".txt", "beside"), os.path.join(site, "link.txt"))
     with Gateway(town.bench, "energie", pages=site, profile=town.bench.lab.profile,
                  desk="none") as gateway:
@@ -93,6 +110,7 @@ def pages(town: Town) -> None:
                 name, f"text/{kind}; charset=utf-8"), got
         for path in ("/.hidden", "/link.txt", "/../site.txt", "/%2e%2e/site.txt", "/a", "/a/"):
             assert gateway.ask("GET", path).status == 404, path
+        compression(gateway)
         head = gateway.ask("HEAD", "/")
         tag = {"if-none-match": '"other", W/' + head.headers["etag"]}
         check((head.body, head.headers["content-length"]) == (b"", "10") and

@@ -101,6 +101,8 @@ def versions(town: Town, plain: Gateway) -> None:
             check("EUR" in json.loads(said[0])["amount"] and said[1] == version and
                   stream.endswith("\n\n" + version) and "event: end" in stream and
                   '"error"' not in stream, f"a call and a stream: curl {option} {gateway.url}")
+        check([g.ask("GET", "/health").headers.get("strict-transport-security")
+               for g in (secure, plain)] == ["max-age=31536000", None], "HSTS, with TLS only")
         for name, end in (("certificate", ".crt"), ("private_key", ".key")):
             shutil.copy(town.bench.lab.path("energie", "node", "node" + end), own[name])
         secure.process.send_signal(signal.SIGHUP)
@@ -121,9 +123,10 @@ def forms(town: Town, gateway: Gateway, lea: Caller) -> None:
     check(PAY.encode() in b"".join(messages) and "error" not in end, "in a stream, too")
     body = json.dumps(WALLET).encode()
     head = (f"POST {BALANCE} HTTP/1.1\r\nContent-Type: Application/JSON; charset=utf-8\r\n"
-            f"Concordat-Session:  {lea.session} \r\n").encode()
+            f"Host: a\r\nConcordat-Session:  {lea.session} \r\n").encode()
     whole = head + b"content-length: %d\r\n\r\n%b" % (len(body), body)
-    said = raw(gateway, whole[:1], whole[1:] + whole, b"HEAD /openapi.json HTTP/1.1\r\n\r\n", head,
+    said = raw(gateway, whole[:1], whole[1:] + whole,
+               b"HEAD http://a/openapi.json HTTP/1.1\r\nHost: a\r\n\r\n", head,
                b"transfer-encoding: chunked\r\nexpect: 100-continue\r\nconnection: close\r\n\r\n" +
                b"".join(b"1\r\n%c\r\n" % c for c in body) + b"0\r\nconcordat-session: x\r\n\r\n")
     check(re.findall(rb"HTTP/1.1 (\d+)", said) == [b"200"] * 3 + [b"100", b"200"] and
@@ -193,9 +196,10 @@ def errors(gateway: Gateway, lea: Caller) -> None:
                                   gateway.url + BALANCE), f"a long body in chunks: {option}")
     for request, code in ((b"\x16\x03\x01\x00", b"400"),
                           (b"GET / HTTP/1.1\r\na: " + b"a" * 17000, b"431"),
-                          (b"POST / HTTP/1.1\r\ncontent-length: 1\r\n"
+                          (b"POST / HTTP/1.1\r\nhost: a\r\ncontent-length: 1\r\n"
                            b"transfer-encoding: chunked\r\n\r\n0\r\n\r\n", b"400")):
         assert raw(gateway, request)[9:12] == code, request[:40]
+    check(b"TOO_LARGE" in raw(gateway, b"GET /" + b"a" * 17000), "a long head has its reason")
     _, end = frames(gateway.call("Ledger/Watch", b"{}", {
         "content-type": "application/connect+json"}).body)
     check(end["metadata"]["concordat-reason"] == ["MALFORMED"], "a stream ends with its error")
@@ -281,7 +285,7 @@ def slow_senders(town: Town) -> None:
         gateway = stack.enter_context(Gateway(town.bench, request_s=4, stall_s=3))
         sockets = []
         for begun in (b"", b"POST / HTTP/1.1\r\na: ",
-                      b"POST / HTTP/1.1\r\ncontent-length: 9\r\n\r\n{"):
+                      b"POST / HTTP/1.1\r\nhost: a\r\ncontent-length: 9\r\n\r\n{"):
             sockets.append(stack.enter_context(
                 socket.create_connection(("127.0.0.1", gateway.port), PATIENCE)))
             sockets[-1].sendall(begun)

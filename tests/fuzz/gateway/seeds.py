@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""seeds.py json FOLDER: an object for each message, and the names of the .proto files as words."""
+"""seeds.py json|http1 FOLDER: writes a first corpus into FOLDER, and a dictionary beside it."""
 import glob
 import os
 import re
@@ -9,8 +9,19 @@ PROTO = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../proto
 VALUES = ['"a\\u00e9"', '"AAE="', "-1.5e1", '"18446744073709551615"', "true", "null", "[{},{}]"]
 
 
-def main() -> None:
-    folder = sys.argv[2]
+def http1(folder: str) -> list[str]:
+    requests = [b"GET http://[::1]:80/a?b HTTP/1.0\r\nHost: a%41:1\r\nA:\r\n\r\nGET",
+                b"POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n{}GET",
+                b"POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n"
+                b"2;a=b\r\n{}\r\n0\r\nA: b\r\n\r\nGET"]
+    for number, request in enumerate(requests):
+        with open(os.path.join(folder, str(number)), "wb") as seed:
+            seed.write(request)
+    return ["CONNECT", "OPTIONS *", "Connection: upgrade", "Upgrade: a", "gzip, ", "https://"]
+
+
+def json(folder: str) -> list[str]:
+    """An object for each message, and the names of the .proto files as words."""
     words = set()
     for path in glob.glob(os.path.join(PROTO, "**", "*.proto"), recursive=True):
         with open(path, encoding="utf-8") as f:
@@ -18,7 +29,12 @@ def main() -> None:
     for number in range(256):
         with open(os.path.join(folder, str(number)), "wb") as seed:
             seed.write(bytes([number]) + b'{"local":true,"at":{"height":"7"}}')
-    entries = [f'"{word}":' for word in sorted(words)] + VALUES
+    return [f'"{word}":' for word in sorted(words)] + VALUES
+
+
+def main() -> None:
+    folder = sys.argv[2]
+    entries = {"json": json, "http1": http1}[sys.argv[1]](folder)
     with open(folder + ".dict", "w", encoding="utf-8") as f:
         f.writelines('"' + re.sub(r'(["\\])', r"\\\1", entry) + '"\n' for entry in entries)
 

@@ -35,3 +35,8 @@ test(
   executable('gateway_order_test', 'order_test.c', dependencies: [gateway_dep, cmocka_dep]),
   suite: 'unit',
 )
+test(
+  'gateway_http1_parser',
+  executable('http1_parser_test', 'http1_parser_test.c', dependencies: [gateway_dep, cmocka_dep]),
+  suite: 'unit',
+)
