@@ -119,6 +119,11 @@ static err run_load(struct load *l, int *ret_code, struct errtext *reterr)
 {
     struct drive_options o = {.options = &l->options, .loop = l->loop, .tls = l->tls};
     TRY(maker_open(&l->options, &l->maker, reterr));
+    if (l->options.list_keys) {
+        maker_list_keys(l->maker);
+        *ret_code = 0;
+        return err_ok();
+    }
     if (l->options.acks != NULL) {
         l->acks = fopen(l->options.acks, "w");
         if (l->acks == NULL) {

@@ -20,13 +20,20 @@ static_assert(OPTIONS_NOTE_MAX % 8 == 0, "a note is made of whole words");
 
 enum { CENTS_MAX = 999, MADE_BYTES_MAX = GRPC_MESSAGE_BYTES_MAX };
 
+struct signer {
+    char party[MAKER_NAME_MAX];
+    struct sign_key *key;
+    uint8_t public[SIGN_PUBLIC_SIZE];
+    uint8_t key_id[SIGN_KEY_ID_SIZE];
+};
+
 struct maker {
     const struct options *options;
     struct rules_registry *registry;
     struct rules_program *program;
     struct bytes contract; /* its name: a view into the program */
-    struct sign_key *key;
-    uint8_t key_id[SIGN_KEY_ID_SIZE];
+    struct signer office;
+    struct signer *debtors; /* options->keys of them */
     uint64_t random; /* state of the generator of transfers */
     int64_t *cents;  /* of each account, as it must be */
     bool *asked;     /* of each account: cents is what a node said */
@@ -76,11 +83,42 @@ static err compile(struct maker *m, struct errtext *reterr)
     return e;
 }
 
+static void signer_identify(struct signer *s)
+{
+    sign_key_public(s->key, s->public);
+    sign_key_id(s->public, s->key_id);
+}
+
+/* Ed25519 signatures are deterministic, so each run derives the same keys, and only the holder of
+ * the office's key can. */
+static void derive_debtors(struct maker *m)
+{
+    for (uint32_t i = 0; i < m->options->keys; i++) {
+        struct signer *s = &m->debtors[i];
+        struct signature signature;
+        uint8_t seed[SHA256_SIZE];
+        maker_account(m, i, s->party);
+        sign_message(m->office.key, bytes_text(s->party), signature.value);
+        sha256(signature.value, sizeof signature.value, seed);
+        s->key = sign_key_from_seed(seed);
+        signer_identify(s);
+    }
+}
+
+void maker_list_keys(const struct maker *m)
+{
+    for (uint32_t i = 0; i < m->options->keys; i++) {
+        char key[SIGN_PUBLIC_TEXT_SIZE];
+        sign_public_print(m->debtors[i].public, key);
+        printf("%s %s\n", m->debtors[i].party, key);
+    }
+}
+
 err maker_open(const struct options *options, struct maker **ret, struct errtext *reterr)
 {
     struct maker *m = mem_new(1, sizeof *m);
-    uint8_t public[SIGN_PUBLIC_SIZE];
     m->options = options;
+    m->debtors = mem_new(options->keys + 1, sizeof *m->debtors);
     m->registry = rules_registry_default();
     m->random = random_u64();
     m->cents = mem_new(options->accounts, sizeof *m->cents);
@@ -92,14 +130,15 @@ err maker_open(const struct options *options, struct maker **ret, struct errtext
     buf_init(&m->envelope, MADE_BYTES_MAX);
     err e = compile(m, reterr);
     if (!failed(e)) {
-        e = sign_key_read(options->party_key, &m->key, reterr);
+        e = sign_key_read(options->party_key, &m->office.key, reterr);
     }
     if (failed(e)) {
         maker_free(m);
         return e;
     }
-    sign_key_public(m->key, public);
-    sign_key_id(public, m->key_id);
+    snprintf(m->office.party, sizeof m->office.party, "%s", options->party);
+    signer_identify(&m->office);
+    derive_debtors(m);
     *ret = m;
     return err_ok();
 }
@@ -109,7 +148,11 @@ void maker_free(struct maker *m)
     if (m == NULL) {
         return;
     }
-    sign_key_free(m->key);
+    sign_key_free(m->office.key);
+    for (uint32_t i = 0; i < m->options->keys; i++) {
+        sign_key_free(m->debtors[i].key);
+    }
+    free(m->debtors);
     rules_program_free(m->program);
     rules_registry_free(m->registry);
     buf_done(&m->json);
@@ -126,7 +169,7 @@ void maker_free(struct maker *m)
 
 static void choose(struct maker *m, struct transfer *t)
 {
-    t->debtor = next_below(m, m->options->accounts);
+    t->debtor = next_below(m, m->options->keys > 0 ? m->options->keys : m->options->accounts);
     t->creditor = next_below(m, m->options->accounts - 1);
     t->creditor += t->creditor >= t->debtor ? 1 : 0;
     t->cents = 1 + next_below(m, CENTS_MAX);
@@ -224,13 +267,14 @@ bool maker_told(struct maker *m, const struct made *made, int64_t cents)
 
 err maker_make(struct maker *m, struct made *ret, struct errtext *reterr)
 {
-    struct body body = {.event_count = m->options->events,
-                        .events = m->events,
-                        .on_behalf = bytes_text(m->options->party)};
+    struct body body = {.event_count = m->options->events, .events = m->events};
     struct signature signature;
     uint8_t input[SIGNING_INPUT_SIZE];
     made_init(m, ret);
     TRY(make_events(m, ret, reterr));
+    const struct signer *signer =
+        m->options->keys > 0 ? &m->debtors[ret->transfers[0].debtor] : &m->office;
+    body.on_behalf = bytes_text(signer->party);
     memcpy(body.ledger_id, m->options->ledger_id, sizeof body.ledger_id);
     random_bytes(body.request_id, sizeof body.request_id);
     random_bytes(body.salt, sizeof body.salt);
@@ -238,8 +282,8 @@ err maker_make(struct maker *m, struct made *ret, struct errtext *reterr)
     buf_clear(&m->body);
     body_encode(&body, &m->body);
     request_signing_input(buf_bytes(&m->body), input);
-    memcpy(signature.key_id, m->key_id, sizeof signature.key_id);
-    sign_message(m->key, bytes_of(input, sizeof input), signature.value);
+    memcpy(signature.key_id, signer->key_id, sizeof signature.key_id);
+    sign_message(signer->key, bytes_of(input, sizeof input), signature.value);
     buf_clear(&m->envelope);
     envelope_encode(buf_bytes(&m->body), &signature, 1, &m->envelope);
     struct submit_request request = {.envelope = buf_bytes(&m->envelope),

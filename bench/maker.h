@@ -29,6 +29,9 @@ struct made {
 err maker_open(const struct options *options, struct maker **ret,
                struct errtext *reterr) ERR_MUST_USE;
 
+/* Prints name and public key of each debtor that signs, one debtor a line. */
+void maker_list_keys(const struct maker *m);
+
 /* Accepts NULL. */
 void maker_free(struct maker *m);
 

@@ -100,9 +100,9 @@ def check_state(bench):
     return size
 
 
-def check_accounts(bench, cents):
+def check_accounts(bench, cents, contract=CONTRACT):
     for account, wanted in cents.items():
-        got = bench.json("balance", f"{CONTRACT}/wallet[{account}]")["quanta"]
+        got = bench.json("balance", f"{contract}/wallet[{account}]")["quanta"]
         if int(got) != wanted:
             raise Trouble(f"account {account} holds {got} cents instead of {wanted}")
 
@@ -122,11 +122,11 @@ class Load:
         path, profile, args = self.bench.lab.path, self.profile, self.args
         first = first or (self.bench.leader() if args.target == "leader" else None)
         nodes = sorted(profile["nodes"], key=lambda n: n["name"] != first)
-        options = {"seconds": args.seconds, "warmup": args.warmup, **options}
+        options = {"seconds": args.seconds, "warmup": args.warmup,
+                   "contract": os.path.join(harness.ROOT, "contracts", "transfer.rules"), **options}
         command = [os.path.join(args.build, "bench", "concordat-load"),
                    "--origin", profile["origin"], "--ledger-id", profile["ledger_id"],
                    "--cert", path(profile["cert"]), "--key", path(profile["key"]),
-                   "--contract", os.path.join(harness.ROOT, "contracts", "transfer.rules"),
                    "--party", PARTY, "--party-key", path(profile["parties"][PARTY]),
                    "--prefix", prefix]
         for node in nodes if first is None or everywhere else nodes[:1]:

@@ -23,6 +23,8 @@ static const char HELP[] =
     "  --events N         events a request (1)     --accounts N   accounts that take part (1000)\n"
     "  --seconds N        measured (10)            --warmup N     seconds before that (2)\n"
     "  --prefix TEXT      first part of the accounts' names (load)\n"
+    "  --keys N           the first N accounts are the debtors, and each signs with its own key,\n"
+    "                     derived from --party-key; --list-keys prints names and public keys\n"
     "  --rate N           requests a second, all clients together (as many as go)\n"
     "  --reads            asks for balances of accounts instead of sending transfers\n"
     "  --watch N          instead of load: receives N records, by --clients streams\n"
@@ -73,6 +75,8 @@ enum option_id {
     OPTION_LOCAL,
     OPTION_NOTE,
     OPTION_COSIGNED,
+    OPTION_KEYS,
+    OPTION_LIST_KEYS,
     OPTION_HELP,
 };
 
@@ -102,6 +106,8 @@ static const struct option TABLE[] = {
     {"local", no_argument, NULL, OPTION_LOCAL},
     {"cosigned", no_argument, NULL, OPTION_COSIGNED},
     {"note", required_argument, NULL, OPTION_NOTE},
+    {"keys", required_argument, NULL, OPTION_KEYS},
+    {"list-keys", no_argument, NULL, OPTION_LIST_KEYS},
     {"help", no_argument, NULL, OPTION_HELP},
     {NULL, 0, NULL, 0},
 };
@@ -191,6 +197,10 @@ static bool take(struct options *o, enum option_id id, const char *text)
         return o->cosigned = true;
     case OPTION_NOTE:
         return take_number(text, 0, OPTIONS_NOTE_MAX, &o->note);
+    case OPTION_KEYS:
+        return take_number(text, 1, OPTIONS_ACCOUNTS_MAX, &o->keys);
+    case OPTION_LIST_KEYS:
+        return o->list_keys = true;
     case OPTION_HELP:
         break;
     }
@@ -248,6 +258,10 @@ int options_parse(int argc, char **argv, struct options *ret)
         fprintf(stderr, "concordat-load: %s%s; see --help\n",
                 optind < argc ? "not an option: " : "there is no --",
                 optind < argc ? argv[optind] : absent);
+        return 2;
+    }
+    if (ret->keys > ret->accounts || (ret->keys > 0 && (ret->events > 1 || ret->acks != NULL))) {
+        fputs("concordat-load: --keys needs as many --accounts, --events 1 and no --acks\n", stderr);
         return 2;
     }
     return -1;

@@ -36,6 +36,8 @@ struct options {
     uint32_t watch;      /* instead of load: this many records are watched; 0: load */
     uint32_t watch_from; /* position of the first */
     bool local, reads;   /* reads: balances are asked for instead of transfers sent */
+    uint32_t keys;       /* debtors that sign for themselves; 0: the party signs for all */
+    bool list_keys;      /* instead of load: print their public keys */
     bool cosigned;       /* a transfer is answered once its receipt is cosigned */
     uint32_t note;       /* random bytes that each transfer carries; 0: none */
 };

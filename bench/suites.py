@@ -1,10 +1,12 @@
 """The suites: each yields figures, and raises Trouble when the ledger does not hold what it must."""
+import glob
 import json
 import os
 import socket
 import statistics
 import subprocess
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import community
 import harness
@@ -15,6 +17,8 @@ from measure import level
 TIMES = ("p50", "p90", "p99", "p999", "max", "mean")
 FILLED = "filled"  # prefix of the accounts that a ledger is filled with
 CONNECTIONS_MAX = 64  # that a node takes with one certificate: more clients share them
+RESIDENT = "resident"  # prefix of the accounts that sign their own payments
+PAYMENTS, PAYMENTS_SOURCE = "payments.bench", os.path.join(ROOT, "bench", "payments.rules")
 CHECKED = "counts, balances, equal digests, trial balance zero"
 
 
@@ -60,11 +64,12 @@ class Transfers:
                 size_after - size_before != result["all_events"]:
             raise Trouble(f"{size_after - size_before} records instead of {result['all_events']}")
         cents = self.held(prefix, result["cents"])
-        check_accounts(self.bench, cents)
+        check_accounts(self.bench, cents, PAYMENTS if "keys" in options else CONTRACT)
         figure = {"figure": name, "clients": options["clients"],
                   "in_flight": options.get("in_flight", 1),
                   "events_a_request": result["events_a_request"],
-                  "accounts": options["accounts"],
+                  "accounts": options["accounts"], "keys": options.get("keys", 1),
+                  "records_before": size_before,
                   "rate_per_s": round(result["events"] / (result["measured_ns"] / 1e9), 1)}
         for key in TIMES:
             figure[key + "_ms"] = round(result[key + "_ns"] / 1e6, 3)
@@ -79,21 +84,51 @@ class Transfers:
         figure["prefix"], figure["cents"] = prefix, cents
         return figure
 
+    def singles(self, name: str, **options: object) -> dict:
+        """A figure of one transfer a request, each signed by its debtor unless --keys is 1."""
+        keys = self.args.keys
+        if keys > 1:
+            options.update(prefix=RESIDENT, keys=keys, contract=PAYMENTS_SOURCE,
+                           accounts=max(keys, options.get("accounts", self.args.accounts)))
+            if RESIDENT not in self.cents:
+                self.register(self.load.command(list_keys=True, **options))
+        return self.run(name, **options)
+
+    def register(self, list_keys: list[str]) -> None:
+        bench = self.bench
+        self.args.progress(f"registering {self.args.keys} keys")
+        bench.run("contract", "deploy", PAYMENTS_SOURCE)
+
+        def add(line: str) -> None:
+            party, key = line.split()
+            bench.run("party", "add", party, "--key", key, "--as", f"{bench.nodes[0]}.officer")
+
+        with ThreadPoolExecutor(8) as pool:
+            list(pool.map(add, subprocess.check_output(list_keys, text=True).splitlines()))
+
+    def past_first_snapshot(self) -> "Transfers":
+        """A new ledger is faster than one in use: it has taken no snapshot and merged no tables."""
+        manifests = [self.bench.lab.path(name, "data", "checkpoints", "0*", "manifest")
+                     for name in self.bench.nodes]
+        while not self.args.fresh and not all(map(glob.glob, manifests)):
+            fill(self, check_state(self.bench) + 200000, self.args.batch_accounts)
+        return self
+
 
 def suite_one(bench, args):
-    yield Transfers(bench, args).run("one")
+    yield Transfers(bench, args).past_first_snapshot().singles("one")
 
 
 def suite_many(bench, args):
-    transfers = Transfers(bench, args)
+    transfers = Transfers(bench, args).past_first_snapshot()
     for clients in args.client_counts:
         sharing = -(-clients // CONNECTIONS_MAX)
-        yield transfers.run("many", clients=clients // sharing, in_flight=sharing)
+        yield transfers.singles("many", clients=clients // sharing, in_flight=sharing)
 
 
 def suite_batch(bench, args):
     """Requests of many transfers; then the best shape of them at 70 % of its rate, for the tail."""
-    transfers, best = Transfers(bench, args), None
+    transfers, best = Transfers(bench, args).past_first_snapshot(), None
     for events in args.event_counts:
         for in_flight in args.in_flights:
             figure = transfers.run("batch", events=events, in_flight=in_flight,
@@ -156,7 +191,8 @@ def suite_import(bench, args):
     if report["accepted"] != slots or report["rejected"] != 0:
         raise Trouble(f"{slots} slots were sent; the ledger says {report}")
     check_state(bench)
-    recorded = len(bench.lines("rows", community.CONTRACT, "interval"))
+    recorded = len(bench.lines("rows", community.CONTRACT, "interval", "--node", bench.nodes[0],
+                               profile=bench.officer()))
     if recorded != slots:
         raise Trouble(f"{recorded} slots are recorded instead of {slots}")
     figure = {"figure": "import", "days": args.days, "readings": readings, "unit": "readings/s",
@@ -182,7 +218,7 @@ def suite_rules(bench, args):
 
 def suite_reads(bench, args):
     """Balances of accounts that hold something, through a quorum and from one node alone."""
-    transfers = Transfers(bench, args)
+    transfers = Transfers(bench, args).past_first_snapshot()
     filled = transfers.run("filling", events=100, in_flight=4, seconds=2, warmup=0)
     local = {"local": True}
     for name, clients, in_flight, where in (("reads", 1, 1, {}), ("reads", 64, 1, {}),
@@ -338,8 +374,8 @@ def suite_growth(bench, args):
         size = fill(transfers, millions * 1000000, args.growth_accounts)
         for name, options in (("one", {}), ("many", {"clients": 64}),
                               ("batch", {"events": 1000, "in_flight": 4})):
-            figure = transfers.run(f"growth, {name}", prefix=FILLED, accounts=args.growth_accounts,
-                                   **options)
+            run = transfers.run if name == "batch" else transfers.singles
+            figure = run(f"growth, {name}", prefix=FILLED, accounts=args.growth_accounts, **options)
             figure["size"] = size
             figure["disk_bytes_per_record"] = [d // size for d in disk_bytes(bench)]
             yield figure
