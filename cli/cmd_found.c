@@ -22,10 +22,7 @@
 #include "crypto/keyfile.h"
 #include "storage/dir.h"
 
-#define DIR_OPTION                                                                                 \
-    {                                                                                              \
-        "dir", "DIR", "the folder of `found keys`; default founding", false                        \
-    }
+#define DIR_OPTION {"dir", "DIR", "the folder of `found keys`; default founding", false}
 
 static const char *folder(const struct given *g)
 {
@@ -539,8 +536,31 @@ static const struct option FINISH_OPTIONS[] = {
     DIR_OPTION,
     {"data", "DIR", "where the node keeps its data; default: data, beside its node.yaml", false},
     {"listen", "ADDRESS", "on which the node listens; default: on all of its machine", false},
+    {"gateway", "URL",
+     "where browsers reach your gateway; also writes its configuration.\n"
+     "INSTITUTION=URL names another institution's, for failover",
+     true},
     {NULL, NULL, NULL, false},
 };
+
+static void show_finished(const struct found_files *files, bool json, struct arena *a)
+{
+    const struct founder *own = &files->own;
+    const char *node = founder_path(own, a, "node");
+    const char *profile = founder_path(own, a, "profile.json");
+    const bool has_gateway = found_files_gateway(files, bytes_text(own->institution)) != NULL;
+    const char *gateway = has_gateway ? founder_path(own, a, "gateway") : NULL;
+    if (json) {
+        show_json_line(
+            json_pack("{s:s,s:s,s:s*}", "node", node, "profile", profile, "gateway", gateway));
+        return;
+    }
+    printf("All have signed.\n  %s/   for the node's machine\n  %s   for people\n", node, profile);
+    if (has_gateway) {
+        printf("  %s/   for /etc/concordat-gateway\n", gateway);
+    }
+    printf("Next, there: concordat found check node.yaml\n");
+}
 
 static int run_finish(const struct given *g)
 {
@@ -561,14 +581,12 @@ static int run_finish(const struct given *g)
                                      founder_path(&files.own, &a, "node/genesis.sig"), &why);
     }
     files.genesis = &f;
+    for (size_t i = 0; !failed(e) && given_each(g, "gateway", i) != NULL; i++) {
+        e = found_files_add_gateway(&files, given_each(g, "gateway", i), &why);
+    }
     e = failed(e) ? e : found_files_write(&files, &a, &why);
-    if (!failed(e) && g->json) {
-        show_json_line(json_pack("{s:s,s:s}", "node", founder_path(&files.own, &a, "node"),
-                                 "profile", founder_path(&files.own, &a, "profile.json")));
-    } else if (!failed(e)) {
-        printf("All have signed.\n  %s   for the node's machine\n  %s   for people\n"
-               "Next, there: concordat found check node.yaml\n",
-               founder_path(&files.own, &a, "node/"), founder_path(&files.own, &a, "profile.json"));
+    if (!failed(e)) {
+        show_finished(&files, g->json, &a);
     }
     genesis_file_done(&f);
     arena_done(&a);
@@ -582,5 +600,6 @@ const struct command FOUND_FINISH = {
     INSTITUTIONS_MAX,
     "Fourth step: puts the signatures together, writes node.yaml and the profile",
     FINISH_OPTIONS,
-    "  concordat found finish ville.sig energie.sig social.sig --data /var/lib/concordat\n",
+    "  concordat found finish ville.sig energie.sig social.sig --data /var/lib/concordat\n"
+    "  concordat found finish *.sig --gateway https://ledger.ville.example\n",
     run_finish};

@@ -5,14 +5,65 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "base/utf8.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
 #include "net/address.h"
+#include "net/url.h"
 #include "storage/dir.h"
 
 static bool is_own(const struct found_files *f, struct bytes institution)
 {
     return bytes_equal(institution, bytes_text(f->own.institution));
+}
+
+/* ---- gateway URLs ---- */
+
+/* -1: it is no founder. */
+static int institution_index(const struct found_files *f, struct bytes name)
+{
+    const struct genesis *g = f->genesis->genesis;
+    for (uint32_t i = 0; i < g->institution_count; i++) {
+        if (bytes_equal(g->institutions[i].name, name)) {
+            return (int)i;
+        }
+    }
+    return -1;
+}
+
+const char *found_files_gateway(const struct found_files *files, struct bytes institution)
+{
+    const int i = institution_index(files, institution);
+    return i < 0 ? NULL : files->gateways[i];
+}
+
+err found_files_add_gateway(struct found_files *files, const char *option, struct errtext *reterr)
+{
+    char origin[URL_ORIGIN_SIZE];
+    const size_t size = strcspn(option, "=:");
+    const bool named = option[size] == '=';
+    const struct bytes name = named ? bytes_of(option, size) : bytes_text(files->own.institution);
+    const char *url = named ? option + size + 1 : option;
+    const int i = institution_index(files, name);
+    if (i < 0) {
+        return err_fail(reterr, ERR_INVALID,
+                        "--gateway: '%.*s' is not a founder; `concordat found show` lists them",
+                        (int)name.size, name.data);
+    }
+    if (!url_origin(url, origin, sizeof origin) || !utf8_valid(bytes_text(url))) {
+        return err_fail(reterr, ERR_INVALID,
+                        "--gateway: '%.80s' is not a gateway URL; write https://ledger.example, "
+                        "with an optional port and path",
+                        url);
+    }
+    if (files->gateways[i] != NULL) {
+        return err_fail(
+            reterr, ERR_INVALID,
+            "--gateway: '%.*s' has two URLs; give another institution's as INSTITUTION=URL",
+            (int)name.size, name.data);
+    }
+    files->gateways[i] = url;
+    return err_ok();
 }
 
 /* ---- node.yaml ---- */
@@ -68,27 +119,38 @@ static err write_node(const struct found_files *f, struct arena *a, struct errte
 
 /* ---- the profile ---- */
 
-/* The authorities of all, so that people can ask any node. */
-static err write_authorities(const struct found_files *f, json_t *paths, struct arena *a,
-                             struct errtext *reterr)
+/* The CAs of all, so that people can ask any node. prefix leads from the profile to the folder. */
+static err write_authorities(const struct found_files *f, const char *folder, const char *prefix,
+                             json_t *paths, struct arena *a, struct errtext *reterr)
 {
     const struct genesis *g = f->genesis->genesis;
-    TRY(dir_make(founder_path(&f->own, a, "authorities"), reterr));
+    TRY(dir_make(founder_path(&f->own, a, folder), reterr));
     for (uint32_t i = 0; i < g->institution_count; i++) {
         const struct institution *in = &g->institutions[i];
         for (uint32_t k = 0; k < in->ca_cert_count; k++) {
             struct cert *cert = NULL;
             const char *name =
-                arena_printf(a, k == 0 ? "authorities/%s.crt" : "authorities/%s-%u.crt",
-                             arena_text(a, in->name), k + 1);
+                arena_printf(a, k == 0 ? "%s.crt" : "%s-%u.crt", arena_text(a, in->name), k + 1);
             TRY(cert_from_der(in->ca_certs[k], &cert, reterr));
-            err e = cert_write(cert, founder_path(&f->own, a, name), reterr);
+            err e = cert_write(cert, arena_printf(a, "%s/%s/%s", f->own.dir, folder, name), reterr);
             cert_free(cert);
             TRY(e);
-            json_array_append_new(paths, json_string(name));
+            json_array_append_new(paths, json_sprintf("%s%s", prefix, name));
         }
     }
     return err_ok();
+}
+
+static json_t *node_json(const struct found_files *f, const struct node_entry *n, struct arena *a)
+{
+    const char *url = found_files_gateway(f, n->institution);
+    json_t *node = json_pack("{s:s,s:s}", "name", arena_text(a, n->name), "address",
+                             arena_text(a, n->client_address));
+    if (url != NULL) {
+        json_object_set_new(node, "institution", json_string(arena_text(a, n->institution)));
+        json_object_set_new(node, "gateway", json_string(url));
+    }
+    return node;
 }
 
 static json_t *nodes_json(const struct found_files *f, struct arena *a)
@@ -99,8 +161,7 @@ static json_t *nodes_json(const struct found_files *f, struct arena *a)
         for (uint32_t i = 0; i < g->node_count; i++) {
             const struct node_entry *n = &g->nodes[i];
             if (is_own(f, n->institution) == (own == 1)) {
-                json_array_append_new(list, json_pack("{s:s,s:s}", "name", arena_text(a, n->name),
-                                                      "address", arena_text(a, n->client_address)));
+                json_array_append_new(list, node_json(f, n, a));
             }
         }
     }
@@ -131,21 +192,58 @@ static void add_people(const struct found_files *f, json_t *profile, struct aren
     json_object_set_new(profile, "officers", officers);
 }
 
+static err write_json(const char *path, const json_t *json, struct arena *a, struct errtext *reterr)
+{
+    char *text = json_dumps(json, JSON_INDENT(2));
+    err e = keyfile_write_public(path, bytes_text(arena_printf(a, "%s\n", text)), reterr);
+    free(text);
+    return e;
+}
+
+/* One flat folder without secrets, to be copied to /etc/concordat-gateway. */
+static err write_gateway(const struct found_files *f, const char *id, struct arena *a,
+                         struct errtext *reterr)
+{
+    json_t *cas = json_array();
+    json_t *nodes = nodes_json(f, a);
+    json_t *profile = json_pack("{s:s,s:s,s:o,s:o}", "origin", f->own.origin, "ledger_id", id,
+                                "nodes", nodes, "ca", cas);
+    const json_t *own = json_array_get(nodes, 0);
+    const char *text = arena_printf(
+        a,
+        "# A gateway of %s. Further keys: docs/GATEWAY.md.\n"
+        "node_address: \"%s\"\ninstitution: %s\nnode: %s\nauthority: %s.crt\n"
+        "profile: profile.json\n"
+        "# For a reverse proxy on this machine. To serve TLS directly, change listen,\n"
+        "# remove trusted_proxies, and add certificate and private_key.\n"
+        "listen: 127.0.0.1:7180\ntrusted_proxies: [127.0.0.1]\n",
+        f->own.origin, json_string_value(json_object_get(own, "address")), f->own.institution,
+        json_string_value(json_object_get(own, "name")), f->own.institution);
+    err e = write_authorities(f, "gateway", "", cas, a, reterr);
+    if (!failed(e)) {
+        e = write_json(founder_path(&f->own, a, "gateway/profile.json"), profile, a, reterr);
+    }
+    json_decref(profile);
+    TRY(e);
+    return keyfile_write_public(founder_path(&f->own, a, "gateway/gateway.yaml"), bytes_text(text),
+                                reterr);
+}
+
 static err write_profile(const struct found_files *f, struct arena *a, struct errtext *reterr)
 {
     char id[65];
     json_t *cas = json_array();
     hex_encode(bytes_of(f->genesis->id, sizeof f->genesis->id), id);
-    err e = write_authorities(f, cas, a, reterr);
+    err e = write_authorities(f, "authorities", "authorities/", cas, a, reterr);
     json_t *profile = json_pack("{s:s,s:s,s:o,s:o,s:s,s:s}", "origin", f->own.origin, "ledger_id",
                                 id, "nodes", nodes_json(f, a), "ca", cas, "cert",
                                 "client/client.crt", "key", "client/client.key");
     if (!failed(e)) {
         add_people(f, profile, a);
-        char *text = json_dumps(profile, JSON_INDENT(2));
-        e = keyfile_write_public(founder_path(&f->own, a, "profile.json"),
-                                 bytes_text(arena_printf(a, "%s\n", text)), reterr);
-        free(text);
+        e = write_json(founder_path(&f->own, a, "profile.json"), profile, a, reterr);
+    }
+    if (!failed(e) && found_files_gateway(f, bytes_text(f->own.institution)) != NULL) {
+        e = write_gateway(f, id, a, reterr);
     }
     json_decref(profile);
     return e;

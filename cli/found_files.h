@@ -9,9 +9,18 @@ struct found_files {
     const struct genesis_file *genesis;
     const char *data;   /* directory of the node's data; NULL: beside its node.yaml */
     const char *listen; /* address without a port; NULL: all of the machine */
+    const char *gateways[INSTITUTIONS_MAX]; /* URLs, in the genesis' order; NULL: none */
 };
 
-/* Writes DIR/node/node.yaml, DIR/profile.json and DIR/authorities/NAME.crt. IO, INVALID. */
+/* Takes one --gateway: "URL" for the own institution, or "INSTITUTION=URL". INVALID. */
+err found_files_add_gateway(struct found_files *files, const char *option,
+                            struct errtext *reterr) ERR_MUST_USE;
+
+/* The URL of an institution's gateway, or NULL. */
+const char *found_files_gateway(const struct found_files *files, struct bytes institution);
+
+/* Writes DIR/node/node.yaml, DIR/profile.json and DIR/authorities/NAME.crt; DIR/gateway too, if the
+ * own institution has a gateway. IO, INVALID. */
 err found_files_write(const struct found_files *files, struct arena *a,
                       struct errtext *reterr) ERR_MUST_USE;
 

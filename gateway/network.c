@@ -1,6 +1,5 @@
 #include "gateway/network.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -16,29 +15,6 @@ static const char *text_of(const json_t *object, const char *key)
 {
     const char *text = json_string_value(json_object_get(object, key));
     return text != NULL ? text : "";
-}
-
-/* It becomes a word of a header, so nothing but a host and a port may stand in it. */
-static bool origin_of(const char *url, char *ret, size_t capacity)
-{
-    const bool secure = strncmp(url, "https://", 8) == 0;
-    const size_t host = secure ? 8 : 7;
-    if (!secure && strncmp(url, "http://", 7) != 0) {
-        return false;
-    }
-    const size_t size = host + strcspn(url + host, "/");
-    if (size == host || size >= capacity || strpbrk(url, "?#") != NULL) {
-        return false;
-    }
-    for (size_t i = 0; i < size; i++) {
-        ret[i] = (char)tolower((unsigned char)url[i]);
-    }
-    ret[size] = '\0';
-    char *port = strrchr(ret + host, ':');
-    if (port != NULL && strcmp(port, secure ? ":443" : ":80") == 0) {
-        *port = '\0';
-    }
-    return ret[host + strspn(ret + host, "abcdefghijklmnopqrstuvwxyz0123456789.-_:[]")] == '\0';
 }
 
 static bool is_ours(const struct settings *s, const json_t *node)
@@ -58,7 +34,7 @@ static err take_node(struct network *n, const struct settings *s, const json_t *
     if (name[0] == '\0' || institution[0] == '\0') {
         return err_fail(reterr, ERR_INVALID, "nodes: one with a gateway has name and institution");
     }
-    if (!origin_of(url, n->origins[n->origin_count++], sizeof *n->origins)) {
+    if (!url_origin(url, n->origins[n->origin_count++], sizeof *n->origins)) {
         return err_fail(reterr, ERR_INVALID,
                         "nodes: %.60s: gateway: write https://ledger.example, with a port or a "
                         "path if need be",

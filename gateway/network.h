@@ -5,13 +5,15 @@
 
 #include "base/buf.h"
 #include "gateway/settings.h"
+#include "net/url.h"
 
 enum { NETWORK_NODES_MAX = 16 };
 
 struct network {
     struct json_t *profile; /* owned; NULL: the settings name none */
     struct json_t *shown;   /* owned: the nodes that have a gateway, ours first, for browsers */
-    char origins[NETWORK_NODES_MAX][256]; /* of those gateways, as a browser writes them */
+    char origins[NETWORK_NODES_MAX]
+                [URL_ORIGIN_SIZE]; /* of those gateways, as a browser writes them */
     size_t origin_count;
 };
 

@@ -308,7 +308,25 @@ def found(folder, secret):
     with open(f"{folder}/ville/founding/profile.json", encoding="utf-8") as f:
         profile = json.load(f)
     check(profile["nodes"][0]["name"] == "ville" and "office" in profile["parties"], "a profile")
+    gateway_urls(f"{folder}/ville", [*finish, "../social/social.sig"])
     exchanged(folder, files, join)
+
+
+def gateway_urls(home, finish):
+    """tests/integration/packages.py starts a gateway with the result."""
+    check(not os.path.exists(f"{home}/founding/gateway"), "no gateway files without --gateway")
+    own = ["--gateway", "https://ville.example/a=b"]
+    for value, message in (("social=social.example", "not a gateway URL"),
+                           ("social=https://me@social.example", "not a gateway URL"),
+                           ("nobody=https://x.example", "'nobody' is not a founder"),
+                           ("https://social.example", "'ville' has two URLs")):
+        check(message in run(*finish, *own, "--gateway", value, cwd=home, code=1), message)
+    said = run(*finish, *own, "--gateway", "social=https://social.example:8443", "--json", cwd=home)
+    for path in ("founding", json.loads(said)["gateway"]):
+        with open(f"{home}/{path}/profile.json", encoding="utf-8") as f:
+            nodes = json.load(f)["nodes"]
+        check({n["institution"]: n["gateway"] for n in nodes if "gateway" in n} ==
+              {"ville": own[1], "social": "https://social.example:8443"}, f"gateways in {path}")
 
 
 def exchanged(folder, files, join):
