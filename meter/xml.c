@@ -4,6 +4,13 @@
 
 #include "base/require.h"
 
+/* Expat 2.9 adds these and deprecates their predecessors. */
+#if XML_MAJOR_VERSION == 2 && XML_MINOR_VERSION < 9
+#define XML_GetCurrentLineNumber64 XML_GetCurrentLineNumber
+#define XML_GetCurrentColumnNumber64 XML_GetCurrentColumnNumber
+#define XML_GetCurrentByteIndex64 XML_GetCurrentByteIndex
+#endif
+
 enum { BLOCK_BYTES = 64 << 10 };
 
 static const char *local(const char *name)
@@ -36,8 +43,8 @@ static void refuse(struct xml *x, const char *why)
 
 void xml_find_place(struct xml *x)
 {
-    x->line = XML_GetCurrentLineNumber(x->parser);
-    x->column = (uint32_t)XML_GetCurrentColumnNumber(x->parser) + 1;
+    x->line = XML_GetCurrentLineNumber64(x->parser);
+    x->column = (uint32_t)XML_GetCurrentColumnNumber64(x->parser) + 1;
 }
 
 /* After XML_StopParser some calls may still come. */
@@ -92,7 +99,7 @@ static void on_entity(void *ctx, const char *name, int parameter, const char *va
 /* Whether expat keeps more than any honest tag takes, waiting for its end. */
 static bool token_too_long(const struct xml *x, uint64_t fed)
 {
-    XML_Index at = XML_GetCurrentByteIndex(x->parser);
+    int64_t at = XML_GetCurrentByteIndex64(x->parser);
     return at >= 0 && fed - (uint64_t)at > XML_TOKEN_MAX;
 }
 

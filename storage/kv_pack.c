@@ -188,7 +188,7 @@ err pack_open(struct bytes key, struct bytes value, struct pack_room *room, stru
     close_folded(room);
     uint8_t form = cursor_u8(&c);
     const bool folded = form >= FORM_FOLDED && room->folding != NULL;
-    form = folded ? form - FORM_FOLDED : form;
+    form = folded ? (uint8_t)(form - FORM_FOLDED) : form;
     view.count = cursor_u16(&c);
     view.sizes = cursor_bytes(&c, (size_t)(folded ? 1 : view.count) * SIZE_SIZE);
     if (!pack_key_read(key, &view.first) || !cursor_ok(&c) || form < FORM_PLAIN ||
