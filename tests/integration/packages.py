@@ -1,38 +1,43 @@
 #!/usr/bin/python3
-"""The installed programs work away from the checkout: three institutions found a ledger, import a
-meter file and read a statement.
+"""The installed programs work away from the checkout: three institutions found a ledger at the
+default level, settle a month, and start a gateway with the files that founding wrote.
 
 Without options it is what `meson install` puts below DESTDIR, with this checkout out of sight. With
---debs DIR, by hand, it is the packages of `deploy/package`, on three fresh machines: Debian's base
+--debs DIR it is the packages of `deploy/package`, on three fresh machines: Debian's base
 system in folders (mmdebstrap), with a real systemd (systemd-nspawn) and no compiler. There they are
 installed, upgraded, removed and purged, too. --base DIR is such a base system that is there."""
 import filecmp
+import glob
+import json
 import os
 import random
 import re
 import shutil
 import subprocess
+import sys
 import time
+import urllib.request
 import uuid
 
 import booted
 import harness
-from harness import Skip, check
+from harness import Skip, check, note
+
+sys.path.insert(0, os.path.join(harness.ROOT, "tests", "platforms"))
+import roots  # noqa: E402
 
 ORIGIN = "concordat.example/roquefort"
-SAMPLE = os.path.join(harness.ROOT, "tests", "unit", "meter", "files", "own-local-october.csv")
+JULY = range(1782856800, 1785535200, 900)  # the quarter-hours of July 2026 in Paris
 # Who signs what in the contract.
 PARTIES = {"ville": ["pmo.roquefort"], "energie": ["enedis", "supplier.surplus"], "social": []}
 UNIT = booted.UNIT
-BASE = ["mmdebstrap", "--quiet", "--variant=minbase", "--include=systemd-sysv,dbus,man-db",
-        "bookworm"]
 
 
 class Desk:
     """An institution whose programs are below DESTDIR: a folder, and a node that is a process."""
 
     def __init__(self, bench, name, address, programs):
-        self.name, self.address, self.node = name, address, None
+        self.name, self.address, self.node, self.gateway = name, address, None, None
         self.home = os.path.join(bench.folder, name)
         self.etc, self.data = "etc", os.path.join(self.home, "data")
         self.contracts = os.path.join(programs, "share/concordat/contracts")
@@ -56,10 +61,15 @@ class Desk:
             self.node = subprocess.Popen(stderr=log, **self.command(
                 f"exec concordatd --config {self.etc}/node.yaml"))
 
+    def start_gateway(self):
+        self.gateway = subprocess.Popen(**self.command(
+            'echo "desk: $(command -v concordat)" >>founding/gateway/gateway.yaml;'
+            " exec concordat-gateway --config founding/gateway/gateway.yaml"))
+
     def stop(self):
-        if self.node:
-            self.node.terminate()
-            self.node.wait(30)
+        for process in filter(None, (self.gateway, self.node)):
+            process.terminate()
+            process.wait(30)
 
     def run(self, text, timeout=120):
         return subprocess.run(**self.command(text), capture_output=True, text=True, timeout=timeout,
@@ -76,9 +86,9 @@ class Desk:
 class Host(Desk):
     """An institution with a machine: packages, a service, files at their usual places."""
 
-    def __init__(self, bench, name, address, base):
+    def __init__(self, folder, name, address, base):
         self.name, self.address = name, address
-        self.machine = booted.Machine(os.path.join(bench.folder, "machine-" + uuid.uuid4().hex[:8]))
+        self.machine = booted.Machine(os.path.join(folder, "machine-" + uuid.uuid4().hex[:8]))
         os.makedirs(self.machine.folder)
         subprocess.run(["cp", "-a", "--reflink=auto", base, self.machine.path("").rstrip("/")],
                        check=True)
@@ -90,8 +100,7 @@ class Host(Desk):
                             "DEBIAN_FRONTEND": "noninteractive", "LC_ALL": "C.UTF-8"}
 
     def boot(self):
-        # The way to Debian's packages is that of this machine.
-        self.machine.boot("--bind-ro=/etc/apt", "--bind-ro=/etc/resolv.conf")
+        self.machine.boot("--bind-ro=/etc/resolv.conf")
 
     def command(self, text):
         return {"args": ["nsenter", "--all", "--target", self.machine.first, "--", "sh", "-c",
@@ -102,6 +111,10 @@ class Host(Desk):
 
     def start(self):
         self.must(f"systemctl --no-block enable --now {UNIT}")
+
+    def start_gateway(self):
+        self.must("install -g concordat-gateway -m 440 founding/gateway/* /etc/concordat-gateway/"
+                  " && systemctl restart concordat-gateway")
 
     def stop(self):
         self.machine.end()
@@ -124,17 +137,16 @@ def mail(sender, name, receivers):
             shutil.copy(os.path.join(sender.home, name), desk.home)
 
 
-def found(bench, desks):
+def found(desks):
     """docs/FOUNDING.md without a terminal."""
     first = desks[0]
     for desk in desks:
         parties = "".join(f" --party {party}" for party in PARTIES[desk.name])
         desk.must(f"concordat found keys {desk.name} --origin {ORIGIN} --host {desk.address}"
-                  f" --no-passphrase{parties}")
+                  f" --officer anna --no-passphrase{parties}")
         mail(desk, f"founding/{desk.name}-founder.json", [first])
-    shutil.copy(harness.contract_for(bench.folder, zone="Europe/Paris", level=1), first.home)
     first.must("concordat found join founding/ville-founder.json energie-founder.json"
-               " social-founder.json --zone Europe/Paris --contract solar.rules --level 1")
+               f" social-founder.json --zone Europe/Paris --contract {first.contracts}/solar.rules")
     mail(first, "genesis.bin", desks)
     for desk in desks:
         desk.must("concordat found sign genesis.bin --yes")
@@ -142,7 +154,8 @@ def found(bench, desks):
         mail(desk, f"{desk.name}.sig", desks)
     for desk in desks:
         desk.must("concordat found finish ville.sig energie.sig social.sig"
-                  f" --listen {desk.address} --data {desk.data}")
+                  f" --listen {desk.address} --data {desk.data}"
+                  f" --gateway https://ledger.{desk.name}.example")
         desk.keep()
         desk.environment["CONCORDAT_PROFILE"] = "founding/profile.json"
     together(desks, f"concordat found check {first.etc}/node.yaml")
@@ -158,30 +171,72 @@ def wait_well(desks, seconds=60):
             if time.time() > deadline:
                 raise AssertionError(f"{desk.name}: {done.stdout}{done.stderr}")
             time.sleep(0.2)
-    check(True, "three nodes run, and the ledger is well")
+    note("three nodes run, and the ledger is healthy")
 
 
-def use(desks):
-    """Members, a meter file, a statement, a receipt."""
-    ville, energie, _ = desks
+def check_bill(manager):
+    """2,976 slots of 100 Wh at 0.12 EUR/kWh cost 35.712 EUR before fee and VAT."""
+    manager.must("concordat bill solar.roquefort 2026-07 --member c01 --csv c01.csv")
+    lines = manager.must("cat c01.csv && rm c01.csv")
+    check("35.71" in lines, f"the month is billed:\n{lines}")
+
+
+def settle(ville, energie):
+    """Members, a month of readings, a bill and a proof; each institution with its own keys."""
+    level = json.loads(ville.must("concordat status --json"))["level"]
+    check(level >= 2, f"the ledger is at level {level}")
     for meter, price in (("c01", ""), ("c02", ""), ("p01", " --arg 'price=0.12 EUR/kWh'")):
         ville.must("concordat submit solar.roquefort admit --as pmo.roquefort"
-                   f" --arg meter={meter}{price}")
-    shutil.copy(SAMPLE, energie.home)
-    energie.must(f"concordat import readings {os.path.basename(SAMPLE)} --contract solar.roquefort"
-                 " --as enedis")
+                   f" --arg meter={meter} --arg since=2026-07-01{price}")
+    with open(os.path.join(energie.home, "july.csv"), "w", encoding="ascii") as f:
+        f.write("ts,c01,c02,p01\n" + "".join(f"{start},100,50,200\n" for start in JULY))
+    energie.must("concordat import readings july.csv --contract solar.roquefort --as enedis")
+    ville.must("concordat submit solar.roquefort close --as pmo.roquefort --arg period=2026-07-01")
+    check_bill(ville)
+    # An institution reads the accounts of the parties that it has registered.
+    ville.must("concordat keygen party c01 --out c01.key"
+               " && concordat party add c01 --key c01.key.pub --as ville.anna")
     statement = ville.must("concordat statement 'solar.roquefort/origin[c01]'")
     check("Wh" in statement, f"a statement: {statement.splitlines()[-1]}")
     ville.must("concordat policy --out policy; concordat statement 'solar.roquefort/origin[c01]'"
                " --prove c01.statement")
     proved = ville.must("concordat-verify statement c01.statement --policy policy")
     check(proved, f"concordat-verify: {proved.splitlines()[0]}")
-    ville.must("concordat export ./exported")
+
+
+def serve(desk):
+    """Only the address changes, because the test's machines share one network."""
+    desk.must(f"sed -i 's/^listen: 127.0.0.1/listen: {desk.address}/'"
+              " founding/gateway/gateway.yaml")
+    desk.start_gateway()
+    get = urllib.request.build_opener(urllib.request.ProxyHandler({})).open
+    deadline = time.time() + 30
+    while True:
+        try:
+            get(f"http://{desk.address}:7180/health", timeout=10).close()
+            break
+        except OSError:
+            if time.time() > deadline:
+                raise
+            time.sleep(0.2)
+    nodes = json.load(get(f"http://{desk.address}:7180/profile.json", timeout=10))["nodes"]
+    check([node["gateway"] for node in nodes] == [f"https://ledger.{desk.name}.example"],
+          "a gateway runs with the files of `found finish` and reaches its node")
+
+
+def use(desks):
+    ville, energie, social = desks
+    settle(ville, energie)
+    serve(social)
+    # Only an officer's certificate reads whole blocks.
+    ville.must("concordat keygen client anna --officer --institution-dir founding/institution"
+               " --dir founding/anna && sed s,client/client,anna/officer, founding/profile.json"
+               " >founding/anna.json && concordat export ./exported --profile founding/anna.json")
     check(filecmp.cmp(os.path.join(ville.home, "exported", "page", "verify.js"),
                       os.path.join(harness.ROOT, "audit", "page", "verify.js")),
           "an export has its page")
     ville.must(f"concordat contract test {ville.contracts}/solar.rules")
-    check(True, "the delivered contracts are there, and their examples pass")
+    note("the delivered contracts are there, and their examples pass")
 
 
 def installed(bench):
@@ -229,7 +284,6 @@ def remove(desks):
     said = ville.must("apt-get purge -y concordat-node concordat-gateway 2>&1")
     check("stay in /var/lib/concordat /etc/concordat" in said, "purging says where the data is")
     left = ville.must("find / -xdev -name '*concordat*' -not -path '/root/*' -not -path '/proc/*'"
-                      " -not -path '/etc/apt/*'"
                       " -not -path '/var/log/*' -not -path '/var/cache/*' -not -path '/tmp/*'")
     check(sorted(left.split()) == ["/etc/concordat", "/var/lib/concordat"],
           f"nothing else is left: {left.split()}")
@@ -243,15 +297,20 @@ def remove(desks):
           .returncode != 0, "without a ledger purging leaves no folder and no user")
 
 
-def machines(bench, debs, base):
-    """Three fresh machines with the packages."""
+def machines(folder, debs, base):
+    """Three fresh machines of the release that the packages are for."""
     for tool in ("mmdebstrap", "systemd-nspawn"):
         if not shutil.which(tool):
             raise Skip(f"{tool} is not installed: apt install mmdebstrap systemd-container")
     if not base:
-        base = os.path.join(bench.folder, "base")
-        subprocess.run([*BASE, base], check=True)
-    hosts = [Host(bench, name, address, base) for name, address in addresses()]
+        releases = [r for r in roots.CODENAMES if glob.glob(f"{debs}/*+deb{r}_*.deb")]
+        check(len(releases) == 1, f"{debs} has packages for one Debian release: {releases}")
+        base = os.path.join(folder, "base")
+        roots.bootstrap(releases[0], base, ["systemd-sysv", "dbus", "man-db"])
+    return [Host(folder, name, address, base) for name, address in addresses()]
+
+
+def install(hosts, debs):
     for host in hosts:
         host.boot()
         for deb in os.listdir(debs):
@@ -265,7 +324,20 @@ def machines(bench, debs, base):
               f"{host.name}: the manual is there")
         check("<script" in host.must("cat /usr/share/concordat/pages/index.html"),
               f"{host.name}: and the gateway's pages")
-    return hosts
+
+
+def on_machines(folder, debs, base=""):
+    """Needs no build; tests/platforms/run calls it too."""
+    hosts = machines(folder, debs, base)
+    try:
+        install(hosts, debs)
+        found(hosts)
+        use(hosts)
+        upgrade(hosts)
+        remove(hosts)
+    finally:
+        for host in hosts:
+            host.stop()
 
 
 def addresses():
@@ -278,18 +350,14 @@ def main(bench, args):
     """Installed programs away from the checkout; --debs DIR: packages on fresh machines."""
     if os.geteuid() != 0:
         raise Skip("to put the checkout out of sight needs root")
-    desks = []
+    if args.debs:
+        on_machines(bench.folder, args.debs, args.base)
+        return
+    programs = installed(bench)
+    desks = [Desk(bench, name, address, programs) for name, address in addresses()]
     try:
-        if args.debs:
-            desks = machines(bench, args.debs, args.base)
-        else:
-            programs = installed(bench)
-            desks = [Desk(bench, name, address, programs) for name, address in addresses()]
-        found(bench, desks)
+        found(desks)
         use(desks)
-        if args.debs:
-            upgrade(desks)
-            remove(desks)
     finally:
         for desk in desks:
             desk.stop()

@@ -320,7 +320,7 @@ def gateway_urls(home, finish):
                            ("social=https://me@social.example", "not a gateway URL"),
                            ("nobody=https://x.example", "'nobody' is not a founder"),
                            ("https://social.example", "'ville' has two URLs")):
-        check(message in run(*finish, *own, "--gateway", value, cwd=home, code=1), message)
+        check(message in run(*finish, *own, "--gateway", value, cwd=home, code=2), message)
     said = run(*finish, *own, "--gateway", "social=https://social.example:8443", "--json", cwd=home)
     for path in ("founding", json.loads(said)["gateway"]):
         with open(f"{home}/{path}/profile.json", encoding="utf-8") as f:
