@@ -262,9 +262,9 @@ static void end_detail(struct camt_xml *r)
     const struct amount *a = d->own.there ? &d->own : d->booked.there ? &d->booked : &d->instructed;
     int sign = d->own.sign != 0 ? d->own.sign : r->entry.amount.sign;
     size_t other = (sign > 0) != (p->returned || r->entry.shared.returned) ? 0 : 1;
-    if (is(d->ibans[other], r->camt->iban) ||
-        (d->ibans[other][0] == '\0' && d->ibans[1 - other][0] != '\0' &&
-         !is(d->ibans[1 - other], r->camt->iban))) {
+    const bool ours[2] = {is(d->ibans[0], r->camt->iban), is(d->ibans[1], r->camt->iban)};
+    if (ours[other] ||
+        (d->ibans[other][0] == '\0' && d->ibans[1 - other][0] != '\0' && !ours[1 - other])) {
         other = 1 - other;
     }
     memcpy(p->iban, d->ibans[other], sizeof p->iban);
