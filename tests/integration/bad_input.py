@@ -364,6 +364,8 @@ def garbled(bench):
                     welcome = tls.recv(4096)
                     check(welcome[4:5] == bytes([241]), f"{sender} is welcome")
                     tls.sendall(struct.pack(">IBB", 17, 16, 1) + disk)
+                    # Nor is one that does not announce that it knows the ledger's level.
+                    tls.sendall(struct.pack(">IBBI", 5, 27, 1, bench.level))
                     tls.sendall(struct.pack(">IB", 6, 1) + b"\x01\x01nono")
                     try:
                         closed = tls.recv(4096) == b""
