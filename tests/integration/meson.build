@@ -102,6 +102,7 @@ foreach name, call : {
   'real_community_year': [files('community_year.py'), ['--data', 'real']],
   'measures': [files('measures.py'), []],
   'members': [files('members.py'), []],
+  'residents': [files('residents.py'), []],
   'restart': [files('restart.py'), ['--times', '5']],
   'receipts': [files('receipts.py'), []],
   'receipts_unsalted': [files('receipts.py'), ['--level', '1']],
