@@ -1,8 +1,10 @@
 #include "cli/law.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/limits.h"
 #include "base/require.h"
@@ -50,6 +52,20 @@ static void print_diag(struct rules_diag *diag, const char *path)
     buf_done(&out);
 }
 
+/* Finds a release's version of a delivered contract: beside the file, or else as installed. */
+static bool find_released(const char *path, const char *release, char ret[PATH_MAX])
+{
+    const char *slash = strrchr(path, '/');
+    const char *name = slash == NULL ? path : slash + 1;
+    int size =
+        snprintf(ret, PATH_MAX, "%.*sreleased/%s/%s", (int)(name - path), path, release, name);
+    if (size < PATH_MAX && access(ret, R_OK) == 0) {
+        return true;
+    }
+    size = snprintf(ret, PATH_MAX, "%s/released/%s/%s", CONCORDAT_CONTRACTS, release, name);
+    return size < PATH_MAX && access(ret, R_OK) == 0;
+}
+
 struct rules_program *law_text_compile(const struct rules_env *env, struct bytes text,
                                        const char *path)
 {
@@ -65,6 +81,11 @@ struct rules_program *law_text_compile(const struct rules_env *env, struct bytes
                  "%s needs level %u, and a ledger at level %u refuses it: the institutions raise "
                  "theirs by `concordat upgrade raise`, or the text does without what is marked",
                  path, needed, env->level);
+        char released[PATH_MAX];
+        if (find_released(path, "0.1", released)) {
+            complain(EXIT_REFUSED, "the delivered contract of release 0.1 runs at level 1: %s",
+                     released);
+        }
     }
     return NULL;
 }
@@ -179,6 +200,32 @@ int law_file_close(struct law_file *file, int code)
     return code;
 }
 
+/* The ledger rejects a version that skips its predecessor, but cannot say where that one is. */
+static void hint_skipped_version(struct session *s, const char *path,
+                                 const struct rules_facts *next)
+{
+    char released[PATH_MAX];
+    char name[PATH_MAX];
+    struct law deployed;
+    if (next->replaces <= 1 || !find_released(path, "0.2", released)) {
+        return;
+    }
+    (void)snprintf(name, sizeof name, "%.*s", (int)next->contract.size,
+                   (const char *)next->contract.data);
+    if (failed(law_load(s, name, &deployed))) {
+        s->why.text[0] = '\0'; /* a first deployment; other failures recur when it is sent */
+        return;
+    }
+    const int64_t version = rules_program_facts(deployed.programs[0])->version;
+    if (version < next->replaces) {
+        complain(EXIT_REFUSED,
+                 "%s replaces version %lld, but the ledger has version %lld: deploy the versions "
+                 "in between first; that of release 0.2 is %s",
+                 path, (long long)next->replaces, (long long)version, released);
+    }
+    law_done(&deployed);
+}
+
 bool law_text_tested(struct session *s, struct bytes *ret)
 {
     const char *path = s->given->arguments[0];
@@ -203,6 +250,7 @@ bool law_text_tested(struct session *s, struct bytes *ret)
     }
     if (good) {
         *ret = arena_copy(&s->profile.arena, rules_program_facts(p)->text);
+        hint_skipped_version(s, path, rules_program_facts(p));
     }
     law_file_close(&f, EXIT_DONE);
     return good;

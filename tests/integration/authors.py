@@ -116,6 +116,16 @@ def needs_level(bench: harness.Bench, grown: str) -> None:
     bench.run(*create, "--level", "2")
 
 
+def names_released(bench: harness.Bench, release: str) -> None:
+    """The refusal names the file to deploy first, and the ledger accepts that file."""
+    current = os.path.join(harness.ROOT, "contracts", "market.rules")
+    released = os.path.join(harness.ROOT, "contracts", "released", release, "market.rules")
+    for command in (["contract", "deploy"], ["propose", "contract"]):
+        check(released in bench.run(*command, current, code=1).stderr,
+              f"{' '.join(command)} names the contract of release {release}")
+    check(not bench.run("contract", "deploy", released).stderr, "which deploys without a hint")
+
+
 def test(bench: harness.Bench, args: object) -> None:
     """The tools of an author and a ledger say the same."""
     bench.up()
@@ -127,7 +137,9 @@ def test(bench: harness.Bench, args: object) -> None:
     upgrade(bench, old)
     if bench.level == 1:
         needs_level(bench, grown)
+        names_released(bench, "0.1")
         bench.run("upgrade", "raise")
+        names_released(bench, "0.2")
     bench.run("contract", "deploy", grown)
     harness.note("a ledger of level 2 takes the text that needs it")
 
