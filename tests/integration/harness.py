@@ -276,7 +276,7 @@ def contract_for(folder, effective="2022-10-01", zone="Europe/Berlin", level=Non
     """solar.rules as shipped, in force since that day in that zone, without its examples.
 
     At level 1, by default that of the test's lab, it is the text of the first release."""
-    home = ("tests", "compat") if (level or FOUNDED_AT.get(folder)) == 1 else ("contracts",)
+    home = ("contracts/released/0.1",) if (level or FOUNDED_AT.get(folder)) == 1 else ("contracts",)
     with open(os.path.join(ROOT, *home, "solar.rules"), encoding="utf-8") as f:
         text = f.read().partition("\ntest \"")[0]
     text = re.sub(r"version \d+ effective .*", f"version 1 effective {effective}", text, count=1)

@@ -37,10 +37,10 @@ static const struct {
     const char *file, *contract;
     const char *from[SIGNERS], *to[SIGNERS];
 } LAWS[TEXTS] = {
-    {"tests/compat/solar-keys.rules", "solar.keys", {"pmo.bourg"}, {"pmo.roquefort"}},
-    {"tests/compat/solar-shares.rules", "solar.shares", {"grid.operator"}, {"enedis"}},
-    {"tests/compat/market.rules", "market.quartier", {"market.quartier"}, {"teller"}},
-    {"tests/compat/vote.rules",
+    {"contracts/released/0.1/solar-keys.rules", "solar.keys", {"pmo.bourg"}, {"pmo.roquefort"}},
+    {"contracts/released/0.1/solar-shares.rules", "solar.shares", {"grid.operator"}, {"enedis"}},
+    {"contracts/released/0.1/market.rules", "market.quartier", {"market.quartier"}, {"teller"}},
+    {"contracts/released/0.1/vote.rules",
      "council.vote",
      {"clerk.council", "roll.council", "observer.council"},
      {"enedis", "pmo.roquefort", "teller"}},

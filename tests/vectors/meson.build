@@ -179,6 +179,9 @@ test(
   timeout: 300,
 )
 
+# Programs written against the released contracts still fit the delivered ones.
+test('contracts_schema', python, args: [files('contracts_schema.py'), concordat], suite: 'vectors', timeout: 120)
+
 # Ten kinds of faults as properties of every text, and that each finds its kind in the released ones.
 contracts_probe = executable(
   'contracts_probe',

@@ -1,0 +1,108 @@
+#!/usr/bin/env python3
+"""Programs written against a released contract still fit the delivered one.
+
+No event, argument, table, field or account family is gone, no type is narrower, and no argument
+or signer has become required. Planted breaks show that the comparison finds each of these.
+
+usage: contracts_schema.py CONCORDAT"""
+import hashlib
+import json
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+CONTRACTS = Path(__file__).resolve().parents[2] / "contracts"
+# SHA-256 of each release's files, concatenated in name order: the baseline must not be edited.
+RELEASES = {"0.1": "010a0c20af5937b878c36e5d08a912c900ccdd9372ae5d26dcb18508ac4d0f1c",
+            "0.2": "cea73703b3b7ae8a8b50366d7315fbdb3c74d7d78a255b091fe3a0f3c5fd51aa"}
+# Since 0.2 the city may sign `note` too; a request signed by the office alone is still accepted.
+EXCEPTIONS = {"0.1/care-office.rules: events.note: other signers"}
+SAMPLE = """rules 1 contract a.b version 1 effective 2026-01-01
+measure EUR to 0.01
+party p = "p"
+party q = "q"
+record R { n: int }
+table t [k: int] { f: int }
+account w [who: party]: EUR
+on e(a?: int, s: string(9), c: "x" | "y", l: list<R, max 5>) signed by p dated day(now, "UTC") { }
+"""
+PLANTED = [("on e(", "on g(", "events.e: gone"),
+           ("a?: int, ", "", "events.e.arguments.a: gone"),
+           ("a?:", "a:", "events.e.arguments.a: now required"),
+           ("a?:", "b: int, a?:", "events.e.arguments.b: now required"),
+           ("a?: int", "a?: date", "events.e.arguments.a: incompatible type"),
+           ("(9)", "(8)", "events.e.arguments.s: incompatible type"),
+           ('"y"', '"z"', "events.e.arguments.c: incompatible type"),
+           ("max 5", "max 4", "events.e.arguments.l: incompatible type"),
+           ("by p", "by p and q", "events.e: other signers"),
+           ("n: int", "n: int, m: int", "records.R.fields.m: now required"),
+           ("table t", "table u", "tables.t: gone"),
+           ("f: int", "g?: int", "tables.t.fields.f: gone"),
+           ("account w", "account v", "families.w: gone"),
+           ("a?:", "b?: int, a?:", None)]
+
+
+def schema(path):
+    return json.loads(subprocess.check_output([sys.argv[1], "contract", "schema", path, "--json"]))
+
+
+def accepts(new, old):
+    """Whether every value of the old type is a value of the new type."""
+    return (all(new.get(key) == old.get(key) for key in ("kind", "measure", "record"))
+            and all(new.get(key, 0) >= old.get(key, 0) for key in ("max_bytes", "max_items"))
+            and new.get("ascending_by") in (None, "", old.get("ascending_by"))
+            and ("words" not in new or "words" in old and set(old["words"]) <= set(new["words"]))
+            and ("item" not in old or accepts(new["item"], old["item"])))
+
+
+def breaks(old, new, prefix=""):
+    for part in ("events", "tables", "families", "records", "arguments", "keys", "fields"):
+        before, after = ({item["name"]: item for item in s.get(part, [])} for s in (old, new))
+        for name in sorted(before.keys() | after.keys()):
+            was, now, place = before.get(name), after.get(name), f"{prefix}{part}.{name}"
+            if now is None:
+                yield f"{place}: gone"
+            elif now.get("optional") is False and (was is None or was["optional"]):
+                yield f"{place}: now required"
+            elif was is not None:
+                if "type" in was and not accepts(now["type"], was["type"]):
+                    yield f"{place}: incompatible type"
+                if was.get("signers") != now.get("signers"):
+                    yield f"{place}: other signers"
+                yield from breaks(was, now, place + ".")
+
+
+def check_planted():
+    with tempfile.TemporaryDirectory() as folder:
+        path = Path(folder) / "sample.rules"
+        path.write_text(SAMPLE)
+        sample = schema(path)
+        for old, new, expected in PLANTED:
+            path.write_text(SAMPLE.replace(old, new))
+            if (found := list(breaks(sample, schema(path)))) != ([expected] if expected else []):
+                yield f"planted break: {found} instead of {expected}"
+
+
+def check_release(release):
+    paths = sorted((CONTRACTS / "released" / release).glob("*.rules"))
+    if hashlib.sha256(b"".join(map(Path.read_bytes, paths))).hexdigest() != RELEASES[release]:
+        yield f"contracts/released/{release} differs from the release"
+    for path in paths:
+        for what in breaks(schema(path), schema(CONTRACTS / path.name)):
+            yield f"{release}/{path.name}: {what}"
+
+
+def main():
+    if len(sys.argv) != 2:
+        raise SystemExit(__doc__)
+    found = {what for release in RELEASES for what in check_release(release)}
+    failures = [*check_planted(), *sorted(found - EXCEPTIONS),
+                *(f"unused exception: {what}" for what in EXCEPTIONS - found)]
+    print(*failures, f"contracts_schema: {len(RELEASES)} releases, {len(failures)} failures",
+          sep="\n")
+    return 1 if failures else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
