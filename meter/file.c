@@ -44,14 +44,14 @@ static bool read_table(const struct table *t, const char *path, bool plain, stru
 {
     struct layout l;
     char facts[TABULAR_FACTS_MAX] = "";
-    bool known = tabular_recognise(t, path, &l) && (plain || !l.plain);
+    bool known = tabular_recognise(t, path, take, &l) && (plain || !l.plain);
     if (known && !plain && l.refusal != NULL) { /* beside a sheet that has readings */
         struct place at = {.file = t->source->name, .sheet = t->sheet};
         find_notice(take->findings, &at, bytes_of(NULL, 0), "this sheet is left out: %s",
                     l.refusal);
     } else if (known) {
         tabular_read(t, &l, take, facts);
-        if (l.refusal == NULL) {
+        if (facts[0] != '\0') {
             tell_table(t, &l, facts, take);
         }
     }
@@ -90,7 +90,7 @@ static const char *find_format(struct workbook *w, const char *path)
     for (size_t i = 0; i < workbook_sheets(w) && format == NULL; i++) {
         struct layout l;
         struct table t = workbook_sheet(w, i);
-        bool found = tabular_recognise(&t, path, &l) && !l.plain && l.refusal == NULL;
+        bool found = tabular_recognise(&t, path, NULL, &l) && !l.plain && l.refusal == NULL;
         format = found ? l.format : NULL;
         layout_done(&l);
     }

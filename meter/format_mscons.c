@@ -354,7 +354,9 @@ static void read_register(struct mscons *m, const struct segment *s)
         obis = bytes_of(joined, (size_t)size < sizeof joined ? (size_t)size : 0);
     }
     m->series = SERIES_LEFT_OUT;
-    if (!parse_register(obis, &measure, &form) || obis.data[0] == '7') {
+    /* The first group of an OBIS code is the medium: 4 to 9 are heat, cooling, gas and water. */
+    if (!parse_register(obis, &measure, &form) || obis.data[0] == '7' ||
+        (obis.data[0] >= '4' && obis.data[1] == '-')) {
         fault(m, &s->at, obis,
               "a register like 1-1:1.29.0 is expected; ask for the load profile of "
               "electricity");

@@ -43,18 +43,44 @@ static bool is_id(struct bytes word)
     return take_own_id(word) || (word.size >= ID_SIZE_MIN && digits >= ID_DIGITS_MIN);
 }
 
+/* A member may be called "total" or "date"; such a word keeps its usual meaning in a heading. */
+static bool is_known(const struct take *take, struct bytes word)
+{
+    char folded[HEADING_MAX];
+    if (take == NULL || !take_knows(take, word)) {
+        return false;
+    }
+    return strchr(words_fold(word, folded), ' ') != NULL ||
+           (words_kind(folded) == COLUMN_OTHER && words_side(folded) == METER_ASK &&
+            unit_read(word) == NULL);
+}
+
+/* A colon ends a word unless it is part of a known name: "flat:12". */
+static size_t word_end(const struct take *take, struct bytes heading, size_t begin)
+{
+    size_t end = SIZE_MAX;
+    for (size_t i = begin;; i++) {
+        if (i < heading.size && !ends_word(heading, i)) {
+            continue;
+        }
+        end =
+            end == SIZE_MAX || is_known(take, bytes_of(heading.data + begin, i - begin)) ? i : end;
+        if (i == heading.size || heading.data[i] != ':') {
+            return end;
+        }
+    }
+}
+
 /* The meter's id in "PRM 09900000000001 (kWh)"; the words around it go to `rest`. */
-static struct bytes find_id(struct bytes heading, char rest[HEADING_MAX])
+static struct bytes find_id(const struct take *take, struct bytes heading, char rest[HEADING_MAX])
 {
     struct bytes id = {NULL, 0};
     size_t size = 0;
     for (size_t i = 0; i < heading.size;) {
         size_t begin = i;
-        while (i < heading.size && !ends_word(heading, i)) {
-            i++;
-        }
+        i = word_end(take, heading, begin);
         struct bytes word = bytes_of(heading.data + begin, i - begin);
-        if (id.size == 0 && is_id(word)) {
+        if (id.size == 0 && (is_id(word) || is_known(take, word))) {
             id = word;
         } else if (size + word.size + 1 < HEADING_MAX) {
             memcpy(rest + size, word.data, word.size);
@@ -106,8 +132,11 @@ static void take_heading(struct layout *l, uint32_t column, struct bytes text)
     char folded[HEADING_MAX];
     bool many;
     struct bytes heading = words_clean(text, clean);
-    struct bytes id = find_id(heading, rest);
-    words_fold(bytes_text(rest), folded);
+    struct bytes id = find_id(l->take, heading, rest);
+    if (!only_known_words(words_fold(bytes_text(rest), folded))) {
+        id = find_id(NULL, heading, rest); /* in a longer phrase a name is just a word */
+        words_fold(bytes_text(rest), folded);
+    }
     enum column_kind kind = words_kind(folded);
     const struct unit *unit = words_unit(bytes_text(rest), &many);
     l->foreign = l->foreign || words_foreign(folded);
@@ -224,7 +253,7 @@ static void take_title(struct layout *l, const struct row *row)
         char clean[HEADING_MAX];
         char rest[HEADING_MAX];
         char folded[HEADING_MAX];
-        struct bytes id = find_id(words_clean(row->cells[i].text, clean), rest);
+        struct bytes id = find_id(NULL, words_clean(row->cells[i].text, clean), rest);
         labelled = labelled || words_kind(words_fold(bytes_text(rest), folded)) == COLUMN_METER;
         if (labelled && id.size > 0) {
             l->state++;
@@ -239,6 +268,7 @@ bool plain_heading(struct layout *l, const struct row *row)
     uint64_t near = l->near_line;
     struct layout empty = layout_new(l->path, l->sheet);
     empty.meter_id = l->meter_id; /* of a title */
+    empty.take = l->take;
     empty.state = l->state;
     l->meter_id = NULL;
     layout_done(l); /* what an earlier row seemed to say */

@@ -29,13 +29,17 @@ struct other_column {
     bool numbers;  /* seen */
 };
 
+struct take;
+
 struct layout {
+    const struct take *take;  /* knows the meters of the contract and of --points; may be NULL */
     const char *path;         /* of the file */
     const char *file;         /* its name without folders */
     const char *sheet;        /* NULL: text */
     const char *format;       /* for people */
     const char *refusal;      /* it was recognised and has no readings: why, and what to do */
     uint64_t line;            /* of the heading's last row */
+    uint64_t heading_line;    /* the same, without a row of units below it */
     uint64_t near_line;       /* not 0: a row with a time and no values looks like a heading */
     size_t columns;           /* of the heading, without empty ones at its end */
     bool with_data;           /* the heading was complete only with the first row of readings */

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "base/siphash.h"
+#include "meter/quantity.h"
 
 enum { UNREAD_NAMED_MAX = 20 };
 
@@ -37,8 +38,9 @@ static void look_units(struct layout *l, const struct row *row)
     bool many;
     for (size_t i = 0; i < row->count; i++) {
         struct bytes text = row->cells[i].text;
-        units += words_unit(text, &many) != NULL;
-        if (has_digit(text)) {
+        const bool other = quantity_of_label(text) != QUANTITY_TOTAL; /* "m3" */
+        units += other || words_unit(text, &many) != NULL;
+        if (!other && has_digit(text)) {
             return;
         }
     }
@@ -60,17 +62,20 @@ static bool look(void *ctx, const struct row *row)
     }
     k->found = k->heading(k->layout, row);
     k->layout->line = k->found ? row->line - k->layout->with_data : 0;
+    k->layout->heading_line = k->layout->line;
     k->layout->columns = k->found && !k->layout->with_data ? tabular_width(row) : 0;
     return k->found ? k->layout->plain : ++k->rows < HEAD_ROWS_MAX;
 }
 
-bool tabular_recognise(const struct table *t, const char *path, struct layout *ret)
+bool tabular_recognise(const struct table *t, const char *path, const struct take *take,
+                       struct layout *ret)
 {
     struct findings quiet = {0};
     bool found = false;
     *ret = layout_new(path, t->sheet);
     for (table_heading *const *f = TABLE_FORMATS; *f != NULL && !found; f++) {
         struct looking k = {.heading = *f, .layout = ret};
+        ret->take = take;
         table_each(t, &quiet, look, &k);
         found = k.found;
         if (!found) {
@@ -199,7 +204,7 @@ static bool see_heading(void *ctx, const struct row *row)
     if (l->plain) {
         plain_first(s->layout, row);
     }
-    return false;
+    return !tabular_screen_row(s, row, &s->quiet);
 }
 
 /* Of the times and values: where they stand and what they are called. */
@@ -279,7 +284,8 @@ static bool see_row(void *ctx, const struct row *row)
 {
     struct tabular *s = ctx;
     const struct layout *l = s->layout;
-    if (row->line <= l->line || !tabular_is_data(s, row)) {
+    if (row->line <= l->line || !tabular_is_data(s, row) ||
+        !tabular_screen_row(s, row, &s->quiet)) {
         return true;
     }
     struct series *series = tabular_series(s, row);
@@ -361,7 +367,7 @@ static void settle_units(struct tabular *s)
     }
 }
 
-static bool is_left_out(const struct tabular *s, const char *heading)
+bool tabular_is_left_out(const struct tabular *s, const char *heading)
 {
     const struct meter_options *o = s->take->options;
     size_t i = 0;
@@ -382,7 +388,7 @@ static void settle_others(struct tabular *s)
         char clean[HEADING_MAX];
         struct bytes heading = words_clean(bytes_text(o->heading), clean);
         at.column = s->table->sheet != NULL ? o->column + 1 : 0;
-        if (!o->told && o->numbers && !is_left_out(s, o->heading)) {
+        if (!o->told && o->numbers && !tabular_is_left_out(s, o->heading)) {
             find_fault(s->take->findings, &at, none,
                        "'%.*s': this column has numbers and names no meter: misspelt? Write it "
                        "like c02 or 'c02 (kWh)'; --leave-out '%.*s' if it is no meter",
@@ -434,6 +440,8 @@ static void free_series(struct tabular *s)
     free(s->series);
     free(s->points);
     free(s->asked);
+    free(s->labels);
+    map_done(&s->harmless);
     map_done(&s->by_key);
     findings_done(&s->quiet);
 }
@@ -452,6 +460,11 @@ void tabular_read(const struct table *t, struct layout *l, struct take *take,
     s.points = mem_new(l->value_count, sizeof *s.points);
     s.asked = mem_new(l->value_count, sizeof *s.asked);
     map_init(&s.by_key, 5, 6);
+    map_init(&s.harmless, 5, 6);
+    if (!tabular_screen_head(&s)) {
+        free_series(&s);
+        return;
+    }
     table_each(t, &s.quiet, see_heading, &s);
     table_each(t, &s.quiet, see_date_heading, &s);
     tabular_settle_dates(&s);

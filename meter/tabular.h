@@ -20,11 +20,21 @@ struct series {
     int64_t step_s; /* of nearly all rows; 0: they differ */
 };
 
+/* A column whose cells may name another quantity than electricity. */
+struct label_column {
+    char heading[HEADING_MAX];
+    bool announced; /* the heading says so */
+    bool ignored;
+};
+
 struct tabular {
     const struct table *table;
     struct layout *layout;
     struct take *take;
-    struct findings quiet; /* of the first pass: the second tells the same */
+    struct findings quiet;       /* of the first pass: the second tells the same */
+    struct label_column *labels; /* owned; one per column */
+    size_t label_count;
+    struct map harmless; /* labels that name no other quantity */
     /* Seen. */
     struct signs signs;
     struct series *series; /* owned; SERIES_MAX */
@@ -54,9 +64,10 @@ struct tabular {
 };
 
 /* Finds the format; false: none knows the table. *ret is the caller's either way. */
-bool tabular_recognise(const struct table *t, const char *path, struct layout *ret);
+bool tabular_recognise(const struct table *t, const char *path, const struct take *take,
+                       struct layout *ret);
 
-/* Reads everything into `take`. facts: what was recognised, for people. */
+/* Reads everything into `take`. facts: what was recognised, for people; untouched if the table is not read. */
 void tabular_read(const struct table *t, struct layout *l, struct take *take,
                   char facts[TABULAR_FACTS_MAX]);
 
@@ -90,6 +101,16 @@ void tabular_settle_clocks(struct tabular *s);
 
 /* The series of a row; NULL: too many (a fault was told). */
 struct series *tabular_series(struct tabular *s, const struct row *row);
+
+/* Removes columns of other quantities from the layout. False: nothing of the table is read, and a
+ * finding says why. */
+bool tabular_screen_head(struct tabular *s);
+
+/* False: the row is of another quantity, and a finding says so. */
+bool tabular_screen_row(struct tabular *s, const struct row *row, struct findings *f);
+
+/* Whether --leave-out names this heading. */
+bool tabular_is_left_out(const struct tabular *s, const char *heading);
 
 /* The second pass. */
 void tabular_take(struct tabular *s);

@@ -265,6 +265,9 @@ static bool take_row(void *ctx, const struct row *row)
                     "this row is left out: a sum, a note or a heading");
         return true;
     }
+    if (!tabular_screen_row(s, row, s->take->findings)) {
+        return true;
+    }
     struct series *series = tabular_series(s, row);
     if (series == NULL || !whole_row(s, row)) {
         return true;

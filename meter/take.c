@@ -105,7 +105,13 @@ static bool eaten(struct bytes id)
 static const struct meter_known *find_known(const struct take *t, struct bytes id, char side)
 {
     char key[ID_MAX + 1];
-    return map_get(&t->known, make_key(side, id, key));
+    return id.size < ID_MAX ? map_get(&t->known, make_key(side, id, key)) : NULL;
+}
+
+bool take_knows(const struct take *t, struct bytes id)
+{
+    return find_known(t, id, 'c') != NULL || find_known(t, id, 'p') != NULL ||
+           find_known(t, id, '?') != NULL;
 }
 
 /* The side that the list or the contract gives an id which the file does not. */
@@ -150,8 +156,7 @@ struct bytes take_printed(const struct take *t, struct bytes name, enum meter_si
 {
     bool letter = name.size > PRINTED_ID_MIN && (name.data[0] == 'c' || name.data[0] == 'p') &&
                   (name.data[1] < 'a' || name.data[1] > 'z');
-    if (!letter || find_known(t, name, 'c') != NULL || find_known(t, name, 'p') != NULL ||
-        find_known(t, name, '?') != NULL) {
+    if (!letter || take_knows(t, name)) {
         return name;
     }
     *side = name.data[0] == 'c' ? METER_CONSUMES : METER_PRODUCES;

@@ -60,6 +60,9 @@ uint32_t take_point(struct take *t, struct bytes id, enum meter_side side, const
  * letter off and gives the side; c01, and what is known by its whole name, stay as they are. */
 struct bytes take_printed(const struct take *t, struct bytes name, enum meter_side *side);
 
+/* Whether the contract or the list of points has this id. */
+bool take_knows(const struct take *t, struct bytes id);
+
 /* Whether an id is c01 or p01: a letter for the side, then digits. */
 bool take_own_id(struct bytes id);
 
