@@ -5,6 +5,7 @@
 
 #include "base/limits.h"
 #include "base/mem.h"
+#include "cli/mirror.h"
 #include "cli/progress.h"
 #include "crypto/random.h"
 #include "meter/decimal.h"
@@ -59,8 +60,6 @@ static err misfit(struct books *b, const char *table)
 
 /* ---- rows ---- */
 
-typedef err on_row(struct books *b, void *ctx, const json_t *key, const json_t *row);
-
 static bool has_table(const struct books *b, const char *name)
 {
     const struct rules_program *p = b->law.programs[0];
@@ -72,7 +71,7 @@ static bool has_table(const struct books *b, const char *name)
     return false;
 }
 
-static err each_row(struct books *b, const char *table, on_row *take, void *ctx)
+err books_each_row(struct books *b, const char *table, books_on_row *take, void *ctx)
 {
     struct session *s = &b->session;
     buf_clear(&s->token);
@@ -167,8 +166,8 @@ err books_read_orders(struct books *b)
 {
     size_t next = 0;
     b->order_count = b->batch_count = 0;
-    TRY(each_row(b, "bank_item", take_item, NULL));
-    TRY(each_row(b, "bank_batch", take_batch, &next));
+    TRY(books_each_row(b, "bank_item", take_item, NULL));
+    TRY(books_each_row(b, "bank_batch", take_batch, &next));
     return next == b->order_count ? err_ok()
                                   : err_fail(&b->session.why, ERR_DENIED,
                                              "this profile does not see all orders of %s; take "
@@ -203,7 +202,7 @@ static err take_booking(struct books *b, void *ctx, const json_t *key, const jso
 err books_read_bookings(struct books *b)
 {
     b->booking_count = 0;
-    return each_row(b, "bank_entry", take_booking, NULL);
+    return books_each_row(b, "bank_entry", take_booking, NULL);
 }
 
 /* ---- who is known ---- */
@@ -309,7 +308,7 @@ err books_read_known(struct books *b)
     for (size_t i = 0; i < rules_program_facts(p)->table_count && !failed(e); i++) {
         const struct rules_table_facts *t = rules_program_table(p, i);
         if (find_names(b, t, &s)) {
-            e = each_row(b, arena_text(&b->arena, t->name), take_names, &s);
+            e = books_each_row(b, arena_text(&b->arena, t->name), take_names, &s);
             e = err_is(e, ERR_DENIED) ? err_ok() : e; /* closed to who keeps the money */
         }
     }
@@ -338,7 +337,7 @@ err books_type(struct books *b, const char *action, const json_t *args, struct l
 {
     char *json = json_dumps(args, JSON_COMPACT);
     *ret = (struct law_event){.action = bytes_text(action), .json = session_text(json)};
-    err e = law_type_event(&b->law, ret, &b->arena);
+    err e = mirror_type_event(&b->law, ret, &b->arena);
     ret->json = bytes_of(NULL, 0);
     free(json);
     return e;

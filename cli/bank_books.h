@@ -18,10 +18,7 @@
         "own", "PARTY", "whose row in the list has the contract's account; default who signs",     \
             false                                                                                  \
     }
-#define BANK_SIGNER_OPTION                                                                         \
-    {                                                                                              \
-        "as", "PARTY", "who signs; default whom the contract names", false                         \
-    }
+#define BANK_SIGNER_OPTION {"as", "PARTY", "who signs; default whom the contract names", false}
 
 struct books_batch {
     const char *name;
@@ -65,6 +62,10 @@ int books_close(struct books *b, err e, int code);
 
 /* The type of an event's argument, as the text writes it; NULL: there is no such one. */
 const char *books_argument(struct books *b, const char *event, const char *name);
+
+/* Calls `take` for every row of a table, if the contract has that table. */
+typedef err books_on_row(struct books *b, void *ctx, const json_t *key, const json_t *row);
+err books_each_row(struct books *b, const char *table, books_on_row *take, void *ctx) ERR_MUST_USE;
 
 /* Each reads anew. Known is whoever the list, the text or the contract's tables name. */
 err books_read_orders(struct books *b) ERR_MUST_USE;

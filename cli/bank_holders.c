@@ -28,7 +28,8 @@ static void take(struct findings *f, const struct person *p, enum people_column 
 static void take_address(struct findings *f, const struct person *p, struct sepa_holder *h)
 {
     char country[SEPA_ID_SIZE];
-    sepa_text(p->cells[PEOPLE_STREET], h->street, sizeof h->street);
+    const bool has_street = p->cells[PEOPLE_STREET][0] != '\0';
+    sepa_text(p->cells[has_street ? PEOPLE_STREET : PEOPLE_ADDRESS], h->street, sizeof h->street);
     sepa_text(p->cells[PEOPLE_POSTCODE], h->postcode, sizeof h->postcode);
     sepa_text(p->cells[PEOPLE_CITY], h->city, sizeof h->city);
     sepa_compact(p->cells[PEOPLE_COUNTRY], country);

@@ -11,6 +11,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "cli/bank_books.h"
+#include "cli/bank_due.h"
 #include "cli/mirror.h"
 #include "cli/progress.h"
 #include "cli/proofs.h"
@@ -51,7 +52,7 @@ struct export
     uint32_t serial; /* of the last batch that was named */
     bool dry;        /* nothing is ordered */
     bool writes;     /* the files of what is ordered, and that of --unsigned */
-    bool refused;
+    bool refused, warned_of_address;
     struct match_order *owed; /* owned; of the way that is being looked at */
     size_t owed_count;
     json_t *fresh;                 /* names of the batches of this run */
@@ -317,6 +318,21 @@ static err check_day(struct export *x, bool collects)
     return err_ok();
 }
 
+/* The 2009 edition has an address only as free lines, which banks are phasing out. */
+static void check_address(struct export *x, const struct match_order *o, bool collects)
+{
+    const struct sepa_holder *h = holders_find(&x->books.holders, o->holder);
+    h = collects || h->city[0] != '\0' ? h : x->books.own;
+    if (x->edition == PAIN_2009 && h->city[0] != '\0' && !x->warned_of_address) {
+        x->warned_of_address = true;
+        complain(
+            EXIT_DONE,
+            "warning: --edition 2009 writes unstructured addresses for accounts outside the "
+            "EEA, such as that of %s. Banks may reject them since 2026-11-15; use --edition 2019",
+            h->party);
+    }
+}
+
 /* Appends the events that order what is due one way. */
 static err plan_way(struct export *x, bool collects, struct books_event *events, size_t *count)
 {
@@ -324,6 +340,7 @@ static err plan_way(struct export *x, bool collects, struct books_event *events,
     if (x->owed_count > 0) {
         TRY(check_creditor(x, collects));
         TRY(check_day(x, collects));
+        TRY(collects ? bank_warn_early(&x->books, x->owed, x->owed_count, x->due) : err_ok());
     }
     x->serial = 0;
     for (size_t i = 0; i < x->owed_count; i += x->list_max) {
@@ -334,6 +351,7 @@ static err plan_way(struct export *x, bool collects, struct books_event *events,
                                     .count = rest < x->list_max ? rest : x->list_max};
         json_t *whom = json_array();
         for (size_t k = 0; k < batch.count; k++) {
+            check_address(x, &x->owed[i + k], collects);
             json_array_append_new(whom, json_string(x->owed[i + k].who));
         }
         json_object_set_new(x->fresh, batch.name, json_true());
@@ -406,6 +424,7 @@ static err write_batch(struct export *x, const struct books_batch *batch, const 
                             "%s %s %s",
                             batch->name, o->who, why, b->law.name, batch->name, o->who);
         }
+        check_address(x, o, batch->collects);
         payments[file.count++] =
             (struct pain_payment){o->id, llabs(o->cents), holders_find(&b->holders, o->holder),
                                   arena_printf(&b->arena, "%s %s", o->who, text)};

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "cli/people_parts.h"
 #include "meter/file.h"
 #include "meter/layout.h"
 #include "meter/moment.h"
@@ -15,8 +16,11 @@
 static const char *const HEADINGS[PEOPLE_COLUMNS][2] = {
     [PEOPLE_PARTY] = {"party|member|who", "partie|membre|partei|mitglied|partij|lid"},
     [PEOPLE_NAME] = {"name|account holder", "nom|titulaire|kontoinhaber|naam|rekeninghouder"},
-    [PEOPLE_ADDRESS] = {"address", "adresse|anschrift|adres"},
-    [PEOPLE_STREET] = {"street", "rue|strase|strasse|straat"},
+    [PEOPLE_ADDRESS] = {"address|address 1|address1|address line 1",
+                        "adresse|adresse 1|anschrift|adres|adres 1|adresregel 1"},
+    [PEOPLE_STREET] = {"street|street name",
+                       "rue|voie|strase|strasse|str|strase nr|strase hausnummer|strase und "
+                       "hausnummer|straat|straatnaam|straat en huisnummer"},
     [PEOPLE_POSTCODE] = {"postcode|postal code|zip", "code postal|cp|plz|postleitzahl"},
     [PEOPLE_CITY] = {"city|town", "ville|commune|ort|stadt|plaats|woonplaats"},
     [PEOPLE_COUNTRY] = {"country", "pays|land"},
@@ -43,6 +47,7 @@ struct reading {
     const char *path;
     struct table table;
     uint32_t columns[PEOPLE_COLUMNS];
+    struct people_parts parts;
     bool headed, foreign;
 };
 
@@ -68,6 +73,25 @@ static void check_single(struct reading *r, const struct row *row, const struct 
     }
 }
 
+/* No list of headings is complete, and an unknown column may be part of a name or an address. */
+static void report_unused(struct reading *r, const struct row *row, const struct place *at)
+{
+    for (uint32_t i = 0; i < row->count; i++) {
+        char clean[HEADING_MAX] = "";
+        bool used = words_clean(row->cells[i].text, clean).size == 0;
+        for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
+            used |= r->columns[c] == i;
+        }
+        for (enum people_part p = 0; p < PEOPLE_PARTS; p++) {
+            used |= r->parts.columns[p] == i;
+        }
+        if (!used) {
+            find_notice(r->findings, at, bytes_of(NULL, 0),
+                        "the column '%s' is not used on bills or in bank files", clean);
+        }
+    }
+}
+
 static void take_heading(struct reading *r, const struct row *row, const struct place *at)
 {
     size_t found = 0;
@@ -77,9 +101,11 @@ static void take_heading(struct reading *r, const struct row *row, const struct 
         r->people->has[c] = r->columns[c] != NO_COLUMN;
         found += r->people->has[c];
     }
+    found += people_parts_find(row, r->columns, &r->parts);
     r->headed = r->people->has[PEOPLE_PARTY] && found > 1;
     if (r->headed) {
         check_single(r, row, at);
+        report_unused(r, row, at);
     }
 }
 
@@ -119,6 +145,9 @@ static bool take_row(void *ctx, const struct row *row)
     }
     for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
         one.cells[c] = cell_text(r, row, c, &one.at);
+    }
+    people_parts_join(&r->parts, row, &p->arena, &one, r->findings);
+    for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
         blank = blank && one.cells[c][0] == '\0';
     }
     if (one.cells[PEOPLE_PARTY][0] == '\0') {

@@ -2,7 +2,7 @@
  * with the manager; nothing of it goes to a ledger.
  *
  * A table as people save it (CSV or a workbook). Columns are found by their headings, in English,
- * French, German or Dutch; other columns, and rows above the heading, are left out. */
+ * French, German or Dutch; other columns get a notice, and rows above the heading are skipped. */
 #ifndef CLI_PEOPLE_H
 #define CLI_PEOPLE_H
 

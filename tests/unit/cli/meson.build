@@ -1,4 +1,4 @@
-foreach name : ['profile', 'request', 'sending', 'difference', 'reading']
+foreach name : ['people', 'profile', 'request', 'sending', 'difference', 'reading']
   test(
     'cli_' + name,
     executable(

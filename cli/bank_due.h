@@ -1,0 +1,12 @@
+/* Direct debits that would be collected before their invoices are due. */
+#ifndef CLI_BANK_DUE_H
+#define CLI_BANK_DUE_H
+
+#include "cli/bank_books.h"
+
+/* Warns on standard error, one line per due date. An invoice is a row of any table with a key
+ * `payer` and the fields `due` and `gross`. TIMEOUT. */
+err bank_warn_early(struct books *b, const struct match_order *debits, size_t count,
+                    int32_t day) ERR_MUST_USE;
+
+#endif
