@@ -95,6 +95,7 @@ static err take_events(struct simulating *u)
     if (u->q.signer_count == 0) {
         return err_fail(&s->why, ERR_INVALID, "who would sign? Give --as PARTY");
     }
+    s->clock.fixed_ns = u->q.now_ns;
     TRY(events_read(&u->events));
     if (u->events.count == 0 || u->events.count > EVENTS_MAX) {
         return err_fail(&s->why, ERR_LIMIT, "%zu events; one request has 1 to %d", u->events.count,

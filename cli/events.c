@@ -41,6 +41,7 @@ static err find_law(struct events *u, struct bytes name, struct law **ret)
 static err add_event(struct events *u, struct law *law, struct law_event *e)
 {
     TRY(mirror_type_event(law, e, &u->arena));
+    law_warn_thousands(e, given_value(u->s->given, "events"), u->line);
     if (u->count == u->capacity) {
         u->capacity = u->capacity == 0 ? 64 : 2 * u->capacity;
         u->list = mem_resize(u->list, u->capacity, sizeof *u->list);
@@ -158,6 +159,7 @@ static err read_events(struct events *u, const char *path)
         if (size > 0 && u->count == EVENTS_FILE_COUNT_MAX) {
             e = err_fail(&u->s->why, ERR_LIMIT, "more than %d events", EVENTS_FILE_COUNT_MAX);
         } else if (size > 0) {
+            u->line = line + 1;
             e = read_line(u, (const char *)begin, size);
         }
         if (failed(e)) {

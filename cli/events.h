@@ -31,6 +31,7 @@ struct events {
     struct rules_bound *bounds; /* of each */
     const struct rules_event_facts **facts;
     size_t count, capacity;
+    size_t line; /* of --events, while it is read */
 };
 
 void events_init(struct events *u, struct session *s);

@@ -13,6 +13,7 @@
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "proto/service.h"
+#include "rules/advice.h"
 
 /* ---- compiling ---- */
 
@@ -254,6 +255,25 @@ bool law_text_tested(struct session *s, struct bytes *ret)
     }
     law_file_close(&f, EXIT_DONE);
     return good;
+}
+
+void law_warn_thousands(const struct law_event *e, const char *file, uint64_t line)
+{
+    struct buf lines;
+    char where[ERR_TEXT_MAX] = "";
+    if (file != NULL) {
+        snprintf(where, sizeof where, "%s:%llu: ", file, (unsigned long long)line);
+    }
+    buf_init(&lines, RULES_JSON_BYTES_MAX);
+    rules_args_thousands(e->program, e->action, e->json, &lines);
+    for (size_t from = 0, i = 0; i < lines.size; i++) {
+        if (lines.data[i] == '\n') {
+            complain(EXIT_DONE, "%swarning: %.*s", where, (int)(i - from),
+                     (const char *)lines.data + from);
+            from = i + 1;
+        }
+    }
+    buf_done(&lines);
 }
 
 err law_args_json(struct law *law, struct bytes action, const struct given *g, struct arena *a,

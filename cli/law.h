@@ -101,7 +101,7 @@ err law_in_force(struct law *law, int32_t day, const struct rules_program **ret)
 /* One event in its typed form. */
 struct law_event {
     struct bytes action, json; /* as given */
-    bool has_legal;            /* set: the legal date was given, or does not depend on the clock */
+    bool has_legal;            /* set: the legal date was given, or is not simply the ledger's day */
     int32_t legal;
     bool dated_by_row;        /* set: its legal date cannot be found without the state */
     struct bytes args;        /* an Args message, in the arena */
@@ -114,8 +114,9 @@ struct law_event {
  * e->has_legal is not set. Fetches older versions if it must. INVALID with the path. */
 err law_type_event(struct law *law, struct law_event *e, struct arena *a) ERR_MUST_USE;
 
-/* The legal date that a typed event would have at that time; false: it needs the state. */
-bool law_day_at(const struct law_event *e, uint64_t now_ns, int32_t *ret_day);
+/* Warns on standard error about each amount such as "1.250 EUR" in e->json, which is read as 1.25
+ * but may be meant as 1250. Needs e->program and e->action. file is NULL for the command line. */
+void law_warn_thousands(const struct law_event *e, const char *file, uint64_t line);
 
 /* The JSON text of `--arg NAME=VALUE` for that action: by the declared type, a bool, an int or a
  * list is JSON and everything else is a text. */

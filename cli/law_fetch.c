@@ -160,9 +160,42 @@ static bool try_legal(const struct rules_program *p, const struct law_event *e, 
     return out.has_legal;
 }
 
-bool law_day_at(const struct law_event *e, uint64_t now_ns, int32_t *ret_day)
+static err fetch_clock(struct session *s)
 {
-    return try_legal(e->program, e, now_ns, ret_day);
+    struct status_reply *r = NULL;
+    struct bytes answer;
+    status_request_encode(&(struct status_request){0}, &s->request);
+    TRY(session_ask(s, METHOD_STATUS, &answer));
+    TRY(status_reply_decode(answer, &s->arena, &r, &s->why));
+    s->clock.fetched = true;
+    s->clock.ahead_ns = r->clock_ns - clock_system().wall_ns(NULL);
+    s->clock.has_zone = civil_zone_parse(r->zone, &s->clock.zone) == NUM_OK;
+    return err_ok();
+}
+
+/* An event without a legal date gets the day of the ledger's zone. So it needs one while the
+ * contract computes another day from the clock. */
+static err date_by_clock(struct session *s, struct law_event *e)
+{
+    const struct session_clock *c = &s->clock;
+    int32_t own = 0;
+    int32_t today = 0;
+    e->dated_by_row = !try_legal(e->program, e, clock_system().wall_ns(NULL), &own);
+    if (e->dated_by_row) {
+        return err_ok();
+    }
+    if (!c->fetched) {
+        TRY(fetch_clock(s));
+    }
+    const uint64_t now_ns =
+        c->fixed_ns != 0 ? c->fixed_ns : clock_system().wall_ns(NULL) + c->ahead_ns;
+    const struct civil_time now = {(int64_t)(now_ns / NS_PER_S), 0};
+    if (c->has_zone && try_legal(e->program, e, now_ns, &own) &&
+        civil_time_day(now, c->zone, &today) == NUM_OK && own != today) {
+        e->has_legal = true;
+        e->legal = own;
+    }
+    return err_ok();
 }
 
 /* A date that moves with the clock is the ledger's to say, when it judges. */
@@ -251,8 +284,7 @@ err law_type_event(struct law *law, struct law_event *e, struct arena *a)
             e->has_legal = true;
             e->legal = day;
         } else {
-            e->dated_by_row = !try_legal(p, e, clock_system().wall_ns(NULL), &day);
-            return err_ok();
+            return date_by_clock(law->session, e);
         }
         TRY(reach_back(law, day));
         const struct rules_program *q =

@@ -6,6 +6,7 @@
 #include "base/buf.h"
 #include "cli/client.h"
 #include "cli/command.h"
+#include "rules/civil.h"
 
 /* Options of such commands: put them at the end of the table. */
 #define SESSION_OPTIONS                                                                            \
@@ -22,6 +23,14 @@
 
 enum { SESSION_ARENA = 256 << 20 };
 
+/* The ledger's clock and time zone, fetched when the first event needs them. */
+struct session_clock {
+    bool fetched, has_zone;
+    struct civil_zone zone;
+    uint64_t ahead_ns; /* of this machine's clock, modulo 2^64 */
+    uint64_t fixed_ns; /* not 0: the time of a dry run, which counts instead */
+};
+
 struct session {
     const struct given *given; /* NULL in the library */
     const char *registry;      /* the file of --registry, or NULL */
@@ -32,6 +41,7 @@ struct session {
     struct buf token;   /* of the next page */
     struct errtext why; /* of the last failure */
     bool late;          /* `authority add` has taken an expired node (trust.h) */
+    struct session_clock clock;
 };
 
 /* Opens all. On failure it was said why, everything is freed, and the exit code is returned. */

@@ -145,6 +145,9 @@ static err arguments_of(struct plan *p, const struct intake *in, struct arena *a
     const char *name;
     json_t *value;
     TRY(law_args_json(p->law, in->event, p->session->given, a, &json));
+    law_warn_thousands(
+        &(struct law_event){.program = p->law->programs[0], .action = in->event, .json = json},
+        NULL, 0);
     json_t *given = json_loadb((const char *)json.data, json.size, 0, NULL);
     const char *text = "";
     json_object_foreach(given, name, value)

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "cli/law.h"
 #include "rules/advice.h"
 #include "rules/canon.h"
 #include "rules/compile.h"
@@ -250,6 +251,9 @@ static err take_named(struct speaking *k, struct errtext *reterr)
         rules_arg_typed(p, k->event->name, name, bytes_text(value), &k->args);
     }
     buf_put_text(&k->args, "}");
+    law_warn_thousands(
+        &(struct law_event){.program = p, .action = k->event->name, .json = buf_bytes(&k->args)},
+        NULL, 0);
     buf_init_in(&checked, k->arena, ARGS_BYTES_MAX);
     return rules_args_advised(p, k->event->name, buf_bytes(&k->args), &checked, reterr);
 }

@@ -413,6 +413,57 @@ struct bytes rules_unit_wanted(const struct rules_program *program, struct bytes
     return wanted;
 }
 
+static void note_thousands(const struct refused *r, struct bytes name, struct buf *out)
+{
+    const char *point = strchr(r->typed, '.');
+    if (point == NULL || strspn(point + 1, DIGITS) != 3 || point[3] != '0' ||
+        !is_valid(r, r->typed) || is_valid(r, arena_printf(r->arena, "0.001%s", point + 4))) {
+        return;
+    }
+    buf_printf(out, "%.*s: '%s' is read as %.*s%s; write thousands without a separator\n",
+               BYTES_ARG(name), r->typed, (int)(point + 3 - r->typed), r->typed, point + 4);
+}
+
+static void find_thousands(struct refused r, struct bytes name, const struct raw *raw,
+                           struct buf *out)
+{
+    const struct type *type = r.type;
+    if (type->kind == TYPE_AMOUNT && raw->kind == RAW_TEXT && raw->as.text.size <= TYPED_MAX) {
+        r.typed = arena_text(r.arena, raw->as.text);
+        note_thousands(&r, name, out);
+    } else if (type->kind == TYPE_LIST && raw->kind == RAW_LIST) {
+        r.type = type->item;
+        for (size_t i = 0; i < raw->as.list.count; i++) {
+            find_thousands(r, name, &raw->as.list.items[i], out);
+        }
+    } else if (type->kind == TYPE_RECORD && raw->kind == RAW_RECORD) {
+        for (uint32_t i = 0; i < type->field_count; i++) {
+            const struct raw *member = json_member(raw, arena_text(r.arena, type->fields[i].name));
+            r.type = type->fields[i].type;
+            if (member != NULL) {
+                find_thousands(r, type->fields[i].name, member, out);
+            }
+        }
+    }
+}
+
+void rules_args_thousands(const struct rules_program *program, struct bytes event,
+                          struct bytes json, struct buf *out)
+{
+    const struct event *ev = program_event(program, event);
+    if (ev == NULL) {
+        return;
+    }
+    const struct type all = {.kind = TYPE_RECORD, .fields = ev->args, .field_count = ev->arg_count};
+    struct arena arena;
+    struct raw raw;
+    arena_init(&arena, (size_t)RULES_APPLY_ARENA_MAX);
+    if (json_parse(json, &arena, &raw) == NULL) {
+        find_thousands((struct refused){program->env.registry, &all, "", &arena}, event, &raw, out);
+    }
+    arena_done(&arena);
+}
+
 void rules_arg_typed(const struct rules_program *program, struct bytes event, struct bytes name,
                      struct bytes typed, struct buf *out)
 {

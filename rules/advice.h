@@ -15,6 +15,11 @@ err rules_args_advised(const struct rules_program *program, struct bytes event, 
 struct bytes rules_unit_wanted(const struct rules_program *program, struct bytes event,
                                struct bytes json, const char *why);
 
+/* Appends a line for each amount with exactly three decimals whose measure has fewer in that unit:
+ * much of Europe writes a thousand as "1.000 EUR". The line says how the amount is read. */
+void rules_args_thousands(const struct rules_program *program, struct bytes event,
+                          struct bytes json, struct buf *out);
+
 /* The JSON text of a value typed behind NAME= for that argument, appended: by its declared type a
  * bool, an int, a list or a record is JSON already, and everything else is a text. */
 void rules_arg_typed(const struct rules_program *program, struct bytes event, struct bytes name,

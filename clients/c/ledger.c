@@ -143,39 +143,6 @@ err ledger_contract(struct concordat_ledger *l, const char *name, struct law **r
     return err_ok();
 }
 
-static err ask_clock(struct concordat_ledger *l)
-{
-    struct session *s = &l->connection.s;
-    struct status_reply *r = NULL;
-    struct bytes answer;
-    status_request_encode(&(struct status_request){0}, &s->request);
-    TRY(connection_ask(&l->connection, METHOD_STATUS, &answer));
-    TRY(status_reply_decode(answer, &s->arena, &r, &s->why));
-    l->ahead_ns = r->clock_ns - clock_system().wall_ns(NULL);
-    l->knows_clock = civil_zone_parse(r->zone, &l->zone) == NUM_OK;
-    return err_ok();
-}
-
-err ledger_date(struct concordat_ledger *l, struct law_event *e)
-{
-    int32_t own = 0;
-    int32_t today = 0;
-    if (e->has_legal || e->dated_by_row) {
-        return err_ok();
-    }
-    if (!l->knows_clock) {
-        TRY(ask_clock(l));
-    }
-    const uint64_t now_ns = clock_system().wall_ns(NULL) + l->ahead_ns;
-    const struct civil_time now = {(int64_t)(now_ns / NS_PER_S), 0};
-    if (l->knows_clock && law_day_at(e, now_ns, &own) &&
-        civil_time_day(now, l->zone, &today) == NUM_OK && own != today) {
-        e->has_legal = true;
-        e->legal = own;
-    }
-    return err_ok();
-}
-
 void ledger_forget_contracts(struct concordat_ledger *l)
 {
     while (l->contracts != NULL) {

@@ -19,9 +19,6 @@ struct concordat_ledger {
     struct concordat_signer
         *parties[PROFILE_KEYS_MAX];   /* owned; by the profile's keys, once read */
     struct known_contract *contracts; /* owned */
-    bool knows_clock;
-    struct civil_zone zone;
-    uint64_t ahead_ns; /* a node's clock less ours, modulo 2^64 */
 };
 
 /* The caller's copy of a path, from the root: files are used for as long as a program runs, and it
@@ -33,10 +30,6 @@ struct session *ledger_begin(struct concordat_ledger *l);
 
 /* The contract, fetched when it is met first. The name has at most NAME_BYTES_MAX. As law_load. */
 err ledger_contract(struct concordat_ledger *l, const char *name, struct law **ret) ERR_MUST_USE;
-
-/* Gives an event that is dated by the clock its legal date, in the hours in which that is another
- * day than the ledger's: without one it would be rejected. */
-err ledger_date(struct concordat_ledger *l, struct law_event *e) ERR_MUST_USE;
 
 void ledger_forget_contracts(struct concordat_ledger *l);
 
