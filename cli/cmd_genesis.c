@@ -55,7 +55,8 @@ static int run_create(const struct given *g)
     }
     arena_init(&a, (size_t)4 * GENESIS_ARENA_MAX);
     struct genesis genesis = {.created_ns = clock_system().wall_ns(NULL)};
-    err e = genesis_spec_read(from, &a, &genesis, &why);
+    bool has_level = false;
+    err e = genesis_spec_read(from, &a, &genesis, &has_level, &why);
     e = failed(e) ? e : genesis_level_given(g, &genesis, &why);
     if (!failed(e)) {
         e = genesis_file_make(&genesis, &made, &why);
@@ -67,6 +68,14 @@ static int run_create(const struct given *g)
     }
     if (!failed(e)) {
         e = keyfile_write_public(out, buf_bytes(&made.wire), &why);
+    }
+    if (!failed(e) && !has_level && !given_has(g, "level")) {
+        (void)complain(EXIT_DONE,
+                       "%s sets no level, so the ledger starts at level %u with read access "
+                       "control on: `audit` and `export` need an officer or a grant. With level: 1 "
+                       "in the description, or --level 1, every client reads everything, as in "
+                       "release 0.1",
+                       from, genesis.level);
     }
     if (!failed(e)) {
         hex_encode(bytes_of(made.id, sizeof made.id), id);

@@ -129,6 +129,7 @@ static void report_json(const struct import *im, double seconds)
     json_object_set_new(all, "changes", summary_changes_json(&im->summary));
     json_object_set_new(all, "not_sent", reasons_json(&im->kept));
     json_object_set_new(all, "waiting", reasons_json(&im->waits));
+    json_object_set_new(all, "stopped", json_boolean(im->plan->fault_count > 0));
     json_object_set_new(all, "missing", missing);
     json_object_set_new(all, "members", summary_json(&im->summary));
     show_json_line(all);
@@ -230,6 +231,7 @@ static void check_signer(struct plan *p)
             signs = bytes_equal(e->signers[k], bytes_text(as));
         }
         if (!signs) {
+            p->rejected = true;
             plan_fault(p, "--as %s: the readings of %s are signed by %.*s", as, p->law->name,
                        (int)e->signers[0].size, (const char *)e->signers[0].data);
             return;
@@ -343,7 +345,10 @@ static int import_all(struct import *im, struct meter_given *given, err *ret)
         report_text(im, seconds);
     }
     bool taken = im->refused.count == 0 && im->counts.kept == 0 && im->counts.waiting == 0;
-    return !good ? EXIT_USAGE : taken ? EXIT_DONE : EXIT_REFUSED;
+    if (!good) {
+        return im->plan->rejected && !im->plan->untyped ? EXIT_REFUSED : EXIT_USAGE;
+    }
+    return taken ? EXIT_DONE : EXIT_REFUSED;
 }
 
 static int run(const struct given *g)

@@ -373,11 +373,12 @@ static err file_read(const char *path, json_t **ret, struct errtext *reterr)
     return err_ok();
 }
 
-err genesis_spec_read(const char *path, struct arena *a, struct genesis *ret,
+err genesis_spec_read(const char *path, struct arena *a, struct genesis *ret, bool *ret_has_level,
                       struct errtext *reterr)
 {
     json_t *root = NULL;
     TRY(file_read(path, &root, reterr));
+    *ret_has_level = json_object_get(root, "level") != NULL;
     err e = genesis_spec_take(root, path, a, ret, reterr);
     json_decref(root);
     return e;

@@ -27,7 +27,7 @@
 
 /* Reads the description and all files it names into *ret (whose created_ns the caller has set), in
  * the arena. INVALID with the path of the bad member; IO, NOT_FOUND of a file. */
-err genesis_spec_read(const char *path, struct arena *a, struct genesis *ret,
+err genesis_spec_read(const char *path, struct arena *a, struct genesis *ret, bool *ret_has_level,
                       struct errtext *reterr) ERR_MUST_USE;
 
 /* The same of a description in memory; paths in it are relative to the folder of `path`, by which

@@ -331,6 +331,8 @@ static void tell_faults(struct judging *j)
     const struct law *law = j->im->law;
     char first[CIVIL_TIME_TEXT_MAX];
     char last[CIVIL_TIME_TEXT_MAX];
+    p->untyped = j->untyped.count > 0;
+    p->rejected |= j->before.count > 0;
     for (size_t i = 0; i < j->untyped.count; i++) {
         const struct import_reason *r = &j->untyped.list[i];
         time_text(r->first_start_s, first);

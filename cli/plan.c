@@ -301,11 +301,13 @@ static void tell_stranger(struct plan *p, const struct meter_point *m, const cha
         plan_notice(p, "%s is left out: nothing but zeros, and %s has no such meter that %s",
                     m->name, p->law->name, does);
     } else if (find_inlet(p, party, !m->produces, false) != NULL) {
+        p->rejected = true;
         plan_fault(p,
                    "%s %s by the files, but %s has it among those that %s; admit it there too, "
                    "or give --leave-out %s",
                    m->name, does, p->law->name, m->produces ? "consume" : "produce", m->id);
     } else {
+        p->rejected = true;
         plan_fault(p,
                    "%s is not in %s: admit it, name its point in a list (--points FILE), or "
                    "give --leave-out %s",

@@ -48,6 +48,8 @@ struct plan {
     size_t missing_count;
     struct buf faults, notices; /* lines for people */
     size_t fault_count;
+    bool rejected; /* a fault is one for which the ledger would reject the readings: exit code 1 */
+    bool untyped;  /* a fault is one of the arguments' types: exit code 2 in any case */
 };
 
 /* Finds the events and reads the rosters. INVALID: the contract takes no readings, or it is not

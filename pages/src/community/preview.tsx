@@ -34,6 +34,8 @@ export interface Report {
   differ: number;
   members: Line[];
   missing: string[];
+  /** A fault keeps the files from being recorded. */
+  stopped?: boolean;
   changes: { start: string; member: string; before_mwh: number | null; after_mwh: number }[];
   reasons: Reason[];
   not_sent: Reason[];

@@ -16,8 +16,12 @@ import { Recording } from "./recording";
 
 const EXIT_FAULTS = 2;
 
-function askedIn({ exit, messages, report }: ReadingsJob): Question[] {
-  return exit === EXIT_FAULTS ? questionsOf(messages, report?.missing ?? []) : [];
+function isFaulty({ exit, report }: ReadingsJob): boolean {
+  return exit === EXIT_FAULTS || (exit !== 0 && (!report || report.stopped === true));
+}
+
+function askedIn(job: ReadingsJob): Question[] {
+  return isFaulty(job) ? questionsOf(job.messages, job.report?.missing ?? []) : [];
 }
 
 function ToRecord({ of, as, job }: { of: Community; as: Actor; job: ReadingsJob }) {
@@ -79,7 +83,7 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
     ]);
     return job;
   }, [given, points]);
-  const faulty = load.value?.exit === EXIT_FAULTS;
+  const faulty = load.value !== undefined && isFaulty(load.value);
   const messages = load.value?.messages ?? [];
   const asks = load.value && askedIn(load.value).some((question) => !given[idOf(question)]);
   async function again(): Promise<void> {

@@ -245,6 +245,10 @@ def levels(folder):
     check(made("--level", "1") == made(level=1) == (1, False), "level 1 is there for who asks")
     check(made("--draft") == made(level=2, draft=True) == (2, False), "--draft is passed over")
     check(made() == (2, False), "a description of the first release founds at level 2")
+    for options, told in ((["--level", "2"], False), ([], True)):
+        said = run("genesis", "create", "--from", "level.json", "--out", "told.bin", *options,
+                   cwd=folder)
+        check(("level: 1" in said) == told, "the level is explained only when it is the default")
     check("1 to 2" in run("genesis", "create", "--from", "level.json", "--level", "3", "--draft",
                           cwd=folder, code=2), "an unknown level")
     sign("level")
