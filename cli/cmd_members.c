@@ -15,6 +15,10 @@ static const struct option OPTIONS[] = {
     {"as", "PARTY", "who signs; default whom the contract names", false},
     {"event", "NAME", "its event, if several take the columns of the list", false},
     {"check", NULL, "only say what would be done", false},
+    {"same-person", "NAME",
+     "confirm that a name in use elsewhere in the ledger is the same\n"
+     "person; '*' confirms every name of the list",
+     true},
     UNSIGNED_OPTION,
     REGISTRY_OPTION,
     SESSION_OPTIONS,
@@ -105,9 +109,9 @@ static void report(const struct members *m, const struct counts *c, bool check)
 {
     size_t new = m->row_count - m->there;
     if (m->session->given->json) {
-        show_json_line(json_pack("{s:I,s:I,s:I,s:I}", "members", (json_int_t)m->row_count, "there",
-                                 (json_int_t)m->there, "admitted", (json_int_t)c->admitted,
-                                 "rejected", (json_int_t)c->refused));
+        show_json_line(json_pack("{s:I,s:I,s:I,s:I,s:O}", "members", (json_int_t)m->row_count,
+                                 "there", (json_int_t)m->there, "admitted", (json_int_t)c->admitted,
+                                 "rejected", (json_int_t)c->refused, "taken", m->taken));
     } else if (check) {
         printf("%zu would be admitted, %zu are there already\n", new, m->there);
     } else {
@@ -134,16 +138,18 @@ static int run(const struct given *g)
     }
     err e = law_load(&s, given_value(g, "contract"), &law);
     e = failed(e) ? e : members_read(&m, &s, &law, g->arguments[0]);
-    bool good = !failed(e) && m.faults == 0;
+    e = failed(e) || m.faults > 0 ? e : members_check_names(&m);
+    const bool stopped = json_array_size(m.taken) > 0;
+    bool good = !failed(e) && m.faults == 0 && !stopped;
     if (good && (keeps || !check) && m.there < m.row_count) {
         e = find_signer(&m, &by);
         e = failed(e) ? e : send_all(&m, &by, &counts);
     }
     e = failed(e) || !good ? e : unsigned_write(&by.unsent, &s);
-    if (good && !failed(e)) {
+    if ((good || (stopped && g->json)) && !failed(e)) {
         report(&m, &counts, check);
     }
-    code = !good ? EXIT_USAGE : counts.refused > 0 ? EXIT_REFUSED : EXIT_DONE;
+    code = m.faults > 0 ? EXIT_USAGE : stopped || counts.refused > 0 ? EXIT_REFUSED : EXIT_DONE;
     signers_done(&by.signers);
     unsigned_done(&by.unsent);
     members_done(&m);
@@ -158,8 +164,11 @@ const struct command IMPORT_MEMBERS = {
     1,
     "Admits members and producers from a list; who is there already is left alone\n\n"
     "The list's first line names arguments of the event that admits, as `meter,price`; it may be\n"
-    "CSV or a workbook. Every row is tried before anything is sent, and all faults are told.",
+    "CSV or a workbook. Every row is tried before anything is sent, and all faults are told.\n"
+    "Party names are global. If a name belongs to another contract or to a registered party,\n"
+    "nothing is sent (exit 1) until --same-person confirms it.",
     OPTIONS,
     "  concordat import members members.csv --contract solar.roquefort\n"
+    "  concordat import members members.csv --contract solar.roquefort --same-person lea.martin\n"
     "  concordat import members members.xlsx --contract solar.keys --check\n",
     run};

@@ -356,6 +356,19 @@ static bool is_astray(struct members *m, const struct rules_out *out, const json
     return used;
 }
 
+static void note_parties(struct members *m, const struct members_row *row, const json_t *arguments)
+{
+    for (size_t i = 0; i < m->argument_count; i++) {
+        const struct intake_other *a = &m->arguments[i];
+        const char *name = json_string_value(
+            json_object_getn(arguments, (const char *)a->name.data, a->name.size));
+        if (name != NULL && bytes_equal(a->type, bytes_text("party")) &&
+            json_object_get(m->parties, name) == NULL) {
+            json_object_set_new(m->parties, name, json_integer((json_int_t)row->line));
+        }
+    }
+}
+
 static err judge_row(struct members *m, struct members_row *row)
 {
     json_t *arguments = arguments_of(m, row);
@@ -363,12 +376,13 @@ static err judge_row(struct members *m, struct members_row *row)
     struct law_event typed = {.action = m->event, .json = bytes_text(json)};
     struct arena a;
     struct rules_out out;
-    err e = law_type_event(m->law, &typed, &m->arena);
+    err e = mirror_type_event(m->law, &typed, &m->arena);
     arena_init(&a, RULES_APPLY_ARENA_MAX);
     if (err_is(e, ERR_INVALID)) {
         say_fault(m, row, "", m->session->why.text);
         e = err_ok();
     } else if (!failed(e)) {
+        law_warn_thousands(&typed, m->file, row->line);
         e = mirror_try(m->mirror, m->law, &typed, &a, &out);
         bool accepted = !failed(e) && out.end == RULES_ACCEPTED;
         row->there =
@@ -381,6 +395,9 @@ static err judge_row(struct members *m, struct members_row *row)
                       "what the contract wants of producers");
         }
         m->there += row->there;
+        if (accepted && !row->there) {
+            note_parties(m, row, arguments);
+        }
     }
     row->event = (struct event){.contract = bytes_text(m->law->name),
                                 .action = m->event,
@@ -398,6 +415,8 @@ err members_read(struct members *m, struct session *s, struct law *law, const ch
 {
     *m = (struct members){.session = s, .law = law, .file = file};
     arena_init(&m->arena, MEMBERS_ARENA);
+    m->parties = json_object();
+    m->taken = json_array();
     m->mirror = mirror_new(s, law->programs[0]);
     if (!read_list(m)) {
         return err_ok();
@@ -412,6 +431,8 @@ err members_read(struct members *m, struct session *s, struct law *law, const ch
 void members_done(struct members *m)
 {
     mirror_free(m->mirror);
+    json_decref(m->parties);
+    json_decref(m->taken);
     free(m->rows);
     arena_done(&m->arena);
     *m = (struct members){0};

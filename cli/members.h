@@ -8,6 +8,8 @@
 #ifndef CLI_MEMBERS_H
 #define CLI_MEMBERS_H
 
+#include <jansson.h>
+
 #include "cli/mirror.h"
 #include "proto/envelope.h"
 #include "rules/intake.h"
@@ -37,12 +39,18 @@ struct members {
     size_t argument_count;
     int32_t argument_of[MEMBERS_COLUMNS_MAX]; /* of each column; below 0: left out */
     size_t faults, there;
+    json_t *parties; /* owned; each party of a row to be sent, with its first line */
+    json_t *taken;   /* owned; see members_check_names */
 };
 
 /* Reads the list, finds the event, types and tries every row. Faults are said at once and counted;
  * with any, nothing may be sent. INVALID: no event takes these columns. DENIED, TIMEOUT. */
 err members_read(struct members *m, struct session *s, struct law *law,
                  const char *file) ERR_MUST_USE;
+
+/* Reports the parties that are in use outside the contract and that --same-person does not confirm,
+ * and lists them in m->taken; with any, nothing may be sent. DENIED, TIMEOUT. */
+err members_check_names(struct members *m) ERR_MUST_USE;
 
 /* Accepts an all-zero struct. */
 void members_done(struct members *m);

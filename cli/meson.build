@@ -31,7 +31,7 @@ cli_lib = static_library(
     'bill_fetch.c', 'bill_files.c', 'bill_json.c', 'bill_lines.c', 'bill_source.c', 'bill_wallets.c', 'cmd_bill.c',
     'cmd_setting.c', 'cmd_timers.c', 'cmd_trial_balance.c',
     'cmd_contract_schema.c', 'schema_show.c', 'stubs.c', 'stubs_python.c', 'stubs_typescript.c',
-    'bank_due.c', 'people_parts.c',
+    'bank_due.c', 'members_names.c', 'people_parts.c',
     'cmd_found.c', 'cmd_found_check.c', 'cmd_genesis.c', 'cmd_import.c', 'cmd_institution.c', 'cmd_keygen.c',
     'cmd_keygen_cert.c', 'cmd_members.c', 'cmd_node.c', 'cmd_node_list.c', 'cmd_party.c', 'cmd_propose.c',
     'cmd_query.c', 'cmd_receipt.c', 'cmd_recover.c', 'cmd_recover_start.c', 'cmd_rules.c', 'cmd_rules_tools.c',

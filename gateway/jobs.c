@@ -38,6 +38,7 @@ static const struct job JOBS[] = {
     {"import-members", JOB_MANAGERS, "import members --json --unsigned out/requests.jsonl", {
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
         {"contract", JOB_WORD, JOB_NEEDED},
+        {"same-person", JOB_TEXT, JOB_MANY},
     }},
     {"bills", JOB_MANAGERS, "bill --json --out out --html out/all.html", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},

@@ -81,6 +81,20 @@ const char *names_owner(struct ledger *l, struct bytes name)
     return owner;
 }
 
+err names_reserved(const struct ledger *l, struct bytes name, bool *ret, struct errtext *reterr)
+{
+    struct buf key;
+    struct buf value;
+    buf_init(&key, ROW_BYTES_MAX);
+    buf_init(&value, ROW_BYTES_MAX);
+    key_put(&key, name);
+    const err e = kv_get(l->kv, FAMILY_META, buf_bytes(&key), &value, reterr);
+    buf_done(&value);
+    buf_done(&key);
+    *ret = !failed(e);
+    return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+}
+
 void name_put(struct ledger *l, struct bytes name, const char *institution)
 {
     require(l != NULL);

@@ -30,6 +30,10 @@ void names_done(struct names *n);
  * block is finished. */
 const char *names_owner(struct ledger *l, struct bytes name);
 
+/* For queries: whether a stored block has given the name to an institution. */
+err names_reserved(const struct ledger *l, struct bytes name, bool *ret,
+                   struct errtext *reterr) ERR_MUST_USE;
+
 /* Into the batch. */
 void name_put(struct ledger *l, struct bytes name, const char *institution);
 

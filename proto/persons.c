@@ -67,6 +67,18 @@ static const struct shape_field FIELDS_keys_reply[] = {
 };
 SHAPE(keys_reply);
 
+static const struct shape_field FIELDS_check_names_request[] = {
+    F_VALUE(check_names_request, contract),
+    F_VALUE(check_names_request, action),
+    F_ITEMS(check_names_request, names, name_count),
+};
+SHAPE(check_names_request);
+
+static const struct shape_field FIELDS_check_names_reply[] = {
+    F_ITEMS(check_names_reply, taken, taken_count),
+};
+SHAPE(check_names_reply);
+
 PERSONS_MESSAGES(SHAPE_CODEC)
 
 void open_request_text(const struct open_request *q, const uint8_t ledger_id[32], struct buf *ret)

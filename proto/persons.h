@@ -62,12 +62,27 @@ struct keys_reply {
     size_t key_count;
 };
 
+enum { CHECK_NAMES_MAX = 128 }; /* the longest names still fit into one query */
+
+struct check_names_request {
+    struct bytes contract, action;
+    struct bytes *names;
+    size_t name_count;
+};
+
+struct check_names_reply {
+    struct bytes *taken;
+    size_t taken_count;
+};
+
 #define PERSONS_MESSAGES(X)                                                                        \
     X(challenge_reply)                                                                             \
     X(open_request)                                                                                \
     X(open_reply)                                                                                  \
     X(looks_request)                                                                               \
     X(looks_reply)                                                                                 \
+    X(check_names_request)                                                                         \
+    X(check_names_reply)                                                                           \
     X(keys_request)                                                                                \
     X(keys_reply)
 

@@ -2,6 +2,7 @@ rules_lib = static_library(
   'rules',
   files(
     'adopt.c', 'apply.c', 'apportion.c', 'args.c', 'authority.c', 'bears.c', 'borne.c', 'canon.c', 'check.c', 'check_call.c',
+    'lookup.c',
     'check_define.c', 'check_expr.c', 'check_ops.c', 'check_stmt.c', 'cities.c', 'civil.c', 'clear.c', 'compile.c', 'cost.c',
     'digits.c', 'eval.c', 'eval_call.c', 'exec.c', 'exec_effect.c', 'explain.c', 'explain_words.c', 'expr.c',
     'format.c', 'input.c', 'intake.c', 'intake_days.c', 'json.c', 'lex.c', 'machine.c', 'memory.c', 'mutate.c', 'num.c', 'order.c',

@@ -10,6 +10,7 @@ server_lib = static_library(
     'request/apply.c', 'request/astray.c', 'request/builder.c', 'request/doubts.c', 'request/inflight.c', 'request/outcome.c', 'request/queue.c',
     'request/submit.c', 'request/verify.c',
     'service/answers.c', 'service/archive.c', 'service/charter.c', 'service/decide.c', 'service/erasure.c', 'service/keys.c', 'service/lane.c',
+    'service/names.c',
     'service/health.c', 'service/operator.c', 'service/pages.c', 'service/proposals.c', 'service/trials.c',
     'service/trial_balance.c',
     'service/query.c', 'service/reads.c', 'service/receipts.c', 'service/redact.c', 'service/sight.c', 'service/statement.c',

@@ -111,7 +111,7 @@ def admit(bench, name):
     with open(path, "w", encoding="utf-8") as f:
         f.write("meter,price\n" + "".join(f"{c},\n" for c in MEMBERS) +
                 "".join(f"{p},0.12 EUR/kWh\n" for p in PRODUCERS))
-    bench.run("import", "members", path, "--contract", name)
+    bench.run("import", "members", path, "--contract", name, "--same-person", "*")
 
 
 def solar(bench, name, month):
@@ -226,7 +226,7 @@ def members(bench, files):
     _, said = load(bench, "test.members", path, "--without", "c33", code=2)
     check("--without c33" in said and "--without c03" in said, "all faults are told at once")
     stranger = files.write("stranger.csv", files.readings([1], [*MEMBERS, *PRODUCERS, "c09"]))
-    _, said = load(bench, "test.members", stranger, code=2)
+    _, said = load(bench, "test.members", stranger, code=1)
     check("--leave-out 09" in said or "--leave-out c09" in said, "a stranger is named")
     report, _ = load(bench, "test.members", stranger, "--leave-out", "c09")
     check(report["accepted"] == 96, "--leave-out sends the others")
@@ -242,7 +242,7 @@ def members(bench, files):
     report, _ = load(bench, "test.sides", whole)
     check(report["accepted"] == 96, "which list is the producers' follows from who is in it")
     early = files.write("early.csv", files.readings([-1], MEMBERS + PRODUCERS))
-    _, said = load(bench, "test.members", early, code=2)
+    _, said = load(bench, "test.members", early, code=1)
     check(str(files.month) in said, "readings from before the contract are told with its first day")
 
 
@@ -272,7 +272,7 @@ def lists(bench, files):
         with open(path, "w", encoding="utf-8") as f:
             f.write(text)
         done = bench.run("import", "members", path, "--contract", "test.lists", "--json", *options,
-                         code=code)
+                         "--same-person", "*", code=code)
         return json.loads(done.stdout) if done.stdout else done.stderr
 
     text = "meter;price\nC01;\nc02;\np01;0,12 \u20ac/kWh\n"
@@ -299,7 +299,7 @@ def lists(bench, files):
     with open(listed, "w", encoding="utf-8") as f:
         f.write(f"id,point,side,since\nAT1,c01,used,{tomorrow}\nAT2,p01,made,{tomorrow}\n")
     for count in (2, 0):
-        done = bench.json("import", "members", listed, "--contract", "test.join")
+        done = bench.json("import", "members", listed, "--contract", "test.join", "--same-person=*")
         check(done["admitted"] == count and done["there"] == 2 - count,
               f"another contract's event: {count} join")
 

@@ -77,6 +77,7 @@ foreach name, call : {
   'governance': [files('governance.py'), []],
   'heads': [files('heads.py'), ['--times', '5']],
   'import_files': [files('import_files.py'), []],
+  'manager_input': [files('manager_input.py'), []],
   'institutions': [files('institutions.py'), []],
   'idle': [files('idle.py'), ['--times', '5']],
   'late': [files('late.py'), []],

@@ -115,12 +115,18 @@ async function admit(stage, page, data) {
   await page.press("community.list");
   await page.upload("community.list.file", stage.scratch("bad.csv", "meter;price\np01;7 EUR/kWh\n"));
   await page.sees(/bad\.csv:2: clause 1: price outside the statutes/);
+  await stage.run("import", "members", data.members, "--contract", TWIN, "--same-person", "*");
   await page.upload("community.list.file", data.members);
+  await page.sees("community.taken");
+  assert.equal(await page.control("community.list.admit").count(), 0);
+  for (const name of data.meters) {
+    await page.press(page.getByLabel(page.t("community.ask.same-person", { name })));
+  }
+  await page.press("community.check_again");
   await page.sees("community.list.says", { fresh: data.meters.length, there: 0 });
   await page.press("community.list.admit");
   await receiptOf(stage, page, "admit");
   await stage.audit(page, "community-members");
-  await stage.run("import", "members", data.members, "--contract", TWIN);
   await compare(stage, data, ["member", "producer"]);
   stage.ok("members come from a list; a bad one is refused with its line");
 }

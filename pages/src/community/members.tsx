@@ -2,7 +2,7 @@
 import { Amount } from "concordat";
 import { useState } from "preact/hooks";
 import { Form } from "../forms/Form";
-import { Files } from "../shell/controls";
+import { Files, Form as Questions } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
@@ -19,6 +19,7 @@ import {
   takesPart,
 } from "./contract";
 import { filesOf, runJob } from "./job";
+import { AdmitOne, SamePerson } from "./names";
 import { Fold, Said, shortDay } from "./parts";
 import { Recording } from "./recording";
 
@@ -89,19 +90,39 @@ function List({ of, members }: { of: Community; members: Listed[] }) {
 }
 
 type Admission = { meter: string; price?: string; since?: string };
+type Report = { there: number; taken?: string[] };
+
+function Taken({ names, onConfirmed }: { names: string[]; onConfirmed(names: string[]): void }) {
+  const [ticked, setTicked] = useState<string[]>([]);
+  return (
+    <Questions label={t("community.check_again")} run={async () => onConfirmed(ticked)}>
+      <Notice tone="warn" live="status">
+        <p>{t("community.taken")}</p>
+      </Notice>
+      <SamePerson names={names} confirmed={ticked} onConfirmed={setTicked} />
+    </Questions>
+  );
+}
 
 /** The table is made of the events themselves: what is shown is what is signed. */
 function Admissions({ of, file, onDone }: { of: Community; file: File; onDone(): void }) {
   const job = { name: "import-members", actions: ["admit"], of, as: visit() };
-  const order = { files: filesOf("list", [file]) };
-  const load = useLoad(() => runJob<{ there: number }, Admission>(job, order), [file]);
+  const [same, setSame] = useState<string[]>([]);
+  const order = { files: filesOf("list", [file]), options: { "same-person": same.join("\n") } };
+  const load = useLoad(() => runJob<Report, Admission>(job, order), [file, same]);
   const side = ({ price }: Admission) => t(price ? "community.made" : "community.used");
   return (
     <Loaded load={load} waiting={t("community.reading")}>
       {({ report, messages, events, requests }) => {
         if (!report) return <Said tone="bad" title={t("community.faults")} lines={messages} />;
+        if (report.taken?.length) {
+          return <Taken names={report.taken} onConfirmed={(more) => setSame([...same, ...more])} />;
+        }
         return (
           <>
+            {messages.length > 0 && (
+              <Said tone="warn" title={t("community.warnings")} lines={messages} />
+            )}
             <Notice tone="info" live="status">
               <p>{t("community.list.says", { fresh: events.length, there: report.there })}</p>
             </Notice>
@@ -147,7 +168,7 @@ function FromList({ of, onDone }: { of: Community; onDone(): void }) {
         hint={t("community.list.hint")}
         onFiles={([one]) => setFile(one)}
       />
-      {file && <Admissions of={of} file={file} onDone={onDone} />}
+      {file && <Admissions key={file} of={of} file={file} onDone={onDone} />}
     </>
   );
 }
@@ -165,7 +186,7 @@ export function Members({ of }: { of: Community }) {
         </Fold>
         <Fold title={t("community.admit")}>
           <p>{t("community.admit.help")}</p>
-          <Form {...form} event="admit" />
+          <AdmitOne {...form} />
         </Fold>
         {members.length > 0 && (
           <Fold title={t("community.leave")}>

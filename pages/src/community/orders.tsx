@@ -237,6 +237,9 @@ export function Ordering({ of, people }: { of: Community; people: File }) {
           />
         </Fold>
       </Form>
+      {current?.job.report && current.job.messages.length > 0 && (
+        <Said tone="warn" title={t("community.warnings")} lines={current.job.messages} />
+      )}
       {current &&
         (current.job.report ? (
           <Due key={current} of={of} {...current} report={current.job.report} />

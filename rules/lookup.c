@@ -1,0 +1,45 @@
+#include "rules/lookup.h"
+
+#include "rules/compile.h"
+#include "rules/program.h"
+
+size_t rules_party_lookups(const struct rules_program *program, struct arena *a,
+                           struct rules_lookup ret[RULES_LOOKUPS_MAX])
+{
+    size_t count = 0;
+    for (size_t i = 0; i < program->table_count && count < RULES_LOOKUPS_MAX; i++) {
+        const struct table *t = program->tables[i];
+        if (t->uses || t->key_count == 0) {
+            continue;
+        }
+        const struct type *first = t->row->fields[0].type;
+        if (first->kind == TYPE_PARTY) {
+            ret[count++] =
+                (struct rules_lookup){false, arena_printf(a, "%.*s[", BYTES_ARG(t->name))};
+        } else if (t->key_count > 1 && t->row->fields[1].type->kind == TYPE_PARTY) {
+            for (uint32_t k = 0; k < first->word_count && count < RULES_LOOKUPS_MAX; k++) {
+                ret[count++] = (struct rules_lookup){
+                    false, arena_printf(a, "%.*s[\"%.*s\",", BYTES_ARG(t->name),
+                                        BYTES_ARG(first->words[k]))};
+            }
+        }
+    }
+    for (size_t i = 0; i < program->family_count && count < RULES_LOOKUPS_MAX; i++) {
+        const struct family *f = program->families[i];
+        if (f->key_count == 1 && f->keys[0].type->kind == TYPE_PARTY) {
+            ret[count++] =
+                (struct rules_lookup){true, arena_printf(a, "%.*s[", BYTES_ARG(f->name))};
+        }
+    }
+    return count;
+}
+
+bool rules_declares_party(const struct rules_program *program, struct bytes party)
+{
+    for (size_t i = 0; i < program->party_count; i++) {
+        if (bytes_equal(program->parties[i]->text, party)) {
+            return true;
+        }
+    }
+    return false;
+}

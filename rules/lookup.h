@@ -1,0 +1,23 @@
+/* Where the state of a contract can be searched for a party without scanning a table. */
+#ifndef RULES_LOOKUP_H
+#define RULES_LOOKUP_H
+
+#include "base/arena.h"
+#include "rules/rules.h"
+
+enum { RULES_LOOKUPS_MAX = 256 };
+
+struct rules_lookup {
+    bool account;      /* otherwise the rows of a table */
+    const char *start; /* of a place, up to the party: `wallet[` or `point["used",` */
+};
+
+/* Lists the contract's own tables whose first key is a party, or whose second key is one after an
+ * enumeration, and its accounts with a party as their only key. The texts are in the arena. */
+size_t rules_party_lookups(const struct rules_program *program, struct arena *a,
+                           struct rules_lookup ret[RULES_LOOKUPS_MAX]);
+
+/* Whether the contract's header declares that party. */
+bool rules_declares_party(const struct rules_program *program, struct bytes party);
+
+#endif
