@@ -101,7 +101,7 @@ err law_in_force(struct law *law, int32_t day, const struct rules_program **ret)
 /* One event in its typed form. */
 struct law_event {
     struct bytes action, json; /* as given */
-    bool has_legal;            /* set: the legal date was given, or is not simply the ledger's day */
+    bool has_legal;            /* set: the legal date was given, or may not be the ledger's day */
     int32_t legal;
     bool dated_by_row;        /* set: its legal date cannot be found without the state */
     struct bytes args;        /* an Args message, in the arena */

@@ -67,7 +67,8 @@ struct tabular {
 bool tabular_recognise(const struct table *t, const char *path, const struct take *take,
                        struct layout *ret);
 
-/* Reads everything into `take`. facts: what was recognised, for people; untouched if the table is not read. */
+/* Reads everything into `take`. facts: what was recognised, for people; untouched if the
+ * table is not read. */
 void tabular_read(const struct table *t, struct layout *l, struct take *take,
                   char facts[TABULAR_FACTS_MAX]);
 

@@ -271,6 +271,8 @@ const struct unit *words_unit(struct bytes heading, bool *ret_many)
             continue;
         }
         bool joined = begin > 0 && heading.data[begin - 1] >= 0x80;
+        /* The W of "Wärmepumpe" is no unit. */
+        joined |= i < heading.size && heading.data[i] >= 0xc3 && heading.data[i] <= 0xc5;
         const struct unit *unit = joined ? NULL : unit_of(before, word, ret_many);
         *ret_many = *ret_many || (unit != NULL && found != NULL && unit != found);
         found = unit == NULL ? found : unit;

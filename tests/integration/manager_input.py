@@ -163,7 +163,7 @@ def thousands(town):
     check("read as 2.50 EUR" in said("submit", "fee=2.500 EUR"), "three decimals get a warning")
     check("read as 3.00 EUR" in said("simulate", "fee=1 EUR", 'parts=[{"fee":"3.000 EUR"}]'),
           "also within a list")
-    check(said("submit", "fee=2.50 EUR", "energy=2.500 kWh") == "", "not where the measure has them")
+    check(said("submit", "fee=2.50 EUR", "energy=2.500 kWh") == "", "not for a finer measure")
     events = town.write("e.jsonl", '\n{"args":{"who":"club.b","fee":"4.100 EUR"}}\n')
     check("e.jsonl:2: warning" in town.run("submit", "hill.club", "east", "--as", OFFICE,
                                            "--events", events).stderr, "a file's line is named")
@@ -181,4 +181,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=2)
+    harness.main(main)

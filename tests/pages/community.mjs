@@ -385,7 +385,16 @@ async function smallForms(stage, page) {
   await fill("community.vat", "pay_vat", { "arg.amount": "0,50" });
   await fill("community.remind", "remind", {});
   await page.press("community.tab.members");
-  await fill("community.admit", "admit", { "arg.meter": "bakery" });
+  await fill("community.admit", "admit", { "arg.meter": `bakery.r${RUN}` });
+  await stage.party("neighbour");
+  await page.press("community.admit");
+  await page.enter("arg.meter", "neighbour");
+  await page.press("forms.check");
+  await page.sees("community.taken");
+  await page.press(page.getByLabel(page.t("community.ask.same-person", { name: "neighbour" })));
+  await page.press("forms.check");
+  await page.control("forms.sign").waitFor();
+  await page.press("community.admit");
   const price = { "arg.meter": "p01", "arg.period": `${MONTH}-01`, "arg.price": "0,11" };
   await fill("community.reprice", "correct_price", { ...price, "arg.reason": "typo" });
   await page.press("community.tab.bank");

@@ -1,4 +1,5 @@
 /** Party names are global: one that is in use elsewhere is admitted only once it is confirmed. */
+import { Persons } from "concordat/proto/persons";
 import { useState } from "preact/hooks";
 import { Form, type FormProps } from "../forms/Form";
 import { visit } from "../shell/visit";
@@ -30,7 +31,7 @@ export function SamePerson(props: {
 async function isTaken(contract: string, name: string): Promise<boolean> {
   try {
     const asked = { contract, action: "admit", names: [name] };
-    return (await visit().ledger.call("Persons/CheckNames", asked)).taken.length > 0;
+    return (await visit().ledger.call(Persons.method.checkNames, asked)).taken.length > 0;
   } catch (error) {
     if (`${error}`.includes("unknown method")) return false; // a node of an older release
     throw error;

@@ -237,7 +237,7 @@ export function Ordering({ of, people }: { of: Community; people: File }) {
           />
         </Fold>
       </Form>
-      {current?.job.report && current.job.messages.length > 0 && (
+      {current && current.job.messages.length > 0 && current.job.report && (
         <Said tone="warn" title={t("community.warnings")} lines={current.job.messages} />
       )}
       {current &&

@@ -341,6 +341,7 @@ static void mscons_doubts_are_refused(void **state)
         const char *before, *quantity, *end, *words;
     } cases[] = {
         {AT("D", "1-1?:1.8.1"), QUANTITY, END, "'1-1:1.8.1': a register reading"},
+        {AT("D", "6-1?:1.29.0"), QUANTITY, END, "load profile of electricity"},
         {AT("D", "7-1?:1.29.0"), QUANTITY, END, "load profile of electricity"},
         {AT("", "1-1?:1.29.0"), QUANTITY, END, "whose meter?"},
         {"LOC+172+D'", QUANTITY, END, "whose readings?"},

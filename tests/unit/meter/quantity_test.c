@@ -13,6 +13,7 @@
 
 static const struct meter_options ONE = {.meter = "c07", .unit = "kWh", .sizes_are_right = true};
 static const char *const OTHERS[] = {"Gas",
+                                     "Wärme",
                                      "Gaz naturel",
                                      "Aardgas",
                                      "Gasverbrauch",
