@@ -427,6 +427,7 @@ static struct refusal validate(struct watcher *w, struct bytes message, bool *re
                                   (unsigned long long)w->from, (unsigned long long)size);
 }
 
+/* Without a quorum a valid watch is served from what this node has. */
 static void caught_up(struct read_wait *wait, const struct refusal *refusal)
 {
     struct watcher *w = (struct watcher *)wait;
@@ -434,12 +435,10 @@ static void caught_up(struct read_wait *wait, const struct refusal *refusal)
     bool missing = false;
     require(call != NULL); /* watch_cancel takes the wait back */
     watch_filter_done(&w->filter);
-    w->filter = (struct watch_filter){.ends = 0};
-    const struct refusal no =
-        refusal != NULL ? *refusal : validate(w, buf_bytes(&w->request), &missing);
+    const struct refusal no = validate(w, buf_bytes(&w->request), &missing);
     buf_clear(&w->request);
     if (no.reason != REASON_NONE) {
-        (void)end_refused(w, call, no);
+        (void)end_refused(w, call, missing && refusal != NULL ? *refusal : no);
     } else {
         watch_wake(w->who.node);
     }
@@ -462,7 +461,7 @@ void watch_call(struct grpc_call *call, struct bytes message)
     buf_init(&w->request, QUERY_BYTES_MAX);
     grpc_call_set_user(call, w);
     const struct refusal no = validate(w, message, &missing);
-    if (missing) {
+    if (missing || (no.reason == REASON_NONE && w->until != UINT64_MAX)) {
         buf_put_bytes(&w->request, message);
         reads_begin(n, &w->wait);
     } else if (no.reason != REASON_NONE) {

@@ -203,6 +203,7 @@ def lagging(town, _gateway):
     try:
         size = pay(town, 200) + 1
         late = reader.start(WATCH, from_position=size, until_now=True)
+        recent = reader.start(WATCH, from_position=size - 200, until_now=True)
     finally:
         os.kill(pid, signal.SIGCONT)
     try:
@@ -210,6 +211,8 @@ def lagging(town, _gateway):
     except grpc.RpcError as error:  # the pause may have cost it its leader
         answer = reason(error)
     check(answer in ([size], "NO_LEADER"), f"a follower that lags catches up first: {answer}")
+    check(sum(len(r.entries) for r in recent) == 200 or answer == "NO_LEADER",
+          "and does not end before the last committed record")
     town.settle()
     for other in set(bench.nodes) - {name}:
         bench.kill(other)
