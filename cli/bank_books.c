@@ -85,6 +85,7 @@ err books_each_row(struct books *b, const char *table, books_on_row *take, void 
         rows_request_encode(&q, &s->request);
         TRY(session_ask(s, METHOD_ROWS, &answer));
         TRY(rows_reply_decode(answer, &s->arena, &r, &s->why));
+        b->sifted = b->sifted || r->sifted;
         if (r->sifted && bytes_has_prefix(q.place, bytes_text("bank_"))) {
             /* A file or a match from some of the orders would look complete. */
             return err_fail(&s->why, ERR_DENIED,

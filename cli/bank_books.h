@@ -43,6 +43,7 @@ struct books {
     struct match_booking *bookings;
     const char **known;
     size_t batch_count, order_count, booking_count, known_count;
+    bool sifted; /* `known` may lack names from rows that the profile may not read */
 };
 
 struct books_event {

@@ -3,7 +3,6 @@
 #include "base/limits.h"
 #include "cli/bill_books.h"
 #include "cli/progress.h"
-#include "cli/reading.h"
 #include "proto/service.h"
 
 enum { SLOT_S = 900 };
@@ -245,7 +244,7 @@ static err read_month(struct fetch *f)
     TRY(source_read(s, &(struct source_rows){s->newest, "bank_asked", NULL, true, on_asked, m}));
     TRY(read_members(f, named));
     if (s->sifted && !named) {
-        reading_warn_sifted("bills and figures of other members may be missing; the organiser's "
+        session_note_sifted("bills and figures of other members may be missing; the organiser's "
                             "profile reads the whole month");
     }
     const uint64_t now_ns = clock_system().wall_ns(NULL); /* an idle ledger's time stands still */

@@ -527,6 +527,10 @@ static err export_all(struct export *x)
     }
     TRY(books_read_orders(b));
     TRY(books_read_known(b));
+    if (b->sifted) {
+        session_note_sifted("accounts are examined only if the list of people or a visible row "
+                            "names them; make sure that the list is complete");
+    }
     TRY(check_excepted(x));
     x->owed = mem_new(b->known_count + 1, sizeof *x->owed);
     x->mirror = mirror_new(&b->session, b->law.programs[0]);

@@ -7,7 +7,6 @@
 #include "base/hex.h"
 #include "base/require.h"
 #include "cli/events.h"
-#include "cli/reading.h"
 #include "cli/request.h"
 #include "cli/session.h"
 #include "cli/show.h"
@@ -129,7 +128,7 @@ static err ask_simulate(struct simulating *u, bool file, bool *ret_accepted)
     show_simulation(r, s->given->json);
     for (size_t i = 0; i < r->event_count; i++) {
         if (r->events[i].sifted) {
-            reading_warn_sifted(SIFTED);
+            session_note_sifted(SIFTED);
             break;
         }
     }
@@ -265,7 +264,7 @@ static err explain(struct session *s, struct explain_request *q, struct chunks *
     }
     show_explained(r, s->given->json);
     if (r->sifted) {
-        reading_warn_sifted(SIFTED);
+        session_note_sifted(SIFTED);
     }
     return err_ok();
 }

@@ -146,7 +146,7 @@ static err rows_page(struct reading *reading, struct rows_request *q, uint64_t *
     reading->passed = 0;
     if (r->sifted && !reading->sifted) {
         reading->sifted = true;
-        reading_warn_sifted("only rows that name one of its parties are listed");
+        session_note_sifted("only rows that name one of its parties are listed");
     }
     for (size_t i = 0; i < r->row_count; i++) {
         printf("%.*s\n", TEXT(r->rows[i].json));

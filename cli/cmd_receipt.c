@@ -8,7 +8,7 @@
 
 #include "base/hex.h"
 #include "cli/proofs.h"
-#include "cli/reading.h"
+#include "cli/session.h"
 #include "cli/show.h"
 #include "proto/chunks.h"
 #include "proto/envelope.h"
@@ -43,7 +43,7 @@ static err write_content(struct content *c, const struct watch_entry *w)
     TRY(proofs_write(path, w->outcome, &c->s->why));
     (void)snprintf(path, sizeof path, "%s.effects", c->prefix);
     if (w->sifted) {
-        reading_warn_sifted("effects that concern others are left out; if there are any, the "
+        session_note_sifted("effects that concern others are left out; if there are any, the "
                             ".effects file does not verify against the receipt");
     }
     return proofs_write(path, w->effects, &c->s->why);

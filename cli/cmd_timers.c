@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "cli/govern.h"
-#include "cli/reading.h"
 #include "cli/show.h"
 #include "proto/timers.h"
 #include "rules/civil.h"
@@ -121,7 +120,7 @@ static int run_list(const struct given *g)
         more = session_next_page(&s, r->next_page_token);
     }
     if (hidden > 0) {
-        reading_warn_sifted("the events and arguments of some timers are left out");
+        session_note_sifted("the events and arguments of some timers are left out");
     }
     if (!g->json && hidden > 0) {
         printf("An officer sees all of them at the node of its own institution (--node).\n");

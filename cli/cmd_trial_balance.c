@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cli/reading.h"
+#include "cli/session.h"
 #include "cli/show.h"
 #include "rules/num.h"
 
@@ -162,7 +162,7 @@ static bool show_totals(const struct trial *t)
     }
     json_decref(totals);
     if (t->sifted) {
-        reading_warn_sifted("some account families are left out; an officer reads all of them at "
+        session_note_sifted("some account families are left out; an officer reads all of them at "
                             "the node of its own institution");
     } else if (t->unmarked && !balanced) {
         (void)complain(EXIT_DONE,

@@ -98,7 +98,7 @@ static void on_message(void *ctx, struct bytes message)
     }
     if (r->sifted && !w->sifted) {
         w->sifted = true;
-        reading_warn_sifted("records and effects that concern others are left out");
+        session_note_sifted("records and effects that concern others are left out");
     }
     for (size_t i = 0; i < r->entry_count && !failed(w->e); i++) {
         struct record record;

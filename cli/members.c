@@ -425,6 +425,10 @@ err members_read(struct members *m, struct session *s, struct law *law, const ch
     for (size_t i = 0; i < m->row_count; i++) {
         TRY(judge_row(m, &m->rows[i]));
     }
+    if (mirror_sifted(m->mirror)) {
+        session_note_sifted("existing members may be taken for new ones; use the profile of the "
+                            "party that admits members");
+    }
     return err_ok();
 }
 

@@ -38,11 +38,6 @@ bool reading_is_exact(struct bytes place, size_t key_count)
     return key_count > 0 || bytes_has_prefix(place, bytes_text("["));
 }
 
-void reading_warn_sifted(const char *missing)
-{
-    (void)complain(EXIT_DONE, "partial view (sifted by this profile's read rights): %s", missing);
-}
-
 /* ---- times ---- */
 
 /* From 1, as 0 would be no bound; no block has a time before that or at the greatest one. */

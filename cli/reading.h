@@ -28,9 +28,6 @@ bool reading_is_exact(struct bytes place, size_t key_count);
 bool reading_times(const struct given *g, struct civil_zone zone, uint64_t *ret_from_ns,
                    uint64_t *ret_until_ns);
 
-/* The notice on standard error for a sifted answer; `missing` says what it lacks. */
-void reading_warn_sifted(const char *missing);
-
 struct reading {
     struct session *s;
     uint32_t revision;      /* that the request needs */

@@ -60,6 +60,11 @@ int session_fail(struct session *s, err e)
     return session_close(s, complain_err(e, &s->why));
 }
 
+void session_note_sifted(const char *missing)
+{
+    (void)complain(EXIT_DONE, "partial view (sifted by this profile's read rights): %s", missing);
+}
+
 void session_warn_sifted(struct bytes place)
 {
     (void)complain(0,

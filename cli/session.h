@@ -62,6 +62,9 @@ err session_level(struct session *s, uint32_t *ret) ERR_MUST_USE;
 /* Keeps the token of the next page and forgets the answers so far; false: there is none. */
 bool session_next_page(struct session *s, struct bytes token);
 
+/* The notice on standard error for a sifted answer; `missing` says what it lacks. */
+void session_note_sifted(const char *missing);
+
 /* Says that what is computed from this table lacks the rows of others (RowsReply.sifted). */
 void session_warn_sifted(struct bytes place);
 

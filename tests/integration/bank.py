@@ -146,6 +146,14 @@ def unsigned(desk: Desk) -> None:
         "its request has the orders of the preview")
 
 
+def partial_view(desk: Desk) -> None:
+    words = ("export", "--due", str(desk.day), "--out", desk.path("partial"), "--dry-run")
+    said = desk.run(*words, profile=desk.bench.role("enedis"), code=1).stderr
+    check("only some rows" in said, "no bank file is made from some of the orders")
+    check("partial view" not in desk.run(*words, profile=desk.bench.role(OWN)).stderr,
+          "the organiser has the whole view")
+
+
 def export_twice(desk: Desk) -> Any:
     first = desk.export()
     files = [read(b["file"]) for b in first["batches"]]
@@ -262,6 +270,7 @@ def solar(bench: Any) -> None:
     bill_july(desk)
     lists(desk)
     unsigned(desk)
+    partial_view(desk)
     returns(desk, refused_order(desk, export_twice(desk)))
     transfers(desk)
     foreign_statements(desk)

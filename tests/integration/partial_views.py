@@ -224,7 +224,7 @@ def lagging(town, _gateway):
 
 def unsalted(bench):
     """Records of level 1: a person gets no digest of a hidden one, and can still resume."""
-    bench.up(3)
+    bench.up(3, election_ms=3000)
     town = Town(bench)
     first = pay(town, 300) - 299
     town.enter(DESK, PAY, "pay", {"debtor": "lea", "creditor": "tom", "amount": 1})
@@ -245,7 +245,7 @@ def main(bench, args):
     if args.level == 1:
         unsalted(bench)
         return
-    bench.up(3)
+    bench.up(3, election_ms=3000)
     town = Town(bench)
     bench.run("contract", "deploy", os.path.join(harness.HERE, "partial_views.rules"))
     town.enter("kitchen", LIBRARY, "fine", {"who": "lea", "amount": 80})
