@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """Taxes are collected on the due date, a Sunday, and the statements are imported late. Only the
-late payer is charged. Each party has only its own key and a plain client certificate."""
+late payer is charged. Each party has only its own key and a plain client certificate.
+The local currency, whose orders and bookings also have different signers, is run the same way."""
 import datetime
 import json
 import os
@@ -13,7 +14,7 @@ from harness import check
 
 TAX = "city.tax"
 HOMES = {"tax.office": "ville", "council.dam": "ville", "tax.collector": "social",
-         "bank.gateway": "energie"}
+         "bank.gateway": "energie", "association.board": "ville", "bank.cooperative": "energie"}
 
 
 def register(bench, *parties):
@@ -32,9 +33,26 @@ def register(bench, *parties):
     return f.name
 
 
+def currency(bench):
+    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "local.rules"))
+    board, bank = register(bench, "association.board"), register(bench, "bank.cooperative")
+    desk = Desk(bench, "money.cigalon", "association.board", ["ines"])
+    for event in (["admit", "--arg=kind=private"], ["leave"]):
+        bench.run("submit", desk.contract, *event, "--arg=who=ines", "--as", desk.own,
+                  profile=board)
+    desk.bank.receive(desk.day, 2000, desk.ibans["ines"])
+    desk.book(desk.statement(), profile=bank)
+    desk.next_day()
+    desk.send(desk.export(profile=board))
+    booked = desk.book(desk.statement(), profile=bank)["booked"]
+    check([(b["what"], b["amount"]) for b in booked] == [("paid", "-20.00 EUR")],
+          "the currency's bank books a refund that the board ordered")
+
+
 def main(bench, _args):
     clock = Clock(bench.build, bench.folder)
     bench.up(3)
+    currency(bench)
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "tax.rules"))
     office = register(bench, "tax.office", "council.dam")
     collector, gateway = register(bench, "tax.collector"), register(bench, "bank.gateway")
