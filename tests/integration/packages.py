@@ -31,6 +31,10 @@ JULY = range(1782856800, 1785535200, 900)  # the quarter-hours of July 2026 in P
 # Who signs what in the contract.
 PARTIES = {"ville": ["pmo.roquefort"], "energie": ["enedis", "supplier.surplus"], "social": []}
 UNIT = booted.UNIT
+SYSTEM = ["systemd-sysv", "dbus", "man-db"]
+# With all packages on every machine, one could hide a missing dependency of another.
+PACKAGES = {"ville": ["*"], "energie": ["concordat", "concordat-node"],
+            "social": ["concordat", "concordat-node", "concordat-gateway"]}
 
 
 class Desk:
@@ -120,13 +124,13 @@ class Host(Desk):
         self.machine.end()
 
 
-def together(desks, text):
+def together(desks, text, timeout=300):
     """All run it at the same time."""
     # pylint: disable-next=consider-using-with
     running = [subprocess.Popen(stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
                                 **desk.command(text)) for desk in desks]
     for desk, process in zip(desks, running):
-        said = process.communicate(timeout=300)[0]
+        said = process.communicate(timeout=timeout)[0]
         check(process.returncode == 0, f"{desk.name}: {text}" +
               ("" if process.returncode == 0 else f": exit {process.returncode}\n{said[-3000:]}"))
 
@@ -292,7 +296,7 @@ def remove(desks):
     ville.must(f"apt-get install -y ./*.deb && systemctl start {UNIT}")
     wait_well(desks)
     energie.must(f"systemctl stop {UNIT}; rm -r /etc/concordat/* /var/lib/concordat/*")
-    energie.must(f"apt-get purge -y {names}")
+    energie.must("apt-get purge -y concordat concordat-node")
     check(energie.run("ls -d /etc/concordat || ls -d /var/lib/concordat || id concordat")
           .returncode != 0, "without a ledger purging leaves no folder and no user")
 
@@ -306,24 +310,26 @@ def machines(folder, debs, base):
         releases = [r for r in roots.CODENAMES if glob.glob(f"{debs}/*+deb{r}_*.deb")]
         check(len(releases) == 1, f"{debs} has packages for one Debian release: {releases}")
         base = os.path.join(folder, "base")
-        roots.bootstrap(releases[0], base, ["systemd-sysv", "dbus", "man-db"])
+        roots.bootstrap(releases[0], base, SYSTEM)
     return [Host(folder, name, address, base) for name, address in addresses()]
 
 
 def install(hosts, debs):
     for host in hosts:
         host.boot()
-        for deb in os.listdir(debs):
-            if deb.endswith(".deb"):
-                shutil.copy(os.path.join(debs, deb), host.home)
+        for name in PACKAGES[host.name]:
+            for deb in glob.glob(f"{debs}/{name}_*.deb"):
+                shutil.copy(deb, host.home)
         check(host.run("which cc gcc clang python3").stdout == "", f"{host.name}: no compiler")
-        host.must("apt-get update && apt-get install -y ./*.deb", timeout=600)
+    together(hosts, "apt-get update -qq && apt-get install -y -qq ./*.deb", timeout=600)
+    for host in hosts:
         check(host.machine.show("ActiveState") == "inactive",
               f"{host.name}: installed, and not started before it is configured")
         check("NAME" in host.must("man concordat && man concordat-node.yaml && man concordatd"),
               f"{host.name}: the manual is there")
-        check("<script" in host.must("cat /usr/share/concordat/pages/index.html"),
-              f"{host.name}: and the gateway's pages")
+    check("<script" in hosts[0].must("cat /usr/share/concordat/pages/index.html"),
+          "the gateway's pages are there")
+    hosts[0].must("python3 -c 'from concordat import Ledger'")
 
 
 def on_machines(folder, debs, base=""):
