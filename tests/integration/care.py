@@ -348,7 +348,9 @@ def timer_while_down(care, wake):
         number, wake = 2, wind_timer(care, 2)
     stamp = wake.strftime("%Y-%m-%dT%H:%M:%SZ")
     crowd = range(1000, 1000 + CROWD)
-    late = (wake + datetime.timedelta(seconds=CROWD_LATER_S)).strftime("%Y-%m-%dT%H:%M:%SZ")
+    # A timer must be a minute ahead, however long the claims took.
+    earliest = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(seconds=60)
+    late = (max(wake, earliest) + datetime.timedelta(seconds=CROWD_LATER_S)).strftime("%Y-%m-%dT%H:%M:%SZ")
     for first in crowd[::100]:
         care.submit("lab.timer", "wind_all", PAYER, ids=list(range(first, first + 100)), wake=late)
     for name in bench.nodes:
