@@ -128,6 +128,8 @@ def later_files(bench):
 
 def lacks(was, now, place=""):
     """The first thing that is not said any more, or otherwise."""
+    if was is None and isinstance(now, dict) and "\0" in now.get("why", ""):
+        return None  # release 0.2 printed null for an outcome that contains U+0000
     if isinstance(was, dict) and isinstance(now, dict):
         pairs = [(k, v, now.get(k)) for k, v in was.items() if k not in MOMENT]
     elif isinstance(was, list) and isinstance(now, list) and len(was) == len(now):
