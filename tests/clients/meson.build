@@ -36,3 +36,15 @@ test(
   suite: 'vectors',
   timeout: 0,
 )
+
+foreach tool : ['pip', 'npm']
+  test(
+    tool + '_install',
+    find_program('/usr/bin/python3', 'python3'),
+    args: [files('install.py'), '--tool', tool],
+    suite: 'integration',
+    depends: concordat,
+    env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
+    timeout: 1200,
+  )
+endforeach

@@ -20,7 +20,7 @@ def sources_hash():
     digest = hashlib.sha256()
     names = glob.glob("clients/typescript/**", root_dir=ROOT, recursive=True)
     for name in sorted(names + glob.glob("proto/**/*.proto", root_dir=ROOT, recursive=True)):
-        if os.path.isfile(os.path.join(ROOT, name)):
+        if "/node_modules/" not in name and os.path.isfile(os.path.join(ROOT, name)):
             with open(os.path.join(ROOT, name), "rb") as f:
                 digest.update(name.encode() + hashlib.sha256(f.read()).digest())
     return digest.hexdigest()[:16]
