@@ -17,9 +17,12 @@ static const char CLASSES[] = " None True False Any Iterator Literal Sequence Ty
 static const char PRELUDE[] =
     "from collections.abc import Iterator, Sequence\n"
     "from datetime import date, datetime, timedelta\n"
-    "from typing import Any, Literal, TypedDict, cast as _cast\n"
+    "from typing import TYPE_CHECKING, Any, Literal, TypedDict, cast as _cast\n"
     "\n"
     "from concordat import Amount, Done, Duration, Ledger, Options, Posting, Request, Time\n"
+    "\n"
+    "if TYPE_CHECKING:\n"
+    "    from concordat import Rows as _Table\n"
     "\n"
     "\n"
     "def _first(*keys: Any) -> tuple[Any, ...]:\n"
@@ -180,7 +183,7 @@ static void put_tables(const struct stubs *g)
         }
         put_reader_head(g, t->name, t->keys, true);
         buf_printf(g->out,
-                   "Iterator[%s]:\n        return _cast(Iterator[%s], self._ledger.rows(\n"
+                   "\"_Table[%s]\":\n        return _cast(\"_Table[%s]\", self._ledger.rows(\n"
                    "            self._contract, \"%.*s\", *_first(",
                    g->rows[i], g->rows[i], TEXT(t->name));
         put_keys(g, t->keys);

@@ -153,7 +153,7 @@ static void put_tables(const struct stubs *g)
         }
         buf_printf(g->out,
                    " = [],\n      options?: concordat.RowsOptions,\n"
-                   "    ): AsyncGenerator<%s, void> =>\n"
+                   "    ): concordat.Listing<%s> =>\n"
                    "      this.#ledger.rows<%s>(this.#contract, \"%.*s\", keys, options),\n",
                    g->rows[i], g->rows[i], TEXT(t->name));
     }

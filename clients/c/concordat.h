@@ -257,6 +257,9 @@ struct concordat_rows *concordat_rows_new(struct concordat_ledger *ledger, const
 /* {"key":["c01"],"row":{"price":"0.12000 EUR/kWh"}} */
 const char *concordat_rows_next(struct concordat_rows *rows, struct concordat_error **error);
 
+/* Whether the caller may read only a part of the table. Known after the first _next. */
+bool concordat_rows_sifted(const struct concordat_rows *rows);
+
 void concordat_rows_free(struct concordat_rows *rows);
 
 struct concordat_statement_options {
@@ -319,7 +322,10 @@ struct concordat_watch_options {
     uint64_t from_position;     /* unless the checkpoint is there */
     const char *checkpoint;     /* a file that keeps the place, for one watch at a time; or NULL */
     bool until_now;             /* end at what is recorded; else go on for ever */
-    const void *reserved[4];
+    /* Of the record before from_position (CONCORDAT_HASH_SIZE bytes), or NULL. The watch is refused
+     * with RECORDS_REPLACED if a recovery has lost that record. */
+    const uint8_t *digest;
+    const void *reserved[3];
 };
 
 /* The records in order, over a connection of its own, going on at any node. */
@@ -335,6 +341,13 @@ const struct concordat_entry *concordat_watch_next(struct concordat_watch *watch
 
 /* Whether a watch with until_now has given everything. */
 bool concordat_watch_ended(const struct concordat_watch *watch);
+
+/* Whether a node has said that the caller's read rights may hide records or effects. */
+bool concordat_watch_sifted(const struct concordat_watch *watch);
+
+/* A line for the program's log if the checkpoint was written with another filter; else NULL. The
+ * watch owns it. */
+const char *concordat_watch_warning(const struct concordat_watch *watch);
 
 /* The last entry does not count as handled: it comes again. */
 void concordat_watch_free(struct concordat_watch *watch);

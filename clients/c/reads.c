@@ -131,6 +131,7 @@ struct concordat_rows {
     struct pages pages;
     struct rows_request request;
     struct rows_reply *reply;
+    bool sifted;
 };
 
 static err ask_rows(struct pages *p, struct connection *c, struct page *ret)
@@ -141,6 +142,7 @@ static err ask_rows(struct pages *p, struct connection *c, struct page *ret)
     rows_request_encode(&rows->request, &c->s.request);
     TRY(connection_ask(c, METHOD_ROWS, &answer));
     TRY(rows_reply_decode(answer, &p->arena, &rows->reply, &c->s.why));
+    rows->sifted = rows->sifted || rows->reply->sifted;
     *ret =
         (struct page){rows->reply->row_count, rows->reply->next_page_token, rows->reply->revision};
     return err_ok();
@@ -189,6 +191,11 @@ const char *concordat_rows_next(struct concordat_rows *rows, struct concordat_er
     return error_unless_given(error, rows, "rows") && pages_have(&rows->pages, error)
                ? (const char *)rows->reply->rows[rows->pages.at++].json.data
                : NULL;
+}
+
+bool concordat_rows_sifted(const struct concordat_rows *rows)
+{
+    return rows != NULL && rows->sifted;
 }
 
 void concordat_rows_free(struct concordat_rows *rows)

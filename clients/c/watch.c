@@ -11,6 +11,7 @@
 #include "clients/c/errors.h"
 #include "clients/c/ledger.h"
 #include "clients/c/records.h"
+#include "proto/chunks.h"
 #include "proto/service.h"
 
 enum { ACTIONS_MAX = 64, TEXTS_ARENA = 1 << 20, INBOX_BYTES_MAX = 64 << 20 };
@@ -33,11 +34,14 @@ struct concordat_watch {
     size_t lost;            /* streams since a node last served this watch */
     uint64_t not_before_ns; /* of the next stream */
     bool knows_size;
-    uint64_t size; /* until_now: of the ledger when the watch began */
-    bool ended;
+    uint64_t size;       /* until_now: of the ledger when the watch began */
+    uint64_t first;      /* the position at which it began */
+    const char *warning; /* in texts, or NULL */
+    bool ended, sifted;
     bool broken;        /* the stream has to be abandoned */
     struct buf inbox;   /* messages, each behind its size */
     struct arena arena; /* of the reply */
+    struct chunks chunks;
     struct watch_reply *reply;
     size_t at;                /* its next entry */
     struct watch_place place; /* behind all that was handed out */
@@ -100,12 +104,28 @@ static bool abandon(struct concordat_watch *w, size_t next_node, struct concorda
     return true;
 }
 
+/* Nodes below revision 2 accept such a position. */
+static bool fail_beyond_the_end(struct concordat_watch *w, struct concordat_error **error)
+{
+    const struct error_facts facts = {.kind = CONCORDAT_REFUSED,
+                                      .remedy = "watch from an earlier position",
+                                      .reason = "BAD_REQUEST"};
+    w->knows_size = false;
+    return error_set(error, &facts,
+                     "from_position: %llu is beyond the end of the ledger, which has %llu records",
+                     (unsigned long long)w->first, (unsigned long long)w->size);
+}
+
 /* The time limit runs from the first stream that is lost, and every node is tried. */
 static bool settle(struct concordat_watch *w, struct concordat_error **error)
 {
     struct connection *c = &w->connection;
     w->stream = STREAM_NONE;
-    w->ended = w->end == CLIENT_ANSWERED && w->request.until_now && w->place.next >= w->size;
+    const bool complete = w->end == CLIENT_ANSWERED && w->request.until_now;
+    if (complete && w->place.next == w->first && w->first > w->size) {
+        return fail_beyond_the_end(w, error);
+    }
+    w->ended = complete && w->place.next >= w->size;
     if (w->ended) {
         return true;
     }
@@ -189,19 +209,31 @@ static bool take_message(struct concordat_watch *w, struct concordat_error **err
     }
     memcpy(&size, w->inbox.data, sizeof size);
     arena_reset(&w->arena);
-    if (failed(watch_reply_decode(bytes_of(w->inbox.data + sizeof size, size), &w->arena, &w->reply,
-                                  &why))) {
-        return fail_unread(w, &why, error);
+    const err e = chunks_watch_decode(&w->chunks, bytes_of(w->inbox.data + sizeof size, size),
+                                      &w->arena, &w->reply, &why);
+    if (failed(e)) {
+        return err_is(e, ERR_AGAIN) ? abandon(w, 0, error) : fail_unread(w, &why, error);
     }
+    w->sifted = w->sifted || w->reply->sifted;
     buf_consume(&w->inbox, sizeof size + size);
     w->at = 0;
     w->lost = 0;
-    if (w->request.action_count == 0 || w->reply->revision >= 1) {
+    if (w->request.action_count == 0 || w->reply->revision >= READ_REVISION_FILTERS) {
         w->older = 0;
         return true;
     }
     w->older = (w->older + 1) % w->connection.s.profile.node_count;
     return abandon(w, w->older, error) && (w->older > 0 || connection_fail_older(error));
+}
+
+static void move_to(struct concordat_watch *w, uint64_t next, struct bytes digest)
+{
+    w->place.next = next;
+    w->place.has_digest = digest.size == sizeof w->place.digest;
+    if (w->place.has_digest) {
+        memcpy(w->place.digest, digest.data, digest.size);
+    }
+    w->moved = true;
 }
 
 static bool take_entry(struct concordat_watch *w, struct concordat_error **error)
@@ -218,17 +250,17 @@ static bool take_entry(struct concordat_watch *w, struct concordat_error **error
                                         .end = (enum concordat_end)e->end,
                                         .outcome = arena_text(&w->arena, e->outcome),
                                         .effects = arena_text(&w->arena, e->effects)};
-    w->place = (struct watch_place){.next = record.position + 1, .has_digest = true};
-    memcpy(w->place.digest, record.digest, sizeof record.digest);
-    w->handed = w->moved = true;
+    move_to(w, record.position + 1, bytes_of(record.digest, sizeof record.digest));
+    w->handed = true;
     return true;
 }
 
 static void end_message(struct concordat_watch *w)
 {
-    if (w->reply->next_position > w->place.next) {
-        w->place = (struct watch_place){.next = w->reply->next_position};
-        w->moved = true;
+    const struct watch_reply *r = w->reply;
+    if (r->next_position > w->place.next ||
+        (r->next_position == w->place.next && !w->place.has_digest && r->digest.size > 0)) {
+        move_to(w, r->next_position, r->digest);
     }
     w->reply = NULL;
 }
@@ -289,7 +321,7 @@ static bool has_event(const struct law *law, struct bytes action)
     return false;
 }
 
-/* A misspelt one would be waited for in silence, while the checkpoint moves on. */
+/* Nodes below revision 2 accept a misspelt one, and the checkpoint would move on. */
 static bool check_names(struct concordat_watch *w, const char *contract,
                         struct concordat_error **error)
 {
@@ -321,6 +353,11 @@ static bool check_names(struct concordat_watch *w, const char *contract,
     return *error == NULL;
 }
 
+static int compare_texts(const void *a, const void *b)
+{
+    return bytes_compare(*(const struct bytes *)a, *(const struct bytes *)b);
+}
+
 static bool take_options(struct concordat_watch *w, const struct concordat_watch_options *o,
                          struct concordat_error **error)
 {
@@ -343,13 +380,37 @@ static bool take_options(struct concordat_watch *w, const struct concordat_watch
     if (o->from_position > INT64_MAX) {
         return ERROR_MISUSE(error, "from_position is beyond every ledger");
     }
+    if (o->digest != NULL && o->from_position == 0) {
+        return ERROR_MISUSE(error, "digest needs from_position: that of its record, plus 1");
+    }
+    qsort(actions, count, sizeof *actions, compare_texts);
     w->request = (struct watch_request){.contract = arena_copy(&w->texts, bytes_text(contract)),
                                         .until_now = o->until_now,
                                         .actions = actions,
-                                        .action_count = count};
-    w->place.next = o->from_position;
+                                        .action_count = count,
+                                        .chunks = true};
+    move_to(w, o->from_position, bytes_of(o->digest, o->digest == NULL ? 0 : CONCORDAT_HASH_SIZE));
     w->checkpoint = o->checkpoint == NULL ? NULL : ledger_whole_path(o->checkpoint);
     return true;
+}
+
+static bool resume(struct concordat_watch *w, struct concordat_error **error)
+{
+    checkpoint_filter(&w->request, w->place.filter);
+    struct watch_place saved = w->place;
+    if (w->checkpoint != NULL &&
+        !checkpoint_load(w->checkpoint, w->connection.s.profile.ledger_id, &saved, error)) {
+        return false;
+    }
+    if (memcmp(saved.filter, w->place.filter, sizeof saved.filter) != 0) {
+        w->warning = arena_printf(&w->texts,
+                                  "%s was written by a watch with another filter: records before "
+                                  "position %llu are skipped; give each filter its own checkpoint",
+                                  w->checkpoint, (unsigned long long)saved.next);
+    }
+    move_to(w, saved.next, bytes_of(saved.digest, saved.has_digest ? sizeof saved.digest : 0));
+    w->first = saved.next;
+    return save(w, error);
 }
 
 struct concordat_watch *concordat_watch_new(struct concordat_ledger *ledger,
@@ -367,12 +428,10 @@ struct concordat_watch *concordat_watch_new(struct concordat_ledger *ledger,
     arena_init(&w->arena, SESSION_ARENA);
     buf_init(&w->sent, GRPC_MESSAGE_BYTES_MAX);
     buf_init(&w->inbox, INBOX_BYTES_MAX);
+    chunks_init(&w->chunks);
     if (!take_options(w, options == NULL ? &NONE : options, error) ||
         !connection_open(&w->connection, other->s.profile.path, other->signer, error) ||
-        !check_names(w, options == NULL ? NULL : options->contract, error) ||
-        (w->checkpoint != NULL &&
-         !checkpoint_load(w->checkpoint, other->s.profile.ledger_id, &w->place, error)) ||
-        !save(w, error)) {
+        !check_names(w, options == NULL ? NULL : options->contract, error) || !resume(w, error)) {
         concordat_watch_free(w);
         return NULL;
     }
@@ -382,6 +441,16 @@ struct concordat_watch *concordat_watch_new(struct concordat_ledger *ledger,
 bool concordat_watch_ended(const struct concordat_watch *watch)
 {
     return watch != NULL && watch->ended;
+}
+
+bool concordat_watch_sifted(const struct concordat_watch *watch)
+{
+    return watch != NULL && watch->sifted;
+}
+
+const char *concordat_watch_warning(const struct concordat_watch *watch)
+{
+    return watch == NULL ? NULL : watch->warning;
 }
 
 void concordat_watch_free(struct concordat_watch *watch)
@@ -395,5 +464,6 @@ void concordat_watch_free(struct concordat_watch *watch)
     arena_done(&watch->arena);
     buf_done(&watch->sent);
     buf_done(&watch->inbox);
+    chunks_done(&watch->chunks);
     free(watch);
 }

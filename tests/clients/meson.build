@@ -37,6 +37,19 @@ test(
   timeout: 0,
 )
 
+test(
+  'library_reads',
+  find_program('/usr/bin/python3', 'python3'),
+  args: files('library_reads.py'),
+  suite: 'integration',
+  depends: [
+    concordat, concordatd, concordat_gateway,
+    executable('reader', 'libraries/reader.c', dependencies: [libconcordat_dep, base_dep, jansson_dep]),
+  ],
+  env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
+  timeout: 1200,
+)
+
 foreach tool : ['pip', 'npm']
   test(
     tool + '_install',

@@ -20,6 +20,7 @@ sys.path.insert(0, WHEEL)
 import concordat  # noqa: E402
 from concordat import (Amount, BadArgument, BadUnit, KeyFile, NotProved,  # noqa: E402
                        ProfileError, dating, nodes, request, sessions, values, wire)
+from concordat.chunks import Chunks  # noqa: E402
 from concordat.profile import Node, Profile  # noqa: E402
 from concordat.schema import Schema  # noqa: E402
 
@@ -246,12 +247,29 @@ class Alone(Case):
     def test_an_older_node_is_not_believed_about_filters(self):
         for name, plain, newer in (("Query/Rows", {"place": "t"}, {"descending": True}),
                                    ("Query/Statement", {"from_position": 1}, {"to_position": 2}),
-                                   ("Ledger/Watch", {"contract": "c"}, {"actions": ["a"]})):
+                                   ("Ledger/Watch", {"contract": "c", "chunks": True},
+                                    {"actions": ["a"]})):
             method, node = wire.METHODS[name], Node("a", "h:1")
             nodes.check_revision(node, method.request(**plain), method.reply())
             nodes.check_revision(node, method.request(**newer), method.reply(revision=1))
             with self.assertRaises(nodes.Failure):
                 nodes.check_revision(node, method.request(**newer), method.reply())
+
+    def test_chunks_that_do_not_fit_are_never_joined(self):
+        reply = wire.METHODS["Ledger/Watch"].reply
+
+        def joined(part, offset, size):
+            chunks = Chunks()
+            last = reply(entries=[{"effects": part}], effects_offset=offset, effects_size=size)
+            for one in (reply(effects_chunk=b"old", effects_size=9),
+                        reply(effects_chunk=b"[1", effects_size=5), last):
+                chunks.complete(one)
+            return last.entries[0].effects
+        self.assertEqual(joined(b",2]", 2, 5), b"[1,2]")
+        for retried in ((b"2]", 3, 5), (b",22]", 2, 6)):
+            self.assertRaises(nodes.Failure, joined, *retried)
+        for invalid in ((b"]", 2, 5), (b",22]", 2, 5), (b"", 2, 5), (b"[", 0, 2**40)):
+            self.assertRaises(concordat.ConcordatError, joined, *invalid)
 
     def test_a_program_keeps_its_own_stubs(self):
         site, stubs = os.path.join(self.folder, "site"), self.folder

@@ -298,9 +298,11 @@ static void a_new_version_is_read(struct concordat_ledger *l)
     struct concordat_done *done = concordat_submit(l, KINDS, "added", NULL, NULL, &error);
     GOOD(done != NULL);
     concordat_done_free(done);
-    done = concordat_submit(l, KINDS, "west", NULL, NULL, &error);
-    GOOD(done != NULL);
-    concordat_done_free(done);
+    /* Each event of one request gets the day of its own zone. */
+    const struct concordat_event zones[] = {{.contract = KINDS, .action = "west"},
+                                            {.contract = KINDS, .action = "nothing"},
+                                            {.contract = KINDS, .action = "added"}};
+    GOOD(sent(concordat_prepare(l, zones, 3, NULL, &error)) != SENT_FAILED);
 }
 
 /* ---- reading ---- */
@@ -500,6 +502,7 @@ int main(int argc, char **argv)
     rejections_are_recorded(l);
     several_sign(l);
     wrong_steps_name_their_remedy(l);
+    library_nulls(l);
     a_person_signs_elsewhere(l);
     rows_are_read(l);
     statements_are_read(l);

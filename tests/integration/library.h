@@ -29,6 +29,9 @@ struct concordat_ledger *open_patient(const char *profile, const char *as);
 /* All of clients/vectors that a program can meet. */
 void library_vectors(const char *folder);
 
+/* NULL for each argument of each function. */
+void library_nulls(struct concordat_ledger *l);
+
 /* A party of the vectors whose key the library does not see. */
 struct hsm {
     struct sign_key *key;

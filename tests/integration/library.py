@@ -61,6 +61,8 @@ def install(bench):
     check({name for name in exported if not name.startswith("__")} == declared,
           f"it exports the {len(declared)} functions of concordat.h, and nothing else")
     check(declared <= set(re.findall(r"\w+", page)), "its manual page names them all")
+    check(declared - set(re.findall(r"\w+", read(harness.HERE, "library_nulls.c")))
+          == {"concordat_version"}, "each that has arguments is tested with NULL")
     used = {name.partition("@")[0] for kind, name in symbols if kind == "U"}
     check(not used & {"exit", "_exit", "signal", "sigaction", "stdout", "printf", "puts", "syslog",
                       "tcsetattr"}, "it does not exit, print or handle signals")
@@ -151,7 +153,7 @@ class Hands:
     def spoil(self):
         path = self.bench.lab.path("place")
         place = json.loads(read(path))
-        check(set(place) == {"ledger_id", "next_position", "digest"} and place["digest"],
+        check(set(place) == {"ledger_id", "next_position", "digest", "filter"} and place["digest"],
               "the checkpoint is that of all languages")
         for name, value in (("ledger_id", "0" * 64), ("next_position", -1), ("digest", "0" * 64)):
             write(f"{path}.{name}", json.dumps({**place, name: value}))

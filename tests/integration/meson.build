@@ -155,7 +155,7 @@ test(
     concordat, concordatd,
     executable(
       'library',
-      files('library.c', 'library_vectors.c'),
+      files('library.c', 'library_nulls.c', 'library_vectors.c'),
       dependencies: [libconcordat_dep, proto_dep, jansson_dep],
     ),
   ],

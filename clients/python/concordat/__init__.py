@@ -14,6 +14,7 @@ from .errors import (BadArgument, BadUnit, CertificateError, ConcordatError, Exp
 from .ledger import Ledger
 from .receipts import Record, verify_receipt
 from .request import Event, Options, Request
+from .rows import Rows
 from .signers import KeyFile, Signer
 from .values import Amount, Duration, Time
 from .watch import Watch
@@ -25,6 +26,6 @@ __all__ = [
     "Amount", "BadArgument", "BadUnit", "CertificateError", "ConcordatError", "Done", "Duration",
     "Entry", "Event", "Expired", "Explanation", "KeyFile", "Ledger", "NoQuorum", "NotFound",
     "NotProved", "Options", "OthersData", "Outcome", "OutcomeUnknown", "Posting", "ProfileError",
-    "Record", "Refused", "Rejected", "Request", "ReusedId", "Signer", "Simulation", "Time",
+    "Record", "Refused", "Rejected", "Request", "ReusedId", "Rows", "Signer", "Simulation", "Time",
     "Unavailable", "UnknownContract", "UnknownParty", "Watch", "verify_receipt",
 ]

@@ -92,7 +92,7 @@ class Entry:
 
 @dataclass(frozen=True)
 class Explanation:
-    """A decision with its reasons; what the caller may not see is empty."""
+    """A decision with its reasons; `sifted`: what the caller may not read is left out."""
 
     outcome: Outcome
     height: int
@@ -100,6 +100,7 @@ class Explanation:
     effects: list[Any]
     trace: list[Any]
     words: str
+    sifted: bool = False
 
 
 @dataclass(frozen=True)
@@ -136,7 +137,8 @@ def entry_of(m: Message) -> Entry:
 
 def explanation_of(m: Message, height: int, time_ns: int) -> Explanation:
     return Explanation(outcome_of(m.outcome), height, Time.from_ns(time_ns),
-                       json.loads(m.effects or "[]"), json.loads(m.trace or "[]"), m.words)
+                       json.loads(m.effects or "[]"), json.loads(m.trace or "[]"), m.words,
+                       m.sifted)
 
 
 def simulation_of(m: Message) -> Simulation:

@@ -9,6 +9,7 @@ from datetime import date, datetime
 from typing import Any
 
 from .answers import ENDS, Done, Explanation, Posting, done_of, explanation_of, posting_of
+from .chunks import fetch_explanation
 from .dating import Dating, midnight_ns
 from .errors import (REGISTER, BadArgument, ConcordatError, NoQuorum, NotFound, OutcomeUnknown,
                      Unavailable, UnknownParty)
@@ -16,12 +17,14 @@ from .nodes import Nodes, Tries, to_timeout
 from .profile import Profile
 from .request import (AGAIN, RULE_OUT, SIGNATURES_MAX, STATUS, Event, Options, Request, request_id,
                       seal)
+from .rows import Rows
 from .schema import Lookup, Schema, Schemas, nearest
 from .signers import KeyFile, Signer, checked
 from .trust import Trust
+from .typecheck import typechecked
 from .values import (DATE, Amount, check_flags, shown, to_count, to_days, to_name, to_time_ns,
                      told_amount)
-from .watch import WATCH, Cursor, Watch
+from .watch import WATCH, Cursor, Watch, filter_hash, to_digest
 from .wire import METHODS, Body, DecodeError, Message, find_method
 
 EVENTS_MAX = 4096
@@ -38,6 +41,7 @@ def names(given: str | Iterable[str] | None, path: str) -> list[str]:
     return [to_name(name, path) for name in found]
 
 
+@typechecked
 class Ledger:
     """The nodes of a profile. Any number of threads may share one; it connects when it is used.
 
@@ -216,7 +220,7 @@ class Ledger:
 
     def rows(self, contract: str, table: str, *keys: object, descending: bool = False,
              from_: object = None, through: object = None, before: object = None,
-             page_size: int = 0, local: bool = False) -> Iterator[dict[str, Any]]:
+             page_size: int = 0, local: bool = False) -> Rows[dict[str, Any]]:
         """The rows that begin with these keys, in their order, fetched page by page.
 
         A bound is the next key, or a tuple of the next keys: from_ <= row <= through, row < before.
@@ -236,7 +240,7 @@ class Ledger:
         pages = self._pages("Query/Rows", {
             **places, "contract": found.owner or contract, "descending": descending,
             "page_size": to_count(page_size, "page_size", 32), "local": local})
-        return (schema.row(found, row.json) for page in pages for row in page.rows)
+        return Rows(pages, lambda text: schema.row(found, text))
 
     def statement(self, contract: str, family: str, *keys: object, newest_first: bool = False,
                   since: date | str | None = None, until: date | str | None = None,
@@ -283,9 +287,11 @@ class Ledger:
               actions: str | Iterable[str] | None = None, ends: str | Iterable[str] | None = None,
               accounts: Iterable[Sequence[object]] | None = None,
               parties: str | Iterable[str] | None = None, from_position: int = 0,
-              checkpoint: str | os.PathLike[str] | None = None, follow: bool = True) -> Watch:
+              digest: bytes | None = None, checkpoint: str | os.PathLike[str] | None = None,
+              follow: bool = True) -> Watch:
         """The records that match each filter that is given; accounts and parties are one filter.
 
+        digest: of the entry before from_position; RECORDS_REPLACED if a recovery has lost it.
         checkpoint: a file that keeps how far they are handled, and goes before from_position.
         follow: go on for ever; else end behind all that was committed at this call.
         """
@@ -306,14 +312,17 @@ class Ledger:
         lists = {"contracts": contracts[1:], "actions": events,
                  "ends": [numbers[end] for end in wanted], "accounts": self._schemas.use(name),
                  "parties": names(parties, "parties")}
-        request = WATCH.request(contract="".join(contracts[:1]), until_now=not follow, **lists)
-        cursor = Cursor(self._profile.ledger_id, to_count(from_position, "from_position"),
+        request = WATCH.request(contract="".join(contracts[:1]), until_now=not follow, chunks=True,
+                                **lists)
+        start = to_count(from_position, "from_position")
+        cursor = Cursor(self._profile.ledger_id, filter_hash(request), start,
+                        to_digest(digest, start),
                         None if checkpoint is None else os.path.abspath(checkpoint))
         end = None if follow else self._nodes.ask("Contracts/List", {"page_size": 1}).at.size
         return Watch(self._nodes, request, cursor, end)
 
     def _check_names(self, lookup: Lookup, contracts: list[str], actions: list[str]) -> None:
-        """A misspelt one would be waited for in silence, while the checkpoint moves on."""
+        """Nodes below revision 2 accept a misspelt one, and the checkpoint would move on."""
         known = {event.name for one in contracts for event in lookup.on(one).reply.events}
         if not contracts or "ledger" in contracts or known.issuperset(actions):
             return
@@ -329,8 +338,7 @@ class Ledger:
 
     def explain(self, position: int, language: str = "en") -> Explanation:
         """A decision told again, in "en", "fr", "nl" or "de"."""
-        reply = self._nodes.ask("Contracts/Explain", {"position": to_count(position, "position"),
-                                                      "language": language})
+        reply = fetch_explanation(self._nodes, to_count(position, "position"), language)
         return explanation_of(reply, reply.height, reply.time_ns)
 
     def receipt(self, position: int) -> str:

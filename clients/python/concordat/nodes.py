@@ -24,7 +24,8 @@ TIMEOUT_MAX_S = 366 * 86400
 WISH_REMOVED = 3
 # The node is well, so the next call begins there again.
 OF_THE_CALL = {"NOT_COSIGNED", "OTHERS_DATA", "SESSION_ENDED", "UNIMPLEMENTED"}
-REVISION_1 = {"RowsRequest": 6, "StatementRequest": 6, "WatchRequest": 5}  # its first fields
+REVISION_1 = {"RowsRequest": range(6, 11), "StatementRequest": range(6, 10),
+              "WatchRequest": range(5, 10)}  # the numbers of its fields
 LISTS = {"WatchRequest", "RowsRequest", "TrialBalanceRequest", "TimersRequest"}
 AWAY = "AWAY"  # the reason of an attempt that check_sight has ended
 
@@ -54,8 +55,8 @@ def merge(nodes: list[Node], rows: list[Message]) -> list[Node]:
 
 def check_revision(node: Node, request: Message, reply: Message) -> None:
     """An older node passes over fields that it does not know, and answers another question."""
-    first = REVISION_1.get(request.DESCRIPTOR.name)
-    if first and reply.revision < 1 and any(f.number >= first for f, _ in request.ListFields()):
+    newer = REVISION_1.get(request.DESCRIPTOR.name)
+    if newer and reply.revision < 1 and any(f.number in newer for f, _ in request.ListFields()):
         text = "its release does not know these filters, ranges or orders"
         raise Failure(text, "UNIMPLEMENTED", refusal("UNIMPLEMENTED", f"node {node.name}: {text}"))
 

@@ -8,6 +8,7 @@ from datetime import date
 
 from .errors import NotProved
 from .policy import (Checkpoint, Policy, decimal, from_base64, need, read_checkpoint, read_policy)
+from .typecheck import typechecked
 from .values import Time, day_of
 
 KINDS = {1: "event", 2: "timer", 3: "governance"}
@@ -114,6 +115,7 @@ def prove(receipt: str, policy: Policy) -> tuple[Record, Checkpoint]:
     return record, checkpoint
 
 
+@typechecked
 def verify_receipt(receipt: str | bytes, policy: str | bytes) -> Record:
     """The record that a receipt proves to whoever believes the policy; no node is asked.
 

@@ -18,6 +18,7 @@ from .errors import (BadArgument, ConcordatError, NoQuorum, OutcomeUnknown, Refu
 from .nodes import Nodes, Tries, to_timeout
 from .schema import Schemas
 from .signers import Signer, checked, sign
+from .typecheck import typechecked
 from .values import check_flags, shown, to_utf8
 from .wire import METHODS, Body, DecodeError, Envelope, Message
 
@@ -33,6 +34,7 @@ STATUS = "`concordat status` tells which nodes are missing"
 Bytes = bytes  # in Request, `bytes` is a property
 
 
+@typechecked
 @dataclass(frozen=True)
 class Event:
     """One of several in a request; its legal date goes before that of the options."""
@@ -43,6 +45,7 @@ class Event:
     legal_date: date | str | None = None
 
 
+@typechecked
 @dataclass(frozen=True, kw_only=True)
 class Options:
     """How a request is made.
@@ -98,6 +101,7 @@ def seal(body: Message, signers: Sequence[Signer]) -> bytes:
     return envelope
 
 
+@typechecked
 class Request:
     """Made by Ledger.prepare or Ledger.restore. Save `id` and `bytes` before sending."""
 

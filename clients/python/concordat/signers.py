@@ -8,6 +8,7 @@ from cryptography.hazmat.primitives.asymmetric import ed25519  # type: ignore[im
 
 from .errors import BadArgument, ProfileError
 from .files import read_file
+from .typecheck import typechecked
 
 
 class Signer(Protocol):
@@ -50,6 +51,7 @@ def read_private_key(path: str, passphrase: str | bytes | None) -> Any:
     raise ProfileError(f"{path}: no private Ed25519 key in PEM", remedy)
 
 
+@typechecked
 class KeyFile:
     """The key that `concordat keygen party` wrote."""
 
@@ -73,7 +75,9 @@ def signature_holds(public_key: bytes, message: bytes, signature: bytes) -> bool
 
 
 def checked(signer: Signer, path: str) -> Signer:
-    if not all(hasattr(signer, name) for name in ("party", "public_key", "sign")):
+    party, key, sign_ = (getattr(signer, name, None) for name in ("party", "public_key", "sign"))
+    if not (isinstance(party, str) and isinstance(key, (bytes, bytearray, memoryview))
+            and callable(sign_)):
         raise BadArgument(path, f"a {type(signer).__name__} is no signer",
                           "give KeyFile(party, path), or an object with party, public_key and sign")
     return signer

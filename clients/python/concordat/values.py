@@ -9,6 +9,7 @@ from fractions import Fraction
 from typing import Any, SupportsIndex, overload
 
 from .errors import BadArgument, BadUnit
+from .typecheck import typechecked
 
 INT64 = range(-2**63, 2**63)
 NS_PER_S = 10**9
@@ -34,6 +35,7 @@ def shown(value: object) -> str:
     return text if len(text) <= 80 else text[:77] + "..."
 
 
+@typechecked
 @functools.total_ordering
 class Amount:
     """count / 10^decimals of a unit: Amount("12.50 EUR") is Amount(1250, 2, "EUR")."""
@@ -119,6 +121,7 @@ def told_amount(text: str) -> Amount:
     return Amount(int(whole + fraction), len(fraction), unit)
 
 
+@typechecked
 class Time(datetime):
     """A datetime in UTC that also keeps the nanoseconds; comparing and arithmetic drop them."""
 
@@ -140,6 +143,7 @@ class Time(datetime):
         return (*super().__reduce_ex__(protocol), self.__dict__)
 
 
+@typechecked
 class Duration(timedelta):
     """A timedelta that also keeps the nanoseconds; comparing and arithmetic drop them."""
 

@@ -1,29 +1,52 @@
 """The ledger's records in order: none is lost and none comes twice, whichever nodes fail."""
 from __future__ import annotations
 
+import hashlib
 import os
 import re
 import threading
 import time
+import warnings
 from collections.abc import Generator
 from typing import Any
 
 from .answers import Entry, entry_of
-from .errors import BadArgument, ProfileError
+from .chunks import Chunks
+from .errors import BadArgument, ProfileError, Refused
 from .files import read_json, write_json
 from .link import Failure, Link
 from .nodes import Nodes, Tries, check_revision, check_sight
+from .values import shown
 from .wire import METHODS, Message
 
 WATCH = METHODS["Ledger/Watch"]
 
 
+def filter_hash(request: Message) -> str:
+    """The same in all libraries (docs/CLIENTS.md, "Cursor files")."""
+    lists = {"contract": [request.contract, *request.contracts], "action": request.actions,
+             "end": request.ends, "account": request.accounts, "party": request.parties}
+    lines = {f"{kind} {item}\n".encode() for kind, items in lists.items() for item in items if item}
+    return hashlib.sha256(b"".join(sorted(lines))).hexdigest()
+
+
+def to_digest(given: object, position: int) -> bytes:
+    digest = b"" if given is None else given
+    if not isinstance(digest, (bytes, bytearray, memoryview)) or len(bytes(digest)) not in (0, 32):
+        raise BadArgument("digest", f"32 bytes expected, not {shown(given)}", "give entry.digest")
+    if digest and position == 0:
+        raise BadArgument("digest", "no record comes before position 0",
+                          "give from_position=entry.position + 1 with it")
+    return bytes(digest)
+
+
 class Cursor:
     """How far the records are handled; in a file, if there is one."""
 
-    def __init__(self, ledger_id: bytes, position: int, path: str | None) -> None:
-        self.position, self.digest = position, b""  # of the record before, if that was seen
-        self._ledger_id, self._path = ledger_id.hex(), path
+    def __init__(self, ledger_id: bytes, filter_: str, position: int, digest: bytes,
+                 path: str | None) -> None:
+        self.position, self.digest = position, digest  # of the record before, if that is known
+        self._ledger_id, self._filter, self._path = ledger_id.hex(), filter_, path
         if path and os.path.exists(path):
             self._read(path)
         self._write()  # a file that cannot be written is found before anything is handled
@@ -40,19 +63,23 @@ class Cursor:
             raise BadArgument("checkpoint", f"{path} is no checkpoint", remedy)
         if found.get("ledger_id") != self._ledger_id:
             raise BadArgument("checkpoint", f"{path} is of another ledger", remedy)
+        if found.get("filter", self._filter) != self._filter:
+            warnings.warn(f"{path} was written by a watch with another filter: records before "
+                          f"position {position} are skipped; give each filter its own checkpoint",
+                          stacklevel=5)  # the caller of Ledger.watch
         self.position, self.digest = position, bytes.fromhex(digest)
 
     def _write(self) -> None:
         try:
             if self._path:
                 write_json(self._path, {"ledger_id": self._ledger_id, "digest": self.digest.hex(),
-                                        "next_position": self.position})
+                                        "next_position": self.position, "filter": self._filter})
         except OSError as error:
             raise BadArgument("checkpoint", f"{self._path}: {error.strerror}",
                               "name a file in a folder that can be written") from None
 
     def move(self, position: int, digest: bytes) -> None:
-        if position > self.position:
+        if position > self.position or (position == self.position and digest and not self.digest):
             self.position, self.digest = position, digest
             self._write()
 
@@ -72,6 +99,16 @@ class Watch:
     def next_position(self) -> int:
         """All below it are handled."""
         return self._reader.cursor.position
+
+    @property
+    def digest(self) -> bytes:
+        """To resume at next_position with; empty if it is not known."""
+        return self._reader.cursor.digest
+
+    @property
+    def sifted(self) -> bool | None:
+        """Whether read rights may have hidden records or effects. None until a node has said."""
+        return self._reader.sifted
 
     def __iter__(self) -> Watch:
         return self
@@ -107,6 +144,8 @@ class Reader:
         self.stop = threading.Event()
         self.call: Any = None
         self.heard = False
+        self.start = cursor.position
+        self.sifted: bool | None = None
 
     def entries(self) -> Generator[Entry, None, None]:
         tries = Tries(self.nodes, self.nodes.timeout, self.stop)
@@ -117,6 +156,7 @@ class Reader:
                 well_at = link.well_at
                 yield from self._stream(link, tries.deadline)
                 if self.end is not None and self.cursor.position >= self.end:
+                    self._check_start(self.end)
                     return
                 raise Failure("it is behind the other nodes", "CATCHING_UP")
             except Failure as failure:
@@ -127,8 +167,14 @@ class Reader:
                     self.stop.wait(0.05)
                 tries.failed(node, failure)
 
+    def _check_start(self, size: int) -> None:
+        """Nodes below revision 2 accept a position beyond the end."""
+        if self.cursor.position == self.start > size:
+            raise Refused("BAD_REQUEST", f"from_position: {self.start} is beyond the end of the "
+                          f"ledger, which has {size} records", "watch from an earlier position")
+
     def _stream(self, link: Link, deadline: float) -> Generator[Entry, None, None]:
-        cursor, request = self.cursor, self.request
+        cursor, request, chunks = self.cursor, self.request, Chunks()
         request.from_position, request.digest = cursor.position, cursor.digest
         check_sight(link, request, deadline)
         self.call = link.stream(WATCH, request, deadline)
@@ -136,12 +182,15 @@ class Reader:
             while not self.stop.is_set() and (reply := link.receive(self.call)) is not None:
                 check_revision(link.node, request, reply)
                 check_sight(link, request, time.monotonic() + self.nodes.timeout)
+                chunks.complete(reply)
                 self.heard = True
+                if reply.revision >= 2:
+                    self.sifted = self.sifted or reply.sifted
                 for entry in map(entry_of, reply.entries):
                     yield entry
                     cursor.move(entry.position + 1, entry.digest)
                     if self.stop.is_set():
                         return
-                cursor.move(reply.next_position, b"")
+                cursor.move(reply.next_position, reply.digest)
         finally:
             self.call.cancel()

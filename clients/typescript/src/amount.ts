@@ -1,5 +1,5 @@
 /** Exact amounts with their unit. */
-import { BadArgument, BadUnit } from "./errors.js";
+import { BadArgument, BadUnit, shown } from "./errors.js";
 
 export type AmountLike = Amount | string;
 
@@ -13,7 +13,7 @@ function parse(text: unknown): [bigint, number, string] {
   const [, whole, fraction = "", unit = ""] = (typeof text === "string" && FORM.exec(text)) || [];
   if (whole === undefined) {
     const remedy = 'write a text such as "12.50 EUR": digits, a point, one space, the unit';
-    throw new BadArgument("", `${JSON.stringify(String(text))} is no amount`, remedy);
+    throw new BadArgument("", `${JSON.stringify(shown(text))} is no amount`, remedy);
   }
   const count = BigInt(whole + fraction);
   if (!isInt64(count)) {
@@ -34,8 +34,13 @@ export class Amount {
   constructor(value: string | bigint, decimals?: number, unit?: string) {
     if (decimals === undefined) {
       [this.count, this.decimals, this.unit] = parse(value);
-    } else if (typeof value === "bigint" && /^\d$/.test(`${decimals}`) && FORM.test(`0 ${unit}`)) {
-      [this.count, this.decimals, this.unit] = [value, Number(decimals), unit ?? ""];
+    } else if (
+      typeof value === "bigint" &&
+      /^\d$/.test(shown(decimals)) &&
+      typeof unit === "string" &&
+      FORM.test(`0 ${unit}`)
+    ) {
+      [this.count, this.decimals, this.unit] = [value, Number(decimals), unit];
     } else {
       const remedy = 'give a bigint, 0 to 9 decimals and a unit: new Amount(1250n, 2, "EUR")';
       throw new BadArgument("", "this is no amount", remedy);

@@ -23,6 +23,7 @@ export {
   UnknownParty,
 } from "./errors.js";
 export type { Json } from "./json.js";
+export type { Listing } from "./listing.js";
 export type { Args, Event, Options } from "./prepare.js";
 export type { Profile } from "./profile.js";
 export { type ProvedRecord, verifyReceipt } from "./proof/receipt.js";

@@ -10,7 +10,7 @@ import {
   type MessageInitShape,
   type MessageShape,
 } from "@bufbuild/protobuf";
-import { BadArgument, type ConcordatError, refusal, Unavailable } from "./errors.js";
+import { BadArgument, type ConcordatError, refusal, shown, Unavailable } from "./errors.js";
 import { Limit } from "./limit.js";
 import { AWAY, type Link, Miss, only } from "./link.js";
 
@@ -51,7 +51,11 @@ export type Method<I extends DescMessage, O extends DescMessage> = DescMethod & 
 
 export function checkTimeout(seconds: number): number {
   if (typeof seconds !== "number" || !(seconds > 0)) {
-    throw new BadArgument("timeout", `${seconds} is no time to wait`, "give seconds, above 0");
+    throw new BadArgument(
+      "timeout",
+      `${shown(seconds)} is no time to wait`,
+      "give seconds, above 0",
+    );
   }
   return seconds;
 }

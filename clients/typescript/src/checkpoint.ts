@@ -1,6 +1,8 @@
-/** Where a watch goes on: {"ledger_id": hex, "next_position": N, "digest": hex or ""}. */
-import { fromHex, hex } from "./bytes.js";
-import { messageOf, ProfileError } from "./errors.js";
+/** Where a watch goes on (docs/CLIENTS.md, "Cursor files"). */
+import { compare, fromHex, hex, utf8 } from "./bytes.js";
+import { sha256 } from "./crypto.js";
+import { checkTypes, messageOf, ProfileError } from "./errors.js";
+import type { WatchRequest } from "./gen/concordat/v1/ledger_pb.js";
 import { isObject, parseJson } from "./json.js";
 import { integerOf } from "./values.js";
 
@@ -13,8 +15,19 @@ export interface CheckpointStore {
 
 export interface Progress {
   next: bigint;
-  /** Of the record before `next`; empty if that one was not seen. */
+  /** Of the record before `next`; empty if that is not known. */
   digest: Uint8Array;
+  /** The hash of the watch's filter; older checkpoints have none. */
+  filter?: unknown;
+}
+
+export async function filterHash(request: WatchRequest): Promise<string> {
+  const { actions: action, ends: end, accounts: account, parties: party } = request;
+  const contract = [request.contract, ...request.contracts].filter(Boolean);
+  const lines = Object.entries({ contract, action, end, account, party }).flatMap(([kind, items]) =>
+    items.map((item) => `${kind} ${item}\n`),
+  );
+  return hex(await sha256(...[...new Set(lines)].map(utf8).sort(compare)));
 }
 
 /** A checkpoint in localStorage or sessionStorage. */
@@ -22,11 +35,13 @@ export function storageCheckpoint(
   storage: { getItem(key: string): string | null; setItem(key: string, value: string): void },
   key: string,
 ): CheckpointStore {
+  checkTypes({ storage, key });
   return { load: () => storage.getItem(key), save: (text) => storage.setItem(key, text) };
 }
 
-export function printCheckpoint(ledgerId: string, { next, digest }: Progress): string {
-  return `{"ledger_id": "${ledgerId}", "next_position": ${next}, "digest": "${hex(digest)}"}\n`;
+export function printCheckpoint(ledgerId: string, { next, digest, filter }: Progress): string {
+  const place = `"next_position": ${next}, "digest": "${hex(digest)}"`;
+  return `{"ledger_id": "${ledgerId}", ${place}${filter ? `, "filter": "${filter}"` : ""}}\n`;
 }
 
 export function parseCheckpoint(text: string, ledgerId: string, where: string): Progress {
@@ -38,7 +53,7 @@ export function parseCheckpoint(text: string, ledgerId: string, where: string): 
       throw new Error("it has no next_position");
     if (digest?.length !== 0 && digest?.length !== 32) throw new Error("it has no digest");
     if (`${saved.ledger_id}`.toLowerCase() !== ledgerId) throw new Error("it is another ledger's");
-    return { next, digest };
+    return { next, digest, filter: saved.filter };
   } catch (error) {
     const remedy = "name another checkpoint, or remove it to begin anew";
     throw new ProfileError(`${where}: no checkpoint of this ledger (${messageOf(error)})`, remedy);

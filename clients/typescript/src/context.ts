@@ -9,6 +9,7 @@ export interface Platform {
   /** Throws UnknownParty if there is none. */
   keyOf(party: string): Signer;
   checkpointFile(path: string): CheckpointStore;
+  warn(text: string): void;
 }
 
 export interface Context extends Platform {

@@ -2,7 +2,7 @@
 import { toBinary } from "@bufbuild/protobuf";
 import type { Context } from "./context.js";
 import { jsonOf } from "./done.js";
-import { BadArgument, Refused } from "./errors.js";
+import { BadArgument, Refused, shown } from "./errors.js";
 import {
   Contracts,
   SchemaLegalDate_Kind as Dated,
@@ -21,7 +21,11 @@ type Day = number | undefined;
 export function legalDay(date: DateLike | undefined): Day {
   const day = daysOf(date);
   if (date !== undefined && day === undefined) {
-    throw new BadArgument("legalDate", `${date} is no date`, 'give a text such as "2026-07-01"');
+    throw new BadArgument(
+      "legalDate",
+      `${shown(date)} is no date`,
+      'give a text such as "2026-07-01"',
+    );
   }
   return day;
 }

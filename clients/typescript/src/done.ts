@@ -49,6 +49,8 @@ export interface Explanation {
   trace: Json[] | null;
   /** For people. */
   words: string;
+  /** What the caller may not read is left out. */
+  sifted: boolean;
 }
 
 export interface Simulation {
@@ -85,7 +87,10 @@ export function doneOf(reply: SubmitReply): Done {
 }
 
 export function explanationOf(
-  told: Pick<ExplainReply, "outcome" | "height" | "timeNs" | "effects" | "trace" | "words">,
+  told: Pick<
+    ExplainReply,
+    "outcome" | "height" | "timeNs" | "effects" | "trace" | "words" | "sifted"
+  >,
 ): Explanation {
   return {
     outcome: outcomeOf(told.outcome as EventOutcome),
@@ -94,6 +99,7 @@ export function explanationOf(
     effects: jsonOf<Json[]>(told.effects),
     trace: jsonOf<Json[]>(told.trace),
     words: told.words,
+    sifted: told.sifted,
   };
 }
 

@@ -1,5 +1,6 @@
 /** What can go wrong. Each error says what happened, and then its remedy. */
 import type { Done } from "./done.js";
+import { isObject } from "./json.js";
 import type { Request } from "./request.js";
 
 export class ConcordatError extends Error {
@@ -129,6 +130,15 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
+/** Any value in a message, also one that a template cannot convert. */
+export function shown(value: unknown): string {
+  try {
+    return String(value);
+  } catch {
+    return "an object";
+  }
+}
+
 function distance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, i) => i);
   for (let i = 0; i < a.length; i++) {
@@ -144,12 +154,47 @@ function distance(a: string, b: string): number {
 
 /** " (the nearest is 'meter')", or nothing if there are no names. */
 export function nearest(name: string, names: readonly string[]): string {
-  const far = (other: string) => distance(String(name).slice(0, 64).toLowerCase(), other);
+  const far = (other: string) => distance(shown(name).slice(0, 64).toLowerCase(), other);
   const [best] = [...names].sort((a, b) => far(a) - far(b));
   return best === undefined ? "" : ` (the nearest is '${best}')`;
 }
 
-const FLAGS = ["atomic", "receipt", "follow", "descending", "newestFirst", "local"];
+type Type = [description: string, fits: (value: unknown) => boolean];
+
+const FLAG: Type = ["bool", (value) => typeof value === "boolean"];
+const TEXT: Type = ["a string", (value) => typeof value === "string"];
+const having =
+  (...members: string[]) =>
+  (value: unknown) =>
+    members.every((name) => name in Object(value));
+const isIterable = (value: unknown) =>
+  typeof value === "object" && Symbol.iterator in Object(value);
+
+/** The types of the API's parameters and options, by name. Others have a parser of their own. */
+const TYPES: Record<string, Type> = {
+  ...{ atomic: FLAG, receipt: FLAG, follow: FLAG, descending: FLAG, newestFirst: FLAG },
+  ...{ local: FLAG, as: TEXT, party: TEXT, language: TEXT, node: TEXT, token: TEXT, key: TEXT },
+  path: ["a path", (value) => typeof value === "string" || value instanceof URL],
+  message: ["a Uint8Array", (value) => typeof value === "string" || value instanceof Uint8Array],
+  digest: ["a Uint8Array", (value) => value instanceof Uint8Array],
+  accounts: ["an array", isIterable],
+  fields: ["an object", isObject],
+  method: [
+    "a method or its name",
+    (value) => typeof value === "string" || having("methodKind", "input", "parent")(value),
+  ],
+  storage: ["a Storage", having("getItem", "setItem")],
+};
+
+/** JavaScript callers have no compiler that does this: `checkTypes({ party, path })`. */
+export function checkTypes(named: Record<string, unknown>, prefix = ""): void {
+  for (const [name, value] of Object.entries(named)) {
+    const type = TYPES[name];
+    if (type === undefined || type[1](value)) continue;
+    const what = `${type[0]} expected, not ${value === null ? "null" : typeof value}`;
+    throw new BadArgument(prefix + name, what, `give ${type === FLAG ? "true or false" : type[0]}`);
+  }
+}
 
 /** A misspelt option that was passed over would ask another question, or lose an id. */
 export function checkOptions(options: object, names: readonly string[], path = "options"): void {
@@ -161,8 +206,7 @@ export function checkOptions(options: object, names: readonly string[], path = "
       const what = `not known${nearest(name, names)}`;
       throw new BadArgument(`${path}.${name}`, what, `use ${names.join(", ")}`);
     }
-    if (FLAGS.includes(name) && value !== undefined && typeof value !== "boolean") {
-      throw new BadArgument(`${path}.${name}`, "bool expected", "give true or false");
-    }
+    const absent = value === undefined || (value === null && TYPES[name] !== FLAG);
+    if (!absent) checkTypes({ [name]: value }, `${path}.`);
   }
 }

@@ -11,6 +11,7 @@ import {
 import type { Amount } from "./amount.js";
 import { fromHex } from "./bytes.js";
 import { Caller, type Method, type Nodes } from "./caller.js";
+import { fetchExplanation } from "./chunks.js";
 import type { Context, Platform } from "./context.js";
 import { legalDay } from "./dating.js";
 import { type Done, doneOf, type Explanation, explanationOf } from "./done.js";
@@ -18,6 +19,7 @@ import { type Id, requestId } from "./envelope.js";
 import {
   BadArgument,
   checkOptions,
+  checkTypes,
   messageOf,
   NoQuorum,
   NotFound,
@@ -33,6 +35,7 @@ import { Proposals } from "./gen/concordat/v1/proposals_pb.js";
 import { Query } from "./gen/concordat/v1/query_pb.js";
 import { Health } from "./gen/grpc/health/v1/health_pb.js";
 import { isObject } from "./json.js";
+import { type Listing, listing } from "./listing.js";
 import { type Args, type Event, type Options, prepare, restore } from "./prepare.js";
 import type { Profile } from "./profile.js";
 import * as reads from "./reads.js";
@@ -163,6 +166,7 @@ export class BaseLedger {
 
   /** Up to 256, all at one height. */
   async balances(accounts: readonly reads.Account[], options: { local?: boolean } = {}) {
+    checkTypes({ accounts });
     checkOptions(options, ["local"]);
     return reads.balances(this.#context, accounts, options.local ?? false);
   }
@@ -173,8 +177,10 @@ export class BaseLedger {
     table: string,
     keys: readonly Key[] = [],
     options: reads.RowsOptions = {},
-  ): AsyncGenerator<T, void> {
-    return reads.rows(this.#context, contract, table, keys, options) as AsyncGenerator<T, void>;
+  ): Listing<T> {
+    return listing((view) =>
+      reads.rows(this.#context, contract, table, keys, options, view),
+    ) as Listing<T>;
   }
 
   statement(
@@ -190,15 +196,16 @@ export class BaseLedger {
     );
   }
 
-  watch(options: WatchOptions = {}): AsyncGenerator<Entry, void> {
-    return watch(this.#context, options);
+  watch(options: WatchOptions = {}): Listing<Entry> {
+    return listing((view) => watch(this.#context, options, view));
   }
 
   async explain(position: IntLike, options: { language?: string } = {}): Promise<Explanation> {
     checkOptions(options, ["language"]);
-    const positionOpt = { case: "position", value: positionOf(position, "position") } as const;
-    const fields = { positionOpt, language: options.language ?? "en" };
-    return explanationOf(await this.#context.caller.call(Contracts.method.explain, fields));
+    const at = positionOf(position, "position");
+    return explanationOf(
+      await fetchExplanation(this.#context.caller, at, options.language ?? "en"),
+    );
   }
 
   /** For verifyReceipt(); waits until a majority has cosigned the record. */
@@ -223,13 +230,15 @@ export class BaseLedger {
   ): Promise<MessageShape<O>>;
   call(method: string, fields?: object): Promise<Message & Record<string, unknown>>;
   async call(given: string | DescMethod, fields: object = {}): Promise<Message> {
+    checkTypes({ method: given, fields: fields ?? {} });
     const method = typeof given === "string" ? methodOf(given) : given;
     if (method.methodKind !== "unary") {
       throw new BadArgument("method", `${method.name} is a stream`, "use watch() for records");
     }
     checkFields(method.input, fields, "message");
-    const input = create(method.input, fields as Record<string, unknown>);
+    let input: Message;
     try {
+      input = create(method.input, fields as Record<string, unknown>);
       toBinary(method.input, input);
     } catch (error) {
       throw new BadArgument(

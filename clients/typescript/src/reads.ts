@@ -1,11 +1,12 @@
 /** Balances, rows and statements, named by typed keys and told as typed values. */
 import { type Amount, amountTold } from "./amount.js";
 import type { Context } from "./context.js";
-import { BadArgument, ConcordatError, checkOptions } from "./errors.js";
+import { BadArgument, ConcordatError, checkOptions, shown } from "./errors.js";
 import type { SchemaField, SchemaReply } from "./gen/concordat/v1/contracts_pb.js";
 import { Operator } from "./gen/concordat/v1/operator_pb.js";
 import { Query } from "./gen/concordat/v1/query_pb.js";
 import { type Json, parseTold } from "./json.js";
+import type { View } from "./listing.js";
 import { type DateLike, daysOf, startOfDay, Time, type TimeLike } from "./time.js";
 import {
   Checker,
@@ -116,7 +117,7 @@ export async function balances(context: Context, named: readonly Account[], loca
 
 function paging({ pageSize = 0, local = false }: ListOptions) {
   if (!Number.isInteger(pageSize) || pageSize < 0 || pageSize > 1000) {
-    throw new BadArgument("pageSize", `${pageSize} is out of range`, "give 1 to 1000");
+    throw new BadArgument("pageSize", `${shown(pageSize)} is out of range`, "give 1 to 1000");
   }
   return { pageSize, local, pageToken: new Uint8Array() as Uint8Array };
 }
@@ -134,6 +135,7 @@ export async function* rows(
   name: string,
   keys: readonly Key[],
   options: RowsOptions,
+  view: View = {},
 ): AsyncGenerator<Row, void> {
   checkOptions(options, ["descending", "from", "through", "before", "pageSize", "local"]);
   const page = paging(options);
@@ -154,6 +156,7 @@ export async function* rows(
   do {
     const fields = { contract, ...places, descending, ...page };
     const reply = await context.caller.call(Query.method.rows, fields);
+    view.sifted ||= reply.sifted;
     for (const { json } of reply.rows) {
       let row = rowOf(schema, name, json);
       if (row === undefined) {

@@ -2,7 +2,7 @@
 import { base64Encode } from "@bufbuild/protobuf/wire";
 import { concat } from "./bytes.js";
 import { subtle } from "./crypto.js";
-import { BadArgument } from "./errors.js";
+import { BadArgument, checkTypes } from "./errors.js";
 
 /** A key file, a key in the browser, a hardware module: whatever has these three. */
 export interface Signer {
@@ -46,7 +46,8 @@ export class WebCryptoSigner implements Signer {
   ) {}
 
   static async from(party: string, keys: CryptoKeyPair): Promise<WebCryptoSigner> {
-    if (keys?.privateKey?.algorithm?.name !== "Ed25519") {
+    checkTypes({ party });
+    if ([keys?.privateKey, keys?.publicKey].some((key) => key?.algorithm?.name !== "Ed25519")) {
       throw new BadArgument("keys", "no pair of Ed25519 keys", "use WebCryptoSigner.generate()");
     }
     const publicKey = new Uint8Array(await subtle().exportKey("raw", keys.publicKey));
@@ -65,6 +66,7 @@ export class WebCryptoSigner implements Signer {
   }
 
   async sign(message: Uint8Array): Promise<Uint8Array> {
+    checkTypes({ message });
     return new Uint8Array(await subtle().sign("Ed25519", this.keys.privateKey, concat(message)));
   }
 }

@@ -1,6 +1,6 @@
 /** Dates, instants and durations, exact to the nanosecond. */
 import { isInt64 } from "./amount.js";
-import { BadArgument } from "./errors.js";
+import { BadArgument, shown } from "./errors.js";
 
 /** "2026-07-01". A Date is no date: its day depends on a zone. */
 export type DateLike = string;
@@ -77,7 +77,8 @@ export class Time extends Date {
   /** From nanoseconds since 1970, or a text with its zone. */
   constructor(time: bigint | TimeLike) {
     const ns = typeof time === "bigint" ? time : instantOf(time);
-    if (ns === undefined) throw new BadArgument("", `${time} is no time`, `give ${TIME_FORM}`);
+    if (ns === undefined)
+      throw new BadArgument("", `${shown(time)} is no time`, `give ${TIME_FORM}`);
     const ms = floorDivide(ns, MILLISECOND);
     super(Number(ms));
     this.#beyondMs = ns - ms * MILLISECOND;
@@ -127,7 +128,7 @@ export class Duration {
   constructor(span: bigint | string) {
     const ns = typeof span === "bigint" ? span : spanOf(span);
     if (ns === undefined || !isInt64(ns)) {
-      throw new BadArgument("", `${span} is no duration`, `give ${DURATION_FORM}`);
+      throw new BadArgument("", `${shown(span)} is no duration`, `give ${DURATION_FORM}`);
     }
     this.ns = ns;
     Object.freeze(this);

@@ -1,7 +1,7 @@
 /** Values by the types of a schema: checked on their way in, typed on their way out. */
 import { Amount, amountOf, amountTold, isInt64 } from "./amount.js";
 import { compare, fromHex, hex, isWellFormed, utf8 } from "./bytes.js";
-import { BadArgument, BadUnit, nearest } from "./errors.js";
+import { BadArgument, BadUnit, nearest, shown } from "./errors.js";
 import {
   SchemaType_Kind as Kind,
   type SchemaField,
@@ -56,7 +56,7 @@ export function integerOf(value: unknown): bigint | undefined {
 export function positionOf(value: IntLike, path: string): bigint {
   const position = integerOf(value);
   if (position === undefined || position < 0n || !isInt64(position)) {
-    throw new BadArgument(path, `${value} is no position`, "give a whole number from 0");
+    throw new BadArgument(path, `${shown(value)} is no position`, "give a whole number from 0");
   }
   return position;
 }
@@ -64,7 +64,8 @@ export function positionOf(value: IntLike, path: string): bigint {
 /** A time for a field of nanoseconds since 1970, in which 0 would mean none. */
 export function momentOf(value: unknown, path: string): bigint {
   const ns = instantOf(value);
-  if (ns === undefined) throw new BadArgument(path, `${value} is no time`, `give ${TIME_FORM}`);
+  if (ns === undefined)
+    throw new BadArgument(path, `${shown(value)} is no time`, `give ${TIME_FORM}`);
   return ns < 1n ? 1n : isInt64(ns) ? ns : 2n ** 63n - 1n;
 }
 
@@ -107,7 +108,7 @@ export class Checker {
       among[names.indexOf(name)] ??
       this.fail(
         "",
-        `${this.#schema.contract?.name} has no ${what} '${name}'${nearest(name, names)}`,
+        `${this.#schema.contract?.name} has no ${what} '${shown(name)}'${nearest(name, names)}`,
       )
     );
   }

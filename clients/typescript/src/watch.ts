@@ -3,13 +3,15 @@ import { create } from "@bufbuild/protobuf";
 import { Attempts, checkRevision } from "./caller.js";
 import {
   type CheckpointStore,
+  filterHash,
   type Progress,
   parseCheckpoint,
   printCheckpoint,
 } from "./checkpoint.js";
+import { Chunks } from "./chunks.js";
 import type { Context } from "./context.js";
 import { ENDS, endOf, jsonOf, type Outcome } from "./done.js";
-import { BadArgument, checkOptions, nearest, Unavailable } from "./errors.js";
+import { BadArgument, checkOptions, nearest, Refused, shown, Unavailable } from "./errors.js";
 import { Contracts, type SchemaReply } from "./gen/concordat/v1/contracts_pb.js";
 import {
   Ledger,
@@ -21,6 +23,7 @@ import {
 import type { Json } from "./json.js";
 import { Limit } from "./limit.js";
 import { Miss } from "./link.js";
+import type { View } from "./listing.js";
 import { decodeRecord, type RecordKind } from "./proof/record.js";
 import { type Account, accountOf } from "./reads.js";
 import { Time } from "./time.js";
@@ -37,6 +40,8 @@ export interface WatchOptions {
   parties?: Some<string>;
   /** Where to begin unless the checkpoint says; default 0. */
   fromPosition?: IntLike | undefined;
+  /** Of the entry before fromPosition; RECORDS_REPLACED if a recovery has lost it. */
+  digest?: Uint8Array | undefined;
   /** A file (Node), or any store. An entry counts as handled when the next one is asked for. */
   checkpoint?: string | CheckpointStore | undefined;
   /** False: end behind all that was committed when it began. Default: go on for ever. */
@@ -69,7 +74,7 @@ export interface Entry {
 
 const OPTIONS = [
   ...["contract", "actions", "ends", "accounts", "parties"],
-  ...["fromPosition", "checkpoint", "follow", "timeout", "signal"],
+  ...["fromPosition", "digest", "checkpoint", "follow", "timeout", "signal"],
 ];
 
 function entryOf(told: WatchEntry): Entry {
@@ -91,14 +96,14 @@ function listOf<T>(given: Some<T>, path: string, fits: (item: T) => boolean): T[
   if (given !== undefined && !(items.length >= 1 && items.length <= 64 && items.every(fits))) {
     throw new BadArgument(
       path,
-      `${JSON.stringify(`${given}`)} is no filter`,
+      `${JSON.stringify(shown(given))} is no filter`,
       "name 1 to 64, or leave it out",
     );
   }
   return items;
 }
 
-/** A misspelt one would be waited for in silence, while the checkpoint moves on. */
+/** Nodes below revision 2 accept a misspelt one, and the checkpoint would move on. */
 async function checkNames({ caller, schemas }: Context, contracts: string[], actions: string[]) {
   const known: string[] = [];
   const learn = ({ events }: SchemaReply) => known.push(...events.map(({ name }) => name));
@@ -134,12 +139,28 @@ async function requestOf(context: Context, options: WatchOptions): Promise<Watch
   }
   return create(WatchRequestSchema, {
     untilNow: options.follow === false,
+    chunks: true,
     ...(contracts.length === 1 ? { contract: contracts[0] ?? "" } : { contracts }),
     actions,
-    ends: listOf(options.ends, "ends", (end) => Object.hasOwn(ENDS, end)).map((end) => ENDS[end]),
+    ends: listOf(options.ends, "ends", (end) => isName(end) && Object.hasOwn(ENDS, end)).map(
+      (end) => ENDS[end],
+    ),
     parties: listOf(options.parties, "parties", isName),
     accounts,
   });
+}
+
+function startOf({ fromPosition, digest: given }: WatchOptions): Progress {
+  const next = positionOf(fromPosition ?? 0, "fromPosition");
+  const digest = Uint8Array.from(given ?? []);
+  if (digest.length !== 0 && digest.length !== 32) {
+    throw new BadArgument("digest", `32 bytes expected, not ${digest.length}`, "give entry.digest");
+  }
+  if (digest.length > 0 && next === 0n) {
+    const remedy = "give fromPosition: entry.position + 1n with it";
+    throw new BadArgument("digest", "no record comes before position 0", remedy);
+  }
+  return { next, digest };
 }
 
 /** The replies of node after node, each from where `progress` stands when it is asked. */
@@ -154,19 +175,27 @@ async function* replies(
   const listed = request.untilNow && (await caller.call(Contracts.method.list, { pageSize: 1 }));
   const end = listed ? (listed.at?.size ?? 0n) : undefined;
   const attempts = new Attempts(caller, seconds, wanted);
+  const start = progress.next;
   for (;;) {
     const { link } = caller;
     const input = { ...request, fromPosition: progress.next, digest: progress.digest };
     const limit = new Limit(Infinity, wanted);
+    const chunks = new Chunks();
     let served = false;
     try {
       for await (const reply of link.call(Ledger.method.watch, input, limit)) {
         checkRevision(input, reply);
+        chunks.complete(reply as WatchReply);
         served = true;
         await caller.nodes.answered?.(link);
         yield reply as WatchReply;
       }
       if (end === undefined) throw new Miss("it has ended the stream");
+      if (progress.next === start && start > end) {
+        // Nodes below revision 2 accept it.
+        const what = `fromPosition: ${start} is beyond the end of the ledger, which has ${end} records`;
+        throw new Refused("BAD_REQUEST", what, "watch from an earlier position");
+      }
       if (progress.next >= end) return;
       served = false;
       throw new Miss("it is behind the other nodes");
@@ -179,7 +208,11 @@ async function* replies(
   }
 }
 
-export async function* watch(context: Context, options: WatchOptions): AsyncGenerator<Entry, void> {
+export async function* watch(
+  context: Context,
+  options: WatchOptions,
+  view: View,
+): AsyncGenerator<Entry, void> {
   checkOptions(options, OPTIONS);
   const { checkpoint, signal, timeout = context.caller.seconds } = options;
   const store = typeof checkpoint === "string" ? context.checkpointFile(checkpoint) : checkpoint;
@@ -190,32 +223,41 @@ export async function* watch(context: Context, options: WatchOptions): AsyncGene
     throw new BadArgument("signal", "this is no AbortSignal", "give the controller's .signal");
   }
   const saved = await store?.load();
+  const where = store === checkpoint ? "checkpoint" : `${checkpoint}`;
   const progress =
     saved === undefined || saved === null
-      ? { next: positionOf(options.fromPosition ?? 0, "fromPosition"), digest: new Uint8Array() }
-      : parseCheckpoint(
-          saved,
-          context.ledgerId,
-          store === checkpoint ? "checkpoint" : `${checkpoint}`,
-        );
+      ? startOf(options)
+      : parseCheckpoint(saved, context.ledgerId, where);
+  const request = await requestOf(context, options);
+  // A page that is served by plain HTTP can watch with a token, but has no SHA-256.
+  const filter = store && (await filterHash(request).catch(() => undefined));
   const reach = async (next: bigint, digest: Uint8Array) => {
-    Object.assign(progress, { next, digest });
+    Object.assign(progress, { next, digest, filter });
     await store?.save(printCheckpoint(context.ledgerId, progress));
   };
-  const request = await requestOf(context, options);
+  if (filter && progress.filter && progress.filter !== filter) {
+    context.warn(
+      `${where} was written by a watch with another filter: records before position ` +
+        `${progress.next} are skipped; give each filter its own checkpoint`,
+    );
+    await reach(progress.next, progress.digest);
+  }
   const wanted = new Limit(Infinity, context.caller.open);
   const stop = () => wanted.abort("the watch was ended");
   signal?.addEventListener("abort", stop);
   if (signal?.aborted) stop();
   try {
     for await (const reply of replies(context, request, progress, timeout, wanted)) {
+      if (reply.revision >= 2) view.sifted ||= reply.sifted;
       for (const entry of reply.entries.map(entryOf)) {
         if (wanted.signal.aborted) return;
         const [next, digest] = [entry.position + 1n, entry.digest.slice()];
         yield entry;
         await reach(next, digest);
       }
-      if (reply.nextPosition > progress.next) await reach(reply.nextPosition, new Uint8Array());
+      const { nextPosition, digest } = reply;
+      const gainsDigest = nextPosition === progress.next && digest.length > progress.digest.length;
+      if (nextPosition > progress.next || gainsDigest) await reach(nextPosition, digest);
     }
   } catch (error) {
     if (!(wanted.signal.aborted && error instanceof Unavailable)) throw error;

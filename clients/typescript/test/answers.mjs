@@ -4,7 +4,8 @@ import { once } from "node:events";
 import { test } from "node:test";
 import { create, toBinary } from "@bufbuild/protobuf";
 import * as c from "concordat";
-import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
+import { BodySchema, EnvelopeSchema, Ledger } from "concordat/proto/ledger";
+import { Gateway } from "./node_modules/concordat/dist/browser/gateway.js";
 import { BaseLedger } from "./node_modules/concordat/dist/ledger.js";
 import { Link, Miss } from "./node_modules/concordat/dist/link.js";
 
@@ -90,4 +91,44 @@ test("a watch does not end where a node that is behind ends", async () => {
   const checkpoint = { load() {}, save: (text) => saved.push(JSON.parse(text).next_position) };
   await ledgerOf(nodeWith(5n), nodeWith(9n)).watch({ checkpoint, follow: false }).next();
   assert.deepEqual(saved, [5, 9]);
+});
+
+test("chunks that do not fit are never joined", async () => {
+  const part = (text, effectsSize) => ({ outcome: {}, effects: Buffer.from(text), effectsSize });
+  const explained = (...replies) => ledgerOf(() => replies.shift()).explain(0);
+  const changed = await explained(
+    part("[1", 5n),
+    part(",44]", 6n),
+    part("[3", 6n),
+    part(",44]", 6n),
+  );
+  assert.deepEqual(changed.effects, [3, 44]);
+  await assert.rejects(explained(part("[1", 5n), part("", 5n)), /invalid chunks/);
+  await assert.rejects(explained(part("[1", 2n ** 40n)), /invalid chunks/);
+  const gap = {
+    effectsChunk: Buffer.from("1"),
+    effectsOffset: 1n,
+    effectsSize: 3n,
+    nextPosition: 4n,
+  };
+  const saved = [];
+  const checkpoint = { load() {}, save: (text) => saved.push(JSON.parse(text).next_position) };
+  await ledgerOf(
+    () => gap,
+    () => ({ nextPosition: 2n }),
+  )
+    .watch({ checkpoint, follow: false })
+    .next();
+  assert.deepEqual(saved, [2]);
+});
+
+test("a gateway of 0.2.0 is asked again without `chunks`", async (t) => {
+  t.mock.method(globalThis, "fetch", async (_, { body }) =>
+    JSON.parse(body).chunks
+      ? Response.json({ message: "WatchRequest has no field `chunks`" }, { status: 400 })
+      : new Response('data: {"nextPosition": "3"}\n\n'),
+  );
+  const { watch } = Ledger.method;
+  const replies = new Gateway("a/a", "").call(watch, create(watch.input, { chunks: true }), "");
+  assert.equal((await replies.next()).value.nextPosition, 3n);
 });

@@ -84,7 +84,12 @@ export class Gateway implements Channel {
     }
   }
 
-  async #post(method: DescMethod, input: Message, session: string, signal: AbortSignal) {
+  async #post(
+    method: DescMethod,
+    input: Message,
+    session: string,
+    signal: AbortSignal,
+  ): Promise<Response> {
     const response = await fetch(`${this.url}/${method.parent.typeName}/${method.name}`, {
       method: "POST",
       headers: { "content-type": "application/json", ...credentials(session, this.token) },
@@ -100,6 +105,10 @@ export class Gateway implements Channel {
     if (response.ok) return response;
     const told: Failure | null = await response.json().catch(() => null);
     const error = { message: `HTTP ${response.status}`, ...told };
+    // A gateway below revision 2 refuses this field, which a node would ignore.
+    if ("chunks" in input && input.chunks && /has no field `chunks`/.test(error.message)) {
+      return this.#post(method, { ...input, chunks: false } as Message, session, signal);
+    }
     throw failure(error, (name) => response.headers.get(name) ?? undefined);
   }
 

@@ -3,6 +3,7 @@ import type { Platform } from "../context.js";
 import {
   BadArgument,
   checkOptions,
+  checkTypes,
   messageOf,
   ProfileError,
   REGISTER,
@@ -87,6 +88,7 @@ function platformOf(signer: Signer | undefined): Platform {
         `give its signer, and ${REGISTER}`,
       );
     },
+    warn: (text) => console.warn(`concordat: ${text}`),
     checkpointFile() {
       const remedy = 'give a store, such as storageCheckpoint(localStorage, "watch")';
       throw new BadArgument("checkpoint", "there are no files here", remedy);
@@ -112,6 +114,7 @@ export class Ledger extends BaseLedger {
 
   /** What shows that node's gateway who calls, for a fetch of one's own. `fresh`: a new session. */
   async headers(node: string, options: { fresh?: boolean } = {}): Promise<Record<string, string>> {
+    checkTypes({ node });
     checkOptions(options, ["fresh"]);
     const link = this.#links.find(({ name }) => name === node);
     if (link === undefined) {

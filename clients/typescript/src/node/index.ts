@@ -44,6 +44,8 @@ function checkForNode(profile: Profile, where: string): void {
 
 /** With whole paths, which a later change of the working directory does not touch. */
 function load(source: string | URL | Profile) {
+  if (source instanceof URL && source.protocol !== "file:")
+    badProfile(`${source}`, "a file: URL is expected");
   const named = source instanceof URL ? fileURLToPath(source) : source;
   const path = typeof named === "string" && !isContent(named) ? resolve(named) : undefined;
   const remedy = "give the path of a profile.json, or set $CONCORDAT_PROFILE";
@@ -99,6 +101,7 @@ export class Ledger extends BaseLedger {
         ? undefined
         : { ledgerId: profile.ledger_id, auditor: party === profile.auditor, signer: keyOf(party) };
     const nodes = new Cluster(profile, path, person);
-    return new Ledger(profile, nodes, { keyOf, checkpointFile }, options);
+    const warn = (text: string) => process.emitWarning(text, "ConcordatWarning");
+    return new Ledger(profile, nodes, { keyOf, checkpointFile, warn }, options);
   }
 }

@@ -1,6 +1,6 @@
 /** A party's key in a file. */
 import { createPrivateKey, createPublicKey, type KeyObject, sign } from "node:crypto";
-import { ProfileError } from "../errors.js";
+import { checkTypes, ProfileError } from "../errors.js";
 import type { Signer } from "../signer.js";
 import { readPublic, readSecret } from "./files.js";
 
@@ -39,12 +39,14 @@ export class KeyFile implements Signer {
     path: string,
     passphrase?: string,
   ) {
+    checkTypes({ party, path });
     this.#key = readKey(path, passphrase);
     const spki = createPublicKey(this.#key).export({ type: "spki", format: "der" });
     this.publicKey = Uint8Array.from(spki.subarray(-32));
   }
 
   sign(message: Uint8Array): Uint8Array {
+    checkTypes({ message });
     return sign(null, message, this.#key);
   }
 }

@@ -1,0 +1,50 @@
+// reader.mjs node|gateway PROFILE JOB: does one read for library_reads.py and prints the result as JSON.
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { ConcordatError, Ledger } from "concordat";
+import * as browser from "concordat/browser";
+
+const [way, profile, job] = process.argv.slice(2);
+const { read, contract, actions, position, digest, checkpoint, table, keys } = JSON.parse(job);
+const text = (path) => (existsSync(path) ? readFileSync(path, "utf8").trim() : null);
+const ledger =
+  way === "node"
+    ? await Ledger.open(profile, { timeout: 120 })
+    : await browser.Ledger.open(text(profile), { timeout: 120, token: text("gateway.token") });
+const store = { load: () => text(checkpoint), save: (saved) => writeFileSync(checkpoint, saved) };
+let warning = "";
+console.warn = (message) => (warning += message);
+process.on("warning", ({ name, message }) => name === "ConcordatWarning" && console.warn(message));
+
+const reads = {
+  async watch() {
+    const found = ledger.watch({
+      ...{ contract, actions, fromPosition: position, follow: false },
+      digest: digest && Buffer.from(digest, "hex"),
+      checkpoint: checkpoint && (way === "node" ? checkpoint : store),
+    });
+    const entries = [];
+    for await (const { position, digest, effects } of found) {
+      entries.push({
+        position: Number(position),
+        digest: Buffer.from(digest).toString("hex"),
+        effects,
+      });
+    }
+    return { entries, sifted: found.sifted, warning };
+  },
+  async rows() {
+    const found = ledger.rows(contract, table, [], { pageSize: 1 });
+    let count = 0;
+    for await (const _ of found) count++;
+    return { count, sifted: found.sifted };
+  },
+  explain: () => ledger.explain(position).then(({ effects, sifted }) => ({ effects, sifted })),
+  balances: () => ledger.balances(keys.map((key) => [contract, "purse", key])),
+  trial: () => ledger.call("Query/TrialBalance", { contract }).then(({ sifted }) => ({ sifted })),
+};
+
+const result = await reads[read]().catch((error) => {
+  if (!(error instanceof ConcordatError)) throw error;
+  return { error: error.reason ?? error.name, text: error.message };
+});
+console.log(JSON.stringify(result));

@@ -1,0 +1,42 @@
+"""reader.py PROFILE JOB: does one read for library_reads.py and prints the result as JSON."""
+import json
+import sys
+import warnings
+
+from concordat import ConcordatError, Ledger
+
+
+def watch(ledger, contract, actions=None, position=0, digest="", checkpoint=None):
+    with warnings.catch_warnings(record=True) as caught:
+        found = ledger.watch(contract, actions=actions, from_position=position, follow=False,
+                             digest=bytes.fromhex(digest), checkpoint=checkpoint)
+    entries = [{"position": e.position, "digest": e.digest.hex(), "effects": e.effects}
+               for e in found]
+    return {"entries": entries, "sifted": found.sifted,
+            "warning": "".join(str(w.message) for w in caught if w.filename == __file__)}
+
+
+def rows(ledger, contract, table):
+    found = ledger.rows(contract, table, page_size=1)
+    return {"count": len(list(found)), "sifted": found.sifted}
+
+
+def explain(ledger, contract, position):
+    found = ledger.explain(position)
+    return {"effects": found.effects, "sifted": found.sifted}
+
+
+def balances(ledger, contract, keys):
+    return [str(amount) for amount in ledger.balances((contract, "purse", key) for key in keys)]
+
+
+def trial(ledger, contract):
+    return {"sifted": ledger.call("Query/TrialBalance", {"contract": contract}).sifted}
+
+
+job = json.loads(sys.argv[2])
+try:
+    with Ledger(sys.argv[1], timeout=120) as opened:
+        print(json.dumps(globals()[job.pop("read")](opened, **job)))
+except ConcordatError as error:
+    print(json.dumps({"error": getattr(error, "reason", type(error).__name__), "text": str(error)}))

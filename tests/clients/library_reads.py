@@ -1,0 +1,172 @@
+#!/usr/bin/python3
+"""The same reads by every library, as a plain client: Python, C, and TypeScript by gRPC and through
+the gateway. `--older BUILD` runs what applies against the nodes and gateways of release 0.2.0."""
+import json
+import os
+import shutil
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import python_package
+import typescript_package
+from typescript_package import HERE, harness
+
+import recover
+import recover_again
+from harness import check
+
+CONTRACT, CLERK, PILOT = "harbour.dues", "pmo.roquefort", "enedis"
+NOT_C = ("python", "node", "gateway")  # C has these calls only through concordat_call
+
+
+def output(*command):
+    done = subprocess.run(command, capture_output=True, text=True, timeout=900)
+    assert done.returncode == 0, f"{command[:3]}: {done.stdout[-2000:]}{done.stderr[-20000:]}"
+    return json.loads(done.stdout)
+
+
+class Clients:
+    def __init__(self, bench, build):
+        self.bench, self.profile = bench, bench.role(CLERK)
+        self.commands = {"python": [sys.executable, "reader.py"],
+                         "node": ["node", "reader.mjs", "node"],
+                         "gateway": ["node", "reader.mjs", "gateway"],
+                         "c": [os.path.join(build, "tests", "clients", "reader")]}
+
+    def submit(self, event, party=CLERK, **args):
+        from concordat import Ledger
+        with Ledger(self.bench.role(party), as_=party, timeout=120) as ledger:
+            return ledger.submit(CONTRACT, event, **args).position
+
+    def expect(self, text, holds, read="watch", among=(*NOT_C, "c"), cursor=None, **job):
+        """Each library has its own cursor file, CURSOR.LIBRARY."""
+        def run(name):
+            own = {"checkpoint": f"{cursor}.{name}"} if cursor else {}
+            return output(*self.commands[name], self.profile,
+                          json.dumps({"read": read, "contract": CONTRACT, **own, **job}))
+        with ThreadPoolExecutor() as pool:
+            results = dict(zip(among, pool.map(run, among)))
+        wrong = {name: str(result)[:400] for name, result in results.items() if not holds(result)}
+        check(not wrong, f"{text} {wrong or ''}")
+        return results[among[0]]
+
+    def saved(self, cursor):
+        first, *others = [json.loads(Path(f"{cursor}.{n}").read_text()) for n in self.commands]
+        check(all(other == first for other in others), "all libraries write the same cursor file")
+        return first
+
+    def save(self, cursor, content):
+        for name in self.commands:
+            Path(f"{cursor}.{name}").write_text(json.dumps(content))
+
+
+def gives(*positions, warning=False):
+    return lambda r: ("error" not in r and [e["position"] for e in r["entries"]] == list(positions)
+                      and ("another filter" in r["warning"] if warning else not r["warning"]))
+
+
+def fails(reason):
+    return lambda r: r.get("error") == reason
+
+
+def cursors(clients):
+    paid, rung = clients.submit("pay", who="ada", amount="2 EUR"), clients.submit("ring")
+    clients.expect("a filtered watch", gives(paid), actions=["post", "pay"], cursor="a")
+    saved = clients.saved("a")
+    clients.expect("order and repetition do not make another filter", gives(),
+                   actions=["pay", "post", "pay"], cursor="a")
+    last = clients.submit("ring")
+    clients.expect("another filter resumes with a warning", gives(last, warning=True), cursor="a")
+    clients.save("a", {"ledger_id": saved["ledger_id"], "next_position": rung, "digest": ""})
+    clients.expect("a file of 0.2.0 resumes without one", gives(rung, last), cursor="a")
+    clients.expect("the end is a valid position", gives(), position=last + 1)
+    clients.expect("beyond it is not", fails("BAD_REQUEST"), position=last + 2)
+    clients.expect("a misspelt contract", fails("UnknownContract"), contract="harbour.deus")
+    clients.expect("an explanation", lambda r: r.get("effects") and not r["sifted"], "explain",
+                   NOT_C, position=paid)
+
+
+def partial_views(clients, older):
+    moored = [clients.submit("moor", PILOT, who=who) for who in (CLERK, "supplier.surplus")]
+    clients.expect("a part of a table is marked", lambda r: r == {"count": 1, "sifted": True},
+                   "rows", table="berth")
+    clients.expect("a whole table is not", lambda r: r == {"count": 0, "sifted": False},
+                   "rows", table="notice")
+    if older:
+        clients.expect("an older node's watch is not called complete",
+                       lambda r: r["entries"] and r.get("sifted") is None, among=NOT_C)
+        return
+    clients.expect("a partial watch is marked", lambda r: r.get("sifted") is True)
+    clients.expect("a complete one is not", lambda r: r.get("sifted") is False, actions=["pay"])
+    clients.expect("a partial trial balance is marked", lambda r: r.get("sifted"), "trial", NOT_C)
+    clients.expect("so is an explanation", lambda r: r.get("sifted"), "explain", NOT_C,
+                   position=moored[0])
+
+
+def recovery(bench, clients):
+    start = clients.submit("pay", who="kept", amount="1 EUR")
+    clients.submit("ring")
+    [kept] = clients.expect("before the backup", gives(start), actions=["pay"], position=start,
+                            cursor="early")["entries"]
+    bench.wait_level()
+    bench.run("backup", "backup", "--config", bench.lab.path(bench.nodes[0], "node.yaml"))
+    paid = clients.submit("pay", who="lost", amount="1 EUR")
+    clients.submit("ring")  # the filter skips it
+    [lost] = clients.expect("after it", gives(paid), actions=["pay"], position=paid,
+                            cursor="late")["entries"]
+    check(clients.saved("late")["digest"], "it has the digest of the record that was skipped")
+    recover_again.burn(bench, "burnt")
+    epoch = recover.Epoch(bench, 2, os.path.abspath("backup"))
+    epoch.propose()
+    epoch.run()
+    new = [clients.submit("pay", who="new", amount="1 EUR") for _ in range(3)]
+    for name, entry, result in (("late", lost, fails("RECORDS_REPLACED")),
+                                ("early", kept, gives(*new))):
+        clients.expect(f"after a recovery: the {name} file", result, actions=["pay"], cursor=name)
+        clients.expect(f"the {name} position and digest", result, actions=["pay"],
+                       position=entry["position"] + 1, digest=entry["digest"])
+
+
+def large(clients):
+    keys = [f"vessel:{n:057}" for n in range(256)]
+    text = "é\x01\x02\x03" * 800  # JSON writes each control character in six bytes
+    posted = clients.submit("post", numbers=list(range(450)), text=text)
+    paid = clients.submit("pay", who=keys[-1], amount="3 EUR")
+
+    def whole(entry):
+        return [e[-2:] for e in entry.get("effects", ())] == [[[no], {"text": text}]
+                                                              for no in range(450)]
+    clients.expect("7 MB of effects are one entry", position=posted,
+                   holds=lambda r: gives(posted, paid)(r) and whole(r["entries"][0]))
+    clients.expect("and one explanation", whole, "explain", NOT_C, position=posted)
+    clients.expect("256 balances with the longest party names",
+                   lambda r: r == ["0.00 EUR"] * 255 + ["3.00 EUR"], "balances", NOT_C, keys=keys)
+
+
+def main(bench, args):
+    build = os.path.abspath(bench.build)
+    os.environ["PYTHONPATH"] = python_package.wheel(build)
+    sys.path.insert(0, os.environ["PYTHONPATH"])
+    modules = os.path.join(typescript_package.installed(build), "node_modules")
+    bench.build = os.path.abspath(args.older or build)
+    bench.up(3, options=["--gateways", "--no-pages", "--head-interval-ms", "100"])
+    bench.run("contract", "deploy", os.path.join(HERE, "library_reads.rules"))
+    os.chdir(bench.lab.folder)
+    os.symlink(modules, "node_modules")
+    shutil.copytree(os.path.join(HERE, "libraries"), ".", dirs_exist_ok=True)
+    clients = Clients(bench, build)
+    os.environ["CONCORDAT_PROFILE"] = clients.profile
+    cursors(clients)
+    partial_views(clients, args.older)
+    for command in ([sys.executable, "wrong_types.py"], ["node", "wrong_types.mjs"]):
+        calls = output(*command, clients.profile)
+        check(calls > 500, f"{command[1]}: none of {calls} calls raises another kind of error")
+    if not args.older:
+        recovery(bench, clients)
+        large(clients)
+
+
+if __name__ == "__main__":
+    harness.main(main, older="")
