@@ -314,6 +314,7 @@ struct concordat_entry {
     const char *action;
     enum concordat_end end;
     const char *outcome, *effects; /* JSON, as far as the caller may see them */
+    bool sifted;                   /* the caller may read only a part of this decision */
 };
 
 struct concordat_watch_options {

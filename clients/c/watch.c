@@ -249,7 +249,8 @@ static bool take_entry(struct concordat_watch *w, struct concordat_error **error
                                         .action = arena_text(&w->arena, e->action),
                                         .end = (enum concordat_end)e->end,
                                         .outcome = arena_text(&w->arena, e->outcome),
-                                        .effects = arena_text(&w->arena, e->effects)};
+                                        .effects = arena_text(&w->arena, e->effects),
+                                        .sifted = e->sifted};
     move_to(w, record.position + 1, bytes_of(record.digest, sizeof record.digest));
     w->handed = true;
     return true;

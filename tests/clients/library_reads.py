@@ -17,7 +17,7 @@ import recover
 import recover_again
 from harness import check
 
-CONTRACT, CLERK, PILOT = "harbour.dues", "pmo.roquefort", "enedis"
+CONTRACT, CLERK, PILOT, SKIPPER = "harbour.dues", "pmo.roquefort", "enedis", "supplier.surplus"
 NOT_C = ("python", "node", "gateway")  # C has these calls only through concordat_call
 
 
@@ -40,11 +40,12 @@ class Clients:
         with Ledger(self.bench.role(party), as_=party, timeout=120) as ledger:
             return ledger.submit(CONTRACT, event, **args).position
 
-    def expect(self, text, holds, read="watch", among=(*NOT_C, "c"), cursor=None, **job):
+    def expect(self, text, holds, read="watch", among=(*NOT_C, "c"), cursor=None, profile=None,
+               **job):
         """Each library has its own cursor file, CURSOR.LIBRARY."""
         def run(name):
             own = {"checkpoint": f"{cursor}.{name}"} if cursor else {}
-            return output(*self.commands[name], self.profile,
+            return output(*self.commands[name], profile or self.profile,
                           json.dumps({"read": read, "contract": CONTRACT, **own, **job}))
         with ThreadPoolExecutor() as pool:
             results = dict(zip(among, pool.map(run, among)))
@@ -89,7 +90,7 @@ def cursors(clients):
 
 
 def partial_views(clients, older):
-    moored = [clients.submit("moor", PILOT, who=who) for who in (CLERK, "supplier.surplus")]
+    moored = [clients.submit("moor", PILOT, who=who) for who in (CLERK, SKIPPER)]
     clients.expect("a part of a table is marked", lambda r: r == {"count": 1, "sifted": True},
                    "rows", table="berth")
     clients.expect("a whole table is not", lambda r: r == {"count": 0, "sifted": False},
@@ -98,11 +99,16 @@ def partial_views(clients, older):
         clients.expect("an older node's watch is not called complete",
                        lambda r: r["entries"] and r.get("sifted") is None, among=NOT_C)
         return
-    clients.expect("a partial watch is marked", lambda r: r.get("sifted") is True)
+    clients.expect("a partial watch is marked, and so are partial entries", lambda r: r["sifted"]
+                   and [e["position"] for e in r["entries"] if e["sifted"]] == moored)
     clients.expect("a complete one is not", lambda r: r.get("sifted") is False, actions=["pay"])
     clients.expect("a partial trial balance is marked", lambda r: r.get("sifted"), "trial", NOT_C)
-    clients.expect("so is an explanation", lambda r: r.get("sifted"), "explain", NOT_C,
-                   position=moored[0])
+    own = json.loads(Path(clients.bench.role(SKIPPER)).read_text())
+    del own["cert"], own["key"]
+    Path("person.json").write_text(json.dumps({**own, "person": SKIPPER}))
+    clients.expect("so is a person's explanation", lambda r: r.get("sifted"), "explain",
+                   ("python", "node"), profile="person.json",
+                   position=clients.submit("tip", SKIPPER))
 
 
 def recovery(bench, clients):

@@ -157,8 +157,8 @@ def dates_and_rows(ledger):
     check(ledger.balances([(SHOP, "jar", ODD, 1), (SHOP, "wallet", "mill"), (SHOP, "wallet", "no")])
           == [ledger.balance(SHOP, "jar", ODD, 1), c.Amount("12.5 EUR"), c.Amount("0 EUR")],
           "balances")
-    with raises(c.Refused, "at most 16384 bytes"):
-        ledger.balances([(SHOP, "jar", "x" * 40, 10**18)] * 256)
+    check(ledger.balances([(SHOP, "jar", "x" * 40, 10**18)] * 256) == [c.Amount("0 EUR")] * 256,
+          "256 accounts with long keys")
     with raises(c.BadArgument, "has the keys [label, no]"):
         ledger.balance(SHOP, "jar", "a")
 

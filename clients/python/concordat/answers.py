@@ -84,6 +84,7 @@ class Entry:
     effects: list[Any]
     digest: bytes
     record: bytes = field(repr=False)
+    sifted: bool = False  # it has only the effects that the caller may read
 
     @property
     def accepted(self) -> bool:
@@ -132,7 +133,7 @@ def entry_of(m: Message) -> Entry:
     return Entry(m.position, m.height, Time.from_ns(m.time_ns), KINDS.get(m.kind, "unknown"),
                  m.contract, m.contract_version, m.action, ENDS.get(m.end, "unknown"),
                  m.request_hash, m.event_index, json.loads(m.outcome or "{}"),
-                 json.loads(m.effects or "[]"), read_record(m.record, 0).digest, m.record)
+                 json.loads(m.effects or "[]"), read_record(m.record, 0).digest, m.record, m.sifted)
 
 
 def explanation_of(m: Message, height: int, time_ns: int) -> Explanation:

@@ -67,6 +67,8 @@ export interface Entry {
   /** docs/RULES.md, 10 and 13.3; of the effects, those that the caller may see. */
   outcome: { [name: string]: Json };
   effects: Json[];
+  /** The caller may read only a part of this decision. */
+  sifted: boolean;
   /** The canonical record, and the digest chain after it. */
   record: Uint8Array;
   digest: Uint8Array;
@@ -85,6 +87,7 @@ function entryOf(told: WatchEntry): Entry {
     ...{ end: endOf(told.end), accepted: told.end === ENDS.accepted, requestHash, eventIndex },
     outcome: jsonOf<Entry["outcome"]>(told.outcome) ?? {},
     effects: jsonOf<Json[]>(told.effects) ?? [],
+    sifted: told.sifted,
     record: told.record,
     digest,
   };

@@ -35,9 +35,10 @@ static json_t *read_watch(struct concordat_ledger *l, const json_t *job)
     for (const struct concordat_entry *e; (e = concordat_watch_next(w, -1, &error)) != NULL;) {
         char hex[2 * CONCORDAT_HASH_SIZE + 1];
         hex_encode(bytes_of(e->record->digest, CONCORDAT_HASH_SIZE), hex);
-        json_array_append_new(entries, json_pack("{s:I,s:s,s:o?}", "position",
-                                                 (json_int_t)e->record->position, "digest", hex,
-                                                 "effects", json_loads(e->effects, 0, NULL)));
+        json_array_append_new(entries,
+                              json_pack("{s:b,s:I,s:s,s:o?}", "sifted", e->sifted, "position",
+                                        (json_int_t)e->record->position, "digest", hex, "effects",
+                                        json_loads(e->effects, 0, NULL)));
     }
     json_t *result = json_pack("{s:o,s:b,s:s?}", "entries", entries, "sifted",
                                concordat_watch_sifted(w), "warning", concordat_watch_warning(w));

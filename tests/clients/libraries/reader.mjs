@@ -23,11 +23,12 @@ const reads = {
       checkpoint: checkpoint && (way === "node" ? checkpoint : store),
     });
     const entries = [];
-    for await (const { position, digest, effects } of found) {
+    for await (const { position, digest, effects, sifted } of found) {
       entries.push({
         position: Number(position),
         digest: Buffer.from(digest).toString("hex"),
         effects,
+        sifted,
       });
     }
     return { entries, sifted: found.sifted, warning };
@@ -40,7 +41,7 @@ const reads = {
   },
   explain: () => ledger.explain(position).then(({ effects, sifted }) => ({ effects, sifted })),
   balances: () => ledger.balances(keys.map((key) => [contract, "purse", key])),
-  trial: () => ledger.call("Query/TrialBalance", { contract }).then(({ sifted }) => ({ sifted })),
+  trial: () => ledger.call("Query/TrialBalance").then(({ sifted }) => ({ sifted })),
 };
 
 const result = await reads[read]().catch((error) => {

@@ -10,8 +10,8 @@ def watch(ledger, contract, actions=None, position=0, digest="", checkpoint=None
     with warnings.catch_warnings(record=True) as caught:
         found = ledger.watch(contract, actions=actions, from_position=position, follow=False,
                              digest=bytes.fromhex(digest), checkpoint=checkpoint)
-    entries = [{"position": e.position, "digest": e.digest.hex(), "effects": e.effects}
-               for e in found]
+    entries = [{"position": e.position, "digest": e.digest.hex(), "effects": e.effects,
+                "sifted": e.sifted} for e in found]
     return {"entries": entries, "sifted": found.sifted,
             "warning": "".join(str(w.message) for w in caught if w.filename == __file__)}
 
@@ -31,7 +31,7 @@ def balances(ledger, contract, keys):
 
 
 def trial(ledger, contract):
-    return {"sifted": ledger.call("Query/TrialBalance", {"contract": contract}).sifted}
+    return {"sifted": ledger.call("Query/TrialBalance").sifted}
 
 
 job = json.loads(sys.argv[2])
