@@ -26,6 +26,14 @@ static const char NEUTRAL[] =
     "verbrauch bezug bedarf einspeisung lieferung menge mengen zahler zaehler energie arbeit "
     "leistung last verbruik afname injectie levering meter energy usage compteur natural naturel "
     "hot cold warm koud chaude froide potable district reseau urbain urbaine de d in en kwh wh mwh";
+/* What titles add to a quantity: "Gasverbrauch März 2026". */
+static const char PERIODS[] =
+    "january february march april may june july august september october november december "
+    "janvier fevrier mars avril mai juin juillet aout septembre octobre novembre decembre "
+    "januar janner februar marz juni juli oktober dezember januari februari maart mei augustus "
+    "from to for du au von vom bis im van tot per lastgang readings releve";
+/* Heat or electric heating. */
+static const char HEATING[] = "heating cooling chauffage heizung verwarming";
 static const char KINDS[] =
     "type typ art kind soort sparte medium commodity utility fuel fluide product produkt produit "
     "energieart energietrager energietyp energietype energiesoort energiedrager zahlerart "
@@ -34,7 +42,7 @@ static const char KINDS[] =
 
 struct tally {
     size_t sources, foreign, partial, electric, kinds, unknown;
-    bool produces;
+    bool produces, heating;
 };
 
 static bool is_listed(const char *list, const char *word)
@@ -78,7 +86,8 @@ static struct tally count_words(struct bytes text)
             t.electric++;
         } else if (words_have(KINDS, word)) {
             t.kinds++;
-        } else {
+        } else if (!words_have(PERIODS, word)) {
+            t.heating |= words_have(HEATING, word);
             t.unknown +=
                 word[0] > '9' && !words_have(NEUTRAL, word) && words_side(word) == METER_ASK;
         }
@@ -104,6 +113,12 @@ enum quantity quantity_of_label(struct bytes text)
 {
     const struct tally t = count_words(text);
     return t.unknown > 0 ? QUANTITY_TOTAL : classify(t);
+}
+
+bool quantity_is_doubtful(struct bytes text)
+{
+    const struct tally t = count_words(text);
+    return classify(t) != QUANTITY_TOTAL || (t.heating && t.electric == 0);
 }
 
 bool quantity_is_announced(struct bytes heading)

@@ -18,7 +18,7 @@ struct screening {
     bool refused;
 };
 
-/* A column that cannot be skipped is one for which the table has no replacement. */
+/* Drops the columns of other quantities. False: no other column can be the total instead. */
 static bool screen_columns(struct tabular *s, const struct row *row)
 {
     struct layout *l = s->layout;
@@ -122,17 +122,17 @@ bool tabular_screen_head(struct tabular *s)
 }
 
 /* The same few labels stand in millions of rows. */
-static enum quantity label_of(struct tabular *s, struct bytes text)
+static bool is_harmless(struct tabular *s, struct bytes text)
 {
     if (text.size == 0 || text.size > HEADING_MAX || text.data[0] < 'A' ||
         map_get(&s->harmless, text) != NULL) {
-        return QUANTITY_TOTAL;
+        return true;
     }
-    const enum quantity q = quantity_of_label(text);
-    if (q == QUANTITY_TOTAL && s->harmless.count < REMEMBERED_MAX) {
+    const bool harmless = !quantity_is_doubtful(text);
+    if (harmless && s->harmless.count < REMEMBERED_MAX) {
         (void)map_put(&s->harmless, text, s);
     }
-    return q;
+    return harmless;
 }
 
 bool tabular_screen_row(struct tabular *s, const struct row *row, struct findings *f)
@@ -140,14 +140,17 @@ bool tabular_screen_row(struct tabular *s, const struct row *row, struct finding
     uint32_t doubtful = NO_COLUMN;
     for (uint32_t i = 0; i < row->count && i < s->label_count; i++) {
         const struct label_column *c = &s->labels[i];
-        const enum quantity q = c->ignored ? QUANTITY_TOTAL : label_of(s, row->cells[i].text);
+        if (c->ignored || is_harmless(s, row->cells[i].text)) {
+            continue;
+        }
+        const enum quantity q = quantity_of_label(row->cells[i].text);
         if (q != QUANTITY_TOTAL && c->announced) {
             const struct place at = tabular_place(s, row, i);
             find_notice(f, &at, row->cells[i].text,
                         "this row is left out: by its column '%s' it is %s", c->heading, WHAT[q]);
             return false;
         }
-        doubtful = q == QUANTITY_TOTAL ? doubtful : i;
+        doubtful = q != QUANTITY_TOTAL || c->announced ? i : doubtful;
     }
     if (doubtful != NO_COLUMN) {
         const struct place at = tabular_place(s, row, doubtful);

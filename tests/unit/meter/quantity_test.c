@@ -50,7 +50,7 @@ static void a_table_of_another_quantity_is_refused(void **state)
 {
     for (size_t i = 0; i < sizeof OTHERS / sizeof *OTHERS; i++) {
         assert_refused(read_with("Start;", OTHERS[i], " (kWh)\n" T ";0,25\n", &ONE), OTHERS[i]);
-        assert_refused(read_with("", OTHERS[i], " 2026;\nStart;kWh\n" T ";0,25\n", &ONE),
+        assert_refused(read_with("", OTHERS[i], " März 2026;\nStart;kWh\n" T ";0,25\n", &ONE),
                        OTHERS[i]);
     }
     assert_refused(read_with("Start;Verbrauch (", "m³", ")\n" T ";0,25\n", &ONE), "m³");
@@ -73,11 +73,13 @@ static void beside_electricity_it_is_left_out(void **state)
                         READING);
 }
 
-static void a_label_in_an_unknown_column_is_a_question(void **state)
+static void an_unclear_label_is_a_question(void **state)
 {
     struct meter_options o = ONE;
     assert_refused(read_with("Start;kWh;Heizung\n" T ";0,25;", "Gas", "\n", &o),
                    "--leave-out 'Heizung'");
+    assert_refused(read_with("Start;kWh;Type\n" T ";1;", "Gas dal", "\n", &o), "Gas dal");
+    assert_refused(read_with("Start;kWh;Type\n" T ";1;", "Heating", "\n", &o), "Heating");
     o.left_out = (const char *const[]){"Heizung"};
     o.left_out_count = 1;
     assert_string_equal(read_with("Start;kWh;Heizung\n" T ";0,25;", "Gas", "\n", &o), READING);
@@ -125,7 +127,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_table_of_another_quantity_is_refused),
         cmocka_unit_test(beside_electricity_it_is_left_out),
-        cmocka_unit_test(a_label_in_an_unknown_column_is_a_question),
+        cmocka_unit_test(an_unclear_label_is_a_question),
         cmocka_unit_test(similar_words_are_electricity),
         cmocka_unit_test(a_known_name_in_a_heading_is_a_meter),
         cmocka_unit_test(an_overlong_id_is_refused),
