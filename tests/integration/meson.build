@@ -58,6 +58,7 @@ foreach name, call : {
   'community_7': [files('community.py'), ['--nodes', '7', '--days', '2']],
   'community_faults': [files('community.py'), ['--nodes', '3', '--days', '20', '--faults']],
   'community_year': [files('community_year.py'), []],
+  'contract_tutorial': [files('contract_tutorial.py'), []],
   'cosigners': [files('cosigners.py'), []],
   'decades': [files('decades.py'), []],
   'decide': [files('decide.py'), []],

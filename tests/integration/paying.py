@@ -14,7 +14,8 @@ BONUS, MONEY, OFFICE, BOARD = "bonus.village", "money.village", "office.village"
 
 def text_file(bench, name, *changes):
     """The text of that contract as the page has it, but for some words."""
-    with open(os.path.join(harness.ROOT, "docs", "RULES.md"), encoding="utf-8") as f:
+    page = os.path.join(harness.ROOT, "docs", "reference", "language", "statements.md")
+    with open(page, encoding="utf-8") as f:
         found = re.search(rf"```rules\n(rules 1\ncontract {name} .*?)```", f.read(), re.S)
     assert found, f"{name} is not on the page"
     text = found[1]

@@ -1,23 +1,29 @@
 """The texts and recorded events on which the two implementations are compared."""
 
 import re
+import sys
 from pathlib import Path
 
 from grammar import DECLARATIONS, STATEMENTS
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "vectors"))
+from language_pages import language_pages  # noqa: E402
+
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 FOLDERS = ["contracts", "tests/vectors/rules"]
+EXAMPLE = re.compile(r"^```rules(?: (file|frame)=\S+)?\n(.*?)^```", re.M | re.S)
 
 
 def page_texts() -> dict[str, str]:
     """The valid examples, put together as tests/vectors/docs_examples.py tells."""
-    page = (ROOT / "docs/RULES.md").read_text()
+    blocks = [(page, block) for page in language_pages()
+              for block in EXAMPLE.finditer(page.read_text())]
     texts: dict[str, str] = {}
     current = frame = ""
-    for block in re.finditer(r"^```rules(?: (file|frame)=\S+)?\n(.*?)^```", page, re.M | re.S):
+    for page, block in blocks:
         role, text = block.groups()
-        name = "RULES.md:" + str(page.count("\n", 0, block.start()) + 1)
+        name = f"{page.name}:" + str(block.string.count("\n", 0, block.start()) + 1)
         if role == "frame":
             frame = text
         elif role or text.startswith("rules 1"):

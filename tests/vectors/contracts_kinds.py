@@ -3,7 +3,7 @@
 
 The histories of a text are its own tests, its cases and its life in contracts_events/. At their
 moments the properties try what else might have happened. A text that deviates on purpose says so in
-a comment on the declaration, which begins with fixed words (docs/CONTRACTS.md).
+a comment on the declaration, which begins with fixed words (docs/reference/contracts/).
 """
 import argparse
 import re

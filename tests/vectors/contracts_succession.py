@@ -3,7 +3,7 @@
 
 Each file of succession/ is a case (contracts_cases.py) with one line {"tick":T,"upgrade":true}.
 Before it the texts of release 0.1 run at level 1; in succession/0.2/, those of 0.2 at level 2.
-Then every later version is deployed at level 2, in the order that docs/CONTRACTS.md gives; no row
+Then every later version is deployed at level 2, in the order that the manual gives; no row
 and no balance may change by that.
 Afterwards the old timers fire and business goes on. Last, all are deployed on an empty ledger.
 """
@@ -50,7 +50,7 @@ class Ledger(subprocess.Popen[str]):
 
 
 def in_order(names: list[str]) -> list[str]:
-    page = (ROOT / "docs/CONTRACTS.md").read_text()
+    page = (ROOT / "docs/reference/contracts/README.md").read_text()
     paragraph = next(part for part in page.split("\n\n") if "deployed first" in part)
     order = re.findall(r"`([a-z-]+)`", paragraph)
     return sorted(names, key=lambda name: order.index(name) if name in order else len(order))

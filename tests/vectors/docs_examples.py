@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Runs every example of docs/RULES.md and compares every message that the page shows.
+"""Runs every example of the pages that docs/RULES.md lists and compares every message shown.
 
-usage: docs_examples.py CONCORDAT PAGE...
+usage: docs_examples.py CONCORDAT
 
 Fenced blocks of a page, by the words behind the three backquotes:
   rules file=NAME    begins the text NAME; the blocks `rules` after it are added to its end
@@ -21,6 +21,8 @@ import re
 import subprocess
 import sys
 import tempfile
+
+from language_pages import language_pages
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
 DECLARATIONS = {"measure", "party", "term", "record", "table", "uses", "account", "on", "test",
@@ -65,8 +67,8 @@ def blocks_of(page):
 
 
 class Page:
-    def __init__(self, concordat, page, folder):
-        self.concordat, self.page, self.folder = concordat, page, folder
+    def __init__(self, concordat, folder):
+        self.concordat, self.page, self.folder = concordat, None, folder
         self.name, self.text, self.frame = None, "", False
         self.failures, self.counts, self.passed = [], {}, []
 
@@ -149,7 +151,8 @@ class Page:
             if not any(self.run(words[:n] + ["--help"])[0] == 0 for n in (1, 2) if words[:n]):
                 self.fail(line, f"there is no command 'concordat {command.strip()}'")
 
-    def check(self):
+    def check(self, page):
+        self.page = page
         failed = None
         for line, words, text in blocks_of(self.page):
             kind = words[0] if words else ""
@@ -172,6 +175,8 @@ class Page:
                 self.shell(line, text)
             elif kind not in ("text", "proto"):
                 self.fail(line, f"a block of unknown kind '{kind}'")
+        if failed is not None:
+            self.fail(line, "a block 'message' should follow")
 
 
 def missing_words(passed):
@@ -182,17 +187,13 @@ def missing_words(passed):
 
 
 def main():
-    if len(sys.argv) < 3:
+    if len(sys.argv) != 2:
         raise SystemExit(__doc__)
-    failures, passed, counts = [], [], {}
-    for page in sys.argv[2:]:
-        with tempfile.TemporaryDirectory() as folder:
-            one = Page(os.path.abspath(sys.argv[1]), page, folder)
-            one.check()
-        failures += one.failures
-        passed += one.passed
-        for kind, count in one.counts.items():
-            counts[kind] = counts.get(kind, 0) + count
+    with tempfile.TemporaryDirectory() as folder:
+        one = Page(os.path.abspath(sys.argv[1]), folder)
+        for page in language_pages():
+            one.check(page)
+    failures, passed, counts = one.failures, one.passed, one.counts
     failures += [f"'{word}' stands in no example that passes" for word in missing_words(passed)]
     for text in failures:
         print(text)

@@ -83,7 +83,7 @@ test(
 test(
   'docs_examples',
   python,
-  args: [files('docs_examples.py'), concordat, files('../../docs/RULES.md')],
+  args: [files('docs_examples.py'), concordat],
   suite: 'vectors',
   timeout: 120,
 )

@@ -11,6 +11,9 @@ import os
 import re
 import sys
 
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "vectors"))
+from language_pages import language_pages  # noqa: E402
+
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 MARK = "  …\n"
 DECLARATIONS = {"measure", "party", "term", "record", "table", "uses", "account", "on", "test"}
@@ -98,10 +101,10 @@ def without_tests(text):
 
 
 def examples():
-    """The examples of docs/RULES.md, each as a whole text (docs_examples.py says how they join)."""
+    """The examples of the manual, each as a whole text (docs_examples.py says how they join)."""
     frame = ""
-    for words, block in re.findall(r"^```rules([^\n]*)\n(.*?)^```", read(ROOT + "/docs/RULES.md"),
-                                   re.S | re.M):
+    pages = "".join(read(page) for page in language_pages())
+    for words, block in re.findall(r"^```rules([^\n]*)\n(.*?)^```", pages, re.S | re.M):
         if "frame=" in words:
             frame = block
         if block.startswith("rules 1") or frame == "":
