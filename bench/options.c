@@ -261,7 +261,8 @@ int options_parse(int argc, char **argv, struct options *ret)
         return 2;
     }
     if (ret->keys > ret->accounts || (ret->keys > 0 && (ret->events > 1 || ret->acks != NULL))) {
-        fputs("concordat-load: --keys needs as many --accounts, --events 1 and no --acks\n", stderr);
+        fputs("concordat-load: --keys needs as many --accounts, --events 1 and no --acks\n",
+              stderr);
         return 2;
     }
     return -1;

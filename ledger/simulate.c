@@ -13,6 +13,7 @@
 #include "ledger/govern.h"
 #include "ledger/read.h"
 #include "ledger/read_observer.h"
+#include "ledger/simulate.h"
 
 struct trial {
     struct ledger *shadow;

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "council.h"
+#include "ledger/simulate.h"
 #include "rules/rules.h"
 
 enum { ENERGIE, SOCIAL, VILLE };

@@ -10,6 +10,7 @@
 
 #include "council.h"
 #include "ledger/preview.h"
+#include "ledger/simulate.h"
 #include "ledger/timers_list.h"
 
 #define BONUS "test.bonus"
