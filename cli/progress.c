@@ -1,5 +1,6 @@
 #include "cli/progress.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <unistd.h>
 
@@ -32,9 +33,8 @@ void progress_begin(struct progress *p, const char *unit, size_t total, bool sil
                            .newer = {now_ns, 0}};
 }
 
-static void print_left(double seconds, char *ret, size_t size)
+static void print_left(unsigned long left, char *ret, size_t size)
 {
-    unsigned long left = (unsigned long)(seconds + 0.5);
     if (left < 100) {
         snprintf(ret, size, ", %lu s left", left);
     } else if (left < 5400) {
@@ -53,20 +53,20 @@ void progress_line(struct progress *p, uint64_t now_ns, size_t done, const char 
         p->older = p->newer;
         p->newer = (struct progress_mark){now_ns, done};
     }
-    double seconds = (double)(now_ns - p->older.at_ns) / 1e9;
-    double rate = seconds > 0 ? (double)(done - p->older.done) / seconds : 0;
-    if (rate > 0) {
-        snprintf(rate_text, sizeof rate_text, ", %.0f/s", rate);
+    const uint64_t ms = (now_ns - p->older.at_ns) / NS_PER_MS;
+    const uint64_t gained = ms > 0 ? done - p->older.done : 0;
+    if (gained > 0) {
+        snprintf(rate_text, sizeof rate_text, ", %" PRIu64 "/s", (gained * 1000 + ms / 2) / ms);
     }
-    if (rate > 0 && done < p->total) {
-        print_left((double)(p->total - done) / rate, left_text, sizeof left_text);
+    if (gained > 0 && done < p->total) {
+        print_left(((p->total - done) * ms / gained + 500) / 1000, left_text, sizeof left_text);
     }
     if (p->total == 0) {
         snprintf(ret, PROGRESS_LINE_SIZE, "%zu %s%s%s", done, p->unit, rate_text, more);
         return;
     }
     /* Rounded down: 100 % means that nothing is left. */
-    unsigned percent = done >= p->total ? 100 : (unsigned)(100.0 * (double)done / (double)p->total);
+    unsigned percent = done >= p->total ? 100 : (unsigned)(UINT64_C(100) * done / p->total);
     snprintf(ret, PROGRESS_LINE_SIZE, "%3u %%  %zu of %zu %s%s%s%s", percent, done, p->total,
              p->unit, rate_text, left_text, more);
 }
