@@ -4,10 +4,12 @@
 usage: lint.py [--build DIR] [--since COMMIT] [ROOT]
 
 Prints FILE:LINE: message for each finding; exit 1 if there is any, 77 if the machine lacks the
-history or a tool. What the tree of --since holds is left alone. New files are those that git
-tracks, or would track; DIR (default: ROOT/build) says how the build compiles C.
+history or a tool. It checks the files that git tracks or would track, except those in
+legacy_files.txt or in the tree of --since.
+DIR (default: ROOT/build) says how the build compiles C.
 """
 import argparse
+import contextlib
 import json
 import os
 import re
@@ -16,7 +18,7 @@ import subprocess
 import sys
 import tempfile
 
-SINCE = "144274c555e06aa4674c2a91a243688be3b4f308"  # the last commit before the checks began
+LEGACY = "tests/tidy/legacy_files.txt"
 COLUMNS = "100"
 CHECKS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../.clang-tidy")
 SHEBANG = re.compile(rb"#!\s*\S*/(?:env\s+)?(?:(python)|(?:ba|da)?(sh))[\d.]*\b")
@@ -48,10 +50,10 @@ def new_files(root, since):
         raise Skip("no git history here, so nobody knows which files are new; a clone has it")
     need("git")
     names = set(git(root, "ls-files", "-z", "-co", "--exclude-standard"))
-    names -= set(git(root, "ls-tree", "-r", "-z", "--name-only", since))
-    # An older file that moved is no new one: behind each score stand its old and its new name.
-    moves = git(root, "diff", "-z", "-M", "--diff-filter=R", "--name-status", since)
-    names -= set(moves[2::3])
+    if since:
+        names -= set(git(root, "ls-tree", "-r", "-z", "--name-only", since))
+    with contextlib.suppress(FileNotFoundError), open(os.path.join(root, LEGACY)) as f:
+        names -= set(f.read().splitlines())
     return sorted(n for n in names if os.path.isfile(os.path.join(root, n)))
 
 
@@ -188,7 +190,7 @@ def main():
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("root", nargs="?", default=os.path.join(os.path.dirname(__file__), "../.."))
     parser.add_argument("--build")
-    parser.add_argument("--since", default=SINCE)
+    parser.add_argument("--since")
     args = parser.parse_args()
     root = os.path.realpath(args.root)
     try:

@@ -68,6 +68,14 @@ def check_faults(root, fail):
         os.remove(os.path.join(root, name))
 
 
+def check_legacy(root, fail):
+    """A listed file is skipped, however little it resembles the one that it was."""
+    write(root, {"moved.py": "import os\n", "tests/tidy/legacy_files.txt": "moved.py\n"})
+    run = lint(root)
+    if run.returncode != 0:
+        fail("a legacy file", run)
+
+
 def check_skips(root, fail):
     """Without the history, without a tool that is needed, without git's folder."""
     write(root, {"x.c": CLEAN["x.c"]})
@@ -110,7 +118,8 @@ def main():
         for name in CLEAN:
             os.remove(os.path.join(root, name))
         check_faults(root, fail)
-        count = 1 + len(FAULTS) + check_skips(root, fail)
+        check_legacy(root, fail)
+        count = 2 + len(FAULTS) + check_skips(root, fail)
     print(f"lint_selftest: {count - len(failures)} of {count} cases")
     return 1 if failures else 0
 
