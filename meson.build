@@ -99,7 +99,7 @@ base_dep = declare_dependency(link_with: base_lib, include_directories: root_inc
 subdir('crypto')
 subdir('rules')
 subdir('storage')
-subdir('meter')
+subdir('formats/meter')
 subdir('bill')
 subdir('proto')
 subdir('net')

@@ -8,7 +8,7 @@
 #include "base/hex.h"
 #include "base/map.h"
 #include "crypto/sha256.h"
-#include "meter/archive.h"
+#include "formats/meter/archive.h"
 #include "rules/civil.h"
 
 enum {

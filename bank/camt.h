@@ -12,7 +12,7 @@
 
 #include "bank/sepa.h"
 #include "base/arena.h"
-#include "meter/findings.h"
+#include "formats/meter/findings.h"
 
 enum {
     CAMT_ITEMS_MAX = 200000, /* statements, entries, payments, each; their sums fit 64 bits */

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "meter/decimal.h"
+#include "formats/meter/decimal.h"
 #include "rules/civil.h"
 
 enum { NAME_CHARS_MAX = 31, GROWTH = 1024 };

@@ -3,7 +3,7 @@
 #define BANK_CAMT_XML_H
 
 #include "bank/camt.h"
-#include "meter/xml.h"
+#include "formats/meter/xml.h"
 
 struct camt_xml;
 

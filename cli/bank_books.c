@@ -8,7 +8,7 @@
 #include "cli/mirror.h"
 #include "cli/progress.h"
 #include "crypto/random.h"
-#include "meter/decimal.h"
+#include "formats/meter/decimal.h"
 #include "rules/civil.h"
 #include "rules/intake.h"
 

@@ -11,7 +11,7 @@
 #include "cli/people.h"
 #include "cli/show.h"
 #include "cli/words.h"
-#include "meter/words.h"
+#include "formats/meter/words.h"
 #include "rules/civil.h"
 
 enum { TOLD_MAX = 1 << 20, TEXTS_MAX = 1 << 30, NAMED_MAX = 5 };

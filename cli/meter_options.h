@@ -3,8 +3,8 @@
 #define CLI_METER_OPTIONS_H
 
 #include "cli/command.h"
-#include "meter/meter.h"
-#include "meter/points.h"
+#include "formats/meter/meter.h"
+#include "formats/meter/points.h"
 
 /* For option tables. */
 #define METER_OPTIONS                                                                              \

@@ -5,14 +5,14 @@
 
 #include "base/mem.h"
 #include "cli/people_parts.h"
-#include "meter/file.h"
-#include "meter/layout.h"
-#include "meter/moment.h"
+#include "formats/meter/file.h"
+#include "formats/meter/layout.h"
+#include "formats/meter/moment.h"
 #include "rules/civil.h"
 
 #define PEOPLE_ARENA ((size_t)2 << 30)
 
-/* Folded (meter/words.h). Of each column the English ones, then the others. */
+/* Folded (formats/meter/words.h). Of each column the English ones, then the others. */
 static const char *const HEADINGS[PEOPLE_COLUMNS][2] = {
     [PEOPLE_PARTY] = {"party|member|who", "partie|membre|partei|mitglied|partij|lid"},
     [PEOPLE_NAME] = {"name|account holder", "nom|titulaire|kontoinhaber|naam|rekeninghouder"},

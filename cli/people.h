@@ -8,7 +8,7 @@
 
 #include "base/arena.h"
 #include "base/map.h"
-#include "meter/findings.h"
+#include "formats/meter/findings.h"
 
 enum { PEOPLE_MAX = 200000, PEOPLE_CELL_MAX = 400 };
 

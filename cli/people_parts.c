@@ -2,9 +2,9 @@
 
 #include <string.h>
 
-#include "meter/layout.h"
+#include "formats/meter/layout.h"
 
-/* Folded (meter/words.h). */
+/* Folded (formats/meter/words.h). */
 static const char *const HEADINGS[PEOPLE_PARTS] = {
     [PART_FIRST_NAME] = "first name|firstname|first names|given name|given names|forename|prenom|"
                         "prenoms|prenom s|vorname|vornamen|vorname n|voornaam|voornamen",

@@ -4,7 +4,7 @@
 #define CLI_PEOPLE_PARTS_H
 
 #include "cli/people.h"
-#include "meter/table.h"
+#include "formats/meter/table.h"
 
 enum people_part {
     PART_FIRST_NAME,

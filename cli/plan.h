@@ -9,8 +9,8 @@
 
 #include "cli/law.h"
 #include "cli/roster.h"
-#include "meter/meter.h"
-#include "meter/points.h"
+#include "formats/meter/meter.h"
+#include "formats/meter/points.h"
 #include "rules/intake_days.h"
 
 enum { PLAN_INTAKES_MAX = 8, PLAN_TOLD_MAX = 1 << 20 };

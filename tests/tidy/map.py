@@ -14,7 +14,7 @@ import sys
 
 from tidy import LAYER, tracked
 
-FOLDERS = {*LAYER, "bench", "deploy", "tests"}
+FOLDERS = {*LAYER, "formats", "bench", "deploy", "tests"}
 KINDS = (".c", ".h", ".py")
 ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../.."))
 

@@ -11,7 +11,7 @@ import re
 import subprocess
 import sys
 
-LAYER = {"base": 0, "crypto": 1, "rules": 1, "storage": 1, "proto": 2, "net": 2, "meter": 2,
+LAYER = {"base": 0, "crypto": 1, "rules": 1, "storage": 1, "proto": 2, "net": 2, "formats/meter": 2,
          "bill": 2, "bank": 3, "ledger": 3, "consensus": 3, "verify": 3, "server": 4, "audit": 4,
          "cli": 5, "gateway": 5, "clients": 6}
 
@@ -40,8 +40,8 @@ FOREIGN = {
     r"zlib\.h": ["gateway/site.c"],
     r"histedit\.h": ["cli/prompt.c"],
     r"jansson\.h": ["cli/", "clients/c/", "gateway/", "tests/"],
-    r"expat\.h": ["meter/", "tests/"],
-    r"zip\.h": ["meter/", "bill/xlsx.c", "tests/"],
+    r"expat\.h": ["formats/meter/", "tests/"],
+    r"zip\.h": ["formats/meter/", "bill/xlsx.c", "tests/"],
     r"cmocka\.h": ["tests/"],
 }
 
@@ -92,11 +92,16 @@ def line_of(text, at):
     return text.count("\n", 0, at) + 1
 
 
+def layer_of(name):
+    nested = "/".join(name.split("/")[:2])
+    return nested if nested in LAYER else name.split("/")[0]
+
+
 def check_includes(name, text, report):
-    folder = name.split("/")[0]
+    folder = layer_of(name)
     for m in re.finditer(r'^[ \t]*#[ \t]*include[ \t]*(["<])([^">]+)[">]', text, re.M):
         header, line = m.group(2), line_of(text, m.start())
-        target = header.split("/")[0]
+        target = layer_of(header)
         if folder in LAYER and m.group(1) == '"' and target in LAYER and target != folder:
             if LAYER[target] >= LAYER[folder]:
                 report(name, line, f"{folder}/ may not include {header}: includes only point down")
@@ -136,7 +141,7 @@ def check_rooms(names, root, report):
 
 
 def check_banned(name, code, report):
-    folder = name.split("/")[0]
+    folder = layer_of(name)
     if folder not in LAYER or name.startswith("base/clock.c"):
         return
     for pattern, where, instead in BANNED:

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/require.h"
-#include "meter/meter.h"
+#include "formats/meter/meter.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

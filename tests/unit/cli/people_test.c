@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "cli/people.h"
-#include "tests/unit/meter/try.h"
+#include "tests/unit/formats/meter/try.h"
 
 struct example {
     const char *headings, *cells, *expected;

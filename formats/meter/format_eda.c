@@ -1,0 +1,138 @@
+/* EDA, the data exchange of Austria's energy market: the workbook of a community, which eegfaktura
+ * reads and writes, too. Labels in the first column, a column for each of a meter's amounts. */
+#include <stdlib.h>
+
+#include "base/mem.h"
+#include "formats/meter/layout.h"
+
+enum { HAS_METERS = 1, HAS_SIDES = 2, HAS_CODES = 4, HAS_ALL = 7, IS_LOG = 8 };
+
+/* What a metercode is: the meter's total, its part by a participation factor, or neither. */
+enum amount { AMOUNT_OTHER, AMOUNT_TOTAL, AMOUNT_FACTOR };
+
+static bool begins(const char *text, const char *with)
+{
+    return strncmp(text, with, strlen(with)) == 0;
+}
+
+static enum amount amount_of(struct bytes code)
+{
+    char folded[HEADING_MAX];
+    words_fold(code, folded);
+    if (begins(folded, "gesamtverbrauch") ||
+        begins(folded, "gesamte gemeinschaftliche erzeugung")) {
+        return AMOUNT_TOTAL;
+    }
+    bool part = begins(folded, "anteil") || begins(folded, "eigendeckung") ||
+                strstr(folded, "uberschuss") != NULL;
+    return !part && words_have(folded, "teilnahmefaktor") ? AMOUNT_FACTOR : AMOUNT_OTHER;
+}
+
+/* The labels stand in any order: there is a value for every column but the first, and values[i] is
+ * column i + 1, until all labels are known. */
+static void make_columns(struct layout *l, const struct row *row)
+{
+    for (uint32_t i = (uint32_t)l->value_count + 1; i < row->count; i++) {
+        (void)layout_value(l, i, bytes_of(NULL, 0), METER_ASK, unit_read(bytes_text("kWh")));
+    }
+}
+
+static void take_labels(struct layout *l, const struct row *row, uint32_t label)
+{
+    char folded[HEADING_MAX];
+    make_columns(l, row);
+    for (uint32_t i = 1; i < row->count; i++) {
+        struct value_column *v = &l->values[i - 1];
+        struct bytes text = row->cells[i].text;
+        if (label == HAS_SIDES) {
+            v->side = words_side(words_fold(text, folded));
+        } else if (label == HAS_CODES) {
+            v->state = amount_of(text);
+        } else if (text.size > 0) {
+            free(v->meter);
+            v->meter = mem_new(1, text.size + 1);
+            memcpy(v->meter, text.data, text.size);
+            l->state |= strcmp(v->meter, "QoV") == 0 ? IS_LOG : 0;
+        }
+    }
+    l->state |= label;
+}
+
+/* The total of the same meter, where a column with its factor is to count instead. */
+static struct value_column *total_of(struct layout *l, const struct value_column *factor)
+{
+    for (size_t i = 0; i < l->value_count; i++) {
+        struct value_column *v = &l->values[i];
+        if (v->state == AMOUNT_TOTAL && v->meter != NULL && strcmp(v->meter, factor->meter) == 0 &&
+            v->side == factor->side && v->instead == NO_COLUMN) {
+            return v;
+        }
+    }
+    return NULL;
+}
+
+/* Keeps the columns that count; the others are parts of them, sums or qualities. */
+static void keep_totals(struct layout *l)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < l->value_count; i++) {
+        struct value_column *v = &l->values[i];
+        if (v->meter == NULL || strcmp(v->meter, "TOTAL") == 0) {
+            v->state = AMOUNT_OTHER;
+        } else if (strcmp(v->meter, "MM") == 0) {
+            v->state = AMOUNT_OTHER;
+            l->values[i == 0 ? 0 : i - 1].quality = v->column;
+        } else if (v->state == AMOUNT_FACTOR) {
+            struct value_column *total = total_of(l, v);
+            if (total != NULL) {
+                total->instead = v->column;
+                v->state = AMOUNT_OTHER;
+            }
+        }
+    }
+    for (size_t i = 0; i < l->value_count; i++) {
+        struct value_column v = l->values[i];
+        l->values[i].meter = NULL;
+        if (v.state == AMOUNT_OTHER) {
+            free(v.meter);
+        } else {
+            l->values[kept++] = v;
+        }
+    }
+    if (kept < l->value_count) {
+        layout_other(l, 0, bytes_text("parts of the totals, sums"), true);
+    }
+    l->value_count = kept;
+}
+
+const char EDA_FORMAT[] = "EDA workbook of a community";
+
+bool eda_heading(struct layout *l, const struct row *row)
+{
+    char label[HEADING_MAX];
+    words_fold(row_text(row, 0), label);
+    uint32_t kind = strcmp(label, "meteringpointid") == 0    ? HAS_METERS
+                    : strcmp(label, "energy direction") == 0 ? HAS_SIDES
+                    : strcmp(label, "metercode") == 0        ? HAS_CODES
+                                                             : 0;
+    if (kind != 0 && (l->state & kind) == 0) {
+        take_labels(l, row, kind);
+    }
+    bool data = row->cells[0].text.size > 0 && row->cells[0].text.data[0] >= '0' &&
+                row->cells[0].text.data[0] <= '9';
+    /* eegfaktura's log of qualities repeats some rows of the sheet before it. */
+    if (l->state != HAS_ALL || !data) {
+        return false;
+    }
+    keep_totals(l);
+    l->format = EDA_FORMAT;
+    l->zone = "Europe/Vienna";
+    l->step_s = METER_QUARTER_S;
+    l->date = l->time = 0;
+    l->with_data = true;
+    if (l->value_count == 0) {
+        l->refusal = "no column has a meter's total (Gesamtverbrauch, Gesamte gemeinschaftliche "
+                     "Erzeugung): ask for the report with energy data";
+    }
+    return true;
+}
