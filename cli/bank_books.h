@@ -4,11 +4,11 @@
 
 #include <jansson.h>
 
-#include "bank/match.h"
 #include "cli/bank_holders.h"
 #include "cli/law.h"
 #include "cli/request.h"
 #include "cli/unsigned.h"
+#include "formats/bank/match.h"
 
 /* For option tables. */
 #define BANK_PEOPLE_OPTIONS                                                                        \

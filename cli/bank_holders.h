@@ -2,8 +2,8 @@
 #ifndef CLI_BANK_HOLDERS_H
 #define CLI_BANK_HOLDERS_H
 
-#include "bank/sepa.h"
 #include "cli/people.h"
+#include "formats/bank/sepa.h"
 
 struct holders {
     struct people people;

@@ -7,7 +7,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "bank/pain.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "cli/bank_books.h"
@@ -17,6 +16,7 @@
 #include "cli/proofs.h"
 #include "cli/show.h"
 #include "crypto/sha256.h"
+#include "formats/bank/pain.h"
 #include "rules/civil.h"
 
 enum { AHEAD_DAYS_MAX = 366, FILE_BYTES_MAX = 1 << 30 };

@@ -12,7 +12,7 @@ import subprocess
 import sys
 
 LAYER = {"base": 0, "crypto": 1, "rules": 1, "storage": 1, "proto": 2, "net": 2, "formats/meter": 2,
-         "bill": 2, "bank": 3, "ledger": 3, "consensus": 3, "verify": 3, "server": 4, "audit": 4,
+         "bill": 2, "formats/bank": 3, "ledger": 3, "consensus": 3, "verify": 3, "server": 4, "audit": 4,
          "cli": 5, "gateway": 5, "clients": 6}
 
 # Rooms of server/ -> those whose functions they may call and whose headers they may include. What

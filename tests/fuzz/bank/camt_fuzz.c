@@ -1,7 +1,7 @@
 /* Targets: camt_read with one file of any bytes, and match_run on what it takes. No cent is lost or
  * made on the way. */
-#include "bank/match.h"
-#include "tests/unit/bank/statement.h"
+#include "formats/bank/match.h"
+#include "tests/unit/formats/bank/statement.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -1,8 +1,8 @@
-/* One XML document of bank/camt.h. */
-#ifndef BANK_CAMT_XML_H
-#define BANK_CAMT_XML_H
+/* One XML document of formats/bank/camt.h. */
+#ifndef FORMATS_BANK_CAMT_XML_H
+#define FORMATS_BANK_CAMT_XML_H
 
-#include "bank/camt.h"
+#include "formats/bank/camt.h"
 #include "formats/meter/xml.h"
 
 struct camt_xml;

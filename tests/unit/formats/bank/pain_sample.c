@@ -2,7 +2,7 @@
  * the weekdays of two centuries on which TARGET is closed. */
 #include <stdio.h>
 
-#include "bank/pain.h"
+#include "formats/bank/pain.h"
 #include "rules/civil.h"
 
 static int print_closed_days(void)

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "bank/sepa.h"
+#include "formats/bank/sepa.h"
 #include "rules/civil.h"
 
 static void numbers_are_read_or_refused(void **state)

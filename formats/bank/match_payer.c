@@ -1,4 +1,4 @@
-#include "bank/match_payer.h"
+#include "formats/bank/match_payer.h"
 
 #include <ctype.h>
 #include <strings.h>

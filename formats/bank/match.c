@@ -1,11 +1,11 @@
-#include "bank/match.h"
+#include "formats/bank/match.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "bank/match_payer.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "formats/bank/match_payer.h"
 
 enum {
     GROWTH = 256,

@@ -1,4 +1,4 @@
-#include "bank/sepa.h"
+#include "formats/bank/sepa.h"
 
 #include <assert.h>
 #include <stdio.h>

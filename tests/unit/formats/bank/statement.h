@@ -1,13 +1,13 @@
 /* Statements for tests, put together of string literals. Days are of August 2026. */
-#ifndef TESTS_UNIT_BANK_STATEMENT_H
-#define TESTS_UNIT_BANK_STATEMENT_H
+#ifndef TESTS_UNIT_FORMATS_BANK_STATEMENT_H
+#define TESTS_UNIT_FORMATS_BANK_STATEMENT_H
 
 #include <stdio.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "bank/camt.h"
 #include "base/require.h"
+#include "formats/bank/camt.h"
 
 #define OWN "FR1420041010050500013M02606"
 #define ANN "DE89370400440532013000"

@@ -1,7 +1,7 @@
 /* What all SEPA files share: account numbers, identifiers, the character set, business days.
  * Amounts are cents of a euro; days are those of rules/civil.h. */
-#ifndef BANK_SEPA_H
-#define BANK_SEPA_H
+#ifndef FORMATS_BANK_SEPA_H
+#define FORMATS_BANK_SEPA_H
 
 #include <stdbool.h>
 #include <stddef.h>

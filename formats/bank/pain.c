@@ -1,4 +1,4 @@
-#include "bank/pain.h"
+#include "formats/bank/pain.h"
 
 #include <stdio.h>
 

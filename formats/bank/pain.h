@@ -1,10 +1,10 @@
 /* Orders to a bank, ISO 20022: SEPA Core direct debits (pain.008) and credit transfers (pain.001).
  * One file is one batch, and the same batch gives the same bytes. */
-#ifndef BANK_PAIN_H
-#define BANK_PAIN_H
+#ifndef FORMATS_BANK_PAIN_H
+#define FORMATS_BANK_PAIN_H
 
-#include "bank/sepa.h"
 #include "base/buf.h"
+#include "formats/bank/sepa.h"
 
 enum pain_edition {
     PAIN_2019, /* pain.008.001.08, pain.001.001.09 */

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "tests/unit/bank/statement.h"
+#include "tests/unit/formats/bank/statement.h"
 
 #define FILE_OF(closing, entries) DOCUMENT(STATEMENT(closing, entries))
 #define FIVE(more) FILE_OF(IN("5"), ENTRY(IN("5.00"), "17", "REF00001", more))

@@ -1,4 +1,4 @@
-#include "bank/camt_xml.h"
+#include "formats/bank/camt_xml.h"
 
 #include <stdio.h>
 #include <stdlib.h>

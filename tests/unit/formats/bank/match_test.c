@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "bank/match.h"
-#include "tests/unit/bank/statement.h"
+#include "formats/bank/match.h"
+#include "tests/unit/formats/bank/statement.h"
 
 enum { AUGUST_17 = 20682, BOOKINGS_MAX = 32, ORDERS = 3 };
 

@@ -6,11 +6,11 @@
  * gives the same references whenever it is read, and what is there makes no step.
  *
  * What is in doubt makes no step either: it is left, with the remedy. */
-#ifndef BANK_MATCH_H
-#define BANK_MATCH_H
+#ifndef FORMATS_BANK_MATCH_H
+#define FORMATS_BANK_MATCH_H
 
-#include "bank/camt.h"
 #include "base/map.h"
+#include "formats/bank/camt.h"
 
 enum match_state { MATCH_OPEN, MATCH_BOOKED, MATCH_WITHDRAWN };
 

@@ -1,13 +1,13 @@
-#include "bank/camt.h"
+#include "formats/bank/camt.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
 
-#include "bank/camt_xml.h"
 #include "base/hex.h"
 #include "base/map.h"
 #include "crypto/sha256.h"
+#include "formats/bank/camt_xml.h"
 #include "formats/meter/archive.h"
 #include "rules/civil.h"
 

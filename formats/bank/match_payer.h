@@ -1,8 +1,8 @@
-/* Whose a payment is that bears no id of an order (bank/match.h). */
-#ifndef BANK_MATCH_PAYER_H
-#define BANK_MATCH_PAYER_H
+/* Whose a payment is that bears no id of an order (formats/bank/match.h). */
+#ifndef FORMATS_BANK_MATCH_PAYER_H
+#define FORMATS_BANK_MATCH_PAYER_H
 
-#include "bank/match.h"
+#include "formats/bank/match.h"
 
 /* Fills by_name and by_party. */
 void match_payer_index(struct match *m);

@@ -7,11 +7,11 @@
  *   payment    what an entry is made of: its details, or the entry itself; they add up to it
  *
  * Amounts are cents, above zero for money that came in. With a fault nothing may be used. */
-#ifndef BANK_CAMT_H
-#define BANK_CAMT_H
+#ifndef FORMATS_BANK_CAMT_H
+#define FORMATS_BANK_CAMT_H
 
-#include "bank/sepa.h"
 #include "base/arena.h"
+#include "formats/bank/sepa.h"
 #include "formats/meter/findings.h"
 
 enum {
