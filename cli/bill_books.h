@@ -1,5 +1,5 @@
-/* The two ways in which contracts keep a month's bills, each read into the terms of bill/bill.h. A
- * contract is known by its tables, not by its name. */
+/* The two ways in which contracts keep a month's bills, each read into the terms of
+ * formats/bill/bill.h. A contract is known by its tables, not by its name. */
 #ifndef CLI_BILL_BOOKS_H
 #define CLI_BILL_BOOKS_H
 

@@ -1,10 +1,10 @@
-/* A month of a contract, from the ledger into the terms of bill/bill.h: documents, energy and
- * accounts, as far as the profile sees them. */
+/* A month of a contract, from the ledger into the terms of formats/bill/bill.h: documents, energy
+ * and accounts, as far as the profile sees them. */
 #ifndef CLI_BILL_FETCH_H
 #define CLI_BILL_FETCH_H
 
-#include "bill/bill.h"
 #include "cli/session.h"
+#include "formats/bill/bill.h"
 
 /* Adds to a month that bill_init has begun. Members that are `wanted` already are the only ones
  * that get a bill; if none is, all of the month whose account the reader sees become so. INVALID:

@@ -6,9 +6,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "bill/csv.h"
-#include "bill/html.h"
-#include "bill/xlsx.h"
+#include "formats/bill/csv.h"
+#include "formats/bill/html.h"
+#include "formats/bill/xlsx.h"
 #include "rules/civil.h"
 
 #define FILE_MAX ((size_t)1 << 30)

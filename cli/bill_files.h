@@ -3,8 +3,8 @@
 #ifndef CLI_BILL_FILES_H
 #define CLI_BILL_FILES_H
 
-#include "bill/voice.h"
 #include "cli/command.h"
+#include "formats/bill/voice.h"
 
 /* Whether any is asked for. */
 bool bill_files_asked(const struct given *g);

@@ -4,7 +4,7 @@
 
 #include <jansson.h>
 
-#include "bill/voice.h"
+#include "formats/bill/voice.h"
 
 /* A new object; its sentences are in the voice's language. */
 json_t *bill_json(const struct voice *v, const struct bill_month *m, const struct bill_member *one);

@@ -5,8 +5,8 @@
 
 #include <jansson.h>
 
-#include "bill/bill.h"
 #include "cli/law.h"
+#include "formats/bill/bill.h"
 #include "rules/civil.h"
 
 struct bill_source {

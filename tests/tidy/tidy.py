@@ -12,7 +12,7 @@ import subprocess
 import sys
 
 LAYER = {"base": 0, "crypto": 1, "rules": 1, "storage": 1, "proto": 2, "net": 2, "formats/meter": 2,
-         "bill": 2, "formats/bank": 3, "ledger": 3, "consensus": 3, "verify": 3, "server": 4, "audit": 4,
+         "formats/bill": 2, "formats/bank": 3, "ledger": 3, "consensus": 3, "verify": 3, "server": 4, "audit": 4,
          "cli": 5, "gateway": 5, "clients": 6}
 
 # Rooms of server/ -> those whose functions they may call and whose headers they may include. What
@@ -41,7 +41,7 @@ FOREIGN = {
     r"histedit\.h": ["cli/prompt.c"],
     r"jansson\.h": ["cli/", "clients/c/", "gateway/", "tests/"],
     r"expat\.h": ["formats/meter/", "tests/"],
-    r"zip\.h": ["formats/meter/", "bill/xlsx.c", "tests/"],
+    r"zip\.h": ["formats/meter/", "formats/bill/xlsx.c", "tests/"],
     r"cmocka\.h": ["tests/"],
 }
 

@@ -1,6 +1,6 @@
 /* bill_compose: lines become documents, documents go to their members, and what does not agree
  * becomes a notice. */
-#include "bill/bill.h"
+#include "formats/bill/bill.h"
 
 #include <stdlib.h>
 #include <strings.h>

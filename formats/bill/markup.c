@@ -1,4 +1,4 @@
-#include "bill/markup.h"
+#include "formats/bill/markup.h"
 
 #include "base/require.h"
 

@@ -1,10 +1,10 @@
 /* Bills as one HTML page that prints on A4 and needs no other file, no script and no network.
  *
  *   html_begin > html_bill, for each member > html_end */
-#ifndef BILL_HTML_H
-#define BILL_HTML_H
+#ifndef FORMATS_BILL_HTML_H
+#define FORMATS_BILL_HTML_H
 
-#include "bill/markup.h"
+#include "formats/bill/markup.h"
 
 /* whose: for the page's title; NULL if it has several bills. */
 void html_begin(const struct markup *k, const struct bill_month *m,

@@ -1,8 +1,8 @@
 /* July 2026 of a household, in parts that tests put together. Its figures are the worked example of
  * energy sharing: 120.230 kWh at 0.13 EUR with 20 % VAT, 60.115 kWh at 0.12 EUR without, and a fee
  * of 2.00 EUR make 28.37 EUR. */
-#ifndef TESTS_UNIT_BILL_SAMPLE_H
-#define TESTS_UNIT_BILL_SAMPLE_H
+#ifndef TESTS_UNIT_FORMATS_BILL_SAMPLE_H
+#define TESTS_UNIT_FORMATS_BILL_SAMPLE_H
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-#include "bill/bill.h"
+#include "formats/bill/bill.h"
 
 enum { JULY = 20635, ISSUED = JULY + 33, FULL = 200000 };
 

@@ -1,4 +1,4 @@
-#include "bill/html_document.h"
+#include "formats/bill/html_document.h"
 
 void html_table(const struct markup *k, size_t first_number, const enum bill_word *headings)
 {

@@ -1,9 +1,9 @@
 /* Words, numbers and dates of a bill in one language, as plain text in the voice's arena. */
-#ifndef BILL_VOICE_H
-#define BILL_VOICE_H
+#ifndef FORMATS_BILL_VOICE_H
+#define FORMATS_BILL_VOICE_H
 
-#include "bill/bill.h"
-#include "bill/words_list.h"
+#include "formats/bill/bill.h"
+#include "formats/bill/words_list.h"
 
 enum bill_word {
 #define BILL_WORD_ENUM(name, en, fr, nl, de) SAY_##name,

@@ -1,4 +1,4 @@
-#include "bill/picture.h"
+#include "formats/bill/picture.h"
 
 #include "rules/civil.h"
 

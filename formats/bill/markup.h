@@ -1,9 +1,9 @@
 /* HTML and XML are written here alone, so that no text of a user becomes markup. */
-#ifndef BILL_MARKUP_H
-#define BILL_MARKUP_H
+#ifndef FORMATS_BILL_MARKUP_H
+#define FORMATS_BILL_MARKUP_H
 
 #include "base/buf.h"
-#include "bill/voice.h"
+#include "formats/bill/voice.h"
 
 struct markup {
     struct voice voice;

@@ -1,7 +1,7 @@
 /* Each language's way to write numbers and days, and the table of words. */
-#include "bill/voice.h"
+#include "formats/bill/voice.h"
 
-#include "tests/unit/bill/sample.h"
+#include "tests/unit/formats/bill/sample.h"
 
 #define BLANK "\u00a0"
 

@@ -1,8 +1,8 @@
 /* The energy of a month as a picture (SVG): a bar a day, its local part at the foot. */
-#ifndef BILL_PICTURE_H
-#define BILL_PICTURE_H
+#ifndef FORMATS_BILL_PICTURE_H
+#define FORMATS_BILL_PICTURE_H
 
-#include "bill/markup.h"
+#include "formats/bill/markup.h"
 
 /* The colours are the page's: classes `local` and `rest`. label: for who cannot see it. */
 void picture_put(const struct markup *k, const struct bill_month *m, const struct bill_energy *e,

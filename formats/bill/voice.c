@@ -1,4 +1,4 @@
-#include "bill/voice.h"
+#include "formats/bill/voice.h"
 
 #include "base/require.h"
 #include "base/utf8.h"

@@ -1,11 +1,11 @@
 /* Tables as a workbook (ECMA-376): numbers are numbers, days are dates, and a text is never a
  * formula. The same tables give the same bytes. */
-#ifndef BILL_XLSX_H
-#define BILL_XLSX_H
+#ifndef FORMATS_BILL_XLSX_H
+#define FORMATS_BILL_XLSX_H
 
 #include "base/buf.h"
 #include "base/err.h"
-#include "bill/sheets.h"
+#include "formats/bill/sheets.h"
 
 /* Appends the file. LIMIT: it is larger than `out` may be; IO: libzip has failed. */
 err xlsx_put(const struct voice *v, const struct sheet *sheets, size_t count, struct buf *out,

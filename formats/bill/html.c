@@ -1,7 +1,7 @@
-#include "bill/html.h"
+#include "formats/bill/html.h"
 
-#include "bill/html_document.h"
-#include "bill/picture.h"
+#include "formats/bill/html_document.h"
+#include "formats/bill/picture.h"
 
 enum { CLAUSES_MAX = 16 };
 

@@ -1,4 +1,4 @@
-#include "bill/bill.h"
+#include "formats/bill/bill.h"
 
 #include <stdlib.h>
 

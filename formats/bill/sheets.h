@@ -1,9 +1,9 @@
 /* A month as tables for the accountant: typed cells, without sums, so that they can be sorted and
  * filtered. xlsx.h and csv.h write them. */
-#ifndef BILL_SHEETS_H
-#define BILL_SHEETS_H
+#ifndef FORMATS_BILL_SHEETS_H
+#define FORMATS_BILL_SHEETS_H
 
-#include "bill/voice.h"
+#include "formats/bill/voice.h"
 
 enum sheet_type {
     SHEET_TEXT,

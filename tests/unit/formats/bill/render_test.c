@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "bill/csv.h"
-#include "bill/html.h"
-#include "tests/unit/bill/sample.h"
+#include "formats/bill/csv.h"
+#include "formats/bill/html.h"
+#include "tests/unit/formats/bill/sample.h"
 
 enum { TEXT_MAX = 1 << 20 };
 

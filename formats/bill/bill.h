@@ -12,8 +12,8 @@
  *
  * Units: energy in mWh, money in cents, prices in 0.00001 EUR/kWh, rates in 0.0001 %, days since
  * 1970. All are below BILL_NUMBER_MAX, so that sums fit. Texts live in the month's arena. */
-#ifndef BILL_BILL_H
-#define BILL_BILL_H
+#ifndef FORMATS_BILL_BILL_H
+#define FORMATS_BILL_BILL_H
 
 #include "base/arena.h"
 #include "base/map.h"

@@ -1,8 +1,8 @@
 /* All words of a bill. A row: name, then English, French, Dutch, German; one that is missing does
  * not compile. %1 to %4 stand for what differs, in any order, and all languages have the same
- * (tests/unit/bill/voice_test.c); %% is the sign itself. The words fit any number. */
-#ifndef BILL_WORDS_LIST_H
-#define BILL_WORDS_LIST_H
+ * (tests/unit/formats/bill/voice_test.c); %% is the sign itself. The words fit any number. */
+#ifndef FORMATS_BILL_WORDS_LIST_H
+#define FORMATS_BILL_WORDS_LIST_H
 
 #define BILL_WORDS(X)                                                                              \
     /* ---- numbers and dates ---- */                                                              \

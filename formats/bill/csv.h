@@ -1,10 +1,10 @@
 /* One table as a spreadsheet of the language opens it: UTF-8 with a byte order mark; in English
  * commas and decimal points, else semicolons and decimal commas; dates as 2026-07-01. */
-#ifndef BILL_CSV_H
-#define BILL_CSV_H
+#ifndef FORMATS_BILL_CSV_H
+#define FORMATS_BILL_CSV_H
 
 #include "base/buf.h"
-#include "bill/sheets.h"
+#include "formats/bill/sheets.h"
 
 /* A text that a spreadsheet would take for a formula gets an apostrophe before it. */
 void csv_put(const struct voice *v, const struct sheet *s, struct buf *out);

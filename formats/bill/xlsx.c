@@ -1,11 +1,11 @@
-#include "bill/xlsx.h"
+#include "formats/bill/xlsx.h"
 
 #include <assert.h>
 #include <zip.h>
 
 #include "base/require.h"
 #include "base/utf8.h"
-#include "bill/markup.h"
+#include "formats/bill/markup.h"
 
 #define XML "<?xml version=\"1.0\" encoding=\"UTF-8\" standalone=\"yes\"?>\n"
 #define SCHEMAS "http://schemas.openxmlformats.org/"

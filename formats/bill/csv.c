@@ -1,4 +1,4 @@
-#include "bill/csv.h"
+#include "formats/bill/csv.h"
 
 #include "rules/civil.h"
 

@@ -1,4 +1,4 @@
-#include "bill/sheets.h"
+#include "formats/bill/sheets.h"
 
 #include "base/require.h"
 

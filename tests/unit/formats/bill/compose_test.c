@@ -1,5 +1,5 @@
 /* Documents, sums and notices, from lines as a ledger has them. */
-#include "tests/unit/bill/sample.h"
+#include "tests/unit/formats/bill/sample.h"
 
 #define NOTICES(one, ...) check_notices(one, (const enum bill_remark[]){__VA_ARGS__, BILL_REMARKS})
 

@@ -1,8 +1,8 @@
 /* An invoice, a credit note or a debit note, as a part of a bill's page. */
-#ifndef BILL_HTML_DOCUMENT_H
-#define BILL_HTML_DOCUMENT_H
+#ifndef FORMATS_BILL_HTML_DOCUMENT_H
+#define FORMATS_BILL_HTML_DOCUMENT_H
 
-#include "bill/markup.h"
+#include "formats/bill/markup.h"
 
 void html_document(const struct markup *k, const struct bill_month *m,
                    const struct bill_document *d);
