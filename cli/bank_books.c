@@ -5,8 +5,8 @@
 
 #include "base/limits.h"
 #include "base/mem.h"
-#include "cli/mirror.h"
 #include "cli/progress.h"
+#include "clients/core/state_cache.h"
 #include "crypto/random.h"
 #include "formats/meter/decimal.h"
 #include "rules/civil.h"

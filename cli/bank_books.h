@@ -6,8 +6,8 @@
 
 #include "cli/bank_holders.h"
 #include "cli/law.h"
-#include "cli/request.h"
 #include "cli/unsigned.h"
+#include "clients/core/request.h"
 #include "formats/bank/match.h"
 
 /* For option tables. */

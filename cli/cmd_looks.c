@@ -3,9 +3,9 @@
 
 #include <stdio.h>
 
-#include "cli/addresses.h"
 #include "cli/session.h"
 #include "cli/show.h"
+#include "clients/core/addresses.h"
 #include "proto/persons.h"
 
 enum { DEADLINE_S = 3, PAGES_MAX = 4096 }; /* what a node with the largest looks_mib may need */

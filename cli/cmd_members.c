@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "cli/members.h"
-#include "cli/request.h"
 #include "cli/show.h"
 #include "cli/unsigned.h"
+#include "clients/core/request.h"
 #include "crypto/random.h"
 
 static const struct option OPTIONS[] = {

@@ -8,7 +8,7 @@
 
 #include "cli/govern.h"
 #include "cli/node_change.h"
-#include "cli/node_table.h"
+#include "clients/core/node_table.h"
 
 enum { WAIT_SECONDS_DEFAULT = 600, WAIT_SECONDS_MAX = 86400 };
 #define WAIT_PAUSE_NS 200000000L

@@ -7,8 +7,8 @@
 
 #include "base/hex.h"
 #include "base/mem.h"
-#include "cli/node_table.h"
 #include "cli/show.h"
+#include "clients/core/node_table.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
 

@@ -7,8 +7,8 @@
 
 #include "base/name.h"
 #include "base/require.h"
-#include "cli/profile.h"
 #include "cli/show.h"
+#include "clients/core/profile.h"
 #include "crypto/keyfile.h"
 #include "storage/dir.h"
 

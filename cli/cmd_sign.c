@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/hex.h"
-#include "cli/request.h"
 #include "cli/show.h"
+#include "clients/core/request.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 

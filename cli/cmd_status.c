@@ -7,9 +7,9 @@
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/limits.h"
-#include "cli/client.h"
 #include "cli/show.h"
 #include "cli/status.h"
+#include "clients/core/client.h"
 
 enum { STATUS_WELL = 0, STATUS_DEGRADED = 1, STATUS_NO_QUORUM = 2, STATUS_ARENA = 16 << 20 };
 #define STATUS_DEADLINE_NS (UINT64_C(4) * NS_PER_S)

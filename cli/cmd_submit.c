@@ -5,12 +5,12 @@
 #include <string.h>
 
 #include "base/hex.h"
-#include "cli/cosigners.h"
 #include "cli/events.h"
 #include "cli/proofs.h"
-#include "cli/request.h"
 #include "cli/session.h"
 #include "cli/show.h"
+#include "clients/core/cosigners.h"
+#include "clients/core/request.h"
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
 

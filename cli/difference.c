@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "cli/node_table.h"
 #include "cli/show.h"
+#include "clients/core/node_table.h"
 #include "rules/rules.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data

@@ -8,7 +8,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "cli/mirror.h"
+#include "clients/core/state_cache.h"
 
 enum {
     EVENTS_FILE_MAX = 64 << 20,

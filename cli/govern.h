@@ -2,8 +2,8 @@
 #ifndef CLI_GOVERN_H
 #define CLI_GOVERN_H
 
-#include "cli/request.h"
 #include "cli/session.h"
+#include "clients/core/request.h"
 
 /* Makes the body of one governance action, with a new id and salt, on behalf of a party. */
 void govern_body(const struct profile *p, const struct event *event, const char *on_behalf,

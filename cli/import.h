@@ -16,12 +16,12 @@
 #ifndef CLI_IMPORT_H
 #define CLI_IMPORT_H
 
-#include "cli/mirror.h"
-#include "cli/request.h"
 #include "cli/settled.h"
 #include "cli/slots.h"
 #include "cli/summary.h"
 #include "cli/unsigned.h"
+#include "clients/core/request.h"
+#include "clients/core/state_cache.h"
 
 enum { IMPORT_REASONS_MAX = 64, IMPORT_ARENA = 64 << 20 };
 

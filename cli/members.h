@@ -10,7 +10,7 @@
 
 #include <jansson.h>
 
-#include "cli/mirror.h"
+#include "clients/core/state_cache.h"
 #include "proto/envelope.h"
 #include "rules/intake.h"
 

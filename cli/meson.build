@@ -1,16 +1,3 @@
-# What the command shares with libconcordat (clients/c): it prints nothing, asks no terminal and reads no option.
-client_deps = [verify_dep, proto_dep, net_dep, rules_dep, jansson_dep, ledger_dep]
-client_lib = static_library(
-  'client',
-  files(
-    'addresses.c', 'authorities.c', 'client.c', 'client_ask.c', 'cosigners.c', 'home.c', 'law_fetch.c', 'learning.c',
-    'login.c', 'mirror.c', 'profile.c', 'request.c', 'session_ask.c', 'show_text.c', 'trust.c',
-  ),
-  include_directories: root_inc,
-  dependencies: client_deps,
-)
-client_dep = declare_dependency(link_with: client_lib, include_directories: root_inc, dependencies: client_deps)
-
 # cmd_found_check.c reads a node's configuration (server/).
 cli_deps = [client_dep, audit_dep, bank_dep, bill_dep, meter_dep, verify_dep, proto_dep, net_dep, rules_dep, jansson_dep, server_dep]
 cli_args = [

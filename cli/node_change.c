@@ -4,7 +4,7 @@
 
 #include "base/require.h"
 #include "cli/govern.h"
-#include "cli/node_table.h"
+#include "clients/core/node_table.h"
 #include "crypto/cert.h"
 #include "rules/rules.h"
 

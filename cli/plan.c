@@ -8,7 +8,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "cli/mirror.h"
+#include "clients/core/state_cache.h"
 
 enum { PLAN_ARENA = 64 << 20 };
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "cli/passphrase.h"
-#include "cli/request.h"
+#include "clients/core/request.h"
 
 static err read_key(const struct profile *p, struct sign_key **ret, struct errtext *reterr)
 {

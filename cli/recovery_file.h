@@ -6,7 +6,7 @@
 #include <jansson.h>
 
 #include "base/arena.h"
-#include "cli/request.h"
+#include "clients/core/request.h"
 #include "ledger/recovery.h"
 
 struct recovery_file {

@@ -11,7 +11,7 @@
 #define CLI_SENDING_H
 
 #include "base/buf.h"
-#include "cli/client.h"
+#include "clients/core/client.h"
 
 enum { SENDING_WINDOW_MIN = 2, SENDING_WINDOW_MAX = 8 };
 #define SENDING_SILENCE_MIN_NS (UINT64_C(10) * NS_PER_S)

@@ -3,10 +3,10 @@
 #include <string.h>
 
 #include "base/limits.h"
-#include "cli/addresses.h"
 #include "cli/commands.h"
 #include "cli/sending.h"
 #include "cli/show.h"
+#include "clients/core/addresses.h"
 
 enum { DEADLINE_S_MAX = 86400, IMPORT_DEADLINE_S = 600 };
 

@@ -4,8 +4,8 @@
 
 #include "base/arena.h"
 #include "base/buf.h"
-#include "cli/client.h"
 #include "cli/command.h"
+#include "clients/core/client.h"
 #include "rules/civil.h"
 
 /* Options of such commands: put them at the end of the table. */

@@ -2,7 +2,7 @@
 #ifndef CLI_STATUS_H
 #define CLI_STATUS_H
 
-#include "cli/profile.h"
+#include "clients/core/profile.h"
 #include "proto/service.h"
 
 /* Asks the nodes of the profile, or only the one of that name, until one has a quorum; else the

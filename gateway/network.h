@@ -1,5 +1,5 @@
-/* The ledger and its gateways, as a profile names them (cli/profile.h). Its certificate and keys
- * are never looked at. Read once; any thread. */
+/* The ledger and its gateways, as a profile names them (clients/core/profile.h). Its certificate
+ * and keys are never looked at. Read once; any thread. */
 #ifndef GATEWAY_NETWORK_H
 #define GATEWAY_NETWORK_H
 

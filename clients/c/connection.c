@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
-#include "cli/addresses.h"
 #include "clients/c/errors.h"
+#include "clients/core/addresses.h"
 
 enum { NODES_ARENA = 2 * GRPC_MESSAGE_BYTES_MAX };
 #define SILENCE_NS (UINT64_C(5) * NS_PER_S) /* a node without a sign of life is left */

@@ -2,10 +2,10 @@
  * them, in a signed body. */
 #include <stdio.h>
 
-#include "cli/cosigners.h"
-#include "cli/mirror.h"
 #include "clients/c/errors.h"
 #include "clients/c/request.h"
+#include "clients/core/cosigners.h"
+#include "clients/core/state_cache.h"
 #include "crypto/random.h"
 #include "rules/advice.h"
 

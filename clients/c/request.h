@@ -2,8 +2,8 @@
 #ifndef CLIENTS_C_REQUEST_H
 #define CLIENTS_C_REQUEST_H
 
-#include "cli/request.h"
 #include "clients/c/ledger.h"
+#include "clients/core/request.h"
 
 struct concordat_request {
     struct concordat_ledger *ledger;

@@ -11,8 +11,8 @@
 
 #include "base/hex.h"
 #include "base/require.h"
-#include "cli/request.h"
 #include "cli/show.h"
+#include "clients/core/request.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "ledger/schema.h"

@@ -1,4 +1,4 @@
-"""Whom to ask and who one is: the command's own profile (cli/profile.h)."""
+"""Whom to ask and who one is: the command's own profile (clients/core/profile.h)."""
 from __future__ import annotations
 
 import contextlib

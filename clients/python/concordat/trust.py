@@ -1,4 +1,4 @@
-"""Whom a client trusts and who it is itself, as the command has it (cli/trust.h)."""
+"""Whom a client trusts and who it is itself, as the command has it (clients/core/trust.h)."""
 from __future__ import annotations
 
 import contextlib

@@ -27,7 +27,7 @@ export function requestHash(envelope: Envelope): Promise<Uint8Array> {
   return sha256("concordat/body/v1\n", envelope.body);
 }
 
-/** The same for the same body and key, and not to be guessed without the key (cli/request.h). */
+/** The same for the same body and key, and not to be guessed without the key (clients/core/request.h). */
 export async function saltOf(body: Body, signer: Signer): Promise<Uint8Array> {
   const unsalted = toBinary(BodySchema, { ...body, salt: new Uint8Array(32) });
   return sha256(await signWith(signer, concat("concordat/salt/v1\n", await sha256(unsalted))));

@@ -84,7 +84,7 @@ function plan(context: Context, event: Event, given: number | undefined): Promis
   });
 }
 
-/** Body.signers: who signs, and without whom no event is accepted (cli/cosigners.h). */
+/** Body.signers: who signs, and without whom no event is accepted (clients/core/cosigners.h). */
 async function namedSigners(context: Context, signers: Signer[], all: Planned[], atomic: boolean) {
   const needs = all.map(({ declared }) => declared.signers?.parties ?? []);
   const needed = atomic ? needs.flat() : needs[0]?.filter((p) => needs.every((n) => n.includes(p)));

@@ -1,4 +1,4 @@
-/** A profile: whom to ask, and who one is. It is the command's own (cli/profile.h). */
+/** A profile: whom to ask, and who one is. It is the command's own (clients/core/profile.h). */
 import { fromHex } from "./bytes.js";
 import { messageOf, nearest, ProfileError } from "./errors.js";
 import { isObject, parseJson } from "./json.js";

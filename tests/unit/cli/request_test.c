@@ -8,7 +8,7 @@
 
 #include "base/arena.h"
 #include "cli/command.h"
-#include "cli/request.h"
+#include "clients/core/request.h"
 #include "crypto/sign.h"
 
 struct fixture {

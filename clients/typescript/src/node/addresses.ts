@@ -1,4 +1,4 @@
-/** Where the nodes are reached, as the ledger last told it (cli/addresses.h). */
+/** Where the nodes are reached, as the ledger last told it (clients/core/addresses.h). */
 import { type NodeRow, NodeWish } from "../gen/concordat/v1/operator_pb.js";
 import { isObject } from "../json.js";
 import type { Beside } from "./files.js";

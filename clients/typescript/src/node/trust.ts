@@ -1,5 +1,5 @@
 /**
- * Whom a client trusts, and who it is itself (cli/trust.h): the authorities of the profile until
+ * Whom a client trusts, and who it is itself (clients/core/trust.h): the authorities of the profile until
  * the ledger has told others. Files are read again for new connections: a program runs for years.
  */
 import { createPrivateKey, X509Certificate } from "node:crypto";

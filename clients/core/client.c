@@ -1,4 +1,4 @@
-#include "cli/client.h"
+#include "clients/core/client.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -6,10 +6,10 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "cli/home.h"
-#include "cli/learning.h"
-#include "cli/login.h"
-#include "cli/trust.h"
+#include "clients/core/home_node.h"
+#include "clients/core/login.h"
+#include "clients/core/trust.h"
+#include "clients/core/trust_refresh.h"
 #include "crypto/lines.h"
 #include "net/grpc_client.h"
 #include "proto/reason.h"

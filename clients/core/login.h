@@ -6,10 +6,10 @@
  *                    '--> FAILED --the owner has told its calls--> NONE
  *
  * Thread: that of its client. */
-#ifndef CLI_LOGIN_H
-#define CLI_LOGIN_H
+#ifndef CLIENTS_CORE_LOGIN_H
+#define CLIENTS_CORE_LOGIN_H
 
-#include "cli/profile.h"
+#include "clients/core/profile.h"
 #include "crypto/sign.h"
 #include "net/grpc_client.h"
 #include "proto/persons.h"

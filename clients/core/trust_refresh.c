@@ -1,8 +1,8 @@
-#include "cli/learning.h"
+#include "clients/core/trust_refresh.h"
 
 #include <string.h>
 
-#include "cli/client.h"
+#include "clients/core/client.h"
 #include "crypto/sha256.h"
 #include "ledger/charter.h"
 #include "proto/genesis.h"

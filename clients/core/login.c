@@ -1,8 +1,8 @@
-#include "cli/login.h"
+#include "clients/core/login.h"
 
 #include <stdio.h>
 
-#include "cli/client.h"
+#include "clients/core/client.h"
 
 static void settle(struct login *l, err e)
 {

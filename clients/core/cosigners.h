@@ -1,11 +1,11 @@
 /* Who signs a request besides those whose keys are at hand. From level 2 of the ledger on a request
  * names its signers, so that it is never judged before all have signed, nor with another's
  * signature: it can go around as a file without harm. */
-#ifndef CLI_COSIGNERS_H
-#define CLI_COSIGNERS_H
+#ifndef CLIENTS_CORE_COSIGNERS_H
+#define CLIENTS_CORE_COSIGNERS_H
 
-#include "cli/request.h"
 #include "cli/session.h"
+#include "clients/core/request.h"
 
 /* Names in the body everybody who signs and everybody without whom none of its events is accepted
  * (if it is atomic: whom any of them needs);

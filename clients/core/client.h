@@ -3,7 +3,7 @@
  * may, the same bytes go to the next node, with growing pauses, until an answer comes or nothing
  * has been answered for the client's deadline. Requests have identities, so sending the same bytes
  * twice is safe. An officer's lists and watches pass over nodes that would leave things out
- * (home.h), unless one node is named.
+ * (home_node.h), unless one node is named.
  *
  * How long a node is waited for: normally CLIENT_ATTEMPT_NS, each call. A client with silence_ns
  * has no limit on a call: it asks a node that says nothing for a sign of life and leaves it when
@@ -20,7 +20,7 @@
 #include "base/arena.h"
 #include "base/buf.h"
 #include "base/clock.h"
-#include "cli/profile.h"
+#include "clients/core/profile.h"
 #include "net/grpc_status.h"
 #include "proto/reason.h"
 
@@ -54,7 +54,7 @@ struct client_options {
     bool once;                     /* each node is asked at most once */
     uint64_t silence_ns;           /* then a node counts as hung; 0: by CLIENT_ATTEMPT_NS */
     bool anybody;                  /* any node is taken: what is asked for proves itself */
-    bool *late;                    /* cli/trust.h */
+    bool *late;                    /* clients/core/trust.h */
     struct client_observer observer;
 };
 
@@ -105,12 +105,13 @@ uint64_t client_resent(const struct client *c);
 /* How often a node said that it has too much to do at present. */
 uint64_t client_busy(const struct client *c);
 
-/* Whom the ledger has told to certify, as far as this client knows (cli/authorities.h). */
+/* Whom the ledger has told to certify, as far as this client knows (clients/core/authorities.h). */
 const struct authorities *client_told(const struct client *c);
 
-/* Learns others, if the nodes have any (cli/learning.h): client_turn does so by itself, so that
- * what runs for long goes on, and a command that ends does it for the next one. Nothing else moves
- * meanwhile. changed: the caller has just changed them, and waits until that is proved. */
+/* Learns others, if the nodes have any (clients/core/trust_refresh.h): client_turn does so by
+ * itself, so that what runs for long goes on, and a command that ends does it for the next one.
+ * Nothing else moves meanwhile. changed: the caller has just changed them, and waits until that is
+ * proved. */
 void client_learn(struct client *c, bool changed);
 
 /* The same for the node table. */

@@ -1,4 +1,4 @@
-#include "cli/trust.h"
+#include "clients/core/trust.h"
 
 #include <string.h>
 

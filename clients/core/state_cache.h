@@ -3,8 +3,8 @@
  * recorded, and the ledger has the last word.
  *
  *   rules_apply > store > a page that holds the key > else Rows, from that key on */
-#ifndef CLI_MIRROR_H
-#define CLI_MIRROR_H
+#ifndef CLIENTS_CORE_STATE_CACHE_H
+#define CLIENTS_CORE_STATE_CACHE_H
 
 #include "cli/law.h"
 #include "rules/rules.h"

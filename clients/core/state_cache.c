@@ -1,4 +1,4 @@
-#include "cli/mirror.h"
+#include "clients/core/state_cache.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,11 +6,11 @@
  *
  * So it does not matter who answers: a node whose certificate nobody known has issued is asked,
  * too, for nothing else. One step does unless a majority of the keys was exchanged since. */
-#ifndef CLI_LEARNING_H
-#define CLI_LEARNING_H
+#ifndef CLIENTS_CORE_TRUST_REFRESH_H
+#define CLIENTS_CORE_TRUST_REFRESH_H
 
-#include "cli/authorities.h"
-#include "cli/profile.h"
+#include "clients/core/authorities.h"
+#include "clients/core/profile.h"
 
 struct learning_ask {
     const struct profile *profile;

@@ -1,4 +1,4 @@
-#include "cli/authorities.h"
+#include "clients/core/authorities.h"
 
 #include <stdio.h>
 #include <stdlib.h>

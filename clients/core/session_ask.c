@@ -1,6 +1,6 @@
 /* The calls of a session that is open, be it the command's or the library's. */
-#include "cli/node_table.h"
 #include "cli/session.h"
+#include "clients/core/node_table.h"
 
 err session_ask(struct session *s, const char *path, struct bytes *ret)
 {

@@ -9,10 +9,10 @@
  *
  *   {"ledger_id": "64 hex digits", "height": 1234, "instead_of": ["127.0.0.1:7101"],
  *    "nodes": [{"name": "ville", "address": "127.0.0.1:7201"}]} */
-#ifndef CLI_ADDRESSES_H
-#define CLI_ADDRESSES_H
+#ifndef CLIENTS_CORE_ADDRESSES_H
+#define CLIENTS_CORE_ADDRESSES_H
 
-#include "cli/profile.h"
+#include "clients/core/profile.h"
 
 struct session;
 

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "cli/client.h"
+#include "clients/core/client.h"
 
 struct asking {
     struct arena *arena;

@@ -2,7 +2,7 @@
 #ifndef CLI_REQUEST_H
 #define CLI_REQUEST_H
 
-#include "cli/profile.h"
+#include "clients/core/profile.h"
 #include "crypto/sign.h"
 #include "proto/envelope.h"
 #include "proto/service.h"

@@ -3,7 +3,7 @@
  * exchanged:
  *
  *   an answer says that they changed, or a node has a certificate by nobody known --> nodes are
- *     asked for them (learning.h), each by itself, and believed if they prove it --> the file
+ *     asked for them (trust_refresh.h), each by itself, and believed if they prove it --> the file
  *
  * A new authority counts for the nodes of its institution alone. What the profile itself names goes
  * on counting until the ledger ends it.
@@ -13,8 +13,8 @@
  *
  * The charter says who takes part after that block (ledger/charter.h): with it the next one is
  * checked. Without it these authorities were not proved. */
-#ifndef CLI_AUTHORITIES_H
-#define CLI_AUTHORITIES_H
+#ifndef CLIENTS_CORE_AUTHORITIES_H
+#define CLIENTS_CORE_AUTHORITIES_H
 
 #include "base/arena.h"
 #include "base/bytes.h"

@@ -1,8 +1,8 @@
-#include "cli/cosigners.h"
+#include "clients/core/cosigners.h"
 
 #include <stdlib.h>
 
-#include "cli/client.h"
+#include "clients/core/client.h"
 #include "ledger/level.h"
 
 static bool is_named(const struct body *body, struct bytes name)

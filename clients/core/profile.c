@@ -1,4 +1,4 @@
-#include "cli/profile.h"
+#include "clients/core/profile.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -10,7 +10,7 @@
 #include "base/hex.h"
 #include "base/name.h"
 #include "base/require.h"
-#include "cli/addresses.h"
+#include "clients/core/addresses.h"
 #include "crypto/keyfile.h"
 
 enum { PROFILE_BYTES_MAX = 256 << 10, PROFILE_ARENA = 4 << 20, SESSION_BYTES_MAX = 1024 };

@@ -1,4 +1,4 @@
-#include "cli/home.h"
+#include "clients/core/home_node.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,8 +4,8 @@
  * closed meanwhile. Nothing is handed on until the node has said that they are open.
  *
  * Thread: that of the channel. */
-#ifndef CLI_HOME_H
-#define CLI_HOME_H
+#ifndef CLIENTS_CORE_HOME_NODE_H
+#define CLIENTS_CORE_HOME_NODE_H
 
 #include "net/grpc_client.h"
 

@@ -2,11 +2,11 @@
  * has told since (authorities.h). Read again for new connections: a command may run for years.
  *
  * Thread: that of its client. */
-#ifndef CLI_TRUST_H
-#define CLI_TRUST_H
+#ifndef CLIENTS_CORE_TRUST_H
+#define CLIENTS_CORE_TRUST_H
 
-#include "cli/authorities.h"
-#include "cli/profile.h"
+#include "clients/core/authorities.h"
+#include "clients/core/profile.h"
 #include "crypto/sha256.h"
 #include "crypto/sign.h"
 #include "net/tls.h"

@@ -1,4 +1,4 @@
-#include "cli/request.h"
+#include "clients/core/request.h"
 
 #include <string.h>
 

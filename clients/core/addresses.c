@@ -1,4 +1,4 @@
-#include "cli/addresses.h"
+#include "clients/core/addresses.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,10 +7,10 @@
 #include <jansson.h>
 
 #include "base/hex.h"
-#include "cli/client.h"
-#include "cli/node_table.h"
 #include "cli/session.h"
 #include "cli/show.h"
+#include "clients/core/client.h"
+#include "clients/core/node_table.h"
 #include "crypto/keyfile.h"
 
 enum { PATH_BYTES_MAX = 4096 };

@@ -1,0 +1,13 @@
+# What the command shares with libconcordat (clients/c): it prints nothing, asks no terminal and reads no option.
+client_deps = [verify_dep, proto_dep, net_dep, rules_dep, jansson_dep, ledger_dep]
+client_lib = static_library(
+  'client',
+  files(
+    'addresses.c', 'authorities.c', 'client.c', 'client_ask.c', 'contract_fetch.c', 'cosigners.c',
+    'home_node.c', 'json_bytes.c', 'login.c', 'profile.c', 'request.c', 'session_ask.c',
+    'state_cache.c', 'trust.c', 'trust_refresh.c',
+  ),
+  include_directories: root_inc,
+  dependencies: client_deps,
+)
+client_dep = declare_dependency(link_with: client_lib, include_directories: root_inc, dependencies: client_deps)
