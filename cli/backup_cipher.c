@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "cli/progress.h"
+#include "base/progress.h"
 #include "cli/scratch.h"
 #include "storage/dir.h"
 #include "storage/fileops.h"

@@ -2,10 +2,10 @@
 #ifndef CLI_BACKUP_COPY_H
 #define CLI_BACKUP_COPY_H
 
+#include "base/progress.h"
 #include "cli/backup_cipher.h"
 #include "cli/backup_node.h"
 #include "cli/backups.h"
-#include "cli/progress.h"
 
 enum { COPYING_HELD_MAX = 16 }; /* small files, and the segment that grows */
 

@@ -9,9 +9,9 @@
 
 #include "base/limits.h"
 #include "base/mem.h"
+#include "base/progress.h"
 #include "cli/bank_books.h"
 #include "cli/bank_due.h"
-#include "cli/progress.h"
 #include "cli/proofs.h"
 #include "cli/show.h"
 #include "clients/core/state_cache.h"

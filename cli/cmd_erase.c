@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/progress.h"
 #include "cli/erase.h"
-#include "cli/progress.h"
 #include "cli/proofs.h"
 #include "cli/show.h"
 #include "crypto/erasure.h"

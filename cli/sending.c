@@ -7,8 +7,8 @@
 #include "base/clock.h"
 #include "base/limits.h"
 #include "base/mem.h"
+#include "base/progress.h"
 #include "base/require.h"
-#include "cli/progress.h"
 #include "proto/service.h"
 
 enum { REMARKS_SIZE = 80, ANSWER_ARENA = 16 << 20 };

@@ -7,8 +7,8 @@
 
 #include "audit/heads.h"
 #include "base/limits.h"
+#include "base/progress.h"
 #include "cli/backups.h"
-#include "cli/progress.h"
 #include "cli/survivor_copy.h"
 #include "consensus/objects.h"
 #include "crypto/checkpoint.h"

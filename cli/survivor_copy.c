@@ -6,7 +6,7 @@
 #include <sys/sendfile.h>
 #include <unistd.h>
 
-#include "cli/progress.h"
+#include "base/progress.h"
 #include "cli/scratch.h"
 #include "storage/dir.h"
 #include "storage/tree.h"

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/clock.h"
-#include "cli/progress.h"
+#include "base/progress.h"
 #include "cli/sending.h"
 
 #define MS(n) ((uint64_t)(n)*NS_PER_MS)

@@ -5,8 +5,8 @@
  * Elsewhere (a log, a pipe) a plain line after a second, after ten more, and then ever more rarely.
  *
  *   progress_begin --> progress_show, as often as one likes --> progress_end */
-#ifndef CLI_PROGRESS_H
-#define CLI_PROGRESS_H
+#ifndef BASE_PROGRESS_H
+#define BASE_PROGRESS_H
 
 #include <stdbool.h>
 #include <stddef.h>
