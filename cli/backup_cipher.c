@@ -9,9 +9,9 @@
 
 #include "base/mem.h"
 #include "base/progress.h"
-#include "cli/scratch.h"
 #include "storage/dir.h"
 #include "storage/fileops.h"
+#include "storage/tempdir.h"
 
 uint64_t backup_cipher_size(uint64_t size)
 {

@@ -15,9 +15,9 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "cli/scratch.h"
 #include "crypto/sha256.h"
 #include "storage/dir.h"
+#include "storage/tempdir.h"
 
 enum { PIECE_BYTES = BACKUP_PIECE_BYTES };
 

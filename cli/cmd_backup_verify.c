@@ -10,10 +10,10 @@
 #include "base/hex.h"
 #include "cli/backup_copy.h"
 #include "cli/replaying.h"
-#include "cli/scratch.h"
 #include "cli/show.h"
 #include "ledger/stored.h"
 #include "storage/dir.h"
+#include "storage/tempdir.h"
 
 /* ---- verify ---- */
 

@@ -11,13 +11,13 @@
 #include "base/limits.h"
 #include "cli/archive.h"
 #include "cli/backups.h"
-#include "cli/scratch.h"
 #include "cli/show.h"
 #include "crypto/keyfile.h"
 #include "ledger/stored.h"
 #include "ledger/tree.h"
 #include "storage/dir.h"
 #include "storage/kv.h"
+#include "storage/tempdir.h"
 
 /* ---- the source ---- */
 

@@ -11,9 +11,9 @@
 #define CLI_SURVIVOR_H
 
 #include "audit/replay.h"
-#include "cli/scratch.h"
 #include "ledger/ledger.h"
 #include "storage/kv.h"
+#include "storage/tempdir.h"
 
 enum survivor_kind { SURVIVOR_DATA, SURVIVOR_STATE, SURVIVOR_EXPORT, SURVIVOR_BACKUP };
 

@@ -7,8 +7,8 @@
 #include <unistd.h>
 
 #include "base/progress.h"
-#include "cli/scratch.h"
 #include "storage/dir.h"
+#include "storage/tempdir.h"
 #include "storage/tree.h"
 
 enum { COPY_BYTES = 8 << 20 };

@@ -1,4 +1,4 @@
-#include "cli/scratch.h"
+#include "storage/tempdir.h"
 
 #include <pthread.h>
 #include <signal.h>

@@ -2,8 +2,8 @@
  * the command ends, also by a signal. One for a process.
  *
  *   scratch_hold --> (the folder is made) --> scratch_watch --> work --> scratch_remove */
-#ifndef CLI_SCRATCH_H
-#define CLI_SCRATCH_H
+#ifndef STORAGE_TEMPDIR_H
+#define STORAGE_TEMPDIR_H
 
 #include <stdbool.h>
 
