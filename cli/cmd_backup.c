@@ -7,12 +7,12 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "backup/backup_copy.h"
+#include "backup/backup_take.h"
 #include "base/clock.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "cli/archive.h"
-#include "cli/backup_copy.h"
-#include "cli/backup_take.h"
 #include "cli/show.h"
 #include "crypto/keyfile.h"
 #include "proto/genesis.h"

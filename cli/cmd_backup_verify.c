@@ -6,9 +6,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "backup/backup_copy.h"
 #include "base/clock.h"
 #include "base/hex.h"
-#include "cli/backup_copy.h"
 #include "cli/replaying.h"
 #include "cli/show.h"
 #include "ledger/stored.h"

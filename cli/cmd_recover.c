@@ -8,9 +8,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "backup/recovery_loss.h"
 #include "base/hex.h"
 #include "base/mem.h"
-#include "cli/losses.h"
 #include "cli/recovery_file.h"
 #include "cli/show.h"
 #include "crypto/keyfile.h"

@@ -1,5 +1,5 @@
 # cmd_found_check.c reads a node's configuration (server/).
-cli_deps = [client_dep, audit_dep, bank_dep, bill_dep, meter_dep, verify_dep, proto_dep, net_dep, rules_dep, jansson_dep, server_dep]
+cli_deps = [client_dep, audit_dep, backup_dep, bank_dep, bill_dep, meter_dep, verify_dep, proto_dep, net_dep, rules_dep, jansson_dep, server_dep]
 cli_args = [
   '-DCONCORDAT_CONTRACTS="@0@"'.format(get_option('prefix') / share_dir / 'contracts'),
 ]
@@ -12,10 +12,9 @@ endif
 cli_lib = static_library(
   'cli',
   files(
-    'archive.c', 'backup_cipher.c', 'backup_copy.c', 'backup_node.c', 'backup_take.c', 'backups.c',
-    'bank_books.c', 'bank_due.c', 'bank_holders.c', 'bill_fetch.c', 'bill_files.c', 'bill_json.c',
-    'bill_lines.c', 'bill_source.c', 'bill_wallets.c', 'cmd_audit.c', 'cmd_authority.c',
-    'cmd_backup.c', 'cmd_backup_verify.c', 'cmd_balances.c', 'cmd_bank_export.c',
+    'archive.c', 'bank_books.c', 'bank_due.c', 'bank_holders.c', 'bill_fetch.c', 'bill_files.c',
+    'bill_json.c', 'bill_lines.c', 'bill_source.c', 'bill_wallets.c', 'cmd_audit.c',
+    'cmd_authority.c', 'cmd_backup.c', 'cmd_backup_verify.c', 'cmd_balances.c', 'cmd_bank_export.c',
     'cmd_bank_import.c', 'cmd_bill.c', 'cmd_completion.c', 'cmd_contract.c',
     'cmd_contract_schema.c', 'cmd_contract_show.c', 'cmd_decide.c', 'cmd_erase.c', 'cmd_found.c',
     'cmd_found_check.c', 'cmd_genesis.c', 'cmd_import.c', 'cmd_institution.c', 'cmd_keygen.c',
@@ -26,14 +25,13 @@ cli_lib = static_library(
     'cmd_submit.c', 'cmd_timers.c', 'cmd_trial_balance.c', 'cmd_upgrade.c', 'cmd_vote.c',
     'cmd_watch.c', 'command.c', 'command_table.c', 'difference.c', 'events.c', 'found_files.c',
     'founder.c', 'genesis_file.c', 'genesis_level.c', 'genesis_show.c', 'genesis_sign.c',
-    'genesis_spec.c', 'govern.c', 'import.c', 'import_judge.c', 'law.c', 'losses.c', 'measures.c',
-    'members.c', 'members_names.c', 'mending.c', 'meter_options.c', 'node_change.c', 'passphrase.c',
-    'people.c', 'people_parts.c', 'plan.c', 'profile_given.c', 'prompt.c', 'proofs.c',
-    'proposals.c', 'reading.c', 'recovery_begin.c', 'recovery_file.c', 'replaying.c', 'roster.c',
-    'sandbox.c', 'sandbox_save.c', 'sandbox_show.c', 'schema_show.c', 'sending.c', 'session.c',
-    'settled.c', 'show.c', 'slots.c', 'spoken.c', 'stubs.c', 'stubs_python.c', 'stubs_typescript.c',
-    'succession.c', 'summary.c', 'survivor.c', 'survivor_copy.c', 'trial.c', 'trying.c',
-    'unsigned.c', 'words.c',
+    'genesis_spec.c', 'govern.c', 'import.c', 'import_judge.c', 'law.c', 'measures.c', 'members.c',
+    'members_names.c', 'mending.c', 'meter_options.c', 'node_change.c', 'passphrase.c', 'people.c',
+    'people_parts.c', 'plan.c', 'profile_given.c', 'prompt.c', 'proofs.c', 'proposals.c',
+    'reading.c', 'recovery_begin.c', 'recovery_file.c', 'replaying.c', 'roster.c', 'sandbox.c',
+    'sandbox_save.c', 'sandbox_show.c', 'schema_show.c', 'sending.c', 'session.c', 'settled.c',
+    'show.c', 'slots.c', 'spoken.c', 'stubs.c', 'stubs_python.c', 'stubs_typescript.c',
+    'succession.c', 'summary.c', 'trial.c', 'trying.c', 'unsigned.c', 'words.c',
   ),
   include_directories: root_inc,
   c_args: cli_args,

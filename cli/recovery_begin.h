@@ -6,8 +6,8 @@
 #ifndef CLI_RECOVERY_BEGIN_H
 #define CLI_RECOVERY_BEGIN_H
 
+#include "backup/recovery_source.h"
 #include "cli/recovery_file.h"
-#include "cli/survivor.h"
 #include "server/checkpoint/manifest.h"
 
 struct recovery_place {

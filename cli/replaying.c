@@ -7,10 +7,10 @@
 #include <unistd.h>
 
 #include "audit/heads.h"
+#include "backup/catalog.h"
 #include "base/hex.h"
 #include "base/limits.h"
 #include "cli/archive.h"
-#include "cli/backups.h"
 #include "cli/show.h"
 #include "crypto/keyfile.h"
 #include "ledger/stored.h"

@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "backup/recovery_loss.h"
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "cli/losses.h"
 #include "cli/recovery_begin.h"
 #include "proto/genesis.h"
 #include "tests/sim/product/check.h"

@@ -5,11 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "backup/catalog.h"
 #include "base/log.h"
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "cli/backups.h"
 #include "crypto/random.h"
 #include "crypto/sign.h"
 #include "net/tls.h"
@@ -152,7 +152,7 @@ err dir_remove(const char *path, struct errtext *reterr)
     return err_ok();
 }
 
-/* ---- cli/backups.h: nobody makes any here ---- */
+/* ---- backup/catalog.h: nobody makes any here ---- */
 
 err backups_newest(const char *dir, char ret[BACKUP_PATH_MAX], struct errtext *reterr)
 {

@@ -9,12 +9,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "backup/recovery_copy.h"
 #include "base/crc32c.h"
 #include "base/cursor.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "cli/survivor_copy.h"
 #include "storage/tree.h"
 #include "tests/sim/product/edge.h"
 #include "tests/sim/product/kv_store.h"
@@ -286,7 +286,7 @@ static err open_table(struct machine *m, const char *dir, bool read_only, struct
     return failed(e) || read_only ? e : put_store(m, dir, *ret, reterr);
 }
 
-/* cli/survivor_copy.h: the copy of a store has a name of its own. */
+/* backup/recovery_copy.h: the copy of a store has a name of its own. */
 err survivor_copy(const char *from, const char *to, bool silent, struct errtext *reterr)
 {
     struct machine *m = machine_running();

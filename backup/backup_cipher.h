@@ -1,9 +1,9 @@
 /* Files of a backup, encrypted (crypto/cipher.h), in pieces of BACKUP_PIECE_BYTES. The manifest
  * is not: it names the key, and has sizes and sums of what the files hold. */
-#ifndef CLI_BACKUP_CIPHER_H
-#define CLI_BACKUP_CIPHER_H
+#ifndef BACKUP_BACKUP_CIPHER_H
+#define BACKUP_BACKUP_CIPHER_H
 
-#include "cli/backups.h"
+#include "backup/catalog.h"
 #include "crypto/cipher.h"
 
 enum { BACKUP_PIECE_BYTES = 1 << 20 };

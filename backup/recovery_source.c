@@ -1,4 +1,4 @@
-#include "cli/survivor.h"
+#include "backup/recovery_source.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -6,10 +6,10 @@
 #include <string.h>
 
 #include "audit/heads.h"
+#include "backup/catalog.h"
+#include "backup/recovery_copy.h"
 #include "base/limits.h"
 #include "base/progress.h"
-#include "cli/backups.h"
-#include "cli/survivor_copy.h"
 #include "consensus/objects.h"
 #include "crypto/checkpoint.h"
 #include "crypto/keyfile.h"

@@ -8,8 +8,8 @@
  *   DIR/lock                                   locked while one is made
  *
  * Names ascend with time. Files that two backups share are one file with two names. */
-#ifndef CLI_BACKUPS_H
-#define CLI_BACKUPS_H
+#ifndef BACKUP_CATALOG_H
+#define BACKUP_CATALOG_H
 
 #include "base/arena.h"
 #include "base/err.h"

@@ -1,4 +1,4 @@
-#include "cli/survivor_copy.h"
+#include "backup/recovery_copy.h"
 
 #include <errno.h>
 #include <fcntl.h>

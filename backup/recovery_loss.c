@@ -1,4 +1,4 @@
-#include "cli/losses.h"
+#include "backup/recovery_loss.h"
 
 #include <string.h>
 

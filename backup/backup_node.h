@@ -6,11 +6,11 @@
  *
  * In this order the log always reaches what the node has signed, and holds every group that `term`
  * knows as synced (docs/formats/log.md). */
-#ifndef CLI_BACKUP_NODE_H
-#define CLI_BACKUP_NODE_H
+#ifndef BACKUP_BACKUP_NODE_H
+#define BACKUP_BACKUP_NODE_H
 
+#include "backup/catalog.h"
 #include "base/buf.h"
-#include "cli/backups.h"
 #include "storage/fileops.h"
 
 /* A large file. */

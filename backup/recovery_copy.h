@@ -1,6 +1,6 @@
 /* A copy of a state database that somebody else owns, so that it can be opened. */
-#ifndef CLI_SURVIVOR_COPY_H
-#define CLI_SURVIVOR_COPY_H
+#ifndef BACKUP_RECOVERY_COPY_H
+#define BACKUP_RECOVERY_COPY_H
 
 #include <stdbool.h>
 

@@ -1,11 +1,11 @@
 /* Files into a backup: copied gently, or given a second name if an earlier backup has them. */
-#ifndef CLI_BACKUP_COPY_H
-#define CLI_BACKUP_COPY_H
+#ifndef BACKUP_BACKUP_COPY_H
+#define BACKUP_BACKUP_COPY_H
 
+#include "backup/backup_cipher.h"
+#include "backup/backup_node.h"
+#include "backup/catalog.h"
 #include "base/progress.h"
-#include "cli/backup_cipher.h"
-#include "cli/backup_node.h"
-#include "cli/backups.h"
 
 enum { COPYING_HELD_MAX = 16 }; /* small files, and the segment that grows */
 

@@ -1,4 +1,4 @@
-#include "cli/backup_take.h"
+#include "backup/backup_take.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -9,10 +9,10 @@
 #include <unistd.h>
 
 #include "audit/layout.h"
+#include "backup/backup_copy.h"
+#include "backup/backup_node.h"
 #include "base/clock.h"
 #include "base/limits.h"
-#include "cli/backup_copy.h"
-#include "cli/backup_node.h"
 #include "ledger/stored.h"
 #include "proto/block.h"
 #include "proto/genesis.h"

@@ -1,4 +1,4 @@
-#include "cli/backup_node.h"
+#include "backup/backup_node.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-#include "cli/backup_copy.h"
+#include "backup/backup_copy.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -7,8 +7,8 @@
  * A state is only as new as its last flush, and the log has what came after it. How much of that
  * was committed one disk cannot tell: all of it is applied to the copy, so that everything that was
  * acknowledged is there, if this disk has it. One thread. */
-#ifndef CLI_SURVIVOR_H
-#define CLI_SURVIVOR_H
+#ifndef BACKUP_RECOVERY_SOURCE_H
+#define BACKUP_RECOVERY_SOURCE_H
 
 #include "audit/replay.h"
 #include "ledger/ledger.h"

@@ -1,4 +1,4 @@
-#include "cli/backup_cipher.h"
+#include "backup/backup_cipher.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,9 +1,9 @@
-/* A backup from a node that runs (cli/backups.h says what becomes of it). */
-#ifndef CLI_BACKUP_TAKE_H
-#define CLI_BACKUP_TAKE_H
+/* A backup from a node that runs (backup/catalog.h says what becomes of it). */
+#ifndef BACKUP_BACKUP_TAKE_H
+#define BACKUP_BACKUP_TAKE_H
 
 #include "audit/heads.h"
-#include "cli/backups.h"
+#include "backup/catalog.h"
 
 struct taking {
     const char *folder;               /* of the backups; made if it is not there */

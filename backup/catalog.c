@@ -1,4 +1,4 @@
-#include "cli/backups.h"
+#include "backup/catalog.h"
 
 #include <assert.h>
 #include <errno.h>

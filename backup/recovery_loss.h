@@ -1,8 +1,8 @@
 /* What a ledger would lose if it went on from a poorer disk. */
-#ifndef CLI_LOSSES_H
-#define CLI_LOSSES_H
+#ifndef BACKUP_RECOVERY_LOSS_H
+#define BACKUP_RECOVERY_LOSS_H
 
-#include "cli/survivor.h"
+#include "backup/recovery_source.h"
 
 struct loss {
     struct bytes party; /* on whose behalf; views last during the call */

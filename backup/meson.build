@@ -1,0 +1,10 @@
+backup_deps = [client_dep, audit_dep, server_dep]
+backup_lib = static_library(
+  'backup',
+  files(
+    'backup_cipher.c', 'backup_copy.c', 'backup_node.c', 'backup_take.c', 'catalog.c',
+    'recovery_copy.c', 'recovery_loss.c', 'recovery_source.c',
+  ),
+  dependencies: backup_deps,
+)
+backup_dep = declare_dependency(link_with: backup_lib, dependencies: backup_deps)
