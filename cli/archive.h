@@ -3,7 +3,7 @@
 #define CLI_ARCHIVE_H
 
 #include "audit/source.h"
-#include "cli/session.h"
+#include "cli/common/session.h"
 
 /* The session stays the caller's and outlives the source. Its errors are those of session_ask. */
 struct source *archive_source(struct session *s);

@@ -5,8 +5,8 @@
 #include <jansson.h>
 
 #include "cli/bank_holders.h"
-#include "cli/law.h"
-#include "cli/unsigned.h"
+#include "cli/common/law.h"
+#include "cli/common/unsigned.h"
 #include "clients/core/request.h"
 #include "formats/bank/match.h"
 

@@ -4,7 +4,7 @@
 
 #include "base/mem.h"
 #include "base/name.h"
-#include "cli/meter_options.h"
+#include "cli/common/meter_options.h"
 #include "rules/rules.h"
 
 enum { TOLD_MAX = 1 << 20 };

@@ -3,7 +3,7 @@
 #ifndef CLI_BILL_FETCH_H
 #define CLI_BILL_FETCH_H
 
-#include "cli/session.h"
+#include "cli/common/session.h"
 #include "formats/bill/bill.h"
 
 /* Adds to a month that bill_init has begun. Members that are `wanted` already are the only ones

@@ -3,7 +3,7 @@
 #ifndef CLI_BILL_FILES_H
 #define CLI_BILL_FILES_H
 
-#include "cli/command.h"
+#include "cli/common/command.h"
 #include "formats/bill/voice.h"
 
 /* Whether any is asked for. */

@@ -1,6 +1,6 @@
 #include "cli/bill_json.h"
 
-#include "cli/show.h"
+#include "cli/common/show.h"
 #include "rules/civil.h"
 
 static json_t *text(const char *words)

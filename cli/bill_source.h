@@ -5,7 +5,7 @@
 
 #include <jansson.h>
 
-#include "cli/law.h"
+#include "cli/common/law.h"
 #include "formats/bill/bill.h"
 #include "rules/civil.h"
 

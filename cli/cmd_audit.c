@@ -10,8 +10,8 @@
 #include "audit/export.h"
 #include "audit/heads.h"
 #include "base/hex.h"
+#include "cli/common/show.h"
 #include "cli/replaying.h"
-#include "cli/show.h"
 #include "ledger/erasures.h"
 #include "storage/dir.h"
 

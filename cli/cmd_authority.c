@@ -6,8 +6,8 @@
 #include <time.h>
 
 #include "base/hex.h"
+#include "cli/common/show.h"
 #include "cli/govern.h"
-#include "cli/show.h"
 #include "crypto/cert.h"
 #include "rules/rules.h"
 

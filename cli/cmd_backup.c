@@ -13,7 +13,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "cli/archive.h"
-#include "cli/show.h"
+#include "cli/common/show.h"
 #include "crypto/keyfile.h"
 #include "proto/genesis.h"
 #include "server/config.h"

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cli/reading.h"
-#include "cli/show.h"
+#include "cli/common/query_options.h"
+#include "cli/common/show.h"
 
 static const struct option OPTIONS[] = {LOCAL_OPTION, SESSION_OPTIONS, {NULL, NULL, NULL, false}};
 

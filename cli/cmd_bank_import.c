@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "cli/bank_books.h"
-#include "cli/show.h"
+#include "cli/common/show.h"
 
 static const struct option OPTIONS[] = {
     BANK_PEOPLE_OPTIONS,

@@ -7,10 +7,10 @@
 #include "cli/bill_fetch.h"
 #include "cli/bill_files.h"
 #include "cli/bill_json.h"
-#include "cli/meter_options.h"
+#include "cli/common/i18n.h"
+#include "cli/common/meter_options.h"
+#include "cli/common/show.h"
 #include "cli/people.h"
-#include "cli/show.h"
-#include "cli/words.h"
 #include "formats/meter/words.h"
 #include "rules/civil.h"
 

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "cli/common/law.h"
+#include "cli/common/show.h"
 #include "cli/govern.h"
-#include "cli/law.h"
-#include "cli/show.h"
 #include "crypto/keyfile.h"
 #include "rules/rules.h"
 

@@ -7,9 +7,9 @@
 #include <sys/stat.h>
 
 #include "base/utf8.h"
-#include "cli/law.h"
+#include "cli/common/law.h"
+#include "cli/common/show.h"
 #include "cli/schema_show.h"
-#include "cli/show.h"
 #include "cli/stubs.h"
 #include "ledger/level.h"
 #include "ledger/schema.h"

@@ -5,8 +5,8 @@
 #include <unistd.h>
 
 #include "base/limits.h"
-#include "cli/law.h"
-#include "cli/show.h"
+#include "cli/common/law.h"
+#include "cli/common/show.h"
 #include "rules/sight.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data

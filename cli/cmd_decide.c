@@ -6,9 +6,9 @@
 
 #include "base/hex.h"
 #include "base/require.h"
-#include "cli/events.h"
-#include "cli/session.h"
-#include "cli/show.h"
+#include "cli/common/events.h"
+#include "cli/common/session.h"
+#include "cli/common/show.h"
 #include "clients/core/request.h"
 #include "crypto/keyfile.h"
 #include "crypto/random.h"

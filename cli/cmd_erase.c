@@ -6,9 +6,9 @@
 #include <unistd.h>
 
 #include "base/progress.h"
+#include "cli/common/proofs.h"
+#include "cli/common/show.h"
 #include "cli/erase.h"
-#include "cli/proofs.h"
-#include "cli/show.h"
 #include "crypto/erasure.h"
 #include "crypto/keyfile.h"
 #include "crypto/policy.h"

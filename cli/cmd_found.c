@@ -10,6 +10,8 @@
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/name.h"
+#include "cli/common/passphrase.h"
+#include "cli/common/show.h"
 #include "cli/found_files.h"
 #include "cli/founder.h"
 #include "cli/genesis_level.h"
@@ -17,8 +19,6 @@
 #include "cli/genesis_sign.h"
 #include "cli/genesis_spec.h"
 #include "cli/keygen.h"
-#include "cli/passphrase.h"
-#include "cli/show.h"
 #include "crypto/keyfile.h"
 #include "storage/dir.h"
 

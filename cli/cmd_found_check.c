@@ -10,8 +10,8 @@
 #include <unistd.h>
 
 #include "base/hex.h"
+#include "cli/common/show.h"
 #include "cli/genesis_file.h"
-#include "cli/show.h"
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
 #include "net/address.h"

@@ -6,9 +6,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cli/common/meter_options.h"
+#include "cli/common/show.h"
 #include "cli/import.h"
-#include "cli/meter_options.h"
-#include "cli/show.h"
 #include "rules/civil.h"
 
 static const struct option OPTIONS[] = {

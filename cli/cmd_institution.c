@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/common/show.h"
 #include "cli/govern.h"
-#include "cli/show.h"
 #include "rules/rules.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data

@@ -7,8 +7,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "cli/common/passphrase.h"
 #include "cli/keygen.h"
-#include "cli/passphrase.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
 #include "crypto/sign.h"

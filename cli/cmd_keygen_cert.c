@@ -8,8 +8,8 @@
 #include <time.h>
 
 #include "base/hex.h"
+#include "cli/common/passphrase.h"
 #include "cli/keygen.h"
-#include "cli/passphrase.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
 #include "storage/dir.h"

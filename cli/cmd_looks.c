@@ -3,8 +3,8 @@
 
 #include <stdio.h>
 
-#include "cli/session.h"
-#include "cli/show.h"
+#include "cli/common/session.h"
+#include "cli/common/show.h"
 #include "clients/core/addresses.h"
 #include "proto/persons.h"
 

@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/common/show.h"
+#include "cli/common/unsigned.h"
 #include "cli/members.h"
-#include "cli/show.h"
-#include "cli/unsigned.h"
 #include "clients/core/request.h"
 #include "crypto/random.h"
 

@@ -7,7 +7,7 @@
 
 #include "base/hex.h"
 #include "base/mem.h"
-#include "cli/show.h"
+#include "cli/common/show.h"
 #include "clients/core/node_table.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data

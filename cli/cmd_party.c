@@ -4,8 +4,8 @@
 
 #include <string.h>
 
+#include "cli/common/show.h"
 #include "cli/govern.h"
-#include "cli/show.h"
 #include "crypto/cert.h"
 #include "rules/rules.h"
 

@@ -6,9 +6,9 @@
 
 #include "base/clock.h"
 #include "base/hex.h"
+#include "cli/common/law.h"
 #include "cli/erase.h"
 #include "cli/govern.h"
-#include "cli/law.h"
 #include "cli/node_change.h"
 #include "cli/proposals.h"
 #include "cli/status.h"

@@ -6,9 +6,9 @@
 #include <string.h>
 
 #include "base/hex.h"
-#include "cli/proofs.h"
-#include "cli/reading.h"
-#include "cli/show.h"
+#include "cli/common/proofs.h"
+#include "cli/common/query_options.h"
+#include "cli/common/show.h"
 #include "rules/place.h"
 
 /* The first argument and KEY_OPTION; keys: room for them. */

@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "base/hex.h"
-#include "cli/proofs.h"
-#include "cli/session.h"
-#include "cli/show.h"
+#include "cli/common/proofs.h"
+#include "cli/common/session.h"
+#include "cli/common/show.h"
 #include "proto/chunks.h"
 #include "proto/envelope.h"
 #include "verify/run.h"

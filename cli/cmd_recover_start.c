@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "cli/common/show.h"
 #include "cli/recovery_begin.h"
-#include "cli/show.h"
 #include "storage/dir.h"
 #include "storage/tree.h"
 

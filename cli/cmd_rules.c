@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/law.h"
-#include "cli/show.h"
+#include "cli/common/law.h"
+#include "cli/common/show.h"
 
 enum { LINE_BYTES_MAX = 16 << 20, OUT_BYTES_MAX = 64 << 20 };
 

@@ -3,8 +3,8 @@
 
 #include <stdio.h>
 
-#include "cli/law.h"
-#include "cli/show.h"
+#include "cli/common/law.h"
+#include "cli/common/show.h"
 #include "cli/succession.h"
 #include "rules/compile.h"
 #include "rules/risk.h"

@@ -1,7 +1,7 @@
 /* concordat rules try: a contract in a terminal, event by event. */
 #include "cli/commands.h"
 
-#include "cli/law.h"
+#include "cli/common/law.h"
 #include "cli/trying.h"
 
 static const struct option OPTIONS[] = {

@@ -3,9 +3,9 @@
 
 #include <stdio.h>
 
+#include "cli/common/measures.h"
+#include "cli/common/show.h"
 #include "cli/govern.h"
-#include "cli/measures.h"
-#include "cli/show.h"
 #include "proto/service.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data

@@ -7,7 +7,7 @@
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/limits.h"
-#include "cli/show.h"
+#include "cli/common/show.h"
 #include "cli/status.h"
 #include "clients/core/client.h"
 

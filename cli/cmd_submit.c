@@ -5,10 +5,10 @@
 #include <string.h>
 
 #include "base/hex.h"
-#include "cli/events.h"
-#include "cli/proofs.h"
-#include "cli/session.h"
-#include "cli/show.h"
+#include "cli/common/events.h"
+#include "cli/common/proofs.h"
+#include "cli/common/session.h"
+#include "cli/common/show.h"
 #include "clients/core/cosigners.h"
 #include "clients/core/request.h"
 #include "crypto/keyfile.h"

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/common/show.h"
 #include "cli/govern.h"
-#include "cli/show.h"
 #include "proto/timers.h"
 #include "rules/civil.h"
 #include "rules/rules.h"

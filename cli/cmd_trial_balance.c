@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cli/session.h"
-#include "cli/show.h"
+#include "cli/common/session.h"
+#include "cli/common/show.h"
 #include "rules/num.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data

@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "base/version.h"
+#include "cli/common/show.h"
 #include "cli/govern.h"
-#include "cli/show.h"
 #include "cli/status.h"
 #include "ledger/level.h"
 #include "rules/rules.h"

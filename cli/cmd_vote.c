@@ -6,10 +6,10 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "cli/common/show.h"
 #include "cli/difference.h"
 #include "cli/govern.h"
 #include "cli/proposals.h"
-#include "cli/show.h"
 #include "cli/trial.h"
 #include "rules/rules.h"
 

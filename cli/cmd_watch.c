@@ -6,8 +6,8 @@
 #include <time.h>
 
 #include "base/hex.h"
-#include "cli/reading.h"
-#include "cli/show.h"
+#include "cli/common/query_options.h"
+#include "cli/common/show.h"
 #include "proto/chunks.h"
 #include "proto/reason.h"
 #include "proto/record.h"

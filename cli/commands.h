@@ -2,7 +2,7 @@
 #ifndef CLI_COMMANDS_H
 #define CLI_COMMANDS_H
 
-#include "cli/command.h"
+#include "cli/common/command.h"
 
 extern const struct command KEYGEN_INSTITUTION, KEYGEN_NODE, KEYGEN_CLIENT, KEYGEN_PARTY,
     KEYGEN_SIGN_REQUEST, KEYGEN_AUTHORITY;

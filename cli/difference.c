@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "cli/show.h"
+#include "cli/common/show.h"
 #include "clients/core/node_table.h"
 #include "rules/rules.h"
 

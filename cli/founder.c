@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/common/show.h"
 #include "cli/genesis_show.h"
 #include "cli/genesis_spec.h"
-#include "cli/show.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
 

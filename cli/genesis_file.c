@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "cli/command.h"
+#include "cli/common/command.h"
+#include "cli/common/law.h"
 #include "cli/genesis_level.h"
-#include "cli/law.h"
 #include "cli/proposals.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"

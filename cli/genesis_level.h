@@ -2,7 +2,7 @@
 #ifndef CLI_GENESIS_LEVEL_H
 #define CLI_GENESIS_LEVEL_H
 
-#include "cli/command.h"
+#include "cli/common/command.h"
 #include "proto/genesis.h"
 
 /* Of the commands that make a founding document. */

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/hex.h"
-#include "cli/show.h"
+#include "cli/common/show.h"
 #include "crypto/cert.h"
 #include "crypto/sha256.h"
 #include "crypto/sign.h"

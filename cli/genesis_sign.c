@@ -5,9 +5,9 @@
 
 #include "base/hex.h"
 #include "base/require.h"
-#include "cli/command.h"
+#include "cli/common/command.h"
+#include "cli/common/passphrase.h"
 #include "cli/genesis_level.h"
-#include "cli/passphrase.h"
 #include "crypto/keyfile.h"
 #include "ledger/level.h"
 

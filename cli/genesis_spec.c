@@ -4,8 +4,8 @@
 
 #include "base/limits.h"
 #include "base/require.h"
+#include "cli/common/law.h"
 #include "cli/genesis_level.h"
-#include "cli/law.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cli/show.h"
+#include "cli/common/show.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
 #include "crypto/random.h"

@@ -2,7 +2,7 @@
 #ifndef CLI_GOVERN_H
 #define CLI_GOVERN_H
 
-#include "cli/session.h"
+#include "cli/common/session.h"
 #include "clients/core/request.h"
 
 /* Makes the body of one governance action, with a new id and salt, on behalf of a party. */

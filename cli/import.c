@@ -6,7 +6,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "cli/sending.h"
+#include "cli/common/pipeline.h"
 #include "crypto/sha256.h"
 
 enum { ATTEMPTS_MAX = 1000 };

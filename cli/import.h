@@ -16,10 +16,10 @@
 #ifndef CLI_IMPORT_H
 #define CLI_IMPORT_H
 
+#include "cli/common/unsigned.h"
 #include "cli/settled.h"
 #include "cli/slots.h"
 #include "cli/summary.h"
-#include "cli/unsigned.h"
 #include "clients/core/request.h"
 #include "clients/core/state_cache.h"
 

@@ -4,7 +4,7 @@
 #define CLI_KEYGEN_H
 
 #include "base/bytes.h"
-#include "cli/command.h"
+#include "cli/common/command.h"
 
 enum { KEYGEN_PATH_MAX = 4096 };
 

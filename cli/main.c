@@ -1,7 +1,7 @@
 /* concordat: the command of operators, contract authors and members. */
 #include <signal.h>
 
-#include "cli/command.h"
+#include "cli/common/command.h"
 #include "crypto/secret.h"
 
 int main(int argc, char **argv)

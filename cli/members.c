@@ -9,7 +9,7 @@
 
 #include "base/limits.h"
 #include "base/mem.h"
-#include "cli/meter_options.h"
+#include "cli/common/meter_options.h"
 #include "formats/meter/file.h"
 
 enum { MEMBERS_ARENA = 256 << 20, TOLD_MAX = 1 << 20 };

@@ -2,7 +2,7 @@
 #ifndef CLI_NODE_CHANGE_H
 #define CLI_NODE_CHANGE_H
 
-#include "cli/session.h"
+#include "cli/common/session.h"
 
 /* Options that describe a node. */
 #define INSTITUTION_OPTION                                                                         \

@@ -7,7 +7,7 @@
 #ifndef CLI_PLAN_H
 #define CLI_PLAN_H
 
-#include "cli/law.h"
+#include "cli/common/law.h"
 #include "cli/roster.h"
 #include "formats/meter/meter.h"
 #include "formats/meter/points.h"

@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/common/show.h"
 #include "cli/govern.h"
-#include "cli/show.h"
 #include "rules/rules.h"
 
 enum { WHAT_SIZE = 200, VALUE_SHOWN = 60 };

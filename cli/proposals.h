@@ -4,8 +4,8 @@
 
 #include <jansson.h>
 
-#include "cli/session.h"
-#include "cli/words.h"
+#include "cli/common/i18n.h"
+#include "cli/common/session.h"
 #include "proto/service.h"
 
 /* Proposals in the session's arena. DENIED: there is no such one. */

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "cli/common/show.h"
 #include "cli/genesis_spec.h"
-#include "cli/show.h"
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
 

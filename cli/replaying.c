@@ -11,7 +11,7 @@
 #include "base/hex.h"
 #include "base/limits.h"
 #include "cli/archive.h"
-#include "cli/show.h"
+#include "cli/common/show.h"
 #include "crypto/keyfile.h"
 #include "ledger/stored.h"
 #include "ledger/tree.h"

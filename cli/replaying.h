@@ -4,7 +4,7 @@
 #define CLI_REPLAYING_H
 
 #include "audit/replay.h"
-#include "cli/session.h"
+#include "cli/common/session.h"
 
 /* Options of both; put them before SESSION_OPTIONS. */
 #define REPLAYING_OPTIONS                                                                          \

@@ -2,7 +2,7 @@
 #ifndef CLI_ROSTER_H
 #define CLI_ROSTER_H
 
-#include "cli/session.h"
+#include "cli/common/session.h"
 #include "rules/intake.h"
 
 struct roster {

@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "base/utf8.h"
-#include "cli/show.h"
+#include "cli/common/show.h"
 #include "rules/compile.h"
 #include "rules/memory.h"
 #include "rules/program.h"

@@ -5,7 +5,7 @@
 
 #include "base/limits.h"
 #include "base/utf8.h"
-#include "cli/law.h"
+#include "cli/common/law.h"
 #include "rules/canon.h"
 #include "rules/memory.h"
 #include "rules/typed.h"

@@ -2,7 +2,7 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "cli/show.h"
+#include "cli/common/show.h"
 #include "rules/canon.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data

@@ -3,7 +3,7 @@
 #ifndef CLI_SETTLED_H
 #define CLI_SETTLED_H
 
-#include "cli/session.h"
+#include "cli/common/session.h"
 #include "rules/intake.h"
 
 #define SETTLED_UNKNOWN INT64_C(-1)

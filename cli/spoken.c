@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/limits.h"
-#include "cli/law.h"
+#include "cli/common/law.h"
 #include "rules/advice.h"
 #include "rules/canon.h"
 #include "rules/compile.h"

@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "cli/common/show.h"
 #include "cli/difference.h"
-#include "cli/show.h"
 #include "rules/compile.h"
 #include "rules/program.h"
 

@@ -5,7 +5,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "cli/show.h"
+#include "cli/common/show.h"
 #include "rules/civil.h"
 
 enum { REMARKS_MAX = 160 };

@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
-#include "cli/sending.h"
-#include "cli/show.h"
+#include "cli/common/pipeline.h"
+#include "cli/common/show.h"
 
 #define TRIAL_DEADLINE_NS (UINT64_C(600) * NS_PER_S)
 

@@ -8,7 +8,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/utf8.h"
-#include "cli/law.h"
+#include "cli/common/law.h"
 #include "cli/prompt.h"
 #include "cli/spoken.h"
 #include "crypto/keyfile.h"

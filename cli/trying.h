@@ -2,7 +2,7 @@
 #ifndef CLI_TRYING_H
 #define CLI_TRYING_H
 
-#include "cli/command.h"
+#include "cli/common/command.h"
 
 /* Reads lines until their end; returns the exit code. */
 int trying_run(const struct given *g);

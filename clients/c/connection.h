@@ -1,11 +1,11 @@
-/* The command's session (cli/session.h) with what a library adds: a time limit for each of its
- * calls, nodes that are discovered while it runs, and failures sorted into kinds.
+/* The command's session (cli/common/session.h) with what a library adds: a time limit for each of
+ * its calls, nodes that are discovered while it runs, and failures sorted into kinds.
  *
  *   connection_begin --> asks through the session --> connection_fail? --> connection_end */
 #ifndef CLIENTS_C_CONNECTION_H
 #define CLIENTS_C_CONNECTION_H
 
-#include "cli/session.h"
+#include "cli/common/session.h"
 #include "clients/c/signer.h"
 
 /* What has happened since the last answer. */

@@ -2,7 +2,7 @@
 #ifndef CLIENTS_C_LEDGER_H
 #define CLIENTS_C_LEDGER_H
 
-#include "cli/law.h"
+#include "cli/common/law.h"
 #include "clients/c/connection.h"
 #include "rules/civil.h"
 

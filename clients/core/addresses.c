@@ -7,8 +7,8 @@
 #include <jansson.h>
 
 #include "base/hex.h"
-#include "cli/session.h"
-#include "cli/show.h"
+#include "cli/common/session.h"
+#include "cli/common/show.h"
 #include "clients/core/client.h"
 #include "clients/core/node_table.h"
 #include "crypto/keyfile.h"

@@ -5,7 +5,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "base/utf8.h"
-#include "cli/law.h"
+#include "cli/common/law.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "proto/service.h"

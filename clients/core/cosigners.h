@@ -4,7 +4,7 @@
 #ifndef CLIENTS_CORE_COSIGNERS_H
 #define CLIENTS_CORE_COSIGNERS_H
 
-#include "cli/session.h"
+#include "cli/common/session.h"
 #include "clients/core/request.h"
 
 /* Names in the body everybody who signs and everybody without whom none of its events is accepted

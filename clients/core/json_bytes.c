@@ -3,7 +3,7 @@
 
 #include "base/hex.h"
 #include "base/mem.h"
-#include "cli/show.h"
+#include "cli/common/show.h"
 
 json_t *show_text(struct bytes text)
 {

@@ -14,7 +14,7 @@
 #define CLI_PROFILE_H
 
 #include "base/arena.h"
-#include "cli/command.h"
+#include "cli/common/command.h"
 
 enum { PROFILE_NODES_MAX = 16, PROFILE_CAS_MAX = 32, PROFILE_KEYS_MAX = 256 };
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "cli/command.h"
+#include "cli/common/command.h"
 #include "crypto/sha256.h"
 
 void signers_done(struct signers *s)

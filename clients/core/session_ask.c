@@ -1,5 +1,5 @@
 /* The calls of a session that is open, be it the command's or the library's. */
-#include "cli/session.h"
+#include "cli/common/session.h"
 #include "clients/core/node_table.h"
 
 err session_ask(struct session *s, const char *path, struct bytes *ret)

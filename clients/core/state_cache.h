@@ -6,7 +6,7 @@
 #ifndef CLIENTS_CORE_STATE_CACHE_H
 #define CLIENTS_CORE_STATE_CACHE_H
 
-#include "cli/law.h"
+#include "cli/common/law.h"
 #include "rules/rules.h"
 
 enum { MIRROR_PAGES = 48 };

@@ -11,7 +11,7 @@
 
 #include "base/hex.h"
 #include "base/require.h"
-#include "cli/show.h"
+#include "cli/common/show.h"
 #include "clients/core/request.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "cli/reading.h"
+#include "cli/common/query_options.h"
 
 #define SECONDS(s) (UINT64_C(s) * NS_PER_S)
 

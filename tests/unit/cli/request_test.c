@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/arena.h"
-#include "cli/command.h"
+#include "cli/common/command.h"
 #include "clients/core/request.h"
 #include "crypto/sign.h"
 

@@ -8,7 +8,7 @@
 
 #include "base/clock.h"
 #include "base/progress.h"
-#include "cli/sending.h"
+#include "cli/common/pipeline.h"
 
 #define MS(n) ((uint64_t)(n)*NS_PER_MS)
 

@@ -1,10 +1,10 @@
 /* What the commands that read have in common: how accounts, keys and times are written, and the
  * search for a node that honours all fields of a request (concordat/v1/query.proto, "Revisions").
  * A function that answers false has said what is wrong. */
-#ifndef CLI_READING_H
-#define CLI_READING_H
+#ifndef CLI_COMMON_QUERY_OPTIONS_H
+#define CLI_COMMON_QUERY_OPTIONS_H
 
-#include "cli/session.h"
+#include "cli/common/session.h"
 #include "proto/service.h"
 #include "rules/civil.h"
 

@@ -1,7 +1,7 @@
-#include "cli/measures.h"
+#include "cli/common/measures.h"
 
 #include "base/limits.h"
-#include "cli/law.h"
+#include "cli/common/law.h"
 
 err measures_ask(struct session *s, bool local, struct measures_reply **ret)
 {

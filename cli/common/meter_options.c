@@ -1,4 +1,4 @@
-#include "cli/meter_options.h"
+#include "cli/common/meter_options.h"
 
 #include <stdio.h>
 #include <string.h>

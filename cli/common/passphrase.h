@@ -1,8 +1,8 @@
 /* Passphrases of people's keys: of governance, officers and parties, and of an authority if one
  * gave it one. They come from a file (--passphrase-file, then $CONCORDAT_PASSPHRASE_FILE), one a
  * line, or else a person is asked on the terminal. What opened one key is tried on the next. */
-#ifndef CLI_PASSPHRASE_H
-#define CLI_PASSPHRASE_H
+#ifndef CLI_COMMON_PASSPHRASE_H
+#define CLI_COMMON_PASSPHRASE_H
 
 #include "crypto/cert.h"
 #include "crypto/sign.h"

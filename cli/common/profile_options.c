@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "cli/passphrase.h"
+#include "cli/common/passphrase.h"
 #include "clients/core/request.h"
 
 static err read_key(const struct profile *p, struct sign_key **ret, struct errtext *reterr)

@@ -1,4 +1,4 @@
-#include "cli/events.h"
+#include "cli/common/events.h"
 
 #include <stdio.h>
 #include <stdlib.h>

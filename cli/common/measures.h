@@ -1,8 +1,8 @@
 /* What the ledger counts in, so that a contract compiles here as it does there. */
-#ifndef CLI_MEASURES_H
-#define CLI_MEASURES_H
+#ifndef CLI_COMMON_MEASURES_H
+#define CLI_COMMON_MEASURES_H
 
-#include "cli/session.h"
+#include "cli/common/session.h"
 #include "proto/service.h"
 #include "rules/rules.h"
 

@@ -2,7 +2,7 @@
 #ifndef CLI_PROOFS_H
 #define CLI_PROOFS_H
 
-#include "cli/session.h"
+#include "cli/common/session.h"
 #include "proto/service.h"
 
 /* Writes a file whole, or to standard output when path is NULL. A file that is there already is

@@ -1,4 +1,4 @@
-#include "cli/show.h"
+#include "cli/common/show.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -7,8 +7,8 @@
  * How many are under way, and how long a silent node is waited for, follow the ledger (struct
  * sending_pace). Nothing is sent again because the ledger is slow: only when a node is gone, says
  * that it cannot, or gives no sign of life. */
-#ifndef CLI_SENDING_H
-#define CLI_SENDING_H
+#ifndef CLI_COMMON_PIPELINE_H
+#define CLI_COMMON_PIPELINE_H
 
 #include "base/buf.h"
 #include "clients/core/client.h"

@@ -1,10 +1,10 @@
-#include "cli/unsigned.h"
+#include "cli/common/unsigned.h"
 
 #include <stdlib.h>
 
 #include "base/hex.h"
-#include "cli/proofs.h"
-#include "cli/show.h"
+#include "cli/common/proofs.h"
+#include "cli/common/show.h"
 
 enum { LINES_MAX = 1 << 30, ARGS_JSON_MAX = 16 << 20 };
 

@@ -1,4 +1,4 @@
-#include "cli/law.h"
+#include "cli/common/law.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -9,7 +9,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "base/utf8.h"
-#include "cli/measures.h"
+#include "cli/common/measures.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "proto/service.h"

@@ -3,8 +3,8 @@
  * differs, in any order, and all languages have the same (tests/unit/cli/words_test.c).
  *
  * The words fit any number: "voters: 1" needs no plural. */
-#ifndef CLI_WORDS_LIST_H
-#define CLI_WORDS_LIST_H
+#ifndef CLI_COMMON_TRANSLATIONS_H
+#define CLI_COMMON_TRANSLATIONS_H
 
 #define WORDS(X)                                                                                   \
     /* "17 April 2026" and hours and minutes */                                                    \

@@ -1,11 +1,11 @@
-#include "cli/session.h"
+#include "cli/common/session.h"
 
 #include <string.h>
 
 #include "base/limits.h"
 #include "cli/commands.h"
-#include "cli/sending.h"
-#include "cli/show.h"
+#include "cli/common/pipeline.h"
+#include "cli/common/show.h"
 #include "clients/core/addresses.h"
 
 enum { DEADLINE_S_MAX = 86400, IMPORT_DEADLINE_S = 600 };

@@ -1,4 +1,4 @@
-#include "cli/sending.h"
+#include "cli/common/pipeline.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-#include "cli/reading.h"
+#include "cli/common/query_options.h"
 
 #include <string.h>
 

@@ -1,8 +1,8 @@
 /* The options of commands that read meter files, and what they say. */
-#ifndef CLI_METER_OPTIONS_H
-#define CLI_METER_OPTIONS_H
+#ifndef CLI_COMMON_METER_OPTIONS_H
+#define CLI_COMMON_METER_OPTIONS_H
 
-#include "cli/command.h"
+#include "cli/common/command.h"
 #include "formats/meter/meter.h"
 #include "formats/meter/points.h"
 

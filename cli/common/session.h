@@ -4,7 +4,7 @@
 
 #include "base/arena.h"
 #include "base/buf.h"
-#include "cli/command.h"
+#include "cli/common/command.h"
 #include "clients/core/client.h"
 #include "rules/civil.h"
 

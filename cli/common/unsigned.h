@@ -2,10 +2,10 @@
  * a browser does. One JSON object a line, in the order of sending:
  *
  *   {"id": HEX, "as": PARTY, "atomic": false, "events": [{"contract", "action", "args"}]} */
-#ifndef CLI_UNSIGNED_H
-#define CLI_UNSIGNED_H
+#ifndef CLI_COMMON_UNSIGNED_H
+#define CLI_COMMON_UNSIGNED_H
 
-#include "cli/law.h"
+#include "cli/common/law.h"
 #include "proto/envelope.h"
 
 /* For option tables. */

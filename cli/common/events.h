@@ -3,7 +3,7 @@
 #ifndef CLI_EVENTS_H
 #define CLI_EVENTS_H
 
-#include "cli/law.h"
+#include "cli/common/law.h"
 #include "proto/envelope.h"
 
 enum { EVENTS_CONTRACTS_MAX = 16 }; /* of one file of events */

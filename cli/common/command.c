@@ -1,4 +1,4 @@
-#include "cli/command.h"
+#include "cli/common/command.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -11,7 +11,7 @@
 #include "base/require.h"
 #include "base/utf8.h"
 #include "base/version.h"
-#include "cli/passphrase.h"
+#include "cli/common/passphrase.h"
 
 const struct option COMMON_OPTIONS[] = {
     {"profile", "FILE",

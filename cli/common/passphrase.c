@@ -1,4 +1,4 @@
-#include "cli/passphrase.h"
+#include "cli/common/passphrase.h"
 
 #include <errno.h>
 #include <fcntl.h>

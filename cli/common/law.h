@@ -3,7 +3,7 @@
 #ifndef CLI_LAW_H
 #define CLI_LAW_H
 
-#include "cli/session.h"
+#include "cli/common/session.h"
 #include "rules/rules.h"
 
 enum { LAW_VERSIONS_MAX = 64 };

@@ -1,10 +1,10 @@
 /* What the command tells people in their own language: words, numbers and dates. Texts live in the
  * reader's arena. */
-#ifndef CLI_WORDS_H
-#define CLI_WORDS_H
+#ifndef CLI_COMMON_I18N_H
+#define CLI_COMMON_I18N_H
 
 #include "base/arena.h"
-#include "cli/words_list.h"
+#include "cli/common/translations.h"
 #include "rules/explain.h"
 
 enum word {

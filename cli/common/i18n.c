@@ -1,11 +1,11 @@
-#include "cli/words.h"
+#include "cli/common/i18n.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/buf.h"
 #include "base/require.h"
-#include "cli/show.h"
+#include "cli/common/show.h"
 #include "rules/explain_words.h"
 
 enum { TOLD_MAX = 1 << 20 };
