@@ -7,7 +7,7 @@
 
 #include "base/hex.h"
 #include "cli/common/show.h"
-#include "cli/govern.h"
+#include "cli/governance/govern.h"
 #include "crypto/cert.h"
 #include "rules/rules.h"
 

@@ -7,7 +7,7 @@
 #include "base/hex.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
-#include "cli/govern.h"
+#include "cli/governance/govern.h"
 #include "crypto/keyfile.h"
 #include "rules/rules.h"
 

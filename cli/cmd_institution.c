@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "cli/common/show.h"
-#include "cli/govern.h"
+#include "cli/governance/govern.h"
 #include "rules/rules.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data

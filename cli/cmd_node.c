@@ -6,8 +6,8 @@
 #include <string.h>
 #include <time.h>
 
-#include "cli/govern.h"
-#include "cli/node_change.h"
+#include "cli/governance/govern.h"
+#include "cli/governance/node_change.h"
 #include "clients/core/node_table.h"
 
 enum { WAIT_SECONDS_DEFAULT = 600, WAIT_SECONDS_MAX = 86400 };

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "cli/common/show.h"
-#include "cli/govern.h"
+#include "cli/governance/govern.h"
 #include "crypto/cert.h"
 #include "rules/rules.h"
 

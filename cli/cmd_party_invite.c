@@ -9,7 +9,7 @@
 #include "base/mem.h"
 #include "base/name.h"
 #include "cli/common/show.h"
-#include "cli/govern.h"
+#include "cli/governance/govern.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
 #include "proto/persons.h"

@@ -5,7 +5,7 @@
 
 #include "cli/common/measures.h"
 #include "cli/common/show.h"
-#include "cli/govern.h"
+#include "cli/governance/govern.h"
 #include "proto/service.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data

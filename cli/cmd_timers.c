@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "cli/common/show.h"
-#include "cli/govern.h"
+#include "cli/governance/govern.h"
 #include "proto/timers.h"
 #include "rules/civil.h"
 #include "rules/rules.h"

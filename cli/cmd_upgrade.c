@@ -9,7 +9,7 @@
 
 #include "base/version.h"
 #include "cli/common/show.h"
-#include "cli/govern.h"
+#include "cli/governance/govern.h"
 #include "cli/status.h"
 #include "ledger/level.h"
 #include "rules/rules.h"

@@ -7,10 +7,10 @@
 
 #include "base/hex.h"
 #include "cli/common/show.h"
-#include "cli/difference.h"
-#include "cli/govern.h"
-#include "cli/proposals.h"
-#include "cli/trial.h"
+#include "cli/governance/backtest.h"
+#include "cli/governance/govern.h"
+#include "cli/governance/proposal_diff.h"
+#include "cli/governance/proposals.h"
 #include "rules/rules.h"
 
 #define KEY_OPTION                                                                                 \

@@ -8,7 +8,7 @@
 #include "cli/common/command.h"
 #include "cli/common/law.h"
 #include "cli/genesis_level.h"
-#include "cli/proposals.h"
+#include "cli/governance/proposals.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "ledger/ledger.h"

@@ -5,7 +5,7 @@
 
 #include "base/limits.h"
 #include "cli/common/show.h"
-#include "cli/difference.h"
+#include "cli/governance/proposal_diff.h"
 #include "rules/compile.h"
 #include "rules/program.h"
 

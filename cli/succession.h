@@ -7,7 +7,7 @@
 
 #include "rules/rules.h"
 
-/* A new object; `parts` as in difference.h, `refused` is null or the sentence of a ledger:
+/* A new object; `parts` as in proposal_diff.h, `refused` is null or the sentence of a ledger:
  *   {"against":1,"parts":[...],"warnings":["..."],"refused":null}
  * Runs the tests of `next`, as a deployment does. */
 json_t *succession_judge(const struct rules_program *last, const struct rules_program *next);

@@ -1,4 +1,4 @@
-/** What a proposal changes. The difference is the command's (cli/difference.h). */
+/** What a proposal changes. The difference is the command's (cli/governance/proposal_diff.h). */
 import { Operator } from "concordat/proto/operator";
 import { save } from "../shell/controls";
 import { desk } from "../shell/desk";

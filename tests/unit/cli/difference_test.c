@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-#include "cli/difference.h"
+#include "cli/governance/proposal_diff.h"
 
 #define HEAD "rules 1\ncontract a.b version 1 effective 2026-01-01\n\"Title\"\n\n"
 #define ON "on pay(x: int) signed by p {\n"

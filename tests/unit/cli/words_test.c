@@ -15,8 +15,8 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
-#include "cli/difference.h"
-#include "cli/trial.h"
+#include "cli/governance/backtest.h"
+#include "cli/governance/proposal_diff.h"
 #include "rules/rules.h"
 
 #define HEAD "rules 1\ncontract tariff version %d effective 2026-01-01 replaces 1\n\"Tariff\"\n\n"

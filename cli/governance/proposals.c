@@ -1,10 +1,10 @@
-#include "cli/proposals.h"
+#include "cli/governance/proposals.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #include "cli/common/show.h"
-#include "cli/govern.h"
+#include "cli/governance/govern.h"
 #include "rules/rules.h"
 
 enum { WHAT_SIZE = 200, VALUE_SHOWN = 60 };

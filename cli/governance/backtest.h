@@ -1,10 +1,10 @@
 /* A proposed contract, tried on a month that is over, by the node that is asked. */
-#ifndef CLI_TRIAL_H
-#define CLI_TRIAL_H
+#ifndef CLI_GOVERNANCE_BACKTEST_H
+#define CLI_GOVERNANCE_BACKTEST_H
 
 #include <jansson.h>
 
-#include "cli/proposals.h"
+#include "cli/governance/proposals.h"
 
 /* month: "2026-07", or empty: the one that the proposal names. loss: "5.00 EUR", or empty. The
  * answer lives in the session's arena, and may take minutes. */

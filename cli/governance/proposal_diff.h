@@ -4,12 +4,12 @@
  *    "parts":[{"part":"clause 4 \"Prices\"","change":"changed","lines":["- ...","+ ..."]}]}
  *   {"node":{"before":"ville2 of ville, standby, ...","after":"ville2 of ville, voter, ..."},
  *    "voters":{"before":3,"after":4},"failures_survived":{"before":1,"after":1}} */
-#ifndef CLI_DIFFERENCE_H
-#define CLI_DIFFERENCE_H
+#ifndef CLI_GOVERNANCE_PROPOSAL_DIFF_H
+#define CLI_GOVERNANCE_PROPOSAL_DIFF_H
 
 #include <jansson.h>
 
-#include "cli/proposals.h"
+#include "cli/governance/proposals.h"
 
 struct difference {
     json_t

@@ -1,9 +1,9 @@
-#include "cli/node_change.h"
+#include "cli/governance/node_change.h"
 
 #include <string.h>
 
 #include "base/require.h"
-#include "cli/govern.h"
+#include "cli/governance/govern.h"
 #include "clients/core/node_table.h"
 #include "crypto/cert.h"
 #include "rules/rules.h"

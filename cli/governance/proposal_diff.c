@@ -1,4 +1,4 @@
-#include "cli/difference.h"
+#include "cli/governance/proposal_diff.h"
 
 #include <ctype.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* What institutions vote on, as nodes tell it, and requests about it. */
-#ifndef CLI_PROPOSALS_H
-#define CLI_PROPOSALS_H
+#ifndef CLI_GOVERNANCE_PROPOSALS_H
+#define CLI_GOVERNANCE_PROPOSALS_H
 
 #include <jansson.h>
 

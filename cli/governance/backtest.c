@@ -1,4 +1,4 @@
-#include "cli/trial.h"
+#include "cli/governance/backtest.h"
 
 #include <stdio.h>
 

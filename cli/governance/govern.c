@@ -1,4 +1,4 @@
-#include "cli/govern.h"
+#include "cli/governance/govern.h"
 
 #include <stdio.h>
 #include <string.h>

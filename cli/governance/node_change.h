@@ -1,6 +1,6 @@
 /* What a change of the nodes asks for, from the words and options of a command. */
-#ifndef CLI_NODE_CHANGE_H
-#define CLI_NODE_CHANGE_H
+#ifndef CLI_GOVERNANCE_NODE_CHANGE_H
+#define CLI_GOVERNANCE_NODE_CHANGE_H
 
 #include "cli/common/session.h"
 
