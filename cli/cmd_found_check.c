@@ -11,7 +11,7 @@
 
 #include "base/hex.h"
 #include "cli/common/show.h"
-#include "cli/genesis_file.h"
+#include "cli/genesis/genesis_file.h"
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
 #include "net/address.h"

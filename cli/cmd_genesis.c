@@ -6,10 +6,10 @@
 
 #include "base/clock.h"
 #include "base/hex.h"
-#include "cli/genesis_level.h"
-#include "cli/genesis_show.h"
-#include "cli/genesis_sign.h"
-#include "cli/genesis_spec.h"
+#include "cli/genesis/genesis_level.h"
+#include "cli/genesis/genesis_show.h"
+#include "cli/genesis/genesis_sign.h"
+#include "cli/genesis/genesis_spec.h"
 #include "crypto/keyfile.h"
 
 /* ---- create ---- */

@@ -6,7 +6,7 @@
 
 #include "base/hex.h"
 #include "cli/common/show.h"
-#include "cli/genesis_spec.h"
+#include "cli/genesis/genesis_spec.h"
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
 

@@ -20,7 +20,7 @@ struct recovery_file {
 err recovery_file_read(const char *path, struct arena *a, struct recovery_file *ret,
                        struct errtext *reterr) ERR_MUST_USE;
 
-/* The new nodes, from a description like that of a founding (cli/genesis_spec.h). */
+/* The new nodes, from a description like that of a founding (cli/genesis/genesis_spec.h). */
 err recovery_nodes(const char *path, struct arena *a, struct recovery *ret,
                    struct errtext *reterr) ERR_MUST_USE;
 

@@ -1,11 +1,11 @@
-#include "cli/genesis_spec.h"
+#include "cli/genesis/genesis_spec.h"
 
 #include <string.h>
 
 #include "base/limits.h"
 #include "base/require.h"
 #include "cli/common/law.h"
-#include "cli/genesis_level.h"
+#include "cli/genesis/genesis_level.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"

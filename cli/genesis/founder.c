@@ -1,4 +1,4 @@
-#include "cli/founder.h"
+#include "cli/genesis/founder.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "cli/common/show.h"
-#include "cli/genesis_show.h"
-#include "cli/genesis_spec.h"
+#include "cli/genesis/genesis_show.h"
+#include "cli/genesis/genesis_spec.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
 

@@ -1,6 +1,6 @@
 /* The founding document as commands hold it: its bytes, what they say, and its contracts. */
-#ifndef CLI_GENESIS_FILE_H
-#define CLI_GENESIS_FILE_H
+#ifndef CLI_GENESIS_GENESIS_FILE_H
+#define CLI_GENESIS_GENESIS_FILE_H
 
 #include "base/arena.h"
 #include "proto/genesis.h"

@@ -1,6 +1,6 @@
 /* The level at which a ledger is founded (ledger/level.h): asked for, judged, and shown. */
-#ifndef CLI_GENESIS_LEVEL_H
-#define CLI_GENESIS_LEVEL_H
+#ifndef CLI_GENESIS_GENESIS_LEVEL_H
+#define CLI_GENESIS_GENESIS_LEVEL_H
 
 #include "cli/common/command.h"
 #include "proto/genesis.h"

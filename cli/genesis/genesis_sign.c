@@ -1,4 +1,4 @@
-#include "cli/genesis_sign.h"
+#include "cli/genesis/genesis_sign.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -7,7 +7,7 @@
 #include "base/require.h"
 #include "cli/common/command.h"
 #include "cli/common/passphrase.h"
-#include "cli/genesis_level.h"
+#include "cli/genesis/genesis_level.h"
 #include "crypto/keyfile.h"
 #include "ledger/level.h"
 

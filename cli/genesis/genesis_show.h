@@ -1,10 +1,10 @@
 /* What a founding document says, each thing that a signature covers: as JSON and for people. */
-#ifndef CLI_GENESIS_SHOW_H
-#define CLI_GENESIS_SHOW_H
+#ifndef CLI_GENESIS_GENESIS_SHOW_H
+#define CLI_GENESIS_GENESIS_SHOW_H
 
 #include <jansson.h>
 
-#include "cli/genesis_file.h"
+#include "cli/genesis/genesis_file.h"
 
 enum { PART_TEXT_SIZE = 8 * 5 }; /* "1f2e 3d4c ...": eight groups and a NUL */
 

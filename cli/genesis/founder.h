@@ -1,12 +1,12 @@
 /* The one public file of an institution that founds a ledger: a description (genesis_spec.h) of
  * itself alone, with certificates and keys in it instead of paths. `found keys` writes it, `found
  * join` puts several together. */
-#ifndef CLI_FOUNDER_H
-#define CLI_FOUNDER_H
+#ifndef CLI_GENESIS_FOUNDER_H
+#define CLI_GENESIS_FOUNDER_H
 
 #include <jansson.h>
 
-#include "cli/genesis_file.h"
+#include "cli/genesis/genesis_file.h"
 
 enum { FOUNDER_BYTES_MAX = 1 << 20 };
 

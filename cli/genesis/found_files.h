@@ -1,8 +1,8 @@
 /* The files that nobody should have to write by hand: a node's configuration and a profile. */
-#ifndef CLI_FOUND_FILES_H
-#define CLI_FOUND_FILES_H
+#ifndef CLI_GENESIS_FOUND_FILES_H
+#define CLI_GENESIS_FOUND_FILES_H
 
-#include "cli/founder.h"
+#include "cli/genesis/founder.h"
 
 struct found_files {
     struct founder own;

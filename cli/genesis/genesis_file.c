@@ -1,4 +1,4 @@
-#include "cli/genesis_file.h"
+#include "cli/genesis/genesis_file.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,7 +7,7 @@
 #include "base/require.h"
 #include "cli/common/command.h"
 #include "cli/common/law.h"
-#include "cli/genesis_level.h"
+#include "cli/genesis/genesis_level.h"
 #include "cli/governance/proposals.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"

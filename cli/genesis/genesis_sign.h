@@ -1,8 +1,8 @@
 /* Signatures of the founding document: made, kept apart from the document, and merged. */
-#ifndef CLI_GENESIS_SIGN_H
-#define CLI_GENESIS_SIGN_H
+#ifndef CLI_GENESIS_GENESIS_SIGN_H
+#define CLI_GENESIS_GENESIS_SIGN_H
 
-#include "cli/genesis_file.h"
+#include "cli/genesis/genesis_file.h"
 
 struct genesis_signing {
     const char *institution, *key; /* who signs, with which governance key (a file) */

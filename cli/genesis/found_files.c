@@ -1,4 +1,4 @@
-#include "cli/found_files.h"
+#include "cli/genesis/found_files.h"
 
 #include <dirent.h>
 #include <stdlib.h>

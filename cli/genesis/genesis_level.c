@@ -1,4 +1,4 @@
-#include "cli/genesis_level.h"
+#include "cli/genesis/genesis_level.h"
 
 #include <stdio.h>
 #include <string.h>

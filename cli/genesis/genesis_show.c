@@ -1,4 +1,4 @@
-#include "cli/genesis_show.h"
+#include "cli/genesis/genesis_show.h"
 
 #include <inttypes.h>
 #include <stdio.h>
