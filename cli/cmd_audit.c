@@ -11,7 +11,7 @@
 #include "audit/heads.h"
 #include "base/hex.h"
 #include "cli/common/show.h"
-#include "cli/replaying.h"
+#include "cli/recovery/replaying.h"
 #include "ledger/erasures.h"
 #include "storage/dir.h"
 

@@ -10,7 +10,7 @@
 #include "base/clock.h"
 #include "base/hex.h"
 #include "cli/common/show.h"
-#include "cli/replaying.h"
+#include "cli/recovery/replaying.h"
 #include "ledger/stored.h"
 #include "storage/dir.h"
 #include "storage/tempdir.h"

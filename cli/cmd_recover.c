@@ -12,7 +12,7 @@
 #include "base/hex.h"
 #include "base/mem.h"
 #include "cli/common/show.h"
-#include "cli/recovery_file.h"
+#include "cli/recovery/recovery_file.h"
 #include "crypto/keyfile.h"
 #include "crypto/proof.h"
 #include "ledger/stored.h"

@@ -7,7 +7,7 @@
 
 #include "base/hex.h"
 #include "cli/common/show.h"
-#include "cli/recovery_begin.h"
+#include "cli/recovery/recovery_begin.h"
 #include "storage/dir.h"
 #include "storage/tree.h"
 

@@ -7,7 +7,7 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "cli/recovery_begin.h"
+#include "cli/recovery/recovery_begin.h"
 #include "proto/genesis.h"
 #include "tests/sim/product/check.h"
 #include "tests/sim/product/fixture.h"

@@ -1,4 +1,4 @@
-#include "cli/replaying.h"
+#include "cli/recovery/replaying.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -10,8 +10,8 @@
 #include "backup/catalog.h"
 #include "base/hex.h"
 #include "base/limits.h"
-#include "cli/archive.h"
 #include "cli/common/show.h"
+#include "cli/recovery/archive.h"
 #include "crypto/keyfile.h"
 #include "ledger/stored.h"
 #include "ledger/tree.h"

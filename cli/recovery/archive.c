@@ -1,4 +1,4 @@
-#include "cli/archive.h"
+#include "cli/recovery/archive.h"
 
 #include <stdlib.h>
 

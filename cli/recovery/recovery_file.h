@@ -1,7 +1,7 @@
 /* The document by which institutions go on after most nodes were lost (ledger/recovery.h), as a
  * file that goes from one to the next: a request, or its body while nobody has signed it. */
-#ifndef CLI_RECOVERY_FILE_H
-#define CLI_RECOVERY_FILE_H
+#ifndef CLI_RECOVERY_RECOVERY_FILE_H
+#define CLI_RECOVERY_RECOVERY_FILE_H
 
 #include <jansson.h>
 

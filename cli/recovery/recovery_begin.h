@@ -3,11 +3,11 @@
  *   source --copy, computed again--> + the document's block --> state, checkpoint, empty log
  *
  * The same source and document give the same state for every node. */
-#ifndef CLI_RECOVERY_BEGIN_H
-#define CLI_RECOVERY_BEGIN_H
+#ifndef CLI_RECOVERY_RECOVERY_BEGIN_H
+#define CLI_RECOVERY_RECOVERY_BEGIN_H
 
 #include "backup/recovery_source.h"
-#include "cli/recovery_file.h"
+#include "cli/recovery/recovery_file.h"
 #include "server/checkpoint/manifest.h"
 
 struct recovery_place {

@@ -1,4 +1,4 @@
-#include "cli/recovery_file.h"
+#include "cli/recovery/recovery_file.h"
 
 #include <inttypes.h>
 #include <stdio.h>

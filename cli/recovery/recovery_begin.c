@@ -1,4 +1,4 @@
-#include "cli/recovery_begin.h"
+#include "cli/recovery/recovery_begin.h"
 
 #include <inttypes.h>
 #include <stdio.h>
