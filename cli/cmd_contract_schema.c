@@ -7,10 +7,10 @@
 #include <sys/stat.h>
 
 #include "base/utf8.h"
+#include "cli/authoring/schema_show.h"
+#include "cli/authoring/stubs.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
-#include "cli/schema_show.h"
-#include "cli/stubs.h"
 #include "ledger/level.h"
 #include "ledger/schema.h"
 #include "rules/civil.h"

@@ -3,9 +3,9 @@
 
 #include <stdio.h>
 
+#include "cli/authoring/version_diff.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
-#include "cli/succession.h"
 #include "rules/compile.h"
 #include "rules/risk.h"
 

@@ -11,9 +11,9 @@
 #include <unistd.h>
 
 #include "base/limits.h"
+#include "cli/authoring/normalize.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
-#include "cli/mending.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "rules/explain.h"

@@ -1,8 +1,8 @@
 /* concordat rules try: a contract in a terminal, event by event. */
 #include "cli/commands.h"
 
+#include "cli/authoring/repl.h"
 #include "cli/common/law.h"
-#include "cli/trying.h"
 
 static const struct option OPTIONS[] = {
     {"lang", "LANG", "decisions in en, fr, nl or de; default en", false},

@@ -38,7 +38,7 @@ FOREIGN = {
     r"yaml\.h": ["server/", "gateway/settings.c"],
     r"llhttp\.h": ["gateway/http1_parser.c"],
     r"zlib\.h": ["gateway/site.c"],
-    r"histedit\.h": ["cli/prompt.c"],
+    r"histedit\.h": ["cli/authoring/prompt.c"],
     r"jansson\.h": ["cli/", "clients/", "backup/", "gateway/", "tests/"],
     r"expat\.h": ["formats/meter/", "tests/"],
     r"zip\.h": ["formats/meter/", "formats/bill/xlsx.c", "tests/"],

@@ -4,8 +4,8 @@
  * Names of a contract begin with a letter, so those of a stub's own begin with an underscore.
  * Titles and words are written by others: they become code only through stubs_put_literal and
  * stubs_put_doc. */
-#ifndef CLI_STUBS_H
-#define CLI_STUBS_H
+#ifndef CLI_AUTHORING_STUBS_H
+#define CLI_AUTHORING_STUBS_H
 
 #include "proto/schema.h"
 

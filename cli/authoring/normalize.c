@@ -1,4 +1,4 @@
-#include "cli/mending.h"
+#include "cli/authoring/normalize.h"
 
 #include <iconv.h>
 #include <stdio.h>

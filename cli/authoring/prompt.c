@@ -1,4 +1,4 @@
-#include "cli/prompt.h"
+#include "cli/authoring/prompt.h"
 
 #include <errno.h>
 #include <signal.h>

@@ -1,5 +1,5 @@
 /* A module over the Python library: records and rows are TypedDicts, arguments are keywords. */
-#include "cli/stubs.h"
+#include "cli/authoring/stubs.h"
 
 #define KEYWORDS                                                                                   \
     " and as assert async await break class continue def del elif else except finally for from "   \

@@ -1,6 +1,6 @@
 /* A contract's file as an editor saved it becomes the text that was meant. */
-#ifndef CLI_MENDING_H
-#define CLI_MENDING_H
+#ifndef CLI_AUTHORING_NORMALIZE_H
+#define CLI_AUTHORING_NORMALIZE_H
 
 #include <jansson.h>
 

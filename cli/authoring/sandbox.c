@@ -1,4 +1,4 @@
-#include "cli/sandbox.h"
+#include "cli/authoring/sandbox.h"
 
 #include <stdio.h>
 #include <stdlib.h>

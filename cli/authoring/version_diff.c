@@ -1,4 +1,4 @@
-#include "cli/succession.h"
+#include "cli/authoring/version_diff.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* The dialogue of `concordat rules try`: what each typed line means, over a sandbox. */
-#ifndef CLI_TRYING_H
-#define CLI_TRYING_H
+#ifndef CLI_AUTHORING_REPL_H
+#define CLI_AUTHORING_REPL_H
 
 #include "cli/common/command.h"
 

@@ -1,4 +1,4 @@
-#include "cli/schema_show.h"
+#include "cli/authoring/schema_show.h"
 
 #include "base/limits.h"
 #include "base/require.h"

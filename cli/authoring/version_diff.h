@@ -1,7 +1,7 @@
 /* A new version of a contract beside the one that it replaces, without a ledger: what changes, what
  * that means for those who send events, and whether a ledger would take it. */
-#ifndef CLI_SUCCESSION_H
-#define CLI_SUCCESSION_H
+#ifndef CLI_AUTHORING_VERSION_DIFF_H
+#define CLI_AUTHORING_VERSION_DIFF_H
 
 #include <jansson.h>
 

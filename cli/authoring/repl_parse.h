@@ -1,8 +1,8 @@
 /* Events and times as people type them into `concordat rules try`. */
-#ifndef CLI_SPOKEN_H
-#define CLI_SPOKEN_H
+#ifndef CLI_AUTHORING_REPL_PARSE_H
+#define CLI_AUTHORING_REPL_PARSE_H
 
-#include "cli/sandbox.h"
+#include "cli/authoring/sandbox.h"
 
 /* An event that was typed. Texts are in the arena. */
 struct spoken_event {

@@ -1,6 +1,6 @@
 /* The schema of a contract for people, and as JSON. */
-#ifndef CLI_SCHEMA_SHOW_H
-#define CLI_SCHEMA_SHOW_H
+#ifndef CLI_AUTHORING_SCHEMA_SHOW_H
+#define CLI_AUTHORING_SCHEMA_SHOW_H
 
 #include <jansson.h>
 

@@ -1,5 +1,5 @@
 /* A session of a sandbox as an events file, and as a test. */
-#include "cli/sandbox.h"
+#include "cli/authoring/sandbox.h"
 
 #include <string.h>
 

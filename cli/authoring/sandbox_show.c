@@ -1,5 +1,5 @@
 /* The state of a sandbox for people, or as JSON lines. */
-#include "cli/sandbox.h"
+#include "cli/authoring/sandbox.h"
 
 #include <stdio.h>
 

@@ -1,4 +1,4 @@
-#include "cli/spoken.h"
+#include "cli/authoring/repl_parse.h"
 
 #include <ctype.h>
 #include <stdio.h>

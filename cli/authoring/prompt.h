@@ -1,7 +1,7 @@
 /* Lines from a person at a terminal, with editing and history where the build has libedit, or from
  * a file or pipe. */
-#ifndef CLI_PROMPT_H
-#define CLI_PROMPT_H
+#ifndef CLI_AUTHORING_PROMPT_H
+#define CLI_AUTHORING_PROMPT_H
 
 #include <stdbool.h>
 #include <stdio.h>

@@ -1,11 +1,11 @@
-#include "cli/stubs.h"
+#include "cli/authoring/stubs.h"
 
 #include <string.h>
 
 #include "base/limits.h"
 #include "base/require.h"
 #include "base/utf8.h"
-#include "cli/schema_show.h"
+#include "cli/authoring/schema_show.h"
 
 /* ---- names ---- */
 

@@ -1,6 +1,6 @@
 /* A module over the TypeScript library. Members may be named like keywords, so arguments and fields
  * keep the names of the contract. */
-#include "cli/stubs.h"
+#include "cli/authoring/stubs.h"
 
 static const char PARAMETERS[] =
     " arguments await break case catch class const continue debugger default delete do else enum "

@@ -1,4 +1,4 @@
-#include "cli/trying.h"
+#include "cli/authoring/repl.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -8,9 +8,9 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/utf8.h"
+#include "cli/authoring/prompt.h"
+#include "cli/authoring/repl_parse.h"
 #include "cli/common/law.h"
-#include "cli/prompt.h"
-#include "cli/spoken.h"
 #include "crypto/keyfile.h"
 #include "rules/compile.h"
 #include "rules/memory.h"
