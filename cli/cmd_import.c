@@ -8,7 +8,7 @@
 
 #include "cli/common/meter_options.h"
 #include "cli/common/show.h"
-#include "cli/import.h"
+#include "cli/import/import.h"
 #include "rules/civil.h"
 
 static const struct option OPTIONS[] = {

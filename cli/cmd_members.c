@@ -6,7 +6,7 @@
 
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
-#include "cli/members.h"
+#include "cli/import/member_list.h"
 #include "clients/core/request.h"
 #include "crypto/random.h"
 

@@ -1,4 +1,4 @@
-#include "cli/members.h"
+#include "cli/import/member_list.h"
 
 #include <ctype.h>
 #include <stdio.h>

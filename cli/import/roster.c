@@ -1,4 +1,4 @@
-#include "cli/roster.h"
+#include "cli/import/roster.h"
 
 #include <stdlib.h>
 #include <string.h>

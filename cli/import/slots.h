@@ -1,9 +1,9 @@
 /* The readings of the files as events for a contract: slot after slot, and of each slot the events
  * that its text asks for. One slot is in memory. */
-#ifndef CLI_SLOTS_H
-#define CLI_SLOTS_H
+#ifndef CLI_IMPORT_SLOTS_H
+#define CLI_IMPORT_SLOTS_H
 
-#include "cli/plan.h"
+#include "cli/import/plan.h"
 
 struct slot_value {
     const struct plan_inlet *inlet;

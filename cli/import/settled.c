@@ -1,4 +1,4 @@
-#include "cli/settled.h"
+#include "cli/import/settled.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,11 +4,11 @@
  *   text of the contract > intakes > inlets, each with its roster > points of the files > faults
  *
  * A point goes where the contract has its meter, with the direction that the files say. */
-#ifndef CLI_PLAN_H
-#define CLI_PLAN_H
+#ifndef CLI_IMPORT_PLAN_H
+#define CLI_IMPORT_PLAN_H
 
 #include "cli/common/law.h"
-#include "cli/roster.h"
+#include "cli/import/roster.h"
 #include "formats/meter/meter.h"
 #include "formats/meter/points.h"
 #include "rules/intake_days.h"

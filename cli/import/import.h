@@ -17,9 +17,9 @@
 #define CLI_IMPORT_H
 
 #include "cli/common/unsigned.h"
-#include "cli/settled.h"
-#include "cli/slots.h"
-#include "cli/summary.h"
+#include "cli/import/settled.h"
+#include "cli/import/slots.h"
+#include "cli/import/summary.h"
 #include "clients/core/request.h"
 #include "clients/core/state_cache.h"
 

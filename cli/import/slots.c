@@ -1,4 +1,4 @@
-#include "cli/slots.h"
+#include "cli/import/slots.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /* The first pass of an import: what is to be done with each slot. */
-#include "cli/import.h"
+#include "cli/import/import.h"
 
 #include <stdio.h>
 #include <stdlib.h>

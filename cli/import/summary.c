@@ -1,4 +1,4 @@
-#include "cli/summary.h"
+#include "cli/import/summary.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
  * list may bring in a name that is used elsewhere only after the manager has confirmed it. */
 #include <string.h>
 
-#include "cli/members.h"
+#include "cli/import/member_list.h"
 #include "proto/methods.h"
 #include "proto/persons.h"
 

@@ -1,11 +1,11 @@
 /* The table that people look at before anything is sent: what each member used or made in each
  * month, what is missing or hard to believe, and what differs from what is settled. */
-#ifndef CLI_SUMMARY_H
-#define CLI_SUMMARY_H
+#ifndef CLI_IMPORT_SUMMARY_H
+#define CLI_IMPORT_SUMMARY_H
 
 #include <jansson.h>
 
-#include "cli/slots.h"
+#include "cli/import/slots.h"
 
 enum { SUMMARY_CHANGES_MAX = 20 }; /* that are shown one by one */
 

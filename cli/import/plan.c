@@ -1,4 +1,4 @@
-#include "cli/plan.h"
+#include "cli/import/plan.h"
 
 #include <stdarg.h>
 #include <stdio.h>

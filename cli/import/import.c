@@ -1,4 +1,4 @@
-#include "cli/import.h"
+#include "cli/import/import.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* The meters that a contract knows, as its own tables say, with the days on which they count. */
-#ifndef CLI_ROSTER_H
-#define CLI_ROSTER_H
+#ifndef CLI_IMPORT_ROSTER_H
+#define CLI_IMPORT_ROSTER_H
 
 #include "cli/common/session.h"
 #include "rules/intake.h"

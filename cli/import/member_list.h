@@ -5,8 +5,8 @@
  *   p01,0.12 EUR/kWh
  *
  * Rows that the contract has already are left alone, so a list may grow and be read again. */
-#ifndef CLI_MEMBERS_H
-#define CLI_MEMBERS_H
+#ifndef CLI_IMPORT_MEMBER_LIST_H
+#define CLI_IMPORT_MEMBER_LIST_H
 
 #include <jansson.h>
 

@@ -1,7 +1,7 @@
 /* The readings that a contract has settled, slot by slot, as its own tables keep them. Slots are
  * asked for in order of time, so a month is read in a few hundred pages and never held. */
-#ifndef CLI_SETTLED_H
-#define CLI_SETTLED_H
+#ifndef CLI_IMPORT_SETTLED_H
+#define CLI_IMPORT_SETTLED_H
 
 #include "cli/common/session.h"
 #include "rules/intake.h"
