@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "cli/bank_books.h"
+#include "cli/billing/bank_tables.h"
 #include "cli/common/show.h"
 
 static const struct option OPTIONS[] = {

@@ -4,13 +4,13 @@
 #include <stdio.h>
 #include <strings.h>
 
-#include "cli/bill_fetch.h"
-#include "cli/bill_files.h"
-#include "cli/bill_json.h"
+#include "cli/billing/bill_fetch.h"
+#include "cli/billing/bill_files.h"
+#include "cli/billing/bill_json.h"
+#include "cli/billing/people.h"
 #include "cli/common/i18n.h"
 #include "cli/common/meter_options.h"
 #include "cli/common/show.h"
-#include "cli/people.h"
 #include "formats/meter/words.h"
 #include "rules/civil.h"
 

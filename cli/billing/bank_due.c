@@ -1,4 +1,4 @@
-#include "cli/bank_due.h"
+#include "cli/billing/bank_due.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-#include "cli/bank_holders.h"
+#include "cli/billing/bank_holders.h"
 
 #include <stdlib.h>
 

@@ -1,10 +1,10 @@
 /* A contract as `concordat bank` sees it: the tables and events that docs/BANK.md names. */
-#ifndef CLI_BANK_BOOKS_H
-#define CLI_BANK_BOOKS_H
+#ifndef CLI_BILLING_BANK_TABLES_H
+#define CLI_BILLING_BANK_TABLES_H
 
 #include <jansson.h>
 
-#include "cli/bank_holders.h"
+#include "cli/billing/bank_holders.h"
 #include "cli/common/law.h"
 #include "cli/common/unsigned.h"
 #include "clients/core/request.h"

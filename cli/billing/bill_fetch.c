@@ -1,8 +1,8 @@
-#include "cli/bill_fetch.h"
+#include "cli/billing/bill_fetch.h"
 
 #include "base/limits.h"
 #include "base/progress.h"
-#include "cli/bill_books.h"
+#include "cli/billing/bill_tables.h"
 #include "proto/service.h"
 
 enum { SLOT_S = 900 };

@@ -1,10 +1,10 @@
-#include "cli/people.h"
+#include "cli/billing/people.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "cli/people_parts.h"
+#include "cli/billing/people_parts.h"
 #include "formats/meter/file.h"
 #include "formats/meter/layout.h"
 #include "formats/meter/moment.h"

@@ -1,6 +1,6 @@
 /* The books of contracts/solar-bill.rules: `line` has what is charged, `invoice` the documents.
  * Version 1 wrote one `document` for a payer, whoever the sellers were. */
-#include "cli/bill_books.h"
+#include "cli/billing/bill_tables.h"
 
 struct seen_line {
     struct bill_key key;

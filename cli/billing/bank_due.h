@@ -1,8 +1,8 @@
 /* Direct debits that would be collected before their invoices are due. */
-#ifndef CLI_BANK_DUE_H
-#define CLI_BANK_DUE_H
+#ifndef CLI_BILLING_BANK_DUE_H
+#define CLI_BILLING_BANK_DUE_H
 
-#include "cli/bank_books.h"
+#include "cli/billing/bank_tables.h"
 
 /* Warns on standard error, one line per due date. An invoice is a row of any table with a key
  * `payer` and the fields `due` and `gross`. TIMEOUT. */

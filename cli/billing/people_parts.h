@@ -1,9 +1,9 @@
 /* Names and addresses that a list of people spreads over several columns: first and last name,
  * street and house number. They are joined into the cells of people.h. */
-#ifndef CLI_PEOPLE_PARTS_H
-#define CLI_PEOPLE_PARTS_H
+#ifndef CLI_BILLING_PEOPLE_PARTS_H
+#define CLI_BILLING_PEOPLE_PARTS_H
 
-#include "cli/people.h"
+#include "cli/billing/people.h"
 #include "formats/meter/table.h"
 
 enum people_part {

@@ -1,4 +1,4 @@
-#include "cli/people_parts.h"
+#include "cli/billing/people_parts.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* The books of contracts/solar.rules. A row of `document` is a document with its one line; that of
  * the organiser's fee has a line for each producer, which stands in the producer's row. Months that
  * version 3 closed have sums alone, in `invoiced` and `bought`. */
-#include "cli/bill_books.h"
+#include "cli/billing/bill_tables.h"
 
 enum { KINDS = BILL_SURPLUS + 1 };
 

@@ -1,8 +1,8 @@
 /* The bank accounts in the manager's list of people, checked. */
-#ifndef CLI_BANK_HOLDERS_H
-#define CLI_BANK_HOLDERS_H
+#ifndef CLI_BILLING_BANK_HOLDERS_H
+#define CLI_BILLING_BANK_HOLDERS_H
 
-#include "cli/people.h"
+#include "cli/billing/people.h"
 #include "formats/bank/sepa.h"
 
 struct holders {

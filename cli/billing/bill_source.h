@@ -1,7 +1,7 @@
 /* Where bills come from: the rows of a contract's tables, by the names of their keys and fields,
  * and what its text says of clauses, parties and zone. */
-#ifndef CLI_BILL_SOURCE_H
-#define CLI_BILL_SOURCE_H
+#ifndef CLI_BILLING_BILL_SOURCE_H
+#define CLI_BILLING_BILL_SOURCE_H
 
 #include <jansson.h>
 

@@ -1,4 +1,4 @@
-#include "cli/bank_books.h"
+#include "cli/billing/bank_tables.h"
 
 #include <stdio.h>
 #include <stdlib.h>

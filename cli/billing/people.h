@@ -3,8 +3,8 @@
  *
  * A table as people save it (CSV or a workbook). Columns are found by their headings, in English,
  * French, German or Dutch; other columns get a notice, and rows above the heading are skipped. */
-#ifndef CLI_PEOPLE_H
-#define CLI_PEOPLE_H
+#ifndef CLI_BILLING_PEOPLE_H
+#define CLI_BILLING_PEOPLE_H
 
 #include "base/arena.h"
 #include "base/map.h"

@@ -1,4 +1,4 @@
-#include "cli/bill_files.h"
+#include "cli/billing/bill_files.h"
 
 #include <errno.h>
 #include <fcntl.h>

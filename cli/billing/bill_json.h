@@ -1,6 +1,6 @@
 /* A member's bill for programs (docs/BILLS.md). */
-#ifndef CLI_BILL_JSON_H
-#define CLI_BILL_JSON_H
+#ifndef CLI_BILLING_BILL_JSON_H
+#define CLI_BILLING_BILL_JSON_H
 
 #include <jansson.h>
 

@@ -1,4 +1,4 @@
-#include "cli/bill_source.h"
+#include "cli/billing/bill_source.h"
 
 #include "base/limits.h"
 #include "proto/service.h"

@@ -1,4 +1,4 @@
-#include "cli/bill_json.h"
+#include "cli/billing/bill_json.h"
 
 #include "cli/common/show.h"
 #include "rules/civil.h"

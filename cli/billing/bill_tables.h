@@ -1,9 +1,9 @@
 /* The two ways in which contracts keep a month's bills, each read into the terms of
  * formats/bill/bill.h. A contract is known by its tables, not by its name. */
-#ifndef CLI_BILL_BOOKS_H
-#define CLI_BILL_BOOKS_H
+#ifndef CLI_BILLING_BILL_TABLES_H
+#define CLI_BILLING_BILL_TABLES_H
 
-#include "cli/bill_source.h"
+#include "cli/billing/bill_source.h"
 
 struct bill_books {
     const char *table, *field;   /* by which they are known */

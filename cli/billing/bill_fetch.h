@@ -1,7 +1,7 @@
 /* A month of a contract, from the ledger into the terms of formats/bill/bill.h: documents, energy
  * and accounts, as far as the profile sees them. */
-#ifndef CLI_BILL_FETCH_H
-#define CLI_BILL_FETCH_H
+#ifndef CLI_BILLING_BILL_FETCH_H
+#define CLI_BILLING_BILL_FETCH_H
 
 #include "cli/common/session.h"
 #include "formats/bill/bill.h"

@@ -1,7 +1,7 @@
 /* The files of `concordat bill`: those that --out, --html, --xlsx and --csv name. They hold names
  * and amounts, so new ones are for their owner alone. */
-#ifndef CLI_BILL_FILES_H
-#define CLI_BILL_FILES_H
+#ifndef CLI_BILLING_BILL_FILES_H
+#define CLI_BILLING_BILL_FILES_H
 
 #include "cli/common/command.h"
 #include "formats/bill/voice.h"
