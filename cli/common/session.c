@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/limits.h"
-#include "cli/commands.h"
+#include "cli/commands/commands.h"
 #include "cli/common/pipeline.h"
 #include "cli/common/show.h"
 #include "clients/core/addresses.h"

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "cli/commands.h"
+#include "cli/commands/commands.h"
 #include "clients/core/profile.h"
 
 #define ID "00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff"

@@ -1,0 +1,178 @@
+/* concordat looks: who was shown a person's data, as each node has noted it. */
+#include "cli/commands/commands.h"
+
+#include <stdio.h>
+
+#include "cli/common/session.h"
+#include "cli/common/show.h"
+#include "clients/core/addresses.h"
+#include "proto/persons.h"
+
+enum { DEADLINE_S = 3, PAGES_MAX = 4096 }; /* what a node with the largest looks_mib may need */
+
+static const struct option OPTIONS[] = {
+    {"node", "NAME", "ask this node only; default: all nodes", false},
+    {"deadline", "SECONDS", "give a node up when it does not answer for so long; default 3", false},
+    {NULL, NULL, NULL, false},
+};
+
+static void take_page(const struct looks_reply *r, json_t *node)
+{
+    json_object_set_new(node, "kept_days", json_integer(r->kept_days));
+    json_object_set_new(node, "since",
+                        r->since_ns == 0 ? json_null() : show_time_json(r->since_ns));
+    json_object_set_new(node, "open_books", json_boolean(r->open_books));
+    for (size_t i = 0; i < r->look_count; i++) {
+        const struct look *l = &r->looks[i];
+        json_array_append_new(json_object_get(node, "looks"),
+                              json_pack("{so so so so sb}", "time", show_time_json(l->time_ns),
+                                        "reader", show_text(l->reader), "kind", show_text(l->kind),
+                                        "contract", show_text(l->contract), "everybody",
+                                        l->everybody));
+    }
+}
+
+static err take_pages(struct session *s, struct client *c, json_t *node)
+{
+    buf_clear(&s->token);
+    for (size_t i = 0; i < PAGES_MAX; i++) {
+        struct looks_reply *r = NULL;
+        struct bytes answer;
+        buf_clear(&s->request);
+        looks_request_encode(&(struct looks_request){buf_bytes(&s->token)}, &s->request);
+        TRY(client_ask(c, METHOD_LOOKS, &s->request, &s->arena, &answer, &s->why));
+        TRY(looks_reply_decode(answer, &s->arena, &r, &s->why));
+        take_page(r, node);
+        if (!session_next_page(s, r->next_page_token)) {
+            return err_ok();
+        }
+    }
+    return err_fail(&s->why, ERR_LIMIT, "its list does not end; tell its institution");
+}
+
+static err ask_node(struct session *s, const char *name, uint64_t deadline_s, json_t *nodes)
+{
+    const struct client_options o = {
+        .profile = &s->profile, .node = name, .deadline_ns = deadline_s * NS_PER_S};
+    json_t *node = json_pack("{ss s[]}", "node", name, "looks");
+    struct client *c = NULL;
+    err e = client_open(&o, &c, &s->why);
+    e = failed(e) ? e : take_pages(s, c, node);
+    if (failed(e)) {
+        json_object_set_new(node, "error", show_text(bytes_text(s->why.text)));
+    }
+    json_array_append_new(nodes, node);
+    buf_clear(&s->request);
+    client_free(c);
+    return e;
+}
+
+static const char *text_at(const json_t *object, const char *key)
+{
+    const char *text = json_string_value(json_object_get(object, key));
+    return text == NULL ? "" : text;
+}
+
+static void print_look(const json_t *l)
+{
+    if (strcmp(text_at(l, "kind"), "lost") == 0) {
+        printf("  %.19sZ  notes of about this time were lost\n", text_at(l, "time"));
+        return;
+    }
+    printf("  %.19sZ  %-28s %-11s %s%s\n", text_at(l, "time"), text_at(l, "reader"),
+           text_at(l, "kind"), text_at(l, "contract"),
+           json_is_true(json_object_get(l, "everybody")) ? " (of many; yours may be among them)"
+                                                         : "");
+}
+
+static void print_node(const json_t *node)
+{
+    const json_t *looks = json_object_get(node, "looks");
+    const long long days = json_integer_value(json_object_get(node, "kept_days"));
+    const char *since = text_at(node, "since");
+    printf("node %s: ", text_at(node, "node"));
+    if (json_object_get(node, "error") != NULL) {
+        printf("not known: %s\n", text_at(node, "error"));
+    } else if (days == 0) {
+        printf("does not note who looks\n");
+    } else {
+        printf("%zu noted%s%.10s; notes are kept for %lld days\n", json_array_size(looks),
+               since[0] == '\0' ? "" : " since ", since, days);
+    }
+    if (json_is_true(json_object_get(node, "open_books"))) {
+        printf("  the books are open: what institutions read is not noted\n");
+    }
+    for (size_t i = 0; i < json_array_size(looks); i++) {
+        print_look(json_array_get(looks, i));
+    }
+}
+
+/* A node that has joined since the profile was written has notes, too. Any answer tells of it. */
+static err learn_nodes(struct session *s)
+{
+    struct bytes answer;
+    TRY(session_ask(s, METHOD_NODES, &answer));
+    addresses_learn(s);
+    return err_ok();
+}
+
+static int ask_all(struct session *s, uint64_t deadline_s)
+{
+    const char *only = given_value(s->given, "node");
+    json_t *nodes = json_array();
+    int code = EXIT_DONE;
+    for (size_t i = 0; i < s->profile.node_count; i++) {
+        const char *name = s->profile.nodes[i].name;
+        if ((only == NULL || strcmp(only, name) == 0) &&
+            failed(ask_node(s, name, deadline_s, nodes))) {
+            code = EXIT_UNKNOWN;
+        }
+    }
+    if (s->given->json) {
+        show_json(json_pack("{ss sO}", "party", s->profile.party, "nodes", nodes));
+    }
+    for (size_t i = 0; !s->given->json && i < json_array_size(nodes); i++) {
+        print_node(json_array_get(nodes, i));
+    }
+    json_decref(nodes);
+    return code;
+}
+
+static int run(const struct given *g)
+{
+    struct session s;
+    uint64_t deadline_s = DEADLINE_S;
+    if (!given_number(g, "deadline", 1, 86400, &deadline_s)) {
+        return EXIT_USAGE;
+    }
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    if (s.profile.party == NULL || s.profile.auditor) {
+        return session_close(&s,
+                             complain(EXIT_USAGE, "who looked is told to the person alone: use a "
+                                                  "person's profile (`concordat party profile`)"));
+    }
+    const err e = learn_nodes(&s);
+    if (failed(e)) {
+        return session_fail(&s, e);
+    }
+    (void)session_close(&s, EXIT_DONE);
+    code = session_open(g, &s); /* with what was learnt */
+    return code != EXIT_DONE ? code : session_close(&s, ask_all(&s, deadline_s));
+}
+
+const struct command LOOKS = {
+    "looks",
+    "",
+    0,
+    0,
+    "Tells a person who was shown her accounts, rows and records\n\n"
+    "Each node notes what it has shown, so all are asked; exit code 3 if one does not tell. It\n"
+    "needs a person's profile (`concordat party profile`). What an institution reads from its\n"
+    "own disk is not noted.",
+    OPTIONS,
+    "  concordat looks --profile lea/profile.json\n"
+    "  concordat looks --node ville --json\n",
+    run};

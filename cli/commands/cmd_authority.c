@@ -1,0 +1,188 @@
+/* concordat authority add, end, list: who certifies for an institution. */
+#include "cli/commands/commands.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/hex.h"
+#include "cli/common/show.h"
+#include "cli/governance/govern.h"
+#include "crypto/cert.h"
+#include "rules/rules.h"
+
+#define TEXT(b) (int)(b).size, (const char *)(b).data
+
+static const struct option OPTIONS[] = {
+    {"as", "INSTITUTION", "whose authority it is; signs with the governance key of the profile",
+     false},
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static int run_action(const struct given *g, const char *action)
+{
+    struct session s;
+    struct errtext why;
+    struct buf der;
+    struct buf args;
+    int code = EXIT_DONE;
+    if (given_value(g, "as") == NULL) {
+        return complain(EXIT_USAGE, "%s needs --as INSTITUTION", g->command->name);
+    }
+    buf_init(&der, 2 * CERT_BYTES_MAX);
+    err e = govern_certificate(g->arguments[0], &der, &why);
+    if (failed(e)) {
+        buf_done(&der);
+        return complain_err(e, &why);
+    }
+    code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        buf_done(&der);
+        return code;
+    }
+    buf_init(&args, ARGS_BYTES_MAX);
+    rules_args_put_octets(&args, "certificate", buf_bytes(&der));
+    e = govern_act(&s, action, &args, &code);
+    buf_done(&args);
+    buf_done(&der);
+    if (s.late) {
+        complain(code, "warning: a node was trusted although its certificate, or the authority "
+                       "that issued it, has expired; renew it (`concordat keygen node --renew`)");
+    }
+    if (failed(e)) {
+        return session_fail(&s, e);
+    }
+    if (code == EXIT_DONE) {
+        client_learn(s.client, true); /* this profile needs them as well */
+    }
+    return session_close(&s, code);
+}
+
+static int run_add(const struct given *g)
+{
+    return run_action(g, "authority_add");
+}
+
+static int run_end(const struct given *g)
+{
+    return run_action(g, "authority_end");
+}
+
+/* ---- list ---- */
+
+/* "2036-12-20", or "?" if it cannot be read here. */
+static void last_day(struct bytes der, char ret[16])
+{
+    struct cert *cert = NULL;
+    struct cert_facts facts;
+    struct tm tm;
+    snprintf(ret, 16, "?");
+    if (!failed(cert_from_der(der, &cert, NULL))) {
+        cert_read_facts(cert, &facts, NULL);
+        const time_t ends = (time_t)facts.not_after_s;
+        if (gmtime_r(&ends, &tm) != NULL) {
+            (void)strftime(ret, 16, "%Y-%m-%d", &tm);
+        }
+    }
+    cert_free(cert);
+}
+
+static void print_one(const struct institution_shown *of, const struct authority_shown *one)
+{
+    char fingerprint[65];
+    char day[16];
+    hex_encode(bytes_of(one->fingerprint, 32), fingerprint);
+    last_day(one->certificate, day);
+    printf("%-14.*s %.16s  %8llu  ", TEXT(of->name), fingerprint,
+           (unsigned long long)one->added_height);
+    if (one->ended_height == 0) {
+        printf("until %s\n", day);
+    } else {
+        printf("ended in block %llu\n", (unsigned long long)one->ended_height);
+    }
+}
+
+static void print_table(const struct institutions_reply *r)
+{
+    printf("%-14s %-16s  %8s  %s\n", "INSTITUTION", "SHA-256", "SINCE", "COUNTS");
+    for (size_t i = 0; i < r->institution_count; i++) {
+        const struct institution_shown *of = &r->institutions[i];
+        for (size_t k = 0; k < of->authority_count; k++) {
+            print_one(of, &of->authorities[k]);
+        }
+    }
+}
+
+static json_t *one_json(const struct authority_shown *one)
+{
+    char day[16];
+    last_day(one->certificate, day);
+    return json_pack("{s:o,s:I,s:I,s:s,s:o}", "fingerprint",
+                     show_hex(bytes_of(one->fingerprint, 32)), "added_height",
+                     (json_int_t)one->added_height, "ended_height", (json_int_t)one->ended_height,
+                     "until", one->ended_height == 0 ? day : "", "certificate",
+                     show_hex(one->certificate));
+}
+
+static void print_json(const struct institutions_reply *r)
+{
+    json_t *j = show_at(&r->at);
+    json_t *institutions = json_array();
+    for (size_t i = 0; i < r->institution_count; i++) {
+        const struct institution_shown *of = &r->institutions[i];
+        json_t *authorities = json_array();
+        for (size_t k = 0; k < of->authority_count; k++) {
+            json_array_append_new(authorities, one_json(&of->authorities[k]));
+        }
+        json_array_append_new(institutions, json_pack("{s:o,s:o}", "name", show_text(of->name),
+                                                      "authorities", authorities));
+    }
+    json_object_set_new(j, "institutions", institutions);
+    show_json_line(j);
+}
+
+static int run_list(const struct given *g)
+{
+    return govern_list(g, print_json, print_table);
+}
+
+const struct command AUTHORITY_ADD = {
+    "authority add",
+    "CERTIFICATE",
+    1,
+    1,
+    "Adds the next authority (CA) of an institution\n\n"
+    "From the next block on every node takes clients, officers and nodes that it certifies; the\n"
+    "authorities before it go on counting. Add it while these still hold: then nobody notices.\n"
+    "Once they have expired, only this command still gets in. Profiles learn the new one by\n"
+    "themselves, with the next command. It needs a ledger at level 2.",
+    OPTIONS,
+    "  concordat keygen authority --institution-dir keys/ville --dir keys/ville-2036\n"
+    "  concordat authority add keys/ville-2036/ca.crt --as ville\n",
+    run_add};
+
+const struct command AUTHORITY_END = {
+    "authority end",
+    "CERTIFICATE",
+    1,
+    1,
+    "Ends an authority (CA) of an institution, for ever\n\n"
+    "Clients and officers that it certified are turned away, on open connections, too. Renew the\n"
+    "certificates that shall go on first, above all those of nodes: clients trust no node that\n"
+    "only it has certified. Links between nodes hold. An institution's last authority stays.",
+    OPTIONS,
+    "  concordat authority end keys/ville/ca.crt --as ville\n",
+    run_end};
+
+static const struct option LIST_OPTIONS[] = {SESSION_OPTIONS, {NULL, NULL, NULL, false}};
+
+const struct command AUTHORITY_LIST = {
+    "authority list",
+    "",
+    0,
+    0,
+    "Lists the authorities (CAs) of all institutions, and until when each counts",
+    LIST_OPTIONS,
+    "  concordat authority list\n",
+    run_list};

@@ -1,0 +1,404 @@
+/* concordat backup, backup list. */
+#include "cli/commands/commands.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "backup/backup_copy.h"
+#include "backup/backup_take.h"
+#include "base/clock.h"
+#include "base/limits.h"
+#include "base/mem.h"
+#include "cli/common/show.h"
+#include "cli/recovery/archive.h"
+#include "crypto/keyfile.h"
+#include "proto/genesis.h"
+#include "server/config.h"
+#include "server/genesis_files.h"
+
+enum {
+    RATE_MIB = 64,
+    RATE_MIB_MAX = 4096,
+    KEEP_MAX = 100000,
+    STATE_TRIES = 5,
+    HEADS_TRIES = 12,
+    HEADS_PAUSE_US = 250000,
+    AGE_DAYS_MAX = 36500
+};
+
+static uint64_t wall_ns(void)
+{
+    const struct clock clock = clock_system();
+    return clock_wall_ns(&clock);
+}
+
+/* ---- backup ---- */
+
+struct asked { /* by the command line */
+    const struct given *given;
+    struct config config; /* all-zero with --data */
+    const char *data;
+    const char *node; /* its name in the profile; NULL: not known */
+    struct buf genesis, signatures;
+    struct arena arena;
+    struct genesis *founding;
+    struct cipher_key key; /* with --key */
+    struct errtext why;
+};
+
+static const struct option BACKUP_OPTIONS[] = {
+    {"config", "FILE", "the node's configuration; default: /etc/concordat/node.yaml", false},
+    {"data", "DATA", "instead: the node's data directory", false},
+    {"node", "NAME", "with --data: the node's name in the profile", false},
+    {"keep", "N", "remove all but the N newest backups, and the newest that is proved", false},
+    {"key", "FILE", "encrypt it with this key: 64 hexadecimal digits", false},
+    {"rate", "MIB", "MiB copied a second, so that the node has the disk; default: 64", false},
+    {NULL, NULL, NULL, false}};
+
+/* A state database that the node has open: read as it was at its last flush. Tables may go while it
+ * is opened; then it is opened again. */
+static err live_state_open(const struct asked *a, struct source **ret, struct errtext *reterr)
+{
+    char state[BACKUP_PATH_MAX];
+    err e = err_ok();
+    snprintf(state, sizeof state, "%s/state", a->data);
+    for (int i = 0; i < STATE_TRIES; i++) {
+        e = source_backup(state, ret, reterr);
+        if (!failed(e) || err_is(e, ERR_NOT_FOUND)) {
+            break;
+        }
+    }
+    return e;
+}
+
+static err genesis_find(struct asked *a)
+{
+    struct source *state = NULL;
+    if (a->config.genesis != NULL) {
+        err e = genesis_files_read(a->config.genesis, a->config.genesis_signatures, &a->genesis,
+                                   &a->arena, &a->founding, &a->why);
+        return failed(e)
+                   ? e
+                   : keyfile_read_public(a->config.genesis_signatures, &a->signatures, &a->why);
+    }
+    err e = live_state_open(a, &state, &a->why);
+    if (failed(e)) {
+        return err_wrapf(&a->why, e, "%s: no data directory of a node", a->data);
+    }
+    e = state->genesis(state, &a->genesis, &a->signatures, &a->why);
+    state->close(state);
+    return failed(e) ? e : genesis_decode(buf_bytes(&a->genesis), &a->arena, &a->founding, &a->why);
+}
+
+/* Asks until the wanted one is complete: that takes a moment, or long if too few nodes are up. */
+static err heads_await(struct session *s, uint64_t wanted, struct heads *ret,
+                       struct errtext *reterr)
+{
+    err e = err_ok();
+    for (int i = 0; i < HEADS_TRIES && !failed(e) && ret->newest < wanted; i++) {
+        if (i > 0) {
+            (void)usleep(HEADS_PAUSE_US);
+        }
+        struct source *node = archive_source(s);
+        heads_done(ret);
+        e = heads_read(node, ret, reterr);
+        node->close(node);
+    }
+    return e;
+}
+
+/* False: the node was not asked, or did not answer. */
+static bool heads_ask(const struct asked *a, uint64_t wanted, struct heads *ret)
+{
+    struct profile profile = {0};
+    struct session s;
+    struct errtext why;
+    uint8_t id[32];
+    genesis_ledger_id(buf_bytes(&a->genesis), id);
+    bool known = a->node != NULL && !failed(profile_load(a->given, &profile, &why)) &&
+                 memcmp(profile.ledger_id, id, 32) == 0;
+    profile_done(&profile);
+    if (!known || session_open(a->given, &s) != EXIT_DONE) {
+        return false;
+    }
+    struct client_options o = {.profile = &s.profile, .node = a->node};
+    client_free(s.client);
+    s.client = NULL;
+    err e = client_open(&o, &s.client, &why);
+    e = failed(e) ? e : heads_await(&s, wanted, ret, &why);
+    if (failed(e)) {
+        fprintf(stderr, "concordat: node %s gives no signed heads: %s\n", a->node, why.text);
+        heads_done(ret);
+    }
+    (void)session_close(&s, EXIT_DONE);
+    return !failed(e);
+}
+
+/* The node has the newest heads in memory; who has no profile gets those on its disk. */
+static void heads_find(void *ctx, uint64_t wanted, struct heads *ret)
+{
+    const struct asked *a = ctx;
+    struct source *state = NULL;
+    struct errtext why;
+    if (heads_ask(a, wanted, ret) || failed(live_state_open(a, &state, &why))) {
+        return;
+    }
+    if (failed(heads_read(state, ret, &why))) {
+        heads_done(ret); /* a table went meanwhile; the manifest says that there are none */
+    }
+    state->close(state);
+}
+
+static int asked_open(struct asked *a, const struct given *g)
+{
+    const char *config = given_value(g, "config");
+    *a = (struct asked){.given = g, .data = given_value(g, "data"), .node = given_value(g, "node")};
+    arena_init(&a->arena, GENESIS_ARENA_MAX);
+    buf_init(&a->genesis, GENESIS_BYTES_MAX);
+    buf_init(&a->signatures, GENESIS_BYTES_MAX);
+    if (a->data != NULL && config != NULL) {
+        return complain(EXIT_USAGE, "--config or --data, not both: the configuration names the "
+                                    "data directory");
+    }
+    err e = err_ok();
+    if (a->data == NULL) {
+        e = config_load(config != NULL ? config : "/etc/concordat/node.yaml", &a->config, &a->why);
+        a->data = a->config.data;
+        a->node = a->config.node;
+    }
+    if (!failed(e) && given_has(g, "key")) {
+        e = cipher_key_read(given_value(g, "key"), &a->key, &a->why);
+    }
+    e = failed(e) ? e : genesis_find(a);
+    return failed(e) ? complain_err(e, &a->why) : EXIT_DONE;
+}
+
+static void asked_close(struct asked *a)
+{
+    buf_done(&a->genesis);
+    buf_done(&a->signatures);
+    arena_done(&a->arena);
+    config_done(&a->config);
+    mem_wipe(&a->key, sizeof a->key);
+}
+
+static void taken_tell(const struct given *g, const struct taken *t)
+{
+    const struct backup *b = &t->backup;
+    char time[SHOW_TIME_SIZE];
+    uint64_t bytes = backup_bytes(b);
+    show_time(b->time_ns, time);
+    if (g->json) {
+        show_json_line(json_pack(
+            "{s:s,s:s,s:o,s:I,s:o,s:I,s:I,s:I,s:I,s:I,s:I}", "backup", b->dir, "origin", b->origin,
+            "ledger_id", show_hex(bytes_of(b->ledger_id, 32)), "height", (json_int_t)b->height,
+            "time", show_time_json(b->time_ns), "checkpoint_height", (json_int_t)b->checkpoint,
+            "cosigned_size", (json_int_t)b->cosigned_size, "files", (json_int_t)b->file_count,
+            "bytes", (json_int_t)bytes, "written", (json_int_t)t->written, "shared",
+            (json_int_t)t->shared));
+        return;
+    }
+    printf("%s: %s up to height %" PRIu64 ", %s\n", b->dir, b->origin, b->height, time);
+    if (b->checkpoint > 0) {
+        printf("  holds     the state at height %" PRIu64 " and the log behind it\n",
+               b->checkpoint);
+    } else {
+        puts("  holds     the log from its first entry; the node has made no checkpoint yet");
+    }
+    printf("  size      %" PRIu64 " KiB in %zu files; %" PRIu64 " KiB were written, %" PRIu64
+           " KiB an earlier backup had\n",
+           bytes >> 10, b->file_count, t->written >> 10, t->shared >> 10);
+    if (b->cosigned_size == 0) {
+        puts("  cosigned  nothing: no signed head is on the node's disk yet. With --profile the "
+             "node is asked for them");
+    } else {
+        printf("  cosigned  %" PRIu64 " records\n", b->cosigned_size);
+    }
+    printf("prove it: concordat backup verify %s%s%s\n", b->dir,
+           given_has(g, "key") ? " --key " : "", given_has(g, "key") ? given_value(g, "key") : "");
+}
+
+/* Twice what the node needs to take requests: it goes on writing. */
+static uint64_t reserve_of(const struct config *c)
+{
+    return (uint64_t)2 * (c->data != NULL ? c->disk_low_mib : DISK_LOW_MIB) << 20;
+}
+
+static int run_backup(const struct given *g)
+{
+    struct asked a;
+    struct taken taken;
+    uint64_t rate = RATE_MIB;
+    uint64_t keep = 0;
+    if (!given_number(g, "rate", 1, RATE_MIB_MAX, &rate) ||
+        !given_number(g, "keep", 1, KEEP_MAX, &keep)) {
+        return EXIT_USAGE;
+    }
+    int code = asked_open(&a, g);
+    if (code == EXIT_DONE) {
+        struct taking t = {.folder = g->arguments[0],
+                           .data = a.data,
+                           .institution = a.config.institution != NULL ? a.config.institution : "",
+                           .node = a.node != NULL ? a.node : "",
+                           .genesis = buf_bytes(&a.genesis),
+                           .signatures = buf_bytes(&a.signatures),
+                           .origin = arena_text(&a.arena, a.founding->origin),
+                           .heads_find = heads_find,
+                           .ctx = &a,
+                           .rate = rate << 20,
+                           .reserve = reserve_of(&a.config),
+                           .key = given_has(g, "key") ? &a.key : NULL,
+                           .silent = g->json};
+        err e = backup_take(&t, &taken, &a.why);
+        code = failed(e) ? complain_err(e, &a.why) : EXIT_DONE;
+    }
+    if (code == EXIT_DONE) {
+        taken_tell(g, &taken);
+        backup_done(&taken.backup);
+        size_t erased = 0;
+        err e = backups_prune(g->arguments[0], keep, &erased, &a.why);
+        if (erased > 0) {
+            (void)complain(EXIT_DONE,
+                           "older backups that were taken before an erasure, and are removed: %zu",
+                           erased);
+        }
+        code = failed(e) ? complain_err(e, &a.why) : EXIT_DONE;
+    }
+    asked_close(&a);
+    return code;
+}
+
+const struct command BACKUP = {
+    "backup",
+    "DIR",
+    1,
+    1,
+    "Takes a backup from a node that runs, on its machine, without holding it up\n\n"
+    "Each becomes a directory of its own in DIR: the newest agreed checkpoint and the log behind "
+    "it,\n"
+    "the founding document and signed heads. What an earlier backup in DIR has is not copied "
+    "again.\n"
+    "No private key goes with it, and nothing of the node is changed. It holds everything that "
+    "the\n"
+    "ledger holds, personal data included. With a profile the node is asked for its newest "
+    "cosigned\n"
+    "head, so that the backup can be proved to its end. Backups from before an erasure are "
+    "removed\n"
+    "once one from after it is proved.",
+    BACKUP_OPTIONS,
+    "  concordat backup /var/backups/concordat\n"
+    "  concordat backup /mnt/backup --config /etc/concordat/node.yaml --keep 14\n"
+    "  concordat backup /mnt/backup --key /etc/concordat/backup.key\n"
+    "  concordat backup ./backup --data /var/lib/concordat --rate 16\n",
+    run_backup};
+
+/* ---- list ---- */
+
+static const struct option LIST_OPTIONS[] = {
+    {"proved-within", "DAYS", "exit code 1 if none was proved in the last DAYS days", false},
+    {NULL, NULL, NULL, false}};
+
+static json_t *listed_json(const struct backup *b, const struct backup_check *check)
+{
+    json_t *j =
+        json_pack("{s:s,s:s,s:o,s:o,s:I,s:I,s:b,s:b}", "backup", b->dir, "origin", b->origin,
+                  "made", show_time_json(b->made_ns), "time", show_time_json(b->time_ns), "height",
+                  (json_int_t)b->height, "bytes", (json_int_t)backup_bytes(b), "checked", check->is,
+                  "proved", check->proved);
+    if (check->is) {
+        json_object_set_new(j, "checked_at", show_time_json(check->at_ns));
+    }
+    if (check->is && !check->proved) {
+        json_object_set_new(j, "why", show_text(bytes_text(check->why)));
+    }
+    return j;
+}
+
+static void listed_tell(const struct backup *b, const char *name, const struct backup_check *check)
+{
+    char at[SHOW_TIME_SIZE] = "";
+    if (check->is) {
+        show_time(check->at_ns, at);
+    }
+    printf("%-26s  height %-10" PRIu64 " %8" PRIu64 " MiB  %s%s%s%s\n", name, b->height,
+           (backup_bytes(b) + (1 << 20) - 1) >> 20,
+           !check->is      ? "not checked"
+           : check->proved ? "proved "
+                           : "DAMAGED, seen ",
+           at, check->why[0] == '\0' ? "" : ": ", check->why);
+}
+
+/* When a backup was last proved, of those listed; 0: never. */
+static err list_all(const struct given *g, uint64_t *ret_proved_ns, struct errtext *reterr)
+{
+    struct backup_names names;
+    TRY(backups_list(g->arguments[0], &names, reterr));
+    json_t *list = json_array();
+    for (size_t i = 0; i < names.count; i++) {
+        char dir[BACKUP_PATH_MAX];
+        struct backup b;
+        struct backup_check check;
+        struct errtext why;
+        snprintf(dir, sizeof dir, "%s/%s", g->arguments[0], names.list[i]);
+        if (failed(backup_read(dir, &b, &why))) {
+            fprintf(stderr, "concordat: %s\n", why.text);
+            backup_done(&b);
+            continue;
+        }
+        backup_check_read(dir, &check);
+        if (check.proved && check.at_ns > *ret_proved_ns) {
+            *ret_proved_ns = check.at_ns;
+        }
+        if (g->json) {
+            json_array_append_new(list, listed_json(&b, &check));
+        } else {
+            listed_tell(&b, names.list[i], &check);
+        }
+        backup_done(&b);
+    }
+    if (g->json) {
+        show_json_line(
+            json_pack("{s:o,s:o}", "backups", json_incref(list), "last_proved",
+                      *ret_proved_ns == 0 ? json_null() : show_time_json(*ret_proved_ns)));
+    }
+    json_decref(list);
+    free(names.list);
+    return err_ok();
+}
+
+static int run_list(const struct given *g)
+{
+    struct errtext why;
+    uint64_t proved_ns = 0;
+    uint64_t days = 0;
+    if (!given_number(g, "proved-within", 1, AGE_DAYS_MAX, &days)) {
+        return EXIT_USAGE;
+    }
+    err e = list_all(g, &proved_ns, &why);
+    if (failed(e)) {
+        return complain_err(e, &why);
+    }
+    uint64_t now = wall_ns();
+    uint64_t age_h = proved_ns == 0 || proved_ns > now ? 0 : (now - proved_ns) / NS_PER_S / 3600;
+    if (!g->json && proved_ns == 0) {
+        puts("none is proved: concordat backup verify proves the newest");
+    } else if (!g->json) {
+        printf("the last proof is %" PRIu64 " days and %" PRIu64 " hours old\n", age_h / 24,
+               age_h % 24);
+    }
+    return days > 0 && (proved_ns == 0 || age_h >= 24 * days) ? EXIT_REFUSED : EXIT_DONE;
+}
+
+const struct command BACKUP_LIST = {
+    "backup list",
+    "DIR",
+    1,
+    1,
+    "Lists the backups in a directory, and when one was last proved",
+    LIST_OPTIONS,
+    "  concordat backup list /var/backups/concordat\n"
+    "  concordat backup list /var/backups/concordat --proved-within 8   # for monitoring\n",
+    run_list};

@@ -1,0 +1,372 @@
+/* concordat bank import: statements of the bank are booked through the contract's events. */
+#include "cli/commands/commands.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "cli/billing/bank_tables.h"
+#include "cli/common/show.h"
+
+static const struct option OPTIONS[] = {
+    BANK_PEOPLE_OPTIONS,
+    {"fees", "WHO", "who bears the bank's fees", false},
+    {"assign", "REF=WHO", "book this payment for a party, a bill or a batch; also to correct",
+     true},
+    {"skip", "REF", "this payment is not the contract's money; 'fees': no fee is", true},
+    {"dry-run", NULL, "say what would be booked; record nothing", false},
+    UNSIGNED_OPTION,
+    BANK_SIGNER_OPTION,
+    REGISTRY_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+struct importing {
+    struct books books;
+    struct camt camt;
+    struct match match;
+    struct books_event *events; /* one for each step */
+    bool dry;
+    json_t *booked, *left, *strays; /* the report */
+    int64_t ledger_cents;           /* booked on the days of the statements */
+    int64_t ledger_balance;         /* booked up to their last day */
+};
+
+/* ---- what people have decided ---- */
+
+static err take_words(struct importing *u)
+{
+    struct books *b = &u->books;
+    const struct given *g = b->session.given;
+    struct match *m = &u->match;
+    const char *text;
+    m->words = arena_new(&b->arena, g->value_count + 1, sizeof *m->words);
+    for (size_t i = 0; (text = given_each(g, "assign", i)) != NULL; i++) {
+        const char *equals = strrchr(text, '=');
+        if (equals == NULL || equals == text || equals[1] == '\0') {
+            return err_fail(&b->session.why, ERR_INVALID, "--assign %s: REF=WHO is expected", text);
+        }
+        m->words[m->word_count++] = (struct match_word){
+            .ref = arena_text(&b->arena, bytes_of(text, (size_t)(equals - text))),
+            .to = equals + 1};
+    }
+    for (size_t i = 0; (text = given_each(g, "skip", i)) != NULL; i++) {
+        if (strcmp(text, "fees") == 0) {
+            m->skips_fees = true;
+        } else {
+            m->words[m->word_count++] = (struct match_word){.ref = text};
+        }
+    }
+    return err_ok();
+}
+
+/* A contract may take money for any name, so a mistyped one is stopped here. */
+static err check_known(struct books *b, const char *who)
+{
+    bool known = who == NULL || books_batch(b, who) != NULL;
+    for (size_t i = 0; i < b->known_count && !known; i++) {
+        known = strcmp(b->known[i], who) == 0;
+    }
+    return known
+               ? err_ok()
+               : err_fail(&b->session.why, ERR_INVALID,
+                          "neither the list nor the contract knows '%s'; nothing was booked", who);
+}
+
+static err check_words(struct importing *u)
+{
+    const struct match *m = &u->match;
+    for (size_t at = 0; at < m->word_count; at++) {
+        const struct match_word *w = &m->words[at];
+        TRY(check_known(&u->books, w->to));
+        if (!w->used) {
+            return err_fail(&u->books.session.why, ERR_INVALID,
+                            "no payment of these statements has the reference '%s'; nothing was "
+                            "booked",
+                            w->ref);
+        }
+        for (const struct match_word *other = m->words; other < w; other++) {
+            if (strcmp(other->ref, w->ref) == 0) {
+                return err_fail(&u->books.session.why, ERR_INVALID, "'%s' is given twice", w->ref);
+            }
+        }
+    }
+    return check_known(&u->books, m->fees);
+}
+
+/* ---- booking ---- */
+
+static struct books_event event_of(struct books *b, const struct match_step *s)
+{
+    const struct match_booking *k = &s->booking;
+    struct books_event e = {.with_next = s->with_next};
+    if (s->of != NULL) {
+        e.action = "bank_returned";
+        e.args =
+            json_pack("{s:s,s:s,s:s}", "ref", k->ref, "of", s->of, "booked", books_day(b, k->day));
+        return e;
+    }
+    e.action = k->cents > 0 ? "bank_received" : "bank_paid";
+    e.args = json_pack("{s:s,s:s,s:s,s:s,s:s*}", "ref", k->ref, "who", k->who, "amount",
+                       books_amount(b, llabs(k->cents)), "booked", books_day(b, k->day), "batch",
+                       s->batch);
+    return e;
+}
+
+static err book(struct importing *u)
+{
+    struct books *b = &u->books;
+    struct match *m = &u->match;
+    TRY(books_read_orders(b));
+    TRY(books_read_bookings(b));
+    TRY(books_read_known(b));
+    TRY(take_words(u));
+    m->camt = &u->camt;
+    m->orders = b->orders;
+    m->order_count = b->order_count;
+    m->bookings = b->bookings;
+    m->booking_count = b->booking_count;
+    m->holders = b->holders.list;
+    m->holder_count = b->holders.people.count;
+    m->known = b->known;
+    m->known_count = b->known_count;
+    m->holders_pay = strcmp(b->who_type, "party") == 0;
+    m->fees = given_value(b->session.given, "fees");
+    match_run(m);
+    TRY(check_words(u));
+    u->events = arena_new(&b->arena, m->step_count + 1, sizeof *u->events);
+    if (!given_has(b->session.given, "unsigned") && (u->dry || m->step_count == 0)) {
+        return err_ok();
+    }
+    for (size_t i = 0; i < m->step_count; i++) {
+        u->events[i] = event_of(b, &m->steps[i]);
+    }
+    TRY(books_send(b, u->events, m->step_count));
+    return books_read_bookings(b); /* the sums are the ledger's, not those that we meant */
+}
+
+/* ---- the sums ---- */
+
+static json_t *booking_json(struct books *b, const struct match_booking *k)
+{
+    return json_pack("{s:s,s:s,s:s,s:s*}", "ref", k->ref, "day", books_day(b, k->day), "amount",
+                     books_amount(b, k->cents), "who", k->who);
+}
+
+static void tell_left(struct importing *u, const struct match_booking *k,
+                      const struct camt_payment *p, const char *why)
+{
+    json_t *j = booking_json(&u->books, k);
+    json_object_set_new(j, "name", show_text(bytes_text(p->name)));
+    json_object_set_new(j, "iban", show_text(bytes_text(p->iban)));
+    json_object_set_new(j, "text", show_text(bytes_text(p->text)));
+    json_object_set_new(j, "why", show_text(bytes_text(why)));
+    json_array_append_new(u->left, j);
+}
+
+static void tell_step(struct importing *u, const struct match_step *s)
+{
+    const char *what = s->with_next           ? "undone"
+                       : s->of != NULL        ? "returned"
+                       : s->batch != NULL     ? s->booking.cents > 0 ? "collected" : "paid"
+                       : s->booking.cents > 0 ? "received"
+                                              : "charged";
+    json_t *j = booking_json(&u->books, &s->booking);
+    json_object_set_new(j, "what", json_string(what));
+    if (s->batch != NULL) {
+        json_object_set_new(j, "batch", json_string(s->batch));
+    }
+    if (s->of != NULL && s->payment->reason[0] != '\0') {
+        json_object_set_new(j, "reason", show_text(bytes_text(s->payment->reason)));
+    }
+    json_array_append_new(u->booked, j);
+}
+
+/* An opening balance is dated the day before, or the first day: that day counts if it has an
+ * entry. */
+static bool is_covered(const struct camt *c, int32_t day)
+{
+    for (size_t at = 0; at < c->statement_count; at++) {
+        const struct camt_statement *s = &c->statements[at];
+        bool first = s->count > 0 && c->entries[s->first].day == day;
+        if (first || (day > s->opening_day && day <= s->closing_day)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void count_booking(struct importing *u, const struct match_booking *k)
+{
+    const struct camt *c = &u->camt;
+    bool explained = match_explains(&u->match, k->ref);
+    if (explained || k->day <= c->statements[c->statement_count - 1].closing_day) {
+        u->ledger_balance += k->cents;
+    }
+    if (explained || is_covered(c, k->day)) {
+        u->ledger_cents += k->cents;
+    }
+    if (!explained && !k->undone && is_covered(c, k->day)) {
+        json_array_append_new(u->strays, booking_json(&u->books, k));
+    }
+}
+
+static json_t *make_report(struct importing *u)
+{
+    struct books *b = &u->books;
+    const struct match *m = &u->match;
+    const struct camt_statement *last = &u->camt.statements[u->camt.statement_count - 1];
+    size_t pending = 0;
+    for (size_t i = 0; i < u->camt.statement_count; i++) {
+        pending += u->camt.statements[i].pending;
+    }
+    for (size_t i = 0; i < m->left_count; i++) {
+        tell_left(u, &m->left[i].booking, m->left[i].payment, m->left[i].why);
+    }
+    for (size_t i = 0; i < m->step_count; i++) {
+        if (u->events[i].refusal != NULL) {
+            tell_left(u, &m->steps[i].booking, m->steps[i].payment, u->events[i].refusal);
+        } else {
+            tell_step(u, &m->steps[i]);
+        }
+        if (u->dry) {
+            count_booking(u, &m->steps[i].booking);
+        }
+    }
+    for (size_t i = 0; i < b->booking_count; i++) {
+        count_booking(u, &b->bookings[i]);
+    }
+    /* If all that was ever booked is the balance, other statements of these days had the rest. */
+    int64_t bank = m->in_cents + m->out_cents;
+    bool whole = u->ledger_balance + m->skipped_cents == last->closing;
+    bool equal =
+        json_array_size(u->left) == 0 && (u->ledger_cents + m->skipped_cents == bank || whole);
+    if (equal) {
+        json_array_clear(u->strays);
+    }
+    return json_pack(
+        "{s:b,s:I,s:I,s:I,s:O,s:O,s:O,s:{s:s,s:s,s:s,s:s,s:s},s:{s:s,s:s},s:s,s:b}", "dry_run",
+        u->dry, "statements", (json_int_t)u->camt.statement_count, "there", (json_int_t)m->there,
+        "pending", (json_int_t)pending, "booked", u->booked, "left", u->left, "ledger_only",
+        u->strays, "bank", "in", books_amount(b, m->in_cents), "out",
+        books_amount(b, -m->out_cents), "net", books_amount(b, bank), "balance",
+        books_amount(b, last->closing), "day", books_day(b, last->closing_day), "ledger", "net",
+        books_amount(b, u->ledger_cents), "balance", books_amount(b, u->ledger_balance), "skipped",
+        books_amount(b, m->skipped_cents), "equal", equal);
+}
+
+/* ---- for people ---- */
+
+static const char *field(const json_t *object, const char *name)
+{
+    const char *text = json_string_value(json_object_get(object, name));
+    return text == NULL ? "" : text;
+}
+
+static void print_lines(const struct importing *u)
+{
+    size_t i;
+    json_t *one;
+    json_array_foreach(u->booked, i, one)
+    {
+        printf("%s %16s  %-9s %-20s %s%s%s\n", field(one, "day"), field(one, "amount"),
+               field(one, "what"), field(one, "who"), field(one, "ref"),
+               field(one, "reason")[0] == '\0' ? "" : ", reason ", field(one, "reason"));
+    }
+    json_array_foreach(u->left, i, one)
+    {
+        printf("%s %16s  NOT BOOKED  %s", field(one, "day"), field(one, "amount"),
+               field(one, "ref"));
+        const char *const SAID[] = {field(one, "name"), field(one, "iban"), field(one, "text")};
+        for (size_t k = 0; k < sizeof SAID / sizeof *SAID; k++) {
+            printf("%s%s", SAID[k][0] == '\0' ? "" : ", ", SAID[k]);
+        }
+        printf("\n    %s\n", field(one, "why"));
+    }
+    json_array_foreach(u->strays, i, one)
+    {
+        printf("%s %16s  ONLY IN THE LEDGER  %s, %s\n"
+               "    if the bank never had it, the event bank_returned undoes it\n",
+               field(one, "day"), field(one, "amount"), field(one, "ref"), field(one, "who"));
+    }
+}
+
+static void print_report(const struct importing *u, const json_t *r)
+{
+    const json_t *bank = json_object_get(r, "bank");
+    const json_t *ledger = json_object_get(r, "ledger");
+    json_int_t pending = json_integer_value(json_object_get(r, "pending"));
+    print_lines(u);
+    printf("%zu %s, %zu there already, %zu not booked", json_array_size(u->booked),
+           u->dry ? "would be booked" : "booked", u->match.there, json_array_size(u->left));
+    if (pending > 0) {
+        printf(", %lld pending at the bank", (long long)pending);
+    }
+    printf("\n%-8s %18s %18s\n", "", "MOVED", field(bank, "day"));
+    printf("%-8s %18s %18s\n", "bank", field(bank, "net"), field(bank, "balance"));
+    printf("%-8s %18s %18s\n", "ledger", field(ledger, "net"), field(ledger, "balance"));
+    if (u->match.skipped_cents != 0) {
+        printf("%-8s %18s\n", "skipped", field(r, "skipped"));
+    }
+    printf("the bank's sums %s%s the ledger's\n", u->dry ? "would" : "are",
+           json_is_true(json_object_get(r, "equal")) ? u->dry ? " be" : ""
+           : u->dry                                  ? " NOT be"
+                                                     : " NOT");
+}
+
+static bool read_statements(struct importing *u)
+{
+    const struct given *g = u->books.session.given;
+    struct findings findings = {0};
+    camt_init(&u->camt, u->books.own->iban, &findings);
+    for (size_t i = 1; i < g->argument_count; i++) {
+        camt_read(&u->camt, g->arguments[i]);
+    }
+    camt_finish(&u->camt);
+    u->camt.findings = NULL;
+    return holders_tell(&findings);
+}
+
+static int run(const struct given *g)
+{
+    struct importing u = {.dry = given_has(g, "dry-run") || given_has(g, "unsigned")};
+    int code = books_open(g, &u.books);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    code = read_statements(&u) ? EXIT_DONE : complain(EXIT_USAGE, "nothing was booked");
+    err e = code == EXIT_DONE ? book(&u) : err_ok();
+    if (code == EXIT_DONE && !failed(e)) {
+        u.booked = json_array();
+        u.left = json_array();
+        u.strays = json_array();
+        json_t *report = make_report(&u);
+        code = json_is_true(json_object_get(report, "equal")) ? EXIT_DONE : EXIT_REFUSED;
+        if (g->json) {
+            show_json_line(json_incref(report));
+        } else {
+            print_report(&u, report);
+        }
+        json_decref(report);
+        json_decref(u.booked);
+        json_decref(u.left);
+        json_decref(u.strays);
+    }
+    match_done(&u.match);
+    camt_done(&u.camt);
+    return books_close(&u.books, e, code);
+}
+
+const struct command BANK_IMPORT = {
+    "bank import",
+    "CONTRACT STATEMENT...",
+    2,
+    ARGUMENTS_MAX,
+    "Books the bank's statements; what is booked already is left alone\n\n"
+    "A STATEMENT is a camt.053 file, or a ZIP archive of them. What cannot be assigned is listed\n"
+    "with its remedy. Exit 1 while the bank's sums are not the ledger's.",
+    OPTIONS,
+    "  concordat bank import solar.roquefort august.xml --people people.csv --fees pmo.roquefort\n"
+    "  concordat bank import solar.roquefort august.xml --people people.csv \\\n"
+    "      --assign 2026081700042=c07 --skip 2026082000007\n",
+    run};

@@ -1,0 +1,379 @@
+/* concordat bill: a month of an energy community, for households and for the accountant. */
+#include "cli/commands/commands.h"
+
+#include <stdio.h>
+#include <strings.h>
+
+#include "cli/billing/bill_fetch.h"
+#include "cli/billing/bill_files.h"
+#include "cli/billing/bill_json.h"
+#include "cli/billing/people.h"
+#include "cli/common/i18n.h"
+#include "cli/common/meter_options.h"
+#include "cli/common/show.h"
+#include "formats/meter/words.h"
+#include "rules/civil.h"
+
+enum { TOLD_MAX = 1 << 20, TEXTS_MAX = 1 << 30, NAMED_MAX = 5 };
+
+static const struct option OPTIONS[] = {
+    {"member", "PARTY", "only this one's bill; default: all that the profile sees", true},
+    {"people", "FILE", "the list with names, addresses and VAT numbers: CSV or .xlsx", false},
+    {"lang", "LANGUAGE", "en, fr, nl or de, where the list names none; default: by LANG", false},
+    {"out", "DIR", "write a page for each member there, and both tables", false},
+    {"html", "FILE", "write the bills as one page to print", false},
+    {"xlsx", "FILE", "write the accountant's workbook", false},
+    {"csv", "FILE", "write the lines of all documents", false},
+    {"strict", NULL, "write nothing and exit 1 unless the bills are final and lawful", false},
+    LOCAL_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+struct billing {
+    const struct given *given;
+    struct bill_month month;
+    struct people people;
+    struct arena texts;
+    enum rules_language language;
+};
+
+/* ---- what was given ---- */
+
+/* "2026-07", or its first day. */
+static bool take_month(const char *text, int32_t *ret)
+{
+    char day[CIVIL_DATE_TEXT_MAX];
+    snprintf(day, sizeof day, "%.7s-01", text);
+    return (strlen(text) == 7 || strcmp(text, day) == 0) &&
+           civil_day_parse(bytes_text(day), ret) == NUM_OK;
+}
+
+/* "fr", "fr-BE", "Français". */
+static bool take_language(const char *cell, enum rules_language *ret)
+{
+    static const char *const NAMES[RULES_LANGUAGES] = {
+        [RULES_ENGLISH] = "en english anglais engels englisch",
+        [RULES_FRENCH] = "fr french francais frans franzosisch",
+        [RULES_DUTCH] = "nl dutch neerlandais nederlands niederlandisch",
+        [RULES_GERMAN] = "de german allemand duits deutsch"};
+    char folded[HEADING_MAX];
+    folded[strcspn(words_fold(bytes_text(cell), folded), " ")] = '\0';
+    for (int l = 0; l < RULES_LANGUAGES && folded[0] != '\0'; l++) {
+        if (words_have(NAMES[l], folded)) {
+            *ret = (enum rules_language)l;
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool read_people(struct billing *b, const char *path)
+{
+    struct findings findings = {0};
+    enum rules_language language;
+    struct buf told;
+    people_read(path, &b->people, &findings);
+    for (size_t i = 0; i < b->people.count; i++) {
+        const char *cell = b->people.list[i].cells[PEOPLE_LANGUAGE];
+        if (cell[0] != '\0' && !take_language(cell, &language)) {
+            find_fault(&findings, &b->people.list[i].at, bytes_text(cell),
+                       "a bill's language is en, fr, nl or de");
+        }
+    }
+    const bool good = findings.fault_count == 0;
+    buf_init(&told, TOLD_MAX);
+    findings_print(&findings, "concordat: ", &told);
+    meter_say(&told);
+    buf_done(&told);
+    findings_done(&findings);
+    return good;
+}
+
+static const char *joined(struct arena *a, const char *first, const char *sign, const char *second)
+{
+    return arena_printf(a, "%s%s%s", first, *first != '\0' && *second != '\0' ? sign : "", second);
+}
+
+static void take_person(struct arena *a, const struct person *from, struct bill_person *to)
+{
+    const char *const *c = from->cells;
+    const char *street = joined(a, c[PEOPLE_ADDRESS], "\n", c[PEOPLE_STREET]);
+    const char *town = joined(a, c[PEOPLE_POSTCODE], " ", c[PEOPLE_CITY]);
+    *to = (struct bill_person){.name = c[PEOPLE_NAME],
+                               .address = street[0] == '\0' ? "" : joined(a, street, "\n", town),
+                               .country = c[PEOPLE_COUNTRY],
+                               .vat = c[PEOPLE_VAT],
+                               .registration = c[PEOPLE_REGISTER],
+                               .iban = c[PEOPLE_IBAN],
+                               .note = c[PEOPLE_NOTE]};
+    to->has_language = take_language(c[PEOPLE_LANGUAGE], &to->language);
+}
+
+/* ---- what the manager is told ---- */
+
+/* Parties of which one thing is said: the first few by name. */
+struct roll {
+    const char *names;
+    size_t count;
+};
+
+static void roll_add(struct arena *a, struct roll *r, const char *party)
+{
+    if (r->count++ < NAMED_MAX) {
+        r->names = joined(a, r->count == 1 ? "" : r->names, ", ", voice_plain(a, party));
+    }
+}
+
+static const char *roll_text(struct arena *a, const struct roll *r)
+{
+    return r->count <= NAMED_MAX
+               ? r->names
+               : arena_printf(a, "%s and %zu more", r->names, r->count - NAMED_MAX);
+}
+
+static const struct bill_notice *notice_of(const struct bill_member *one, enum bill_remark remark)
+{
+    for (size_t i = 0; i < one->notice_count && one->wanted; i++) {
+        if (one->notices[i].remark == remark) {
+            return &one->notices[i];
+        }
+    }
+    return NULL;
+}
+
+/* Returns a bit for each remark that was made. */
+static uint32_t tell_notices(struct billing *b)
+{
+    const struct voice english = {RULES_ENGLISH, &b->texts};
+    uint32_t made = 0;
+    for (uint32_t remark = 0; remark < BILL_REMARKS; remark++) {
+        const struct bill_notice *first = NULL;
+        struct roll roll = {0};
+        bool alike = true;
+        for (size_t i = 0; i < b->month.member_count; i++) {
+            const struct bill_notice *n = notice_of(b->month.members[i], (enum bill_remark)remark);
+            if (n != NULL) {
+                first = first == NULL ? n : first;
+                alike = alike && n->first == first->first && n->second == first->second;
+                roll_add(&b->texts, &roll, b->month.members[i]->party);
+            }
+        }
+        if (first != NULL) {
+            made |= 1U << remark;
+            complain(EXIT_DONE, "%s%s: %s", roll_text(&b->texts, &roll),
+                     alike ? "" : " (figures of the first)", voice_notice(&english, first));
+        }
+    }
+    return made;
+}
+
+/* Whether it is for this party to mend, in a document that is shown. */
+static bool lacks(const struct bill_member *one, enum bill_mention mention)
+{
+    const bool buyer = mention >= BILL_BUYER_NAME;
+    for (size_t i = 0; i < (buyer ? one->bought_count : one->sold_count); i++) {
+        const struct bill_document *d = buyer ? one->bought[i] : one->sold[i];
+        if ((d->missing >> mention & 1) != 0 && (d->payer->wanted || d->seller->wanted)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether anything is missing. */
+static bool tell_missing(struct billing *b)
+{
+    static const char *const REMEDIES[BILL_MENTIONS] = {
+        [BILL_NUMBER] = "the version that billed this month kept none",
+        [BILL_PRICES] = "the version that billed this month kept none",
+        [BILL_SELLER_NAME] = "column 'name'",
+        [BILL_SELLER_ADDRESS] = "column 'address' or 'street'",
+        [BILL_SELLER_VAT] = "column 'vat'",
+        [BILL_SELLER_REGISTRATION] = "column 'register'",
+        [BILL_EXEMPTION] = "column 'note'",
+        [BILL_BUYER_NAME] = "column 'name'",
+        [BILL_BUYER_ADDRESS] = "column 'address' or 'street'",
+        [BILL_BUYER_VAT] = "column 'vat'"};
+    const struct voice english = {RULES_ENGLISH, &b->texts};
+    const bool listed = given_value(b->given, "people") != NULL;
+    bool any = false;
+    for (uint32_t k = 0; k < BILL_MENTIONS; k++) {
+        const enum bill_mention mention = (enum bill_mention)k;
+        struct roll roll = {0};
+        for (size_t i = 0; i < b->month.member_count; i++) {
+            if (lacks(b->month.members[i], mention)) {
+                roll_add(&b->texts, &roll, b->month.members[i]->party);
+            }
+        }
+        any = any || roll.count > 0;
+        if (roll.count > 0 && (listed || mention < BILL_SELLER_NAME)) {
+            complain(EXIT_DONE, "missing for a lawful invoice: %s (%s): %s",
+                     voice_mention(&english, mention), REMEDIES[k], roll_text(&b->texts, &roll));
+        }
+    }
+    if (any && !listed) {
+        complain(EXIT_DONE, "missing for a lawful invoice: names and addresses: --people FILE");
+    }
+    return any;
+}
+
+static const char *figure(struct arena *a, bool known, int64_t count, unsigned decimals)
+{
+    return known ? voice_digits(a, count, decimals, decimals) : "-";
+}
+
+static void print_member(struct arena *a, const struct bill_member *one)
+{
+    const struct bill_day *used = &one->energy[BILL_USED].sum;
+    const struct bill_day *made = &one->energy[BILL_MADE].sum;
+    const int64_t share = bill_share(used->read ? used : made);
+    printf("%-18s %11s %11s %7s %10s %10s %11s  %.*s\n", one->party,
+           figure(a, used->read, bill_whole(used->energy) / 1000, 3),
+           figure(a, made->read, bill_whole(made->energy) / 1000, 3),
+           figure(a, share != BILL_UNKNOWN, share, 1),
+           figure(a, one->bought_count > 0, one->bought_gross, BILL_EUR_DECIMALS),
+           figure(a, one->sold_count > 0, one->sold_net, BILL_EUR_DECIMALS),
+           figure(a, true, bill_credit(one) - bill_owed(one), BILL_EUR_DECIMALS),
+           (int)strcspn(one->person.name, "\n"), one->person.name);
+}
+
+static void print_members(struct billing *b)
+{
+    const struct voice voice = {b->language, &b->texts};
+    if (!b->given->json) {
+        printf("%-18s %11s %11s %7s %10s %10s %11s  %s\n", "PARTY", "USED KWH", "MADE KWH",
+               "LOCAL %", "BOUGHT EUR", "SOLD EUR", "BALANCE EUR", "NAME");
+    }
+    for (size_t i = 0; i < b->month.member_count; i++) {
+        const struct bill_member *one = b->month.members[i];
+        if (one->wanted && b->given->json) {
+            show_json_line(bill_json(&voice, &b->month, one));
+        } else if (one->wanted) {
+            print_member(&b->texts, one);
+        }
+        arena_reset(&b->texts);
+    }
+}
+
+/* ---- the command ---- */
+
+/* Who has nothing in the month gets no bill. By name, an account that is not empty is enough. */
+static int choose(struct billing *b)
+{
+    const bool named = given_value(b->given, "member") != NULL;
+    const char *const *said = b->given->arguments;
+    size_t count = 0;
+    for (size_t i = 0; i < b->month.member_count; i++) {
+        struct bill_member *one = b->month.members[i];
+        bool any = one->bought_count + one->sold_count > 0;
+        for (size_t side = 0; side < BILL_SIDES; side++) {
+            any = any || one->energy[side].sum.read || one->energy[side].shared != 0;
+        }
+        for (size_t k = 0; named && k < one->account_count; k++) {
+            any = any || one->accounts[k].balance != 0 || one->accounts[k].moves != NULL;
+        }
+        if (named && one->wanted && !any) {
+            return complain(EXIT_REFUSED, "%s has nothing of '%s' for %s: is that its party?",
+                            said[0], one->party, said[1]);
+        }
+        one->wanted = one->wanted && any;
+        count += one->wanted;
+    }
+    return count > 0 ? EXIT_DONE
+                     : complain(EXIT_REFUSED,
+                                "%s has no energy and no bill of %s that this "
+                                "profile sees",
+                                said[0], said[1]);
+}
+
+static int present(struct billing *b)
+{
+    const uint32_t not_final = 1U << BILL_WRONG | 1U << BILL_OPEN | 1U << BILL_CHANGED |
+                               1U << BILL_REPRICED | 1U << BILL_UNBILLED;
+    struct errtext why;
+    const uint32_t remarks = tell_notices(b);
+    const bool missing = tell_missing(b);
+    if (given_has(b->given, "strict") && (missing || (remarks & not_final) != 0)) {
+        return complain(EXIT_REFUSED, "these bills are not ready to be sent: nothing is written");
+    }
+    if (!b->given->json) {
+        show_plain_output();
+    }
+    const err e = bill_files_write(b->given, &b->month, b->language, &why);
+    if (failed(e)) {
+        return complain_err(e, &why);
+    }
+    if (b->given->json || !bill_files_asked(b->given)) {
+        print_members(b);
+    }
+    return (remarks & 1U << BILL_WRONG) != 0 ? EXIT_REFUSED : EXIT_DONE;
+}
+
+static int make_bills(struct billing *b)
+{
+    const struct given *g = b->given;
+    struct bill_month *m = &b->month;
+    const char *list = given_value(g, "people");
+    struct session s;
+    if (list != NULL && !read_people(b, list)) {
+        return EXIT_USAGE;
+    }
+    for (size_t i = 0; given_each(g, "member", i) != NULL; i++) {
+        bill_member(m, given_each(g, "member", i))->wanted = true;
+    }
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    const err e = bill_fetch(&s, g->arguments[0], m);
+    if (failed(e)) {
+        return session_fail(&s, e);
+    }
+    session_close(&s, EXIT_DONE);
+    for (size_t i = 0; list != NULL && i < m->member_count; i++) {
+        const struct person *person = people_find(&b->people, m->members[i]->party);
+        if (person != NULL) {
+            take_person(&m->arena, person, &m->members[i]->person);
+        }
+    }
+    bill_compose(m);
+    code = choose(b);
+    return code == EXIT_DONE ? present(b) : code;
+}
+
+static int run_bill(const struct given *g)
+{
+    struct billing b = {.given = g};
+    int32_t period = 0;
+    if (!take_month(g->arguments[1], &period)) {
+        return complain(EXIT_USAGE, "a month is written 2026-07, not '%s'", g->arguments[1]);
+    }
+    if (!reader_language(given_value(g, "lang"), &b.language)) {
+        return complain(EXIT_USAGE, "--lang is en, fr, nl or de");
+    }
+    bill_init(&b.month, period);
+    arena_init(&b.texts, TEXTS_MAX);
+    const int code = make_bills(&b);
+    arena_done(&b.texts);
+    people_done(&b.people);
+    bill_done(&b.month);
+    return code;
+}
+
+const struct command BILL = {
+    "bill",
+    "CONTRACT MONTH",
+    2,
+    2,
+    "Renders a month of an energy community as bills to print and as tables\n\n"
+    "Energy by day, each seller's invoices and credit notes with why each line is what it is,\n"
+    "payments, and what is due. Amounts are the ledger's; names come from --people. Without a\n"
+    "file to write: a line for each member, with --json an object. It says when the month is not\n"
+    "billed yet or was corrected since, and what an invoice lacks. Exit 1 when an amount of the\n"
+    "ledger is not what its own figures give.",
+    OPTIONS,
+    "  concordat bill solar.roquefort 2026-07\n"
+    "  concordat bill solar.roquefort 2026-07 --people people.csv --lang fr --out bills --strict\n"
+    "  concordat bill energy.bill 2026-07 --member c01 --html c01.html\n",
+    run_bill};

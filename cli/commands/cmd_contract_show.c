@@ -1,0 +1,186 @@
+/* concordat contract show: what may happen by a contract, who signs it, and who sees what. */
+#include "cli/commands/commands.h"
+
+#include <stdio.h>
+#include <unistd.h>
+
+#include "base/limits.h"
+#include "cli/common/law.h"
+#include "cli/common/show.h"
+#include "rules/sight.h"
+
+#define TEXT(b) (int)(b).size, (const char *)(b).data
+
+enum { SHOW_ARENA = RULES_SIGHT_ARENA_MAX };
+
+static const struct option SHOW_OPTIONS[] = {
+    {"rights", NULL, "who sees which rows and accounts", false},
+    REGISTRY_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+/* ---- for people ---- */
+
+static void print_event(const struct rules_event_facts *e)
+{
+    printf("%.*s\n    signed by %s", TEXT(e->signature),
+           e->clock    ? "nobody: the ledger does it in time"
+           : e->anyone ? "one party, whoever it is"
+                       : "");
+    for (size_t i = 0; i < e->signer_count; i++) {
+        printf("%s%.*s", i == 0 ? "" : " and ", TEXT(e->signers[i]));
+    }
+    printf("\n");
+}
+
+static void print_contract(const struct rules_program *p)
+{
+    const struct rules_facts *f = rules_program_facts(p);
+    char day[11];
+    rules_day_print(f->effective, day);
+    printf("%.*s, version %lld, from %s\n%.*s\n\n", TEXT(f->contract), (long long)f->version, day,
+           TEXT(f->title));
+    for (size_t i = 0; i < f->event_count; i++) {
+        print_event(rules_program_event(p, i));
+    }
+}
+
+/* The names of those of which `is` is true; "nothing" if there is none. */
+static void print_names(const struct rules_program *p, const bool *tables, const bool *families,
+                        bool is)
+{
+    const struct rules_facts *f = rules_program_facts(p);
+    size_t count = 0;
+    for (size_t i = 0; i < f->table_count; i++) {
+        const struct rules_table_facts *t = rules_program_table(p, i);
+        if (tables[i] == is && bytes_equal(t->owner, f->contract)) {
+            printf("%s%.*s", count++ == 0 ? "" : ", ", TEXT(t->name));
+        }
+    }
+    for (size_t i = 0; i < f->family_count; i++) {
+        if (families[i] == is) {
+            printf("%s%.*s", count++ == 0 ? "" : ", ", TEXT(rules_program_family(p, i)->name));
+        }
+    }
+    printf("%s\n", count == 0 ? "nothing" : "");
+}
+
+static void print_rights(const struct rules_program *p, const struct rules_sight *s)
+{
+    printf("With closed books (`concordat status` tells whether they are):\n\n");
+    printf("%-28s  %s\n", "WHO", "SEES ALL ROWS AND ACCOUNTS OF");
+    for (size_t i = 0; i < s->viewer_count; i++) {
+        printf("%-28.*s  ", TEXT(s->viewers[i].party));
+        print_names(p, s->viewers[i].tables, s->viewers[i].families, true);
+    }
+    printf("\neverybody sees those that bear a party of theirs, in\n  ");
+    print_names(p, s->table_bears, s->family_bears, true);
+    printf("closed to all others, because they bear none\n  ");
+    print_names(p, s->table_bears, s->family_bears, false);
+}
+
+/* ---- for programs ---- */
+
+static json_t *names_json(const struct rules_program *p, const bool *tables, const bool *families)
+{
+    const struct rules_facts *f = rules_program_facts(p);
+    json_t *names = json_array();
+    for (size_t i = 0; i < f->table_count; i++) {
+        const struct rules_table_facts *t = rules_program_table(p, i);
+        if (tables[i] && bytes_equal(t->owner, f->contract)) {
+            json_array_append_new(names, show_text(t->name));
+        }
+    }
+    for (size_t i = 0; i < f->family_count; i++) {
+        if (families[i]) {
+            json_array_append_new(names, show_text(rules_program_family(p, i)->name));
+        }
+    }
+    return names;
+}
+
+static json_t *event_json(const struct rules_event_facts *e)
+{
+    json_t *signers = json_array();
+    for (size_t i = 0; i < e->signer_count; i++) {
+        json_array_append_new(signers, show_text(e->signers[i]));
+    }
+    return json_pack("{s:o,s:o,s:o,s:b,s:b}", "name", show_text(e->name), "signature",
+                     show_text(e->signature), "signers", signers, "anyone", (int)e->anyone, "clock",
+                     (int)e->clock);
+}
+
+static json_t *contract_json(const struct rules_program *p, const struct rules_sight *s)
+{
+    const struct rules_facts *f = rules_program_facts(p);
+    char day[11];
+    json_t *events = json_array();
+    json_t *viewers = json_array();
+    rules_day_print(f->effective, day);
+    for (size_t i = 0; i < f->event_count; i++) {
+        json_array_append_new(events, event_json(rules_program_event(p, i)));
+    }
+    for (size_t i = 0; i < s->viewer_count; i++) {
+        const struct rules_viewer *v = &s->viewers[i];
+        json_array_append_new(viewers, json_pack("{s:o,s:o}", "party", show_text(v->party), "sees",
+                                                 names_json(p, v->tables, v->families)));
+    }
+    return json_pack("{s:o,s:I,s:s,s:o,s:o,s:o,s:o}", "name", show_text(f->contract), "version",
+                     (json_int_t)f->version, "effective", day, "title", show_text(f->title),
+                     "events", events, "rights", viewers, "own_rows",
+                     names_json(p, s->table_bears, s->family_bears));
+}
+
+/* ---- the command ---- */
+
+static void show(const struct given *g, const struct rules_program *p)
+{
+    struct arena a;
+    arena_init(&a, SHOW_ARENA);
+    const struct rules_sight s = rules_sight_of(p, &a);
+    if (g->json) {
+        show_json_line(contract_json(p, &s));
+    } else if (given_has(g, "rights")) {
+        print_rights(p, &s);
+    } else {
+        print_contract(p);
+    }
+    arena_done(&a);
+}
+
+static int run_show(const struct given *g)
+{
+    struct law_file file;
+    struct session s;
+    struct law law;
+    if (access(g->arguments[0], F_OK) == 0) {
+        int code = law_file_open(g, &file);
+        if (code == EXIT_DONE) {
+            show(g, file.program);
+        }
+        return law_file_close(&file, code);
+    }
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    err e = law_load(&s, g->arguments[0], &law);
+    if (failed(e)) {
+        return session_fail(&s, e);
+    }
+    show(g, law.programs[0]);
+    law_done(&law);
+    return session_close(&s, EXIT_DONE);
+}
+
+const struct command CONTRACT_SHOW = {
+    "contract show",
+    "FILE|NAME",
+    1,
+    1,
+    "Shows what may happen by a contract, who signs it, and who sees what",
+    SHOW_OPTIONS,
+    "  concordat contract show contracts/solar.rules --rights\n"
+    "  concordat contract show solar.roquefort\n",
+    run_show};

@@ -1,0 +1,161 @@
+/* concordat institution add, remove, list: who keeps the ledger together. */
+#include "cli/commands/commands.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/common/show.h"
+#include "cli/governance/govern.h"
+#include "rules/rules.h"
+
+#define TEXT(b) (int)(b).size, (const char *)(b).data
+
+#define SIGN_OPTIONS                                                                               \
+    {"key", "INSTITUTION=FILE", "a governance key; default: all of the profile", true},            \
+    {                                                                                              \
+        "out", "FILE", "write the request to a file that goes around instead of sending it", false \
+    }
+
+static const struct option ADD_OPTIONS[] = {
+    {"authority", "FILE", "the certificate of its first authority (ca.crt)", false},
+    {"governance-key", "FILE", "its first governance key (governance.key.pub)", false},
+    SIGN_OPTIONS,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+static const struct option REMOVE_OPTIONS[] = {
+    SIGN_OPTIONS, SESSION_OPTIONS, {NULL, NULL, NULL, false}};
+static const struct option LIST_OPTIONS[] = {SESSION_OPTIONS, {NULL, NULL, NULL, false}};
+
+static err put_authority(struct buf *args, const char *path, struct errtext *reterr)
+{
+    struct buf der;
+    buf_init(&der, 2 * CERT_BYTES_MAX);
+    err e = govern_certificate(path, &der, reterr);
+    if (!failed(e)) {
+        rules_args_put_octets(args, "certificate", buf_bytes(&der));
+    }
+    buf_done(&der);
+    return e;
+}
+
+/* The files are read before anybody is asked. */
+static err put_newcomer(const struct given *g, struct buf *args, struct errtext *reterr)
+{
+    uint8_t key[SIGN_PUBLIC_SIZE];
+    TRY(put_authority(args, given_value(g, "authority"), reterr));
+    TRY(govern_public_key(given_value(g, "governance-key"), key, reterr));
+    rules_args_put_octets(args, "key", bytes_of(key, sizeof key));
+    return err_ok();
+}
+
+static int decide(const struct given *g, const char *action, const struct buf *args)
+{
+    struct session s;
+    uint64_t height = 0;
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    err e = govern_decide(&s, action, args, &code, &height);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+}
+
+static int run_add(const struct given *g)
+{
+    struct buf args;
+    struct errtext why;
+    if (given_value(g, "authority") == NULL || given_value(g, "governance-key") == NULL) {
+        return complain(EXIT_USAGE,
+                        "institution add needs --authority FILE and --governance-key FILE");
+    }
+    buf_init(&args, ARGS_BYTES_MAX);
+    rules_args_put_text(&args, "institution", bytes_text(g->arguments[0]));
+    err e = put_newcomer(g, &args, &why);
+    int code = failed(e) ? complain_err(e, &why) : decide(g, "institution_add", &args);
+    buf_done(&args);
+    return code;
+}
+
+static int run_remove(const struct given *g)
+{
+    struct buf args;
+    buf_init(&args, ARGS_BYTES_MAX);
+    rules_args_put_text(&args, "institution", bytes_text(g->arguments[0]));
+    int code = decide(g, "institution_remove", &args);
+    buf_done(&args);
+    return code;
+}
+
+/* ---- list ---- */
+
+static void print_table(const struct institutions_reply *r)
+{
+    printf("%-14s %8s  %s\n", "INSTITUTION", "SINCE", "UNTIL");
+    for (size_t i = 0; i < r->institution_count; i++) {
+        const struct institution_shown *one = &r->institutions[i];
+        printf("%-14.*s %8llu  ", TEXT(one->name), (unsigned long long)one->joined_height);
+        if (one->left_height == 0) {
+            printf("takes part\n");
+        } else {
+            printf("left in block %llu\n", (unsigned long long)one->left_height);
+        }
+    }
+}
+
+static void print_json(const struct institutions_reply *r)
+{
+    json_t *j = show_at(&r->at);
+    json_t *list = json_array();
+    for (size_t i = 0; i < r->institution_count; i++) {
+        const struct institution_shown *one = &r->institutions[i];
+        json_array_append_new(list, json_pack("{s:o,s:I,s:I}", "name", show_text(one->name),
+                                              "joined_height", (json_int_t)one->joined_height,
+                                              "left_height", (json_int_t)one->left_height));
+    }
+    json_object_set_new(j, "institutions", list);
+    show_json_line(j);
+}
+
+static int run_list(const struct given *g)
+{
+    return govern_list(g, print_json, print_table);
+}
+
+const struct command INSTITUTION_ADD = {
+    "institution add",
+    "INSTITUTION",
+    1,
+    1,
+    "Lets another institution join\n\n"
+    "From the next block on it votes, and counts in every majority; so add its node right after\n"
+    "(`concordat node add`). It makes its keys with `concordat keygen institution` and hands over\n"
+    "the two public files. `concordat setting list` says how many have to agree. It needs a\n"
+    "ledger at level 2.",
+    ADD_OPTIONS,
+    "  concordat institution add sigra --authority sigra/ca.crt \\\n"
+    "      --governance-key sigra/governance.key.pub\n",
+    run_add};
+
+const struct command INSTITUTION_REMOVE = {
+    "institution remove",
+    "INSTITUTION",
+    1,
+    1,
+    "Lets an institution leave, for ever\n\n"
+    "Its nodes go first (`concordat node remove`), and three institutions stay. Its governance\n"
+    "and officers' keys count no more, and its clients are turned away. Requests that its parties\n"
+    "sign are still taken: let it end their keys before (`concordat key revoke`).",
+    REMOVE_OPTIONS,
+    "  concordat institution remove sigra\n",
+    run_remove};
+
+const struct command INSTITUTION_LIST = {
+    "institution list",
+    "",
+    0,
+    0,
+    "Lists the institutions that take part, and those that have left",
+    LIST_OPTIONS,
+    "  concordat institution list\n",
+    run_list};

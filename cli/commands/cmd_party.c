@@ -1,0 +1,144 @@
+/* concordat party add, key add, key revoke: who may sign, registered by an officer. client revoke:
+ * who is let in no more. */
+#include "cli/commands/commands.h"
+
+#include <string.h>
+
+#include "cli/common/show.h"
+#include "cli/governance/govern.h"
+#include "crypto/cert.h"
+#include "rules/rules.h"
+
+static const struct option OPTIONS[] = {
+    {"key", "FILE", "the party's public key (.pub), or \"ed25519:...\" itself", false},
+    {"as", "OFFICER", "who signs: ville.anna (officers of the profile) or ville", false},
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static int run_action(const struct given *g, const char *action)
+{
+    struct session s;
+    uint8_t key[SIGN_PUBLIC_SIZE];
+    struct buf args;
+    const char *from = given_value(g, "key");
+    if (given_value(g, "as") == NULL || from == NULL) {
+        return complain(EXIT_USAGE, "%s needs --key FILE.pub and --as OFFICER", g->command->name);
+    }
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    buf_init(&args, ARGS_BYTES_MAX);
+    err e = govern_public_key(from, key, &s.why);
+    if (!failed(e)) {
+        rules_args_put_text(&args, "party", bytes_text(g->arguments[0]));
+        rules_args_put_octets(&args, "key", bytes_of(key, sizeof key));
+        e = govern_act(&s, action, &args, &code);
+    }
+    buf_done(&args);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+}
+
+static int run_party_add(const struct given *g)
+{
+    return run_action(g, "party_add");
+}
+
+static int run_key_add(const struct given *g)
+{
+    return run_action(g, "key_add");
+}
+
+static int run_key_revoke(const struct given *g)
+{
+    return run_action(g, "key_revoke");
+}
+
+/* ---- certificates of clients ---- */
+
+static err certificate_hash(const char *path, uint8_t ret[32], struct errtext *reterr)
+{
+    struct cert *cert = NULL;
+    struct cert_facts facts;
+    TRY(cert_read(path, &cert, reterr));
+    cert_read_facts(cert, &facts, reterr);
+    memcpy(ret, facts.fingerprint, 32);
+    cert_free(cert);
+    return err_ok();
+}
+
+static int run_client_revoke(const struct given *g)
+{
+    struct session s;
+    struct buf args;
+    uint8_t hash[32];
+    struct errtext why;
+    if (given_value(g, "as") == NULL) {
+        return complain(EXIT_USAGE, "client revoke needs --as OFFICER");
+    }
+    err e = certificate_hash(g->arguments[0], hash, &why);
+    if (failed(e)) {
+        return complain_err(e, &why);
+    }
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    buf_init(&args, ARGS_BYTES_MAX);
+    rules_args_put_octets(&args, "certificate", bytes_of(hash, sizeof hash));
+    e = govern_act(&s, "certificate_revoke", &args, &code);
+    buf_done(&args);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+}
+
+static const struct option REVOKE_OPTIONS[] = {
+    {"as", "OFFICER", "who signs: ville.anna (officers of the profile) or ville", false},
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+const struct command CLIENT_REVOKE = {
+    "client revoke",
+    "CERTIFICATE",
+    1,
+    1,
+    "Ends the certificate of a client or an officer before its time\n\n"
+    "Signed by an officer of the institution that issued it. From the next block on no node lets\n"
+    "its owner in, and open connections end. It needs a ledger at level 2. A key with which\n"
+    "somebody signs is ended by `concordat key revoke`.",
+    REVOKE_OPTIONS,
+    "  concordat client revoke laptop.crt --as energie.officer\n",
+    run_client_revoke};
+
+const struct command PARTY_ADD = {
+    "party add",
+    "PARTY",
+    1,
+    1,
+    "Registers a party and its key under the officer's institution\n\n"
+    "ledger.INSTITUTION.NAME is a new officer, whom the institution itself registers; it needs a\n"
+    "ledger at level 2.",
+    OPTIONS,
+    "  concordat party add meters.south --key meters.key.pub --as ville.anna\n"
+    "  concordat party add ledger.ville.eva --key eva.key.pub --as ville\n",
+    run_party_add};
+
+const struct command KEY_ADD = {"key add",
+                                "PARTY",
+                                1,
+                                1,
+                                "Registers one more key of a party",
+                                OPTIONS,
+                                "  concordat key add enedis --key new.pub --as energie.officer\n",
+                                run_key_add};
+
+const struct command KEY_REVOKE = {
+    "key revoke",
+    "PARTY",
+    1,
+    1,
+    "Ends a key of a party: from the next block on it counts no more",
+    OPTIONS,
+    "  concordat key revoke enedis --key old.key.pub --as energie.officer\n",
+    run_key_revoke};

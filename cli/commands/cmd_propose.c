@@ -1,0 +1,356 @@
+/* concordat propose contract, node, action, and erase: what several institutions are to decide. */
+#include "cli/commands/commands.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/hex.h"
+#include "cli/commands/erase.h"
+#include "cli/commands/status.h"
+#include "cli/common/law.h"
+#include "cli/governance/govern.h"
+#include "cli/governance/node_change.h"
+#include "cli/governance/proposals.h"
+#include "crypto/cert.h"
+#include "ledger/govern.h"
+#include "rules/civil.h"
+#include "rules/rules.h"
+
+enum { CLOSES_DAYS_DEFAULT = 14 };
+
+#define PROPOSE_OPTIONS                                                                            \
+    {"closes", "DATE",                                                                             \
+     "votes count until that day ends, or until a time as 2026-12-31T18:00:00Z; "                  \
+     "default: two weeks",                                                                         \
+     false},                                                                                       \
+        {"note", "TEXT", "why: shown to those who vote", false},                                   \
+        {"key", "INSTITUTION=FILE", "a governance key; default: all of the profile", true},        \
+    {                                                                                              \
+        "out", "FILE", "write the request to a file instead of sending it", false                  \
+    }
+
+/* ---- dates ---- */
+
+/* A time, or a day of the ledger's zone: its beginning, or its end. */
+static err read_date(struct session *s, const char *option, bool its_end, int64_t *ret)
+{
+    const struct bytes text = bytes_text(given_value(s->given, option));
+    struct civil_time at;
+    struct civil_zone zone;
+    struct status_reply *r = NULL;
+    int32_t day;
+    if (civil_time_parse(text, &at) == NUM_OK) {
+        *ret = at.seconds;
+        return err_ok();
+    }
+    if (civil_day_parse(text, &day) != NUM_OK) {
+        return err_fail(&s->why, ERR_INVALID,
+                        "--%s: 2026-12-31 or 2026-12-31T18:00:00Z is expected", option);
+    }
+    TRY(status_ask(&s->profile, NULL, &s->arena, &r, &s->why));
+    if (civil_zone_parse(r->zone, &zone) != NUM_OK ||
+        civil_day_midnight(day + its_end, zone, &at) != NUM_OK) {
+        return err_fail(&s->why, ERR_INVALID, "--%s: no day of the zone %.*s", option,
+                        (int)r->zone.size, (const char *)r->zone.data);
+    }
+    *ret = at.seconds;
+    return err_ok();
+}
+
+static err put_dates(struct session *s, struct buf *args)
+{
+    const int64_t now = (int64_t)(clock_system().wall_ns(NULL) / NS_PER_S);
+    int64_t closes = now + CLOSES_DAYS_DEFAULT * INT64_C(86400);
+    int64_t from;
+    if (given_has(s->given, "closes")) {
+        TRY(read_date(s, "closes", true, &closes));
+    }
+    rules_args_put_int(args, "closes", closes);
+    if (given_has(s->given, "from")) {
+        TRY(read_date(s, "from", false, &from));
+        rules_args_put_int(args, "from", from);
+    }
+    return err_ok();
+}
+
+/* ---- sending ---- */
+
+/* What the words of the command ask for: the action, and its arguments appended. INVALID with an
+ * empty reason: it was said why. */
+typedef err (*asking)(struct session *s, const char **ret_action, struct buf *args);
+
+static err propose(struct session *s, asking ask, int *ret_code)
+{
+    static const char *const TEXTS[] = {"note", "trial"};
+    const char *action = NULL;
+    struct buf inner;
+    struct buf args;
+    buf_init(&inner, BODY_BYTES_MAX);
+    buf_init(&args, BODY_BYTES_MAX);
+    err e = ask(s, &action, &inner);
+    if (!failed(e)) {
+        rules_args_put_text(&args, "action", bytes_text(action));
+        rules_args_put_octets(&args, "args", buf_bytes(&inner));
+        e = put_dates(s, &args);
+    }
+    for (size_t i = 0; i < 2 && !failed(e); i++) {
+        const char *text = given_value(s->given, TEXTS[i]);
+        if (text != NULL) {
+            rules_args_put_text(&args, TEXTS[i], bytes_text(text));
+        }
+    }
+    if (!failed(e)) {
+        e = proposal_send(s, "propose", &args, 0, ret_code);
+    }
+    buf_done(&inner);
+    buf_done(&args);
+    return e;
+}
+
+static int run(const struct given *g, asking ask)
+{
+    struct session s;
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    err e = propose(&s, ask, &code);
+    return failed(e) && s.why.text[0] == '\0' ? session_close(&s, EXIT_REFUSED)
+           : failed(e)                        ? session_fail(&s, e)
+                                              : session_close(&s, code);
+}
+
+/* ---- a contract ---- */
+
+static const struct option CONTRACT_OPTIONS[] = {
+    PROPOSE_OPTIONS,
+    {"trial", "MONTH", "who looks at the proposal sees it tried on this month: 2026-07", false},
+    {"from", "DATE",
+     "put it on the ledger on that day, from the closing date on; default: as soon "
+     "as it is agreed",
+     false},
+    REGISTRY_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static err ask_contract(struct session *s, const char **ret_action, struct buf *args)
+{
+    struct bytes text;
+    if (!law_text_tested(s, &text)) {
+        return (err){ERR_INVALID};
+    }
+    rules_args_put_text(args, "text", text);
+    *ret_action = "contract_deploy";
+    return err_ok();
+}
+
+static int run_contract(const struct given *g)
+{
+    return run(g, ask_contract);
+}
+
+const struct command PROPOSE_CONTRACT = {
+    "propose contract",
+    "FILE",
+    1,
+    1,
+    "Proposes a contract version, on which the institutions vote in the ledger\n\n"
+    "Who proposes votes yes with it. As soon as enough institutions agree it is in force as if\n"
+    "they had signed `contract deploy` together. It needs a ledger at level 2, as all commands on\n"
+    "proposals do.",
+    CONTRACT_OPTIONS,
+    "  concordat propose contract tariff.rules --closes 2026-12-31 --trial 2026-07\n"
+    "  concordat propose contract tariff.rules --closes 2026-12-15 --from 2027-01-01 \\\n"
+    "      --note 'Prices of 2027, as discussed in November'\n",
+    run_contract};
+
+/* ---- nodes ---- */
+
+static const struct option NODE_OPTIONS[] = {
+    PROPOSE_OPTIONS, INSTITUTION_OPTION,        NEW_NODE_OPTIONS,
+    SESSION_OPTIONS, {NULL, NULL, NULL, false},
+};
+
+static err ask_node(struct session *s, const char **ret_action, struct buf *args)
+{
+    const struct given *g = s->given;
+    const struct node_change *c = node_change_find(g->arguments[0]);
+    if (c == NULL) {
+        return err_fail(&s->why, ERR_INVALID,
+                        "'%s': add, promote, demote, remove, replace or update is expected",
+                        g->arguments[0]);
+    }
+    if (g->argument_count != 1U + c->has_old + c->is_new) {
+        return err_fail(&s->why, ERR_INVALID, "usage: concordat propose node %s%s%s", c->verb,
+                        c->has_old ? " NODE" : "", c->is_new ? " NAME" : "");
+    }
+    *ret_action = c->action;
+    return node_change_args(s, c, 1, args);
+}
+
+static int run_node(const struct given *g)
+{
+    return run(g, ask_node);
+}
+
+const struct command PROPOSE_NODE = {
+    "propose node",
+    "CHANGE [NODE] [NAME]",
+    2,
+    3,
+    "Proposes a change of the nodes, on which the institutions vote in the ledger\n\n"
+    "CHANGE is add, promote, demote, remove, replace or update, with the words and options of\n"
+    "`concordat node`. The last vote is refused while a quorum would be at risk.",
+    NODE_OPTIONS,
+    "  concordat propose node promote ville2 --closes 2026-12-31\n"
+    "  concordat propose node add ville2 --institution ville --peer 10.0.0.9:7102 \\\n"
+    "      --client 10.0.0.9:7101 --certificate node.crt --head-key head.key.pub\n",
+    run_node};
+
+/* ---- an erasure ---- */
+
+static const struct option ERASE_OPTIONS[] = {
+    PROPOSE_OPTIONS, SESSION_OPTIONS, {NULL, NULL, NULL, false}};
+
+static err ask_erase(struct session *s, const char **ret_action, struct buf *args)
+{
+    uint64_t position = 0;
+    TRY(erase_position(s->given, &position, &s->why));
+    rules_args_put_int(args, "position", (int64_t)position);
+    *ret_action = "erase";
+    return err_ok();
+}
+
+static int run_erase(const struct given *g)
+{
+    return run(g, ask_erase);
+}
+
+const struct command ERASE = {
+    "erase",
+    "POSITION",
+    1,
+    1,
+    "Proposes to erase the content of a request, on every node and for good\n\n"
+    "POSITION is that of any record of it, as `submit`, `outcome` and `statement` show it. Once a\n"
+    "majority of the institutions agrees (`concordat vote`), the arguments of all its events go, "
+    "and\n"
+    "how they were judged. Balances, rows and outcomes stay, and receipts hold. Everybody reads "
+    "the\n"
+    "note, and it stays: put nothing personal into it.",
+    ERASE_OPTIONS,
+    "  concordat explain 1742                  # look first: it cannot be undone\n"
+    "  concordat erase 1742 --note 'File 2026-118 of the data-protection officer'\n"
+    "  concordat erase status 1742 --out erased-1742.txt\n",
+    run_erase};
+
+/* ---- any other action ---- */
+
+static const struct option ACTION_OPTIONS[] = {
+    PROPOSE_OPTIONS,
+    {"arg", "NAME=VALUE",
+     "an argument of the action; keys, hashes and certificates in hex, or @FILE", true},
+    {"from", "DATE", "from then on, not before the closing date; default: as soon as it is agreed",
+     false},
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+/* The certificate, or the public key, that a file holds. */
+static err put_file(struct session *s, const char *name, const char *path, struct buf *args)
+{
+    struct cert *cert = NULL;
+    struct buf der;
+    uint8_t key[SIGN_PUBLIC_SIZE];
+    if (!failed(govern_public_key(path, key, &s->why))) {
+        rules_args_put_octets(args, name, bytes_of(key, sizeof key));
+        return err_ok();
+    }
+    err e = cert_read(path, &cert, &s->why);
+    if (failed(e)) {
+        return err_wrapf(&s->why, e, "--arg %s, which takes a certificate or a public key", name);
+    }
+    buf_init(&der, (size_t)2 * CERT_BYTES_MAX);
+    cert_der(cert, &der);
+    rules_args_put_octets(args, name, buf_bytes(&der));
+    buf_done(&der);
+    cert_free(cert);
+    return err_ok();
+}
+
+static err put_octets(struct session *s, const char *name, const char *value, struct buf *args)
+{
+    const struct bytes text = bytes_text(value);
+    if (value[0] == '@') {
+        return put_file(s, name, value + 1, args);
+    }
+    uint8_t *octets = arena_new(&s->profile.arena, text.size / 2 + 1, 1);
+    if (text.size % 2 != 0 || failed(hex_decode(text, octets, text.size / 2))) {
+        return err_fail(&s->why, ERR_INVALID, "--arg %s: hexadecimal digits or @FILE are expected",
+                        name);
+    }
+    rules_args_put_octets(args, name, bytes_of(octets, text.size / 2));
+    return err_ok();
+}
+
+static err put_argument(struct session *s, const char *name, const char *value, struct buf *args)
+{
+    char *end = NULL;
+    switch (govern_arg_kind(bytes_text(name))) {
+    case RULES_ARG_TEXT:
+        rules_args_put_text(args, name, bytes_text(value));
+        return err_ok();
+    case RULES_ARG_OCTETS:
+        return put_octets(s, name, value, args);
+    case RULES_ARG_INT:
+        rules_args_put_int(args, name, strtoll(value, &end, 10));
+        return end != value && *end == '\0'
+                   ? err_ok()
+                   : err_fail(&s->why, ERR_INVALID, "--arg %s: a number is expected", name);
+    case RULES_ARG_BOOL:
+        rules_args_put_bool(args, name, strcmp(value, "true") == 0);
+        return strcmp(value, "true") == 0 || strcmp(value, "false") == 0
+                   ? err_ok()
+                   : err_fail(&s->why, ERR_INVALID, "--arg %s: true or false is expected", name);
+    case RULES_ARG_NONE:
+    case RULES_ARG_DATE:
+        break;
+    }
+    return err_fail(&s->why, ERR_INVALID, "--arg %s: no action has such an argument", name);
+}
+
+static err ask_action(struct session *s, const char **ret_action, struct buf *args)
+{
+    const char *text;
+    *ret_action = s->given->arguments[0];
+    for (size_t i = 0; (text = given_each(s->given, "arg", i)) != NULL; i++) {
+        const char *equals = strchr(text, '=');
+        if (equals == NULL || equals == text) {
+            return err_fail(&s->why, ERR_INVALID, "--arg %s: NAME=VALUE is expected", text);
+        }
+        const struct bytes name = bytes_of(text, (size_t)(equals - text));
+        TRY(put_argument(s, arena_text(&s->profile.arena, name), equals + 1, args));
+    }
+    return err_ok();
+}
+
+static int run_action(const struct given *g)
+{
+    return run(g, ask_action);
+}
+
+const struct command PROPOSE_ACTION = {
+    "propose action",
+    "ACTION",
+    1,
+    1,
+    "Proposes any decision of several institutions, by the name of its action\n\n"
+    "Actions and their arguments are those of the reserved contract `ledger`\n"
+    "(docs/formats/state.md).",
+    ACTION_OPTIONS,
+    "  concordat propose action institution_add --arg institution=sigra \\\n"
+    "      --arg certificate=@sigra/ca.crt --arg key=@sigra/governance.key.pub\n"
+    "  concordat propose action institution_remove --arg institution=sigra\n",
+    run_action};

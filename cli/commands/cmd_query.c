@@ -1,0 +1,472 @@
+/* concordat balance, rows, statement, outcome: what the ledger says. */
+#include "cli/commands/commands.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/hex.h"
+#include "cli/common/proofs.h"
+#include "cli/common/query_options.h"
+#include "cli/common/show.h"
+#include "rules/place.h"
+
+/* The first argument and KEY_OPTION; keys: room for them. */
+static bool account_given(const struct given *g, struct bytes keys[RULES_KEYS_MAX],
+                          struct account *ret)
+{
+    ret->keys = keys;
+    return reading_account(g->arguments[0], ret) &&
+           reading_keys(g, ret->place, keys, &ret->key_count);
+}
+
+#define TEXT(b) (int)(b).size, (const char *)(b).data
+
+/* ---- balance ---- */
+
+static const struct option READ_OPTIONS[] = {
+    LOCAL_OPTION, SESSION_OPTIONS, {NULL, NULL, NULL, false}};
+
+static const struct option BALANCE_OPTIONS[] = {
+    KEY_OPTION, LOCAL_OPTION, SESSION_OPTIONS, {NULL, NULL, NULL, false}};
+
+static int run_balance(const struct given *g)
+{
+    struct session s;
+    struct bytes answer;
+    struct balance_reply *r = NULL;
+    struct balance_request q = {.local = given_has(g, "local")};
+    struct bytes keys[RULES_KEYS_MAX];
+    if (!account_given(g, keys, &q.account)) {
+        return EXIT_USAGE;
+    }
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    const bool exact = reading_is_exact(q.account.place, q.account.key_count);
+    err e = reading_find_node(
+        &(struct reading){.s = &s, .revision = exact ? READ_REVISION_FILTERS : 0});
+    if (!failed(e)) {
+        balance_request_encode(&q, &s.request);
+        e = session_ask(&s, METHOD_BALANCE, &answer);
+    }
+    if (!failed(e)) {
+        e = balance_reply_decode(answer, &s.arena, &r, &s.why);
+    }
+    if (failed(e)) {
+        return session_fail(&s, e);
+    }
+    if (g->json) {
+        show_json_line(json_pack("{s:s,s:o,s:I,s:o,s:I,s:o}", "account", g->arguments[0], "amount",
+                                 show_text(r->amount), "quanta", (json_int_t)r->quanta, "measure",
+                                 show_text(r->measure), "postings", (json_int_t)r->postings, "at",
+                                 show_at(&r->at)));
+    } else {
+        printf("%.*s\n", TEXT(r->amount));
+    }
+    return session_close(&s, EXIT_DONE);
+}
+
+const struct command BALANCE = {
+    "balance",
+    "ACCOUNT",
+    1,
+    1,
+    "Shows the balance of an account\n\n"
+    "An account is CONTRACT/FAMILY[KEY, KEY]. A key in double quotes keeps its commas and blanks.\n"
+    "Any text can be given by --key, or in JSON: CONTRACT/[\"FAMILY\",\"KEY\",\"KEY\"].",
+    BALANCE_OPTIONS,
+    "  concordat balance 'solar.roquefort/wallet[c01]'\n"
+    "  concordat balance solar.roquefort/wallet --key c01\n",
+    run_balance};
+
+/* ---- rows ---- */
+
+static const struct option ROWS_OPTIONS[] = {
+    {"prefix", "KEYS", "only rows whose keys begin so: 2026-07-01,p02", false},
+    KEY_OPTION,
+    {"from", "KEYS", "leave out rows before these keys", false},
+    {"through", "KEYS", "leave out rows after those that begin with these keys", false},
+    {"before", "KEYS", "leave out rows from these keys on", false},
+    {"descending", NULL, "in falling order of keys", false},
+    {"limit", "N", "at most so many rows; default all", false},
+    LOCAL_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+/* The keys of an option, which follow those of the request, as a place. */
+static err bound_given(struct session *s, const char *option, const struct rows_request *q,
+                       struct bytes *ret)
+{
+    struct arena *a = &s->profile.arena;
+    const char *text = given_value(s->given, option);
+    struct rules_place within;
+    struct rules_place more;
+    struct bytes keys[2 * RULES_KEYS_MAX];
+    struct buf place;
+    if (text == NULL) {
+        return err_ok();
+    }
+    const char *written =
+        text[0] == '[' ? arena_printf(a, "[\"\",%s", text + 1) : arena_printf(a, "t[%s]", text);
+    if (text[0] == '\0' || !rules_place_read(bytes_text(written), &s->arena, &more)) {
+        return err_fail(&s->why, ERR_INVALID,
+                        "--%s: keys are written as 2026-07-01,p02 or in JSON as "
+                        "[\"2026-07-01\",\"p02\"]; not '%.80s'",
+                        option, text);
+    }
+    if (!rules_place_read(q->place, &s->arena, &within)) {
+        return err_fail(&s->why, ERR_INVALID, "rows are written as table or table[key, key]");
+    }
+    const size_t count = q->key_count > 0 ? q->key_count : within.count;
+    memcpy(keys, q->key_count > 0 ? q->keys : within.keys, count * sizeof *keys);
+    memcpy(keys + count, more.keys, more.count * sizeof *keys);
+    buf_init(&place, GRPC_MESSAGE_BYTES_MAX);
+    rules_place_print(within.name, keys, count + more.count, &place);
+    *ret = arena_copy(a, buf_bytes(&place));
+    buf_done(&place);
+    return err_ok();
+}
+
+static err rows_page(struct reading *reading, struct rows_request *q, uint64_t *limit)
+{
+    struct session *s = reading->s;
+    struct bytes answer;
+    struct rows_reply *r;
+    q->page_size = *limit < PAGE_SIZE_MAX ? (uint32_t)*limit : PAGE_SIZE_MAX;
+    q->page_token = buf_bytes(&s->token);
+    rows_request_encode(q, &s->request);
+    TRY(session_ask(s, METHOD_ROWS, &answer));
+    TRY(rows_reply_decode(answer, &s->arena, &r, &s->why));
+    if (r->revision < reading->revision) {
+        return reading_pass_node(reading);
+    }
+    reading->passed = 0;
+    if (r->sifted && !reading->sifted) {
+        reading->sifted = true;
+        session_note_sifted("only rows that name one of its parties are listed");
+    }
+    for (size_t i = 0; i < r->row_count; i++) {
+        printf("%.*s\n", TEXT(r->rows[i].json));
+    }
+    *limit -= r->row_count < *limit ? r->row_count : *limit;
+    if (!session_next_page(s, r->next_page_token)) {
+        *limit = 0;
+    }
+    return err_ok();
+}
+
+static err rows_print(struct session *s, struct rows_request *q, uint64_t limit)
+{
+    TRY(bound_given(s, "from", q, &q->from_place));
+    TRY(bound_given(s, "through", q, &q->through_place));
+    TRY(bound_given(s, "before", q, &q->before_place));
+    const bool plain = !reading_is_exact(q->place, q->key_count) && !q->descending &&
+                       q->from_place.size + q->through_place.size + q->before_place.size == 0;
+    struct reading reading = {.s = s, .revision = plain ? 0 : READ_REVISION_FILTERS};
+    TRY(reading_find_node(&reading));
+    while (limit > 0) {
+        TRY(rows_page(&reading, q, &limit));
+    }
+    return err_ok();
+}
+
+static int run_rows(const struct given *g)
+{
+    struct session s;
+    struct bytes keys[RULES_KEYS_MAX];
+    uint64_t limit = UINT64_MAX;
+    struct rows_request q = {.contract = bytes_text(g->arguments[0]),
+                             .local = given_has(g, "local"),
+                             .keys = keys,
+                             .descending = given_has(g, "descending")};
+    if (!given_number(g, "limit", 1, UINT64_MAX / 2, &limit)) {
+        return EXIT_USAGE;
+    }
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    const char *prefix = given_value(g, "prefix");
+    q.place = bytes_text(prefix == NULL ? g->arguments[1]
+                                        : arena_printf(&s.profile.arena, "%s[%s]",
+                                                       g->arguments[1], prefix));
+    if (!reading_keys(g, q.place, keys, &q.key_count)) {
+        return session_close(&s, EXIT_USAGE);
+    }
+    err e = rows_print(&s, &q, limit);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+}
+
+const struct command ROWS = {
+    "rows",
+    "CONTRACT TABLE",
+    2,
+    2,
+    "Prints rows of a contract's table, one JSON object a line\n\n"
+    "The keys of --from, --through and --before follow those that are named already. They are\n"
+    "written as 2026-07-01,p02 or, for any text, as the JSON array that a row's \"key\" is.",
+    ROWS_OPTIONS,
+    "  concordat rows solar.roquefort supply --prefix 2026-07-01\n"
+    "  concordat rows solar.roquefort 'supply[2026-07-01,p02]' --limit 10\n"
+    "  concordat rows solar.roquefort supply --from 2026-07-01 --through 2026-07-31\n"
+    "  concordat rows solar.roquefort supply --descending --limit 10\n",
+    run_rows};
+
+/* ---- statement ---- */
+
+static const struct option STATEMENT_OPTIONS[] = {
+    {"from", "POSITION", "leave out postings of records before this position", false},
+    {"to", "POSITION", "leave out postings of records at or above this position", false},
+    {"since", "DAY|TIME", "leave out postings before this day or time", false},
+    {"until", "DAY|TIME", "leave out postings after this day, or from this time on", false},
+    {"newest-first", NULL, "from the last posting to the first", false},
+    {"limit", "N", "at most so many postings; default 100", false},
+    {"all", NULL, "all postings", false},
+    {"prove", "FILE", "write the statement that proves itself complete there", false},
+    KEY_OPTION,
+    LOCAL_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static json_t *posting_json(const struct posting *p)
+{
+    return json_pack("{s:I,s:I,s:I,s:o,s:I,s:I,s:o,s:o,s:o,s:o,s:o*}", "number",
+                     (json_int_t)p->number, "position", (json_int_t)p->position, "ordinal",
+                     (json_int_t)p->ordinal, "time", show_time_json(p->time_ns), "quanta",
+                     (json_int_t)p->quanta, "balance_quanta", (json_int_t)p->balance_quanta,
+                     "amount", show_text(p->amount), "balance", show_text(p->balance), "counter",
+                     show_text(p->counter), "clause", show_text(p->clause), "counter_place",
+                     p->counter_place.size > 0 ? show_text(p->counter_place) : NULL);
+}
+
+static void print_posting(const struct posting *p)
+{
+    char time[SHOW_TIME_SIZE];
+    show_time(p->time_ns, time);
+    printf("%6llu  %-20.19s %9llu  %-28.*s %-6.*s %16.*s %16.*s\n",
+           (unsigned long long)p->number, time, (unsigned long long)p->position, TEXT(p->counter),
+           TEXT(p->clause), TEXT(p->amount), TEXT(p->balance));
+}
+
+struct statement_walk {
+    struct reading reading;
+    struct statement_request q;
+    uint64_t left, shown;
+    bool more; /* there are postings that were not shown */
+};
+
+static err statement_ask(struct reading *reading, const struct statement_request *q,
+                         struct statement_reply **ret)
+{
+    struct session *s = reading->s;
+    for (reading->passed = 0;;) {
+        struct bytes answer;
+        statement_request_encode(q, &s->request);
+        TRY(session_ask(s, METHOD_STATEMENT, &answer));
+        TRY(statement_reply_decode(answer, &s->arena, ret, &s->why));
+        if ((*ret)->revision >= reading->revision) {
+            return err_ok();
+        }
+        TRY(reading_pass_node(reading));
+    }
+}
+
+static err statement_page(struct statement_walk *w, bool *ret_last)
+{
+    struct session *s = w->reading.s;
+    struct statement_reply *r;
+    w->q.page_size = w->left < PAGE_SIZE_MAX ? (uint32_t)w->left : PAGE_SIZE_MAX;
+    w->q.page_token = buf_bytes(&s->token);
+    TRY(statement_ask(&w->reading, &w->q, &r));
+    if (!s->given->json && w->shown == 0) {
+        printf("%6s  %-20s %9s  %-28s %-6s %16s %16s\n", "NUMBER", "TIME", "POSITION", "WITH",
+               "CLAUSE", "AMOUNT", "BALANCE");
+    }
+    for (size_t i = 0; i < r->posting_count; i++) {
+        if (s->given->json) {
+            show_json_line(posting_json(&r->postings[i]));
+        } else {
+            print_posting(&r->postings[i]);
+        }
+    }
+    w->shown += r->posting_count;
+    w->left -= r->posting_count < w->left ? r->posting_count : w->left;
+    w->more = r->next_page_token.size > 0;
+    *ret_last = w->left == 0 || !w->more;
+    if (*ret_last && !s->given->json) {
+        const bool ends = w->q.to_position > 0 || w->q.until_time_ns > 0 || w->q.newest_first;
+        printf("%s: %.*s%s position %llu\n", s->given->arguments[0], TEXT(r->balance),
+               ends ? " at present, before" : ", complete up to", (unsigned long long)r->at.size);
+    }
+    (void)session_next_page(s, r->next_page_token);
+    return err_ok();
+}
+
+/* A proof is of positions. Its range ends at the nearest postings outside the times, which it
+ * shows: so whoever checks it sees that nothing of these times is missing. */
+static err range_of_times(struct statement_walk *w, struct prove_statement_request *q)
+{
+    struct statement_request near = {.account = q->account, .page_size = 1, .local = q->local};
+    struct statement_reply *r;
+    if (w->q.until_time_ns > 0) {
+        near.from_time_ns = w->q.until_time_ns;
+        near.to_position = q->to_position;
+        TRY(statement_ask(&w->reading, &near, &r));
+        if (r->posting_count > 0) {
+            q->to_position = r->postings[0].position;
+        }
+    }
+    if (w->q.from_time_ns > 0) {
+        near.from_time_ns = 0;
+        near.until_time_ns = w->q.from_time_ns;
+        near.from_position = q->from_position;
+        near.newest_first = true;
+        TRY(statement_ask(&w->reading, &near, &r));
+        if (r->posting_count > 0) {
+            q->from_position = r->postings[0].position + 1;
+        }
+    }
+    return err_ok();
+}
+
+/* The statement for others, who do not believe this node. */
+static int prove_statement(struct session *s, struct statement_walk *w)
+{
+    uint32_t marks = 0;
+    const char *path = given_value(s->given, "prove");
+    struct prove_statement_request q = {.account = w->q.account,
+                                        .from_position = w->q.from_position,
+                                        .to_position = w->q.to_position,
+                                        .local = w->q.local};
+    err e = range_of_times(w, &q);
+    if (!failed(e)) {
+        e = proofs_statement(s, &q, path, &marks);
+    }
+    if (failed(e)) {
+        return session_fail(s, e);
+    }
+    if (s->given->json) {
+        show_json_line(json_pack("{s:s,s:I}", "file", path, "end_marks", (json_int_t)marks));
+    } else if (marks > 0) {
+        printf("%s: %u institutions say that nothing followed\n", path, marks);
+    } else {
+        printf("%s: complete up to its last record\n", path);
+    }
+    return session_close(s, EXIT_DONE);
+}
+
+/* Finds the node, whose zone gives the days their times. */
+static err statement_begin(struct statement_walk *w)
+{
+    const struct given *g = w->reading.s->given;
+    struct statement_request *q = &w->q;
+    const bool plain = !reading_is_exact(q->account.place, q->account.key_count) &&
+                       !q->newest_first && q->from_time_ns == 0 && q->until_time_ns == 0 &&
+                       (q->to_position == 0 || given_has(g, "prove"));
+    w->reading.revision = plain ? 0 : READ_REVISION_FILTERS;
+    TRY(reading_find_node(&w->reading));
+    (void)reading_times(g, w->reading.zone, &q->from_time_ns, &q->until_time_ns);
+    return q->until_time_ns == 0 || q->from_time_ns < q->until_time_ns
+               ? err_ok()
+               : err_fail(&w->reading.s->why, ERR_INVALID, "--until lies before --since");
+}
+
+static int run_statement(const struct given *g)
+{
+    struct session s;
+    struct bytes keys[RULES_KEYS_MAX];
+    uint64_t limit = given_has(g, "all") ? UINT64_MAX : 100;
+    struct statement_walk w = {
+        .reading = {.s = &s},
+        .q = {.local = given_has(g, "local"), .newest_first = given_has(g, "newest-first")}};
+    if (!account_given(g, keys, &w.q.account) ||
+        !given_number(g, "limit", 1, UINT64_MAX / 2, &limit) ||
+        !given_number(g, "from", 0, UINT64_MAX / 2, &w.q.from_position) ||
+        !given_number(g, "to", 1, INT64_MAX, &w.q.to_position) ||
+        !reading_times(g, w.reading.zone, &w.q.from_time_ns, &w.q.until_time_ns)) {
+        return EXIT_USAGE;
+    }
+    if (w.q.newest_first && given_has(g, "prove")) {
+        return complain(EXIT_USAGE, "a proof has one order: leave out --newest-first");
+    }
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    err e = statement_begin(&w);
+    if (failed(e)) {
+        return session_fail(&s, e);
+    }
+    if (given_value(g, "prove") != NULL) {
+        return prove_statement(&s, &w);
+    }
+    w.left = limit;
+    for (bool last = false; !last;) {
+        e = statement_page(&w, &last);
+        if (failed(e)) {
+            return session_fail(&s, e);
+        }
+    }
+    if (w.more) {
+        fprintf(stderr, "concordat: there are more postings: --all shows them\n");
+    }
+    return session_close(&s, EXIT_DONE);
+}
+
+const struct command STATEMENT = {
+    "statement",
+    "ACCOUNT",
+    1,
+    1,
+    "Lists the postings of an account with the balance after each\n\n"
+    "A day (2026-07-01) is of the ledger's zone; a time is written 2026-07-01T08:30:00+02:00.\n"
+    "They select by the time of the block, which is listed in UTC, not by the legal date.\n\n"
+    "With --json: one JSON object a posting and line. With --prove: nothing is listed; the file\n"
+    "convinces others with a policy alone (concordat statement verify, concordat-verify).",
+    STATEMENT_OPTIONS,
+    "  concordat statement 'solar.roquefort/wallet[c01]' --all\n"
+    "  concordat statement 'solar.roquefort/wallet[c01]' --newest-first --limit 10\n"
+    "  concordat statement 'solar.roquefort/wallet[c01]' --since 2026-07-01 --until 2026-07-31\n"
+    "  concordat statement 'solar.roquefort/wallet[c01]' --prove c01.statement\n",
+    run_statement};
+
+/* ---- outcome ---- */
+
+static int run_outcome(const struct given *g)
+{
+    struct session s;
+    struct bytes answer;
+    struct submit_reply *r = NULL;
+    struct get_outcome_request q = {.party = bytes_text(g->arguments[0]),
+                                    .local = given_has(g, "local")};
+    if (failed(hex_decode(bytes_text(g->arguments[1]), q.request_id, sizeof q.request_id))) {
+        return complain(EXIT_USAGE, "a request id is 32 hexadecimal digits");
+    }
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    get_outcome_request_encode(&q, &s.request);
+    err e = session_ask(&s, METHOD_GET_OUTCOME, &answer);
+    if (!failed(e)) {
+        e = submit_reply_decode(answer, &s.arena, &r, &s.why);
+    }
+    if (failed(e)) {
+        return session_fail(&s, e);
+    }
+    show_reply(r, g->json);
+    return session_close(&s, EXIT_DONE);
+}
+
+const struct command OUTCOME = {"outcome",
+                                "PARTY REQUEST_ID",
+                                2,
+                                2,
+                                "Shows what became of a request",
+                                READ_OPTIONS,
+                                "  concordat outcome enedis 00112233445566778899aabbccddeeff\n",
+                                run_outcome};

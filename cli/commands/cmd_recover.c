@@ -1,0 +1,556 @@
+/* concordat recover plan, propose: what is left of a ledger when most of its disks are lost, and
+ * how to go on from there. */
+#include "cli/commands/commands.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "backup/recovery_loss.h"
+#include "base/hex.h"
+#include "base/mem.h"
+#include "cli/common/show.h"
+#include "cli/recovery/recovery_file.h"
+#include "crypto/keyfile.h"
+#include "crypto/proof.h"
+#include "ledger/stored.h"
+#include "storage/dir.h"
+
+struct plan {
+    const struct given *given;
+    struct survivor *sources;
+    size_t count;
+    const struct survivor *best; /* NULL: none can be read */
+    const struct survivor *than; /* --than; NULL: none */
+    uint64_t *lacks;             /* records that the best one has and this one has not */
+    json_t *lost;                /* with --json; else NULL */
+    uint64_t lost_count;
+    json_t *receipts;
+    bool doubtful; /* exit code 1 */
+    struct errtext why;
+};
+
+static const char *const KIND_NAMES[] = {"node", "state database", "exported directory", "backup"};
+
+/* ---- choosing ---- */
+
+static int other_ledger(const struct survivor *a, const struct survivor *b)
+{
+    char one[2 * 32 + 1];
+    char other[2 * 32 + 1];
+    hex_encode(bytes_of(ledger_id(a->ledger), 32), one);
+    hex_encode(bytes_of(ledger_id(b->ledger), 32), other);
+    return complain(EXIT_USAGE,
+                    "%s is of the ledger %s, and %s of %s: name the sources of one ledger", a->name,
+                    one, b->name, other);
+}
+
+static int choose(struct plan *p)
+{
+    const struct survivor *first = NULL;
+    for (size_t i = 0; i < p->count; i++) {
+        const struct survivor *s = &p->sources[i];
+        p->doubtful = p->doubtful || s->why.text[0] != '\0';
+        first = first == NULL && s->readable ? s : first;
+        if (s->readable && memcmp(ledger_id(s->ledger), ledger_id(first->ledger), 32) != 0) {
+            return other_ledger(first, s);
+        }
+    }
+    err e = survivor_furthest(p->sources, p->count, &p->best, &p->why);
+    return failed(e) ? complain_err(e, &p->why) : EXIT_DONE;
+}
+
+/* What one source shows to be committed or cosigned is so in every other one that has it. Two that
+ * had committed different blocks are of a ledger that was founded twice, or was forked. */
+static err evidence_take(struct survivor *to, const struct survivor *from, struct errtext *reterr)
+{
+    uint64_t fork = 0;
+    uint64_t same = 0;
+    TRY(survivor_fork(to, from, &fork, reterr));
+    TRY(survivor_size_at(to, fork, &same, reterr));
+    const uint32_t epoch = ledger_epoch(to->ledger).number;
+    const uint32_t other = ledger_epoch(from->ledger).number;
+    const bool differs = from->applied > same && to->applied > same && to->why.text[0] == '\0';
+    if (differs && epoch != other) {
+        snprintf(to->why.text, sizeof(to->why.text),
+                 "it is of epoch %u, and %.300s of epoch %u: they share %" PRIu64 " records", epoch,
+                 from->name, other, same);
+    } else if (differs) {
+        snprintf(to->why.text, sizeof(to->why.text),
+                 "it contradicts %.300s: after %" PRIu64 " records both had committed others; keep "
+                 "both as evidence",
+                 from->name, same);
+    }
+    const uint64_t cosigned = from->cosigned < same ? from->cosigned : same;
+    const uint64_t applied = from->applied < same ? from->applied : same;
+    to->cosigned = to->cosigned > cosigned ? to->cosigned : cosigned;
+    to->applied = to->applied > applied ? to->applied : applied;
+    return err_ok();
+}
+
+static err evidence_join(struct plan *p)
+{
+    for (size_t i = 0; i < p->count; i++) {
+        for (size_t k = 0; k < p->count && p->sources[i].readable; k++) {
+            if (k != i && p->sources[k].readable) {
+                TRY(evidence_take(&p->sources[i], &p->sources[k], &p->why));
+            }
+        }
+        p->doubtful = p->doubtful || p->sources[i].why.text[0] != '\0';
+    }
+    return err_ok();
+}
+
+static err lacks_count(struct plan *p)
+{
+    for (size_t i = 0; i < p->count; i++) {
+        uint64_t fork = 0;
+        uint64_t size = 0;
+        if (p->sources[i].readable) {
+            TRY(survivor_fork(p->best, &p->sources[i], &fork, &p->why));
+            TRY(survivor_size_at(p->best, fork, &size, &p->why));
+            p->lacks[i] = p->best->head.position - size;
+        }
+    }
+    return err_ok();
+}
+
+/* ---- receipts ---- */
+
+static err receipt_find(struct plan *p, const struct survivor *in, const char *file,
+                        uint64_t *ret_position, bool *ret_kept)
+{
+    struct arena arena;
+    struct buf wire;
+    struct buf value;
+    struct proof proof = {.index = 0};
+    struct ledger_record record;
+    arena_init(&arena, PROOF_BYTES_MAX);
+    buf_init(&wire, PROOF_BYTES_MAX);
+    buf_init(&value, ROW_BYTES_MAX);
+    err e = keyfile_read_public(file, &wire, &p->why);
+    if (!failed(e) && failed(e = proof_parse(buf_bytes(&wire), &arena, &proof, &p->why))) {
+        e = err_wrapf(&p->why, e, "%s is no receipt", file);
+    }
+    if (!failed(e)) {
+        e = stored_record(in->kv, proof.index, &value, &record, &p->why);
+        *ret_kept = !failed(e) && bytes_equal(record.bytes, proof.extra);
+        *ret_position = proof.index;
+        e = err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+    }
+    buf_done(&value);
+    buf_done(&wire);
+    arena_done(&arena);
+    return e;
+}
+
+static err receipts_check(struct plan *p)
+{
+    const struct survivor *in = p->than != NULL ? p->than : p->best;
+    const char *file = NULL;
+    for (size_t i = 0; (file = given_each(p->given, "receipt", i)) != NULL; i++) {
+        uint64_t position = 0;
+        bool kept = false;
+        TRY(receipt_find(p, in, file, &position, &kept));
+        json_array_append_new(p->receipts,
+                              json_pack("{s:o,s:I,s:b}", "file", show_text(bytes_text(file)),
+                                        "position", (json_int_t)position, "kept", (int)kept));
+        p->doubtful = p->doubtful || !kept;
+    }
+    return err_ok();
+}
+
+/* ---- telling ---- */
+
+static void on_loss(void *ctx, const struct loss *loss)
+{
+    struct plan *p = ctx;
+    char time[SHOW_TIME_SIZE];
+    char id[2 * 16 + 1];
+    p->lost_count++;
+    if (p->lost != NULL) {
+        json_array_append_new(
+            p->lost,
+            json_pack("{s:o,s:o,s:o,s:I,s:o,s:o,s:I,s:b}", "party", show_text(loss->party),
+                      "request_id", show_hex(bytes_of(loss->request_id, 16)), "time",
+                      show_time_json(loss->time_ns), "height", (json_int_t)loss->height, "contract",
+                      show_text(loss->contract), "action", show_text(loss->action), "events",
+                      (json_int_t)loss->event_count, "committed", (int)loss->committed));
+        return;
+    }
+    show_time(loss->time_ns, time);
+    hex_encode(bytes_of(loss->request_id, 16), id);
+    printf("  %s  %s  %.*s: %.*s %.*s%s\n", time, id, (int)loss->party.size,
+           (const char *)loss->party.data, (int)loss->contract.size,
+           (const char *)loss->contract.data, (int)loss->action.size,
+           (const char *)loss->action.data, loss->committed ? "" : " (log only)");
+}
+
+static json_t *source_json(const struct plan *p, size_t i)
+{
+    const struct survivor *s = &p->sources[i];
+    json_t *j =
+        json_pack("{s:o,s:s,s:b,s:b}", "source", show_text(bytes_text(s->name)), "kind",
+                  KIND_NAMES[s->kind], "readable", (int)s->readable, "best", (int)(s == p->best));
+    if (s->why.text[0] != '\0') {
+        json_object_set_new(j, "why", show_text(bytes_text(s->why.text)));
+    }
+    if (s->readable) {
+        json_t *more = json_pack(
+            "{s:o,s:o,s:I,s:I,s:I,s:I,s:I,s:I,s:I}", "term",
+            s->has_log ? json_integer((json_int_t)s->term) : json_null(), "index",
+            s->has_log ? json_integer((json_int_t)s->index) : json_null(), "height",
+            (json_int_t)s->head.height, "records", (json_int_t)s->head.position, "cosigned",
+            (json_int_t)s->cosigned, "only_applied", (json_int_t)(s->applied - s->cosigned),
+            "only_in_log", (json_int_t)(s->head.position - s->applied), "lacks",
+            (json_int_t)p->lacks[i], "exportable", (json_int_t)s->kept_head);
+        json_object_update(j, more);
+        json_decref(more);
+    }
+    return j;
+}
+
+/* Takes the reference of the document that is proposed; NULL: none. */
+static void tell_json(struct plan *p, json_t *proposed)
+{
+    json_t *sources = json_array();
+    for (size_t i = 0; i < p->count; i++) {
+        json_array_append_new(sources, source_json(p, i));
+    }
+    json_t *j = json_pack("{s:b,s:o,s:o,s:o,s:o,s:O}", "ok", (int)!p->doubtful, "origin",
+                          show_text(ledger_origin(p->best->ledger)), "ledger_id",
+                          show_hex(bytes_of(ledger_id(p->best->ledger), 32)), "best",
+                          show_text(bytes_text(p->best->name)), "sources", sources, "receipts",
+                          p->receipts);
+    if (p->than != NULL) {
+        json_object_set_new(j, "than", show_text(bytes_text(p->than->name)));
+        json_object_set(j, "lost", p->lost);
+    }
+    if (proposed != NULL) {
+        json_object_set_new(j, "proposed", proposed);
+    }
+    show_json_line(j);
+}
+
+static void tell_source(const struct plan *p, size_t i, int width)
+{
+    const struct survivor *s = &p->sources[i];
+    char term[24] = "-";
+    char index[24] = "-";
+    if (s->has_log) {
+        snprintf(term, sizeof(term), "%" PRIu64, s->term);
+        snprintf(index, sizeof(index), "%" PRIu64, s->index);
+    }
+    if (s->readable) {
+        printf("%-*s %6s %9s %9" PRIu64 " %9" PRIu64 " %9" PRIu64 " %9" PRIu64 " %9" PRIu64
+               " %9" PRIu64 "%s\n",
+               width, s->name, term, index, s->head.height, s->head.position, s->cosigned,
+               s->applied - s->cosigned, s->head.position - s->applied, p->lacks[i],
+               s == p->best ? "  <- furthest" : "");
+    }
+    if (s->why.text[0] != '\0') {
+        printf("! %s: %s\n", s->name, s->why.text);
+    }
+}
+
+static void tell_table(const struct plan *p)
+{
+    const struct bytes origin = ledger_origin(p->best->ledger);
+    int width = 6;
+    char id[2 * 32 + 1];
+    for (size_t i = 0; i < p->count; i++) {
+        int length = (int)strnlen(p->sources[i].name, 60);
+        width = length > width ? length : width;
+    }
+    hex_encode(bytes_of(ledger_id(p->best->ledger), 32), id);
+    printf("%.*s, ledger %s\n\n", (int)origin.size, (const char *)origin.data, id);
+    printf("%-*s %6s %9s %9s %9s %9s %9s %9s %9s\n", width, "SOURCE", "TERM", "INDEX", "HEIGHT",
+           "RECORDS", "COSIGNED", "APPLIED", "LOG ONLY", "LACKS");
+    for (size_t i = 0; i < p->count; i++) {
+        tell_source(p, i, width);
+    }
+    printf(
+        "\nRECORDS are COSIGNED by a majority of the institutions, or only APPLIED, so committed,"
+        "\nor in the LOG ONLY: perhaps never committed, and perhaps answered all the same.\n");
+}
+
+static void tell_receipts(const struct plan *p)
+{
+    size_t i = 0;
+    json_t *r = NULL;
+    json_array_foreach(p->receipts, i, r)
+    {
+        printf("%sreceipt %s: record %lld is %s %s\n", i == 0 ? "\n" : "",
+               json_string_value(json_object_get(r, "file")),
+               (long long)json_integer_value(json_object_get(r, "position")),
+               json_is_true(json_object_get(r, "kept")) ? "kept in" : "NOT in",
+               p->than != NULL ? p->than->name : p->best->name);
+    }
+}
+
+static void tell_next(const struct plan *p)
+{
+    const char *name = p->best->name;
+    printf("\nWhat now:\n"
+           "  1. Stop the nodes of this ledger that are left, for good (systemctl disable --now\n"
+           "     concordat-node), and keep all disks as they are, also broken ones.\n"
+           "  2. Check what is left: concordat audit %s\n",
+           name);
+    if (p->best->kind == SURVIVOR_EXPORT) {
+        printf("     and read it: open %s/index.html in a browser\n", name);
+    } else if (p->best->kept_head > 0) {
+        printf("     and read its first %" PRIu64 " records: concordat export DIR %s\n",
+               p->best->kept_head, name);
+    } else {
+        printf("     `concordat export` cannot write it: its state keeps no cosigned head.\n");
+    }
+    printf("  3. Go on with new nodes: concordat recover propose --help\n");
+}
+
+/* ---- proposing ---- */
+
+/* The document goes on from the source that reaches furthest. */
+static err propose(const struct plan *p, struct arena *a, struct recovery_file *ret,
+                   struct errtext *reterr)
+{
+    const struct ledger *ledger = p->best->ledger;
+    const char *path = given_value(p->given, "out");
+    const char *institution = given_value(p->given, "institution");
+    const char *key = NULL;
+    uint64_t epoch = ledger_epoch(ledger).number + 1;
+    struct recovery r = {.height = p->best->head.height};
+    struct ledger_party party;
+    const char *on_behalf = arena_printf(a, "ledger.%s", institution);
+    if (!given_number(p->given, "epoch", epoch, EPOCH_LIMIT, &epoch)) {
+        return err_fail(reterr, ERR_INVALID, "--epoch");
+    }
+    if (p->best->head.height == 0) { /* and Raft offers nobody a snapshot of its first entry */
+        return err_fail(reterr, ERR_INVALID,
+                        "%s has no block yet, so nothing is lost: found the ledger anew with new "
+                        "keys (`concordat genesis create`)",
+                        p->best->name);
+    }
+    if (!ledger_party_find(ledger, bytes_text(on_behalf), &party)) {
+        return err_fail(reterr, ERR_INVALID, "--institution %s: the ledger has none of that name",
+                        institution);
+    }
+    r.epoch = (uint32_t)epoch;
+    memcpy(r.base, p->best->head.block_hash, sizeof(r.base));
+    TRY(recovery_nodes(given_value(p->given, "nodes"), a, &r, reterr));
+    TRY(recovery_file_write(path, ledger_id(ledger), on_behalf, &r, reterr));
+    err e = recovery_file_read(path, a, ret, reterr);
+    for (size_t i = 0; !failed(e) && (key = given_each(p->given, "key", i)) != NULL; i++) {
+        e = recovery_file_sign(ret, key, reterr);
+        e = failed(e) ? e : recovery_file_read(path, a, ret, reterr);
+    }
+    if (failed(e)) {
+        (void)unlink(path); /* nobody has it yet */
+    }
+    return e;
+}
+
+static void tell_proposal(const struct plan *p, const struct recovery_file *f)
+{
+    printf("\n");
+    recovery_file_tell(f);
+    printf("\nWhat now:\n"
+           "  1. Each institution reads and signs it: concordat recover sign %s --key KEY\n"
+           "  2. With a majority's signatures each makes the data of its new node from the same\n"
+           "     source, or a copy of it: concordat recover start %s %s --data DIR\n",
+           f->path, f->path, p->best->name);
+}
+
+/* ---- the command ---- */
+
+static err losses_tell(struct plan *p)
+{
+    if (p->than == NULL) {
+        return err_ok();
+    }
+    if (p->lost == NULL) {
+        printf("\nLost if %s were taken:\n", p->than->name);
+    }
+    TRY(losses_each(p->best, p->than, p, on_loss, &p->why));
+    if (p->lost == NULL) {
+        printf("  %" PRIu64 " request%s\n", p->lost_count, p->lost_count == 1 ? "" : "s");
+    }
+    return err_ok();
+}
+
+static err next_tell(struct plan *p)
+{
+    struct arena a;
+    struct recovery_file f = {.path = NULL};
+    const bool proposes = given_has(p->given, "out");
+    arena_init(&a, (size_t)8 * ENVELOPE_ARENA_MAX);
+    err e = proposes ? propose(p, &a, &f, &p->why) : err_ok();
+    if (!failed(e) && p->given->json) {
+        tell_json(p, proposes ? recovery_file_json(&f) : NULL);
+    } else if (!failed(e)) {
+        tell_receipts(p);
+        if (proposes) {
+            tell_proposal(p, &f);
+        } else {
+            tell_next(p);
+        }
+    }
+    arena_done(&a);
+    return e;
+}
+
+static int plan_tell(struct plan *p)
+{
+    err e = evidence_join(p);
+    e = failed(e) ? e : lacks_count(p);
+    e = failed(e) ? e : receipts_check(p);
+    if (!failed(e) && !p->given->json) {
+        show_plain_output();
+        tell_table(p);
+    }
+    e = failed(e) ? e : losses_tell(p);
+    e = failed(e) ? e : next_tell(p);
+    if (failed(e)) {
+        return complain_err(e, &p->why);
+    }
+    return p->doubtful ? EXIT_REFUSED : EXIT_DONE;
+}
+
+static int plan_make(struct plan *p, const char *scratch)
+{
+    const char *than = given_value(p->given, "than");
+    for (size_t i = 0; i < p->count; i++) {
+        survivor_open(&p->sources[i], p->given->arguments[i], scratch, i, p->given->json);
+        if (than != NULL && strcmp(than, p->given->arguments[i]) == 0) {
+            p->than = &p->sources[i];
+        }
+    }
+    int code = choose(p);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    if (p->best == NULL || (p->than != NULL && !p->than->readable)) {
+        for (size_t i = 0; i < p->count; i++) {
+            if (!p->sources[i].readable) {
+                code = complain_err(p->sources[i].failure, &p->sources[i].why);
+            }
+        }
+        return code;
+    }
+    return plan_tell(p);
+}
+
+static bool than_given(const struct given *g)
+{
+    const char *than = given_value(g, "than");
+    bool found = than == NULL;
+    for (size_t i = 0; i < g->argument_count && !found; i++) {
+        found = strcmp(than, g->arguments[i]) == 0;
+    }
+    return found;
+}
+
+static int run_plan(const struct given *g)
+{
+    char scratch[SCRATCH_PATH_SIZE];
+    struct errtext why;
+    struct plan p = {.given = g, .count = g->argument_count};
+    if (!than_given(g)) {
+        return complain(EXIT_USAGE, "--than %s: it is none of the sources that are named",
+                        given_value(g, "than"));
+    }
+    scratch_hold();
+    err e = scratch_make(NULL, scratch, &why);
+    if (failed(e)) {
+        return complain_err(e, &why);
+    }
+    e = scratch_watch(&why);
+    int code = failed(e) ? complain_err(e, &why) : EXIT_DONE;
+    p.sources = mem_new(p.count, sizeof(*p.sources));
+    p.lacks = mem_new(p.count, sizeof(*p.lacks));
+    p.receipts = json_array();
+    p.lost = g->json ? json_array() : NULL;
+    code = code == EXIT_DONE ? plan_make(&p, scratch) : code;
+    for (size_t i = 0; i < p.count; i++) {
+        survivor_close(&p.sources[i]);
+    }
+    if (failed(dir_remove(scratch, &why))) {
+        complain(code, "%s", why.text);
+    }
+    json_decref(p.receipts);
+    json_decref(p.lost);
+    free(p.sources);
+    free(p.lacks);
+    return code;
+}
+
+#define LOSS_OPTIONS                                                                               \
+    {"than", "SOURCE", "list the requests that would be lost if this source were taken instead",   \
+     false},                                                                                       \
+    {                                                                                              \
+        "receipt", "FILE", "is the record of this receipt among what is kept?", true               \
+    }
+
+static const struct option PLAN_OPTIONS[] = {
+    LOSS_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+const struct command RECOVER_PLAN = {
+    "recover plan",
+    "SOURCE...",
+    1,
+    ARGUMENTS_MAX,
+    "Says what is left of a ledger when most of its disks are lost\n\n"
+    "SOURCE is the data directory of a node that is stopped, was killed or lost power, a backup, "
+    "a\n"
+    "state database, or an exported directory. Nothing in them is changed: what must be\n"
+    "opened is copied to TMPDIR. The source that reaches furthest has the last entry of the\n"
+    "greatest term and index, so it has everything that was acknowledged, if any of them has it.\n"
+    "Exit code 1: a source cannot be read or is doubtful, or a receipt's record is not kept.",
+    PLAN_OPTIONS,
+    "  concordat recover plan /mnt/ville/concordat /mnt/social/concordat ./export-2026\n"
+    "  concordat recover plan /mnt/ville /mnt/social --than /mnt/social --receipt bill.receipt\n",
+    run_plan};
+
+static int run_propose(const struct given *g)
+{
+    static const char *const NEEDED[] = {"nodes", "institution", "out"};
+    for (size_t i = 0; i < sizeof(NEEDED) / sizeof(*NEEDED); i++) {
+        if (!given_has(g, NEEDED[i])) {
+            return complain(EXIT_USAGE, "recover propose needs --%s", NEEDED[i]);
+        }
+    }
+    if (access(given_value(g, "out"), F_OK) == 0) {
+        return complain(EXIT_USAGE, "%s is there already: a document is never overwritten",
+                        given_value(g, "out"));
+    }
+    return run_plan(g);
+}
+
+static const struct option PROPOSE_OPTIONS[] = {
+    {"nodes", "FILE", "the new nodes, as in the description of a founding", false},
+    {"institution", "NAME", "who proposes it, and so has to sign it, too", false},
+    {"out", "FILE", "where to write the document", false},
+    {"key", "FILE", "sign it with this governance key", true},
+    {"epoch", "N", "a later one than the next, if the next has a document already", false},
+    LOSS_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+const struct command RECOVER_PROPOSE = {
+    "recover propose",
+    "SOURCE...",
+    1,
+    ARGUMENTS_MAX,
+    "Writes the document by which a ledger goes on with new nodes\n\n"
+    "It begins from the source that reaches furthest, which is told as `recover plan` does. The\n"
+    "institutions sign it with their governance keys; with those of a majority it counts. All\n"
+    "nodes of before are out for ever then. --nodes names a file as for `genesis create`, of "
+    "which\n"
+    "`nodes` alone counts; each has a new certificate, head key and directory (`keygen node`).",
+    PROPOSE_OPTIONS,
+    "  concordat recover propose /mnt/ville/concordat --nodes nodes.json --institution ville \\\n"
+    "      --key governance.key --out recovery.request\n",
+    run_propose};

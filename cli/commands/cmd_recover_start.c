@@ -1,0 +1,174 @@
+/* concordat recover sign, start: the document goes around, and new nodes begin with it. */
+#include "cli/commands/commands.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/hex.h"
+#include "cli/common/show.h"
+#include "cli/recovery/recovery_begin.h"
+#include "storage/dir.h"
+#include "storage/tree.h"
+
+/* ---- sign ---- */
+
+static int run_sign(const struct given *g)
+{
+    struct arena a;
+    struct recovery_file f;
+    struct errtext why;
+    const char *key = NULL;
+    arena_init(&a, (size_t)8 * ENVELOPE_ARENA_MAX);
+    err e = recovery_file_read(g->arguments[0], &a, &f, &why);
+    for (size_t i = 0; !failed(e) && (key = given_each(g, "key", i)) != NULL; i++) {
+        e = recovery_file_sign(&f, key, &why);
+        e = failed(e) ? e : recovery_file_read(g->arguments[0], &a, &f, &why);
+    }
+    if (!failed(e) && g->json) {
+        show_json_line(recovery_file_json(&f));
+    } else if (!failed(e)) {
+        show_plain_output();
+        recovery_file_tell(&f);
+    }
+    arena_done(&a);
+    return failed(e) ? complain_err(e, &why) : EXIT_DONE;
+}
+
+static const struct option SIGN_OPTIONS[] = {
+    {"key", "FILE", "sign with this governance key", true},
+    {NULL, NULL, NULL, false},
+};
+
+const struct command RECOVER_SIGN = {
+    "recover sign",
+    "DOCUMENT",
+    1,
+    1,
+    "Shows a recovery document and signs it\n\n"
+    "Without a key it only shows what it says. Stop your old nodes for good before you sign. A\n"
+    "key signs one document an epoch.",
+    SIGN_OPTIONS,
+    "  concordat recover sign recovery.request\n"
+    "  concordat recover sign recovery.request --key governance.key\n",
+    run_sign};
+
+/* ---- start ---- */
+
+struct start {
+    const struct given *given;
+    struct recovery_file document;
+    struct survivor source;
+    char scratch[SCRATCH_PATH_SIZE]; /* beside the new directory: on its disk */
+    struct checkpoint_id id;         /* of the state that the node begins with */
+    struct errtext why;
+};
+
+static void start_tell(const struct start *s, const char *data)
+{
+    const struct checkpoint_id *id = &s->id;
+    char digest[65];
+    hex_encode(bytes_of(id->state_digest, 32), digest);
+    if (s->given->json) {
+        show_json_line(json_pack("{s:b,s:o,s:i,s:I,s:I,s:s}", "ok", 1, "data",
+                                 show_text(bytes_text(data)), "epoch",
+                                 (int)s->document.recovery.epoch, "height", (json_int_t)id->height,
+                                 "records", (json_int_t)id->position, "state_digest", digest));
+        return;
+    }
+    printf("%s: epoch %u begins at block %" PRIu64 " with %" PRIu64 " records\n"
+           "  state digest %s\n"
+           "  The institutions compare it: it is the same for all of them. Then start the node\n"
+           "  with `data: %s` in its configuration.\n",
+           data, s->document.recovery.epoch, id->height, id->position, digest, data);
+}
+
+/* Where the directory will stand: nothing, or an empty directory. */
+static err place_check(const char *data, char parent[SCRATCH_PATH_SIZE], struct errtext *reterr)
+{
+    const struct fileops files = fileops_reading();
+    struct tree_names names = {0};
+    const char *slash = strrchr(data, '/');
+    snprintf(parent, SCRATCH_PATH_SIZE, "%.*s", slash == NULL ? 1 : (int)(slash - data + 1),
+             slash == NULL ? "." : data);
+    err e = tree_list(&files, data, &names, reterr);
+    const bool empty = names.count == 0;
+    tree_names_done(&names);
+    if (err_is(e, ERR_NOT_FOUND)) {
+        return err_ok();
+    }
+    return failed(e) || empty ? e
+                              : err_fail(reterr, ERR_INVALID,
+                                         "%s holds something: a new node begins with a directory "
+                                         "of its own; keep the old one as it is",
+                                         data);
+}
+
+static err start_run(struct start *s, const char *data)
+{
+    survivor_open(&s->source, s->given->arguments[1], s->scratch, 0, s->given->json);
+    if (!s->source.readable) {
+        s->why = s->source.why;
+        return s->source.failure;
+    }
+    if (s->source.why.text[0] != '\0') {
+        (void)complain(EXIT_DONE, "warning: %s: %s", s->source.name, s->source.why.text);
+    }
+    const struct recovery_place place = {.data = data,
+                                         .scratch = s->scratch,
+                                         .trust = given_has(s->given, "trust"),
+                                         .silent = s->given->json};
+    return recovery_begin(&s->document, &s->source, &place, &s->id, &s->why);
+}
+
+static int run_start(const struct given *g)
+{
+    char parent[SCRATCH_PATH_SIZE];
+    struct arena a;
+    const char *data = given_value(g, "data");
+    struct start s = {.given = g};
+    if (data == NULL || data[0] == '\0') {
+        return complain(EXIT_USAGE, "recover start needs --data DIR");
+    }
+    arena_init(&a, (size_t)8 * ENVELOPE_ARENA_MAX);
+    err e = recovery_file_read(g->arguments[0], &a, &s.document, &s.why);
+    e = failed(e) ? e : place_check(data, parent, &s.why);
+    scratch_hold();
+    e = failed(e) ? e : scratch_make(parent, s.scratch, &s.why);
+    if (!failed(e)) {
+        struct errtext why;
+        e = scratch_watch(&s.why);
+        e = failed(e) ? e : start_run(&s, data);
+        survivor_close(&s.source);
+        if (failed(dir_remove(s.scratch, &why))) {
+            (void)complain(EXIT_DONE, "%s", why.text);
+        }
+    }
+    if (!failed(e)) {
+        start_tell(&s, data);
+    }
+    arena_done(&a);
+    return failed(e) ? complain_err(e, &s.why) : EXIT_DONE;
+}
+
+static const struct option START_OPTIONS[] = {
+    {"data", "DIR", "the data directory to make, for a node of the document", false},
+    {"trust", NULL,
+     "take balances and tables of SOURCE as they are, instead of computing them again from its "
+     "blocks: for a ledger that is too large for that; older decisions cannot be explained then",
+     false},
+    {NULL, NULL, NULL, false},
+};
+
+const struct command RECOVER_START = {
+    "recover start",
+    "DOCUMENT SOURCE",
+    2,
+    2,
+    "Makes the data directory with which a new node begins after a recovery\n\n"
+    "DOCUMENT has the signatures of a majority of the institutions. SOURCE is the one that it was\n"
+    "made from, a copy of it, or a directory that this command made and no node has used yet. It\n"
+    "is not changed. The result is the same for each node: compare the digests.",
+    START_OPTIONS,
+    "  concordat recover start recovery.request /mnt/ville/concordat --data /var/lib/concordat/2\n",
+    run_start};

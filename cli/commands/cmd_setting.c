@@ -1,0 +1,91 @@
+/* concordat setting list: what the institutions have agreed on besides contracts and nodes. */
+#include "cli/commands/commands.h"
+
+#include <stdio.h>
+
+#include "cli/common/measures.h"
+#include "cli/common/show.h"
+#include "cli/governance/govern.h"
+#include "proto/service.h"
+
+#define TEXT(b) (int)(b).size, (const char *)(b).data
+
+static const struct option OPTIONS[] = {SESSION_OPTIONS, {NULL, NULL, NULL, false}};
+
+static void print_table(const struct institutions_reply *r, const struct measures_reply *m)
+{
+    printf("%-26s %-18s %8s  %s\n", "SETTING", "VALUE", "SINCE", "WHAT IT IS");
+    for (size_t i = 0; i < r->setting_count; i++) {
+        const struct setting_shown *one = &r->settings[i];
+        printf("%-26.*s %-18.*s %8llu  %.*s\n", TEXT(one->name), TEXT(one->value),
+               (unsigned long long)one->changed_height, TEXT(one->is));
+    }
+    printf("\n%-45s %8s\n", "WHAT CONTRACTS COUNT IN", "SINCE");
+    for (size_t i = 0; i < m->measure_count; i++) {
+        printf("%-45.*s %8llu\n", TEXT(m->measures[i].line),
+               (unsigned long long)m->measures[i].added_height);
+    }
+}
+
+static void print_json(const struct institutions_reply *r, const struct measures_reply *m)
+{
+    json_t *j = show_at(&r->at);
+    json_t *settings = json_array();
+    json_t *measures = json_array();
+    for (size_t i = 0; i < r->setting_count; i++) {
+        const struct setting_shown *one = &r->settings[i];
+        json_array_append_new(settings,
+                              json_pack("{s:o,s:o,s:I,s:o}", "name", show_text(one->name), "value",
+                                        show_text(one->value), "changed_height",
+                                        (json_int_t)one->changed_height, "is", show_text(one->is)));
+    }
+    for (size_t i = 0; i < m->measure_count; i++) {
+        json_array_append_new(measures,
+                              json_pack("{s:o,s:I}", "line", show_text(m->measures[i].line),
+                                        "added_height", (json_int_t)m->measures[i].added_height));
+    }
+    json_object_set_new(j, "settings", settings);
+    json_object_set_new(j, "measures", measures);
+    show_json_line(j);
+}
+
+static int run(const struct given *g)
+{
+    struct session s;
+    struct institutions_reply *r = NULL;
+    struct measures_reply *m = NULL;
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    err e = govern_ask(&s, &r);
+    if (!failed(e)) {
+        e = measures_ask(&s, true, &m);
+    }
+    if (failed(e)) {
+        return session_fail(&s, e);
+    }
+    (g->json ? print_json : print_table)(r, m);
+    return session_close(&s, EXIT_DONE);
+}
+
+const struct command SETTING_LIST = {
+    "setting list",
+    "",
+    0,
+    0,
+    "Shows what the institutions have agreed on besides contracts, nodes and members\n\n"
+    "Limits of requests, who has to agree to what, how often heads are signed, whose days count, "
+    "and\n"
+    "what contracts count in. SINCE is the block that changed it, 0 the founding document. In a\n"
+    "ledger at level 2 they vote on another value, and on more measures: `concordat propose "
+    "action\n"
+    "setting_change` and `measure_add`. A measure never changes, and none goes.",
+    OPTIONS,
+    "  concordat setting list\n"
+    "  concordat propose action setting_change --arg name=events_max --arg value=2048\n"
+    "  concordat propose action setting_change --arg name=agree_contract_deploy \\\n"
+    "      --arg value=two_thirds\n"
+    "  concordat propose action setting_change --arg name=zone --arg value=Europe/Berlin\n"
+    "  concordat propose action measure_add --arg line='measure CHF to 0.01'\n",
+    run};

@@ -1,0 +1,337 @@
+/* concordat proposals, proposal show, vote, withdraw: what institutions decide together. */
+#include "cli/commands/commands.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/hex.h"
+#include "cli/common/show.h"
+#include "cli/governance/backtest.h"
+#include "cli/governance/govern.h"
+#include "cli/governance/proposal_diff.h"
+#include "cli/governance/proposals.h"
+#include "rules/rules.h"
+
+#define KEY_OPTION                                                                                 \
+    {                                                                                              \
+        "key", "INSTITUTION=FILE", "a governance key; default: all of the profile", true           \
+    }
+
+static bool read_number(const char *text, uint64_t *ret)
+{
+    char *end = NULL;
+    *ret = strtoull(text, &end, 10);
+    if (text[0] < '1' || text[0] > '9' || *end != '\0' || strlen(text) > 18) {
+        complain(EXIT_USAGE,
+                 "'%s': the number of a proposal is expected; see `concordat proposals`", text);
+        return false;
+    }
+    return true;
+}
+
+/* ---- proposals ---- */
+
+static const struct option LIST_OPTIONS[] = {
+    {"all", NULL, "also those that have ended", false},
+    LOCAL_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static err list_page(struct session *s, bool *ret_more)
+{
+    struct list_proposals_reply *r = NULL;
+    const struct list_proposals_request q = {.ended = given_has(s->given, "all"),
+                                             .page_token = buf_bytes(&s->token),
+                                             .local = given_has(s->given, "local")};
+    TRY(proposals_ask(s, &q, &r));
+    for (size_t i = 0; i < r->proposal_count; i++) {
+        if (s->given->json) {
+            show_json_line(proposal_json(&r->proposals[i]));
+        } else {
+            proposal_print_line(&r->proposals[i]);
+        }
+    }
+    *ret_more = session_next_page(s, r->next_page_token);
+    return err_ok();
+}
+
+static int run_list(const struct given *g)
+{
+    struct session s;
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    if (!g->json) {
+        printf("%6s  %-9s  %-14s  %-7s  %-16s  %s\n", "NUMBER", "STATE", "OF", "AGREE",
+               given_has(g, "all") ? "CLOSES, ENDED" : "CLOSES", "WHAT");
+    }
+    for (bool more = true; more;) {
+        err e = list_page(&s, &more);
+        if (failed(e)) {
+            return session_fail(&s, e);
+        }
+    }
+    return session_close(&s, EXIT_DONE);
+}
+
+const struct command PROPOSALS = {"proposals",
+                                  "",
+                                  0,
+                                  0,
+                                  "Lists what the institutions vote on",
+                                  LIST_OPTIONS,
+                                  "  concordat proposals\n"
+                                  "  concordat proposals --all --json\n",
+                                  run_list};
+
+/* ---- proposal show ---- */
+
+static const struct option SHOW_OPTIONS[] = {
+    {"trial", "MONTH", "try the contract on this month; default: the one that the proposal names",
+     false},
+    {"no-trial", NULL, "do not wait for the trial that the proposal names", false},
+    {"loss", "SUM", "of a trial: how many lose more than that? As '5.00 EUR'", false},
+    {"text", NULL, "print the proposed contract alone, byte for byte", false},
+    {"lang", "LANG", "words in en, fr, nl or de; default: LC_ALL, LC_MESSAGES or LANG", false},
+    LOCAL_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+/* Who votes far from the network needs no more than this. */
+static void print_how(const struct session *s, const struct proposal_shown *p,
+                      const struct reader *r)
+{
+    char id[65];
+    hex_encode(bytes_of(s->profile.ledger_id, 32), id);
+    if (p->state == PROPOSAL_STATE_OPEN) {
+        const char *vote =
+            arena_printf(r->arena, "concordat vote %llu yes", (unsigned long long)p->number);
+        const char *offline =
+            arena_printf(r->arena,
+                         "%s --ledger %s \\\n"
+                         "    --key INSTITUTION=governance.key --save vote.request",
+                         vote, id);
+        printf("\n%s\n%s\n", vote, TOLD(r, WORD_OFFLINE, offline));
+    }
+}
+
+static err show(struct session *s, uint64_t number, const struct reader *reader)
+{
+    struct list_proposals_reply *r = NULL;
+    const struct list_proposals_request q = {.number = number,
+                                             .local = given_has(s->given, "local")};
+    struct difference difference;
+    TRY(proposals_ask(s, &q, &r));
+    if (r->proposal_count != 1) {
+        return err_fail(&s->why, ERR_INVALID, "the node did not tell the proposal");
+    }
+    const struct proposal_shown *p = &r->proposals[0];
+    if (given_has(s->given, "text")) {
+        const struct bytes text = proposal_argument(p, "text");
+        fwrite(text.data, 1, text.size, stdout);
+        return err_ok();
+    }
+    const struct bytes loss = session_text(given_value(s->given, "loss"));
+    struct trial_reply *trial = NULL;
+    const bool named = p->trial.size > 0 && p->ended_height == 0;
+    if (given_has(s->given, "trial") || (named && !given_has(s->given, "no-trial"))) {
+        TRY(trial_ask(s, number, session_text(given_value(s->given, "trial")), loss, &trial));
+    }
+    TRY(difference_make(s, p, &difference));
+    if (s->given->json) {
+        json_t *j = proposal_json(p);
+        json_object_set_new(j, "difference", difference.json);
+        json_object_set_new(j, "trial", trial == NULL ? json_null() : trial_json(trial));
+        show_json_line(j);
+        return err_ok();
+    }
+    proposal_print(p, reader);
+    difference_print(&difference, reader);
+    json_decref(difference.json);
+    if (trial != NULL) {
+        trial_print(trial, loss, reader);
+    }
+    print_how(s, p, reader);
+    return err_ok();
+}
+
+static int run_show(const struct given *g)
+{
+    struct session s;
+    struct reader reader = {.arena = &s.arena};
+    uint64_t number;
+    if (!read_number(g->arguments[0], &number)) {
+        return EXIT_USAGE;
+    }
+    if (!reader_language(given_value(g, "lang"), &reader.language)) {
+        return complain(EXIT_USAGE, "--lang is en, fr, nl or de");
+    }
+    if (given_has(g, "trial") && given_has(g, "no-trial")) {
+        return complain(EXIT_USAGE, "give --trial or --no-trial, not both");
+    }
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    err e = show(&s, number, &reader);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+}
+
+const struct command PROPOSAL_SHOW = {
+    "proposal show",
+    "NUMBER",
+    1,
+    1,
+    "Shows a proposal: what it changes, who has voted, who is missing, until when\n\n"
+    "Of a contract it shows the difference to the version that it replaces, clause by clause; of\n"
+    "nodes how many vote and how many failures are survived, before and after.\n\n"
+    "A contract can be tried on a month that is over: the node that is asked judges that month\n"
+    "again, from its own blocks, and tells what accounts would hold today. That may take minutes.\n"
+    "Groups of fewer than five accounts are not told.",
+    SHOW_OPTIONS,
+    "  concordat proposal show 7\n"
+    "  concordat proposal show 7 --lang fr\n"
+    "  concordat proposal show 7 --trial 2026-07 --loss '5.00 EUR'\n"
+    "  concordat proposal show 7 --text > tariff.rules\n",
+    run_show};
+
+/* ---- vote ---- */
+
+static const struct option VOTE_OPTIONS[] = {
+    KEY_OPTION,
+    {"save", "FILE", "write the signed vote to a file; anybody enters it: concordat submit FILE",
+     false},
+    {"ledger", "ID", "with --save and --key: the ledger's id, where there is no profile", false},
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+/* Signs without asking anybody. */
+static err save_vote(const struct given *g, const struct profile *p, const struct buf *args,
+                     struct errtext *reterr)
+{
+    struct signers signers = {.count = 0};
+    struct arena a;
+    struct body body;
+    const struct event event = {
+        .contract = bytes_text("ledger"), .action = bytes_text("vote"), .args = buf_bytes(args)};
+    char id[65];
+    arena_init(&a, 1 << 16);
+    err e = govern_signers(g, p, &a, &signers, reterr);
+    if (!failed(e)) {
+        govern_body(p, &event, signers.list[0].party, &body);
+        e = govern_save(given_value(g, "save"), &body, &signers, reterr);
+    }
+    if (!failed(e)) {
+        hex_encode(bytes_of(p->ledger_id, 32), id);
+        printf(g->json
+                   ? "{\"request\":\"%s\",\"proposal\":%s,\"vote\":\"%s\",\"ledger_id\":\"%s\"}\n"
+                   : "%s: proposal %s, %s, of the ledger %s; anybody enters it with `concordat "
+                     "submit`, while votes count\n",
+               given_value(g, "save"), g->arguments[0], g->arguments[1], id);
+    }
+    signers_done(&signers);
+    arena_done(&a);
+    return e;
+}
+
+/* Of a profile the ledger's id alone is needed, and keys unless they are given. */
+static int run_save(const struct given *g, const struct buf *args)
+{
+    struct errtext why;
+    struct profile p = {.path = "--ledger"};
+    const char *id = given_value(g, "ledger");
+    err e = err_ok();
+    if (id == NULL) {
+        e = profile_load(g, &p, &why);
+    } else if (failed(hex_decode(bytes_text(id), p.ledger_id, sizeof p.ledger_id))) {
+        e = err_fail(&why, ERR_INVALID, "--ledger: 64 hexadecimal digits are expected");
+    }
+    if (!failed(e)) {
+        e = save_vote(g, &p, args, &why);
+    }
+    profile_done(&p);
+    return failed(e) ? complain_err(e, &why) : EXIT_DONE;
+}
+
+static int run_about(const struct given *g, const char *action, const struct buf *args,
+                     uint64_t number)
+{
+    struct session s;
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    err e = proposal_send(&s, action, args, number, &code);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+}
+
+static int run_vote(const struct given *g)
+{
+    struct buf args;
+    uint64_t number;
+    const char *vote = g->arguments[1];
+    if (!read_number(g->arguments[0], &number)) {
+        return EXIT_USAGE;
+    }
+    if (strcmp(vote, "yes") != 0 && strcmp(vote, "no") != 0 && strcmp(vote, "abstain") != 0) {
+        return complain(EXIT_USAGE, "'%s': yes, no or abstain is expected", vote);
+    }
+    if (given_has(g, "ledger") && !given_has(g, "save")) {
+        return complain(EXIT_USAGE, "--ledger goes with --save FILE: a vote is sent by a profile");
+    }
+    buf_init(&args, 256);
+    rules_args_put_int(&args, "proposal", (int64_t)number);
+    rules_args_put_text(&args, "vote", bytes_text(vote));
+    int code = given_has(g, "save") ? run_save(g, &args) : run_about(g, "vote", &args, number);
+    buf_done(&args);
+    return code;
+}
+
+const struct command VOTE = {
+    "vote",
+    "NUMBER yes|no|abstain",
+    2,
+    2,
+    "Votes on a proposal, with an institution's governance key\n\n"
+    "The vote that makes enough brings the proposal into force. Until it ends an institution may\n"
+    "vote again: the last vote counts. A vote can be signed on a machine without a network, which\n"
+    "needs the key, the proposal's number and the ledger's id; `proposal show` prints the command.",
+    VOTE_OPTIONS,
+    "  concordat vote 7 yes\n"
+    "  concordat vote 7 no --key ville=governance.key\n"
+    "  concordat vote 7 yes --ledger a5d60b33...4ebe5f \\\n"
+    "      --key ville=governance.key --save vote.request\n",
+    run_vote};
+
+/* ---- withdraw ---- */
+
+static const struct option WITHDRAW_OPTIONS[] = {
+    KEY_OPTION, SESSION_OPTIONS, {NULL, NULL, NULL, false}};
+
+static int run_withdraw(const struct given *g)
+{
+    struct buf args;
+    uint64_t number;
+    if (!read_number(g->arguments[0], &number)) {
+        return EXIT_USAGE;
+    }
+    buf_init(&args, 64);
+    rules_args_put_int(&args, "proposal", (int64_t)number);
+    int code = run_about(g, "withdraw", &args, number);
+    buf_done(&args);
+    return code;
+}
+
+const struct command WITHDRAW = {"withdraw",
+                                 "NUMBER",
+                                 1,
+                                 1,
+                                 "Takes back a proposal of one's own, until enough agree to it",
+                                 WITHDRAW_OPTIONS,
+                                 "  concordat withdraw 7\n",
+                                 run_withdraw};

@@ -1,0 +1,291 @@
+/* concordat watch: the records of the ledger as they come, exactly resumable. */
+#include "cli/commands/commands.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/hex.h"
+#include "cli/common/query_options.h"
+#include "cli/common/show.h"
+#include "proto/chunks.h"
+#include "proto/reason.h"
+#include "proto/record.h"
+
+static const struct option OPTIONS[] = {
+    {"from", "POSITION", "first position wanted; default 0, the beginning", false},
+    {"digest", "HEX", "that of the record before it, as it was shown: is it still there?", false},
+    {"contract", "NAME", "only records of this contract", true},
+    {"action", "NAME", "only records of this event or action", true},
+    {"end", "END", "only records that ended so: accepted, rejected, fault", true},
+    {"account", "ACCOUNT", "only records that post to or from this account", true},
+    {"party", "NAME", "only records whose postings or rows bear this party", true},
+    {"follow", NULL, "go on for ever; otherwise end at what is recorded now", false},
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+/* What the lists of the request point to. */
+struct filter {
+    struct bytes contracts[WATCH_ITEMS_MAX], actions[WATCH_ITEMS_MAX];
+    struct bytes accounts[WATCH_ITEMS_MAX], parties[WATCH_ITEMS_MAX];
+    enum end ends[WATCH_ITEMS_MAX];
+};
+
+struct watching {
+    struct session *s;
+    struct watch_request asked; /* its filter */
+    uint32_t revision;          /* that this needs */
+    uint64_t next;
+    uint64_t last; /* of the digest, which goes on with it: the next position then; 0: none */
+    uint8_t digest[32];
+    struct chunks chunks;
+    bool sifted;      /* a reply was, and the notice is printed */
+    bool done, heard; /* heard: the node has answered, if only that there is nothing new */
+    enum client_end end;
+    size_t turned_away; /* so often in a row; an officer's own node may yet take it */
+    uint64_t last_ns; /* when a node was last known to serve this watch */
+    err e;
+};
+
+static const char *kind_name(uint32_t kind)
+{
+    static const char *const names[] = {"?", "event", "timer", "governance"};
+    return kind < sizeof names / sizeof *names ? names[kind] : names[0];
+}
+
+static void print_entry(const struct watch_entry *w, const uint8_t digest[32], bool json)
+{
+    char time[SHOW_TIME_SIZE];
+    if (json) {
+        show_json_line(
+            json_pack("{s:I,s:I,s:o,s:s,s:o,s:I,s:o,s:s,s:o,s:i,s:o,s:o,s:o}", "position",
+                      (json_int_t)w->position, "height", (json_int_t)w->height, "time",
+                      show_time_json(w->time_ns), "kind", kind_name(w->kind), "contract",
+                      show_text(w->contract), "version", (json_int_t)w->contract_version, "action",
+                      show_text(w->action), "end", show_end(w->end), "request_hash",
+                      show_hex(bytes_of(w->request_hash, 32)), "event_index", (int)w->event_index,
+                      "outcome", show_parsed(w->outcome), "effects", show_parsed(w->effects),
+                      "digest", show_hex(bytes_of(digest, 32))));
+        return;
+    }
+    show_time(w->time_ns, time);
+    printf("%8llu %s  %-10s %-8s %.*s.%.*s\n", (unsigned long long)w->position, time,
+           kind_name(w->kind), show_end(w->end), (int)w->contract.size,
+           (const char *)w->contract.data, (int)w->action.size, (const char *)w->action.data);
+    if (w->end != END_ACCEPTED) {
+        printf("         %.*s\n", (int)w->outcome.size, (const char *)w->outcome.data);
+    }
+}
+
+static void on_message(void *ctx, struct bytes message)
+{
+    struct watching *w = ctx;
+    struct watch_reply *r;
+    if (failed(w->e)) {
+        return;
+    }
+    arena_reset(&w->s->arena);
+    w->e = chunks_watch_decode(&w->chunks, message, &w->s->arena, &r, &w->s->why);
+    if (!failed(w->e) && r->revision < w->revision) {
+        w->e = err_fail(&w->s->why, ERR_DENIED,
+                        "the watch came to a node of an older release, which knows no filters; "
+                        "go on with --from %llu",
+                        (unsigned long long)w->next);
+    }
+    if (failed(w->e)) {
+        return;
+    }
+    if (r->sifted && !w->sifted) {
+        w->sifted = true;
+        session_note_sifted("records and effects that concern others are left out");
+    }
+    for (size_t i = 0; i < r->entry_count && !failed(w->e); i++) {
+        struct record record;
+        w->e = record_decode(r->entries[i].record, &record, &w->s->why);
+        if (!failed(w->e)) {
+            memcpy(w->digest, record.digest, sizeof w->digest);
+            w->last = record.position + 1;
+            print_entry(&r->entries[i], w->digest, w->s->given->json);
+        }
+    }
+    if (r->entry_count > 0) {
+        fflush(stdout);
+    }
+    w->next = r->next_position;
+    if (r->digest.size > 0) {
+        memcpy(w->digest, r->digest.data, sizeof w->digest);
+        w->last = w->next;
+    }
+    w->heard = true;
+}
+
+static void on_done(void *ctx, const struct client_result *r)
+{
+    struct watching *w = ctx;
+    w->done = true;
+    w->turned_away = w->heard ? 0 : w->turned_away;
+    w->turned_away += strstr(r->text, reason_name(REASON_OTHERS_DATA)) != NULL;
+    w->end = w->turned_away >= w->s->profile.node_count ? CLIENT_REFUSED : r->end;
+    if (w->end != CLIENT_ANSWERED) {
+        w->e = failed(w->e)
+                   ? w->e
+                   : err_fail(&w->s->why, w->end == CLIENT_REFUSED ? ERR_DENIED : ERR_TIMEOUT,
+                              "%s: %.300s", r->node, r->text);
+    }
+}
+
+/* One stream, from w->next on, until it ends. */
+static void follow_once(struct watching *w)
+{
+    struct session *s = w->s;
+    struct watch_request q = w->asked;
+    q.from_position = w->next;
+    q.chunks = true;
+    q.until_now = !given_has(s->given, "follow");
+    if (w->last > 0 && w->last == w->next) { /* it may have been recovered without what was shown */
+        q.digest = bytes_of(w->digest, sizeof w->digest);
+    }
+    buf_clear(&s->request);
+    watch_request_encode(&q, &s->request);
+    struct client_call call = {.path = METHOD_WATCH,
+                               .message = buf_bytes(&s->request),
+                               .on_message = on_message,
+                               .on_done = on_done,
+                               .ctx = w};
+    w->done = w->heard = false;
+    w->e = err_ok();
+    w->end = CLIENT_REFUSED; /* if the stream is left for a reply that cannot be used */
+    chunks_init(&w->chunks);
+    client_start(s->client, &call);
+    while (!w->done && !failed(w->e) && !ferror(stdout)) {
+        client_turn(s->client, NS_PER_S);
+    }
+    chunks_done(&w->chunks);
+    w->last_ns = w->heard ? clock_system().monotonic_ns(NULL) : w->last_ns;
+}
+
+static bool list_given(const struct given *g, const char *option, struct bytes ret[WATCH_ITEMS_MAX],
+                       size_t *count)
+{
+    for (; *count < WATCH_ITEMS_MAX && given_each(g, option, *count) != NULL; ++*count) {
+        ret[*count] = bytes_text(given_each(g, option, *count));
+    }
+    if (given_each(g, option, *count) != NULL) {
+        complain(EXIT_USAGE, "--%s: at most %d times", option, WATCH_ITEMS_MAX);
+        return false;
+    }
+    return true;
+}
+
+static bool ends_given(const struct given *g, enum end ret[WATCH_ITEMS_MAX], size_t *count)
+{
+    struct bytes words[WATCH_ITEMS_MAX];
+    if (!list_given(g, "end", words, count)) {
+        return false;
+    }
+    for (size_t i = 0; i < *count; i++) {
+        ret[i] = END_ACCEPTED;
+        while (ret[i] < END_FAULT && !bytes_equal(words[i], bytes_text(show_end(ret[i])))) {
+            ret[i]++;
+        }
+        if (!bytes_equal(words[i], bytes_text(show_end(ret[i])))) {
+            complain(EXIT_USAGE, "--end: accepted, rejected or fault; not '%s'",
+                     (const char *)words[i].data);
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool filter_given(const struct given *g, struct filter *f, struct watching *w)
+{
+    struct watch_request *q = &w->asked;
+    *q = (struct watch_request){.contracts = f->contracts,
+                                .actions = f->actions,
+                                .accounts = f->accounts,
+                                .parties = f->parties,
+                                .ends = f->ends};
+    if (!list_given(g, "contract", f->contracts, &q->contract_count) ||
+        !list_given(g, "action", f->actions, &q->action_count) ||
+        !list_given(g, "account", f->accounts, &q->account_count) ||
+        !list_given(g, "party", f->parties, &q->party_count) ||
+        !ends_given(g, f->ends, &q->end_count)) {
+        return false;
+    }
+    if (q->contract_count == 1) { /* as every node knows it */
+        q->contract = f->contracts[--q->contract_count];
+    }
+    const size_t items =
+        q->contract_count + q->action_count + q->account_count + q->party_count + q->end_count;
+    w->revision = items > 0 ? READ_REVISION_FILTERS : 0;
+    return true;
+}
+
+static int run(const struct given *g)
+{
+    struct session s;
+    struct filter filter;
+    struct watching w = {.s = &s};
+    struct clock clock = clock_system();
+    uint64_t deadline_s = CLIENT_DEADLINE_NS / NS_PER_S;
+    if (!filter_given(g, &filter, &w) || !given_number(g, "from", 0, UINT64_MAX / 2, &w.next) ||
+        !given_number(g, "deadline", 1, 86400, &deadline_s)) {
+        return EXIT_USAGE;
+    }
+    const char *digest = given_value(g, "digest");
+    w.last = digest == NULL ? 0 : w.next;
+    if (digest != NULL && failed(hex_decode(bytes_text(digest), w.digest, sizeof w.digest))) {
+        return complain(EXIT_USAGE, "--digest: 64 hexadecimal digits");
+    }
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    w.last_ns = clock_monotonic_ns(&clock);
+    for (;;) {
+        err e = reading_find_node(&(struct reading){.s = &s, .revision = w.revision});
+        if (failed(e)) {
+            return session_fail(&s, e);
+        }
+        follow_once(&w);
+        if (ferror(stdout) || (w.end == CLIENT_ANSWERED && !failed(w.e))) {
+            return session_close(&s, EXIT_DONE);
+        }
+        /* A node that went away: go on at another one, from where it stopped. */
+        if (w.end != CLIENT_UNKNOWN ||
+            clock_monotonic_ns(&clock) - w.last_ns > deadline_s * NS_PER_S) {
+            return session_fail(&s, w.e);
+        }
+        struct timespec pause = {.tv_nsec = 100 * 1000 * 1000};
+        nanosleep(&pause, NULL);
+    }
+}
+
+const struct command WATCH = {
+    "watch",
+    "",
+    0,
+    0,
+    "Prints the records of the ledger in order\n\n"
+    "The node filters. An option that is given several times means any "
+    "of its values, and so do\n"
+    "--account and --party together. These two match what a record has "
+    "posted and written, not who\n"
+    "signed it.\n\n"
+    "With --json: one JSON object a record and line. Whoever goes on "
+    "later gives the position after\n"
+    "the last one, and its digest: if the ledger was recovered without "
+    "that record, the command says\n"
+    "so and ends with exit code 1. So it does for an unknown contract or "
+    "action and, without\n"
+    "--follow, for a position beyond the end. If the profile may not read "
+    "everything that it asks\n"
+    "for, a notice on standard error says so.",
+    OPTIONS,
+    "  concordat watch --from 100 --follow\n"
+    "  concordat watch --from 100 --digest 9f86d081884c7d65... --follow\n"
+    "  concordat watch --contract solar.roquefort --json\n"
+    "  concordat watch --end rejected --end fault --follow\n"
+    "  concordat watch --account 'solar.roquefort/wallet[c01]'\n",
+    run};
