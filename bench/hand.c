@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "rules/num.h"
+#include "rules/model/num.h"
 
 enum { MEMBERS = 150, PRODUCERS = 20 };
 

@@ -8,7 +8,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/sha256.h"
-#include "rules/json.h"
+#include "rules/model/json.h"
 
 enum { SOLAR_PRODUCERS = 20, SOLAR_MEMBERS = 150, LINE_BYTES_MAX = 64 << 10 };
 

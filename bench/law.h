@@ -4,7 +4,7 @@
 #define BENCH_LAW_H
 
 #include "rules/memory.h"
-#include "rules/program.h"
+#include "rules/model/program.h"
 #include "rules/rules.h"
 
 struct law_host {

@@ -17,7 +17,7 @@
 #include "ledger/record.h"
 #include "ledger/state.h"
 #include "ledger/timers.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 /* Rejection of the events of an atomic request in which another one did not succeed. Clause 0 is
  * the ledger's; 0.1 to 0.6 are the language's. */

@@ -7,7 +7,7 @@
 #include "base/require.h"
 #include "ledger/range.h"
 #include "ledger/state.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 #include "rules/rules.h"
 
 #define ZONE_PREFIX "zone/" /* of FAMILY_META */

@@ -3,7 +3,7 @@
 #include "ledger/govern_deed.h"
 #include "ledger/grants.h"
 #include "ledger/outcome.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 static bool has_place(const struct rules_program *program, struct bytes place)
 {

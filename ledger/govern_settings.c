@@ -5,7 +5,7 @@
 #include "ledger/govern_deed.h"
 #include "ledger/outcome.h"
 #include "ledger/settings.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 enum proposal_kind govern_setting_kind(const struct deed *d)
 {

@@ -3,7 +3,7 @@
 #include "base/hex.h"
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 enum { OUTCOME_BYTES_MAX = 64 << 10 }; /* reasons are short; names at most 64 bytes, escaped */
 

@@ -4,7 +4,7 @@
 #include "base/require.h"
 #include "ledger/preview.h"
 #include "ledger/read.h"
-#include "rules/num.h"
+#include "rules/model/num.h"
 #include "rules/rules.h"
 
 bool preview_loss_parse(struct bytes text, struct preview_loss *ret)

@@ -4,9 +4,9 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/builtin.h"
-#include "rules/canon.h"
-#include "rules/program.h"
+#include "rules/model/builtin.h"
+#include "rules/model/canon.h"
+#include "rules/model/program.h"
 
 /* ---- types ---- */
 

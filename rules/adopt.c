@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/canon.h"
 #include "rules/eval.h"
-#include "rules/json.h"
+#include "rules/model/canon.h"
+#include "rules/model/json.h"
 
 /* One effect, read from left to right. What does not fit ends the machine with a fault. */
 struct effect {

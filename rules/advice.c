@@ -8,8 +8,8 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/canon.h"
-#include "rules/json.h"
+#include "rules/model/canon.h"
+#include "rules/model/json.h"
 #include "rules/reword.h"
 
 #define DIGITS "0123456789"

@@ -3,10 +3,10 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/canon.h"
-#include "rules/direct.h"
 #include "rules/eval.h"
-#include "rules/input.h"
+#include "rules/model/canon.h"
+#include "rules/model/direct.h"
+#include "rules/model/input.h"
 
 const char *rules_fault_name(enum rules_fault fault)
 {

@@ -7,7 +7,7 @@
 
 #include <stddef.h>
 
-#include "rules/num.h"
+#include "rules/model/num.h"
 
 /* Working memory of the caller, `count` of each; its content means nothing before or after. */
 struct apportion_scratch {

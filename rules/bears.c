@@ -1,8 +1,8 @@
 #include "rules/bears.h"
 
 #include "base/require.h"
-#include "rules/canon.h"
-#include "rules/program.h"
+#include "rules/model/canon.h"
+#include "rules/model/program.h"
 
 static void value_parties(const struct type *type, struct value v, const struct rules_bearing *to)
 {

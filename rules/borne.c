@@ -1,7 +1,7 @@
 #include "rules/borne.h"
 
 #include "base/require.h"
-#include "rules/program.h"
+#include "rules/model/program.h"
 
 struct scan {
     const uint8_t *at, *end;

@@ -5,8 +5,8 @@
 #ifndef RULES_CHECK_H
 #define RULES_CHECK_H
 
-#include "rules/compile.h"
-#include "rules/program.h"
+#include "rules/model/compile.h"
+#include "rules/model/program.h"
 
 enum local_kind { LOCAL_VALUE, LOCAL_TALLY };
 

@@ -5,7 +5,7 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/builtin.h"
+#include "rules/model/builtin.h"
 
 /* ---- has, balance ---- */
 

@@ -5,7 +5,7 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/builtin.h"
+#include "rules/model/builtin.h"
 
 struct type *check_new_type(struct checker *k, enum type_kind kind)
 {

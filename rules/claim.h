@@ -12,7 +12,7 @@
 #define RULES_CLAIM_H
 
 #include "base/tree.h"
-#include "rules/program.h"
+#include "rules/model/program.h"
 
 enum claim_kind {
     CLAIM_UNKNOWN, /* number: which */

@@ -2,7 +2,7 @@
 #include "rules/clear.h"
 
 #include "base/require.h"
-#include "rules/order.h"
+#include "rules/model/order.h"
 
 /* Higher price first, then the earlier order. */
 static bool bid_before(const void *ctx, uint32_t a, uint32_t b)

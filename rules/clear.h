@@ -11,7 +11,7 @@
 
 #include <stddef.h>
 
-#include "rules/num.h"
+#include "rules/model/num.h"
 
 /* One order, in quanta of the market's measures. Quantity 0 takes no part; a price may be < 0. */
 struct clear_order {

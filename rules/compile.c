@@ -1,5 +1,5 @@
 /* One compilation: its arena, its lists, its one error (section 15). */
-#include "rules/compile.h"
+#include "rules/model/compile.h"
 
 #include <stdarg.h>
 #include <stdio.h>

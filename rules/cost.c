@@ -3,8 +3,8 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/builtin.h"
-#include "rules/compile.h"
+#include "rules/model/builtin.h"
+#include "rules/model/compile.h"
 
 /* The octets of an entry of effects or trace besides its values (12.2); what else an entry needs
  * stands beside it below. */

@@ -3,7 +3,7 @@
 #ifndef RULES_COST_H
 #define RULES_COST_H
 
-#include "rules/program.h"
+#include "rules/model/program.h"
 
 struct compile;
 

@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/canon.h"
 #include "rules/cost.h"
-#include "rules/direct.h"
+#include "rules/model/canon.h"
+#include "rules/model/direct.h"
 
 static union datum of_number(int128 number)
 {

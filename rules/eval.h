@@ -14,7 +14,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "base/tree.h"
-#include "rules/canon.h"
+#include "rules/model/canon.h"
 #include "rules/plain.h"
 
 struct vector {

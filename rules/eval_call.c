@@ -3,10 +3,10 @@
 
 #include "base/require.h"
 #include "base/utf8.h"
-#include "rules/builtin.h"
 #include "rules/cost.h"
 #include "rules/eval.h"
-#include "rules/order.h"
+#include "rules/model/builtin.h"
+#include "rules/model/order.h"
 
 #define NS_PER_SECOND INT64_C(1000000000)
 

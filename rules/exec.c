@@ -3,10 +3,10 @@
 
 #include "base/require.h"
 #include "rules/apportion.h"
-#include "rules/canon.h"
 #include "rules/clear.h"
 #include "rules/cost.h"
 #include "rules/eval.h"
+#include "rules/model/canon.h"
 
 /* ---- the trace ---- */
 

@@ -3,11 +3,11 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/canon.h"
 #include "rules/cost.h"
-#include "rules/direct.h"
 #include "rules/eval.h"
-#include "rules/input.h"
+#include "rules/model/canon.h"
+#include "rules/model/direct.h"
+#include "rules/model/input.h"
 
 void effect_head(struct machine *m, const char *kind, bool with_clause, uint32_t line)
 {

@@ -5,10 +5,10 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/compile.h"
 #include "rules/explain_words.h"
-#include "rules/json.h"
-#include "rules/span.h"
+#include "rules/model/compile.h"
+#include "rules/model/json.h"
+#include "rules/model/span.h"
 
 enum { ENTRIES_MAX = 200 }; /* of trace or effects: a person reads no more */
 

@@ -5,8 +5,8 @@
 
 #include "base/require.h"
 #include "base/utf8.h"
-#include "rules/civil.h"
-#include "rules/compile.h"
+#include "rules/model/civil.h"
+#include "rules/model/compile.h"
 
 enum { ITEMS_MAX = 10, LANGUAGES = RULES_LANGUAGES, VALUE_DEPTH_MAX = 4 };
 

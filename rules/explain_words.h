@@ -3,7 +3,7 @@
 #define RULES_EXPLAIN_WORDS_H
 
 #include "rules/explain.h"
-#include "rules/input.h"
+#include "rules/model/input.h"
 
 enum phrase {
     PHRASE_CONTRACT,

@@ -4,7 +4,7 @@
 #ifndef RULES_EXPR_H
 #define RULES_EXPR_H
 
-#include "rules/program.h"
+#include "rules/model/program.h"
 
 /* A name and what it stands for. */
 struct expr_name {

@@ -7,8 +7,8 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "base/utf8.h"
-#include "rules/compile.h"
-#include "rules/program.h"
+#include "rules/model/compile.h"
+#include "rules/model/program.h"
 
 enum {
     BLOCK_INDENT = 2,

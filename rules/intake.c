@@ -4,9 +4,9 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/builtin.h"
-#include "rules/canon.h"
 #include "rules/eval.h"
+#include "rules/model/builtin.h"
+#include "rules/model/canon.h"
 
 /* One event under examination. Slots are numbered once for an event, so what a slot holds does not
  * depend on where one looks. */

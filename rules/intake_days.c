@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/builtin.h"
 #include "rules/eval.h"
+#include "rules/model/builtin.h"
 
 /* What a value depends on, besides the state. */
 enum { ON_DAY = 1, ON_METER = 2, ON_OTHER = 4 };

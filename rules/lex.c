@@ -1,12 +1,12 @@
 /* Text to tokens (section 1). */
-#include "rules/lex.h"
+#include "rules/model/lex.h"
 
 #include <string.h>
 
 #include "base/limits.h"
 #include "base/require.h"
 #include "base/utf8.h"
-#include "rules/compile.h"
+#include "rules/model/compile.h"
 #include "rules/stray.h"
 
 /* Where the lexer stands. */

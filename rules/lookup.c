@@ -1,7 +1,7 @@
 #include "rules/lookup.h"
 
-#include "rules/compile.h"
-#include "rules/program.h"
+#include "rules/model/compile.h"
+#include "rules/model/program.h"
 
 size_t rules_party_lookups(const struct rules_program *program, struct arena *a,
                            struct rules_lookup ret[RULES_LOOKUPS_MAX])

@@ -6,7 +6,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "rules/num.h"
+#include "rules/model/num.h"
 
 /* Tools only: what a large stream of events leaves behind. */
 #define MEMORY_BYTES_MAX ((size_t)8 << 30)

@@ -5,9 +5,9 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/compile.h"
-#include "rules/program.h"
-#include "rules/span.h"
+#include "rules/model/compile.h"
+#include "rules/model/program.h"
+#include "rules/model/span.h"
 
 /* One walk over the tokens. */
 struct mutation {

@@ -2,8 +2,8 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/canon.h"
 #include "rules/eval.h"
+#include "rules/model/canon.h"
 
 /* Builds a prefix and key components in the scratch buffer. */
 static struct bytes make_key(struct machine *m, struct bytes prefix, const struct field *fields,

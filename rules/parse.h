@@ -6,8 +6,8 @@
 #ifndef RULES_PARSE_H
 #define RULES_PARSE_H
 
-#include "rules/compile.h"
-#include "rules/program.h"
+#include "rules/model/compile.h"
+#include "rules/model/program.h"
 
 struct parser {
     struct compile *c;

@@ -4,7 +4,7 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/builtin.h"
+#include "rules/model/builtin.h"
 
 /* Which texts are too large to be compiled depends on these, and is recorded. */
 static_assert(sizeof(struct node) == 256, "a node takes as much of the arena in every release");

@@ -4,7 +4,7 @@
 #ifndef RULES_PLAIN_H
 #define RULES_PLAIN_H
 
-#include "rules/program.h"
+#include "rules/model/program.h"
 
 enum walk {
     WALK_UNMARKED,                 /* after it, the values of enum node_kind */

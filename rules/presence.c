@@ -4,7 +4,7 @@
 #include "rules/check.h"
 
 #include "base/require.h"
-#include "rules/builtin.h"
+#include "rules/model/builtin.h"
 
 static bool put_path(struct checker *k, const struct node *n, struct buf *out);
 

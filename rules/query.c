@@ -4,10 +4,10 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "base/utf8.h"
-#include "rules/canon.h"
-#include "rules/compile.h"
-#include "rules/json.h"
-#include "rules/place.h"
+#include "rules/model/canon.h"
+#include "rules/model/compile.h"
+#include "rules/model/json.h"
+#include "rules/model/place.h"
 
 /* ---- names written by people: wallet[c01], supply[2026-07-01, hall] ---- */
 

@@ -3,7 +3,7 @@
 #ifndef RULES_REWORD_H
 #define RULES_REWORD_H
 
-#include "rules/compile.h"
+#include "rules/model/compile.h"
 
 /* Improves c->diag->message, which is about that token; returns the token that it is about then. */
 uint32_t reword_message(struct compile *c, uint32_t token);

@@ -8,9 +8,9 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "rules/builtin.h"
 #include "rules/claim.h"
-#include "rules/span.h"
+#include "rules/model/builtin.h"
+#include "rules/model/span.h"
 
 struct walk {
     const struct rules_program *p;

@@ -383,7 +383,7 @@ bool rules_day_in_zone(struct rules_time time, const char *zone, int32_t *ret_da
 /* ---- keys, rows and amounts for queries ---- */
 
 /* Appends the key of an account written `wallet[c01]`, `avail[anna, 2026]` or `fund`: components
- * are bare or quoted texts; or in JSON (rules/place.h). INVALID with the reason. */
+ * are bare or quoted texts; or in JSON (rules/model/place.h). INVALID with the reason. */
 err rules_account_key(const struct rules_program *program, struct bytes text, struct buf *ret_key,
                       size_t *ret_family, struct errtext *reterr) ERR_MUST_USE;
 

@@ -4,8 +4,8 @@
 
 #include "base/require.h"
 #include "rules/bears.h"
-#include "rules/json.h"
-#include "rules/program.h"
+#include "rules/model/json.h"
+#include "rules/model/program.h"
 
 enum { SEEN_ARENA = 32 << 20 }; /* of one effect or row, read */
 

@@ -1,7 +1,7 @@
 #include "rules/sight.h"
 
 #include "base/require.h"
-#include "rules/program.h"
+#include "rules/model/program.h"
 
 /* What an event touches, and whom its text lets sign where anyone may. */
 struct touched {

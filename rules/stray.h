@@ -3,7 +3,7 @@
 #ifndef RULES_STRAY_H
 #define RULES_STRAY_H
 
-#include "rules/compile.h"
+#include "rules/model/compile.h"
 
 enum stray_kind {
     STRAY_SIGN,   /* outside quotes and notes it stands for `write` */

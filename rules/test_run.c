@@ -3,11 +3,11 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/canon.h"
-#include "rules/compile.h"
 #include "rules/eval.h"
-#include "rules/input.h"
 #include "rules/memory.h"
+#include "rules/model/canon.h"
+#include "rules/model/compile.h"
+#include "rules/model/input.h"
 
 enum { STEPS_OF_A_STEP = 1000 }; /* a machine of its own: some 10 us */
 

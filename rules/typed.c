@@ -6,11 +6,11 @@
 
 #include "base/require.h"
 #include "base/utf8.h"
-#include "rules/canon.h"
-#include "rules/compile.h"
 #include "rules/eval.h"
-#include "rules/json.h"
 #include "rules/memory.h"
+#include "rules/model/canon.h"
+#include "rules/model/compile.h"
+#include "rules/model/json.h"
 
 /* ---- reading ---- */
 

@@ -12,9 +12,9 @@
 #include "cli/authoring/repl_parse.h"
 #include "cli/common/law.h"
 #include "crypto/keyfile.h"
-#include "rules/compile.h"
 #include "rules/memory.h"
-#include "rules/program.h"
+#include "rules/model/compile.h"
+#include "rules/model/program.h"
 #include "rules/typed.h"
 
 enum { LOADS_MAX = 8, SAVED_BYTES_MAX = 256 << 20 };

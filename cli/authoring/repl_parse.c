@@ -8,8 +8,8 @@
 #include "base/limits.h"
 #include "cli/common/law.h"
 #include "rules/advice.h"
-#include "rules/canon.h"
-#include "rules/compile.h"
+#include "rules/model/canon.h"
+#include "rules/model/compile.h"
 #include "rules/typed.h"
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"

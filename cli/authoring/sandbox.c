@@ -8,9 +8,9 @@
 #include "base/require.h"
 #include "base/utf8.h"
 #include "cli/common/show.h"
-#include "rules/compile.h"
 #include "rules/memory.h"
-#include "rules/program.h"
+#include "rules/model/compile.h"
+#include "rules/model/program.h"
 
 enum {
     OUT_BYTES_MAX = 256 << 20,

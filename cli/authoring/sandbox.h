@@ -4,8 +4,8 @@
 #ifndef CLI_AUTHORING_SANDBOX_H
 #define CLI_AUTHORING_SANDBOX_H
 
-#include "rules/civil.h"
 #include "rules/explain.h"
+#include "rules/model/civil.h"
 
 /* GIVEN: all lines that leave the clock alone, so a retry too. */
 enum move_kind { MOVE_EVENT, MOVE_GIVEN, MOVE_TICK, MOVE_THEN };

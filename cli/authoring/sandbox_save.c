@@ -6,8 +6,8 @@
 #include "base/limits.h"
 #include "base/utf8.h"
 #include "cli/common/law.h"
-#include "rules/canon.h"
 #include "rules/memory.h"
+#include "rules/model/canon.h"
 #include "rules/typed.h"
 
 enum { COLUMNS = 100, STEP_BYTES_MAX = 16 << 20 };

@@ -5,11 +5,11 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/canon.h"
-#include "rules/compile.h"
 #include "rules/explain_words.h"
-#include "rules/json.h"
 #include "rules/memory.h"
+#include "rules/model/canon.h"
+#include "rules/model/compile.h"
+#include "rules/model/json.h"
 
 enum { LINE_BYTES_MAX = 64 << 20 };
 

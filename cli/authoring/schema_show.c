@@ -3,7 +3,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "cli/common/show.h"
-#include "rules/canon.h"
+#include "rules/model/canon.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
 

@@ -6,8 +6,8 @@
 #include "base/limits.h"
 #include "cli/common/show.h"
 #include "cli/governance/proposal_diff.h"
-#include "rules/compile.h"
-#include "rules/program.h"
+#include "rules/model/compile.h"
+#include "rules/model/program.h"
 
 /* ---- what a ledger refuses: the order and the words of ledger/contracts.c ---- */
 

@@ -9,8 +9,8 @@
 #include "clients/core/state_cache.h"
 #include "crypto/random.h"
 #include "formats/meter/decimal.h"
-#include "rules/civil.h"
 #include "rules/intake.h"
+#include "rules/model/civil.h"
 
 #define BOOKS_ARENA ((size_t)4 << 30)
 enum { GROWTH = 1024, KEYS_MAX = 3, REQUEST_EVENTS = 500 };

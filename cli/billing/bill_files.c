@@ -9,7 +9,7 @@
 #include "formats/bill/csv.h"
 #include "formats/bill/html.h"
 #include "formats/bill/xlsx.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 #define FILE_MAX ((size_t)1 << 30)
 

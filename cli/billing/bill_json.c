@@ -1,7 +1,7 @@
 #include "cli/billing/bill_json.h"
 
 #include "cli/common/show.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 static json_t *text(const char *words)
 {

@@ -2,7 +2,7 @@
 
 #include "base/limits.h"
 #include "proto/service.h"
-#include "rules/span.h"
+#include "rules/model/span.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
 

@@ -7,7 +7,7 @@
 
 #include "cli/common/law.h"
 #include "formats/bill/bill.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 struct bill_source {
     struct session *session;

@@ -8,7 +8,7 @@
 #include "formats/meter/file.h"
 #include "formats/meter/layout.h"
 #include "formats/meter/moment.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 #define PEOPLE_ARENA ((size_t)2 << 30)
 

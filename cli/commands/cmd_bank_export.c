@@ -17,7 +17,7 @@
 #include "clients/core/state_cache.h"
 #include "crypto/sha256.h"
 #include "formats/bank/pain.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 enum { AHEAD_DAYS_MAX = 366, FILE_BYTES_MAX = 1 << 30 };
 

@@ -12,7 +12,7 @@
 #include "cli/common/meter_options.h"
 #include "cli/common/show.h"
 #include "formats/meter/words.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 enum { TOLD_MAX = 1 << 20, TEXTS_MAX = 1 << 30, NAMED_MAX = 5 };
 

@@ -13,7 +13,7 @@
 #include "cli/common/show.h"
 #include "ledger/level.h"
 #include "ledger/schema.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 enum { OUTPUT_BYTES_MAX = 256 << 20 }; /* of a text of 256 KiB: never reached */
 

@@ -13,7 +13,7 @@
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
 #include "proto/chunks.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 #define LANGUAGE_OPTION                                                                            \
     {                                                                                              \

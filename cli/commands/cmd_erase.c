@@ -12,7 +12,7 @@
 #include "crypto/erasure.h"
 #include "crypto/keyfile.h"
 #include "crypto/policy.h"
-#include "rules/num.h"
+#include "rules/model/num.h"
 
 enum { WAIT_SECONDS_MAX = 86400, POLICY_ARENA_BYTES = 4 << 20 };
 #define NODE_DEADLINE_NS (3 * NS_PER_S)

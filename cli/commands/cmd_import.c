@@ -9,7 +9,7 @@
 #include "cli/common/meter_options.h"
 #include "cli/common/show.h"
 #include "cli/import/import.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 static const struct option OPTIONS[] = {
     {"contract", "NAME", "the contract that takes the readings", false},

@@ -14,7 +14,7 @@
 #include "cli/governance/proposals.h"
 #include "crypto/cert.h"
 #include "ledger/govern.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 #include "rules/rules.h"
 
 enum { CLOSES_DAYS_DEFAULT = 14 };

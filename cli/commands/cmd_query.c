@@ -9,7 +9,7 @@
 #include "cli/common/proofs.h"
 #include "cli/common/query_options.h"
 #include "cli/common/show.h"
-#include "rules/place.h"
+#include "rules/model/place.h"
 
 /* The first argument and KEY_OPTION; keys: room for them. */
 static bool account_given(const struct given *g, struct bytes keys[RULES_KEYS_MAX],

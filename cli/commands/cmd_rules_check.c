@@ -6,7 +6,7 @@
 #include "cli/authoring/version_diff.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
-#include "rules/compile.h"
+#include "rules/model/compile.h"
 #include "rules/risk.h"
 
 static const struct option OPTIONS[] = {

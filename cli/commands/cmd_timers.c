@@ -9,7 +9,7 @@
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
 #include "proto/timers.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 #include "rules/rules.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data

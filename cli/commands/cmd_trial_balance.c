@@ -7,7 +7,7 @@
 
 #include "cli/common/session.h"
 #include "cli/common/show.h"
-#include "rules/num.h"
+#include "rules/model/num.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
 

@@ -6,7 +6,7 @@
 
 #include "cli/common/session.h"
 #include "proto/service.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 #define KEY_OPTION                                                                                 \
     {                                                                                              \

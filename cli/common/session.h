@@ -6,7 +6,7 @@
 #include "base/buf.h"
 #include "cli/common/command.h"
 #include "clients/core/client.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 /* Options of such commands: put them at the end of the table. */
 #define SESSION_OPTIONS                                                                            \

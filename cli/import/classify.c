@@ -8,7 +8,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 enum { EVENT_JSON_MAX = 4 << 20, NAMES_MAX = 160 };
 

@@ -9,7 +9,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "proto/service.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 enum { PAGE_ARENA = 64 << 20, PLACE_MAX = 4096 };
 

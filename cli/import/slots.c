@@ -7,7 +7,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
 

@@ -6,7 +6,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "cli/common/show.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 enum { REMARKS_MAX = 160 };
 

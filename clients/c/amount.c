@@ -1,7 +1,7 @@
 #include "clients/c/amount.h"
 
 #include "clients/c/errors.h"
-#include "rules/num.h"
+#include "rules/model/num.h"
 
 static bool is_unit(const char *text)
 {

@@ -4,7 +4,7 @@
 
 #include "cli/common/law.h"
 #include "clients/c/connection.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 struct known_contract {
     struct known_contract *next;

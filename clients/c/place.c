@@ -2,7 +2,7 @@
 
 #include "base/limits.h"
 #include "clients/c/errors.h"
-#include "rules/canon.h"
+#include "rules/model/canon.h"
 
 enum { PLACE_BYTES_MAX = 256 << 10 }; /* all keys, with each byte escaped */
 

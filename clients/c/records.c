@@ -6,7 +6,7 @@
 #include "clients/c/errors.h"
 #include "clients/c/ledger.h"
 #include "proto/service.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 #include "verify/verify.h"
 
 void records_show(const struct record *r, struct owned_record *ret)

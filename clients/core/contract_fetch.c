@@ -10,7 +10,7 @@
 #include "crypto/sha256.h"
 #include "proto/service.h"
 #include "rules/advice.h"
-#include "rules/canon.h"
+#include "rules/model/canon.h"
 
 err law_registry_read(const char *path, struct rules_registry **ret, struct errtext *reterr)
 {

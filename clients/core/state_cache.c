@@ -8,7 +8,7 @@
 #include "base/require.h"
 #include "base/tree.h"
 #include "proto/service.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 enum { PAGE_ARENA = 64 << 20, KEY_MAX = 1 << 20 };
 

@@ -9,7 +9,7 @@
 #include "crypto/sha256.h"
 #include "formats/bank/camt_xml.h"
 #include "formats/meter/archive.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 enum {
     PARTS_MAX = 20000, /* of an archive: a statement a day for fifty years */

@@ -5,7 +5,7 @@
 
 #include "base/mem.h"
 #include "formats/meter/decimal.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 enum { NAME_CHARS_MAX = 31, GROWTH = 1024 };
 #define CENTS_MAX INT64_C(9999999999999)

@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "base/require.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 /* No text needs an escape: the SEPA character set has neither < nor &. */
 struct writer {

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 #define CAPITALS "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 #define DIGITS "0123456789"

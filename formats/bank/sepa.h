@@ -1,5 +1,5 @@
 /* What all SEPA files share: account numbers, identifiers, the character set, business days.
- * Amounts are cents of a euro; days are those of rules/civil.h. */
+ * Amounts are cents of a euro; days are those of rules/model/civil.h. */
 #ifndef FORMATS_BANK_SEPA_H
 #define FORMATS_BANK_SEPA_H
 

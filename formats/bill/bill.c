@@ -4,7 +4,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 #define MONTH_ARENA_MAX ((size_t)2 << 30)
 

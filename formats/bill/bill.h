@@ -18,7 +18,7 @@
 #include "base/arena.h"
 #include "base/map.h"
 #include "rules/explain.h"
-#include "rules/num.h"
+#include "rules/model/num.h"
 
 #define BILL_NUMBER_MAX INT64_C(10000000000000)
 #define BILL_UNKNOWN INT64_MIN /* the ledger does not hold it; not zero */

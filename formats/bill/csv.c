@@ -1,6 +1,6 @@
 #include "formats/bill/csv.h"
 
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 static void put_text(const struct voice *v, const char *given, struct buf *out)
 {

@@ -1,6 +1,6 @@
 #include "formats/bill/picture.h"
 
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 enum { WIDTH = 1400, HEIGHT = 340, LEFT = 100, TOP = 44, FOOT = 300, STEPS_MAX = 4 };
 

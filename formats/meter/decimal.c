@@ -3,7 +3,7 @@
 #include <strings.h>
 
 #include "base/require.h"
-#include "rules/num.h"
+#include "rules/model/num.h"
 
 #define DIGITS_END UINT64_C(1000000000000000000)    /* 10^18 */
 #define SHEET_DIGITS_END UINT64_C(1000000000000000) /* 10^15 */

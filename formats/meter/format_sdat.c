@@ -4,7 +4,7 @@
 
 #include "formats/meter/document.h"
 #include "formats/meter/texts.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 #define TOTAL "8716867000030" /* active energy; others are parts of it, or reactive */
 

@@ -4,7 +4,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 table_heading *const TABLE_FORMATS[] = {
     eda_heading,          enedis_curve_heading, enedis_history_heading,

@@ -4,7 +4,7 @@
 
 #include "base/require.h"
 #include "formats/meter/words.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 enum {
     DAY_S = 86400,

@@ -3,7 +3,7 @@
 #ifndef FORMATS_METER_ZONE_H
 #define FORMATS_METER_ZONE_H
 
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 /* "Europe/Vienna", "Atlantic/Canary", "UTC", "+01:00"; false: not known. */
 bool zone_find(const char *name, struct civil_zone *ret);

@@ -11,7 +11,7 @@
 #include "ledger/measures.h"
 #include "ledger/pages.h"
 #include "proto/service.h"
-#include "rules/place.h"
+#include "rules/model/place.h"
 #include "rules/rules.h"
 #include "server/parts.h"
 #include "server/service/query.h"

@@ -1,9 +1,9 @@
 /* Contracts.Schema: which version is meant, and for which days it holds. */
-#include "ledger/schema.h"
 #include "ledger/contracts.h"
 #include "ledger/days.h"
 #include "ledger/level.h"
-#include "rules/civil.h"
+#include "ledger/schema.h"
+#include "rules/model/civil.h"
 #include "server/parts.h"
 #include "server/service/query.h"
 

@@ -42,7 +42,7 @@ PROGRAMS = {
 
 def sources():
     base = set(glob.glob(ROOT + "/base/*.c")) - {ROOT + "/base/version.c"}  # the build writes its text
-    return sorted(list(base) + glob.glob(ROOT + "/rules/*.c")
+    return sorted(list(base) + glob.glob(ROOT + "/rules/**/*.c", recursive=True)
                   + [f"{ROOT}/crypto/{name}.c"
                      for name in ("sha256", "sha256_blocks", "openssl", "secret")])
 

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/canon.h"
-#include "rules/input.h"
+#include "rules/model/canon.h"
+#include "rules/model/input.h"
 #include "tests/reference/eval.h"
 
 const char *rules_fault_name(enum rules_fault fault)

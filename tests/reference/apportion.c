@@ -4,7 +4,7 @@
 #include "rules/apportion.h"
 
 #include "base/require.h"
-#include "rules/order.h"
+#include "rules/model/order.h"
 
 /* Larger remainder first, then the earlier item. */
 static bool larger_remainder(const void *ctx, uint32_t a, uint32_t b)

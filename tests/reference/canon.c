@@ -1,7 +1,7 @@
 /* Canonical JSON (13.1, 13.2), stored keys and rows (11.4): the bytes that nodes agree on. */
 #include "tests/reference/names.h"
 
-#include "rules/canon.h"
+#include "rules/model/canon.h"
 
 #include <string.h>
 

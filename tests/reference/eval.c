@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/canon.h"
 #include "rules/cost.h"
+#include "rules/model/canon.h"
 
 _Noreturn void machine_fault(struct machine *m, enum rules_fault fault)
 {

@@ -9,7 +9,7 @@
 #include <setjmp.h>
 
 #include "base/limits.h"
-#include "rules/program.h"
+#include "rules/model/program.h"
 #include "tests/reference/tree.h"
 
 struct vector {

@@ -5,9 +5,9 @@
 
 #include "base/require.h"
 #include "base/utf8.h"
-#include "rules/builtin.h"
 #include "rules/cost.h"
-#include "rules/order.h"
+#include "rules/model/builtin.h"
+#include "rules/model/order.h"
 #include "tests/reference/eval.h"
 
 #define NS_PER_SECOND INT64_C(1000000000)

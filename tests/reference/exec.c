@@ -5,9 +5,9 @@
 
 #include "base/require.h"
 #include "rules/apportion.h"
-#include "rules/canon.h"
 #include "rules/clear.h"
 #include "rules/cost.h"
+#include "rules/model/canon.h"
 #include "tests/reference/eval.h"
 
 /* ---- the trace ---- */

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/canon.h"
 #include "rules/cost.h"
-#include "rules/input.h"
+#include "rules/model/canon.h"
+#include "rules/model/input.h"
 #include "tests/reference/eval.h"
 
 void effect_begin(struct machine *m, const char *kind, bool with_clause, uint32_t line)

@@ -1,7 +1,7 @@
 /* Arguments against declared fields (section 11.3). */
 #include "tests/reference/names.h"
 
-#include "rules/input.h"
+#include "rules/model/input.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
 #include "tests/reference/names.h"
 
 #include "base/require.h"
-#include "rules/canon.h"
+#include "rules/model/canon.h"
 #include "tests/reference/eval.h"
 
 enum { KEY_SHOWN_MAX = 128 };

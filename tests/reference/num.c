@@ -1,7 +1,7 @@
 /* Checked 64- and 128-bit arithmetic, rounding in one step, scales (sections 4.3, 5.2, 21.1). */
 #include "tests/reference/names.h"
 
-#include "rules/num.h"
+#include "rules/model/num.h"
 
 #include <string.h>
 

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/canon.h"
+#include "rules/model/canon.h"
 #include "tests/reference/eval.h"
 
 /* Builds u16 index and key components in the scratch buffer. */

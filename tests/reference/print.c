@@ -2,8 +2,8 @@
 #include "tests/reference/names.h"
 
 #include "base/require.h"
-#include "rules/civil.h"
-#include "rules/unit.h"
+#include "rules/model/civil.h"
+#include "rules/model/unit.h"
 
 enum { DAYS_400Y = 146097, DAYS_100Y = 36524, DAYS_4Y = 1461, DAYS_1Y = 365 };
 

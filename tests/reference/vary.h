@@ -3,7 +3,7 @@
 #ifndef TESTS_REFERENCE_VARY_H
 #define TESTS_REFERENCE_VARY_H
 
-#include "rules/input.h"
+#include "rules/model/input.h"
 #include "tests/unit/rules/seed.h"
 
 /* A changed copy in the arena; what is unchanged is shared with the original. */

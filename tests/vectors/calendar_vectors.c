@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 enum { CASES = 81, DAY_S = 86400 };
 

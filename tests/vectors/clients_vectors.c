@@ -17,7 +17,7 @@
 #include "crypto/sha256.h"
 #include "ledger/schema.h"
 #include "proto/persons.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 #include "tests/vectors/clients_json.h"
 #include "verify/verify.h"
 

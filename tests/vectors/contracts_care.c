@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 enum { CASES = 18 };
 

@@ -17,8 +17,8 @@
 #include "ledger/level.h"
 #include "proto/block.h"
 #include "proto/genesis.h"
-#include "rules/civil.h"
-#include "rules/compile.h"
+#include "rules/model/civil.h"
+#include "rules/model/compile.h"
 #include "rules/rules.h"
 #include "world.h"
 

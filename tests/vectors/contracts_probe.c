@@ -16,10 +16,10 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/sha256.h"
-#include "rules/canon.h"
-#include "rules/compile.h"
 #include "rules/eval.h"
 #include "rules/memory.h"
+#include "rules/model/canon.h"
+#include "rules/model/compile.h"
 
 enum { DEPTH_MAX = 8, OUT_BYTES_MAX = 256 << 20 };
 

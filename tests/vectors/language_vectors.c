@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "crypto/sha256.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 #include "rules/rules.h"
 
 enum { SHARES = 69, CALENDAR = 81, CALENDAR_SAID = 60, FIELDS = 6, TEXT_MAX = 2048 };

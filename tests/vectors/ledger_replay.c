@@ -14,7 +14,7 @@
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 #include "rules_random.h"
 #include "world.h"
 

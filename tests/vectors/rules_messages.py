@@ -444,8 +444,9 @@ def main():
     refused = [re.sub(r"^0\.1 [^:]*: ", "", m) for _, m in judged]
     count = 0
     for functions, files, texts in (
-            (("compile_fail", "compile_fail_at"), glob.glob(args.root + "/rules/*.c"), said),
-            (("refuse",), [args.root + "/rules/input.c"], refused)):
+            (("compile_fail", "compile_fail_at"),
+             glob.glob(args.root + "/rules/**/*.c", recursive=True), said),
+            (("refuse",), [args.root + "/rules/model/input.c"], refused)):
         for where, expression in messages(args.root, functions, files):
             count += 1
             if not any(re.fullmatch(expression, text) for text in texts):

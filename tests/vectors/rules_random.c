@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "base/limits.h"
-#include "rules/canon.h"
-#include "rules/input.h"
-#include "rules/program.h"
+#include "rules/model/canon.h"
+#include "rules/model/input.h"
+#include "rules/model/program.h"
 
 static uint64_t below(struct random_law *r, uint64_t bound)
 {

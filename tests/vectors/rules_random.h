@@ -7,7 +7,7 @@
 #include "../unit/rules/seed.h"
 #include "rules/rules.h"
 
-struct table; /* a contract as read: rules/program.h, whose names are also the ledger's */
+struct table; /* a contract as read: rules/model/program.h, whose names are also the ledger's */
 
 enum { RANDOM_PARTIES = 12 };
 

@@ -11,7 +11,7 @@
 #include <cmocka.h>
 #include <jansson.h>
 
-#include "rules/num.h"
+#include "rules/model/num.h"
 
 enum { VECTORS_CASES_MAX = 256 };
 

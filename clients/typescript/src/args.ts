@@ -1,6 +1,6 @@
 /**
  * Checked arguments as the message Args of rules.proto. The bytes are those that the command writes
- * (rules/args.c), zeros included, because the salt of a request with an id is made from them.
+ * (rules/model/args.c), zeros included, because the salt of a request with an id is made from them.
  */
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { floorDivide, SECOND } from "./time.js";

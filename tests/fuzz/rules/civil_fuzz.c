@@ -4,7 +4,7 @@
 #include <stdint.h>
 
 #include "base/require.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

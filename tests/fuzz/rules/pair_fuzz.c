@@ -4,7 +4,7 @@
 #include "law.h"
 
 #include "rules/memory.h"
-#include "rules/program.h"
+#include "rules/model/program.h"
 
 static void each_event(const struct rules_program *p, struct bytes args)
 {

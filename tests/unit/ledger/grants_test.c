@@ -11,7 +11,7 @@
 #include "council.h"
 #include "ledger/days.h"
 #include "ledger/grants.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 #include "rules/rules.h"
 
 #define NS_PER_SECOND UINT64_C(1000000000)

@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "base/limits.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 #include "tests/unit/rules/seed.h"
 
 enum { RANDOM_ROUNDS = 100000 };

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "rules/direct.h"
+#include "rules/model/direct.h"
 
 enum { ROOM_MAX = 300, FENCE = 64, UNTOUCHED = 0xA5 };
 

@@ -2,7 +2,7 @@
 #include <time.h>
 
 #include "helper.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 #include "rules/sight.h"
 
 #define HEAD                                                                                       \

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "rules/num.h"
+#include "rules/model/num.h"
 #include "tests/unit/rules/seed.h"
 
 enum { RANDOM_ROUNDS = 200000 };

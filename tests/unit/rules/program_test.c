@@ -1,6 +1,6 @@
 /* Registry, versions, facts, and keys and rows as people write and read them. */
 #include "helper.h"
-#include "rules/unit.h"
+#include "rules/model/unit.h"
 
 /* ---- registry ---- */
 

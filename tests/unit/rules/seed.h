@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "rules/num.h"
+#include "rules/model/num.h"
 
 struct seed {
     uint64_t state;

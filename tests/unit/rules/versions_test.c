@@ -3,7 +3,7 @@
 #include "base/limits.h"
 #include "helper.h"
 #include "rules/memory.h"
-#include "rules/program.h"
+#include "rules/model/program.h"
 
 #define EVENTS                                                                                     \
     "on put(d: date, e: int) signed by boss dated d { set t[\"a\", d].e = e }\n"                   \

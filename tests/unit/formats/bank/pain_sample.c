@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "formats/bank/pain.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 static int print_closed_days(void)
 {

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "formats/bank/sepa.h"
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 static void numbers_are_read_or_refused(void **state)
 {

@@ -4,10 +4,10 @@
 #ifndef RULES_PROGRAM_H
 #define RULES_PROGRAM_H
 
-#include "rules/civil.h"
-#include "rules/lex.h"
-#include "rules/unit.h"
-#include "rules/value.h"
+#include "rules/model/civil.h"
+#include "rules/model/lex.h"
+#include "rules/model/unit.h"
+#include "rules/model/value.h"
 
 /* ---- expressions ---- */
 

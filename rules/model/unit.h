@@ -10,7 +10,7 @@
 #define RULES_UNIT_H
 
 #include "base/buf.h"
-#include "rules/num.h"
+#include "rules/model/num.h"
 #include "rules/rules.h"
 
 enum { DIM_PARTS_MAX = 6 };

@@ -1,5 +1,5 @@
 /* Arguments against declared fields (section 11.3). */
-#include "rules/input.h"
+#include "rules/model/input.h"
 
 #include <stdarg.h>
 #include <stdio.h>

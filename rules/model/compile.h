@@ -11,7 +11,7 @@
 #include <setjmp.h>
 
 #include "base/arena.h"
-#include "rules/lex.h"
+#include "rules/model/lex.h"
 #include "rules/rules.h"
 
 struct compile {

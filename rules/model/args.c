@@ -6,7 +6,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "base/utf8.h"
-#include "rules/input.h"
+#include "rules/model/input.h"
 
 enum wire { WIRE_VARINT = 0, WIRE_FIXED64 = 1, WIRE_BYTES = 2, WIRE_FIXED32 = 5 };
 

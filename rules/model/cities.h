@@ -1,6 +1,7 @@
-/* The zones that have a name: those under the European rule for summer time (rules/civil.h). */
-#ifndef RULES_CITIES_H
-#define RULES_CITIES_H
+/* The zones that have a name: those under the European rule for summer time
+ * (rules/model/civil.h). */
+#ifndef RULES_MODEL_CITIES_H
+#define RULES_MODEL_CITIES_H
 
 #include <stdint.h>
 

@@ -1,5 +1,5 @@
 /* From text to program, and what a host asks about programs. */
-#include "rules/program.h"
+#include "rules/model/program.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -7,10 +7,10 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "rules/canon.h"
 #include "rules/check.h"
-#include "rules/compile.h"
-#include "rules/json.h"
+#include "rules/model/canon.h"
+#include "rules/model/compile.h"
+#include "rules/model/json.h"
 #include "rules/parse.h"
 
 static void compile_all(struct compile *c)

@@ -12,7 +12,7 @@
 #define RULES_CIVIL_H
 
 #include "base/require.h"
-#include "rules/num.h"
+#include "rules/model/num.h"
 
 enum {
     CIVIL_DAY_MIN = -719162,      /* 0001-01-01 */

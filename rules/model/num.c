@@ -1,10 +1,10 @@
 /* Checked 64- and 128-bit arithmetic, rounding in one step, scales (sections 4.3, 5.2, 21.1). */
-#include "rules/num.h"
+#include "rules/model/num.h"
 
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/digits.h"
+#include "rules/model/digits.h"
 
 static const char *const end_names[] = {
     [NUM_OK] = "ok",           [NUM_OVERFLOW] = "overflow", [NUM_DIVIDE] = "divide",

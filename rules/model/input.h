@@ -5,7 +5,7 @@
 
 #include "base/arena.h"
 #include "base/buf.h"
-#include "rules/program.h"
+#include "rules/model/program.h"
 
 enum raw_kind {
     RAW_NONE, /* null, or a Value without a kind: no value of any type */

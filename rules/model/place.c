@@ -1,9 +1,9 @@
-#include "rules/place.h"
+#include "rules/model/place.h"
 
 #include <string.h>
 
-#include "rules/canon.h"
-#include "rules/json.h"
+#include "rules/model/canon.h"
+#include "rules/model/json.h"
 
 static struct bytes trim(struct bytes b)
 {

@@ -1,5 +1,5 @@
 /* From a line of a trace back to the words of the text. */
-#include "rules/span.h"
+#include "rules/model/span.h"
 
 #include "base/limits.h"
 #include "base/require.h"

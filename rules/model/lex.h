@@ -6,7 +6,7 @@
 #include <stdint.h>
 
 #include "base/bytes.h"
-#include "rules/num.h"
+#include "rules/model/num.h"
 
 /* The numbers are those of the token hash (section 13.4). */
 enum token_kind {

@@ -1,11 +1,11 @@
 /* Most numbers have at most eight digits and no sign, and an event may print ten thousand of them.
  * These are printed in line and without a loop. */
-#ifndef RULES_DIGITS_H
-#define RULES_DIGITS_H
+#ifndef RULES_MODEL_DIGITS_H
+#define RULES_MODEL_DIGITS_H
 
 #include <endian.h>
 
-#include "rules/num.h"
+#include "rules/model/num.h"
 
 /* The three digits of each number below 1000 as text, the first in the lowest octet. */
 extern const uint32_t digits_of[1000] __attribute__((visibility("hidden")));

@@ -1,13 +1,13 @@
 /* Days, times, zones, durations (section 9; forms of text: 21.9), without libc and without
  * tzdata. */
-#include "rules/civil.h"
+#include "rules/model/civil.h"
 
 #include <string.h>
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/cities.h"
-#include "rules/digits.h"
+#include "rules/model/cities.h"
+#include "rules/model/digits.h"
 
 enum {
     DAY_S = 86400,

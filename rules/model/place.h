@@ -5,8 +5,8 @@
  *
  * The first form is for people: blanks around a key are dropped, double quotes keep them and
  * commas, and there are no escapes. The second one is JSON and names every text. Pure. */
-#ifndef RULES_PLACE_H
-#define RULES_PLACE_H
+#ifndef RULES_MODEL_PLACE_H
+#define RULES_MODEL_PLACE_H
 
 #include "base/arena.h"
 #include "base/buf.h"

@@ -1,4 +1,4 @@
-#include "rules/digits.h"
+#include "rules/model/digits.h"
 
 #define ONE(n) (0x303030U | (n) / 100U | (n) / 10U % 10U << 8U | (n) % 10U << 16U)
 #define FIVE(n) ONE(n), ONE((n) + 1U), ONE((n) + 2U), ONE((n) + 3U), ONE((n) + 4U)

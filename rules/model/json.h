@@ -3,7 +3,7 @@
 #ifndef RULES_JSON_H
 #define RULES_JSON_H
 
-#include "rules/input.h"
+#include "rules/model/input.h"
 
 /* Texts are copied into the arena. NULL, or the reason as static text. */
 const char *json_parse(struct bytes text, struct arena *arena, struct raw *ret);

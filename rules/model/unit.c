@@ -1,5 +1,5 @@
 /* Units, dimensions, the registry, measures (section 4). */
-#include "rules/unit.h"
+#include "rules/model/unit.h"
 
 #include <stdio.h>
 #include <stdlib.h>

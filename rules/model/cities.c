@@ -1,4 +1,4 @@
-#include "rules/cities.h"
+#include "rules/model/cities.h"
 
 /* Only those that have followed the rule in every year since 1997: not Riga, Tallinn, Vilnius. */
 static const struct city cities[] = {

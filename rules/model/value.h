@@ -2,8 +2,8 @@
 #ifndef RULES_VALUE_H
 #define RULES_VALUE_H
 
-#include "rules/civil.h"
-#include "rules/unit.h"
+#include "rules/model/civil.h"
+#include "rules/model/unit.h"
 
 enum type_kind {
     TYPE_BOOL,

@@ -1,5 +1,5 @@
 /* Sorting without recursion, allocation or libc: a heap (used by 7.2 and sort). */
-#include "rules/order.h"
+#include "rules/model/order.h"
 
 #include "base/require.h"
 

@@ -1,5 +1,5 @@
 /* The JSON form of input (section 11.2). */
-#include "rules/json.h"
+#include "rules/model/json.h"
 
 #include <stdlib.h>
 #include <string.h>

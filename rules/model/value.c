@@ -1,5 +1,5 @@
 /* Values and types: comparison, equality, size, printing (section 3). */
-#include "rules/value.h"
+#include "rules/model/value.h"
 
 #include "base/limits.h"
 #include "base/require.h"

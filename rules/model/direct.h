@@ -2,11 +2,11 @@
  * Each function moves the place `at` behind what it wrote; or makes it NULL if the value is not
  * short or the room does not suffice. After that the others write nothing, so a whole entry is
  * tried in a row and direct_end is asked once; if it says no, the caller uses canon.h. */
-#ifndef RULES_DIRECT_H
-#define RULES_DIRECT_H
+#ifndef RULES_MODEL_DIRECT_H
+#define RULES_MODEL_DIRECT_H
 
-#include "rules/digits.h"
-#include "rules/escapes.h"
+#include "rules/model/digits.h"
+#include "rules/model/escapes.h"
 
 struct direct {
     uint8_t *at;

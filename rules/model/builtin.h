@@ -3,7 +3,7 @@
 #ifndef RULES_BUILTIN_H
 #define RULES_BUILTIN_H
 
-#include "rules/program.h"
+#include "rules/model/program.h"
 
 struct machine;
 

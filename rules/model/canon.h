@@ -4,7 +4,7 @@
 #define RULES_CANON_H
 
 #include "base/cursor.h"
-#include "rules/program.h"
+#include "rules/model/program.h"
 
 /* Not in line: the rare case would make the usual one save registers and set up a frame. */
 #define APART __attribute__((noinline))

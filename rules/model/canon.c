@@ -1,14 +1,14 @@
 /* Canonical JSON (13.1, 13.2), stored keys and rows (11.4), and the hash of tokens (13.4): the
  * bytes that nodes agree on. */
-#include "rules/canon.h"
+#include "rules/model/canon.h"
 
 #include <endian.h>
 #include <string.h>
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/compile.h"
-#include "rules/direct.h"
+#include "rules/model/compile.h"
+#include "rules/model/direct.h"
 
 /* ---- JSON ---- */
 

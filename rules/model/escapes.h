@@ -1,8 +1,8 @@
 /* Few texts need escapes: they are copied and looked at eight octets at a time. */
-#ifndef RULES_ESCAPES_H
-#define RULES_ESCAPES_H
+#ifndef RULES_MODEL_ESCAPES_H
+#define RULES_MODEL_ESCAPES_H
 
-#include "rules/canon.h"
+#include "rules/model/canon.h"
 
 #define ESCAPES_ONES UINT64_C(0x0101010101010101)
 

@@ -2,7 +2,7 @@
 #ifndef RULES_SPAN_H
 #define RULES_SPAN_H
 
-#include "rules/program.h"
+#include "rules/model/program.h"
 
 /* Tokens [first, last). */
 struct span {
