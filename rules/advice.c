@@ -10,7 +10,7 @@
 #include "base/require.h"
 #include "rules/model/canon.h"
 #include "rules/model/json.h"
-#include "rules/reword.h"
+#include "rules/syntax/diagnostics.h"
 
 #define DIGITS "0123456789"
 

@@ -4,7 +4,7 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/parse.h"
+#include "rules/syntax/parse.h"
 
 /* A name that is passed on as it is keeps its slot: rights and sight know the signer by it. */
 static uint32_t bind_argument(struct checker *k, const struct field *arg, const struct node *value)

@@ -6,7 +6,7 @@
 #include "base/require.h"
 #include "rules/check.h"
 #include "rules/eval.h"
-#include "rules/parse.h"
+#include "rules/syntax/parse.h"
 
 /* Checks the expression with the names bound to slots 0, 1, ... */
 static struct node *compile_expr(struct compile *c, const struct expr_name *names, size_t count,

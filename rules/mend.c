@@ -4,7 +4,7 @@
 
 #include "base/require.h"
 #include "base/utf8.h"
-#include "rules/stray.h"
+#include "rules/syntax/confusables.h"
 
 struct mending {
     struct bytes text;

@@ -7,7 +7,7 @@
 #include "base/require.h"
 #include "base/utf8.h"
 #include "rules/mend.h"
-#include "rules/stray.h"
+#include "rules/syntax/confusables.h"
 
 enum { LINES_SHOWN = 8 }; /* of changes that leave all words as they are */
 

@@ -11,7 +11,7 @@
 #include "rules/model/canon.h"
 #include "rules/model/compile.h"
 #include "rules/model/json.h"
-#include "rules/parse.h"
+#include "rules/syntax/parse.h"
 
 static void compile_all(struct compile *c)
 {

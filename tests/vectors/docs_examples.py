@@ -35,7 +35,7 @@ UNUSED = {"null", "break", "const", "continue", "function", "import", "loop", "p
 
 def language_words():
     """Reserved words, words of the grammar, and built-in functions, from the compiler's source."""
-    with open(os.path.join(ROOT, "rules", "lex.c"), encoding="utf-8") as f:
+    with open(os.path.join(ROOT, "rules/syntax/lex.c"), encoding="utf-8") as f:
         table = re.search(r"reserved\[\] = \{(.*?)\};", f.read(), re.S).group(1)
     words = set(re.findall(r'"(\w+)"', table)) - UNUSED
     with open(os.path.join(ROOT, "rules", "eval_call.c"), encoding="utf-8") as f:

@@ -1,7 +1,7 @@
 /* From level 2 on a message names the word that is wrong, where the parser only knows what it
  * expected: `12 EURO` ends an argument too early, but the author has misspelt a unit. */
-#ifndef RULES_REWORD_H
-#define RULES_REWORD_H
+#ifndef RULES_SYNTAX_DIAGNOSTICS_H
+#define RULES_SYNTAX_DIAGNOSTICS_H
 
 #include "rules/model/compile.h"
 

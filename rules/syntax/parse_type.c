@@ -1,5 +1,5 @@
 /* Types and field lists. */
-#include "rules/parse.h"
+#include "rules/syntax/parse.h"
 
 #include <string.h>
 

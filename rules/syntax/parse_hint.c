@@ -1,5 +1,5 @@
 /* What people write from habit, and how a contract says it: added to the message at that token. */
-#include "rules/parse.h"
+#include "rules/syntax/parse.h"
 
 static bool is_number(const struct token *t)
 {

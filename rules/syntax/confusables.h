@@ -1,7 +1,7 @@
 /* Characters that word processors and other systems put into a contract (section 15): what each is,
  * what stands for it in a contract, and the words of the compiler about it from level 2 on. */
-#ifndef RULES_STRAY_H
-#define RULES_STRAY_H
+#ifndef RULES_SYNTAX_CONFUSABLES_H
+#define RULES_SYNTAX_CONFUSABLES_H
 
 #include "rules/model/compile.h"
 

@@ -1,6 +1,6 @@
 /* Declarations: the header, measures, parties, terms, records, tables, accounts, events (section
  * 6). */
-#include "rules/parse.h"
+#include "rules/syntax/parse.h"
 
 #include <string.h>
 

@@ -1,10 +1,10 @@
 /* A ledger records these words when it refuses a text: they are part of level 2. */
-#include "rules/reword.h"
+#include "rules/syntax/diagnostics.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#include "rules/parse.h"
+#include "rules/syntax/parse.h"
 
 static uint8_t small(uint8_t c)
 {

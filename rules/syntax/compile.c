@@ -8,7 +8,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "base/utf8.h"
-#include "rules/reword.h"
+#include "rules/syntax/diagnostics.h"
 
 /* The line around an octet, and its number and column. */
 static void locate(struct compile *c, size_t offset, struct rules_diag *d)

@@ -1,5 +1,5 @@
 /* Expressions, by precedence (section 2: Expr to Primary). */
-#include "rules/parse.h"
+#include "rules/syntax/parse.h"
 
 #include <string.h>
 

@@ -7,7 +7,7 @@
 #include "base/require.h"
 #include "base/utf8.h"
 #include "rules/model/compile.h"
-#include "rules/stray.h"
+#include "rules/syntax/confusables.h"
 
 /* Where the lexer stands. */
 struct lexer {

@@ -1,5 +1,5 @@
 /* A ledger records these words when it refuses a text: they are part of level 2. */
-#include "rules/stray.h"
+#include "rules/syntax/confusables.h"
 
 #include <assert.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /* Statements, places and the steps of tests (section 2: Stmt, Place, Step). */
-#include "rules/parse.h"
+#include "rules/syntax/parse.h"
 
 #include <string.h>
 
