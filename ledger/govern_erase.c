@@ -12,7 +12,7 @@
 #include "ledger/record.h"
 #include "ledger/stored.h"
 #include "ledger/stub.h"
-#include "rules/adopt.h"
+#include "rules/eval/adopt.h"
 
 /* Where a request stands, and why it was void there; NONE: it was recorded. */
 struct copy {

@@ -3,7 +3,7 @@
 #include "base/cursor.h"
 #include "base/require.h"
 #include "ledger/record.h"
-#include "rules/adopt.h"
+#include "rules/eval/adopt.h"
 
 void stub_encode(const struct stub *stub, struct buf *ret)
 {

@@ -7,9 +7,9 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/cost.h"
-#include "rules/eval.h"
-#include "rules/plain.h"
+#include "rules/eval/cost.h"
+#include "rules/eval/eval.h"
+#include "rules/eval/specialize.h"
 
 /* ---- terms ---- */
 

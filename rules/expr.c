@@ -5,7 +5,7 @@
 
 #include "base/require.h"
 #include "rules/check.h"
-#include "rules/eval.h"
+#include "rules/eval/eval.h"
 #include "rules/syntax/parse.h"
 
 /* Checks the expression with the names bound to slots 0, 1, ... */

@@ -4,7 +4,7 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/eval.h"
+#include "rules/eval/eval.h"
 #include "rules/model/builtin.h"
 #include "rules/model/canon.h"
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/eval.h"
+#include "rules/eval/eval.h"
 #include "rules/model/builtin.h"
 
 /* What a value depends on, besides the state. */

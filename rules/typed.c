@@ -6,7 +6,7 @@
 
 #include "base/require.h"
 #include "base/utf8.h"
-#include "rules/eval.h"
+#include "rules/eval/eval.h"
 #include "rules/memory.h"
 #include "rules/model/canon.h"
 #include "rules/model/compile.h"

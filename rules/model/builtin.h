@@ -28,7 +28,7 @@ struct builtin {
 const struct builtin *builtin_at(size_t index); /* NULL at the end */
 const char *builtin_name(const struct builtin *b);
 
-/* The walk of a checked call (plain.h). */
+/* The walk of a checked call (specialize.h). */
 unsigned builtin_walk(const struct node *call);
 
 #endif

@@ -97,7 +97,7 @@ struct node {
     enum node_kind kind;
     uint32_t slot;  /* SLOT, HAS_SLOT, MACRO; a FIELD of a name */
     uint32_t index; /* FIELD, HAS_FIELD */
-    uint8_t walk;   /* enum walk of plain.h */
+    uint8_t walk;   /* enum walk of specialize.h */
     struct node *a, *b;
     const struct type *type; /* checked */
     struct node **items;

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-/* Clause 0.4 rejects with "ACCOUNT would stand at BALANCE" (rules/apply.c). */
+/* Clause 0.4 rejects with "ACCOUNT would stand at BALANCE" (rules/eval/apply.c). */
 #define LIMIT_CLAUSE "0.4"
 #define LIMIT_WORDS " would stand at "
 #define LIMIT_REDACTED "an account that you may not read would fall below its limit"

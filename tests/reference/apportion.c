@@ -1,7 +1,7 @@
 /* Largest remainders (section 7.1), without the language. */
 #include "tests/reference/names.h"
 
-#include "rules/apportion.h"
+#include "rules/eval/apportion.h"
 
 #include "base/require.h"
 #include "rules/model/order.h"

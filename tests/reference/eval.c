@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/cost.h"
+#include "rules/eval/cost.h"
 #include "rules/model/canon.h"
 
 _Noreturn void machine_fault(struct machine *m, enum rules_fault fault)

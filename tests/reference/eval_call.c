@@ -5,7 +5,7 @@
 
 #include "base/require.h"
 #include "base/utf8.h"
-#include "rules/cost.h"
+#include "rules/eval/cost.h"
 #include "rules/model/builtin.h"
 #include "rules/model/order.h"
 #include "tests/reference/eval.h"

@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/apportion.h"
-#include "rules/clear.h"
-#include "rules/cost.h"
+#include "rules/eval/apportion.h"
+#include "rules/eval/clear.h"
+#include "rules/eval/cost.h"
 #include "rules/model/canon.h"
 #include "tests/reference/eval.h"
 

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/cost.h"
+#include "rules/eval/cost.h"
 #include "rules/model/canon.h"
 #include "rules/model/input.h"
 #include "tests/reference/eval.h"

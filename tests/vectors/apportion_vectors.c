@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "rules/apportion.h"
+#include "rules/eval/apportion.h"
 
 enum { CASES = 69, ITEMS_MAX = 64, FIELDS = 6 };
 

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "rules/apportion.h"
-#include "rules/clear.h"
+#include "rules/eval/apportion.h"
+#include "rules/eval/clear.h"
 
 enum { CASES = 15, ORDERS_MAX = 32 };
 

@@ -16,7 +16,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/sha256.h"
-#include "rules/eval.h"
+#include "rules/eval/eval.h"
 #include "rules/memory.h"
 #include "rules/model/canon.h"
 #include "rules/model/compile.h"

@@ -38,7 +38,7 @@ def language_words():
     with open(os.path.join(ROOT, "rules/syntax/lex.c"), encoding="utf-8") as f:
         table = re.search(r"reserved\[\] = \{(.*?)\};", f.read(), re.S).group(1)
     words = set(re.findall(r'"(\w+)"', table)) - UNUSED
-    with open(os.path.join(ROOT, "rules", "eval_call.c"), encoding="utf-8") as f:
+    with open(os.path.join(ROOT, "rules/eval/eval_call.c"), encoding="utf-8") as f:
         functions = set(re.findall(r'^    \{"(\w+)", (?:true|false), "', f.read(), re.M))
     with open(os.path.join(ROOT, "rules", "check_call.c"), encoding="utf-8") as f:
         functions |= set(re.findall(r'\{"(\w+)", \d, MACRO_', f.read()))

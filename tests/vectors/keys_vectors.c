@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "rules/apportion.h"
+#include "rules/eval/apportion.h"
 
 enum { CASES = 37, MAX = 32, PPM = 1000000 };
 

@@ -19,7 +19,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/sha256.h"
-#include "rules/adopt.h"
+#include "rules/eval/adopt.h"
 #include "rules/memory.h"
 #include "rules/model/civil.h"
 #include "rules/model/json.h"

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/apportion.h"
+#include "rules/eval/apportion.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

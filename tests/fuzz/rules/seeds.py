@@ -156,7 +156,7 @@ def seeds(target):
 
 def words():
     table = re.search(r"reserved\[\] = \{(.*?)\};", read(ROOT + "/rules/syntax/lex.c"), re.S).group(1)
-    functions = re.findall(r'^    \{"(\w+)", (?:true|false), "', read(ROOT + "/rules/eval_call.c"),
+    functions = re.findall(r'^    \{"(\w+)", (?:true|false), "', read(ROOT + "/rules/eval/eval_call.c"),
                            re.M)
     members = ["\\\"event\\\":", "\\\"by\\\":", "\\\"now\\\":", "\\\"args\\\":", "\\\"given\\\":",
                "\\\"tick\\\":", "\\\"legal\\\":"]

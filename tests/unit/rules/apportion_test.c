@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "rules/apportion.h"
+#include "rules/eval/apportion.h"
 #include "tests/unit/rules/seed.h"
 
 enum { ITEMS_MAX = 10000, ROUNDS = 20000 };

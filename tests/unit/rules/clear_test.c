@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "rules/clear.h"
+#include "rules/eval/clear.h"
 #include "tests/unit/rules/seed.h"
 
 enum { ORDERS_MAX = 16, ROUNDS = 30000 };

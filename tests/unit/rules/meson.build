@@ -3,7 +3,7 @@
 # ---- numbers, apportionment, clearing, civil time: usable without the language, tested without ----
 rules_leaf_dep = declare_dependency(
   sources: files(
-    '../../../rules/apportion.c', '../../../rules/model/civil.c', '../../../rules/clear.c',
+    '../../../rules/eval/apportion.c', '../../../rules/model/civil.c', '../../../rules/eval/clear.c',
     '../../../rules/model/cities.c', '../../../rules/model/digits.c', '../../../rules/model/num.c', '../../../rules/model/order.c',
   ),
   include_directories: root_inc,

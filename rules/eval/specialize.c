@@ -1,4 +1,4 @@
-#include "rules/plain.h"
+#include "rules/eval/specialize.h"
 
 #include <stdio.h>
 

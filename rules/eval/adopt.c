@@ -1,9 +1,9 @@
-#include "rules/adopt.h"
+#include "rules/eval/adopt.h"
 
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/eval.h"
+#include "rules/eval/eval.h"
 #include "rules/model/canon.h"
 #include "rules/model/json.h"
 

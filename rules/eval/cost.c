@@ -1,5 +1,5 @@
 /* The walk that bounds an event before it ever runs: steps, effects, bytes, arena (section 12). */
-#include "rules/cost.h"
+#include "rules/eval/cost.h"
 
 #include "base/limits.h"
 #include "base/require.h"

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/eval.h"
+#include "rules/eval/eval.h"
 #include "rules/model/canon.h"
 
 /* Builds a prefix and key components in the scratch buffer. */

@@ -1,5 +1,5 @@
 /* Largest remainders (section 7.1), without the language. */
-#include "rules/apportion.h"
+#include "rules/eval/apportion.h"
 
 #include "base/require.h"
 

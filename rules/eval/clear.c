@@ -1,5 +1,5 @@
 /* The double auction (section 7.2), without the language. */
-#include "rules/clear.h"
+#include "rules/eval/clear.h"
 
 #include "base/require.h"
 #include "rules/model/order.h"

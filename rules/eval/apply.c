@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/eval.h"
+#include "rules/eval/eval.h"
 #include "rules/model/canon.h"
 #include "rules/model/direct.h"
 #include "rules/model/input.h"

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/eval.h"
+#include "rules/eval/eval.h"
 
 _Noreturn void machine_fault(struct machine *m, enum rules_fault fault)
 {

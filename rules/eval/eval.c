@@ -1,10 +1,10 @@
 /* The evaluator of expressions: one walk over the typed tree, charging as it goes (5, 12.1). */
-#include "rules/eval.h"
+#include "rules/eval/eval.h"
 
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/cost.h"
+#include "rules/eval/cost.h"
 #include "rules/model/canon.h"
 #include "rules/model/direct.h"
 
@@ -510,7 +510,7 @@ static union datum eval_choice(struct machine *m, const struct node *n)
     return eval_datum(m, eval_datum(m, n->a).truth ? n->b : n->c);
 }
 
-/* ---- plain nodes (plain.h) ---- */
+/* ---- plain nodes (specialize.h) ---- */
 
 #define PLAIN_COMPARISON(name, holds)                                                              \
     static union datum name(struct machine *m, const struct node *n)                               \

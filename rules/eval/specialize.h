@@ -1,8 +1,8 @@
 /* What types and scales say about a node is decided once, after the check, and not at each visit:
  * it is given its walk. That is its kind, or for a plain node a shorter one that looks at neither.
  * A node that is not marked gives the same value, steps and faults by the walk of its kind. */
-#ifndef RULES_PLAIN_H
-#define RULES_PLAIN_H
+#ifndef RULES_EVAL_SPECIALIZE_H
+#define RULES_EVAL_SPECIALIZE_H
 
 #include "rules/model/program.h"
 

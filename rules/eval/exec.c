@@ -2,10 +2,10 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/apportion.h"
-#include "rules/clear.h"
-#include "rules/cost.h"
-#include "rules/eval.h"
+#include "rules/eval/apportion.h"
+#include "rules/eval/clear.h"
+#include "rules/eval/cost.h"
+#include "rules/eval/eval.h"
 #include "rules/model/canon.h"
 
 /* ---- the trace ---- */

@@ -3,8 +3,8 @@
 
 #include "base/require.h"
 #include "base/utf8.h"
-#include "rules/cost.h"
-#include "rules/eval.h"
+#include "rules/eval/cost.h"
+#include "rules/eval/eval.h"
 #include "rules/model/builtin.h"
 #include "rules/model/order.h"
 

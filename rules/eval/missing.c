@@ -1,7 +1,7 @@
 /* The row for want of which an event ends with the fault `row`. It is told to people, and is no
  * part of outcome, effects or trace. */
 #include "base/require.h"
-#include "rules/eval.h"
+#include "rules/eval/eval.h"
 #include "rules/model/canon.h"
 
 enum { KEY_SHOWN_MAX = 128 };

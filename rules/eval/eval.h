@@ -14,8 +14,8 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "base/tree.h"
+#include "rules/eval/specialize.h"
 #include "rules/model/canon.h"
-#include "rules/plain.h"
 
 struct vector {
     void *at; /* in the arena */

@@ -1,7 +1,7 @@
 /* The way back from the effects that an event recorded (section 13.3) to what a host applies: for
  * an event whose arguments nobody has any more. Nothing is evaluated. Any thread. */
-#ifndef RULES_ADOPT_H
-#define RULES_ADOPT_H
+#ifndef RULES_EVAL_ADOPT_H
+#define RULES_EVAL_ADOPT_H
 
 #include "rules/rules.h"
 
