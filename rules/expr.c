@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/check.h"
 #include "rules/eval/eval.h"
 #include "rules/syntax/parse.h"
+#include "rules/typecheck/check.h"
 
 /* Checks the expression with the names bound to slots 0, 1, ... */
 static struct node *compile_expr(struct compile *c, const struct expr_name *names, size_t count,

@@ -7,11 +7,11 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "rules/check.h"
 #include "rules/model/canon.h"
 #include "rules/model/compile.h"
 #include "rules/model/json.h"
 #include "rules/syntax/parse.h"
+#include "rules/typecheck/check.h"
 
 static void compile_all(struct compile *c)
 {

@@ -40,7 +40,7 @@ def language_words():
     words = set(re.findall(r'"(\w+)"', table)) - UNUSED
     with open(os.path.join(ROOT, "rules/eval/eval_call.c"), encoding="utf-8") as f:
         functions = set(re.findall(r'^    \{"(\w+)", (?:true|false), "', f.read(), re.M))
-    with open(os.path.join(ROOT, "rules", "check_call.c"), encoding="utf-8") as f:
+    with open(os.path.join(ROOT, "rules/typecheck/check_call.c"), encoding="utf-8") as f:
         functions |= set(re.findall(r'\{"(\w+)", \d, MACRO_', f.read()))
     if len(words) < 40 or len(functions) < 35:
         raise SystemExit("docs_examples: the words of the language were not found in rules/")

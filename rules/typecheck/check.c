@@ -1,6 +1,6 @@
 /* The checker's frame: header, terms, tests, and values that are known when compiling (sections 3
  * to 8). Expressions, operators, calls and statements are in check_*.c. */
-#include "rules/check.h"
+#include "rules/typecheck/check.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /* Statements, places, and the order of effects. */
-#include "rules/check.h"
+#include "rules/typecheck/check.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* Definitions: an expression with a name and typed arguments (section 6). A use is checked as if
  * the expression stood in its place, with only the arguments in sight. */
-#include "rules/check.h"
+#include "rules/typecheck/check.h"
 
 #include "base/limits.h"
 #include "base/require.h"

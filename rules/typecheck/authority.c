@@ -1,7 +1,7 @@
 /* Rules A1 and A2 of section 8.1 for events that anyone may sign: before the first effect a
  * condition must relate the signer to something, and a debited account that the input names must be
  * related to the signer. A lint: it finds the forgotten check, it does not prove the right one. */
-#include "rules/check.h"
+#include "rules/typecheck/check.h"
 
 #include "base/require.h"
 

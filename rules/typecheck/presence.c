@@ -1,7 +1,7 @@
 /* Which optional fields and arguments are known to be present (section 5.4). A fact is the path of
  * a place as text; two expressions with one path are one place as long as no row in it was
  * written. */
-#include "rules/check.h"
+#include "rules/typecheck/check.h"
 
 #include "base/require.h"
 #include "rules/model/builtin.h"

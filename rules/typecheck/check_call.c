@@ -1,5 +1,5 @@
 /* Calls: has, balance, built-in functions, and the macros over lists. */
-#include "rules/check.h"
+#include "rules/typecheck/check.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* Operators, and how values come into places. */
-#include "rules/check.h"
+#include "rules/typecheck/check.h"
 
 #include <string.h>
 
