@@ -6,7 +6,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "ledger/state.h"
-#include "rules/bears.h"
+#include "rules/access/owners.h"
 
 #define NAME_PREFIX "name/" /* of FAMILY_META */
 

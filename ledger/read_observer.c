@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "rules/bears.h"
+#include "rules/access/owners.h"
 
 struct report {
     const struct read_observer *observer;

@@ -7,7 +7,7 @@
 #include "base/limits.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
-#include "rules/sight.h"
+#include "rules/access/rights.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
 

@@ -5,7 +5,7 @@
 #include "ledger/grants.h"
 #include "ledger/settings.h"
 #include "proto/service.h"
-#include "rules/borne.h"
+#include "rules/access/owners_scan.h"
 #include "server/parts.h"
 
 static const char LEDGER[] = "ledger"; /* the contract by which institutions decide */

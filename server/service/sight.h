@@ -2,7 +2,7 @@
  *
  *   open books     every client of the ledger sees all that a node tells
  *   closed books   a client sees what concerns a party that is registered under its institution, by
- *                  the newest text of the contract (rules/sight.h); an officer sees everything at
+ *                  the newest text of the contract (rights.h); an officer sees everything at
  *                  the node of its own institution, which has it on its disk
  *   a session      with either: a person sees what concerns that one party, an auditor what the
  *                  institutions have granted it (sessions.h)
@@ -16,7 +16,7 @@
 #include "base/limits.h"
 #include "ledger/ledger.h"
 #include "net/grpc.h"
-#include "rules/seen.h"
+#include "rules/access/filter.h"
 #include "server/refusal.h"
 #include "server/service/pass.h"
 #include "server/service/trails.h"

@@ -4,7 +4,7 @@
 
 #include "ledger/contracts.h"
 #include "ledger/govern_forms.h"
-#include "rules/borne.h"
+#include "rules/access/owners_scan.h"
 #include "server/parts.h"
 
 enum { FILTER_ARENA_MAX = 32 * QUERY_BYTES_MAX }; /* keys are kept as asked, and as effects say */

@@ -2,8 +2,8 @@
 #include <time.h>
 
 #include "helper.h"
+#include "rules/access/rights.h"
 #include "rules/model/civil.h"
-#include "rules/sight.h"
 
 #define HEAD                                                                                       \
     "rules 1 contract t.t version 1 effective 2026-01-01\n"                                        \

@@ -1,7 +1,7 @@
 /* What somebody sees of a contract's data. */
 #include "helper.h"
-#include "rules/borne.h"
-#include "rules/seen.h"
+#include "rules/access/filter.h"
+#include "rules/access/owners_scan.h"
 
 static const char TEXT[] =
     "rules 1 contract t.t version 1 effective 2026-01-01 \"title\"\n"

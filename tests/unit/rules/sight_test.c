@@ -1,6 +1,6 @@
 /* Who sees what of a contract, by its text. */
 #include "helper.h"
-#include "rules/sight.h"
+#include "rules/access/rights.h"
 
 static const char TEXT[] =
     "rules 1 contract t.t version 1 effective 2026-01-01 \"title\"\n"

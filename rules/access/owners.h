@@ -1,6 +1,6 @@
 /* Which parties stored data bear: an account or a row. */
-#ifndef RULES_BEARS_H
-#define RULES_BEARS_H
+#ifndef RULES_ACCESS_OWNERS_H
+#define RULES_ACCESS_OWNERS_H
 
 #include "base/arena.h"
 #include "rules/rules.h"

@@ -1,9 +1,9 @@
-#include "rules/seen.h"
+#include "rules/access/filter.h"
 
 #include <string.h>
 
 #include "base/require.h"
-#include "rules/bears.h"
+#include "rules/access/owners.h"
 #include "rules/model/json.h"
 #include "rules/model/program.h"
 

@@ -1,4 +1,4 @@
-#include "rules/bears.h"
+#include "rules/access/owners.h"
 
 #include "base/require.h"
 #include "rules/model/canon.h"

@@ -6,8 +6,8 @@
  * It may sign an event that is signed by it, or by anyone as `who` where the text says `who == it`.
  * To touch is to read or to write. Tables of other contracts (`uses`) give no sight. A table whose
  * rows bear no party is closed to everybody who is not named. */
-#ifndef RULES_SIGHT_H
-#define RULES_SIGHT_H
+#ifndef RULES_ACCESS_RIGHTS_H
+#define RULES_ACCESS_RIGHTS_H
 
 #include "rules/rules.h"
 

@@ -1,4 +1,4 @@
-#include "rules/sight.h"
+#include "rules/access/rights.h"
 
 #include "base/require.h"
 #include "rules/model/program.h"

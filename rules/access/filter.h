@@ -1,9 +1,10 @@
-/* What somebody sees of a contract's data, by the rule of rules/sight.h: tables, families and
- * decisions that a party of theirs sees whole, and of the others what bears a party of theirs. */
-#ifndef RULES_SEEN_H
-#define RULES_SEEN_H
+/* What somebody sees of a contract's data, by the rule of rules/access/rights.h: tables, families
+ * and decisions that a party of theirs sees whole, and of the others what bears a party of
+ * theirs. */
+#ifndef RULES_ACCESS_FILTER_H
+#define RULES_ACCESS_FILTER_H
 
-#include "rules/sight.h"
+#include "rules/access/rights.h"
 
 /* Who asks. */
 struct rules_reader {

@@ -1,10 +1,10 @@
 /* The parties that rows and effects bear, found in their canonical JSON in one pass and without
- * memory: each read with closed books asks for them. They are those that rules/seen.h asks a reader
- * about. Text that is not canonical gives some of them, or none. The arena is not used. */
-#ifndef RULES_BORNE_H
-#define RULES_BORNE_H
+ * memory: each read with closed books asks for them. They are those that rules/access/filter.h asks
+ * a reader about. Text that is not canonical gives some of them, or none. The arena is not used. */
+#ifndef RULES_ACCESS_OWNERS_SCAN_H
+#define RULES_ACCESS_OWNERS_SCAN_H
 
-#include "rules/bears.h"
+#include "rules/access/owners.h"
 
 /* Of rows of that table: {"key":["2026-07-01","c01"],"row":{"energy":"1.000 Wh"}} */
 void rules_borne_by_rows(const struct rules_program *program, size_t table,

@@ -1,4 +1,4 @@
-#include "rules/borne.h"
+#include "rules/access/owners_scan.h"
 
 #include "base/require.h"
 #include "rules/model/program.h"
