@@ -4,7 +4,7 @@
 #ifndef CLI_AUTHORING_SANDBOX_H
 #define CLI_AUTHORING_SANDBOX_H
 
-#include "rules/explain.h"
+#include "rules/explain/explain.h"
 #include "rules/model/civil.h"
 
 /* GIVEN: all lines that leave the clock alone, so a retry too. */

@@ -5,7 +5,7 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/explain_words.h"
+#include "rules/explain/explain_words.h"
 #include "rules/memory.h"
 #include "rules/model/canon.h"
 #include "rules/model/compile.h"

@@ -16,7 +16,7 @@
 #include "cli/common/show.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
-#include "rules/explain.h"
+#include "rules/explain/explain.h"
 #include "rules/format.h"
 #include "rules/mutate.h"
 

@@ -6,7 +6,7 @@
 #include "base/buf.h"
 #include "base/require.h"
 #include "cli/common/show.h"
-#include "rules/explain_words.h"
+#include "rules/explain/explain_words.h"
 
 enum { TOLD_MAX = 1 << 20 };
 

@@ -5,7 +5,7 @@
 
 #include "base/arena.h"
 #include "cli/common/translations.h"
-#include "rules/explain.h"
+#include "rules/explain/explain.h"
 
 enum word {
 #define WORD_ENUM(name, en, fr, nl, de) WORD_##name,

@@ -17,7 +17,7 @@
 
 #include "base/arena.h"
 #include "base/map.h"
-#include "rules/explain.h"
+#include "rules/explain/explain.h"
 #include "rules/model/num.h"
 
 #define BILL_NUMBER_MAX INT64_C(10000000000000)

@@ -2,7 +2,7 @@
 
 #include "base/require.h"
 #include "base/utf8.h"
-#include "rules/explain_words.h"
+#include "rules/explain/explain_words.h"
 #include "rules/model/civil.h"
 
 enum { TEXT_MAX = 1 << 20, SHOWN_DECIMALS = 4 };

@@ -11,7 +11,7 @@
 #include "ledger/settings.h"
 #include "proto/envelope.h"
 #include "proto/service.h"
-#include "rules/explain.h"
+#include "rules/explain/explain.h"
 #include "server/parts.h"
 #include "server/service/answers.h"
 #include "server/service/decide.h"

@@ -2,7 +2,7 @@
 #include "law.h"
 
 #include "base/require.h"
-#include "rules/explain.h"
+#include "rules/explain/explain.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

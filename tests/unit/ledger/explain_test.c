@@ -12,7 +12,7 @@
 #include "base/limits.h"
 #include "ledger/families.h"
 #include "ledger/simulate.h"
-#include "rules/explain.h"
+#include "rules/explain/explain.h"
 #include "rules/rules.h"
 #include "world.h"
 

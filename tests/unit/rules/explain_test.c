@@ -2,7 +2,7 @@
  * that people have read. With --print after the file name it prints what it has instead. */
 #include "tests/unit/rules/helper.h"
 
-#include "rules/explain.h"
+#include "rules/explain/explain.h"
 
 static const char CONTRACT[] =
     "rules 1\n"

@@ -1,11 +1,11 @@
 /* A decision in plain language, from its outcome, effects and trace (section 13). */
-#include "rules/explain.h"
+#include "rules/explain/explain.h"
 
 #include <string.h>
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/explain_words.h"
+#include "rules/explain/explain_words.h"
 #include "rules/model/compile.h"
 #include "rules/model/json.h"
 #include "rules/model/span.h"

@@ -1,6 +1,6 @@
 /* Amounts of the canonical JSON (section 13.2) as people write them, in the units that the contract
  * has declared: a literal 0.30 EUR/kWh is recorded in EUR/Wh. */
-#include "rules/explain_words.h"
+#include "rules/explain/explain_words.h"
 
 enum { DECIMALS_SHOWN = 6, DECIMALS_OF_MONEY = 2, DECIMALS_EXACT_MAX = 12 };
 

@@ -1,5 +1,5 @@
 /* The words of explanations in four languages, and how values are said. */
-#include "rules/explain_words.h"
+#include "rules/explain/explain_words.h"
 
 #include <string.h>
 

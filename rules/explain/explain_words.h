@@ -2,7 +2,7 @@
 #ifndef RULES_EXPLAIN_WORDS_H
 #define RULES_EXPLAIN_WORDS_H
 
-#include "rules/explain.h"
+#include "rules/explain/explain.h"
 #include "rules/model/input.h"
 
 enum phrase {
