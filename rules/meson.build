@@ -1,13 +1,14 @@
 rules_lib = static_library(
   'rules',
   files(
-    'advice.c', 'claim.c', 'expr.c', 'format.c', 'intake.c', 'intake_days.c', 'lookup.c',
-    'memory.c', 'mend.c', 'mutate.c', 'query.c', 'risk.c', 'run.c', 'test_run.c', 'typed.c',
+    'advice.c', 'claim.c', 'format.c', 'memory.c', 'mend.c', 'mutate.c', 'risk.c', 'run.c',
+    'test_run.c', 'typed.c',
     'access/filter.c', 'access/owners.c', 'access/owners_scan.c', 'access/rights.c',
     'eval/adopt.c', 'eval/apply.c', 'eval/apportion.c', 'eval/clear.c', 'eval/cost.c',
     'eval/eval.c', 'eval/eval_call.c', 'eval/exec.c', 'eval/exec_effect.c', 'eval/machine.c',
     'eval/missing.c', 'eval/overlay.c', 'eval/specialize.c',
     'explain/explain.c', 'explain/explain_amount.c', 'explain/explain_words.c',
+    'host/expr.c', 'host/intake.c', 'host/intake_days.c', 'host/lookup.c', 'host/query.c',
     'model/args.c', 'model/canon.c', 'model/cities.c', 'model/civil.c', 'model/digits.c',
     'model/input.c', 'model/json.c', 'model/num.c', 'model/order.c', 'model/place.c',
     'model/program.c', 'model/span.c', 'model/unit.c', 'model/value.c',

@@ -9,7 +9,7 @@
 #include "clients/core/state_cache.h"
 #include "crypto/random.h"
 #include "formats/meter/decimal.h"
-#include "rules/intake.h"
+#include "rules/host/intake.h"
 #include "rules/model/civil.h"
 
 #define BOOKS_ARENA ((size_t)4 << 30)

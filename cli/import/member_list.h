@@ -12,7 +12,7 @@
 
 #include "clients/core/state_cache.h"
 #include "proto/envelope.h"
-#include "rules/intake.h"
+#include "rules/host/intake.h"
 
 enum { MEMBERS_COLUMNS_MAX = 64, MEMBERS_MAX = 65536 };
 

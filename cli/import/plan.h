@@ -11,7 +11,7 @@
 #include "cli/import/roster.h"
 #include "formats/meter/meter.h"
 #include "formats/meter/points.h"
-#include "rules/intake_days.h"
+#include "rules/host/intake_days.h"
 
 enum { PLAN_INTAKES_MAX = 8, PLAN_TOLD_MAX = 1 << 20 };
 

@@ -3,7 +3,7 @@
 #define CLI_IMPORT_ROSTER_H
 
 #include "cli/common/session.h"
-#include "rules/intake.h"
+#include "rules/host/intake.h"
 
 struct roster {
     const char **list; /* ascending, each once */

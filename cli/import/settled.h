@@ -4,7 +4,7 @@
 #define CLI_IMPORT_SETTLED_H
 
 #include "cli/common/session.h"
-#include "rules/intake.h"
+#include "rules/host/intake.h"
 
 #define SETTLED_UNKNOWN INT64_C(-1)
 

@@ -1,9 +1,9 @@
 /* Persons.CheckNames: which names are in use outside a contract that is about to admit them. The
  * caller cannot find that out by reading, and learns one bit per name: never where it is used. */
-#include "ledger/names.h"
 #include "base/name.h"
+#include "ledger/names.h"
 #include "proto/persons.h"
-#include "rules/lookup.h"
+#include "rules/host/lookup.h"
 #include "server/parts.h"
 #include "server/service/query.h"
 

@@ -1,4 +1,4 @@
-#include "rules/lookup.h"
+#include "rules/host/lookup.h"
 
 #include "rules/model/compile.h"
 #include "rules/model/program.h"

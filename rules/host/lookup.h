@@ -1,6 +1,6 @@
 /* Where the state of a contract can be searched for a party without scanning a table. */
-#ifndef RULES_LOOKUP_H
-#define RULES_LOOKUP_H
+#ifndef RULES_HOST_LOOKUP_H
+#define RULES_HOST_LOOKUP_H
 
 #include "base/arena.h"
 #include "rules/rules.h"

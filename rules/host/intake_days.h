@@ -3,10 +3,10 @@
  *
  * Such a condition is a part of a `require` that every reading of an inlet must pass, and that
  * depends on the meter, the slot's day and the state, and on nothing else. */
-#ifndef RULES_INTAKE_DAYS_H
-#define RULES_INTAKE_DAYS_H
+#ifndef RULES_HOST_INTAKE_DAYS_H
+#define RULES_HOST_INTAKE_DAYS_H
 
-#include "rules/intake.h"
+#include "rules/host/intake.h"
 
 struct intake_days;
 

@@ -8,8 +8,8 @@
  *           party and energy (then it is an event for each meter)
  *   roster  a table that the event checks the meters against
  *   record  the table in which the event keeps each reading */
-#ifndef RULES_INTAKE_H
-#define RULES_INTAKE_H
+#ifndef RULES_HOST_INTAKE_H
+#define RULES_HOST_INTAKE_H
 
 #include "rules/rules.h"
 
@@ -20,7 +20,7 @@ enum { INTAKE_INLETS_MAX = 2, INTAKE_ROSTERS_MAX = 2, INTAKE_KEYS_MAX = 8 };
 
 enum intake_side { INTAKE_EITHER, INTAKE_USED, INTAKE_MADE };
 
-/* Rows of a table that name meters. On which days they count: rules/intake_days.h. */
+/* Rows of a table that name meters. On which days they count: rules/host/intake_days.h. */
 struct intake_roster {
     struct bytes place; /* "point[made]", as rules_row_prefix reads it; empty: none */
     uint32_t meter;     /* number of the key with the meter */

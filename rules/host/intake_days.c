@@ -1,4 +1,4 @@
-#include "rules/intake_days.h"
+#include "rules/host/intake_days.h"
 
 #include <string.h>
 

@@ -1,4 +1,4 @@
-#include "rules/intake.h"
+#include "rules/host/intake.h"
 
 #include <string.h>
 
