@@ -3,9 +3,9 @@
 #ifndef BENCH_LAW_H
 #define BENCH_LAW_H
 
-#include "rules/memory.h"
 #include "rules/model/program.h"
 #include "rules/rules.h"
+#include "rules/tools/memory.h"
 
 struct law_host {
     struct rules_registry *registry;

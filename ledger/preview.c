@@ -12,8 +12,8 @@
 #include "ledger/state.h"
 #include "ledger/stored.h"
 #include "ledger/stub.h"
-#include "rules/memory.h"
 #include "rules/model/civil.h"
+#include "rules/tools/memory.h"
 
 enum { BLOCKS_PASSED = 64 }; /* in one step, if they say nothing of the contract */
 

@@ -1,8 +1,6 @@
 rules_lib = static_library(
   'rules',
   files(
-    'advice.c', 'claim.c', 'format.c', 'memory.c', 'mend.c', 'mutate.c', 'risk.c', 'run.c',
-    'test_run.c', 'typed.c',
     'access/filter.c', 'access/owners.c', 'access/owners_scan.c', 'access/rights.c',
     'eval/adopt.c', 'eval/apply.c', 'eval/apportion.c', 'eval/clear.c', 'eval/cost.c',
     'eval/eval.c', 'eval/eval_call.c', 'eval/exec.c', 'eval/exec_effect.c', 'eval/machine.c',
@@ -15,6 +13,9 @@ rules_lib = static_library(
     'syntax/compile.c', 'syntax/confusables.c', 'syntax/diagnostics.c', 'syntax/lex.c',
     'syntax/parse_decl.c', 'syntax/parse_expr.c', 'syntax/parse_hint.c', 'syntax/parse_stmt.c',
     'syntax/parse_type.c',
+    'tools/advice.c', 'tools/format.c', 'tools/implication.c', 'tools/interactive.c',
+    'tools/lint.c', 'tools/memory.c', 'tools/mutate.c', 'tools/normalize.c', 'tools/run.c',
+    'tools/test_run.c',
     'typecheck/authority.c', 'typecheck/check.c', 'typecheck/check_call.c',
     'typecheck/check_define.c', 'typecheck/check_expr.c', 'typecheck/check_ops.c',
     'typecheck/check_stmt.c', 'typecheck/presence.c',

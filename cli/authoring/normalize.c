@@ -6,8 +6,8 @@
 
 #include "base/require.h"
 #include "base/utf8.h"
-#include "rules/mend.h"
 #include "rules/syntax/confusables.h"
+#include "rules/tools/normalize.h"
 
 enum { LINES_SHOWN = 8 }; /* of changes that leave all words as they are */
 

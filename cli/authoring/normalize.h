@@ -6,9 +6,9 @@
 
 #include "base/buf.h"
 
-/* Appends the file as UTF-8 with its stray characters mended (rules/mend.h), and returns a new
- * array of what was mended: {"what":"a tab","in":"code","with":" ","lines":[3,4]}. A file that is
- * no plain text is appended as it is. */
+/* Appends the file as UTF-8 with its stray characters mended (rules/tools/normalize.h), and returns
+ * a new array of what was mended: {"what":"a tab","in":"code","with":" ","lines":[3,4]}. A file
+ * that is no plain text is appended as it is. */
 json_t *mending_run(struct bytes file, struct buf *out);
 
 /* One line for each on standard error; `verb` is "mended" or "to mend". */

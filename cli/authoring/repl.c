@@ -12,10 +12,10 @@
 #include "cli/authoring/repl_parse.h"
 #include "cli/common/law.h"
 #include "crypto/keyfile.h"
-#include "rules/memory.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
-#include "rules/typed.h"
+#include "rules/tools/interactive.h"
+#include "rules/tools/memory.h"
 
 enum { LOADS_MAX = 8, SAVED_BYTES_MAX = 256 << 20 };
 

@@ -7,10 +7,10 @@
 
 #include "base/limits.h"
 #include "cli/common/law.h"
-#include "rules/advice.h"
 #include "rules/model/canon.h"
 #include "rules/model/compile.h"
-#include "rules/typed.h"
+#include "rules/tools/advice.h"
+#include "rules/tools/interactive.h"
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
 

@@ -8,9 +8,9 @@
 #include "base/require.h"
 #include "base/utf8.h"
 #include "cli/common/show.h"
-#include "rules/memory.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
+#include "rules/tools/memory.h"
 
 enum {
     OUT_BYTES_MAX = 256 << 20,

@@ -6,9 +6,9 @@
 #include "base/limits.h"
 #include "base/utf8.h"
 #include "cli/common/law.h"
-#include "rules/memory.h"
 #include "rules/model/canon.h"
-#include "rules/typed.h"
+#include "rules/tools/interactive.h"
+#include "rules/tools/memory.h"
 
 enum { COLUMNS = 100, STEP_BYTES_MAX = 16 << 20 };
 

@@ -6,10 +6,10 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "rules/explain/explain_words.h"
-#include "rules/memory.h"
 #include "rules/model/canon.h"
 #include "rules/model/compile.h"
 #include "rules/model/json.h"
+#include "rules/tools/memory.h"
 
 enum { LINE_BYTES_MAX = 64 << 20 };
 

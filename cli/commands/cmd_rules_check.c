@@ -7,7 +7,7 @@
 #include "cli/common/law.h"
 #include "cli/common/show.h"
 #include "rules/model/compile.h"
-#include "rules/risk.h"
+#include "rules/tools/lint.h"
 
 static const struct option OPTIONS[] = {
     {"against", "OLD",

@@ -17,8 +17,8 @@
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "rules/explain/explain.h"
-#include "rules/format.h"
-#include "rules/mutate.h"
+#include "rules/tools/format.h"
+#include "rules/tools/mutate.h"
 
 /* ---- fmt ---- */
 

@@ -13,7 +13,7 @@
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "proto/service.h"
-#include "rules/advice.h"
+#include "rules/tools/advice.h"
 
 /* ---- compiling ---- */
 

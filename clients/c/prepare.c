@@ -7,7 +7,7 @@
 #include "clients/core/cosigners.h"
 #include "clients/core/state_cache.h"
 #include "crypto/random.h"
-#include "rules/advice.h"
+#include "rules/tools/advice.h"
 
 enum { PREPARE_ARENA = 16 << 20 }; /* a full body, one event more, and the lists */
 

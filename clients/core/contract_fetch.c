@@ -9,8 +9,8 @@
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "proto/service.h"
-#include "rules/advice.h"
 #include "rules/model/canon.h"
+#include "rules/tools/advice.h"
 
 err law_registry_read(const char *path, struct rules_registry **ret, struct errtext *reterr)
 {

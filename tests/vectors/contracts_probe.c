@@ -17,9 +17,9 @@
 #include "base/require.h"
 #include "crypto/sha256.h"
 #include "rules/eval/eval.h"
-#include "rules/memory.h"
 #include "rules/model/canon.h"
 #include "rules/model/compile.h"
+#include "rules/tools/memory.h"
 
 enum { DEPTH_MAX = 8, OUT_BYTES_MAX = 256 << 20 };
 

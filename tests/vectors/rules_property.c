@@ -20,10 +20,10 @@
 #include "base/require.h"
 #include "crypto/sha256.h"
 #include "rules/eval/adopt.h"
-#include "rules/memory.h"
 #include "rules/model/civil.h"
 #include "rules/model/json.h"
 #include "rules/model/program.h"
+#include "rules/tools/memory.h"
 #include "rules_random.h"
 
 enum {

@@ -3,7 +3,7 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/format.h"
+#include "rules/tools/format.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

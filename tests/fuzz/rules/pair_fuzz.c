@@ -3,8 +3,8 @@
  * message that is given to each of its events in turn. */
 #include "law.h"
 
-#include "rules/memory.h"
 #include "rules/model/program.h"
+#include "rules/tools/memory.h"
 
 static void each_event(const struct rules_program *p, struct bytes args)
 {

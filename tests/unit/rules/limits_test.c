@@ -1,7 +1,7 @@
 /* What an event or a test costs a node follows its steps, whatever it reads, removes or keeps. */
 #include "helper.h"
-#include "rules/memory.h"
 #include "rules/model/program.h"
+#include "rules/tools/memory.h"
 
 /* Counts what is asked of the store below. */
 struct counting {

@@ -2,8 +2,8 @@
 #include "tests/unit/rules/helper.h"
 
 #include "base/limits.h"
-#include "rules/format.h"
-#include "rules/mutate.h"
+#include "rules/tools/format.h"
+#include "rules/tools/mutate.h"
 
 #define HEAD "rules 1\ncontract a.b version 1 effective 2026-07-01\n"
 

@@ -2,8 +2,8 @@
  * on rows that the newer one has written. */
 #include "base/limits.h"
 #include "helper.h"
-#include "rules/memory.h"
 #include "rules/model/program.h"
+#include "rules/tools/memory.h"
 
 #define EVENTS                                                                                     \
     "on put(d: date, e: int) signed by boss dated d { set t[\"a\", d].e = e }\n"                   \

@@ -1,6 +1,6 @@
 /* An advice repeats what was typed in the right form only if that form is valid and the meaning is
  * beyond doubt; else it gives an example that nobody takes for the own value. */
-#include "rules/advice.h"
+#include "rules/tools/advice.h"
 
 #include <stdio.h>
 #include <stdlib.h>

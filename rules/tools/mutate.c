@@ -1,5 +1,5 @@
 /* What no test in a text depends on: one change at a time. */
-#include "rules/mutate.h"
+#include "rules/tools/mutate.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* A state in memory, for tests in the text and streams (sections 14, 18). */
-#include "rules/memory.h"
+#include "rules/tools/memory.h"
 
 #include <stdlib.h>
 #include <string.h>

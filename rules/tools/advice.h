@@ -1,7 +1,7 @@
 /* The right form of an argument that was refused, for whoever typed it. Tools add it before
  * anything is sent; the reason that a ledger records (section 11.3) has none of these words. */
-#ifndef RULES_ADVICE_H
-#define RULES_ADVICE_H
+#ifndef RULES_TOOLS_ADVICE_H
+#define RULES_TOOLS_ADVICE_H
 
 #include "rules/rules.h"
 

@@ -1,8 +1,8 @@
 /* Undoes what editors do to a contract: the characters of rules/syntax/confusables.h become those
  * that they stand for. Lines stay where they are. In quotes and in notes only what a contract may
  * have nowhere is touched: line ends, tabs, invisible characters. */
-#ifndef RULES_MEND_H
-#define RULES_MEND_H
+#ifndef RULES_TOOLS_NORMALIZE_H
+#define RULES_TOOLS_NORMALIZE_H
 
 #include "base/buf.h"
 

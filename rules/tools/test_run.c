@@ -4,10 +4,10 @@
 
 #include "base/require.h"
 #include "rules/eval/eval.h"
-#include "rules/memory.h"
 #include "rules/model/canon.h"
 #include "rules/model/compile.h"
 #include "rules/model/input.h"
+#include "rules/tools/memory.h"
 
 enum { STEPS_OF_A_STEP = 1000 }; /* a machine of its own: some 10 us */
 

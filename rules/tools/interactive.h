@@ -1,7 +1,7 @@
 /* A run (rules_run_line) driven by hand: steps typed as in a test become lines of an events file,
  * expressions are evaluated on its state, and its lines become steps of a test again. */
-#ifndef RULES_TYPED_H
-#define RULES_TYPED_H
+#ifndef RULES_TOOLS_INTERACTIVE_H
+#define RULES_TOOLS_INTERACTIVE_H
 
 #include "rules/rules.h"
 

@@ -1,6 +1,6 @@
 /* What an expression stands for, whatever names it goes by, and what follows from conditions: the
- * logic under rules/risk.c. It is sound and incomplete: "follows" is never said wrongly, but may be
- * missed. Nothing here takes part in a decision.
+ * logic under rules/tools/lint.c. It is sound and incomplete: "follows" is never said wrongly, but
+ * may be missed. Nothing here takes part in a decision.
  *
  * Glossary
  *   claim     a value or a condition over arguments, unknowns and the state. Equal claims are one
@@ -8,8 +8,8 @@
  *   unknown   a value of which only what is said is known: an argument, the item of a loop
  *   edition   a number that stands for the state of a table or family between two writes
  *   known     a list of claims that hold; it grows at its head, so a block ends by cutting it */
-#ifndef RULES_CLAIM_H
-#define RULES_CLAIM_H
+#ifndef RULES_TOOLS_IMPLICATION_H
+#define RULES_TOOLS_IMPLICATION_H
 
 #include "base/tree.h"
 #include "rules/model/program.h"

@@ -5,10 +5,10 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "rules/memory.h"
 #include "rules/model/canon.h"
 #include "rules/model/compile.h"
 #include "rules/model/json.h"
+#include "rules/tools/memory.h"
 
 struct rules_run {
     const struct rules_program *program;

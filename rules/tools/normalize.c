@@ -1,4 +1,4 @@
-#include "rules/mend.h"
+#include "rules/tools/normalize.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* The common layout of texts; tokens and so the code hash stay (13.4). */
-#include "rules/format.h"
+#include "rules/tools/format.h"
 
 #include <string.h>
 

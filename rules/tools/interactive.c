@@ -1,16 +1,16 @@
 /* What is typed is compiled as one more test at the end of the contract, so it means exactly what
  * it would mean there. Recursion follows types, whose depth the parser limits. */
-#include "rules/typed.h"
+#include "rules/tools/interactive.h"
 
 #include <string.h>
 
 #include "base/require.h"
 #include "base/utf8.h"
 #include "rules/eval/eval.h"
-#include "rules/memory.h"
 #include "rules/model/canon.h"
 #include "rules/model/compile.h"
 #include "rules/model/json.h"
+#include "rules/tools/memory.h"
 
 /* ---- reading ---- */
 

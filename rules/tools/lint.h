@@ -5,8 +5,8 @@
  * in a require, an `if`, `&&`, `||`, `?:`, `all` or `filter`; a write or an earlier read of it; the
  * scan that it came from. Definitions and `let` are looked through. What other events have left
  * behind is not known. */
-#ifndef RULES_RISK_H
-#define RULES_RISK_H
+#ifndef RULES_TOOLS_LINT_H
+#define RULES_TOOLS_LINT_H
 
 #include "rules/rules.h"
 

@@ -1,5 +1,5 @@
 /* Claims are shared by hash-consing. Recursion follows a claim, whose depth is limited here. */
-#include "rules/claim.h"
+#include "rules/tools/implication.h"
 
 #include <string.h>
 

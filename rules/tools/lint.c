@@ -1,6 +1,6 @@
-/* An event is walked as the evaluator would, with claims in place of values (rules/claim.h).
- * Recursion follows the tree, whose depth the parser limits. */
-#include "rules/risk.h"
+/* An event is walked as the evaluator would, with claims in place of values
+ * (rules/tools/implication.h). Recursion follows the tree, whose depth the parser limits. */
+#include "rules/tools/lint.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -8,9 +8,9 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "rules/claim.h"
 #include "rules/model/builtin.h"
 #include "rules/model/span.h"
+#include "rules/tools/implication.h"
 
 struct walk {
     const struct rules_program *p;
