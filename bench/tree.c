@@ -14,7 +14,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/families.h"
+#include "ledger/tables/families.h"
 #include "ledger/tiles.h"
 #include "storage/kv.h"
 

@@ -6,8 +6,8 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/sha256.h"
-#include "ledger/families.h"
-#include "ledger/range.h"
+#include "ledger/tables/families.h"
+#include "ledger/tables/range.h"
 
 enum { CONTRACT_VALUE_VERSION = 1 };
 

@@ -5,8 +5,8 @@
 #include "base/cursor.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/range.h"
 #include "ledger/state.h"
+#include "ledger/tables/range.h"
 #include "rules/model/civil.h"
 #include "rules/rules.h"
 

@@ -6,10 +6,10 @@
 #include "base/cursor.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/range.h"
-#include "ledger/read.h"
 #include "ledger/state.h"
 #include "ledger/stored.h"
+#include "ledger/tables/range.h"
+#include "ledger/tables/read.h"
 
 #define LAST_KEY "erasures"
 #define ENTRY_PREFIX "erased/"

@@ -16,7 +16,7 @@
 #define LEDGER_ERASURES_H
 
 #include "ledger/ledger.h"
-#include "ledger/rows.h"
+#include "ledger/tables/rows.h"
 
 struct ledger_erasure {
     uint64_t height, position; /* of the request's block and its first record */

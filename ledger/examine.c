@@ -5,8 +5,8 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/sha256.h"
-#include "ledger/read.h"
 #include "ledger/state.h"
+#include "ledger/tables/read.h"
 #include "storage/kv.h"
 
 /* Families whose keys only grow, and whose entries never change: they are hashed in sections, and a

@@ -1,9 +1,9 @@
 /* The trace of a decision that was recorded: read, or evaluated again from what the node kept
- * (ledger/inputs.h), and in both cases checked against the hash in the record. */
+ * (ledger/tables/inputs.h), and in both cases checked against the hash in the record. */
 #include "base/require.h"
 #include "ledger/apply.h"
 #include "ledger/origin.h"
-#include "ledger/read.h"
+#include "ledger/tables/read.h"
 
 struct telling {
     const struct ledger *l;

@@ -8,10 +8,10 @@
 #include "crypto/sha256.h"
 #include "ledger/govern_deed.h"
 #include "ledger/outcome.h"
-#include "ledger/range.h"
 #include "ledger/record.h"
 #include "ledger/stored.h"
 #include "ledger/stub.h"
+#include "ledger/tables/range.h"
 #include "rules/eval/adopt.h"
 
 /* Where a request stands, and why it was void there; NONE: it was recorded. */

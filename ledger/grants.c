@@ -6,8 +6,8 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "ledger/days.h"
-#include "ledger/range.h"
 #include "ledger/state.h"
+#include "ledger/tables/range.h"
 
 #define GRANT_PREFIX "grant/" /* of FAMILY_META */
 

@@ -7,8 +7,8 @@
 #include "base/cursor.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/families.h"
-#include "ledger/range.h"
+#include "ledger/tables/families.h"
+#include "ledger/tables/range.h"
 
 #define KEY_PREFIX "headkey/" /* of FAMILY_META, then u64 node, 32 key */
 

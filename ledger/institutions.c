@@ -7,8 +7,8 @@
 #include "base/name.h"
 #include "base/require.h"
 #include "crypto/sha256.h"
-#include "ledger/range.h"
 #include "ledger/state.h"
+#include "ledger/tables/range.h"
 
 #define INSTITUTION_PREFIX "institution/" /* of FAMILY_META */
 

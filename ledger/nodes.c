@@ -6,8 +6,8 @@
 #include "base/cursor.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/families.h"
-#include "ledger/range.h"
+#include "ledger/tables/families.h"
+#include "ledger/tables/range.h"
 
 enum { NODE_VERSION = 1, NODE_VALUE_BYTES_MAX = 2048 };
 static_assert(64 + 2 * NAME_BYTES_MAX + 2 * ADDRESS_BYTES_MAX + 2 * SPKI_BYTES_MAX + 6 * 4 + 64 <=

@@ -3,9 +3,9 @@
 #include "base/require.h"
 #include "crypto/sha256.h"
 #include "ledger/pages.h"
-#include "ledger/read.h"
 #include "ledger/record.h"
 #include "ledger/stub.h"
+#include "ledger/tables/read.h"
 
 /* One stored value, copied into the arena; NOT_FOUND, LIMIT, IO. */
 static err load(const struct ledger *l, size_t family, uint64_t number, struct arena *a,

@@ -6,8 +6,8 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/sign.h"
-#include "ledger/families.h"
-#include "ledger/range.h"
+#include "ledger/tables/families.h"
+#include "ledger/tables/range.h"
 
 enum { PARTY_VERSION = 1, PARTY_VALUE_BYTES_MAX = 32 << 10 };
 static_assert(64 + NAME_BYTES_MAX + PARTY_KEYS_EVER_MAX * 48 <= PARTY_VALUE_BYTES_MAX,

@@ -4,9 +4,9 @@
 #include "base/require.h"
 #include "crypto/policy.h"
 #include "ledger/level.h"
-#include "ledger/read.h"
 #include "ledger/signer.h"
 #include "ledger/state.h"
+#include "ledger/tables/read.h"
 #include "ledger/tree.h"
 
 struct listing {

@@ -3,7 +3,7 @@
 
 #include "base/require.h"
 #include "ledger/preview.h"
-#include "ledger/read.h"
+#include "ledger/tables/read.h"
 #include "rules/model/num.h"
 #include "rules/rules.h"
 

@@ -3,8 +3,8 @@
 #include "base/cursor.h"
 #include "base/require.h"
 #include "ledger/govern.h"
-#include "ledger/read.h"
 #include "ledger/state.h"
+#include "ledger/tables/read.h"
 
 #define PROPOSAL_PREFIX "proposal/" /* of FAMILY_META, then u64 number */
 #define OPEN_KEY "proposals"

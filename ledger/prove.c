@@ -1,10 +1,10 @@
 /* What proves a statement of an account complete: the material of crypto/statement.h. */
 #include "base/require.h"
-#include "ledger/range.h"
-#include "ledger/read.h"
 #include "ledger/record.h"
 #include "ledger/state.h"
 #include "ledger/stored.h"
+#include "ledger/tables/range.h"
+#include "ledger/tables/read.h"
 #include "ledger/tree.h"
 
 struct prover {

@@ -3,10 +3,10 @@
 #include "base/cursor.h"
 #include "base/require.h"
 #include "ledger/pages.h"
-#include "ledger/range.h"
-#include "ledger/read.h"
 #include "ledger/record.h"
 #include "ledger/state.h"
+#include "ledger/tables/range.h"
+#include "ledger/tables/read.h"
 
 enum { RECORDS_SCANNED_MAX = 250 }; /* of one filtered page: some 0.5 ms */
 enum { STATEMENT_BOUNDS = 4 };

@@ -1,10 +1,10 @@
 /* Reads that walk whole tables: rows, accounts, contracts. */
 #include "base/require.h"
 #include "ledger/pages.h"
-#include "ledger/range.h"
-#include "ledger/read.h"
 #include "ledger/record.h"
 #include "ledger/state.h"
+#include "ledger/tables/range.h"
+#include "ledger/tables/read.h"
 
 /* ---- rows ---- */
 

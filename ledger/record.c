@@ -4,8 +4,8 @@
 #include "base/require.h"
 #include "crypto/sha256.h"
 #include "ledger/level.h"
-#include "ledger/read.h"
 #include "ledger/stub.h"
+#include "ledger/tables/read.h"
 
 /* A stored record, besides the record's own bytes:
  *   u8 version | u8 end | u32 line | sized clause, text, kind, action, record, outcome, effects,

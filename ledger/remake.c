@@ -6,10 +6,10 @@
 #include "base/cursor.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/families.h"
-#include "ledger/read.h"
 #include "ledger/state.h"
 #include "ledger/stored.h"
+#include "ledger/tables/families.h"
+#include "ledger/tables/read.h"
 
 /* ---- blocks ---- */
 

@@ -1,8 +1,8 @@
 #include "ledger/revoked.h"
 
 #include "base/require.h"
-#include "ledger/range.h"
 #include "ledger/state.h"
+#include "ledger/tables/range.h"
 
 #define REVOKED_PREFIX "revoked/" /* of FAMILY_META */
 enum { REVOKED_VERSION = 1, REVOKED_KEY_MAX = sizeof(REVOKED_PREFIX) + NAME_BYTES_MAX + 1 + 32 };

@@ -4,8 +4,8 @@
 
 #include "base/cursor.h"
 #include "base/require.h"
-#include "ledger/range.h"
 #include "ledger/state.h"
+#include "ledger/tables/range.h"
 
 #define SETTING_PREFIX "setting/" /* of FAMILY_META */
 

@@ -11,9 +11,9 @@
 #include "base/require.h"
 #include "ledger/apply.h"
 #include "ledger/govern.h"
-#include "ledger/read.h"
 #include "ledger/read_observer.h"
 #include "ledger/simulate.h"
+#include "ledger/tables/read.h"
 
 struct trial {
     struct ledger *shadow;

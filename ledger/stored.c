@@ -3,9 +3,9 @@
 #include <stdio.h>
 
 #include "base/require.h"
-#include "ledger/read.h"
 #include "ledger/record.h"
 #include "ledger/state.h"
+#include "ledger/tables/read.h"
 
 err stored_genesis(struct kv *kv, struct buf *ret, struct errtext *reterr)
 {

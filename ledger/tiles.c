@@ -6,9 +6,9 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/tilepath.h"
-#include "ledger/families.h"
-#include "ledger/read.h"
 #include "ledger/record.h"
+#include "ledger/tables/families.h"
+#include "ledger/tables/read.h"
 
 enum {
     TILE_VERSION = 1,

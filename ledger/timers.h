@@ -14,7 +14,7 @@
 #ifndef LEDGER_TIMERS_H
 #define LEDGER_TIMERS_H
 
-#include "ledger/rows.h"
+#include "ledger/tables/rows.h"
 #include "ledger/timers_list.h"
 #include "rules/rules.h"
 

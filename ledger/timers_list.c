@@ -1,9 +1,9 @@
 #include "ledger/timers_list.h"
 
 #include "base/require.h"
-#include "ledger/read.h"
 #include "ledger/state.h"
 #include "ledger/stored.h"
+#include "ledger/tables/read.h"
 #include "ledger/timers.h"
 
 enum { PAGE_TIMERS = 128 }; /* looked at for one page: about a millisecond */

@@ -1,10 +1,10 @@
 #include "ledger/tree.h"
 
 #include "base/require.h"
-#include "ledger/range.h"
-#include "ledger/read.h"
 #include "ledger/record.h"
 #include "ledger/state.h"
+#include "ledger/tables/range.h"
+#include "ledger/tables/read.h"
 
 /* Sizes are those of finished blocks: the tree grows when a block is finished. */
 static err size_check(const struct ledger *l, uint64_t size, struct errtext *reterr)

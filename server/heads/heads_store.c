@@ -8,7 +8,7 @@
 #include "base/cursor.h"
 #include "base/newer.h"
 #include "base/require.h"
-#include "ledger/families.h"
+#include "ledger/tables/families.h"
 #include "storage/smallfile.h"
 
 enum { MARK_VERSION = 1, STORED_VERSION = 1, PATH_BYTES_MAX = 4096 };

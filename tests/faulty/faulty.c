@@ -31,7 +31,7 @@
 
 #include "base/clock.h"
 #include "base/limits.h"
-#include "ledger/families.h"
+#include "ledger/tables/families.h"
 #include "proto/block.h"
 #include "storage/fileops.h"
 #include "storage/kv.h"

@@ -4,8 +4,8 @@
 #include <stdint.h>
 
 #include "base/require.h"
-#include "ledger/postings_fold.h"
-#include "ledger/records_fold.h"
+#include "ledger/tables/postings_fold.h"
+#include "ledger/tables/records_fold.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

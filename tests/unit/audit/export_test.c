@@ -15,8 +15,8 @@
 #include "audit/heads.h"
 #include "audit/replay.h"
 #include "fixture.h"
-#include "ledger/families.h"
 #include "ledger/stored.h"
+#include "ledger/tables/families.h"
 
 /* ---- a state database ---- */
 

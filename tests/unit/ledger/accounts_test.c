@@ -9,8 +9,8 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "ledger/accounts.h"
 #include "ledger/stored.h"
+#include "ledger/tables/accounts.h"
 #include "tests/unit/ledger/world.h"
 
 enum { KEYS = 60, KEY_MAX = 200, NODES = 4, BLOCKS = 400, POSTINGS_MAX = 4, ALL = 1 << 20 };

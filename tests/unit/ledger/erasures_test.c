@@ -10,8 +10,8 @@
 #include <cmocka.h>
 
 #include "ledger/erasures.h"
-#include "ledger/families.h"
 #include "ledger/preview.h"
+#include "ledger/tables/families.h"
 #include "proto/block.h"
 #include "rules/rules.h"
 #include "world.h"

@@ -8,7 +8,7 @@
 
 #include "base/cursor.h"
 #include "crypto/sha256.h"
-#include "ledger/families.h"
+#include "ledger/tables/families.h"
 #include "world.h"
 
 static const char *const CONTRACTS[] = {"tests/unit/ledger/bank.rules"};

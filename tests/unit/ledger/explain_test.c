@@ -10,8 +10,8 @@
 #include <string.h>
 
 #include "base/limits.h"
-#include "ledger/families.h"
 #include "ledger/simulate.h"
+#include "ledger/tables/families.h"
 #include "rules/explain/explain.h"
 #include "rules/rules.h"
 #include "world.h"

@@ -10,9 +10,9 @@
 
 #include "base/limits.h"
 #include "base/mem.h"
-#include "ledger/accounts.h"
-#include "ledger/families.h"
 #include "ledger/ledger.h"
+#include "ledger/tables/accounts.h"
+#include "ledger/tables/families.h"
 #include "storage/dir.h"
 #include "storage/kv_pack.h"
 

@@ -9,8 +9,8 @@
 
 #include "base/limits.h"
 #include "base/mem.h"
-#include "ledger/accounts.h"
-#include "ledger/families.h"
+#include "ledger/tables/accounts.h"
+#include "ledger/tables/families.h"
 #include "storage/kv_pack.h"
 #include "tests/unit/ledger/world.h"
 

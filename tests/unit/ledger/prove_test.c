@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "ledger/accounts.h"
-#include "ledger/families.h"
+#include "ledger/tables/accounts.h"
+#include "ledger/tables/families.h"
 #include "ledger/tree.h"
 #include "proto/record.h"
 #include "storage/kv_pack.h"

@@ -11,10 +11,10 @@
 
 #include "crypto/merkle.h"
 #include "crypto/sha256.h"
-#include "ledger/accounts.h"
 #include "ledger/institutions.h"
 #include "ledger/pages.h"
-#include "ledger/read.h"
+#include "ledger/tables/accounts.h"
+#include "ledger/tables/read.h"
 #include "rules/rules.h"
 #include "world.h"
 

@@ -9,9 +9,9 @@
 
 #include "base/limits.h"
 #include "base/mem.h"
-#include "ledger/families.h"
 #include "ledger/ledger.h"
-#include "ledger/records_fold.h"
+#include "ledger/tables/families.h"
+#include "ledger/tables/records_fold.h"
 #include "storage/dir.h"
 #include "storage/kv_pack.h"
 

@@ -10,9 +10,9 @@
 #include <stdlib.h>
 
 #include "base/hex.h"
-#include "ledger/accounts.h"
-#include "ledger/families.h"
 #include "ledger/remake.h"
+#include "ledger/tables/accounts.h"
+#include "ledger/tables/families.h"
 #include "storage/dir.h"
 #include "world.h"
 

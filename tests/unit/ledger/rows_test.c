@@ -11,9 +11,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "ledger/families.h"
 #include "ledger/ledger.h"
-#include "ledger/rows.h"
+#include "ledger/tables/families.h"
+#include "ledger/tables/rows.h"
 
 enum { GROUPS = 6, ROWS = 16, STEPS = 6000, CROWD = 40000 };
 

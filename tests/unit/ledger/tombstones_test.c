@@ -11,8 +11,8 @@
 #include <rocksdb/c.h>
 #include <unistd.h>
 
-#include "ledger/families.h"
-#include "ledger/rows.h"
+#include "ledger/tables/families.h"
+#include "ledger/tables/rows.h"
 #include "rules/rules.h"
 #include "world.h"
 

@@ -11,7 +11,7 @@
 #include "base/cursor.h"
 #include "base/mem.h"
 #include "crypto/sha256.h"
-#include "ledger/families.h"
+#include "ledger/tables/families.h"
 #include "ledger/tiles.h"
 #include "world.h"
 

@@ -17,7 +17,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "faulty_files.h"
-#include "ledger/families.h"
+#include "ledger/tables/families.h"
 #include "server/checkpoint/checkpoint_work.h"
 #include "storage/dir.h"
 #include "storage/tree.h"

@@ -13,8 +13,8 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "ledger/families.h"
 #include "ledger/ledger.h"
+#include "ledger/tables/families.h"
 #include "server/heads/heads_note.h"
 #include "server/heads/heads_plan.h"
 #include "server/heads/heads_store.h"

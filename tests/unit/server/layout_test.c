@@ -20,7 +20,7 @@
 #include "base/hex.h"
 #include "base/require.h"
 #include "faulty_files.h"
-#include "ledger/families.h"
+#include "ledger/tables/families.h"
 #include "server/checkpoint/layout_work.h"
 #include "storage/dir.h"
 #include "storage/tree.h"

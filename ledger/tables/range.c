@@ -1,4 +1,4 @@
-#include "ledger/range.h"
+#include "ledger/tables/range.h"
 
 #include "base/limits.h"
 #include "base/require.h"

@@ -1,4 +1,4 @@
-#include "ledger/records_fold.h"
+#include "ledger/tables/records_fold.h"
 
 #include <stdlib.h>
 
@@ -6,7 +6,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "base/varint.h"
-#include "ledger/families.h"
+#include "ledger/tables/families.h"
 
 enum {
     DIGITS_MAX = 18, /* of an amount that is taken out: it fits 64 bits */

@@ -1,9 +1,9 @@
-#include "ledger/families.h"
+#include "ledger/tables/families.h"
 
 #include "base/require.h"
 #include "ledger/ledger.h"
-#include "ledger/postings_fold.h"
-#include "ledger/records_fold.h"
+#include "ledger/tables/postings_fold.h"
+#include "ledger/tables/records_fold.h"
 #include "storage/kv.h"
 
 static const struct kv_family FAMILIES[FAMILIES_COUNT] = {

@@ -1,9 +1,9 @@
-#include "ledger/postings.h"
+#include "ledger/tables/postings.h"
 
 #include "base/cursor.h"
 #include "base/limits.h"
 #include "base/require.h"
-#include "ledger/families.h"
+#include "ledger/tables/families.h"
 #include "storage/kv_pack.h"
 
 enum { POSTING_VERSION = 4, LEVEL_BITS = 4 };

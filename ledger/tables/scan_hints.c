@@ -1,4 +1,4 @@
-#include "ledger/scan_hints.h"
+#include "ledger/tables/scan_hints.h"
 
 #include <string.h>
 

@@ -7,8 +7,8 @@
  * Invariant: the database has no key with a hint's prefix below the hint's start. Hints therefore
  * change the cost of a scan and never its result. All zero is empty; a copy is valid for the same
  * database until the next commit. */
-#ifndef LEDGER_SCAN_HINTS_H
-#define LEDGER_SCAN_HINTS_H
+#ifndef LEDGER_TABLES_SCAN_HINTS_H
+#define LEDGER_TABLES_SCAN_HINTS_H
 
 #include "base/tree.h"
 

@@ -2,9 +2,9 @@
 #include "base/cursor.h"
 #include "base/limits.h"
 #include "base/require.h"
-#include "ledger/accounts.h"
-#include "ledger/families.h"
-#include "ledger/range.h"
+#include "ledger/tables/accounts.h"
+#include "ledger/tables/families.h"
+#include "ledger/tables/range.h"
 
 /* The rule by which accounts are written belongs to it. */
 enum { ACCOUNT_VERSION = 5, UNIT_BYTES_MAX = 64 };

@@ -27,7 +27,7 @@
 #include "base/buf.h"
 #include "base/map.h"
 #include "base/slab.h"
-#include "ledger/postings_fold.h"
+#include "ledger/tables/postings_fold.h"
 #include "rules/rules.h"
 #include "storage/kv.h"
 

@@ -1,4 +1,4 @@
-#include "ledger/read.h"
+#include "ledger/tables/read.h"
 
 #include "base/require.h"
 

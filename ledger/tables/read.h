@@ -3,7 +3,7 @@
 #define LEDGER_READ_H
 
 #include "ledger/ledger.h"
-#include "ledger/postings.h"
+#include "ledger/tables/postings.h"
 #include "storage/kv.h"
 
 /* Items of a page: 0 asks for the most. */

@@ -1,4 +1,4 @@
-#include "ledger/inputs.h"
+#include "ledger/tables/inputs.h"
 
 #include <string.h>
 

@@ -5,10 +5,10 @@
  * docs/formats/state.md, "Folded postings".
  *
  * Readers of the state see the values of postings.h, as in every layout. */
-#ifndef LEDGER_POSTINGS_FOLD_H
-#define LEDGER_POSTINGS_FOLD_H
+#ifndef LEDGER_TABLES_POSTINGS_FOLD_H
+#define LEDGER_TABLES_POSTINGS_FOLD_H
 
-#include "ledger/postings.h"
+#include "ledger/tables/postings.h"
 
 /* Postings that wait to be stored together. The owner ends with posting_run_done. */
 struct posting_run {

@@ -15,7 +15,7 @@
 #include "base/buf.h"
 #include "base/map.h"
 #include "base/tree.h"
-#include "ledger/scan_hints.h"
+#include "ledger/tables/scan_hints.h"
 #include "storage/kv.h"
 
 struct rows_undo;

@@ -1,4 +1,4 @@
-#include "ledger/accounts.h"
+#include "ledger/tables/accounts.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -8,7 +8,7 @@
 #include "base/require.h"
 #include "crypto/account.h"
 #include "crypto/merkle.h"
-#include "ledger/families.h"
+#include "ledger/tables/families.h"
 
 enum {
     ACCOUNT_SLOT_BYTES = 16, /* of the table that finds them, on average */

@@ -1,4 +1,4 @@
-#include "ledger/rows.h"
+#include "ledger/tables/rows.h"
 
 #include <stdlib.h>
 
@@ -6,7 +6,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/range.h"
+#include "ledger/tables/range.h"
 
 enum {
     SHORTCUTS = 1 << 14,     /* a quarter-hour of 150 + 20 members changes 3,500 rows */

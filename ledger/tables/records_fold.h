@@ -4,8 +4,8 @@
  * are in docs/formats/state.md, "Folded records".
  *
  * Readers of the state see the values of record.h, as in every layout. */
-#ifndef LEDGER_RECORDS_FOLD_H
-#define LEDGER_RECORDS_FOLD_H
+#ifndef LEDGER_TABLES_RECORDS_FOLD_H
+#define LEDGER_TABLES_RECORDS_FOLD_H
 
 #include "storage/kv.h"
 

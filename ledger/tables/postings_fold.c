@@ -1,4 +1,4 @@
-#include "ledger/postings_fold.h"
+#include "ledger/tables/postings_fold.h"
 
 #include <stdlib.h>
 
@@ -6,7 +6,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "base/varint.h"
-#include "ledger/families.h"
+#include "ledger/tables/families.h"
 #include "proto/wire.h"
 
 /* Of an account's postings each so manyth keeps its chain: reading one costs half as many hashes,
