@@ -6,7 +6,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "crypto/keyfile.h"
-#include "ledger/stored.h"
+#include "ledger/state/stored.h"
 #include "storage/kv.h"
 
 enum { CLAIMS_PER_BLOCK_MAX = 4 * EVENTS_MAX }; /* its events, and timers that fire */

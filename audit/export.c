@@ -13,7 +13,7 @@
 #include "crypto/checkpoint.h"
 #include "crypto/note.h"
 #include "crypto/sha256.h"
-#include "ledger/tree.h"
+#include "ledger/state/tree.h"
 
 enum { PROGRESS_BLOCKS = 256, LEVELS_MAX = 8, PAGE_LEVEL = 1, HEADS_BYTES_MAX = 64 << 20 };
 

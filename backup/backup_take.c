@@ -13,7 +13,7 @@
 #include "backup/backup_node.h"
 #include "base/clock.h"
 #include "base/limits.h"
-#include "ledger/stored.h"
+#include "ledger/state/stored.h"
 #include "proto/block.h"
 #include "proto/genesis.h"
 #include "server/checkpoint/purged.h"

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "ledger/stored.h"
+#include "ledger/state/stored.h"
 #include "proto/block.h"
 #include "proto/envelope.h"
 

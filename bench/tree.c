@@ -14,8 +14,8 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "ledger/state/tiles.h"
 #include "ledger/tables/families.h"
-#include "ledger/tiles.h"
 #include "storage/kv.h"
 
 enum {

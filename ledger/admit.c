@@ -3,9 +3,9 @@
 
 #include "base/require.h"
 #include "ledger/decree.h"
-#include "ledger/govern.h"
-#include "ledger/record.h"
-#include "ledger/state.h"
+#include "ledger/state/govern.h"
+#include "ledger/state/record.h"
+#include "ledger/state/state.h"
 
 static void admit_refuse(struct ledger_admission *ret)
 {

@@ -3,8 +3,8 @@
 #ifndef LEDGER_APPLY_H
 #define LEDGER_APPLY_H
 
-#include "ledger/record.h"
-#include "ledger/timers.h"
+#include "ledger/state/record.h"
+#include "ledger/state/timers.h"
 
 /* Evaluates event `index` of the request in l->apply on the state as it stands; ret lives in its
  * event arena. What was read stays noted for the record. */

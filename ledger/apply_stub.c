@@ -2,7 +2,7 @@
  * adopted. A stub that is not true gives other records than were signed, here or at its erasure. */
 #include "ledger/apply.h"
 
-#include "ledger/stub.h"
+#include "ledger/state/stub.h"
 
 enum reason apply_stub_load(struct ledger *l)
 {

@@ -4,9 +4,9 @@
 #include "crypto/policy.h"
 #include "crypto/sha256.h"
 #include "ledger/charter_text.h"
-#include "ledger/record.h"
-#include "ledger/state.h"
-#include "ledger/tree.h"
+#include "ledger/state/record.h"
+#include "ledger/state/state.h"
+#include "ledger/state/tree.h"
 
 /* ---- from the state ---- */
 

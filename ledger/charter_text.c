@@ -4,7 +4,7 @@
 #include "base/require.h"
 #include "crypto/policy.h"
 #include "ledger/charter.h"
-#include "ledger/level.h"
+#include "ledger/state/level.h"
 #include "proto/genesis.h"
 
 /* ---- the text ---- */

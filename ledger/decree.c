@@ -1,8 +1,8 @@
 #include "ledger/decree.h"
 
 #include "base/require.h"
-#include "ledger/govern.h"
-#include "ledger/record.h"
+#include "ledger/state/govern.h"
+#include "ledger/state/record.h"
 
 bool decree_asked(const struct body *body)
 {

@@ -1,5 +1,5 @@
 /* Decrees: blocks of version 2. Each holds one request of one governance action that changes how
- * blocks are judged: it raises the level, or exchanges all nodes (ledger/recovery.h).
+ * blocks are judged: it raises the level, or exchanges all nodes (ledger/state/recovery.h).
  *
  * The first release checks nothing of the kind, and records an action that it does not know as
  * rejected. So a decree is no ordinary block: to that release it is none at all (a void block), and
@@ -9,8 +9,8 @@
 #ifndef LEDGER_DECREE_H
 #define LEDGER_DECREE_H
 
-#include "ledger/request.h"
-#include "ledger/state.h"
+#include "ledger/state/request.h"
+#include "ledger/state/state.h"
 
 /* Whether a request asks for a decree, and so has to stand in a block of its own. */
 bool decree_asked(const struct body *body);

@@ -5,7 +5,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/sha256.h"
-#include "ledger/state.h"
+#include "ledger/state/state.h"
 #include "ledger/tables/read.h"
 #include "storage/kv.h"
 

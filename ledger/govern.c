@@ -1,4 +1,4 @@
-#include "ledger/govern.h"
+#include "ledger/state/govern.h"
 
 #include <stdio.h>
 
@@ -6,10 +6,10 @@
 #include "base/utf8.h"
 #include "crypto/sign.h"
 #include "ledger/govern_deed.h"
-#include "ledger/level.h"
-#include "ledger/outcome.h"
-#include "ledger/settings.h"
-#include "ledger/timers.h"
+#include "ledger/state/level.h"
+#include "ledger/state/outcome.h"
+#include "ledger/state/settings.h"
+#include "ledger/state/timers.h"
 
 #define ARG(name) (UINT64_C(1) << ARG_##name)
 #define ARGS_NEW_NODE (ARG(NAME) | ARG(PEER) | ARG(CLIENT) | ARG(TRANSPORT) | ARG(HEAD))

@@ -2,9 +2,9 @@
 #ifndef LEDGER_GOVERN_DEED_H
 #define LEDGER_GOVERN_DEED_H
 
-#include "ledger/govern.h"
 #include "ledger/govern_forms.h"
-#include "ledger/state.h"
+#include "ledger/state/govern.h"
+#include "ledger/state/state.h"
 
 enum { EFFECTS_BYTES_MAX = 32 << 10 }; /* NODES_MAX rows of some KiB, for a recovery */
 

@@ -1,4 +1,4 @@
-/* The content of a recorded request goes (ledger/erasures.h). */
+/* The content of a recorded request goes (ledger/state/erasures.h). */
 #include <endian.h>
 #include <stdlib.h>
 
@@ -7,10 +7,10 @@
 #include "base/require.h"
 #include "crypto/sha256.h"
 #include "ledger/govern_deed.h"
-#include "ledger/outcome.h"
-#include "ledger/record.h"
-#include "ledger/stored.h"
-#include "ledger/stub.h"
+#include "ledger/state/outcome.h"
+#include "ledger/state/record.h"
+#include "ledger/state/stored.h"
+#include "ledger/state/stub.h"
 #include "ledger/tables/range.h"
 #include "rules/eval/adopt.h"
 

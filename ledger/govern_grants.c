@@ -1,8 +1,8 @@
-/* Who sees more than a contract's text gives, until a day (ledger/grants.h). */
-#include "ledger/days.h"
+/* Who sees more than a contract's text gives, until a day (ledger/state/grants.h). */
 #include "ledger/govern_deed.h"
-#include "ledger/grants.h"
-#include "ledger/outcome.h"
+#include "ledger/state/days.h"
+#include "ledger/state/grants.h"
+#include "ledger/state/outcome.h"
 #include "rules/model/civil.h"
 
 static bool has_place(const struct rules_program *program, struct bytes place)

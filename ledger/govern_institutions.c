@@ -8,7 +8,7 @@
 #include "crypto/ca_form.h"
 #include "crypto/sha256.h"
 #include "ledger/govern_deed.h"
-#include "ledger/outcome.h"
+#include "ledger/state/outcome.h"
 
 /* ["authority_add","14",0,"ville","5e..."]: the SHA-256 of its DER */
 static void effect(struct deed *d, const char *name, const char *clause, const uint8_t hash[32])

@@ -1,8 +1,8 @@
-/* A name that was taken wrongly, or that two institutions claim (ledger/names.h). */
+/* A name that was taken wrongly, or that two institutions claim (ledger/state/names.h). */
 #include "base/name.h"
 #include "ledger/govern_deed.h"
-#include "ledger/names.h"
-#include "ledger/outcome.h"
+#include "ledger/state/names.h"
+#include "ledger/state/outcome.h"
 
 static void revoke_all(struct deed *d, struct party *party)
 {

@@ -6,10 +6,10 @@
 #include "base/require.h"
 #include "crypto/sign.h"
 #include "ledger/govern_deed.h"
-#include "ledger/level.h"
-#include "ledger/names.h"
-#include "ledger/outcome.h"
-#include "ledger/revoked.h"
+#include "ledger/state/level.h"
+#include "ledger/state/names.h"
+#include "ledger/state/outcome.h"
+#include "ledger/state/revoked.h"
 
 static bool taken(const struct deed *d)
 {

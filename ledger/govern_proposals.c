@@ -3,11 +3,11 @@
 
 #include "base/require.h"
 #include "ledger/govern_deed.h"
-#include "ledger/level.h"
-#include "ledger/outcome.h"
 #include "ledger/preview.h"
 #include "ledger/proposals.h"
-#include "ledger/timers.h"
+#include "ledger/state/level.h"
+#include "ledger/state/outcome.h"
+#include "ledger/state/timers.h"
 
 enum {
     CLOSES_SECONDS_MAX = 366 * 86400, /* from now: longer, and the members are others */

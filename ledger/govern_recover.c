@@ -3,8 +3,8 @@
 
 #include "base/require.h"
 #include "ledger/govern_deed.h"
-#include "ledger/outcome.h"
-#include "ledger/recovery.h"
+#include "ledger/state/outcome.h"
+#include "ledger/state/recovery.h"
 
 /* Takes one node of the document for the arguments that the checks of nodes look at. */
 static void node_take(struct deed *d, const struct ledger_node *n)

@@ -3,7 +3,7 @@
 
 #include "base/require.h"
 #include "ledger/govern_deed.h"
-#include "ledger/outcome.h"
+#include "ledger/state/outcome.h"
 
 /* The party of its governance keys; NULL: no such institution, or it has left. */
 static struct party *party_of(struct deed *d)

@@ -3,8 +3,8 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "ledger/contracts.h"
 #include "ledger/govern_forms.h"
+#include "ledger/state/contracts.h"
 
 static const char *const TITLES[] = {
     [ACTION_DEPLOY] = "Makes the text of a contract law",

@@ -1,10 +1,10 @@
 /* Settings, the zone among them, and measures: what institutions agree on besides contracts, nodes
- * and members (ledger/settings.h, ledger/days.h, ledger/measures.h). */
+ * and members (ledger/state/settings.h, ledger/state/days.h, ledger/state/measures.h). */
 #include <stdlib.h>
 
 #include "ledger/govern_deed.h"
-#include "ledger/outcome.h"
-#include "ledger/settings.h"
+#include "ledger/state/outcome.h"
+#include "ledger/state/settings.h"
 #include "rules/model/civil.h"
 
 enum proposal_kind govern_setting_kind(const struct deed *d)

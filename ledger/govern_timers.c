@@ -1,7 +1,7 @@
-/* A timer that was refused is fired again, or given up (ledger/timers.h). */
+/* A timer that was refused is fired again, or given up (ledger/state/timers.h). */
 #include "ledger/govern_deed.h"
-#include "ledger/outcome.h"
-#include "ledger/timers.h"
+#include "ledger/state/outcome.h"
+#include "ledger/state/timers.h"
 
 static bool refused_find(struct deed *d, struct timer *ret)
 {

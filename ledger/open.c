@@ -4,10 +4,10 @@
 #include "base/mem.h"
 #include "base/newer.h"
 #include "base/require.h"
-#include "ledger/record.h"
-#include "ledger/revoked.h"
-#include "ledger/state.h"
-#include "ledger/timers.h"
+#include "ledger/state/record.h"
+#include "ledger/state/revoked.h"
+#include "ledger/state/state.h"
+#include "ledger/state/timers.h"
 
 /* ---- tables made of genesis ---- */
 

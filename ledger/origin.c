@@ -3,8 +3,8 @@
 #include "base/require.h"
 #include "crypto/sha256.h"
 #include "ledger/pages.h"
-#include "ledger/record.h"
-#include "ledger/stub.h"
+#include "ledger/state/record.h"
+#include "ledger/state/stub.h"
 #include "ledger/tables/read.h"
 
 /* One stored value, copied into the arena; NOT_FOUND, LIMIT, IO. */

@@ -2,8 +2,8 @@
 
 #include "base/cursor.h"
 #include "base/require.h"
-#include "ledger/govern.h"
-#include "ledger/state.h"
+#include "ledger/state/govern.h"
+#include "ledger/state/state.h"
 #include "ledger/tables/read.h"
 
 #define PROPOSAL_PREFIX "proposal/" /* of FAMILY_META, then u64 number */

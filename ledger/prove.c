@@ -1,11 +1,11 @@
 /* What proves a statement of an account complete: the material of crypto/statement.h. */
 #include "base/require.h"
-#include "ledger/record.h"
-#include "ledger/state.h"
-#include "ledger/stored.h"
+#include "ledger/state/record.h"
+#include "ledger/state/state.h"
+#include "ledger/state/stored.h"
+#include "ledger/state/tree.h"
 #include "ledger/tables/range.h"
 #include "ledger/tables/read.h"
-#include "ledger/tree.h"
 
 struct prover {
     const struct ledger *l;

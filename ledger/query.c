@@ -3,8 +3,8 @@
 #include "base/cursor.h"
 #include "base/require.h"
 #include "ledger/pages.h"
-#include "ledger/record.h"
-#include "ledger/state.h"
+#include "ledger/state/record.h"
+#include "ledger/state/state.h"
 #include "ledger/tables/range.h"
 #include "ledger/tables/read.h"
 

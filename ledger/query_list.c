@@ -1,8 +1,8 @@
 /* Reads that walk whole tables: rows, accounts, contracts. */
 #include "base/require.h"
 #include "ledger/pages.h"
-#include "ledger/record.h"
-#include "ledger/state.h"
+#include "ledger/state/record.h"
+#include "ledger/state/state.h"
 #include "ledger/tables/range.h"
 #include "ledger/tables/read.h"
 

@@ -6,8 +6,8 @@
 #include "base/cursor.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/state.h"
-#include "ledger/stored.h"
+#include "ledger/state/state.h"
+#include "ledger/state/stored.h"
 #include "ledger/tables/families.h"
 #include "ledger/tables/read.h"
 

@@ -1,12 +1,12 @@
-#include "ledger/request.h"
+#include "ledger/state/request.h"
 
 #include <stdio.h>
 
 #include "base/cursor.h"
 #include "base/require.h"
-#include "ledger/govern.h"
-#include "ledger/level.h"
-#include "ledger/state.h"
+#include "ledger/state/govern.h"
+#include "ledger/state/level.h"
+#include "ledger/state/state.h"
 
 enum { REQUEST_ENTRY_VERSION = 1 };
 

@@ -10,9 +10,9 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "ledger/apply.h"
-#include "ledger/govern.h"
 #include "ledger/read_observer.h"
 #include "ledger/simulate.h"
+#include "ledger/state/govern.h"
 #include "ledger/tables/read.h"
 
 struct trial {

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "base/require.h"
-#include "ledger/state.h"
+#include "ledger/state/state.h"
 #include "ledger/tables/read.h"
 
 enum { TRIAL_LINES_MAX = 8192 }; /* families of all contracts: far below in practice */

@@ -3,7 +3,7 @@
  * height and has no effect, and is counted. */
 #include "base/cursor.h"
 #include "base/require.h"
-#include "ledger/state.h"
+#include "ledger/state/state.h"
 
 enum { VOID_BLOCKS_VERSION = 1 };
 

@@ -81,7 +81,7 @@ struct threshold {
 };
 
 struct genesis {
-    /* The ledger's level at its beginning (ledger/level.h). Version 1 has none: level 1. */
+    /* The ledger's level at its beginning (ledger/state/level.h). Version 1 has none: level 1. */
     uint32_t level;
     bool draft; /* founded at a level that was not finished; for ever */
     struct bytes origin;

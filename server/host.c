@@ -8,7 +8,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/random.h"
-#include "ledger/level.h"
+#include "ledger/state/level.h"
 #include "server/checkpoint/layout.h"
 #include "server/checkpoint/scrub.h"
 #include "server/gossip.h"

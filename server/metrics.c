@@ -11,7 +11,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "base/version.h"
-#include "ledger/institutions.h"
+#include "ledger/state/institutions.h"
 #include "proto/service.h"
 #include "server/clocks.h"
 #include "server/exposition.h"

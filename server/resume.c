@@ -2,7 +2,7 @@
 
 #include "base/log.h"
 #include "consensus/consensus.h"
-#include "ledger/level.h"
+#include "ledger/state/level.h"
 #include "server/heads/heads_store.h"
 #include "server/parts.h"
 

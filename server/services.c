@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "ledger/institutions.h"
-#include "ledger/level.h"
-#include "ledger/tree.h"
+#include "ledger/state/institutions.h"
+#include "ledger/state/level.h"
+#include "ledger/state/tree.h"
 #include "proto/service.h"
 #include "server/credentials.h"
 #include "server/parts.h"

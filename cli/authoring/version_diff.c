@@ -9,7 +9,7 @@
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
 
-/* ---- what a ledger refuses: the order and the words of ledger/contracts.c ---- */
+/* ---- what a ledger refuses: the order and the words of ledger/state/contracts.c ---- */
 
 static err ledger_takes(const struct rules_program *last, const struct rules_program *next,
                         struct errtext *reterr)

@@ -12,7 +12,7 @@
 #include "base/hex.h"
 #include "cli/common/show.h"
 #include "cli/recovery/replaying.h"
-#include "ledger/erasures.h"
+#include "ledger/state/erasures.h"
 #include "storage/dir.h"
 
 static const char *kind_name(const struct replaying *r)

@@ -11,7 +11,7 @@
 #include "base/hex.h"
 #include "cli/common/show.h"
 #include "cli/recovery/replaying.h"
-#include "ledger/stored.h"
+#include "ledger/state/stored.h"
 #include "storage/dir.h"
 #include "storage/tempdir.h"
 

@@ -11,8 +11,8 @@
 #include "cli/authoring/stubs.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
-#include "ledger/level.h"
 #include "ledger/schema.h"
+#include "ledger/state/level.h"
 #include "rules/model/civil.h"
 
 enum { OUTPUT_BYTES_MAX = 256 << 20 }; /* of a text of 256 KiB: never reached */

@@ -13,7 +13,7 @@
 #include "cli/governance/node_change.h"
 #include "cli/governance/proposals.h"
 #include "crypto/cert.h"
-#include "ledger/govern.h"
+#include "ledger/state/govern.h"
 #include "rules/model/civil.h"
 #include "rules/rules.h"
 

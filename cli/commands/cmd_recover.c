@@ -15,7 +15,7 @@
 #include "cli/recovery/recovery_file.h"
 #include "crypto/keyfile.h"
 #include "crypto/proof.h"
-#include "ledger/stored.h"
+#include "ledger/state/stored.h"
 #include "storage/dir.h"
 
 struct plan {

@@ -11,7 +11,7 @@
 #include "cli/commands/status.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
-#include "ledger/level.h"
+#include "ledger/state/level.h"
 #include "rules/rules.h"
 
 enum { STATUS_ARENA = 16 << 20, RELEASE_PARTS = 3, WHY_SIZE = 256 };

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "ledger/level.h"
+#include "ledger/state/level.h"
 
 static err level_parse(const char *asked, uint32_t *ret, struct errtext *reterr)
 {

@@ -1,4 +1,4 @@
-/* The level at which a ledger is founded (ledger/level.h): asked for, judged, and shown. */
+/* The level at which a ledger is founded (ledger/state/level.h): asked for, judged, and shown. */
 #ifndef CLI_GENESIS_GENESIS_LEVEL_H
 #define CLI_GENESIS_GENESIS_LEVEL_H
 

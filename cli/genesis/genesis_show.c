@@ -9,7 +9,7 @@
 #include "crypto/cert.h"
 #include "crypto/sha256.h"
 #include "crypto/sign.h"
-#include "ledger/level.h"
+#include "ledger/state/level.h"
 
 struct hash_text {
     char text[2 * SHA256_SIZE + 1];

@@ -9,7 +9,7 @@
 #include "cli/common/passphrase.h"
 #include "cli/genesis/genesis_level.h"
 #include "crypto/keyfile.h"
-#include "ledger/level.h"
+#include "ledger/state/level.h"
 
 /* ---- the note of what a key has founded ---- */
 

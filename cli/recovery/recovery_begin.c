@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "consensus/consensus.h"
-#include "ledger/stored.h"
+#include "ledger/state/stored.h"
 #include "proto/block.h"
 #include "server/checkpoint/checkpoint_work.h"
 #include "storage/dir.h"

@@ -1,4 +1,4 @@
-/* How a new node begins after a recovery (ledger/recovery.h):
+/* How a new node begins after a recovery (ledger/state/recovery.h):
  *
  *   source --copy, computed again--> + the document's block --> state, checkpoint, empty log
  *

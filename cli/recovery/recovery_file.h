@@ -1,5 +1,5 @@
-/* The document by which institutions go on after most nodes were lost (ledger/recovery.h), as a
- * file that goes from one to the next: a request, or its body while nobody has signed it. */
+/* The document by which institutions go on after most nodes were lost (ledger/state/recovery.h), as
+ * a file that goes from one to the next: a request, or its body while nobody has signed it. */
 #ifndef CLI_RECOVERY_RECOVERY_FILE_H
 #define CLI_RECOVERY_RECOVERY_FILE_H
 
@@ -7,7 +7,7 @@
 
 #include "base/arena.h"
 #include "clients/core/request.h"
-#include "ledger/recovery.h"
+#include "ledger/state/recovery.h"
 
 struct recovery_file {
     const char *path;

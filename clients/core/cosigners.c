@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "clients/core/client.h"
-#include "ledger/level.h"
+#include "ledger/state/level.h"
 
 static bool is_named(const struct body *body, struct bytes name)
 {

@@ -12,7 +12,7 @@
 
 #include "base/log.h"
 #include "base/require.h"
-#include "ledger/level.h"
+#include "ledger/state/level.h"
 #include "server/checkpoint/layout_work.h"
 #include "server/gossip.h"
 #include "server/host.h"

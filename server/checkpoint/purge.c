@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "base/log.h"
-#include "ledger/erasures.h"
+#include "ledger/state/erasures.h"
 #include "server/checkpoint/checkpoint_work.h"
 #include "server/checkpoint/layout.h"
 #include "server/host.h"

@@ -1,4 +1,4 @@
-/* What the ledger has erased (ledger/erasures.h) leaves this node's disk.
+/* What the ledger has erased (ledger/state/erasures.h) leaves this node's disk.
  *
  *   STATE   the log goes on in a new segment; a worker writes the tables again that held it
  *   LOG     the leader is asked for a *marker*, a block with nothing in it. All nodes take a

@@ -5,7 +5,7 @@
 #include "base/require.h"
 #include "crypto/random.h"
 #include "crypto/statement.h"
-#include "ledger/tree.h"
+#include "ledger/state/tree.h"
 #include "server/host.h"
 #include "server/parts.h"
 

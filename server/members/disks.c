@@ -4,7 +4,7 @@
 
 #include "base/log.h"
 #include "base/require.h"
-#include "ledger/recovery.h"
+#include "ledger/state/recovery.h"
 #include "server/frames.h"
 #include "server/host.h"
 #include "server/members/levels.h"

@@ -1,5 +1,5 @@
-/* Who knows which levels of the ledger (ledger/level.h). Every node tells on each link, after DISK
- * and START, up to which level it can judge blocks; the first release tells nothing, and knows
+/* Who knows which levels of the ledger (ledger/state/level.h). Every node tells on each link, after
+ * DISK and START, up to which level it can judge blocks; the first release tells nothing, and knows
  * level 1. So the level is raised only when all who take part know it, and afterwards a node that
  * does not is neither heard nor told anything of Raft: it would judge the blocks wrongly.
  *
@@ -10,7 +10,7 @@
 #ifndef SERVER_LEVELS_H
 #define SERVER_LEVELS_H
 
-#include "ledger/level.h"
+#include "ledger/state/level.h"
 #include "server/refusal.h"
 
 struct node;

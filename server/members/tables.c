@@ -6,7 +6,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/institutions.h"
+#include "ledger/state/institutions.h"
 #include "server/frames.h"
 #include "server/host.h"
 #include "server/parts.h"

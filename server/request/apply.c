@@ -5,7 +5,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/level.h"
+#include "ledger/state/level.h"
 #include "proto/block.h"
 #include "proto/envelope.h"
 #include "server/clocks.h"

@@ -4,8 +4,8 @@
 
 #include "crypto/keyfile.h"
 #include "ledger/pages.h"
-#include "ledger/settings.h"
-#include "ledger/tree.h"
+#include "ledger/state/settings.h"
+#include "ledger/state/tree.h"
 #include "proto/service.h"
 #include "server/heads/heads.h"
 #include "server/parts.h"

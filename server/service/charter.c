@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "ledger/charter.h"
-#include "ledger/institutions.h"
-#include "ledger/tree.h"
+#include "ledger/state/institutions.h"
+#include "ledger/state/tree.h"
 #include "server/parts.h"
 #include "server/service/query.h"
 #include "server/service/receipts.h"

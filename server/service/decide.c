@@ -8,7 +8,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/settings.h"
+#include "ledger/state/settings.h"
 #include "proto/envelope.h"
 #include "proto/service.h"
 #include "rules/explain/explain.h"

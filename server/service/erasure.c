@@ -1,7 +1,7 @@
 /* Archive.Erasure: what was erased, and this node's word that it is off its disk. */
 #include "crypto/erasure.h"
 
-#include "ledger/erasures.h"
+#include "ledger/state/erasures.h"
 #include "server/parts.h"
 #include "server/service/query.h"
 

@@ -3,7 +3,7 @@
 #include "base/arena.h"
 #include "base/clock.h"
 #include "base/require.h"
-#include "ledger/tree.h"
+#include "ledger/state/tree.h"
 #include "proto/service.h"
 
 #define HOUR_NS (UINT64_C(3600) * NS_PER_S)

@@ -5,8 +5,8 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "crypto/random.h"
-#include "ledger/level.h"
-#include "ledger/settings.h"
+#include "ledger/state/level.h"
+#include "ledger/state/settings.h"
 #include "server/parts.h"
 
 static void begin(struct node *n)

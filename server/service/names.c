@@ -1,7 +1,7 @@
 /* Persons.CheckNames: which names are in use outside a contract that is about to admit them. The
  * caller cannot find that out by reading, and learns one bit per name: never where it is used. */
 #include "base/name.h"
-#include "ledger/names.h"
+#include "ledger/state/names.h"
 #include "proto/persons.h"
 #include "rules/host/lookup.h"
 #include "server/parts.h"

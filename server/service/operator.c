@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "ledger/institutions.h"
-#include "ledger/settings.h"
+#include "ledger/state/institutions.h"
+#include "ledger/state/settings.h"
 #include "proto/service.h"
 #include "server/host.h"
 #include "server/parts.h"

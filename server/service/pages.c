@@ -3,7 +3,7 @@
  * whoever has a client's certificate: the handshake has seen to that (server/credentials.c). */
 #include "base/require.h"
 #include "crypto/tilepath.h"
-#include "ledger/tree.h"
+#include "ledger/state/tree.h"
 #include "server/parts.h"
 #include "server/service/pages.h"
 

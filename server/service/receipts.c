@@ -8,7 +8,7 @@
 #include "base/require.h"
 #include "crypto/consistency.h"
 #include "crypto/proof.h"
-#include "ledger/tree.h"
+#include "ledger/state/tree.h"
 #include "server/parts.h"
 #include "server/service/answers.h"
 #include "server/service/query.h"

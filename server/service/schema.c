@@ -1,8 +1,8 @@
 /* Contracts.Schema: which version is meant, and for which days it holds. */
-#include "ledger/contracts.h"
-#include "ledger/days.h"
-#include "ledger/level.h"
 #include "ledger/schema.h"
+#include "ledger/state/contracts.h"
+#include "ledger/state/days.h"
+#include "ledger/state/level.h"
 #include "rules/model/civil.h"
 #include "server/parts.h"
 #include "server/service/query.h"

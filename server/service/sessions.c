@@ -7,8 +7,8 @@
 #include "crypto/random.h"
 #include "crypto/secret.h"
 #include "crypto/sign.h"
-#include "ledger/grants.h"
-#include "ledger/level.h"
+#include "ledger/state/grants.h"
+#include "ledger/state/level.h"
 #include "proto/persons.h"
 #include "server/parts.h"
 

@@ -2,8 +2,8 @@
 
 #include <string.h>
 
-#include "ledger/grants.h"
-#include "ledger/settings.h"
+#include "ledger/state/grants.h"
+#include "ledger/state/settings.h"
 #include "proto/service.h"
 #include "rules/access/owners_scan.h"
 #include "server/parts.h"

@@ -10,7 +10,7 @@
 #include "base/cursor.h"
 #include "base/require.h"
 #include "crypto/statement.h"
-#include "ledger/tree.h"
+#include "ledger/state/tree.h"
 #include "server/parts.h"
 #include "server/service/query.h"
 

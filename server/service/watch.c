@@ -6,7 +6,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/recovery.h"
+#include "ledger/state/recovery.h"
 #include "proto/service.h"
 #include "server/parts.h"
 #include "server/service/watch.h"

@@ -2,8 +2,8 @@
 
 #include <string.h>
 
-#include "ledger/contracts.h"
 #include "ledger/govern_forms.h"
+#include "ledger/state/contracts.h"
 #include "rules/access/owners_scan.h"
 #include "server/parts.h"
 

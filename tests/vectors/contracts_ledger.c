@@ -14,7 +14,7 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "ledger/level.h"
+#include "ledger/state/level.h"
 #include "proto/block.h"
 #include "proto/genesis.h"
 #include "rules/model/civil.h"

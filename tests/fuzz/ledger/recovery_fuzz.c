@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "ledger/recovery.h"
+#include "ledger/state/recovery.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -1,9 +1,9 @@
 /* The planted bugs of institutions that decide together. */
 #include "ledger/govern_deed.h"
-#include "ledger/institutions.h"
-#include "ledger/parties.h"
 #include "ledger/proposals.h"
-#include "ledger/settings.h"
+#include "ledger/state/institutions.h"
+#include "ledger/state/parties.h"
+#include "ledger/state/settings.h"
 #include "tests/sim/product/bugs.h"
 
 WRAP(void, govern_vote, struct deed *d);

@@ -6,8 +6,8 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/level.h"
-#include "ledger/tree.h"
+#include "ledger/state/level.h"
+#include "ledger/state/tree.h"
 #include "server/heads/heads_note.h"
 #include "server/parts.h"
 #include "tests/sim/product/fixture.h"

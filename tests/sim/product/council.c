@@ -5,8 +5,8 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/level.h"
 #include "ledger/proposals.h"
+#include "ledger/state/level.h"
 #include "tests/sim/product/council_book.h"
 #include "tests/sim/product/deeds.h"
 #include "tests/sim/product/keepers.h"

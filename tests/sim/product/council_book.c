@@ -5,9 +5,9 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/level.h"
 #include "ledger/proposals.h"
-#include "ledger/settings.h"
+#include "ledger/state/level.h"
+#include "ledger/state/settings.h"
 #include "tests/sim/product/council.h"
 #include "tests/sim/product/deeds.h"
 #include "tests/sim/product/keyring.h"
@@ -250,7 +250,7 @@ bool book_awaits_week(const struct council_book *b)
     return any;
 }
 
-/* ---- what may come of it; clauses as in ledger/govern.h, NULL: accepted ---- */
+/* ---- what may come of it; clauses as in ledger/state/govern.h, NULL: accepted ---- */
 
 /* Most institutions must be able to sign heads, with the new one and without the old. */
 static const char *member_clause(const struct council_book *b, const struct page *page,

@@ -2,7 +2,7 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "ledger/level.h"
+#include "ledger/state/level.h"
 #include "rules/rules.h"
 #include "tests/sim/product/signing.h"
 #include "tests/sim/product/world.h"

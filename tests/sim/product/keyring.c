@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "ledger/institutions.h"
+#include "ledger/state/institutions.h"
 #include "tests/sim/product/signing.h"
 
 static struct key_life *life_of(struct keyring *r, struct key_name key)

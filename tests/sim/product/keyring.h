@@ -47,7 +47,7 @@ uint32_t keyring_oldest(const struct keyring *r, uint32_t institution, bool offi
 /* The first one that it never had; SIM_KEYS: it had them all. */
 uint32_t keyring_unused(const struct keyring *r, uint32_t institution, bool officer);
 
-/* Adds or revokes a key, or says by which clause of ledger/govern.h that is rejected. */
+/* Adds or revokes a key, or says by which clause of ledger/state/govern.h that is rejected. */
 const char *keyring_decide(struct keyring *r, struct council_deed deed, uint64_t height);
 
 /* Gives an institution this governance key, and ends all others. */

@@ -5,7 +5,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/level.h"
+#include "ledger/state/level.h"
 #include "rules/rules.h"
 #include "tests/sim/product/council.h"
 #include "tests/sim/product/council_book.h"

@@ -1,7 +1,7 @@
 #include "tests/sim/product/polls.h"
 
-#include "ledger/level.h"
 #include "ledger/proposals.h"
+#include "ledger/state/level.h"
 #include "tests/sim/product/council_book.h"
 #include "tests/sim/product/keyring.h"
 #include "tests/sim/product/model.h"

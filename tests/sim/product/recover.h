@@ -1,6 +1,6 @@
-/* When a majority is lost (ledger/recovery.h). Machines burn at random, or all but one by order.
- * The institutions then stop the others for good, and bring all disks that can be read to one
- * *desk*, a machine on which commands run and no node. There the product's own code chooses the
+/* When a majority is lost (ledger/state/recovery.h). Machines burn at random, or all but one by
+ * order. The institutions then stop the others for good, and bring all disks that can be read to
+ * one *desk*, a machine on which commands run and no node. There the product's own code chooses the
  * disk that reaches furthest and makes the data of new nodes from it, with a document that enough
  * of them have signed; others are refused. The ledger goes on in a new epoch, with other machines.
  *

@@ -5,7 +5,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/level.h"
+#include "ledger/state/level.h"
 #include "net/peer.h"
 #include "tests/sim/product/model.h"
 #include "tests/sim/product/officer.h"

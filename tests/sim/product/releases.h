@@ -1,4 +1,4 @@
-/* Which release each machine runs, and the ledger's level (ledger/level.h). With the fault
+/* Which release each machine runs, and the ledger's level (ledger/state/level.h). With the fault
  * `upgrade` some machines begin with one that knows level 1 alone. They are upgraded one by one, as
  * they restart, and some go back, by mistake also when the level is raised. Meanwhile two officers
  * ask for the level to be raised, also wrongly. Once all has healed every machine is upgraded, and

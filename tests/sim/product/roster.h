@@ -20,8 +20,8 @@ void roster_begin(struct roster *r, uint32_t nodes, uint32_t founders);
 /* The institutions that have a node, by bit: others sign no heads. */
 uint32_t roster_institutions(const struct roster *r);
 
-/* Why a change is rejected, as in ledger/govern.h, if these institutions take part; NULL: it is
- * not. `heads`: most must still be able to sign them, as from level 2 on. */
+/* Why a change is rejected, as in ledger/state/govern.h, if these institutions take part; NULL: it
+ * is not. `heads`: most must still be able to sign them, as from level 2 on. */
 const char *roster_clause(const struct roster *r, struct member_deed deed, uint32_t members,
                           bool heads);
 

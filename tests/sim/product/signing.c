@@ -6,7 +6,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/sign.h"
-#include "ledger/institutions.h"
+#include "ledger/state/institutions.h"
 #include "proto/block.h"
 #include "proto/envelope.h"
 #include "tests/sim/product/council_book.h"

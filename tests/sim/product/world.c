@@ -5,7 +5,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/recovery.h"
+#include "ledger/state/recovery.h"
 
 /* ---- nodes ---- */
 

@@ -264,7 +264,7 @@ struct world {
     } counts;
 };
 
-/* ---- nodes: the ids of an epoch are its own (ledger/recovery.h) ---- */
+/* ---- nodes: the ids of an epoch are its own (ledger/state/recovery.h) ---- */
 uint64_t node_id(uint32_t epoch, uint32_t number);
 uint32_t node_epoch(uint64_t id);
 /* 0, 1, ... in its epoch. */

@@ -15,9 +15,9 @@
 #include "crypto/checkpoint.h"
 #include "crypto/note.h"
 #include "fixture.h"
-#include "ledger/stored.h"
-#include "ledger/stub.h"
-#include "ledger/tree.h"
+#include "ledger/state/stored.h"
+#include "ledger/state/stub.h"
+#include "ledger/state/tree.h"
 #include "proto/block.h"
 #include "proto/envelope.h"
 

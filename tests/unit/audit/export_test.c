@@ -15,7 +15,7 @@
 #include "audit/heads.h"
 #include "audit/replay.h"
 #include "fixture.h"
-#include "ledger/stored.h"
+#include "ledger/state/stored.h"
 #include "ledger/tables/families.h"
 
 /* ---- a state database ---- */

@@ -15,8 +15,8 @@
 #include "base/mem.h"
 #include "crypto/checkpoint.h"
 #include "crypto/note.h"
-#include "ledger/stored.h"
-#include "ledger/tree.h"
+#include "ledger/state/stored.h"
+#include "ledger/state/tree.h"
 #include "proto/genesis.h"
 
 static const char *const CONTRACTS[] = {"tests/unit/ledger/bank.rules",

@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "ledger/stored.h"
+#include "ledger/state/stored.h"
 #include "ledger/tables/accounts.h"
 #include "tests/unit/ledger/world.h"
 

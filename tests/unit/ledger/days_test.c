@@ -11,8 +11,8 @@
 #include <cmocka.h>
 
 #include "council.h"
-#include "ledger/days.h"
-#include "ledger/settings.h"
+#include "ledger/state/days.h"
+#include "ledger/state/settings.h"
 #include "rules/rules.h"
 
 enum { HOUR = 3600, JULY_15 = 20649 };

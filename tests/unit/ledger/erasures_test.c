@@ -9,8 +9,8 @@
 
 #include <cmocka.h>
 
-#include "ledger/erasures.h"
 #include "ledger/preview.h"
+#include "ledger/state/erasures.h"
 #include "ledger/tables/families.h"
 #include "proto/block.h"
 #include "rules/rules.h"

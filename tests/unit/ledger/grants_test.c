@@ -9,8 +9,8 @@
 #include <cmocka.h>
 
 #include "council.h"
-#include "ledger/days.h"
-#include "ledger/grants.h"
+#include "ledger/state/days.h"
+#include "ledger/state/grants.h"
 #include "rules/model/civil.h"
 #include "rules/rules.h"
 

@@ -14,7 +14,7 @@
 
 #include "council.h"
 #include "crypto/cert.h"
-#include "ledger/institutions.h"
+#include "ledger/state/institutions.h"
 #include "rules/rules.h"
 #include "tests/unit/rules/seed.h"
 

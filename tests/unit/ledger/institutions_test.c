@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "crypto/cert.h"
-#include "ledger/institutions.h"
+#include "ledger/state/institutions.h"
 #include "proto/genesis.h"
 #include "rules/rules.h"
 #include "world.h"

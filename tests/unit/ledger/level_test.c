@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "ledger/level.h"
+#include "ledger/state/level.h"
 #include "proto/block.h"
 #include "proto/genesis.h"
 #include "rules/rules.h"

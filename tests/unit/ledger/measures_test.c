@@ -10,8 +10,8 @@
 #include <cmocka.h>
 
 #include "council.h"
-#include "ledger/measures.h"
 #include "ledger/preview.h"
+#include "ledger/state/measures.h"
 #include "rules/rules.h"
 
 static uint32_t serial; /* of requests */

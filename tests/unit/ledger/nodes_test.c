@@ -11,7 +11,7 @@
 
 #include "crypto/note.h"
 #include "crypto/policy.h"
-#include "ledger/tree.h"
+#include "ledger/state/tree.h"
 #include "rules/rules.h"
 #include "world.h"
 

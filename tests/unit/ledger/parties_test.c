@@ -9,7 +9,7 @@
 #include <stdio.h>
 
 #include "base/limits.h"
-#include "ledger/parties.h"
+#include "ledger/state/parties.h"
 
 static size_t add_all(struct parties *p, char *institution)
 {

@@ -7,9 +7,9 @@
 
 #include <cmocka.h>
 
+#include "ledger/state/tree.h"
 #include "ledger/tables/accounts.h"
 #include "ledger/tables/families.h"
-#include "ledger/tree.h"
 #include "proto/record.h"
 #include "storage/kv_pack.h"
 #include "world.h"

@@ -11,8 +11,8 @@
 
 #include "crypto/merkle.h"
 #include "crypto/sha256.h"
-#include "ledger/institutions.h"
 #include "ledger/pages.h"
+#include "ledger/state/institutions.h"
 #include "ledger/tables/accounts.h"
 #include "ledger/tables/read.h"
 #include "rules/rules.h"

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "ledger/recovery.h"
+#include "ledger/state/recovery.h"
 #include "rules/rules.h"
 #include "world.h"
 

@@ -11,8 +11,8 @@
 #include <cmocka.h>
 
 #include "council.h"
-#include "ledger/settings.h"
-#include "ledger/tree.h"
+#include "ledger/state/settings.h"
+#include "ledger/state/tree.h"
 #include "rules/rules.h"
 
 static uint32_t serial; /* of requests */

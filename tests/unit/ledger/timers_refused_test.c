@@ -11,7 +11,7 @@
 #include "council.h"
 #include "ledger/preview.h"
 #include "ledger/simulate.h"
-#include "ledger/timers_list.h"
+#include "ledger/state/timers_list.h"
 
 #define BONUS "test.bonus"
 #define assert_text(b, text) assert_string_equal(world_text(w, b), text)

@@ -11,8 +11,8 @@
 #include "base/cursor.h"
 #include "base/mem.h"
 #include "crypto/sha256.h"
+#include "ledger/state/tiles.h"
 #include "ledger/tables/families.h"
-#include "ledger/tiles.h"
 #include "world.h"
 
 static const char *const CONTRACTS[] = {"tests/unit/ledger/bank.rules"};

@@ -9,7 +9,7 @@
 #include "base/require.h"
 #include "crypto/note.h"
 #include "crypto/policy.h"
-#include "ledger/tree.h"
+#include "ledger/state/tree.h"
 #include "proto/block.h"
 #include "proto/genesis.h"
 #include "rules/rules.h"

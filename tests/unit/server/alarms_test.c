@@ -10,7 +10,7 @@
 
 #include "base/mem.h"
 #include "crypto/cert.h"
-#include "ledger/institutions.h"
+#include "ledger/state/institutions.h"
 #include "server/clocks.h"
 #include "server/credentials.h"
 #include "server/parts.h"

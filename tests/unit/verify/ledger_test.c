@@ -11,7 +11,7 @@
 
 #include "crypto/consistency.h"
 #include "crypto/proof.h"
-#include "ledger/tree.h"
+#include "ledger/state/tree.h"
 #include "verify/verify.h"
 #include "world.h"
 

@@ -1,0 +1,84 @@
+/* Erasure: the institutions decide that the content of a recorded request goes. In the stored block
+ * a stub takes its place (ledger/state/stub.h), and that of each void copy of it. Records, hashes
+ * and effects stay, so every receipt holds. Whoever computes the ledger again adopts what the stub
+ * says was decided, and meets the hash of the stub later, in the record of the decision:
+ *
+ *   block h: request --> records ... block e: `erase` --> block h with a stub; record: its hash
+ *   again:   block h: stub --> the same records ... block e: `erase` --> the same record
+ *
+ * So nothing that `erase` decides may depend on whether the stub stands there already.
+ *
+ * FAMILY_META   "erasures"                     u8 version, u64 height of the last one
+ *               "erased/", u64 h, u64 position  u8 version, u32 events, 32 request hash, u64 e, u64
+ *                                              record, u64 time_ns, u64 lowest, highest, u32 bytes
+ * FAMILY_LOCAL  "stub/", 32 request hash       u64 h: adopted, and no decision was met yet */
+#ifndef LEDGER_STATE_ERASURES_H
+#define LEDGER_STATE_ERASURES_H
+
+#include "ledger/ledger.h"
+#include "ledger/tables/rows.h"
+
+struct ledger_erasure {
+    uint64_t height, position; /* of the request's block and its first record */
+    uint32_t events;
+    uint8_t request_hash[32];
+    uint64_t decided_height, decided_position, decided_ns;
+    uint64_t lowest, highest; /* heights between which copies of it stood */
+    uint32_t stub_bytes;
+};
+
+/* The last finished block that erased something; 0: none has. */
+uint64_t ledger_erased_height(const struct ledger *l);
+
+/* The erasure of the request that has this record. NOT_FOUND: no such record, or it is not erased.
+ * CORRUPT, IO. */
+err ledger_query_erasure(const struct ledger *l, uint64_t position, struct ledger_erasure *ret,
+                         struct errtext *reterr) ERR_MUST_USE;
+
+/* The least height with a stub that no decision so far accounts for; 0: none. CORRUPT, IO. */
+err ledger_stub_undecided(const struct ledger *l, uint64_t *ret,
+                          struct errtext *reterr) ERR_MUST_USE;
+
+/* ---- of a state database, in any thread; CORRUPT, IO ---- */
+
+err erasures_height(struct kv *kv, uint64_t *ret, struct errtext *reterr) ERR_MUST_USE;
+
+/* Those that were decided above a height, by position. The caller frees the list, always. */
+struct ledger_erasures {
+    struct ledger_erasure *list;
+    size_t count;
+};
+err erasures_since(struct kv *kv, uint64_t height, struct ledger_erasures *ret,
+                   struct errtext *reterr) ERR_MUST_USE;
+
+/* Writes the files again that still hold what those have replaced; as kv_purge. */
+err erasures_purge(struct kv *kv, uint64_t height, struct errtext *reterr) ERR_MUST_USE;
+
+/* ---- for this folder ---- */
+
+struct erasures {
+    uint64_t height;
+    /* of the block being applied */
+    struct rows entries, blocks; /* of FAMILY_META and FAMILY_BLOCKS */
+    struct ledger_erasure made[ERASURES_A_BLOCK_MAX];
+    size_t made_count, judged_count;
+};
+
+void erasures_init(struct erasures *e, struct kv *kv, const uint64_t map_seed[2]);
+void erasures_done(struct erasures *e);
+
+/* Whether the request of *erasure (height, position) is erased, and what the stubs of its block
+ * weigh together. */
+bool erasures_find(struct ledger *l, const struct ledger_erasure *erasure, uint64_t *ret_bytes);
+
+/* Enters one that the block being applied has decided. */
+void erasures_add(struct ledger *l, const struct ledger_erasure *erasure);
+
+/* The block being applied has a stub of that request. */
+void erasures_expect(struct ledger *l, const uint8_t request_hash[32]);
+
+/* Forgets traces and inputs of what the block has erased, and adds the rest to its batch. FULL,
+ * IO. */
+err erasures_write(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
+
+#endif

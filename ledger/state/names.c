@@ -1,0 +1,147 @@
+#include "ledger/state/names.h"
+
+#include <stdlib.h>
+
+#include "base/cursor.h"
+#include "base/mem.h"
+#include "base/require.h"
+#include "ledger/state/state.h"
+#include "rules/access/owners.h"
+
+#define NAME_PREFIX "name/" /* of FAMILY_META */
+
+enum { NAME_VERSION = 1, KNOWN_MAX = 65536 /* some 10 MB */ };
+
+void names_init(struct names *n, const uint64_t map_seed[2])
+{
+    map_init(&n->known, map_seed[0], map_seed[1]);
+}
+
+static void forget(struct names *n)
+{
+    struct bytes name;
+    void *value;
+    for (size_t at = 0; map_next(&n->known, &at, &name, &value);) {
+        free(value);
+    }
+    map_done(&n->known);
+}
+
+void names_done(struct names *n)
+{
+    forget(n);
+}
+
+void names_shed(struct names *n)
+{
+    if (n->known.count > KNOWN_MAX) {
+        const uint64_t seed[2] = {n->known.seed[0], n->known.seed[1]};
+        forget(n);
+        names_init(n, seed);
+    }
+}
+
+static void key_put(struct buf *key, struct bytes name)
+{
+    buf_clear(key);
+    buf_put_text(key, NAME_PREFIX);
+    buf_put_bytes(key, name);
+}
+
+/* From the database; "": nobody's. */
+static char *stored_owner(struct ledger *l, struct bytes name)
+{
+    struct errtext why = {{0}};
+    key_put(&l->key, name);
+    buf_clear(&l->value);
+    err e = kv_get(l->kv, FAMILY_META, buf_bytes(&l->key), &l->value, &why);
+    if (err_is(e, ERR_NOT_FOUND)) {
+        return mem_text("");
+    }
+    struct cursor c = cursor_of(buf_bytes(&l->value));
+    const uint8_t version = cursor_u8(&c);
+    (void)cursor_u64(&c);
+    const struct bytes institution = cursor_sized(&c, NAME_BYTES_MAX);
+    if (failed(e) || !cursor_done(&c) || version != NAME_VERSION) {
+        die("state database: %s", failed(e) ? why.text : "a stored name does not decode");
+    }
+    char text[NAME_BYTES_MAX + 1] = {0};
+    memcpy(text, institution.data, institution.size);
+    return mem_text(text);
+}
+
+const char *names_owner(struct ledger *l, struct bytes name)
+{
+    require(l != NULL);
+    char *owner = map_get(&l->names.known, name);
+    if (owner == NULL) {
+        owner = stored_owner(l, name);
+        map_put(&l->names.known, name, owner);
+    }
+    return owner;
+}
+
+err names_reserved(const struct ledger *l, struct bytes name, bool *ret, struct errtext *reterr)
+{
+    struct buf key;
+    struct buf value;
+    buf_init(&key, ROW_BYTES_MAX);
+    buf_init(&value, ROW_BYTES_MAX);
+    key_put(&key, name);
+    const err e = kv_get(l->kv, FAMILY_META, buf_bytes(&key), &value, reterr);
+    buf_done(&value);
+    buf_done(&key);
+    *ret = !failed(e);
+    return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+}
+
+void name_put(struct ledger *l, struct bytes name, const char *institution)
+{
+    require(l != NULL);
+    free(map_put(&l->names.known, name, mem_text(institution)));
+    key_put(&l->key, name);
+    buf_clear(&l->value);
+    buf_put_u8(&l->value, NAME_VERSION);
+    buf_put_u64(&l->value, l->apply.head.height);
+    buf_put_sized(&l->value, bytes_text(institution));
+    kv_batch_put(l->batch, l->kv, FAMILY_META, buf_bytes(&l->key), buf_bytes(&l->value));
+}
+
+/* ---- what an event wrote ---- */
+
+struct taking {
+    struct ledger *l;
+    const char *institution;
+};
+
+static void take(void *ctx, struct bytes name)
+{
+    const struct taking *t = ctx;
+    const char *known = map_get(&t->l->names.known, name);
+    if (known != NULL && known[0] != '\0') {
+        return; /* as nearly all are: a quarter-hour names each meter dozens of times */
+    }
+    if (parties_find(&t->l->parties, name) == NULL && names_owner(t->l, name)[0] == '\0') {
+        name_put(t->l, name, t->institution);
+    }
+}
+
+void names_take(struct ledger *l, const struct rules_program *program, const struct rules_out *out,
+                const char *institution)
+{
+    struct taking taking = {l, institution};
+    const struct rules_bearing to = {take, &taking, &l->apply.event_arena};
+    for (size_t i = 0; i < out->row_count; i++) {
+        const struct rules_row_change *change = &out->rows[i];
+        if (!change->removed) {
+            rules_change_parties(program, change, &to);
+        }
+    }
+    const struct account_list *touched = &l->accounts.touched;
+    for (size_t i = 0; out->posting_count > 0 && i < touched->count; i++) {
+        const struct ledger_account *account = touched->items[i];
+        if (account->before->head.count == 0) { /* the block has brought it */
+            rules_key_parties(program, account_key(account), &to);
+        }
+    }
+}
