@@ -2,7 +2,7 @@
  * (ledger/tables/inputs.h), and in both cases checked against the hash in the record. */
 #include "base/require.h"
 #include "ledger/apply.h"
-#include "ledger/origin.h"
+#include "ledger/query/origin.h"
 #include "ledger/tables/read.h"
 
 struct telling {

@@ -3,8 +3,8 @@
 
 #include "base/require.h"
 #include "ledger/govern_deed.h"
-#include "ledger/preview.h"
 #include "ledger/proposals.h"
+#include "ledger/query/backtest.h"
 #include "ledger/state/level.h"
 #include "ledger/state/outcome.h"
 #include "ledger/state/timers.h"
@@ -313,7 +313,8 @@ static bool dates_good(struct deed *d, const struct deed *asked)
     return d->clause == NULL;
 }
 
-/* A month that every node can try it on: what that gives is told to who asks (ledger/preview.h). */
+/* A month that every node can try it on: what that gives is told to who asks
+ * (ledger/query/backtest.h). */
 static bool trial_good(struct deed *d, const struct deed *asked)
 {
     int32_t from = 0;

@@ -1,5 +1,5 @@
 /* The schema of the reserved contract, from the tables by which its actions are decided. */
-#include "ledger/schema.h"
+#include "ledger/query/schema.h"
 
 #include "base/limits.h"
 #include "base/require.h"

@@ -539,8 +539,8 @@ struct ledger_facts {
  * read and its hash. */
 err ledger_examine(struct kv *kv, struct ledger_facts *ret, struct errtext *reterr) ERR_MUST_USE;
 
-/* What examinations learned of what only grows in one store (ledger/examine.c): digests, some 30
- * bytes for a thousand records. Used by one examination at a time. */
+/* What examinations learned of what only grows in one store (ledger/query/examine.c): digests, some
+ * 30 bytes for a thousand records. Used by one examination at a time. */
 struct ledger_sections;
 struct ledger_sections *ledger_sections_new(void);
 void ledger_sections_free(struct ledger_sections *s); /* accepts NULL */

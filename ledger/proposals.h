@@ -47,7 +47,7 @@ struct ledger_proposal {
     struct bytes institution;  /* that opened it */
     struct bytes action, args; /* of the reserved contract `ledger` */
     struct bytes note;
-    struct bytes trial;   /* "2026-07": a month to try a contract on (ledger/preview.h); or empty */
+    struct bytes trial;   /* "2026-07": a month to try a contract on (backtest.h); or empty */
     int64_t closes, from; /* Unix seconds; from 0: as soon as it is agreed */
     uint64_t position;    /* of the record that opened it */
     uint64_t opened_ns;

@@ -11,7 +11,7 @@
 #include "cli/authoring/stubs.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
-#include "ledger/schema.h"
+#include "ledger/query/schema.h"
 #include "ledger/state/level.h"
 #include "rules/model/civil.h"
 

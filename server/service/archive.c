@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "crypto/keyfile.h"
-#include "ledger/pages.h"
+#include "ledger/query/pages.h"
 #include "ledger/state/settings.h"
 #include "ledger/state/tree.h"
 #include "proto/service.h"

@@ -7,7 +7,7 @@
 #include "base/cursor.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/pages.h"
+#include "ledger/query/pages.h"
 #include "ledger/state/level.h"
 #include "ledger/state/measures.h"
 #include "proto/service.h"

@@ -1,5 +1,5 @@
 /* Contracts.Schema: which version is meant, and for which days it holds. */
-#include "ledger/schema.h"
+#include "ledger/query/schema.h"
 #include "ledger/state/contracts.h"
 #include "ledger/state/days.h"
 #include "ledger/state/level.h"

@@ -15,7 +15,7 @@
 #include "clients/core/request.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
-#include "ledger/schema.h"
+#include "ledger/query/schema.h"
 #include "proto/persons.h"
 #include "rules/model/civil.h"
 #include "tests/vectors/clients_json.h"

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "ledger/preview.h"
+#include "ledger/query/backtest.h"
 #include "ledger/state/erasures.h"
 #include "ledger/tables/families.h"
 #include "proto/block.h"

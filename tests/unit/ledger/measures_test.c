@@ -10,7 +10,7 @@
 #include <cmocka.h>
 
 #include "council.h"
-#include "ledger/preview.h"
+#include "ledger/query/backtest.h"
 #include "ledger/state/measures.h"
 #include "rules/rules.h"
 

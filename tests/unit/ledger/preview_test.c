@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "ledger/preview.h"
+#include "ledger/query/backtest.h"
 #include "world.h"
 
 enum { MEMBERS = 15, DAY = 86400 };

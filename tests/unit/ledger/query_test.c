@@ -11,7 +11,7 @@
 
 #include "crypto/merkle.h"
 #include "crypto/sha256.h"
-#include "ledger/pages.h"
+#include "ledger/query/pages.h"
 #include "ledger/state/institutions.h"
 #include "ledger/tables/accounts.h"
 #include "ledger/tables/read.h"

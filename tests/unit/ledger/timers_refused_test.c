@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "council.h"
-#include "ledger/preview.h"
+#include "ledger/query/backtest.h"
 #include "ledger/simulate.h"
 #include "ledger/state/timers_list.h"
 

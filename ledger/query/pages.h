@@ -2,8 +2,8 @@
  * ledger has it, which is quick; each call of more puts up to `count` items more into words, until
  * *ret_more is false. Blocks may be applied in between, and the state replaced by a later one. The
  * query and the arena stay the same. Errors as ledger_query_rows, ledger_query_statement. */
-#ifndef LEDGER_PAGES_H
-#define LEDGER_PAGES_H
+#ifndef LEDGER_QUERY_PAGES_H
+#define LEDGER_QUERY_PAGES_H
 
 #include "ledger/ledger.h"
 

@@ -1,4 +1,4 @@
-#include "ledger/preview.h"
+#include "ledger/query/backtest.h"
 
 #include <stdio.h>
 #include <stdlib.h>

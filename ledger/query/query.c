@@ -2,7 +2,7 @@
  * of what the block being applied holds in memory. */
 #include "base/cursor.h"
 #include "base/require.h"
-#include "ledger/pages.h"
+#include "ledger/query/pages.h"
 #include "ledger/state/record.h"
 #include "ledger/state/state.h"
 #include "ledger/tables/range.h"

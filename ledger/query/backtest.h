@@ -7,8 +7,8 @@
  *
  * Blocks may be applied between two steps. Who looks at it sees no person: groups under
  * PREVIEW_GROUP_MIN accounts are not told. Loop only. */
-#ifndef LEDGER_PREVIEW_H
-#define LEDGER_PREVIEW_H
+#ifndef LEDGER_QUERY_BACKTEST_H
+#define LEDGER_QUERY_BACKTEST_H
 
 #include "ledger/ledger.h"
 
@@ -86,7 +86,7 @@ struct preview_loss {
     char unit[64]; /* "": of every measure */
 };
 
-/* preview_groups.c: sorts the changes and tells them. */
+/* backtest_groups.c: sorts the changes and tells them. */
 err preview_groups(const struct rules_program *program, const struct preview_loss *loss,
                    struct preview_change *changes, size_t count, struct arena *a,
                    struct ledger_preview_result *ret, struct errtext *reterr) ERR_MUST_USE;

@@ -1,6 +1,6 @@
 /* Reads that walk whole tables: rows, accounts, contracts. */
 #include "base/require.h"
-#include "ledger/pages.h"
+#include "ledger/query/pages.h"
 #include "ledger/state/record.h"
 #include "ledger/state/state.h"
 #include "ledger/tables/range.h"

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "base/require.h"
-#include "ledger/preview.h"
+#include "ledger/query/backtest.h"
 #include "ledger/tables/read.h"
 #include "rules/model/num.h"
 #include "rules/rules.h"

@@ -1,4 +1,4 @@
-#include "ledger/schema.h"
+#include "ledger/query/schema.h"
 
 #include <string.h>
 

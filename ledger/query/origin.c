@@ -1,8 +1,8 @@
-#include "ledger/origin.h"
+#include "ledger/query/origin.h"
 
 #include "base/require.h"
 #include "crypto/sha256.h"
-#include "ledger/pages.h"
+#include "ledger/query/pages.h"
 #include "ledger/state/record.h"
 #include "ledger/state/stub.h"
 #include "ledger/tables/read.h"

@@ -2,8 +2,8 @@
  * `latest_version`, `today` and the contract's height is filled in: those are the ledger's to say.
  * Lists are in the arena, of which LEDGER_QUERY_ARENA_MAX bytes do; texts may be views into the
  * program. Pure; any thread. */
-#ifndef LEDGER_SCHEMA_H
-#define LEDGER_SCHEMA_H
+#ifndef LEDGER_QUERY_SCHEMA_H
+#define LEDGER_QUERY_SCHEMA_H
 
 #include "proto/schema.h"
 #include "rules/rules.h"
