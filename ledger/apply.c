@@ -10,13 +10,13 @@
 
 #include "base/require.h"
 #include "crypto/sha256.h"
-#include "ledger/charter.h"
 #include "ledger/decree.h"
 #include "ledger/state/govern.h"
 #include "ledger/state/outcome.h"
 #include "ledger/state/record.h"
 #include "ledger/state/state.h"
 #include "ledger/state/timers.h"
+#include "ledger/trust/charter.h"
 #include "rules/model/civil.h"
 
 /* Rejection of the events of an atomic request in which another one did not succeed. Clause 0 is

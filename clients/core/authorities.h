@@ -11,8 +11,8 @@
  *   {"ledger_id": "64 hex digits", "height": 1234, "charter": "log ...", "authorities": [
  *      {"institution": "ville", "fingerprint": "SHA-256, in hex", "certificate": "DER, in hex"}]}
  *
- * The charter says who takes part after that block (ledger/charter.h): with it the next one is
- * checked. Without it these authorities were not proved. */
+ * The charter says who takes part after that block (ledger/trust/charter.h): with it the next one
+ * is checked. Without it these authorities were not proved. */
 #ifndef CLIENTS_CORE_AUTHORITIES_H
 #define CLIENTS_CORE_AUTHORITIES_H
 

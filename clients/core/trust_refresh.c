@@ -4,7 +4,7 @@
 
 #include "clients/core/client.h"
 #include "crypto/sha256.h"
-#include "ledger/charter.h"
+#include "ledger/trust/charter.h"
 #include "proto/genesis.h"
 #include "proto/service.h"
 #include "verify/charter.h"

@@ -75,7 +75,7 @@
  * already; erase: 29.1 no such record, 29.2 of no contract's event, 29.3 erased already, 29.4 too
  * large, 29.5 its effects do not tell all, 29.6 too many in one block; timers: 30.1 none is kept
  * there, 30.2 other institutions run the contract. The contract's version is 1;
- * its text is the charter, from level 2 on (ledger/charter.h). */
+ * its text is the charter, from level 2 on (ledger/trust/charter.h). */
 #ifndef LEDGER_GOVERN_H
 #define LEDGER_GOVERN_H
 

@@ -1,4 +1,5 @@
-/* Operator.Charter: who takes part, proved to whoever has an earlier charter (ledger/charter.h).
+/* Operator.Charter: who takes part, proved to whoever has an earlier charter
+ * (ledger/trust/charter.h).
  *
  *   the charter that the caller has --> the newest checkpoint that it accepts --> the last change
  *     below that --> its record's receipt
@@ -7,9 +8,9 @@
  * taken, and the caller asks again with the charter that it got. */
 #include <string.h>
 
-#include "ledger/charter.h"
 #include "ledger/state/institutions.h"
 #include "ledger/state/tree.h"
+#include "ledger/trust/charter.h"
 #include "server/parts.h"
 #include "server/service/query.h"
 #include "server/service/receipts.h"

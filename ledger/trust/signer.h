@@ -1,6 +1,6 @@
 /* The keys that nodes sign heads with, as the lines of a policy (crypto/policy.h). */
-#ifndef LEDGER_SIGNER_H
-#define LEDGER_SIGNER_H
+#ifndef LEDGER_TRUST_SIGNER_H
+#define LEDGER_TRUST_SIGNER_H
 
 #include <stddef.h>
 #include <stdint.h>

@@ -1,4 +1,4 @@
-#include "ledger/signer.h"
+#include "ledger/trust/signer.h"
 
 #include <stdio.h>
 

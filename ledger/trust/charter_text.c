@@ -1,10 +1,10 @@
-#include "ledger/charter_text.h"
+#include "ledger/trust/charter_text.h"
 
 #include "base/hex.h"
 #include "base/require.h"
 #include "crypto/policy.h"
-#include "ledger/charter.h"
 #include "ledger/state/level.h"
+#include "ledger/trust/charter.h"
 #include "proto/genesis.h"
 
 /* ---- the text ---- */

@@ -3,11 +3,11 @@
 #include "base/hex.h"
 #include "base/require.h"
 #include "crypto/policy.h"
-#include "ledger/signer.h"
 #include "ledger/state/level.h"
 #include "ledger/state/state.h"
 #include "ledger/state/tree.h"
 #include "ledger/tables/read.h"
+#include "ledger/trust/signer.h"
 
 struct listing {
     struct signer keys[POLICY_LOGS_MAX];

@@ -9,8 +9,8 @@
  * names the hash of the text behind it: that of the seal. So the receipt of such a record proves
  * the charter to whoever holds an earlier one, and every charter leads to the next. The first one
  * follows from the founding document. Loop only. */
-#ifndef LEDGER_CHARTER_H
-#define LEDGER_CHARTER_H
+#ifndef LEDGER_TRUST_CHARTER_H
+#define LEDGER_TRUST_CHARTER_H
 
 #include "ledger/ledger.h"
 

@@ -1,11 +1,11 @@
 /* The text of a charter (charter.h) from those who take part. It knows no state, so that clients
  * link it without the database. */
-#ifndef LEDGER_CHARTER_TEXT_H
-#define LEDGER_CHARTER_TEXT_H
+#ifndef LEDGER_TRUST_CHARTER_TEXT_H
+#define LEDGER_TRUST_CHARTER_TEXT_H
 
 #include "base/limits.h"
 #include "crypto/sha256.h"
-#include "ledger/signer.h"
+#include "ledger/trust/signer.h"
 
 /* An institution that takes part. */
 struct member {

@@ -1,12 +1,12 @@
-#include "ledger/charter.h"
+#include "ledger/trust/charter.h"
 
 #include "base/require.h"
 #include "crypto/policy.h"
 #include "crypto/sha256.h"
-#include "ledger/charter_text.h"
 #include "ledger/state/record.h"
 #include "ledger/state/state.h"
 #include "ledger/state/tree.h"
+#include "ledger/trust/charter_text.h"
 
 /* ---- from the state ---- */
 
