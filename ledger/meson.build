@@ -1,11 +1,13 @@
 ledger_lib = static_library(
   'ledger',
   files(
-    'admit.c', 'apply.c', 'apply_stub.c', 'decree.c', 'explain.c', 'govern.c', 'govern_erase.c',
-    'govern_grants.c', 'govern_institutions.c', 'govern_names.c', 'govern_nodes.c',
-    'govern_parties.c', 'govern_proposals.c', 'govern_recover.c', 'govern_restore.c',
-    'govern_schema.c', 'govern_settings.c', 'govern_timers.c', 'open.c', 'proposals.c',
-    'read_observer.c', 'remake.c', 'request.c', 'simulate.c', 'voidblock.c',
+    'admit.c', 'apply.c', 'apply_stub.c', 'decree.c', 'explain.c', 'open.c', 'read_observer.c',
+    'remake.c', 'simulate.c', 'voidblock.c',
+    'governance/govern.c', 'governance/govern_erase.c', 'governance/govern_grants.c',
+    'governance/govern_institutions.c', 'governance/govern_names.c', 'governance/govern_nodes.c',
+    'governance/govern_parties.c', 'governance/govern_proposals.c', 'governance/govern_recover.c',
+    'governance/govern_restore.c', 'governance/govern_schema.c', 'governance/govern_settings.c',
+    'governance/govern_timers.c', 'governance/proposals.c', 'governance/request.c',
     'query/backtest.c', 'query/backtest_groups.c', 'query/examine.c', 'query/origin.c',
     'query/prove.c', 'query/query.c', 'query/query_list.c', 'query/schema.c', 'query/trial.c',
     'state/contracts.c', 'state/days.c', 'state/erasures.c', 'state/grants.c', 'state/headkeys.c',

@@ -35,8 +35,8 @@
  *   timer_retry {contract: text, position: int}      an officer of an institution whose party signs
  *                                            in that contract (from level 2 on)
  *
- * From level 2 on, what a majority decides can also be voted on (ledger/proposals.h); a governance
- * key of any institution signs. The threshold of each is that of its kind, then.
+ * From level 2 on, what a majority decides can also be voted on (ledger/governance/proposals.h); a
+ * governance key of any institution signs. The threshold of each is that of its kind, then.
  *   propose  {action: text, args: octets, closes: int [, from: int, note, trial: text]}
  *                                            Unix seconds; who signs it votes yes with it
  *   vote     {proposal: int, vote: text}     yes, no or abstain: of all institutions that sign

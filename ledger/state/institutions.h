@@ -1,6 +1,6 @@
 /* The institutions of a ledger, and the authorities (CAs) that certify for each. Genesis is their
  * first state; from level 2 on the institutions let another one join and leave, and each adds its
- * next authority and ends an old one (ledger/govern_institutions.c).
+ * next authority and ends an old one (ledger/governance/govern_institutions.c).
  *
  *   takes part   its governance key counts, and it counts in every majority
  *   left         nothing of it counts but the requests that its parties sign; its name is never

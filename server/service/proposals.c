@@ -1,5 +1,5 @@
 /* Proposals.List: what the institutions vote on, and what came of it. */
-#include "ledger/proposals.h"
+#include "ledger/governance/proposals.h"
 
 #include "base/clock.h"
 #include "base/cursor.h"

@@ -1,6 +1,6 @@
 /* Proposals.Trial: a proposed contract, tried on a month that is over. It is computed event by
  * event, in turns with other long reads, one trial at a time. */
-#include "ledger/proposals.h"
+#include "ledger/governance/proposals.h"
 #include "ledger/query/backtest.h"
 #include "rules/rules.h"
 #include "server/parts.h"

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "ledger/govern_forms.h"
+#include "ledger/governance/govern_forms.h"
 #include "ledger/state/contracts.h"
 #include "rules/access/owners_scan.h"
 #include "server/parts.h"

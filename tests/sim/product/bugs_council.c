@@ -1,6 +1,6 @@
 /* The planted bugs of institutions that decide together. */
-#include "ledger/govern_deed.h"
-#include "ledger/proposals.h"
+#include "ledger/governance/govern_deed.h"
+#include "ledger/governance/proposals.h"
 #include "ledger/state/institutions.h"
 #include "ledger/state/parties.h"
 #include "ledger/state/settings.h"

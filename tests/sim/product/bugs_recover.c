@@ -2,7 +2,7 @@
  * together. */
 #include "backup/recovery_source.h"
 #include "consensus/objects.h"
-#include "ledger/govern_deed.h"
+#include "ledger/governance/govern_deed.h"
 #include "ledger/state/headkeys.h"
 #include "ledger/state/recovery.h"
 #include "storage/logstore.h"

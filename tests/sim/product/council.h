@@ -1,7 +1,7 @@
-/* Institutions decide together (ledger/proposals.h) once the ledger is at level 2. Each proposes
- * other settings, votes, changes its mind, takes proposals back and lets dates pass, at any node,
- * until each request has its answer; some requests are wrong, and some are sent again. What must
- * come of it: council_book.h. */
+/* Institutions decide together (ledger/governance/proposals.h) once the ledger is at level 2. Each
+ * proposes other settings, votes, changes its mind, takes proposals back and lets dates pass, at
+ * any node, until each request has its answer; some requests are wrong, and some are sent again.
+ * What must come of it: council_book.h. */
 #ifndef TESTS_SIM_PRODUCT_COUNCIL_H
 #define TESTS_SIM_PRODUCT_COUNCIL_H
 

@@ -5,7 +5,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/proposals.h"
+#include "ledger/governance/proposals.h"
 #include "ledger/state/level.h"
 #include "ledger/state/settings.h"
 #include "tests/sim/product/council.h"

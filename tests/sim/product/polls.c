@@ -1,6 +1,6 @@
 #include "tests/sim/product/polls.h"
 
-#include "ledger/proposals.h"
+#include "ledger/governance/proposals.h"
 #include "ledger/state/level.h"
 #include "tests/sim/product/council_book.h"
 #include "tests/sim/product/keyring.h"

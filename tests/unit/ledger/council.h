@@ -2,7 +2,7 @@
 #ifndef TESTS_UNIT_LEDGER_COUNCIL_H
 #define TESTS_UNIT_LEDGER_COUNCIL_H
 
-#include "ledger/proposals.h"
+#include "ledger/governance/proposals.h"
 #include "world.h"
 
 enum { COUNCIL_MAX = 5 };

@@ -7,7 +7,7 @@
 #include "base/require.h"
 #include "crypto/ca_form.h"
 #include "crypto/sha256.h"
-#include "ledger/govern_deed.h"
+#include "ledger/governance/govern_deed.h"
 #include "ledger/state/outcome.h"
 
 /* ["authority_add","14",0,"ville","5e..."]: the SHA-256 of its DER */

@@ -2,7 +2,7 @@
 #ifndef LEDGER_GOVERN_DEED_H
 #define LEDGER_GOVERN_DEED_H
 
-#include "ledger/govern_forms.h"
+#include "ledger/governance/govern_forms.h"
 #include "ledger/state/govern.h"
 #include "ledger/state/state.h"
 

@@ -9,10 +9,10 @@
  *                        AGREED --that date--> EXECUTED or FAILED; EXPIRED if it is agreed no more
  *
  * The two dates are timers of the reserved contract `ledger`, so every node keeps them at the same
- * block. ledger/govern_proposals.c decides all of this; here is what is stored, in FAMILY_META
- * (docs/formats/state.md). */
-#ifndef LEDGER_PROPOSALS_H
-#define LEDGER_PROPOSALS_H
+ * block. ledger/governance/govern_proposals.c decides all of this; here is what is stored, in
+ * FAMILY_META (docs/formats/state.md). */
+#ifndef LEDGER_GOVERNANCE_PROPOSALS_H
+#define LEDGER_GOVERNANCE_PROPOSALS_H
 
 #include "ledger/ledger.h"
 

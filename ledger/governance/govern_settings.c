@@ -2,7 +2,7 @@
  * and members (ledger/state/settings.h, ledger/state/days.h, ledger/state/measures.h). */
 #include <stdlib.h>
 
-#include "ledger/govern_deed.h"
+#include "ledger/governance/govern_deed.h"
 #include "ledger/state/outcome.h"
 #include "ledger/state/settings.h"
 #include "rules/model/civil.h"

@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "base/require.h"
-#include "ledger/govern_deed.h"
+#include "ledger/governance/govern_deed.h"
 #include "ledger/state/outcome.h"
 
 /* The party of its governance keys; NULL: no such institution, or it has left. */

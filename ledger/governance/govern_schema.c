@@ -3,7 +3,7 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "ledger/govern_forms.h"
+#include "ledger/governance/govern_forms.h"
 #include "ledger/state/contracts.h"
 
 static const char *const TITLES[] = {

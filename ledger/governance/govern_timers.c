@@ -1,5 +1,5 @@
 /* A timer that was refused is fired again, or given up (ledger/state/timers.h). */
-#include "ledger/govern_deed.h"
+#include "ledger/governance/govern_deed.h"
 #include "ledger/state/outcome.h"
 #include "ledger/state/timers.h"
 

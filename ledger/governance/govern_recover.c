@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "ledger/govern_deed.h"
+#include "ledger/governance/govern_deed.h"
 #include "ledger/state/outcome.h"
 #include "ledger/state/recovery.h"
 

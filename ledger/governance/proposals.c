@@ -1,4 +1,4 @@
-#include "ledger/proposals.h"
+#include "ledger/governance/proposals.h"
 
 #include "base/cursor.h"
 #include "base/require.h"

@@ -5,7 +5,7 @@
 #include "base/name.h"
 #include "base/require.h"
 #include "crypto/sign.h"
-#include "ledger/govern_deed.h"
+#include "ledger/governance/govern_deed.h"
 #include "ledger/state/level.h"
 #include "ledger/state/names.h"
 #include "ledger/state/outcome.h"

@@ -1,5 +1,5 @@
 /* Who sees more than a contract's text gives, until a day (ledger/state/grants.h). */
-#include "ledger/govern_deed.h"
+#include "ledger/governance/govern_deed.h"
 #include "ledger/state/days.h"
 #include "ledger/state/grants.h"
 #include "ledger/state/outcome.h"

@@ -1,6 +1,6 @@
 /* A name that was taken wrongly, or that two institutions claim (ledger/state/names.h). */
 #include "base/name.h"
-#include "ledger/govern_deed.h"
+#include "ledger/governance/govern_deed.h"
 #include "ledger/state/names.h"
 #include "ledger/state/outcome.h"
 

@@ -6,7 +6,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/sha256.h"
-#include "ledger/govern_deed.h"
+#include "ledger/governance/govern_deed.h"
 #include "ledger/state/outcome.h"
 #include "ledger/state/record.h"
 #include "ledger/state/stored.h"

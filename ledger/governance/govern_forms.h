@@ -1,6 +1,6 @@
 /* The actions of the reserved contract `ledger` and what they take. */
-#ifndef LEDGER_GOVERN_FORMS_H
-#define LEDGER_GOVERN_FORMS_H
+#ifndef LEDGER_GOVERNANCE_GOVERN_FORMS_H
+#define LEDGER_GOVERNANCE_GOVERN_FORMS_H
 
 #include "rules/rules.h"
 

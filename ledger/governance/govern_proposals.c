@@ -1,9 +1,10 @@
-/* Institutions decide together: proposals, votes, and what comes of them (ledger/proposals.h). */
+/* Institutions decide together: proposals, votes, and what comes of them
+ * (ledger/governance/proposals.h). */
 #include <string.h>
 
 #include "base/require.h"
-#include "ledger/govern_deed.h"
-#include "ledger/proposals.h"
+#include "ledger/governance/govern_deed.h"
+#include "ledger/governance/proposals.h"
 #include "ledger/query/backtest.h"
 #include "ledger/state/level.h"
 #include "ledger/state/outcome.h"

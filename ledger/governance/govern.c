@@ -5,7 +5,7 @@
 #include "base/require.h"
 #include "base/utf8.h"
 #include "crypto/sign.h"
-#include "ledger/govern_deed.h"
+#include "ledger/governance/govern_deed.h"
 #include "ledger/state/level.h"
 #include "ledger/state/outcome.h"
 #include "ledger/state/settings.h"

@@ -5,7 +5,7 @@
 
 #include "base/name.h"
 #include "base/require.h"
-#include "ledger/govern_deed.h"
+#include "ledger/governance/govern_deed.h"
 #include "ledger/state/outcome.h"
 
 static const char *wish_name(enum ledger_wish wish)
