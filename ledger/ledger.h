@@ -167,7 +167,7 @@ struct ledger_admission {
     uint8_t request_hash[32];
     struct ledger_cost cost;
     bool governance;           /* every event is of the reserved contract `ledger` */
-    bool decree, raises_draft; /* it needs a block of its own, of version 2 (ledger/decree.h), */
+    bool decree, raises_draft; /* it needs a block of its own, of version 2 (decree.h), */
     uint32_t raises_to;        /* and raises the level to that; 0: it does not */
     /* OK: what a worker has still to verify before the request may be proposed. */
     uint8_t message[64]; /* what was signed: tag and digest of the body; message_size bytes */
@@ -423,7 +423,7 @@ err ledger_query_records(const struct ledger *l, const struct ledger_records_que
                          struct arena *a, struct ledger_records *ret,
                          struct errtext *reterr) ERR_MUST_USE;
 
-/* ---- decisions, told again (ledger/explain.c) ---- */
+/* ---- decisions, told again (ledger/apply/explain.c) ---- */
 
 struct ledger_explanation {
     struct ledger_record record;

@@ -3,7 +3,7 @@
  *
  *   u16 version | u64 height | 32 previous | u64 time_ns | u32 count | count x { u32 size | bytes }
  *
- * Version 1 is the ordinary one. Version 2 is a *decree* (ledger/decree.h): one request that
+ * Version 1 is the ordinary one. Version 2 is a *decree* (ledger/apply/decree.h): one request that
  * changes how blocks are judged from then on.
  *
  * Version 3 is an ordinary one as it is *stored* once requests of it were erased, and never stands

@@ -46,7 +46,7 @@
  *   keys_restore {institution: text, key: octets}    for one that has lost its governance keys: it
  *                                            has a week to object, with a key that it still has
  *
- * In a decree alone (ledger/decree.h); elsewhere they are no actions:
+ * In a decree alone (ledger/apply/decree.h); elsewhere they are no actions:
  *   level_raise {level: int [, draft: bool]}     governance keys of a majority of institutions
  *   recover {epoch, height: int, base, nodes: octets}    likewise (ledger/state/recovery.h)
  *

@@ -11,7 +11,7 @@
 #ifndef SERVER_CHECKPOINT_LAYOUT_WORK_H
 #define SERVER_CHECKPOINT_LAYOUT_WORK_H
 
-#include "ledger/remake.h"
+#include "ledger/apply/rebuild.h"
 #include "server/checkpoint/checkpoint_work.h"
 
 struct layout_plan {

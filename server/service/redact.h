@@ -3,7 +3,7 @@
 #ifndef SERVER_REDACT_H
 #define SERVER_REDACT_H
 
-#include "ledger/simulate.h"
+#include "ledger/apply/simulate.h"
 #include "server/service/sight.h"
 
 /* Drops the due timers of which the caller may read nothing: a dry run at a later time would list

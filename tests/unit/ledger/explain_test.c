@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "base/limits.h"
-#include "ledger/simulate.h"
+#include "ledger/apply/simulate.h"
 #include "ledger/tables/families.h"
 #include "rules/explain/explain.h"
 #include "rules/rules.h"

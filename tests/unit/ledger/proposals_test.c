@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "council.h"
-#include "ledger/simulate.h"
+#include "ledger/apply/simulate.h"
 #include "rules/rules.h"
 
 enum { ENERGIE, SOCIAL, VILLE };

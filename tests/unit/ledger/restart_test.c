@@ -10,7 +10,7 @@
 #include <stdlib.h>
 
 #include "base/hex.h"
-#include "ledger/remake.h"
+#include "ledger/apply/rebuild.h"
 #include "ledger/tables/accounts.h"
 #include "ledger/tables/families.h"
 #include "storage/dir.h"

@@ -9,8 +9,8 @@
 #include <string.h>
 
 #include "council.h"
+#include "ledger/apply/simulate.h"
 #include "ledger/query/backtest.h"
-#include "ledger/simulate.h"
 #include "ledger/state/timers_list.h"
 
 #define BONUS "test.bonus"

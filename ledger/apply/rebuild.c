@@ -1,4 +1,4 @@
-#include "ledger/remake.h"
+#include "ledger/apply/rebuild.h"
 
 #include <stdlib.h>
 #include <string.h>

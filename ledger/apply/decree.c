@@ -1,4 +1,4 @@
-#include "ledger/decree.h"
+#include "ledger/apply/decree.h"
 
 #include "base/require.h"
 #include "ledger/state/govern.h"

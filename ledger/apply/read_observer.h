@@ -1,7 +1,7 @@
 /* Wraps a contract store and reports the parties whose rows and balances an evaluation reads.
  * The outcome of a dry run depends on them even if it shows none, so they go to the access log. */
-#ifndef LEDGER_READ_OBSERVER_H
-#define LEDGER_READ_OBSERVER_H
+#ifndef LEDGER_APPLY_READ_OBSERVER_H
+#define LEDGER_APPLY_READ_OBSERVER_H
 
 #include "rules/rules.h"
 

@@ -5,8 +5,8 @@
  *   to     the second one: empty, or what an earlier call has left, whatever ended that
  *
  * No ledger is open on either. One thread; every other one may go on reading `from`. */
-#ifndef LEDGER_REMAKE_H
-#define LEDGER_REMAKE_H
+#ifndef LEDGER_APPLY_REBUILD_H
+#define LEDGER_APPLY_REBUILD_H
 
 #include "ledger/ledger.h"
 

@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "base/require.h"
-#include "ledger/decree.h"
+#include "ledger/apply/decree.h"
 #include "ledger/state/govern.h"
 #include "ledger/state/record.h"
 #include "ledger/state/state.h"

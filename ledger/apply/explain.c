@@ -1,7 +1,7 @@
 /* The trace of a decision that was recorded: read, or evaluated again from what the node kept
  * (ledger/tables/inputs.h), and in both cases checked against the hash in the record. */
 #include "base/require.h"
-#include "ledger/apply.h"
+#include "ledger/apply/apply.h"
 #include "ledger/query/origin.h"
 #include "ledger/tables/read.h"
 

@@ -1,6 +1,6 @@
 /* Dry runs: evaluates a request on the current state without recording it. */
-#ifndef LEDGER_SIMULATE_H
-#define LEDGER_SIMULATE_H
+#ifndef LEDGER_APPLY_SIMULATE_H
+#define LEDGER_APPLY_SIMULATE_H
 
 #include "ledger/ledger.h"
 

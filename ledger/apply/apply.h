@@ -1,5 +1,5 @@
-/* The parts of applying that a dry run shares (ledger/simulate.c): one event, one timer. For this
- * folder alone. */
+/* The parts of applying that a dry run shares (ledger/apply/simulate.c): one event, one timer. For
+ * this folder alone. */
 #ifndef LEDGER_APPLY_H
 #define LEDGER_APPLY_H
 

@@ -6,8 +6,8 @@
  * here it is one only if its action is accepted: signed by its threshold, and possible. A node that
  * proposes another one changes nothing, on any build. In an ordinary block these actions are
  * rejected, as they were by the first release. */
-#ifndef LEDGER_DECREE_H
-#define LEDGER_DECREE_H
+#ifndef LEDGER_APPLY_DECREE_H
+#define LEDGER_APPLY_DECREE_H
 
 #include "ledger/state/request.h"
 #include "ledger/state/state.h"

@@ -9,9 +9,9 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "ledger/apply.h"
-#include "ledger/read_observer.h"
-#include "ledger/simulate.h"
+#include "ledger/apply/apply.h"
+#include "ledger/apply/read_observer.h"
+#include "ledger/apply/simulate.h"
 #include "ledger/state/govern.h"
 #include "ledger/tables/read.h"
 

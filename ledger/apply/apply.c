@@ -6,11 +6,11 @@
  *
  * Nothing is visible before finish: rows, timers and balances lie in overlays, tables carry the
  * block's height, everything else is in the batch. */
-#include "ledger/apply.h"
+#include "ledger/apply/apply.h"
 
 #include "base/require.h"
 #include "crypto/sha256.h"
-#include "ledger/decree.h"
+#include "ledger/apply/decree.h"
 #include "ledger/state/govern.h"
 #include "ledger/state/outcome.h"
 #include "ledger/state/record.h"

@@ -1,4 +1,4 @@
-#include "ledger/read_observer.h"
+#include "ledger/apply/read_observer.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* A request that was erased, when the ledger is computed again: what its stub says was decided is
  * adopted. A stub that is not true gives other records than were signed, here or at its erasure. */
-#include "ledger/apply.h"
+#include "ledger/apply/apply.h"
 
 #include "ledger/state/stub.h"
 
