@@ -15,7 +15,7 @@
 #include "ledger/state/revoked.h"
 #include "ledger/state/tree.h"
 #include "net/tls.h"
-#include "server/expiry.h"
+#include "server/monitor/expiry.h"
 #include "server/parts.h"
 
 /* Certificate and key as read from their files. */

@@ -8,9 +8,9 @@
 #include <string.h>
 
 #include "base/version.h"
-#include "server/expiry.h"
 #include "server/frames.h"
 #include "server/gossip.h"
+#include "server/monitor/expiry.h"
 #include "server/parts.h"
 
 struct told *gossip_of(struct node *n, uint64_t id)

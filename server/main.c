@@ -15,8 +15,8 @@
 #include "server/checkpoint/layout.h"
 #include "server/config.h"
 #include "server/files.h"
+#include "server/monitor/systemd.h"
 #include "server/node.h"
-#include "server/notify.h"
 #include "server/reload.h"
 
 static const char HELP[] =

@@ -11,8 +11,6 @@
 #include "net/grpc.h"
 #include "net/loop.h"
 #include "net/peer.h"
-#include "server/alarms.h"
-#include "server/backups.h"
 #include "server/chain.h"
 #include "server/checkpoint/checkpoint.h"
 #include "server/checkpoint/purge.h"
@@ -23,8 +21,10 @@
 #include "server/heads/lies.h"
 #include "server/heads/marks.h"
 #include "server/members/members.h"
-#include "server/metrics.h"
-#include "server/pace.h"
+#include "server/monitor/alarms.h"
+#include "server/monitor/backup_age.h"
+#include "server/monitor/metrics.h"
+#include "server/monitor/pace.h"
 #include "server/refusal.h"
 #include "server/request/astray.h"
 #include "server/request/doubts.h"
@@ -50,7 +50,7 @@ struct garbled {
 struct heard {
     uint64_t id, received_ns; /* loop time */
     struct frame_alarms said;
-    unsigned wrong_seconds; /* its clock, until now (clocks.c) */
+    unsigned wrong_seconds; /* its clock, until now (clock_skew.c) */
 };
 
 struct query;
@@ -173,7 +173,7 @@ struct node {
     struct loop_timer second_timer, drain_timer; /* node.c */
     struct loop_timer beat_timer;                /* node.c: the service manager is waiting */
     struct raised raised[ALARMS_RAISED_MAX];     /* alarms.c */
-    struct heard heard[NODES_MAX];               /* status.c, clocks.c */
+    struct heard heard[NODES_MAX];               /* status.c, clock_skew.c */
 
     struct scrub *scrub; /* scrub.c; owned */
     struct backups backups;

@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "base/require.h"
-#include "server/metrics.h"
+#include "server/monitor/metrics.h"
 
 struct refusal refusal_of(enum reason reason, const char *fmt, ...)
 {

@@ -1,5 +1,5 @@
 # Alerts for Prometheus. Written by deploy/monitoring/make_rules.py from
-# server/alarm_list.h: change that one. docs/OPERATING.md explains each alarm.
+# server/monitor/alarm_list.h: change that one. docs/OPERATING.md explains each alarm.
 groups:
   - name: concordat-alarms
     rules:

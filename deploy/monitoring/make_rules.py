@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Writes concordat.rules.yml, the alerts for Prometheus: one for each alarm of a node, with the
-meaning and the remedy of server/alarm_list.h, or one for each of its steps, and those that only
+meaning and the remedy of server/monitor/alarm_list.h, or one for each of its steps, and those that only
 figures show.
 
 usage: deploy/monitoring/make_rules.py            writes the file
@@ -79,7 +79,7 @@ def alarms() -> list[tuple[str, str, str]]:
             (meaning, remedy)
     unknown = (CRITICAL | INFO | set(PATIENT)) - set(merged)
     if unknown:
-        raise SystemExit(f"make_rules.py: server/alarm_list.h has no {', '.join(sorted(unknown))}")
+        raise SystemExit(f"make_rules.py: server/monitor/alarm_list.h has no {', '.join(sorted(unknown))}")
     return [(name, *texts) for name, texts in merged.items()]
 
 
@@ -128,7 +128,7 @@ def alarm_rule(name: str, meaning: str, remedy: str) -> str:
 
 def rules() -> str:
     text = ("# Alerts for Prometheus. Written by deploy/monitoring/make_rules.py from\n"
-            "# server/alarm_list.h: change that one. docs/OPERATING.md explains each alarm.\n"
+            "# server/monitor/alarm_list.h: change that one. docs/OPERATING.md explains each alarm.\n"
             "groups:\n  - name: concordat-alarms\n    rules:\n")
     text += "".join(alarm_rule(*row) for row in alarms())
     text += "  - name: concordat-figures\n    rules:\n"

@@ -7,7 +7,7 @@
 #include "base/require.h"
 #include "server/checkpoint/checkpoint_work.h"
 #include "server/checkpoint/scrub.h"
-#include "server/notify.h"
+#include "server/monitor/systemd.h"
 #include "server/parts.h"
 
 static void drop_apply(struct node *n)

@@ -18,7 +18,7 @@
 #include "server/host.h"
 #include "server/members/handover.h"
 #include "server/memory.h"
-#include "server/notify.h"
+#include "server/monitor/systemd.h"
 #include "server/parts.h"
 
 #define AGAIN_NS (600 * NS_PER_S)          /* after a kill, or when there is no room */

@@ -18,7 +18,7 @@
 #include "server/checkpoint/repair.h"
 #include "server/host.h"
 #include "server/members/handover.h"
-#include "server/notify.h"
+#include "server/monitor/systemd.h"
 #include "server/parts.h"
 
 #define AGAIN_NS (10 * NS_PER_S) /* between two attempts to fetch */

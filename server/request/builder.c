@@ -4,10 +4,10 @@
 
 #include "base/require.h"
 #include "proto/block.h"
-#include "server/clocks.h"
 #include "server/disk.h"
 #include "server/host.h"
 #include "server/members/levels.h"
+#include "server/monitor/clock_skew.h"
 #include "server/parts.h"
 #include "server/request/apply.h"
 #include "server/request/submit.h"

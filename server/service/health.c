@@ -9,7 +9,7 @@
 #include "server/gossip.h"
 #include "server/host.h"
 #include "server/members/levels.h"
-#include "server/notify.h"
+#include "server/monitor/systemd.h"
 #include "server/parts.h"
 #include "server/service/status.h"
 

@@ -11,10 +11,10 @@
 #include "ledger/state/timers_list.h"
 #include "proto/service.h"
 #include "server/checkpoint/scrub.h"
-#include "server/clocks.h"
-#include "server/expiry.h"
 #include "server/gossip.h"
 #include "server/members/levels.h"
+#include "server/monitor/clock_skew.h"
+#include "server/monitor/expiry.h"
 #include "server/parts.h"
 #include "server/service/status.h"
 

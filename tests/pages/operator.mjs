@@ -15,7 +15,7 @@ function everyAlarmHasATitle(stage) {
   const names = (text, pattern) => new Set([...text.matchAll(pattern)].map(([, name]) => name));
   assert.deepEqual(
     names(read("pages/words.tsv"), /^operator\.alarm\.([a-z-]+)\t/gm),
-    names(read("server/alarm_list.h"), /X\(\w+, "([a-z-]+)"/g),
+    names(read("server/monitor/alarm_list.h"), /X\(\w+, "([a-z-]+)"/g),
   );
 }
 

@@ -32,8 +32,8 @@ CLEAN = {
     "docs/A.md": "# A page\n\n[b](B.md#a-b-c), `ledger/y.c`, `ledger/*.c`, `data/log`, `[x](y)`\n",
     "docs/B.md": "## A `b`, c\n\n[a](A.md), [here](#a-b-c), [far](https://example.org/x)\n",
     "docs/OPERATING.md": TABLE,
-    "server/alarm_list.h": ALARMS,
-    "server/z.c": '#include "server/alarm_list.h"\n',
+    "server/monitor/alarm_list.h": ALARMS,
+    "server/z.c": '#include "server/monitor/alarm_list.h"\n',
 }
 FAULTS = {
     "upward include": ("base/x.c", '#include "ledger/z.h"\n#include "base/x.h"\n', "only point down"),
@@ -58,19 +58,19 @@ FAULTS = {
     "dead anchor": ("docs/B.md", "## A b d\n", "has no heading #a-b-c"),
     "dead name": ("docs/B.md", "## A b c\n`ledger/gone.c`\n", "there is no ledger/gone.c"),
     "name of an alarm": ("docs/OPERATING.md", TABLE.replace("a-b", "a-d"),
-                         "OPERATING.md:4: server/alarm_list.h has no such alarm"),
+                         "OPERATING.md:4: server/monitor/alarm_list.h has no such alarm"),
     "meaning of an alarm": ("docs/OPERATING.md", TABLE.replace("it is so", "it is"),
-                            "md:4: instead of this line paste that of server/alarm_list.h:\n"
+                            "md:4: instead of this line paste that of server/monitor/alarm_list.h:\n"
                             "| `a-b` | under 60 or 7 days, or no time left: it is so | do this |\n"),
-    "step of an alarm": ("server/alarm_list.h", ALARMS.replace("60", "90"),
+    "step of an alarm": ("server/monitor/alarm_list.h", ALARMS.replace("60", "90"),
                          "| `a-b` | under 90 or 7 days, or no time left: it is so | do this |\n"),
-    "remedy of an alarm": ("server/alarm_list.h", ALARMS.replace("wait", "run"),
-                           "md:3: instead of this line paste that of server/alarm_list.h:\n"
+    "remedy of an alarm": ("server/monitor/alarm_list.h", ALARMS.replace("wait", "run"),
+                           "md:3: instead of this line paste that of server/monitor/alarm_list.h:\n"
                            "| `c` | why | run |\n"),
     "alarm that the page lacks": ("docs/OPERATING.md", TABLE.replace("| `c` | why | wait |\n", ""),
-                                  "md:2: below this line paste that of server/alarm_list.h:\n"
+                                  "md:2: below this line paste that of server/monitor/alarm_list.h:\n"
                                   "| `c` | why | wait |\n"),
-    "alarm that cannot be read": ("server/alarm_list.h", ALARMS.replace("CAUSE, ", "", 1),
+    "alarm that cannot be read": ("server/monitor/alarm_list.h", ALARMS.replace("CAUSE, ", "", 1),
                                   "a row is not X(CODE"),
     "mark": ("ledger/y.c", '#include "base/x.h"\n/* TO' + 'DO later */\n', "finish it"),
 }

@@ -66,7 +66,7 @@ FUNCTION_LINES_MAX = 70
 FILE_LINES_MAX = 700
 LINE_CHARS_MAX = 100
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../..")
-ALARM_LIST = "server/alarm_list.h"
+ALARM_LIST = "server/monitor/alarm_list.h"
 ALARM_PAGE = "docs/OPERATING.md"
 ALARM_HEAD = ["| alarm | meaning | mend |", "|---|---|---|"]
 

@@ -11,8 +11,8 @@
 #include "base/mem.h"
 #include "crypto/cert.h"
 #include "ledger/state/institutions.h"
-#include "server/clocks.h"
 #include "server/credentials.h"
+#include "server/monitor/clock_skew.h"
 #include "server/parts.h"
 
 enum { HERE = 1, GONE = 9 }; /* ids: in the ledger's table, and not any more */

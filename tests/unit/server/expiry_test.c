@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "server/expiry.h"
+#include "server/monitor/expiry.h"
 #include "server/parts.h"
 
 enum { HERE = 1, DAY_S = 86400 };

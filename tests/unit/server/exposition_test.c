@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "server/exposition.h"
+#include "server/monitor/prometheus.h"
 
 static void expect(struct buf *b, const char *text)
 {

@@ -13,7 +13,7 @@
 
 #include <cmocka.h>
 
-#include "server/notify.h"
+#include "server/monitor/systemd.h"
 
 enum { INTERVAL_US = 200000 };
 

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/clock.h"
-#include "server/pace.h"
+#include "server/monitor/pace.h"
 
 enum { LEADER = 2, TERM = 5 };
 

@@ -1,11 +1,11 @@
 /* What ends on a day that is known, authorities and certificates: who has to act is told in good
- * time, and anew at each step of EXPIRY_STEPS (server/alarm_list.h). */
-#ifndef SERVER_EXPIRY_H
-#define SERVER_EXPIRY_H
+ * time, and anew at each step of EXPIRY_STEPS (server/monitor/alarm_list.h). */
+#ifndef SERVER_MONITOR_EXPIRY_H
+#define SERVER_MONITOR_EXPIRY_H
 
 #include <stdint.h>
 
-#include "server/alarms.h"
+#include "server/monitor/alarms.h"
 
 /* How much a step weighs for monitors, as the alerts of deploy/monitoring say it. */
 enum expiry_weight { EXPIRY_INFO, EXPIRY_WARNING, EXPIRY_CRITICAL };

@@ -1,6 +1,6 @@
 /* The address for those who watch this node: HTTP, `metrics:` in node.yaml. */
-#ifndef SERVER_METRICS_PORT_H
-#define SERVER_METRICS_PORT_H
+#ifndef SERVER_MONITOR_METRICS_PORT_H
+#define SERVER_MONITOR_METRICS_PORT_H
 
 #include "base/err.h"
 

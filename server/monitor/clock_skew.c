@@ -1,4 +1,4 @@
-#include "server/clocks.h"
+#include "server/monitor/clock_skew.h"
 
 #include <stdlib.h>
 #include <string.h>

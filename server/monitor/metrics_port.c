@@ -1,4 +1,4 @@
-#include "server/metrics_port.h"
+#include "server/monitor/metrics_port.h"
 
 #include "base/log.h"
 #include "net/address.h"

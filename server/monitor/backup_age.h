@@ -1,8 +1,8 @@
 /* How old the last backup is that was proved, as its directory says (`backups:`). That may be on
  * another machine's disk, which can hang: a thread of the pool for names reads it, and one only.
  * Loop thread. */
-#ifndef SERVER_BACKUPS_H
-#define SERVER_BACKUPS_H
+#ifndef SERVER_MONITOR_BACKUP_AGE_H
+#define SERVER_MONITOR_BACKUP_AGE_H
 
 #include "net/pool.h"
 #include "storage/proved.h"

@@ -1,4 +1,4 @@
-#include "server/expiry.h"
+#include "server/monitor/expiry.h"
 
 #include <stdio.h>
 

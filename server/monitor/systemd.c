@@ -1,4 +1,4 @@
-#include "server/notify.h"
+#include "server/monitor/systemd.h"
 
 #include <errno.h>
 #include <pthread.h>

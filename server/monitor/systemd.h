@@ -2,8 +2,8 @@
  * NOTIFY_SOCKET names (sd_notify(3)). Without one, nothing here does anything. Written here rather
  * than linked: it is one sendto, and libsystemd would bring a cipher library and three compressors
  * into a process that holds keys. */
-#ifndef SERVER_NOTIFY_H
-#define SERVER_NOTIFY_H
+#ifndef SERVER_MONITOR_SYSTEMD_H
+#define SERVER_MONITOR_SYSTEMD_H
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -1,4 +1,4 @@
-#include "server/exposition.h"
+#include "server/monitor/prometheus.h"
 
 #include <stdio.h>
 

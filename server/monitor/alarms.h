@@ -1,12 +1,12 @@
 /* Alarms that events raise: one for each (code, node), until the cause is provably gone. */
-#ifndef SERVER_ALARMS_H
-#define SERVER_ALARMS_H
+#ifndef SERVER_MONITOR_ALARMS_H
+#define SERVER_MONITOR_ALARMS_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
 #include "base/bytes.h"
-#include "server/alarm_list.h"
+#include "server/monitor/alarm_list.h"
 
 struct arena;
 struct ledger_node;

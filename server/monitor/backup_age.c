@@ -1,4 +1,4 @@
-#include "server/backups.h"
+#include "server/monitor/backup_age.h"
 
 #include <stdio.h>
 #include <stdlib.h>

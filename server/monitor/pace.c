@@ -1,4 +1,4 @@
-#include "server/pace.h"
+#include "server/monitor/pace.h"
 
 #include "base/clock.h"
 #include "base/require.h"

@@ -1,4 +1,4 @@
-#include "server/metrics.h"
+#include "server/monitor/metrics.h"
 
 #include <dirent.h>
 #include <math.h>
@@ -13,8 +13,8 @@
 #include "base/version.h"
 #include "ledger/state/institutions.h"
 #include "proto/service.h"
-#include "server/clocks.h"
-#include "server/exposition.h"
+#include "server/monitor/clock_skew.h"
+#include "server/monitor/prometheus.h"
 #include "server/parts.h"
 #include "server/service/status.h"
 #include "server/services.h"

@@ -1,6 +1,6 @@
 /* Prometheus' text format 0.0.4: families of samples, each with its help. Pure. */
-#ifndef SERVER_EXPOSITION_H
-#define SERVER_EXPOSITION_H
+#ifndef SERVER_MONITOR_PROMETHEUS_H
+#define SERVER_MONITOR_PROMETHEUS_H
 
 #include "base/buf.h"
 #include "storage/latency.h"

@@ -1,8 +1,8 @@
 /* The figures of a node for monitoring. What happens is counted here, in memory; whatever status
  * knows is read when somebody asks. docs/OPERATING.md has the list; names and labels are a promise:
  * dashboards and alerts of others use them. Loop thread only. */
-#ifndef SERVER_METRICS_H
-#define SERVER_METRICS_H
+#ifndef SERVER_MONITOR_METRICS_H
+#define SERVER_MONITOR_METRICS_H
 
 #include "base/buf.h"
 #include "net/grpc.h"

@@ -10,8 +10,8 @@
  *   CAUSE    whoever raised it clears it once the cause is gone; else the node starts anew
  *   MEMBER   the same, or the node concerned has left the ledger's table
  *   QUIET    the same, or it was not raised again for ALARM_CLOCK_NS */
-#ifndef SERVER_ALARM_LIST_H
-#define SERVER_ALARM_LIST_H
+#ifndef SERVER_MONITOR_ALARM_LIST_H
+#define SERVER_MONITOR_ALARM_LIST_H
 
 /* Of what ends on a day that is known: an alarm about it is new when fewer days are left than a row
  * says, and weighs as much for monitors. 0: it has ended. */

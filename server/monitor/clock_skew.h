@@ -5,8 +5,8 @@
  *
  * That is for alarms alone. A leader's stamps are bounded by consensus_median_clock, which also
  * knows the clocks of older builds. */
-#ifndef SERVER_CLOCKS_H
-#define SERVER_CLOCKS_H
+#ifndef SERVER_MONITOR_CLOCK_SKEW_H
+#define SERVER_MONITOR_CLOCK_SKEW_H
 
 #include <stdbool.h>
 #include <stddef.h>
