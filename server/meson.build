@@ -1,14 +1,15 @@
 server_lib = static_library(
   'server',
   files(
-    'chain.c', 'check.c', 'config.c', 'credentials.c', 'disk.c', 'files.c', 'frames.c',
-    'genesis_files.c', 'gossip.c', 'host.c', 'memory.c', 'node.c', 'refusal.c', 'reload.c',
-    'resume.c', 'services.c',
+    'chain.c', 'credentials.c', 'disk.c', 'frames.c', 'gossip.c', 'host.c', 'node.c', 'refusal.c',
+    'reload.c', 'resume.c', 'services.c',
     'checkpoint/checkpoint.c', 'checkpoint/checkpoint_agree.c', 'checkpoint/checkpoint_fetch.c',
     'checkpoint/checkpoint_install.c', 'checkpoint/checkpoint_serve.c',
     'checkpoint/checkpoint_work.c', 'checkpoint/layout.c', 'checkpoint/layout_work.c',
     'checkpoint/manifest.c', 'checkpoint/purge.c', 'checkpoint/purged.c', 'checkpoint/repair.c',
     'checkpoint/scrub.c',
+    'config/check.c', 'config/config.c', 'config/fd_limit.c', 'config/genesis_files.c',
+    'config/memory_limit.c',
     'heads/evidence.c', 'heads/heads.c', 'heads/heads_keep.c', 'heads/heads_note.c',
     'heads/heads_plan.c', 'heads/heads_store.c', 'heads/lies.c', 'heads/marks.c',
     'members/bootstrap.c', 'members/disks.c', 'members/handover.c', 'members/identity.c',

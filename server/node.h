@@ -4,7 +4,7 @@
 #define SERVER_NODE_H
 
 #include "base/err.h"
-#include "server/config.h"
+#include "server/config/config.h"
 
 struct node;
 

@@ -14,7 +14,7 @@
 #include "server/chain.h"
 #include "server/checkpoint/checkpoint.h"
 #include "server/checkpoint/purge.h"
-#include "server/config.h"
+#include "server/config/config.h"
 #include "server/frames.h"
 #include "server/gossip.h"
 #include "server/heads/heads.h"

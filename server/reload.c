@@ -13,8 +13,8 @@
 #include <unistd.h>
 
 #include "base/log.h"
+#include "server/config/fd_limit.h"
 #include "server/credentials.h"
-#include "server/files.h"
 #include "server/parts.h"
 
 enum { ANSWER_MS = 30000 };

@@ -10,7 +10,7 @@
 #define SERVER_RELOAD_H
 
 #include "base/err.h"
-#include "server/config.h"
+#include "server/config/config.h"
 
 struct node;
 

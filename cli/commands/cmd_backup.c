@@ -16,8 +16,8 @@
 #include "cli/recovery/archive.h"
 #include "crypto/keyfile.h"
 #include "proto/genesis.h"
-#include "server/config.h"
-#include "server/genesis_files.h"
+#include "server/config/config.h"
+#include "server/config/genesis_files.h"
 
 enum {
     RATE_MIB = 64,

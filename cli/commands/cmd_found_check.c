@@ -18,9 +18,9 @@
 #include "net/loop.h"
 #include "net/peer.h"
 #include "net/pool.h"
-#include "server/config.h"
+#include "server/config/config.h"
+#include "server/config/genesis_files.h"
 #include "server/frames.h"
-#include "server/genesis_files.h"
 
 enum {
     WAIT_S = 600,   /* for the others to begin: they were told by mail or telephone */

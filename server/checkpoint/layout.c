@@ -14,10 +14,10 @@
 #include "base/require.h"
 #include "ledger/state/level.h"
 #include "server/checkpoint/layout_work.h"
+#include "server/config/memory_limit.h"
 #include "server/gossip.h"
 #include "server/host.h"
 #include "server/members/handover.h"
-#include "server/memory.h"
 #include "server/monitor/systemd.h"
 #include "server/parts.h"
 

@@ -10,7 +10,7 @@
 #ifndef SERVER_CHECKPOINT_LAYOUT_H
 #define SERVER_CHECKPOINT_LAYOUT_H
 
-#include "server/config.h"
+#include "server/config/config.h"
 #include "storage/logstore.h"
 
 struct node;

@@ -4,7 +4,7 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "server/memory.h"
+#include "server/config/memory_limit.h"
 #include "storage/kv.h"
 #include "storage/tree.h"
 

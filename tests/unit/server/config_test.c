@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "server/config.h"
+#include "server/config/config.h"
 
 #define WHOLE                                                                                      \
     "institution: ville\nnode: ville\ndata: data\ngenesis: /g.bin\ngenesis_signatures: g.sig\n"    \

@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "base/limits.h"
-#include "server/files.h"
+#include "server/config/fd_limit.h"
 
 static void the_node_comes_first(void **state)
 {

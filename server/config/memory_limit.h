@@ -1,7 +1,7 @@
 /* How much memory this process may take: what node.yaml says, else what its container or service
  * allows, at most MEMORY_MIB. Caches and buffers are cut to fit it. */
-#ifndef SERVER_MEMORY_H
-#define SERVER_MEMORY_H
+#ifndef SERVER_CONFIG_MEMORY_LIMIT_H
+#define SERVER_CONFIG_MEMORY_LIMIT_H
 
 #include <stdint.h>
 

@@ -1,4 +1,4 @@
-#include "server/config.h"
+#include "server/config/config.h"
 
 #include <errno.h>
 #include <stdbool.h>
@@ -11,7 +11,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "server/config_keys.h"
+#include "server/config/config_keys.h"
 
 enum kind { KIND_TEXT, KIND_PATH, KIND_U32, KIND_U64, KIND_LEVEL };
 enum { NEEDED = 0, OPTIONAL = 1 };

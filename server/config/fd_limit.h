@@ -1,6 +1,6 @@
 /* Descriptors of this process: what keeps the ledger alive has its own, clients share the rest. */
-#ifndef SERVER_FILES_H
-#define SERVER_FILES_H
+#ifndef SERVER_CONFIG_FD_LIMIT_H
+#define SERVER_CONFIG_FD_LIMIT_H
 
 #include <stdint.h>
 

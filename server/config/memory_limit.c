@@ -1,4 +1,4 @@
-#include "server/memory.h"
+#include "server/config/memory_limit.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-#include "server/genesis_files.h"
+#include "server/config/genesis_files.h"
 
 #include <stdio.h>
 

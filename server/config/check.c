@@ -14,7 +14,7 @@
 #include "crypto/sign.h"
 #include "net/address.h"
 #include "net/tls.h"
-#include "server/genesis_files.h"
+#include "server/config/genesis_files.h"
 #include "server/members/bootstrap.h"
 
 enum { CHECK_ARENA = 8 << 20 };

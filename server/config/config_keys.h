@@ -4,8 +4,8 @@
  *
  * A row: name, kind, whether it must be there, least and most of a number, value, meaning. The
  * value stands in the example; "": the default that config.c gives to the field. */
-#ifndef SERVER_CONFIG_KEYS_H
-#define SERVER_CONFIG_KEYS_H
+#ifndef SERVER_CONFIG_CONFIG_KEYS_H
+#define SERVER_CONFIG_CONFIG_KEYS_H
 
 #include "base/limits.h"
 

@@ -1,4 +1,4 @@
-#include "server/files.h"
+#include "server/config/fd_limit.h"
 
 #include <errno.h>
 #include <string.h>
@@ -7,7 +7,7 @@
 #include "base/limits.h"
 #include "base/log.h"
 #include "base/require.h"
-#include "server/config.h"
+#include "server/config/config.h"
 
 err files_clients(uint64_t files, uint32_t own, uint32_t wanted, uint32_t *ret_clients,
                   struct errtext *reterr)
