@@ -1,6 +1,6 @@
 /* Sight beyond what a contract's text gives, which the institutions grant a party until a day: a
  * reviewing office reads a table, an auditor takes whole blocks. It counts for whoever asks a node
- * (server/service/sight.h), so that no decision rests on it.
+ * (server/access/access_control.h), so that no decision rests on it.
  *
  * Stored in FAMILY_META under "grant/", party, 00, contract, 00, place: u8 version, u64 height, u32
  * last day. Loop only. */

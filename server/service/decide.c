@@ -12,11 +12,11 @@
 #include "proto/envelope.h"
 #include "proto/service.h"
 #include "rules/explain/explain.h"
+#include "server/access/redact.h"
 #include "server/parts.h"
 #include "server/service/answers.h"
 #include "server/service/decide.h"
 #include "server/service/query.h"
-#include "server/service/redact.h"
 
 enum decide_state { DECIDE_READING, DECIDE_QUEUED };
 

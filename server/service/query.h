@@ -9,8 +9,8 @@
 #include "ledger/ledger.h"
 #include "net/grpc.h"
 #include "proto/service.h"
+#include "server/access/access_control.h"
 #include "server/refusal.h"
-#include "server/service/sight.h"
 
 struct node;
 struct marks_wait;

@@ -8,8 +8,8 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "proto/reflection.h"
+#include "server/access/sessions.h"
 #include "server/refusal.h"
-#include "server/service/sessions.h"
 
 struct reflection {
     struct buf waiting; /* questions, each with its size before it */

@@ -1,12 +1,12 @@
 /* Which records a watcher has asked for. A filter only takes away from what the caller sees: it
- * looks at effects after sight.h has chosen them, and has no say in how far a message gets, so that
- * no position tells of a record that matched and is not shown. Loop thread only. */
+ * looks at effects after access_control.h has chosen them, and has no say in how far a message
+ * gets, so that no position tells of a record that matched and is not shown. Loop thread only. */
 #ifndef SERVER_WATCH_FILTER_H
 #define SERVER_WATCH_FILTER_H
 
 #include "base/arena.h"
 #include "proto/service.h"
-#include "server/service/sight.h"
+#include "server/access/access_control.h"
 
 struct watch_names {
     struct bytes *items;

@@ -11,7 +11,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "server/service/looks_store.h"
+#include "server/access/access_log_store.h"
 #include "storage/dir.h"
 
 #define DAY(n) ((20000 + (n)) * LOOKS_DAY_NS)

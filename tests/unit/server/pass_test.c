@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "server/service/pass.h"
+#include "server/access/session_token.h"
 
 static void names_of_all_lengths_come_back(void **state)
 {

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "server/service/trails.h"
+#include "server/access/access_log_dedup.h"
 
 static const struct trail_name CLERK = {"ville", "client", "desk", LOOK_ROWS, {NULL, 0}};
 

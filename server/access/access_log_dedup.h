@@ -3,8 +3,8 @@
  * in one note about everybody, so that a billing run costs little memory and disk.
  *
  * What is forgotten here is noted again, never left out. One thread. */
-#ifndef SERVER_TRAILS_H
-#define SERVER_TRAILS_H
+#ifndef SERVER_ACCESS_ACCESS_LOG_DEDUP_H
+#define SERVER_ACCESS_ACCESS_LOG_DEDUP_H
 
 #include "base/buf.h"
 #include "base/clock.h"
@@ -40,7 +40,7 @@ struct trails {
     struct trail_known *slots; /* owned: parties and accounts of all trails; NULL: no trail yet */
     struct buf names;          /* of these */
     size_t known;              /* these and the trails */
-    struct buf notes;          /* new ones, as looks_store.h has them: the owner takes them away */
+    struct buf notes;          /* new ones, as access_log_store.h has them: the owner takes them away */
     bool lost;                 /* one found no room there */
 };
 

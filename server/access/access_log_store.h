@@ -7,8 +7,8 @@
  *
  * A new file begins at each start, after a failed write, after a day, and at LOOKS_FILE_BYTES:
  * nothing is ever written behind a torn note. One thread at a time, which waits for the disk. */
-#ifndef SERVER_LOOKS_STORE_H
-#define SERVER_LOOKS_STORE_H
+#ifndef SERVER_ACCESS_ACCESS_LOG_STORE_H
+#define SERVER_ACCESS_ACCESS_LOG_STORE_H
 
 #include "base/limits.h"
 #include "proto/persons.h"

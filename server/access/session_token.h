@@ -4,8 +4,8 @@
  *   base64 of: u8 kind | u64 time | u32 key | party | 32 HMAC-SHA-256 of all before it
  *
  * Pure; any thread. */
-#ifndef SERVER_PASS_H
-#define SERVER_PASS_H
+#ifndef SERVER_ACCESS_SESSION_TOKEN_H
+#define SERVER_ACCESS_SESSION_TOKEN_H
 
 #include "base/limits.h"
 #include "crypto/hmac.h"

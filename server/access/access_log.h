@@ -1,16 +1,16 @@
 /* Who looked at whose data through this node, and Persons.Looks, which tells the person.
  *
- *   sight.c shows data --> trails.h: is it new? --> once a second, a thread --> looks_store.h
+ *   access_control.c shows data --> access_log_dedup.h: is it new? --> once a second, a thread --> access_log_store.h
  *
  * No read waits for its note: a crash loses those of the last second, and what a disk does not
  * take is told as lost. From level 2 of the ledger on. Loop thread only. */
-#ifndef SERVER_LOOKS_H
-#define SERVER_LOOKS_H
+#ifndef SERVER_ACCESS_ACCESS_LOG_H
+#define SERVER_ACCESS_ACCESS_LOG_H
 
 #include "net/grpc.h"
 #include "net/pool.h"
-#include "server/service/looks_store.h"
-#include "server/service/trails.h"
+#include "server/access/access_log_dedup.h"
+#include "server/access/access_log_store.h"
 
 struct node;
 

@@ -1,4 +1,4 @@
-#include "server/service/redact.h"
+#include "server/access/redact.h"
 
 #include <string.h>
 

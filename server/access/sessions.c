@@ -1,4 +1,4 @@
-#include "server/service/sessions.h"
+#include "server/access/sessions.h"
 
 #include <stdio.h>
 

@@ -7,19 +7,19 @@
  *   a session      with either: a person sees what concerns that one party, an auditor what the
  *                  institutions have granted it (sessions.h)
  *
- * What is shown of a party is noted for it (looks.h), unless the books are open to the caller.
+ * What is shown of a party is noted for it (access_log.h), unless the books are open to the caller.
  *
  * Names of contracts, positions, counts and times are no secret. Loop thread only. */
-#ifndef SERVER_SIGHT_H
-#define SERVER_SIGHT_H
+#ifndef SERVER_ACCESS_ACCESS_CONTROL_H
+#define SERVER_ACCESS_ACCESS_CONTROL_H
 
 #include "base/limits.h"
 #include "ledger/ledger.h"
 #include "net/grpc.h"
 #include "rules/access/filter.h"
+#include "server/access/access_log_dedup.h"
+#include "server/access/session_token.h"
 #include "server/refusal.h"
-#include "server/service/pass.h"
-#include "server/service/trails.h"
 
 struct node;
 struct watch_entry;

@@ -1,11 +1,11 @@
-#include "server/service/trails.h"
+#include "server/access/access_log_dedup.h"
 
 #include <stdlib.h>
 
 #include "base/crc32c.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "server/service/looks_store.h"
+#include "server/access/access_log_store.h"
 
 enum { KEY_SIZE = 1 + 4 * (NAME_BYTES_MAX + 1) };
 

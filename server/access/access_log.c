@@ -1,4 +1,4 @@
-#include "server/service/looks.h"
+#include "server/access/access_log.h"
 
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-#include "server/service/pass.h"
+#include "server/access/session_token.h"
 
 #include "base/buf.h"
 #include "base/cursor.h"

@@ -1,11 +1,12 @@
 /* Sessions of parties that prove themselves by their key (concordat/v1/persons.proto): how they
- * open, which calls they may make, when they end. What they see is in sight.h. Loop thread only. */
-#ifndef SERVER_SESSIONS_H
-#define SERVER_SESSIONS_H
+ * open, which calls they may make, when they end. What they see is in access_control.h. Loop thread
+ * only. */
+#ifndef SERVER_ACCESS_SESSIONS_H
+#define SERVER_ACCESS_SESSIONS_H
 
 #include "net/grpc.h"
+#include "server/access/session_token.h"
 #include "server/refusal.h"
-#include "server/service/pass.h"
 
 struct node;
 

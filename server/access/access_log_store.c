@@ -1,4 +1,4 @@
-#include "server/service/looks_store.h"
+#include "server/access/access_log_store.h"
 
 #include <endian.h>
 #include <errno.h>

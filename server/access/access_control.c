@@ -1,4 +1,4 @@
-#include "server/service/sight.h"
+#include "server/access/access_control.h"
 
 #include <string.h>
 
