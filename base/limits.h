@@ -238,9 +238,10 @@ enum {
     DIGESTS_KEPT = 8192,              /* by height, to compare with what others said a second ago */
 };
 #define APPLY_SLICE_NS (UINT64_C(5) * 1000000)       /* then the loop turns: heartbeats go first */
-/* Long reads while somebody writes (server/service/lane.h). A request waits for some six turns of
- * the loop: pieces of 0.3 ms add a millisecond or two. With two parts of rest to one of work even
- * many readers take a third of the loop; a dry run of 100 ms must not shut the lane for long. */
+/* Long reads while somebody writes (server/service/read_scheduler.h). A request waits for some six
+ * turns of the loop: pieces of 0.3 ms add a millisecond or two. With two parts of rest to one of
+ * work even many readers take a third of the loop; a dry run of 100 ms must not shut the lane for
+ * long. */
 #define LANE_SLICE_NS (UINT64_C(300) * 1000)
 #define LANE_REST 2
 #define LANE_REST_NS_MAX (UINT64_C(50) * 1000000)

@@ -35,8 +35,8 @@
 #include "server/request/outcome.h"
 #include "server/request/queue.h"
 #include "server/request/verify.h"
-#include "server/service/hours.h"
-#include "server/service/lane.h"
+#include "server/service/hourly_counts.h"
+#include "server/service/read_scheduler.h"
 #include "server/service/reads.h"
 #include "storage/kv.h"
 #include "storage/logstore.h"
@@ -138,9 +138,9 @@ struct node {
         size_t large_count; /* open queries of over QUERY_BYTES_MAX */
         struct query *first, **last;
         struct loop_task task;
-        const void *trial; /* trials.c: the one that is computed; NULL: none */
+        const void *trial; /* backtest.c: the one that is computed; NULL: none */
     } long_queries;
-    struct lane lane; /* lane.c */
+    struct lane lane; /* read_scheduler.c */
 
     /* decide.c */
     struct decide_queue {

@@ -1,6 +1,7 @@
 /* Contracts.Simulate and Contracts.Explain: decisions tried, and told again. Each may take as long
  * as the dearest event, so they do not run where they arrive: they stand in a short queue, and one
- * runs a turn (lane.h), between which heartbeats and blocks go on. Beyond the queue: BUSY.
+ * runs a turn (read_scheduler.h), between which heartbeats and blocks go on. Beyond the queue:
+ * BUSY.
  *
  *   call --decode--> read (linearizable, or not if local) --> queue --> one a turn --> reply */
 #include <stdlib.h>

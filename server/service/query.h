@@ -27,8 +27,9 @@ struct query_kind {
     void (*permit)(const struct sight *who, void *request, struct refusal *no);
     err (*serve)(struct node *n, const void *request, struct arena *a, struct buf *reply,
                  struct refusal *no, struct errtext *reterr);
-    /* NULL, or called before all else, in turns with other long reads (lane.h), until *ret_more is
-     * false: it reads some 0.1 ms worth at a time into its request. An err as of serve. */
+    /* NULL, or called before all else, in turns with other long reads (read_scheduler.h), until
+     * *ret_more is false: it reads some 0.1 ms worth at a time into its request. An err as of
+     * serve. */
     err (*piece)(struct node *n, void *request, struct arena *a, bool *ret_more,
                  struct errtext *reterr);
     /* NULL, or called before serve. True: end marks are gathered first; size, account and end of
@@ -91,7 +92,7 @@ extern const size_t RECEIPT_KIND_COUNT;
 /* Those of balances.c, rows.c, statement.c and timers.c. */
 extern const struct query_kind BALANCES_KIND, ROWS_KIND, STATEMENT_KIND, TIMERS_KIND;
 
-/* Those of proposals.c and trials.c. */
+/* Those of proposals.c and backtest.c. */
 extern const struct query_kind PROPOSALS_KIND, TRIAL_KIND;
 
 /* That of trial_balance.c. */

@@ -9,7 +9,7 @@
 #include "base/arena.h"
 #include "base/clock.h"
 #include "proto/service.h"
-#include "server/service/hours.h"
+#include "server/service/hourly_counts.h"
 #include "world.h"
 
 #define HOUR_NS (UINT64_C(3600) * NS_PER_S)

@@ -1,4 +1,4 @@
-#include "server/service/lane.h"
+#include "server/service/read_scheduler.h"
 
 #include <string.h>
 

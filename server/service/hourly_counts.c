@@ -1,4 +1,4 @@
-#include "server/service/hours.h"
+#include "server/service/hourly_counts.h"
 
 #include "base/arena.h"
 #include "base/clock.h"

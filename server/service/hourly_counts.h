@@ -1,7 +1,7 @@
 /* The last day for Operator.Status: records by the hour, counted in the ledger itself, so that a
  * node also knows the hours in which it was away. Loop thread only. */
-#ifndef SERVER_SERVICE_HOURS_H
-#define SERVER_SERVICE_HOURS_H
+#ifndef SERVER_SERVICE_HOURLY_COUNTS_H
+#define SERVER_SERVICE_HOURLY_COUNTS_H
 
 #include <stdint.h>
 

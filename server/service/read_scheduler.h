@@ -4,8 +4,8 @@
  *
  *   task --> lane_enter: false --> posted again when its turn has come
  *                        true  --> works until lane_over --> lane_leave */
-#ifndef SERVER_LANE_H
-#define SERVER_LANE_H
+#ifndef SERVER_SERVICE_READ_SCHEDULER_H
+#define SERVER_SERVICE_READ_SCHEDULER_H
 
 #include <stdbool.h>
 #include <stddef.h>
