@@ -20,7 +20,7 @@ server_lib = static_library(
     'monitor/alarms.c', 'monitor/backup_age.c', 'monitor/clock_skew.c', 'monitor/expiry.c',
     'monitor/metrics.c', 'monitor/metrics_port.c', 'monitor/pace.c', 'monitor/prometheus.c',
     'monitor/systemd.c',
-    'request/apply.c', 'request/astray.c', 'request/builder.c', 'request/doubts.c',
+    'request/abandoned.c', 'request/apply.c', 'request/builder.c', 'request/deferred_refusals.c',
     'request/inflight.c', 'request/outcome.c', 'request/queue.c', 'request/submit.c',
     'request/verify.c',
     'service/answers.c', 'service/archive.c', 'service/backtest.c', 'service/balances.c',

@@ -71,7 +71,7 @@ static err ask_outcome(struct connection *c, struct bytes party, const uint8_t i
 }
 
 /* Refusals that every copy of these bytes gets, and that a node gives only when it has seen all
- * that is recorded (server/request/doubts.h). */
+ * that is recorded (server/request/deferred_refusals.h). */
 static bool rules_out_every_copy(const struct connection *c)
 {
     static const enum reason FINAL[] = {

@@ -16,7 +16,8 @@ void submit_cancel(struct grpc_call *call);
 void submit_forwarded(struct node *n, uint64_t from, struct bytes frame);
 void submit_refused(struct node *n, uint64_t from, struct bytes frame);
 /* Judges one envelope for one waiter: answered, refused, or taken on. A refusal that rests on a
- * state which may be behind is kept back (doubts.h) unless the state is known to be `whole`. */
+ * state which may be behind is kept back (deferred_refusals.h) unless the state is known to be
+ * `whole`. */
 void submit_judge(struct node *n, struct bytes envelope, struct waiter w, bool whole);
 /* Refuses one waiter whose request is in no table. */
 void submit_refuse_waiter(struct node *n, const struct waiter *w, const struct refusal *r);

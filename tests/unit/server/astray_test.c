@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#include "server/request/astray.h"
+#include "server/request/abandoned.h"
 #include "server/request/inflight.h"
 
 static const uint8_t ID[16] = {7};

@@ -1,4 +1,4 @@
-#include "server/request/doubts.h"
+#include "server/request/deferred_refusals.h"
 
 #include <stdlib.h>
 

@@ -5,8 +5,8 @@
  *
  *   refused > held > this node is level with the ledger (reads.h) > judged again > told
  */
-#ifndef SERVER_DOUBTS_H
-#define SERVER_DOUBTS_H
+#ifndef SERVER_REQUEST_DEFERRED_REFUSALS_H
+#define SERVER_REQUEST_DEFERRED_REFUSALS_H
 
 #include "server/refusal.h"
 #include "server/request/inflight.h"

@@ -6,8 +6,8 @@
  *               passes, after which the other one has closed the old link) > forgotten
  *
  * Loop thread only. */
-#ifndef SERVER_REQUEST_ASTRAY_H
-#define SERVER_REQUEST_ASTRAY_H
+#ifndef SERVER_REQUEST_ABANDONED_H
+#define SERVER_REQUEST_ABANDONED_H
 
 #include <stdbool.h>
 #include <stdint.h>

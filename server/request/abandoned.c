@@ -1,4 +1,4 @@
-#include "server/request/astray.h"
+#include "server/request/abandoned.h"
 
 #include <string.h>
 
