@@ -9,7 +9,7 @@
 #include "base/require.h"
 #include "crypto/random.h"
 #include "ledger/state/level.h"
-#include "server/checkpoint/layout.h"
+#include "server/checkpoint/migration.h"
 #include "server/checkpoint/scrub.h"
 #include "server/gossip.h"
 #include "server/host.h"

@@ -12,7 +12,7 @@
 #include "base/log.h"
 #include "base/version.h"
 #include "crypto/secret.h"
-#include "server/checkpoint/layout.h"
+#include "server/checkpoint/migration.h"
 #include "server/config/config.h"
 #include "server/config/fd_limit.h"
 #include "server/monitor/systemd.h"

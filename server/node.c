@@ -10,7 +10,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/random.h"
-#include "server/checkpoint/layout.h"
+#include "server/checkpoint/migration.h"
 #include "server/checkpoint/repair.h"
 #include "server/checkpoint/scrub.h"
 #include "server/config/genesis_files.h"

@@ -191,7 +191,7 @@ struct node {
 
     struct purge purge; /* purge.c */
 
-    /* layout.c */
+    /* migration.c */
     struct {
         uint32_t founded;  /* of a state that is made from genesis on */
         pid_t worker;      /* the process that makes the state again; 0: none */

@@ -7,7 +7,7 @@
 #include "base/log.h"
 #include "ledger/state/erasures.h"
 #include "server/checkpoint/checkpoint_work.h"
-#include "server/checkpoint/layout.h"
+#include "server/checkpoint/migration.h"
 #include "server/host.h"
 #include "server/parts.h"
 #include "storage/tree.h"

@@ -21,7 +21,7 @@
 #include "base/require.h"
 #include "faulty_files.h"
 #include "ledger/tables/families.h"
-#include "server/checkpoint/layout_work.h"
+#include "server/checkpoint/migration_work.h"
 #include "storage/dir.h"
 #include "storage/tree.h"
 #include "world.h"

@@ -1,4 +1,4 @@
-#include "server/checkpoint/layout.h"
+#include "server/checkpoint/migration.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -13,7 +13,7 @@
 #include "base/log.h"
 #include "base/require.h"
 #include "ledger/state/level.h"
-#include "server/checkpoint/layout_work.h"
+#include "server/checkpoint/migration_work.h"
 #include "server/config/memory_limit.h"
 #include "server/gossip.h"
 #include "server/host.h"

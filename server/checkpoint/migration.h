@@ -7,8 +7,8 @@
  *
  * The node serves all the while. A process of its own, because a second ledger must not be able to
  * stop this one: it may be killed, or find no memory, and the next one goes on where it was. */
-#ifndef SERVER_CHECKPOINT_LAYOUT_H
-#define SERVER_CHECKPOINT_LAYOUT_H
+#ifndef SERVER_CHECKPOINT_MIGRATION_H
+#define SERVER_CHECKPOINT_MIGRATION_H
 
 #include "server/config/config.h"
 #include "storage/logstore.h"

@@ -1,4 +1,4 @@
-#include "server/checkpoint/layout_work.h"
+#include "server/checkpoint/migration_work.h"
 
 #include <time.h>
 

@@ -8,8 +8,8 @@
  *   data/state.before/   the first one, for the moment of the switch
  *
  * Making needs no lock on data/state: a node may run on it meanwhile. */
-#ifndef SERVER_CHECKPOINT_LAYOUT_WORK_H
-#define SERVER_CHECKPOINT_LAYOUT_WORK_H
+#ifndef SERVER_CHECKPOINT_MIGRATION_WORK_H
+#define SERVER_CHECKPOINT_MIGRATION_WORK_H
 
 #include "ledger/apply/rebuild.h"
 #include "server/checkpoint/checkpoint_work.h"
