@@ -19,7 +19,7 @@
 #include "server/members/bootstrap.h"
 #include "server/members/identity.h"
 #include "server/members/plan.h"
-#include "server/members/starts.h"
+#include "server/members/rollback_guard.h"
 #include "server/members/tables.h"
 #include "server/refusal.h"
 
@@ -32,7 +32,7 @@ struct member_peer {
     bool other_disk; /* it shows another disk than it had: `shown` */
     uint8_t shown[DISK_ID_SIZE];
     bool calls_us_stranger; /* it says that about us */
-    bool copy;              /* its disk is an old copy, or is there twice (starts.h) */
+    bool copy;              /* its disk is an old copy, or is there twice (rollback_guard.h) */
     bool calls_us_copy;     /* it says that about us */
     uint8_t run[RUN_SIZE];  /* of the process that spoke on the link that is up now */
     uint64_t table_ns;      /* when it was last told the table (tables.h); loop time */

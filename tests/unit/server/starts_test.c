@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "server/members/starts.h"
+#include "server/members/rollback_guard.h"
 #include "storage/dir.h"
 
 static struct errtext why;

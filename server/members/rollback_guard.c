@@ -1,4 +1,4 @@
-#include "server/members/starts.h"
+#include "server/members/rollback_guard.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -15,8 +15,8 @@
  * The copy that was heard last is kept, too: however often it starts again, it stays one. Who has
  * heard of neither for RUNS_KEPT starts takes the word of the one that comes. The file is this
  * node's own, like data/identity. Loop thread. */
-#ifndef SERVER_STARTS_H
-#define SERVER_STARTS_H
+#ifndef SERVER_MEMBERS_ROLLBACK_GUARD_H
+#define SERVER_MEMBERS_ROLLBACK_GUARD_H
 
 #include <stdbool.h>
 
