@@ -5,7 +5,7 @@
 
 #include "base/require.h"
 #include "gateway/bounds.h"
-#include "gateway/json.h"
+#include "gateway/json/json.h"
 
 enum { FRAME_END = 2, FRAME_HEAD_SIZE = 5, ERROR_BYTES_MAX = 16 << 10 };
 

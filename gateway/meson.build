@@ -7,7 +7,7 @@ openapi = custom_target(
 )
 gateway_json_lib = static_library(
   'gateway_json',
-  files('json_number.c', 'json_read.c', 'json_scan.c', 'json_write.c'),
+  files('json/json_number.c', 'json/json_read.c', 'json/json_scan.c', 'json/json_write.c'),
   openapi[1],
   dependencies: [proto_dep, jansson_dep],
 )
@@ -40,9 +40,9 @@ gateway_deps = [
 gateway_lib = static_library(
   'gateway',
   files(
-    'answer.c', 'call.c', 'callers.c', 'desk.c', 'gateway.c', 'jobs.c', 'network.c', 'order.c',
-    'proxies.c', 'rights.c', 'route.c', 'settings.c', 'site.c', 'uplink.c', 'watch.c', 'web.c',
-    'http1_parser.c', 'web_http1.c', 'web_http2.c', 'work.c',
+    'answer.c', 'call.c', 'callers.c', 'desk.c', 'gateway.c', 'http1_parser.c', 'jobs.c',
+    'network.c', 'order.c', 'proxies.c', 'rights.c', 'route.c', 'settings.c', 'site.c', 'uplink.c',
+    'watch.c', 'web.c', 'web_http1.c', 'web_http2.c', 'work.c',
   ),
   c_args: [
     '-DINSTALLED_COMMAND="@0@"'.format(get_option('prefix') / get_option('bindir') / 'concordat'),

@@ -8,7 +8,7 @@
 
 #include "base/hex.h"
 #include "gateway/bounds.h"
-#include "gateway/json_scan.h"
+#include "gateway/json/json_scan.h"
 
 enum { VALUE_BYTES_MAX = 1000, FILE_NAME_BYTES_MAX = 200, FIXED_WORDS_MAX = 64 };
 enum { VALUES_MAX = DESK_FILES_MAX + 1000 };

@@ -6,7 +6,7 @@
 #include "gateway/answer.h"
 #include "gateway/bounds.h"
 #include "gateway/desk.h"
-#include "gateway/json.h"
+#include "gateway/json/json.h"
 #include "gateway/openapi.h"
 #include "gateway/watch.h"
 #include "proto/persons.h"

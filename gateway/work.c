@@ -19,7 +19,7 @@
 #include "base/log.h"
 #include "crypto/keyfile.h"
 #include "gateway/bounds.h"
-#include "gateway/json.h"
+#include "gateway/json/json.h"
 #include "storage/dir.h"
 
 #define PREFIX "concordat-desk-"

@@ -4,7 +4,7 @@
 
 #include "base/require.h"
 #include "base/utf8.h"
-#include "gateway/json.h"
+#include "gateway/json/json.h"
 
 static void check_round(const struct descriptor_message *type, struct bytes json)
 {

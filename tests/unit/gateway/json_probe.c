@@ -1,4 +1,4 @@
-/* gateway/json.h for json_test.py. Each question on standard input is
+/* gateway/json/json.h for json_test.py. Each question on standard input is
  *   u8 'w' (to wire) or 'j' (to JSON) | u32 room | sized name of a message | sized bytes
  * and each answer
  *   u8 err | sized bytes, or the fault as lines
@@ -7,7 +7,7 @@
 
 #include "base/cursor.h"
 #include "base/require.h"
-#include "gateway/json.h"
+#include "gateway/json/json.h"
 #include "gateway/openapi.h"
 
 static const char BEFORE[] = "[what was there";

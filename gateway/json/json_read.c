@@ -1,13 +1,13 @@
 /* JSON to protobuf, in one pass. The recursion ends at JSON_DEPTH_MAX. */
-#include "gateway/json.h"
+#include "gateway/json/json.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
 #include "base/hex.h"
 #include "base/require.h"
-#include "gateway/json_number.h"
-#include "gateway/json_scan.h"
+#include "gateway/json/json_number.h"
+#include "gateway/json/json_scan.h"
 
 enum { BASE64_PIECE = 256 }; /* digits that are decoded at once; a multiple of 4 */
 

@@ -1,4 +1,4 @@
-#include "gateway/json_number.h"
+#include "gateway/json/json_number.h"
 
 #include "base/require.h"
 

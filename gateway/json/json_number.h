@@ -1,6 +1,6 @@
 /* The numeric types of protobuf: how each lies on the wire, and exact reading of a JSON number. */
-#ifndef GATEWAY_JSON_NUMBER_H
-#define GATEWAY_JSON_NUMBER_H
+#ifndef GATEWAY_JSON_JSON_NUMBER_H
+#define GATEWAY_JSON_JSON_NUMBER_H
 
 #include "proto/descriptor.h"
 #include "proto/wire.h"

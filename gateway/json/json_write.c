@@ -1,10 +1,10 @@
 /* Protobuf to JSON. The recursion ends at JSON_DEPTH_MAX. */
-#include "gateway/json.h"
+#include "gateway/json/json.h"
 
 #include "base/hex.h"
 #include "base/require.h"
 #include "base/utf8.h"
-#include "gateway/json_number.h"
+#include "gateway/json/json_number.h"
 
 /* Where the entries of one field lie in a message; others may lie between them. */
 struct span {

@@ -2,10 +2,10 @@
  *
  * jansson decodes the strings. Its tree is of no use here: it rounds numbers, cannot hold a uint64,
  * takes forty times the memory of the text, and names no field when it refuses one. */
-#ifndef GATEWAY_JSON_SCAN_H
-#define GATEWAY_JSON_SCAN_H
+#ifndef GATEWAY_JSON_JSON_SCAN_H
+#define GATEWAY_JSON_JSON_SCAN_H
 
-#include "gateway/json.h"
+#include "gateway/json/json.h"
 
 enum json_token {
     JSON_TOKEN_OBJECT,

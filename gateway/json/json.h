@@ -1,8 +1,8 @@
 /* Protobuf messages as JSON and back, by the proto3 mapping, for every message that
  * proto/descriptor.h knows. Neither way builds a tree: memory is the output, and one string. Any
  * thread. */
-#ifndef GATEWAY_JSON_H
-#define GATEWAY_JSON_H
+#ifndef GATEWAY_JSON_JSON_H
+#define GATEWAY_JSON_JSON_H
 
 #include "base/buf.h"
 #include "base/err.h"

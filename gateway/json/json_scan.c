@@ -1,4 +1,4 @@
-#include "gateway/json_scan.h"
+#include "gateway/json/json_scan.h"
 
 #include <jansson.h>
 #include <stdio.h>
