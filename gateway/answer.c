@@ -4,7 +4,7 @@
 #include <time.h>
 
 #include "base/require.h"
-#include "gateway/bounds.h"
+#include "gateway/http/limits.h"
 #include "gateway/json/json.h"
 
 enum { FRAME_END = 2, FRAME_HEAD_SIZE = 5, ERROR_BYTES_MAX = 16 << 10 };

@@ -4,8 +4,8 @@
 
 #include "base/mem.h"
 #include "gateway/answer.h"
-#include "gateway/bounds.h"
 #include "gateway/desk.h"
+#include "gateway/http/limits.h"
 #include "gateway/watch.h"
 #include "proto/persons.h"
 

@@ -6,7 +6,7 @@
 #include "base/require.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
-#include "gateway/bounds.h"
+#include "gateway/http/limits.h"
 
 enum { MARK_SIZE = 16, BURST_S = 2 };
 

@@ -5,7 +5,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "gateway/answer.h"
-#include "gateway/bounds.h"
+#include "gateway/http/limits.h"
 #include "gateway/rights.h"
 #include "gateway/work.h"
 #include "proto/methods.h"

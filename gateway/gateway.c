@@ -6,9 +6,9 @@
 #include <jansson.h>
 
 #include "crypto/keyfile.h"
-#include "gateway/bounds.h"
 #include "gateway/call.h"
 #include "gateway/desk.h"
+#include "gateway/http/limits.h"
 #include "gateway/route.h"
 #include "gateway/work.h"
 #include "net/grpc.h"

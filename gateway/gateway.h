@@ -13,11 +13,11 @@
 
 #include "crypto/sha256.h"
 #include "gateway/callers.h"
+#include "gateway/http/web.h"
 #include "gateway/network.h"
 #include "gateway/settings.h"
 #include "gateway/site.h"
 #include "gateway/uplink.h"
-#include "gateway/web.h"
 
 struct gateway_token {
     uint8_t hash[SHA256_SIZE];

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/hex.h"
-#include "gateway/bounds.h"
+#include "gateway/http/limits.h"
 #include "gateway/json/json_scan.h"
 
 enum { VALUE_BYTES_MAX = 1000, FILE_NAME_BYTES_MAX = 200, FIXED_WORDS_MAX = 64 };

@@ -3,7 +3,7 @@
 #ifndef GATEWAY_ROUTE_H
 #define GATEWAY_ROUTE_H
 
-#include "gateway/web.h"
+#include "gateway/http/web.h"
 
 /* Their ctx is the struct gateway. */
 extern const struct web_events route_events;

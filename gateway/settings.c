@@ -8,7 +8,7 @@
 #include "base/name.h"
 #include "base/require.h"
 #include "crypto/keyfile.h"
-#include "gateway/web.h"
+#include "gateway/http/web.h"
 
 enum { FILE_BYTES_MAX = 1 << 20, TEXT_BYTES_MAX = 4096, ARENA_BYTES_MAX = 8 << 20 };
 

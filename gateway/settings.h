@@ -8,7 +8,7 @@
 
 #include "base/arena.h"
 #include "base/log.h"
-#include "gateway/proxies.h"
+#include "gateway/http/proxies.h"
 
 enum { SETTINGS_LIST_MAX = 64 };
 

@@ -12,8 +12,8 @@
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
-#include "gateway/bounds.h"
-#include "gateway/web.h"
+#include "gateway/http/limits.h"
+#include "gateway/http/web.h"
 
 struct site {
     struct map files; /* owns them; by their paths, from the slash on */

@@ -5,7 +5,7 @@
 
 #include "base/log.h"
 #include "base/mem.h"
-#include "gateway/bounds.h"
+#include "gateway/http/limits.h"
 
 struct channel {
     TAILQ_ENTRY(channel) link;

@@ -5,7 +5,7 @@
 #include "base/hex.h"
 #include "base/mem.h"
 #include "gateway/answer.h"
-#include "gateway/bounds.h"
+#include "gateway/http/limits.h"
 #include "proto/methods.h"
 #include "proto/record.h"
 #include "proto/wire.h"

@@ -18,7 +18,7 @@
 #include "base/hex.h"
 #include "base/log.h"
 #include "crypto/keyfile.h"
-#include "gateway/bounds.h"
+#include "gateway/http/limits.h"
 #include "gateway/json/json.h"
 #include "storage/dir.h"
 

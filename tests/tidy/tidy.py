@@ -36,7 +36,7 @@ FOREIGN = {
     r"protobuf-c/.*": ["proto/"],
     r".*\.pb-c\.h": ["proto/"],
     r"yaml\.h": ["server/", "gateway/settings.c"],
-    r"llhttp\.h": ["gateway/http1_parser.c"],
+    r"llhttp\.h": ["gateway/http/http1_parser.c"],
     r"zlib\.h": ["gateway/site.c"],
     r"histedit\.h": ["cli/authoring/prompt.c"],
     r"jansson\.h": ["cli/", "clients/", "backup/", "gateway/", "tests/"],

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "gateway/bounds.h"
+#include "gateway/http/limits.h"
 #include "http1_transcript.h"
 
 #define GET "GET / HTTP/1.1\r\nHost: a\r\n"

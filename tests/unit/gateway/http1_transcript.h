@@ -3,7 +3,7 @@
 #define TESTS_HTTP1_TRANSCRIPT_H
 
 #include "base/buf.h"
-#include "gateway/http1_parser.h"
+#include "gateway/http/http1_parser.h"
 
 static inline bool transcribe_begin(void *out)
 {

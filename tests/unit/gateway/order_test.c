@@ -12,7 +12,7 @@
 
 #include "base/buf.h"
 #include "crypto/keyfile.h"
-#include "gateway/bounds.h"
+#include "gateway/http/limits.h"
 #include "gateway/order.h"
 #include "storage/dir.h"
 

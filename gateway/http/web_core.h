@@ -1,11 +1,11 @@
 /* Inside gateway/web*: what the two versions of HTTP share. */
-#ifndef GATEWAY_WEB_CORE_H
-#define GATEWAY_WEB_CORE_H
+#ifndef GATEWAY_HTTP_WEB_CORE_H
+#define GATEWAY_HTTP_WEB_CORE_H
 
 #include <sys/queue.h>
 
 #include "base/buf.h"
-#include "gateway/web.h"
+#include "gateway/http/web.h"
 #include "net/conn.h"
 
 struct web_client;

@@ -1,9 +1,9 @@
-#include "gateway/proxies.h"
+#include "gateway/http/proxies.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
 
-#include "gateway/web.h"
+#include "gateway/http/web.h"
 
 enum { IPV4_AT = 12 };
 static const uint8_t IPV4[IPV4_AT] = {[10] = 0xff, [11] = 0xff};

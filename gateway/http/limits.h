@@ -1,6 +1,6 @@
 /* The gateway's limits that no setting changes, each with its reason. */
-#ifndef GATEWAY_BOUNDS_H
-#define GATEWAY_BOUNDS_H
+#ifndef GATEWAY_HTTP_LIMITS_H
+#define GATEWAY_HTTP_LIMITS_H
 
 #include "base/clock.h"
 #include "base/limits.h"

@@ -1,8 +1,8 @@
 /* Parses one HTTP/1.x request, without I/O. llhttp does the syntax. This file adds the rules of
  * RFC 9112 that llhttp leaves to the server or that differ between its versions, because a request
  * that a proxy frames differently than the gateway can smuggle another one (section 11.2). */
-#ifndef GATEWAY_HTTP1_PARSER_H
-#define GATEWAY_HTTP1_PARSER_H
+#ifndef GATEWAY_HTTP_HTTP1_PARSER_H
+#define GATEWAY_HTTP_HTTP1_PARSER_H
 
 #include "base/bytes.h"
 

@@ -1,6 +1,6 @@
 /* The proxies whose X-Forwarded-For is believed. Pure. */
-#ifndef GATEWAY_PROXIES_H
-#define GATEWAY_PROXIES_H
+#ifndef GATEWAY_HTTP_PROXIES_H
+#define GATEWAY_HTTP_PROXIES_H
 
 #include "base/bytes.h"
 #include "net/address.h"

@@ -5,10 +5,10 @@
  *
  * on_done comes once, last, whenever the exchange is over, and never from inside a web_* call.
  * Thread: loop only. */
-#ifndef GATEWAY_WEB_H
-#define GATEWAY_WEB_H
+#ifndef GATEWAY_HTTP_WEB_H
+#define GATEWAY_HTTP_WEB_H
 
-#include "gateway/proxies.h"
+#include "gateway/http/proxies.h"
 #include "net/h2.h"
 #include "net/loop.h"
 #include "net/tls.h"

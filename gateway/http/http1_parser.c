@@ -1,4 +1,4 @@
-#include "gateway/http1_parser.h"
+#include "gateway/http/http1_parser.h"
 
 #include <arpa/inet.h>
 #include <ctype.h>
@@ -7,8 +7,8 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
-#include "gateway/bounds.h"
-#include "gateway/web.h"
+#include "gateway/http/limits.h"
+#include "gateway/http/web.h"
 
 enum stage { STAGE_REQUEST_LINE, STAGE_FIELDS, STAGE_BODY, STAGE_COMPLETE };
 

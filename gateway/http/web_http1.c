@@ -3,9 +3,9 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "gateway/bounds.h"
-#include "gateway/http1_parser.h"
-#include "gateway/web_core.h"
+#include "gateway/http/http1_parser.h"
+#include "gateway/http/limits.h"
+#include "gateway/http/web_core.h"
 
 struct http1 {
     struct http1_parser *parser; /* of the current request */

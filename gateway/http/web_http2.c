@@ -3,8 +3,8 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "gateway/bounds.h"
-#include "gateway/web_core.h"
+#include "gateway/http/limits.h"
+#include "gateway/http/web_core.h"
 #include "net/h2_pump.h"
 
 struct http2 {

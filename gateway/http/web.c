@@ -1,4 +1,4 @@
-#include "gateway/web.h"
+#include "gateway/http/web.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,8 +8,8 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/random.h"
-#include "gateway/bounds.h"
-#include "gateway/web_core.h"
+#include "gateway/http/limits.h"
+#include "gateway/http/web_core.h"
 #include "net/listener.h"
 
 enum { CHUNK_BYTES = 16 << 10 }; /* a frame of HTTP/2, a record of TLS */
