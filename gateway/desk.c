@@ -6,8 +6,8 @@
 #include "base/require.h"
 #include "gateway/answer.h"
 #include "gateway/http/limits.h"
+#include "gateway/jobs/process.h"
 #include "gateway/rights.h"
-#include "gateway/work.h"
 #include "proto/methods.h"
 
 enum task_state { TASK_WAITING, TASK_ASKING, TASK_RUNNING };

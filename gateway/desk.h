@@ -7,7 +7,7 @@
 #define GATEWAY_DESK_H
 
 #include "gateway/call.h"
-#include "gateway/jobs.h"
+#include "gateway/jobs/table.h"
 
 /* *ret is NULL if the settings have no desk. IO, INVALID. */
 err desk_new(struct gateway *g, struct desk **ret, struct errtext *reterr) ERR_MUST_USE;

@@ -9,8 +9,8 @@
 #include "gateway/call.h"
 #include "gateway/desk.h"
 #include "gateway/http/limits.h"
+#include "gateway/jobs/process.h"
 #include "gateway/route.h"
-#include "gateway/work.h"
 #include "net/grpc.h"
 
 enum { TOKEN_BYTES_MIN = 32, TOKEN_BYTES_MAX = 1024, OWN_FILES = 64 };

@@ -40,9 +40,10 @@ gateway_deps = [
 gateway_lib = static_library(
   'gateway',
   files(
-    'answer.c', 'call.c', 'callers.c', 'desk.c', 'gateway.c', 'jobs.c', 'network.c', 'order.c',
-    'rights.c', 'route.c', 'settings.c', 'site.c', 'uplink.c', 'watch.c', 'work.c',
+    'answer.c', 'call.c', 'callers.c', 'desk.c', 'gateway.c', 'network.c', 'rights.c', 'route.c',
+    'settings.c', 'site.c', 'uplink.c', 'watch.c',
     'http/http1_parser.c', 'http/proxies.c', 'http/web.c', 'http/web_http1.c', 'http/web_http2.c',
+    'jobs/arguments.c', 'jobs/process.c', 'jobs/table.c',
   ),
   c_args: [
     '-DINSTALLED_COMMAND="@0@"'.format(get_option('prefix') / get_option('bindir') / 'concordat'),

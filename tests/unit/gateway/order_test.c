@@ -13,7 +13,7 @@
 #include "base/buf.h"
 #include "crypto/keyfile.h"
 #include "gateway/http/limits.h"
-#include "gateway/order.h"
+#include "gateway/jobs/arguments.h"
 #include "storage/dir.h"
 
 static const struct job JOB = {"all",

@@ -1,7 +1,7 @@
 /* What the desk does: a job is one command of `concordat`, with the inputs that a caller may give.
- * Nothing of a request reaches a command line but through a row of jobs.c. */
-#ifndef GATEWAY_JOBS_H
-#define GATEWAY_JOBS_H
+ * Nothing of a request reaches a command line but through a row of table.c. */
+#ifndef GATEWAY_JOBS_TABLE_H
+#define GATEWAY_JOBS_TABLE_H
 
 #include "base/bytes.h"
 

@@ -1,4 +1,4 @@
-#include "gateway/work.h"
+#include "gateway/jobs/process.h"
 
 #include <dirent.h>
 #include <errno.h>

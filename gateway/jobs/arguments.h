@@ -1,12 +1,12 @@
 /* What a caller asks of the desk, made into files and a command line. Any thread.
  *
  *   {"options": {NAME: TEXT}, "files": [{"name": TEXT, "role": TEXT, "content": BASE64}]} */
-#ifndef GATEWAY_ORDER_H
-#define GATEWAY_ORDER_H
+#ifndef GATEWAY_JOBS_ARGUMENTS_H
+#define GATEWAY_JOBS_ARGUMENTS_H
 
 #include "base/arena.h"
 #include "base/err.h"
-#include "gateway/jobs.h"
+#include "gateway/jobs/table.h"
 
 struct order {
     const struct job *job;

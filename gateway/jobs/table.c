@@ -1,4 +1,4 @@
-#include "gateway/jobs.h"
+#include "gateway/jobs/table.h"
 
 /* clang-format off */
 static const struct job JOBS[] = {

@@ -1,4 +1,4 @@
-#include "gateway/order.h"
+#include "gateway/jobs/arguments.h"
 
 #include <ctype.h>
 #include <errno.h>

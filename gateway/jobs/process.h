@@ -6,13 +6,13 @@
  *                               /work/out/       what is answered
  *
  * It blocks: never on the loop. */
-#ifndef GATEWAY_WORK_H
-#define GATEWAY_WORK_H
+#ifndef GATEWAY_JOBS_PROCESS_H
+#define GATEWAY_JOBS_PROCESS_H
 
 #include <stdatomic.h>
 
 #include "base/buf.h"
-#include "gateway/order.h"
+#include "gateway/jobs/arguments.h"
 
 struct work {
     struct order order;    /* but for its folder */
