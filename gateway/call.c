@@ -3,9 +3,9 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "gateway/answer.h"
-#include "gateway/desk.h"
 #include "gateway/http/limits.h"
+#include "gateway/job_queue.h"
+#include "gateway/response.h"
 #include "gateway/watch.h"
 #include "proto/persons.h"
 

@@ -7,8 +7,8 @@
 
 #include "crypto/keyfile.h"
 #include "gateway/call.h"
-#include "gateway/desk.h"
 #include "gateway/http/limits.h"
+#include "gateway/job_queue.h"
 #include "gateway/jobs/process.h"
 #include "gateway/route.h"
 #include "net/grpc.h"

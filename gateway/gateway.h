@@ -12,12 +12,12 @@
 #include <sys/queue.h>
 
 #include "crypto/sha256.h"
-#include "gateway/callers.h"
 #include "gateway/http/web.h"
 #include "gateway/network.h"
+#include "gateway/rate_limit.h"
 #include "gateway/settings.h"
 #include "gateway/site.h"
-#include "gateway/uplink.h"
+#include "gateway/upstream.h"
 
 struct gateway_token {
     uint8_t hash[SHA256_SIZE];

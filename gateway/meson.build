@@ -40,8 +40,8 @@ gateway_deps = [
 gateway_lib = static_library(
   'gateway',
   files(
-    'answer.c', 'call.c', 'callers.c', 'desk.c', 'gateway.c', 'network.c', 'rights.c', 'route.c',
-    'settings.c', 'site.c', 'uplink.c', 'watch.c',
+    'call.c', 'gateway.c', 'job_profiles.c', 'job_queue.c', 'network.c', 'rate_limit.c',
+    'response.c', 'route.c', 'settings.c', 'site.c', 'upstream.c', 'watch.c',
     'http/http1_parser.c', 'http/proxies.c', 'http/web.c', 'http/web_http1.c', 'http/web_http2.c',
     'jobs/arguments.c', 'jobs/process.c', 'jobs/table.c',
   ),

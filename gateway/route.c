@@ -3,11 +3,11 @@
 #include "base/cursor.h"
 #include "base/hex.h"
 #include "base/mem.h"
-#include "gateway/answer.h"
-#include "gateway/desk.h"
 #include "gateway/http/limits.h"
+#include "gateway/job_queue.h"
 #include "gateway/json/json.h"
 #include "gateway/openapi.h"
+#include "gateway/response.h"
 #include "gateway/watch.h"
 #include "proto/persons.h"
 

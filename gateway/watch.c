@@ -4,8 +4,8 @@
 
 #include "base/hex.h"
 #include "base/mem.h"
-#include "gateway/answer.h"
 #include "gateway/http/limits.h"
+#include "gateway/response.h"
 #include "proto/methods.h"
 #include "proto/record.h"
 #include "proto/wire.h"

@@ -7,9 +7,9 @@
 
 #include <cmocka.h>
 
-#include "gateway/callers.h"
 #include "gateway/http/limits.h"
 #include "gateway/http/proxies.h"
+#include "gateway/rate_limit.h"
 
 #define NOW (100 * NS_PER_S)
 

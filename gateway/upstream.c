@@ -1,4 +1,4 @@
-#include "gateway/uplink.h"
+#include "gateway/upstream.h"
 
 #include <stdlib.h>
 #include <sys/queue.h>

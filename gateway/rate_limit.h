@@ -1,8 +1,8 @@
 /* Who is counted for the limits: a person, if this gateway has seen the node open her session, and
  * else the address. What a session's text claims is not believed: anybody could use up another's
  * share with it. Of sessions only hashes are kept. Time comes in from the caller. */
-#ifndef GATEWAY_CALLERS_H
-#define GATEWAY_CALLERS_H
+#ifndef GATEWAY_RATE_LIMIT_H
+#define GATEWAY_RATE_LIMIT_H
 
 #include "base/map.h"
 

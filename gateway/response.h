@@ -2,8 +2,8 @@
  *
  * An answer has a reason only if the node gave one, or nothing was passed on to it: for Submit a
  * reason means that the request has not entered the ledger. Loop only. */
-#ifndef GATEWAY_ANSWER_H
-#define GATEWAY_ANSWER_H
+#ifndef GATEWAY_RESPONSE_H
+#define GATEWAY_RESPONSE_H
 
 #include "gateway/call.h"
 #include "proto/reason.h"

@@ -3,8 +3,8 @@
  *      WAITING --a place is free--> ASKING the node whether the caller still counts --> RUNNING
  *
  * It ends with its call, whenever that is. Loop only. */
-#ifndef GATEWAY_DESK_H
-#define GATEWAY_DESK_H
+#ifndef GATEWAY_JOB_QUEUE_H
+#define GATEWAY_JOB_QUEUE_H
 
 #include "gateway/call.h"
 #include "gateway/jobs/table.h"

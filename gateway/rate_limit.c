@@ -1,4 +1,4 @@
-#include "gateway/callers.h"
+#include "gateway/rate_limit.h"
 
 #include <stdlib.h>
 

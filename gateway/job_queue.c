@@ -1,13 +1,13 @@
-#include "gateway/desk.h"
+#include "gateway/job_queue.h"
 
 #include <stdlib.h>
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "gateway/answer.h"
 #include "gateway/http/limits.h"
+#include "gateway/job_profiles.h"
 #include "gateway/jobs/process.h"
-#include "gateway/rights.h"
+#include "gateway/response.h"
 #include "proto/methods.h"
 
 enum task_state { TASK_WAITING, TASK_ASKING, TASK_RUNNING };

@@ -1,4 +1,4 @@
-#include "gateway/answer.h"
+#include "gateway/response.h"
 
 #include <stdio.h>
 #include <time.h>

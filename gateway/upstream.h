@@ -2,8 +2,8 @@
  * when they are needed. A channel takes only so many calls that all of them can be given up at
  * once without the node taking it for a flood. Streams have channels of their own, so that no
  * answer waits behind their records. Thread: loop only. */
-#ifndef GATEWAY_UPLINK_H
-#define GATEWAY_UPLINK_H
+#ifndef GATEWAY_UPSTREAM_H
+#define GATEWAY_UPSTREAM_H
 
 #include "net/grpc_client.h"
 

@@ -1,7 +1,7 @@
 /* With whose rights a job of the desk runs: the profiles that the command is given. Those of
  * callers hold no key that signs. Loop only. */
-#ifndef GATEWAY_RIGHTS_H
-#define GATEWAY_RIGHTS_H
+#ifndef GATEWAY_JOB_PROFILES_H
+#define GATEWAY_JOB_PROFILES_H
 
 #include "gateway/network.h"
 

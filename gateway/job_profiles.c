@@ -1,4 +1,4 @@
-#include "gateway/rights.h"
+#include "gateway/job_profiles.h"
 
 #include <errno.h>
 #include <limits.h>
