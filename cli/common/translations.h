@@ -1,6 +1,6 @@
 /* All words of `concordat proposal show`, in the languages of those who read it. A row: name, then
  * English, French, Dutch, German; one that is missing does not compile. %1 to %5 stand for what
- * differs, in any order, and all languages have the same (tests/unit/cli/words_test.c).
+ * differs, in any order, and all languages have the same (tests/unit/cli/common/i18n_test.c).
  *
  * The words fit any number: "voters: 1" needs no plural. */
 #ifndef CLI_COMMON_TRANSLATIONS_H

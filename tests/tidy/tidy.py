@@ -28,7 +28,7 @@ ROOMS = {
 # Foreign header -> where it may be included (folder or file prefixes).
 FOREIGN = {
     r"raft\.h": ["consensus/", "tests/sim/", "tests/unit/consensus/", "tests/fuzz/consensus/"],
-    r"rocksdb/.*": ["storage/kv_rocks", "tests/unit/ledger/tombstones_test.c"],
+    r"rocksdb/.*": ["storage/kv_rocks", "tests/unit/ledger/tables/tombstones_test.c"],
     r"ev\.h": ["net/"],
     r"nghttp2/.*": ["net/", "tests/unit/net/"],
     r"openssl/.*": ["crypto/", "net/", "tests/unit/net/", "tests/unit/crypto/"],

@@ -284,7 +284,7 @@ GUARDS = {
     # two, with nine decimals, always fits 128 bits.
     r"this\ unit\ is\ too\ large",
     r"this\ amount\ is\ too\ small",
-    # Expressions alone are only compiled for the tests of CEL; tests/unit/rules/expr_test.c.
+    # Expressions alone are only compiled for the tests of CEL; tests/unit/rules/host/expr_test.c.
     r"the\ expression\ should\ end\ here",
 }
 
@@ -311,7 +311,7 @@ def calls(name, text):
 def pattern(arguments):
     """The first text among the arguments as a regular expression; None if there is none, or if it
     is made of other texts, which are cases of their own ("given twice" needs an Args message that
-    JSON cannot say: tests/unit/rules/args_test.c)."""
+    JSON cannot say: tests/unit/rules/model/args_test.c)."""
     match = re.search(r'"(?:[^"\\]|\\.)*"(?:\s*"(?:[^"\\]|\\.)*")*', arguments)
     if not match:
         return None

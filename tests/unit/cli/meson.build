@@ -1,9 +1,15 @@
-foreach name : ['people', 'profile', 'request', 'sending', 'difference', 'reading']
+foreach path : [
+  'profile', 'request',
+  'billing/people',
+  'common/pipeline', 'common/query_options',
+  'governance/proposal_diff',
+]
+  name = path.split('/')[-1]
   test(
     'cli_' + name,
     executable(
       'cli_' + name + '_test',
-      name + '_test.c',
+      path + '_test.c',
       dependencies: [cli_dep, cmocka_dep],
     ),
     suite: 'unit',
@@ -11,7 +17,7 @@ foreach name : ['people', 'profile', 'request', 'sending', 'difference', 'readin
 endforeach
 test(
   'cli_words',
-  executable('cli_words_test', 'words_test.c', dependencies: [cli_dep, cmocka_dep]),
+  executable('cli_words_test', 'common/i18n_test.c', dependencies: [cli_dep, cmocka_dep]),
   args: [meson.current_source_dir()],
   suite: 'unit',
 )

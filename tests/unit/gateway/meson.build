@@ -32,11 +32,11 @@ test(
 )
 test(
   'gateway_order',
-  executable('gateway_order_test', 'order_test.c', dependencies: [gateway_dep, cmocka_dep]),
+  executable('gateway_order_test', 'jobs/arguments_test.c', dependencies: [gateway_dep, cmocka_dep]),
   suite: 'unit',
 )
 test(
   'gateway_http1_parser',
-  executable('http1_parser_test', 'http1_parser_test.c', dependencies: [gateway_dep, cmocka_dep]),
+  executable('http1_parser_test', 'http/http1_parser_test.c', dependencies: [gateway_dep, cmocka_dep]),
   suite: 'unit',
 )

@@ -13,19 +13,25 @@ ledger_world_dep = declare_dependency(
   include_directories: include_directories('.'),
   dependencies: [ledger_dep],
 )
-foreach name : [
-  'rows', 'admit', 'apply', 'govern', 'nodes', 'timers', 'query', 'explain', 'postings', 'prove',
-  'restart', 'tree', 'parties', 'examine', 'accounts', 'level', 'recovery',
-  'institutions', 'institutions_property',
-  'proposals', 'proposals_property', 'preview',
-  'settings', 'restore', 'measures', 'days', 'grants', 'language', 'names', 'erasures',
-  'timers_refused', 'postings_fold', 'records_fold', 'tombstones',
+foreach path : [
+  'language',
+  'apply/admit', 'apply/apply', 'apply/explain', 'apply/restart',
+  'governance/govern', 'governance/proposals', 'governance/proposals_property',
+  'governance/restore',
+  'query/backtest', 'query/examine', 'query/prove', 'query/query',
+  'state/days', 'state/erasures', 'state/grants', 'state/institutions',
+  'state/institutions_property', 'state/level', 'state/measures', 'state/names', 'state/nodes',
+  'state/parties', 'state/recovery', 'state/settings', 'state/timers', 'state/timers_refused',
+  'state/tree',
+  'tables/accounts', 'tables/postings', 'tables/postings_fold', 'tables/records_fold',
+  'tables/rows', 'tables/tombstones',
 ]
+  name = path.split('/')[-1]
   test(
     'ledger_' + name,
     executable(
       'ledger_' + name + '_test',
-      name + '_test.c',
+      path + '_test.c',
       c_args: ['-Wno-missing-field-initializers'],
       dependencies: [ledger_world_dep, cmocka_dep],
     ),

@@ -9,12 +9,16 @@ rules_leaf_dep = declare_dependency(
   include_directories: root_inc,
   dependencies: base_dep,
 )
-foreach name : ['num', 'apportion', 'clear', 'civil']
+foreach path : [
+  'eval/apportion', 'eval/clear',
+  'model/civil', 'model/num',
+]
+  name = path.split('/')[-1]
   test(
     'rules_' + name,
     executable(
       'rules_' + name + '_test',
-      name + '_test.c',
+      path + '_test.c',
       dependencies: [rules_leaf_dep, cmocka_dep],
     ),
     suite: 'unit',
@@ -22,12 +26,19 @@ foreach name : ['num', 'apportion', 'clear', 'civil']
 endforeach
 
 # ---- the language ----
-foreach name : ['apply', 'args', 'direct', 'expr', 'grown', 'limits', 'program', 'seen', 'sight', 'versions']
+foreach path : [
+  'grown', 'limits', 'versions',
+  'access/filter', 'access/rights',
+  'eval/apply',
+  'host/expr',
+  'model/args', 'model/direct', 'model/program',
+]
+  name = path.split('/')[-1]
   test(
     'rules_' + name,
     executable(
       'rules_' + name + '_test',
-      name + '_test.c',
+      path + '_test.c',
       dependencies: [rules_dep, crypto_dep, cmocka_dep],
     ),
     suite: 'unit',
@@ -47,7 +58,7 @@ test(
   'rules_bound',
   executable(
     'rules_bound_test',
-    'bound_test.c',
+    'eval/bound_test.c',
     dependencies: [rules_dep, crypto_dep, cmocka_dep],
   ),
   args: files('../../vectors/rules/solar.rules'),
@@ -57,7 +68,7 @@ test(
   'rules_tools',
   executable(
     'rules_tools_test',
-    'tools_test.c',
+    'tools/tools_test.c',
     dependencies: [rules_dep, crypto_dep, cmocka_dep],
   ),
   args: files(
@@ -71,7 +82,7 @@ test(
   'rules_intake',
   executable(
     'rules_intake_test',
-    'intake_test.c',
+    'host/intake_test.c',
     dependencies: [rules_dep, crypto_dep, cmocka_dep],
   ),
   args: meson.project_source_root() / 'contracts',
@@ -81,7 +92,7 @@ test(
   'rules_explain',
   executable(
     'rules_explain_test',
-    'explain_test.c',
+    'explain/explain_test.c',
     dependencies: [rules_dep, crypto_dep, cmocka_dep],
   ),
   args: files('explain.golden'),
@@ -91,7 +102,7 @@ test(
   'rules_alloc',
   executable(
     'rules_alloc_test',
-    'alloc_test.c', '../../../bench/law.c',
+    'eval/alloc_test.c', '../../../bench/law.c',
     dependencies: [rules_dep, crypto_dep, cmocka_dep],
     link_args: ['-Wl,--wrap=malloc', '-Wl,--wrap=calloc', '-Wl,--wrap=realloc'],
   ),

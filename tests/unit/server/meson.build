@@ -1,13 +1,19 @@
-foreach name : [
-  'alarms', 'astray', 'chain', 'config', 'disk', 'expiry', 'exposition', 'files', 'heads_plan', 'identity', 'inflight', 'manifest',
-  'looks_store', 'notify', 'pace', 'pass', 'trails',
-  'plan', 'queue', 'services', 'starts', 'tables',
+foreach path : [
+  'chain', 'disk', 'services',
+  'access/access_log_dedup', 'access/access_log_store', 'access/session_token',
+  'checkpoint/manifest',
+  'config/config', 'config/fd_limit',
+  'heads/heads_plan',
+  'members/identity', 'members/plan', 'members/rollback_guard', 'members/tables',
+  'monitor/alarms', 'monitor/expiry', 'monitor/pace', 'monitor/prometheus', 'monitor/systemd',
+  'request/abandoned', 'request/inflight', 'request/queue',
 ]
+  name = path.split('/')[-1]
   test(
     'server_' + name,
     executable(
       'server_' + name + '_test',
-      name + '_test.c',
+      path + '_test.c',
       dependencies: [server_dep, cmocka_dep],
     ),
     suite: 'unit',
@@ -19,7 +25,7 @@ test(
   'server_checkpoint',
   executable(
     'server_checkpoint_test',
-    'checkpoint_test.c', 'faulty_files.c',
+    'checkpoint/checkpoint_test.c', 'faulty_files.c',
     c_args: ['-Wno-missing-field-initializers'],
     dependencies: [server_dep, ledger_world_dep, cmocka_dep],
   ),
@@ -31,7 +37,7 @@ test(
   'server_hours',
   executable(
     'server_hours_test',
-    'hours_test.c',
+    'service/hourly_counts_test.c',
     c_args: ['-Wno-missing-field-initializers'],
     dependencies: [server_dep, ledger_world_dep, cmocka_dep],
   ),
@@ -43,7 +49,7 @@ test(
   'server_layout',
   executable(
     'server_layout_test',
-    'layout_test.c', 'faulty_files.c',
+    'checkpoint/migration_test.c', 'faulty_files.c',
     c_args: ['-Wno-missing-field-initializers'],
     dependencies: [server_dep, ledger_world_dep, cmocka_dep],
   ),
@@ -54,14 +60,14 @@ test(
 # Signed heads as notes, and what is kept against liars on a disk that loses power.
 test(
   'server_heads_note',
-  executable('server_heads_note_test', 'heads_note_test.c', dependencies: [server_dep, cmocka_dep]),
+  executable('server_heads_note_test', 'heads/heads_note_test.c', dependencies: [server_dep, cmocka_dep]),
   suite: 'unit',
 )
 test(
   'server_evidence',
   executable(
     'server_evidence_test',
-    'evidence_test.c',
+    'heads/evidence_test.c',
     '../storage/simdisk.c',
     c_args: ['-Wno-missing-field-initializers'],
     dependencies: [server_dep, cmocka_dep],
@@ -74,7 +80,7 @@ test(
   'server_heads_store',
   executable(
     'server_heads_store_test',
-    'heads_store_test.c',
+    'heads/heads_store_test.c',
     '../storage/simdisk.c',
     c_args: ['-Wno-missing-field-initializers'],
     dependencies: [server_dep, cmocka_dep],
