@@ -1,6 +1,7 @@
 /* Who looked at whose data through this node, and Persons.Looks, which tells the person.
  *
- *   access_control.c shows data --> access_log_dedup.h: is it new? --> once a second, a thread --> access_log_store.h
+ *   access_control.c shows data --> access_log_dedup.h: is it new?
+ *       --> once a second, a thread --> access_log_store.h
  *
  * No read waits for its note: a crash loses those of the last second, and what a disk does not
  * take is told as lost. From level 2 of the ledger on. Loop thread only. */

@@ -40,7 +40,7 @@ struct trails {
     struct trail_known *slots; /* owned: parties and accounts of all trails; NULL: no trail yet */
     struct buf names;          /* of these */
     size_t known;              /* these and the trails */
-    struct buf notes;          /* new ones, as access_log_store.h has them: the owner takes them away */
+    struct buf notes;          /* new ones (access_log_store.h); the owner takes them away */
     bool lost;                 /* one found no room there */
 };
 

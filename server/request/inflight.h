@@ -22,7 +22,7 @@ enum inflight_state { INFLIGHT_VERIFYING, INFLIGHT_QUEUED, INFLIGHT_PROPOSED, IN
 /* Who waits: a call of a client, or the node that forwarded the request. */
 struct waiter {
     struct waiter *next;
-    struct inflight *request;  /* NULL: held by deferred_refusals.c, or by receipts.c once it is recorded */
+    struct inflight *request;  /* NULL: held by deferred_refusals.c, later by receipts.c */
     void (*forget)(struct waiter *w); /* request NULL: its client is gone */
     bool cosigned;             /* the client wants the receipt */
     struct grpc_call_ref call; /* peer == 0 */
