@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 """A node under a real systemd, with the unit that is delivered: systemd-nspawn boots a machine in
-a folder, which has this machine's /usr and network. Its keys come as docs/OPERATING.md shows."""
+a folder, which has this machine's /usr and network. Its keys come as the systemd guide shows."""
 import os
 import re
 import shutil
@@ -139,8 +139,8 @@ class Machine:
 
 def example(language):
     """The example of keys that systemd hands over, as the page for operators has it."""
-    with open(os.path.join(harness.ROOT, "docs", "OPERATING.md"), encoding="utf-8") as f:
-        section = f.read().partition("### Keys by LoadCredential")[2]
+    with open(os.path.join(harness.ROOT, "docs/how-to/operate/systemd.md"), encoding="utf-8") as f:
+        section = f.read().partition("## Protect keys with LoadCredential")[2]
     return re.search(rf"```{language}\n(.*?)```", section, re.S).group(1)
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Three people found a ledger by the commands of docs/FOUNDING.md, as they stand there. Each has a
+"""Three people found a ledger by the commands of docs/how-to/operate/bootstrap.md. Each has a
 folder of their own, the test carries the mail, and what belongs to a whole machine (root, systemd,
 /etc, ports) is replaced."""
 import json
@@ -25,8 +25,9 @@ ANSWERS = [(r"passphrase for [^\n]*: $", PASSPHRASE), (r"The same again[^\n]*: $
 def steps():
     """(who, command) in the order of the page; a command without a name before it is the last
     one's, or of all three."""
-    with open(os.path.join(harness.ROOT, "docs", "FOUNDING.md"), encoding="utf-8") as f:
-        page = f.read()
+    with open(os.path.join(harness.ROOT, "docs/how-to/operate/bootstrap.md"), encoding="utf-8") as f:
+        page = re.sub(r"\\\n +", "", f.read())
+    check("    concordat found keys" in page, "the page has commands")
     who = list(PEOPLE.values())
     for line in page.split("\n"):
         name = re.match(r"(Anna|Bruno|Chloé|All three)\b", line)

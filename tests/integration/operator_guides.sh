@@ -1,0 +1,95 @@
+# shellcheck shell=bash
+# The starting point of every operator guide: a running ledger of three institutions, founded as in
+# docs/how-to/operate/bootstrap.md. Each has a folder as its machine, with only its own keys.
+# Functions stand in for sudo and systemd; booted.py tests the real units.
+MACHINES=$PWD
+ALL=(ville energie social)
+
+on() {
+    mkdir -p "$MACHINES/$1"/{etc/concordat,var/lib/concordat,var/tmp,mnt}
+    cd "$MACHINES/$1" || return
+    export HOME=$PWD CONCORDAT_PROFILE=$PWD/founding/profile.json
+}
+
+# Repeats ville's last block at the other institutions.
+others_too() {
+    local name
+    for name in energie social; do
+        on $name
+        eval "${BLOCK//ville/$name}"
+    done
+    on ville
+}
+
+sudo() {
+    if [ "$1" = -u ]; then shift 2; fi
+    "$@"
+}
+
+systemctl() {
+    local config=$HOME/etc/concordat/node.yaml
+    case "$*" in
+    "start concordat-node" | "enable --now concordat-node")
+        concordatd --config "$config" >>"$HOME/node.log" 2>&1 &
+        echo $! >"$HOME/node.pid"
+        ;;
+    "stop concordat-node" | "disable --now concordat-node")
+        kill "$(cat "$HOME/node.pid")"
+        wait "$(cat "$HOME/node.pid")"
+        ;;
+    "restart concordat-node")
+        systemctl stop concordat-node
+        systemctl start concordat-node
+        ;;
+    "reload concordat-node") concordatd --config "$config" --reload ;;
+    *) return 1 ;;
+    esac
+}
+
+lose_disk() {
+    kill -KILL "$(cat "$MACHINES/$1/node.pid")"
+    wait "$(cat "$MACHINES/$1/node.pid")" || true
+    rm -r "${MACHINES:?}/$1"/var/lib/concordat/*
+}
+
+# A second vote makes a majority for the proposal of that number.
+approve() { concordat vote "$1" yes --profile "$MACHINES/energie/founding/profile.json"; }
+
+healthy() { eventually concordat status --node ville; }
+
+refused() { if "$@"; then return 1; fi; }
+
+pay() {
+    concordat submit transfer.roquefort pay --as pmo.roquefort --arg debtor=lea --arg creditor=tom \
+        --arg 'amount=1.00 EUR' --receipt "$HOME/payment.receipt" "$@"
+}
+
+# Takes the client port and the peer port of each institution.
+found() {
+    local name party=(--party pmo.roquefort)
+    for name in "${ALL[@]}"; do
+        on "$name"
+        concordat found keys "$name" --origin concordat.example/roquefort --host 127.0.0.1 \
+            --client-port "$1" --peer-port "$2" --officer anna "${party[@]}" --no-passphrase
+        party=()
+        shift 2
+    done
+    concordat found join ../*/founding/*-founder.json --zone Europe/Paris \
+        --contract "$ROOT/contracts/transfer.rules"
+    for name in "${ALL[@]}"; do
+        on "$name"
+        concordat found sign ../social/genesis.bin --yes
+    done
+    for name in "${ALL[@]}"; do
+        on "$name"
+        concordat found finish ../*/*.sig --data "$HOME/var/lib/concordat"
+        cp founding/node/* etc/concordat/
+        systemctl start concordat-node
+    done
+    on ville
+    concordat keygen client anna --officer --institution-dir founding/institution \
+        --dir founding/officer
+    sed 's|client/client|officer/officer|' founding/profile.json >founding/officer.json
+    healthy
+    pay
+}
