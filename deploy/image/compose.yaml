@@ -1,4 +1,4 @@
-# A test ledger of three institutions on one machine: docs/CONTAINERS.md.
+# A test ledger of three institutions on one machine: docs/how-to/operate/containers.md.
 name: concordat
 
 x-common: &common

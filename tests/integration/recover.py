@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Two of three machines burn under load: the ledger comes back from what is left on the third.
 
-docs/OPERATING.md, "When a majority is lost", as people do it: a document, two signatures, three new
+docs/how-to/operate/disaster-recovery.md, as people do it: a document, two signatures, three new
 nodes. All that the survivor had is there, business goes on, and the old nodes stay out.
 """
 import json
