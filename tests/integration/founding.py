@@ -25,7 +25,7 @@ ANSWERS = [(r"passphrase for [^\n]*: $", PASSPHRASE), (r"The same again[^\n]*: $
 def steps():
     """(who, command) in the order of the page; a command without a name before it is the last
     one's, or of all three."""
-    with open(os.path.join(harness.ROOT, "docs/how-to/operate/bootstrap.md"), encoding="utf-8") as f:
+    with open(f"{harness.ROOT}/docs/how-to/operate/bootstrap.md", encoding="utf-8") as f:
         page = re.sub(r"\\\n +", "", f.read())
     check("    concordat found keys" in page, "the page has commands")
     who = list(PEOPLE.values())

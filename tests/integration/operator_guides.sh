@@ -91,5 +91,5 @@ found() {
         --dir founding/officer
     sed 's|client/client|officer/officer|' founding/profile.json >founding/officer.json
     healthy
-    pay
+    pay --node ville
 }
