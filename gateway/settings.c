@@ -26,55 +26,61 @@ struct key {
 
 #define AT(name) #name, offsetof(struct settings, name)
 static const struct key KEYS[] = {
-    {AT(node_address), ADDRESS, true, 0, "127.0.0.1:7101", "host:port of the node, for clients"},
-    {AT(institution), TEXT, true, 0, "ville", "who runs the node, as its certificate says"},
-    {AT(node), TEXT, true, 0, "ville", "the node's name, as its certificate says"},
+    {AT(node_address), ADDRESS, true, 0, "127.0.0.1:7101",
+     "host:port of the node's client listener"},
+    {AT(institution), TEXT, true, 0, "ville",
+     "institution that runs the node, as named in the node's certificate"},
+    {AT(node), TEXT, true, 0, "ville", "name of the node, as in its certificate"},
     {AT(authority), PATH, true, 0, "ca.crt",
-     "PEM: the authority of that institution; while it changes to another one, both"},
+     "CA certificate (PEM) of the node's institution; during a CA rotation, both certificates"},
     {AT(listen), ADDRESS, false, 0, "127.0.0.1:7180",
-     "host:port for HTTP/1.1 and HTTP/2. Any other host than loopback needs `certificate` or "
+     "host:port for HTTP/1.1 and HTTP/2. A non-loopback host requires `certificate` or "
      "`trusted_proxies`"},
     {AT(certificate), PATH, false, 0, "gateway.crt",
-     "PEM, with its chain, for TLS 1.3; if left out, plain HTTP"},
+     "certificate chain (PEM) for TLS 1.3; if left out, plain HTTP"},
     {AT(private_key), PATH, false, 0, "gateway.key",
-     "PEM, of that certificate, with mode 0600, or 0440 if it is root's; if left out, plain HTTP"},
+     "key of `certificate` (PEM) with mode 0600, or 0440 if owned by root; if left out, plain "
+     "HTTP"},
     {AT(origins), ORIGINS, false, 0, "[\"https://app.ville.example\"]",
-     "pages of these origins may call from a browser (CORS); `\"*\"`: of any; if left out, of none "
-     "but the gateways of `profile`"},
+     "origins allowed to call from a browser (CORS), or `\"*\"` for any; if left out, only the "
+     "gateways in `profile`"},
     {AT(trusted_proxies), PROXIES, false, 0, "[127.0.0.1]",
-     "addresses or networks (`10.0.0.0/8`) whose `X-Forwarded-For` names the caller; if left out, "
+     "addresses or networks (`10.0.0.0/8`) whose `X-Forwarded-For` header is trusted; if left out, "
      "none"},
     {AT(tokens), TOKENS, false, 0,
      "[{token_file: desk.token, certificate: desk.crt, private_key: desk.key}]",
-     "who bears the token in that file (32 characters or more; modes as for a key) calls with that "
-     "client certificate; if left out, nobody"},
+     "bearer tokens: a caller that presents the token in the file (at least 32 characters; same "
+     "modes as a key) uses that client certificate; if left out, none"},
     {AT(pages), INSTALLED, false, 0, INSTALLED_PAGES,
-     "the folder of the pages, or `none`; if left out, the installed ones, if they are there"},
+     "directory of the web UI, or `none`; if left out, the installed web UI, if present"},
     {AT(profile), PATH, false, 0, "profile.json",
-     "a profile that names the nodes' gateways; its certificate and keys are not read; if left "
-     "out, the pages find no ledger, and there is no desk"},
+     "client profile that lists the nodes' gateways (its certificate and keys are not read); if "
+     "left out, the web UI finds no ledger and the job runner is disabled"},
     {AT(desk), INSTALLED, false, 0, INSTALLED_COMMAND,
-     "the command that does the desk's jobs, or `none`; if left out, the installed one, if it is "
-     "there"},
+     "program that the job runner (`/desk/`) executes, or `none`; if left out, the installed "
+     "`concordat`, if present"},
     {AT(managers), PARTIES, false, 0, "[pmo.roquefort]",
-     "parties that may hand files to the desk, as tokens may; if left out, none"},
+     "parties that, like token holders, may upload files to the job runner; if left out, none"},
     {AT(registrar), PATH, false, 0, "registrar.json",
-     "a profile with one officer's key, which adds and revokes the keys of whoever has signed in; "
-     "if left out, nobody signs up here"},
+     "profile with one officer's key, used to add and revoke the keys of signed-in users; if left "
+     "out, sign-up is disabled"},
     {AT(person_calls_per_s), NUMBER, false, 1000000, "100",
-     "calls a second of one party; twice as many may come at once"},
-    {AT(person_streams), NUMBER, false, 65536, "16", "open streams of one party"},
+     "rate limit per party in calls per second; a burst may be twice as large"},
+    {AT(person_streams), NUMBER, false, 65536, "16", "maximum open streams per party"},
     {AT(address_calls_per_s), NUMBER, false, 1000000, "100",
-     "calls a second of an address, without a token or a session that was opened here"},
-    {AT(address_streams), NUMBER, false, 65536, "16", "open streams of those"},
+     "rate limit per address in calls per second, for callers without a token or a session opened "
+     "at this gateway"},
+    {AT(address_streams), NUMBER, false, 65536, "16",
+     "maximum open streams per address, for callers without a token or such a session"},
     {AT(address_connections), NUMBER, false, 65536, "256",
-     "connections of an address that is no trusted proxy, whoever calls"},
-    {AT(connections_max), NUMBER, false, 65536, "4096", "connections at once: an open file each"},
-    {AT(streams_max), NUMBER, false, 65536, "2048", "open streams of all callers together"},
-    {AT(request_s), NUMBER, false, 3600, "30", "seconds in which a request must have arrived"},
+     "maximum connections per address for all callers; trusted proxies are exempt"},
+    {AT(connections_max), NUMBER, false, 65536, "4096",
+     "maximum connections in total; each uses one file descriptor"},
+    {AT(streams_max), NUMBER, false, 65536, "2048", "maximum open streams in total"},
+    {AT(request_s), NUMBER, false, 3600, "30", "timeout in seconds for receiving a request"},
     {AT(stall_s), NUMBER, false, 3600, "120",
-     "seconds after which a reader that takes nothing is cut off"},
-    {AT(log_level), LEVEL, false, 0, "info", "debug (a line for each call), info, warn or error"},
+     "seconds after which a client that has stopped reading is disconnected"},
+    {AT(log_level), LEVEL, false, 0, "info", "debug (logs every call), info, warn or error"},
 };
 #undef AT
 enum { KEY_COUNT = sizeof KEYS / sizeof *KEYS };

@@ -15,70 +15,75 @@
  * With checkpoints below 64 KiB a node does nothing else; tests use little more.
  * Slower than 1 MiB/s a chunk of a snapshot takes longer than a peer waits for it. */
 #define CONFIG_KEYS(X)                                                                             \
-    X(institution, TEXT, NEEDED, 0, 0, "ville", "who runs this node, as in the genesis")           \
-    X(node, TEXT, NEEDED, 0, 0, "ville", "its name, as in the genesis or the node table")          \
+    X(institution, TEXT, NEEDED, 0, 0, "ville",                                                    \
+      "institution that runs this node, as named in the genesis")                                  \
+    X(node, TEXT, NEEDED, 0, 0, "ville", "name of this node in the genesis or the node table")     \
     X(data, PATH, NEEDED, 0, 0, "/var/lib/concordat",                                              \
-      "directory of `log/` and `state/`; made if absent")                                          \
-    X(genesis, PATH, NEEDED, 0, 0, "genesis.bin", "the founding document")                         \
+      "data directory, which holds `log/` and `state/`; created if missing")                       \
+    X(genesis, PATH, NEEDED, 0, 0, "genesis.bin", "genesis file of the ledger")                    \
     X(genesis_signatures, PATH, NEEDED, 0, 0, "genesis.sig",                                       \
-      "the signatures of all founding institutions under it")                                      \
+      "signatures of all founding institutions over the genesis")                                  \
     X(listen_client, TEXT, NEEDED, 0, 0, "0.0.0.0:7101",                                           \
-      "host:port for clients and operators (gRPC over mutual TLS), and for the pages of the tree") \
+      "host:port for clients and operators (gRPC over mutual TLS) and for Merkle tiles")           \
     X(listen_peer, TEXT, NEEDED, 0, 0, "0.0.0.0:7102", "host:port for the other nodes")            \
     X(metrics, TEXT, OPTIONAL, 0, 0, "127.0.0.1:9464",                                             \
-      "host:port for monitoring: HTTP without TLS, so an address that only this machine or its "   \
-      "Prometheus reaches. If it is taken the node says so in its log and runs without; if left "  \
-      "out, there is none")                                                                        \
-    X(certificate, PATH, NEEDED, 0, 0, "node.crt", "PEM, issued by the institution's authority")   \
+      "host:port for metrics and health checks. It is plain HTTP, so use an address that only "    \
+      "this machine or its Prometheus can reach. If the port is in use, the node logs that and "   \
+      "runs without metrics; if left out, disabled")                                               \
+    X(certificate, PATH, NEEDED, 0, 0, "node.crt",                                                 \
+      "node certificate (PEM), issued by the institution's CA")                                    \
     X(private_key, PATH, NEEDED, 0, 0, "node.key",                                                 \
-      "PEM, with mode 0600, or 0440 if it is root's, as systemd (`LoadCredential=`) and "          \
-      "Kubernetes hand it over")                                                                   \
+      "node key (PEM) with mode 0600, or 0440 if owned by root, as systemd (`LoadCredential=`) "   \
+      "and Kubernetes provide it")                                                                 \
     X(head_key, PATH, OPTIONAL, 0, 0, "head.key",                                                  \
-      "PEM, Ed25519, with the same modes: signs heads of the tree, from which receipts are made; " \
-      "if left out, `head.key` beside `private_key`")                                              \
+      "Ed25519 key (PEM, same modes as `private_key`) that signs the tree heads used in "          \
+      "receipts; if left out, `head.key` next to `private_key`")                                   \
     X(bootstrap, PATH, OPTIONAL, 0, 0, "nodes.txt",                                                \
-      "the node table for a node that joins (`concordat node list --bootstrap`); if left out, "    \
-      "that of the genesis")                                                                       \
+      "node table for a joining node (`concordat node list --bootstrap`); if left out, the table " \
+      "in the genesis")                                                                            \
     X(backups, PATH, OPTIONAL, 0, 0, "/var/lib/concordat-backup",                                  \
-      "directory of this node's backups (`concordat backup`): status, metrics and an alarm tell "  \
-      "how old the last one is that was proved; if left out, nothing of them")                     \
+      "directory of this node's backups (`concordat backup`). Status, metrics and an alarm "       \
+      "report the age of the last verified backup; if left out, backups are not monitored")        \
     X(election_timeout_ms, U32, OPTIONAL, 100, 60000, "",                                          \
-      "the same on all nodes. A leader whose process ends is replaced within some heartbeats "     \
-      "(its connections close), one whose machine or network is gone after one to two election "   \
-      "timeouts")                                                                                  \
+      "Raft election timeout; must be the same on all nodes. Failover takes a few heartbeats if "  \
+      "the leader's process exits, and one to two election timeouts if its machine or network "    \
+      "fails")                                                                                     \
     X(heartbeat_ms, U32, OPTIONAL, 10, 10000, "",                                                  \
-      "the same on all nodes, and at most a third of `election_timeout_ms`; it should exceed the " \
-      "p99 of a disk sync and two ways through the network")                                       \
+      "Raft heartbeat interval; must be the same on all nodes and at most a third of "             \
+      "`election_timeout_ms`. It should exceed the p99 of a disk sync plus a network round trip")  \
     X(workers, U32, OPTIONAL, 1, 64, "", "threads that verify signatures")                         \
     X(clients_max, U32, OPTIONAL, FILES_CLIENTS_MIN, 65536, "",                                    \
-      "connections of clients at once: some 55 KiB of memory and one open file each")              \
-    X(session_s, U32, OPTIONAL, 1, 86400, "", "seconds for which a person's session counts")       \
+      "maximum number of client connections; each uses about 55 KiB of memory and one file "       \
+      "descriptor")                                                                                \
+    X(session_s, U32, OPTIONAL, 1, 86400, "", "lifetime of a person's session in seconds")         \
     X(looks_days, U32, OPTIONAL, 0, 3660, "",                                                      \
-      "days for which notes of who looked at whose data are kept; 0: none are made or removed")    \
+      "access log retention in days; 0 disables logging and keeps existing entries")               \
     X(looks_mib, U32, OPTIONAL, 8, 16384, "",                                                      \
-      "MiB of disk for these notes; beyond that the oldest go before their time")                  \
+      "maximum size of the access log in MiB; above it, the oldest entries are deleted early")     \
     X(disk_low_mib, U32, OPTIONAL, 0, 1 << 20, "",                                                 \
-      "free space under which this node, as leader, takes no business requests; 0: never")         \
+      "free disk space in MiB below which this node, as leader, refuses business requests; 0 "     \
+      "disables the check")                                                                        \
     X(disk_stop_mib, U32, OPTIONAL, 0, 1 << 20, "",                                                \
-      "free space under which it takes no requests at all; 0: never")                              \
+      "free disk space in MiB below which this node, as leader, refuses all requests; 0 disables " \
+      "the check")                                                                                 \
     X(scrub_period_s, U32, OPTIONAL, 0, 366 * 86400, "",                                           \
-      "seconds between two scrubs: log and state are read again with all checksums; 0: never")     \
-    X(scrub_rate_mib, U32, OPTIONAL, 1, 4096, "", "MiB that a scrub reads a second")               \
+      "seconds between scrubs, which verify all checksums of the log and the state; 0 disables "   \
+      "scrubbing")                                                                                 \
+    X(scrub_rate_mib, U32, OPTIONAL, 1, 4096, "", "read rate of a scrub in MiB per second")        \
     X(memory_mib, U32, OPTIONAL, MEMORY_MIB_MIN, 1 << 20, "512",                                   \
-      "MiB that the node may take: caches and buffers are cut to fit; if left out, what its "      \
-      "container or service allows, at most 512. With 256 and 1.2 million accounts it takes 145, " \
+      "memory budget in MiB, which sizes caches and buffers; if left out, the limit of the "       \
+      "container or service, at most 512. With 256 and 1.2 million accounts a node uses 145 MiB, " \
       "and up to 250 more while a million accounts change within two million postings")            \
     X(checkpoint_bytes, U64, OPTIONAL, 64 << 10, UINT64_C(1) << 40, "",                            \
-      "bytes of blocks between two checkpoints; the same on all nodes, else no two of them can "   \
-      "be compared and no log is cut")                                                             \
+      "bytes of blocks between snapshots; must be the same on all nodes, or snapshots cannot be "  \
+      "compared and the log is never compacted")                                                   \
     X(log_tail_bytes, U64, OPTIONAL, 0, UINT64_C(1) << 40, "",                                     \
-      "log kept behind a checkpoint, for followers that are slow or restart")                      \
+      "bytes of log retained before a snapshot, for slow or restarting followers")                 \
     X(log_segment_bytes, U64, OPTIONAL, 1 << 20, LOG_SEGMENT_BYTES_MAX, "16777216",                \
-      "size of the log's files; if left out, 64 MiB at level 1, and above it 16, since they are "  \
-      "compressed")                                                                                \
+      "size of a log segment file; if left out, 64 MiB at feature level 1 and 16 MiB at higher "   \
+      "levels, where segments are compressed")                                                     \
     X(snapshot_rate, U64, OPTIONAL, 1 << 20, UINT64_C(1) << 40, "",                                \
-      "bytes a second that this node sends to nodes that are too far behind, to all of them "      \
-      "together")                                                                                  \
+      "total rate, in bytes per second, at which this node sends snapshots to lagging nodes")      \
     X(log_level, LEVEL, OPTIONAL, 0, 0, "info", "debug, info, warn or error")
 
 #endif
