@@ -338,6 +338,8 @@ static bool is_astray(struct members *m, const struct rules_out *out, const json
     json_object_foreach((json_t *)arguments, name, value)
     {
         const char *text = json_string_value(value);
+        const char *dot = text == NULL ? NULL : strrchr(text, '.');
+        text = dot == NULL ? text : dot + 1; /* without a community's prefix: hill.p01 */
         produces |= text != NULL && text[0] == 'p' && take_own_id(bytes_text(text));
     }
     produces = produces && lacks_more_than_days(m, arguments);

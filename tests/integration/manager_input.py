@@ -120,6 +120,8 @@ def names(town):
 
     town.admit("solar.vale", "meter;price\nc01;\np01;0.1 EUR/kWh\n",
                profile=town.bench.role("pmo.roquefort"))
+    refused = town.admit(HILL, "meter;price\nhill.p02;\n", code=2)
+    check("produces" in refused.stdout + refused.stderr, "a prefixed producer needs its price")
     household = town.person("otto", "ville.officer")
     longer = MEMBERS + "C01;\nc0;\notto;\np01;0.1 EUR/kWh\n"
     height = town.bench.facts()["height"]
