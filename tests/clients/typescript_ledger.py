@@ -82,7 +82,7 @@ class Site(http.server.SimpleHTTPRequestHandler):
 
 
 def found(bench):
-    bench.up(3, election_ms=500, apart=False,
+    bench.up(3, election_ms=500,
              options=["--gateways", "--no-pages", "--head-interval-ms", "100"])
     with open(bench.lab.profile, encoding="utf-8") as f:
         profile = json.load(f)

@@ -211,7 +211,7 @@ def main(bench, _args):
         raise harness.Skip("the page's command does not link a library with sanitizers")
     page = read(os.path.join(harness.ROOT, "docs", "CLIENTS.md")).decode()
     bench.build = os.path.abspath(bench.build)
-    bench.up(3, apart=False)
+    bench.up(3)
     for name in ("solar", "transfer"):
         bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", name + ".rules"))
     install(bench)

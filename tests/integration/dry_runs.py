@@ -47,4 +47,4 @@ def main(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=2)
+    harness.main(main)

@@ -487,7 +487,7 @@ def main(bench, args):
     """Meter files into every delivered contract that takes readings."""
     del args
     files = Files(bench.folder)
-    bench.up(3, apart=False)
+    bench.up(3)
     for part in (same_requests, part_sight, corrections, members, stays, lists, questions,
                  both_ways, real_ids, refused, shares, substitutes, rejoined, certificates):
         print(f"-- {part.__doc__.splitlines()[0]}")

@@ -220,7 +220,7 @@ def everything(bench, args):
 
 
 def main(bench, args):
-    bench.up(3, apart=False, options=["--zone", "UTC"])  # that of the vectors
+    bench.up(3, options=["--zone", "UTC"])  # that of the vectors
     example(bench, args.compiler)
     furnish(bench)
     everything(bench, args)

@@ -438,7 +438,7 @@ def main(bench, _args):
     global c
     sys.path.insert(0, python_package.wheel(bench.build))
     import concordat as c
-    bench.up(3, options=["--head-interval-ms", "100"], apart=False)
+    bench.up(3, options=["--head-interval-ms", "100"])
     bench.run("contract", "deploy", os.path.join(harness.HERE, "python_library.rules"))
     with opened(bench) as ledger:
         requests(bench, ledger)

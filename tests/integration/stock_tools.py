@@ -327,7 +327,7 @@ def main(bench, _args):
     folder = os.path.join(bench.folder, "stock")
     with ThreadPoolExecutor(1) as pool:
         buf = pool.submit(install, folder)
-        bench.up(3, options=["--gateways", "--no-pages"], apart=False)
+        bench.up(3, options=["--gateways", "--no-pages"])
     tools = Tools(bench, buf.result())
     requests = cases(tools, *fill(tools))
     session = tools.answer("Persons/Open", opening(tools))["session"]

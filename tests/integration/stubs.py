@@ -110,14 +110,15 @@ def typescript(bench: harness.Bench, names: list[str], calls: str) -> str:
 
 def main(bench: harness.Bench, _args: Any) -> None:
     """Typed stubs in Python and TypeScript, checked and run."""
-    bench.up(3, apart=False)
+    bench.up(3)
     schemas = deploy_all(bench)
     calls = {name: call_of(name, told) for name, told in schemas.items()}
     with ThreadPoolExecutor() as pool:
         runs = {language.__name__: pool.submit(language, bench, list(schemas),
                                                json.dumps(list(calls.values())))
                 for language in (python, typescript)}
-    records = {r["position"]: r for r in bench.lines("watch")}
+    everything = bench.lines("watch", "--node", bench.nodes[0], profile=bench.officer())
+    records = {r["position"]: r for r in everything}
     for language, future in sorted(runs.items(), key=lambda r: isinstance(r[1].exception(),
                                                                           harness.Skip)):
         for (name, call), position in zip(calls.items(), future.result().split(), strict=True):
