@@ -102,7 +102,7 @@ def submit(bench, contract, action, party, **args):
 def load(bench, contract, path, *options, code=0):
     """One import; its report, and what it said to people."""
     done = bench.run("import", "readings", path, "--contract", contract, "--as", "enedis", "--json",
-                     *options, code=code, timeout=300)
+                     *options, code=code, timeout=300, profile=bench.role("enedis"))
     return json.loads(done.stdout.splitlines()[-1]) if done.stdout else None, done.stderr
 
 
@@ -124,9 +124,12 @@ def height(bench):
 
 
 def state(bench, contract, tables, accounts):
-    found = {t: bench.lines("rows", contract, t) for t in tables}
+    """As an officer sees it: no party reads all of these."""
+    own, officer = ("--node", bench.nodes[0]), bench.officer()
+    found = {t: bench.lines("rows", contract, t, *own, profile=officer) for t in tables}
     for account in accounts:
-        found[account] = bench.json("balance", f"{contract}/{account}")["quanta"]
+        found[account] = bench.json("balance", f"{contract}/{account}", *own,
+                                    profile=officer)["quanta"]
     return found
 
 
@@ -148,7 +151,8 @@ def same_requests(bench, files):
     with open(path, "w", encoding="utf-8") as f:
         f.write("ts,c01,p01\n1664834400,235,12.5\n1664835300,20.25,\n")
     load(bench, "solar.roquefort", path)
-    answer = bench.json("outcome", "enedis", "a61d652e035292b19e2301f862ed343b")
+    answer = bench.json("outcome", "enedis", "a61d652e035292b19e2301f862ed343b",
+                        profile=bench.role("enedis"))
     check([o["end"] for o in answer["outcomes"]] == ["accepted"] * 2, "the request id is the same")
     names = ["event=metering", "start=start", "made=made", "used=used", "meter=meter",
              "energy=energy"]
@@ -185,7 +189,8 @@ def corrections(bench, files):
     unchanged(bench, "test.once", right_path)
     submit(bench, "test.revised", "close", "pmo.roquefort", period=files.month)
     slots = {ts for (ts, _), v in wrong.items() if v != right[ts, _]}
-    shown = bench.run("import", "readings", right_path, "--contract", "test.revised", "--check")
+    shown = bench.run("import", "readings", right_path, "--contract", "test.revised", "--check",
+                      profile=bench.role("enedis"))
     check("10 readings differ from what is settled" in shown.stdout, "the differences are shown")
     report, _ = load(bench, "test.revised", right_path)
     check(report["differ"] == 10 and report["corrected"] == report["accepted"] == len(slots),
@@ -218,7 +223,8 @@ def members(bench, files):
     _, said = load(bench, "test.members", path, code=2)
     check("--without c03" in said and height(bench) == before,
           "a missing member is named, nothing sent")
-    done = bench.run("import", "readings", path, "--contract", "test.members", "--check", code=2)
+    done = bench.run("import", "readings", path, "--contract", "test.members", "--check", code=2,
+                     profile=bench.role("enedis"))
     check("--without c03" in done.stderr and "c04" in done.stdout,
           "--check says the same, with the table")
     report, _ = load(bench, "test.members", path, "--without", "c03")
@@ -232,7 +238,8 @@ def members(bench, files):
     check(report["accepted"] == 96, "--leave-out sends the others")
     whole = files.write("whole.csv", {**files.readings([0], MEMBERS + PRODUCERS, seed=3), **short})
     report, _ = load(bench, "test.members", whole)
-    check(report["corrected"] == 96 and bench.json("balance", "test.members/origin[c03]")["quanta"],
+    check(report["corrected"] == 96 and bench.json("balance", "test.members/origin[c03]",
+                                                   profile=bench.role("enedis"))["quanta"],
           "a meter that was forgotten is sent as a correction, and gets its share")
     unchanged(bench, "test.members", whole)
     deploy(bench, "solar", "test.sides", files.month,
@@ -309,7 +316,7 @@ def questions(bench, files):
     solar(bench, "test.asks", files.month)
     path = files.write("asks.csv", files.readings([0], [*MEMBERS[1:], *PRODUCERS]))
     command = [bench.cli, "import", "readings", path, "--contract", "test.asks", "--as", "enedis",
-               "--profile", bench.lab.profile]
+               "--profile", bench.role("enedis")]
     for answer, code in (("n", 2), ("y", 0)):
         ours, theirs = pty.openpty()
         os.write(ours, f"{answer}\n".encode())
@@ -335,7 +342,7 @@ def both_ways(bench, files):
             f.writelines(f"{ts};{m};production;300\n" for m in PRODUCERS)
             f.write(f"{ts};AT77;consumption;50\n{ts};AT77;production;70\n")
     report, _ = load(bench, "test.both", path)
-    row = bench.lines("rows", "test.both", "interval")[0]["row"]
+    row = bench.lines("rows", "test.both", "interval", profile=bench.role("enedis"))[0]["row"]
     check(report["accepted"] == 96 and row["made"] == "670.000 Wh" and row["used"] == "856.000 Wh",
           "both directions count")
     unchanged(bench, "test.both", path)
@@ -440,7 +447,7 @@ def substitutes(bench, files):
                          for ts in files.slots(3) for m, s in status.items())
         without = [f"--without={m}" for m in MEMBERS + PRODUCERS if m not in status]
         report, _ = load(bench, "test.shares", path, *without)
-        rows = bench.lines("rows", "test.shares", "substituted")
+        rows = bench.lines("rows", "test.shares", "substituted", profile=bench.role("enedis"))
         return report["accepted"], {r["key"][1]: r["row"]["readings"] for r in rows}
 
     status = {**dict.fromkeys(MEMBERS + PRODUCERS, "validated"), "c02": "estimated"}

@@ -10,6 +10,7 @@ import subprocess
 import time
 
 import harness
+import lab_client
 from harness import check
 from persons_town import MEALS, PAY, Town
 
@@ -85,6 +86,8 @@ def main(bench, _args):
     """Closed books against open ones."""
     if not shutil.which("valgrind"):
         raise harness.Skip("valgrind is not installed")
+    # Without the short connect timeout: a TLS handshake under callgrind can take seconds.
+    lab_client.CHANNEL[:] = [("grpc.use_local_subchannel_pool", 1)]
     bench.up(3, election_ms=5000)
     town = Town(bench)
     node = "social" if bench.leader() != "social" else "energie"

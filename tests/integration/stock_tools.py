@@ -327,7 +327,8 @@ def main(bench, _args):
     folder = os.path.join(bench.folder, "stock")
     with ThreadPoolExecutor(1) as pool:
         buf = pool.submit(install, folder)
-        bench.up(3, options=["--gateways", "--no-pages"])
+        # As an officer: every call must answer, and only officers get blocks.
+        bench.up(3, options=["--gateways", "--no-pages"], apart=False)
     tools = Tools(bench, buf.result())
     requests = cases(tools, *fill(tools))
     session = tools.answer("Persons/Open", opening(tools))["session"]
