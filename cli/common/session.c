@@ -69,6 +69,8 @@ void session_warn_sifted(struct bytes place)
 {
     (void)complain(0,
                    "this profile sees only some rows of '%.*s', so what is said of the ledger may "
-                   "be wrong; use one of the party that signs readings, or of its institution",
+                   "be wrong; use one of the party that signs readings, or of its institution. "
+                   "If the table comes from another contract, that party needs a grant on the "
+                   "contract it imports into: `concordat propose action sight_grant`, place '*'",
                    (int)place.size, (const char *)place.data);
 }

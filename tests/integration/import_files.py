@@ -14,6 +14,7 @@ import shutil
 import subprocess
 import zoneinfo
 
+import books
 import harness
 from harness import check
 
@@ -418,6 +419,11 @@ def shares(bench, files):
             submit(bench, "test.keys", "join", "pmo.roquefort", side=side, meter=name, since=since)
     first = files.readings([0, 1], MEMBERS + PRODUCERS)
     path = files.write("shares.csv", first)
+    _, said = load(bench, "test.shares", path, code=1)
+    check("sight_grant" in said, "a grid operator that cannot read the meters is told the remedy")
+    books.agree(bench, 1, "sight_grant", party="enedis", contract="test.shares", place="*",
+                until=str(datetime.date.today() + datetime.timedelta(days=30)))
+    bench.wait_level()
     report, said = load(bench, "test.shares", path)
     check(report["accepted"] == 192 and "96 readings are from before" in said,
           "a member counts from its day on")

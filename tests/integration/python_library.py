@@ -311,8 +311,10 @@ def next_version(bench, ledger):
         c.Event(SHOP, "meter", {"start": "2098-12-31T22:59:59Z"}),
         c.Event(SHOP, "meter", {"start": "2098-12-31T23:00:00Z", "no": 1})]).send()
     check([o.contract_version for o in done.outcomes] == [1, 2], "each event by its own version")
-    check([e.action for e in ledger.watch(SHOP, actions=["west", "north"], follow=False)]
-          == ["west"], "a watch may name the events of any version")
+    # Read rights follow the newest version, in which the office no longer signs `west`.
+    with opened(bench, **officer_of_last(bench)) as officer:
+        check([e.action for e in officer.watch(SHOP, actions=["west", "north"], follow=False)]
+              == ["west"], "a watch may name the events of any version")
 
 
 def as_people_write(ledger):
