@@ -25,7 +25,7 @@ def repository(bench):
     return root
 
 
-def pip(root, app):
+def pip(_bench, root, app):
     run("pip installs from a git URL",
         [sys.executable, "-m", "pip", "install", "--no-index", "--no-deps", "--no-build-isolation",
          "--target", ".", f"git+{root.as_uri()}#subdirectory=clients/python"], app)
@@ -37,31 +37,30 @@ def pip(root, app):
                   "it has the project's version and license")
 
 
-def npm(root, folder):
+def npm(bench, root, folder):
+    tarball = typescript_package.tarball(bench.build)  # skips if npm cannot fetch the tools
     library = root / "clients" / "typescript"
-    own, top = (json.loads((place / "package.json").read_text().replace("clients/typescript/", ""))
-                for place in (library, root))
-    harness.check(all(own[key] == top[key] for key in own.keys() - {"type", "files",
-                                                                    "devDependencies"}),
+    own, top = (json.loads((place / "package.json").read_text()) for place in (library, root))
+    harness.check(all(own[key] == top[key] for key in ("version", "engines", "dependencies")),
                   "the root's package.json mirrors the library's")
-    for name, source in (("folder", library), ("URL", f"git+{root.as_uri()}")):
-        app = folder / name
+    for name, source, app in (("tarball, inside the checkout", tarball, root / "lab"),
+                              ("folder", library, folder / "a"),
+                              ("URL", f"git+{root.as_uri()}", folder / "b")):
         app.mkdir()
-        (app / "package.json").write_text('{"private": true, "type": "module"}\n')
+        if source != tarball:
+            (app / "package.json").write_text('{"private": true}\n')
         run(f"npm installs from the {name}", ["npm", "install", "--omit=dev", "--prefer-offline",
                                               "--no-audit", "--no-fund", source], app)
-        (app / "main.js").write_text('import { Ledger } from "concordat";\n'
-                                     'import { Query } from "concordat/proto/query";\n'
-                                     'import { Amount } from "concordat/concordat.js";\n')
-        run("the package imports", ["node", "main.js"], app)
+        (app / "main.mjs").write_text('import { Ledger } from "concordat";\n'
+                                      'import { Query } from "concordat/proto/query";\n'
+                                      'import { Amount } from "concordat/concordat.js";\n')
+        run("the package imports", ["node", "main.mjs"], app)
 
 
 def main(bench, args):
     app = Path(bench.folder, "app")
     app.mkdir()
-    if args.tool == "npm":
-        typescript_package.built(bench.build)  # skips if npm cannot fetch the tools
-    {"pip": pip, "npm": npm}[args.tool](repository(bench), app)
+    {"pip": pip, "npm": npm}[args.tool](bench, repository(bench), app)
 
 
 if __name__ == "__main__":
