@@ -97,7 +97,7 @@ test(
 test(
   'docs_formats',
   executable('docs_formats', 'docs_formats.c', dependencies: [rules_dep, crypto_dep]),
-  args: files('../../docs/formats/rules.md'),
+  args: files('../../docs/reference/formats/rules.md'),
   suite: 'vectors',
 )
 test(
