@@ -107,6 +107,8 @@ class Lint:
 
     def check(self, *command):
         for name, line, text in self.run(*command):
+            if "comment, use narrower [import-" in text:
+                continue  # Debian 13's mypy asks for codes that Debian 12's does not know
             if not text.startswith("note: ") or text.endswith("]"):
                 self.report(name, line, text)
 
