@@ -39,7 +39,7 @@ LEAVER, LAST_DAY = "c03", Day(2022, 11, 15)
 EXCHANGED, EXCHANGE = "c02", datetime.datetime(2022, 11, 10, 11, tzinfo=ZONE)
 REPRICED, ANNOUNCED, NEW_PRICE = "p02", Day(2022, 11, 10), 19000
 FORGOTTEN, MISREAD, WRONG_DAY, CORRECTED = "c04", "c01", Day(2022, 10, 30), Day(2022, 11, 25)
-DEBTOR, DEBT_PAID = "c07", Day(2023, 1, 2)
+DEBTOR, DEBT_PAID = "c16", Day(2023, 1, 2)  # owes more than smallest_debt, with either readings
 FEW_DAYS = [Day(2022, 10, 7), Day(2022, 10, 8), WRONG_DAY, EXCHANGE.date(), LAST_DAY,
             LAST_DAY + ONE_DAY, Day(2022, 11, 24), Day(2022, 12, 17), Day(2022, 12, 18)]
 
