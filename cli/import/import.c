@@ -139,6 +139,7 @@ static void make_message(struct import *im, uint32_t count, struct buf *message)
                         .on_behalf = bytes_text(im->signers.list[0].party)};
     memcpy(body.ledger_id, im->session->profile.ledger_id, sizeof body.ledger_id);
     make_id(im, count, body.request_id);
+    memcpy(im->cuts[im->cut_count - 1].id, body.request_id, REQUEST_ID_SIZE);
     request_salt(im->signers.list[0].key, &body);
     buf_init(&wire, GRPC_MESSAGE_BYTES_MAX);
     request_sign(&body, &im->signers, &wire);
@@ -245,6 +246,10 @@ static bool on_answer(void *ctx, const struct sending_item *item, const struct c
         e = take_answer(im, &im->cuts[item->tag], r, &why);
         break;
     case CLIENT_REFUSED:
+        if (strcmp(r->reason, reason_name(REASON_REQUEST_ID_REUSED)) == 0) {
+            im->cuts[item->tag].reused = true;
+            break;
+        }
         e = err_fail(&why, ERR_DENIED, "a request was refused by %s: %s: %.300s", r->node,
                      r->reason, r->text);
         break;
@@ -290,6 +295,27 @@ static void keep_requests(struct import *im)
     }
 }
 
+/* The id is derived from the events, so the other body has the same ones: it was signed with
+ * another key, or by the web UI, which adds an expiry. */
+static err take_reused(struct import *im)
+{
+    struct session *s = im->session;
+    for (size_t i = 0; i < im->cut_count && !failed(im->failure); i++) {
+        struct import_cut *cut = &im->cuts[i];
+        if (!cut->reused) {
+            continue;
+        }
+        struct get_outcome_request q = {.party = bytes_text(im->signers.list[0].party)};
+        struct client_result known = {.node = "the ledger", .attempts = 1};
+        cut->reused = false;
+        memcpy(q.request_id, cut->id, sizeof q.request_id);
+        get_outcome_request_encode(&q, &s->request);
+        TRY(session_ask(s, METHOD_GET_OUTCOME, &known.message));
+        TRY(take_answer(im, cut, &known, &s->why));
+    }
+    return err_ok();
+}
+
 /* Sends all units of one state; how many there were. */
 static size_t send_turn(struct import *im, enum unit_state turn)
 {
@@ -312,6 +338,7 @@ static size_t send_turn(struct import *im, enum unit_state turn)
             keep_requests(im);
         } else {
             sending_run(&sending);
+            keep_failure(im, take_reused(im), &im->session->why);
         }
     }
     return count;

@@ -68,6 +68,8 @@ struct import_counts {
 /* Units of one request. */
 struct import_cut {
     uint32_t from, until;
+    uint8_t id[REQUEST_ID_SIZE];
+    bool reused; /* the ledger has this id with another body; its outcome is still to be read */
 };
 
 struct import {
