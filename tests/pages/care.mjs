@@ -95,7 +95,8 @@ async function deploy() {
     const early = `${text.replace("effective 2026-01-01", "effective 2019-01-01")}\n`;
     await stage.run("contract", "deploy", stage.scratch(`${name}.rules`, early));
   }
-  ledger = await stage.ledger(OFFICE);
+  // Only to check the results: no party may read the accounts `held` and `spent`.
+  ledger = await stage.ledger(OFFICE, await stage.officer());
 }
 
 async function masterData() {
@@ -209,9 +210,15 @@ async function approved(page) {
   await page.press("forms.check");
   await shows(page, { "care.claimed": "1175.63", "care.paid": "1175.63" });
   await stage.audit(page, "care-review");
+  for (const leave of [() => page.goBack(), () => page.press("shell.back"), () => page.reload()]) {
+    await leave();
+    await page.control("forms.check").click();
+    await shows(page, { "care.claimed": "1175.63" });
+  }
+  stage.ok("the claim's lines survive the browser's Back, the page's Back and a reload");
   await sign(page, "submit");
   await page.press("shell.back");
-  await shows(page, { "care.budget.left": "28824.37", "care.budget.spent": "1175.63" });
+  await shows(page, { "care.budget.spent": "1175.63" });
   await balances({ "avail A": "28824.37", "held A": "0.00", "spent A": "1175.63" });
   stage.ok("A: 52.25 hours at 22.50 are 1175.63, and 28824.37 is left");
 }
@@ -244,6 +251,7 @@ async function cut(page, payer) {
 }
 
 async function cured(parent, holder) {
+  await parent.sees("care.for.none");
   await parent.press("care.file.for");
   await parent.enter("arg.care.pgb.agreement_id", "AG-d");
   await parent.enter("arg.care.pgb.budget_id", "D");
@@ -277,7 +285,7 @@ async function cured(parent, holder) {
   await parent.press("care.read");
   await parent.sees("care.said.approved");
   await parent.press("shell.back");
-  await shows(parent, { "care.budget.spent": "420.00" });
+  await shows(parent, { "care.for.spent": "420.00" });
   assert.equal(await parent.getByText(parent.t("care.status.turned_away")).count(), 0);
   await stage.audit(parent, "care-representative");
   const { status, mandate } = await first(CARE, "claim", ["AG-d/1/2"]);
@@ -304,7 +312,7 @@ async function objected(page) {
   await page.press("event.care.pgb.object");
   await sign(page, "object");
   await page.go("#/care");
-  await shows(page, { "care.budget.held": "90.00", "care.budget.left": "28734.37" });
+  await shows(page, { "care.budget.held": "90.00" });
   await stage.audit(page, "care-overview");
   await balances({ "avail A": "28734.37", "held A": "90.00" });
   stage.ok("a claim at another rate is refused with R09; the objection sets 90.00 aside");
@@ -386,8 +394,26 @@ async function paid(payer) {
   stage.ok("1243.13, 452.30 and 420.00 are ordered and booked; the caregiver sees it");
 }
 
-/** What is off the main way: a claim that is held, a budget amended, an order withdrawn. */
-async function byways(holder, office, payer) {
+async function amended(holder, office) {
+  await office.press("shell.back");
+  await office.press("event.care.pgb.amend");
+  await office.enter("arg.amount", "6 000");
+  await stage.audit(office, "care-amend");
+  await send(office, "amend");
+  await balances({ "granted A": "-6000.00", "avail A": "4756.87" });
+  await office.press("shell.back");
+  const listed = await office.getByRole("row", { name: /holder\.a/ }).innerText();
+  assert.deepEqual(listed.match(/[\d.]+,\d\d/g), ["6.000,00", "4.756,87"]);
+  await stage.audit(office, "care-budgets");
+  await holder.go("#/care");
+  const card = await holder.locator(".card", { hasText: "Budget A" }).innerText();
+  assert.deepEqual(card.match(/€[\d,.]+/g), ["€1,243.13", "€0.00"]);
+  await holder.sees("care.budget.unknown", { funder: OFFICE });
+  stage.ok("after a cut the office sees the new amounts, and the holder no outdated one");
+}
+
+/** What is off the main way: a claim that is held, an order withdrawn. */
+async function byways(holder, payer) {
   const stay = { holder: "holder.a", what: "admission", since: day(44), until: day(42) };
   await ledger.submit(REGISTERS, "note", stay);
   await holder.go("#/care");
@@ -407,13 +433,6 @@ async function byways(holder, office, payer) {
   await balances({ "held A": "0.00", "payable carer.a": "45.00" });
   assert.equal((await first(CARE, "claim", ["AG-a/3/2"])).status, "approved");
 
-  await office.press("shell.back");
-  await office.press("event.care.pgb.amend");
-  await office.enter("arg.amount", "20 000");
-  await stage.audit(office, "care-amend");
-  await send(office, "amend");
-  await balances({ "granted A": "-20000.00" });
-
   await payer.press("shell.back");
   await payer.press("event.care.pgb.bank_order");
   await send(payer, "bank_order");
@@ -422,7 +441,7 @@ async function byways(holder, office, payer) {
   await sign(payer, "bank_withdraw");
   await payer.press("shell.back");
   await shows(payer, { "carer.a ": "45.00" });
-  stage.ok("a held claim is withdrawn and filed again; a budget is amended, an order withdrawn");
+  stage.ok("a held claim is withdrawn and filed again; an order is withdrawn");
 }
 
 async function way(given) {
@@ -445,7 +464,8 @@ async function way(given) {
   await objected(a);
   await decided(a, b);
   await paid(payer);
-  if (stage.options.full) await byways(a, office, payer);
+  await amended(a, office);
+  if (stage.options.full) await byways(a, payer);
   await close(b, payer);
   await anyEvent(stage, a, "holder.a");
   await office.reload();

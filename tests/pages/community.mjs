@@ -5,6 +5,8 @@ import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { fromBinary } from "@bufbuild/protobuf";
+import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
 import { play } from "./stage.mjs";
 
 const [OWN, GRID] = ["pmo.roquefort", "enedis"];
@@ -47,6 +49,8 @@ function meterFile(stage, name, { meters, days }, change = () => undefined) {
   return stage.scratch(name, `\ufeff${lines.join("\r\n")}\r\n`);
 }
 
+const AT_GRID = { institution: "energie" };
+
 async function prepare(stage) {
   const names = (letter, count) =>
     Array.from({ length: count }, (_, at) => letter + `${at + 1}`.padStart(2, "0"));
@@ -76,7 +80,8 @@ async function compare(stage, { meters }, tables) {
       const all = {};
       for (const table of tables) {
         all[table] = [];
-        for await (const row of stage.books.rows(contract, table, [], { pageSize: 1000 })) {
+        const reader = ["interval", "reading", "revision"].includes(table) ? stage.grid : stage.books;
+        for await (const row of reader.rows(contract, table, [], { pageSize: 1000 })) {
           const { issued, due, since, ...timeless } = row; // midnight may lie between the two
           all[table].push(Object.values(timeless).join());
         }
@@ -84,7 +89,8 @@ async function compare(stage, { meters }, tables) {
       }
       for (const family of ["wallet", "origin"]) {
         const accounts = meters.map((meter) => [contract, family, meter]);
-        all[family] = (await stage.books.balances(accounts)).join();
+        const reader = family === "origin" ? stage.grid : stage.books;
+        all[family] = (await reader.balances(accounts)).join();
       }
       return all;
     }),
@@ -94,7 +100,8 @@ async function compare(stage, { meters }, tables) {
 
 async function receiptOf(stage, page, action) {
   const position = await page.locator("[data-receipt]").last().getAttribute("data-receipt");
-  const { outcome } = await stage.books.explain(BigInt(position));
+  const reader = ["metering", "correct"].includes(action) ? stage.grid : stage.books;
+  const { outcome } = await reader.explain(BigInt(position));
   assert.deepEqual([outcome.contract, outcome.action, outcome.end], [PAGE, action, "accepted"]);
 }
 
@@ -138,9 +145,20 @@ async function answer(page) {
   await page.press("community.check_again");
 }
 
+/** The command must go on where a request with its id, and with a page's expiry, was rejected. */
+async function rejectedElsewhere(stage, file) {
+  await stage.run(...command(file, TWIN, "--unsigned", stage.scratch("twin-requests")));
+  const { id, events } = JSON.parse(read(stage.scratch("twin-requests")).split("\n")[0]);
+  const request = await stage.grid.prepareMany(
+    events.map(({ contract, action, args }) => ({ contract, event: action, args })),
+    { id: Buffer.from(id, "hex"), notAfter: new Date(Date.now() + 300_000), legalDate: dayAt(-1) },
+  );
+  await assert.rejects(request.send(), { name: "Rejected" });
+}
+
 function command(file, contract, ...more) {
   const answers = ["--unit", "Wh", "--leave-out", "c999"];
-  return ["import", "readings", file, "--contract", contract, ...answers, ...more];
+  return ["import", "readings", file, "--contract", contract, ...answers, ...more, AT_GRID];
 }
 
 /** The desk's answer with other requests, as a gateway that was tampered with might give it. */
@@ -194,13 +212,16 @@ async function importReadings(stage, page, data) {
 
   await stage.run(...command(file, PAGE, "--unsigned", stage.scratch("requests")));
   await stage.withoutLeader(async () => {
-    await page.press("community.record");
+    const [sent] = await Promise.all([page.waitForRequest("**/Submit"), page.press("community.record")]);
+    const { body } = fromBinary(EnvelopeSchema, Buffer.from(sent.postDataJSON().envelope, "base64"));
+    assert.notEqual(fromBinary(BodySchema, body).notAfterNs, 0n);
     await page.locator("[data-receipt]").waitFor({ timeout: 1_000_000 });
     await page.sees("community.recorded");
   });
   await receiptOf(stage, page, "metering");
   const { id } = JSON.parse(read(stage.scratch("requests")).split("\n")[0]);
-  assert.ok((await stage.books.outcome(Buffer.from(id, "hex"), { as: GRID })).accepted);
+  assert.ok((await stage.grid.outcome(Buffer.from(id, "hex"), { as: GRID })).accepted);
+  await rejectedElsewhere(stage, file);
   await stage.run(...command(file, TWIN, "--as", GRID));
   await compare(stage, data, ["interval", "daily", "supply"]);
   assert.equal((await stage.json(...command(file, PAGE, "--as", GRID))).requests, 0);
@@ -300,7 +321,7 @@ async function bank(stage, page, data) {
 
 async function certificates(stage, page) {
   await page.press("community.tab.origin");
-  const origin = await stage.books.balance(PAGE, "origin", "c01");
+  const origin = await stage.grid.balance(PAGE, "origin", "c01");
   const row = page.getByRole("table", { name: PAGE }).getByRole("row", { name: /^c01 / });
   assert.equal(BigInt(digits(await row.getByRole("cell").textContent())), (origin.count + 500n) / 1000n);
   await page.getByRole("table", { name: "energy.certificates" }).getByText("roofer").waitFor();
@@ -312,7 +333,7 @@ async function register(stage) {
   const text = read(join(stage.root, "contracts/certificates.rules"));
   const own = stage.scratch("certificates.rules", text.replaceAll("grid.operator", GRID));
   await stage.run("contract", "deploy", own);
-  const grid = await stage.ledger(GRID);
+  const { grid } = stage;
   const device = { id: "roof", fuel: "solar", zone: "valley", owner: "roofer" };
   const made = { id: "roof", start: `${MONTH}-01T12:00:00Z`, energy: "1500 Wh", shares: [] };
   await grid.submit("energy.certificates", "register", device);
@@ -358,7 +379,7 @@ async function questions(stage, page, data) {
   const options = [...asked].flatMap((option) => [`--${option}`, answers[option]]);
   const without = others.flatMap((meter) => ["--without", meter]);
   const check = ["--contract", PAGE, "--points", points, "--check", ...options, ...without];
-  const { changes } = await stage.json("import", "readings", file, ...check);
+  const { changes } = await stage.json("import", "readings", file, ...check, AT_GRID);
   assert.deepEqual(
     (await cellsOf(page, "community.differ.table")).map((row) => [row[1], Number(digits(row[3]))]),
     changes.map(({ member, after_mwh }) => [member, after_mwh]),
@@ -411,6 +432,7 @@ async function smallForms(stage, page) {
 await play(
   async (stage) => {
     stage.books = await stage.ledger();
+    stage.grid = await stage.ledger(GRID, AT_GRID);
     const data = await prepare(stage);
     await stage.once("register", () => register(stage));
     const french = await stage.signIn(OWN, { lang: "fr", at: `#/community/${PAGE}` });

@@ -44,7 +44,8 @@ async function liveAMonth(stage) {
     ...producers.map((producer) => reading(producer, 40_000)),
   ];
   const readings = stage.scratch("readings.csv", `ts,point,wh\n${lines.join("")}`);
-  await stage.run("import", "readings", readings, "--contract", CONTRACT, "--as", "enedis");
+  const grid = ["--as", "enedis", { institution: "energie" }];
+  await stage.run("import", "readings", readings, "--contract", CONTRACT, ...grid);
   await ledger.submit(CONTRACT, "close", { period: "2022-10-01" });
 }
 

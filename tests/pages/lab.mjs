@@ -43,7 +43,8 @@ export class Lab {
     if (existsSync(this.path("lab.json"))) return this.#resume();
     const quick = ["--election-ms", "500", "--head-interval-ms", "100"];
     const site = join(PAGES, "served");
-    await this.#lab("up", "--build", BUILD, "--gateways", "--pages", site, ...quick, ...options);
+    const common = ["--build", BUILD, "--apart", "--gateways", "--pages", site];
+    await this.#lab("up", ...common, ...quick, ...options);
     writeFileSync(this.path("served"), read(join(PAGES, "built")));
   }
 
@@ -93,10 +94,10 @@ export class Lab {
     return this.profile.nodes.find(({ name }) => name === node).gateway;
   }
 
-  /** `concordat ARGS`; a last argument that is an object holds input, exit, env and cwd. */
+  /** `concordat ARGS`; a last object holds institution or profile, input, exit, env and cwd. */
   run(...args) {
     const options = typeof args.at(-1) === "object" ? args.pop() : {};
-    const env = { CONCORDAT_PROFILE: this.path("profile.json"), ...options.env };
+    const env = { CONCORDAT_PROFILE: this.#profileOf(options), ...options.env };
     return execute(join(BUILD, "cli/concordat"), args.map(String), { ...options, env });
   }
 
@@ -118,9 +119,28 @@ export class Lab {
     return resolve(this.#folder, this.profile.parties[name]);
   }
 
-  async ledger(as) {
+  /** By default ville's plain client. Each institution's client sees only its own parties. */
+  #profileOf({ institution, profile = this.path("profile.json") }) {
+    if (institution === undefined) return profile;
+    const [cert, key] = ["crt", "key"].map((ending) => `${institution}/client/client.${ending}`);
+    const path = this.path(`client-${institution}.json`);
+    writeFileSync(path, JSON.stringify({ ...this.profile, cert, key }));
+    return path;
+  }
+
+  /** An officer of ville, who sees everything at its node. */
+  async officer() {
+    const places = ["--institution-dir", this.path("ville", "keys"), "--dir", this.path("night")];
+    await this.once("night", () => this.run("keygen", "client", "night", "--officer", ...places));
+    const [cert, key] = ["officer.crt", "officer.key"].map((name) => this.path("night", name));
+    const profile = this.path("night.json");
+    writeFileSync(profile, JSON.stringify({ ...this.profile, cert, key }));
+    return { cert, key, profile };
+  }
+
+  async ledger(as, where = {}) {
     const options = { as, timeout: PATIENCE_MS / 1000 };
-    const ledger = await Ledger.open(this.path("profile.json"), options);
+    const ledger = await Ledger.open(this.#profileOf(where), options);
     this.#ledgers.push(ledger);
     return ledger;
   }

@@ -6,6 +6,7 @@ foreach name : [
   'my',
   'community',
   'entry',
+  'outbox',
 ]
   test(
     'pages_' + name,

@@ -7,6 +7,7 @@ import { play } from "./stage.mjs";
 
 const { COINS, DAYS, OFFICE, SOLAR, wh } = books;
 const SUBMIT = "**/concordat.v1.Ledger/Submit";
+const asGrid = (stage) => stage.ledger(books.GRID, { institution: "energie" });
 
 /** A figure of the page or of the ledger, in its smallest unit. */
 const digits = (text) => Number(`${text}`.replace("−", "-").replace(/[^\d-]/g, ""));
@@ -58,7 +59,8 @@ async function callsOf(page, work) {
 }
 
 /** What each quarter-hour gave a member, by another way than the page's: her account `origin`. */
-async function originOf(ledger, contract, member, starts) {
+async function originOf(stage, contract, member, starts) {
+  const ledger = await asGrid(stage);
   const given = new Map();
   const filter = { contract, actions: "metering", accounts: [[contract, "origin", member]] };
   for await (const { effects } of ledger.watch({ ...filter, follow: false })) {
@@ -92,7 +94,7 @@ async function energy(stage, ledger, page) {
   await page.press("my.shares");
   await page.locator(".legend .sun").waitFor();
   const shares = (await figures(page)).map((row) => digits(row[1]));
-  assert.deepEqual(shares, await originOf(ledger, SOLAR, "c01", starts));
+  assert.deepEqual(shares, await originOf(stage, SOLAR, "c01", starts));
   assert.ok(sum(shares) > 0);
   await showDay(page, "2025-10-27");
   await page.sees("my.shares.corrected");
@@ -225,7 +227,7 @@ async function paying(stage, ledger, page) {
     await page.sees("my.pay.twin");
     const second = { detail: 2, bubbles: true, cancelable: true };
     await page.control("my.pay.now").dispatchEvent("click", second);
-    await page.sees("my.pay.final"); // the end of a double click on "Continue" confirms nothing
+    await page.sees("my.pay.change"); // the end of a double click on "Continue" confirms nothing
     const recorded = new Promise((done) => {
       page.route(SUBMIT, (route) => route.fetch().then(done), { times: 1 }); // no answer comes
     });
@@ -355,7 +357,7 @@ async function year(stage, ledger) {
   await page.locator(".legend .sun").waitFor();
   const starts = books.quarters("2025-06-30T22:00:00Z", 96);
   const shares = (await figures(page)).map((row) => digits(row[1]));
-  assert.deepEqual(shares, await originOf(ledger, books.YEAR, "y001", starts));
+  assert.deepEqual(shares, await originOf(stage, books.YEAR, "y001", starts));
   await page.go("#/my");
   await settled(page, page.t("my.title"));
   await stage.audit(page, "my-full-overview");

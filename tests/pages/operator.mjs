@@ -20,8 +20,8 @@ function everyAlarmHasATitle(stage) {
 }
 
 /** Against the times of all records; an hour may begin at any moment of this test. */
-async function lastDay(stage, page) {
-  const ledger = await stage.ledger();
+async function lastDay(stage, page, { profile }) {
+  const ledger = await stage.ledger(undefined, { profile });
   const { hours, at, clockNs } = await ledger.call("Operator/Status", { hours: true });
   const times = [];
   for await (const { time } of ledger.watch({ follow: false })) times.push(time.ns);
@@ -38,23 +38,11 @@ async function lastDay(stage, page) {
   stage.ok("the last day counts each record in its hour");
 }
 
-/** A token of a plain client, which the gateway of ville alone knows. */
-async function clientToken(stage, page) {
-  const [token, folder] = [randomBytes(32).toString("hex"), stage.scratch("night")];
-  await stage.run(
-    "keygen",
-    "client",
-    "night",
-    "--institution-dir",
-    stage.path("ville", "keys"),
-    "--dir",
-    folder,
-  );
-  const entry = {
-    token_file: stage.scratch("night.token", token),
-    certificate: join(folder, "client.crt"),
-    private_key: join(folder, "client.key"),
-  };
+/** The gateway of ville alone knows it. */
+async function tokenOf(stage, page, { cert, key }) {
+  const token = randomBytes(32).toString("hex");
+  const file = stage.scratch("night.token", token);
+  const entry = { token_file: file, certificate: cert, private_key: key };
   const path = stage.path("ville", "gateway", "gateway.yaml");
   const settings = readFileSync(path, "utf8");
   writeFileSync(path, settings.replace("tokens:\n", `tokens:\n  - ${JSON.stringify(entry)}\n`));
@@ -109,22 +97,23 @@ export async function operator(stage) {
   await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
   await well(stage, page);
   await page.sees("operator.backup.none");
-  await lastDay(stage, page);
+  const officer = await stage.officer();
+  await lastDay(stage, page, officer);
   await proveBackup(stage);
 
-  const token = await clientToken(stage, page);
-  const client = await stage.staff({ lang: "fr", at: "#/operator", token, abroad: false });
+  const token = await tokenOf(stage, page, officer);
+  const local = await stage.staff({ lang: "fr", at: "#/operator", token, abroad: false });
   const shownTo = new Set();
-  client.on("request", (request) => shownTo.add(new URL(request.url()).origin));
-  await handOver(client, "social");
-  await client.sees("operator.hand.denied");
-  await stage.run("node", "transfer", "social", { exit: null });
-  await handOver(page, "ville");
+  local.on("request", (request) => shownTo.add(new URL(request.url()).origin));
+  await handOver(page, "social");
+  await page.sees("operator.hand.denied");
+  await stage.run("node", "transfer", "social", { exit: null, profile: officer.profile });
+  await handOver(local, "ville");
   await stage.until("ville leads", async () => {
-    await page.reach("operator.hand.run");
-    const done = await page.locator("details .notice.good").isVisible();
+    await local.reach("operator.hand.run");
+    const done = await local.locator("details .notice.good").isVisible();
     // On a busy machine a handover may fail, or an election follow it.
-    return (done && (await stage.leader()) === "ville") || page.press("operator.hand.run");
+    return (done && (await stage.leader()) === "ville") || local.press("operator.hand.run");
   });
   stage.ok("an officer's token hands leadership over, a client's does not");
 
@@ -148,17 +137,17 @@ export async function operator(stage) {
   await stage.audit(page, "operator-degraded");
   stage.ok("with the leader dead, this gateway's own, the page goes on and leaves the focus alone");
 
-  await verdict(client, "operator.silent");
-  await client.sees("operator.miss.node", { node: "ville" });
-  await client.sees("operator.last_known");
-  await stage.audit(client, "operator-silent");
-  await client.press("shell.sign_out");
-  await client.go("#/operator");
-  await client.press("entry.token.title");
-  await client.enter("entry.token", token);
-  await client.press("entry.token.go");
-  await client.sees("operator.miss.node", { node: "ville" });
-  await client.context().close();
+  await verdict(local, "operator.silent");
+  await local.sees("operator.miss.node", { node: "ville" });
+  await local.sees("operator.last_known");
+  await stage.audit(local, "operator-silent");
+  await local.press("shell.sign_out");
+  await local.go("#/operator");
+  await local.press("entry.token.title");
+  await local.enter("entry.token", token);
+  await local.press("entry.token.go");
+  await local.sees("operator.miss.node", { node: "ville" });
+  await local.context().close();
   assert.deepEqual([...shownTo], [stage.url("ville")]);
   stage.ok("a token stays at its own gateway, and its bearer is told what to start");
 

@@ -4,7 +4,16 @@ import * as format from "../shell/format";
 import { Card, Table } from "../shell/layout";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import { type Agreement, type Award, CARE, DOCUMENTS, one, type Paper, rows } from "./books";
+import {
+  type Agreement,
+  type Award,
+  CARE,
+  DOCUMENTS,
+  fundsOf,
+  one,
+  type Paper,
+  rows,
+} from "./books";
 import { hoursCodec, lastDayCodec } from "./hours";
 import { Asked, Doing, Go, type Screen } from "./parts";
 
@@ -34,8 +43,20 @@ function Unapproved({ papers }: { papers: Paper[] }) {
   );
 }
 
-function Budgets({ awards }: { awards: Award[] }) {
-  const own = awards.filter(({ funder }) => funder === visit().party);
+async function ownBudgets() {
+  const own = (await rows<Award>(CARE, "awarded")).filter(({ funder }) => funder === visit().party);
+  return { own, funds: await fundsOf(own.map(({ id }) => id)) };
+}
+
+function Budgets({ own, funds }: Awaited<ReturnType<typeof ownBudgets>>) {
+  const column = (name: "granted" | "left") => ({
+    head: t(`care.budget.${name}`),
+    cell({ id }: Award) {
+      const amount = funds.get(id)?.[name];
+      return amount ? format.amount(amount) : t("care.budget.hidden");
+    },
+    figures: true,
+  });
   if (own.length === 0) return <p>{t("care.budgets.none")}</p>;
   const link = ({ id }: Award) => (
     <a href={href("care", "amend", id)}>{t("event.care.pgb.amend")}</a>
@@ -47,11 +68,8 @@ function Budgets({ awards }: { awards: Award[] }) {
       columns={[
         { head: t("arg.care.pgb.budget_id"), cell: ({ id }) => id },
         { head: t("arg.holder"), cell: ({ holder }) => holder },
-        {
-          head: t("care.budgets.first"),
-          cell: ({ amount }) => format.amount(amount),
-          figures: true,
-        },
+        column("granted"),
+        column("left"),
         { head: t("care.next"), cell: link },
       ]}
     />
@@ -67,7 +85,7 @@ export function Funding({ standing }: Screen) {
         </Card>
       )}
       <Card title={t("care.budgets")}>
-        <Asked ask={() => rows<Award>(CARE, "awarded")}>{(all) => <Budgets awards={all} />}</Asked>
+        <Asked ask={ownBudgets}>{(all) => <Budgets {...all} />}</Asked>
         <div class="buttons">
           <Go to={["grant"]} text={t("event.care.pgb.grant")} primary />
         </div>

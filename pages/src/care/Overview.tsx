@@ -5,9 +5,9 @@ import * as format from "../shell/format";
 import { Badge, Card, Facts, Figure, Table } from "../shell/layout";
 import { visit } from "../shell/visit";
 import { t, type Word } from "../shell/words";
-import type { Agreement, Attestation, Award, Budget, Claim, Paper } from "./books";
-import { CARE, DOCUMENTS, MANDATES, one, rows, sum, waiting } from "./books";
-import { claimedBy, type Filing, turnedAway } from "./filings";
+import type { Agreement, Attestation, Award, Budget, Claim, Funds, Paper } from "./books";
+import { CARE, DOCUMENTS, fundsOf, MANDATES, one, rows, sum, waiting } from "./books";
+import { claimedBy, turnedAway } from "./filings";
 import { period } from "./hours";
 import { Asked, Go, StatusBadge } from "./parts";
 
@@ -45,6 +45,7 @@ async function ask() {
     claims: own,
     filings: await turnedAway(own),
     budgets: await Promise.all(budgets),
+    funds: await fundsOf(awards.map(({ id }) => id)),
     agreements: agreements.filter(({ holder }) => holder === party),
     isCaregiver: agreements.some(({ caregiver }) => caregiver === party),
     papers: papers.filter((it) => it.issuer === party && it.type === "agreement" && !approved(it)),
@@ -93,26 +94,45 @@ function Purse(props: { spent: Amount; held: Amount; left: Amount }) {
   );
 }
 
-/** The budget's accounts bear no party, so they are closed to her; her claims tell the same. */
-function BudgetCard({ budget, claims }: { budget: Award & Budget; claims: Claim[] }) {
+function totalsOf(claims: Claim[]) {
+  return { spent: sum(claims.map(({ paid }) => paid)), held: sum(claims.map(waiting)) };
+}
+
+function Totals({ claims, labels }: { claims: Claim[]; labels: "care.budget" | "care.for" }) {
+  const { spent, held } = totalsOf(claims);
+  return (
+    <Facts
+      items={[
+        [t(`${labels}.spent`), format.amount(spent)],
+        [t(`${labels}.held`), format.amount(held)],
+      ]}
+    />
+  );
+}
+
+/** Without its accounts, the holder's claims give what is spent and held, but not what is left. */
+function BudgetCard(props: { budget: Award & Budget; funds?: Funds; claims: Claim[] }) {
+  const { budget, funds, claims } = props;
   const its = claims.filter((claim) => claim.budget === budget.id);
-  const [spent, held] = [sum(its.map(({ paid }) => paid)), sum(its.map(waiting))];
-  const left = budget.amount.subtract(spent).subtract(held);
-  const values = { amount: format.amount(budget.amount), funder: budget.funder };
   return (
     <Card title={t("care.budget", { id: budget.id, law: budget.law })}>
-      <Figure
-        label={t("care.budget.left")}
-        value={format.amount(left)}
-        note={period(budget.from, budget.before)}
-      />
-      <Purse spent={spent} held={held} left={left} />
-      <p class="hint">{t("care.budget.first", values)}</p>
+      <p class="hint">{period(budget.from, budget.before)}</p>
+      {funds ? (
+        <>
+          <Figure label={t("care.budget.left")} value={format.amount(funds.left)} />
+          <Purse {...totalsOf(its)} left={funds.left} />
+        </>
+      ) : (
+        <>
+          <Totals claims={its} labels="care.budget" />
+          <p>{t("care.budget.unknown", { funder: budget.funder })}</p>
+        </>
+      )}
     </Card>
   );
 }
 
-function Claims({ claims, filings }: { claims: Claim[]; filings: Filing[] }) {
+function Claims({ claims, filings, holders }: Own) {
   const lines = [
     ...filings.map((filing) => ({
       ...{ id: filing.id, from: filing.args.since, before: filing.args.before },
@@ -127,7 +147,8 @@ function Claims({ claims, filings }: { claims: Claim[]; filings: Filing[] }) {
   ].sort(
     (a, b) => b.from.localeCompare(a.from) || b.id.localeCompare(a.id, "en", { numeric: true }),
   );
-  if (lines.length === 0) return <p>{t("care.claims.none")}</p>;
+  if (lines.length === 0)
+    return <p>{t(holders.length > 0 ? "care.for.none" : "care.claims.none")}</p>;
   return (
     <Table
       caption={t("care.claims")}
@@ -163,16 +184,9 @@ function Agreements({ agreements, papers }: Own) {
 }
 
 function Represented({ holder, claims }: { holder: string; claims: Claim[] }) {
-  const its = claims.filter((claim) => claim.holder === holder);
-  const [spent, held] = [sum(its.map(({ paid }) => paid)), sum(its.map(waiting))];
   return (
     <Card title={t("care.for", { holder })}>
-      <Facts
-        items={[
-          [t("care.budget.spent"), format.amount(spent)],
-          [t("care.budget.held"), format.amount(held)],
-        ]}
-      />
+      <Totals claims={claims.filter((claim) => claim.holder === holder)} labels="care.for" />
       <p class="hint">{t("care.for.closed", { holder })}</p>
       <div class="buttons">
         <Go to={["file", holder]} text={t("care.file.for", { holder })} primary />
@@ -215,7 +229,12 @@ function Shown(own: Own) {
   return (
     <>
       {budgets.map((budget) => (
-        <BudgetCard key={budget.id} budget={budget} claims={claims} />
+        <BudgetCard
+          key={budget.id}
+          budget={budget}
+          funds={own.funds.get(budget.id)}
+          claims={claims}
+        />
       ))}
       {isHolder && budgets.length === 0 && <p>{t("care.budget.none")}</p>}
       {deposit.count > 0n && <p>{t("care.deposit", { amount: format.amount(deposit) })}</p>}
@@ -224,7 +243,7 @@ function Shown(own: Own) {
       ))}
       {(isHolder || holders.length > 0) && (
         <Card title={t("care.claims")}>
-          <Claims claims={claims} filings={own.filings} />
+          <Claims {...own} />
           <div class="buttons">
             {agreements.map(({ id, holder, caregiver }) => (
               <Go

@@ -1,5 +1,5 @@
 /** The contracts of care, their rows, and who the visitor is to them. */
-import { Amount, type Key, Ledger, Refused } from "concordat";
+import { Amount, type Key, Ledger, OthersData, Refused } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
 import { addDays, dateOf } from "../forms/days";
 import { gather } from "../shell/load";
@@ -127,6 +127,33 @@ export async function one<T>(contract: string, table: string, keys: Key[], by?: 
   const [row] = await rows<T>(contract, table, keys, by);
   if (row === undefined) throw new Told(t("care.unknown"));
   return row;
+}
+
+export type Funds = Record<"granted" | "left", Amount>;
+
+const FUNDS = ["granted", "avail"];
+const BUDGETS_PER_CALL = 128;
+
+/**
+ * The accounts of budgets, if the visitor may read them. Nothing else gives what is granted or left:
+ * a row of `awarded` keeps the first amount when the budget is amended.
+ */
+export async function fundsOf(ids: string[]): Promise<Map<string, Funds>> {
+  const found = new Map<string, Funds>();
+  try {
+    for (let from = 0; from < ids.length; from += BUDGETS_PER_CALL) {
+      const some = ids.slice(from, from + BUDGETS_PER_CALL);
+      const accounts = some.flatMap((id) => FUNDS.map((family) => [CARE, family, id] as const));
+      const all = await visit().ledger.balances(accounts);
+      for (const id of some) {
+        const [source, left] = all.splice(0, 2) as [Amount, Amount];
+        found.set(id, { granted: source.negate(), left });
+      }
+    }
+  } catch (error) {
+    if (!(error instanceof OthersData)) throw error;
+  }
+  return found;
 }
 
 export const isOpen = ({ status }: Decision): boolean => status === "held" || status === "objected";

@@ -6,6 +6,7 @@ import { Form, type FormProps } from "../forms/Form";
 import { titleOf } from "../forms/labels";
 import { type Told, written } from "../forms/told";
 import { href } from "../shell/area";
+import { BackLink } from "../shell/back";
 import * as format from "../shell/format";
 import { Badge, Card, Facts, Page, type Tone } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
@@ -64,7 +65,7 @@ export function Doing(props: {
         )}
       </Asked>
       <div class="buttons">
-        <Go to={props.back} text={t("shell.back")} />
+        <BackLink href={href("care", ...props.back)} />
       </div>
     </Page>
   );

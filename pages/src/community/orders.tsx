@@ -1,7 +1,8 @@
 /** Direct debits and transfers: ordered in the ledger first, and then written as the bank's files. */
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { Form as EventForm } from "../forms/Form";
 import { Choice, Field, Form, save } from "../shell/controls";
+import { Restored, useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Card, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
@@ -195,11 +196,12 @@ function Due(props: { of: Community; asked: Asked; job: Export; report: Report }
 
 export function Ordering({ of, people }: { of: Community; people: File }) {
   const first = { due: addDays(todayIn(of), 7), only: "collect", text: "", edition: "2019" };
-  const [options, setOptions] = useState(first);
+  const draft = useDraft<typeof first>(["orders", of.name]);
+  const options = useMemo(() => ({ ...first, ...draft.edits }), [draft.edits]);
   const [shown, setShown] = useState<{ asked: Asked; job: Export }>();
   const field = (name: keyof typeof first) => ({
     value: options[name],
-    onValue: (value: string) => setOptions({ ...options, [name]: value }),
+    onValue: (value: string) => draft.edit({ [name]: value }),
   });
   async function look(): Promise<void> {
     const asked = { options, people };
@@ -209,6 +211,7 @@ export function Ordering({ of, people }: { of: Community; people: File }) {
   return (
     <Card title={t("community.orders")}>
       <Form label={t("community.orders.look")} run={look}>
+        <Restored draft={draft} />
         <Choice
           label={t("community.what")}
           options={[

@@ -63,6 +63,7 @@ function Holdings({ of, as, source }: { of: Community; as: Actor; source: Source
                 />
               ))}
             </div>
+            <p class="hint">{t("community.origin.listed")}</p>
             <Table
               caption={source.contract}
               rows={rows}

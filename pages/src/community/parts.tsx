@@ -7,7 +7,7 @@ import * as format from "../shell/format";
 import { Notice, type Tone } from "../shell/layout";
 import { t } from "../shell/words";
 
-/** A task that is folded away. It begins anew each time that it is opened. */
+/** A task that is folded away. Closing it drops all but its draft. */
 export function Fold({ title, children }: { title: string; children: ComponentChildren }) {
   const [open, setOpen] = useState(false);
   return (

@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import { href } from "../shell/area";
 import { Files, Form } from "../shell/controls";
+import { namesOf, useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Card, Facts, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
@@ -67,8 +68,10 @@ function ToRecord({ of, as, job }: { of: Community; as: Actor; job: ReadingsJob 
 function Check(props: { of: Community; as: Actor; files: File[]; points: File | undefined }) {
   const { of, as, files, points } = props;
   const [questions, setQuestions] = useState<Question[]>([]);
-  const [answers, setAnswers] = useState<Answers>({});
-  const [given, setGiven] = useState<Answers>(answers);
+  const draft = useDraft<Answers>(["readings", of.name, namesOf(files)]);
+  const answers = draft.edits as Answers;
+  const [given, setGiven] = useState<Answers>({});
+  const isChecked = questions.map(idOf).every((id) => answers[id] === given[id]);
   const load = useLoad(async () => {
     const job: ReadingsJob = await runJob(
       { name: "import-readings", actions: ["metering", "correct"], of, as },
@@ -87,9 +90,8 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
   const messages = load.value?.messages ?? [];
   const asks = load.value && askedIn(load.value).some((question) => !given[idOf(question)]);
   async function again(): Promise<void> {
-    const same = { ...answers };
-    setAnswers(same);
-    setGiven(same);
+    const asked = questions.map(idOf);
+    setGiven(Object.fromEntries(Object.entries(answers).filter(([id]) => asked.includes(id))));
   }
   return (
     <>
@@ -115,7 +117,7 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
               key={idOf(question)}
               question={question}
               value={answers[idOf(question)] ?? ""}
-              onValue={(value) => setAnswers({ ...answers, [idOf(question)]: value })}
+              onValue={(value) => draft.edit({ [idOf(question)]: value })}
             />
           ))}
         </Form>
@@ -133,9 +135,7 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
             {!faulty && !job.report && (
               <Said tone="bad" title={t("community.faults")} lines={job.messages} />
             )}
-            {!faulty && job.report && answers === given && (
-              <ToRecord key={job} of={of} as={as} job={job} />
-            )}
+            {!faulty && job.report && isChecked && <ToRecord key={job} of={of} as={as} job={job} />}
           </>
         )}
       </Loaded>

@@ -1,26 +1,38 @@
 /** Signs and submits a job's requests in their order. Pressed again, it goes on where it stopped. */
-import { type Done, type Outcome, Rejected, type Request, ReusedId } from "concordat";
+import {
+  type Done,
+  Expired,
+  type Outcome,
+  OutcomeUnknown,
+  Rejected,
+  type Request,
+  ReusedId,
+} from "concordat";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { isStale, nextExpiry } from "../outbox/clock";
 import { Action } from "../shell/controls";
 import * as format from "../shell/format";
 import { Notice } from "../shell/layout";
 import { Receipt } from "../shell/receipt";
-import { t } from "../shell/words";
+import { Told, t } from "../shell/words";
 import type { Unsigned } from "./job";
 import { type Actor, acting } from "./keys";
 
-function prepare({ ledger }: Actor, { id, atomic, events }: Unsigned): Promise<Request> {
+async function prepare({ ledger }: Actor, { id, atomic, events }: Unsigned): Promise<Request> {
   const bytes = Uint8Array.from(id.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
   const named = events.map(({ contract, action, args }) => ({ contract, event: action, args }));
-  return ledger.prepareMany(named, { id: bytes, atomic });
+  return ledger.prepareMany(named, { id: bytes, atomic, notAfter: await nextExpiry(ledger) });
 }
 
-/** A used id is of the same events, signed with another key of the party or in another window. */
+/** A used id is of the same events, signed earlier or in another window. */
 async function answerOf({ ledger }: Actor, request: Request): Promise<Done> {
   try {
     return await request.send({ timeout: 60 });
   } catch (error) {
     if (error instanceof Rejected) return error.done;
+    if (error instanceof Expired || error instanceof OutcomeUnknown) {
+      throw new Told(t("community.interrupted"), { cause: error });
+    }
     const before = error instanceof ReusedId && (await ledger.outcome(request.id));
     if (!before) throw error;
     return before;
@@ -57,7 +69,7 @@ export function Recording(props: {
   onDone?(): void;
 }) {
   const { as, requests } = props;
-  const run = useRef({ answers: [] as Done[], signed: undefined as Request | undefined }).current;
+  const run = useRef({ answers: [] as Done[] }).current;
   const [answered, setAnswered] = useState<number>();
   const shown = useRef(true);
   useEffect(() => {
@@ -75,10 +87,11 @@ export function Recording(props: {
   async function record(): Promise<void> {
     setAnswered(run.answers.length);
     for (const request of requests.slice(run.answers.length)) {
+      const began = Date.now();
+      const signed = await prepare(as, request);
       if (!shown.current) return; // its preview is gone, perhaps because an answer was wrong
-      run.signed ??= await prepare(as, request);
-      run.answers.push(await answerOf(as, run.signed));
-      run.signed = undefined;
+      if (isStale(began)) throw new Told(t("community.interrupted"));
+      run.answers.push(await answerOf(as, signed));
       setAnswered(run.answers.length);
     }
     props.onDone?.();

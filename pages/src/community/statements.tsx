@@ -2,6 +2,7 @@
 import { Amount } from "concordat";
 import { useState } from "preact/hooks";
 import { Choice, Files, Form } from "../shell/controls";
+import { namesOf, useDraft } from "../shell/drafts";
 import { Card, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
@@ -113,8 +114,10 @@ type Props = { of: Community; people: File; onDone(): void };
 
 function Check({ of, people, files, onDone }: Props & { files: File[] }) {
   const [open, setOpen] = useState<Left[]>([]);
-  const [decisions, setDecisions] = useState<Decisions>({});
-  const [given, setGiven] = useState(decisions);
+  const draft = useDraft<Decisions>(["statements", of.name, namesOf(files)]);
+  const decisions = draft.edits as Decisions;
+  const [given, setGiven] = useState<Decisions>({});
+  const isChecked = open.every(({ ref }) => decisions[ref] === given[ref]);
   const candidates = useLoad(() => candidatesOf(of), [of.name]).value ?? [];
   const load = useLoad(async () => {
     const job: Booking = await runJob(
@@ -130,9 +133,8 @@ function Check({ of, people, files, onDone }: Props & { files: File[] }) {
     return job;
   }, [given, people]);
   async function again(): Promise<void> {
-    const same = { ...decisions };
-    setDecisions(same);
-    setGiven(same);
+    const asked = Object.entries(decisions).filter(([ref]) => open.some((one) => one.ref === ref));
+    setGiven(Object.fromEntries(asked));
   }
   const choices = [
     ["", t("community.decide.later")],
@@ -151,7 +153,7 @@ function Check({ of, people, files, onDone }: Props & { files: File[] }) {
                 hint={[name, iban, text, ref].filter(Boolean).join(" · ")}
                 options={choices}
                 value={decisions[ref] ?? ""}
-                onValue={(to) => setDecisions({ ...decisions, [ref]: to })}
+                onValue={(to) => draft.edit({ [ref]: to })}
               />
               <p class="hint community-why" lang="en">
                 {why.replace(/; --assign .* does not$/, "")}
@@ -167,7 +169,7 @@ function Check({ of, people, files, onDone }: Props & { files: File[] }) {
               <Entries title={t("community.to_book")} rows={report.booked} />
               <Entries title={t("community.ledger_only")} rows={report.ledger_only} />
               <Sums report={report} />
-              {requests.length > 0 && decisions === given && (
+              {requests.length > 0 && isChecked && (
                 <Recording
                   as={visit()}
                   requests={requests}

@@ -8,6 +8,7 @@ import {
 } from "concordat/proto/proposals";
 import { useState } from "preact/hooks";
 import { Field, Form } from "../shell/controls";
+import { useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Card, Figure } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
@@ -125,8 +126,8 @@ function Result({ reply: { month, groups, hidden }, loss }: { reply: TrialReply;
 
 function Asking(props: { first: string; like?: Amount; onAsk(question: Question): void }) {
   const { first, like, onAsk } = props;
-  const [month, setMonth] = useState(first);
-  const [sum, setSum] = useState("");
+  const { edits, edit } = useDraft<{ month: string; sum: string }>(["backtest", location.hash]);
+  const { month = first, sum = "" } = edits;
   async function run(): Promise<void> {
     if (!/^\d{4}-(0[1-9]|1[0-2])$/.test(month)) throw new Told(t("council.trial.month.bad"));
     const digits = like && sum.trim() && format.typedNumber(sum, like.decimals).replace("-", "");
@@ -135,13 +136,18 @@ function Asking(props: { first: string; like?: Amount; onAsk(question: Question)
   return (
     <Form label={t("council.trial.run")} run={run}>
       <div class="grid">
-        <Field label={t("council.trial.month")} type="month" value={month} onValue={setMonth} />
+        <Field
+          label={t("council.trial.month")}
+          type="month"
+          value={month}
+          onValue={(text) => edit({ month: text })}
+        />
         {like && (
           <Field
             label={t("council.trial.loss", { unit: like.unit })}
             inputMode="decimal"
             value={sum}
-            onValue={setSum}
+            onValue={(text) => edit({ sum: text })}
           />
         )}
       </div>

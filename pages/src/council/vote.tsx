@@ -1,10 +1,12 @@
 /** An institution's vote, signed here with its governance key. */
-import { OutcomeUnknown, Refused, Rejected, type Request, Time, WebCryptoSigner } from "concordat";
+import { Refused, type Time, WebCryptoSigner } from "concordat";
 import { useState } from "preact/hooks";
 import { KeyFileField } from "../entry/KeyFileField";
-import { Choice, Form } from "../shell/controls";
+import { Confirm, useConfirmation } from "../outbox/Confirm";
+import { subjectOf } from "../outbox/subject";
+import { Choice } from "../shell/controls";
+import { useDraft } from "../shell/drafts";
 import { Card, Notice } from "../shell/layout";
-import { send } from "../shell/outbox";
 import { Receipt } from "../shell/receipt";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
@@ -22,9 +24,6 @@ export interface Cast extends Vote {
   position: bigint;
 }
 
-/** The last vote counts, so one that was left in an outbox must not enter days later. */
-const VALID_NS = 600_000_000_000n;
-
 const REFUSALS: Record<string, Word> = {
   NOT_A_SIGNER: "council.vote.wrong_key",
   UNKNOWN_KEY: "council.vote.wrong_key",
@@ -32,11 +31,10 @@ const REFUSALS: Record<string, Word> = {
   CHANGE_PENDING: "council.vote.nodes",
   CHANGE_REFUSED: "council.vote.nodes",
   QUORUM_AT_RISK: "council.vote.nodes",
-  EXPIRED: "council.vote.expired",
 };
 
 /** A vote names the ledger and a number. A recovery may have given that to another proposal. */
-async function sign({ proposal }: Motion, vote: Vote, keys: CryptoKeyPair): Promise<Request> {
+async function sign({ proposal }: Motion, vote: Vote, keys: CryptoKeyPair, notAfter: Time) {
   const { ledger } = visit();
   const [now] = await askMotions({ number: proposal.number });
   const essence = (one: Motion["proposal"]) =>
@@ -44,14 +42,12 @@ async function sign({ proposal }: Motion, vote: Vote, keys: CryptoKeyPair): Prom
   if (!now || essence(now.proposal) !== essence(proposal)) throw new Told(t("council.vote.other"));
   if (!isOpen(now.proposal)) throw new Told(t("council.vote.over"));
   const signer = await WebCryptoSigner.from(`ledger.${vote.institution}`, keys);
-  const notAfter = new Time((await ledger.status()).clockNs + VALID_NS);
   const args = { proposal: proposal.number, vote: vote.ballot };
   return ledger.prepare("ledger", "vote", args, { as: signer.party, signers: [signer], notAfter });
 }
 
 function told(error: unknown, { institution }: Vote): unknown {
-  const over = error instanceof Rejected && error.done.outcomes[0]?.clause === "21.2";
-  const word = over ? "council.vote.over" : error instanceof Refused && REFUSALS[error.reason];
+  const word = error instanceof Refused && REFUSALS[error.reason];
   return word ? new Told(t(word, { institution }), { cause: error }) : error;
 }
 
@@ -59,51 +55,57 @@ export function VoteForm({ motion, onCast }: { motion: Motion; onCast(cast: Cast
   const { number, votes } = motion.proposal;
   const { nodes, origin } = site().profile;
   const names = votes.map((vote) => vote.institution);
-  const [institution, setInstitution] = useState(
-    names.find((name) => name === nodes[0]?.institution) ?? names[0] ?? "",
-  );
-  const [ballot, setBallot] = useState<Vote["ballot"]>();
+  const own = names.find((name) => name === nodes[0]?.institution) ?? names[0] ?? "";
+  const draft = useDraft<Vote>(["vote", `${number}`, `${motion.proposal.openedNs}`]);
+  const { institution = own, ballot } = draft.edits;
   const [keys, setKeys] = useState<CryptoKeyPair>();
-  const [unanswered, setUnanswered] = useState<Request>();
-  const [fixed, setFixed] = useState(false);
-  async function run(): Promise<void> {
-    if (ballot === undefined) throw new Told(t("council.vote.no_ballot"));
-    if (keys === undefined) throw new Told(t("council.vote.no_key"));
-    const vote = { institution, ballot };
-    setFixed(true);
-    try {
-      const request = unanswered ?? (await sign(motion, vote, keys));
-      onCast({ ...vote, position: (await send(request)).position });
-    } catch (error) {
-      const request = error instanceof OutcomeUnknown ? error.request : undefined;
-      setUnanswered(request);
-      setFixed(request !== undefined);
-      throw told(error, vote);
-    }
+  const vote = { institution, ballot } as Vote;
+  const facts = { institution, proposal: number, vote: ballot };
+  const confirmation = useConfirmation({
+    subject: subjectOf({ contract: "ledger", event: "vote" }, facts),
+    draft: draft.id,
+    validate() {
+      if (ballot === undefined) throw new Told(t("council.vote.no_ballot"));
+      if (keys === undefined) throw new Told(t("council.vote.no_key"));
+    },
+    sign: (notAfter) => sign(motion, vote, keys as CryptoKeyPair, notAfter),
+    explain: (error) => told(error, vote),
+    onDone: ({ accepted, position }) => accepted && onCast({ ...vote, position }),
+  });
+  const { result, isUnderWay } = confirmation;
+  if (
+    result?.is === "recorded" &&
+    result.done.outcomes[0]?.clause === "21.2" &&
+    !result.done.accepted
+  ) {
+    return (
+      <Notice tone="bad" focus>
+        {t("council.vote.over")}
+      </Notice>
+    );
   }
   return (
     <Card title={t("council.vote")}>
-      <Form label={t(unanswered ? "shell.again" : "council.vote.send")} run={run}>
-        <fieldset class="ballot" disabled={fixed}>
-          <Choice
-            label={t("council.vote.for")}
-            options={names.map((name) => [name, name])}
-            value={institution}
-            onValue={setInstitution}
-          />
-          <Ballots chosen={ballot} onChoose={setBallot} />
-          <KeyFileField label={t("council.vote.key")} onKeys={setKeys} />
-        </fieldset>
-        <p class="hint">{t("council.vote.help")}</p>
-        {ballot && keys && (
-          <Notice tone="info">
-            {t("council.vote.signs", {
-              ...{ institution, number, origin: `${origin}` },
-              ...{ ballot: t(`council.${ballot}`), deed: deedOf(motion) },
-            })}
-          </Notice>
-        )}
-      </Form>
+      <fieldset class="ballot" disabled={isUnderWay}>
+        <Choice
+          label={t("council.vote.for")}
+          options={names.map((name) => [name, name])}
+          value={institution}
+          onValue={(name) => draft.edit({ institution: name })}
+        />
+        <Ballots chosen={ballot} onChoose={(chosen) => draft.edit({ ballot: chosen })} />
+        <KeyFileField label={t("council.vote.key")} onKeys={setKeys} />
+      </fieldset>
+      <p class="hint">{t("council.vote.help")}</p>
+      {ballot && keys && (
+        <Notice tone="info">
+          {t("council.vote.signs", {
+            ...{ institution, number, origin: `${origin}` },
+            ...{ ballot: t(`council.${ballot}`), deed: deedOf(motion) },
+          })}
+        </Notice>
+      )}
+      <Confirm of={confirmation} label={t("council.vote.send")} />
     </Card>
   );
 }

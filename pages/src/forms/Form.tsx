@@ -5,15 +5,25 @@ import type { SchemaEvent, SchemaReply } from "concordat/proto/contracts";
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Form as Submit } from "../shell/controls";
+import { Restored, type SavedDraft, useDraft } from "../shell/drafts";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { Told as Complaint, t } from "../shell/words";
 import { dayCodec } from "./codecs";
 import { dateOf } from "./days";
 import type { Tailoring, Values } from "./draft";
-import { type Draft, draftOf, type Faults, read, type Shape, shapeOf } from "./draft";
+import {
+  type Draft,
+  draftOf,
+  type Faults,
+  keyOf,
+  read,
+  type Shape,
+  shapeOf,
+  withoutSecrets,
+} from "./draft";
 import { Members } from "./Fields";
-import { Outcome, Review, type Telling, underWay } from "./Review";
+import { Review, type Telling } from "./Review";
 import type { Act } from "./trial";
 
 export interface FormProps extends Tailoring, Telling {
@@ -55,7 +65,28 @@ function shapesOf(props: Known, askLegal: boolean): { all: Shape[]; typed: Whole
   return { all, typed: { is: "record", name: "", label: "", optional: false, fields } };
 }
 
+type Edits = Record<string, Draft>;
+
+function useFields({ contract, event, name, given }: Known, { fields }: Whole) {
+  const redact = (edits: Partial<Edits>) =>
+    Object.fromEntries(
+      fields.map((field) => {
+        const edited = edits[keyOf(field)];
+        return [keyOf(field), edited && withoutSecrets(field, edited)];
+      }),
+    );
+  const saved = useDraft<Edits>(["form", contract, event, name], redact);
+  const draft = fields.map((one) => saved.edits[keyOf(one)] ?? draftOf(one, given?.[one.name]));
+  function setDraft(next: Draft): void {
+    for (const [at, field] of fields.entries()) {
+      if (next[at] !== draft[at]) saved.edit({ [keyOf(field)]: next[at] });
+    }
+  }
+  return { saved, draft, setDraft };
+}
+
 function Filling(props: {
+  saved: SavedDraft<Edits>;
   shape: Whole;
   draft: Draft;
   faults: Faults;
@@ -71,12 +102,15 @@ function Filling(props: {
   useLayoutEffect(() => {
     const find = (what: string) => box.current?.querySelector<HTMLElement>(what);
     const faulty = find("[aria-invalid=true], [data-faulty] input");
-    (faulty ?? (props.focus && checks === 0 ? find("input, select, button") : null))?.focus();
+    (
+      faulty ?? (props.focus && checks === 0 ? (find("input, select") ?? find("button")) : null)
+    )?.focus();
   }, [checks]);
   const run = () => props.check().finally(() => setChecks((before) => before + 1));
   return (
     <div ref={box}>
       <Submit label={t("forms.check")} run={run}>
+        <Restored draft={props.saved} />
         <Members {...{ shape, draft, faults, onDraft }} at="" carry={form.carry ?? []} />
         {form.children}
       </Submit>
@@ -86,19 +120,17 @@ function Filling(props: {
 
 function Steps(props: Known) {
   const { contract, event, signer, declared } = props;
-  const name = JSON.stringify([signer.party, contract, event, props.name]);
   const [askLegal, setAskLegal] = useState(false);
   const { all, typed } = shapesOf(props, askLegal);
   const isFixed = typed.fields.length === 0 && !props.complete;
   const actOf = (args: Values, legalDate = props.legalDate): Act => {
     return { contract, event, signer, legalDate, args };
   };
-  const [draft, setDraft] = useState(() => draftOf(typed, props.given));
+  const { saved, draft, setDraft } = useFields(props, typed);
   const [faults, setFaults] = useState<Faults>(new Map());
-  const [act, setAct] = useState<Act | null | undefined>(
-    () => underWay.get(name)?.act ?? (isFixed ? actOf({ ...props.fixed }) : undefined),
+  const [act, setAct] = useState<Act | null | undefined>(() =>
+    isFixed ? actOf({ ...props.fixed }) : undefined,
   );
-  const [done, setDone] = useState<Done>();
 
   async function check(): Promise<void> {
     const found: Faults = new Map();
@@ -118,27 +150,24 @@ function Steps(props: Known) {
     const dating = askLegal ? LEGAL : declared.legalDate?.argument;
     const index = typed.fields.findIndex((field) => field.name === dating);
     if (index < 0 && dating) return false;
-    if (index < 0) setDraft([...(draft as Draft[]), ""]);
     setAskLegal(askLegal || index < 0);
     const text = t(index < 0 ? "forms.legal.ask" : "forms.legal.outside");
     setFaults(new Map([[`/${index < 0 ? typed.fields.length : index}`, text]]));
     setAct(null);
     return true;
   }
-  function onDone(recorded: Done): void {
-    setDone(recorded);
-    props.onDone?.(recorded, act?.args ?? {});
-  }
 
   if (!act) {
-    const shared = { draft, faults, onDraft, check };
+    const shared = { saved, draft, faults, onDraft, check };
     return <Filling {...shared} shape={typed} focus={act === null} form={props} />;
   }
   const telling = { act, declared, tell: props.tell, action: props.action, tone: props.tone };
-  if (done) return <Outcome {...telling} done={done} />;
   return (
     <Review
-      {...{ ...telling, name, takeBack, onDone }}
+      {...{ ...telling, takeBack }}
+      name={props.name}
+      draft={saved.id}
+      onDone={(done) => props.onDone?.(done, act.args)}
       fields={all.filter((field) => !props.hidden?.includes(field.name))}
       today={dateOf(props.schema.today)}
       onBack={isFixed ? undefined : () => setAct(null)}

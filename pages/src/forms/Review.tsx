@@ -1,13 +1,15 @@
 /** The last two steps of a form: reading over and signing, and what came of it. */
-import { type Done, OutcomeUnknown, Rejected, type Request, type Signer } from "concordat";
-import type { SchemaEvent } from "concordat/proto/contracts";
+import type { Done, Signer } from "concordat";
+import { SchemaType_Kind as Kind, type SchemaEvent } from "concordat/proto/contracts";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { useAction } from "../shell/controls";
+import { Confirm, useConfirmation } from "../outbox/Confirm";
+import { subjectOf } from "../outbox/subject";
+import { useBackToForm } from "../shell/back";
+import type { DraftVersion } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Facts, Notice, type Tone } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
-import { send } from "../shell/outbox";
 import { Receipt } from "../shell/receipt";
 import { visit } from "../shell/visit";
 import { Told as Complaint, language, t } from "../shell/words";
@@ -15,7 +17,7 @@ import { Cosigners } from "./Cosigners";
 import type { Shape } from "./draft";
 import { Summary } from "./Fields";
 import { Account, type Told, toldOf, Why } from "./told";
-import { type Act, prepare, type Tried, trial } from "./trial";
+import { type Act, prepare, trial } from "./trial";
 
 export interface Telling {
   /** The text of the button that signs. */
@@ -27,23 +29,6 @@ export interface Telling {
 }
 
 type Common = Telling & { act: Act; declared: SchemaEvent };
-
-/** Signed and not answered, by the form's name: who leaves it and returns finds the same request. */
-export const underWay = new Map<string, { act: Act; request: Request }>();
-
-async function signOnce(name: string, act: Act, others: Signer[]): Promise<Done> {
-  const request = underWay.get(name)?.request ?? (await prepare(act, others));
-  underWay.set(name, { act, request });
-  try {
-    const done = await send(request);
-    underWay.delete(name);
-    return done;
-  } catch (error) {
-    if (!(error instanceof OutcomeUnknown)) underWay.delete(name);
-    if (error instanceof Rejected) return error.done;
-    throw error;
-  }
-}
 
 function Words({ told, declared, tell }: Common & { told: Told }) {
   return (
@@ -69,7 +54,8 @@ function Forecast(props: Common & { told?: Told }) {
 }
 
 interface ReviewProps extends Common {
-  name: string;
+  name: string | undefined;
+  draft: DraftVersion;
   fields: Shape[];
   today: string;
   /** Whether the fields have taken it over to tell of this error. */
@@ -78,65 +64,70 @@ interface ReviewProps extends Common {
   onDone(done: Done): void;
 }
 
+/** By the fields that are shown: a hidden one may be random. */
+function intentOf({ act, fields, name, draft }: ReviewProps) {
+  const valuesOf = (some: Shape[]) => some.map((one) => [one.name, act.args[one.name]]);
+  const named = fields.filter(
+    (one) => one.is === "leaf" && (one.kind === Kind.AMOUNT || one.kind === Kind.PARTY),
+  );
+  return {
+    subject: subjectOf(act, Object.fromEntries(valuesOf(named))),
+    identity: [act.contract, act.event, name, valuesOf(fields)],
+    draft,
+  };
+}
+
 export function Review(props: ReviewProps) {
-  const { act, name, onBack } = props;
+  const { act, onBack, onDone } = props;
   const top = useRef<HTMLParagraphElement>(null);
   const keys = useRef(new Map<string, Signer>()).current;
   const others = props.declared.signers?.parties.filter((one) => one !== act.signer.party) ?? [];
-  const resumed = useRef(underWay.has(name)).current;
-  const tried = useLoad<Tried>(async () => (resumed ? {} : trial(act)), [act]);
-  const signing = useAction(async () => {
-    const absent = others.find((party) => !keys.has(party));
-    if (absent && !underWay.has(name))
-      throw new Complaint(t("forms.key.missing", { party: absent }));
-    props.onDone(await signOnce(name, act, [...keys.values()]));
+  const tried = useLoad(() => trial(act), [act]);
+  const confirmation = useConfirmation({
+    ...intentOf(props),
+    validate() {
+      const absent = others.find((party) => !keys.has(party));
+      if (absent) throw new Complaint(t("forms.key.missing", { party: absent }));
+    },
+    sign: (notAfter) => prepare(act, [...keys.values()], notAfter),
+    onDone,
   });
+  const { result, isUnderWay } = confirmation;
+  useBackToForm(result?.is === "recorded" ? undefined : onBack);
   useEffect(() => {
     if (onBack) top.current?.focus();
-    if (resumed) void signing.start();
   }, []);
   useEffect(() => void props.takeBack(tried.error), [tried.error]);
-  const isSigned = signing.busy || underWay.has(name);
+  if (result?.is === "recorded") return <Outcome {...props} done={result.done} />;
+  const back = onBack && (
+    <button type="button" onClick={onBack}>
+      {t("forms.change")}
+    </button>
+  );
   return (
     <div class="review">
       <p ref={top} tabIndex={-1}>
-        <strong>{t(isSigned ? "forms.signed" : "forms.review")}</strong>
+        <strong>{t(isUnderWay ? "forms.signed" : "forms.review")}</strong>
       </p>
       <Summary fields={props.fields} values={act.args} />
       <Loaded load={tried} waiting={t("forms.trying")}>
-        {({ legalDate = props.today, told }) =>
-          !resumed && (
-            <>
-              <Facts items={[[t("forms.legal"), format.day(legalDate)]]} />
-              <Forecast {...props} told={told} />
-              <Cosigners parties={others} keys={keys} />
-            </>
-          )
-        }
+        {({ legalDate = props.today, told }) => (
+          <>
+            <Facts items={[[t("forms.legal"), format.day(legalDate)]]} />
+            <Forecast {...props} told={told} />
+            <Cosigners parties={others} keys={keys} />
+            <Confirm of={confirmation} label={props.action ?? t("forms.sign")}>
+              {back}
+            </Confirm>
+          </>
+        )}
       </Loaded>
-      <div class="buttons">
-        {tried.state === "ready" && (
-          <button
-            type="button"
-            class="primary"
-            aria-disabled={signing.busy}
-            onClick={signing.start}
-          >
-            {isSigned && !signing.busy ? t("shell.again") : (props.action ?? t("forms.sign"))}
-          </button>
-        )}
-        {onBack && !isSigned && (
-          <button type="button" onClick={onBack}>
-            {t("forms.change")}
-          </button>
-        )}
-      </div>
-      {signing.note}
+      {tried.state !== "ready" && <div class="buttons">{back}</div>}
     </div>
   );
 }
 
-export function Outcome(props: Common & { done: Done }) {
+function Outcome(props: Common & { done: Done }) {
   const { done, act } = props;
   const [outcome] = done.outcomes;
   // The outcome stands also where no node tells more of it.

@@ -13,7 +13,7 @@ import { hintOf, labelOf, type Where } from "./labels";
 export type Values = Record<string, unknown>;
 
 export type Shape = { name: string; label: string; hint?: string; optional: boolean } & (
-  | { is: "leaf"; codec: Codec }
+  | { is: "leaf"; codec: Codec; kind?: Kind }
   | { is: "record"; fields: Shape[] }
   | { is: "list"; item: Shape; most: number; by: string }
 );
@@ -53,7 +53,7 @@ export function shapeOf(
   const options = how.options?.[path];
   const codec =
     how.codecs?.[path] ?? (options ? choiceCodec(name, options) : codecOf(schema, name, type));
-  return { ...named, is: "leaf", codec, label: codec.label ?? named.label };
+  return { ...named, is: "leaf", codec, kind: type.kind, label: codec.label ?? named.label };
 }
 
 export function draftOf(shape: Shape, value?: unknown): Draft {
@@ -67,6 +67,20 @@ export function draftOf(shape: Shape, value?: unknown): Draft {
   if (value !== undefined) return shape.codec.write(value);
   const [only, other] = shape.codec.choices ?? [];
   return only && !other && !shape.optional ? only[0] : "";
+}
+
+/** Names a field in a saved draft. It changes when a new contract version changes the field. */
+export function keyOf(shape: Shape): string {
+  if (shape.is === "leaf") return `${shape.name}:${shape.kind}`;
+  if (shape.is === "list") return `[${keyOf(shape.item)}]`;
+  return `${shape.name}{${shape.fields.map(keyOf)}}`;
+}
+
+/** Bytes may be a salt or a key. */
+export function withoutSecrets(shape: Shape, draft: Draft): Draft {
+  if (shape.is === "leaf") return shape.kind === Kind.BYTES ? "" : draft;
+  if (shape.is === "list") return (draft as Draft[]).map((row) => withoutSecrets(shape.item, row));
+  return shape.fields.map((field, at) => withoutSecrets(field, draft[at] ?? ""));
 }
 
 function isBlank(draft: Draft): boolean {

@@ -6,6 +6,7 @@ import {
 } from "concordat/proto/contracts";
 import { Nowhere } from "../shell/app";
 import { type Area, href } from "../shell/area";
+import { BackLink } from "../shell/back";
 import { Card, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
@@ -64,9 +65,7 @@ function View({ path: [contract, event = ""] }: { path: string[] }) {
             <Card>
               <Form contract={contract} event={event} />
             </Card>
-            <a class="button" href={href("forms")}>
-              {t("shell.back")}
-            </a>
+            <BackLink href={href("forms")} />
           </Page>
         );
       }}

@@ -1,6 +1,6 @@
 /** An event is tried before anybody signs it. */
 import { fromBinary } from "@bufbuild/protobuf";
-import { Refused, type Signer } from "concordat";
+import { Refused, type Signer, type Time } from "concordat";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
 import { visit } from "../shell/visit";
 import { language } from "../shell/words";
@@ -17,8 +17,9 @@ export interface Act {
   legalDate?: string;
 }
 
-export function prepare({ contract, event, args, signer, legalDate }: Act, others: Signer[] = []) {
-  const options = { as: signer.party, signers: [signer, ...others], legalDate };
+export function prepare(act: Act, others: Signer[] = [], notAfter?: Time) {
+  const { contract, event, args, signer, legalDate } = act;
+  const options = { as: signer.party, signers: [signer, ...others], legalDate, notAfter };
   return visit().ledger.prepare(contract, event, args, options);
 }
 
@@ -29,11 +30,14 @@ export interface Tried {
   told?: Told;
 }
 
-export async function trial(act: Act): Promise<Tried> {
-  // A true signature would let the node that is asked enter it, though she goes back.
+/** For dry runs. With a true signature, the node that is asked could record the request. */
+export function prepareUnsigned(act: Act) {
   const { party, publicKey } = act.signer;
-  const blank = { party, publicKey, sign: () => new Uint8Array(64) };
-  const request = await prepare({ ...act, signer: blank });
+  return prepare({ ...act, signer: { party, publicKey, sign: () => new Uint8Array(64) } });
+}
+
+export async function trial(act: Act): Promise<Tried> {
+  const request = await prepareUnsigned(act);
   const { events } = fromBinary(BodySchema, fromBinary(EnvelopeSchema, request.bytes).body);
   const day = events[0]?.legalOpt.value;
   const tried = await request.simulate({ language: language() }).catch((error) => {

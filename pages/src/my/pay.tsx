@@ -1,12 +1,17 @@
 /** Paying: fill in, look at it once more, and send the one request that was shown. */
-import { Amount, OutcomeUnknown, Rejected, type Request } from "concordat";
+import { Amount, type Done, type Signer } from "concordat";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { type Act, prepare, prepareUnsigned } from "../forms/trial";
+import { Confirm, useConfirmation } from "../outbox/Confirm";
+import { DUPLICATE_WINDOW_MS, type Duplicate } from "../outbox/journal";
+import { subjectOf } from "../outbox/subject";
 import { href } from "../shell/area";
+import { useBackToForm } from "../shell/back";
 import { Choice, Field, Form } from "../shell/controls";
+import { type DraftVersion, Restored, useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Facts, Figure, Notice, Tabs } from "../shell/layout";
-import { gather, Loaded, useLoad } from "../shell/load";
-import { send } from "../shell/outbox";
+import { gather, Loaded, useLoad, Waiting } from "../shell/load";
 import { visit } from "../shell/visit";
 import { Told, t } from "../shell/words";
 import {
@@ -23,8 +28,8 @@ import { nameOf } from "./shapes";
 
 type Typed = Record<"payer" | "payee" | "amount" | "memo" | "earmark", string>;
 
-interface Draft {
-  request: Request;
+interface Checked {
+  act: Act;
   payer: string;
   payee: string;
   amount: Amount;
@@ -32,11 +37,11 @@ interface Draft {
   source: Account;
   /** What a redemption leaves after its fee. */
   paidOut: string | undefined;
-  /** When the same was paid within the last day. */
-  twin: Date | undefined;
+  duplicates: Duplicate[];
+  findDuplicates(): Promise<Duplicate[]>;
 }
 
-const DAY_MS = 86_400_000;
+const BLANK: Typed = { payer: "", payee: "", amount: "", memo: "", earmark: "" };
 
 function read(way: Way, typed: Typed) {
   const errors: Partial<Typed> = {};
@@ -64,7 +69,7 @@ function read(way: Way, typed: Typed) {
 type Values = NonNullable<ReturnType<typeof read>["values"]>;
 
 /** Tries it first, so that what would be refused is not recorded. */
-async function draftOf(way: Way, values: Values, earmark: string, source: Account): Promise<Draft> {
+async function check(way: Way, values: Values, earmark: string, source: Account): Promise<Checked> {
   const { payer, payee, amount, memo } = values;
   const named = [
     [way.payer, payer],
@@ -74,46 +79,45 @@ async function draftOf(way: Way, values: Values, earmark: string, source: Accoun
     [earmark && way.earmark, earmark],
   ];
   const args = Object.fromEntries(named.filter(([name]) => name));
-  const request = await visit().ledger.prepare(nameOf(way.schema), way.event, args);
-  const { time, events } = await request.simulate();
+  const signer = visit().signer as Signer;
+  const act = { contract: nameOf(way.schema), event: way.event, args, signer };
+  const { time, events } = await (await prepareUnsigned(act)).simulate();
   const tried = events.find(({ timer }) => !timer);
   if (tried && tried.outcome.end !== "accepted") throw new Told(refusalOf(tried.outcome, payee));
-  const recent = await gather(postingsOf(source, { since: new Date(+time - DAY_MS) }), 1000);
-  const twin = recent.find(
-    (one) => one.amount.equals(amount.negate()) && (counterOf(one).who ?? "") === payee,
-  );
+  async function findDuplicates(): Promise<Duplicate[]> {
+    const since = new Date(+time - DUPLICATE_WINDOW_MS);
+    return (await gather(postingsOf(source, { since }), 1000))
+      .filter((one) => one.amount.equals(amount.negate()) && (counterOf(one).who ?? "") === payee)
+      .map((one) => ({ id: `${one.position}`, time: one.time }));
+  }
   const credit = ((tried?.effects ?? []) as unknown[][]).find(
     (effect) => way.event === "redeem" && effect[0] === "transfer" && `${effect[6]}` === payer,
   );
   const paidOut = credit && format.amount(new Amount(`${credit[7]}`));
-  return { ...values, request, source, paidOut, twin: twin?.time };
+  return { ...values, act, source, paidOut, findDuplicates, duplicates: await findDuplicates() };
 }
 
-/** The second half of a double click on "Continue" may land on the button that has replaced it. */
-function singleClicksOnly(event: MouseEvent): void {
-  if (event.detail > 1) event.preventDefault();
-}
-
-function Review({ way, draft, onBack }: { way: Way; draft: Draft; onBack(): void }) {
-  const { request, payer, payee, amount, memo, source, paidOut, twin } = draft;
-  const [sent, setSent] = useState(false);
+function Review(props: { way: Way; checked: Checked; draft: DraftVersion; onBack(): void }) {
+  const { way, checked, draft, onBack } = props;
+  const { act, payer, payee, amount, memo, source, paidOut, duplicates, findDuplicates } = checked;
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => heading.current?.focus(), []);
-  async function pay(): Promise<void> {
+  useBackToForm(onBack);
+  async function onDone({ accepted, position }: Done): Promise<void> {
+    if (!accepted) return;
     const here = location.hash;
-    setSent(true);
-    try {
-      const { position } = await send(request);
-      await holdings(visit(), true).catch(() => undefined); // it may have opened an account
-      const to =
-        payer === visit().party ? href("my", "entry", position) : href("my", "paid", position);
-      if (location.hash === here) location.replace(to);
-    } catch (error) {
-      setSent(error instanceof OutcomeUnknown);
-      const outcome = error instanceof Rejected ? error.done.outcomes[0] : undefined;
-      throw outcome ? new Told(refusalOf(outcome, payee)) : error;
-    }
+    const to = href("my", payer === visit().party ? "entry" : "paid", position);
+    await holdings(visit(), true).catch(() => undefined); // it may have opened an account
+    if (location.hash === here) location.replace(to);
   }
+  const confirmation = useConfirmation({
+    ...{ draft, duplicates, findDuplicates, onDone },
+    subject: subjectOf(act, act.args),
+    identity: [act.contract, act.event, source.keys, payee, `${amount}`],
+    sign: (notAfter) => prepare(act, [], notAfter),
+  });
+  const { result, attempt } = confirmation;
+  const outcome = result?.is === "recorded" ? result.done.outcomes[0] : undefined;
   const facts: [string, string | undefined][] = [
     [t("my.pay.payer"), way.payer ? payer : accountName(source)],
     [t("my.pay.payee"), payee],
@@ -126,57 +130,58 @@ function Review({ way, draft, onBack }: { way: Way; draft: Draft; onBack(): void
     </button>
   );
   return (
-    <div class="card" onClickCapture={singleClicksOnly}>
+    <div class="card">
       <h2 ref={heading} tabIndex={-1}>
         {t("my.pay.review")}
       </h2>
       <Figure label={t("my.amount")} value={format.amount(amount)} />
       <Facts items={facts.filter(([, value]) => value)} />
-      {twin && (
-        <Notice tone="warn" live="alert">
-          {t("my.pay.twin", { time: format.time(twin) })}
+      {!attempt && confirmation.duplicates.length === 0 && <p class="hint">{t("my.pay.final")}</p>}
+      {outcome === undefined && (
+        <Confirm
+          of={confirmation}
+          label={t(`my.${way.event}.now`, { amount: format.amount(amount) })}
+        >
+          {back}
+        </Confirm>
+      )}
+      {outcome?.end === "accepted" && <Waiting text={t("outbox.recorded")} />}
+      {outcome && outcome.end !== "accepted" && (
+        <Notice tone="bad" focus>
+          <p>{refusalOf(outcome, payee)}</p>
+          {back}
         </Notice>
       )}
-      {!sent && <p class="hint">{t("my.pay.final")}</p>}
-      <Form
-        label={t(`my.${way.event}.now`, { amount: format.amount(amount) })}
-        run={pay}
-        beside={!sent && back}
-      />
     </div>
   );
 }
 
 function Payment({ way, sources }: { way: Way; sources: [Account, Amount][] }) {
-  const [typed, setTyped] = useState<Typed>({
-    payer: "",
-    payee: "",
-    amount: "",
-    memo: "",
-    earmark: "",
-  });
+  const draft = useDraft<Typed>(["pay", idOf(way)]);
+  const voucher = sources.find(([{ keys }]) => keys[1] === (draft.edits.earmark ?? ""))?.[0];
+  const typed = { ...BLANK, ...draft.edits, earmark: voucher?.keys[1] ?? "" }; // it may be used up
   const [errors, setErrors] = useState<Partial<Typed>>({});
-  const [draft, setDraft] = useState<Draft | "changed">();
+  const [checked, setChecked] = useState<Checked | "changed">();
   const card = useRef<HTMLDivElement>(null);
   useEffect(() => {
     const first = (selector: string) => card.current?.querySelector<HTMLElement>(selector);
-    (first('[aria-invalid="true"]') ?? (draft === "changed" ? first("input") : null))?.focus();
-  }, [errors, draft]);
+    (first('[aria-invalid="true"]') ?? (checked === "changed" ? first("input") : null))?.focus();
+  }, [errors, checked]);
   const bound = (name: keyof Typed) => ({
     value: typed[name],
     error: errors[name],
-    onValue: (value: string) => setTyped((before) => ({ ...before, [name]: value })),
+    onValue: (value: string) => draft.edit({ [name]: value }),
   });
   async function review(): Promise<void> {
     const { errors, values } = read(way, typed);
     setErrors(errors);
     if (values === undefined) return;
-    const voucher = sources.find(([{ keys }]) => keys[1] === typed.earmark)?.[0];
     const source = voucher ?? { schema: way.schema, family: way.family, keys: [values.payer] };
-    setDraft(await draftOf(way, values, typed.earmark, source));
+    setChecked(await check(way, values, typed.earmark, source));
   }
-  if (typeof draft === "object")
-    return <Review way={way} draft={draft} onBack={() => setDraft("changed")} />;
+  if (typeof checked === "object") {
+    return <Review {...{ way, checked }} draft={draft.id} onBack={() => setChecked("changed")} />;
+  }
   const name = { autoCapitalize: "none", autoComplete: "off", spellcheck: false } as const;
   const choices = sources.map(
     ([one, left]) => [one.keys[1] ?? "", `${accountName(one)} (${format.amount(left)})`] as const,
@@ -188,6 +193,7 @@ function Payment({ way, sources }: { way: Way; sources: [Account, Amount][] }) {
       )}
       {way.event === "redeem" && <p>{t("my.redeem.help")}</p>}
       <Form label={t("my.pay.next")} run={review}>
+        <Restored draft={draft} />
         {way.payer && <Field label={t("my.pay.payer")} {...name} {...bound("payer")} />}
         {way.payee && (
           <Field

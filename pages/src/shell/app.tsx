@@ -1,10 +1,11 @@
 /** What stands around every screen, and which screen an address leads to. */
 import type { ComponentType } from "preact";
 import { useEffect, useErrorBoundary, useState } from "preact/hooks";
+import { Outbox } from "../outbox/Outbox";
 import { type Area, admits, currentPath, href } from "./area";
+import { purgeDrafts } from "./drafts";
 import { Page } from "./layout";
 import { Loaded, useLoad, Waiting } from "./load";
-import { Outbox } from "./outbox";
 import { Problem } from "./problem";
 import { loadSite, type Site } from "./site";
 import { currentVisit, resume, signOut, type Visit } from "./visit";
@@ -20,6 +21,8 @@ async function start(): Promise<Site> {
   if (!isSecureContext) throw new Told(t("shell.insecure"));
   const site = await loadSite();
   await resume();
+  purgeDrafts();
+  addEventListener("visit", purgeDrafts);
   return site;
 }
 

@@ -20,7 +20,7 @@ export function problemText(error: unknown): string {
     const text = outcome?.text || outcome?.kind || "";
     return t("problem.rejected", { clause: outcome?.clause ?? "", text });
   }
-  if (error instanceof OutcomeUnknown) return t(error.request ? "problem.unknown" : "problem.away");
+  if (error instanceof OutcomeUnknown) return t(error.request ? "outbox.unknown" : "problem.away");
   if (error instanceof Unavailable) return t("problem.away");
   if (error instanceof OthersData) return t("problem.others");
   if (error instanceof NotFound) return t("problem.not_found");
