@@ -25,134 +25,135 @@
 
 #define ALARMS(X)                                                                                  \
     X(NO_QUORUM, "no-quorum", FIGURES,                                                             \
-      "too few voters answer: nothing can be committed, nothing is lost",                          \
-      "bring back the nodes that do not answer")                                                   \
-    X(UNREACHABLE, "node-unreachable", FIGURES, "one node is silent",                              \
-      "start concordatd on NODE (`systemctl start concordat-node`), or look at its log "           \
+      "too few voters respond: nothing can be committed, but no data is lost",                     \
+      "bring the unreachable nodes back online")                                                   \
+    X(UNREACHABLE, "node-unreachable", FIGURES, "a node does not respond",                         \
+      "start concordatd on NODE (`systemctl start concordat-node`), or check its log "             \
       "(`journalctl -u concordat-node`)")                                                          \
     X(ONE_WAY, "link-one-way", FIGURES,                                                            \
-      "the node that is named reaches others, and they do not reach it: it counts as failed, for " \
-      "it could not help when another one fails",                                                  \
-      "open the port of NODE for the other nodes (`listen_peer`, firewall, router), and compare "  \
+      "the named node can connect to others, but they cannot connect to it; it counts as failed "  \
+      "because it could not help if another node failed",                                          \
+      "open the port of NODE for the other nodes (`listen_peer`, firewall, router), and check "    \
       "its address in `concordat node list`")                                                      \
-    X(CATCHING_UP, "catching-up", FIGURES, "a node is far behind",                                 \
-      "wait; look at its disk if it does not get closer")                                          \
+    X(CATCHING_UP, "catching-up", FIGURES, "a node has a large replication lag",                   \
+      "wait; check its disk if the lag does not shrink")                                           \
     X(REPAIRING, "repairing", FIGURES,                                                             \
-      "a node replaces its damaged state by a checkpoint of the others; it goes on voting",        \
+      "a node is replacing its damaged state with a snapshot from the others; it keeps voting",    \
       "wait, and examine the disk meanwhile (smartctl, dmesg)")                                    \
-    X(INSTALLING, "installing", FIGURES, "a node fetches a checkpoint, so many bytes of all",      \
-      "wait: until it is done this node does not vote")                                            \
+    X(INSTALLING, "installing", FIGURES,                                                           \
+      "a node is downloading a snapshot; the alarm shows the progress in bytes",                   \
+      "wait; the node does not vote until the snapshot is installed")                              \
     X(UNCONFIRMED, "installing", FIGURES,                                                          \
-      "a node has fetched a checkpoint that is not confirmed yet",                                 \
-      "start the other nodes: a majority of the voters has to confirm it")                         \
+      "a node has downloaded a snapshot that is not confirmed yet",                                \
+      "start the other nodes: a majority of the voters must confirm the snapshot")                 \
     X(CERTIFICATE, "certificate-expiring", QUIET,                                                  \
-      "STEPS left of the certificate of the node that is named; afterwards clients refuse the "    \
-      "node, and links between nodes go on",                                                       \
+      "the named node's certificate has STEPS left; after it expires, clients refuse the node, "   \
+      "but peer links keep working",                                                               \
       "`concordat keygen node NODE --institution-dir keys/INSTITUTION --dir node --renew`, then "  \
       "`systemctl reload concordat-node` (or SIGHUP)")                                             \
     X(AUTHORITY, "authority-expiring", QUIET,                                                      \
-      "STEPS left of the last authority (CA) that the ledger has for an institution; afterwards "  \
-      "its clients are turned away, whatever their own certificates say, and links between nodes " \
-      "go on",                                                                                     \
+      "an institution's last registered CA has STEPS left; after it expires, the institution's "   \
+      "clients are refused even with unexpired certificates, but peer links keep working",         \
       "`concordat keygen authority --institution-dir keys/INSTITUTION --dir "                      \
       "keys/INSTITUTION-next`, then `concordat authority add keys/INSTITUTION-next/ca.crt --as "   \
-      "INSTITUTION`, and renew the certificates of its nodes and clients by it; a ledger at "      \
-      "level 1 is raised first (`concordat upgrade raise`)")                                       \
+      "INSTITUTION`, and renew the certificates of its nodes and clients with the new CA; at "     \
+      "feature level 1, raise the level first (`concordat upgrade raise`)")                        \
     X(BACKUP, "backup-old", CAUSE,                                                                 \
-      "no backup of this node was proved for three days, as the directory `backups` says",         \
-      "look at `systemctl status concordat-backup`, then `concordat backup` and `concordat "       \
+      "the `backups` directory holds no backup of this node verified in the last three days",      \
+      "check `systemctl status concordat-backup`, then run `concordat backup` and `concordat "     \
       "backup verify`")                                                                            \
-    X(DISK_LOW, "disk-low", FIGURES, "a node has less room than its `disk_low_mib`",               \
-      "give its data directory more room")                                                         \
+    X(DISK_LOW, "disk-low", FIGURES, "a node has less free disk space than its `disk_low_mib`",    \
+      "free or add disk space for its data directory")                                             \
     X(DISK_SLOW, "disk-slow", FIGURES,                                                             \
-      "for 10 s the log of a node has taken over 20 ms to sync, and over four times as long as "   \
-      "those of the others: as leader it hands over, at most every ten minutes, and no leader "    \
-      "chooses it; it clears by itself once syncs under load are faster",                          \
-      "look for what else uses it, or replace it; as leader this node hands over")                 \
+      "for 10 s, a node's log syncs have taken over 20 ms and over four times as long as the "     \
+      "other nodes'; as leader it transfers leadership, at most every ten minutes, and it is not " \
+      "chosen as a successor; the alarm clears when syncs under load are faster",                  \
+      "find what else uses the disk, or replace it; as leader, the node transfers leadership")     \
     X(DISKS_SHORT, "disks-short", FIGURES,                                                         \
-      "too few voters have room: business requests (or all) are refused with `DISK_LOW`; reads "   \
-      "and status go on",                                                                          \
-      "give the data directories named under disk-low more room; it clears by itself")             \
+      "too few voters have enough disk space: business requests (or all requests) are refused "    \
+      "with `DISK_LOW`; reads and status keep working",                                            \
+      "free or add disk space on the nodes with disk-low; the alarm then clears")                  \
     X(CLOCK, "clock-ahead", QUIET,                                                                 \
-      "the clock of the node that is named is over 2 s ahead of the others' median; as leader it " \
-      "stamps blocks by that median",                                                              \
+      "the named node's clock is over 2 s ahead of the others' median; as leader it timestamps "   \
+      "blocks with that median",                                                                   \
       "synchronise the clock of NODE (chrony, ntpd)")                                              \
     X(CLOCK_BEHIND, "clock-behind", QUIET,                                                         \
-      "the clock of the node that is named is over 2 s behind the others' median",                 \
+      "the named node's clock is over 2 s behind the others' median",                              \
       "synchronise the clock of NODE (chrony, ntpd)")                                              \
     X(CLOCKS_DIFFER, "clocks-differ", QUIET,                                                       \
-      "the nodes' clocks are over 2 s apart, and too few agree to tell which of them is right",    \
-      "compare the clocks of all nodes (chronyc tracking) and mend the wrong one")                 \
+      "the nodes' clocks are over 2 s apart, and too few agree to determine which is correct",     \
+      "compare the clocks of all nodes (chronyc tracking) and fix the wrong one")                  \
     X(TIME_AHEAD, "ledger-time-ahead", FIGURES,                                                    \
-      "most clocks were ahead for a while, and so is the ledger's time, which only grows: until "  \
-      "the clocks reach it, all records bear the same time, and terms and days of law go by it",   \
-      "give all nodes a time source that is right, and more than one (chrony, ntpd); then wait: "  \
-      "nothing sets the ledger's time back, so send what has to bear a true date when it is over") \
+      "most clocks were ahead for a while, so ledger time, which never decreases, is ahead too; "  \
+      "until the clocks catch up, all records get the same timestamp, and deadlines and legal "    \
+      "dates follow it",                                                                           \
+      "give every node several correct time sources (chrony, ntpd), then wait: ledger time "       \
+      "cannot be set back, so hold requests that need a correct date until the alarm clears")      \
     X(DIVERGED, "digest-differs", MEMBER,                                                          \
-      "the node that is named computed another ledger than this one; the text says after which "   \
-      "block, and how many records each has; it stops by itself if a majority contradicts it",     \
-      "if a majority of institutions agrees with this node: keep the other one's data directory "  \
-      "and replace it (`concordat node replace`)")                                                 \
+      "the named node's state has diverged from this node's; the alarm gives the block and both "  \
+      "record counts; that node stops if a majority contradicts it",                               \
+      "if a majority of institutions agrees with this node, keep the other node's data directory " \
+      "and replace that node (`concordat node replace`)")                                          \
     X(VOID_BLOCK, "void-block", MEMBER,                                                            \
-      "an entry was committed that is no block; every node passed over it, nothing was recorded; " \
-      "the node that is named led then; status counts them",                                       \
-      "stop that node and examine its software; what was sent to it is sent again")                \
+      "a committed log entry is not a valid block; every node skipped it and recorded nothing; "   \
+      "the named node was the leader; status counts such entries",                                 \
+      "stop that node and examine its software; resubmit the requests that were sent to it")       \
     X(OUTDATED, "outdated", MEMBER,                                                                \
-      "the node that is named runs a release that does not know the level which the ledger was "   \
-      "raised to: it keeps its data and takes no part until it runs a later one",                  \
-      "install the release on NODE that the others run (`concordat upgrade status`)")              \
+      "the named node's release does not support the ledger's feature level; it keeps its data "   \
+      "but does not participate until it is upgraded",                                             \
+      "upgrade NODE to the release that the others run (`concordat upgrade status`)")              \
     X(DISK, "other-disk", MEMBER,                                                                  \
-      "the node that is named came back with another data directory: nobody listens to it, "       \
-      "because it may have forgotten what it promised",                                            \
+      "the named node came back with a different data directory; the others ignore it because it " \
+      "may have lost its votes and acknowledged entries",                                          \
       "replace it: `concordat node replace`")                                                      \
     X(COPY, "disk-copied", QUIET,                                                                  \
-      "the node that is named runs on a copy of its data directory: an old one was put back, or "  \
-      "two processes have the same; nobody listens to the copy, and it stops once most of the "    \
-      "others have told it so",                                                                    \
+      "the named node runs on a copy of its data directory (a restored old copy, or a clone); "    \
+      "the others ignore the copy, and it stops once most of them have notified it",               \
       "stop the copy; if the original is gone, replace the node (`concordat node replace`)")       \
     X(HEADS_STALE, "heads-stale", FIGURES,                                                         \
-      "records came, and no checkpoint was cosigned by a majority of institutions for a while: "   \
-      "their receipts wait; it clears by itself",                                                  \
-      "bring back the nodes that do not answer, and look at the alarms about heads and keys of "   \
-      "the others")                                                                                \
+      "a majority of institutions has not cosigned a tree head for recent records, so their "      \
+      "receipts are delayed; the alarm clears automatically",                                      \
+      "bring the unreachable nodes back online, and check the others for alarms about tree heads " \
+      "and keys")                                                                                  \
     X(HEAD_KEY, "head-key-unknown", FIGURES,                                                       \
-      "`head_key` is not the key that the ledger has for this node: it signs no heads",            \
-      "name the right file with `head_key:`, or register the new key with `concordat node update " \
+      "`head_key` is not the key registered for this node, so the node signs no tree heads",       \
+      "set `head_key:` to the correct file, or register the new key with `concordat node update "  \
       "--head-key`")                                                                               \
     X(HEAD_DIFFERS, "head-differs", MEMBER,                                                        \
-      "the node that is named signed another root than this node; the position of the first "      \
-      "record that differs is in the text; it stops by itself if a majority contradicts it",       \
+      "divergence: the named node signed a different Merkle root than this node; the alarm gives " \
+      "the position of the first differing record; that node stops if a majority contradicts it",  \
       "stop that node, keep its data directory, and replace it (`concordat node replace`); both "  \
       "heads are in data/evidence")                                                                \
     X(TWO_HEADS, "two-heads", MEMBER,                                                              \
-      "the node that is named signed two different heads of one size: its key counts no more, "    \
-      "and business requests are refused with `LEDGER_FORKED`",                                    \
+      "equivocation: the named node signed two different tree heads of the same size; its key is " \
+      "no longer trusted, and business requests are refused with `LEDGER_FORKED`",                 \
       "the institutions decide: `concordat node replace` or `concordat node remove`; until then "  \
       "business requests are refused; both heads are in data/evidence")                            \
     X(BLOCK_EARLY, "block-stamped-ahead", QUIET,                                                   \
-      "a leader's block bears a time over 2 s ahead of the nodes' clocks",                         \
-      "compare the clocks of both nodes (chronyc tracking) and mend the wrong one")                \
+      "a leader's block has a timestamp over 2 s ahead of the nodes' clocks",                      \
+      "compare the clocks of both nodes (chronyc tracking) and fix the wrong one")                 \
     X(PEER_GARBLES, "frames-malformed", QUIET,                                                     \
-      "a node sends frames that no sound node sends; its link is cut each time",                   \
+      "a node sends malformed frames; its link is closed each time",                               \
       "compare the versions of both nodes; if they are equal, stop that node and examine it")      \
     X(LOG_DAMAGED, "log-damaged", CAUSE,                                                           \
-      "the scrub found damage in this node's log; the text names the file",                        \
-      "examine the disk (smartctl, dmesg); the segment goes when the next checkpoint cuts the "    \
-      "log behind it; until then the node would not start again: do not stop it, or replace it "   \
-      "while the others are well")                                                                 \
-    X(STATE_DAMAGED, "state-damaged", CAUSE, "the scrub found damage in this node's state",        \
-      "examine the disk (smartctl, dmesg); the node replaces its state by itself, from a "         \
-      "checkpoint of the others and its own log")                                                  \
+      "the scrub found corruption in this node's log; the alarm names the file",                   \
+      "examine the disk (smartctl, dmesg); the node cannot restart until the next snapshot "       \
+      "compacts the damaged segment away: keep it running, or replace it while the others are "    \
+      "healthy")                                                                                   \
+    X(STATE_DAMAGED, "state-damaged", CAUSE, "the scrub found corruption in this node's state",    \
+      "examine the disk (smartctl, dmesg); the node rebuilds its state automatically from "        \
+      "another node's snapshot and its own log")                                                   \
     X(ERASURE_LATE, "erasure-late", CAUSE,                                                         \
-      "an hour after this node learnt of an erasure the content is still on its disk",             \
-      "bring back the nodes that do not answer, since a majority has to agree on a checkpoint; "   \
-      "make room on the disk of NODE; its log says what failed")                                   \
+      "erased content is still on this node's disk an hour after the node learned of the erasure", \
+      "bring the unreachable nodes back online, since a majority must agree on a snapshot; free "  \
+      "disk space on NODE; check its log for the cause")                                           \
     X(TIMER_REFUSED, "timer-refused", FIGURES,                                                     \
-      "a timer of a contract was rejected or ended in a fault, so what it was to do is not done; " \
-      "the ledger keeps it until it is fired again or given up",                                   \
-      "`concordat timers --refused` says why; mend that (pay in, for instance), then `concordat "  \
-      "timers retry CONTRACT POSITION --as OFFICER`, or give it up: `concordat timers abandon`")   \
-    X(PEER_LIES, "log-contradicted", MEMBER, "a node contradicts what is committed",               \
+      "a contract's timer was rejected or faulted, so its work was not done; the ledger keeps it " \
+      "until it is retried or abandoned",                                                          \
+      "`concordat timers --refused` shows the cause; fix it (for example, fund the account), "     \
+      "then run `concordat timers retry CONTRACT POSITION --as OFFICER` or `concordat timers "     \
+      "abandon`")                                                                                  \
+    X(PEER_LIES, "log-contradicted", MEMBER, "a node contradicts the committed log",               \
       "stop that node and examine its disk")
 
 #endif

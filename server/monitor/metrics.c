@@ -130,8 +130,8 @@ static void show_process(struct view *v)
     gauge(v, "process_resident_memory_bytes", "Resident memory.", resident);
     gauge(v, "process_virtual_memory_bytes", "Virtual memory.", size);
     gauge(v, "process_open_fds", "Open file descriptors.", count_files());
-    gauge(v, "process_max_fds", "Most file descriptors that may be open.", (double)files.rlim_cur);
-    gauge(v, "process_start_time_seconds", "When the process started, Unix time.",
+    gauge(v, "process_max_fds", "Maximum number of open file descriptors.", (double)files.rlim_cur);
+    gauge(v, "process_start_time_seconds", "Process start time, Unix time.",
           (double)v->n->metrics.started_wall_ns / NS);
 }
 
@@ -147,9 +147,9 @@ static void show_identity(struct view *v)
                                  {"ledger", bytes_text(ledger)},
                                  {"institution", bytes_text(n->config.institution)},
                                  {"node", bytes_text(n->config.node)}};
-    expose_family(v->out, "concordat_build_info", "gauge", "The release that runs.");
+    expose_family(v->out, "concordat_build_info", "gauge", "Running release.");
     expose_sample(v->out, "concordat_build_info", build, 1, 1);
-    expose_family(v->out, "concordat_node_info", "gauge", "Which node of which ledger this is.");
+    expose_family(v->out, "concordat_node_info", "gauge", "Identity of this node and its ledger.");
     expose_sample(v->out, "concordat_node_info", self, sizeof self / sizeof *self, 1);
 }
 
@@ -162,33 +162,34 @@ static void show_ledger(struct view *v)
     uint64_t waits_ns = h->uncovered_ns == 0 ? 0 : now_ns - h->uncovered_ns;
     uint64_t waits = s->at.size > h->newest_size ? s->at.size - h->newest_size : 0;
     gauge(v, "concordat_ledger_height", "Blocks that this node has applied.", (double)s->at.height);
-    gauge(v, "concordat_ledger_records", "Records in them.", (double)s->at.size);
+    gauge(v, "concordat_ledger_records", "Records that this node has applied.", (double)s->at.size);
     gauge(v, "concordat_ledger_time_seconds", "Time of the last block, Unix time.",
           (double)s->at.time_ns / NS);
-    gauge(v, "concordat_ledger_void_blocks", "Committed entries that are no blocks.",
+    gauge(v, "concordat_ledger_void_blocks", "Committed log entries that are not valid blocks.",
           (double)s->void_blocks);
     gauge(v, "concordat_heads_waiting_records",
-          "Records that no cosigned head covers yet: they have no receipt.", (double)waits);
-    gauge(v, "concordat_heads_waiting_seconds", "For how long some of them have waited.",
-          (double)waits_ns / NS);
+          "Records without a cosigned tree head, and so without a receipt.", (double)waits);
+    gauge(v, "concordat_heads_waiting_seconds",
+          "How long records have been waiting for a cosigned tree head.", (double)waits_ns / NS);
 }
 
 static void show_raft(struct view *v)
 {
     const struct status_reply *s = &v->status;
-    gauge(v, "concordat_raft_term", "Term of the election that this node knows.", (double)s->term);
-    gauge(v, "concordat_raft_is_leader", "1: this node leads.", v->n->role == CONSENSUS_LEADER);
-    gauge(v, "concordat_raft_has_leader", "1: this node knows who leads.", s->leader_id != 0);
-    counter(v, "concordat_raft_leader_changes_total", "New leaders that this node has seen.",
+    gauge(v, "concordat_raft_term", "Current Raft term.", (double)s->term);
+    gauge(v, "concordat_raft_is_leader", "1 if this node is the leader.",
+          v->n->role == CONSENSUS_LEADER);
+    gauge(v, "concordat_raft_has_leader", "1 if this node knows the leader.", s->leader_id != 0);
+    counter(v, "concordat_raft_leader_changes_total", "Leader changes seen by this node.",
             (double)v->n->metrics.leader_changes);
-    gauge(v, "concordat_raft_commit_index", "Last entry of the log that is committed.",
+    gauge(v, "concordat_raft_commit_index", "Index of the last committed log entry.",
           (double)v->raft.commit);
-    gauge(v, "concordat_raft_applied_index", "Last entry that this node has applied.",
+    gauge(v, "concordat_raft_applied_index", "Index of the last applied log entry.",
           (double)v->raft.applied);
-    gauge(v, "concordat_voters", "Nodes that vote.", s->voters);
-    gauge(v, "concordat_voters_reachable", "Of them, those that this node reaches both ways.",
+    gauge(v, "concordat_voters", "Voting nodes.", s->voters);
+    gauge(v, "concordat_voters_reachable", "Voters connected to this node in both directions.",
           s->voters_reachable);
-    gauge(v, "concordat_failures_survived", "Voters that may fail before nothing can be committed.",
+    gauge(v, "concordat_failures_survived", "Voters that can fail without loss of quorum.",
           s->failures_survived);
 }
 
@@ -198,29 +199,27 @@ static void show_machine(struct view *v)
     const struct status_reply *s = &v->status;
     int64_t offset_ns = 0;
     expose_family(v->out, "concordat_log_sync_seconds", "histogram",
-                  "How long the log took to be on disk.");
+                  "Latency of syncing the log to disk.");
     expose_latency(v->out, "concordat_log_sync_seconds", NULL, 0, &v->log.syncs);
     counter(v, "concordat_log_written_bytes_total", "Bytes written to the log.",
             (double)v->log.bytes_written);
-    gauge(v, "concordat_log_size_bytes", "Room that the log takes.", (double)v->log.disk_bytes);
-    gauge(v, "concordat_disk_free_bytes", "Room left for the data directory.",
+    gauge(v, "concordat_log_size_bytes", "Disk space used by the log.", (double)v->log.disk_bytes);
+    gauge(v, "concordat_disk_free_bytes", "Free disk space for the data directory.",
           (double)n->disk_free_bytes);
-    gauge(v, "concordat_loop_stall_seconds",
-          "Longest time of the last minute for which one thing held up everything else.",
+    gauge(v, "concordat_loop_stall_seconds", "Longest event loop stall in the last minute.",
           (double)s->stall_us / US);
-    gauge(v, "concordat_heartbeat_late_seconds",
-          "How late heartbeats were in the last minute, at worst.",
+    gauge(v, "concordat_heartbeat_late_seconds", "Largest heartbeat delay in the last minute.",
           (double)s->heartbeat_late_us / US);
     if (clocks_offset(n, n->id, &offset_ns)) {
         gauge(v, "concordat_clock_offset_seconds",
-              "This node's clock less the median of all nodes' clocks.", (double)offset_ns / NS);
+              "This node's clock minus the median of all nodes' clocks.", (double)offset_ns / NS);
     }
     if (v->n->backups.proved.at_ns != 0) {
         gauge(v, "concordat_backup_proved_time_seconds",
-              "When a backup of this node was last proved, Unix time.",
+              "When a backup of this node was last verified, Unix time; requires `backups`.",
               (double)v->n->backups.proved.at_ns / NS);
     }
-    gauge(v, "concordat_scrub_findings", "Damage that the scrub has found since the start.",
+    gauge(v, "concordat_scrub_findings", "Corruptions found by the scrub since the node started.",
           (double)s->scrub_findings);
     gauge(v, "concordat_scrub_last_time_seconds", "When the last scrub ended, Unix time; 0: never.",
           (double)s->scrub_last_ns / NS);
@@ -242,7 +241,7 @@ static void show_calls(struct view *v)
     const struct grpc_method *methods = services_methods(&count);
     struct label labels[3];
     expose_family(v->out, "concordat_requests_total", "counter",
-                  "Calls of clients that have ended, by gRPC status.");
+                  "Completed client calls, by gRPC status.");
     for (size_t i = 0; i <= count; i++) {
         split_path(i < count ? methods[i].path : "/unknown/unknown", labels);
         for (unsigned status = 0; status <= GRPC_STATUS_MAX; status++) {
@@ -254,7 +253,7 @@ static void show_calls(struct view *v)
         }
     }
     expose_family(v->out, "concordat_request_seconds", "histogram",
-                  "From a call's headers to its answer; streams are left out.");
+                  "Call latency from request headers to response, excluding streams.");
     for (size_t i = 0; i < count; i++) {
         const struct latency_buckets *took = &v->n->metrics.methods[i].took;
         split_path(methods[i].path, labels);
@@ -270,7 +269,7 @@ static void show_requests(struct view *v)
     struct grpc_server_stats server = grpc_server_stats_of(n->grpc);
     show_calls(v);
     expose_family(v->out, "concordat_refusals_total", "counter",
-                  "Calls that were refused, by concordat-reason.");
+                  "Refused calls, by concordat-reason.");
 #define REFUSED(name, number, status, retry)                                                       \
     {                                                                                              \
         const struct label reason = {"reason", bytes_text(number == 0 ? "other" : #name)};         \
@@ -279,15 +278,13 @@ static void show_requests(struct view *v)
     }
     REASONS(REFUSED)
 #undef REFUSED
-    gauge(v, "concordat_requests_waiting", "Requests that wait for their place in a block.",
-          (double)n->queue.count);
-    gauge(v, "concordat_requests_unanswered",
-          "Requests to the ledger that are under way, the waiting ones included.",
+    gauge(v, "concordat_requests_waiting", "Requests queued for a block.", (double)n->queue.count);
+    gauge(v, "concordat_requests_unanswered", "Ledger requests in flight, including queued ones.",
           (double)n->inflight.count);
-    gauge(v, "concordat_connections", "Connections of clients.", (double)server.conns);
-    gauge(v, "concordat_connections_max", "Most connections of clients.", n->config.clients_max);
-    gauge(v, "concordat_calls", "Calls of clients that are under way, streams included.",
-          (double)server.calls);
+    gauge(v, "concordat_connections", "Open client connections.", (double)server.conns);
+    gauge(v, "concordat_connections_max", "Limit on client connections (`clients_max`).",
+          n->config.clients_max);
+    gauge(v, "concordat_calls", "Client calls in flight, including streams.", (double)server.calls);
 }
 
 /* ---- the other nodes, as this one sees them ---- */
@@ -309,20 +306,21 @@ static const struct {
     const char *name, *type, *help;
 } PEER[PEER_FIGURES] = {
     [PEER_REACHABLE] = {"concordat_peer_reachable", "gauge",
-                        "1: this node and that one reach each other."},
+                        "1 if this node and the peer can reach each other."},
     [PEER_CONTACT] = {"concordat_peer_last_contact_seconds", "gauge",
-                      "For how long nothing has come from that node."},
-    [PEER_LAG] = {"concordat_peer_lag_blocks", "gauge", "Blocks that it lacks."},
+                      "Time since the last message from the peer."},
+    [PEER_LAG] = {"concordat_peer_lag_blocks", "gauge", "Replication lag of the peer."},
     [PEER_CLOCK] = {"concordat_peer_clock_offset_seconds", "gauge",
-                    "Its clock less the median of all nodes' clocks."},
-    [PEER_DISK] = {"concordat_peer_disk_free_bytes", "gauge", "Room left for its data directory."},
+                    "The peer's clock minus the median of all nodes' clocks."},
+    [PEER_DISK] = {"concordat_peer_disk_free_bytes", "gauge",
+                   "Free disk space reported by the peer, while connected."},
     [PEER_SYNC] = {"concordat_peer_log_sync_p99_seconds", "gauge",
-                   "What 99 of 100 syncs of its log stayed under."},
+                   "p99 log sync latency reported by the peer, while connected."},
     [PEER_CERTIFICATE] = {"concordat_peer_certificate_expiry_time_seconds", "gauge",
-                          "When its certificate ends, Unix time."},
-    [PEER_SENT] = {"concordat_peer_sent_bytes_total", "counter", "Bytes sent to it."},
+                          "When the peer's certificate expires, Unix time."},
+    [PEER_SENT] = {"concordat_peer_sent_bytes_total", "counter", "Bytes sent to the peer."},
     [PEER_RECEIVED] = {"concordat_peer_received_bytes_total", "counter",
-                       "Bytes that came from it."},
+                       "Bytes received from the peer."},
 };
 
 /* NAN: nobody knows. What a silent node said last is old. */
@@ -374,9 +372,8 @@ static void show_certificates(struct view *v)
     size_t count = 0;
     const struct ledger_institution *all = ledger_institutions(n->ledger, &count);
     gauge(v, "concordat_certificate_expiry_time_seconds",
-          "When this node's certificate ends, Unix time.", (double)n->certificate_not_after_s);
-    expose_family(v->out, AUTHORITY, "gauge",
-                  "When the last authority of an institution ends, Unix time.");
+          "When this node's certificate expires, Unix time.", (double)n->certificate_not_after_s);
+    expose_family(v->out, AUTHORITY, "gauge", "When an institution's last CA expires, Unix time.");
     for (size_t i = 0; i < count && i < INSTITUTIONS_MAX; i++) {
         const struct label institution = {"institution", all[i].name};
         if (n->authority_ends_s[i] != 0 && n->authority_ends_s[i] != INT64_MAX) {
@@ -406,7 +403,7 @@ static void show_alarms(struct view *v)
     static const char NAME[] = "concordat_alarm";
     const struct status_reply *s = &v->status;
     expose_family(v->out, NAME, "gauge",
-                  "1: raised, about that node; the alarms of `concordat status`.");
+                  "1 if the alarm is raised for that node, as in `concordat status`.");
     for (enum alarm_code code = 0; code < ALARM_COUNT; code++) {
         struct label labels[] = {{"alarm", bytes_text(alarm_name(code))},
                                  {"institution", bytes_text("")},
@@ -434,7 +431,7 @@ static void show_steps(struct view *v)
 {
     static const char NAME[] = "concordat_alarm_step_days";
     expose_family(v->out, NAME, "gauge",
-                  "Of an alarm about what ends: under so many days are left; 0: it has ended.");
+                  "Threshold in days that an expiry alarm has reached; 0: expired.");
     for (size_t i = 0; i < ALARMS_RAISED_MAX; i++) {
         const struct raised *r = &v->n->raised[i];
         const struct ledger_node *row = r->since_ns == 0 ? NULL : node_row(v->n, r->node);
