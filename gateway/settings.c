@@ -365,9 +365,9 @@ void settings_done(struct settings *s)
 void settings_print_example(FILE *to)
 {
     enum { COLUMNS = 78 };
-    fputs("# A gateway to a node of a Concordat ledger. Relative paths are relative to the folder\n"
-          "# of this file. What stands behind a # may be left out: the value shown is then taken,\n"
-          "# unless its comment says otherwise.\n",
+    fputs("# Concordat gateway configuration. Paths are relative to the directory of this file.\n"
+          "# Commented-out keys are optional. The value shown is the default, unless the\n"
+          "# description says otherwise.\n",
           to);
     for (const struct key *k = KEYS; k < KEYS + KEY_COUNT; k++) {
         size_t column = COLUMNS;

@@ -12,13 +12,16 @@
 
 /* For option tables. */
 #define BANK_PEOPLE_OPTIONS                                                                        \
-    {"people", "FILE", "the list of people: party, name, iban, mandate, signed; it stays here",    \
+    {"people", "FILE",                                                                             \
+     "people list (party, name, iban, mandate, signed); never sent to a\n"                         \
+     "node",                                                                                       \
      false},                                                                                       \
     {                                                                                              \
-        "own", "PARTY", "whose row in the list has the contract's account; default who signs",     \
+        "own", "PARTY", "party whose row has the contract's bank account; default: the signer",    \
             false                                                                                  \
     }
-#define BANK_SIGNER_OPTION {"as", "PARTY", "who signs; default whom the contract names", false}
+#define BANK_SIGNER_OPTION                                                                         \
+    {"as", "PARTY", "signing party; default: the one that the contract names", false}
 
 struct books_batch {
     const char *name;

@@ -11,8 +11,8 @@
 enum { DEADLINE_S = 3, PAGES_MAX = 4096 }; /* what a node with the largest looks_mib may need */
 
 static const struct option OPTIONS[] = {
-    {"node", "NAME", "ask this node only; default: all nodes", false},
-    {"deadline", "SECONDS", "give a node up when it does not answer for so long; default 3", false},
+    {"node", "NAME", "query only this node; default: all nodes", false},
+    {"deadline", "SECONDS", "timeout for each node; default: 3", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -168,10 +168,10 @@ const struct command LOOKS = {
     "",
     0,
     0,
-    "Tells a person who was shown her accounts, rows and records\n\n"
-    "Each node notes what it has shown, so all are asked; exit code 3 if one does not tell. It\n"
-    "needs a person's profile (`concordat party profile`). What an institution reads from its\n"
-    "own disk is not noted.",
+    "Show the access log: who read your accounts, rows and records\n\n"
+    "Each node keeps its own access log, so all nodes are queried. Exits with 3 if a\n"
+    "node does not return its log. Requires a person's profile (`concordat party\n"
+    "profile`). An institution's direct reads of its own disk are not logged.",
     OPTIONS,
     "  concordat looks --profile lea/profile.json\n"
     "  concordat looks --node ville --json\n",

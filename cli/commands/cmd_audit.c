@@ -98,11 +98,11 @@ static json_t *erased_json(const struct ledger_erasures *erased)
     json_t *list = json_array();
     for (size_t i = 0; i < erased->count; i++) {
         const struct ledger_erasure *e = &erased->list[i];
-        json_array_append_new(list, json_pack("{s:I,s:I,s:o,s:I}", "position",
-                                              (json_int_t)e->position, "events",
-                                              (json_int_t)e->events, "request_hash",
-                                              show_hex(bytes_of(e->request_hash, 32)), "decided",
-                                              (json_int_t)e->decided_position));
+        json_array_append_new(list,
+                              json_pack("{s:I,s:I,s:o,s:I}", "position", (json_int_t)e->position,
+                                        "events", (json_int_t)e->events, "request_hash",
+                                        show_hex(bytes_of(e->request_hash, 32)), "decided",
+                                        (json_int_t)e->decided_position));
     }
     return list;
 }
@@ -132,12 +132,11 @@ static void audit_tell(const struct replaying *r, const struct ledger_erasures *
     if (r->given->json) {
         show_json_line(json_pack(
             "{s:b,s:s,s:o,s:o,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:o}", "ok", 1, "source",
-            kind_name(r),
-            "origin", show_text(ledger_origin(replay_ledger(r->replay))), "ledger_id", show_hex(id),
-            "founded", result.founded, "height", (json_int_t)result.head.height, "size",
-            (json_int_t)result.head.position, "blocks", (json_int_t)result.blocks, "records",
-            (json_int_t)result.records, "heads", (json_int_t)result.heads, "cosigned_size",
-            (json_int_t)result.cosigned_size, "digest",
+            kind_name(r), "origin", show_text(ledger_origin(replay_ledger(r->replay))), "ledger_id",
+            show_hex(id), "founded", result.founded, "height", (json_int_t)result.head.height,
+            "size", (json_int_t)result.head.position, "blocks", (json_int_t)result.blocks,
+            "records", (json_int_t)result.records, "heads", (json_int_t)result.heads,
+            "cosigned_size", (json_int_t)result.cosigned_size, "digest",
             show_hex(bytes_of(result.head.digest, 32)), "erased", erased_json(erased)));
         return;
     }
@@ -196,13 +195,11 @@ const struct command AUDIT = {
     "[SOURCE]",
     0,
     1,
-    "Computes a ledger again from its genesis and says the first thing that is wrong\n\n"
-    "SOURCE is an exported directory, what `concordat backup` made, the data directory of a "
-    "stopped\n"
-    "node, a state database, or a node of the profile; default: any node. Every signature is "
-    "verified, every\n"
-    "contract evaluated, every record, root and cosigned head compared. Exit code 1: something is\n"
-    "wrong.",
+    "Replay the ledger from genesis and report the first mismatch\n\n"
+    "SOURCE is an export, a backup, the data directory of a stopped node, a state\n"
+    "database, or a node in the profile; default: any node. Verifies every signature,\n"
+    "evaluates every contract, and compares every record, Merkle root and cosigned\n"
+    "tree head. Exits with 1 on a mismatch.",
     AUDIT_OPTIONS,
     "  concordat audit ./export-2026 --policy policy.txt\n"
     "  concordat audit /var/lib/concordat --from /var/tmp/audit\n"
@@ -284,11 +281,11 @@ const struct command EXPORT = {
     "DIR [SOURCE]",
     1,
     2,
-    "Writes the ledger as a directory that needs no server\n\n"
-    "Tiles, records, blocks, contracts, policy, cosigned heads, and index.html, a page that a\n"
-    "browser opens from disk: it finds a request, shows an account, and proves both. What is\n"
-    "written was computed again before. SOURCE as for `concordat audit`. It holds everything that\n"
-    "the ledger holds, personal data included.",
+    "Export the ledger to a directory that needs no server\n\n"
+    "Replays the ledger and writes Merkle tiles, records, blocks, contracts, the\n"
+    "policy, cosigned tree heads and index.html. Opened from disk, that page looks up\n"
+    "and verifies requests and accounts. SOURCE is as for `concordat audit`.\n\n"
+    "Warning: the export contains the whole ledger, including personal data.",
     AUDIT_OPTIONS,
     "  concordat export ./export-2026\n"
     "  concordat export ./export-2026 /var/lib/concordat\n",

@@ -14,8 +14,7 @@
 #define TEXT(b) (int)(b).size, (const char *)(b).data
 
 static const struct option OPTIONS[] = {
-    {"as", "INSTITUTION", "whose authority it is; signs with the governance key of the profile",
-     false},
+    {"as", "INSTITUTION", "owner of the CA; signs with its governance key from the profile", false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -152,11 +151,11 @@ const struct command AUTHORITY_ADD = {
     "CERTIFICATE",
     1,
     1,
-    "Adds the next authority (CA) of an institution\n\n"
-    "From the next block on every node takes clients, officers and nodes that it certifies; the\n"
-    "authorities before it go on counting. Add it while these still hold: then nobody notices.\n"
-    "Once they have expired, only this command still gets in. Profiles learn the new one by\n"
-    "themselves, with the next command. It needs a ledger at level 2.",
+    "Register an institution's next certificate authority (CA)\n\n"
+    "From the next block, all nodes accept client, officer and node certificates from\n"
+    "this CA. Earlier CAs stay valid. To rotate without downtime, add the CA before\n"
+    "they expire; after that, only this command can connect. Profiles pick up the new\n"
+    "CA on their next use. Requires feature level 2.",
     OPTIONS,
     "  concordat keygen authority --institution-dir keys/ville --dir keys/ville-2036\n"
     "  concordat authority add keys/ville-2036/ca.crt --as ville\n",
@@ -167,22 +166,22 @@ const struct command AUTHORITY_END = {
     "CERTIFICATE",
     1,
     1,
-    "Ends an authority (CA) of an institution, for ever\n\n"
-    "Clients and officers that it certified are turned away, on open connections, too. Renew the\n"
-    "certificates that shall go on first, above all those of nodes: clients trust no node that\n"
-    "only it has certified. Links between nodes hold. An institution's last authority stays.",
+    "Permanently revoke an institution's CA\n\n"
+    "Clients and officers with certificates from this CA are refused, even on open\n"
+    "connections. Renew the certificates that are still needed first, especially\n"
+    "those of nodes: clients do not trust a node certified only by this CA. Peer\n"
+    "links are unaffected. An institution's last CA cannot be revoked.",
     OPTIONS,
     "  concordat authority end keys/ville/ca.crt --as ville\n",
     run_end};
 
 static const struct option LIST_OPTIONS[] = {SESSION_OPTIONS, {NULL, NULL, NULL, false}};
 
-const struct command AUTHORITY_LIST = {
-    "authority list",
-    "",
-    0,
-    0,
-    "Lists the authorities (CAs) of all institutions, and until when each counts",
-    LIST_OPTIONS,
-    "  concordat authority list\n",
-    run_list};
+const struct command AUTHORITY_LIST = {"authority list",
+                                       "",
+                                       0,
+                                       0,
+                                       "List the CAs of all institutions and their expiry dates",
+                                       LIST_OPTIONS,
+                                       "  concordat authority list\n",
+                                       run_list};

@@ -50,12 +50,12 @@ struct asked { /* by the command line */
 };
 
 static const struct option BACKUP_OPTIONS[] = {
-    {"config", "FILE", "the node's configuration; default: /etc/concordat/node.yaml", false},
-    {"data", "DATA", "instead: the node's data directory", false},
+    {"config", "FILE", "node configuration; default: /etc/concordat/node.yaml", false},
+    {"data", "DATA", "the node's data directory, instead of --config", false},
     {"node", "NAME", "with --data: the node's name in the profile", false},
-    {"keep", "N", "remove all but the N newest backups, and the newest that is proved", false},
-    {"key", "FILE", "encrypt it with this key: 64 hexadecimal digits", false},
-    {"rate", "MIB", "MiB copied a second, so that the node has the disk; default: 64", false},
+    {"keep", "N", "keep only the N newest backups and the newest verified one", false},
+    {"key", "FILE", "encrypt the backup with this key (64 hexadecimal digits)", false},
+    {"rate", "MIB", "limit copying to this many MiB per second; default: 64", false},
     {NULL, NULL, NULL, false}};
 
 /* A state database that the node has open: read as it was at its last flush. Tables may go while it
@@ -276,18 +276,15 @@ const struct command BACKUP = {
     "DIR",
     1,
     1,
-    "Takes a backup from a node that runs, on its machine, without holding it up\n\n"
-    "Each becomes a directory of its own in DIR: the newest agreed checkpoint and the log behind "
-    "it,\n"
-    "the founding document and signed heads. What an earlier backup in DIR has is not copied "
-    "again.\n"
-    "No private key goes with it, and nothing of the node is changed. It holds everything that "
-    "the\n"
-    "ledger holds, personal data included. With a profile the node is asked for its newest "
-    "cosigned\n"
-    "head, so that the backup can be proved to its end. Backups from before an erasure are "
-    "removed\n"
-    "once one from after it is proved.",
+    "Back up a running node without pausing it\n\n"
+    "Run it on the node's machine. Each backup is a subdirectory of DIR with the\n"
+    "latest agreed snapshot, the log after it, the genesis and signed tree heads.\n"
+    "Backups are incremental: files already in DIR are not copied again. The node is\n"
+    "not modified. With a profile, the latest cosigned tree head is fetched so that\n"
+    "the backup can be verified to its end. Backups that predate an erasure are\n"
+    "deleted once a later one is verified.\n\n"
+    "Warning: a backup contains the whole ledger, including personal data. It\n"
+    "contains no private keys.",
     BACKUP_OPTIONS,
     "  concordat backup /var/backups/concordat\n"
     "  concordat backup /mnt/backup --config /etc/concordat/node.yaml --keep 14\n"
@@ -298,7 +295,7 @@ const struct command BACKUP = {
 /* ---- list ---- */
 
 static const struct option LIST_OPTIONS[] = {
-    {"proved-within", "DAYS", "exit code 1 if none was proved in the last DAYS days", false},
+    {"proved-within", "DAYS", "exit with 1 if no backup was verified in the last DAYS days", false},
     {NULL, NULL, NULL, false}};
 
 static json_t *listed_json(const struct backup *b, const struct backup_check *check)
@@ -397,7 +394,7 @@ const struct command BACKUP_LIST = {
     "DIR",
     1,
     1,
-    "Lists the backups in a directory, and when one was last proved",
+    "List backups and when one was last verified",
     LIST_OPTIONS,
     "  concordat backup list /var/backups/concordat\n"
     "  concordat backup list /var/backups/concordat --proved-within 8   # for monitoring\n",

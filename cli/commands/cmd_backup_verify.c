@@ -18,9 +18,8 @@
 /* ---- verify ---- */
 
 static const struct option VERIFY_OPTIONS[] = {
-    {"scratch", "DIR", "where the ledger is restored to, for as long as it takes; default: TMPDIR",
-     false},
-    {"key", "FILE", "with which it is encrypted", false},
+    {"scratch", "DIR", "temporary directory for the restore; default: TMPDIR", false},
+    {"key", "FILE", "encryption key of the backup", false},
     REPLAYING_OPTIONS,
     {NULL, NULL, NULL, false}};
 
@@ -212,17 +211,16 @@ const struct command BACKUP_VERIFY = {
     "DIR",
     1,
     1,
-    "Restores a backup to a scratch place and proves it with a cosigned head\n\n"
-    "DIR is one backup, or the directory of them: then the newest. Every file is compared with "
-    "the\n"
-    "manifest, and the ledger is computed again from its genesis, as `concordat audit` does. The\n"
-    "backup is not touched; the result is noted beside it. Exit code 1: it is damaged, of another\n"
-    "ledger, or nothing proves it; the text says which.",
+    "Verify a backup by restoring and replaying it\n\n"
+    "DIR is one backup, or a directory of backups, of which the newest is used. Every\n"
+    "file is checked against the manifest, and the ledger is replayed from genesis,\n"
+    "as by `concordat audit`, and compared with a cosigned tree head. The backup is\n"
+    "not modified; the result is stored next to it. Exits with 1 if the backup is\n"
+    "damaged, belongs to another ledger or cannot be verified.",
     VERIFY_OPTIONS,
     "  concordat backup verify /var/backups/concordat\n"
     "  concordat backup verify /mnt/backup --scratch /var/tmp --ledger-id a5d60b33...\n"
-    "  concordat backup verify /mnt/backup --from /var/cache/proof   # next time only what is "
-    "new\n",
+    "  concordat backup verify /mnt/backup --from /var/cache/proof   # verify incrementally\n",
     run_verify};
 
 /* ---- decrypt ---- */
@@ -250,15 +248,16 @@ static int run_decrypt(const struct given *g)
 }
 
 static const struct option DECRYPT_OPTIONS[] = {
-    {"key", "FILE", "with which it is encrypted", false}, {NULL, NULL, NULL, false}};
+    {"key", "FILE", "encryption key of the backup", false}, {NULL, NULL, NULL, false}};
 
 const struct command BACKUP_DECRYPT = {
     "backup decrypt",
     "DIR OUT",
     2,
     2,
-    "Makes a plain copy of an encrypted backup, for `recover`, `audit` and `export`\n\n"
-    "DIR is one backup, or the directory of them: then the newest. It is not touched.",
+    "Decrypt a backup for `recover`, `audit` or `export`\n\n"
+    "DIR is one backup, or a directory of backups, of which the newest is used. It is\n"
+    "not modified.",
     DECRYPT_OPTIONS,
     "  concordat backup decrypt /mnt/backup /var/tmp/plain --key backup.key\n",
     run_decrypt};

@@ -110,10 +110,9 @@ const struct command BALANCES = {
     "ACCOUNT...",
     1,
     ARGUMENTS_MAX,
-    "Shows the balances of several accounts at one height\n\n"
-    "Up to 256, of any contracts. One that is refused is listed with the reason, and the exit "
-    "code\n"
-    "is 1.",
+    "Show the balances of several accounts at one height\n\n"
+    "Accepts up to 256 accounts of any contracts. If an account is refused, it is\n"
+    "listed with the reason and the command exits with 1.",
     OPTIONS,
     "  concordat balances 'solar.roquefort/wallet[c01]' solar.roquefort/vat_due\n",
     run};

@@ -23,16 +23,19 @@ enum { AHEAD_DAYS_MAX = 366, FILE_BYTES_MAX = 1 << 30 };
 
 static const struct option EXPORT_OPTIONS[] = {
     BANK_PEOPLE_OPTIONS,
-    {"due", "DAY", "when the money moves; on a day off, the next business day", false},
-    {"out", "DIR", "where the files go; default here", false},
-    {"only", "collect|pay", "only direct debits, or only transfers", false},
-    {"except", "WHO", "order nothing for this one", true},
-    {"text", "TEXT", "what people read on their statements; default the contract's name", false},
+    {"due", "DAY",
+     "execution date; a bank holiday or weekend moves it to the next\n"
+     "business day",
+     false},
+    {"out", "DIR", "output directory; default: the current directory", false},
+    {"only", "collect|pay", "export only direct debits or only transfers", false},
+    {"except", "WHO", "create no order for this party", true},
+    {"text", "TEXT", "remittance text on bank statements; default: the contract's name", false},
     {"edition", "2019|2009",
      "2019, the default: pain.008.001.08 and pain.001.001.09;\n"
      "2009: pain.008.001.02 and pain.001.001.03",
      false},
-    {"dry-run", NULL, "say what would be ordered; record and write nothing", false},
+    {"dry-run", NULL, "show the orders without recording or writing anything", false},
     UNSIGNED_OPTION,
     BANK_SIGNER_OPTION,
     REGISTRY_OPTION,
@@ -571,10 +574,11 @@ const struct command BANK_EXPORT = {
     "CONTRACT",
     1,
     1,
-    "Orders what is due, and writes the SEPA files for the bank\n\n"
-    "Direct debits (pain.008) and transfers (pain.001). The contract says what is due and keeps\n"
-    "what was ordered, so nothing is ordered twice, on whichever day and computer. With the same\n"
-    "--due the same files are written again. Who has no IBAN or no mandate is listed.",
+    "Order due payments and write the SEPA files\n\n"
+    "Writes direct debits (pain.008) and transfers (pain.001). The contract\n"
+    "determines what is due and records each order, so nothing is ordered twice, even\n"
+    "on another day or computer. The same --due writes the same files again. Parties\n"
+    "without an IBAN or a mandate are listed.",
     EXPORT_OPTIONS,
     "  concordat bank export solar.roquefort --people people.csv --due 2026-08-17 --dry-run\n"
     "  concordat bank export solar.roquefort --people people.csv --due 2026-08-17 --out bank \\\n"
@@ -671,9 +675,11 @@ const struct command BANK_WITHDRAW = {
     "CONTRACT BATCH [WHO...]",
     2,
     ARGUMENTS_MAX,
-    "Takes back orders that the bank refused or never got; they are due again\n\n"
-    "Without WHO: all open orders of the batch. The bank is not told: withdraw only what it will\n"
-    "not carry out.",
+    "Withdraw orders that the bank refused or never received\n\n"
+    "The amounts become due again. Without WHO, all open orders of the batch are\n"
+    "withdrawn.\n\n"
+    "Warning: the bank is not notified. Withdraw only orders that it will not\n"
+    "execute.",
     WITHDRAW_OPTIONS,
     "  concordat bank withdraw solar.roquefort DD260817-1-3FA9C1 c07\n",
     run_withdraw};

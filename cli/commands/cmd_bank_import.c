@@ -9,11 +9,10 @@
 
 static const struct option OPTIONS[] = {
     BANK_PEOPLE_OPTIONS,
-    {"fees", "WHO", "who bears the bank's fees", false},
-    {"assign", "REF=WHO", "book this payment for a party, a bill or a batch; also to correct",
-     true},
-    {"skip", "REF", "this payment is not the contract's money; 'fees': no fee is", true},
-    {"dry-run", NULL, "say what would be booked; record nothing", false},
+    {"fees", "WHO", "party that pays the bank's fees", false},
+    {"assign", "REF=WHO", "assign or reassign a payment to a party, a bill or a batch", true},
+    {"skip", "REF", "skip a payment that is not the contract's; 'fees' skips all fees", true},
+    {"dry-run", NULL, "show what would be booked without recording it", false},
     UNSIGNED_OPTION,
     BANK_SIGNER_OPTION,
     REGISTRY_OPTION,
@@ -362,9 +361,10 @@ const struct command BANK_IMPORT = {
     "CONTRACT STATEMENT...",
     2,
     ARGUMENTS_MAX,
-    "Books the bank's statements; what is booked already is left alone\n\n"
-    "A STATEMENT is a camt.053 file, or a ZIP archive of them. What cannot be assigned is listed\n"
-    "with its remedy. Exit 1 while the bank's sums are not the ledger's.",
+    "Import bank statements and reconcile payments\n\n"
+    "A STATEMENT is a camt.053 file or a ZIP archive of such files. Entries that are\n"
+    "already booked are skipped. Unmatched entries are listed with a remedy. Exits\n"
+    "with 1 if the bank's totals differ from the ledger's.",
     OPTIONS,
     "  concordat bank import solar.roquefort august.xml --people people.csv --fees pmo.roquefort\n"
     "  concordat bank import solar.roquefort august.xml --people people.csv \\\n"

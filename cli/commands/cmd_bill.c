@@ -17,14 +17,17 @@
 enum { TOLD_MAX = 1 << 20, TEXTS_MAX = 1 << 30, NAMED_MAX = 5 };
 
 static const struct option OPTIONS[] = {
-    {"member", "PARTY", "only this one's bill; default: all that the profile sees", true},
-    {"people", "FILE", "the list with names, addresses and VAT numbers: CSV or .xlsx", false},
-    {"lang", "LANGUAGE", "en, fr, nl or de, where the list names none; default: by LANG", false},
-    {"out", "DIR", "write a page for each member there, and both tables", false},
-    {"html", "FILE", "write the bills as one page to print", false},
-    {"xlsx", "FILE", "write the accountant's workbook", false},
-    {"csv", "FILE", "write the lines of all documents", false},
-    {"strict", NULL, "write nothing and exit 1 unless the bills are final and lawful", false},
+    {"member", "PARTY", "only this member's bill; default: all that the profile may read", true},
+    {"people", "FILE", "people list with names, addresses and VAT numbers (CSV or .xlsx)", false},
+    {"lang", "LANGUAGE", "language if the list gives none: en, fr, nl or de; default: LANG", false},
+    {"out", "DIR", "write one HTML file per member and both tables to this directory", false},
+    {"html", "FILE", "write all bills to one printable HTML file", false},
+    {"xlsx", "FILE", "write a workbook for accounting", false},
+    {"csv", "FILE", "write the line items of all documents", false},
+    {"strict", NULL,
+     "write nothing and exit with 1 unless the bills are final and have\n"
+     "all legally required details",
+     false},
     LOCAL_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -366,12 +369,13 @@ const struct command BILL = {
     "CONTRACT MONTH",
     2,
     2,
-    "Renders a month of an energy community as bills to print and as tables\n\n"
-    "Energy by day, each seller's invoices and credit notes with why each line is what it is,\n"
-    "payments, and what is due. Amounts are the ledger's; names come from --people. Without a\n"
-    "file to write: a line for each member, with --json an object. It says when the month is not\n"
-    "billed yet or was corrected since, and what an invoice lacks. Exit 1 when an amount of the\n"
-    "ledger is not what its own figures give.",
+    "Produce an energy community's bills for a month\n\n"
+    "A bill shows energy by day, each seller's invoices and credit notes with an\n"
+    "explanation of each line, payments and the amount due. Amounts come from the\n"
+    "ledger, names from --people. Without an output option, prints one line (or JSON\n"
+    "object) per member. Reports missing invoice details and whether the month is not\n"
+    "yet billed or was corrected since. Exits with 1 if a ledger amount does not\n"
+    "match the quantities behind it.",
     OPTIONS,
     "  concordat bill solar.roquefort 2026-07\n"
     "  concordat bill solar.roquefort 2026-07 --people people.csv --lang fr --out bills --strict\n"

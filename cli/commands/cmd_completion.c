@@ -238,7 +238,7 @@ const struct command COMPLETION = {
     "SHELL",
     1,
     1,
-    "Prints a completion script for bash, fish or zsh",
+    "Print a completion script for bash, fish or zsh",
     OPTIONS,
     "  source <(concordat completion bash)\n"
     "  concordat completion fish | source\n"

@@ -16,9 +16,10 @@
 /* ---- deploy ---- */
 
 static const struct option DEPLOY_OPTIONS[] = {
-    {"key", "INSTITUTION=FILE", "a governance key; default: all of the profile", true},
-    {"out", "FILE", "write the request to a file that goes around instead of sending it", false},
-    {"dry-run", NULL, "tell what the ledger would say if all signed; needs no key", false},
+    {"key", "INSTITUTION=FILE", "governance key; default: all governance keys in the profile",
+     true},
+    {"out", "FILE", "write the request to a file for others to sign; do not submit it", false},
+    {"dry-run", NULL, "show the outcome as if all had signed; needs no key", false},
     REGISTRY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -65,7 +66,8 @@ const struct command CONTRACT_DEPLOY = {
     "FILE",
     1,
     1,
-    "Puts a contract version into force, signed by a majority of institutions",
+    "Deploy a contract version\n\n"
+    "Requires the signatures of a majority of institutions.",
     DEPLOY_OPTIONS,
     "  concordat contract deploy contracts/solar.rules\n"
     "  concordat contract deploy solar.rules --dry-run\n"
@@ -144,7 +146,7 @@ const struct command CONTRACT_LIST = {"contract list",
                                       "",
                                       0,
                                       0,
-                                      "Lists the contracts of the ledger, all versions",
+                                      "List all deployed contracts and their versions",
                                       READ_OPTIONS,
                                       "  concordat contract list --json\n",
                                       run_list};
@@ -152,7 +154,7 @@ const struct command CONTRACT_LIST = {"contract list",
 /* ---- get ---- */
 
 static const struct option GET_OPTIONS[] = {
-    {"version", "N", "default: the latest", false},
+    {"version", "N", "contract version; default: the latest", false},
     LOCAL_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -194,7 +196,7 @@ const struct command CONTRACT_GET = {"contract get",
                                      "NAME",
                                      1,
                                      1,
-                                     "Prints the text of a contract, byte for byte",
+                                     "Print a contract's source, byte for byte",
                                      GET_OPTIONS,
                                      "  concordat contract get solar.roquefort > solar.rules\n",
                                      run_get};

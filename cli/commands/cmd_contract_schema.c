@@ -19,8 +19,8 @@ enum { OUTPUT_BYTES_MAX = 256 << 20 }; /* of a text of 256 KiB: never reached */
 
 static const struct option SCHEMA_OPTIONS[] = {
     {"stubs", "LANGUAGE", "print a typed module for the contract: python or typescript", false},
-    {"version", "N", "of a NAME; default: the one in force today", false},
-    {"legal-date", "DATE", "of a NAME: the version in force on that day", false},
+    {"version", "N", "version of NAME; default: the one in force today", false},
+    {"legal-date", "DATE", "use the version of NAME in force on this date", false},
     REGISTRY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -217,7 +217,8 @@ const struct command CONTRACT_SCHEMA = {
     "FILE|NAME",
     1,
     1,
-    "Shows the events, tables and accounts of a contract with their types, or makes stubs",
+    "Show a contract's schema or generate typed stubs\n\n"
+    "The schema lists events, tables and accounts with their types.",
     SCHEMA_OPTIONS,
     "  concordat contract schema solar.roquefort\n"
     "  concordat contract schema ledger --json\n"

@@ -14,7 +14,7 @@
 enum { SHOW_ARENA = RULES_SIGHT_ARENA_MAX };
 
 static const struct option SHOW_OPTIONS[] = {
-    {"rights", NULL, "who sees which rows and accounts", false},
+    {"rights", NULL, "show the read permissions for rows and accounts", false},
     REGISTRY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -174,13 +174,12 @@ static int run_show(const struct given *g)
     return session_close(&s, EXIT_DONE);
 }
 
-const struct command CONTRACT_SHOW = {
-    "contract show",
-    "FILE|NAME",
-    1,
-    1,
-    "Shows what may happen by a contract, who signs it, and who sees what",
-    SHOW_OPTIONS,
-    "  concordat contract show contracts/solar.rules --rights\n"
-    "  concordat contract show solar.roquefort\n",
-    run_show};
+const struct command CONTRACT_SHOW = {"contract show",
+                                      "FILE|NAME",
+                                      1,
+                                      1,
+                                      "Show a contract's events, signers and read permissions",
+                                      SHOW_OPTIONS,
+                                      "  concordat contract show contracts/solar.rules --rights\n"
+                                      "  concordat contract show solar.roquefort\n",
+                                      run_show};

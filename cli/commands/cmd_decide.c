@@ -15,19 +15,16 @@
 #include "proto/chunks.h"
 #include "rules/model/civil.h"
 
-#define LANGUAGE_OPTION                                                                            \
-    {                                                                                              \
-        "lang", "LANG", "words in en, fr, nl or de; default en", false                             \
-    }
+#define LANGUAGE_OPTION {"lang", "LANG", "output language: en, fr, nl or de; default: en", false}
 
 static const char SIFTED[] = "the trace and the effects that concern others are left out";
 
 /* ---- simulate ---- */
 
 static const struct option SIMULATE_OPTIONS[] = {
-    {"as", "PARTY", "who is assumed to sign, without a key; on behalf of the first", true},
+    {"as", "PARTY", "assumed signer (no key needed); the first one owns the request", true},
     EVENTS_OPTIONS,
-    {"time", "TIME", "block time to assume, as 2026-07-01T10:00:00Z; default now", false},
+    {"time", "TIME", "assumed block time, such as 2026-07-01T10:00:00Z; default: now", false},
     LANGUAGE_OPTION,
     REGISTRY_OPTION,
     LOCAL_OPTION,
@@ -155,8 +152,7 @@ static int run_simulate(const struct given *g)
     err e = ask_simulate(&u, file, &accepted);
     buf_done(&u.wire);
     events_done(&u.events);
-    return failed(e) ? session_fail(&s, e)
-                     : session_close(&s, accepted ? EXIT_DONE : EXIT_REFUSED);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, accepted ? EXIT_DONE : EXIT_REFUSED);
 }
 
 const struct command SIMULATE = {
@@ -164,10 +160,11 @@ const struct command SIMULATE = {
     "FILE | CONTRACT ACTION | [CONTRACT [ACTION]] --events FILE",
     0,
     2,
-    "Tries a request on the current state and tells what would be decided\n\n"
-    "FILE is a request as `sign` and `submit` take it, signed or not. Nothing is recorded, no\n"
-    "request id is used up, and no key is needed. A deployment is judged before its signatures\n"
-    "are counted. Exit 1 when not everything would be accepted.",
+    "Dry-run a request against the current state\n\n"
+    "FILE is a signed or unsigned request file, as for `sign` and `submit`. Nothing\n"
+    "is recorded, no request ID is consumed and no key is needed. A deployment is\n"
+    "validated before its signatures are counted. Exits with 1 unless every event\n"
+    "would be accepted.",
     SIMULATE_OPTIONS,
     "  concordat simulate claim.request --lang nl\n"
     "  concordat simulate solar.roquefort admit --as pmo.roquefort --arg meter=c01\n"
@@ -177,7 +174,7 @@ const struct command SIMULATE = {
 /* ---- explain ---- */
 
 static const struct option EXPLAIN_OPTIONS[] = {
-    {"event", "N", "which event of the request, from 0; default 0", false},
+    {"event", "N", "index of the event in the request; default: 0, the first", false},
     LANGUAGE_OPTION,
     LOCAL_OPTION,
     SESSION_OPTIONS,
@@ -296,11 +293,11 @@ const struct command EXPLAIN = {
     "POSITION | PARTY REQUEST_ID",
     1,
     2,
-    "Tells a recorded decision to the person whom it concerns\n\n"
-    "What was decided, under which clause and why, what was missing, what was examined and what\n"
-    "changed. The node evaluates the event again on what it had read and checks the result\n"
-    "against the record. For clients of the node's own institution and of those whose parties\n"
-    "signed.",
+    "Explain a recorded decision in plain language\n\n"
+    "Shows the outcome, its clause and reason, unmet conditions, the data examined\n"
+    "and the changes made. The node replays the event on its original inputs and\n"
+    "checks the result against the record. Available to clients of the node's\n"
+    "institution and of institutions whose parties signed.",
     EXPLAIN_OPTIONS,
     "  concordat explain 4711 --lang nl\n"
     "  concordat explain svb 00112233445566778899aabbccddeeff --event 2 --json\n",

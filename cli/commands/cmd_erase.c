@@ -189,8 +189,8 @@ static int run_status(const struct given *g)
 }
 
 static const struct option STATUS_OPTIONS[] = {
-    {"wait", "SECONDS", "ask again for so long, until all have confirmed", false},
-    {"out", "FILE", "write the certificate, with the signatures so far", false},
+    {"wait", "SECONDS", "keep polling for this long, until all nodes have confirmed", false},
+    {"out", "FILE", "write the erasure certificate with the signatures collected so far", false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false}};
 
@@ -199,10 +199,9 @@ const struct command ERASE_STATUS = {
     "POSITION",
     1,
     1,
-    "Asks every node whether an erased request is off its disk, and makes the certificate\n\n"
-    "A node signs once its state, log and checkpoints are free of it. Exit code 1: not all have, "
-    "or\n"
-    "no erasure of that record is decided.",
+    "Check an erasure on all nodes and build its certificate\n\n"
+    "A node signs once the content is gone from its state, log and snapshots. Exits\n"
+    "with 1 if not all nodes have signed or no erasure of the record was approved.",
     STATUS_OPTIONS,
     "  concordat erase status 1742\n"
     "  concordat erase status 1742 --wait 600 --out erased-1742.txt\n",
@@ -242,7 +241,7 @@ static int run_verify(const struct given *g)
 }
 
 static const struct option VERIFY_OPTIONS[] = {
-    {"policy", "FILE", "whose keys count, from an institution that you trust", false},
+    {"policy", "FILE", "trust policy, obtained from an institution that you trust", false},
     {NULL, NULL, NULL, false}};
 
 const struct command ERASE_VERIFY = {
@@ -250,8 +249,9 @@ const struct command ERASE_VERIFY = {
     "FILE",
     1,
     1,
-    "Checks the certificate of an erasure, without a node, and shows who confirmed when\n\n"
-    "Exit code 1: a signature is forged, or not all nodes have confirmed.",
+    "Verify an erasure certificate offline\n\n"
+    "Shows which nodes confirmed and when. Exits with 1 if a signature is invalid or\n"
+    "not all nodes have confirmed.",
     VERIFY_OPTIONS,
     "  concordat erase verify erased-1742.txt --policy policy.txt\n",
     run_verify};

@@ -22,7 +22,7 @@
 #include "crypto/keyfile.h"
 #include "storage/dir.h"
 
-#define DIR_OPTION {"dir", "DIR", "the folder of `found keys`; default founding", false}
+#define DIR_OPTION {"dir", "DIR", "directory created by `found keys`; default: founding", false}
 
 static const char *folder(const struct given *g)
 {
@@ -35,18 +35,21 @@ static const char *folder(const struct given *g)
 enum { PEER_PORT = 7102, CLIENT_PORT = 7101 };
 
 static const struct option KEYS_OPTIONS[] = {
-    {"origin", "NAME", "the ledger's name, the same for all; concordat.example/roquefort", false},
-    {"host", "NAME", "DNS name or address of the node's machine, for all others", true},
-    {"officer", "NAME", "who will register this institution's parties", true},
-    {"party", "NAME", "who signs requests for it, as the contracts call them", true},
-    {"trial", NULL,
-     "to try it first: the origin becomes ORIGIN/trial, so that nothing of\n"
-     "the trial counts in the real ledger",
+    {"origin", "NAME",
+     "ledger name, the same for all institutions, such as\n"
+     "concordat.example/roquefort",
      false},
-    {"no-passphrase", NULL, "do not encrypt the keys that people sign with", false},
-    {"peer-port", "PORT", "where other nodes reach it; default 7102", false},
-    {"client-port", "PORT", "where clients reach it; default 7101", false},
-    {"dir", "DIR", "a new folder for all of it; default founding", false},
+    {"host", "NAME", "DNS name or address at which others reach the node", true},
+    {"officer", "NAME", "officer who will register this institution's parties", true},
+    {"party", "NAME", "party of this institution, as named in the contracts", true},
+    {"trial", NULL,
+     "create a test ledger with the origin ORIGIN/trial; nothing from it\n"
+     "is valid in the production ledger",
+     false},
+    {"no-passphrase", NULL, "do not encrypt signing keys", false},
+    {"peer-port", "PORT", "port for other nodes; default: 7102", false},
+    {"client-port", "PORT", "port for clients; default: 7101", false},
+    {"dir", "DIR", "output directory, which must be new; default: founding", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -245,7 +248,8 @@ const struct command FOUND_KEYS = {
     "INSTITUTION",
     1,
     1,
-    "First step of founding: makes an institution's keys, and one file to send",
+    "Generate an institution's keys (step 1)\n\n"
+    "Also writes one public file to send to the institution that runs `found join`.",
     KEYS_OPTIONS,
     "  concordat found keys ville --origin concordat.example/roquefort \\\n"
     "      --host ledger.ville.example --officer anna --party pmo.roquefort\n",
@@ -254,14 +258,14 @@ const struct command FOUND_KEYS = {
 /* ---- join ---- */
 
 static const struct option JOIN_OPTIONS[] = {
-    {"zone", "ZONE", "whose days and months the contracts count, such as Europe/Paris", false},
-    {"contract", "FILE", "a text that is in force from the start", true},
+    {"zone", "ZONE", "time zone of the contracts' calendar, such as Europe/Paris", false},
+    {"contract", "FILE", "contract to deploy at genesis", true},
     {"measure", "LINE",
-     "what is counted, \"measure EUR to 0.01\"; default: EUR and CIG to 0.01,\n"
-     "Wh to 0.001, g to 1, h to 0.25, pct to 0.0001",
+     "unit and precision, such as \"measure EUR to 0.01\"; default: EUR\n"
+     "and CIG to 0.01, Wh to 0.001, g to 1, h to 0.25, pct to 0.0001",
      true},
-    {"public-reading", NULL, "anybody may read the tree of records: hashes, no contents", false},
-    {"out", "FILE", "default genesis.bin", false},
+    {"public-reading", NULL, "let anyone read the Merkle tree (hashes, no contents)", false},
+    {"out", "FILE", "output file; default: genesis.bin", false},
     GENESIS_LEVEL_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -366,7 +370,8 @@ const struct command FOUND_JOIN = {
     "FILE...",
     INSTITUTIONS_MIN,
     INSTITUTIONS_MAX,
-    "Second step, by one of them: the founding document out of all their files",
+    "Build the genesis from all institutions' files (step 2)\n\n"
+    "Only one institution runs this step.",
     JOIN_OPTIONS,
     "  concordat found join ville-founder.json energie-founder.json social-founder.json \\\n"
     "      --zone Europe/Paris --contract solar.rules\n",
@@ -375,7 +380,7 @@ const struct command FOUND_JOIN = {
 /* ---- show ---- */
 
 static const struct option SHOW_OPTIONS[] = {
-    {"contract", "NAME", "print the text of this contract, and nothing else", false},
+    {"contract", "NAME", "print only the source of this contract", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -421,7 +426,7 @@ const struct command FOUND_SHOW = {
     "GENESIS",
     1,
     1,
-    "Shows a founding document in full: whatever a signature of it covers",
+    "Show everything that signing a genesis commits to",
     SHOW_OPTIONS,
     "  concordat found show genesis.bin\n"
     "  concordat found show genesis.bin --contract solar.roquefort\n",
@@ -431,10 +436,10 @@ const struct command FOUND_SHOW = {
 
 static const struct option SIGN_OPTIONS[] = {
     DIR_OPTION,
-    {"yes", NULL, "do not ask: it was read with `found show`", false},
+    {"yes", NULL, "do not prompt; review the genesis with `found show` first", false},
     {"never-ran", NULL,
-     "no node ever ran the document that was signed before, with the same\n"
-     "keys",
+     "confirm that no node ever ran the genesis previously signed with\n"
+     "these keys",
      false},
     {NULL, NULL, NULL, false},
 };
@@ -520,25 +525,25 @@ static int run_sign(const struct given *g)
     return failed(e) ? complain_err(e, &why) : EXIT_DONE;
 }
 
-const struct command FOUND_SIGN = {
-    "found sign",
-    "GENESIS",
-    1,
-    1,
-    "Third step: shows the founding document in full and signs it, into a file to send",
-    SIGN_OPTIONS,
-    "  concordat found sign genesis.bin\n",
-    run_sign};
+const struct command FOUND_SIGN = {"found sign",
+                                   "GENESIS",
+                                   1,
+                                   1,
+                                   "Review and sign the genesis (step 3)\n\n"
+                                   "Writes a signature file to send to the other institutions.",
+                                   SIGN_OPTIONS,
+                                   "  concordat found sign genesis.bin\n",
+                                   run_sign};
 
 /* ---- finish ---- */
 
 static const struct option FINISH_OPTIONS[] = {
     DIR_OPTION,
-    {"data", "DIR", "where the node keeps its data; default: data, beside its node.yaml", false},
-    {"listen", "ADDRESS", "on which the node listens; default: on all of its machine", false},
+    {"data", "DIR", "data directory of the node; default: data, next to node.yaml", false},
+    {"listen", "ADDRESS", "address that the node listens on; default: all interfaces", false},
     {"gateway", "URL",
-     "where browsers reach your gateway; also writes its configuration.\n"
-     "INSTITUTION=URL names another institution's, for failover",
+     "public URL of your gateway; also writes its configuration.\n"
+     "INSTITUTION=URL adds another institution's gateway for failover",
      true},
     {NULL, NULL, NULL, false},
 };
@@ -598,7 +603,8 @@ const struct command FOUND_FINISH = {
     "SIGNATURE...",
     1,
     INSTITUTIONS_MAX,
-    "Fourth step: puts the signatures together, writes node.yaml and the profile",
+    "Write node.yaml and the client profile (step 4)\n\n"
+    "Also combines the signatures of all institutions.",
     FINISH_OPTIONS,
     "  concordat found finish ville.sig energie.sig social.sig --data /var/lib/concordat\n"
     "  concordat found finish *.sig --gateway https://ledger.ville.example\n",

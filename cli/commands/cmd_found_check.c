@@ -498,7 +498,7 @@ static int run_check(const struct given *g)
 }
 
 static const struct option CHECK_OPTIONS[] = {
-    {"wait", "SECONDS", "how long to wait for the others; default 600", false},
+    {"wait", "SECONDS", "how long to wait for the other institutions; default: 600", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -507,7 +507,8 @@ const struct command FOUND_CHECK = {
     "[NODE.YAML]",
     0,
     1,
-    "Last step, all at once, before the nodes start: does every node reach every other one?",
+    "Check connectivity between all nodes (step 5)\n\n"
+    "All institutions run this at the same time, before they start their nodes.",
     CHECK_OPTIONS,
     "  concordat found check /etc/concordat/node.yaml\n",
     run_check};

@@ -15,8 +15,8 @@
 /* ---- create ---- */
 
 static const struct option CREATE_OPTIONS[] = {
-    {"from", "FILE", "the description, JSON; see docs/OPERATING.md", false},
-    {"out", "FILE", "default genesis.bin", false},
+    {"from", "FILE", "JSON description; see docs/reference/genesis.md", false},
+    {"out", "FILE", "output file; default: genesis.bin", false},
     GENESIS_LEVEL_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -92,7 +92,7 @@ const struct command GENESIS_CREATE = {
     "",
     0,
     0,
-    "Makes the founding document from a description",
+    "Create a genesis file from a description",
     CREATE_OPTIONS,
     "  concordat genesis create --from genesis.json --out genesis.bin\n",
     run_create};
@@ -100,12 +100,12 @@ const struct command GENESIS_CREATE = {
 /* ---- sign ---- */
 
 static const struct option SIGN_OPTIONS[] = {
-    {"institution", "NAME", "who signs", false},
-    {"key", "FILE", "a governance key of that institution", false},
-    {"sig", "FILE", "where the signatures are; default genesis.sig", false},
+    {"institution", "NAME", "signing institution", false},
+    {"key", "FILE", "governance key of that institution", false},
+    {"sig", "FILE", "signature file; default: genesis.sig", false},
     {"never-ran", NULL,
-     "no node ever ran the ledger that this key signed before, under the\n"
-     "same origin",
+     "confirm that no node ever ran the ledger that this key previously\n"
+     "signed under the same origin",
      false},
     {NULL, NULL, NULL, false},
 };
@@ -141,7 +141,7 @@ const struct command GENESIS_SIGN = {
     "GENESIS",
     1,
     1,
-    "Adds an institution's signature to the founding document",
+    "Add an institution's signature to a genesis",
     SIGN_OPTIONS,
     "  concordat genesis sign genesis.bin --institution ville --key governance.key\n",
     run_sign};
@@ -149,7 +149,7 @@ const struct command GENESIS_SIGN = {
 /* ---- show ---- */
 
 static const struct option SHOW_OPTIONS[] = {
-    {"sig", "FILE", "also say who has signed; default genesis.sig if it is there", false},
+    {"sig", "FILE", "signature file; default: genesis.sig, if it exists", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -195,7 +195,7 @@ const struct command GENESIS_SHOW = {"genesis show",
                                      "GENESIS",
                                      1,
                                      1,
-                                     "Shows the founding document and who has signed it",
+                                     "Show a genesis and its signers",
                                      SHOW_OPTIONS,
                                      "  concordat genesis show genesis.bin --sig genesis.sig\n",
                                      run_show};

@@ -12,27 +12,28 @@
 #include "rules/model/civil.h"
 
 static const struct option OPTIONS[] = {
-    {"contract", "NAME", "the contract that takes the readings", false},
-    {"as", "PARTY", "who signs: the grid operator", false},
-    {"check", NULL, "show the table and all faults; send nothing", false},
+    {"contract", "NAME", "contract that receives the readings", false},
+    {"as", "PARTY", "signing party: the grid operator", false},
+    {"check", NULL, "show the summary and all errors without submitting", false},
     UNSIGNED_OPTION,
-    {"print", NULL, "only show what the files say, as CSV; needs no contract, node or profile",
-     false},
-    {"without", "MEMBER", "it is right that the files lack this member", true},
-    {"leave-out", "METER", "a meter of the files, or a column, that is not meant", true},
-    {"arg", "NAME=VALUE", "what the contract's event wants besides readings", true},
+    {"print", NULL, "print the parsed readings as CSV; needs no contract, node or profile", false},
+    {"without", "MEMBER", "confirm that the files have no readings for this member", true},
+    {"leave-out", "METER", "ignore this meter or column", true},
+    {"arg", "NAME=VALUE", "additional argument of the contract's event", true},
     METER_OPTIONS,
-    {"event", "NAME", "the contract's event; default as its text has it, and so for:", false},
-    {"start", "NAME", "its argument with the time of the slot", false},
-    {"made", "NAME", "its argument with the producers' readings", false},
-    {"used", "NAME", "its argument with the consumers' readings", false},
-    {"meter", "NAME", "field of a reading with the meter", false},
-    {"energy", "NAME", "field of a reading with the energy", false},
-    REGISTRY_OPTION,
-    {"node", "NAME", "ask this node only; default: any node of the profile", false},
-    {"deadline", "SECONDS", "give up after so long without any progress; default 600", false},
-    {"rate", "READINGS", "send at most so many readings a second, so that others are served too",
+    {"event", "NAME",
+     "event to submit; this and the next five options default to what the\n"
+     "contract declares",
      false},
+    {"start", "NAME", "event argument for the start time of the interval", false},
+    {"made", "NAME", "event argument for the producers' readings", false},
+    {"used", "NAME", "event argument for the consumers' readings", false},
+    {"meter", "NAME", "field of a reading that holds the meter", false},
+    {"energy", "NAME", "field of a reading that holds the energy", false},
+    REGISTRY_OPTION,
+    {"node", "NAME", "use only this node; default: any node in the profile", false},
+    {"deadline", "SECONDS", "time out after this long without progress; default: 600", false},
+    {"rate", "READINGS", "maximum readings per second, to leave capacity for other clients", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -391,14 +392,13 @@ const struct command IMPORT_READINGS = {
     "FILE...",
     1,
     ARGUMENTS_MAX,
-    "Imports meter readings: files of grid operators, workbooks, tables as people save them\n\n"
-    "All files together are one table. Before anything is sent it shows, for each member and "
-    "month,\n"
-    "the energy, what is missing and what is hard to believe; nothing is sent while a member is\n"
-    "missing. What is settled already is not sent again; where the files now say something else, "
-    "the\n"
-    "differences are shown and sent as corrections. Run the same command again after an\n"
-    "interruption: it goes on where it stopped. What the contract wants follows from its text.",
+    "Import meter readings from files\n\n"
+    "Reads grid operators' formats, workbooks and CSV, and merges all files into one\n"
+    "table. Before submitting, it shows the energy, gaps and implausible values for\n"
+    "each member and month. Nothing is submitted while a member is missing. The event\n"
+    "and its arguments are derived from the contract.\n\n"
+    "Settled readings are skipped; changed values are shown and submitted as\n"
+    "corrections. To resume after an interruption, run the same command again.",
     OPTIONS,
     "  concordat import readings november.xlsx --print\n"
     "  concordat import readings november.xlsx --contract solar.roquefort --check\n"

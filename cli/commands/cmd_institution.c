@@ -11,14 +11,16 @@
 #define TEXT(b) (int)(b).size, (const char *)(b).data
 
 #define SIGN_OPTIONS                                                                               \
-    {"key", "INSTITUTION=FILE", "a governance key; default: all of the profile", true},            \
+    {"key", "INSTITUTION=FILE", "governance key; default: all governance keys in the profile",     \
+     true},                                                                                        \
     {                                                                                              \
-        "out", "FILE", "write the request to a file that goes around instead of sending it", false \
+        "out", "FILE", "write the request to a file for others to sign; do not submit it", false   \
     }
 
 static const struct option ADD_OPTIONS[] = {
-    {"authority", "FILE", "the certificate of its first authority (ca.crt)", false},
-    {"governance-key", "FILE", "its first governance key (governance.key.pub)", false},
+    {"authority", "FILE", "the institution's first CA certificate (ca.crt)", false},
+    {"governance-key", "FILE", "the institution's first governance key (governance.key.pub)",
+     false},
     SIGN_OPTIONS,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -127,11 +129,11 @@ const struct command INSTITUTION_ADD = {
     "INSTITUTION",
     1,
     1,
-    "Lets another institution join\n\n"
-    "From the next block on it votes, and counts in every majority; so add its node right after\n"
-    "(`concordat node add`). It makes its keys with `concordat keygen institution` and hands over\n"
-    "the two public files. `concordat setting list` says how many have to agree. It needs a\n"
-    "ledger at level 2.",
+    "Add an institution to the ledger\n\n"
+    "From the next block it votes and counts toward every majority, so add its node\n"
+    "immediately (`concordat node add`). The institution runs `concordat keygen\n"
+    "institution` and provides the two public files. `concordat setting list` shows\n"
+    "how many institutions must approve. Requires feature level 2.",
     ADD_OPTIONS,
     "  concordat institution add sigra --authority sigra/ca.crt \\\n"
     "      --governance-key sigra/governance.key.pub\n",
@@ -142,20 +144,21 @@ const struct command INSTITUTION_REMOVE = {
     "INSTITUTION",
     1,
     1,
-    "Lets an institution leave, for ever\n\n"
-    "Its nodes go first (`concordat node remove`), and three institutions stay. Its governance\n"
-    "and officers' keys count no more, and its clients are turned away. Requests that its parties\n"
-    "sign are still taken: let it end their keys before (`concordat key revoke`).",
+    "Permanently remove an institution\n\n"
+    "Remove its nodes first (`concordat node remove`). At least three institutions\n"
+    "must remain. Its governance and officer keys become invalid, and its clients are\n"
+    "refused.\n\n"
+    "Warning: this does not revoke its parties' keys. Have it revoke them first\n"
+    "(`concordat key revoke`), or their requests will still be accepted.",
     REMOVE_OPTIONS,
     "  concordat institution remove sigra\n",
     run_remove};
 
-const struct command INSTITUTION_LIST = {
-    "institution list",
-    "",
-    0,
-    0,
-    "Lists the institutions that take part, and those that have left",
-    LIST_OPTIONS,
-    "  concordat institution list\n",
-    run_list};
+const struct command INSTITUTION_LIST = {"institution list",
+                                         "",
+                                         0,
+                                         0,
+                                         "List current and former institutions",
+                                         LIST_OPTIONS,
+                                         "  concordat institution list\n",
+                                         run_list};

@@ -70,19 +70,15 @@ static err new_passphrase(const struct given *g, struct bytes *ret, struct errte
 }
 
 #define PASSPHRASE_OPTION                                                                          \
-    {                                                                                              \
-        "passphrase", NULL,                                                                        \
-            "encrypt the keys that people sign with; it is asked for twice, or\n"                  \
-            "taken from --passphrase-file",                                                        \
-            false                                                                                  \
-    }
+    {"passphrase", NULL, "encrypt signing keys; prompts twice unless --passphrase-file is set",    \
+     false}
 
 static const struct option INSTITUTION_OPTIONS[] = {
-    {"origin", "NAME", "name of the ledger, for example concordat.example/roquefort", false},
-    {"dir", "DIR", "where the files go; made if absent", false},
-    {"officer", "NAME", "also a key for this officer", true},
+    {"origin", "NAME", "ledger name, such as concordat.example/roquefort", false},
+    {"dir", "DIR", "output directory; created if missing", false},
+    {"officer", "NAME", "also generate a key for this officer", true},
     PASSPHRASE_OPTION,
-    {"force", NULL, "replace keys that are there", false},
+    {"force", NULL, "overwrite existing keys", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -165,7 +161,8 @@ const struct command KEYGEN_INSTITUTION = {
     "INSTITUTION",
     1,
     1,
-    "Makes the keys of an institution: its certificate authority, governance and officers' keys",
+    "Generate an institution's CA and signing keys\n\n"
+    "The signing keys are the governance key and the officers' keys.",
     INSTITUTION_OPTIONS,
     "  concordat keygen institution ville --origin concordat.example/roquefort --dir keys/ville "
     "\\\n"
@@ -193,9 +190,9 @@ static int run_party(const struct given *g)
 }
 
 static const struct option PARTY_OPTIONS[] = {
-    {"out", "FILE", "default NAME.key; the public key goes to FILE.pub", false},
+    {"out", "FILE", "output file; default: NAME.key. The public key goes to FILE.pub", false},
     PASSPHRASE_OPTION,
-    {"force", NULL, "replace a key that is there", false},
+    {"force", NULL, "overwrite an existing key", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -203,7 +200,7 @@ const struct command KEYGEN_PARTY = {"keygen party",
                                      "NAME",
                                      1,
                                      1,
-                                     "Makes the Ed25519 key with which a party signs requests",
+                                     "Generate a party's Ed25519 signing key",
                                      PARTY_OPTIONS,
                                      "  concordat keygen party enedis --out enedis.key\n",
                                      run_party};

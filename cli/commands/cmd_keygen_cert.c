@@ -79,10 +79,10 @@ static int run_authority(const struct given *g)
 }
 
 static const struct option AUTHORITY_OPTIONS[] = {
-    {"institution-dir", "DIR", "made by `keygen institution`", false},
-    {"dir", "DIR", "where the files go, for this one alone; made if absent", false},
-    {"days", "N", "how long it holds; default 3650", false},
-    {"force", NULL, "replace a key that is there", false},
+    {"institution-dir", "DIR", "directory created by `keygen institution`", false},
+    {"dir", "DIR", "output directory for these keys only; created if missing", false},
+    {"days", "N", "validity in days; default: 3650", false},
+    {"force", NULL, "overwrite an existing key", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -91,9 +91,9 @@ const struct command KEYGEN_AUTHORITY = {
     "",
     0,
     0,
-    "Makes the next certificate authority of an institution\n\n"
-    "Its folder then is the --institution-dir of `keygen node` and `keygen client`. The ledger\n"
-    "has to know it first: `concordat authority add`.",
+    "Generate an institution's next CA\n\n"
+    "Register it with `concordat authority add`, then pass its directory as\n"
+    "--institution-dir to `keygen node` and `keygen client`.",
     AUTHORITY_OPTIONS,
     "  concordat keygen authority --institution-dir keys/ville --dir keys/ville-2036\n",
     run_authority};
@@ -301,25 +301,26 @@ static int run_client(const struct given *g)
 
 #define REQUEST_OPTIONS                                                                            \
     {"request", NULL,                                                                              \
-     "only a request (PKCS #10) for the authority, whose key is elsewhere:\n"                      \
-     "see `keygen sign-request`",                                                                  \
+     "write a certificate signing request (CSR, PKCS #10) for a CA whose\n"                        \
+     "key is elsewhere; see `keygen sign-request`",                                                \
      false},                                                                                       \
-        {"institution", "NAME", "with --request, instead of --institution-dir", false},            \
+        {"institution", "NAME", "with --request: institution name, instead of --institution-dir",  \
+         false},                                                                                   \
     {                                                                                              \
-        "origin", "NAME", "with --request: name of the ledger", false                              \
+        "origin", "NAME", "with --request: ledger name", false                                     \
     }
 
 static const struct option NODE_OPTIONS[] = {
-    {"institution-dir", "DIR", "made by `keygen institution`", false},
-    {"dir", "DIR", "where the files go; made if absent", false},
-    {"host", "NAME", "DNS name or address under which the node is reached", true},
-    {"days", "N", "how long the certificate holds; default 825", false},
+    {"institution-dir", "DIR", "directory created by `keygen institution`", false},
+    {"dir", "DIR", "output directory; created if missing", false},
+    {"host", "NAME", "DNS name or address of the node", true},
+    {"days", "N", "certificate validity in days; default: 825", false},
     {"renew", NULL,
-     "a new certificate for the key that is there; without --host it names\n"
-     "the same hosts",
+     "renew the certificate for the existing key; keeps the hosts unless\n"
+     "--host is given",
      false},
     REQUEST_OPTIONS,
-    {"force", NULL, "replace keys that are there", false},
+    {"force", NULL, "overwrite existing keys", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -328,7 +329,7 @@ const struct command KEYGEN_NODE = {
     "NODE",
     1,
     1,
-    "Makes key and certificate of a node, and its tree-head key",
+    "Generate a node's certificate, TLS key and head key",
     NODE_OPTIONS,
     "  concordat keygen node ville --institution-dir keys/ville --dir node --host 127.0.0.1 \\\n"
     "      --host ledger.ville.example\n"
@@ -338,13 +339,13 @@ const struct command KEYGEN_NODE = {
     run_node};
 
 static const struct option CLIENT_OPTIONS[] = {
-    {"institution-dir", "DIR", "made by `keygen institution`", false},
-    {"dir", "DIR", "where the files go; made if absent", false},
-    {"officer", NULL, "a certificate for an officer", false},
-    {"days", "N", "how long the certificate holds; default 825", false},
-    {"renew", NULL, "a new certificate for the key that is there", false},
+    {"institution-dir", "DIR", "directory created by `keygen institution`", false},
+    {"dir", "DIR", "output directory; created if missing", false},
+    {"officer", NULL, "issue an officer certificate", false},
+    {"days", "N", "certificate validity in days; default: 825", false},
+    {"renew", NULL, "renew the certificate for the existing key", false},
     REQUEST_OPTIONS,
-    {"force", NULL, "replace keys that are there", false},
+    {"force", NULL, "overwrite existing keys", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -353,7 +354,7 @@ const struct command KEYGEN_CLIENT = {
     "NAME",
     1,
     1,
-    "Makes key and certificate with which a client connects",
+    "Generate a client's TLS key and certificate",
     CLIENT_OPTIONS,
     "  concordat keygen client metering --institution-dir keys/energie --dir client\n",
     run_client};
@@ -466,13 +467,13 @@ static int run_sign_request(const struct given *g)
 }
 
 static const struct option SIGN_REQUEST_OPTIONS[] = {
-    {"institution-dir", "DIR", "made by `keygen institution`; has the authority's key", false},
-    {"out", "FILE", "default: the request's name, ending in .crt", false},
-    {"node", "NAME", "for this node, if the request does not say so", false},
-    {"client", "NAME", "for this client, likewise", false},
-    {"officer", NULL, "an officer's certificate may be issued", false},
-    {"host", "NAME", "other DNS names or addresses than are asked for", true},
-    {"days", "N", "how long the certificate holds; default 825", false},
+    {"institution-dir", "DIR", "directory with the CA key, created by `keygen institution`", false},
+    {"out", "FILE", "output file; default: the request's name with the suffix .crt", false},
+    {"node", "NAME", "node name, if the request has none", false},
+    {"client", "NAME", "client name, if the request has none", false},
+    {"officer", NULL, "allow issuing an officer certificate", false},
+    {"host", "NAME", "DNS name or address to use instead of the requested ones", true},
+    {"days", "N", "certificate validity in days; default: 825", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -481,7 +482,9 @@ const struct command KEYGEN_SIGN_REQUEST = {
     "REQUEST",
     1,
     1,
-    "Issues a certificate for a request (PKCS #10, PEM) of `keygen --request` or another tool",
+    "Issue a certificate for a signing request (CSR)\n\n"
+    "REQUEST is a PKCS #10 file in PEM format from `keygen --request` or another\n"
+    "tool.",
     SIGN_REQUEST_OPTIONS,
     "  concordat keygen sign-request node.csr --institution-dir keys/ville\n"
     "  openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=ville \\\n"

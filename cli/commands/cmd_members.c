@@ -11,10 +11,10 @@
 #include "crypto/random.h"
 
 static const struct option OPTIONS[] = {
-    {"contract", "NAME", "the contract that admits them", false},
-    {"as", "PARTY", "who signs; default whom the contract names", false},
-    {"event", "NAME", "its event, if several take the columns of the list", false},
-    {"check", NULL, "only say what would be done", false},
+    {"contract", "NAME", "contract that admits the members", false},
+    {"as", "PARTY", "signing party; default: the one that the contract names", false},
+    {"event", "NAME", "admission event, if several match the columns of the list", false},
+    {"check", NULL, "show what would be done without submitting", false},
     {"same-person", "NAME",
      "confirm that a name in use elsewhere in the ledger is the same\n"
      "person; '*' confirms every name of the list",
@@ -162,11 +162,12 @@ const struct command IMPORT_MEMBERS = {
     "FILE",
     1,
     1,
-    "Admits members and producers from a list; who is there already is left alone\n\n"
-    "The list's first line names arguments of the event that admits, as `meter,price`; it may be\n"
-    "CSV or a workbook. Every row is tried before anything is sent, and all faults are told.\n"
-    "Party names are global. If a name belongs to another contract or to a registered party,\n"
-    "nothing is sent (exit 1) until --same-person confirms it.",
+    "Import community members and producers from a list\n\n"
+    "FILE is CSV or a workbook. Its header names arguments of the admission event,\n"
+    "such as `meter,price`. Existing members are skipped. All rows are validated and\n"
+    "all errors reported before anything is submitted.\n\n"
+    "Party names are global. If a name belongs to another contract or to a registered\n"
+    "party, nothing is submitted (exit code 1) until --same-person confirms it.",
     OPTIONS,
     "  concordat import members members.csv --contract solar.roquefort\n"
     "  concordat import members members.csv --contract solar.roquefort --same-person lea.martin\n"

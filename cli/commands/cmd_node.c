@@ -14,12 +14,13 @@ enum { WAIT_SECONDS_DEFAULT = 600, WAIT_SECONDS_MAX = 86400 };
 #define WAIT_PAUSE_NS 200000000L
 
 #define SIGN_OPTIONS                                                                               \
-    {"key", "INSTITUTION=FILE", "a governance key; default: all of the profile", true},            \
-        {"out", "FILE", "write the request to a file that goes around instead of sending it",      \
+    {"key", "INSTITUTION=FILE", "governance key; default: all governance keys in the profile",     \
+     true},                                                                                        \
+        {"out", "FILE", "write the request to a file for others to sign; do not submit it",        \
          false},                                                                                   \
-        {"wait", NULL, "follow the change until it is in the configuration", false},               \
+        {"wait", NULL, "wait until the change is in the Raft configuration", false},               \
     {                                                                                              \
-        "wait-seconds", "N", "and give up after N; default 600", false                             \
+        "wait-seconds", "N", "timeout for --wait; default: 600", false                             \
     }
 
 static const struct option ADD_OPTIONS[] = {
@@ -138,9 +139,10 @@ const struct command NODE_ADD = {
     "NAME",
     1,
     1,
-    "Admits a new node, as a standby: it receives everything and has no vote\n\n"
-    "Signed by a majority of institutions. Then copy `concordat node list --bootstrap` to the\n"
-    "machine, name it as bootstrap: in its configuration, and start it.",
+    "Add a node as a standby (non-voting learner)\n\n"
+    "Requires the signatures of a majority of institutions. Afterwards, copy the\n"
+    "output of `concordat node list --bootstrap` to the new machine, set `bootstrap`\n"
+    "in its configuration to that file, and start the node.",
     ADD_OPTIONS,
     "  concordat node add ville2 --institution ville --peer 10.0.0.9:7102 --client 10.0.0.9:7101 "
     "\\\n"
@@ -153,8 +155,8 @@ const struct command NODE_PROMOTE = {
     "NODE",
     1,
     1,
-    "Gives a standby its vote, once it is level\n\n"
-    "NODE is a number, a name, or INSTITUTION/NAME, here and in the other node commands.",
+    "Promote a standby to voter once it has caught up\n\n"
+    "In all node commands, NODE is a number, a name or INSTITUTION/NAME.",
     CHANGE_OPTIONS,
     "  concordat node promote 4 --wait\n",
     run_promote};
@@ -163,29 +165,30 @@ const struct command NODE_DEMOTE = {"node demote",
                                     "NODE",
                                     1,
                                     1,
-                                    "Takes a node's vote; it goes on receiving everything",
+                                    "Demote a voter to a standby that keeps replicating",
                                     CHANGE_OPTIONS,
                                     "  concordat node demote ville/ville --wait\n",
                                     run_demote};
 
-const struct command NODE_REMOVE = {
-    "node remove",
-    "NODE",
-    1,
-    1,
-    "Takes a node out for ever; its number and its keys are never used again",
-    CHANGE_OPTIONS,
-    "  concordat node remove 4 --wait\n",
-    run_remove};
+const struct command NODE_REMOVE = {"node remove",
+                                    "NODE",
+                                    1,
+                                    1,
+                                    "Permanently remove a node\n\n"
+                                    "Its number and keys can never be reused.",
+                                    CHANGE_OPTIONS,
+                                    "  concordat node remove 4 --wait\n",
+                                    run_remove};
 
 const struct command NODE_REPLACE = {
     "node replace",
     "NODE NAME",
     2,
     2,
-    "Exchanges a node for a new one of the same institution, with one round of signatures\n\n"
-    "A living node goes when the new one votes; a dead one goes when the new one is near, just\n"
-    "before it votes.",
+    "Replace a node with a new one of the same institution\n\n"
+    "Needs only one round of signatures. A running node is removed once the new node\n"
+    "is a voter. A failed node is removed when the new node has nearly caught up,\n"
+    "just before its promotion.",
     NODE_OPTIONS,
     "  concordat node replace 1 ville2 --peer 10.0.0.9:7102 --client 10.0.0.9:7101 \\\n"
     "      --certificate node.crt --head-key head.key.pub --wait\n",
@@ -196,8 +199,9 @@ const struct command NODE_UPDATE = {
     "NODE",
     1,
     1,
-    "Changes a node's addresses, or names its next keys\n\n"
-    "A next key counts besides the one in use; naming another one later ends the older of the two.",
+    "Change a node's addresses or rotate its keys\n\n"
+    "A new key is valid alongside the current one. Registering a third key revokes\n"
+    "the older of the two.",
     NODE_OPTIONS,
     "  concordat node update 2 --peer 10.0.0.12:7102\n"
     "  concordat node update 2 --certificate new/node.crt\n",

@@ -171,8 +171,8 @@ static void print_bootstrap(const struct nodes_reply *r)
 }
 
 static const struct option LIST_OPTIONS[] = {
-    {"ever", NULL, "also the nodes that were removed", false},
-    {"bootstrap", NULL, "as the file that a node which joins starts from", false},
+    {"ever", NULL, "include removed nodes", false},
+    {"bootstrap", NULL, "print the bootstrap file for a joining node", false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -200,17 +200,16 @@ static int run_list(const struct given *g)
     return session_close(&s, EXIT_DONE);
 }
 
-const struct command NODE_LIST = {
-    "node list",
-    "",
-    0,
-    0,
-    "Lists the nodes: what the institutions want each to be, what it is, what is under way",
-    LIST_OPTIONS,
-    "  concordat node list\n"
-    "  concordat node list --ever --json\n"
-    "  concordat node list --bootstrap > nodes.txt\n",
-    run_list};
+const struct command NODE_LIST = {"node list",
+                                  "",
+                                  0,
+                                  0,
+                                  "List nodes with their roles and pending changes",
+                                  LIST_OPTIONS,
+                                  "  concordat node list\n"
+                                  "  concordat node list --ever --json\n"
+                                  "  concordat node list --bootstrap > nodes.txt\n",
+                                  run_list};
 
 /* ---- transfer ---- */
 
@@ -247,8 +246,9 @@ const struct command NODE_TRANSFER = {
     "[NODE]",
     0,
     1,
-    "Hands leadership to another voter, or to the one that is level first\n\n"
-    "Needs an officer's certificate in the profile (`concordat keygen client NAME --officer`).",
+    "Transfer leadership to another voter\n\n"
+    "Without NODE, the first voter to catch up becomes leader. Requires an officer\n"
+    "certificate in the profile (`concordat keygen client NAME --officer`).",
     TRANSFER_OPTIONS,
     "  concordat node transfer\n"
     "  concordat node transfer energie --profile officer.json\n",

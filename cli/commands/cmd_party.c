@@ -10,8 +10,11 @@
 #include "rules/rules.h"
 
 static const struct option OPTIONS[] = {
-    {"key", "FILE", "the party's public key (.pub), or \"ed25519:...\" itself", false},
-    {"as", "OFFICER", "who signs: ville.anna (officers of the profile) or ville", false},
+    {"key", "FILE", "the party's public key: a .pub file or \"ed25519:...\"", false},
+    {"as", "OFFICER",
+     "signer: an officer in the profile (ville.anna) or an institution\n"
+     "(ville)",
+     false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -93,7 +96,10 @@ static int run_client_revoke(const struct given *g)
 }
 
 static const struct option REVOKE_OPTIONS[] = {
-    {"as", "OFFICER", "who signs: ville.anna (officers of the profile) or ville", false},
+    {"as", "OFFICER",
+     "signer: an officer in the profile (ville.anna) or an institution\n"
+     "(ville)",
+     false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -103,10 +109,10 @@ const struct command CLIENT_REVOKE = {
     "CERTIFICATE",
     1,
     1,
-    "Ends the certificate of a client or an officer before its time\n\n"
-    "Signed by an officer of the institution that issued it. From the next block on no node lets\n"
-    "its owner in, and open connections end. It needs a ledger at level 2. A key with which\n"
-    "somebody signs is ended by `concordat key revoke`.",
+    "Revoke a client or officer certificate\n\n"
+    "Must be signed by an officer of the issuing institution. From the next block,\n"
+    "all nodes refuse the certificate and close its connections. Requires feature\n"
+    "level 2. To revoke a signing key, use `concordat key revoke`.",
     REVOKE_OPTIONS,
     "  concordat client revoke laptop.crt --as energie.officer\n",
     run_client_revoke};
@@ -116,9 +122,10 @@ const struct command PARTY_ADD = {
     "PARTY",
     1,
     1,
-    "Registers a party and its key under the officer's institution\n\n"
-    "ledger.INSTITUTION.NAME is a new officer, whom the institution itself registers; it needs a\n"
-    "ledger at level 2.",
+    "Register a party and its key\n\n"
+    "The party belongs to the signing officer's institution. The name\n"
+    "ledger.INSTITUTION.NAME creates an officer; this must be signed by the\n"
+    "institution itself and requires feature level 2.",
     OPTIONS,
     "  concordat party add meters.south --key meters.key.pub --as ville.anna\n"
     "  concordat party add ledger.ville.eva --key eva.key.pub --as ville\n",
@@ -128,7 +135,7 @@ const struct command KEY_ADD = {"key add",
                                 "PARTY",
                                 1,
                                 1,
-                                "Registers one more key of a party",
+                                "Register an additional key for a party",
                                 OPTIONS,
                                 "  concordat key add enedis --key new.pub --as energie.officer\n",
                                 run_key_add};
@@ -138,7 +145,7 @@ const struct command KEY_REVOKE = {
     "PARTY",
     1,
     1,
-    "Ends a key of a party: from the next block on it counts no more",
+    "Revoke a party's key, effective from the next block",
     OPTIONS,
     "  concordat key revoke enedis --key old.key.pub --as energie.officer\n",
     run_key_revoke};

@@ -25,9 +25,12 @@ enum {
 static const char SYMBOLS[] = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"; /* Crockford's base 32 */
 
 static const struct option OPTIONS[] = {
-    {"as", "OFFICER", "who signs: ville.anna (officers of the profile) or ville", false},
-    {"lost", NULL, "end all keys and codes that the party has had until now", false},
-    {"url", "URL", "where the pages are; default: the gateway of the officer's institution", false},
+    {"as", "OFFICER",
+     "signer: an officer in the profile (ville.anna) or an institution\n"
+     "(ville)",
+     false},
+    {"lost", NULL, "revoke all of the party's existing keys and invitation codes", false},
+    {"url", "URL", "URL of the web UI; default: the gateway of the officer's institution", false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -238,11 +241,12 @@ const struct command PARTY_INVITE = {
     "PARTY",
     1,
     1,
-    "Prints a code with which a person signs up in the pages\n\n"
-    "A new party is registered under the officer's institution; a known one gets a further key.\n"
-    "The code stands for that key, which ends when a browser has signed up with it. Until then it\n"
-    "is as good as a password, so hand it over in person or by letter. It is printed once and\n"
-    "stored nowhere. It needs a ledger at level 2.",
+    "Create an invitation code for the web UI\n\n"
+    "A new party is registered with the officer's institution; an existing party gets\n"
+    "an additional key. The code represents that key, which is revoked once a browser\n"
+    "signs up with it. It is printed once and not stored. Requires feature level 2.\n\n"
+    "Warning: an unused code is equivalent to a password. Deliver it in person or by\n"
+    "letter.",
     OPTIONS,
     "  concordat party invite lea.martin --as ville.anna\n"
     "  concordat party invite lea.martin --as ville.anna --lost\n",

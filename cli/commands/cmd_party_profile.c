@@ -13,8 +13,8 @@
 #include "storage/dir.h"
 
 static const struct option OPTIONS[] = {
-    {"dir", "DIR", "the folder to write; made if absent", false},
-    {"auditor", NULL, "it reads what the institutions have granted the party instead", false},
+    {"dir", "DIR", "output directory; created if missing", false},
+    {"auditor", NULL, "read with the auditor permissions granted to the party", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -112,9 +112,10 @@ const struct command PARTY_PROFILE = {
     "PARTY",
     1,
     1,
-    "Writes the profile with which a person reads by her key alone\n\n"
-    "The folder gets the addresses and authorities of your own profile, and nothing secret. The\n"
-    "person keeps her key in it as PARTY.key. Reading so needs a ledger at level 2.",
+    "Write a profile that authenticates with a party's key\n\n"
+    "The directory receives the addresses and CA certificates of your own profile,\n"
+    "and no secrets. The person adds their key as PARTY.key. Reading with this\n"
+    "profile requires feature level 2.",
     OPTIONS,
     "  concordat party profile lea.martin --dir lea\n"
     "  concordat party profile rekenkamer --dir rekenkamer --auditor\n",

@@ -21,13 +21,14 @@ enum { CLOSES_DAYS_DEFAULT = 14 };
 
 #define PROPOSE_OPTIONS                                                                            \
     {"closes", "DATE",                                                                             \
-     "votes count until that day ends, or until a time as 2026-12-31T18:00:00Z; "                  \
-     "default: two weeks",                                                                         \
+     "end of voting: a day (inclusive) or a time such as\n"                                        \
+     "2026-12-31T18:00:00Z; default: in two weeks",                                                \
      false},                                                                                       \
-        {"note", "TEXT", "why: shown to those who vote", false},                                   \
-        {"key", "INSTITUTION=FILE", "a governance key; default: all of the profile", true},        \
+        {"note", "TEXT", "rationale shown to voters", false},                                      \
+        {"key", "INSTITUTION=FILE", "governance key; default: all governance keys in the profile", \
+         true},                                                                                    \
     {                                                                                              \
-        "out", "FILE", "write the request to a file instead of sending it", false                  \
+        "out", "FILE", "write the request to a file instead of submitting it", false               \
     }
 
 /* ---- dates ---- */
@@ -125,11 +126,8 @@ static int run(const struct given *g, asking ask)
 
 static const struct option CONTRACT_OPTIONS[] = {
     PROPOSE_OPTIONS,
-    {"trial", "MONTH", "who looks at the proposal sees it tried on this month: 2026-07", false},
-    {"from", "DATE",
-     "put it on the ledger on that day, from the closing date on; default: as soon "
-     "as it is agreed",
-     false},
+    {"trial", "MONTH", "show voters a backtest on this month, such as 2026-07", false},
+    {"from", "DATE", "deploy on this day, not before voting closes; default: on approval", false},
     REGISTRY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -156,10 +154,10 @@ const struct command PROPOSE_CONTRACT = {
     "FILE",
     1,
     1,
-    "Proposes a contract version, on which the institutions vote in the ledger\n\n"
-    "Who proposes votes yes with it. As soon as enough institutions agree it is in force as if\n"
-    "they had signed `contract deploy` together. It needs a ledger at level 2, as all commands on\n"
-    "proposals do.",
+    "Propose a contract version for a vote\n\n"
+    "Proposing counts as a yes vote. Once enough institutions approve, the contract\n"
+    "is deployed as if they had signed `contract deploy`. All proposal commands\n"
+    "require feature level 2.",
     CONTRACT_OPTIONS,
     "  concordat propose contract tariff.rules --closes 2026-12-31 --trial 2026-07\n"
     "  concordat propose contract tariff.rules --closes 2026-12-15 --from 2027-01-01 \\\n"
@@ -200,9 +198,10 @@ const struct command PROPOSE_NODE = {
     "CHANGE [NODE] [NAME]",
     2,
     3,
-    "Proposes a change of the nodes, on which the institutions vote in the ledger\n\n"
-    "CHANGE is add, promote, demote, remove, replace or update, with the words and options of\n"
-    "`concordat node`. The last vote is refused while a quorum would be at risk.",
+    "Propose a node membership change for a vote\n\n"
+    "CHANGE is add, promote, demote, remove, replace or update, with the arguments\n"
+    "and options of `concordat node`. The deciding vote is refused while the change\n"
+    "would put the quorum at risk.",
     NODE_OPTIONS,
     "  concordat propose node promote ville2 --closes 2026-12-31\n"
     "  concordat propose node add ville2 --institution ville --peer 10.0.0.9:7102 \\\n"
@@ -233,15 +232,15 @@ const struct command ERASE = {
     "POSITION",
     1,
     1,
-    "Proposes to erase the content of a request, on every node and for good\n\n"
-    "POSITION is that of any record of it, as `submit`, `outcome` and `statement` show it. Once a\n"
-    "majority of the institutions agrees (`concordat vote`), the arguments of all its events go, "
-    "and\n"
-    "how they were judged. Balances, rows and outcomes stay, and receipts hold. Everybody reads "
-    "the\n"
-    "note, and it stays: put nothing personal into it.",
+    "Propose to permanently erase a request's content\n\n"
+    "POSITION is the position of any record of the request, as shown by `submit`,\n"
+    "`outcome` and `statement`. Once a majority of institutions approves (`concordat\n"
+    "vote`), every node deletes the arguments and evaluation details of all its\n"
+    "events. Balances, rows and outcomes remain, and receipts stay valid.\n\n"
+    "Warning: the note is permanent and visible to everyone. Do not put personal data\n"
+    "in it.",
     ERASE_OPTIONS,
-    "  concordat explain 1742                  # look first: it cannot be undone\n"
+    "  concordat explain 1742                  # check first: it cannot be undone\n"
     "  concordat erase 1742 --note 'File 2026-118 of the data-protection officer'\n"
     "  concordat erase status 1742 --out erased-1742.txt\n",
     run_erase};
@@ -251,9 +250,10 @@ const struct command ERASE = {
 static const struct option ACTION_OPTIONS[] = {
     PROPOSE_OPTIONS,
     {"arg", "NAME=VALUE",
-     "an argument of the action; keys, hashes and certificates in hex, or @FILE", true},
-    {"from", "DATE", "from then on, not before the closing date; default: as soon as it is agreed",
-     false},
+     "action argument; give keys, hashes and certificates in hex or as\n"
+     "@FILE",
+     true},
+    {"from", "DATE", "effective date, not before voting closes; default: on approval", false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -346,9 +346,9 @@ const struct command PROPOSE_ACTION = {
     "ACTION",
     1,
     1,
-    "Proposes any decision of several institutions, by the name of its action\n\n"
+    "Propose any governance action for a vote\n\n"
     "Actions and their arguments are those of the reserved contract `ledger`\n"
-    "(docs/formats/state.md).",
+    "(docs/reference/formats/state.md).",
     ACTION_OPTIONS,
     "  concordat propose action institution_add --arg institution=sigra \\\n"
     "      --arg certificate=@sigra/ca.crt --arg key=@sigra/governance.key.pub\n"

@@ -73,9 +73,10 @@ const struct command BALANCE = {
     "ACCOUNT",
     1,
     1,
-    "Shows the balance of an account\n\n"
-    "An account is CONTRACT/FAMILY[KEY, KEY]. A key in double quotes keeps its commas and blanks.\n"
-    "Any text can be given by --key, or in JSON: CONTRACT/[\"FAMILY\",\"KEY\",\"KEY\"].",
+    "Show the balance of an account\n\n"
+    "An account is CONTRACT/FAMILY[KEY, KEY]. Put a key in double quotes to keep its\n"
+    "commas and spaces. For arbitrary text, use --key or JSON:\n"
+    "CONTRACT/[\"FAMILY\",\"KEY\",\"KEY\"].",
     BALANCE_OPTIONS,
     "  concordat balance 'solar.roquefort/wallet[c01]'\n"
     "  concordat balance solar.roquefort/wallet --key c01\n",
@@ -84,13 +85,13 @@ const struct command BALANCE = {
 /* ---- rows ---- */
 
 static const struct option ROWS_OPTIONS[] = {
-    {"prefix", "KEYS", "only rows whose keys begin so: 2026-07-01,p02", false},
+    {"prefix", "KEYS", "only rows with this key prefix, such as 2026-07-01,p02", false},
     KEY_OPTION,
-    {"from", "KEYS", "leave out rows before these keys", false},
-    {"through", "KEYS", "leave out rows after those that begin with these keys", false},
-    {"before", "KEYS", "leave out rows from these keys on", false},
-    {"descending", NULL, "in falling order of keys", false},
-    {"limit", "N", "at most so many rows; default all", false},
+    {"from", "KEYS", "start at these keys (inclusive)", false},
+    {"through", "KEYS", "stop after the rows that begin with these keys", false},
+    {"before", "KEYS", "stop before these keys", false},
+    {"descending", NULL, "sort by key in descending order", false},
+    {"limit", "N", "maximum number of rows; default: all", false},
     LOCAL_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -190,9 +191,9 @@ static int run_rows(const struct given *g)
         return code;
     }
     const char *prefix = given_value(g, "prefix");
-    q.place = bytes_text(prefix == NULL ? g->arguments[1]
-                                        : arena_printf(&s.profile.arena, "%s[%s]",
-                                                       g->arguments[1], prefix));
+    q.place = bytes_text(prefix == NULL
+                             ? g->arguments[1]
+                             : arena_printf(&s.profile.arena, "%s[%s]", g->arguments[1], prefix));
     if (!reading_keys(g, q.place, keys, &q.key_count)) {
         return session_close(&s, EXIT_USAGE);
     }
@@ -205,9 +206,10 @@ const struct command ROWS = {
     "CONTRACT TABLE",
     2,
     2,
-    "Prints rows of a contract's table, one JSON object a line\n\n"
-    "The keys of --from, --through and --before follow those that are named already. They are\n"
-    "written as 2026-07-01,p02 or, for any text, as the JSON array that a row's \"key\" is.",
+    "Print the rows of a contract table as JSON lines\n\n"
+    "The keys of --from, --through and --before continue the key prefix, if one is\n"
+    "given. Write them as 2026-07-01,p02 or, for arbitrary text, as a JSON array like\n"
+    "the \"key\" of a row.",
     ROWS_OPTIONS,
     "  concordat rows solar.roquefort supply --prefix 2026-07-01\n"
     "  concordat rows solar.roquefort 'supply[2026-07-01,p02]' --limit 10\n"
@@ -218,14 +220,14 @@ const struct command ROWS = {
 /* ---- statement ---- */
 
 static const struct option STATEMENT_OPTIONS[] = {
-    {"from", "POSITION", "leave out postings of records before this position", false},
-    {"to", "POSITION", "leave out postings of records at or above this position", false},
-    {"since", "DAY|TIME", "leave out postings before this day or time", false},
-    {"until", "DAY|TIME", "leave out postings after this day, or from this time on", false},
-    {"newest-first", NULL, "from the last posting to the first", false},
-    {"limit", "N", "at most so many postings; default 100", false},
-    {"all", NULL, "all postings", false},
-    {"prove", "FILE", "write the statement that proves itself complete there", false},
+    {"from", "POSITION", "start at this record position (inclusive)", false},
+    {"to", "POSITION", "stop before this record position", false},
+    {"since", "DAY|TIME", "start at this day or time (inclusive)", false},
+    {"until", "DAY|TIME", "stop after this day, or before this time", false},
+    {"newest-first", NULL, "list the newest posting first", false},
+    {"limit", "N", "maximum number of postings; default: 100", false},
+    {"all", NULL, "list all postings", false},
+    {"prove", "FILE", "write a statement with a completeness proof to this file", false},
     KEY_OPTION,
     LOCAL_OPTION,
     SESSION_OPTIONS,
@@ -247,9 +249,9 @@ static void print_posting(const struct posting *p)
 {
     char time[SHOW_TIME_SIZE];
     show_time(p->time_ns, time);
-    printf("%6llu  %-20.19s %9llu  %-28.*s %-6.*s %16.*s %16.*s\n",
-           (unsigned long long)p->number, time, (unsigned long long)p->position, TEXT(p->counter),
-           TEXT(p->clause), TEXT(p->amount), TEXT(p->balance));
+    printf("%6llu  %-20.19s %9llu  %-28.*s %-6.*s %16.*s %16.*s\n", (unsigned long long)p->number,
+           time, (unsigned long long)p->position, TEXT(p->counter), TEXT(p->clause),
+           TEXT(p->amount), TEXT(p->balance));
 }
 
 struct statement_walk {
@@ -422,11 +424,13 @@ const struct command STATEMENT = {
     "ACCOUNT",
     1,
     1,
-    "Lists the postings of an account with the balance after each\n\n"
-    "A day (2026-07-01) is of the ledger's zone; a time is written 2026-07-01T08:30:00+02:00.\n"
-    "They select by the time of the block, which is listed in UTC, not by the legal date.\n\n"
-    "With --json: one JSON object a posting and line. With --prove: nothing is listed; the file\n"
-    "convinces others with a policy alone (concordat statement verify, concordat-verify).",
+    "List an account's postings with a running balance\n\n"
+    "A day (2026-07-01) is in the ledger's time zone; a time is written as\n"
+    "2026-07-01T08:30:00+02:00. Both filter by block time, which is listed in UTC,\n"
+    "not by legal date.\n\n"
+    "With --json, prints one object per posting and line. With --prove, lists nothing\n"
+    "and writes a file that others can verify with only the policy (`concordat\n"
+    "statement verify` or `concordat-verify`).",
     STATEMENT_OPTIONS,
     "  concordat statement 'solar.roquefort/wallet[c01]' --all\n"
     "  concordat statement 'solar.roquefort/wallet[c01]' --newest-first --limit 10\n"
@@ -466,7 +470,7 @@ const struct command OUTCOME = {"outcome",
                                 "PARTY REQUEST_ID",
                                 2,
                                 2,
-                                "Shows what became of a request",
+                                "Show the outcome of a request",
                                 READ_OPTIONS,
                                 "  concordat outcome enedis 00112233445566778899aabbccddeeff\n",
                                 run_outcome};

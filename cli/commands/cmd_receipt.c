@@ -17,10 +17,10 @@
 /* ---- receipt get ---- */
 
 static const struct option GET_OPTIONS[] = {
-    {"position", "N", "of the record at this position, instead of a request's", false},
-    {"index", "N", "which event of the request; default 0", false},
-    {"out", "FILE", "write it there; default standard output", false},
-    {"content", "PREFIX", "write PREFIX.outcome and PREFIX.effects too: what was decided", false},
+    {"position", "N", "select the record by position instead of by request", false},
+    {"index", "N", "index of the event in the request; default: 0, the first", false},
+    {"out", "FILE", "output file; default: standard output", false},
+    {"content", "PREFIX", "also write PREFIX.outcome and PREFIX.effects", false},
     LOCAL_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -163,12 +163,11 @@ const struct command RECEIPT_GET = {
     "[PARTY REQUEST_ID]",
     0,
     2,
-    "Fetches the receipt of a request\n\n"
-    "A receipt proves for ever, without any node, what was recorded. It is there when a majority "
-    "of\n"
-    "institutions has cosigned the tree that holds the record: this command waits for it, up to\n"
-    "--deadline. With --content it also writes what the receipt's hashes stand for, which no one\n"
-    "can guess from it.",
+    "Fetch the receipt of a request\n\n"
+    "A receipt is a permanent, offline proof of what was recorded. It is available\n"
+    "once a majority of institutions has cosigned a tree head that covers the record;\n"
+    "the command waits for that until --deadline. --content also writes the data\n"
+    "behind the receipt's hashes, which cannot be guessed from the receipt.",
     GET_OPTIONS,
     "  concordat receipt get enedis 00112233445566778899aabbccddeeff --out bill.receipt\n"
     "  concordat receipt get --position 73894 --out bill.receipt --content bill\n",
@@ -177,19 +176,19 @@ const struct command RECEIPT_GET = {
 /* ---- receipt verify, show ---- */
 
 #define POLICY_OPTIONS                                                                             \
-    {"policy", "FILE", "whom you believe: the policy of the ledger (`concordat policy`)", false},  \
+    {"policy", "FILE", "trust policy of the ledger (`concordat policy`)", false},                  \
     {                                                                                              \
-        "unsealed", NULL, "take a policy without its last line, the seal", false                   \
+        "unsealed", NULL, "accept a policy without its seal (the last line)", false                \
     }
 
 static const struct option VERIFY_OPTIONS[] = {
     POLICY_OPTIONS,
-    {"request", "FILE", "the request as it was sent: is the record the answer to it?", false},
+    {"request", "FILE", "verify that the record belongs to this submitted request", false},
     {"key", "KEY", "a public key (ed25519:...) that must have signed the request", true},
-    {"outcome", "FILE", "is this what was decided? Needs --request, or of a timer --salt", false},
-    {"effects", "FILE", "are these its effects?", false},
-    {"trace", "FILE", "is this how it was computed?", false},
-    {"salt", "HEX", "of the request that led to a timer", false},
+    {"outcome", "FILE", "verify this outcome; needs --request, or --salt for a timer", false},
+    {"effects", "FILE", "verify these effects", false},
+    {"trace", "FILE", "verify this evaluation trace", false},
+    {"salt", "HEX", "salt of the request that scheduled the timer", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -233,10 +232,9 @@ const struct command RECEIPT_VERIFY = {
     "FILE",
     1,
     1,
-    "Checks a receipt, without any node\n\n"
-    "Exit 1 when it is not proved, with the reason. The separate program concordat-verify does "
-    "the\n"
-    "same and needs nothing else.",
+    "Verify a receipt offline\n\n"
+    "Exits with 1 and prints the reason if verification fails. The standalone program\n"
+    "concordat-verify performs the same check.",
     VERIFY_OPTIONS,
     "  concordat receipt verify bill.receipt --policy roquefort.policy\n"
     "  concordat receipt verify bill.receipt --policy roquefort.policy --request bill.request \\\n"
@@ -255,7 +253,7 @@ const struct command RECEIPT_SHOW = {"receipt show",
                                      "FILE",
                                      1,
                                      1,
-                                     "Shows what a receipt claims, and checks nothing",
+                                     "Show the contents of a receipt without verifying it",
                                      NO_OPTIONS,
                                      "  concordat receipt show bill.receipt\n",
                                      run_show};
@@ -264,8 +262,8 @@ const struct command RECEIPT_SHOW = {"receipt show",
 
 static const struct option STATEMENT_OPTIONS[] = {
     POLICY_OPTIONS,
-    {"from", "WHEN", "list from this position or day (UTC) on; it must be complete there", false},
-    {"to", "WHEN", "list what is before this position or day; it must be complete there", false},
+    {"from", "WHEN", "start at this position or day (UTC); the range must be complete", false},
+    {"to", "WHEN", "stop before this position or day; the range must be complete", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -285,8 +283,8 @@ const struct command STATEMENT_VERIFY = {
     "FILE",
     1,
     1,
-    "Checks a statement that proves itself, without any node\n\n"
-    "Lists the postings, and says from where to where none is missing.",
+    "Verify an account statement offline\n\n"
+    "Lists the postings and the range in which they are proven complete.",
     STATEMENT_OPTIONS,
     "  concordat statement verify june.statement --policy roquefort.policy \\\n"
     "      --from 2026-06-01 --to 2026-07-01\n",
@@ -295,8 +293,8 @@ const struct command STATEMENT_VERIFY = {
 /* ---- policy ---- */
 
 static const struct option FETCH_POLICY_OPTIONS[] = {
-    {"at", "SIZE", "as it was for a tree of this size; default now", false},
-    {"out", "FILE", "write it there; default standard output", false},
+    {"at", "SIZE", "policy as of this tree size; default: current", false},
+    {"out", "FILE", "output file; default: standard output", false},
     LOCAL_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -332,8 +330,10 @@ const struct command POLICY = {
     "",
     0,
     0,
-    "Fetches who the institutions are, for those who check receipts\n\n"
-    "A policy is believed, not proved: compare its last line with what the institutions publish.",
+    "Fetch the trust policy for verifying receipts\n\n"
+    "The policy lists the institutions and their keys. It is a trust anchor and\n"
+    "cannot itself be verified: compare its last line with the one that the\n"
+    "institutions publish.",
     FETCH_POLICY_OPTIONS,
     "  concordat policy --out roquefort.policy\n"
     "  concordat policy --at 73894\n",
@@ -342,7 +342,7 @@ const struct command POLICY = {
 /* ---- consistency ---- */
 
 static const struct option CONSISTENCY_GET_OPTIONS[] = {
-    {"out", "FILE", "write it there; default standard output", false},
+    {"out", "FILE", "output file; default: standard output", false},
     LOCAL_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -380,15 +380,15 @@ const struct command CONSISTENCY_GET = {
     "OLD_SIZE",
     1,
     1,
-    "Fetches the proof that the ledger only grew since a size\n\n"
-    "OLD_SIZE is the tree size of a receipt or checkpoint that you keep.",
+    "Fetch a proof that the ledger was only appended to\n\n"
+    "OLD_SIZE is the tree size of a receipt or signed tree head that you hold.",
     CONSISTENCY_GET_OPTIONS,
     "  concordat consistency get 73895 --out grown\n",
     run_consistency_get};
 
 static const struct option CONSISTENCY_VERIFY_OPTIONS[] = {
     POLICY_OPTIONS,
-    {"old", "FILE", "the older checkpoint, or a receipt with it", false},
+    {"old", "FILE", "the older signed tree head, or a receipt that contains it", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -408,7 +408,7 @@ const struct command CONSISTENCY_VERIFY = {
     "FILE",
     1,
     1,
-    "Checks, without any node, that nothing before was rewritten",
+    "Verify offline that no earlier record was rewritten",
     CONSISTENCY_VERIFY_OPTIONS,
     "  concordat consistency verify grown --old bill.receipt --policy roquefort.policy\n",
     run_consistency_verify};

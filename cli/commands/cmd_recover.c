@@ -486,10 +486,10 @@ static int run_plan(const struct given *g)
 }
 
 #define LOSS_OPTIONS                                                                               \
-    {"than", "SOURCE", "list the requests that would be lost if this source were taken instead",   \
+    {"than", "SOURCE", "list the requests that would be lost by using this source instead",        \
      false},                                                                                       \
     {                                                                                              \
-        "receipt", "FILE", "is the record of this receipt among what is kept?", true               \
+        "receipt", "FILE", "check that the record of this receipt survives", true                  \
     }
 
 static const struct option PLAN_OPTIONS[] = {
@@ -502,13 +502,13 @@ const struct command RECOVER_PLAN = {
     "SOURCE...",
     1,
     ARGUMENTS_MAX,
-    "Says what is left of a ledger when most of its disks are lost\n\n"
-    "SOURCE is the data directory of a node that is stopped, was killed or lost power, a backup, "
-    "a\n"
-    "state database, or an exported directory. Nothing in them is changed: what must be\n"
-    "opened is copied to TMPDIR. The source that reaches furthest has the last entry of the\n"
-    "greatest term and index, so it has everything that was acknowledged, if any of them has it.\n"
-    "Exit code 1: a source cannot be read or is doubtful, or a receipt's record is not kept.",
+    "Assess the surviving data for disaster recovery\n\n"
+    "SOURCE is the data directory of a stopped or crashed node, a backup, a state\n"
+    "database or an export. Sources are not modified: files that must be opened are\n"
+    "copied to TMPDIR. The most recent source is the one whose last entry has the\n"
+    "highest term and index. It has every acknowledged request that any source has.\n"
+    "Exits with 1 if a source is unreadable or suspect, or a receipt's record is\n"
+    "lost.",
     PLAN_OPTIONS,
     "  concordat recover plan /mnt/ville/concordat /mnt/social/concordat ./export-2026\n"
     "  concordat recover plan /mnt/ville /mnt/social --than /mnt/social --receipt bill.receipt\n",
@@ -530,11 +530,11 @@ static int run_propose(const struct given *g)
 }
 
 static const struct option PROPOSE_OPTIONS[] = {
-    {"nodes", "FILE", "the new nodes, as in the description of a founding", false},
-    {"institution", "NAME", "who proposes it, and so has to sign it, too", false},
-    {"out", "FILE", "where to write the document", false},
-    {"key", "FILE", "sign it with this governance key", true},
-    {"epoch", "N", "a later one than the next, if the next has a document already", false},
+    {"nodes", "FILE", "the new nodes, in the format of a genesis description", false},
+    {"institution", "NAME", "proposing institution, which must also sign", false},
+    {"out", "FILE", "output file for the recovery document", false},
+    {"key", "FILE", "sign with this governance key", true},
+    {"epoch", "N", "use a later epoch, if the next one already has a document", false},
     LOSS_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -544,12 +544,12 @@ const struct command RECOVER_PROPOSE = {
     "SOURCE...",
     1,
     ARGUMENTS_MAX,
-    "Writes the document by which a ledger goes on with new nodes\n\n"
-    "It begins from the source that reaches furthest, which is told as `recover plan` does. The\n"
-    "institutions sign it with their governance keys; with those of a majority it counts. All\n"
-    "nodes of before are out for ever then. --nodes names a file as for `genesis create`, of "
-    "which\n"
-    "`nodes` alone counts; each has a new certificate, head key and directory (`keygen node`).",
+    "Write a recovery document that names new nodes\n\n"
+    "Recovery starts from the most recent source, as reported by `recover plan`. The\n"
+    "document is valid once a majority of institutions has signed it with their\n"
+    "governance keys. All previous nodes are then permanently excluded. --nodes takes\n"
+    "a file as for `genesis create` and uses only its `nodes`. Each node needs a new\n"
+    "certificate, head key and directory (`keygen node`).",
     PROPOSE_OPTIONS,
     "  concordat recover propose /mnt/ville/concordat --nodes nodes.json --institution ville \\\n"
     "      --key governance.key --out recovery.request\n",

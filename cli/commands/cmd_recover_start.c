@@ -45,9 +45,9 @@ const struct command RECOVER_SIGN = {
     "DOCUMENT",
     1,
     1,
-    "Shows a recovery document and signs it\n\n"
-    "Without a key it only shows what it says. Stop your old nodes for good before you sign. A\n"
-    "key signs one document an epoch.",
+    "Review and sign a recovery document\n\n"
+    "Without a key, only shows the document. A key signs one document per epoch.\n\n"
+    "Warning: stop your old nodes permanently before you sign.",
     SIGN_OPTIONS,
     "  concordat recover sign recovery.request\n"
     "  concordat recover sign recovery.request --key governance.key\n",
@@ -152,10 +152,11 @@ static int run_start(const struct given *g)
 }
 
 static const struct option START_OPTIONS[] = {
-    {"data", "DIR", "the data directory to make, for a node of the document", false},
+    {"data", "DIR", "data directory to create for a node named in the document", false},
     {"trust", NULL,
-     "take balances and tables of SOURCE as they are, instead of computing them again from its "
-     "blocks: for a ledger that is too large for that; older decisions cannot be explained then",
+     "trust the balances and tables of SOURCE instead of replaying its\n"
+     "blocks, for very large ledgers; earlier decisions can then no longer\n"
+     "be explained",
      false},
     {NULL, NULL, NULL, false},
 };
@@ -165,10 +166,11 @@ const struct command RECOVER_START = {
     "DOCUMENT SOURCE",
     2,
     2,
-    "Makes the data directory with which a new node begins after a recovery\n\n"
-    "DOCUMENT has the signatures of a majority of the institutions. SOURCE is the one that it was\n"
-    "made from, a copy of it, or a directory that this command made and no node has used yet. It\n"
-    "is not changed. The result is the same for each node: compare the digests.",
+    "Create a new node's data directory after a disaster\n\n"
+    "DOCUMENT must be signed by a majority of institutions. SOURCE is the source that\n"
+    "the document was made from, a copy of it, or an unused directory created by this\n"
+    "command. It is not modified. The result is the same for every node: compare the\n"
+    "digests.",
     START_OPTIONS,
     "  concordat recover start recovery.request /mnt/ville/concordat --data /var/lib/concordat/2\n",
     run_start};

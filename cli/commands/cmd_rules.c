@@ -102,7 +102,7 @@ const struct command RULES_TEST = {"rules test",
                                    "FILE",
                                    1,
                                    1,
-                                   "Runs the examples in a contract; stops at the first that fails",
+                                   "Run a contract's tests, stopping at the first failure",
                                    OPTIONS,
                                    "  concordat rules test contracts/solar.rules\n",
                                    run_test};
@@ -112,18 +112,18 @@ const struct command RULES_RUN = {
     "FILE EVENTS",
     2,
     2,
-    "Runs a contract over events (JSON lines; - is standard input) from the empty state\n\n"
-    "Prints outcome, effects, trace and digest of each: the bytes that nodes agree on.",
+    "Run events through a contract from an empty state\n\n"
+    "EVENTS is a file of JSON lines, or - for standard input. Prints each event's\n"
+    "outcome, effects, trace and digest: the bytes that nodes agree on.",
     OPTIONS,
     "  concordat rules run contracts/solar.rules events.jsonl\n",
     run_run};
 
-const struct command CONTRACT_TEST = {
-    "contract test",
-    "FILE",
-    1,
-    1,
-    "Runs the examples in a contract; stops at the first that fails",
-    OPTIONS,
-    "  concordat contract test contracts/solar.rules\n",
-    run_test};
+const struct command CONTRACT_TEST = {"contract test",
+                                      "FILE",
+                                      1,
+                                      1,
+                                      "Run a contract's tests, stopping at the first failure",
+                                      OPTIONS,
+                                      "  concordat contract test contracts/solar.rules\n",
+                                      run_test};

@@ -11,8 +11,8 @@
 
 static const struct option OPTIONS[] = {
     {"against", "OLD",
-     "the version that it replaces: tells what changes, and exits with 1\n"
-     "if a ledger that has OLD would refuse it",
+     "previous version: show the changes, and exit with 1 if a ledger\n"
+     "running OLD would not accept the upgrade",
      false},
     FILE_REGISTRY_OPTION,
     LEDGER_REGISTRY_OPTION,
@@ -112,9 +112,10 @@ static int run_check(const struct given *g)
 }
 
 #define SUMMARY                                                                                    \
-    "Compiles a contract and prints its static bounds, one JSON object a line\n\n"                 \
-    "With them `unguarded`: rows that an event reads without asking whether they are there;\n"     \
-    "`may_fail`: by what a timer can be rejected; `level`: of the ledger, if 1 is not enough."
+    "Compile a contract and print its static bounds\n\n"                                           \
+    "Prints JSON lines. `unguarded` lists rows that an event reads without checking\n"             \
+    "that they exist, `may_fail` lists what can reject a timer, and `level` is the\n"              \
+    "required feature level, if above 1."
 
 const struct command RULES_CHECK = {
     "rules check",

@@ -23,8 +23,8 @@
 /* ---- fmt ---- */
 
 static const struct option FMT_OPTIONS[] = {
-    {"write", NULL, "put the result in the file instead of printing it", false},
-    {"check", NULL, "print nothing; exit 1 if the file would change", false},
+    {"write", NULL, "rewrite the file instead of printing the result", false},
+    {"check", NULL, "print nothing; exit with 1 if the file would change", false},
     FILE_REGISTRY_OPTION,
     LANGUAGE_LEVEL_OPTION,
     {NULL, NULL, NULL, false},
@@ -144,10 +144,11 @@ const struct command RULES_FMT = {
     "FILE",
     1,
     1,
-    "Brings a contract into the common layout; its code hash stays the same\n\n"
-    "Line breaks and comments stay; indentation, blanks and columns are made uniform.\n"
-    "What an editor has put in is mended, and each change is told: the encoding, line ends, tabs,\n"
-    "non-breaking spaces, typographic quotes and dashes, the euro sign, ; and #.",
+    "Format a contract without changing its code hash\n\n"
+    "Keeps line breaks and comments, and makes indentation, spacing and alignment\n"
+    "uniform. Also normalizes, and reports, what editors introduce: the encoding,\n"
+    "line endings, tabs, non-breaking spaces, typographic quotes and dashes, the euro\n"
+    "sign, ; and #.",
     FMT_OPTIONS,
     "  concordat rules fmt contracts/solar.rules\n"
     "  concordat rules fmt --write contracts/solar.rules\n"
@@ -157,7 +158,7 @@ const struct command RULES_FMT = {
 /* ---- mutate ---- */
 
 static const struct option MUTATE_OPTIONS[] = {
-    {"least", "PERCENT", "exit 1 if fewer of the changes are noticed; default 0", false},
+    {"least", "PERCENT", "exit with 1 if the tests detect less than this; default: 0", false},
     FILE_REGISTRY_OPTION,
     LANGUAGE_LEVEL_OPTION,
     {NULL, NULL, NULL, false},
@@ -231,9 +232,9 @@ const struct command RULES_MUTATE = {
     "FILE",
     1,
     1,
-    "Finds what no test in a contract depends on\n\n"
-    "Changes one way of rounding, comparison, sign or part of a require at a time, runs the\n"
-    "tests on each changed text, and prints the places where none of them fails.",
+    "Find untested contract logic by mutation testing\n\n"
+    "Changes one rounding mode, comparison, sign or part of a require at a time, runs\n"
+    "the tests on each mutant, and prints the places where no test fails.",
     MUTATE_OPTIONS,
     "  concordat rules mutate contracts/care.rules\n"
     "  concordat rules mutate --least 90 contracts/care.rules\n"
@@ -245,7 +246,7 @@ const struct command RULES_MUTATE = {
 enum { EXPLAIN_LINE_MAX = 16 << 20, EXPLAIN_OUT_MAX = 64 << 20 };
 
 static const struct option EXPLAIN_OPTIONS[] = {
-    {"lang", "LANG", "en, fr, nl or de; default en", false},
+    {"lang", "LANG", "output language: en, fr, nl or de; default: en", false},
     FILE_REGISTRY_OPTION,
     LANGUAGE_LEVEL_OPTION,
     {NULL, NULL, NULL, false},
@@ -381,9 +382,10 @@ const struct command RULES_EXPLAIN = {
     "FILE EVENTS N",
     3,
     3,
-    "Runs events as 'rules run' does and tells result N to the person it concerns\n\n"
-    "What was decided and why, what was missing, what changed, and what was examined: by the\n"
-    "clauses of the contract, with their titles and values. N counts results from 1.",
+    "Run events and explain one result in plain language\n\n"
+    "Runs EVENTS like `rules run` and explains result N, counted from 1: the outcome\n"
+    "and its reason, unmet conditions, changes and the data examined, with clause\n"
+    "titles and values.",
     EXPLAIN_OPTIONS,
     "  concordat rules explain contracts/care.rules events.jsonl 7\n"
     "  concordat rules explain --lang fr contracts/solar.rules events.jsonl 12\n"

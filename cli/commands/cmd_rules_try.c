@@ -5,7 +5,7 @@
 #include "cli/common/law.h"
 
 static const struct option OPTIONS[] = {
-    {"lang", "LANG", "decisions in en, fr, nl or de; default en", false},
+    {"lang", "LANG", "language of decisions: en, fr, nl or de; default: en", false},
     FILE_REGISTRY_OPTION,
     LANGUAGE_LEVEL_OPTION,
     {NULL, NULL, NULL, false},
@@ -16,11 +16,12 @@ const struct command RULES_TRY = {
     "FILE [STEPS]",
     1,
     2,
-    "Runs a contract in a terminal, event by event, without a ledger\n\n"
-    "Type an event, as `admit who=ann` or as in a test, and read what is decided; let time pass,\n"
-    "look at balances and rows, undo, and keep the session as a test. `help` there tells all.\n"
-    "From a pipe or the file STEPS: exit 1 if a `then` or a `rejected by clause` does not hold,\n"
-    "2 at the first line that is not understood.",
+    "Run a contract interactively, without a ledger\n\n"
+    "Type an event, such as `admit who=ann` or in test syntax, to see its outcome.\n"
+    "You can advance time, inspect balances and rows, undo, and save the session as a\n"
+    "test. Type `help` for all commands. When reading from a pipe or the file STEPS,\n"
+    "exits with 1 if a `then` or `rejected by clause` fails, and with 2 at the first\n"
+    "invalid line.",
     OPTIONS,
     "  concordat rules try contracts/solar.rules\n"
     "  concordat rules try --lang fr purse.rules steps.txt\n"

@@ -74,13 +74,11 @@ const struct command SETTING_LIST = {
     "",
     0,
     0,
-    "Shows what the institutions have agreed on besides contracts, nodes and members\n\n"
-    "Limits of requests, who has to agree to what, how often heads are signed, whose days count, "
-    "and\n"
-    "what contracts count in. SINCE is the block that changed it, 0 the founding document. In a\n"
-    "ledger at level 2 they vote on another value, and on more measures: `concordat propose "
-    "action\n"
-    "setting_change` and `measure_add`. A measure never changes, and none goes.",
+    "List the ledger's settings and measures\n\n"
+    "Shows request limits, approval thresholds, the tree head interval, the time zone\n"
+    "and the measures. SINCE is the block of the last change; 0 is the genesis. At\n"
+    "feature level 2, institutions vote on changes with `concordat propose action\n"
+    "setting_change` and `measure_add`. A measure cannot be changed or removed.",
     OPTIONS,
     "  concordat setting list\n"
     "  concordat propose action setting_change --arg name=events_max --arg value=2048\n"

@@ -12,8 +12,8 @@
 
 static const struct option OPTIONS[] = {
     {"key", "FILE", "sign with this key file", true},
-    {"as", "PARTY", "sign with this party's key of the profile: enedis, ledger.ville", true},
-    {"out", "FILE", "where to put the result; default: the same file", false},
+    {"as", "PARTY", "sign with this party's key from the profile: enedis, ledger.ville", true},
+    {"out", "FILE", "output file; default: overwrite FILE", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -59,11 +59,11 @@ static json_t *describe(const struct body *b, uint32_t signatures)
         describe_args(j, e->args, false);
         json_array_append_new(events, j);
     }
-    json_t *all = json_pack(
-        "{s:o,s:o,s:o,s:b,s:i,s:o}", "ledger_id", show_hex(bytes_of(b->ledger_id, 32)),
-        "request_id", show_hex(bytes_of(b->request_id, sizeof b->request_id)), "on_behalf",
-        show_text(b->on_behalf), "atomic", b->atomic, "signatures", (int)signatures, "events",
-        events);
+    json_t *all =
+        json_pack("{s:o,s:o,s:o,s:b,s:i,s:o}", "ledger_id", show_hex(bytes_of(b->ledger_id, 32)),
+                  "request_id", show_hex(bytes_of(b->request_id, sizeof b->request_id)),
+                  "on_behalf", show_text(b->on_behalf), "atomic", b->atomic, "signatures",
+                  (int)signatures, "events", events);
     if (b->signer_count > 0) {
         json_t *names = json_array();
         for (uint32_t i = 0; i < b->signer_count; i++) {
@@ -94,8 +94,8 @@ static err add_keys(const struct given *g, struct signers *signers, struct errte
 }
 
 /* An envelope, or a body that nobody has signed yet. */
-static err read_request(const char *path, struct bytes wire, struct arena *a,
-                        struct envelope *ret, struct errtext *reterr)
+static err read_request(const char *path, struct bytes wire, struct arena *a, struct envelope *ret,
+                        struct errtext *reterr)
 {
     struct envelope *e;
     err r = envelope_decode(wire, a, &e, reterr);
@@ -148,14 +148,13 @@ static int run(const struct given *g)
     return failed(r) ? complain_err(r, &why) : EXIT_DONE;
 }
 
-const struct command SIGN = {
-    "sign",
-    "FILE",
-    1,
-    1,
-    "Shows a request that goes around and adds signatures\n\n"
-    "Without a key it only shows what the file asks for.",
-    OPTIONS,
-    "  concordat sign deploy.request --key governance.key\n"
-    "  concordat sign deploy.request\n",
-    run};
+const struct command SIGN = {"sign",
+                             "FILE",
+                             1,
+                             1,
+                             "Review a request file and add signatures\n\n"
+                             "Without a key, only shows the request.",
+                             OPTIONS,
+                             "  concordat sign deploy.request --key governance.key\n"
+                             "  concordat sign deploy.request\n",
+                             run};

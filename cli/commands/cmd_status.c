@@ -15,7 +15,7 @@ enum { STATUS_WELL = 0, STATUS_DEGRADED = 1, STATUS_NO_QUORUM = 2, STATUS_ARENA 
 #define STATUS_DEADLINE_NS (UINT64_C(4) * NS_PER_S)
 
 static const struct option OPTIONS[] = {
-    {"node", "NAME", "ask this node only; default: the first that answers", false},
+    {"node", "NAME", "query only this node; default: the first that responds", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -207,8 +207,8 @@ static void print_status(const struct status_reply *r)
                r->draft ? ", as a draft: later releases may refuse this ledger" : "");
     }
     printf("books      %s\n", r->closed_books
-                                   ? "closed: a client sees what concerns its institution's parties"
-                                   : "open: every client of the ledger sees everything");
+                                  ? "closed: a client sees what concerns its institution's parties"
+                                  : "open: every client of the ledger sees everything");
     if (r->void_blocks > 0) {
         printf("void       %llu committed entr%s no block (see docs/OPERATING.md)\n",
                (unsigned long long)r->void_blocks, r->void_blocks == 1 ? "y was" : "ies were");
@@ -337,9 +337,9 @@ const struct command STATUS = {
     "",
     0,
     0,
-    "Shows the nodes, the quorum and what needs an operator\n\n"
-    "Works with any node that answers, also without a quorum. Exit codes: 0 well, 1 degraded,\n"
-    "2 no quorum (or wrong use), 3 no node answers.",
+    "Show the leader, quorum, replication lag and alarms\n\n"
+    "Works with any reachable node, even without a quorum. Exit codes: 0 healthy, 1\n"
+    "degraded, 2 no quorum (or usage error), 3 no node reachable.",
     OPTIONS,
     "  concordat status\n"
     "  concordat status --node ville --json\n",

@@ -15,11 +15,14 @@
 #include "crypto/random.h"
 
 static const struct option OPTIONS[] = {
-    {"as", "PARTY", "who signs; the first one is whose request it is", true},
+    {"as", "PARTY", "signing party; the first one owns the request", true},
     EVENTS_OPTIONS,
-    {"request-id", "HEX", "16 bytes; the same command then is the same request", false},
-    {"save", "FILE", "keep the request as it is sent: who checks the receipt wants it", false},
-    {"receipt", "FILE", "wait until a majority has cosigned, and write the receipt there", false},
+    {"request-id", "HEX",
+     "idempotency key (16 bytes): repeating the command submits the same\n"
+     "request",
+     false},
+    {"save", "FILE", "save the submitted request, for verifying its receipt", false},
+    {"receipt", "FILE", "wait for a cosigned tree head and write the receipt to this file", false},
     REGISTRY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -104,8 +107,8 @@ static err pass_on(struct submitting *u, struct bytes envelope, struct bytes mis
     TRY(proofs_write(path, envelope, &u->s->why));
     u->code = EXIT_REFUSED;
     if (g->json) {
-        show_json_line(json_pack("{s:s,s:o,s:b}", "saved", path, "missing", show_text(missing),
-                                 "entered", 0));
+        show_json_line(
+            json_pack("{s:s,s:o,s:b}", "saved", path, "missing", show_text(missing), "entered", 0));
         return err_ok();
     }
     printf("not entered yet: %s waits for the signature of %.*s; then `concordat submit %s`\n",
@@ -225,9 +228,9 @@ const struct command SUBMIT = {
     "CONTRACT ACTION | [CONTRACT [ACTION]] --events FILE | REQUEST_FILE",
     0,
     2,
-    "Enters events into the ledger and prints their outcomes\n\n"
-    "Arguments are typed by the contract's own text, which is fetched. Exit 1 when an event was\n"
-    "rejected; 3 when it is not known what became of the request.",
+    "Submit events and print their outcomes\n\n"
+    "Argument types come from the deployed contract. Exits with 1 if an event is\n"
+    "rejected, and with 3 if the outcome is unknown.",
     OPTIONS,
     "  concordat submit solar.roquefort admit --as pmo.roquefort --arg meter=c01\n"
     "  concordat submit solar.roquefort admit --as pmo.roquefort --arg meter=p01 \\\n"

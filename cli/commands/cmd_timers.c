@@ -35,7 +35,7 @@ static err page_ask(struct session *s, bool refused, struct timers_reply **ret)
 /* ---- the list ---- */
 
 static const struct option LIST_OPTIONS[] = {
-    {"refused", NULL, "only those that were refused or ended in a fault", false},
+    {"refused", NULL, "only timers that were rejected or faulted", false},
     LOCAL_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -140,10 +140,10 @@ const struct command TIMERS = {
     "[CONTRACT]",
     0,
     1,
-    "Lists the timers that were refused, and those that wait\n\n"
-    "From level 2 on the ledger keeps a timer that was rejected or ended in a fault, under the\n"
-    "POSITION of that record. With closed books its event, arguments and reason are shown to\n"
-    "those who see the whole decision.",
+    "List failed and pending timers\n\n"
+    "From feature level 2, the ledger keeps a rejected or faulted timer under the\n"
+    "POSITION of its record. With read access control on, its event, arguments and\n"
+    "reason are shown only to callers that may read the whole decision.",
     LIST_OPTIONS,
     "  concordat timers\n"
     "  concordat timers mobility.bonus --refused --json\n",
@@ -256,9 +256,9 @@ static int run_abandon(const struct given *g)
 }
 
 static const struct option RETRY_OPTIONS[] = {
-    {"as", "OFFICER", "who signs: of an institution whose party signs in the contract", false},
-    {"all", NULL, "all refused timers of the contract", false},
-    {"dry-run", NULL, "tell what the first 64 would bring now, and record nothing", false},
+    {"as", "OFFICER", "signer, from an institution with a party that signs in the contract", false},
+    {"all", NULL, "all failed timers of the contract", false},
+    {"dry-run", NULL, "show the current outcome of the first 64 without recording anything", false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -268,19 +268,21 @@ const struct command TIMERS_RETRY = {
     "CONTRACT [POSITION...]",
     1,
     1 + AT_ONCE_MAX,
-    "Fires refused timers again\n\n"
-    "Each fires before the next block, on the present state, with its own time and legal date.\n"
-    "One that is refused again is listed again, under a new position; one that is accepted is\n"
-    "gone for good. Exit 0 says that they will fire: `concordat timers` tells what became of them.",
+    "Retry failed timers\n\n"
+    "Each timer fires before the next block, on the current state, with its original\n"
+    "time and legal date. If it fails again, it is listed under a new position; if it\n"
+    "is accepted, it leaves the list. Exit code 0 means that the retries are\n"
+    "scheduled: check the results with `concordat timers`.",
     RETRY_OPTIONS,
     "  concordat timers retry mobility.bonus 17 --as ville.anna --dry-run\n"
     "  concordat timers retry mobility.bonus --all --as ville.anna\n",
     run_retry};
 
 static const struct option ABANDON_OPTIONS[] = {
-    {"all", NULL, "all refused timers of the contract", false},
-    {"key", "INSTITUTION=FILE", "a governance key; default: all of the profile", true},
-    {"out", "FILE", "write the request to a file that goes around instead of sending it", false},
+    {"all", NULL, "all failed timers of the contract", false},
+    {"key", "INSTITUTION=FILE", "governance key; default: all governance keys in the profile",
+     true},
+    {"out", "FILE", "write the request to a file for others to sign; do not submit it", false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -290,8 +292,9 @@ const struct command TIMERS_ABANDON = {
     "CONTRACT [POSITION...]",
     1,
     1 + AT_ONCE_MAX,
-    "Gives up refused timers for good, signed by a majority of institutions\n\n"
-    "By a vote: `concordat propose action timer_abandon --arg contract=NAME --arg position=N`.",
+    "Permanently abandon failed timers\n\n"
+    "Requires the signatures of a majority of institutions. To decide by vote, use\n"
+    "`concordat propose action timer_abandon --arg contract=NAME --arg position=N`.",
     ABANDON_OPTIONS,
     "  concordat timers abandon mobility.bonus 17\n"
     "  concordat timers abandon mobility.bonus --all --key ville=governance.key --out "

@@ -198,12 +198,12 @@ const struct command TRIAL_BALANCE = {
     "",
     0,
     0,
-    "Sums all accounts: every contract and measure must give zero\n\n"
-    "A transfer may go from one family of a contract to another (a payment and its tax), so the\n"
-    "families of a measure are summed together. Exit 1 when a sum is not zero.\n\n"
-    "Families that the profile may not read are left out, with a notice (\"sifted\": true in\n"
-    "JSON), and their contracts are not checked. An officer reads all of them at the node of\n"
-    "its own institution.",
+    "Check that each contract's accounts sum to zero\n\n"
+    "Sums are per contract and measure, across account families, because a transfer\n"
+    "can cross families (a payment and its tax). Exits with 1 if a sum is not zero.\n\n"
+    "Families that the profile may not read are omitted with a notice (\"sifted\":\n"
+    "true in JSON), and their contracts are not checked. Officers can read all\n"
+    "families on their own institution's node.",
     OPTIONS,
     "  concordat trial-balance\n",
     run_trial};

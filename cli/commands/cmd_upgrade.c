@@ -276,13 +276,13 @@ const struct command UPGRADE_STATUS = {
     "",
     0,
     0,
-    "Shows which release each node runs, and which node is next\n\n"
-    "Nodes are upgraded one after another, while the ledger goes on. This command says who still\n"
-    "runs an older release than the newest one that a node or this command has, and whether the\n"
-    "next node may be stopped now. Exit codes: 0 all run the newest, 1 some do not, 3 no node\n"
-    "answers.\n\n"
-    "What nodes decide depends on the ledger's level alone, never on their release. The command\n"
-    "also says what the next level would bring, and who does not know it yet.",
+    "Show each node's release and which to upgrade next\n\n"
+    "In a rolling upgrade, nodes are upgraded one at a time while the ledger stays\n"
+    "available. Lists the nodes that are older than the newest release of any node or\n"
+    "of this command, and whether the next node can be stopped now. Exit codes: 0 all\n"
+    "up to date, 1 some outdated, 3 no node reachable.\n\n"
+    "Outcomes depend only on the ledger's feature level, never on the release. The\n"
+    "command also shows what the next level adds and which nodes do not support it.",
     OPTIONS,
     "  concordat upgrade status\n"
     "  concordat upgrade status --json\n",
@@ -292,11 +292,12 @@ const struct command UPGRADE_STATUS = {
 
 static const struct option RAISE_OPTIONS[] = {
     {"draft", NULL,
-     "to a level that is not finished: marks the ledger for ever;\n"
-     "passed over at a finished level",
+     "allow a draft feature level, which marks the ledger permanently;\n"
+     "ignored for a final level",
      false},
-    {"key", "INSTITUTION=FILE", "a governance key; default: all of the profile", true},
-    {"out", "FILE", "write the request to a file that goes around instead of sending it", false},
+    {"key", "INSTITUTION=FILE", "governance key; default: all governance keys in the profile",
+     true},
+    {"out", "FILE", "write the request to a file for others to sign; do not submit it", false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false}};
 
@@ -363,9 +364,11 @@ const struct command UPGRADE_RAISE = {
     "[LEVEL]",
     0,
     1,
-    "Raises the ledger to a higher level, with a majority of institutions\n\n"
-    "The level says how all nodes judge blocks. It can be raised once every node runs a release\n"
-    "that knows it (`concordat upgrade status`), and never lowered. Without LEVEL: the next one.",
+    "Raise the ledger's feature level\n\n"
+    "The feature level determines how nodes validate blocks. Raising it requires a\n"
+    "majority of institutions, and every node must run a release that supports it\n"
+    "(`concordat upgrade status`). It can never be lowered. LEVEL defaults to the\n"
+    "next level.",
     RAISE_OPTIONS,
     "  concordat upgrade raise\n"
     "  concordat upgrade raise 2 --key ville=governance.key --out raise.request\n",

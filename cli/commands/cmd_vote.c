@@ -14,9 +14,7 @@
 #include "rules/rules.h"
 
 #define KEY_OPTION                                                                                 \
-    {                                                                                              \
-        "key", "INSTITUTION=FILE", "a governance key; default: all of the profile", true           \
-    }
+    {"key", "INSTITUTION=FILE", "governance key; default: all governance keys in the profile", true}
 
 static bool read_number(const char *text, uint64_t *ret)
 {
@@ -33,7 +31,7 @@ static bool read_number(const char *text, uint64_t *ret)
 /* ---- proposals ---- */
 
 static const struct option LIST_OPTIONS[] = {
-    {"all", NULL, "also those that have ended", false},
+    {"all", NULL, "include closed proposals", false},
     LOCAL_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -81,7 +79,7 @@ const struct command PROPOSALS = {"proposals",
                                   "",
                                   0,
                                   0,
-                                  "Lists what the institutions vote on",
+                                  "List open proposals",
                                   LIST_OPTIONS,
                                   "  concordat proposals\n"
                                   "  concordat proposals --all --json\n",
@@ -90,12 +88,14 @@ const struct command PROPOSALS = {"proposals",
 /* ---- proposal show ---- */
 
 static const struct option SHOW_OPTIONS[] = {
-    {"trial", "MONTH", "try the contract on this month; default: the one that the proposal names",
+    {"trial", "MONTH", "backtest the contract on this month; default: the proposal's month", false},
+    {"no-trial", NULL, "skip the backtest that the proposal names", false},
+    {"loss", "SUM", "count accounts that lose more than this in the backtest: '5.00 EUR'", false},
+    {"text", NULL, "print only the proposed contract source, byte for byte", false},
+    {"lang", "LANG",
+     "output language: en, fr, nl or de; default: from LC_ALL, LC_MESSAGES\n"
+     "or LANG",
      false},
-    {"no-trial", NULL, "do not wait for the trial that the proposal names", false},
-    {"loss", "SUM", "of a trial: how many lose more than that? As '5.00 EUR'", false},
-    {"text", NULL, "print the proposed contract alone, byte for byte", false},
-    {"lang", "LANG", "words in en, fr, nl or de; default: LC_ALL, LC_MESSAGES or LANG", false},
     LOCAL_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -186,12 +186,12 @@ const struct command PROPOSAL_SHOW = {
     "NUMBER",
     1,
     1,
-    "Shows a proposal: what it changes, who has voted, who is missing, until when\n\n"
-    "Of a contract it shows the difference to the version that it replaces, clause by clause; of\n"
-    "nodes how many vote and how many failures are survived, before and after.\n\n"
-    "A contract can be tried on a month that is over: the node that is asked judges that month\n"
-    "again, from its own blocks, and tells what accounts would hold today. That may take minutes.\n"
-    "Groups of fewer than five accounts are not told.",
+    "Show a proposal's changes, votes and deadline\n\n"
+    "For a contract, shows the differences from the previous version by clause. For a\n"
+    "node change, shows the number of voters and tolerated failures before and after.\n\n"
+    "A contract can be backtested on a past month: the node replays that month from\n"
+    "its own blocks and reports what the balances would be today. This can take\n"
+    "minutes. Groups of fewer than five accounts are suppressed.",
     SHOW_OPTIONS,
     "  concordat proposal show 7\n"
     "  concordat proposal show 7 --lang fr\n"
@@ -203,9 +203,11 @@ const struct command PROPOSAL_SHOW = {
 
 static const struct option VOTE_OPTIONS[] = {
     KEY_OPTION,
-    {"save", "FILE", "write the signed vote to a file; anybody enters it: concordat submit FILE",
+    {"save", "FILE",
+     "write the signed vote to a file, which anyone can submit with\n"
+     "`concordat submit FILE`",
      false},
-    {"ledger", "ID", "with --save and --key: the ledger's id, where there is no profile", false},
+    {"ledger", "ID", "ledger ID, for --save and --key without a profile", false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -297,10 +299,11 @@ const struct command VOTE = {
     "NUMBER yes|no|abstain",
     2,
     2,
-    "Votes on a proposal, with an institution's governance key\n\n"
-    "The vote that makes enough brings the proposal into force. Until it ends an institution may\n"
-    "vote again: the last vote counts. A vote can be signed on a machine without a network, which\n"
-    "needs the key, the proposal's number and the ledger's id; `proposal show` prints the command.",
+    "Vote on a proposal with a governance key\n\n"
+    "The proposal is approved by the vote that reaches the threshold. While it is\n"
+    "open, an institution can vote again; its last vote counts. To sign offline, you\n"
+    "need the key, the proposal number and the ledger ID; `proposal show` prints the\n"
+    "command.",
     VOTE_OPTIONS,
     "  concordat vote 7 yes\n"
     "  concordat vote 7 no --key ville=governance.key\n"
@@ -331,7 +334,7 @@ const struct command WITHDRAW = {"withdraw",
                                  "NUMBER",
                                  1,
                                  1,
-                                 "Takes back a proposal of one's own, until enough agree to it",
+                                 "Withdraw your own proposal before it is approved",
                                  WITHDRAW_OPTIONS,
                                  "  concordat withdraw 7\n",
                                  run_withdraw};

@@ -13,14 +13,14 @@
 #include "proto/record.h"
 
 static const struct option OPTIONS[] = {
-    {"from", "POSITION", "first position wanted; default 0, the beginning", false},
-    {"digest", "HEX", "that of the record before it, as it was shown: is it still there?", false},
+    {"from", "POSITION", "start position; default: 0", false},
+    {"digest", "HEX", "expected digest of the record before the start position", false},
     {"contract", "NAME", "only records of this contract", true},
     {"action", "NAME", "only records of this event or action", true},
-    {"end", "END", "only records that ended so: accepted, rejected, fault", true},
+    {"end", "END", "only records with this outcome: accepted, rejected or fault", true},
     {"account", "ACCOUNT", "only records that post to or from this account", true},
-    {"party", "NAME", "only records whose postings or rows bear this party", true},
-    {"follow", NULL, "go on for ever; otherwise end at what is recorded now", false},
+    {"party", "NAME", "only records whose postings or rows refer to this party", true},
+    {"follow", NULL, "keep waiting for new records", false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -44,7 +44,7 @@ struct watching {
     bool done, heard; /* heard: the node has answered, if only that there is nothing new */
     enum client_end end;
     size_t turned_away; /* so often in a row; an officer's own node may yet take it */
-    uint64_t last_ns; /* when a node was last known to serve this watch */
+    uint64_t last_ns;   /* when a node was last known to serve this watch */
     err e;
 };
 
@@ -267,21 +267,15 @@ const struct command WATCH = {
     "",
     0,
     0,
-    "Prints the records of the ledger in order\n\n"
-    "The node filters. An option that is given several times means any "
-    "of its values, and so do\n"
-    "--account and --party together. These two match what a record has "
-    "posted and written, not who\n"
-    "signed it.\n\n"
-    "With --json: one JSON object a record and line. Whoever goes on "
-    "later gives the position after\n"
-    "the last one, and its digest: if the ledger was recovered without "
-    "that record, the command says\n"
-    "so and ends with exit code 1. So it does for an unknown contract or "
-    "action and, without\n"
-    "--follow, for a position beyond the end. If the profile may not read "
-    "everything that it asks\n"
-    "for, a notice on standard error says so.",
+    "Stream the ledger's records in order\n\n"
+    "Filters run on the node. A repeated option matches any of its values, as do\n"
+    "--account and --party together. These two match a record's postings and rows,\n"
+    "not its signers. With --json, prints one object per record and line.\n\n"
+    "To resume, pass the position after the last record, and that record's digest.\n"
+    "Exits with 1 if that record was lost in a disaster recovery, if a contract or\n"
+    "action is unknown or, without --follow, if the position is beyond the end. If\n"
+    "the profile may not read everything requested, a notice is printed on standard\n"
+    "error.",
     OPTIONS,
     "  concordat watch --from 100 --follow\n"
     "  concordat watch --from 100 --digest 9f86d081884c7d65... --follow\n"

@@ -110,16 +110,16 @@ const struct command *const COMMANDS[] = {
 };
 
 const struct group GROUPS[] = {
-    {"founding, by e-mail", &FOUND_KEYS},
-    {"keys and the founding document, one by one", &KEYGEN_INSTITUTION},
+    {"guided bootstrap", &FOUND_KEYS},
+    {"keys and manual bootstrap", &KEYGEN_INSTITUTION},
     {"contracts and parties", &CONTRACT_CHECK},
-    {"decisions of several institutions", &PROPOSE_CONTRACT},
+    {"governance", &PROPOSE_CONTRACT},
     {"nodes", &STATUS},
     {"requests", &SIGN},
-    {"the bank", &BANK_EXPORT},
+    {"bank files", &BANK_EXPORT},
     {"balances and records", &BALANCE},
-    {"proofs and audit", &RECEIPT_GET},
-    {"texts of contracts, without a ledger", &RULES_CHECK},
+    {"receipts, audit, backup and recovery", &RECEIPT_GET},
+    {"contract development", &RULES_CHECK},
     {"shell", &COMPLETION},
     {NULL, NULL},
 };

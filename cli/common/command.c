@@ -15,15 +15,15 @@
 
 const struct option COMMON_OPTIONS[] = {
     {"profile", "FILE",
-     "whom to ask and with which keys; default $CONCORDAT_PROFILE, then\n"
-     "~/.config/concordat/profile.json",
+     "client profile: node addresses and credentials; default:\n"
+     "$CONCORDAT_PROFILE, then ~/.config/concordat/profile.json",
      false},
     {"passphrase-file", "FILE",
-     "what opens encrypted keys, one passphrase a line; default\n"
-     "$CONCORDAT_PASSPHRASE_FILE, then it is asked for",
+     "passphrases for encrypted keys, one per line; default:\n"
+     "$CONCORDAT_PASSPHRASE_FILE, then a prompt",
      false},
-    {"json", NULL, "answer in JSON on standard output", false},
-    {"help", NULL, "this text", false},
+    {"json", NULL, "print JSON on standard output", false},
+    {"help", NULL, "show this help", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -112,33 +112,28 @@ static const char ABOUT[] =
     "                              for those who sign, parties, governance, officers; paths in it\n"
     "                              are relative to its folder\n"
     "  " CONCORDAT_CONTRACTS "\n"
-    "                              the contracts that are delivered\n"
-    "\n"
+    "                              bundled contracts\n\n"
     "environment:\n"
-    "  CONCORDAT_PROFILE           the profile, if there is no --profile\n"
-    "  CONCORDAT_PASSPHRASE_FILE   what opens encrypted keys, if there is no --passphrase-file\n"
-    "\n"
+    "  CONCORDAT_PROFILE           default for --profile\n"
+    "  CONCORDAT_PASSPHRASE_FILE   default for --passphrase-file\n\n"
     "examples:\n"
     "  concordat status\n"
     "  concordat contract deploy " CONCORDAT_CONTRACTS "/solar.rules\n"
     "  concordat submit solar.roquefort admit --as pmo.roquefort --arg meter=c01\n"
     "  concordat import readings october.xlsx --contract solar.roquefort --as enedis\n"
-    "  concordat statement 'solar.roquefort/wallet[c01]'\n"
-    "\n"
-    "exit codes: 0 done, 1 refused or rejected by the ledger, or a check failed, 2 wrong use or "
-    "bad\n"
-    "input, 3 not known (run it again); status: 0 well, 1 degraded, 2 no quorum, 3 no node "
-    "answers\n";
+    "  concordat statement 'solar.roquefort/wallet[c01]'\n\n"
+    "exit codes: 0 success, 1 refused or rejected by the ledger, or a check failed,\n"
+    "2 usage error or invalid input, 3 outcome unknown (retry);\n"
+    "status: 0 healthy, 1 degraded, 2 no quorum, 3 no node reachable\n";
 
 static void print_overview(void)
 {
-    printf(
-        "usage: concordat COMMAND [arguments] [options]\n\n"
-        "Operates and uses a ledger that several institutions keep together\n\n"
-        "It makes keys and the founding document, brings contracts into force, enters signed\n"
-        "requests, imports meter readings, and shows balances, statements, proofs and the state\n"
-        "of the nodes. `concordat COMMAND --help` shows options and examples of each, as does its\n"
-        "manual page, `man concordat-COMMAND`.\n");
+    printf("usage: concordat COMMAND [arguments] [options]\n\n"
+           "Operate and use a Concordat ledger\n\n"
+           "Generates keys and the genesis, deploys contracts, submits signed requests,\n"
+           "imports meter readings, and shows balances, statements, receipts and node\n"
+           "status. For options and examples, see `concordat COMMAND --help` or\n"
+           "`man concordat-COMMAND`.\n");
     for (size_t i = 0; COMMANDS[i] != NULL; i++) {
         for (const struct group *g = GROUPS; g->title != NULL; g++) {
             if (g->first == COMMANDS[i]) {

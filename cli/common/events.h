@@ -10,16 +10,20 @@ enum { EVENTS_CONTRACTS_MAX = 16 }; /* of one file of events */
 
 /* For option tables of commands whose arguments are [CONTRACT [ACTION]]. */
 #define EVENTS_OPTIONS                                                                             \
-    {"arg", "NAME=VALUE", "one argument, a text as the contract writes it", true},                 \
-    {"and", "CONTRACT.ACTION", "one more event, with the --arg that follow; all are then\n"        \
-     "accepted, or none has an effect", true},                                                     \
-    {"args", "FILE", "all arguments, a JSON object", false},                                       \
-    {"events", "FILE", "many events, one JSON object a line:\n"                                    \
-     "{\"contract\": C, \"action\": A, \"args\": {...}, \"legal\": DATE};\n"                      \
-     "contract and action default to the arguments; - is standard input", false},                  \
-    {"atomic", NULL, "all events are accepted, or none has an effect", false},                     \
+    {"arg", "NAME=VALUE", "event argument, written as in the contract", true},                     \
+        {"and", "CONTRACT.ACTION",                                                                 \
+         "add an event that takes the following --arg options; makes the\n"                        \
+         "request atomic",                                                                         \
+         true},                                                                                    \
+        {"args", "FILE", "all arguments as a JSON object", false},                                 \
+        {"events", "FILE",                                                                         \
+         "events, one JSON object per line:\n"                                                     \
+         "{\"contract\": C, \"action\": A, \"args\": {...}, \"legal\": DATE};\n"                   \
+         "contract and action default to the arguments; - is standard input",                      \
+         false},                                                                                   \
+        {"atomic", NULL, "apply all events or none", false},                                       \
     {                                                                                              \
-        "legal-date", "DATE", "whose rules apply; default as the contract computes it", false      \
+        "legal-date", "DATE", "date whose rules apply; default: computed by the contract", false   \
     }
 
 struct events {

@@ -19,22 +19,14 @@ struct law {
 
 /* For option tables: which measures there are, for a command that asks the ledger, */
 #define REGISTRY_OPTION                                                                            \
-    {                                                                                              \
-        "registry", "FILE", "measures to count in; default: as the ledger tells them", false       \
-    }
+    {"registry", "FILE", "measure registry; default: fetched from the ledger", false}
 /* and for one that needs none. */
 #define FILE_REGISTRY_OPTION                                                                       \
-    {                                                                                              \
-        "registry", "FILE", "measures of the ledger; default EUR, Wh, h, g, pct, CIG", false       \
-    }
+    {"registry", "FILE", "measure registry; default: EUR, Wh, h, g, pct, CIG", false}
 #define LANGUAGE_LEVEL_OPTION                                                                      \
-    {                                                                                              \
-        "level", "N", "as a ledger at that level reads the text; default: the highest", false      \
-    }
+    {"level", "N", "feature level to compile for; default: the highest", false}
 #define LEDGER_REGISTRY_OPTION                                                                     \
-    {                                                                                              \
-        "ledger", NULL, "with the measures and the level of the profile's ledger", false           \
-    }
+    {"ledger", NULL, "use the measures and feature level of the profile's ledger", false}
 
 /* The registry that --registry names, or the default one; the caller frees it. */
 err law_registry(const struct given *g, struct rules_registry **ret,

@@ -8,21 +8,29 @@
 
 /* For option tables. */
 #define METER_OPTIONS                                                                              \
-    {"unit", "UNIT", "of values whose heading names none: Wh, kWh, MWh, W, kW or MW", false},      \
+    {"unit", "UNIT", "unit of columns whose header has none: Wh, kWh, MWh, W, kW or MW", false},   \
         {"zone", "ZONE",                                                                           \
-         "of times without an offset: Europe/Paris, UTC, +01:00; default as\n"                     \
-         "the format has it, else that of the contract",                                           \
+         "time zone of timestamps without an offset: Europe/Paris, UTC,\n"                         \
+         "+01:00; default: the format's, then the contract's",                                     \
          false},                                                                                   \
-        {"stamped", "start|end", "whether a time is the start or the end of its step", false},     \
-        {"dates", "dmy|mdy", "the order of day and month in 04/11/2025", false},                   \
-        {"decimal", "point|comma", "the decimal sign, where 1.250 may also be a thousand", false}, \
-        {"meter-id", "ID", "the meter of a file that names none", false},                          \
-        {"points", "FILE", "a list of meters: lines ID,POINT as 'ES0021...,c01'; it stays here",   \
+        {"stamped", "start|end", "whether a timestamp marks the start or the end of its interval", \
          false},                                                                                   \
-        {"step", "MINUTES", "15, 30 or 60, where the rows do not tell", false},                    \
-        {"steps", "split", "halves and hours beside quarter-hours count in equal parts", false},   \
+        {"dates", "dmy|mdy", "order of day and month in dates such as 04/11/2025", false},         \
+        {"decimal", "point|comma", "decimal separator, for ambiguous numbers such as 1.250",       \
+         false},                                                                                   \
+        {"meter-id", "ID", "meter ID for a file that has none", false},                            \
+        {"points", "FILE",                                                                         \
+         "meter mapping with lines ID,POINT, such as 'ES0021...,c01'; never\n"                     \
+         "sent to a node",                                                                         \
+         false},                                                                                   \
+        {"step", "MINUTES", "interval (15, 30 or 60), if it cannot be inferred from the rows",     \
+         false},                                                                                   \
+        {"steps", "split",                                                                         \
+         "split half-hour and hourly values evenly when mixed with\n"                              \
+         "quarter-hours",                                                                          \
+         false},                                                                                   \
     {                                                                                              \
-        "plausible", NULL, "the sizes of the readings are right as they are", false                \
+        "plausible", NULL, "confirm that implausible readings are correct", false                  \
     }
 
 struct meter_given {

@@ -9,10 +9,7 @@
 #include "rules/model/civil.h"
 
 #define KEY_OPTION                                                                                 \
-    {                                                                                              \
-        "key", "TEXT", "a key of any text, as it is; one for each key, behind the name alone",     \
-            true                                                                                   \
-    }
+    {"key", "TEXT", "literal key text; give the bare name and one --key per key field", true}
 
 /* "solar.roquefort/wallet[c01]"; views into the text. */
 bool reading_account(const char *text, struct account *ret);

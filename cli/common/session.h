@@ -10,16 +10,14 @@
 
 /* Options of such commands: put them at the end of the table. */
 #define SESSION_OPTIONS                                                                            \
-    {"node", "NAME", "ask this node only; default: any node of the profile", false},               \
+    {"node", "NAME", "use only this node; default: any node in the profile", false},               \
     {                                                                                              \
-        "deadline", "SECONDS", "give up when nobody answers for so long; default 20", false        \
+        "deadline", "SECONDS", "timeout when no node responds; default: 20", false                 \
     }
 
 /* Reads are linearizable unless --local. */
 #define LOCAL_OPTION                                                                               \
-    {                                                                                              \
-        "local", NULL, "what the node has applied, also without a quorum", false                   \
-    }
+    {"local", NULL, "read the node's local, possibly stale state; needs no quorum", false}
 
 enum { SESSION_ARENA = 256 << 20 };
 

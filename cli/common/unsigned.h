@@ -10,10 +10,10 @@
 
 /* For option tables. */
 #define UNSIGNED_OPTION                                                                            \
-    {                                                                                              \
-        "unsigned", "FILE", "record nothing, need no key: write the requests there, as JSON",      \
-            false                                                                                  \
-    }
+    {"unsigned", "FILE",                                                                           \
+     "write unsigned requests to this file as JSON; needs no key and\n"                            \
+     "records nothing",                                                                            \
+     false}
 
 /* All zero: none yet. */
 struct unsigned_requests {

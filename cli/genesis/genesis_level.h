@@ -8,13 +8,13 @@
 /* Of the commands that make a founding document. */
 #define GENESIS_LEVEL_OPTIONS                                                                      \
     {"level", "N",                                                                                 \
-     "which rules the ledger begins with; default 2, with closed books;\n"                         \
-     "1: as release 0.1 founded it, with open books",                                              \
+     "initial feature level; default: 2, with read access control. Level\n"                        \
+     "1, as in release 0.1, has none",                                                             \
      false},                                                                                       \
     {                                                                                              \
         "draft", NULL,                                                                             \
-            "for a level that is not finished: marks the ledger for ever as a\n"                   \
-            "trial; passed over at a finished level",                                              \
+            "allow a draft feature level, which permanently marks a test ledger;\n"                \
+            "ignored for a final level",                                                           \
             false                                                                                  \
     }
 

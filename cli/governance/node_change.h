@@ -5,16 +5,13 @@
 #include "cli/common/session.h"
 
 /* Options that describe a node. */
-#define INSTITUTION_OPTION                                                                         \
-    {                                                                                              \
-        "institution", "NAME", "whose node it is", false                                           \
-    }
+#define INSTITUTION_OPTION {"institution", "NAME", "institution that runs the node", false}
 #define NEW_NODE_OPTIONS                                                                           \
-    {"peer", "HOST:PORT", "where the other nodes reach it", false},                                \
-        {"client", "HOST:PORT", "where clients reach it", false},                                  \
-        {"certificate", "FILE", "its certificate (node.crt): the key in it is registered", false}, \
+    {"peer", "HOST:PORT", "the node's address for peers", false},                                  \
+        {"client", "HOST:PORT", "the node's address for clients", false},                          \
+        {"certificate", "FILE", "node certificate (node.crt) whose key is registered", false},     \
     {                                                                                              \
-        "head-key", "FILE", "its public tree-head key (head.key.pub)", false                       \
+        "head-key", "FILE", "the node's public tree head key (head.key.pub)", false                \
     }
 
 struct node_change {

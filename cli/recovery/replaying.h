@@ -8,11 +8,13 @@
 
 /* Options of both; put them before SESSION_OPTIONS. */
 #define REPLAYING_OPTIONS                                                                          \
-    {"from", "DIR", "keep what is verified in DIR, and go on from there next time", false},        \
-        {"policy", "FILE", "whom you believe, from elsewhere: the newest head must satisfy it",    \
+    {"from", "DIR", "keep the verified state in DIR and resume from it next time", false},         \
+        {"policy", "FILE",                                                                         \
+         "independently obtained trust policy that the latest tree head must\n"                    \
+         "satisfy",                                                                                \
          false},                                                                                   \
     {                                                                                              \
-        "ledger-id", "HEX", "the ledger that you mean, from elsewhere", false                      \
+        "ledger-id", "HEX", "expected ledger ID, obtained independently", false                    \
     }
 
 enum replaying_kind { REPLAYING_NODE, REPLAYING_BACKUP, REPLAYING_DIRECTORY };

@@ -413,11 +413,10 @@ static uint64_t default_number(const struct key *k)
 void config_print_example(FILE *to)
 {
     require(to != NULL);
-    fputs(
-        "# A node of a Concordat ledger. Relative paths are relative to the folder of this file.\n"
-        "# What stands behind a # may be left out: the value shown is then taken, unless its\n"
-        "# comment says otherwise.\n",
-        to);
+    fputs("# Concordat node configuration. Paths are relative to the directory of this file.\n"
+          "# Commented-out keys are optional. The value shown is the default, unless the\n"
+          "# description says otherwise.\n",
+          to);
     for (const struct key *k = KEYS; k < KEYS + KEY_COUNT; k++) {
         char text[1024];
         bool number = k->kind == KIND_U32 || k->kind == KIND_U64;
