@@ -35,6 +35,7 @@ cli_lib = static_library(
     'commands/cmd_status.c', 'commands/cmd_submit.c', 'commands/cmd_timers.c',
     'commands/cmd_trial_balance.c', 'commands/cmd_upgrade.c', 'commands/cmd_vote.c',
     'commands/cmd_watch.c', 'commands/command_table.c',
+    'common/alias.c',
     'common/command.c', 'common/events.c', 'common/i18n.c', 'common/law.c', 'common/measures.c',
     'common/meter_options.c', 'common/passphrase.c', 'common/pipeline.c',
     'common/profile_options.c', 'common/proofs.c', 'common/query_options.c', 'common/session.c',

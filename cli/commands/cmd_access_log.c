@@ -168,7 +168,7 @@ const struct command LOOKS = {
     "",
     0,
     0,
-    "Show the access log: who read your accounts, rows and records\n\n"
+    "Show the access log of your accounts, rows and records\n\n"
     "Each node keeps its own access log, so all nodes are queried. Exits with 3 if a\n"
     "node does not return its log. Requires a person's profile (`concordat party\n"
     "profile`). An institution's direct reads of its own disk are not logged.",

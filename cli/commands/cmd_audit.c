@@ -195,7 +195,7 @@ const struct command AUDIT = {
     "[SOURCE]",
     0,
     1,
-    "Replay the ledger from genesis and report the first mismatch\n\n"
+    "Replay the whole ledger and report the first mismatch\n\n"
     "SOURCE is an export, a backup, the data directory of a stopped node, a state\n"
     "database, or a node in the profile; default: any node. Verifies every signature,\n"
     "evaluates every contract, and compares every record, Merkle root and cosigned\n"

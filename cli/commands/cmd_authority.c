@@ -151,7 +151,7 @@ const struct command AUTHORITY_ADD = {
     "CERTIFICATE",
     1,
     1,
-    "Register an institution's next certificate authority (CA)\n\n"
+    "Add an institution's next certificate authority (CA)\n\n"
     "From the next block, all nodes accept client, officer and node certificates from\n"
     "this CA. Earlier CAs stay valid. To rotate without downtime, add the CA before\n"
     "they expire; after that, only this command can connect. Profiles pick up the new\n"

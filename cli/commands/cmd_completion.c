@@ -5,19 +5,26 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/arena.h"
+#include "cli/common/alias.h"
+
 static const struct option OPTIONS[] = {{NULL, NULL, NULL, false}};
 
 /* Calls back for each first word of a command, once. */
-static void each_first(void (*print)(const struct command *c, int size))
+static void each_first(const struct command *const *all,
+                       void (*print)(const struct command *c, int size))
 {
-    const char *last = "";
-    for (size_t i = 0; COMMANDS[i] != NULL; i++) {
-        const char *name = COMMANDS[i]->name;
+    for (size_t i = 0; all[i] != NULL; i++) {
+        const char *name = all[i]->name;
         size_t size = strcspn(name, " ");
-        if (strncmp(name, last, size) != 0 || strcspn(last, " ") != size) {
-            print(COMMANDS[i], (int)size);
+        size_t first = 0;
+        while (strncmp(name, all[first]->name, size) != 0 ||
+               strcspn(all[first]->name, " ") != size) {
+            first++;
         }
-        last = name;
+        if (first == i) {
+            print(all[i], (int)size);
+        }
     }
 }
 
@@ -49,10 +56,10 @@ static void print_word(const struct command *c, int size)
     printf("%.*s ", size, c->name);
 }
 
-static void print_bash_options(void)
+static void print_bash_options(const struct command *const *all)
 {
-    for (size_t i = 0; COMMANDS[i] != NULL; i++) {
-        const struct command *c = COMMANDS[i];
+    for (size_t i = 0; all[i] != NULL; i++) {
+        const struct command *c = all[i];
         printf("    '%s') options='", c->name);
         for (const struct option *o = c->options; o->name != NULL; o++) {
             printf("--%s ", o->name);
@@ -64,15 +71,15 @@ static void print_bash_options(void)
     }
 }
 
-static void print_bash(void)
+static void print_bash(const struct command *const *all)
 {
     puts("_concordat() {\n"
          "  local word=${COMP_WORDS[COMP_CWORD]} first=${COMP_WORDS[1]} second='' options=''");
     printf("  if [ \"$COMP_CWORD\" = 1 ]; then\n    COMPREPLY=($(compgen -W '");
-    each_first(print_word);
+    each_first(all, print_word);
     puts("help version' -- \"$word\"))\n    return\n  fi");
-    for (size_t i = 0; COMMANDS[i] != NULL; i++) {
-        const char *name = COMMANDS[i]->name;
+    for (size_t i = 0; all[i] != NULL; i++) {
+        const char *name = all[i]->name;
         const char *space = strchr(name, ' ');
         if (space != NULL) {
             printf("  [ \"$first\" = %.*s ] && second+=' %s'\n", (int)(space - name), name,
@@ -84,7 +91,7 @@ static void print_bash(void)
          "  local name=$first\n"
          "  [[ \"$second \" == *\" ${COMP_WORDS[2]} \"* ]] && name=\"$first ${COMP_WORDS[2]}\"\n"
          "  case $name in");
-    print_bash_options();
+    print_bash_options(all);
     puts("  esac\n"
          "  if [[ $word == -* ]]; then\n    COMPREPLY=($(compgen -W \"$options\" -- \"$word\"))\n"
          "  else\n    COMPREPLY=($(compgen -f -- \"$word\"))\n  fi\n}\n"
@@ -124,21 +131,21 @@ static void print_zsh_options(const struct option *o)
     }
 }
 
-static void print_zsh(void)
+static void print_zsh(const struct command *const *all)
 {
     puts("#compdef concordat\n"
          "_concordat() {\n"
          "  local name=$words[2]\n"
          "  local -a first second options\n"
          "  first=(");
-    each_first(print_zsh_first);
-    puts("    help:'Shows all commands'\n    version\n  )\n  case $name in");
-    for (size_t i = 0; COMMANDS[i] != NULL; i++) {
-        const char *name = COMMANDS[i]->name;
+    each_first(all, print_zsh_first);
+    puts("    help:'Show all commands'\n    version\n  )\n  case $name in");
+    for (size_t i = 0; all[i] != NULL; i++) {
+        const char *name = all[i]->name;
         const char *space = strchr(name, ' ');
         if (space != NULL) {
             printf("  %.*s) second+=(%s:", (int)(space - name), name, space + 1);
-            print_quoted(COMMANDS[i]->summary, "", "'\\''");
+            print_quoted(all[i]->summary, "", "'\\''");
             puts(") ;|");
         }
     }
@@ -150,9 +157,9 @@ static void print_zsh(void)
          "    name+=\" $words[3]\"\n    shift words\n    (( CURRENT-- ))\n  fi\n"
          "  shift words\n  (( CURRENT-- ))\n"
          "  case $name in");
-    for (size_t i = 0; COMMANDS[i] != NULL; i++) {
-        printf("  '%s')\n    options=(\n", COMMANDS[i]->name);
-        print_zsh_options(COMMANDS[i]->options);
+    for (size_t i = 0; all[i] != NULL; i++) {
+        printf("  '%s')\n    options=(\n", all[i]->name);
+        print_zsh_options(all[i]->options);
         puts("    ) ;;");
     }
     puts("  esac\n  options+=(");
@@ -199,7 +206,7 @@ static void print_fish_command(const struct command *c)
     print_fish_options(c->options, c->name);
 }
 
-static void print_fish(void)
+static void print_fish(const struct command *const *all)
 {
     puts("function __concordat_after\n"
          "    set -l words (commandline -opc)\n"
@@ -209,23 +216,71 @@ static void print_fish(void)
          "    set -l words (commandline -opc)\n"
          "    string match -q -- \"$argv *\" \"$words[2..-1] \"\n"
          "end");
-    each_first(print_fish_first);
+    each_first(all, print_fish_first);
     puts("complete -c concordat -n '__concordat_after' -f -a 'help version'");
-    for (size_t i = 0; COMMANDS[i] != NULL; i++) {
-        print_fish_command(COMMANDS[i]);
+    for (size_t i = 0; all[i] != NULL; i++) {
+        print_fish_command(all[i]);
     }
     print_fish_options(COMMON_OPTIONS, NULL);
+}
+
+/* ---- aliases complete like commands and options of their own ---- */
+
+/* A copy of the command under `name`, with an extra option for each option alias. */
+static const struct command *copy_as(const struct command *c, const char *name, struct arena *a)
+{
+    size_t count = 0;
+    while (c->options[count].name != NULL) {
+        count++;
+    }
+    struct command *copy = arena_new(a, 1, sizeof *copy);
+    struct option *next = arena_new(a, 2 * count + 1, sizeof *next);
+    *copy = *c;
+    copy->name = name;
+    copy->options = next;
+    for (const struct option *o = c->options; o->name != NULL; o++) {
+        const char *alias = alias_of(c->name, o->name);
+        *next++ = *o;
+        if (alias != NULL) {
+            *next++ = (struct option){alias, o->placeholder, o->help, o->repeats};
+        }
+    }
+    next->name = NULL;
+    return copy;
+}
+
+static const struct command *const *with_aliases(const struct command *const *commands,
+                                                 struct arena *a)
+{
+    size_t count = 0;
+    while (commands[count] != NULL) {
+        count++;
+    }
+    const struct command **all = arena_new(a, 2 * count + 1, sizeof(const struct command *));
+    const struct command **next = all;
+    for (size_t i = 0; i < count; i++) {
+        const char *alias = alias_of(commands[i]->name, "");
+        *next++ = copy_as(commands[i], commands[i]->name, a);
+        if (alias != NULL) {
+            *next++ = copy_as(commands[i], alias, a);
+        }
+    }
+    *next = NULL;
+    return all;
 }
 
 static int run(const struct given *g)
 {
     static const struct {
         const char *name;
-        void (*print)(void);
+        void (*print)(const struct command *const *all);
     } shells[] = {{"bash", print_bash}, {"fish", print_fish}, {"zsh", print_zsh}};
     for (size_t i = 0; i < sizeof shells / sizeof *shells; i++) {
         if (strcmp(g->arguments[0], shells[i].name) == 0) {
-            shells[i].print();
+            struct arena a;
+            arena_init(&a, 1 << 20);
+            shells[i].print(with_aliases(COMMANDS, &a));
+            arena_done(&a);
             return EXIT_DONE;
         }
     }

@@ -11,6 +11,7 @@
 #include "base/require.h"
 #include "base/utf8.h"
 #include "base/version.h"
+#include "cli/common/alias.h"
 #include "cli/common/passphrase.h"
 
 const struct option COMMON_OPTIONS[] = {
@@ -82,15 +83,24 @@ static void print_option(const struct option *o)
     for (const char *end; (end = strchr(text, '\n')) != NULL; text = end + 1) {
         printf("%.*s\n%-30s", (int)(end - text), text, "");
     }
-    printf("%s%s\n", text, o->repeats ? " (repeats)" : "");
+    printf("%s%s\n", text, o->repeats ? " (repeatable)" : "");
 }
 
 static void print_help(const struct command *c)
 {
-    printf("usage: concordat %s%s%s [options]\n\n%s\n\noptions:\n", c->name,
+    const char *alias = alias_of(c->name, "");
+    printf("usage: concordat %s%s%s [options]\n\n%s\n\n", c->name,
            c->arguments[0] == '\0' ? "" : " ", c->arguments, c->summary);
+    if (alias != NULL) {
+        printf("Alias: `concordat %s`\n\n", alias);
+    }
+    puts("options:");
     for (const struct option *o = c->options; o->name != NULL; o++) {
         print_option(o);
+        alias = alias_of(c->name, o->name);
+        if (alias != NULL) {
+            printf("%-30s(alias: --%s)\n", "", alias);
+        }
     }
     for (const struct option *o = COMMON_OPTIONS; o->name != NULL; o++) {
         print_option(o);
@@ -101,7 +111,11 @@ static void print_help(const struct command *c)
 /* One line of the overview: a command and what it does. */
 static void print_summary(const struct command *c)
 {
+    const char *alias = alias_of(c->name, "");
     printf("  %-22s %.*s\n", c->name, (int)strcspn(c->summary, "\n"), c->summary);
+    if (alias != NULL) {
+        printf("%-25s(alias: %s)\n", "", alias);
+    }
 }
 
 static const char ABOUT[] =
@@ -109,8 +123,8 @@ static const char ABOUT[] =
     "files:\n"
     "  profile.json                a JSON object with origin, ledger_id, nodes, ca, cert, key "
     "and,\n"
-    "                              for those who sign, parties, governance, officers; paths in it\n"
-    "                              are relative to its folder\n"
+    "                              for signing, parties, governance and officers; its paths\n"
+    "                              are relative to its directory\n"
     "  " CONCORDAT_CONTRACTS "\n"
     "                              bundled contracts\n\n"
     "environment:\n"
@@ -151,12 +165,17 @@ static void print_overview(void)
 
 /* ---- what is given ---- */
 
+static bool is_word(const char *word, const char *text, size_t size)
+{
+    return word != NULL && strlen(word) == size && memcmp(word, text, size) == 0;
+}
+
 static const struct option *find_option(const struct command *c, const char *name, size_t size)
 {
     const struct option *tables[] = {c->options, COMMON_OPTIONS};
     for (size_t t = 0; t < 2; t++) {
         for (const struct option *o = tables[t]; o->name != NULL; o++) {
-            if (strlen(o->name) == size && memcmp(o->name, name, size) == 0) {
+            if (is_word(o->name, name, size) || is_word(alias_of(c->name, o->name), name, size)) {
                 return o;
             }
         }
@@ -249,18 +268,29 @@ static bool is_help(const char *word)
     return strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0;
 }
 
+/* The command's name or else its alias, if it consists of these words; otherwise NULL. A name of
+ * one word ignores `second`, and a NULL `second` matches any second word. */
+static const char *matching_name(const struct command *c, const char *first, const char *second)
+{
+    const char *names[] = {c->name, alias_of(c->name, "")};
+    for (size_t i = 0; i < 2 && names[i] != NULL; i++) {
+        const char *space = strchr(names[i], ' ');
+        if (is_word(first, names[i], strcspn(names[i], " ")) &&
+            (space == NULL || second == NULL || strcmp(second, space + 1) == 0)) {
+            return names[i];
+        }
+    }
+    return NULL;
+}
+
 /* The command of the first one or two words; *ret_words says how many it took. */
 static const struct command *find_command(int argc, char **argv, int *ret_words)
 {
     for (size_t i = 0; COMMANDS[i] != NULL; i++) {
         const struct command *c = COMMANDS[i];
-        const char *space = strchr(c->name, ' ');
-        size_t first = space == NULL ? strlen(c->name) : (size_t)(space - c->name);
-        if (strlen(argv[1]) != first || memcmp(argv[1], c->name, first) != 0) {
-            continue;
-        }
-        if (space == NULL || (argc > 2 && strcmp(argv[2], space + 1) == 0)) {
-            *ret_words = space == NULL ? 1 : 2;
+        const char *name = matching_name(c, argv[1], argc > 2 ? argv[2] : "");
+        if (name != NULL) {
+            *ret_words = strchr(name, ' ') == NULL ? 1 : 2;
             return c;
         }
     }
@@ -275,14 +305,14 @@ static int explain_group(const char *word, const char *second)
     FILE *to = asked ? stdout : stderr;
     for (size_t i = 0; COMMANDS[i] != NULL; i++) {
         const struct command *c = COMMANDS[i];
-        size_t size = strlen(word);
-        if (strncmp(c->name, word, size) == 0 && c->name[size] == ' ') {
+        const char *name = matching_name(c, word, NULL);
+        if (name != NULL) {
             if (!any && !asked && second != NULL) {
                 fprintf(to, "concordat: there is no '%s %s', but:\n", word, second);
             } else if (!any && !asked) {
                 fprintf(to, "concordat: '%s' needs a second word:\n", word);
             }
-            fprintf(to, "  concordat %-20s %.*s\n", c->name, (int)strcspn(c->summary, "\n"),
+            fprintf(to, "  concordat %-20s %.*s\n", name, (int)strcspn(c->summary, "\n"),
                     c->summary);
             any = true;
         }

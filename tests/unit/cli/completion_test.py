@@ -17,6 +17,12 @@ CASES = [
     (["balance", "--json", "--lo"], {"--local"}, {"--host"}),
     (["statement", "verify", "--pol"], {"--policy"}, {"--prove"}),
     (["status", "--pro"], {"--profile"}, set()),
+    (["a"], {"access-log", "authority"}, set()),
+    (["ca", ""], {"add", "end", "list"}, set()),
+    (["ca", "add", "--a"], {"--as"}, set()),
+    (["keygen", "c"], {"ca", "client"}, set()),
+    (["proposal", "show", "--"], {"--backtest", "--no-backtest", "--trial"}, set()),
+    (["found", "keys", "--"], {"--trial"}, {"--backtest"}),
 ]
 BASH = """source <(concordat completion bash)
 COMP_WORDS=(concordat "$@"); COMP_CWORD=$#; _concordat; printf '%s\\n' "${COMPREPLY[@]}"

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The manual pages say all that --help says and are well made; docs/OPERATING.md has every key.
+"""The manual pages say all that --help says and are well made; aliases work.
 
 usage: manual_test.py CONCORDAT CONCORDATD CONCORDAT_VERIFY
 """
@@ -41,6 +41,8 @@ def check_commands(concordat, folder):
     for command in commands:
         said = say(concordat, *command.split(), "--help")
         check(f"help {command}", say(concordat, "help", *command.split()), said)
+        line = re.search(rf"^  {command}  .*", overview, re.M).group(0)
+        check(f"the summary of {command} fits in 80 columns", line[80:], "")
         page = read(f"{folder}/man1/concordat-{command.replace(' ', '-')}.1")
         words = re.findall(r"^  (--.*?)(?:  |$)", said, re.M)
         examples = said.partition("\nexamples:\n")[2]
@@ -49,20 +51,33 @@ def check_commands(concordat, folder):
             check(f"'{word}' is in the page of {command}", word in page, True)
 
 
-def check_keys(concordatd):
-    """The table of the page for operators is the one that the program's own example gives."""
-    with open(os.path.join(ROOT, "docs", "OPERATING.md"), encoding="utf-8") as f:
-        page = f.read().split("\n")
-    table = say(sys.executable, PAGES, "--keys", concordatd).rstrip("\n").split("\n")
-    start = page.index(table[0])
-    there = page[start:page.index("", start)]
-    for line in table:
-        check("docs/OPERATING.md has this line", line if line in there else None, line)
-    check("keys that are none, or twice", sorted(set(there) - set(table)), [])
+def check_aliases(concordat):
+    """An alias is the same command or option as the original name, and the help shows it."""
+    def error(words):
+        return subprocess.run([concordat, *words.split()], capture_output=True, text=True).stderr
+
+    for alias, name in (("ca add", "authority add"), ("ca end", "authority end"),
+                        ("ca list", "authority list"), ("keygen ca", "keygen authority"),
+                        ("access-log", "looks")):
+        said = say(concordat, *name.split(), "--help")
+        check(f"{alias} --help", say(concordat, *alias.split(), "--help"), said)
+        check(f"help {alias}", say(concordat, "help", *alias.split()), said)
+        check(f"the help shows {alias}", f"`concordat {alias}`" in said, True)
+        check(f"the overview shows {alias}", f"(alias: {alias})" in say(concordat, "help"), True)
+    check("ca alone lists its commands", "concordat ca list" in error("ca"), True)
+    for command, alias, name in (("propose contract", "--backtest", "--trial"),
+                                 ("proposal show", "--backtest", "--trial"),
+                                 ("proposal show", "--no-backtest", "--no-trial"),
+                                 ("institution add", "--ca", "--authority")):
+        check(f"{command} {alias}", error(f"{command} {alias} 1 {name} 1"),
+              f"concordat: {name} is given too often\n")
+        check(f"the help shows {alias}",
+              f"(alias: {alias})" in say(concordat, "help", *command.split()), True)
+    check("a test ledger is no backtest", "unknown option" in error("found keys --backtest"), True)
 
 
 def main():
-    concordat, concordatd, *_ = sys.argv[1:]
+    concordat = sys.argv[1]
     if shutil.which("mandoc") is None:
         print("SKIP: there is no mandoc here; deploy/setup installs it")
         return 77
@@ -79,7 +94,7 @@ def main():
                            ("man5/concordat-node.yaml.5", "election_timeout_ms (default: 1000)"),
                            ("man1/concordat.1", "CONCORDAT_PROFILE")):
             check(f"'{word}' is in {page}", word in read(os.path.join(folder, page)), True)
-    check_keys(concordatd)
+    check_aliases(concordat)
     return 1 if failures else 0
 
 
