@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
-"""Writes concordat.rules.yml, the alerts for Prometheus: one for each alarm of a node, with the
-meaning and the remedy of server/monitor/alarm_list.h, or one for each of its steps, and those that only
-figures show.
+"""Writes concordat.rules.yml, the Prometheus alerts: one for each alarm (or expiry threshold) in
+server/monitor/alarm_list.h, and some that are derived from metrics.
 
 usage: deploy/monitoring/make_rules.py            writes the file
        deploy/monitoring/make_rules.py --check    exit 1 if it is not what would be written
@@ -15,8 +14,8 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
 FILE = os.path.join(HERE, "concordat.rules.yml")
 sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.join(ROOT, "tests", "tidy"))
-tidy = importlib.import_module("tidy")  # it reads the list of alarms
+sys.path.insert(0, os.path.join(ROOT, "docs", "man"))
+tables = importlib.import_module("tables")
 
 # Alarms that somebody has to look at now, and those that end by themselves; the rest may wait for
 # the next working day.
@@ -30,10 +29,10 @@ PATIENT = {"no-quorum": "10s", "node-unreachable": "15s", "link-one-way": "10s",
 ABOUT = "{{ with $labels.node }}{{ . }}: {{ end }}"
 
 # Name, severity, how long, expression, summary, remedy.
-FIGURES = [
+METRIC_ALERTS = [
     ("ConcordatNotScraped", "warning", "15s", "up{job='concordat'} == 0",
-     "Prometheus gets no figures from {{ $labels.instance }}",
-     "start concordatd there, or look at its log; if it runs, compare `metrics:` in its node.yaml "
+     "Prometheus cannot scrape {{ $labels.instance }}",
+     "start concordatd there, or check its log; if it runs, compare `metrics:` in its node.yaml "
      "with the target"),
     ("ConcordatOneFailureLeft", "warning", "5m",
      "min by (job) (concordat_failures_survived) == 0 and on (job) "
@@ -42,12 +41,12 @@ FIGURES = [
      "bring back the nodes that `concordat status` names"),
     ("ConcordatCertificateExpired", "critical", "0s",
      "concordat_certificate_expiry_time_seconds < time()",
-     "The certificate of {{ $labels.instance }} has ended: its clients refuse it",
+     "The certificate of {{ $labels.instance }} has expired: its clients refuse it",
      "issue a new one with `concordat keygen node --renew` and send SIGHUP"),
     ("ConcordatLeaderChanges", "warning", "0s",
      "increase(concordat_raft_leader_changes_total[15m]) > 5",
-     "Leadership changed over five times in a quarter of an hour, as {{ $labels.instance }} saw it",
-     "look at concordat_heartbeat_late_seconds and concordat_loop_stall_seconds of all nodes: a "
+     "Leadership changed over five times in 15 minutes, as seen by {{ $labels.instance }}",
+     "check concordat_heartbeat_late_seconds and concordat_loop_stall_seconds of all nodes: a "
      "machine that swaps or is shared, or a network that loses packets"),
     ("ConcordatHeartbeatsLate", "warning", "5m", "concordat_heartbeat_late_seconds > 0.5",
      "Heartbeats of {{ $labels.instance }} come late by half an election timeout",
@@ -56,16 +55,16 @@ FIGURES = [
      "histogram_quantile(0.99, sum by (job, instance, le) "
      "(rate(concordat_request_seconds_bucket{method='Submit'}[5m]))) > 1",
      "One request in a hundred takes over a second at {{ $labels.instance }}",
-     "look at concordat_log_sync_seconds and concordat_requests_waiting of the leader"),
+     "check concordat_log_sync_seconds and concordat_requests_waiting of the leader"),
     ("ConcordatRefusals", "warning", "5m",
      "sum by (job, instance, reason) (rate(concordat_refusals_total{reason=~'BUSY|RATE_LIMITED|"
      "NO_LEADER|CATCHING_UP|LEDGER_FORKED|DISK_LOW'}[5m])) > 1",
      "{{ $labels.instance }} refuses requests: {{ $labels.reason }}",
-     "`concordat status` says what the ledger lacks; BUSY and RATE_LIMITED alone: spread the load "
+     "`concordat status` shows the cause; for BUSY and RATE_LIMITED alone: spread the load "
      "over time or over more clients"),
     ("ConcordatClientsFull", "warning", "5m",
      "concordat_connections > 0.9 * concordat_connections_max",
-     "Nearly all places for clients of {{ $labels.instance }} are taken",
+     "Nearly all connection slots of {{ $labels.instance }} are in use",
      "raise `clients_max`, and the limit of open files (LimitNOFILE=)"),
 ]
 
@@ -73,13 +72,13 @@ FIGURES = [
 def alarms() -> list[tuple[str, str, str]]:
     """The rows of the list; what shares a name is one."""
     merged: dict[str, tuple[str, str]] = {}
-    for name, meaning, remedy in tidy.alarm_rows(ROOT):
+    for name, meaning, remedy in tables.alarms():
         old = merged.get(name)
         merged[name] = (f"{old[0]}; or: {meaning}", f"{old[1]}; or: {remedy}") if old else \
             (meaning, remedy)
     unknown = (CRITICAL | INFO | set(PATIENT)) - set(merged)
     if unknown:
-        raise SystemExit(f"make_rules.py: server/monitor/alarm_list.h has no {', '.join(sorted(unknown))}")
+        raise SystemExit(f"make_rules.py: {tables.ALARMS} has no {', '.join(sorted(unknown))}")
     return [(name, *texts) for name, texts in merged.items()]
 
 
@@ -104,7 +103,7 @@ def rule(name: str, severity: str, wait: str, expression: str, summary: str, rem
 def step_rules(name: str, meaning: str, remedy: str) -> str:
     """Who has heard of the alarm at one step hears of it again at the next: its labels differ."""
     text = ""
-    for days, severity in tidy.expiry_steps(ROOT):
+    for days, severity in tables.expiry_steps():
         left = f"under {days} days" if days > 0 else "no time"
         text += rule(alert_name(name), severity, "0s",
                      "min by (job, alarm, institution, node) "
@@ -128,11 +127,11 @@ def alarm_rule(name: str, meaning: str, remedy: str) -> str:
 
 def rules() -> str:
     text = ("# Alerts for Prometheus. Written by deploy/monitoring/make_rules.py from\n"
-            "# server/monitor/alarm_list.h: change that one. docs/OPERATING.md explains each alarm.\n"
+            "# server/monitor/alarm_list.h: do not edit. See docs/reference/alarms.md.\n"
             "groups:\n  - name: concordat-alarms\n    rules:\n")
     text += "".join(alarm_rule(*row) for row in alarms())
     text += "  - name: concordat-figures\n    rules:\n"
-    return text + "".join(rule(*row) for row in FIGURES)
+    return text + "".join(rule(*row) for row in METRIC_ALERTS)
 
 
 def main() -> int:
@@ -140,7 +139,7 @@ def main() -> int:
         with open(FILE, encoding="utf-8") as f:
             same = f.read() == rules()
         if not same:
-            print("concordat.rules.yml is old: run deploy/monitoring/make_rules.py")
+            print("concordat.rules.yml is stale: run deploy/monitoring/make_rules.py")
         return 0 if same else 1
     if sys.argv[1:]:
         print(__doc__.strip())

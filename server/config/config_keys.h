@@ -1,6 +1,6 @@
 /* All keys of a node's configuration. A new one is a row here and a field of `struct config`: the
  * reader, `concordatd --example-config`, the manual page concordat-node.yaml(5) and the table of
- * docs/OPERATING.md follow from it (the test `cli_manual` says which line the page lacks).
+ * docs/reference/configuration.md follow from it (run docs/man/reference.py).
  *
  * A row: name, kind, whether it must be there, least and most of a number, value, meaning. The
  * value stands in the example; "": the default that config.c gives to the field. */

@@ -1,5 +1,5 @@
 /* All alarms. A new one is a row here; enum, names on the wire and remedies follow from it, and
- * `tests/tidy/tidy.py --alarms` prints the table that docs/OPERATING.md must have.
+ * docs/man/reference.py and deploy/monitoring/make_rules.py generate the docs and the alerts.
  *
  * A row: code, name, when it ends, what it means (for the docs alone), the remedy. NODE and
  * INSTITUTION in a remedy become the names of the node concerned and of whose it is, STEPS in a

@@ -13,8 +13,8 @@ import decades
 import harness
 from harness import check
 
-sys.path.insert(0, os.path.join(harness.ROOT, "tests", "tidy"))
-import tidy  # noqa: E402  it reads the steps
+sys.path.insert(0, os.path.join(harness.ROOT, "docs", "man"))
+import tables  # noqa: E402  it reads the steps
 
 DAYS = 200  # from now until both have ended
 AUTHORITY, CERTIFICATE = "authority-expiring", "certificate-expiring"
@@ -65,7 +65,7 @@ def steps_shown(bench):
 def live(bench, clock):
     """From the second step on: at the first there was the certificate alone."""
     since = {}
-    steps = tidy.expiry_steps(harness.ROOT)
+    steps = tables.expiry_steps()
     for days, _ in steps[1:]:
         clock.go(DAYS - days + 1)
         left = "has ended" if days == 0 else f"has {days - 2} days left"
@@ -103,7 +103,7 @@ def main(bench, args):
     renew(bench, "social", bench.lab.path("social", "keys"), "--days", str(DAYS))
     bench.wait_log("social", "certificate reloaded")
     wait(bench, (), "", "two hundred days before")
-    first = tidy.expiry_steps(harness.ROOT)[0][0]
+    first = tables.expiry_steps()[0][0]
     clock.go(DAYS - first + 1)
     code, _ = wait(bench, {CERTIFICATE}, f"has {first - 2} days left", "the first step")
     check(code == 0, "a certificate that holds for months leaves the ledger well")

@@ -80,10 +80,6 @@ def settings(town: Town) -> None:
         code, said = checked(good + more)
         assert code == 1 and words in said, (more, said)
     print("ok: wrong settings are refused with place and remedy")
-    pages = os.path.join(harness.ROOT, "docs", "man", "pages.py")
-    table = subprocess.check_output([sys.executable, pages, "--keys", gateway.program], text=True)
-    with open(PAGE, encoding="utf-8") as f:
-        check(table in f.read(), "docs/GATEWAY.md has the table of `docs/man/pages.py --keys`")
 
 
 def versions(town: Town, plain: Gateway) -> None:

@@ -145,11 +145,14 @@ def text_is_good(bench):
         check(len(text) < TEXT_LIMIT, f"{len(samples(text))} samples in {len(text)} bytes")
         labels = set(re.findall(r'[{,](\w+)="', text))
         check(labels <= LABELS, f"no label that grows with use: {', '.join(sorted(labels))}")
-    with open(os.path.join(harness.ROOT, "docs", "OPERATING.md"), encoding="utf-8") as f:
+    with open(os.path.join(harness.ROOT, "docs/reference/metrics.md"), encoding="utf-8") as f:
         page = f.read()
-    names = set(re.findall(r"(?m)^# TYPE (concordat_\w+)", text))
-    unknown = sorted(n for n in names if f"`{n}" not in page)
-    check(not unknown, f"docs/OPERATING.md has each of {len(names)} figures {unknown or ''}")
+    series = re.findall(r"(?m)^(\w+?)(?:_sum|_count)?(\{.*\})? ", text)
+    names = {name + re.sub(r'="[^"]*"', "", labels) for name, labels in series
+             if not name.endswith("_bucket")}
+    unknown = sorted(n for n in names if f"`{n}`" not in page)
+    check(names and not unknown,
+          f"the reference has all {len(names)} metrics with their labels {unknown or ''}")
 
 
 def wait_for(what, seconds, found):

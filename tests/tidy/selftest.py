@@ -6,19 +6,6 @@ import sys
 import tempfile
 
 TIDY = os.path.join(os.path.dirname(os.path.abspath(__file__)), "tidy.py")
-ALARMS = """#define EXPIRY_STEPS(X) X(60, INFO) X(7, CRITICAL) X(0, CRITICAL)
-#define ALARMS(X)   \\
-    X(A, "a-b", CAUSE, "STEPS left: it is " \\
-      "so", "do this")  \\
-    X(B, "c", CAUSE, "why", "wait")
-"""
-TABLE = """| alarm | meaning | mend |
-|---|---|---|
-| `c` | why | wait |
-| `a-b` | under 60 or 7 days, or no time left: it is so | do this |
-
-| other | table |
-"""
 CLEAN = {
     "base/x.h": "int x_get(void);\n",
     "base/x.c": '#include "base/x.h"\n\nint x_get(void)\n{\n    return 1;\n}\n',
@@ -31,9 +18,9 @@ CLEAN = {
     "server/meson.build": "files('heads/h.c', 'members/m.c', 'z.c')\n",
     "docs/A.md": "# A page\n\n[b](B.md#a-b-c), `ledger/y.c`, `ledger/*.c`, `data/log`, `[x](y)`\n",
     "docs/B.md": "## A `b`, c\n\n[a](A.md), [here](#a-b-c), [far](https://example.org/x)\n",
-    "docs/OPERATING.md": TABLE,
-    "server/monitor/alarm_list.h": ALARMS,
-    "server/z.c": '#include "server/monitor/alarm_list.h"\n',
+    "docs/glossary.md": "mend: fix\n",
+    "docs/W.md": "We recommend `mend\nit`. This is level 2.\n\n  ```\n\n  anew\n  ```\n\n    astray\n",
+    "server/z.c": "int z;\n",
 }
 FAULTS = {
     "upward include": ("base/x.c", '#include "ledger/z.h"\n#include "base/x.h"\n', "only point down"),
@@ -57,21 +44,11 @@ FAULTS = {
     "dead link": ("docs/B.md", "## A b c\n[a](C.md)\n", "leads nowhere"),
     "dead anchor": ("docs/B.md", "## A b d\n", "has no heading #a-b-c"),
     "dead name": ("docs/B.md", "## A b c\n`ledger/gone.c`\n", "there is no ledger/gone.c"),
-    "name of an alarm": ("docs/OPERATING.md", TABLE.replace("a-b", "a-d"),
-                         "OPERATING.md:4: server/monitor/alarm_list.h has no such alarm"),
-    "meaning of an alarm": ("docs/OPERATING.md", TABLE.replace("it is so", "it is"),
-                            "md:4: instead of this line paste that of server/monitor/alarm_list.h:\n"
-                            "| `a-b` | under 60 or 7 days, or no time left: it is so | do this |\n"),
-    "step of an alarm": ("server/monitor/alarm_list.h", ALARMS.replace("60", "90"),
-                         "| `a-b` | under 90 or 7 days, or no time left: it is so | do this |\n"),
-    "remedy of an alarm": ("server/monitor/alarm_list.h", ALARMS.replace("wait", "run"),
-                           "md:3: instead of this line paste that of server/monitor/alarm_list.h:\n"
-                           "| `c` | why | run |\n"),
-    "alarm that the page lacks": ("docs/OPERATING.md", TABLE.replace("| `c` | why | wait |\n", ""),
-                                  "md:2: below this line paste that of server/monitor/alarm_list.h:\n"
-                                  "| `c` | why | wait |\n"),
-    "alarm that cannot be read": ("server/monitor/alarm_list.h", ALARMS.replace("CAUSE, ", "", 1),
-                                  "a row is not X(CODE"),
+    "mend": ("docs/W.md", "`a`\nMend it, `b`\n", "W.md:2: 'Mend' is not a standard term"),
+    "anew": ("base/README.md", "```\na\n```\nStart anew.\n", "README.md:4: 'anew'"),
+    "astray": ("docs/W.md", "- a\n  - It went\n    astray.\n", "'astray'"),
+    "is level, in help": ("docs/reference/cli.md", "| `a` | once it is level |\n", "'is level'"),
+    "counts no more": ("docs/W.md", "It counts\nno more.\n", "'counts no more'"),
     "mark": ("ledger/y.c", '#include "base/x.h"\n/* TO' + 'DO later */\n', "finish it"),
 }
 

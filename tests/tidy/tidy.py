@@ -2,7 +2,6 @@
 """Checks what the compiler cannot: layers, foreign headers, banned calls, sizes, dead files, pages.
 
 usage: tidy.py [ROOT]      prints FILE:LINE: message for each finding; exit 1 if there is any
-       tidy.py --alarms    prints the table of alarms for docs/OPERATING.md
 
 The table of layers is that of docs/ARCHITECTURE.md. There is no list of exceptions.
 """
@@ -66,9 +65,16 @@ FUNCTION_LINES_MAX = 70
 FILE_LINES_MAX = 700
 LINE_CHARS_MAX = 100
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../..")
-ALARM_LIST = "server/monitor/alarm_list.h"
-ALARM_PAGE = "docs/OPERATING.md"
-ALARM_HEAD = ["| alarm | meaning | mend |", "|---|---|---|"]
+
+# Nonstandard wording -> the term to use in docs and help (docs/glossary.md).
+WORDING = {
+    r"mend(s|ed|ing)?": "fix",
+    r"anew": "again",
+    r"astray": "forwarded, outcome unknown",
+    r"(is|are)\s+level(?!\s+\d)": "has caught up",
+    r"counts?\s+no\s+more": "is revoked, has expired or is invalid",
+}
+GLOSSARY = "docs/glossary.md"
 
 
 def tracked(root):
@@ -226,6 +232,18 @@ def check_links(name, pages, known, report):
             report(name, line_of(text, m.start()), f"there is no {path}")
 
 
+def check_wording(name, page, report):
+    """Checks prose; quote frozen text as code. The generated docs/reference/ covers the help."""
+    if name == GLOSSARY:
+        return
+    text = re.sub(r"^ *```.*?^ *```|(?<=\n\n)(?:    [^\n]*\n)+|`(?:[^`\n]|\n(?!\n))*`",
+                  lambda m: re.sub(r"[^\n]", "#", m.group(0)), page, flags=re.S | re.M)
+    for pattern, instead in WORDING.items():
+        for m in re.finditer(rf"\b(?:{pattern})\b", text, re.I):
+            report(name, line_of(text, m.start()),
+                   f"'{' '.join(m.group(0).split())}' is not a standard term: write '{instead}'")
+
+
 def check_pages(names, root, report):
     pages = {}
     known = set(names)
@@ -237,69 +255,10 @@ def check_pages(names, root, report):
             pages[name] = f.read()
     for name in pages:
         check_links(name, pages, known, report)
-
-
-def alarm_rows(root):
-    """Name, meaning and remedy of each row of the list of alarms."""
-    with open(os.path.join(root, ALARM_LIST), encoding="utf-8") as f:
-        rows = f.read().partition("#define ALARMS(X)")[2].replace("\\\n", "\n")
-    text = r'((?:"[^"\\|]*"\s*)+)'
-    found = re.findall(rf"\bX\(\w+,\s*{text},\s*\w+,\s*{text},\s*{text}\)", rows)
-    if not found or len(found) != len(re.findall(r"\bX\(", rows)):
-        raise ValueError('a row is not X(CODE, "name", END, "meaning", "remedy"), or has \\ or |')
-    return [tuple("".join(re.findall(r'"([^"]*)"', cell)) for cell in row) for row in found]
-
-
-def expiry_steps(root):
-    """Days and weight of each step at which an alarm about what ends is a new one."""
-    with open(os.path.join(root, ALARM_LIST), encoding="utf-8") as f:
-        table = f.read().partition("#define EXPIRY_STEPS(X)")[2].partition("#define")[0]
-    return [(int(days), weight.lower()) for days, weight in re.findall(r"\bX\((\d+), (\w+)\)", table)]
-
-
-def alarm_lines(root):
-    """The same, as lines of the page's table."""
-    days = [str(days) for days, _ in expiry_steps(root) if days > 0]
-    steps = f"under {', '.join(days[:-1])} or {days[-1]} days, or no time" if days else ""
-    return [f"| `{name}` | {meaning.replace('STEPS', steps)} | {remedy} |"
-            for name, meaning, remedy in alarm_rows(root)]
-
-
-def check_alarms(names, root, report):
-    """The page for operators has each alarm as the server's list has it."""
-    if ALARM_LIST not in names:
-        return
-    try:
-        missing = alarm_lines(root)
-    except ValueError as e:
-        report(ALARM_LIST, 1, str(e))
-        return
-    with open(os.path.join(root, ALARM_PAGE), encoding="utf-8") as f:
-        page = f.read().split("\n")
-    start = page.index(ALARM_HEAD[0]) + len(ALARM_HEAD) if ALARM_HEAD[0] in page else len(page)
-    others = []
-    for number, line in enumerate(page[start:], start + 1):
-        if not line.startswith("|"):
-            break
-        if line in missing:
-            missing.remove(line)
-        else:
-            others.append((number, line))
-    for line in missing:
-        name = line.split(" | ")[0]
-        old = next((o for o in others if o[1].split(" | ")[0] == name), None)
-        if old:
-            others.remove(old)
-        report(ALARM_PAGE, old[0] if old else start, f"{'instead of' if old else 'below'} this "
-               f"line paste that of {ALARM_LIST}:\n{line}")
-    for number, line in others:
-        report(ALARM_PAGE, number, f"{ALARM_LIST} has no such alarm, or it is here twice")
+        check_wording(name, pages[name], report)
 
 
 def main():
-    if sys.argv[1:] == ["--alarms"]:
-        print("\n".join(ALARM_HEAD + alarm_lines(ROOT)))
-        return 0
     root = sys.argv[1] if len(sys.argv) > 1 else ROOT
     findings = []
 
@@ -323,7 +282,6 @@ def main():
     check_dead(names, root, report)
     check_rooms(names, root, report)
     check_pages(names, root, report)
-    check_alarms(names, root, report)
     for finding in findings:
         print(finding)
     print(f"tidy: {len(names)} files, {len(findings)} findings")

@@ -50,6 +50,16 @@ test(
   timeout: 300,
 )
 test(
+  'docs_reference',
+  find_program('python3'),
+  args: [
+    '-B', files('../../../docs/man/reference.py'), '--check', '--build', meson.project_build_root(),
+  ],
+  depends: [concordat, concordatd, concordat_verify, concordat_gateway],
+  suite: 'unit',
+  timeout: 300,
+)
+test(
   'cli_manual',
   find_program('python3'),
   args: [files('manual_test.py'), concordat, concordatd, concordat_verify, concordat_gateway],
