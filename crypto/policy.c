@@ -228,7 +228,7 @@ static err read_valid(struct reader *r)
     bool ever = bytes_equal(until, bytes_text("-"));
     v->until = UINT64_MAX;
     if (!from || (!ever && !lines_decimal(until, &v->until)) || v->from > v->until) {
-        return bad(r, ERR_INVALID, "validity reads FROM UNTIL in tree sizes, UNTIL '-' for ever");
+        return bad(r, ERR_INVALID, "validity reads FROM UNTIL in tree sizes, UNTIL '-' for no end");
     }
     p->validity_count++;
     return err_ok();
@@ -426,10 +426,10 @@ static err check_enough(const struct policy *p, const bool done[POLICY_NAMES_MAX
             missing[used + 1 + m->name.size] = '\0';
         }
     }
-    return count >= needed ? err_ok()
-                           : err_fail(reterr, ERR_DENIED,
-                                      "too few have cosigned: %u are needed; missing:%s", needed,
-                                      missing);
+    return count >= needed
+               ? err_ok()
+               : err_fail(reterr, ERR_DENIED, "too few have cosigned: %u are needed; missing:%s",
+                          needed, missing);
 }
 
 /* Settles groups after witnesses, and whether those have signed who had to at that size. */

@@ -53,9 +53,10 @@ static bool cents_in(const json_t *value, int64_t *ret)
 
 static err misfit(struct books *b, const char *table)
 {
-    return err_fail(&b->session.why, ERR_INVALID,
-                    "%s: the table %s has other fields than docs/BANK.md names", b->law.name,
-                    table);
+    return err_fail(
+        &b->session.why, ERR_INVALID,
+        "%s: the table %s has other fields than docs/how-to/use/bank-files.md specifies",
+        b->law.name, table);
 }
 
 /* ---- rows ---- */
@@ -517,7 +518,8 @@ static err fit(struct books *b)
     }
     if (b->who_type == NULL || !has_table(b, "bank_entry")) {
         return err_fail(&b->session.why, ERR_INVALID,
-                        "%s has no clauses for a bank; docs/BANK.md has them, for its next version",
+                        "%s has no clauses for a bank; add them in its next version (see "
+                        "docs/how-to/use/bank-files.md)",
                         b->law.name);
     }
     return err_ok();

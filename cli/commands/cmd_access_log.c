@@ -150,9 +150,9 @@ static int run(const struct given *g)
         return code;
     }
     if (s.profile.party == NULL || s.profile.auditor) {
-        return session_close(&s,
-                             complain(EXIT_USAGE, "who looked is told to the person alone: use a "
-                                                  "person's profile (`concordat party profile`)"));
+        return session_close(
+            &s, complain(EXIT_USAGE, "only the person concerned may read the access log: use a "
+                                     "person's profile (`concordat party profile`)"));
     }
     const err e = learn_nodes(&s);
     if (failed(e)) {

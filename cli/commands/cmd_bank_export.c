@@ -525,7 +525,8 @@ static err export_all(struct export *x)
     x->list_max = most == NULL ? 0 : strtoul(most + 4, NULL, 10);
     if (x->list_max == 0) {
         return err_fail(&b->session.why, ERR_INVALID,
-                        "%s orders nothing from a bank: it has no bank_order as in docs/BANK.md",
+                        "%s orders nothing from a bank: it has no bank_order as in "
+                        "docs/how-to/use/bank-files.md",
                         b->law.name);
     }
     TRY(books_read_orders(b));

@@ -457,12 +457,12 @@ static int tell_end(const struct checking *c)
         printf("Every node reaches every other one: start yours.\n");
         return EXIT_DONE;
     }
-    return complain(EXIT_REFUSED,
-                    all_seen(c) ? "the others have not seen all of each other yet: their commands "
-                                  "say what is missing. Run this again"
-                                : "not all is well after %llu s: mend what is said above, and run "
-                                  "this again",
-                    (unsigned long long)c->seconds);
+    return complain(
+        EXIT_REFUSED,
+        all_seen(c) ? "the others have not seen all of each other yet: their commands "
+                      "say what is missing. Run this again"
+                    : "checks still fail after %llu s: fix the problems above and run this again",
+        (unsigned long long)c->seconds);
 }
 
 static int run_check(const struct given *g)

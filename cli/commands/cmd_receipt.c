@@ -202,7 +202,8 @@ static bool ask_of(const struct given *g, struct verify_ask *ask)
         .json = g->json,
     };
     if (ask->policy == NULL) {
-        complain(EXIT_USAGE, "--policy is missing: whom do you believe?");
+        complain(EXIT_USAGE,
+                 "--policy is missing: give the ledger's trust policy (`concordat policy`)");
     }
     return ask->policy != NULL;
 }

@@ -328,8 +328,8 @@ static err propose(const struct plan *p, struct arena *a, struct recovery_file *
     }
     if (p->best->head.height == 0) { /* and Raft offers nobody a snapshot of its first entry */
         return err_fail(reterr, ERR_INVALID,
-                        "%s has no block yet, so nothing is lost: found the ledger anew with new "
-                        "keys (`concordat genesis create`)",
+                        "%s has no block yet, so nothing is lost: bootstrap the ledger again with "
+                        "new keys (`concordat genesis create`)",
                         p->best->name);
     }
     if (!ledger_party_find(ledger, bytes_text(on_behalf), &party)) {

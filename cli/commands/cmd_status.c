@@ -210,7 +210,7 @@ static void print_status(const struct status_reply *r)
                                   ? "closed: a client sees what concerns its institution's parties"
                                   : "open: every client of the ledger sees everything");
     if (r->void_blocks > 0) {
-        printf("void       %llu committed entr%s no block (see docs/OPERATING.md)\n",
+        printf("void       %llu committed entr%s no block (see docs/reference/alarms.md)\n",
                (unsigned long long)r->void_blocks, r->void_blocks == 1 ? "y was" : "ies were");
     }
     if (r->backup_proved_ns != 0) {

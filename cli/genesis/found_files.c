@@ -106,10 +106,17 @@ static err write_node(const struct found_files *f, struct arena *a, struct errte
     char *quoted = json_dumps(data, JSON_ENCODE_ANY); /* which YAML reads likewise */
     const char *text = arena_printf(
         a,
-        "# A node of %s. Further keys: docs/OPERATING.md, \"Configuration\".\n"
-        "institution: %s\nnode: %s\ndata: %s\ngenesis: genesis.bin\n"
-        "genesis_signatures: genesis.sig\nlisten_client: \"%s\"\nlisten_peer: \"%s\"\n"
-        "certificate: node.crt\nprivate_key: node.key\nhead_key: head.key\n",
+        "# A node of %s. Further keys: docs/reference/configuration.md.\n"
+        "institution: %s\n"
+        "node: %s\n"
+        "data: %s\n"
+        "genesis: genesis.bin\n"
+        "genesis_signatures: genesis.sig\n"
+        "listen_client: \"%s\"\n"
+        "listen_peer: \"%s\"\n"
+        "certificate: node.crt\n"
+        "private_key: node.key\n"
+        "head_key: head.key\n",
         f->own.origin, f->own.institution, arena_text(a, node->name), quoted, client, peer);
     free(quoted);
     json_decref(data);
@@ -211,12 +218,16 @@ static err write_gateway(const struct found_files *f, const char *id, struct are
     const json_t *own = json_array_get(nodes, 0);
     const char *text = arena_printf(
         a,
-        "# A gateway of %s. Further keys: docs/GATEWAY.md.\n"
-        "node_address: \"%s\"\ninstitution: %s\nnode: %s\nauthority: %s.crt\n"
+        "# A gateway of %s. Further keys: docs/reference/configuration.md.\n"
+        "node_address: \"%s\"\n"
+        "institution: %s\n"
+        "node: %s\n"
+        "authority: %s.crt\n"
         "profile: profile.json\n"
         "# For a reverse proxy on this machine. To serve TLS directly, change listen,\n"
         "# remove trusted_proxies, and add certificate and private_key.\n"
-        "listen: 127.0.0.1:7180\ntrusted_proxies: [127.0.0.1]\n",
+        "listen: 127.0.0.1:7180\n"
+        "trusted_proxies: [127.0.0.1]\n",
         f->own.origin, json_string_value(json_object_get(own, "address")), f->own.institution,
         json_string_value(json_object_get(own, "name")), f->own.institution);
     err e = write_authorities(f, "gateway", "", cas, a, reterr);

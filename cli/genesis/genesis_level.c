@@ -44,8 +44,8 @@ err genesis_level_check(const struct genesis *g, struct errtext *reterr)
     if (facts->draft && !g->draft) {
         return err_fail(reterr, ERR_INVALID,
                         "level %u (%s) is a draft until release %s: what it decides may still "
-                        "change, and then no later release reads a ledger founded now. For a trial "
-                        "add --draft; the ledger bears that mark for ever",
+                        "change, and then no later release reads a ledger founded now. For a test "
+                        "ledger add --draft, which marks it permanently",
                         level, facts->brings, facts->release);
     }
     return err_ok();

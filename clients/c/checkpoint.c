@@ -11,7 +11,7 @@
 
 enum { CHECKPOINT_BYTES_MAX = 4096, FILTER_BYTES_MAX = 1 << 20 };
 
-#define REMEDY "mend it, or remove it to begin anew at from_position"
+#define REMEDY "fix it, or remove it to start again at from_position"
 
 void checkpoint_filter(const struct watch_request *q, uint8_t ret[32])
 {

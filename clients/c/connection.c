@@ -225,7 +225,7 @@ bool connection_refused(const struct connection *c, enum reason reason)
 static bool fail_refused(const struct connection *c, struct concordat_error **error)
 {
     struct error_facts facts = {.kind = CONCORDAT_REFUSED,
-                                .remedy = "asking again does not help until that is mended",
+                                .remedy = "retrying does not help until the cause is fixed",
                                 .reason = c->setbacks.reason};
     for (size_t i = 0; i < sizeof REFUSALS / sizeof *REFUSALS; i++) {
         if (connection_refused(c, REFUSALS[i].reason)) {

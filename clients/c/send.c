@@ -110,7 +110,7 @@ static struct submit_reply *settle(struct concordat_request *r, struct concordat
     }
     concordat_error_clear(error);
     ERROR_SET(error, CONCORDAT_OUTCOME_UNKNOWN,
-              "mend that and send the same request again: it is recorded once",
+              "fix the cause and send the same request again: it is recorded once",
               "an earlier copy of the request may have entered; this one was %s", refusal.text);
     return NULL;
 }

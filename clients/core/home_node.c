@@ -40,8 +40,8 @@ void home_explain(const struct home *home, const char *path, const char *why, ch
 {
     if (home->needed && home_guards(home, path)) {
         snprintf(ret, size,
-                 "%.100s; with closed books an officer reads this only at a node of %s: bring one "
-                 "back, or read as a client",
+                 "%.100s; with read access control on, an officer reads this only at a node of %s: "
+                 "bring one back, or read as a client",
                  why, home->institution);
     } else {
         snprintf(ret, size, "%s", why);
@@ -85,7 +85,7 @@ static void hold(struct guard *g, struct bytes message)
     buf_put(&g->held, &message.size, sizeof message.size);
     buf_put_bytes(&g->held, message);
     if (g->held.overflow) {
-        fail(g, "it sends on, and does not tell whether the books are open");
+        fail(g, "it redirects the call without reporting whether read access control is on");
     } else if (g->question == NULL) {
         ask_status(g);
     }

@@ -186,8 +186,7 @@ static bool ask_node(const struct learning_ask *q, const struct profile_node *no
     err e = client_open(&o, &l.client, &l.why);
     e = failed(e) ? e : learn(&l, known);
     if (failed(e) && l.lied && q->profile->host.warn != NULL) {
-        (void)err_wrapf(&l.why, e,
-                        "node %s (%s) is not believed about who takes part in the ledger",
+        (void)err_wrapf(&l.why, e, "node %s (%s) is not trusted about who takes part in the ledger",
                         node->name, node->address);
         q->profile->host.warn(l.why.text);
     }

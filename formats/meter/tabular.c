@@ -319,7 +319,7 @@ static void settle_numbers(struct tabular *s)
         [NUMBER_UNCLEAR] = "numbers like 1.250 stand beside whole ones: thousands or decimals? "
                            "Give --decimal point or --decimal comma",
         [NUMBER_BOTH] = "both the point and the comma are the decimal sign in this file; save it "
-                        "anew with one of them, or give --decimal point or --decimal comma",
+                        "again with one of them, or give --decimal point or --decimal comma",
     };
     struct place at = {.file = s->table->source->name, .sheet = s->table->sheet};
     enum meter_decimal given = s->take->options->decimal;

@@ -28,8 +28,7 @@ static void begin(struct node *n)
 static void tell_failure(struct looks *l, const struct errtext *why)
 {
     if (!l->failing) {
-        log_error("notes of who looked are not kept as they should be; check the disk: %s",
-                  why->text);
+        log_error("cannot maintain the access log; check the disk: %s", why->text);
     }
     l->failing = true;
 }
@@ -222,14 +221,15 @@ static err ask_start(struct asking *a, const struct pass *who, struct bytes mess
     flush(n);
     return submit(n, &a->job, LOOKS_JOBS_MAX / 2)
                ? err_ok()
-               : err_fail(&a->why, ERR_AGAIN, "too many ask who looked at once; try later");
+               : err_fail(&a->why, ERR_AGAIN, "too many concurrent access log queries; try later");
 }
 
 void looks_call(struct grpc_call *call, struct bytes message)
 {
     const struct sight who = sight_of(call);
-    struct refusal no = refusal_of(REASON_DENIED, "who looked is told to the person alone: use a "
-                                                  "person's profile (`concordat party profile`)");
+    struct refusal no =
+        refusal_of(REASON_DENIED, "only the person concerned may read the access log: use a "
+                                  "person's profile (`concordat party profile`)");
     if (who.pass.kind != PASS_PERSON || sight_ended(&who, &no)) {
         refusal_send(call, &no);
         return;

@@ -250,7 +250,7 @@ static void end_stage(struct node *n, const struct fetch_job *j)
     if (!has_room(n)) {
         log_warn("the checkpoint takes %llu MiB, and this disk has %llu MiB left",
                  llu(f->total >> 20), llu(n->disk_free_bytes >> 20));
-        give_up(n, "there is no room for it");
+        give_up(n, "there is not enough disk space for it");
         return;
     }
     f->told_tenth = f->total == 0 ? 0 : f->bytes * 10 / f->total;
@@ -271,7 +271,7 @@ static void end_verify(struct node *n, const struct fetch_job *j)
         if (f->staged_by == f->source) {
             refuse_source(n, j->why.text);
         } else {
-            log_warn("what several nodes sent is fetched anew from one: %s", j->why.text);
+            log_warn("downloading again from one node what several nodes sent: %s", j->why.text);
             look_again(n);
         }
         return;

@@ -46,7 +46,7 @@ void install_switch(struct node *n)
     }
     if (failed(e)) {
         die("the state was not switched to the checkpoint of entry %" PRIu64
-            ": %s; it is on disk: mend this and start again",
+            ": %s; it is on disk: fix the cause and restart",
             index, why.text);
     }
     notify_work_end();

@@ -228,7 +228,7 @@ static void replace_state(struct node *n)
         e = node_open_state(n, &why);
     }
     if (failed(e)) {
-        die("the state was not opened again: %s; mend this and start again", why.text);
+        die("cannot reopen the state: %s; fix the cause and restart", why.text);
     }
     if (switched) {
         log_info("the state has its new layout, as of height %" PRIu64

@@ -230,7 +230,7 @@ err purge_open(struct node *n, struct errtext *reterr)
 {
     err e = purged_read(&n->checkpoints.files, n->config.data, &n->purge.done, reterr);
     if (err_is(e, ERR_CORRUPT) || err_is(e, ERR_LIMIT)) {
-        log_warn("%s: this node confirms all erasures anew", reterr->text);
+        log_warn("%s: this node confirms all erasures again", reterr->text);
         e = err_ok();
     }
     purge_forget(n);

@@ -123,7 +123,7 @@ static void replace_state(struct node *n)
         e = node_open_state(n, &why);
     }
     if (failed(e)) {
-        die("the damaged state was not replaced: %s; mend this and start again", why.text);
+        die("the damaged state was not replaced: %s; fix the cause and restart", why.text);
     }
     struct manifest *m = fetch_end(n);
     if (m != NULL && !n->repair.from_log) {

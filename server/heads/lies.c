@@ -44,8 +44,8 @@ static void raise_alarm(struct node *n, const struct evidence *e)
     if (e->two_faced) {
         alarm_clear(n, ALARM_HEAD_DIFFERS, e->node); /* the other one says more */
         alarm_raise(n, ALARM_TWO_HEADS, e->node,
-                    "node %.*s of %.*s signed two different heads of one size: its key counts no "
-                    "more; %s",
+                    "node %.*s of %.*s signed two different heads of one size: its key is no "
+                    "longer trusted; %s",
                     (int)name.size, (const char *)name.data, (int)institution.size,
                     (const char *)institution.data, where);
     } else {

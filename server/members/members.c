@@ -296,8 +296,7 @@ static void view_contact(struct node *n, const struct consensus_status *s, struc
     }
     uint64_t up_ms = (loop_now_ns(n->loop) - n->started_ns) / NS_PER_MS;
     uint64_t silent_ms = p->silent_ms < up_ms ? p->silent_ms : up_ms;
-    p->dead =
-        tables_is_lost(n, p->id) || (!p->answers && silent_ms > DEAD_ELECTIONS * election);
+    p->dead = tables_is_lost(n, p->id) || (!p->answers && silent_ms > DEAD_ELECTIONS * election);
 }
 
 void members_view(struct node *n, struct plan_view *ret)
@@ -359,7 +358,7 @@ static void take_step(struct node *n)
         break;
     case PLAN_PROMOTE:
         answer = consensus_promote(n->consensus, p->id);
-        say_step(n, "is level and gets a vote", p->id, answer);
+        say_step(n, "has caught up and becomes a voter", p->id, answer);
         break;
     case PLAN_DEMOTE:
         answer = consensus_change(n->consensus, p->id, CONSENSUS_STANDBY);

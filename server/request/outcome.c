@@ -121,7 +121,7 @@ static void ask_nodes(struct outcome *o)
     struct buf head;
     if (all->count >= ASKING_MAX) {
         struct refusal no =
-            refusal_of(REASON_BUSY, "%d requests are looked for already", ASKING_MAX);
+            refusal_of(REASON_BUSY, "%d outcome lookups are already in progress", ASKING_MAX);
         refuse(o, &no);
         return;
     }

@@ -264,7 +264,7 @@ static void alarm_time(struct report *p)
         add_alarm(p, 0, ALARM_TIME_AHEAD,
                   arena_printf(p->a,
                                "the ledger's time is %llu s ahead of the nodes' clocks: until they "
-                               "reach it, all records bear the same time",
+                               "reach it, all records get the same timestamp",
                                (unsigned long long)((head - now) / NS_PER_S)));
     }
 }

@@ -82,7 +82,7 @@ def first_day(bench):
     known = forget(bench)
     check("authority" in known["charter"], "what the command has learned was proved")
     done = bench.run("node", "list")
-    check("not believed" not in done.stderr,
+    check("not trusted" not in done.stderr,
           "a profile of the first day gets in after the exchange")
     check(told(bench) == known, "and knows what the others know")
     forget(bench)

@@ -135,5 +135,5 @@ REFUSALS: dict[str, tuple[type[Refused], str]] = {
 
 
 def refusal(reason: str, text: str) -> Refused:
-    kind, remedy = REFUSALS.get(reason, (Refused, "mend what is named, and ask again"))
+    kind, remedy = REFUSALS.get(reason, (Refused, "fix the reported cause and retry"))
     return kind(reason, text, remedy)

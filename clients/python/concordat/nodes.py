@@ -69,7 +69,7 @@ def check_sight(link: Link, request: Message, deadline: float) -> None:
     status = METHODS["Operator/Status"]
     if (link.peer.home and request.DESCRIPTOR.name in LISTS
             and link.ask(status, status.request(), deadline).closed_books):
-        raise Failure(f"with closed books an officer reads this only at a node of {link.peer.home}",
+        raise Failure(f"access control: an officer reads this only at a node of {link.peer.home}",
                       AWAY)
 
 

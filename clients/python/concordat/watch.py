@@ -52,7 +52,7 @@ class Cursor:
         self._write()  # a file that cannot be written is found before anything is handled
 
     def _read(self, path: str) -> None:
-        remedy = "name the file that a watch of this ledger wrote, or remove it to begin anew"
+        remedy = "name the file that a watch of this ledger wrote, or remove it to start over"
         try:
             found = read_json(path, remedy)
         except ProfileError as error:

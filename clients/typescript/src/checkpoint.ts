@@ -55,7 +55,7 @@ export function parseCheckpoint(text: string, ledgerId: string, where: string): 
     if (`${saved.ledger_id}`.toLowerCase() !== ledgerId) throw new Error("it is another ledger's");
     return { next, digest, filter: saved.filter };
   } catch (error) {
-    const remedy = "name another checkpoint, or remove it to begin anew";
+    const remedy = "name another checkpoint, or remove it to start over";
     throw new ProfileError(`${where}: no checkpoint of this ledger (${messageOf(error)})`, remedy);
   }
 }

@@ -117,8 +117,8 @@ const REFUSALS: Record<string, [typeof Refused, string]> = {
       "and watch again from an earlier position",
   ],
   OUTDATED: [Refused, "upgrade the nodes: their release cannot answer this"],
-  BAD_REQUEST: [Refused, "mend the call as the text says"],
-  MALFORMED: [Refused, "mend the call as the text says"],
+  BAD_REQUEST: [Refused, "fix the call as the message says"],
+  MALFORMED: [Refused, "fix the call as the message says"],
 };
 
 export function refusal(reason: string, what: string): Refused {

@@ -152,7 +152,7 @@ export class Link {
   async #checkSight(home: string, limit: Limit): Promise<void> {
     const { status } = Operator.method;
     if ((await only<StatusReply>(this.call(status, create(status.input), limit))).closedBooks) {
-      const text = `with closed books an officer reads this only at a node of ${home}`;
+      const text = `access control: an officer reads this only at a node of ${home}`;
       throw new Miss(text, { reason: AWAY });
     }
   }

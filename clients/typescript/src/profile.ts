@@ -27,7 +27,7 @@ export interface Profile {
   officers?: Record<string, string>;
 }
 
-const REMEDY = "mend the profile, or have `concordat party profile` write one";
+const REMEDY = "fix the profile, or have `concordat party profile` write one";
 
 const isText = (value: unknown) => typeof value === "string" && value !== "";
 const isKeys = (value: unknown) => isObject(value) && Object.values(value).every(isText);

@@ -51,7 +51,7 @@ function rejected(done: Done): Rejected | undefined {
   return new Rejected(
     done,
     `${contract} ${action} ${how} by clause ${clause}${text && `: ${text}`}`,
-    `this is recorded: mend the cause and use another id; ledger.explain(${position}) tells more`,
+    `this is recorded: fix the cause and use another id; ledger.explain(${position}) tells more`,
   );
 }
 
