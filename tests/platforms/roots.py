@@ -36,6 +36,7 @@ def bootstrap(release, folder, include=()):
         sources.append(f"deb {security} {suite}-security main")
     proxies = output("apt-config", "dump", "--no-empty", "Acquire::http", "Acquire::https")
     options = [f"--aptopt={line}" for line in proxies.splitlines()]
+    options.append('--aptopt=Acquire::Languages "none"')
     options += [f"--include={name}" for name in include]
     if os.path.isdir(LOCAL_CAS):
         options += [f'--setup-hook=mkdir -p "$1{LOCAL_CAS}"',
