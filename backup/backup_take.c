@@ -192,8 +192,8 @@ static err room_check(const struct copying *c, const struct taking *t, const str
     return room >= need + reserve
                ? err_ok()
                : err_fail(reterr, ERR_FULL,
-                          "%s has %llu MiB free, and the backup needs %llu%s: make room, or take "
-                          "another disk",
+                          "%s has %llu MiB free, and the backup needs %llu%s: free disk space, or "
+                          "use another disk",
                           t->folder, (unsigned long long)(room >> 20),
                           (unsigned long long)((need + reserve) >> 20),
                           shared ? ", with what the node on the same disk must keep" : "");

@@ -39,8 +39,8 @@ static err copy_file(const char *from, const char *to, struct copying *c, struct
     }
     if (!failed(e) && n < 0) {
         e = err_fail(reterr, ERR_IO,
-                     "%s: cannot be copied to %s: %s; look at the disk, and for room there", from,
-                     to, strerror(errno));
+                     "%s: cannot be copied to %s: %s; check the disk and its free space", from, to,
+                     strerror(errno));
     }
     for (size_t i = 0; i < 2; i++) {
         if (files[i] >= 0) {

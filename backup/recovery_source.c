@@ -281,7 +281,7 @@ static err entry_apply(struct survivor *s, struct logstore *log, uint64_t index,
         written = ledger_apply_finish(s->ledger) != NULL;
     }
     return written ? err_ok()
-                   : err_fail(reterr, ERR_IO, "%s: %s; look for room there", s->copy,
+                   : err_fail(reterr, ERR_IO, "%s: %s; check the free disk space there", s->copy,
                               ledger_failure(s->ledger));
 }
 

@@ -293,7 +293,8 @@ err desk_new(struct gateway *g, struct desk **ret, struct errtext *reterr)
         return s->registrar == NULL && s->manager_count == 0
                    ? err_ok()
                    : err_fail(reterr, ERR_INVALID,
-                              "`registrar` and `managers` need a desk: give `profile` and `desk`");
+                              "`registrar` and `managers` need the job runner: give `profile` and "
+                              "`desk`");
     }
     struct desk *d = mem_new(1, sizeof *d);
     d->gateway = g;

@@ -6,9 +6,9 @@
  * LOW refuses business requests, STOP governance too; reads and status go on, and so does
  * replication: what others have committed must be stored as long as it can be. The log is cut by
  * checkpoints, so space comes back; the eighth keeps a level from flapping. */
+#include "server/disk.h"
 #include "base/log.h"
 #include "base/require.h"
-#include "server/disk.h"
 #include "server/gossip.h"
 #include "server/members/handover.h"
 #include "server/parts.h"
@@ -65,8 +65,9 @@ bool disk_refuses(struct node *n, bool governance, struct refusal *ret)
     if (n->disks_short <= most) {
         return false;
     }
-    *ret = refusal_of(REASON_DISK_LOW, "too few of the voting nodes have room on their disks; "
-                                       "send the request again later");
+    *ret = refusal_of(
+        REASON_DISK_LOW,
+        "too few of the voting nodes have enough disk space; send the request again later");
     return true;
 }
 

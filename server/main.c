@@ -97,7 +97,7 @@ static int run(const char *path, enum deed deed, uint32_t level)
         log_error("%s", text.text);
         notify_status(text.text);
     } else if (deed == REMAKE) {
-        log_info("the state is made again; the node takes it when it runs");
+        log_info("the state is migrated; the node switches to it when it runs");
     } else if (deed != RUN) {
         printf("%s: %s\n", path, deed == CHECK ? "everything is in order" : text.text);
     }

@@ -421,7 +421,7 @@ static err send_parcel(struct books *b, struct parcel *p)
     TRY(e);
     TRY(submit_reply_decode(answer, &s->arena, &r, &s->why));
     if (r->outcome_count != body.event_count) {
-        return err_fail(&s->why, ERR_DENIED, "the ledger did not judge the request's events");
+        return err_fail(&s->why, ERR_DENIED, "the ledger did not evaluate the request's events");
     }
     for (size_t i = 0; i < r->outcome_count; i++) {
         take_outcome(b, &r->outcomes[i], p->of[i]);

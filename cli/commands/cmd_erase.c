@@ -22,7 +22,7 @@ err erase_position(const struct given *g, uint64_t *ret, struct errtext *reterr)
     int64_t position = 0;
     if (num_int_parse(bytes_text(g->arguments[0]), &position) != NUM_OK || position < 0) {
         return err_fail(reterr, ERR_INVALID,
-                        "'%s': the position of a record is expected; `concordat outcome` tells "
+                        "'%s': the position of a record is expected; `concordat outcome` shows "
                         "that of a request",
                         g->arguments[0]);
     }

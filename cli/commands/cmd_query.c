@@ -374,7 +374,7 @@ static err statement_begin(struct statement_walk *w)
     (void)reading_times(g, w->reading.zone, &q->from_time_ns, &q->until_time_ns);
     return q->until_time_ns == 0 || q->from_time_ns < q->until_time_ns
                ? err_ok()
-               : err_fail(&w->reading.s->why, ERR_INVALID, "--until lies before --since");
+               : err_fail(&w->reading.s->why, ERR_INVALID, "--until is before --since");
 }
 
 static int run_statement(const struct given *g)

@@ -127,7 +127,7 @@ static err show(struct session *s, uint64_t number, const struct reader *reader)
     struct difference difference;
     TRY(proposals_ask(s, &q, &r));
     if (r->proposal_count != 1) {
-        return err_fail(&s->why, ERR_INVALID, "the node did not tell the proposal");
+        return err_fail(&s->why, ERR_INVALID, "the node did not return the proposal");
     }
     const struct proposal_shown *p = &r->proposals[0];
     if (given_has(s->given, "text")) {

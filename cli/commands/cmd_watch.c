@@ -90,7 +90,7 @@ static void on_message(void *ctx, struct bytes message)
     if (!failed(w->e) && r->revision < w->revision) {
         w->e = err_fail(&w->s->why, ERR_DENIED,
                         "the watch came to a node of an older release, which knows no filters; "
-                        "go on with --from %llu",
+                        "resume with --from %llu",
                         (unsigned long long)w->next);
     }
     if (failed(w->e)) {

@@ -214,9 +214,9 @@ static err take_file(const struct genesis_file *f, const char *path, struct buf 
     TRY(keyfile_read_public(path, wire, reterr));
     TRY(genesis_sig_decode(buf_bytes(wire), &from, reterr));
     if (memcmp(from.ledger_id, f->id, sizeof f->id) != 0) {
-        return err_fail(reterr, ERR_CONFLICT,
-                        "it signs another founding document: who made it has signed an older one, "
-                        "or another one than you have");
+        return err_fail(
+            reterr, ERR_CONFLICT,
+            "it signs a different genesis: its signer has an older or different file than yours");
     }
     genesis_signing_input(f->id, input);
     for (uint32_t i = 0; i < from.count; i++) {

@@ -260,7 +260,7 @@ static err show_after(struct session *s, const struct submit_reply *sent, uint64
         .number = number, .has_position = number == 0, .position = sent->outcomes[0].position};
     TRY(proposals_ask(s, &q, &r));
     if (r->proposal_count != 1) {
-        return err_fail(&s->why, ERR_INVALID, "the node did not tell the proposal");
+        return err_fail(&s->why, ERR_INVALID, "the node did not return the proposal");
     }
     if (s->given->json) {
         json_t *j = show_reply_json(sent);

@@ -255,9 +255,7 @@ static bool on_answer(void *ctx, const struct sending_item *item, const struct c
         break;
     case CLIENT_UNKNOWN:
         e = err_fail(&why, ERR_TIMEOUT,
-                     "no node answers (%.300s); run the same command again: it goes on where it "
-                     "stopped",
-                     r->text);
+                     "no node answers (%.300s); run the same command again to resume", r->text);
         break;
     }
     keep_failure(im, e, &why);

@@ -184,8 +184,8 @@ int replaying_run(struct replaying *r)
     }
     if (err_is(e, ERR_CANCELLED)) {
         return complain(EXIT_UNKNOWN, "%s%s%s", r->why.text,
-                        r->temporary ? "; with --from DIR it would go on from there"
-                                     : "; run it again to go on, with --from ",
+                        r->temporary ? "; with --from DIR it would resume from there"
+                                     : "; run it again to resume, with --from ",
                         r->temporary ? "" : r->work);
     }
     return failed(e) ? complain_err(e, &r->why) : EXIT_DONE;

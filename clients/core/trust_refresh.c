@@ -67,7 +67,7 @@ static err found(struct learning *l)
     TRY(genesis_reply_decode(answer, &l->arena, &r, &l->why));
     genesis_ledger_id(r->genesis, id);
     if (memcmp(id, l->profile->ledger_id, sizeof id) != 0) {
-        return lie(l, err_fail(&l->why, ERR_DENIED, "its founding document is of another ledger"));
+        return lie(l, err_fail(&l->why, ERR_DENIED, "its genesis is of another ledger"));
     }
     TRY(genesis_decode(r->genesis, &l->arena, &g, &l->why));
     return ledger_charter_founded(g, id, &l->charter, &l->why);

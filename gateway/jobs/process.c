@@ -267,7 +267,7 @@ static void remove_folder(const char *path)
 {
     struct errtext why;
     if (failed(dir_remove(path, &why))) {
-        log_error("the desk leaves files behind: %s", why.text);
+        log_error("the job runner leaves files behind: %s", why.text);
     }
 }
 

@@ -249,8 +249,8 @@ static struct refusal of_others(const struct sight *s, const char *what)
         return refusal_of(REASON_OTHERS_DATA, "%s others; %s sees what %s", what, s->pass.party,
                           s->pass.kind == PASS_PERSON ? "concerns that party" : "was granted");
     }
-    return refusal_of(REASON_OTHERS_DATA, "%s no party of %s; the books of this ledger are closed",
-                      what, s->institution);
+    return refusal_of(REASON_OTHERS_DATA, "%s no party of %s; read access control is on", what,
+                      s->institution);
 }
 
 static bool sees_family(const struct asking *a, struct bytes family)

@@ -89,8 +89,9 @@ err install_restore(struct node *n, const struct logstore_recovered *r, struct e
     struct checkpoint_paths p = checkpoint_paths_of(n);
     uint64_t index = 0;
     TRY(work_restore(&p, r->first - 1, r->last, &index, reterr));
-    log_warn("the state was lost or damaged: this node goes on from its own checkpoint of entry "
-             "%" PRIu64 " and replays the log; what was there is in %s/state.damaged",
-             index, n->config.data);
+    log_warn(
+        "the state was lost or damaged: this node resumes from its own snapshot of entry %" PRIu64
+        " and replays the log; what was there is in %s/state.damaged",
+        index, n->config.data);
     return err_ok();
 }

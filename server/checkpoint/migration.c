@@ -103,8 +103,8 @@ static bool has_room(struct node *n)
     }
     if (!n->layout.said) {
         n->layout.said = true;
-        log_warn("the state stays in its older layout until there is room to make it again: "
-                 "%" PRIu64 " MiB, and %" PRIu64 " are free",
+        log_warn("the state stays in its older storage format until there is disk space to migrate "
+                 "it: %" PRIu64 " MiB, and %" PRIu64 " are free",
                  wanted >> 20, n->disk_free_bytes >> 20);
     }
     return false;

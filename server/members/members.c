@@ -219,7 +219,7 @@ static void follow_table(struct node *n)
     }
     for (size_t i = 0; i < count; i++) {
         if (members_find(n, before[i]) == NULL) {
-            log_info("node %llu takes no part any more", (unsigned long long)before[i]);
+            log_info("node %llu is no longer a member", (unsigned long long)before[i]);
             forget_peer(n, before[i]);
         }
     }

@@ -296,9 +296,9 @@ static void lend(struct node *n, const struct consensus_status *s)
 
 void tables_hopeless(void)
 {
-    log_warn("too few whom this node knows can help it; if it stays behind, give it the table that "
-             "`concordat node list --bootstrap` prints now, as 'bootstrap:' in its configuration, "
-             "and restart it");
+    log_warn("too few of the peers that this node knows can help it; if it stays behind, give it "
+             "the table that `concordat node list --bootstrap` prints now, as 'bootstrap:' in its "
+             "configuration, and restart it");
 }
 
 void tables_second(struct node *n)

@@ -63,8 +63,8 @@ void notify_start(void)
     }
     size_t size = strlen(path);
     if ((path[0] != '/' && path[0] != '@') || size >= sizeof m->to.sun_path) {
-        log_warn("NOTIFY_SOCKET is neither a path nor an abstract name (%s): nobody is told when "
-                 "this node is ready",
+        log_warn("NOTIFY_SOCKET is neither a path nor an abstract name (%s): systemd is not "
+                 "notified when this node is ready",
                  path);
         return;
     }

@@ -74,7 +74,7 @@ bool doubts_hold(struct node *n, struct bytes envelope, struct waiter w, struct 
 {
     struct doubts *held = &n->doubts;
     if (held->bytes + envelope.size > DOUBTS_BYTES_MAX) {
-        *refusal = refusal_of(REASON_BUSY, "too many requests wait to be judged again");
+        *refusal = refusal_of(REASON_BUSY, "too many requests are waiting for revalidation");
         return false;
     }
     struct doubt *d = mem_new(1, sizeof *d + envelope.size);

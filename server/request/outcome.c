@@ -89,7 +89,7 @@ static void wait_for_it(struct outcome *o)
     o->token = 0;
     if (loop_now_ns(n->loop) - o->since_ns > PATIENCE_NS) {
         struct refusal no = refusal_of(REASON_UNKNOWN_OUTCOME,
-                                       "the request is on its way and not recorded yet; ask again");
+                                       "the request is in flight and not recorded yet; retry");
         refuse(o, &no);
         return;
     }

@@ -135,7 +135,7 @@ static void request_checked(struct verify_job *job)
         struct refusal no = refusal_of(REASON_BAD_SIGNATURE, "a signature does not verify");
         submit_refuse(n, r, &no);
     } else if (n->role != CONSENSUS_LEADER) {
-        struct refusal no = refusal_of(REASON_NO_LEADER, "this node stopped leading; ask again");
+        struct refusal no = refusal_of(REASON_NO_LEADER, "this node lost leadership; retry");
         submit_refuse(n, r, &no);
     } else {
         enqueue(n, r);

@@ -126,10 +126,10 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
     }
     TRY(ledger_size_at(n->ledger, first, &size, reterr));
     if (n->heads.newest_size < size) {
-        *no = refusal_of(REASON_NOT_COSIGNED,
-                         "no checkpoint covers the newest charter yet, that of block %llu; ask "
-                         "again",
-                         (unsigned long long)first);
+        *no = refusal_of(
+            REASON_NOT_COSIGNED,
+            "no signed tree head covers the newest charter yet, that of block %llu; retry",
+            (unsigned long long)first);
         return err_ok();
     }
     buf_init(&known, POLICY_BYTES_MAX);

@@ -363,8 +363,8 @@ static err run_explain(struct decide *d, struct buf *reply, struct refusal *no,
     TRY(e);
     if (!may_see(d, &x)) {
         *no = refusal_of(REASON_OTHERS_DATA,
-                         "record %llu is told to clients of the institutions whose parties signed "
-                         "the request, or by the node of one's own institution",
+                         "record %llu is shown only to clients of the institutions whose parties "
+                         "signed the request, or by the node of one's own institution",
                          (unsigned long long)position);
         return err_ok();
     }

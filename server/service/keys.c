@@ -20,7 +20,8 @@ static void permit(const struct sight *who, void *request, struct refusal *no)
 {
     const struct keys_request *q = request;
     if (!sight_all(who) && !sight_owns(who, q->party)) {
-        *no = refusal_of(REASON_OTHERS_DATA, "keys are told to their party and its institution");
+        *no = refusal_of(REASON_OTHERS_DATA,
+                         "keys are shown only to their party and its institution");
     }
 }
 

@@ -21,8 +21,8 @@ QUERY_DECODE(get_policy_request)
 static struct refusal not_cosigned(const struct node *n, uint64_t size)
 {
     return refusal_of(REASON_NOT_COSIGNED,
-                      "the newest checkpoint that a majority of institutions has cosigned covers "
-                      "%llu records, not %llu; ask again",
+                      "the newest tree head that a majority of institutions has cosigned covers "
+                      "%llu records, not %llu; retry",
                       (unsigned long long)n->heads.newest_size, (unsigned long long)size);
 }
 

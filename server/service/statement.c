@@ -73,7 +73,7 @@ static err put_checkpoint(struct node *n, uint64_t size, struct page *page, stru
     err e = heads_store_find(n->kv, size, &head, reterr);
     if (err_is(e, ERR_NOT_FOUND) || (!failed(e) && head.size != size)) {
         *no = refusal_of(REASON_NOT_COSIGNED,
-                         "this node has no checkpoint of %llu records: ask again from the start",
+                         "this node has no signed tree head of %llu records: retry from the start",
                          (unsigned long long)size);
         e = err_ok();
     } else if (!failed(e)) {

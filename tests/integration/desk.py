@@ -148,7 +148,7 @@ def settings(town: Town) -> None:
     nodes = town.profile["nodes"]
     cases: list[tuple[dict[str, Any], str]] = [
         ({"pages": town.bench.lab.path("parties")}, "no index.html"),
-        ({"desk": "missing"}, "desk: "), ({"desk": "none"}, "need a desk"),
+        ({"desk": "missing"}, "desk: "), ({"desk": "none"}, "need the job runner"),
         ({"managers": "a, b"}, "a party's name"),
         ({"registrar": town.bench.lab.profile}, 'one key under "officers"')]
     cases.append(({"profile": changed()}, "everything is in order"))

@@ -238,7 +238,7 @@ def lose_state(bench, name, damage):
     else:
         shutil.rmtree(state)
     bench.start(name)
-    wait_said(bench, name, "goes on from its own checkpoint", 2 if damage else 1, 60)
+    wait_said(bench, name, "resumes from its own snapshot", 2 if damage else 1, 60)
     restart.level(bench, 120)
     check(True, f"{name} went on from its own checkpoint after its state was "
                 f"{'damaged' if damage else 'lost'}")
