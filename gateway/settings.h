@@ -1,5 +1,5 @@
 /* The gateway's configuration: a YAML file in the manner of the node's. A new key is a field here
- * and a row of KEYS in settings.c; the example, the manual page and the table of docs/GATEWAY.md
+ * and a row of KEYS in settings.c; the example, the manual page and the configuration reference
  * follow from that. */
 #ifndef GATEWAY_SETTINGS_H
 #define GATEWAY_SETTINGS_H

@@ -178,7 +178,8 @@ def configuration(build: Path) -> list[str]:
 def alarms() -> list[str]:
     days = [str(days) for days, _ in tables.expiry_steps() if days > 0]
     steps = f"under {', '.join(days[:-1])} or {days[-1]} days, or no time"
-    return ["# Alarms", prose("""
+    return [
+        "# Alarms", prose("""
         `concordat status` shows each active alarm with its remedy, with NODE and INSTITUTION filled
         in. Alarms are also exported as the [metric](metrics.md) `concordat_alarm`. See
         [monitoring](../how-to/operate/monitor.md) and
@@ -192,7 +193,8 @@ def metrics() -> list[str]:
     def labels(name: str) -> str:
         return next((text for prefix, text in LABELS.items() if name.startswith(prefix)), "")
 
-    return ["# Metrics", prose("""
+    return [
+        "# Metrics", prose("""
         With `metrics` [configured](configuration.md), a node serves `GET /metrics` in the
         Prometheus text format; see [monitoring](../how-to/operate/monitor.md). Names and labels are
         stable across releases, and label cardinality does not grow with use. Durations are in
@@ -203,7 +205,8 @@ def metrics() -> list[str]:
 
 
 def errors() -> list[str]:
-    return ["# Error codes", prose("""
+    return [
+        "# Error codes", prose("""
         A *refused* call records nothing. It ends with a gRPC status and the trailers
         `concordat-reason` and `concordat-retry`. The latter says whether the same request can
         succeed: `yes`, `later` (back off first) or `never`. The list can grow, so handle an unknown

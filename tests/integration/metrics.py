@@ -317,7 +317,7 @@ def main(bench, args):
         raise harness.Skip("prometheus is not installed (deploy/setup)")
     done = subprocess.run([sys.executable, os.path.join(MONITORING, "make_rules.py"), "--check"],
                           capture_output=True, text=True)
-    check(done.returncode == 0, f"the rules are those of server/monitor/alarm_list.h {done.stdout.strip()}")
+    check(done.returncode == 0, f"the alert rules are up to date {done.stdout.strip()}")
     done = tool("check", "rules", RULES)
     check(done.returncode == 0, f"promtool takes the rules: {done.stdout}{done.stderr}")
     if args.faults:

@@ -19,7 +19,7 @@ CLEAN = {
     "docs/A.md": "# A page\n\n[b](B.md#a-b-c), `ledger/y.c`, `ledger/*.c`, `data/log`, `[x](y)`\n",
     "docs/B.md": "## A `b`, c\n\n[a](A.md), [here](#a-b-c), [far](https://example.org/x)\n",
     "docs/glossary.md": "mend: fix\n",
-    "docs/W.md": "We recommend `mend\nit`. This is level 2.\n\n  ```\n\n  anew\n  ```\n\n    astray\n",
+    "docs/W.md": "Amend `mend\nit`. This is level 2.\n\n  ```\n\n  anew\n  ```\n\n    astray\n",
     "server/z.c": "int z;\n",
 }
 FAULTS = {
