@@ -22,7 +22,7 @@ static const char HELP[] =
     "  --key KEY         a public key that must have signed the request; may repeat\n"
     "  --outcome FILE    verify this outcome against the record (likewise --effects and\n"
     "                    --trace); needs --request, or --salt for a timer\n"
-    "  --salt HEX        salt of the request that scheduled the timer\n"
+    "  --salt HEX        the timer's salt (docs/reference/formats/records.md)\n"
     "  --from, --to      limit a statement by position or day (UTC); it must be\n"
     "                    complete in that range\n"
     "  --old CHECKPOINT  the older signed tree head, or a receipt that contains it\n"

@@ -188,7 +188,7 @@ static const struct option VERIFY_OPTIONS[] = {
     {"outcome", "FILE", "verify this outcome; needs --request, or --salt for a timer", false},
     {"effects", "FILE", "verify these effects", false},
     {"trace", "FILE", "verify this evaluation trace", false},
-    {"salt", "HEX", "salt of the request that scheduled the timer", false},
+    {"salt", "HEX", "the timer's salt (docs/reference/formats/records.md)", false},
     {NULL, NULL, NULL, false},
 };
 
