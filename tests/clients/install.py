@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Installs a client library as docs/CLIENTS.md says: `--tool pip` or `--tool npm`."""
+"""Installs a client library as its page in docs/reference says: `--tool pip` or `--tool npm`."""
 import json
 import os
 import shutil

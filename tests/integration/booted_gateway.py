@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 """The gateway under a real systemd, with the unit that is delivered: what it forbids is nothing
-that the desk needs. The registrar is made as docs/GATEWAY.md shows."""
+that the desk needs. The registrar is made as docs/how-to/operate/gateway.md shows."""
 import json
 import os
 import re

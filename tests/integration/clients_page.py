@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""docs/CLIENTS.md is true of the packages, installed as a user installs them, against a lab.
+"""Checks the docs of the client libraries against a lab, with packages installed as users do.
 
 The fenced examples of each language are one program, which must print what stands behind each `=>`.
 Each row of the table of wrong steps is taken in both languages.
@@ -29,6 +29,10 @@ sys.path.insert(0, CLIENTS)
 import python_package  # noqa: E402
 import typescript_package  # noqa: E402
 
+# In the order in which their examples build on each other.
+PAGES = ("reference/python.md", "reference/typescript.md", "reference/c.md",
+         "how-to/use/submit-exactly-once.md", "reference/clients.md",
+         "how-to/use/watch-the-ledger.md")
 PYTHON = "venv/bin/python"
 PAY = {"profile": "profile.json", "as": "pmo.roquefort", "timeout": 120,
        "contract": "transfer.roquefort", "event": "pay"}
@@ -125,28 +129,28 @@ def wrong_steps(bench):
     run(bench.cli, "keygen", "party", "stranger", "--out", "stranger.key")
     stranger = profile_with("stranger", parties={"pmo.roquefort": "stranger.key"})
     return {
-        "a certificate of another ledger": [
+        "certificate of another ledger": [
             (profile_with("foreign", cert="foreign/client.crt", key="foreign/client.key"), "")],
-        "a certificate that has expired": [
+        "expired certificate": [
             (profile_with("expired", cert=expired_certificate()), "expired")],
-        "a key that does not fit the certificate": [
+        "key does not match the certificate": [
             (profile_with("unfit", key="social/client/client.key"), "")],
-        "an authority that did not certify the nodes": [
+        "wrong CA": [
             (profile_with("authority", ca=["other/ca.crt"]), "")],
-        "a contract that is not deployed": [({"contract": "transfer.rocfort"}, "transfer.rocfort")],
-        "an event or argument that is unknown, missing or of another type": [
+        "contract not deployed": [({"contract": "transfer.rocfort"}, "transfer.rocfort")],
+        "unknown event; unknown, missing or mistyped argument": [
             ({"event": "pey"}, "pay"),
             ({"args": {"debtor": "ann", "kreditor": "bob", "amount": "1.00 EUR"}}, "creditor"),
             ({"args": {"debtor": "ann", "amount": "1.00 EUR"}}, "creditor"),
             ({"args": ARGS | {"debtor": True}}, "debtor"),
             ({"args": ARGS | {"amount": 1.5}}, "amount")],
-        "kWh where euros are due": [({"args": ARGS | {"amount": "12.50 kWh"}}, "kWh")],
+        "kWh where euros are expected": [({"args": ARGS | {"amount": "12.50 kWh"}}, "kWh")],
         "`not_after` has passed": [({"until": "2020-01-01T00:00:00Z"}, "")],
-        "a party or key that is not registered": [
+        "unregistered party or key": [
             (stranger, "UNKNOWN_KEY"), ({"as": "nobody"}, "nobody")],
-        "an id that was used for other content": [
+        "id reused for different content": [
             ({"id": "used", "args": ARGS | {"amount": "2.00 EUR"}}, "")],
-        "no majority of the nodes answers": [
+        "no quorum": [
             ({"prepared": 1}, ""), ({"id": "unknown", "timeout": 1}, "")],
     }
 
@@ -170,7 +174,7 @@ class Language:
 
 def table(page):
     """Step -> (exception, the words in backticks or bold that its remedy must hold)."""
-    rows = page.partition("| wrong step |")[2].partition("\n\n")[0].splitlines()[2:]
+    rows = page.partition("| Cause | Exception |")[2].partition("\n\n")[0].splitlines()[2:]
     cells = [row[2:-2].split(" | ") for row in rows]
     return {step: (name.strip("`"), re.split(r"`|\*\*", remedy)[1::2])
             for step, name, remedy in cells}
@@ -206,10 +210,12 @@ def errors(bench, page, languages):
 
 
 def main(bench, _args):
-    """Installs the wheel and the npm package, and does what docs/CLIENTS.md says."""
+    """Installs the wheel and the npm package, and does what the docs say."""
     if harness.sanitized(bench.build):
         raise harness.Skip("the page's command does not link a library with sanitizers")
-    page = read(os.path.join(harness.ROOT, "docs", "CLIENTS.md")).decode()
+    texts = [read(os.path.join(harness.ROOT, "docs", name)).decode() for name in PAGES]
+    check(all(re.search(r"(#|//|/\*) => ", text) for text in texts), "each page has examples")
+    page = "\n".join(texts)
     bench.build = os.path.abspath(bench.build)
     bench.up(3)
     for name in ("solar", "transfer"):

@@ -338,10 +338,10 @@ def endings(town: Town, stand_in: StandIn) -> None:
 
 
 def documented(gateway: Gateway) -> None:
-    with open(os.path.join(harness.ROOT, "docs", "GATEWAY.md"), encoding="utf-8") as f:
-        named = set(re.findall(r"`([a-z-]+)`", f.read().partition("## The desk")[2]))
+    with open(os.path.join(harness.ROOT, "docs", "reference", "job-api.md"), encoding="utf-8") as f:
+        named = set(re.findall(r"`([a-z-]+)`", f.read().partition("## Jobs")[2]))
     missing = set(gateway.ask("GET", "/profile.json").json()["desk"]) - named
-    check(not missing, f"docs/GATEWAY.md names each job {missing or ''}")
+    check(not missing, f"docs/reference/job-api.md names each job {missing or ''}")
 
 
 def main(bench: Any, _: Any) -> None:

@@ -32,7 +32,6 @@ DESK = {"desk": "ville/client/client"}
 APP = "https://app.example"
 BALANCE = "/concordat.v1.Query/Balance"
 JSON = {"content-type": "application/json"}
-PAGE = os.path.join(harness.ROOT, "docs", "GATEWAY.md")
 
 
 def curl(*words: str) -> str:

@@ -127,6 +127,9 @@ foreach name, call : {
   'stubs': [files('stubs.py'), []],
   'tiles': [files('tiles.py'), []],
   'timers': [files('timers.py'), []],
+  'tutorial_first_client': [files('tutorials.py'), ['--page', 'first-client']],
+  'tutorial_quickstart': [files('tutorials.py'), ['--page', 'quickstart']],
+  'tutorial_settle_a_month': [files('tutorials.py'), ['--page', 'settle-a-month']],
   'years': [files('years.py'), ['--rows', '500000', '--months', '12']],
   'compat': [files('compat.py'), []],
   'upgrade': [files('upgrade.py'), []], # builds the released commit first

@@ -1,7 +1,7 @@
 """What a bank checks in an order: pain.008.001.02 and .08, pain.001.001.03 and .09.
 
 A table of the elements in their order, as ISO's schemas have them and as far as SEPA lets a
-customer use them (docs/BANK.md names the sources), and the rules that no schema can state.
+customer use them (docs/reference/bank.md has the sources), and the rules that no schema can state.
 It shares nothing with the product's writer.
 """
 import datetime

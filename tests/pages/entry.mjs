@@ -18,7 +18,7 @@ async function keysOf(stage, party) {
   return keys.map(({ publicKey }) => `ed25519:${Buffer.from(publicKey).toString("base64")}`);
 }
 
-/** By the words of docs/PAGES.md. */
+/** By the words of docs/internals/web-ui.md. */
 function keyOfCode(stage, party, code) {
   const lines = ["concordat/code/v1", stage.profile.ledger_id, party];
   const text = `${[...lines, code.replaceAll("-", "").slice(0, 26)].join("\n")}\n`;

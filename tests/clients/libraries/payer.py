@@ -1,4 +1,4 @@
-"""Pays bills 0, 1, ... up to each number on standard input, as docs/CLIENTS.md advises.
+"""Pays bills 0, 1, ... up to each number on standard input, each exactly once.
 
 usage: payer.py PROFILE NAME JOURNAL WAY [MOMENT]
 
