@@ -7,14 +7,14 @@
 #include "proto/envelope.h"
 
 struct losses {
-    const struct survivor *from, *to;
+    const struct recovery_source *from, *to;
     struct arena blocks, answers; /* of one block, of one question */
     void *ctx;
-    void (*on_loss)(void *ctx, const struct loss *loss);
+    void (*on_loss)(void *ctx, const struct recovery_loss *loss);
 };
 
 /* The first answer that a ledger has for a request; NULL: none. */
-static err answer_of(struct losses *l, const struct survivor *s, const struct envelope *v,
+static err answer_of(struct losses *l, const struct recovery_source *s, const struct envelope *v,
                      const struct ledger_answer **ret, struct errtext *reterr)
 {
     struct ledger_request_id id = {.party = v->body.on_behalf};
@@ -43,7 +43,7 @@ static err envelope_weigh(struct losses *l, const struct block *b, struct bytes 
     if (has != NULL) {
         return err_ok();
     }
-    struct loss loss = {
+    struct recovery_loss loss = {
         .party = v->body.on_behalf,
         .height = b->height,
         .time_ns = b->time_ns,
@@ -71,13 +71,14 @@ static err block_weigh(struct losses *l, uint64_t height, struct buf *wire, stru
     return err_ok();
 }
 
-err losses_each(const struct survivor *from, const struct survivor *to, void *ctx,
-                void (*on_loss)(void *ctx, const struct loss *loss), struct errtext *reterr)
+err recovery_loss_each(const struct recovery_source *from, const struct recovery_source *to,
+                       void *ctx, void (*on_loss)(void *ctx, const struct recovery_loss *loss),
+                       struct errtext *reterr)
 {
     struct losses l = {.from = from, .to = to, .ctx = ctx, .on_loss = on_loss};
     uint64_t height = 0;
     struct buf wire;
-    TRY(survivor_fork(from, to, &height, reterr));
+    TRY(recovery_source_fork(from, to, &height, reterr));
     arena_init(&l.blocks, BLOCK_ARENA_MAX);
     arena_init(&l.answers, LEDGER_QUERY_ARENA_MAX + ENVELOPE_ARENA_MAX);
     buf_init(&wire, STORED_BLOCK_BYTES_MAX);

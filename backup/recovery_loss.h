@@ -4,7 +4,7 @@
 
 #include "backup/recovery_source.h"
 
-struct loss {
+struct recovery_loss {
     struct bytes party; /* on whose behalf; views last during the call */
     uint8_t request_id[16];
     uint64_t height, time_ns;      /* of its block */
@@ -15,8 +15,8 @@ struct loss {
 
 /* Calls on_loss for each request that `from` has recorded and `to` has not, in order. IO, CORRUPT.
  * Cost: reads the blocks in which they differ. */
-err losses_each(const struct survivor *from, const struct survivor *to, void *ctx,
-                void (*on_loss)(void *ctx, const struct loss *loss),
-                struct errtext *reterr) ERR_MUST_USE;
+err recovery_loss_each(const struct recovery_source *from, const struct recovery_source *to,
+                       void *ctx, void (*on_loss)(void *ctx, const struct recovery_loss *loss),
+                       struct errtext *reterr) ERR_MUST_USE;
 
 #endif

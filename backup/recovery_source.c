@@ -34,7 +34,7 @@ static bool is_there(const char *dir, const char *name)
 
 /* ---- the state ---- */
 
-static void state_close(struct survivor *s)
+static void state_close(struct recovery_source *s)
 {
     ledger_close(s->ledger);
     kv_close(s->kv);
@@ -43,7 +43,8 @@ static void state_close(struct survivor *s)
 }
 
 /* The database names its copy, which is gone when somebody reads this. */
-static err state_fail(const struct survivor *s, const char *from, err e, struct errtext *reterr)
+static err state_fail(const struct recovery_source *s, const char *from, err e,
+                      struct errtext *reterr)
 {
     const struct errtext why = *reterr;
     const size_t size = strlen(s->copy);
@@ -53,7 +54,7 @@ static err state_fail(const struct survivor *s, const char *from, err e, struct 
 }
 
 /* Opens the copy; without a genesis, by the one that it holds. */
-static err ledger_begin(struct survivor *s, struct bytes genesis, struct errtext *reterr)
+static err ledger_begin(struct recovery_source *s, struct bytes genesis, struct errtext *reterr)
 {
     struct kv_options options = {0};
     const struct ledger_options none = {0};
@@ -71,7 +72,8 @@ static err ledger_begin(struct survivor *s, struct bytes genesis, struct errtext
     return e;
 }
 
-static err state_open(struct survivor *s, const char *from, bool silent, struct errtext *reterr)
+static err state_open(struct recovery_source *s, const char *from, bool silent,
+                      struct errtext *reterr)
 {
     TRY(survivor_copy(from, s->copy, silent, reterr));
     err e = ledger_begin(s, bytes_of(NULL, 0), reterr);
@@ -79,7 +81,7 @@ static err state_open(struct survivor *s, const char *from, bool silent, struct 
 }
 
 /* A state that the log goes on from. */
-static err state_try(struct survivor *s, const char *name, uint64_t log_first, bool silent,
+static err state_try(struct recovery_source *s, const char *name, uint64_t log_first, bool silent,
                      struct errtext *reterr)
 {
     char path[SCRATCH_PATH_SIZE];
@@ -93,7 +95,7 @@ static err state_try(struct survivor *s, const char *name, uint64_t log_first, b
 }
 
 /* A backup that was taken before the first checkpoint has the log from its first entry alone. */
-static err state_begin(struct survivor *s, struct errtext *reterr)
+static err state_begin(struct recovery_source *s, struct errtext *reterr)
 {
     char path[SCRATCH_PATH_SIZE];
     struct buf genesis;
@@ -108,7 +110,8 @@ static err state_begin(struct survivor *s, struct errtext *reterr)
 }
 
 /* The state; if it is lost or damaged, the newest checkpoint that opens, as a node would. */
-static err state_find(struct survivor *s, uint64_t log_first, bool silent, struct errtext *reterr)
+static err state_find(struct recovery_source *s, uint64_t log_first, bool silent,
+                      struct errtext *reterr)
 {
     const struct fileops files = fileops_reading();
     struct tree_names names = {0};
@@ -138,10 +141,10 @@ static err state_find(struct survivor *s, uint64_t log_first, bool silent, struc
 /* ---- heads ---- */
 
 /* The newest cosigned head that is kept beside a state: by a node, or in a backup. */
-static err head_beside(const struct survivor *s, struct buf *note, struct errtext *reterr)
+static err head_beside(const struct recovery_source *s, struct buf *note, struct errtext *reterr)
 {
     uint64_t size = 0;
-    if (s->kind == SURVIVOR_DATA) {
+    if (s->kind == RECOVERY_SOURCE_DATA) {
         return source_cosigned_read(s->dir, note, &size, reterr);
     }
     struct source *kept = NULL;
@@ -158,7 +161,7 @@ static err head_beside(const struct survivor *s, struct buf *note, struct errtex
 }
 
 /* The newest head that the state keeps: its note, or an empty one. */
-static err state_head(struct survivor *s, struct buf *note, struct errtext *reterr)
+static err state_head(struct recovery_source *s, struct buf *note, struct errtext *reterr)
 {
     uint64_t low = 0;
     uint64_t high = s->head.position + 1;
@@ -184,7 +187,8 @@ static err state_head(struct survivor *s, struct buf *note, struct errtext *rete
 }
 
 /* One doubt more about a source that can be read. */
-__attribute__((format(printf, 2, 3))) static void doubt(struct survivor *s, const char *fmt, ...)
+__attribute__((format(printf, 2, 3))) static void doubt(struct recovery_source *s, const char *fmt,
+                                                        ...)
 {
     const size_t size = strlen(s->why.text);
     va_list args;
@@ -195,8 +199,8 @@ __attribute__((format(printf, 2, 3))) static void doubt(struct survivor *s, cons
     va_end(args);
 }
 
-static err root_check(struct survivor *s, uint64_t size, const uint8_t root[32], const char *who,
-                      struct errtext *reterr)
+static err root_check(struct recovery_source *s, uint64_t size, const uint8_t root[32],
+                      const char *who, struct errtext *reterr)
 {
     struct merkle_hash own;
     if (size > s->head.position) {
@@ -215,11 +219,11 @@ static err root_check(struct survivor *s, uint64_t size, const uint8_t root[32],
 }
 
 /* The newest cosigned head that this disk shows, wherever it stands; empty: none. */
-static err newest_head(struct survivor *s, struct buf *ret, struct errtext *reterr)
+static err newest_head(struct recovery_source *s, struct buf *ret, struct errtext *reterr)
 {
     struct buf stored;
     uint64_t sizes[2] = {0, 0};
-    TRY(s->kind == SURVIVOR_STATE ? err_ok() : head_beside(s, ret, reterr));
+    TRY(s->kind == RECOVERY_SOURCE_STATE ? err_ok() : head_beside(s, ret, reterr));
     buf_init(&stored, NOTE_BYTES_MAX);
     err e = state_head(s, &stored, reterr);
     if (!failed(e) && head_size(buf_bytes(&stored), &sizes[1]) &&
@@ -232,7 +236,7 @@ static err newest_head(struct survivor *s, struct buf *ret, struct errtext *rete
 }
 
 /* What was cosigned, and what this node had signed, so applied, before it ended. */
-static err heads_weigh(struct survivor *s, struct errtext *reterr)
+static err heads_weigh(struct recovery_source *s, struct errtext *reterr)
 {
     struct source_signed mark = {0};
     struct checkpoint head = {0};
@@ -260,8 +264,8 @@ static err heads_weigh(struct survivor *s, struct errtext *reterr)
 
 /* ---- the log ---- */
 
-static err entry_apply(struct survivor *s, struct logstore *log, uint64_t index, struct buf *data,
-                       struct errtext *reterr)
+static err entry_apply(struct recovery_source *s, struct logstore *log, uint64_t index,
+                       struct buf *data, struct errtext *reterr)
 {
     struct logstore_info info;
     struct errtext why;
@@ -285,7 +289,7 @@ static err entry_apply(struct survivor *s, struct logstore *log, uint64_t index,
                               ledger_failure(s->ledger));
 }
 
-static err log_apply(struct survivor *s, struct logstore *log, uint64_t last, bool silent,
+static err log_apply(struct recovery_source *s, struct logstore *log, uint64_t last, bool silent,
                      struct errtext *reterr)
 {
     const uint64_t from = ledger_applied_index(s->ledger);
@@ -305,7 +309,7 @@ static err log_apply(struct survivor *s, struct logstore *log, uint64_t last, bo
 }
 
 /* What is damaged in the middle of the log hides all behind it; the state may be whole. */
-static err without_log(struct survivor *s, bool silent, struct errtext *reterr)
+static err without_log(struct recovery_source *s, bool silent, struct errtext *reterr)
 {
     const struct errtext why = *reterr;
     TRY(state_find(s, 0, silent, reterr));
@@ -314,7 +318,7 @@ static err without_log(struct survivor *s, bool silent, struct errtext *reterr)
     return err_ok();
 }
 
-static err data_open(struct survivor *s, bool silent, struct errtext *reterr)
+static err data_open(struct recovery_source *s, bool silent, struct errtext *reterr)
 {
     char path[SCRATCH_PATH_SIZE];
     const struct logstore_options options = {.files = fileops_reading(), .no_thread = true};
@@ -350,7 +354,8 @@ static void on_block(void *ctx, const struct ledger_head *head)
 }
 
 /* The state that the blocks of s->source give, which are audited so. */
-static err source_compute(struct survivor *s, const char *work, bool silent, struct errtext *reterr)
+static err source_compute(struct recovery_source *s, const char *work, bool silent,
+                          struct errtext *reterr)
 {
     struct progress progress;
     struct finding finding = {.kind = FINDING_NONE};
@@ -371,7 +376,7 @@ static err source_compute(struct survivor *s, const char *work, bool silent, str
     return err_ok();
 }
 
-static err export_open(struct survivor *s, bool silent, struct errtext *reterr)
+static err export_open(struct recovery_source *s, bool silent, struct errtext *reterr)
 {
     TRY(source_directory(s->dir, &s->source, reterr));
     TRY(source_compute(s, s->copy, silent, reterr));
@@ -380,7 +385,8 @@ static err export_open(struct survivor *s, bool silent, struct errtext *reterr)
     return err_ok();
 }
 
-err survivor_compute(struct survivor *s, const char *scratch, bool silent, struct errtext *reterr)
+err recovery_source_compute(struct recovery_source *s, const char *scratch, bool silent,
+                            struct errtext *reterr)
 {
     char blocks[SCRATCH_PATH_SIZE];
     char work[SCRATCH_PATH_SIZE];
@@ -399,24 +405,24 @@ err survivor_compute(struct survivor *s, const char *scratch, bool silent, struc
 
 /* ---- all ---- */
 
-static err open_any(struct survivor *s, bool silent, struct errtext *reterr)
+static err open_any(struct recovery_source *s, bool silent, struct errtext *reterr)
 {
     char backup[BACKUP_PATH_MAX];
     if (is_there(s->dir, "blocks")) {
-        s->kind = SURVIVOR_EXPORT;
+        s->kind = RECOVERY_SOURCE_EXPORT;
         return export_open(s, silent, reterr);
     }
     if (!failed(backups_newest(s->name, backup, NULL))) {
-        s->kind = SURVIVOR_BACKUP;
+        s->kind = RECOVERY_SOURCE_BACKUP;
         snprintf(s->dir, sizeof(s->dir), "%s", backup);
         TRY(backup_plain_check(backup, reterr));
         TRY(data_open(s, silent, reterr));
     } else if (is_there(s->dir, "log")) {
-        s->kind = SURVIVOR_DATA;
+        s->kind = RECOVERY_SOURCE_DATA;
         TRY(data_open(s, silent, reterr));
     } else if (is_there(s->dir, "CURRENT") || is_there(s->dir, "state/CURRENT")) {
         char path[SCRATCH_PATH_SIZE];
-        s->kind = SURVIVOR_STATE;
+        s->kind = RECOVERY_SOURCE_STATE;
         TRY(scratch_join(path, s->dir, is_there(s->dir, "CURRENT") ? "." : "state", reterr));
         TRY(state_open(s, path, silent, reterr));
         s->applied = ledger_head(s->ledger).position;
@@ -429,11 +435,11 @@ static err open_any(struct survivor *s, bool silent, struct errtext *reterr)
     return heads_weigh(s, reterr);
 }
 
-void survivor_open(struct survivor *s, const char *name, const char *scratch, size_t number,
-                   bool silent)
+void recovery_source_open(struct recovery_source *s, const char *name, const char *scratch,
+                          size_t number, bool silent)
 {
     struct errtext why = {""};
-    *s = (struct survivor){.name = name};
+    *s = (struct recovery_source){.name = name};
     snprintf(s->dir, sizeof(s->dir), "%s", name);
     snprintf(s->copy, sizeof(s->copy), "%.4000s/%zu", scratch, number);
     err e = open_any(s, silent, &why);
@@ -444,7 +450,7 @@ void survivor_open(struct survivor *s, const char *name, const char *scratch, si
     }
 }
 
-void survivor_close(struct survivor *s)
+void recovery_source_close(struct recovery_source *s)
 {
     if (s->replay != NULL) {
         replay_close(s->replay);
@@ -454,13 +460,13 @@ void survivor_close(struct survivor *s)
     if (s->source != NULL) {
         s->source->close(s->source);
     }
-    *s = (struct survivor){0};
+    *s = (struct recovery_source){0};
 }
 
 /* ---- comparing ---- */
 
-static err same_block(const struct survivor *a, const struct survivor *b, uint64_t height,
-                      bool *ret, struct errtext *reterr)
+static err same_block(const struct recovery_source *a, const struct recovery_source *b,
+                      uint64_t height, bool *ret, struct errtext *reterr)
 {
     struct buf one;
     struct buf other;
@@ -475,8 +481,8 @@ static err same_block(const struct survivor *a, const struct survivor *b, uint64
 }
 
 /* A block names the one before it, so what is the same at one height is the same below. */
-err survivor_fork(const struct survivor *a, const struct survivor *b, uint64_t *ret,
-                  struct errtext *reterr)
+err recovery_source_fork(const struct recovery_source *a, const struct recovery_source *b,
+                         uint64_t *ret, struct errtext *reterr)
 {
     uint64_t same = 0;
     uint64_t other = (a->head.height < b->head.height ? a->head.height : b->head.height) + 1;
@@ -492,8 +498,8 @@ err survivor_fork(const struct survivor *a, const struct survivor *b, uint64_t *
     return err_ok();
 }
 
-err survivor_size_at(const struct survivor *s, uint64_t height, uint64_t *ret,
-                     struct errtext *reterr)
+err recovery_source_size_at(const struct recovery_source *s, uint64_t height, uint64_t *ret,
+                            struct errtext *reterr)
 {
     uint64_t low = 0;
     uint64_t high = s->head.position;
@@ -516,8 +522,8 @@ err survivor_size_at(const struct survivor *s, uint64_t height, uint64_t *ret,
     return e;
 }
 
-err survivor_further(const struct survivor *a, const struct survivor *b, bool *ret,
-                     struct errtext *reterr)
+err recovery_source_further(const struct recovery_source *a, const struct recovery_source *b,
+                            bool *ret, struct errtext *reterr)
 {
     uint64_t fork = 0;
     const uint32_t epochs[] = {ledger_epoch(a->ledger).number, ledger_epoch(b->ledger).number};
@@ -529,7 +535,7 @@ err survivor_further(const struct survivor *a, const struct survivor *b, bool *r
         *ret = a->term > b->term || (a->term == b->term && a->index > b->index);
         return err_ok();
     }
-    TRY(survivor_fork(a, b, &fork, reterr));
+    TRY(recovery_source_fork(a, b, &fork, reterr));
     if (fork < a->head.height && fork < b->head.height) {
         *ret = !a->has_log; /* the other one's last blocks were never committed */
         return err_ok();
@@ -538,14 +544,14 @@ err survivor_further(const struct survivor *a, const struct survivor *b, bool *r
     return err_ok();
 }
 
-err survivor_furthest(const struct survivor sources[], size_t count, const struct survivor **ret,
-                      struct errtext *reterr)
+err recovery_source_furthest(const struct recovery_source sources[], size_t count,
+                             const struct recovery_source **ret, struct errtext *reterr)
 {
-    const struct survivor *best = NULL;
+    const struct recovery_source *best = NULL;
     for (size_t i = 0; i < count; i++) {
         bool further = sources[i].readable;
         if (further && best != NULL) {
-            TRY(survivor_further(&sources[i], best, &further, reterr));
+            TRY(recovery_source_further(&sources[i], best, &further, reterr));
         }
         best = further ? &sources[i] : best;
     }

@@ -15,11 +15,16 @@
 #include "storage/kv.h"
 #include "storage/tempdir.h"
 
-enum survivor_kind { SURVIVOR_DATA, SURVIVOR_STATE, SURVIVOR_EXPORT, SURVIVOR_BACKUP };
+enum recovery_source_kind {
+    RECOVERY_SOURCE_DATA,
+    RECOVERY_SOURCE_STATE,
+    RECOVERY_SOURCE_EXPORT,
+    RECOVERY_SOURCE_BACKUP
+};
 
-struct survivor {
+struct recovery_source {
     const char *name; /* as given; the caller's */
-    enum survivor_kind kind;
+    enum recovery_source_kind kind;
     char dir[SCRATCH_PATH_SIZE]; /* where it is: of several backups the newest */
     bool readable;               /* false: why says place, cause and remedy, and failure its kind */
     err failure;
@@ -39,35 +44,36 @@ struct survivor {
 
 /* Opens a source into an all-zero struct, with its copy in scratch/NUMBER. Whatever is wrong with
  * the source itself is told by `readable`. silent: no progress on standard error. */
-void survivor_open(struct survivor *s, const char *name, const char *scratch, size_t number,
-                   bool silent);
+void recovery_source_open(struct recovery_source *s, const char *name, const char *scratch,
+                          size_t number, bool silent);
 
 /* Exchanges the copy of a state, for which nobody but the source vouches, by one that is computed
  * from its genesis and its blocks, in another folder of scratch. Of an exported directory that is
  * done already. CORRUPT: something is wrong with it; IO, FULL. */
-err survivor_compute(struct survivor *s, const char *scratch, bool silent,
-                     struct errtext *reterr) ERR_MUST_USE;
+err recovery_source_compute(struct recovery_source *s, const char *scratch, bool silent,
+                            struct errtext *reterr) ERR_MUST_USE;
 
 /* Frees everything but the copy; accepts an all-zero struct. */
-void survivor_close(struct survivor *s);
+void recovery_source_close(struct recovery_source *s);
 
 /* The height up to which both have the same blocks. IO, CORRUPT. */
-err survivor_fork(const struct survivor *a, const struct survivor *b, uint64_t *ret,
-                  struct errtext *reterr) ERR_MUST_USE;
+err recovery_source_fork(const struct recovery_source *a, const struct recovery_source *b,
+                         uint64_t *ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* How many records there are up to a height that it has. IO, CORRUPT. */
-err survivor_size_at(const struct survivor *s, uint64_t height, uint64_t *ret,
-                     struct errtext *reterr) ERR_MUST_USE;
+err recovery_source_size_at(const struct recovery_source *s, uint64_t height, uint64_t *ret,
+                            struct errtext *reterr) ERR_MUST_USE;
 
 /* Does `a` reach further than `b`? After a recovery everything does. Between logs the last entry
  * decides, first by term: so the choice has everything that was acknowledged, if any of them has
  * it. What has no log holds committed blocks alone, and is compared block by block. IO, CORRUPT. */
-err survivor_further(const struct survivor *a, const struct survivor *b, bool *ret,
-                     struct errtext *reterr) ERR_MUST_USE;
+err recovery_source_further(const struct recovery_source *a, const struct recovery_source *b,
+                            bool *ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* The readable one that reaches furthest, of sources of one ledger; NULL: there is none. A recovery
  * goes on from it. IO, CORRUPT. */
-err survivor_furthest(const struct survivor sources[], size_t count, const struct survivor **ret,
-                      struct errtext *reterr) ERR_MUST_USE;
+err recovery_source_furthest(const struct recovery_source sources[], size_t count,
+                             const struct recovery_source **ret,
+                             struct errtext *reterr) ERR_MUST_USE;
 
 #endif

@@ -11,7 +11,7 @@
 
 static void on_beat(struct loop_timer *timer)
 {
-    answer_beat(timer->ctx);
+    response_beat(timer->ctx);
 }
 
 struct call *call_new(struct gateway *g, struct web_exchange *x)
@@ -25,12 +25,12 @@ struct call *call_new(struct gateway *g, struct web_exchange *x)
 
 void call_free(struct call *c)
 {
-    uplink_give_up(c->upstream);
+    upstream_give_up(c->upstream);
     watch_free(c->watch);
-    desk_leave(c->task);
+    job_queue_leave(c->task);
     loop_timer_stop(c->gateway->loop, &c->beat);
     if (c->caller != NULL) {
-        caller_leave(c->caller, c->form != CALL_UNARY);
+        rate_limit_leave(c->caller, c->form != CALL_UNARY);
     }
     if (c->counted) {
         LIST_REMOVE(c, link);
@@ -50,25 +50,25 @@ err call_ask(struct call *c, struct grpc_client_request request, bool patient)
     }
     request.timeout_ns = c->deadline_ns == 0 ? 0 : c->deadline_ns - now_ns;
     request.metadata = c->session != NULL ? metadata : NULL;
-    return uplink_call(c->uplink, &request, patient, &c->upstream);
+    return upstream_call(c->uplink, &request, patient, &c->upstream);
 }
 
 void call_end_unsent(struct call *c, err e)
 {
     if (err_is(e, ERR_TIMEOUT)) {
-        answer_fail(c, GRPC_DEADLINE_EXCEEDED, "the deadline has passed");
+        response_fail(c, GRPC_DEADLINE_EXCEEDED, "the deadline has passed");
     } else if (err_is(e, ERR_LIMIT)) {
-        answer_refuse(c, 413, REASON_TOO_LARGE, "the message is over 4 MiB; send less at once");
+        response_refuse(c, 413, REASON_TOO_LARGE, "the message is over 4 MiB; send less at once");
     } else {
-        answer_refuse(c, 0, REASON_BUSY,
-                      "too many calls are under way here; try later, or another gateway");
+        response_refuse(c, 0, REASON_BUSY,
+                        "too many calls are under way here; try later, or another gateway");
     }
 }
 
 void call_end_draining(struct call *c)
 {
     if (!c->ended) {
-        answer_refuse(c, 0, REASON_DRAINING, "this gateway is stopping; ask another one");
+        response_refuse(c, 0, REASON_DRAINING, "this gateway is stopping; ask another one");
     }
 }
 
@@ -94,9 +94,9 @@ static void note_session(const struct call *c, struct bytes reply)
     arena_init(&a, SESSION_ARENA_MAX);
     if (!failed(open_reply_decode(reply, &a, &r, NULL))) {
         const uint64_t lasts_ms = r->lasts_ms < UINT32_MAX ? r->lasts_ms : UINT32_MAX;
-        callers_note_session(&c->gateway->callers, r->session,
-                             (struct caller_session){c->party, c->auditor},
-                             loop_now_ns(c->gateway->loop) + lasts_ms * NS_PER_MS);
+        rate_limit_note_session(&c->gateway->callers, r->session,
+                                (struct rate_limit_session){c->party, c->auditor},
+                                loop_now_ns(c->gateway->loop) + lasts_ms * NS_PER_MS);
     }
     arena_done(&a);
 }
@@ -110,15 +110,15 @@ static void on_end(void *ctx, const struct grpc_result *result)
     if (c->party != NULL && result->status == GRPC_OK) {
         note_session(c, result->message);
     }
-    answer_result(c, result);
+    response_result(c, result);
 }
 
 /* Of a stream that has no position to go on from. */
 static void on_message(void *ctx, struct grpc_client_call *grpc, struct bytes message)
 {
     struct call *c = ctx;
-    if (!answer_message(c, message, "")) {
-        answer_fail(c, GRPC_RESOURCE_EXHAUSTED, "you read too slowly; ask again");
+    if (!response_message(c, message, "")) {
+        response_fail(c, GRPC_RESOURCE_EXHAUSTED, "you read too slowly; ask again");
     }
 }
 
@@ -157,11 +157,11 @@ static void on_health(void *ctx, const struct grpc_result *result)
     struct call *c = ctx;
     c->upstream = NULL;
     if (result->from_server && result->status != GRPC_UNAVAILABLE) {
-        answer_page(c, bytes_text("{\"status\":\"serving\"}\n"));
+        response_page(c, bytes_text("{\"status\":\"serving\"}\n"));
     } else {
         struct grpc_result away = *result;
         away.status = GRPC_UNAVAILABLE;
-        answer_result(c, &away);
+        response_result(c, &away);
     }
 }
 

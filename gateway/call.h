@@ -21,13 +21,13 @@ struct call {
     const char *origin;    /* that CORS allows; NULL: none */
     const char *allow;     /* the methods of HTTP that its path takes */
     struct caller *caller; /* once it is admitted; NULL: a token has no limits */
-    struct uplink *uplink;
+    struct upstream *uplink;
     const struct settings_token *token; /* that it bears, or NULL */
-    struct desk_task *task;
+    struct job_queue_task *task;
     char *session;        /* owned; NULL: none */
     char *party;          /* owned: who opens a session with this call */
     uint64_t deadline_ns; /* 0: none */
-    struct uplink_call *upstream;
+    struct upstream_call *upstream;
     struct watch *watch; /* owned; of Ledger.Watch */
     struct loop_timer beat;
     bool auditor; /* the kind of session that it opens */

@@ -52,7 +52,7 @@ static err make_own_tls(const struct settings *s, struct tls_ctx **ret, struct e
 
 /* token: NULL for those who have none. */
 static err make_uplink(const struct gateway *g, struct bytes authority,
-                       const struct settings_token *token, struct uplink **ret,
+                       const struct settings_token *token, struct upstream **ret,
                        struct errtext *reterr)
 {
     const struct settings *s = g->settings;
@@ -67,10 +67,10 @@ static err make_uplink(const struct gateway *g, struct bytes authority,
     if (token == NULL) {
         const err e = make_tls(tls, NULL, NULL, &o.tls, reterr);
         TRY(failed(e) ? err_wrapf(reterr, e, "%s", s->authority) : e);
-        *ret = uplink_new(&o, "without a certificate", UPLINK_CHANNELS_OF_NONE);
+        *ret = upstream_new(&o, "without a certificate", UPLINK_CHANNELS_OF_NONE);
     } else {
         TRY(make_tls(tls, token->certificate, token->private_key, &o.tls, reterr));
-        *ret = uplink_new(&o, token->certificate, UPLINK_CHANNELS_MAX);
+        *ret = upstream_new(&o, token->certificate, UPLINK_CHANNELS_MAX);
     }
     tls_ctx_free(o.tls);
     return err_ok();
@@ -136,7 +136,7 @@ static err make_uplinks(struct gateway *g, struct bytes authority, struct errtex
 static void on_sweep(struct loop_timer *timer)
 {
     struct gateway *g = timer->ctx;
-    callers_sweep(&g->callers, loop_now_ns(g->loop));
+    rate_limit_sweep(&g->callers, loop_now_ns(g->loop));
 }
 
 static err open_pages(struct gateway *g, struct errtext *reterr)
@@ -145,12 +145,12 @@ static err open_pages(struct gateway *g, struct errtext *reterr)
     buf_init(&g->public_profile, SITE_FILE_BYTES_MAX);
     TRY(network_read(g->settings, &g->network, reterr));
     network_put_policy(&g->network, &g->policy);
-    TRY(desk_new(g, &g->desk, reterr));
+    TRY(job_queue_new(g, &g->desk, reterr));
     if (g->network.profile != NULL) {
         json_t *jobs = json_array();
-        for (size_t i = 0; jobs_at(i) != NULL; i++) {
-            if (desk_offers(g->desk, jobs_at(i))) {
-                json_array_append_new(jobs, json_string(jobs_at(i)->name));
+        for (size_t i = 0; job_table_at(i) != NULL; i++) {
+            if (job_queue_offers(g->desk, job_table_at(i))) {
+                json_array_append_new(jobs, json_string(job_table_at(i)->name));
             }
         }
         network_put_public(&g->network, jobs, &g->public_profile);
@@ -162,9 +162,10 @@ err gateway_open(struct gateway *g, const struct settings *settings, struct errt
 {
     struct buf authority;
     *g = (struct gateway){.settings = settings};
-    callers_init(&g->callers,
-                 (struct caller_limits){settings->person_calls_per_s, settings->person_streams},
-                 (struct caller_limits){settings->address_calls_per_s, settings->address_streams});
+    rate_limit_init(
+        &g->callers,
+        (struct rate_limit_options){settings->person_calls_per_s, settings->person_streams},
+        (struct rate_limit_options){settings->address_calls_per_s, settings->address_streams});
     loop_timer_init(&g->sweep, on_sweep, g);
     TRY(loop_new(&g->loop, reterr));
     TRY(pool_new(g->loop, 1, LISTENER_BACKLOG, &g->pool, reterr));
@@ -270,7 +271,7 @@ err gateway_run(struct gateway *g, struct errtext *reterr)
                                   .stall_ns = s->stall_s * NS_PER_S};
     TRY(web_new(&o, &g->web, reterr));
     if (g->desk != NULL) {
-        work_sweep();
+        job_process_sweep();
     }
     for (size_t i = 0; i < sizeof SIGNALS / sizeof *SIGNALS; i++) {
         g->signals[i] = loop_signal_new(g->loop, SIGNALS[i], on_signal, g);
@@ -289,15 +290,15 @@ err gateway_run(struct gateway *g, struct errtext *reterr)
 void gateway_close(struct gateway *g)
 {
     web_free(g->web);
-    desk_free(g->desk);
-    uplink_free(g->strangers);
+    job_queue_free(g->desk);
+    upstream_free(g->strangers);
     for (size_t i = 0; i < SETTINGS_LIST_MAX; i++) {
-        uplink_free(g->tokens[i].uplink);
+        upstream_free(g->tokens[i].uplink);
     }
     for (size_t i = 0; i < sizeof g->signals / sizeof *g->signals; i++) {
         loop_signal_free(g->signals[i]);
     }
-    callers_done(&g->callers);
+    rate_limit_done(&g->callers);
     site_free(g->site);
     network_done(&g->network);
     buf_done(&g->policy);

@@ -21,7 +21,7 @@
 
 struct gateway_token {
     uint8_t hash[SHA256_SIZE];
-    struct uplink *uplink;
+    struct upstream *uplink;
 };
 
 struct gateway {
@@ -34,10 +34,10 @@ struct gateway {
     struct network network;
     struct buf policy;         /* of the pages: a text */
     struct buf public_profile; /* empty: there is none */
-    struct desk *desk;         /* NULL: there is none */
-    struct uplink *strangers;
+    struct job_queue *desk;    /* NULL: there is none */
+    struct upstream *strangers;
     struct gateway_token tokens[SETTINGS_LIST_MAX];
-    struct callers callers;
+    struct rate_limit callers;
     LIST_HEAD(, call) streams;
     size_t stream_count;
     size_t ahead_bytes; /* of all watches */

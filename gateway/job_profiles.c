@@ -11,7 +11,7 @@
 enum { ARENA_BYTES_MAX = 1 << 20, AUTHORITIES_MAX = 32 };
 
 /* beside: the file to whose folder the path is relative; "": the working directory. */
-static json_t *absolute(const struct rights *r, const char *beside, const char *path)
+static json_t *absolute(const struct job_profiles *r, const char *beside, const char *path)
 {
     const char *slash = strrchr(beside, '/');
     if (path[0] == '/') {
@@ -22,7 +22,7 @@ static json_t *absolute(const struct rights *r, const char *beside, const char *
 }
 
 /* Takes the path. */
-static err usable(struct rights *r, json_t *path, int mode, const char **ret,
+static err usable(struct job_profiles *r, json_t *path, int mode, const char **ret,
                   struct errtext *reterr)
 {
     if (path == NULL || json_string_length(path) >= PATH_MAX) {
@@ -35,7 +35,7 @@ static err usable(struct rights *r, json_t *path, int mode, const char **ret,
                                    : err_fail(reterr, ERR_IO, "%s: %s", *ret, strerror(errno));
 }
 
-static err take_authorities(struct rights *r, struct errtext *reterr)
+static err take_authorities(struct job_profiles *r, struct errtext *reterr)
 {
     const json_t *named = json_object_get(r->network->profile, "ca");
     const char *path = "";
@@ -53,7 +53,7 @@ static err take_authorities(struct rights *r, struct errtext *reterr)
     return err_ok();
 }
 
-static err take_officer(struct rights *r, json_t *profile, struct errtext *reterr)
+static err take_officer(struct job_profiles *r, json_t *profile, struct errtext *reterr)
 {
     json_t *officers = json_object_get(profile, "officers");
     void *first = json_object_iter(officers);
@@ -75,7 +75,7 @@ static err take_officer(struct rights *r, json_t *profile, struct errtext *reter
     return usable(r, absolute(r, r->registrar, key), R_OK, &key, reterr);
 }
 
-static err take_registrar(struct rights *r, struct errtext *reterr)
+static err take_registrar(struct job_profiles *r, struct errtext *reterr)
 {
     json_t *profile = NULL;
     TRY(usable(r, absolute(r, "", r->settings->registrar), R_OK, &r->registrar, reterr));
@@ -85,11 +85,11 @@ static err take_registrar(struct rights *r, struct errtext *reterr)
     return e;
 }
 
-err rights_open(struct rights *r, const struct settings *s, const struct network *n,
-                struct errtext *reterr)
+err job_profiles_open(struct job_profiles *r, const struct settings *s, const struct network *n,
+                      struct errtext *reterr)
 {
     char here[PATH_MAX];
-    *r = (struct rights){.settings = s, .network = n};
+    *r = (struct job_profiles){.settings = s, .network = n};
     arena_init(&r->arena, ARENA_BYTES_MAX);
     r->here = arena_text(&r->arena, bytes_text(getcwd(here, sizeof here) != NULL ? here : ""));
     err e = usable(r, absolute(r, "", s->desk), X_OK, &r->program, reterr);
@@ -100,13 +100,13 @@ err rights_open(struct rights *r, const struct settings *s, const struct network
     return failed(e) ? err_wrapf(reterr, e, "registrar") : e;
 }
 
-void rights_close(struct rights *r)
+void job_profiles_close(struct job_profiles *r)
 {
     json_decref(r->authorities);
     arena_done(&r->arena);
 }
 
-static json_t *begin_profile(const struct rights *r)
+static json_t *begin_profile(const struct job_profiles *r)
 {
     const json_t *known = r->network->profile;
     json_t *profile = json_pack("{sO sO s[{sO ss}] sO}", "origin", json_object_get(known, "origin"),
@@ -124,7 +124,7 @@ static char *end_profile(json_t *profile)
     return text;
 }
 
-char *rights_of_person(const struct rights *r, const char *party)
+char *job_profiles_of_person(const struct job_profiles *r, const char *party)
 {
     json_t *profile = begin_profile(r);
     json_object_set_new(profile, "person", json_string(party));
@@ -132,7 +132,7 @@ char *rights_of_person(const struct rights *r, const char *party)
     return end_profile(profile);
 }
 
-char *rights_of_token(const struct rights *r, const struct settings_token *token)
+char *job_profiles_of_token(const struct job_profiles *r, const struct settings_token *token)
 {
     json_t *profile = begin_profile(r);
     json_t *nodes = json_object_get(profile, "nodes");

@@ -5,7 +5,7 @@
 
 #include "gateway/network.h"
 
-struct rights {
+struct job_profiles {
     const struct settings *settings;
     const struct network *network;
     struct arena arena;
@@ -16,17 +16,17 @@ struct rights {
     struct json_t *authorities; /* owned */
 };
 
-/* For settings with a desk and a profile. IO, INVALID. rights_close follows in any case. */
-err rights_open(struct rights *r, const struct settings *s, const struct network *n,
-                struct errtext *reterr) ERR_MUST_USE;
+/* For settings with a desk and a profile. IO, INVALID. job_profiles_close follows in any case. */
+err job_profiles_open(struct job_profiles *r, const struct settings *s, const struct network *n,
+                      struct errtext *reterr) ERR_MUST_USE;
 
-void rights_close(struct rights *r);
+void job_profiles_close(struct job_profiles *r);
 
 /* The caller frees these texts. */
 
 /* With the session in the file `session` beside it, at this gateway's node alone. */
-char *rights_of_person(const struct rights *r, const char *party);
+char *job_profiles_of_person(const struct job_profiles *r, const char *party);
 
-char *rights_of_token(const struct rights *r, const struct settings_token *token);
+char *job_profiles_of_token(const struct job_profiles *r, const struct settings_token *token);
 
 #endif

@@ -12,31 +12,31 @@
 
 enum task_state { TASK_WAITING, TASK_ASKING, TASK_RUNNING };
 
-struct desk_task {
+struct job_queue_task {
     struct pool_job job; /* first */
-    TAILQ_ENTRY(desk_task) link;
-    struct desk *desk;
+    TAILQ_ENTRY(job_queue_task) link;
+    struct job_queue *desk;
     struct call *call; /* NULL: it is over, and the command is being ended */
     enum task_state state;
     struct loop_timer deadline;
     char *party, *profile, *session; /* owned */
-    struct work work;                /* from here on the worker's, while it runs */
+    struct job_process work;         /* from here on the worker's, while it runs */
     struct buf answer;
     err outcome;
     struct errtext why;
 };
 
-struct desk {
+struct job_queue {
     struct gateway *gateway;
-    struct rights rights;
+    struct job_profiles rights;
     struct pool *pool;
-    TAILQ_HEAD(, desk_task) tasks;
+    TAILQ_HEAD(, job_queue_task) tasks;
     struct loop_task advance;
 };
 
 /* ---- who may ---- */
 
-bool desk_offers(const struct desk *d, const struct job *job)
+bool job_queue_offers(const struct job_queue *d, const struct job *job)
 {
     return d != NULL && job != NULL &&
            (job->callers != JOB_REGISTRAR || d->rights.registrar != NULL);
@@ -52,7 +52,8 @@ static bool is_manager(const struct settings *s, const char *party)
 }
 
 /* NULL if she may, else why not. */
-static const char *objection(const struct desk *d, const struct job *job, struct caller_session who)
+static const char *objection(const struct job_queue *d, const struct job *job,
+                             struct rate_limit_session who)
 {
     if (who.auditor) {
         return "is not for an auditor's session; use the command";
@@ -70,42 +71,42 @@ static const char *objection(const struct desk *d, const struct job *job, struct
                : NULL;
 }
 
-bool desk_takes_files(const struct desk *d, const struct job *job, const struct bytes *session,
-                      bool token)
+bool job_queue_takes_files(const struct job_queue *d, const struct job *job,
+                           const struct bytes *session, bool token)
 {
-    struct caller_session who;
-    if (!desk_offers(d, job) || !job_takes(job, JOB_FILE)) {
+    struct rate_limit_session who;
+    if (!job_queue_offers(d, job) || !job_takes(job, JOB_FILE)) {
         return false;
     }
     return session == NULL ? token
-                           : callers_know(&d->gateway->callers, *session, &who) &&
+                           : rate_limit_know(&d->gateway->callers, *session, &who) &&
                                  objection(d, job, who) == NULL;
 }
 
-bool desk_admit(struct call *c, const struct job *job)
+bool job_queue_admit(struct call *c, const struct job *job)
 {
     const struct gateway *g = c->gateway;
-    struct caller_session who;
+    struct rate_limit_session who;
     if (c->session == NULL && c->token == NULL) {
-        answer_refuse(c, 401, REASON_DENIED, "the desk needs a session or a token; sign in");
+        response_refuse(c, 401, REASON_DENIED, "the desk needs a session or a token; sign in");
     } else if (c->session == NULL) {
         if (job->callers == JOB_REGISTRAR) {
-            answer_refuse(c, 0, REASON_DENIED, "%s is for a person's own session", job->name);
+            response_refuse(c, 0, REASON_DENIED, "%s is for a person's own session", job->name);
         }
-    } else if (!callers_know(&g->callers, bytes_text(c->session), &who)) {
-        answer_refuse(c, 0, REASON_SESSION_ENDED,
-                      "that session was not opened through this gateway; open another one here");
+    } else if (!rate_limit_know(&g->callers, bytes_text(c->session), &who)) {
+        response_refuse(c, 0, REASON_SESSION_ENDED,
+                        "that session was not opened through this gateway; open another one here");
     } else if (objection(g->desk, job, who) != NULL) {
-        answer_refuse(c, 0, REASON_DENIED, "%s %s", job->name, objection(g->desk, job, who));
+        response_refuse(c, 0, REASON_DENIED, "%s %s", job->name, objection(g->desk, job, who));
     }
     return !c->ended;
 }
 
 /* ---- the life of a task ---- */
 
-static void task_free(struct desk_task *t)
+static void task_free(struct job_queue_task *t)
 {
-    struct desk *d = t->desk;
+    struct job_queue *d = t->desk;
     TAILQ_REMOVE(&d->tasks, t, link);
     loop_post(d->gateway->loop, &d->advance);
     buf_done(&t->work.body);
@@ -116,7 +117,7 @@ static void task_free(struct desk_task *t)
     free(t);
 }
 
-void desk_leave(struct desk_task *task)
+void job_queue_leave(struct job_queue_task *task)
 {
     if (task == NULL) {
         return;
@@ -133,44 +134,44 @@ void desk_leave(struct desk_task *task)
 
 static void on_deadline(struct loop_timer *timer)
 {
-    struct desk_task *t = timer->ctx;
-    answer_fail(t->call, GRPC_DEADLINE_EXCEEDED,
-                "the job was not done in its time; ask for less, or for more time with "
-                "connect-timeout-ms");
-    desk_leave(t);
+    struct job_queue_task *t = timer->ctx;
+    response_fail(t->call, GRPC_DEADLINE_EXCEEDED,
+                  "the job was not done in its time; ask for less, or for more time with "
+                  "connect-timeout-ms");
+    job_queue_leave(t);
 }
 
 static void run(struct pool_job *job)
 {
-    struct desk_task *t = (struct desk_task *)job;
-    t->outcome = work_do(&t->work, &t->answer, &t->why);
+    struct job_queue_task *t = (struct job_queue_task *)job;
+    t->outcome = job_process_run(&t->work, &t->answer, &t->why);
 }
 
-static void tell(struct call *c, const struct desk_task *t)
+static void tell(struct call *c, const struct job_queue_task *t)
 {
     if (!failed(t->outcome)) {
-        answer_work(c, buf_bytes(&t->answer));
+        response_work(c, buf_bytes(&t->answer));
     } else if (err_is(t->outcome, ERR_INVALID)) {
-        answer_refuse(c, 0, REASON_MALFORMED, "%s", t->why.text);
+        response_refuse(c, 0, REASON_MALFORMED, "%s", t->why.text);
     } else if (err_is(t->outcome, ERR_LIMIT)) {
-        answer_refuse(c, 413, REASON_TOO_LARGE, "%s", t->why.text);
+        response_refuse(c, 413, REASON_TOO_LARGE, "%s", t->why.text);
     } else {
         log_error("desk: %s: %s", t->work.order.job->name, t->why.text);
-        answer_fail(c, GRPC_INTERNAL, t->why.text);
+        response_fail(c, GRPC_INTERNAL, t->why.text);
     }
 }
 
 static void on_done(struct pool_job *job)
 {
-    struct desk_task *t = (struct desk_task *)job;
+    struct job_queue_task *t = (struct job_queue_task *)job;
     if (t->call != NULL) {
         tell(t->call, t);
-        desk_leave(t);
+        job_queue_leave(t);
     }
     task_free(t);
 }
 
-static void ask(struct desk_task *t, const char *path, struct bytes message,
+static void ask(struct job_queue_task *t, const char *path, struct bytes message,
                 void (*on_end)(void *ctx, const struct grpc_result *result))
 {
     const struct grpc_client_request q = {
@@ -178,23 +179,23 @@ static void ask(struct desk_task *t, const char *path, struct bytes message,
     const err e = call_ask(t->call, q, false);
     if (failed(e)) {
         call_end_unsent(t->call, e);
-        desk_leave(t);
+        job_queue_leave(t);
     }
 }
 
-static bool is_granted(struct desk_task *t, const struct grpc_result *result)
+static bool is_granted(struct job_queue_task *t, const struct grpc_result *result)
 {
     t->call->upstream = NULL;
     if (result->status != GRPC_OK) {
-        answer_result(t->call, result);
-        desk_leave(t);
+        response_result(t->call, result);
+        job_queue_leave(t);
     }
     return result->status == GRPC_OK;
 }
 
 static void on_vouched(void *ctx, const struct grpc_result *result)
 {
-    struct desk_task *t = ctx;
+    struct job_queue_task *t = ctx;
     if (is_granted(t, result)) {
         log_debug("desk: %s starts", t->work.order.job->name);
         t->state = TASK_RUNNING;
@@ -214,9 +215,9 @@ static void on_level(void *ctx, const struct grpc_result *result)
 static void advance(struct loop_task *task)
 {
     static const char FIRST_PAGE[] = "\x08\x01"; /* ListContractsRequest{page_size: 1} */
-    const struct desk *d = task->ctx;
+    const struct job_queue *d = task->ctx;
     size_t place = 0;
-    for (struct desk_task *t = TAILQ_FIRST(&d->tasks), *next;
+    for (struct job_queue_task *t = TAILQ_FIRST(&d->tasks), *next;
          t != NULL && place++ < DESK_RUNNING_MAX; t = next) {
         next = TAILQ_NEXT(t, link);
         if (t->state != TASK_WAITING) {
@@ -235,43 +236,44 @@ static bool has_room(struct call *c, const char *party)
 {
     size_t all = 0;
     size_t own = 0;
-    for (const struct desk_task *t = TAILQ_FIRST(&c->gateway->desk->tasks); t != NULL;
+    for (const struct job_queue_task *t = TAILQ_FIRST(&c->gateway->desk->tasks); t != NULL;
          t = TAILQ_NEXT(t, link)) {
         all++;
         own += party != NULL && t->party != NULL && strcmp(t->party, party) == 0;
     }
     if (own >= DESK_TASKS_OF_PARTY_MAX) {
-        answer_refuse(c, 0, REASON_BUSY, "a party may have %d jobs under way; wait for one",
-                      DESK_TASKS_OF_PARTY_MAX);
+        response_refuse(c, 0, REASON_BUSY, "a party may have %d jobs under way; wait for one",
+                        DESK_TASKS_OF_PARTY_MAX);
     } else if (all >= DESK_TASKS_MAX) {
-        answer_refuse(c, 0, REASON_BUSY,
-                      "%d jobs are under way here; try later, or another gateway", DESK_TASKS_MAX);
+        response_refuse(c, 0, REASON_BUSY,
+                        "%d jobs are under way here; try later, or another gateway",
+                        DESK_TASKS_MAX);
     }
     return !c->ended;
 }
 
-void desk_start(struct call *c, const struct job *job)
+void job_queue_start(struct call *c, const struct job *job)
 {
     struct gateway *g = c->gateway;
-    struct desk *d = g->desk;
-    struct caller_session who = {.party = NULL};
-    require(c->session == NULL || callers_know(&g->callers, bytes_text(c->session), &who));
+    struct job_queue *d = g->desk;
+    struct rate_limit_session who = {.party = NULL};
+    require(c->session == NULL || rate_limit_know(&g->callers, bytes_text(c->session), &who));
     if (!has_room(c, who.party)) {
         return;
     }
-    struct desk_task *t = mem_new(1, sizeof *t);
+    struct job_queue_task *t = mem_new(1, sizeof *t);
     t->job = (struct pool_job){.run = run, .done = on_done};
     t->desk = d;
     t->call = c;
     t->party = who.party != NULL ? mem_text(who.party) : NULL;
-    t->work.order = (struct order){job, d->rights.program, t->party, d->rights.officer, -1};
+    t->work.order = (struct job_arguments){job, d->rights.program, t->party, d->rights.officer, -1};
     if (job->callers == JOB_REGISTRAR) {
         t->work.registrar = d->rights.registrar;
     } else if (c->session != NULL) {
-        t->work.profile = t->profile = rights_of_person(&d->rights, t->party);
+        t->work.profile = t->profile = job_profiles_of_person(&d->rights, t->party);
         t->work.session = t->session = mem_text(c->session);
     } else {
-        t->work.profile = t->profile = rights_of_token(&d->rights, c->token);
+        t->work.profile = t->profile = job_profiles_of_token(&d->rights, c->token);
     }
     atomic_init(&t->work.unwanted, false);
     web_take_body(c->exchange, &t->work.body);
@@ -285,7 +287,7 @@ void desk_start(struct call *c, const struct job *job)
 
 /* ---- the desk ---- */
 
-err desk_new(struct gateway *g, struct desk **ret, struct errtext *reterr)
+err job_queue_new(struct gateway *g, struct job_queue **ret, struct errtext *reterr)
 {
     const struct settings *s = g->settings;
     *ret = NULL;
@@ -296,21 +298,21 @@ err desk_new(struct gateway *g, struct desk **ret, struct errtext *reterr)
                               "`registrar` and `managers` need the job runner: give `profile` and "
                               "`desk`");
     }
-    struct desk *d = mem_new(1, sizeof *d);
+    struct job_queue *d = mem_new(1, sizeof *d);
     d->gateway = g;
     TAILQ_INIT(&d->tasks);
     loop_task_init(&d->advance, advance, d);
-    err e = rights_open(&d->rights, s, &g->network, reterr);
+    err e = job_profiles_open(&d->rights, s, &g->network, reterr);
     e = failed(e) ? e : pool_new(g->loop, DESK_RUNNING_MAX, DESK_TASKS_MAX, &d->pool, reterr);
     if (failed(e)) {
-        desk_free(d);
+        job_queue_free(d);
         return e;
     }
     *ret = d;
     return e;
 }
 
-void desk_free(struct desk *d)
+void job_queue_free(struct job_queue *d)
 {
     if (d == NULL) {
         return;
@@ -318,6 +320,6 @@ void desk_free(struct desk *d)
     pool_free(d->pool);
     require(TAILQ_EMPTY(&d->tasks));
     loop_unpost(d->gateway->loop, &d->advance);
-    rights_close(&d->rights);
+    job_profiles_close(&d->rights);
     free(d);
 }

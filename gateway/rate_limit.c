@@ -11,7 +11,7 @@
 enum { MARK_SIZE = 16, BURST_S = 2 };
 
 struct caller {
-    struct caller_limits limits;
+    struct rate_limit_options limits;
     uint64_t paid_ns; /* its calls so far, spaced out at the rate, would last until then */
     uint32_t calls, streams;
     uint64_t until_ns; /* of a person: when her last session ends */
@@ -21,20 +21,21 @@ struct caller {
     uint8_t marks[][MARK_SIZE];
 };
 
-void callers_init(struct callers *all, struct caller_limits person, struct caller_limits address)
+void rate_limit_init(struct rate_limit *all, struct rate_limit_options person,
+                     struct rate_limit_options address)
 {
-    *all = (struct callers){.person = person, .address = address};
+    *all = (struct rate_limit){.person = person, .address = address};
     map_init(&all->persons, random_u64(), random_u64());
     map_init(&all->addresses, random_u64(), random_u64());
     map_init(&all->sessions, random_u64(), random_u64());
 }
 
-static void forget_session(struct callers *all, struct caller *c, size_t index)
+static void forget_session(struct rate_limit *all, struct caller *c, size_t index)
 {
     map_remove(&all->sessions, bytes_of(c->marks[index], MARK_SIZE));
 }
 
-static void sweep(struct callers *all, struct map *map, uint64_t now_ns)
+static void sweep(struct rate_limit *all, struct map *map, uint64_t now_ns)
 {
     struct bytes key;
     void *value = NULL;
@@ -52,15 +53,15 @@ static void sweep(struct callers *all, struct map *map, uint64_t now_ns)
     }
 }
 
-void callers_sweep(struct callers *all, uint64_t now_ns)
+void rate_limit_sweep(struct rate_limit *all, uint64_t now_ns)
 {
     sweep(all, &all->persons, now_ns);
     sweep(all, &all->addresses, now_ns);
 }
 
-void callers_done(struct callers *all)
+void rate_limit_done(struct rate_limit *all)
 {
-    callers_sweep(all, UINT64_MAX);
+    rate_limit_sweep(all, UINT64_MAX);
     require(all->persons.count == 0);
     require(all->addresses.count == 0);
     map_done(&all->persons);
@@ -68,8 +69,8 @@ void callers_done(struct callers *all)
     map_done(&all->sessions);
 }
 
-void callers_note_session(struct callers *all, struct bytes session, struct caller_session whose,
-                          uint64_t until_ns)
+void rate_limit_note_session(struct rate_limit *all, struct bytes session,
+                             struct rate_limit_session whose, uint64_t until_ns)
 {
     const struct bytes party = bytes_text(whose.party);
     uint8_t mark[SHA256_SIZE];
@@ -95,21 +96,22 @@ void callers_note_session(struct callers *all, struct bytes session, struct call
     c->until_ns = until_ns > c->until_ns ? until_ns : c->until_ns;
 }
 
-bool callers_know(const struct callers *all, struct bytes session, struct caller_session *ret)
+bool rate_limit_know(const struct rate_limit *all, struct bytes session,
+                     struct rate_limit_session *ret)
 {
     uint8_t mark[SHA256_SIZE];
     sha256(session.data, session.size, mark);
     const struct caller *c = map_get(&all->sessions, bytes_of(mark, MARK_SIZE));
     for (size_t i = 0; c != NULL && i < CALLER_SESSIONS_MAX; i++) {
         if (memcmp(c->marks[i], mark, MARK_SIZE) == 0) {
-            *ret = (struct caller_session){c->party, c->auditor[i]};
+            *ret = (struct rate_limit_session){c->party, c->auditor[i]};
             return true;
         }
     }
     return false;
 }
 
-struct caller *callers_find(struct callers *all, struct bytes session, const char *address)
+struct caller *rate_limit_find(struct rate_limit *all, struct bytes session, const char *address)
 {
     struct caller *c = NULL;
     if (session.size > 0) {
@@ -128,27 +130,27 @@ struct caller *callers_find(struct callers *all, struct bytes session, const cha
     return c;
 }
 
-bool caller_is_person(const struct caller *c)
+bool rate_limit_is_person(const struct caller *c)
 {
     return c->opened > 0;
 }
 
-enum caller_verdict caller_admit(struct caller *c, bool stream, uint64_t now_ns)
+enum rate_limit_verdict rate_limit_admit(struct caller *c, bool stream, uint64_t now_ns)
 {
     const uint64_t paid_ns =
         (c->paid_ns > now_ns ? c->paid_ns : now_ns) + NS_PER_S / c->limits.calls_per_s;
     if (paid_ns - now_ns > BURST_S * NS_PER_S || c->calls >= BURST_S * c->limits.calls_per_s) {
-        return CALLER_TOO_FAST;
+        return RATE_LIMIT_TOO_FAST;
     }
     if (stream && c->streams >= c->limits.streams) {
-        return CALLER_TOO_MANY_STREAMS;
+        return RATE_LIMIT_TOO_MANY_STREAMS;
     }
     c->paid_ns = paid_ns;
     *(stream ? &c->streams : &c->calls) += 1;
-    return CALLER_ADMITTED;
+    return RATE_LIMIT_ADMITTED;
 }
 
-void caller_leave(struct caller *c, bool stream)
+void rate_limit_leave(struct caller *c, bool stream)
 {
     uint32_t *count = stream ? &c->streams : &c->calls;
     require(*count > 0);

@@ -8,47 +8,49 @@
 
 struct caller;
 
-struct caller_limits {
+struct rate_limit_options {
     uint32_t calls_per_s; /* twice as many may come at once, and be under way */
     uint32_t streams;
 };
 
-struct callers {
-    struct caller_limits person, address;
+struct rate_limit {
+    struct rate_limit_options person, address;
     struct map persons, addresses; /* own their callers */
     struct map sessions;
 };
 
-struct caller_session {
+struct rate_limit_session {
     const char *party;
     bool auditor;
 };
 
-enum caller_verdict { CALLER_ADMITTED, CALLER_TOO_FAST, CALLER_TOO_MANY_STREAMS };
+enum rate_limit_verdict { RATE_LIMIT_ADMITTED, RATE_LIMIT_TOO_FAST, RATE_LIMIT_TOO_MANY_STREAMS };
 
-void callers_init(struct callers *all, struct caller_limits person, struct caller_limits address);
+void rate_limit_init(struct rate_limit *all, struct rate_limit_options person,
+                     struct rate_limit_options address);
 
 /* Accepts an all-zero struct. */
-void callers_done(struct callers *all);
+void rate_limit_done(struct rate_limit *all);
 
 /* The node has opened this session, which counts until then. */
-void callers_note_session(struct callers *all, struct bytes session, struct caller_session whose,
-                          uint64_t until_ns);
+void rate_limit_note_session(struct rate_limit *all, struct bytes session,
+                             struct rate_limit_session whose, uint64_t until_ns);
 
-/* Whose session it is; valid until callers_sweep. Whether it has ended only the node knows. */
-bool callers_know(const struct callers *all, struct bytes session, struct caller_session *ret);
+/* Whose session it is; valid until rate_limit_sweep. Whether it has ended only the node knows. */
+bool rate_limit_know(const struct rate_limit *all, struct bytes session,
+                     struct rate_limit_session *ret);
 
-/* session may be empty. Valid until callers_sweep, or while it has been admitted and not left. */
-struct caller *callers_find(struct callers *all, struct bytes session, const char *address);
+/* session may be empty. Valid until rate_limit_sweep, or from admission until it leaves. */
+struct caller *rate_limit_find(struct rate_limit *all, struct bytes session, const char *address);
 
 /* Forgets those of whom there is nothing to remember. */
-void callers_sweep(struct callers *all, uint64_t now_ns);
+void rate_limit_sweep(struct rate_limit *all, uint64_t now_ns);
 
-bool caller_is_person(const struct caller *c);
+bool rate_limit_is_person(const struct caller *c);
 
-enum caller_verdict caller_admit(struct caller *c, bool stream, uint64_t now_ns);
+enum rate_limit_verdict rate_limit_admit(struct caller *c, bool stream, uint64_t now_ns);
 
 /* Once for each call that was admitted. */
-void caller_leave(struct caller *c, bool stream);
+void rate_limit_leave(struct caller *c, bool stream);
 
 #endif

@@ -109,7 +109,7 @@ static void begin_stream(struct call *c)
 static void end(struct call *c, enum grpc_status status)
 {
     log_debug("%s: %s", c->method != NULL ? c->method->path : "no method", CODES[status].code);
-    uplink_give_up(c->upstream);
+    upstream_give_up(c->upstream);
     c->upstream = NULL;
     c->ended = true;
     loop_timer_stop(c->gateway->loop, &c->beat);
@@ -216,12 +216,12 @@ static void conclude(struct call *c, const struct verdict *v)
     buf_done(&b);
 }
 
-void answer_fail(struct call *c, enum grpc_status status, const char *text)
+void response_fail(struct call *c, enum grpc_status status, const char *text)
 {
     conclude(c, &(struct verdict){.status = status, .http = CODES[status].http, .text = text});
 }
 
-void answer_refuse(struct call *c, unsigned http, enum reason reason, const char *fmt, ...)
+void response_refuse(struct call *c, unsigned http, enum reason reason, const char *fmt, ...)
 {
     char text[2 * GRPC_TEXT_BYTES_MAX];
     va_list arguments;
@@ -253,7 +253,7 @@ static bool put_message(struct call *c, struct bytes message, struct buf *b)
     const err e = json_from_wire(c->method->output, message, b, &why);
     if (failed(e)) {
         (void)err_wrapf(&why, e, "the node's answer cannot be written as JSON; ask for protobuf");
-        answer_fail(c, GRPC_INTERNAL, why.text);
+        response_fail(c, GRPC_INTERNAL, why.text);
     }
     return !failed(e);
 }
@@ -267,15 +267,15 @@ static void send_reply(struct call *c, const struct verdict *v, struct bytes mes
         if (web_fits(c->exchange, b.size, WEB_SHARED_OUT_BYTES)) {
             send_whole(c, v, c->json ? "application/json" : "application/proto", buf_bytes(&b));
         } else {
-            answer_fail(c, GRPC_RESOURCE_EXHAUSTED,
-                        "the node has answered, but too many long answers wait for their readers "
-                        "here; ask again later, or another gateway");
+            response_fail(c, GRPC_RESOURCE_EXHAUSTED,
+                          "the node has answered, but too many long answers wait for their readers "
+                          "here; ask again later, or another gateway");
         }
     }
     buf_done(&b);
 }
 
-void answer_result(struct call *c, const struct grpc_result *result)
+void response_result(struct call *c, const struct grpc_result *result)
 {
     char text[GRPC_TEXT_BYTES_MAX + 64];
     const enum grpc_status status =
@@ -297,7 +297,7 @@ void answer_result(struct call *c, const struct grpc_result *result)
     }
 }
 
-bool answer_message(struct call *c, struct bytes message, const char *id)
+bool response_message(struct call *c, struct bytes message, const char *id)
 {
     struct buf b;
     bool fits = true;
@@ -325,7 +325,7 @@ bool answer_message(struct call *c, struct bytes message, const char *id)
     return fits;
 }
 
-void answer_beat(struct call *c)
+void response_beat(struct call *c)
 {
     if (web_queued(c->exchange) == 0) {
         begin_stream(c);
@@ -333,23 +333,23 @@ void answer_beat(struct call *c)
     }
 }
 
-void answer_page(struct call *c, struct bytes json)
+void response_page(struct call *c, struct bytes json)
 {
     if (web_fits(c->exchange, json.size, WEB_SHARED_OUT_BYTES / 4)) {
         send_whole(c, &(struct verdict){.http = 200}, "application/json", json);
     } else {
-        answer_refuse(c, 0, REASON_BUSY, "too many answers wait for their readers; try later");
+        response_refuse(c, 0, REASON_BUSY, "too many answers wait for their readers; try later");
     }
 }
 
-void answer_work(struct call *c, struct bytes json)
+void response_work(struct call *c, struct bytes json)
 {
     if (web_fits(c->exchange, json.size, WEB_SHARED_OUT_BYTES)) {
         send_whole(c, &(struct verdict){.http = 200}, "application/json", json);
     } else {
-        answer_fail(c, GRPC_RESOURCE_EXHAUSTED,
-                    "the job is done, but too many long answers wait for their readers here; ask "
-                    "again later, or another gateway");
+        response_fail(c, GRPC_RESOURCE_EXHAUSTED,
+                      "the job is done, but too many long answers wait for their readers here; ask "
+                      "again later, or another gateway");
     }
 }
 
@@ -370,7 +370,7 @@ static bool has_already(const struct call *c, const char *tag)
     return false;
 }
 
-void answer_file(struct call *c, const struct site_file *f)
+void response_file(struct call *c, const struct site_file *f)
 {
     struct head h = {.kept = true};
     struct bytes accepted;
@@ -378,7 +378,7 @@ void answer_file(struct call *c, const struct site_file *f)
     const struct site_variant *v = site_negotiate(f, accepted);
     const bool known = has_already(c, v->tag);
     if (!known && !web_fits(c->exchange, v->content.size, WEB_SHARED_OUT_BYTES / 2)) {
-        answer_refuse(c, 0, REASON_BUSY, "too many answers wait for their readers; try later");
+        response_refuse(c, 0, REASON_BUSY, "too many answers wait for their readers; try later");
         return;
     }
     add(&h, "content-type", f->type);
@@ -394,7 +394,7 @@ void answer_file(struct call *c, const struct site_file *f)
     end(c, GRPC_OK);
 }
 
-void answer_preflight(struct call *c)
+void response_preflight(struct call *c)
 {
     struct head h = {.count = 0};
     add(&h, "allow", "GET, HEAD, POST, OPTIONS");

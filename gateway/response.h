@@ -10,30 +10,30 @@
 
 /* One message of a stream; id: of its event, or "". False: there is no room for it now. If it
  * cannot be written at all, the call has ended. */
-bool answer_message(struct call *c, struct bytes message, const char *id);
+bool response_message(struct call *c, struct bytes message, const char *id);
 
 /* Shows that a quiet stream of events is alive. */
-void answer_beat(struct call *c);
+void response_beat(struct call *c);
 
 /* All of the following end the call, and give up what it still asks of the node. */
 
-void answer_result(struct call *c, const struct grpc_result *result);
+void response_result(struct call *c, const struct grpc_result *result);
 
 /* Of what was not passed on. http: 0, or another status than the reason's. */
-void answer_refuse(struct call *c, unsigned http, enum reason reason, const char *fmt, ...)
+void response_refuse(struct call *c, unsigned http, enum reason reason, const char *fmt, ...)
     ERR_PRINTF(4, 5);
 
 /* Without a reason; GRPC_OK ends a stream well. */
-void answer_fail(struct call *c, enum grpc_status status, const char *text);
+void response_fail(struct call *c, enum grpc_status status, const char *text);
 
-void answer_page(struct call *c, struct bytes json);
+void response_page(struct call *c, struct bytes json);
 
 /* What a job of the desk has made. */
-void answer_work(struct call *c, struct bytes json);
+void response_work(struct call *c, struct bytes json);
 
 /* A file of the site, or 304. */
-void answer_file(struct call *c, const struct site_file *f);
+void response_file(struct call *c, const struct site_file *f);
 
-void answer_preflight(struct call *c);
+void response_preflight(struct call *c);
 
 #endif

@@ -36,18 +36,18 @@ static bool is_whole(struct call *c, enum web_trouble trouble)
     case WEB_WHOLE:
         return true;
     case WEB_LONG_HEAD:
-        answer_refuse(c, 431, REASON_TOO_LARGE, "the headers are over 16 KiB, or over 96");
+        response_refuse(c, 431, REASON_TOO_LARGE, "the headers are over 16 KiB, or over 96");
         break;
     case WEB_LONG_BODY:
-        answer_refuse(c, 413, REASON_TOO_LARGE, "the body is over 4 MiB; send less at once");
+        response_refuse(c, 413, REASON_TOO_LARGE, "the body is over 4 MiB; send less at once");
         break;
     case WEB_NO_MEMORY:
-        answer_refuse(c, 0, REASON_BUSY,
-                      "too many long requests are under way here; try later, or another gateway");
+        response_refuse(c, 0, REASON_BUSY,
+                        "too many long requests are under way here; try later, or another gateway");
         break;
     case WEB_TOO_SLOW:
-        answer_refuse(c, 408, REASON_BUSY, "the request has not arrived in %u s; send it again",
-                      c->gateway->settings->request_s);
+        response_refuse(c, 408, REASON_BUSY, "the request has not arrived in %u s; send it again",
+                        c->gateway->settings->request_s);
         break;
     }
     return false;
@@ -66,7 +66,7 @@ static bool take_form(struct call *c)
         return true;
     }
     if (web_method(c->exchange) != WEB_POST) {
-        answer_refuse(c, 405, REASON_MALFORMED, "%s takes %s", c->method->path, c->allow);
+        response_refuse(c, 405, REASON_MALFORMED, "%s takes %s", c->method->path, c->allow);
         return false;
     }
     (void)web_header(c->exchange, WEB_CONTENT_TYPE, &header);
@@ -80,16 +80,16 @@ static bool take_form(struct call *c)
     } else if (web_text_is(type, stream ? "application/connect+proto" : "application/proto")) {
         c->form = stream ? CALL_FRAMES : CALL_UNARY;
     } else {
-        answer_refuse(c, 415, REASON_MALFORMED,
-                      "content-type: give application/json (curl: --json), or %s; gRPC itself is "
-                      "spoken by the node",
-                      stream ? "application/connect+json or +proto" : "application/proto");
+        response_refuse(c, 415, REASON_MALFORMED,
+                        "content-type: give application/json (curl: --json), or %s; gRPC itself is "
+                        "spoken by the node",
+                        stream ? "application/connect+json or +proto" : "application/proto");
         return false;
     }
     if ((web_header(c->exchange, WEB_CONTENT_ENCODING, &header) ||
          web_header(c->exchange, WEB_CONNECT_ENCODING, &header)) &&
         !web_text_is(header, "identity")) {
-        answer_refuse(c, 501, REASON_MALFORMED, "the only encoding is identity: do not compress");
+        response_refuse(c, 501, REASON_MALFORMED, "the only encoding is identity: do not compress");
         return false;
     }
     return true;
@@ -102,8 +102,8 @@ static bool take_deadline(struct call *c)
     struct bytes text;
     if (web_header(c->exchange, WEB_TIMEOUT, &text) &&
         (text.size > 10 || !web_text_number(text, &ms) || ms == 0)) {
-        answer_refuse(c, 0, REASON_MALFORMED,
-                      "connect-timeout-ms: give milliseconds, from 1, in at most ten digits");
+        response_refuse(c, 0, REASON_MALFORMED,
+                        "connect-timeout-ms: give milliseconds, from 1, in at most ten digits");
         return false;
     }
     ms = unary && ms > CALL_TIMEOUT_MS_MAX ? CALL_TIMEOUT_MS_MAX : ms;
@@ -143,8 +143,8 @@ static bool take_session(struct call *c)
         plain = plain && session.data[i] > ' ' && session.data[i] <= '~';
     }
     if (!plain) {
-        answer_refuse(c, 0, REASON_MALFORMED,
-                      SESSION_METADATA ": give one session, as Persons/Open has answered it");
+        response_refuse(c, 0, REASON_MALFORMED,
+                        SESSION_METADATA ": give one session, as Persons/Open has answered it");
         return false;
     }
     c->session = mem_new(session.size + 1, 1);
@@ -153,8 +153,8 @@ static bool take_session(struct call *c)
 }
 
 /* NULL: it bears a token that is none of ours. Other schemes are a proxy's affair. */
-static struct uplink *find_uplink(const struct gateway *g, const struct web_exchange *x,
-                                  const struct settings_token **ret_token)
+static struct upstream *find_uplink(const struct gateway *g, const struct web_exchange *x,
+                                    const struct settings_token **ret_token)
 {
     struct bytes header;
     uint8_t hash[SHA256_SIZE];
@@ -180,20 +180,20 @@ static bool is_within_limits(struct call *c)
     char address[ADDRESS_TEXT_SIZE];
     web_origin(c->exchange, address);
     struct caller *caller =
-        callers_find(&g->callers, bytes_text(c->session != NULL ? c->session : ""), address);
-    const bool person = caller_is_person(caller);
+        rate_limit_find(&g->callers, bytes_text(c->session != NULL ? c->session : ""), address);
+    const bool person = rate_limit_is_person(caller);
     const char *who = person ? "a person" : "an address";
-    switch (caller_admit(caller, c->form != CALL_UNARY, loop_now_ns(g->loop))) {
-    case CALLER_ADMITTED:
+    switch (rate_limit_admit(caller, c->form != CALL_UNARY, loop_now_ns(g->loop))) {
+    case RATE_LIMIT_ADMITTED:
         c->caller = caller;
         return true;
-    case CALLER_TOO_FAST:
-        answer_refuse(c, 0, REASON_RATE_LIMITED, "%s may make %u calls a second here; slow down",
-                      who, person ? s->person_calls_per_s : s->address_calls_per_s);
+    case RATE_LIMIT_TOO_FAST:
+        response_refuse(c, 0, REASON_RATE_LIMITED, "%s may make %u calls a second here; slow down",
+                        who, person ? s->person_calls_per_s : s->address_calls_per_s);
         break;
-    case CALLER_TOO_MANY_STREAMS:
-        answer_refuse(c, 0, REASON_RATE_LIMITED, "%s may have %u streams open here; close one", who,
-                      person ? s->person_streams : s->address_streams);
+    case RATE_LIMIT_TOO_MANY_STREAMS:
+        response_refuse(c, 0, REASON_RATE_LIMITED, "%s may have %u streams open here; close one",
+                        who, person ? s->person_streams : s->address_streams);
         break;
     }
     return false;
@@ -211,11 +211,11 @@ static bool admit(struct call *c)
         return false;
     }
     if (c->uplink == NULL) {
-        answer_refuse(c, 401, REASON_DENIED,
-                      "this gateway does not know that token; ask whoever runs it");
+        response_refuse(c, 401, REASON_DENIED,
+                        "this gateway does not know that token; ask whoever runs it");
     } else if (c->form != CALL_UNARY && g->stream_count >= g->settings->streams_max) {
-        answer_refuse(c, 0, REASON_BUSY,
-                      "this gateway has no place for more streams; try later, or another one");
+        response_refuse(c, 0, REASON_BUSY,
+                        "this gateway has no place for more streams; try later, or another one");
     }
     return !c->ended;
 }
@@ -237,8 +237,8 @@ static bool read_query(struct call *c, struct bytes query, struct buf *ret)
         buf_put_u8(ret, octet);
     }
     if (!good) {
-        answer_refuse(c, 0, REASON_MALFORMED,
-                      "the only parameter is `message`: the request as JSON, percent-encoded");
+        response_refuse(c, 0, REASON_MALFORMED,
+                        "the only parameter is `message`: the request as JSON, percent-encoded");
     }
     return good;
 }
@@ -249,8 +249,8 @@ static bool read_frame(struct call *c, struct bytes *message)
     const uint8_t flag = cursor_u8(&body);
     *message = cursor_sized(&body, WEB_BODY_BYTES_MAX);
     if (flag != 0 || !cursor_done(&body)) {
-        answer_refuse(c, 0, REASON_MALFORMED,
-                      "the body is one frame: a zero, the size in four bytes, the message");
+        response_refuse(c, 0, REASON_MALFORMED,
+                        "the body is one frame: a zero, the size in four bytes, the message");
     }
     return !c->ended;
 }
@@ -261,10 +261,10 @@ static bool read_json(struct call *c, struct bytes json, struct buf *ret)
     const err e = json_to_wire(c->method->input, json, ret, &fault);
     if (failed(e)) {
         const bool large = err_is(e, ERR_LIMIT);
-        answer_refuse(c, large ? 413 : 0, large ? REASON_TOO_LARGE : REASON_MALFORMED,
-                      "%s%s%s (line %zu, column %zu)%s%s", fault.path,
-                      fault.path[0] != '\0' ? ": " : "", fault.cause, fault.line, fault.column,
-                      fault.remedy[0] != '\0' ? "; " : "", fault.remedy);
+        response_refuse(c, large ? 413 : 0, large ? REASON_TOO_LARGE : REASON_MALFORMED,
+                        "%s%s%s (line %zu, column %zu)%s%s", fault.path,
+                        fault.path[0] != '\0' ? ": " : "", fault.cause, fault.line, fault.column,
+                        fault.remedy[0] != '\0' ? "; " : "", fault.remedy);
     }
     return !failed(e);
 }
@@ -279,8 +279,8 @@ static void pass_on(struct call *c, struct bytes query)
     buf_init(&wire, GRPC_MESSAGE_BYTES_MAX);
     const bool get = web_method(c->exchange) == WEB_GET;
     if (get ? message.size > 0 : query.size > 0) {
-        answer_refuse(c, 0, REASON_MALFORMED,
-                      "the request stands in the body of a POST, or in the URL of a GET");
+        response_refuse(c, 0, REASON_MALFORMED,
+                        "the request stands in the body of a POST, or in the URL of a GET");
     } else if (get && read_query(c, query, &text)) {
         message = buf_bytes(&text);
     }
@@ -291,7 +291,7 @@ static void pass_on(struct call *c, struct bytes query)
         (!c->json || read_json(c, message, &wire))) {
         message = c->json ? buf_bytes(&wire) : message;
         if (c->form != CALL_UNARY && message.size > WEB_OWN_BYTES) {
-            answer_refuse(c, 413, REASON_TOO_LARGE, "the request of a stream is over 32 KiB");
+            response_refuse(c, 413, REASON_TOO_LARGE, "the request of a stream is over 32 KiB");
         } else {
             call_start(c, message, last_id);
         }
@@ -306,7 +306,7 @@ static bool admit_reader(struct call *c)
 {
     c->allow = "GET, HEAD";
     if (web_method(c->exchange) != WEB_GET && web_method(c->exchange) != WEB_HEAD) {
-        answer_refuse(c, 405, REASON_MALFORMED, "this page takes GET");
+        response_refuse(c, 405, REASON_MALFORMED, "this page takes GET");
         return false;
     }
     return admit(c);
@@ -329,13 +329,13 @@ static bool serve_page(struct call *c, struct bytes path)
     if (health) {
         call_start_health(c);
     } else if (openapi) {
-        answer_page(c, openapi_json);
+        response_page(c, openapi_json);
     } else if (!profile) {
-        answer_file(c, file);
+        response_file(c, file);
     } else if (g->public_profile.size > 0) {
-        answer_page(c, buf_bytes(&g->public_profile));
+        response_page(c, buf_bytes(&g->public_profile));
     } else {
-        answer_refuse(c, 404, REASON_MALFORMED, "the settings of this gateway name no `profile`");
+        response_refuse(c, 404, REASON_MALFORMED, "the settings of this gateway name no `profile`");
     }
     return true;
 }
@@ -348,7 +348,7 @@ static bool find_job(const struct web_exchange *x, const struct job **ret)
     if (web_method(x) == WEB_OPTIONS || !bytes_has_prefix(target, desk)) {
         return false;
     }
-    *ret = jobs_find(bytes_of(target.data + desk.size, target.size - desk.size));
+    *ret = job_table_find(bytes_of(target.data + desk.size, target.size - desk.size));
     return true;
 }
 
@@ -359,8 +359,8 @@ static bool is_upload(void *ctx, const struct web_exchange *x)
     const struct job *job = NULL;
     struct bytes session;
     return find_job(x, &job) && find_uplink(g, x, &token) != NULL &&
-           desk_takes_files(g->desk, job, web_header(x, WEB_SESSION, &session) ? &session : NULL,
-                            token != NULL);
+           job_queue_takes_files(
+               g->desk, job, web_header(x, WEB_SESSION, &session) ? &session : NULL, token != NULL);
 }
 
 /* Who may not ask at all hears that, rather than that the body is too long. */
@@ -369,21 +369,21 @@ static void serve_desk(struct call *c, const struct job *job, enum web_trouble t
     struct bytes header;
     c->allow = "POST";
     (void)web_header(c->exchange, WEB_CONTENT_TYPE, &header);
-    if (!desk_offers(c->gateway->desk, job)) {
-        answer_refuse(c, 404, REASON_MALFORMED,
-                      "this gateway offers no such job; /profile.json names those that it does");
+    if (!job_queue_offers(c->gateway->desk, job)) {
+        response_refuse(c, 404, REASON_MALFORMED,
+                        "this gateway offers no such job; /profile.json names those that it does");
     } else if (web_method(c->exchange) != WEB_POST) {
-        answer_refuse(c, 405, REASON_MALFORMED, "the desk takes POST");
+        response_refuse(c, 405, REASON_MALFORMED, "the desk takes POST");
     } else if (!web_text_is(web_text_take(&header, ';'), "application/json")) {
-        answer_refuse(c, 415, REASON_MALFORMED,
-                      "content-type: give application/json (curl: --json)");
-    } else if (!take_deadline(c) || !take_session(c) || !admit(c) || !desk_admit(c, job)) {
+        response_refuse(c, 415, REASON_MALFORMED,
+                        "content-type: give application/json (curl: --json)");
+    } else if (!take_deadline(c) || !take_session(c) || !admit(c) || !job_queue_admit(c, job)) {
         return;
     } else if (trouble == WEB_LONG_BODY && job_takes(job, JOB_FILE)) {
-        answer_refuse(c, 413, REASON_TOO_LARGE,
-                      "the body is over 64 MiB, which is 48 MiB of files; send fewer at once");
+        response_refuse(c, 413, REASON_TOO_LARGE,
+                        "the body is over 64 MiB, which is 48 MiB of files; send fewer at once");
     } else if (is_whole(c, trouble)) {
-        desk_start(c, job);
+        job_queue_start(c, job);
     }
 }
 
@@ -391,10 +391,10 @@ static void serve_options(struct call *c)
 {
     struct bytes origin;
     if (c->origin == NULL && web_header(c->exchange, WEB_ORIGIN, &origin)) {
-        answer_refuse(c, 0, REASON_DENIED,
-                      "pages of this origin may not call here; see `origins` in the settings");
+        response_refuse(c, 0, REASON_DENIED,
+                        "pages of this origin may not call here; see `origins` in the settings");
     } else {
-        answer_preflight(c);
+        response_preflight(c);
     }
 }
 
@@ -408,9 +408,9 @@ static void serve(struct call *c)
     } else if (c->method == NULL && serve_page(c, path)) {
         return;
     } else if (c->method == NULL || c->method->client_streams) {
-        answer_refuse(c, 404, REASON_MALFORMED,
-                      "no such method: a path is /concordat.v1.SERVICE/METHOD; /openapi.json has "
-                      "all");
+        response_refuse(c, 404, REASON_MALFORMED,
+                        "no such method: a path is /concordat.v1.SERVICE/METHOD; /openapi.json has "
+                        "all");
     } else if (take_form(c) && take_deadline(c) && take_session(c) && admit(c)) {
         pass_on(c, query);
     }

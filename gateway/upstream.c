@@ -17,12 +17,12 @@ struct channel {
 };
 
 struct lane {
-    struct uplink *uplink;
+    struct upstream *uplink;
     TAILQ_HEAD(, channel) channels;
     uint64_t losses;
 };
 
-struct uplink {
+struct upstream {
     struct grpc_channel_options options;
     char *name;
     size_t channels_max; /* of a lane */
@@ -32,7 +32,7 @@ struct uplink {
     bool away; /* the log has said so */
 };
 
-struct uplink_call {
+struct upstream_call {
     struct channel *channel;
     struct grpc_client_call *grpc;
     struct grpc_client_request owner; /* its callbacks */
@@ -65,7 +65,7 @@ static void reap_lane(struct lane *lane)
 
 static void on_reap(struct loop_task *task)
 {
-    struct uplink *u = task->ctx;
+    struct upstream *u = task->ctx;
     reap_lane(&u->unary);
     reap_lane(&u->streams);
 }
@@ -79,7 +79,7 @@ static void forgive(struct lane *lane)
 
 static void on_second(struct loop_timer *timer)
 {
-    struct uplink *u = timer->ctx;
+    struct upstream *u = timer->ctx;
     forgive(&u->unary);
     forgive(&u->streams);
     on_reap(&u->reap);
@@ -89,7 +89,7 @@ static void on_second(struct loop_timer *timer)
 static void on_state(void *ctx, struct grpc_channel *grpc, bool up, const char *reason)
 {
     struct channel *ch = ctx;
-    struct uplink *u = ch->lane->uplink;
+    struct upstream *u = ch->lane->uplink;
     if (up && u->away) {
         log_info("the node at %s answers again (%s)", u->options.address, u->name);
         u->away = false;
@@ -137,7 +137,7 @@ static err find_channel(struct lane *lane, bool patient, struct channel **ret)
 
 static void on_message(void *ctx, struct grpc_client_call *grpc, struct bytes message)
 {
-    const struct uplink_call *call = ctx;
+    const struct upstream_call *call = ctx;
     if (!call->given_up) {
         call->owner.on_message(call->owner.ctx, grpc, message);
     }
@@ -145,7 +145,7 @@ static void on_message(void *ctx, struct grpc_client_call *grpc, struct bytes me
 
 static void on_end(void *ctx, const struct grpc_result *result)
 {
-    struct uplink_call *call = ctx;
+    struct upstream_call *call = ctx;
     call->channel->resets += !result->from_server;
     call->channel->used_ns = loop_now_ns(grpc_channel_loop(call->channel->grpc));
     if (!call->given_up) {
@@ -154,11 +154,11 @@ static void on_end(void *ctx, const struct grpc_result *result)
     free(call);
 }
 
-err uplink_call(struct uplink *u, const struct grpc_client_request *request, bool patient,
-                struct uplink_call **ret_call)
+err upstream_call(struct upstream *u, const struct grpc_client_request *request, bool patient,
+                  struct upstream_call **ret_call)
 {
     struct lane *lane = request->on_message != NULL ? &u->streams : &u->unary;
-    struct uplink_call *call = mem_new(1, sizeof *call);
+    struct upstream_call *call = mem_new(1, sizeof *call);
     struct grpc_client_request own = *request;
     err e;
     call->owner = *request;
@@ -180,7 +180,7 @@ out:
     return e;
 }
 
-void uplink_give_up(struct uplink_call *call)
+void upstream_give_up(struct upstream_call *call)
 {
     if (call != NULL) {
         call->given_up = true;
@@ -188,15 +188,15 @@ void uplink_give_up(struct uplink_call *call)
     }
 }
 
-uint64_t uplink_losses(const struct uplink *u)
+uint64_t upstream_losses(const struct upstream *u)
 {
     return u->streams.losses;
 }
 
-struct uplink *uplink_new(const struct grpc_channel_options *options, const char *name,
-                          size_t channels_max)
+struct upstream *upstream_new(const struct grpc_channel_options *options, const char *name,
+                              size_t channels_max)
 {
-    struct uplink *u = mem_new(1, sizeof *u);
+    struct upstream *u = mem_new(1, sizeof *u);
     u->options = *options;
     u->options.tls = tls_ctx_ref(options->tls);
     u->name = mem_text(name);
@@ -218,7 +218,7 @@ static void lane_done(struct lane *lane)
     }
 }
 
-void uplink_free(struct uplink *u)
+void upstream_free(struct upstream *u)
 {
     if (u == NULL) {
         return;

@@ -7,25 +7,25 @@
 
 #include "net/grpc_client.h"
 
-struct uplink;
-struct uplink_call;
+struct upstream;
+struct upstream_call;
 
 /* Takes a reference of options->tls; the texts outlive the uplink. name: for the log, copied. */
-struct uplink *uplink_new(const struct grpc_channel_options *options, const char *name,
-                          size_t channels_max);
+struct upstream *upstream_new(const struct grpc_channel_options *options, const char *name,
+                              size_t channels_max);
 
 /* After all its calls have ended or were given up. Accepts NULL. */
-void uplink_free(struct uplink *u);
+void upstream_free(struct upstream *u);
 
 /* As grpc_client_call. patient: it leaves the last places to others. FULL: there is no place at
  * present; LIMIT: the message is too large. */
-err uplink_call(struct uplink *u, const struct grpc_client_request *request, bool patient,
-                struct uplink_call **ret_call) ERR_MUST_USE;
+err upstream_call(struct upstream *u, const struct grpc_client_request *request, bool patient,
+                  struct upstream_call **ret_call) ERR_MUST_USE;
 
 /* Before its on_end; no callback follows. Accepts NULL. */
-void uplink_give_up(struct uplink_call *call);
+void upstream_give_up(struct upstream_call *call);
 
 /* How often a channel for streams was lost: while this stays the same, so does the node. */
-uint64_t uplink_losses(const struct uplink *u);
+uint64_t upstream_losses(const struct upstream *u);
 
 #endif

@@ -149,7 +149,7 @@ static bool write_reply(struct watch *w, struct bytes reply)
         buf_clear(&part);
         const bool last = cut_part(reply, &at, &part);
         print_id(&at, id);
-        if (!answer_message(w->call, buf_bytes(&part), id)) {
+        if (!response_message(w->call, buf_bytes(&part), id)) {
             break;
         }
         w->at = at;
@@ -184,7 +184,7 @@ static void start_timer(struct watch *w, uint64_t after_ns)
 
 static void pause_watch(struct watch *w)
 {
-    uplink_give_up(w->call->upstream);
+    upstream_give_up(w->call->upstream);
     w->call->upstream = NULL;
     start_timer(w, WATCH_AHEAD_NS);
 }
@@ -224,7 +224,7 @@ static void on_end(void *ctx, const struct grpc_result *result)
     w->call->upstream = NULL;
     if (STAILQ_EMPTY(&w->ahead) || !result->from_server) {
         drop_all(w);
-        answer_result(w->call, result);
+        response_result(w->call, result);
     }
 }
 
@@ -253,12 +253,12 @@ static void go_on(struct watch *w)
 {
     struct call *c = w->call;
     if (w->until_now && w->at.next >= w->until) {
-        answer_fail(c, GRPC_OK, "");
+        response_fail(c, GRPC_OK, "");
         return;
     }
     /* A node that has started again may have other records: a reader must notice the break. */
-    if (uplink_losses(c->uplink) != w->losses && (!w->at.has_digest || w->at.offset > 0)) {
-        answer_fail(c, GRPC_UNAVAILABLE, "the gateway has lost its node meanwhile; ask again");
+    if (upstream_losses(c->uplink) != w->losses && (!w->at.has_digest || w->at.offset > 0)) {
+        response_fail(c, GRPC_UNAVAILABLE, "the gateway has lost its node meanwhile; ask again");
         return;
     }
     const err e = ask(w, true);
@@ -276,7 +276,7 @@ static void on_timer(struct loop_timer *timer)
     if (!STAILQ_EMPTY(&w->ahead)) {
         drop_all(w);
         w->ahead_max = WATCH_AHEAD_BYTES_MIN;
-        uplink_give_up(c->upstream);
+        upstream_give_up(c->upstream);
         c->upstream = NULL;
     }
     if (!c->ended && c->upstream == NULL && web_queued(c->exchange) == 0) {
@@ -337,17 +337,17 @@ void watch_start(struct call *c, struct bytes request, struct bytes last_id)
     struct watch *w = mem_new(1, sizeof *w);
     c->watch = w;
     w->call = c;
-    w->losses = uplink_losses(c->uplink);
+    w->losses = upstream_losses(c->uplink);
     w->ahead_max = WATCH_AHEAD_BYTES_MIN;
     STAILQ_INIT(&w->ahead);
     buf_init(&w->request, request.size + 2 * (size_t)DIGEST_SIZE);
     loop_timer_init(&w->timer, on_timer, w);
     if (!read_request(w, request)) {
-        answer_refuse(c, 0, REASON_BAD_REQUEST,
-                      "this is no WatchRequest, or its digest has not 32 bytes");
+        response_refuse(c, 0, REASON_BAD_REQUEST,
+                        "this is no WatchRequest, or its digest has not 32 bytes");
     } else if (last_id.size > 0 && !parse_id(last_id, &w->at)) {
-        answer_refuse(c, 0, REASON_MALFORMED,
-                      "Last-Event-ID: give the id of an event as it came, or a position");
+        response_refuse(c, 0, REASON_MALFORMED,
+                        "Last-Event-ID: give the id of an event as it came, or a position");
     } else {
         const err e = ask(w, false);
         if (failed(e)) {

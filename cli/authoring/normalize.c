@@ -28,10 +28,11 @@ static json_t *entry_of(json_t *list, const char *what, const char *in, const ch
     return entry;
 }
 
-static void note(void *to, const struct rules_mended *m)
+static void note(void *to, const struct rules_normalized *m)
 {
-    static const char *const PLACES[] = {
-        [RULES_MEND_CODE] = "code", [RULES_MEND_QUOTES] = "quotes", [RULES_MEND_NOTE] = "a note"};
+    static const char *const PLACES[] = {[RULES_NORMALIZE_CODE] = "code",
+                                         [RULES_NORMALIZE_QUOTES] = "quotes",
+                                         [RULES_NORMALIZE_NOTE] = "a note"};
     json_t *lines = json_object_get(entry_of(to, m->what, PLACES[m->place], m->with), "lines");
     const json_t *last = json_array_get(lines, json_array_size(lines) - 1);
     if (json_integer_value(last) != m->line) {
@@ -85,7 +86,7 @@ json_t *mending_run(struct bytes file, struct buf *out)
         if (converted) {
             (void)entry_of(mended, ENCODINGS[encoding], "code", "UTF-8");
         }
-        rules_mend(text, out, mended, note);
+        rules_normalize(text, out, mended, note);
     }
     buf_done(&decoded);
     return mended;

@@ -67,8 +67,8 @@ static err take_lines(struct trying *t, struct prompt *in);
 static err do_event(struct trying *t, const char *text)
 {
     struct sandbox *s = &t->box;
-    struct spoken_event e;
-    TRY(spoken_event(s, text, &t->arena, &e, &t->why));
+    struct repl_parse_event e;
+    TRY(repl_parse_event(s, text, &t->arena, &e, &t->why));
     TRY(sandbox_wait(s, e.now, &t->why));
     TRY(sandbox_play(s, e.line, &t->why));
     const size_t size = strlen(e.rejected);
@@ -85,8 +85,8 @@ static err do_wait(struct trying *t, const char *text)
     struct rules_time until = s->now;
     char time[SANDBOX_TIME_SIZE];
     if (text[0] != '\0') {
-        TRY(spoken_time(s, strncmp(text, "until ", 6) == 0 ? text + 6 : text, &t->arena, &until,
-                        &t->why));
+        TRY(repl_parse_time(s, strncmp(text, "until ", 6) == 0 ? text + 6 : text, &t->arena, &until,
+                            &t->why));
     } else if (!memory_due(run_state(s->run), until)) {
         const struct tree_node *n = tree_first(&run_state(s->run)->timers);
         while (n != NULL && ((const struct memory_timer *)n->value)->fired) {
@@ -129,7 +129,8 @@ static err do_undo(struct trying *t, const char *text)
     const struct move *last = &s->moves[s->count - 1];
     const size_t before = s->count;
     buf_init_in(&step, &t->arena, SAVED_BYTES_MAX);
-    if (last->kind == MOVE_THEN || !rules_typed_step(s->program, bytes_text(last->line), &step)) {
+    if (last->kind == MOVE_THEN ||
+        !rules_interactive_step(s->program, bytes_text(last->line), &step)) {
         buf_clear(&step);
         buf_put_text(&step, last->kind == MOVE_TICK ? "the wait" : last->line);
     }
@@ -228,23 +229,24 @@ static err do_quit(struct trying *t, const char *text)
 static err do_typed(struct trying *t, const char *text)
 {
     struct sandbox *s = &t->box;
-    struct rules_typed typed;
+    struct rules_interactive typed;
     const bool term = program_term(s->program, bytes_text(text)) != NULL;
     const char *asked =
         term ? arena_printf(&t->arena, "%s[day(now, \"%s\")]", text, s->zone_name) : text;
     if (!term && strchr(text, '[') == NULL && show_named(t, text)) {
         return err_ok();
     }
-    const err e = rules_typed_read(s->run, bytes_text(asked), s->now, &t->arena, &typed, &t->why);
+    const err e =
+        rules_interactive_read(s->run, bytes_text(asked), s->now, &t->arena, &typed, &t->why);
     if (failed(e)) {
         return show_named(t, text) ? err_ok() : e;
     }
-    if (typed.kind == RULES_TYPED_GIVEN) {
+    if (typed.kind == RULES_INTERACTIVE_GIVEN) {
         TRY(sandbox_play(s, arena_text(&t->arena, typed.json), &t->why));
         say(t, "It is so.");
         return err_ok();
     }
-    if (typed.kind == RULES_TYPED_VALUE) {
+    if (typed.kind == RULES_INTERACTIVE_VALUE) {
         sandbox_show_value(s, typed.json);
         return err_ok();
     }
@@ -457,14 +459,14 @@ static bool read_step(const struct trying *t, struct prompt *in, struct buf *ste
         for (char *tab = strchr(line, '\t'); tab != NULL; tab = strchr(tab, '\t')) {
             *tab = ' ';
         }
-        spoken_trim(line);
+        repl_parse_trim(line);
         const char *text = line + strspn(line, " ");
         const bool empty = text[0] == '\0';
         step->size = in->dropped || step->size == 0 ? 0 : step->size - 1; /* without its NUL */
         buf_printf(step, "%s%s", step->size == 0 || empty ? "" : " ", text);
         buf_put_u8(step, '\0');
         free(line);
-        if (step->overflow || empty || spoken_open_brackets((const char *)step->data) <= 0) {
+        if (step->overflow || empty || repl_parse_open_brackets((const char *)step->data) <= 0) {
             return true;
         }
     }
@@ -529,7 +531,7 @@ static void greet(struct trying *t)
     }
 }
 
-int trying_run(const struct given *g)
+int repl_run(const struct given *g)
 {
     struct trying t = {.path = g->arguments[0]};
     enum rules_language language = RULES_ENGLISH;

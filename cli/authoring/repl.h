@@ -5,6 +5,6 @@
 #include "cli/common/command.h"
 
 /* Reads lines until their end; returns the exit code. */
-int trying_run(const struct given *g);
+int repl_run(const struct given *g);
 
 #endif

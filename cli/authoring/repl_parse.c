@@ -35,7 +35,7 @@ static int depth_change(char c)
     return (c == '(' || c == '[' || c == '{') - (c == ')' || c == ']' || c == '}');
 }
 
-int spoken_open_brackets(const char *text)
+int repl_parse_open_brackets(const char *text)
 {
     int depth = 0;
     for (const char *at = text; *at != '\0'; at = step_over(text, at)) {
@@ -44,7 +44,7 @@ int spoken_open_brackets(const char *text)
     return depth;
 }
 
-void spoken_trim(char *text)
+void repl_parse_trim(char *text)
 {
     const char *at = text;
     while (*at != '\0' && (strncmp(at, "//", 2) != 0 || (at > text && at[-1] != ' '))) {
@@ -199,10 +199,10 @@ static bool time_parse(const struct sandbox *s, const char *text, struct rules_t
     return span_parse(s, text, day, (int64_t)now.hour * 3600 + now.minute * 60 + now.second, ret);
 }
 
-err spoken_time(const struct sandbox *s, const char *text, struct arena *a, struct rules_time *ret,
-                struct errtext *reterr)
+err repl_parse_time(const struct sandbox *s, const char *text, struct arena *a,
+                    struct rules_time *ret, struct errtext *reterr)
 {
-    struct rules_typed typed;
+    struct rules_interactive typed;
     if (time_parse(s, text, ret)) {
         return err_ok();
     }
@@ -212,8 +212,8 @@ err spoken_time(const struct sandbox *s, const char *text, struct arena *a, stru
                         "2026-10-01T06:30:00Z, or 3 days (minutes, hours, weeks, months, years)",
                         text);
     }
-    TRY(rules_typed_read(s->run, bytes_text(arena_printf(a, "wait %s", text)), s->now, a, &typed,
-                         reterr));
+    TRY(rules_interactive_read(s->run, bytes_text(arena_printf(a, "wait %s", text)), s->now, a,
+                               &typed, reterr));
     *ret = typed.moment;
     return err_ok();
 }
@@ -303,7 +303,7 @@ static err take_signers(struct speaking *k, char *list, struct errtext *reterr)
     return k->by.size > 0 ? err_ok() : err_fail(reterr, ERR_INVALID, "by whom? Write by PARTY");
 }
 
-static err take_tail(struct speaking *k, struct spoken_event *ret, struct errtext *reterr)
+static err take_tail(struct speaking *k, struct repl_parse_event *ret, struct errtext *reterr)
 {
     while (*k->at != '\0') {
         const char *word = k->at;
@@ -315,7 +315,7 @@ static err take_tail(struct speaking *k, struct spoken_event *ret, struct errtex
             TRY(take_signers(k, take_value(&k->at, k->arena), reterr));
         } else if (is_word(word, "at")) {
             k->at += 2;
-            TRY(spoken_time(k->s, take_value(&k->at, k->arena), k->arena, &ret->now, reterr));
+            TRY(repl_parse_time(k->s, take_value(&k->at, k->arena), k->arena, &ret->now, reterr));
         } else {
             return err_fail(reterr, ERR_INVALID,
                             "'%.60s' is not understood; behind the arguments may stand: by PARTY, "
@@ -338,15 +338,15 @@ static err take_tail(struct speaking *k, struct spoken_event *ret, struct errtex
                                      BYTES_ARG(k->event->name));
 }
 
-err spoken_event(const struct sandbox *s, const char *text, struct arena *a,
-                 struct spoken_event *ret, struct errtext *reterr)
+err repl_parse_event(const struct sandbox *s, const char *text, struct arena *a,
+                     struct repl_parse_event *ret, struct errtext *reterr)
 {
     const struct bytes name = bytes_of(text, strspn(text, NAME_CHARACTERS));
     struct speaking k = {.s = s,
                          .event = program_event(s->program, name),
                          .arena = a,
                          .at = skip_blanks(text + name.size)};
-    struct spoken_event e = {.now = s->now, .rejected = ""};
+    struct repl_parse_event e = {.now = s->now, .rejected = ""};
     char now[CIVIL_TIME_TEXT_MAX];
     buf_init_in(&k.args, a, RULES_JSON_BYTES_MAX);
     buf_init_in(&k.by, a, RULES_JSON_BYTES_MAX);
@@ -361,9 +361,9 @@ err spoken_event(const struct sandbox *s, const char *text, struct arena *a,
     }
     TRY(take_tail(&k, &e, reterr));
     if (listed != NULL) { /* at the clock as it stands, as in a test */
-        struct rules_typed typed;
+        struct rules_interactive typed;
         const char *step = arena_printf(a, "when %.*s%s by \"-\"", BYTES_ARG(name), listed);
-        TRY(rules_typed_read(s->run, bytes_text(step), s->now, a, &typed, reterr));
+        TRY(rules_interactive_read(s->run, bytes_text(step), s->now, a, &typed, reterr));
         buf_put_bytes(&k.args, typed.json);
     }
     (void)civil_time_print((struct civil_time){e.now.seconds, e.now.nanos}, now);

@@ -74,7 +74,7 @@ static void put_moves(const struct sandbox *s, struct buf *step, struct buf *out
             buf_put_text(step, m->line);
             put_step(step, false, out);
         } else if (m->kind != MOVE_TICK &&
-                   rules_typed_step(s->program, bytes_text(m->line), step)) {
+                   rules_interactive_step(s->program, bytes_text(m->line), step)) {
             buf_printf(step, "%s%s", m->rejected == NULL ? "" : " rejected by clause ",
                        m->rejected == NULL ? "" : m->rejected);
             put_step(step, true, out);
@@ -129,7 +129,7 @@ err sandbox_as_test(const struct sandbox *s, const char *title, struct buf *out,
     for (const struct tree_node *n = tree_first(&run_state(s->run)->accounts); n != NULL;
          n = n->next) {
         buf_put_text(&step, "then ");
-        if (rules_typed_balance(p, n->key, *(const int64_t *)n->value, &step)) {
+        if (rules_interactive_balance(p, n->key, *(const int64_t *)n->value, &step)) {
             put_step(&step, false, out);
         }
         buf_clear(&step);

@@ -119,17 +119,17 @@ static json_t *warnings_of(const struct rules_program *last, const struct rules_
 
 /* ---- both ---- */
 
-json_t *succession_judge(const struct rules_program *last, const struct rules_program *next)
+json_t *version_diff_check(const struct rules_program *last, const struct rules_program *next)
 {
     struct errtext why;
     const bool refused = failed(ledger_takes(last, next, &why));
     return json_pack("{s:I,s:o,s:o,s:o}", "against", (json_int_t)last->facts.version, "parts",
-                     difference_of_texts(last->facts.text, next->facts.text), "warnings",
+                     proposal_diff_of_texts(last->facts.text, next->facts.text), "warnings",
                      warnings_of(last, next), "refused",
                      refused ? show_text(bytes_text(why.text)) : json_null());
 }
 
-void succession_print(const json_t *judged)
+void version_diff_print(const json_t *judged)
 {
     size_t i;
     size_t tests = 0;
@@ -149,7 +149,7 @@ void succession_print(const json_t *judged)
     printf("Against version %lld:\n",
            (long long)json_integer_value(json_object_get(judged, "against")));
     if (json_array_size(law) > 0 || tests == 0) {
-        difference_print_parts(law, &english);
+        proposal_diff_print_parts(law, &english);
     }
     if (tests > 0) {
         printf("\ntests that are new, changed or gone: %zu\n", tests);

@@ -10,9 +10,9 @@
 /* A new object; `parts` as in proposal_diff.h, `refused` is null or the sentence of a ledger:
  *   {"against":1,"parts":[...],"warnings":["..."],"refused":null}
  * Runs the tests of `next`, as a deployment does. */
-json_t *succession_judge(const struct rules_program *last, const struct rules_program *next);
+json_t *version_diff_check(const struct rules_program *last, const struct rules_program *next);
 
 /* Its changes and warnings for people. Tests are only counted. */
-void succession_print(const json_t *judged);
+void version_diff_print(const json_t *judged);
 
 #endif

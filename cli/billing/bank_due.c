@@ -31,7 +31,7 @@ static bool find_payer_key(const char *signature, size_t *ret)
     return true;
 }
 
-static err take_invoice(struct books *b, void *ctx, const json_t *key, const json_t *row)
+static err take_invoice(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     const struct search *s = ctx;
     const char *payer = json_string_value(json_array_get(key, s->payer_key));
@@ -53,7 +53,7 @@ static int latest_first(const void *a, const void *b)
     return x->due != y->due ? y->due - x->due : strcmp(x->who, y->who);
 }
 
-static void report(struct books *b, struct debtor *list, size_t count, int32_t day)
+static void report(struct bank_tables *b, struct debtor *list, size_t count, int32_t day)
 {
     qsort(list, count, sizeof *list, latest_first);
     for (size_t from = 0, to = 0; from < count && list[from].due > day; from = to) {
@@ -66,15 +66,16 @@ static void report(struct books *b, struct debtor *list, size_t count, int32_t d
         if (to - from > NAMED_MAX) {
             names = arena_printf(&b->arena, "%s and %zu more", names, to - from - NAMED_MAX);
         }
-        const char *due = books_day(b, list[from].due);
+        const char *due = bank_tables_day(b, list[from].due);
         complain(EXIT_DONE,
                  "warning: the direct debit on %s collects invoices of %s that are not due until "
                  "%s; use --due %s, after `concordat bank withdraw` if it is already ordered",
-                 books_day(b, day), names, due, due);
+                 bank_tables_day(b, day), names, due, due);
     }
 }
 
-err bank_warn_early(struct books *b, const struct match_order *debits, size_t count, int32_t day)
+err bank_warn_early(struct bank_tables *b, const struct match_order *debits, size_t count,
+                    int32_t day)
 {
     const struct rules_program *p = b->law.programs[0];
     struct debtor *list = arena_new(&b->arena, count + 1, sizeof *list);
@@ -89,7 +90,7 @@ err bank_warn_early(struct books *b, const struct match_order *debits, size_t co
         const struct rules_table_facts *t = rules_program_table(p, i);
         if (bytes_equal(t->owner, bytes_text(b->law.name)) &&
             find_payer_key(arena_text(&b->arena, t->signature), &s.payer_key)) {
-            e = books_each_row(b, arena_text(&b->arena, t->name), take_invoice, &s);
+            e = bank_tables_each_row(b, arena_text(&b->arena, t->name), take_invoice, &s);
         }
     }
     map_done(&s.debtors);

@@ -6,7 +6,7 @@
 
 /* Warns on standard error, one line per due date. An invoice is a row of any table with a key
  * `payer` and the fields `due` and `gross`. TIMEOUT. */
-err bank_warn_early(struct books *b, const struct match_order *debits, size_t count,
+err bank_warn_early(struct bank_tables *b, const struct match_order *debits, size_t count,
                     int32_t day) ERR_MUST_USE;
 
 #endif

@@ -19,13 +19,13 @@ static const char *const EVENTS[] = {"bank_order", "bank_received", "bank_paid",
 
 /* ---- texts ---- */
 
-const char *books_amount(struct books *b, int64_t cents)
+const char *bank_tables_amount(struct bank_tables *b, int64_t cents)
 {
     char text[SEPA_AMOUNT_SIZE];
     return arena_printf(&b->arena, "%s EUR", sepa_amount(cents, text));
 }
 
-const char *books_day(struct books *b, int32_t day)
+const char *bank_tables_day(struct bank_tables *b, int32_t day)
 {
     char *text = arena_new(&b->arena, 1, CIVIL_DATE_TEXT_MAX);
     civil_day_print(day, text);
@@ -51,7 +51,7 @@ static bool cents_in(const json_t *value, int64_t *ret)
     return true;
 }
 
-static err misfit(struct books *b, const char *table)
+static err misfit(struct bank_tables *b, const char *table)
 {
     return err_fail(
         &b->session.why, ERR_INVALID,
@@ -61,7 +61,7 @@ static err misfit(struct books *b, const char *table)
 
 /* ---- rows ---- */
 
-static bool has_table(const struct books *b, const char *name)
+static bool has_table(const struct bank_tables *b, const char *name)
 {
     const struct rules_program *p = b->law.programs[0];
     for (size_t i = 0; i < rules_program_facts(p)->table_count; i++) {
@@ -72,7 +72,8 @@ static bool has_table(const struct books *b, const char *name)
     return false;
 }
 
-err books_each_row(struct books *b, const char *table, books_on_row *take, void *ctx)
+err bank_tables_each_row(struct bank_tables *b, const char *table, bank_tables_on_row *take,
+                         void *ctx)
 {
     struct session *s = &b->session;
     buf_clear(&s->token);
@@ -111,7 +112,8 @@ static void *grown(void *array, size_t count, size_t size)
     return count % GROWTH == 0 ? mem_resize(array, count + GROWTH, size) : array;
 }
 
-err books_item(struct books *b, const json_t *key, const json_t *row, struct match_order *ret)
+err bank_tables_item(struct bank_tables *b, const json_t *key, const json_t *row,
+                     struct match_order *ret)
 {
     struct bytes state = text_in(json_object_get(row, "state"));
     const json_t *holder = json_object_get(row, "holder");
@@ -128,10 +130,10 @@ err books_item(struct books *b, const json_t *key, const json_t *row, struct mat
     return fits && ret->cents > 0 ? err_ok() : misfit(b, "bank_item");
 }
 
-static err take_item(struct books *b, void *ctx, const json_t *key, const json_t *row)
+static err take_item(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     struct match_order o;
-    TRY(books_item(b, key, row, &o));
+    TRY(bank_tables_item(b, key, row, &o));
     b->orders = grown(b->orders, b->order_count, sizeof o);
     b->orders[b->order_count++] = o;
     return err_ok();
@@ -139,11 +141,11 @@ static err take_item(struct books *b, void *ctx, const json_t *key, const json_t
 
 /* Both tables come in the order of the batches' names. Rows of a batch are never added or
  * removed, so their numbers stay. */
-static err take_batch(struct books *b, void *ctx, const json_t *key, const json_t *row)
+static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     size_t *next = ctx;
     struct civil_time made;
-    struct books_batch one = {
+    struct bank_tables_batch one = {
         .name = arena_text(&b->arena, text_in(json_array_get(key, 0))),
         .collects = bytes_equal(text_in(json_object_get(row, "way")), bytes_text("collect")),
         .first = *next};
@@ -164,12 +166,12 @@ static err take_batch(struct books *b, void *ctx, const json_t *key, const json_
     return err_ok();
 }
 
-err books_read_orders(struct books *b)
+err bank_tables_read_orders(struct bank_tables *b)
 {
     size_t next = 0;
     b->order_count = b->batch_count = 0;
-    TRY(books_each_row(b, "bank_item", take_item, NULL));
-    TRY(books_each_row(b, "bank_batch", take_batch, &next));
+    TRY(bank_tables_each_row(b, "bank_item", take_item, NULL));
+    TRY(bank_tables_each_row(b, "bank_batch", take_batch, &next));
     return next == b->order_count ? err_ok()
                                   : err_fail(&b->session.why, ERR_DENIED,
                                              "this profile does not see all orders of %s; take "
@@ -177,7 +179,7 @@ err books_read_orders(struct books *b)
                                              b->law.name);
 }
 
-const struct books_batch *books_batch(const struct books *b, const char *name)
+const struct bank_tables_batch *bank_tables_batch(const struct bank_tables *b, const char *name)
 {
     for (size_t i = 0; i < b->batch_count; i++) {
         if (strcmp(b->batches[i].name, name) == 0) {
@@ -187,7 +189,7 @@ const struct books_batch *books_batch(const struct books *b, const char *name)
     return NULL;
 }
 
-static err take_booking(struct books *b, void *ctx, const json_t *key, const json_t *row)
+static err take_booking(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     struct match_booking one = {.ref = arena_text(&b->arena, text_in(json_array_get(key, 0))),
                                 .who = arena_text(&b->arena, text_in(json_object_get(row, "who"))),
@@ -201,10 +203,10 @@ static err take_booking(struct books *b, void *ctx, const json_t *key, const jso
     return err_ok();
 }
 
-err books_read_bookings(struct books *b)
+err bank_tables_read_bookings(struct bank_tables *b)
 {
     b->booking_count = 0;
-    return books_each_row(b, "bank_entry", take_booking, NULL);
+    return bank_tables_each_row(b, "bank_entry", take_booking, NULL);
 }
 
 /* ---- who is known ---- */
@@ -215,7 +217,7 @@ struct search {
     const char *fields; /* as the table declares them, if one of them is a party; else NULL */
 };
 
-static void add_known(struct books *b, struct search *s, struct bytes who)
+static void add_known(struct bank_tables *b, struct search *s, struct bytes who)
 {
     if (who.size > 0 && map_put(&s->found, who, b) == NULL) {
         b->known = grown(b->known, b->known_count, sizeof *b->known);
@@ -235,7 +237,7 @@ static bool is_party(const char *fields, const char *name)
     return false;
 }
 
-static err take_names(struct books *b, void *ctx, const json_t *key, const json_t *row)
+static err take_names(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     struct search *s = ctx;
     for (size_t i = 0; i < KEYS_MAX; i++) {
@@ -256,7 +258,7 @@ static err take_names(struct books *b, void *ctx, const json_t *key, const json_
 
 /* Which keys and fields have the type of `who`. False: none, or the table is a long one, of
  * instants or of many keys. */
-static bool find_names(struct books *b, const struct rules_table_facts *t, struct search *s)
+static bool find_names(struct bank_tables *b, const struct rules_table_facts *t, struct search *s)
 {
     const char *at = strchr(arena_text(&b->arena, t->signature), '[');
     bool any = false;
@@ -278,7 +280,7 @@ static bool find_names(struct books *b, const struct rules_table_facts *t, struc
 }
 
 /* Those of the list, and those whom lines `party NAME = "..."` name. */
-static void add_parties(struct books *b, struct search *s)
+static void add_parties(struct bank_tables *b, struct search *s)
 {
     const char *text = arena_text(&b->arena, rules_program_facts(b->law.programs[0])->text);
     for (size_t i = 0; i < b->holders.people.count; i++) {
@@ -297,7 +299,7 @@ static int by_text(const void *a, const void *b)
     return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-err books_read_known(struct books *b)
+err bank_tables_read_known(struct bank_tables *b)
 {
     const struct rules_program *p = b->law.programs[0];
     struct search s;
@@ -310,7 +312,7 @@ err books_read_known(struct books *b)
     for (size_t i = 0; i < rules_program_facts(p)->table_count && !failed(e); i++) {
         const struct rules_table_facts *t = rules_program_table(p, i);
         if (find_names(b, t, &s)) {
-            e = books_each_row(b, arena_text(&b->arena, t->name), take_names, &s);
+            e = bank_tables_each_row(b, arena_text(&b->arena, t->name), take_names, &s);
             e = err_is(e, ERR_DENIED) ? err_ok() : e; /* closed to who keeps the money */
         }
     }
@@ -323,7 +325,7 @@ err books_read_known(struct books *b)
 
 /* ---- events ---- */
 
-const char *books_argument(struct books *b, const char *event, const char *name)
+const char *bank_tables_argument(struct bank_tables *b, const char *event, const char *name)
 {
     const struct intake_other *list;
     size_t count = intake_arguments(b->law.programs[0], bytes_text(event), &b->arena, &list);
@@ -335,7 +337,8 @@ const char *books_argument(struct books *b, const char *event, const char *name)
     return NULL;
 }
 
-err books_type(struct books *b, const char *action, const json_t *args, struct law_event *ret)
+err bank_tables_type(struct bank_tables *b, const char *action, const json_t *args,
+                     struct law_event *ret)
 {
     char *json = json_dumps(args, JSON_COMPACT);
     *ret = (struct law_event){.action = bytes_text(action), .json = session_text(json)};
@@ -346,7 +349,7 @@ err books_type(struct books *b, const char *action, const json_t *args, struct l
 }
 
 /* NULL: the contract does not name exactly one. */
-static const char *signer_of(struct books *b, const char *action)
+static const char *signer_of(struct bank_tables *b, const char *action)
 {
     const char *as = given_value(b->session.given, "as");
     const struct rules_event_facts *e =
@@ -356,7 +359,7 @@ static const char *signer_of(struct books *b, const char *action)
 }
 
 /* A passphrase is asked once. */
-static err find_key(struct books *b, const char *party, struct signers *ret)
+static err find_key(struct bank_tables *b, const char *party, struct signers *ret)
 {
     size_t i = 0;
     while (i < b->keys.count && strcmp(b->keys.list[i].party, party) != 0) {
@@ -372,12 +375,13 @@ static err find_key(struct books *b, const char *party, struct signers *ret)
 /* One request that is being filled. */
 struct parcel {
     struct event events[REQUEST_EVENTS];
-    struct books_event *of[REQUEST_EVENTS];
+    struct bank_tables_event *of[REQUEST_EVENTS];
     struct request_fill fill;
     bool atomic;
 };
 
-static void take_outcome(struct books *b, const struct event_outcome *o, struct books_event *e)
+static void take_outcome(struct bank_tables *b, const struct event_outcome *o,
+                         struct bank_tables_event *e)
 {
     struct bytes why = o->end == END_FAULT ? o->kind : o->text;
     if (o->end != END_ACCEPTED) {
@@ -386,7 +390,7 @@ static void take_outcome(struct books *b, const struct event_outcome *o, struct 
     }
 }
 
-static err send_parcel(struct books *b, struct parcel *p)
+static err send_parcel(struct bank_tables *b, struct parcel *p)
 {
     struct session *s = &b->session;
     struct signers signer = {0};
@@ -429,17 +433,18 @@ static err send_parcel(struct books *b, struct parcel *p)
     return err_ok();
 }
 
-static bool same_signer(struct books *b, const char *action, const char *other)
+static bool same_signer(struct bank_tables *b, const char *action, const char *other)
 {
     return bytes_equal(session_text(signer_of(b, action)), session_text(signer_of(b, other)));
 }
 
 /* One event, or two that stand and fall together. */
-static err pack(struct books *b, struct parcel *p, struct books_event *events, size_t count)
+static err pack(struct bank_tables *b, struct parcel *p, struct bank_tables_event *events,
+                size_t count)
 {
     struct law_event typed[2];
     for (size_t i = 0; i < count; i++) {
-        err e = books_type(b, events[i].action, events[i].args, &typed[i]);
+        err e = bank_tables_type(b, events[i].action, events[i].args, &typed[i]);
         if (err_is(e, ERR_INVALID)) {
             events[0].refusal = arena_printf(&b->arena, "%s", b->session.why.text);
             events[count - 1].refusal = events[0].refusal;
@@ -468,7 +473,7 @@ static err pack(struct books *b, struct parcel *p, struct books_event *events, s
     return err_ok();
 }
 
-err books_send(struct books *b, struct books_event *events, size_t count)
+err bank_tables_send(struct bank_tables *b, struct bank_tables_event *events, size_t count)
 {
     struct parcel *p = mem_new(1, sizeof *p);
     struct progress progress;
@@ -494,7 +499,7 @@ err books_send(struct books *b, struct books_event *events, size_t count)
 
 /* ---- its life ---- */
 
-static err find_own(struct books *b)
+static err find_own(struct bank_tables *b)
 {
     const struct given *g = b->session.given;
     const char *party = given_value(g, "own");
@@ -511,10 +516,10 @@ static err find_own(struct books *b)
                                      given_value(g, "people"), party == NULL ? "who signs" : party);
 }
 
-static err fit(struct books *b)
+static err fit(struct bank_tables *b)
 {
     for (size_t i = 0; i < sizeof EVENTS / sizeof *EVENTS && b->who_type == NULL; i++) {
-        b->who_type = books_argument(b, EVENTS[i], "who");
+        b->who_type = bank_tables_argument(b, EVENTS[i], "who");
     }
     if (b->who_type == NULL || !has_table(b, "bank_entry")) {
         return err_fail(&b->session.why, ERR_INVALID,
@@ -534,10 +539,10 @@ static bool wants_people(const struct given *g)
     return o->name != NULL;
 }
 
-int books_open(const struct given *g, struct books *ret)
+int bank_tables_open(const struct given *g, struct bank_tables *ret)
 {
     const char *people = given_value(g, "people");
-    *ret = (struct books){0};
+    *ret = (struct bank_tables){0};
     if (wants_people(g) && people == NULL) {
         return complain(EXIT_USAGE, "%s needs --people FILE, the list with names and IBANs",
                         g->command->name);
@@ -553,10 +558,10 @@ int books_open(const struct given *g, struct books *ret)
     err e = law_load(&ret->session, g->arguments[0], &ret->law);
     e = failed(e) ? e : fit(ret);
     e = failed(e) || people == NULL ? e : find_own(ret);
-    return failed(e) ? books_close(ret, e, EXIT_DONE) : EXIT_DONE;
+    return failed(e) ? bank_tables_close(ret, e, EXIT_DONE) : EXIT_DONE;
 }
 
-int books_close(struct books *b, err e, int code)
+int bank_tables_close(struct bank_tables *b, err e, int code)
 {
     free(b->batches);
     free(b->orders);

@@ -23,7 +23,7 @@
 #define BANK_SIGNER_OPTION                                                                         \
     {"as", "PARTY", "signing party; default: the one that the contract names", false}
 
-struct books_batch {
+struct bank_tables_batch {
     const char *name;
     bool collects;
     int32_t due;
@@ -31,7 +31,7 @@ struct books_batch {
     size_t first, count; /* orders */
 };
 
-struct books {
+struct bank_tables {
     struct session session;
     struct law law;
     struct arena arena;
@@ -41,7 +41,7 @@ struct books {
     const struct sepa_holder *own;
     const char *who_type; /* "party", "string(40)" */
     /* The arrays are owned; their texts are in the arena. */
-    struct books_batch *batches;
+    struct bank_tables_batch *batches;
     struct match_order *orders;
     struct match_booking *bookings;
     const char **known;
@@ -49,50 +49,53 @@ struct books {
     bool sifted; /* `known` may lack names from rows that the profile may not read */
 };
 
-struct books_event {
+struct bank_tables_event {
     const char *action;
-    json_t *args;        /* books_send takes the reference */
+    json_t *args;        /* bank_tables_send takes the reference */
     bool with_next;      /* both or none */
-    const char *refusal; /* set by books_send; NULL: accepted */
+    const char *refusal; /* set by bank_tables_send; NULL: accepted */
 };
 
 /* Opens the session, fetches the contract of the first argument and reads --people, if the command
  * has that option. Returns the exit code; unless it is EXIT_DONE it was said why and nothing is
  * owned. */
-int books_open(const struct given *g, struct books *ret);
+int bank_tables_open(const struct given *g, struct bank_tables *ret);
 
 /* Frees all; says the failure and returns its exit code, or else the given one. */
-int books_close(struct books *b, err e, int code);
+int bank_tables_close(struct bank_tables *b, err e, int code);
 
 /* The type of an event's argument, as the text writes it; NULL: there is no such one. */
-const char *books_argument(struct books *b, const char *event, const char *name);
+const char *bank_tables_argument(struct bank_tables *b, const char *event, const char *name);
 
 /* Calls `take` for every row of a table, if the contract has that table. */
-typedef err books_on_row(struct books *b, void *ctx, const json_t *key, const json_t *row);
-err books_each_row(struct books *b, const char *table, books_on_row *take, void *ctx) ERR_MUST_USE;
+typedef err bank_tables_on_row(struct bank_tables *b, void *ctx, const json_t *key,
+                               const json_t *row);
+err bank_tables_each_row(struct bank_tables *b, const char *table, bank_tables_on_row *take,
+                         void *ctx) ERR_MUST_USE;
 
 /* Each reads anew. Known is whoever the list, the text or the contract's tables name. */
-err books_read_orders(struct books *b) ERR_MUST_USE;
-err books_read_bookings(struct books *b) ERR_MUST_USE;
-err books_read_known(struct books *b) ERR_MUST_USE;
+err bank_tables_read_orders(struct bank_tables *b) ERR_MUST_USE;
+err bank_tables_read_bookings(struct bank_tables *b) ERR_MUST_USE;
+err bank_tables_read_known(struct bank_tables *b) ERR_MUST_USE;
 
 /* Who, holder and amount, without its sign, of a row of bank_item. INVALID: it is none. */
-err books_item(struct books *b, const json_t *key, const json_t *row,
-               struct match_order *ret) ERR_MUST_USE;
+err bank_tables_item(struct bank_tables *b, const json_t *key, const json_t *row,
+                     struct match_order *ret) ERR_MUST_USE;
 
 /* NULL: not among the batches that were read. */
-const struct books_batch *books_batch(const struct books *b, const char *name);
+const struct bank_tables_batch *bank_tables_batch(const struct bank_tables *b, const char *name);
 
 /* Types an event by the contract's text. INVALID with the reason. */
-err books_type(struct books *b, const char *action, const json_t *args,
-               struct law_event *ret) ERR_MUST_USE;
+err bank_tables_type(struct bank_tables *b, const char *action, const json_t *args,
+                     struct law_event *ret) ERR_MUST_USE;
 
 /* Signs and enters events in their order. TIMEOUT: what became of some is not known. With
  * --unsigned it writes that file instead. */
-err books_send(struct books *b, struct books_event *events, size_t count) ERR_MUST_USE;
+err bank_tables_send(struct bank_tables *b, struct bank_tables_event *events,
+                     size_t count) ERR_MUST_USE;
 
 /* "12.50 EUR" and "2026-07-01", in the arena. */
-const char *books_amount(struct books *b, int64_t cents);
-const char *books_day(struct books *b, int32_t day);
+const char *bank_tables_amount(struct bank_tables *b, int64_t cents);
+const char *bank_tables_day(struct bank_tables *b, int32_t day);
 
 #endif

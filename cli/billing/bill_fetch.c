@@ -7,11 +7,11 @@
 
 enum { SLOT_S = 900 };
 
-static const struct bill_books *const BOOKS[] = {&BOOKS_WALLETS, &BOOKS_LINES};
+static const struct bill_tables *const BOOKS[] = {&BOOKS_WALLETS, &BOOKS_LINES};
 
 struct fetch {
     struct bill_source source;
-    const struct bill_books *books;
+    const struct bill_tables *books;
     struct map causes; /* by clause: enum bill_cause */
     uint64_t before;   /* a position at which the month had not begun */
 };
@@ -228,7 +228,7 @@ static err read_month(struct fetch *f)
     struct bill_month *m = s->month;
     const char *organiser = source_party(s, "organiser");
     const bool named = m->member_count > 0;
-    for (size_t i = 0; i < sizeof BOOKS / sizeof(struct bill_books *); i++) {
+    for (size_t i = 0; i < sizeof BOOKS / sizeof(struct bill_tables *); i++) {
         f->books = source_has(s->newest, BOOKS[i]->table, BOOKS[i]->field) ? BOOKS[i] : f->books;
     }
     if (f->books == NULL) {

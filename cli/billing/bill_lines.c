@@ -126,4 +126,4 @@ static err read_lines(struct bill_source *s)
     return err_ok();
 }
 
-const struct bill_books BOOKS_LINES = {"line", "payee", "settle", "ar", "ap", read_lines};
+const struct bill_tables BOOKS_LINES = {"line", "payee", "settle", "ar", "ap", read_lines};

@@ -5,14 +5,14 @@
 
 #include "cli/billing/bill_source.h"
 
-struct bill_books {
+struct bill_tables {
     const char *table, *field;   /* by which they are known */
     const char *event;           /* that bills */
     const char *debts, *credits; /* families of accounts; may be the same */
     err (*read)(struct bill_source *s);
 };
 
-extern const struct bill_books BOOKS_WALLETS; /* contracts/solar.rules */
-extern const struct bill_books BOOKS_LINES;   /* contracts/solar-bill.rules */
+extern const struct bill_tables BOOKS_WALLETS; /* contracts/solar.rules */
+extern const struct bill_tables BOOKS_LINES;   /* contracts/solar-bill.rules */
 
 #endif

@@ -222,5 +222,5 @@ static err read_wallets(struct bill_source *s)
     return e;
 }
 
-const struct bill_books BOOKS_WALLETS = {"invoiced", "fee",    "close",
-                                         "wallet",   "wallet", read_wallets};
+const struct bill_tables BOOKS_WALLETS = {"invoiced", "fee",    "close",
+                                          "wallet",   "wallet", read_wallets};

@@ -45,7 +45,7 @@ static const struct option EXPORT_OPTIONS[] = {
 
 struct export
 {
-    struct books books;
+    struct bank_tables books;
     const struct given *given;
     struct mirror *mirror;
     const char *folder;
@@ -99,7 +99,7 @@ static bool take_options(struct export *x)
 static bool is_wanted(struct export *x, bool collects)
 {
     const char *only = given_value(x->given, "only");
-    const char *ways = books_argument(&x->books, "bank_order", "way");
+    const char *ways = bank_tables_argument(&x->books, "bank_order", "way");
     return (only == NULL || strcmp(only, way_of(collects)) == 0) && ways != NULL &&
            strstr(ways, way_of(collects)) != NULL;
 }
@@ -118,7 +118,7 @@ static bool is_excepted(const struct export *x, const char *who)
 /* A mistyped name would order what was meant to be held back. */
 static err check_excepted(struct export *x)
 {
-    struct books *b = &x->books;
+    struct bank_tables *b = &x->books;
     const char *one;
     for (size_t i = 0; (one = given_each(x->given, "except", i)) != NULL; i++) {
         bool known = people_find(&b->holders.people, one) != NULL;
@@ -138,7 +138,7 @@ static err check_excepted(struct export *x)
 /* Banks refuse an id that they have had; the last part keeps contracts on one account apart. */
 static const char *next_name(struct export *x, bool collects)
 {
-    struct books *b = &x->books;
+    struct bank_tables *b = &x->books;
     struct civil_date d = civil_day_split(x->due);
     uint8_t tag[SHA256_SIZE];
     const struct bytes parts[] = {
@@ -149,14 +149,14 @@ static const char *next_name(struct export *x, bool collects)
     do {
         name = arena_printf(&b->arena, "%s%02d%02d%02d-%u-%02X%02X%02X", collects ? "DD" : "CT",
                             d.year % 100, d.month, d.day, ++x->serial, tag[0], tag[1], tag[2]);
-    } while (books_batch(b, name) != NULL);
+    } while (bank_tables_batch(b, name) != NULL);
     return name;
 }
 
 static json_t *order_arguments(struct export *x, const char *name, bool collects, json_t *whom)
 {
     return json_pack("{s:s,s:s,s:s,s:o}", "batch", name, "way", way_of(collects), "due",
-                     books_day(&x->books, x->due), "whom", whom);
+                     bank_tables_day(&x->books, x->due), "whom", whom);
 }
 
 static err take_change(struct export *x, const struct rules_row_change *c, struct arena *a)
@@ -176,7 +176,7 @@ static err take_change(struct export *x, const struct rules_row_change *c, struc
     json_t *fields = json_loadb((const char *)row.data, row.size, 0, NULL);
     err e = x->owed_count == x->books.known_count
                 ? err_fail(&x->books.session.why, ERR_INVALID, "bank_order orders for others")
-                : books_item(&x->books, keys, fields, &x->owed[x->owed_count++]);
+                : bank_tables_item(&x->books, keys, fields, &x->owed[x->owed_count++]);
     json_decref(keys);
     json_decref(fields);
     return e;
@@ -185,7 +185,7 @@ static err take_change(struct export *x, const struct rules_row_change *c, struc
 /* The text says what is due: its bank_order is tried here, on the ledger's state. */
 static err try_order(struct export *x, bool collects, const char *const *whom, size_t count)
 {
-    struct books *b = &x->books;
+    struct bank_tables *b = &x->books;
     struct law_event typed;
     struct rules_out out = {0};
     struct arena a;
@@ -194,7 +194,7 @@ static err try_order(struct export *x, bool collects, const char *const *whom, s
         json_array_append_new(list, json_string(whom[i]));
     }
     json_t *args = order_arguments(x, "trial", collects, list);
-    err e = books_type(b, "bank_order", args, &typed);
+    err e = bank_tables_type(b, "bank_order", args, &typed);
     json_decref(args);
     TRY(e);
     arena_init(&a, RULES_APPLY_ARENA_MAX);
@@ -234,12 +234,12 @@ static json_t *order_json(struct export *x, const struct match_order *o)
 {
     const struct sepa_holder *h = holders_find(&x->books.holders, o->holder);
     return json_pack("{s:s,s:s,s:s,s:s?}", "who", o->who, "name", h == NULL ? "" : h->name,
-                     "amount", books_amount(&x->books, llabs(o->cents)), "id", o->id);
+                     "amount", bank_tables_amount(&x->books, llabs(o->cents)), "id", o->id);
 }
 
 static err try_all(struct export *x, bool collects)
 {
-    struct books *b = &x->books;
+    struct bank_tables *b = &x->books;
     struct progress progress;
     size_t done = 0;
     err e = err_ok();
@@ -257,7 +257,7 @@ static err try_all(struct export *x, bool collects)
 
 static err find_owed(struct export *x, bool collects)
 {
-    struct books *b = &x->books;
+    struct bank_tables *b = &x->books;
     size_t kept = 0;
     TRY(try_all(x, collects));
     for (size_t i = 0; i < x->owed_count; i++) {
@@ -271,7 +271,7 @@ static err find_owed(struct export *x, bool collects)
         }
         json_array_append_new(x->left,
                               json_pack("{s:s,s:s,s:s,s:s}", "who", o->who, "way", way_of(collects),
-                                        "amount", books_amount(b, o->cents), "why", why));
+                                        "amount", bank_tables_amount(b, o->cents), "why", why));
     }
     x->owed_count = kept;
     return err_ok();
@@ -279,7 +279,7 @@ static err find_owed(struct export *x, bool collects)
 
 /* ---- ordering ---- */
 
-static json_t *batch_json(struct export *x, const struct books_batch *batch,
+static json_t *batch_json(struct export *x, const struct bank_tables_batch *batch,
                           const struct match_order *orders)
 {
     json_t *list = json_array();
@@ -291,14 +291,14 @@ static json_t *batch_json(struct export *x, const struct books_batch *batch,
         }
     }
     return json_pack("{s:s,s:s,s:s,s:s,s:b,s:o}", "batch", batch->name, "way",
-                     way_of(batch->collects), "due", books_day(&x->books, batch->due), "sum",
-                     books_amount(&x->books, sum), "new",
+                     way_of(batch->collects), "due", bank_tables_day(&x->books, batch->due), "sum",
+                     bank_tables_amount(&x->books, sum), "new",
                      json_object_get(x->fresh, batch->name) != NULL, "orders", list);
 }
 
 static err check_creditor(struct export *x, bool collects)
 {
-    struct books *b = &x->books;
+    struct bank_tables *b = &x->books;
     if (collects && b->own->creditor[0] == '\0') {
         return err_fail(&b->session.why, ERR_INVALID,
                         "%s: direct debits need the creditor identifier that the bank gave %s, in "
@@ -316,7 +316,8 @@ static err check_day(struct export *x, bool collects)
     if (x->due < first) {
         return err_fail(&x->books.session.why, ERR_INVALID,
                         "--due: the first day for %s that are ordered today is %s",
-                        collects ? "direct debits" : "transfers", books_day(&x->books, first));
+                        collects ? "direct debits" : "transfers",
+                        bank_tables_day(&x->books, first));
     }
     return err_ok();
 }
@@ -337,7 +338,8 @@ static void check_address(struct export *x, const struct match_order *o, bool co
 }
 
 /* Appends the events that order what is due one way. */
-static err plan_way(struct export *x, bool collects, struct books_event *events, size_t *count)
+static err plan_way(struct export *x, bool collects, struct bank_tables_event *events,
+                    size_t *count)
 {
     TRY(find_owed(x, collects));
     if (x->owed_count > 0) {
@@ -348,17 +350,17 @@ static err plan_way(struct export *x, bool collects, struct books_event *events,
     x->serial = 0;
     for (size_t i = 0; i < x->owed_count; i += x->list_max) {
         size_t rest = x->owed_count - i;
-        struct books_batch batch = {.name = next_name(x, collects),
-                                    .collects = collects,
-                                    .due = x->due,
-                                    .count = rest < x->list_max ? rest : x->list_max};
+        struct bank_tables_batch batch = {.name = next_name(x, collects),
+                                          .collects = collects,
+                                          .due = x->due,
+                                          .count = rest < x->list_max ? rest : x->list_max};
         json_t *whom = json_array();
         for (size_t k = 0; k < batch.count; k++) {
             check_address(x, &x->owed[i + k], collects);
             json_array_append_new(whom, json_string(x->owed[i + k].who));
         }
         json_object_set_new(x->fresh, batch.name, json_true());
-        events[(*count)++] = (struct books_event){
+        events[(*count)++] = (struct bank_tables_event){
             .action = "bank_order", .args = order_arguments(x, batch.name, collects, whom)};
         if (x->dry) {
             json_array_append_new(x->batches, batch_json(x, &batch, x->owed + i));
@@ -369,8 +371,8 @@ static err plan_way(struct export *x, bool collects, struct books_event *events,
 
 static err order_all(struct export *x)
 {
-    struct books *b = &x->books;
-    struct books_event *events =
+    struct bank_tables *b = &x->books;
+    struct bank_tables_event *events =
         arena_new(&b->arena, 2 * (b->known_count / x->list_max + 1), sizeof *events);
     size_t count = 0;
     err e = is_wanted(x, true) ? plan_way(x, true, events, &count) : err_ok();
@@ -386,22 +388,22 @@ static err order_all(struct export *x)
         }
         return e;
     }
-    TRY(books_send(b, events, count));
+    TRY(bank_tables_send(b, events, count));
     for (size_t i = 0; i < count; i++) {
         if (events[i].refusal != NULL) {
             x->refused = true;
             complain(EXIT_REFUSED, "an order was %s; run the command again", events[i].refusal);
         }
     }
-    return count == 0 ? err_ok() : books_read_orders(b);
+    return count == 0 ? err_ok() : bank_tables_read_orders(b);
 }
 
 /* ---- files ---- */
 
 /* A file is made of the ledger's rows alone, so it is the same wherever it is written. */
-static err write_batch(struct export *x, const struct books_batch *batch, const char *path)
+static err write_batch(struct export *x, const struct bank_tables_batch *batch, const char *path)
 {
-    struct books *b = &x->books;
+    struct bank_tables *b = &x->books;
     const char *text = given_has(x->given, "text") ? given_value(x->given, "text") : b->law.name;
     struct pain_payment *payments = arena_new(&b->arena, batch->count, sizeof *payments);
     struct pain_batch file = {.edition = x->edition,
@@ -442,9 +444,9 @@ static err write_batch(struct export *x, const struct books_batch *batch, const 
 /* Those of other days are only told: their files may be at the bank. */
 static err write_all(struct export *x)
 {
-    struct books *b = &x->books;
+    struct bank_tables *b = &x->books;
     for (size_t at = 0; at < b->batch_count; at++) {
-        const struct books_batch *one = &b->batches[at];
+        const struct bank_tables_batch *one = &b->batches[at];
         size_t counts[3] = {0};
         for (size_t i = one->first; i < one->first + one->count; i++) {
             counts[b->orders[i].state]++;
@@ -519,8 +521,8 @@ static void print_report(struct export *x)
 
 static err export_all(struct export *x)
 {
-    struct books *b = &x->books;
-    const char *whom = books_argument(b, "bank_order", "whom");
+    struct bank_tables *b = &x->books;
+    const char *whom = bank_tables_argument(b, "bank_order", "whom");
     const char *most = whom == NULL ? NULL : strstr(whom, "max ");
     x->list_max = most == NULL ? 0 : strtoul(most + 4, NULL, 10);
     if (x->list_max == 0) {
@@ -529,8 +531,8 @@ static err export_all(struct export *x)
                         "docs/how-to/use/bank-files.md",
                         b->law.name);
     }
-    TRY(books_read_orders(b));
-    TRY(books_read_known(b));
+    TRY(bank_tables_read_orders(b));
+    TRY(bank_tables_read_known(b));
     if (b->sifted) {
         session_note_sifted("accounts are examined only if the list of people or a visible row "
                             "names them; make sure that the list is complete");
@@ -541,8 +543,9 @@ static err export_all(struct export *x)
     TRY(order_all(x));
     TRY(write_all(x));
     if (x->given->json) {
-        show_json_line(json_pack("{s:s,s:b,s:O,s:O,s:O}", "due", books_day(b, x->due), "dry_run",
-                                 x->dry, "batches", x->batches, "left", x->left, "open", x->open));
+        show_json_line(json_pack("{s:s,s:b,s:O,s:O,s:O}", "due", bank_tables_day(b, x->due),
+                                 "dry_run", x->dry, "batches", x->batches, "left", x->left, "open",
+                                 x->open));
     } else {
         print_report(x);
     }
@@ -552,7 +555,7 @@ static err export_all(struct export *x)
 static int run_export(const struct given *g)
 {
     struct export x = {.given = g};
-    int code = take_options(&x) ? books_open(g, &x.books) : EXIT_USAGE;
+    int code = take_options(&x) ? bank_tables_open(g, &x.books) : EXIT_USAGE;
     if (code != EXIT_DONE) {
         return code;
     }
@@ -567,7 +570,7 @@ static int run_export(const struct given *g)
     json_decref(x.open);
     mirror_free(x.mirror);
     free(x.owed);
-    return books_close(&x.books, e, x.refused ? EXIT_REFUSED : EXIT_DONE);
+    return bank_tables_close(&x.books, e, x.refused ? EXIT_REFUSED : EXIT_DONE);
 }
 
 const struct command BANK_EXPORT = {
@@ -592,7 +595,7 @@ static const struct option WITHDRAW_OPTIONS[] = {
     BANK_SIGNER_OPTION, REGISTRY_OPTION, SESSION_OPTIONS, {NULL, NULL, NULL, false}};
 
 /* Marks the orders that the arguments name; without any, all that are open. */
-static err choose(struct books *b, const struct books_batch *batch, bool *ret)
+static err choose(struct bank_tables *b, const struct bank_tables_batch *batch, bool *ret)
 {
     const struct given *g = b->session.given;
     const struct match_order *orders = b->orders + batch->first;
@@ -620,30 +623,30 @@ static err choose(struct books *b, const struct books_batch *batch, bool *ret)
     return err_ok();
 }
 
-static err withdraw(struct books *b, int *ret_code)
+static err withdraw(struct bank_tables *b, int *ret_code)
 {
     const struct given *g = b->session.given;
-    TRY(books_read_orders(b));
-    const struct books_batch *batch = books_batch(b, g->arguments[1]);
+    TRY(bank_tables_read_orders(b));
+    const struct bank_tables_batch *batch = bank_tables_batch(b, g->arguments[1]);
     if (batch == NULL) {
         return err_fail(&b->session.why, ERR_INVALID,
                         "no batch %s; a batch has the name of its file, without .xml",
                         g->arguments[1]);
     }
     bool *chosen = arena_new(&b->arena, batch->count + 1, sizeof *chosen);
-    struct books_event *events = arena_new(&b->arena, batch->count + 1, sizeof *events);
+    struct bank_tables_event *events = arena_new(&b->arena, batch->count + 1, sizeof *events);
     size_t count = 0;
     size_t refused = 0;
     TRY(choose(b, batch, chosen));
     for (size_t k = 0; k < batch->count; k++) {
         if (chosen[k]) {
-            events[count++] =
-                (struct books_event){.action = "bank_withdraw",
-                                     .args = json_pack("{s:s,s:s}", "batch", batch->name, "who",
-                                                       b->orders[batch->first + k].who)};
+            events[count++] = (struct bank_tables_event){
+                .action = "bank_withdraw",
+                .args = json_pack("{s:s,s:s}", "batch", batch->name, "who",
+                                  b->orders[batch->first + k].who)};
         }
     }
-    TRY(books_send(b, events, count));
+    TRY(bank_tables_send(b, events, count));
     for (size_t i = 0; i < count; i++) {
         if (events[i].refusal != NULL) {
             refused++;
@@ -662,13 +665,13 @@ static err withdraw(struct books *b, int *ret_code)
 
 static int run_withdraw(const struct given *g)
 {
-    struct books b;
-    int code = books_open(g, &b);
+    struct bank_tables b;
+    int code = bank_tables_open(g, &b);
     if (code != EXIT_DONE) {
         return code;
     }
     err e = withdraw(&b, &code);
-    return books_close(&b, e, code);
+    return bank_tables_close(&b, e, code);
 }
 
 const struct command BANK_WITHDRAW = {

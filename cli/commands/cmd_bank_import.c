@@ -21,10 +21,10 @@ static const struct option OPTIONS[] = {
 };
 
 struct importing {
-    struct books books;
+    struct bank_tables books;
     struct camt camt;
     struct match match;
-    struct books_event *events; /* one for each step */
+    struct bank_tables_event *events; /* one for each step */
     bool dry;
     json_t *booked, *left, *strays; /* the report */
     int64_t ledger_cents;           /* booked on the days of the statements */
@@ -35,7 +35,7 @@ struct importing {
 
 static err take_words(struct importing *u)
 {
-    struct books *b = &u->books;
+    struct bank_tables *b = &u->books;
     const struct given *g = b->session.given;
     struct match *m = &u->match;
     const char *text;
@@ -60,9 +60,9 @@ static err take_words(struct importing *u)
 }
 
 /* A contract may take money for any name, so a mistyped one is stopped here. */
-static err check_known(struct books *b, const char *who)
+static err check_known(struct bank_tables *b, const char *who)
 {
-    bool known = who == NULL || books_batch(b, who) != NULL;
+    bool known = who == NULL || bank_tables_batch(b, who) != NULL;
     for (size_t i = 0; i < b->known_count && !known; i++) {
         known = strcmp(b->known[i], who) == 0;
     }
@@ -95,30 +95,30 @@ static err check_words(struct importing *u)
 
 /* ---- booking ---- */
 
-static struct books_event event_of(struct books *b, const struct match_step *s)
+static struct bank_tables_event event_of(struct bank_tables *b, const struct match_step *s)
 {
     const struct match_booking *k = &s->booking;
-    struct books_event e = {.with_next = s->with_next};
+    struct bank_tables_event e = {.with_next = s->with_next};
     if (s->of != NULL) {
         e.action = "bank_returned";
-        e.args =
-            json_pack("{s:s,s:s,s:s}", "ref", k->ref, "of", s->of, "booked", books_day(b, k->day));
+        e.args = json_pack("{s:s,s:s,s:s}", "ref", k->ref, "of", s->of, "booked",
+                           bank_tables_day(b, k->day));
         return e;
     }
     e.action = k->cents > 0 ? "bank_received" : "bank_paid";
     e.args = json_pack("{s:s,s:s,s:s,s:s,s:s*}", "ref", k->ref, "who", k->who, "amount",
-                       books_amount(b, llabs(k->cents)), "booked", books_day(b, k->day), "batch",
-                       s->batch);
+                       bank_tables_amount(b, llabs(k->cents)), "booked", bank_tables_day(b, k->day),
+                       "batch", s->batch);
     return e;
 }
 
 static err book(struct importing *u)
 {
-    struct books *b = &u->books;
+    struct bank_tables *b = &u->books;
     struct match *m = &u->match;
-    TRY(books_read_orders(b));
-    TRY(books_read_bookings(b));
-    TRY(books_read_known(b));
+    TRY(bank_tables_read_orders(b));
+    TRY(bank_tables_read_bookings(b));
+    TRY(bank_tables_read_known(b));
     TRY(take_words(u));
     m->camt = &u->camt;
     m->orders = b->orders;
@@ -140,16 +140,16 @@ static err book(struct importing *u)
     for (size_t i = 0; i < m->step_count; i++) {
         u->events[i] = event_of(b, &m->steps[i]);
     }
-    TRY(books_send(b, u->events, m->step_count));
-    return books_read_bookings(b); /* the sums are the ledger's, not those that we meant */
+    TRY(bank_tables_send(b, u->events, m->step_count));
+    return bank_tables_read_bookings(b); /* the sums are the ledger's, not those that we meant */
 }
 
 /* ---- the sums ---- */
 
-static json_t *booking_json(struct books *b, const struct match_booking *k)
+static json_t *booking_json(struct bank_tables *b, const struct match_booking *k)
 {
-    return json_pack("{s:s,s:s,s:s,s:s*}", "ref", k->ref, "day", books_day(b, k->day), "amount",
-                     books_amount(b, k->cents), "who", k->who);
+    return json_pack("{s:s,s:s,s:s,s:s*}", "ref", k->ref, "day", bank_tables_day(b, k->day),
+                     "amount", bank_tables_amount(b, k->cents), "who", k->who);
 }
 
 static void tell_left(struct importing *u, const struct match_booking *k,
@@ -212,7 +212,7 @@ static void count_booking(struct importing *u, const struct match_booking *k)
 
 static json_t *make_report(struct importing *u)
 {
-    struct books *b = &u->books;
+    struct bank_tables *b = &u->books;
     const struct match *m = &u->match;
     const struct camt_statement *last = &u->camt.statements[u->camt.statement_count - 1];
     size_t pending = 0;
@@ -247,11 +247,12 @@ static json_t *make_report(struct importing *u)
         "{s:b,s:I,s:I,s:I,s:O,s:O,s:O,s:{s:s,s:s,s:s,s:s,s:s},s:{s:s,s:s},s:s,s:b}", "dry_run",
         u->dry, "statements", (json_int_t)u->camt.statement_count, "there", (json_int_t)m->there,
         "pending", (json_int_t)pending, "booked", u->booked, "left", u->left, "ledger_only",
-        u->strays, "bank", "in", books_amount(b, m->in_cents), "out",
-        books_amount(b, -m->out_cents), "net", books_amount(b, bank), "balance",
-        books_amount(b, last->closing), "day", books_day(b, last->closing_day), "ledger", "net",
-        books_amount(b, u->ledger_cents), "balance", books_amount(b, u->ledger_balance), "skipped",
-        books_amount(b, m->skipped_cents), "equal", equal);
+        u->strays, "bank", "in", bank_tables_amount(b, m->in_cents), "out",
+        bank_tables_amount(b, -m->out_cents), "net", bank_tables_amount(b, bank), "balance",
+        bank_tables_amount(b, last->closing), "day", bank_tables_day(b, last->closing_day),
+        "ledger", "net", bank_tables_amount(b, u->ledger_cents), "balance",
+        bank_tables_amount(b, u->ledger_balance), "skipped",
+        bank_tables_amount(b, m->skipped_cents), "equal", equal);
 }
 
 /* ---- for people ---- */
@@ -329,7 +330,7 @@ static bool read_statements(struct importing *u)
 static int run(const struct given *g)
 {
     struct importing u = {.dry = given_has(g, "dry-run") || given_has(g, "unsigned")};
-    int code = books_open(g, &u.books);
+    int code = bank_tables_open(g, &u.books);
     if (code != EXIT_DONE) {
         return code;
     }
@@ -353,7 +354,7 @@ static int run(const struct given *g)
     }
     match_done(&u.match);
     camt_done(&u.camt);
-    return books_close(&u.books, e, code);
+    return bank_tables_close(&u.books, e, code);
 }
 
 const struct command BANK_IMPORT = {

@@ -66,7 +66,7 @@ static void print_names(const struct rules_program *p, const bool *tables, const
     printf("%s\n", count == 0 ? "nothing" : "");
 }
 
-static void print_rights(const struct rules_program *p, const struct rules_sight *s)
+static void print_rights(const struct rules_program *p, const struct rules_rights *s)
 {
     printf("With closed books (`concordat status` tells whether they are):\n\n");
     printf("%-28s  %s\n", "WHO", "SEES ALL ROWS AND ACCOUNTS OF");
@@ -111,7 +111,7 @@ static json_t *event_json(const struct rules_event_facts *e)
                      (int)e->clock);
 }
 
-static json_t *contract_json(const struct rules_program *p, const struct rules_sight *s)
+static json_t *contract_json(const struct rules_program *p, const struct rules_rights *s)
 {
     const struct rules_facts *f = rules_program_facts(p);
     char day[11];
@@ -138,7 +138,7 @@ static void show(const struct given *g, const struct rules_program *p)
 {
     struct arena a;
     arena_init(&a, SHOW_ARENA);
-    const struct rules_sight s = rules_sight_of(p, &a);
+    const struct rules_rights s = rules_rights_of(p, &a);
     if (g->json) {
         show_json_line(contract_json(p, &s));
     } else if (given_has(g, "rights")) {

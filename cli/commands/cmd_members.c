@@ -36,8 +36,8 @@ struct sender {
     struct unsigned_requests unsent;
 };
 
-static err send_request(struct members *m, struct sender *by, struct event *events, uint32_t count,
-                        struct counts *ret)
+static err send_request(struct member_list *m, struct sender *by, struct event *events,
+                        uint32_t count, struct counts *ret)
 {
     struct session *s = m->session;
     struct buf wire;
@@ -69,14 +69,14 @@ static err send_request(struct members *m, struct sender *by, struct event *even
 }
 
 /* What is there already is left alone: the same list read again changes nothing. */
-static err send_all(struct members *m, struct sender *by, struct counts *ret)
+static err send_all(struct member_list *m, struct sender *by, struct counts *ret)
 {
     struct event *events = arena_new(&m->arena, EVENTS_MAX, sizeof *events);
     for (size_t i = 0; i < m->row_count;) {
         struct request_fill fill = {0};
         uint32_t count = 0;
         for (; i < m->row_count && count < EVENTS_MAX; i++) {
-            struct members_row *row = &m->rows[i];
+            struct member_list_row *row = &m->rows[i];
             if (!row->there && !request_fill_add(&fill, &row->event, &row->bound)) {
                 break;
             }
@@ -91,7 +91,7 @@ static err send_all(struct members *m, struct sender *by, struct counts *ret)
     return err_ok();
 }
 
-static err find_signer(struct members *m, struct sender *ret)
+static err find_signer(struct member_list *m, struct sender *ret)
 {
     struct session *s = m->session;
     const char *as = given_value(s->given, "as");
@@ -105,7 +105,7 @@ static err find_signer(struct members *m, struct sender *ret)
                : signers_add_party(&ret->signers, &s->profile, ret->party, &s->why);
 }
 
-static void report(const struct members *m, const struct counts *c, bool check)
+static void report(const struct member_list *m, const struct counts *c, bool check)
 {
     size_t new = m->row_count - m->there;
     if (m->session->given->json) {
@@ -124,7 +124,7 @@ static int run(const struct given *g)
 {
     struct session s;
     struct law law = {0};
-    struct members m = {0};
+    struct member_list m = {0};
     struct sender by = {0};
     struct counts counts = {0};
     bool keeps = given_has(g, "unsigned");
@@ -137,8 +137,8 @@ static int run(const struct given *g)
         return code;
     }
     err e = law_load(&s, given_value(g, "contract"), &law);
-    e = failed(e) ? e : members_read(&m, &s, &law, g->arguments[0]);
-    e = failed(e) || m.faults > 0 ? e : members_check_names(&m);
+    e = failed(e) ? e : member_list_read(&m, &s, &law, g->arguments[0]);
+    e = failed(e) || m.faults > 0 ? e : member_list_check_names(&m);
     const bool stopped = json_array_size(m.taken) > 0;
     bool good = !failed(e) && m.faults == 0 && !stopped;
     if (good && (keeps || !check) && m.there < m.row_count) {
@@ -152,7 +152,7 @@ static int run(const struct given *g)
     code = m.faults > 0 ? EXIT_USAGE : stopped || counts.refused > 0 ? EXIT_REFUSED : EXIT_DONE;
     signers_done(&by.signers);
     unsigned_done(&by.unsent);
-    members_done(&m);
+    member_list_done(&m);
     law_done(&law);
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
 }

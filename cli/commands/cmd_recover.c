@@ -20,12 +20,12 @@
 
 struct plan {
     const struct given *given;
-    struct survivor *sources;
+    struct recovery_source *sources;
     size_t count;
-    const struct survivor *best; /* NULL: none can be read */
-    const struct survivor *than; /* --than; NULL: none */
-    uint64_t *lacks;             /* records that the best one has and this one has not */
-    json_t *lost;                /* with --json; else NULL */
+    const struct recovery_source *best; /* NULL: none can be read */
+    const struct recovery_source *than; /* --than; NULL: none */
+    uint64_t *lacks;                    /* records that the best one has and this one has not */
+    json_t *lost;                       /* with --json; else NULL */
     uint64_t lost_count;
     json_t *receipts;
     bool doubtful; /* exit code 1 */
@@ -36,7 +36,7 @@ static const char *const KIND_NAMES[] = {"node", "state database", "exported dir
 
 /* ---- choosing ---- */
 
-static int other_ledger(const struct survivor *a, const struct survivor *b)
+static int other_ledger(const struct recovery_source *a, const struct recovery_source *b)
 {
     char one[2 * 32 + 1];
     char other[2 * 32 + 1];
@@ -49,27 +49,28 @@ static int other_ledger(const struct survivor *a, const struct survivor *b)
 
 static int choose(struct plan *p)
 {
-    const struct survivor *first = NULL;
+    const struct recovery_source *first = NULL;
     for (size_t i = 0; i < p->count; i++) {
-        const struct survivor *s = &p->sources[i];
+        const struct recovery_source *s = &p->sources[i];
         p->doubtful = p->doubtful || s->why.text[0] != '\0';
         first = first == NULL && s->readable ? s : first;
         if (s->readable && memcmp(ledger_id(s->ledger), ledger_id(first->ledger), 32) != 0) {
             return other_ledger(first, s);
         }
     }
-    err e = survivor_furthest(p->sources, p->count, &p->best, &p->why);
+    err e = recovery_source_furthest(p->sources, p->count, &p->best, &p->why);
     return failed(e) ? complain_err(e, &p->why) : EXIT_DONE;
 }
 
 /* What one source shows to be committed or cosigned is so in every other one that has it. Two that
  * had committed different blocks are of a ledger that was founded twice, or was forked. */
-static err evidence_take(struct survivor *to, const struct survivor *from, struct errtext *reterr)
+static err evidence_take(struct recovery_source *to, const struct recovery_source *from,
+                         struct errtext *reterr)
 {
     uint64_t fork = 0;
     uint64_t same = 0;
-    TRY(survivor_fork(to, from, &fork, reterr));
-    TRY(survivor_size_at(to, fork, &same, reterr));
+    TRY(recovery_source_fork(to, from, &fork, reterr));
+    TRY(recovery_source_size_at(to, fork, &same, reterr));
     const uint32_t epoch = ledger_epoch(to->ledger).number;
     const uint32_t other = ledger_epoch(from->ledger).number;
     const bool differs = from->applied > same && to->applied > same && to->why.text[0] == '\0';
@@ -109,8 +110,8 @@ static err lacks_count(struct plan *p)
         uint64_t fork = 0;
         uint64_t size = 0;
         if (p->sources[i].readable) {
-            TRY(survivor_fork(p->best, &p->sources[i], &fork, &p->why));
-            TRY(survivor_size_at(p->best, fork, &size, &p->why));
+            TRY(recovery_source_fork(p->best, &p->sources[i], &fork, &p->why));
+            TRY(recovery_source_size_at(p->best, fork, &size, &p->why));
             p->lacks[i] = p->best->head.position - size;
         }
     }
@@ -119,7 +120,7 @@ static err lacks_count(struct plan *p)
 
 /* ---- receipts ---- */
 
-static err receipt_find(struct plan *p, const struct survivor *in, const char *file,
+static err receipt_find(struct plan *p, const struct recovery_source *in, const char *file,
                         uint64_t *ret_position, bool *ret_kept)
 {
     struct arena arena;
@@ -148,7 +149,7 @@ static err receipt_find(struct plan *p, const struct survivor *in, const char *f
 
 static err receipts_check(struct plan *p)
 {
-    const struct survivor *in = p->than != NULL ? p->than : p->best;
+    const struct recovery_source *in = p->than != NULL ? p->than : p->best;
     const char *file = NULL;
     for (size_t i = 0; (file = given_each(p->given, "receipt", i)) != NULL; i++) {
         uint64_t position = 0;
@@ -164,7 +165,7 @@ static err receipts_check(struct plan *p)
 
 /* ---- telling ---- */
 
-static void on_loss(void *ctx, const struct loss *loss)
+static void on_loss(void *ctx, const struct recovery_loss *loss)
 {
     struct plan *p = ctx;
     char time[SHOW_TIME_SIZE];
@@ -190,7 +191,7 @@ static void on_loss(void *ctx, const struct loss *loss)
 
 static json_t *source_json(const struct plan *p, size_t i)
 {
-    const struct survivor *s = &p->sources[i];
+    const struct recovery_source *s = &p->sources[i];
     json_t *j =
         json_pack("{s:o,s:s,s:b,s:b}", "source", show_text(bytes_text(s->name)), "kind",
                   KIND_NAMES[s->kind], "readable", (int)s->readable, "best", (int)(s == p->best));
@@ -236,7 +237,7 @@ static void tell_json(struct plan *p, json_t *proposed)
 
 static void tell_source(const struct plan *p, size_t i, int width)
 {
-    const struct survivor *s = &p->sources[i];
+    const struct recovery_source *s = &p->sources[i];
     char term[24] = "-";
     char index[24] = "-";
     if (s->has_log) {
@@ -298,7 +299,7 @@ static void tell_next(const struct plan *p)
            "     concordat-node), and keep all disks as they are, also broken ones.\n"
            "  2. Check what is left: concordat audit %s\n",
            name);
-    if (p->best->kind == SURVIVOR_EXPORT) {
+    if (p->best->kind == RECOVERY_SOURCE_EXPORT) {
         printf("     and read it: open %s/index.html in a browser\n", name);
     } else if (p->best->kept_head > 0) {
         printf("     and read its first %" PRIu64 " records: concordat export DIR %s\n",
@@ -372,7 +373,7 @@ static err losses_tell(struct plan *p)
     if (p->lost == NULL) {
         printf("\nLost if %s were taken:\n", p->than->name);
     }
-    TRY(losses_each(p->best, p->than, p, on_loss, &p->why));
+    TRY(recovery_loss_each(p->best, p->than, p, on_loss, &p->why));
     if (p->lost == NULL) {
         printf("  %" PRIu64 " request%s\n", p->lost_count, p->lost_count == 1 ? "" : "s");
     }
@@ -421,7 +422,7 @@ static int plan_make(struct plan *p, const char *scratch)
 {
     const char *than = given_value(p->given, "than");
     for (size_t i = 0; i < p->count; i++) {
-        survivor_open(&p->sources[i], p->given->arguments[i], scratch, i, p->given->json);
+        recovery_source_open(&p->sources[i], p->given->arguments[i], scratch, i, p->given->json);
         if (than != NULL && strcmp(than, p->given->arguments[i]) == 0) {
             p->than = &p->sources[i];
         }
@@ -473,7 +474,7 @@ static int run_plan(const struct given *g)
     p.lost = g->json ? json_array() : NULL;
     code = code == EXIT_DONE ? plan_make(&p, scratch) : code;
     for (size_t i = 0; i < p.count; i++) {
-        survivor_close(&p.sources[i]);
+        recovery_source_close(&p.sources[i]);
     }
     if (failed(dir_remove(scratch, &why))) {
         complain(code, "%s", why.text);

@@ -58,7 +58,7 @@ const struct command RECOVER_SIGN = {
 struct start {
     const struct given *given;
     struct recovery_file document;
-    struct survivor source;
+    struct recovery_source source;
     char scratch[SCRATCH_PATH_SIZE]; /* beside the new directory: on its disk */
     struct checkpoint_id id;         /* of the state that the node begins with */
     struct errtext why;
@@ -106,7 +106,7 @@ static err place_check(const char *data, char parent[SCRATCH_PATH_SIZE], struct 
 
 static err start_run(struct start *s, const char *data)
 {
-    survivor_open(&s->source, s->given->arguments[1], s->scratch, 0, s->given->json);
+    recovery_source_open(&s->source, s->given->arguments[1], s->scratch, 0, s->given->json);
     if (!s->source.readable) {
         s->why = s->source.why;
         return s->source.failure;
@@ -139,7 +139,7 @@ static int run_start(const struct given *g)
         struct errtext why;
         e = scratch_watch(&s.why);
         e = failed(e) ? e : start_run(&s, data);
-        survivor_close(&s.source);
+        recovery_source_close(&s.source);
         if (failed(dir_remove(s.scratch, &why))) {
             (void)complain(EXIT_DONE, "%s", why.text);
         }

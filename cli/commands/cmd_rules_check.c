@@ -21,13 +21,13 @@ static const struct option OPTIONS[] = {
 };
 
 /* Only a timer fails unseen: who sends an event reads the refusal. */
-static void add_risk(void *to, const struct rules_risk *r)
+static void add_risk(void *to, const struct rules_lint_finding *r)
 {
-    static const char *const WORDS[][2] = {[RULES_RISK_ROW] = {"", ""},
-                                           [RULES_RISK_MONEY] = {"", " may run short"},
-                                           [RULES_RISK_FULL] = {"", " may be full"},
-                                           [RULES_RISK_REQUIRE] = {"require ", ""}};
-    json_t *list = json_object_get(to, r->kind == RULES_RISK_ROW ? "unguarded" : "may_fail");
+    static const char *const WORDS[][2] = {[RULES_LINT_ROW] = {"", ""},
+                                           [RULES_LINT_MONEY] = {"", " may run short"},
+                                           [RULES_LINT_FULL] = {"", " may be full"},
+                                           [RULES_LINT_REQUIRE] = {"require ", ""}};
+    json_t *list = json_object_get(to, r->kind == RULES_LINT_ROW ? "unguarded" : "may_fail");
     if (list != NULL) {
         json_array_append_new(list,
                               json_sprintf("line %u: %s%.*s%s%s%.*s%s", r->line, WORDS[r->kind][0],
@@ -46,7 +46,7 @@ static json_t *event_json(const struct rules_program *p, size_t index)
                   (json_int_t)e->bound.steps, "effects", (json_int_t)e->bound.effects, "bytes",
                   (json_int_t)e->bound.bytes, "arena", (json_int_t)e->bound.arena, LISTS[0],
                   LISTS[1], e->clock ? json_array() : NULL);
-    rules_risks(p, index, line, add_risk);
+    rules_lint(p, index, line, add_risk);
     for (size_t i = 0; i < sizeof LISTS / sizeof *LISTS; i++) {
         if (json_array_size(json_object_get(line, LISTS[i])) == 0) {
             (void)json_object_del(line, LISTS[i]);
@@ -79,13 +79,13 @@ static int check_against(const struct given *g, const struct law_file *new)
     if (code != EXIT_DONE) {
         return code;
     }
-    json_t *judged = succession_judge(old.program, new->program);
+    json_t *judged = version_diff_check(old.program, new->program);
     const json_t *refused = json_object_get(judged, "refused");
     if (g->json) {
         print_facts(new);
         show_json_line(json_incref(judged));
     } else {
-        succession_print(judged);
+        version_diff_print(judged);
     }
     if (!json_is_null(refused)) {
         code = complain(EXIT_REFUSED, "%s cannot follow %s: %s", g->arguments[0], path,

@@ -26,4 +26,4 @@ const struct command RULES_TRY = {
     "  concordat rules try contracts/solar.rules\n"
     "  concordat rules try --lang fr purse.rules steps.txt\n"
     "  printf 'admit who=ann\\nrows\\n' | concordat rules try purse.rules\n",
-    trying_run};
+    repl_run};

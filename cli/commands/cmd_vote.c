@@ -124,7 +124,7 @@ static err show(struct session *s, uint64_t number, const struct reader *reader)
     struct list_proposals_reply *r = NULL;
     const struct list_proposals_request q = {.number = number,
                                              .local = given_has(s->given, "local")};
-    struct difference difference;
+    struct proposal_diff difference;
     TRY(proposals_ask(s, &q, &r));
     if (r->proposal_count != 1) {
         return err_fail(&s->why, ERR_INVALID, "the node did not return the proposal");
@@ -139,21 +139,21 @@ static err show(struct session *s, uint64_t number, const struct reader *reader)
     struct trial_reply *trial = NULL;
     const bool named = p->trial.size > 0 && p->ended_height == 0;
     if (given_has(s->given, "trial") || (named && !given_has(s->given, "no-trial"))) {
-        TRY(trial_ask(s, number, session_text(given_value(s->given, "trial")), loss, &trial));
+        TRY(backtest_ask(s, number, session_text(given_value(s->given, "trial")), loss, &trial));
     }
-    TRY(difference_make(s, p, &difference));
+    TRY(proposal_diff_make(s, p, &difference));
     if (s->given->json) {
         json_t *j = proposal_json(p);
         json_object_set_new(j, "difference", difference.json);
-        json_object_set_new(j, "trial", trial == NULL ? json_null() : trial_json(trial));
+        json_object_set_new(j, "trial", trial == NULL ? json_null() : backtest_json(trial));
         show_json_line(j);
         return err_ok();
     }
     proposal_print(p, reader);
-    difference_print(&difference, reader);
+    proposal_diff_print(&difference, reader);
     json_decref(difference.json);
     if (trial != NULL) {
-        trial_print(trial, loss, reader);
+        backtest_print(trial, loss, reader);
     }
     print_how(s, p, reader);
     return err_ok();

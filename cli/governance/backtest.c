@@ -8,8 +8,8 @@
 #define TRIAL_DEADLINE_NS (UINT64_C(600) * NS_PER_S)
 
 /* A client of its own: it waits as long as the node gives signs of life. */
-err trial_ask(struct session *s, uint64_t number, struct bytes month, struct bytes loss,
-              struct trial_reply **ret)
+err backtest_ask(struct session *s, uint64_t number, struct bytes month, struct bytes loss,
+                 struct trial_reply **ret)
 {
     const struct trial_request q = {.number = number, .month = month, .loss = loss};
     const struct client_options o = {.profile = &s->profile,
@@ -27,7 +27,7 @@ err trial_ask(struct session *s, uint64_t number, struct bytes month, struct byt
     return trial_reply_decode(answer, &s->arena, ret, &s->why);
 }
 
-json_t *trial_json(const struct trial_reply *r)
+json_t *backtest_json(const struct trial_reply *r)
 {
     json_t *groups = json_array();
     for (size_t i = 0; i < r->group_count; i++) {
@@ -61,7 +61,7 @@ static void print_losing(const struct trial_group *g, struct bytes loss, const s
                                       : TOLD(r, WORD_LOSE_MORE, reader_amount(r, loss), losing));
 }
 
-void trial_print(const struct trial_reply *t, struct bytes loss, const struct reader *r)
+void backtest_print(const struct trial_reply *t, struct bytes loss, const struct reader *r)
 {
     printf("\n%s\n", TOLD(r, WORD_TRIED, reader_month(r, t->month)));
     for (size_t i = 0; i < t->group_count; i++) {

@@ -8,10 +8,10 @@
 
 /* month: "2026-07", or empty: the one that the proposal names. loss: "5.00 EUR", or empty. The
  * answer lives in the session's arena, and may take minutes. */
-err trial_ask(struct session *s, uint64_t number, struct bytes month, struct bytes loss,
-              struct trial_reply **ret) ERR_MUST_USE;
+err backtest_ask(struct session *s, uint64_t number, struct bytes month, struct bytes loss,
+                 struct trial_reply **ret) ERR_MUST_USE;
 
-json_t *trial_json(const struct trial_reply *r);
-void trial_print(const struct trial_reply *t, struct bytes loss, const struct reader *r);
+json_t *backtest_json(const struct trial_reply *r);
+void backtest_print(const struct trial_reply *t, struct bytes loss, const struct reader *r);
 
 #endif

@@ -205,7 +205,7 @@ static void say_part(json_t *parts, struct bytes title, const char *change, json
                                            change, "lines", lines));
 }
 
-json_t *difference_of_texts(struct bytes before, struct bytes after)
+json_t *proposal_diff_of_texts(struct bytes before, struct bytes after)
 {
     struct text a = text_make(before);
     struct text b = text_make(after);
@@ -256,7 +256,7 @@ static uint64_t number_after(struct bytes heading, const char *name)
 }
 
 static err contract_difference(struct session *s, const struct proposal_shown *p,
-                               struct difference *ret)
+                               struct proposal_diff *ret)
 {
     const struct bytes text = proposal_argument(p, "text");
     const struct bytes heading = proposal_heading(text);
@@ -275,7 +275,7 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
     ret->json = json_pack("{s:o,s:I,s:o,s:o}", "contract", show_text(name), "version",
                           (json_int_t)number_after(heading, "version"), "replaces",
                           replaces == 0 ? json_null() : json_integer((json_int_t)replaces), "parts",
-                          difference_of_texts(old, text));
+                          proposal_diff_of_texts(old, text));
     return err_ok();
 }
 
@@ -338,7 +338,7 @@ static struct node_entry_shown node_after(const struct proposal_shown *p,
 }
 
 static err node_difference(struct session *s, const struct proposal_shown *p,
-                           struct difference *ret)
+                           struct proposal_diff *ret)
 {
     const struct reader english = {RULES_ENGLISH, &s->arena};
     struct nodes_reply *r = NULL;
@@ -363,9 +363,9 @@ static err node_difference(struct session *s, const struct proposal_shown *p,
     return err_ok();
 }
 
-err difference_make(struct session *s, const struct proposal_shown *p, struct difference *ret)
+err proposal_diff_make(struct session *s, const struct proposal_shown *p, struct proposal_diff *ret)
 {
-    *ret = (struct difference){.json = NULL};
+    *ret = (struct proposal_diff){.json = NULL};
     err e = err_ok();
     if (bytes_equal(p->action, bytes_text("contract_deploy"))) {
         e = contract_difference(s, p, ret);
@@ -393,7 +393,7 @@ static void print_titles(const json_t *parts, const struct reader *r)
     }
 }
 
-void difference_print_parts(const json_t *parts, const struct reader *r)
+void proposal_diff_print_parts(const json_t *parts, const struct reader *r)
 {
     size_t i;
     size_t k;
@@ -424,14 +424,14 @@ static void print_two(const json_t *both, const struct reader *r, enum word word
            TOLD(r, words, reader_number(r, (uint64_t)before), reader_number(r, (uint64_t)after)));
 }
 
-void difference_print(const struct difference *d, const struct reader *r)
+void proposal_diff_print(const struct proposal_diff *d, const struct reader *r)
 {
     const json_t *parts = json_object_get(d->json, "parts");
     const json_t *replaces = json_object_get(d->json, "replaces");
     if (json_is_integer(replaces)) {
         const json_int_t version = json_integer_value(replaces);
         printf("\n%s\n", TOLD(r, WORD_AGAINST, arena_printf(r->arena, "%lld", (long long)version)));
-        difference_print_parts(parts, r);
+        proposal_diff_print_parts(parts, r);
     } else if (json_is_array(parts)) {
         print_titles(parts, r);
     } else if (json_is_object(d->json)) {

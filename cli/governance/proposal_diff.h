@@ -11,7 +11,7 @@
 
 #include "cli/governance/proposals.h"
 
-struct difference {
+struct proposal_diff {
     json_t
         *json; /* owned; the same in every language; null: nothing that this command can compare */
     struct node_entry_shown before, after; /* of a proposal about a node; wish 0: there is none */
@@ -19,15 +19,15 @@ struct difference {
 };
 
 /* Asks the nodes for what is there today. */
-err difference_make(struct session *s, const struct proposal_shown *p,
-                    struct difference *ret) ERR_MUST_USE;
+err proposal_diff_make(struct session *s, const struct proposal_shown *p,
+                       struct proposal_diff *ret) ERR_MUST_USE;
 
-void difference_print(const struct difference *d, const struct reader *r);
+void proposal_diff_print(const struct proposal_diff *d, const struct reader *r);
 
 /* The parts in which two texts of a contract differ, clause by clause; a new array. */
-json_t *difference_of_texts(struct bytes before, struct bytes after);
+json_t *proposal_diff_of_texts(struct bytes before, struct bytes after);
 
 /* Such an array in words. */
-void difference_print_parts(const json_t *parts, const struct reader *r);
+void proposal_diff_print_parts(const json_t *parts, const struct reader *r);
 
 #endif

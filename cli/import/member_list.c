@@ -20,13 +20,14 @@ enum { MEMBERS_ARENA = 256 << 20, TOLD_MAX = 1 << 20 };
 
 static bool take_row(void *ctx, const struct row *row)
 {
-    struct members *m = ctx;
-    const char **cells = arena_new(&m->arena, MEMBERS_COLUMNS_MAX, sizeof *cells);
-    for (size_t i = 0; i < MEMBERS_COLUMNS_MAX; i++) {
+    struct member_list *m = ctx;
+    const char **cells = arena_new(&m->arena, MEMBER_LIST_COLUMNS_MAX, sizeof *cells);
+    for (size_t i = 0; i < MEMBER_LIST_COLUMNS_MAX; i++) {
         cells[i] = i < row->count ? arena_text(&m->arena, row->cells[i].text) : "";
     }
     if (m->column_count == 0) {
-        m->column_count = row->count < MEMBERS_COLUMNS_MAX ? row->count : MEMBERS_COLUMNS_MAX;
+        m->column_count =
+            row->count < MEMBER_LIST_COLUMNS_MAX ? row->count : MEMBER_LIST_COLUMNS_MAX;
         while (m->column_count > 1 && cells[m->column_count - 1][0] == '\0') {
             m->column_count--;
         }
@@ -36,11 +37,11 @@ static bool take_row(void *ctx, const struct row *row)
     if (m->row_count % 256 == 0) {
         m->rows = mem_resize(m->rows, m->row_count + 256, sizeof *m->rows);
     }
-    m->rows[m->row_count++] = (struct members_row){.line = row->line, .cells = cells};
-    return m->row_count < MEMBERS_MAX;
+    m->rows[m->row_count++] = (struct member_list_row){.line = row->line, .cells = cells};
+    return m->row_count < MEMBER_LIST_MAX;
 }
 
-static bool read_list(struct members *m)
+static bool read_list(struct member_list *m)
 {
     struct findings findings = {0};
     struct table table;
@@ -67,7 +68,7 @@ static bool is_word(const char *text, const char *const *words)
 
 /* Finds the argument of each column; what people call a meter may stand for the party that is
  * left. */
-static bool match_columns(struct members *m)
+static bool match_columns(struct member_list *m)
 {
     static const char *const METERS[] = {"meter", "member", "point", NULL};
     static const char *const IDS[] = {"id", "name", NULL};
@@ -104,7 +105,7 @@ static bool match_columns(struct members *m)
 }
 
 /* Whether the event writes a row that a party names. */
-static bool admits(struct members *m, struct bytes event)
+static bool admits(struct member_list *m, struct bytes event)
 {
     const struct intake_place *places;
     size_t count = intake_places(m->law->programs[0], event, &m->arena, &places);
@@ -122,7 +123,7 @@ static bool admits(struct members *m, struct bytes event)
 }
 
 /* The one event whose arguments the columns are, and that writes a row which they name. */
-static err find_event(struct members *m)
+static err find_event(struct member_list *m)
 {
     const struct rules_program *p = m->law->programs[0];
     const char *wanted = given_value(m->session->given, "event");
@@ -160,7 +161,7 @@ static err find_event(struct members *m)
 /* ---- rows ---- */
 
 /* "0,12", "0,12 EUR/kWh" and "0,12 €/kWh" are 0.12 EUR/kWh. */
-static char *amount_text(struct members *m, char *text, struct bytes type)
+static char *amount_text(struct member_list *m, char *text, struct bytes type)
 {
     static const char EURO[] = "\xe2\x82\xac";
     size_t size = strspn(text, "0123456789.,");
@@ -178,7 +179,7 @@ static char *amount_text(struct members *m, char *text, struct bytes type)
 }
 
 /* Parties are written small; numbers and truths are JSON. */
-static json_t *value_of(struct members *m, const char *cell, struct bytes type)
+static json_t *value_of(struct member_list *m, const char *cell, struct bytes type)
 {
     static const char *const PLAIN[] = {"bool", "int", "list<"};
     char *text = arena_printf(&m->arena, "%s", cell);
@@ -197,7 +198,7 @@ static json_t *value_of(struct members *m, const char *cell, struct bytes type)
     return json_string(amount ? amount_text(m, text, type) : text);
 }
 
-static json_t *arguments_of(struct members *m, const struct members_row *row)
+static json_t *arguments_of(struct member_list *m, const struct member_list_row *row)
 {
     json_t *object = json_object();
     for (size_t c = 0; c < m->column_count; c++) {
@@ -210,7 +211,7 @@ static json_t *arguments_of(struct members *m, const struct members_row *row)
     return object;
 }
 
-static void say_fault(struct members *m, const struct members_row *row, const char *clause,
+static void say_fault(struct member_list *m, const struct member_list_row *row, const char *clause,
                       const char *why)
 {
     m->faults++;
@@ -251,7 +252,8 @@ static json_t *row_json(const struct rules_program *p, size_t table, struct byte
 }
 
 /* Whether an accepted event would leave the state as it is. */
-static bool changes_nothing(struct members *m, const struct rules_out *out, const json_t *arguments)
+static bool changes_nothing(struct member_list *m, const struct rules_out *out,
+                            const json_t *arguments)
 {
     const struct rules_store *store = mirror_store(m->mirror);
     bool same = out->posting_count + out->schedule_count + out->emit_count == 0;
@@ -276,7 +278,7 @@ static bool changes_nothing(struct members *m, const struct rules_out *out, cons
 }
 
 /* Whether a row that the arguments name is there, with what they say. */
-static bool is_there(struct members *m, json_t *arguments)
+static bool is_there(struct member_list *m, json_t *arguments)
 {
     const struct rules_program *p = m->law->programs[0];
     const struct rules_store *store = mirror_store(m->mirror);
@@ -315,7 +317,7 @@ static bool is_there(struct members *m, json_t *arguments)
     return there;
 }
 
-static bool lacks_more_than_days(const struct members *m, const json_t *arguments)
+static bool lacks_more_than_days(const struct member_list *m, const json_t *arguments)
 {
     bool lacks = false;
     for (size_t i = 0; i < m->argument_count; i++) {
@@ -328,7 +330,7 @@ static bool lacks_more_than_days(const struct members *m, const json_t *argument
 
 /* In a table of those that consume, p01 would be a mistake, if an argument that makes it a producer
  * is left out. */
-static bool is_astray(struct members *m, const struct rules_out *out, const json_t *arguments)
+static bool is_astray(struct member_list *m, const struct rules_out *out, const json_t *arguments)
 {
     const struct intake *list;
     const char *name;
@@ -358,7 +360,8 @@ static bool is_astray(struct members *m, const struct rules_out *out, const json
     return used;
 }
 
-static void note_parties(struct members *m, const struct members_row *row, const json_t *arguments)
+static void note_parties(struct member_list *m, const struct member_list_row *row,
+                         const json_t *arguments)
 {
     for (size_t i = 0; i < m->argument_count; i++) {
         const struct intake_other *a = &m->arguments[i];
@@ -371,7 +374,7 @@ static void note_parties(struct members *m, const struct members_row *row, const
     }
 }
 
-static err judge_row(struct members *m, struct members_row *row)
+static err judge_row(struct member_list *m, struct member_list_row *row)
 {
     json_t *arguments = arguments_of(m, row);
     char *json = json_dumps(arguments, JSON_COMPACT);
@@ -413,9 +416,9 @@ static err judge_row(struct members *m, struct members_row *row)
     return e;
 }
 
-err members_read(struct members *m, struct session *s, struct law *law, const char *file)
+err member_list_read(struct member_list *m, struct session *s, struct law *law, const char *file)
 {
-    *m = (struct members){.session = s, .law = law, .file = file};
+    *m = (struct member_list){.session = s, .law = law, .file = file};
     arena_init(&m->arena, MEMBERS_ARENA);
     m->parties = json_object();
     m->taken = json_array();
@@ -434,12 +437,12 @@ err members_read(struct members *m, struct session *s, struct law *law, const ch
     return err_ok();
 }
 
-void members_done(struct members *m)
+void member_list_done(struct member_list *m)
 {
     mirror_free(m->mirror);
     json_decref(m->parties);
     json_decref(m->taken);
     free(m->rows);
     arena_done(&m->arena);
-    *m = (struct members){0};
+    *m = (struct member_list){0};
 }

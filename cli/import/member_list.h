@@ -14,9 +14,9 @@
 #include "proto/envelope.h"
 #include "rules/host/intake.h"
 
-enum { MEMBERS_COLUMNS_MAX = 64, MEMBERS_MAX = 65536 };
+enum { MEMBER_LIST_COLUMNS_MAX = 64, MEMBER_LIST_MAX = 65536 };
 
-struct members_row {
+struct member_list_row {
     uint64_t line;
     const char **cells; /* by column; "" where there is nothing */
     struct event event;
@@ -24,35 +24,35 @@ struct members_row {
     bool there; /* the contract has it */
 };
 
-struct members {
+struct member_list {
     struct session *session;
     struct law *law;
     struct mirror *mirror;
     struct arena arena;
     const char *file;
-    const char *headings[MEMBERS_COLUMNS_MAX];
+    const char *headings[MEMBER_LIST_COLUMNS_MAX];
     size_t column_count;
-    struct members_row *rows; /* owned */
+    struct member_list_row *rows; /* owned */
     size_t row_count;
     struct bytes event; /* the one that takes the columns */
     const struct intake_other *arguments;
     size_t argument_count;
-    int32_t argument_of[MEMBERS_COLUMNS_MAX]; /* of each column; below 0: left out */
+    int32_t argument_of[MEMBER_LIST_COLUMNS_MAX]; /* of each column; below 0: left out */
     size_t faults, there;
     json_t *parties; /* owned; each party of a row to be sent, with its first line */
-    json_t *taken;   /* owned; see members_check_names */
+    json_t *taken;   /* owned; see member_list_check_names */
 };
 
 /* Reads the list, finds the event, types and tries every row. Faults are said at once and counted;
  * with any, nothing may be sent. INVALID: no event takes these columns. DENIED, TIMEOUT. */
-err members_read(struct members *m, struct session *s, struct law *law,
-                 const char *file) ERR_MUST_USE;
+err member_list_read(struct member_list *m, struct session *s, struct law *law,
+                     const char *file) ERR_MUST_USE;
 
 /* Reports the parties that are in use outside the contract and that --same-person does not confirm,
  * and lists them in m->taken; with any, nothing may be sent. DENIED, TIMEOUT. */
-err members_check_names(struct members *m) ERR_MUST_USE;
+err member_list_check_names(struct member_list *m) ERR_MUST_USE;
 
 /* Accepts an all-zero struct. */
-void members_done(struct members *m);
+void member_list_done(struct member_list *m);
 
 #endif

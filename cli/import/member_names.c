@@ -24,7 +24,7 @@ static bool is_confirmed(const struct given *g, const char *name)
 }
 
 /* UNSUPPORTED: no node that answers has the call. */
-static err ask(struct members *m, struct batch *b, struct bytes *ret)
+static err ask(struct member_list *m, struct batch *b, struct bytes *ret)
 {
     struct session *s = m->session;
     const struct check_names_request q = {bytes_text(m->law->name), m->event, b->names, b->count};
@@ -39,7 +39,7 @@ static err ask(struct members *m, struct batch *b, struct bytes *ret)
     return err_fail(&s->why, ERR_UNSUPPORTED, "the nodes run an older release");
 }
 
-static err check_batch(struct members *m, struct batch *b)
+static err check_batch(struct member_list *m, struct batch *b)
 {
     struct check_names_reply *r = NULL;
     struct bytes answer = {NULL, 0};
@@ -59,7 +59,7 @@ static err check_batch(struct members *m, struct batch *b)
     return err_ok();
 }
 
-static err check_all(struct members *m)
+static err check_all(struct member_list *m)
 {
     struct batch b = {.count = 0};
     const char *name;
@@ -77,7 +77,7 @@ static err check_all(struct members *m)
     return b.count == 0 ? err_ok() : check_batch(m, &b);
 }
 
-err members_check_names(struct members *m)
+err member_list_check_names(struct member_list *m)
 {
     err e = check_all(m);
     if (err_is(e, ERR_UNSUPPORTED)) {

@@ -14,7 +14,7 @@
 
 struct begin {
     const struct recovery_file *document;
-    struct survivor *source;
+    struct recovery_source *source;
     const struct recovery_place *place;
     char data[SCRATCH_PATH_SIZE]; /* the new directory, until it has its name */
     struct entry *conf;           /* who takes part in the new log */
@@ -110,7 +110,7 @@ static err state_put(struct begin *b, const struct checkpoint_paths *p, struct e
     }
     const bool computed = b->source->replay != NULL;
     TRY(kv_checkpoint(b->source->kv, state.text, &marked, reterr));
-    survivor_close(b->source);
+    recovery_source_close(b->source);
     return computed ? err_ok() : work_adopt(state.text, reterr);
 }
 
@@ -186,13 +186,13 @@ static err data_put(struct begin *b, struct errtext *reterr)
     return tree_move(&files, b->data, b->place->data, reterr);
 }
 
-err recovery_begin(const struct recovery_file *document, struct survivor *source,
+err recovery_begin(const struct recovery_file *document, struct recovery_source *source,
                    const struct recovery_place *place, struct checkpoint_id *ret,
                    struct errtext *reterr)
 {
     struct begin b = {.document = document, .source = source, .place = place};
     if (!place->trust) {
-        TRY(survivor_compute(source, place->scratch, place->silent, reterr));
+        TRY(recovery_source_compute(source, place->scratch, place->silent, reterr));
     }
     TRY(document_apply(&b, reterr));
     err e = data_put(&b, reterr);

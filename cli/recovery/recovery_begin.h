@@ -21,7 +21,7 @@ struct recovery_place {
  * source, which is used up: the caller only closes it. ret: the state that the node begins with.
  * DENIED: the source is not the one that the document goes on from, or too few have signed;
  * CORRUPT: the source is wrong; FULL, IO. */
-err recovery_begin(const struct recovery_file *document, struct survivor *source,
+err recovery_begin(const struct recovery_file *document, struct recovery_source *source,
                    const struct recovery_place *place, struct checkpoint_id *ret,
                    struct errtext *reterr) ERR_MUST_USE;
 

@@ -13,7 +13,7 @@
 enum { VALUE_BYTES_MAX = 1000, FILE_NAME_BYTES_MAX = 200, FIXED_WORDS_MAX = 64 };
 enum { VALUES_MAX = DESK_FILES_MAX + 1000 };
 
-static_assert(2 * VALUES_MAX * (VALUE_BYTES_MAX + 256) < (int)ORDER_ARENA_BYTES,
+static_assert(2 * VALUES_MAX * (VALUE_BYTES_MAX + 256) < (int)JOB_ARGUMENTS_ARENA_BYTES,
               "each value is kept, and once more as a word");
 
 struct value {
@@ -22,7 +22,7 @@ struct value {
 };
 
 struct reading {
-    const struct order *order;
+    const struct job_arguments *order;
     struct arena *arena;
     struct json_scan scan;
     struct value *values;
@@ -39,7 +39,8 @@ struct reading {
 
 typedef err take_member(struct reading *r, struct bytes name);
 
-err order_write_file(int folder, const char *name, struct bytes content, struct errtext *reterr)
+err job_arguments_write_file(int folder, const char *name, struct bytes content,
+                             struct errtext *reterr)
 {
     const int fd = openat(folder, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     size_t at = 0;
@@ -244,7 +245,8 @@ static err take_file(struct reading *r)
     if (u->name == NULL || u->role == NULL || !u->has_content) {
         return json_scan_fail(&r->scan, "give all three", "a file has name, role and content");
     }
-    const err e = order_write_file(r->order->folder, u->name, buf_bytes(&u->content), r->reterr);
+    const err e =
+        job_arguments_write_file(r->order->folder, u->name, buf_bytes(&u->content), r->reterr);
     if (err_is(e, ERR_EXISTS)) {
         return json_scan_fail(&r->scan, "rename the file", "the name '%s' is taken",
                               json_scan_show(bytes_text(u->name)).text);
@@ -275,7 +277,7 @@ static err take_part(struct reading *r, struct bytes name)
 
 static err take_all(struct reading *r)
 {
-    const struct order *o = r->order;
+    const struct job_arguments *o = r->order;
     TRY(json_scan_peek(&r->scan) == JSON_TOKEN_END ? err_ok() : take_object(r, take_part));
     if (json_scan_peek(&r->scan) != JSON_TOKEN_END) {
         return json_scan_unexpected(&r->scan, "the end", "send one object");
@@ -316,7 +318,7 @@ static char **put_values(const struct reading *r, const struct job_input *in, ch
 /* A value is one word with its option, or stands behind "--": none is taken for an option. */
 static char **make_argv(const struct reading *r)
 {
-    const struct order *o = r->order;
+    const struct job_arguments *o = r->order;
     char **argv = arena_new(r->arena, FIXED_WORDS_MAX + r->count + 4, sizeof *argv);
     char **at = argv;
     char *rest = arena_printf(r->arena, "%s", o->job->words);
@@ -337,8 +339,8 @@ static char **make_argv(const struct reading *r)
     return argv;
 }
 
-err order_read(const struct order *o, struct bytes body, struct arena *a, char ***ret_argv,
-               struct errtext *reterr)
+err job_arguments_read(const struct job_arguments *o, struct bytes body, struct arena *a,
+                       char ***ret_argv, struct errtext *reterr)
 {
     struct json_fault fault = {.line = 0};
     struct reading r = {.order = o, .arena = a, .reterr = reterr};

@@ -8,7 +8,7 @@
 #include "base/err.h"
 #include "gateway/jobs/table.h"
 
-struct order {
+struct job_arguments {
     const struct job *job;
     const char *program;
     const char *party;   /* of the session; NULL: a token asks */
@@ -16,14 +16,14 @@ struct order {
     int folder;          /* open: where the files go, under their own names */
 };
 
-enum { ORDER_ARENA_BYTES = 16 << 20 };
+enum { JOB_ARGUMENTS_ARENA_BYTES = 16 << 20 };
 
 /* INVALID, LIMIT: the caller's fault, with place and remedy; IO. Files may be left behind. */
-err order_read(const struct order *o, struct bytes body, struct arena *a, char ***ret_argv,
-               struct errtext *reterr) ERR_MUST_USE;
+err job_arguments_read(const struct job_arguments *o, struct bytes body, struct arena *a,
+                       char ***ret_argv, struct errtext *reterr) ERR_MUST_USE;
 
 /* Makes a new file of mode 0600. EXISTS, IO. */
-err order_write_file(int folder, const char *name, struct bytes content,
-                     struct errtext *reterr) ERR_MUST_USE;
+err job_arguments_write_file(int folder, const char *name, struct bytes content,
+                             struct errtext *reterr) ERR_MUST_USE;
 
 #endif

@@ -51,7 +51,7 @@ static const char *inside(struct place *p, const char *name)
     return arena_printf(&p->arena, "%s/%s", p->path, name);
 }
 
-static err furnish(const struct work *w, struct place *p, struct errtext *reterr)
+static err furnish(const struct job_process *w, struct place *p, struct errtext *reterr)
 {
     p->folder = open(p->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (p->folder >= 0 && mkdirat(p->folder, "tmp", 0700) == 0 &&
@@ -64,16 +64,16 @@ static err furnish(const struct work *w, struct place *p, struct errtext *reterr
     if (w->registrar != NULL) {
         return err_ok();
     }
-    TRY(order_write_file(p->folder, "profile.json", bytes_text(w->profile), reterr));
+    TRY(job_arguments_write_file(p->folder, "profile.json", bytes_text(w->profile), reterr));
     return w->session == NULL
                ? err_ok()
-               : order_write_file(p->folder, "session", bytes_text(w->session), reterr);
+               : job_arguments_write_file(p->folder, "session", bytes_text(w->session), reterr);
 }
 
 /* ---- the process ---- */
 
 /* Nothing of the gateway's own, which may name its keys. */
-static char **make_environment(const struct work *w, struct place *p)
+static char **make_environment(const struct job_process *w, struct place *p)
 {
     static const char *const KEPT[] = {"TZDIR", "LD_LIBRARY_PATH", "ASAN_OPTIONS", "UBSAN_OPTIONS"};
     struct arena *a = &p->arena;
@@ -135,7 +135,7 @@ static bool has_ended(pid_t child)
     return waitid(P_PID, (id_t)child, &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_pid != 0;
 }
 
-static err run(const struct work *w, struct place *p, char **argv, int *ret_exit,
+static err run(const struct job_process *w, struct place *p, char **argv, int *ret_exit,
                struct errtext *reterr)
 {
     char **environment = make_environment(w, p);
@@ -251,13 +251,13 @@ static err put_answer(struct place *p, int code, struct buf *ret, struct errtext
 
 /* ---- folders ---- */
 
-static err work_in(struct work *w, struct place *p, struct buf *ret, struct errtext *reterr)
+static err work_in(struct job_process *w, struct place *p, struct buf *ret, struct errtext *reterr)
 {
     char **argv = NULL;
     int code = 0;
     TRY(furnish(w, p, reterr));
     w->order.folder = p->work;
-    TRY(order_read(&w->order, buf_bytes(&w->body), &p->arena, &argv, reterr));
+    TRY(job_arguments_read(&w->order, buf_bytes(&w->body), &p->arena, &argv, reterr));
     buf_done(&w->body);
     TRY(atomic_load(&w->unwanted) ? (err){ERR_AGAIN} : run(w, p, argv, &code, reterr));
     return put_answer(p, code, ret, reterr);
@@ -271,7 +271,7 @@ static void remove_folder(const char *path)
     }
 }
 
-err work_do(struct work *w, struct buf *ret, struct errtext *reterr)
+err job_process_run(struct job_process *w, struct buf *ret, struct errtext *reterr)
 {
     char path[PATH_MAX];
     struct place p = {.path = path, .folder = -1, .work = -1};
@@ -279,7 +279,7 @@ err work_do(struct work *w, struct buf *ret, struct errtext *reterr)
     if (mkdtemp(path) == NULL) {
         return err_fail(reterr, ERR_IO, "no folder can be made in $TMPDIR: %s", strerror(errno));
     }
-    arena_init(&p.arena, ORDER_ARENA_BYTES);
+    arena_init(&p.arena, JOB_ARGUMENTS_ARENA_BYTES);
     const err e = work_in(w, &p, ret, reterr);
     arena_done(&p.arena);
     if (p.work >= 0) {
@@ -301,7 +301,7 @@ static bool is_left_behind(const char *name)
            (pid == getpid() || (kill((pid_t)pid, 0) != 0 && errno == ESRCH));
 }
 
-void work_sweep(void)
+void job_process_sweep(void)
 {
     char path[PATH_MAX];
     struct stat facts;

@@ -14,20 +14,20 @@
 #include "base/buf.h"
 #include "gateway/jobs/arguments.h"
 
-struct work {
-    struct order order;    /* but for its folder */
-    struct buf body;       /* freed once it is read */
-    const char *registrar; /* the file of a profile, or NULL: ... */
-    const char *profile;   /* ... this text */
-    const char *session;   /* that it names, or NULL */
-    atomic_bool unwanted;  /* any thread: the command is ended */
+struct job_process {
+    struct job_arguments order; /* but for its folder */
+    struct buf body;            /* freed once it is read */
+    const char *registrar;      /* the file of a profile, or NULL: ... */
+    const char *profile;        /* ... this text */
+    const char *session;        /* that it names, or NULL */
+    atomic_bool unwanted;       /* any thread: the command is ended */
 };
 
 /* Appends the answer. The folder is removed in any case. INVALID, LIMIT: the caller's fault; AGAIN:
  * it is unwanted; IO. */
-err work_do(struct work *w, struct buf *ret, struct errtext *reterr) ERR_MUST_USE;
+err job_process_run(struct job_process *w, struct buf *ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* Removes what gateways that were killed have left behind. Before the first job. */
-void work_sweep(void);
+void job_process_sweep(void);
 
 #endif

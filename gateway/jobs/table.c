@@ -66,18 +66,18 @@ static const struct job JOBS[] = {
 };
 /* clang-format on */
 
-const struct job *jobs_at(size_t index)
+const struct job *job_table_at(size_t index)
 {
     return index < sizeof JOBS / sizeof *JOBS ? &JOBS[index] : NULL;
 }
 
-const struct job *jobs_find(struct bytes name)
+const struct job *job_table_find(struct bytes name)
 {
     size_t i = 0;
-    while (jobs_at(i) != NULL && !bytes_equal(name, bytes_text(JOBS[i].name))) {
+    while (job_table_at(i) != NULL && !bytes_equal(name, bytes_text(JOBS[i].name))) {
         i++;
     }
-    return jobs_at(i);
+    return job_table_at(i);
 }
 
 bool job_takes(const struct job *job, enum job_kind kind)

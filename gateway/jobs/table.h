@@ -43,10 +43,10 @@ struct job {
 };
 
 /* NULL behind the last one. */
-const struct job *jobs_at(size_t index);
+const struct job *job_table_at(size_t index);
 
 /* NULL: there is none. */
-const struct job *jobs_find(struct bytes name);
+const struct job *job_table_find(struct bytes name);
 
 bool job_takes(const struct job *job, enum job_kind kind);
 

@@ -22,8 +22,8 @@ static void report(const struct read_observer *o, struct bytes key, const struct
     const struct rules_program *owner = o->store.owner(o->store.ctx, r.contract);
     if (owner != NULL) {
         arena_reset(o->scratch);
-        rules_stored_parties(owner, key, row,
-                             &(struct rules_bearing){report_party, &r, o->scratch});
+        rules_owners_of_stored(owner, key, row,
+                               &(struct rules_owners){report_party, &r, o->scratch});
     }
 }
 

@@ -321,7 +321,7 @@ static bool trial_good(struct deed *d, const struct deed *asked)
     int32_t from = 0;
     int32_t until = 0;
     if (d->args[ARG_TRIAL].data != NULL &&
-        (asked->action != ACTION_DEPLOY || !preview_month(d->args[ARG_TRIAL], &from, &until) ||
+        (asked->action != ACTION_DEPLOY || !backtest_month(d->args[ARG_TRIAL], &from, &until) ||
          until > d->l->apply.day)) {
         deed_reject(d, "20.6",
                     "args.trial: for a contract, a month that is over is expected, as 2026-07");

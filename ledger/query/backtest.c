@@ -17,12 +17,12 @@
 
 enum { BLOCKS_PASSED = 64 }; /* in one step, if they say nothing of the contract */
 
-struct ledger_preview {
+struct ledger_backtest {
     struct rules_registry *registry;
     struct rules_program *program; /* the new text */
     char contract[NAME_BYTES_MAX + 1];
     int32_t from, until; /* legal days that it judges */
-    struct preview_loss loss;
+    struct backtest_loss loss;
     struct memory state;
     size_t row_bytes, bytes_max;
     uint64_t results;
@@ -56,7 +56,7 @@ struct preview_undo {
 
 /* ---- opening ---- */
 
-bool preview_month(struct bytes text, int32_t *ret_from, int32_t *ret_until)
+bool backtest_month(struct bytes text, int32_t *ret_from, int32_t *ret_until)
 {
     char first[40];
     char next[40];
@@ -76,7 +76,7 @@ bool preview_month(struct bytes text, int32_t *ret_from, int32_t *ret_until)
 }
 
 /* Its own registry: the node may go on from another state while this is under way. */
-static err compile(struct ledger_preview *p, const struct ledger *l, struct bytes text,
+static err compile(struct ledger_backtest *p, const struct ledger *l, struct bytes text,
                    struct errtext *reterr)
 {
     struct rules_diag diag;
@@ -91,7 +91,7 @@ static err compile(struct ledger_preview *p, const struct ledger *l, struct byte
 }
 
 /* Where the contract's history begins. */
-static err begin(struct ledger_preview *p, const struct ledger *l, struct errtext *reterr)
+static err begin(struct ledger_backtest *p, const struct ledger *l, struct errtext *reterr)
 {
     const struct rules_facts *facts = rules_program_facts(p->program);
     bool known = false;
@@ -113,14 +113,14 @@ static err begin(struct ledger_preview *p, const struct ledger *l, struct errtex
                  : err_fail(reterr, ERR_INVALID, "a new contract has no month to be tried on");
 }
 
-err ledger_preview_new(const struct ledger *l, const struct ledger_preview_query *query,
-                       struct ledger_preview **ret, struct errtext *reterr)
+err ledger_backtest_new(const struct ledger *l, const struct ledger_backtest_query *query,
+                        struct ledger_backtest **ret, struct errtext *reterr)
 {
     require(l != NULL);
     require(ret != NULL);
-    struct ledger_preview *p = mem_new(1, sizeof(*p));
+    struct ledger_backtest *p = mem_new(1, sizeof(*p));
     const size_t share = l->options.accounts_bytes; /* of a node that has little memory */
-    p->bytes_max = share != 0 && share < PREVIEW_BYTES_MAX ? share : PREVIEW_BYTES_MAX;
+    p->bytes_max = share != 0 && share < BACKTEST_BYTES_MAX ? share : BACKTEST_BYTES_MAX;
     memory_init(&p->state);
     arena_init(&p->event_arena, RULES_APPLY_ARENA_MAX);
     arena_init(&p->block_arena,
@@ -128,10 +128,10 @@ err ledger_preview_new(const struct ledger *l, const struct ledger_preview_query
     arena_init(&p->request_arena, ENVELOPE_ARENA_MAX + ARENA_SLACK);
     arena_init(&p->undo_arena, OVERLAY_BYTES_MAX);
     err e = err_ok();
-    if (!preview_month(query->month, &p->from, &p->until) ||
+    if (!backtest_month(query->month, &p->from, &p->until) ||
         p->until > ledger_day(l, next_height(l), l->head.time_ns)) {
         e = err_fail(reterr, ERR_INVALID, "month: one that is over is expected, as 2026-07");
-    } else if (!preview_loss_parse(query->loss, &p->loss)) {
+    } else if (!backtest_loss_parse(query->loss, &p->loss)) {
         e = err_fail(reterr, ERR_INVALID, "loss: a sum is expected, as 5.00 EUR");
     } else {
         e = compile(p, l, query->text, reterr);
@@ -140,14 +140,14 @@ err ledger_preview_new(const struct ledger *l, const struct ledger_preview_query
         e = begin(p, l, reterr);
     }
     if (failed(e)) {
-        ledger_preview_free(p);
+        ledger_backtest_free(p);
         return e;
     }
     *ret = p;
     return err_ok();
 }
 
-void ledger_preview_free(struct ledger_preview *p)
+void ledger_backtest_free(struct ledger_backtest *p)
 {
     if (p == NULL) {
         return;
@@ -164,7 +164,7 @@ void ledger_preview_free(struct ledger_preview *p)
 
 /* ---- taking back ---- */
 
-static struct preview_undo *undo_add(struct ledger_preview *p)
+static struct preview_undo *undo_add(struct ledger_backtest *p)
 {
     struct preview_undo *u = arena_new(&p->undo_arena, 1, sizeof(*u));
     u->before = p->undo;
@@ -172,7 +172,7 @@ static struct preview_undo *undo_add(struct ledger_preview *p)
     return u;
 }
 
-static void undo_note(struct ledger_preview *p, const struct rules_out *out)
+static void undo_note(struct ledger_backtest *p, const struct rules_out *out)
 {
     for (size_t i = 0; i < out->row_count; i++) {
         struct preview_undo *u = undo_add(p);
@@ -196,7 +196,7 @@ static void undo_note(struct ledger_preview *p, const struct rules_out *out)
     }
 }
 
-static void timers_begin(struct ledger_preview *p)
+static void timers_begin(struct ledger_backtest *p)
 {
     for (const struct preview_undo *u = p->undo; u != NULL; u = u->before) {
         if (u->timer.event.size > 0) {
@@ -207,7 +207,7 @@ static void timers_begin(struct ledger_preview *p)
     }
 }
 
-static void undo_all(struct ledger_preview *p)
+static void undo_all(struct ledger_backtest *p)
 {
     for (const struct preview_undo *u = p->undo; u != NULL; u = u->before) {
         struct bytes now;
@@ -228,7 +228,7 @@ static void undo_all(struct ledger_preview *p)
 
 /* ---- judging ---- */
 
-static void count_rows(struct ledger_preview *p, const struct rules_out *out)
+static void count_rows(struct ledger_backtest *p, const struct rules_out *out)
 {
     for (size_t i = 0; i < out->row_count; i++) {
         const struct rules_row_change *c = &out->rows[i];
@@ -241,7 +241,7 @@ static void count_rows(struct ledger_preview *p, const struct rules_out *out)
 }
 
 /* Whether it is accepted; then its effects are in the state. */
-static bool judge(struct ledger_preview *p, const struct ledger *l, const struct rules_event *ev,
+static bool judge(struct ledger_backtest *p, const struct ledger *l, const struct rules_event *ev,
                   bool atomic, struct rules_out *ret)
 {
     bool known = false;
@@ -268,7 +268,7 @@ static bool judge(struct ledger_preview *p, const struct ledger *l, const struct
 }
 
 /* As a block does: those that are due come first, at most RULES_TIMERS_MAX. False: all have. */
-static bool fire_timer(struct ledger_preview *p, const struct ledger *l)
+static bool fire_timer(struct ledger_backtest *p, const struct ledger *l)
 {
     const struct rules_time now = rules_time_of_ns(p->block->time_ns);
     struct memory_timer *t =
@@ -292,7 +292,7 @@ static bool fire_timer(struct ledger_preview *p, const struct ledger *l)
     return true;
 }
 
-static err judge_event(struct ledger_preview *p, const struct ledger *l, struct errtext *reterr)
+static err judge_event(struct ledger_backtest *p, const struct ledger *l, struct errtext *reterr)
 {
     const struct body *body = &p->request->body;
     const struct event *event = &body->events[p->next_event++];
@@ -338,7 +338,7 @@ static err judge_event(struct ledger_preview *p, const struct ledger *l, struct 
 
 /* ---- blocks and requests ---- */
 
-static bool says_something(const struct ledger_preview *p, const struct envelope *e)
+static bool says_something(const struct ledger_backtest *p, const struct envelope *e)
 {
     for (uint32_t i = 0; i < e->body.event_count; i++) {
         if (bytes_equal(e->body.events[i].contract, bytes_text(p->contract))) {
@@ -348,7 +348,7 @@ static bool says_something(const struct ledger_preview *p, const struct envelope
     return false;
 }
 
-static bool was_void(const struct ledger_preview *p, uint32_t index)
+static bool was_void(const struct ledger_backtest *p, uint32_t index)
 {
     for (size_t i = 0; i < p->voids.count; i++) {
         if (p->voids.voids[i].index == index) {
@@ -359,7 +359,7 @@ static bool was_void(const struct ledger_preview *p, uint32_t index)
 }
 
 /* What was erased cannot be judged by another text: it counts as it was decided. */
-static void stub_take(struct ledger_preview *p, const struct ledger *l, struct bytes wire)
+static void stub_take(struct ledger_backtest *p, const struct ledger *l, struct bytes wire)
 {
     struct arena a;
     arena_init(&a, LEDGER_QUERY_ARENA_MAX);
@@ -394,7 +394,7 @@ static bool refusal_load(const struct ledger *l, const struct event *retry, stru
 }
 
 /* What was fired again on the ledger is here, too, if it was refused here in the same block. */
-static void retries_take(struct ledger_preview *p, const struct ledger *l, const struct body *body)
+static void retries_take(struct ledger_backtest *p, const struct ledger *l, const struct body *body)
 {
     struct errtext why;
     struct ledger_request_id id = {.party = body->on_behalf};
@@ -419,7 +419,7 @@ static void retries_take(struct ledger_preview *p, const struct ledger *l, const
 
 /* The next request of the block that was recorded and concerns the contract; else the block
  * ends. */
-static void request_find(struct ledger_preview *p, const struct ledger *l)
+static void request_find(struct ledger_backtest *p, const struct ledger *l)
 {
     struct errtext why;
     while (p->next_envelope < p->block->envelope_count) {
@@ -457,7 +457,7 @@ static void request_find(struct ledger_preview *p, const struct ledger *l)
     p->block = NULL;
 }
 
-static err block_load(struct ledger_preview *p, const struct ledger *l, struct errtext *reterr)
+static err block_load(struct ledger_backtest *p, const struct ledger *l, struct errtext *reterr)
 {
     struct buf wire;
     arena_reset(&p->block_arena);
@@ -475,8 +475,8 @@ static err block_load(struct ledger_preview *p, const struct ledger *l, struct e
     return ledger_query_voids(l, p->height, &p->block_arena, &p->voids, reterr);
 }
 
-err ledger_preview_step(struct ledger_preview *p, const struct ledger *l, bool *ret_more,
-                        struct errtext *reterr)
+err ledger_backtest_step(struct ledger_backtest *p, const struct ledger *l, bool *ret_more,
+                         struct errtext *reterr)
 {
     require(p != NULL);
     require(l != NULL);
@@ -503,7 +503,7 @@ err ledger_preview_step(struct ledger_preview *p, const struct ledger *l, bool *
 /* ---- telling ---- */
 
 /* Accounts that the ledger has, and this state has not, stand at zero. */
-static err accounts_complete(struct ledger_preview *p, const struct ledger *l,
+static err accounts_complete(struct ledger_backtest *p, const struct ledger *l,
                              struct errtext *reterr)
 {
     struct buf prefix;
@@ -536,8 +536,8 @@ static struct bytes institution_of(const struct ledger *l, struct bytes place)
     return party == NULL ? bytes_of("", 0) : bytes_text(party->institution);
 }
 
-static err change_of(struct ledger_preview *p, const struct ledger *l,
-                     const struct tree_node *account, struct preview_change *ret,
+static err change_of(struct ledger_backtest *p, const struct ledger *l,
+                     const struct tree_node *account, struct backtest_change *ret,
                      struct errtext *reterr)
 {
     struct account_state state;
@@ -555,13 +555,13 @@ static err change_of(struct ledger_preview *p, const struct ledger *l,
     return failed(e) ? err_fail(reterr, e.code, "the change of an account cannot be told") : e;
 }
 
-err ledger_preview_tell(struct ledger_preview *p, const struct ledger *l, struct arena *a,
-                        struct ledger_preview_result *ret, struct errtext *reterr)
+err ledger_backtest_report(struct ledger_backtest *p, const struct ledger *l, struct arena *a,
+                           struct ledger_backtest_result *ret, struct errtext *reterr)
 {
     require(p != NULL);
     require(p->height == l->head.height);
     TRY(accounts_complete(p, l, reterr));
-    struct preview_change *changes = arena_try(a, p->state.accounts.count + 1, sizeof(*changes));
+    struct backtest_change *changes = arena_try(a, p->state.accounts.count + 1, sizeof(*changes));
     size_t count = 0;
     if (changes == NULL) {
         return no_room(reterr);
@@ -574,5 +574,5 @@ err ledger_preview_tell(struct ledger_preview *p, const struct ledger *l, struct
             TRY(change_of(p, l, n, &changes[count++], reterr));
         }
     }
-    return preview_groups(p->program, &p->loss, changes, count, a, ret, reterr);
+    return backtest_groups(p->program, &p->loss, changes, count, a, ret, reterr);
 }

@@ -7,9 +7,9 @@
 #include "rules/model/num.h"
 #include "rules/rules.h"
 
-bool preview_loss_parse(struct bytes text, struct preview_loss *ret)
+bool backtest_loss_parse(struct bytes text, struct backtest_loss *ret)
 {
-    struct preview_loss loss = {.parts = 1};
+    struct backtest_loss loss = {.parts = 1};
     size_t at = 0;
     bool point = false;
     for (; at < text.size && at < 20 && text.data[at] != ' '; at++) {
@@ -34,7 +34,7 @@ bool preview_loss_parse(struct bytes text, struct preview_loss *ret)
 }
 
 /* Whether a change is a loss above the sum: exactly, whatever the quantum. */
-static bool loses(const struct preview_loss *loss, struct rules_measure measure, int64_t quanta)
+static bool loses(const struct backtest_loss *loss, struct rules_measure measure, int64_t quanta)
 {
     const bool same = loss->unit[0] == '\0' || strcmp(loss->unit, measure.unit) == 0;
     return same && -(int128)quanta * measure.quantum_num * loss->parts >
@@ -43,14 +43,14 @@ static bool loses(const struct preview_loss *loss, struct rules_measure measure,
 
 static int order(const void *left, const void *right)
 {
-    const struct preview_change *l = left;
-    const struct preview_change *r = right;
+    const struct backtest_change *l = left;
+    const struct backtest_change *r = right;
     int by_name = l->family != r->family ? (l->family > r->family) - (l->family < r->family)
                                          : bytes_compare(l->institution, r->institution);
     return by_name != 0 ? by_name : (l->quanta > r->quanta) - (l->quanta < r->quanta);
 }
 
-static int128 sum_of(const struct preview_change *changes, size_t count)
+static int128 sum_of(const struct backtest_change *changes, size_t count)
 {
     int128 sum = 0;
     for (size_t i = 0; i < count; i++) {
@@ -69,17 +69,17 @@ static bool amount(struct rules_measure measure, int64_t quanta, struct arena *a
     return kept;
 }
 
-/* Equal parts of at least PREVIEW_GROUP_MIN. */
-static bool distribute(const struct preview_change *changes, size_t count,
+/* Equal parts of at least BACKTEST_GROUP_MIN. */
+static bool distribute(const struct backtest_change *changes, size_t count,
                        struct rules_measure measure, struct arena *a,
-                       struct ledger_preview_group *ret)
+                       struct ledger_backtest_group *ret)
 {
-    const size_t most = count / PREVIEW_GROUP_MIN;
-    ret->part_count = most < PREVIEW_PARTS_MAX ? most : PREVIEW_PARTS_MAX;
+    const size_t most = count / BACKTEST_GROUP_MIN;
+    ret->part_count = most < BACKTEST_PARTS_MAX ? most : BACKTEST_PARTS_MAX;
     for (size_t i = 0; i < ret->part_count; i++) {
         const size_t from = i * count / ret->part_count;
         const size_t until = (i + 1) * count / ret->part_count;
-        struct ledger_preview_part *part = &ret->parts[i];
+        struct ledger_backtest_part *part = &ret->parts[i];
         part->accounts = until - from;
         part->quanta = (int64_t)(sum_of(changes + from, until - from) / (int128)(until - from));
         if (!amount(measure, part->quanta, a, &part->average)) {
@@ -89,22 +89,22 @@ static bool distribute(const struct preview_change *changes, size_t count,
     return true;
 }
 
-static err group_make(const struct rules_program *program, const struct preview_loss *loss,
-                      const struct preview_change *changes, size_t count, struct arena *a,
-                      struct ledger_preview_group *ret, struct errtext *reterr)
+static err group_make(const struct rules_program *program, const struct backtest_loss *loss,
+                      const struct backtest_change *changes, size_t count, struct arena *a,
+                      struct ledger_backtest_group *ret, struct errtext *reterr)
 {
     const struct rules_family_facts *family = rules_program_family(program, changes->family);
     const int128 sum = sum_of(changes, count);
     if (sum > INT64_MAX || sum < INT64_MIN) {
         return err_fail(reterr, ERR_LIMIT, "the changes add up beyond 64 bits");
     }
-    *ret = (struct ledger_preview_group){.accounts = count, .quanta = (int64_t)sum};
+    *ret = (struct ledger_backtest_group){.accounts = count, .quanta = (int64_t)sum};
     for (size_t i = 0; i < count; i++) {
         ret->losing += loses(loss, family->measure, changes[i].quanta);
     }
     /* The others are a group, too. */
-    ret->has_losing = (ret->losing == 0 || ret->losing >= PREVIEW_GROUP_MIN) &&
-                      (ret->losing == count || count - ret->losing >= PREVIEW_GROUP_MIN);
+    ret->has_losing = (ret->losing == 0 || ret->losing >= BACKTEST_GROUP_MIN) &&
+                      (ret->losing == count || count - ret->losing >= BACKTEST_GROUP_MIN);
     ret->losing = ret->has_losing ? ret->losing : 0;
     return keep(a, family->name, &ret->family) &&
                    keep(a, changes->institution, &ret->institution) &&
@@ -114,14 +114,14 @@ static err group_make(const struct rules_program *program, const struct preview_
                : no_room(reterr);
 }
 
-err preview_groups(const struct rules_program *program, const struct preview_loss *loss,
-                   struct preview_change *changes, size_t count, struct arena *a,
-                   struct ledger_preview_result *ret, struct errtext *reterr)
+err backtest_groups(const struct rules_program *program, const struct backtest_loss *loss,
+                    struct backtest_change *changes, size_t count, struct arena *a,
+                    struct ledger_backtest_result *ret, struct errtext *reterr)
 {
     require(program != NULL);
     require(ret != NULL);
-    struct ledger_preview_result found = {
-        .groups = arena_try(a, count / PREVIEW_GROUP_MIN + 1, sizeof(*found.groups))};
+    struct ledger_backtest_result found = {
+        .groups = arena_try(a, count / BACKTEST_GROUP_MIN + 1, sizeof(*found.groups))};
     if (found.groups == NULL) {
         return no_room(reterr);
     }
@@ -131,7 +131,7 @@ err preview_groups(const struct rules_program *program, const struct preview_los
                bytes_equal(changes[until].institution, changes[from].institution)) {
             until++;
         }
-        if (until - from < PREVIEW_GROUP_MIN) {
+        if (until - from < BACKTEST_GROUP_MIN) {
             found.hidden += until - from;
             continue;
         }

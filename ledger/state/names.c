@@ -130,18 +130,18 @@ void names_take(struct ledger *l, const struct rules_program *program, const str
                 const char *institution)
 {
     struct taking taking = {l, institution};
-    const struct rules_bearing to = {take, &taking, &l->apply.event_arena};
+    const struct rules_owners to = {take, &taking, &l->apply.event_arena};
     for (size_t i = 0; i < out->row_count; i++) {
         const struct rules_row_change *change = &out->rows[i];
         if (!change->removed) {
-            rules_change_parties(program, change, &to);
+            rules_owners_of_change(program, change, &to);
         }
     }
     const struct account_list *touched = &l->accounts.touched;
     for (size_t i = 0; out->posting_count > 0 && i < touched->count; i++) {
         const struct ledger_account *account = touched->items[i];
         if (account->before->head.count == 0) { /* the block has brought it */
-            rules_key_parties(program, account_key(account), &to);
+            rules_owners_of_key(program, account_key(account), &to);
         }
     }
 }

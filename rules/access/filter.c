@@ -11,9 +11,10 @@ enum { SEEN_ARENA = 32 << 20 }; /* of one effect or row, read */
 
 /* ---- what a party of theirs sees whole ---- */
 
-bool rules_sees_table(const struct rules_book *b, size_t table, const struct rules_reader *who)
+bool rules_filter_allows_table(const struct rules_book *b, size_t table,
+                               const struct rules_reader *who)
 {
-    const struct rules_sight *s = b->sight;
+    const struct rules_rights *s = b->sight;
     for (size_t i = 0; i < s->viewer_count; i++) {
         if (s->viewers[i].tables[table] && who->owns(who->ctx, s->viewers[i].party)) {
             return true;
@@ -22,9 +23,10 @@ bool rules_sees_table(const struct rules_book *b, size_t table, const struct rul
     return who->granted(who->ctx, b->program->tables[table]->name);
 }
 
-bool rules_sees_family(const struct rules_book *b, size_t family, const struct rules_reader *who)
+bool rules_filter_allows_family(const struct rules_book *b, size_t family,
+                                const struct rules_reader *who)
 {
-    const struct rules_sight *s = b->sight;
+    const struct rules_rights *s = b->sight;
     for (size_t i = 0; i < s->viewer_count; i++) {
         if (s->viewers[i].families[family] && who->owns(who->ctx, s->viewers[i].party)) {
             return true;
@@ -33,9 +35,10 @@ bool rules_sees_family(const struct rules_book *b, size_t family, const struct r
     return who->granted(who->ctx, b->program->families[family]->name);
 }
 
-bool rules_sees_event(const struct rules_book *b, size_t event, const struct rules_reader *who)
+bool rules_filter_allows_event(const struct rules_book *b, size_t event,
+                               const struct rules_reader *who)
 {
-    const struct rules_sight *s = b->sight;
+    const struct rules_rights *s = b->sight;
     for (size_t i = 0; i < s->viewer_count; i++) {
         if (s->viewers[i].events[event] && who->owns(who->ctx, s->viewers[i].party)) {
             return true;
@@ -105,19 +108,19 @@ static void find_own(void *ctx, struct bytes party)
     f->found = f->found || f->who->owns(f->who->ctx, party);
 }
 
-bool rules_account_bears(const struct rules_program *program, struct bytes key,
-                         const struct rules_reader *who)
+bool rules_filter_owns_account(const struct rules_program *program, struct bytes key,
+                               const struct rules_reader *who)
 {
     struct finding f = {.who = who};
     struct arena a;
     arena_init(&a, 1 << 20);
-    rules_key_parties(program, key, &(struct rules_bearing){find_own, &f, &a});
+    rules_owners_of_key(program, key, &(struct rules_owners){find_own, &f, &a});
     arena_done(&a);
     return f.found;
 }
 
-bool rules_row_bears(const struct rules_program *program, size_t table, struct bytes json,
-                     const struct rules_reader *who)
+bool rules_filter_owns_row(const struct rules_program *program, size_t table, struct bytes json,
+                           const struct rules_reader *who)
 {
     require(table < program->table_count);
     const struct table *t = program->tables[table];
@@ -157,7 +160,7 @@ static bool sees_account(const struct effect *e, size_t part)
         return false;
     }
     const struct family *f = program_family(e->book->program, e->parts[part].as.text);
-    return f != NULL && (rules_sees_family(e->book, f->index, e->who) ||
+    return f != NULL && (rules_filter_allows_family(e->book, f->index, e->who) ||
                          keys_bear(f->keys, f->key_count, &e->parts[part + 1], e->who));
 }
 
@@ -168,7 +171,7 @@ static bool sees_row(const struct effect *e)
         return false;
     }
     const struct table *t = program_table(e->book->program, e->parts[2].as.text);
-    return t != NULL && (rules_sees_table(e->book, t->index, e->who) ||
+    return t != NULL && (rules_filter_allows_table(e->book, t->index, e->who) ||
                          keys_bear(t->row->fields, t->key_count, &e->parts[3], e->who) ||
                          (e->count > 4 &&
                           fields_bear(t->row->fields, t->row->field_count, &e->parts[4], e->who)));
@@ -210,8 +213,8 @@ static struct bytes next_item(struct bytes *rest)
     return item;
 }
 
-size_t rules_effects_seen(const struct rules_book *b, struct bytes effects,
-                          const struct rules_reader *who, struct buf *ret)
+size_t rules_filter_effects(const struct rules_book *b, struct bytes effects,
+                            const struct rules_reader *who, struct buf *ret)
 {
     struct bytes rest = effects.size > 0 ? bytes_of(effects.data + 1, effects.size - 1) : effects;
     size_t seen = 0;
@@ -236,7 +239,7 @@ size_t rules_effects_seen(const struct rules_book *b, struct bytes effects,
     return seen;
 }
 
-bool rules_effect_names(struct bytes effects, size_t part, struct bytes text)
+bool rules_filter_effect_names(struct bytes effects, size_t part, struct bytes text)
 {
     struct arena a;
     struct raw raw;

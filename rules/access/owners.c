@@ -4,7 +4,7 @@
 #include "rules/model/canon.h"
 #include "rules/model/program.h"
 
-static void value_parties(const struct type *type, struct value v, const struct rules_bearing *to)
+static void value_parties(const struct type *type, struct value v, const struct rules_owners *to)
 {
     if (!v.present) {
         return;
@@ -44,7 +44,7 @@ static bool plain_text(struct cursor *c, struct bytes *ret)
 
 /* The keys of a table or family with that prefix. */
 static void components(const struct field *keys, uint32_t count, struct bytes rest,
-                       const struct rules_bearing *to)
+                       const struct rules_owners *to)
 {
     struct cursor c = cursor_of(rest);
     for (uint32_t i = 0; i < count && cursor_left(&c) > 0; i++) {
@@ -58,8 +58,8 @@ static void components(const struct field *keys, uint32_t count, struct bytes re
     }
 }
 
-void rules_key_parties(const struct rules_program *program, struct bytes key,
-                       const struct rules_bearing *to)
+void rules_owners_of_key(const struct rules_program *program, struct bytes key,
+                         const struct rules_owners *to)
 {
     require(program != NULL);
     for (size_t i = 0; i < program->family_count; i++) {
@@ -80,7 +80,7 @@ void rules_key_parties(const struct rules_program *program, struct bytes key,
     }
 }
 
-bool bears_in_fields(const struct table *t)
+bool rules_owners_in_fields(const struct table *t)
 {
     for (uint32_t i = t->key_count; i < t->row->field_count; i++) {
         const struct type *type = t->row->fields[i].type;
@@ -91,8 +91,8 @@ bool bears_in_fields(const struct table *t)
     return false;
 }
 
-void rules_change_parties(const struct rules_program *program,
-                          const struct rules_row_change *change, const struct rules_bearing *to)
+void rules_owners_of_change(const struct rules_program *program,
+                            const struct rules_row_change *change, const struct rules_owners *to)
 {
     require(program != NULL);
     require(change->table < program->table_count);
@@ -101,7 +101,7 @@ void rules_change_parties(const struct rules_program *program,
     const size_t prefix = table->prefix.size;
     components(t->fields, t->key_count,
                bytes_of(change->key.data + prefix, change->key.size - prefix), to);
-    if (!bears_in_fields(table)) {
+    if (!rules_owners_in_fields(table)) {
         return;
     }
     struct value *values = arena_new(to->arena, t->field_count, sizeof *values);
@@ -113,16 +113,16 @@ void rules_change_parties(const struct rules_program *program,
     }
 }
 
-void rules_stored_parties(const struct rules_program *program, struct bytes key,
-                          const struct bytes *row, const struct rules_bearing *to)
+void rules_owners_of_stored(const struct rules_program *program, struct bytes key,
+                            const struct bytes *row, const struct rules_owners *to)
 {
     require(program != NULL);
     for (uint32_t i = 0; row != NULL && i < program->table_count; i++) {
         if (bytes_has_prefix(key, program->tables[i]->prefix)) {
-            rules_change_parties(
+            rules_owners_of_change(
                 program, &(struct rules_row_change){.table = i, .key = key, .row = *row}, to);
             return;
         }
     }
-    rules_key_parties(program, key, to);
+    rules_owners_of_key(program, key, to);
 }

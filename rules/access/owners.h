@@ -5,27 +5,27 @@
 #include "base/arena.h"
 #include "rules/rules.h"
 
-struct rules_bearing {
+struct rules_owners {
     void (*on_party)(void *ctx, struct bytes party); /* one may come more than once */
     void *ctx;
     struct arena *arena; /* for what is read */
 };
 
 /* Of an account, and of a key of a table. */
-void rules_key_parties(const struct rules_program *program, struct bytes key,
-                       const struct rules_bearing *to);
+void rules_owners_of_key(const struct rules_program *program, struct bytes key,
+                         const struct rules_owners *to);
 
 /* Of an account key, a row key or its first components, and of the stored row unless that is NULL.
  * The program is the newest version of the contract that owns the key. */
-void rules_stored_parties(const struct rules_program *program, struct bytes key,
-                          const struct bytes *row, const struct rules_bearing *to);
+void rules_owners_of_stored(const struct rules_program *program, struct bytes key,
+                            const struct bytes *row, const struct rules_owners *to);
 
 /* Of a row that an event has put, with its key. */
-void rules_change_parties(const struct rules_program *program,
-                          const struct rules_row_change *change, const struct rules_bearing *to);
+void rules_owners_of_change(const struct rules_program *program,
+                            const struct rules_row_change *change, const struct rules_owners *to);
 
 /* Whether a field of the table, but for its keys, is of a type that may hold a party. */
 struct table;
-bool bears_in_fields(const struct table *t);
+bool rules_owners_in_fields(const struct table *t);
 
 #endif

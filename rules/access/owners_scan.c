@@ -5,7 +5,7 @@
 
 struct scan {
     const uint8_t *at, *end;
-    const struct rules_bearing *to;
+    const struct rules_owners *to;
 };
 
 static bool take(struct scan *s, char c)
@@ -121,13 +121,13 @@ static void scan_row(struct scan s, const struct table *t)
     }
 }
 
-void rules_borne_by_rows(const struct rules_program *program, size_t table,
-                         const struct bytes *json, size_t count, const struct rules_bearing *to)
+void rules_owners_scan_rows(const struct rules_program *program, size_t table,
+                            const struct bytes *json, size_t count, const struct rules_owners *to)
 {
     const struct bytes head = bytes_text("{\"key\":");
     require(table < program->table_count);
     const struct table *t = program->tables[table];
-    const bool whole = bears_in_fields(t);
+    const bool whole = rules_owners_in_fields(t);
     uint32_t keys = t->key_count;
     while (keys > 0 && t->row->fields[keys - 1].type->kind != TYPE_PARTY) {
         keys--;
@@ -167,14 +167,14 @@ static void scan_effect(struct scan *s, const struct rules_program *program)
             t = program_table(program, take_text(s));
         } else if (t != NULL && part == 3) {
             scan_keys(s, t->row->fields, t->key_count);
-        } else if (t != NULL && part == 4 && bears_in_fields(t)) {
+        } else if (t != NULL && part == 4 && rules_owners_in_fields(t)) {
             scan_record(s, t->row);
         }
     }
 }
 
-void rules_borne_by_effects(const struct rules_program *program, struct bytes json,
-                            const struct rules_bearing *to)
+void rules_owners_scan_effects(const struct rules_program *program, struct bytes json,
+                               const struct rules_owners *to)
 {
     require(program != NULL);
     if (json.size == 0) {

@@ -7,12 +7,12 @@
 #include "rules/access/owners.h"
 
 /* Of rows of that table: {"key":["2026-07-01","c01"],"row":{"energy":"1.000 Wh"}} */
-void rules_borne_by_rows(const struct rules_program *program, size_t table,
-                         const struct bytes *json, size_t count, const struct rules_bearing *to);
+void rules_owners_scan_rows(const struct rules_program *program, size_t table,
+                            const struct bytes *json, size_t count, const struct rules_owners *to);
 
 /* Of the postings and rows in a list of effects. */
-void rules_borne_by_effects(const struct rules_program *program, struct bytes json,
-                            const struct rules_bearing *to);
+void rules_owners_scan_effects(const struct rules_program *program, struct bytes json,
+                               const struct rules_owners *to);
 
 /* Whether a list of effects posts to or from an account; keys: as rules_key_print has them. */
 bool rules_effects_post(struct bytes json, struct bytes family, struct bytes keys);

@@ -221,7 +221,7 @@ static bool family_bears_party(const struct family *family)
     return i < family->key_count;
 }
 
-struct rules_sight rules_sight_of(const struct rules_program *program, struct arena *a)
+struct rules_rights rules_rights_of(const struct rules_program *program, struct arena *a)
 {
     require(program != NULL);
     struct rules_viewer *viewers = arena_new(a, program->party_count + 1, sizeof(*viewers));
@@ -240,8 +240,8 @@ struct rules_sight rules_sight_of(const struct rules_program *program, struct ar
     for (size_t i = 0; i < program->family_count; i++) {
         families[i] = family_bears_party(program->families[i]);
     }
-    return (struct rules_sight){.viewers = viewers,
-                                .viewer_count = program->party_count,
-                                .table_bears = tables,
-                                .family_bears = families};
+    return (struct rules_rights){.viewers = viewers,
+                                 .viewer_count = program->party_count,
+                                 .table_bears = tables,
+                                 .family_bears = families};
 }

@@ -20,7 +20,7 @@ struct rules_viewer {
     const bool *events; /* of which it sees the whole decision: it may sign, or sees all touched */
 };
 
-struct rules_sight {
+struct rules_rights {
     const struct rules_viewer *viewers; /* in the order of their declaration */
     size_t viewer_count;
     /* By index in the program: whether a row, or an account, may bear a party. */
@@ -28,6 +28,6 @@ struct rules_sight {
 };
 
 /* All of it lives in the arena, and outlives the program. */
-struct rules_sight rules_sight_of(const struct rules_program *program, struct arena *a);
+struct rules_rights rules_rights_of(const struct rules_program *program, struct arena *a);
 
 #endif

@@ -330,7 +330,7 @@ static bool proves(struct proof p, struct side_of goal)
     return goal.truth;
 }
 
-bool claim_follows(struct claims *c, const struct known *known, struct claim *goal)
+bool implication_holds(struct claims *c, const struct known *known, struct claim *goal)
 {
     require(goal != NULL);
     const struct proof p = {c, known, c->fuel > FUEL_OF_GOAL ? c->fuel - FUEL_OF_GOAL : 0,

@@ -88,6 +88,6 @@ const struct known *known_add(struct claims *c, const struct known *known, struc
 /* All that was added to `since`, as one claim. */
 struct claim *known_since(struct claims *c, const struct known *known, const struct known *since);
 
-bool claim_follows(struct claims *c, const struct known *known, struct claim *goal);
+bool implication_holds(struct claims *c, const struct known *known, struct claim *goal);
 
 #endif

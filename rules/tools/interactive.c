@@ -82,7 +82,7 @@ static void put_when(struct machine *m, const struct step *s, struct buf *out)
     canon_put_fields(out, m->p->env.registry, e->args, args, e->arg_count);
 }
 
-static void put_then(struct machine *m, const struct step *s, struct rules_typed *ret,
+static void put_then(struct machine *m, const struct step *s, struct rules_interactive *ret,
                      struct buf *out)
 {
     struct conjunct c = {0};
@@ -97,14 +97,14 @@ static void put_then(struct machine *m, const struct step *s, struct rules_typed
 }
 
 static void evaluate(struct machine *m, const struct step *s, const struct node *expression,
-                     struct rules_typed *ret)
+                     struct rules_interactive *ret)
 {
-    static const enum rules_typed_kind KINDS[] = {[STEP_GIVEN] = RULES_TYPED_GIVEN,
-                                                  [STEP_WHEN] = RULES_TYPED_WHEN,
-                                                  [STEP_THEN] = RULES_TYPED_THEN,
-                                                  [STEP_WAIT] = RULES_TYPED_WAIT};
+    static const enum rules_interactive_kind KINDS[] = {[STEP_GIVEN] = RULES_INTERACTIVE_GIVEN,
+                                                        [STEP_WHEN] = RULES_INTERACTIVE_WHEN,
+                                                        [STEP_THEN] = RULES_INTERACTIVE_THEN,
+                                                        [STEP_WAIT] = RULES_INTERACTIVE_WAIT};
     struct buf *out = &m->effects;
-    ret->kind = expression != NULL ? RULES_TYPED_VALUE : KINDS[s->kind];
+    ret->kind = expression != NULL ? RULES_INTERACTIVE_VALUE : KINDS[s->kind];
     if (expression != NULL) {
         const struct value value = eval(m, expression);
         canon_put_value(out, m->p->env.registry, expression->type, value);
@@ -122,7 +122,7 @@ static void evaluate(struct machine *m, const struct step *s, const struct node 
 }
 
 static err run_typed(struct machine *m, const struct step *s, const struct node *expression,
-                     struct rules_typed *ret, struct errtext *reterr)
+                     struct rules_interactive *ret, struct errtext *reterr)
 {
     if (setjmp(m->stop) == 0) {
         evaluate(m, s, expression, ret);
@@ -135,8 +135,9 @@ static err run_typed(struct machine *m, const struct step *s, const struct node 
                     m->fault == RULES_FAULT_ROW ? "a field is absent" : rules_fault_name(m->fault));
 }
 
-err rules_typed_read(struct rules_run *run, struct bytes text, struct rules_time now,
-                     struct arena *arena, struct rules_typed *ret, struct errtext *reterr)
+err rules_interactive_read(struct rules_run *run, struct bytes text, struct rules_time now,
+                           struct arena *arena, struct rules_interactive *ret,
+                           struct errtext *reterr)
 {
     const struct rules_program *base = run_program(run);
     struct rules_program *p = NULL;
@@ -151,7 +152,7 @@ err rules_typed_read(struct rules_run *run, struct bytes text, struct rules_time
         m->in_test = true;
         m->now = (struct civil_time){now.seconds, now.nanos};
         m->frame = arena_new(arena, (size_t)test->slot_count + 1, sizeof *m->frame);
-        *ret = (struct rules_typed){.moment = now};
+        *ret = (struct rules_interactive){.moment = now};
         e = run_typed(m, test->steps[0], expression, ret, reterr);
     }
     rules_program_free(p);
@@ -302,7 +303,7 @@ static bool step_given(const struct rules_program *p, const struct raw *line, st
     return valid;
 }
 
-bool rules_typed_step(const struct rules_program *program, struct bytes line, struct buf *out)
+bool rules_interactive_step(const struct rules_program *program, struct bytes line, struct buf *out)
 {
     struct arena arena;
     struct raw raw;
@@ -318,8 +319,8 @@ bool rules_typed_step(const struct rules_program *program, struct bytes line, st
     return said;
 }
 
-bool rules_typed_balance(const struct rules_program *program, struct bytes key, int64_t quanta,
-                         struct buf *out)
+bool rules_interactive_balance(const struct rules_program *program, struct bytes key,
+                               int64_t quanta, struct buf *out)
 {
     for (size_t i = 0; i < program->family_count; i++) {
         const struct family *f = program->families[i];

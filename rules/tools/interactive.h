@@ -5,17 +5,17 @@
 
 #include "rules/rules.h"
 
-enum rules_typed_kind {
-    RULES_TYPED_VALUE,
-    RULES_TYPED_GIVEN,
-    RULES_TYPED_WHEN,
-    RULES_TYPED_THEN,
-    RULES_TYPED_WAIT,
+enum rules_interactive_kind {
+    RULES_INTERACTIVE_VALUE,
+    RULES_INTERACTIVE_GIVEN,
+    RULES_INTERACTIVE_WHEN,
+    RULES_INTERACTIVE_THEN,
+    RULES_INTERACTIVE_WAIT,
 };
 
 /* Views in the arena. */
-struct rules_typed {
-    enum rules_typed_kind kind;
+struct rules_interactive {
+    enum rules_interactive_kind kind;
     /* VALUE: canonical JSON. GIVEN: a whole line. WHEN: the arguments. THEN that does not hold: the
      * sides of its comparison as a list, if it has any. */
     struct bytes json;
@@ -25,17 +25,18 @@ struct rules_typed {
 
 /* Evaluates one step, or else an expression, on the state of the run, which does not change.
  * INVALID: the compiler's message, or the fault. The arena must allow RULES_APPLY_ARENA_MAX. */
-err rules_typed_read(struct rules_run *run, struct bytes text, struct rules_time now,
-                     struct arena *arena, struct rules_typed *ret,
-                     struct errtext *reterr) ERR_MUST_USE;
+err rules_interactive_read(struct rules_run *run, struct bytes text, struct rules_time now,
+                           struct arena *arena, struct rules_interactive *ret,
+                           struct errtext *reterr) ERR_MUST_USE;
 
 /* Appends the step of a test, without `at` and `rejected`, for a line that a run has taken.
  * False: it is no event and no `given`, or a test cannot say it. */
-bool rules_typed_step(const struct rules_program *program, struct bytes line, struct buf *out);
+bool rules_interactive_step(const struct rules_program *program, struct bytes line,
+                            struct buf *out);
 
 /* Appends `balance(purse["ann"]) == 12.00 EUR` for the key of an account. False: it is none of the
  * program. */
-bool rules_typed_balance(const struct rules_program *program, struct bytes key, int64_t quanta,
-                         struct buf *out);
+bool rules_interactive_balance(const struct rules_program *program, struct bytes key,
+                               int64_t quanta, struct buf *out);
 
 #endif

@@ -23,7 +23,7 @@ struct walk {
     struct bytes inside;    /* the name of the innermost */
     struct tree told;
     void *to;
-    void (*on_risk)(void *to, const struct rules_risk *risk);
+    void (*on_risk)(void *to, const struct rules_lint_finding *risk);
 };
 
 static uint64_t *writes_of(struct walk *w, const struct table *t)
@@ -54,7 +54,7 @@ static void assume(struct walk *w, struct claim *claim)
 
 static bool follows(struct walk *w, struct claim *goal)
 {
-    return claim_follows(&w->claims, w->known, goal);
+    return implication_holds(&w->claims, w->known, goal);
 }
 
 static bool is_first(struct walk *w, struct bytes mark)
@@ -67,7 +67,7 @@ static bool is_first(struct walk *w, struct bytes mark)
 }
 
 /* What stands in a definition is told at its first use that has the risk. */
-static void tell(struct walk *w, enum rules_risk_kind kind, struct span span)
+static void tell(struct walk *w, enum rules_lint_kind kind, struct span span)
 {
     const uint32_t line = w->p->tokens[span.first].line;
     struct buf text;
@@ -77,9 +77,9 @@ static void tell(struct walk *w, enum rules_risk_kind kind, struct span span)
     const size_t head = text.size;
     span_print(w->p, span, &text);
     if (is_first(w, buf_bytes(&text))) {
-        const struct rules_risk risk = {kind,
-                                        w->use == NULL ? line : w->p->tokens[w->use->token].line,
-                                        bytes_of(text.data + head, text.size - head), w->inside};
+        const struct rules_lint_finding risk = {
+            kind, w->use == NULL ? line : w->p->tokens[w->use->token].line,
+            bytes_of(text.data + head, text.size - head), w->inside};
         w->on_risk(w->to, &risk);
     }
     buf_done(&text);
@@ -96,7 +96,7 @@ static void tell_row(struct walk *w, const struct claim *there, uint32_t token)
     const uintptr_t address = (uintptr_t)there;
     memcpy(mark + 1, &address, sizeof address);
     if (there == w->claims.anything || is_first(w, bytes_of(mark, sizeof mark))) {
-        tell(w, RULES_RISK_ROW, span_place(w->p, token));
+        tell(w, RULES_LINT_ROW, span_place(w->p, token));
     }
 }
 
@@ -433,7 +433,7 @@ static void write_row(struct walk *w, const struct stmt *s)
     if (!begins && !follows(w, there)) {
         tell_row(w, there, s->to.token);
     } else if (begins && bounded && !follows(w, there)) {
-        tell(w, RULES_RISK_FULL, (struct span){s->to.token, s->to.token + 1});
+        tell(w, RULES_LINT_FULL, (struct span){s->to.token, s->to.token + 1});
     }
     renew_row(w, s);
     assume(w, has_row(w, t, &keys));
@@ -492,7 +492,7 @@ static void post(struct walk *w, const struct stmt *s)
     }
     if (s->from.kind == PLACE_ACCOUNT && !s->from.ref.family->unlimited &&
         !is_covered(w, amount, balance_of(w, &s->from, &from))) {
-        tell(w, RULES_RISK_MONEY, span_place(w->p, s->from.token));
+        tell(w, RULES_LINT_MONEY, span_place(w->p, s->from.token));
     }
     renew_accounts(w, s);
     if (s->to.kind == PLACE_ACCOUNT) { /* what came in can go out: clause 0.4 judges net effects */
@@ -601,7 +601,7 @@ static void walk_statement(struct walk *w, const struct stmt *s)
     } else if (s->kind == STMT_REQUIRE) {
         struct claim *condition = value_of(w, s->value);
         if (!follows(w, condition)) {
-            tell(w, RULES_RISK_REQUIRE, span_condition(w->p, s->token));
+            tell(w, RULES_LINT_REQUIRE, span_condition(w->p, s->token));
         }
         assume(w, condition);
     } else if (s->kind == STMT_IF) {
@@ -630,8 +630,8 @@ static void walk_block(struct walk *w, const struct block *block)
     }
 }
 
-void rules_risks(const struct rules_program *program, size_t index, void *to,
-                 void (*on_risk)(void *to, const struct rules_risk *risk))
+void rules_lint(const struct rules_program *program, size_t index, void *to,
+                void (*on_risk)(void *to, const struct rules_lint_finding *risk))
 {
     require(index < program->event_count);
     require(on_risk != NULL);

@@ -10,15 +10,15 @@
 
 #include "rules/rules.h"
 
-enum rules_risk_kind {
-    RULES_RISK_ROW,     /* a row is read, or a field of it written, without a guard: a fault */
-    RULES_RISK_MONEY,   /* an account with a limit is debited, its balance unasked: clause 0.4 */
-    RULES_RISK_FULL,    /* a row may be new in a table with a `max`: clause 0.5 */
-    RULES_RISK_REQUIRE, /* a require that does not follow from what came before */
+enum rules_lint_kind {
+    RULES_LINT_ROW,     /* a row is read, or a field of it written, without a guard: a fault */
+    RULES_LINT_MONEY,   /* an account with a limit is debited, its balance unasked: clause 0.4 */
+    RULES_LINT_FULL,    /* a row may be new in a table with a `max`: clause 0.5 */
+    RULES_LINT_REQUIRE, /* a require that does not follow from what came before */
 };
 
-struct rules_risk {
-    enum rules_risk_kind kind;
+struct rules_lint_finding {
+    enum rules_lint_kind kind;
     uint32_t line;
     struct bytes what;   /* as written: the row, the account, the table, the condition */
     struct bytes inside; /* the definition in which it stands, or empty; line is that of its use */
@@ -27,7 +27,7 @@ struct rules_risk {
 /* Tells the risks of event `index` in order of execution, equal ones once. The views are valid
  * during the call. In a text of thousands of conditions an event's guards may be missed. Any
  * thread. */
-void rules_risks(const struct rules_program *program, size_t index, void *to,
-                 void (*on_risk)(void *to, const struct rules_risk *risk));
+void rules_lint(const struct rules_program *program, size_t index, void *to,
+                void (*on_risk)(void *to, const struct rules_lint_finding *risk));
 
 #endif

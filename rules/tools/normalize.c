@@ -13,7 +13,7 @@ struct mending {
     size_t brackets; /* ( and [ that are open */
     struct buf *out;
     void *to;
-    void (*on_mended)(void *to, const struct rules_mended *mended);
+    void (*on_mended)(void *to, const struct rules_normalized *mended);
 };
 
 static struct bytes from(const struct mending *m, size_t at)
@@ -62,13 +62,14 @@ static void copy(struct mending *m, size_t size)
     }
 }
 
-static void tell(struct mending *m, enum rules_mend_place place, const char *what, const char *with)
+static void tell(struct mending *m, enum rules_normalize_place place, const char *what,
+                 const char *with)
 {
-    const struct rules_mended mended = {m->line, place, what, with};
+    const struct rules_normalized mended = {m->line, place, what, with};
     m->on_mended(m->to, &mended);
 }
 
-static void replace(struct mending *m, enum rules_mend_place place, const struct stray *s,
+static void replace(struct mending *m, enum rules_normalize_place place, const struct stray *s,
                     const char *with)
 {
     tell(m, place, s->name, with);
@@ -78,7 +79,7 @@ static void replace(struct mending *m, enum rules_mend_place place, const struct
 }
 
 /* One character in quotes or in a note. A tab keeps its value where there are escapes. */
-static void take_inside(struct mending *m, enum rules_mend_place place, bool escapes)
+static void take_inside(struct mending *m, enum rules_normalize_place place, bool escapes)
 {
     const struct stray *s = stray_at(from(m, m->at));
     if (s != NULL && s->kind == STRAY_HIDDEN) {
@@ -91,7 +92,7 @@ static void take_inside(struct mending *m, enum rules_mend_place place, bool esc
 static void take_note(struct mending *m)
 {
     while (!ends_line(m, m->at)) {
-        take_inside(m, RULES_MEND_NOTE, false);
+        take_inside(m, RULES_NORMALIZE_NOTE, false);
     }
 }
 
@@ -109,7 +110,7 @@ static void take_text(struct mending *m)
             copy(m, strlen(end));
             return;
         }
-        take_inside(m, RULES_MEND_QUOTES, !raw);
+        take_inside(m, RULES_NORMALIZE_QUOTES, !raw);
     }
 }
 
@@ -146,10 +147,10 @@ static bool take_quoted(struct mending *m, const struct stray *s)
     if (ends_line(m, close) || closer_size(m, close, s) == 0 || m->text.data[last - 1] == '\\') {
         return false;
     }
-    tell(m, RULES_MEND_CODE, s->name, "\"…\"");
+    tell(m, RULES_NORMALIZE_CODE, s->name, "\"…\"");
     buf_put_u8(m->out, '"');
     for (m->at = first; m->at < last;) {
-        take_inside(m, RULES_MEND_QUOTES, true);
+        take_inside(m, RULES_NORMALIZE_QUOTES, true);
     }
     buf_put_u8(m->out, '"');
     m->at = close + closer_size(m, close, s);
@@ -172,7 +173,7 @@ static void take_euro(struct mending *m, const struct stray *s)
     }
     buf_put(m->out, m->text.data + number, end - number);
     buf_put_text(m->out, end > number || (follows && before == m->out->size) ? " " : "");
-    replace(m, RULES_MEND_CODE, s, s->write);
+    replace(m, RULES_NORMALIZE_CODE, s, s->write);
     m->at = end > number ? end : m->at;
 }
 
@@ -201,7 +202,7 @@ static void take_code(struct mending *m)
     } else if (s != NULL && strcmp(s->text, "€") == 0) {
         take_euro(m, s);
     } else if (s != NULL && is_plain(m, s)) {
-        replace(m, RULES_MEND_CODE, s, s->write);
+        replace(m, RULES_NORMALIZE_CODE, s, s->write);
         if (c == '#') {
             take_note(m);
         }
@@ -212,8 +213,8 @@ static void take_code(struct mending *m)
     }
 }
 
-void rules_mend(struct bytes text, struct buf *out, void *to,
-                void (*on_mended)(void *to, const struct rules_mended *mended))
+void rules_normalize(struct bytes text, struct buf *out, void *to,
+                     void (*on_mended)(void *to, const struct rules_normalized *mended))
 {
     require(utf8_valid(text));
     require(out->size == 0);

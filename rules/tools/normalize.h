@@ -6,17 +6,17 @@
 
 #include "base/buf.h"
 
-enum rules_mend_place { RULES_MEND_CODE, RULES_MEND_QUOTES, RULES_MEND_NOTE };
+enum rules_normalize_place { RULES_NORMALIZE_CODE, RULES_NORMALIZE_QUOTES, RULES_NORMALIZE_NOTE };
 
-struct rules_mended {
+struct rules_normalized {
     uint32_t line;
-    enum rules_mend_place place;
+    enum rules_normalize_place place;
     const char *what; /* "a tab"; static */
     const char *with; /* what stands there instead, "" if nothing; static */
 };
 
 /* Appends the mended text, which is UTF-8 like the given one, and tells every change. */
-void rules_mend(struct bytes text, struct buf *out, void *to,
-                void (*on_mended)(void *to, const struct rules_mended *mended));
+void rules_normalize(struct bytes text, struct buf *out, void *to,
+                     void (*on_mended)(void *to, const struct rules_normalized *mended));
 
 #endif

@@ -71,7 +71,7 @@ bool sight_owns(const struct sight *s, struct bytes party)
 
 /* ---- what the texts say ---- */
 
-static const struct rules_sight *text_sight(struct sights *s, const struct ledger_contract *c)
+static const struct rules_rights *text_sight(struct sights *s, const struct ledger_contract *c)
 {
     for (size_t i = 0; i < SIGHTS_MAX; i++) {
         struct known_sight *k = &s->known[i];
@@ -83,7 +83,7 @@ static const struct rules_sight *text_sight(struct sights *s, const struct ledge
     arena_done(&k->arena);
     arena_init(&k->arena, RULES_SIGHT_ARENA_MAX);
     memcpy(k->text_hash, c->text_hash, sizeof k->text_hash);
-    k->sight = rules_sight_of(c->program, &k->arena);
+    k->sight = rules_rights_of(c->program, &k->arena);
     return &k->sight;
 }
 
@@ -147,8 +147,8 @@ static bool open_book(const struct sight *s, struct bytes contract, struct askin
 
 static struct trail *trail_of(const struct sight *s, enum look_kind kind, struct bytes contract)
 {
-    struct trail_name name = {s->institution, s->officer ? "officer" : "client", s->name, kind,
-                              contract};
+    struct access_log_dedup_name name = {s->institution, s->officer ? "officer" : "client", s->name,
+                                         kind, contract};
     if (s->pass.kind != PASS_NONE) {
         name.role = s->pass.kind == PASS_AUDITOR ? "auditor" : "person";
         name.name = s->pass.party;
@@ -177,21 +177,21 @@ static void note_party(void *ctx, struct bytes party)
     const struct noting *n = ctx;
     const struct pass *own = &n->s->pass;
     if (party.size > 0 && (own->kind == PASS_NONE || !bytes_equal(party, bytes_text(own->party)))) {
-        trail_note(n->trail, party);
+        access_log_dedup_note(n->trail, party);
     }
 }
 
 /* For a reader who is no party. */
 static void note_any(void *trail, struct bytes party)
 {
-    trail_note(trail, party);
+    access_log_dedup_note(trail, party);
 }
 
 void sight_note_entries(const struct sight *s, enum look_kind kind,
                         const struct watch_entry *entries, size_t count)
 {
     struct noting n = {s, NULL};
-    const struct rules_bearing each = {note_party, &n, NULL};
+    const struct rules_owners each = {note_party, &n, NULL};
     struct asking a = {.s = s};
     if (is_open(s)) {
         return;
@@ -201,7 +201,7 @@ void sight_note_entries(const struct sight *s, enum look_kind kind,
             n.trail = open_book(s, entries[i].contract, &a) ? trail_in(&a, kind) : NULL;
         }
         if (n.trail != NULL) {
-            rules_borne_by_effects(a.book.program, entries[i].effects, &each);
+            rules_owners_scan_effects(a.book.program, entries[i].effects, &each);
         }
     }
 }
@@ -260,7 +260,7 @@ static bool sees_family(const struct asking *a, struct bytes family)
     while (i < count && !bytes_equal(rules_program_family(a->book.program, i)->name, family)) {
         i++;
     }
-    return i < count && rules_sees_family(&a->book, i, &a->who);
+    return i < count && rules_filter_allows_family(&a->book, i, &a->who);
 }
 
 /* Who sees a whole family is known by its name, without reading the keys. */
@@ -276,8 +276,8 @@ static bool sees_account(const struct asking *a, struct bytes place, bool if_inv
     buf_init(&key, ROW_BYTES_MAX);
     const bool sees = failed(rules_account_key(a->book.program, place, &key, &family, &why))
                           ? if_invalid
-                          : rules_account_bears(a->book.program, buf_bytes(&key), &a->who) ||
-                                rules_sees_family(&a->book, family, &a->who);
+                          : rules_filter_owns_account(a->book.program, buf_bytes(&key), &a->who) ||
+                                rules_filter_allows_family(&a->book, family, &a->who);
     buf_done(&key);
     return sees;
 }
@@ -289,14 +289,14 @@ static void note_account(const struct asking *a, struct bytes place, enum look_k
     struct errtext why;
     struct buf key;
     size_t family = 0;
-    if (n.trail == NULL || trail_repeats(n.trail, place)) {
+    if (n.trail == NULL || access_log_dedup_repeats(n.trail, place)) {
         return;
     }
     buf_init(&key, ROW_BYTES_MAX);
     if (!failed(rules_account_key(a->book.program, place, &key, &family, &why))) {
         arena_init(&keys, RULES_SIGHT_ARENA_MAX);
-        rules_key_parties(a->book.program, buf_bytes(&key),
-                          &(struct rules_bearing){note_party, &n, &keys});
+        rules_owners_of_key(a->book.program, buf_bytes(&key),
+                            &(struct rules_owners){note_party, &n, &keys});
         arena_done(&keys);
     }
     buf_done(&key);
@@ -361,7 +361,7 @@ void sight_table(const struct sight *s, const struct ledger_place *place, bool *
     struct asking a;
     size_t table = 0;
     *ret_whole = sight_all(s) || !open_table(s, place, &a, &table) ||
-                 rules_sees_table(&a.book, table, &a.who);
+                 rules_filter_allows_table(&a.book, table, &a.who);
     if (!*ret_whole && (!a.book.sight->table_bears[table] || s->pass.kind == PASS_AUDITOR)) {
         *no = of_others(s, "this table concerns");
     }
@@ -371,7 +371,8 @@ bool sight_row(const struct sight *s, const struct ledger_place *place, struct b
 {
     struct asking a;
     size_t table = 0;
-    return open_table(s, place, &a, &table) && rules_row_bears(a.book.program, table, json, &a.who);
+    return open_table(s, place, &a, &table) &&
+           rules_filter_owns_row(a.book.program, table, json, &a.who);
 }
 
 void sight_note_rows(const struct sight *s, const struct ledger_place *place,
@@ -384,10 +385,10 @@ void sight_note_rows(const struct sight *s, const struct ledger_place *place,
     }
     struct noting n = {s, trail_in(&a, LOOK_ROWS)};
     if (n.trail != NULL) {
-        const struct rules_bearing each = s->pass.kind == PASS_NONE
-                                              ? (struct rules_bearing){note_any, n.trail, NULL}
-                                              : (struct rules_bearing){note_party, &n, NULL};
-        rules_borne_by_rows(a.book.program, table, rows, count, &each);
+        const struct rules_owners each = s->pass.kind == PASS_NONE
+                                             ? (struct rules_owners){note_any, n.trail, NULL}
+                                             : (struct rules_owners){note_party, &n, NULL};
+        rules_owners_scan_rows(a.book.program, table, rows, count, &each);
     }
 }
 
@@ -422,7 +423,7 @@ bool sight_decision(const struct sight *s, struct bytes contract, struct bytes a
     while (i < count && !bytes_equal(rules_program_event(a.book.program, i)->name, action)) {
         i++;
     }
-    return (i < count && rules_sees_event(&a.book, i, &a.who)) ||
+    return (i < count && rules_filter_allows_event(&a.book, i, &a.who)) ||
            is_granted(s, contract, bytes_text(GRANT_WHOLE));
 }
 
@@ -441,7 +442,7 @@ struct bytes sight_effects(const struct sight *s, struct bytes contract, struct 
         return kept;
     }
     buf_init(&seen, effects.size + 2);
-    if (rules_effects_seen(&a.book, effects, &a.who, &seen) > 0) {
+    if (rules_filter_effects(&a.book, effects, &a.who, &seen) > 0) {
         uint8_t *copy = arena_try(arena, seen.size, 1);
         if (copy != NULL) {
             memcpy(copy, seen.data, seen.size);
@@ -459,7 +460,7 @@ static struct bytes own_registration(const struct sight *s, const struct ledger_
     const bool person = s->pass.kind == PASS_PERSON && !certificate;
     const size_t part = certificate || person ? 3 : 4;
     return (person || s->pass.kind == PASS_NONE) &&
-                   rules_effect_names(r->effects_json, part, bytes_text(sight_name(s)))
+                   rules_filter_effect_names(r->effects_json, part, bytes_text(sight_name(s)))
                ? r->effects_json
                : bytes_of(NULL, 0);
 }
@@ -527,7 +528,7 @@ bool sight_blocks(const struct sight *s)
     const bool sees = sight_all(s) || is_granted(s, bytes_text(LEDGER), bytes_text(GRANT_BLOCKS));
     struct trail *trail = sees ? trail_of(s, LOOK_BLOCKS, bytes_text("")) : NULL;
     if (trail != NULL) {
-        trail_note(trail, bytes_text(""));
+        access_log_dedup_note(trail, bytes_text(""));
     }
     return sees;
 }

@@ -115,7 +115,7 @@ enum { SIGHTS_MAX = 32 };
 struct sights {
     struct known_sight {
         uint8_t text_hash[32];
-        struct rules_sight sight;
+        struct rules_rights sight;
         struct arena arena; /* of it; empty: a free place */
     } known[SIGHTS_MAX];
     size_t next;

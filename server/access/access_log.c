@@ -16,11 +16,11 @@ static void begin(struct node *n)
         return;
     }
     const uint64_t seed[2] = {random_u64(), random_u64()};
-    trails_init(&l->trails, n->clock, seed);
-    l->store = (struct looks_store){.files = fileops_system(),
-                                    .data = n->config.data,
-                                    .kept_ns = n->config.looks_days * LOOKS_DAY_NS,
-                                    .bytes_max = (uint64_t)n->config.looks_mib << 20};
+    access_log_dedup_init(&l->trails, n->clock, seed);
+    l->store = (struct access_log_store){.files = fileops_system(),
+                                         .data = n->config.data,
+                                         .kept_ns = n->config.looks_days * LOOKS_DAY_NS,
+                                         .bytes_max = (uint64_t)n->config.looks_mib << 20};
     l->forget_ns = loop_now_ns(n->loop) + LOOKS_REPEAT_NS;
     l->begun = true;
 }
@@ -59,13 +59,13 @@ struct writing {
 static void write_run(struct pool_job *job)
 {
     struct writing *w = (struct writing *)job;
-    struct looks_store *s = &w->looks->store;
+    struct access_log_store *s = &w->looks->store;
     const uint64_t file = s->file;
     if (w->notes.size > 0) {
-        w->written = looks_store_append(s, buf_bytes(&w->notes), &w->why);
+        w->written = access_log_store_append(s, buf_bytes(&w->notes), &w->why);
     }
     if (w->notes.size == 0 || s->file != file) {
-        w->trimmed = looks_store_trim(s, w->now_ns, &w->why);
+        w->trimmed = access_log_store_trim(s, w->now_ns, &w->why);
     }
 }
 
@@ -100,14 +100,14 @@ static bool write_start(struct node *n, struct buf notes)
 
 static void flush(struct node *n)
 {
-    struct trails *t = &n->looks.trails;
+    struct access_log_dedup *t = &n->looks.trails;
     if (t->lost && t->notes.size + LOOK_BYTES_MAX <= LOOKS_WAITING_BYTES_MAX) {
         const struct look lost = {.time_ns = clock_wall_ns(&n->clock),
                                   .kind = bytes_text(LOOK_LOST)};
-        struct look_form form;
-        looks_store_form(&lost, &form);
-        looks_store_note(bytes_text(""), &form, &t->notes);
-        trails_forget(t); /* They take for noted what is not. */
+        struct access_log_form form;
+        access_log_store_form(&lost, &form);
+        access_log_store_note(bytes_text(""), &form, &t->notes);
+        access_log_dedup_forget(t); /* They take for noted what is not. */
         t->lost = false;
     }
     if (t->notes.size > 0 && write_start(n, t->notes)) {
@@ -115,7 +115,7 @@ static void flush(struct node *n)
     }
 }
 
-struct trail *looks_trail(struct node *n, const struct trail_name *name)
+struct trail *looks_trail(struct node *n, const struct access_log_dedup_name *name)
 {
     if (n->config.looks_days == 0) {
         return NULL;
@@ -124,7 +124,7 @@ struct trail *looks_trail(struct node *n, const struct trail_name *name)
     if (n->looks.trails.notes.size > LOOKS_WAITING_BYTES_MAX / 4) {
         flush(n);
     }
-    return trails_find(&n->looks.trails, name);
+    return access_log_dedup_find(&n->looks.trails, name);
 }
 
 void looks_second(struct node *n)
@@ -137,7 +137,7 @@ void looks_second(struct node *n)
     begin(n);
     flush(n);
     if (now_ns >= l->forget_ns) {
-        trails_forget(&l->trails);
+        access_log_dedup_forget(&l->trails);
         l->forget_ns = now_ns + LOOKS_REPEAT_NS;
     }
     if (now_ns >= l->trim_ns && write_start(n, (struct buf){.size = 0})) {
@@ -153,7 +153,7 @@ void looks_close(struct node *n)
     }
     flush(n);
     pool_free(l->pool);
-    trails_done(&l->trails);
+    access_log_dedup_done(&l->trails);
     *l = (struct looks){.begun = false};
 }
 
@@ -164,7 +164,7 @@ struct asking {
     struct node *node;
     struct grpc_call_ref ref;
     struct arena arena; /* of query and reply */
-    struct looks_query query;
+    struct access_log_query query;
     struct looks_reply reply;
     bool open_books;
     err e;
@@ -174,7 +174,7 @@ struct asking {
 static void ask_run(struct pool_job *job)
 {
     struct asking *a = (struct asking *)job;
-    a->e = looks_store_read(&a->node->looks.store, &a->query, &a->arena, &a->reply, &a->why);
+    a->e = access_log_store_read(&a->node->looks.store, &a->query, &a->arena, &a->reply, &a->why);
 }
 
 static void ask_answer(struct asking *a, struct grpc_call *call)
@@ -215,8 +215,8 @@ static err ask_start(struct asking *a, const struct pass *who, struct bytes mess
     struct node *n = a->node;
     struct looks_request *q = NULL;
     TRY(looks_request_decode(message, &a->arena, &q, &a->why));
-    a->query = (struct looks_query){arena_copy(&a->arena, bytes_text(who->party)), q->page_token,
-                                    clock_wall_ns(&n->clock)};
+    a->query = (struct access_log_query){arena_copy(&a->arena, bytes_text(who->party)),
+                                         q->page_token, clock_wall_ns(&n->clock)};
     begin(n);
     flush(n);
     return submit(n, &a->job, LOOKS_JOBS_MAX / 2)

@@ -17,16 +17,16 @@ struct node;
 
 struct looks {
     bool begun;
-    struct trails trails;
-    struct pool *pool;        /* owned; one thread, so jobs keep their order; NULL: none yet */
-    struct looks_store store; /* that thread's */
-    uint64_t forget_ns;       /* loop time at which the trails' hour is over */
-    uint64_t trim_ns;         /* ... and at which old files are looked for */
-    bool failing;             /* the log has said so */
+    struct access_log_dedup trails;
+    struct pool *pool;             /* owned; one thread, so jobs keep their order; NULL: none yet */
+    struct access_log_store store; /* that thread's */
+    uint64_t forget_ns;            /* loop time at which the trails' hour is over */
+    uint64_t trim_ns;              /* ... and at which old files are looked for */
+    bool failing;                  /* the log has said so */
 };
 
-/* As trails_find; NULL also when this node makes no notes. */
-struct trail *looks_trail(struct node *n, const struct trail_name *name);
+/* As access_log_dedup_find; NULL also when this node makes no notes. */
+struct trail *looks_trail(struct node *n, const struct access_log_dedup_name *name);
 
 /* Has new notes written, and old ones removed. */
 void looks_second(struct node *n);

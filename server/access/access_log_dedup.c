@@ -27,18 +27,18 @@ struct key {
 };
 
 struct trail {
-    struct trails *of;
+    struct access_log_dedup *of;
     uint32_t number; /* even: its parties are known under it, its accounts under the next */
     uint32_t parties;
     bool everybody;
-    struct look_form look;
+    struct access_log_form look;
     struct key key;
 };
 
 /* What is known of all trails stands in one table, without a keyed hash or an allocation for each
  * name, which would cost a third of a row that is read. Names that were chosen to collide find no
  * place within PROBES, and are only noted again. */
-struct trail_known {
+struct access_log_dedup_known {
     uint32_t number;         /* 0: free */
     uint32_t hash, at, size; /* of the name, in `names` */
 };
@@ -46,15 +46,16 @@ struct trail_known {
 enum { SLOTS = 2 * LOOKS_KNOWN_MAX, PROBES = 128 };
 static_assert(LOOKS_TRAIL_PARTIES_MAX < LOOKS_KNOWN_MAX / 4, "the table stays half empty");
 
-void trails_init(struct trails *t, struct clock clock, const uint64_t map_seed[2])
+void access_log_dedup_init(struct access_log_dedup *t, struct clock clock,
+                           const uint64_t map_seed[2])
 {
-    *t = (struct trails){.clock = clock};
+    *t = (struct access_log_dedup){.clock = clock};
     map_init(&t->all, map_seed[0], map_seed[1]);
     buf_init(&t->names, (size_t)SLOTS * LOOKS_ITEM_BYTES_MAX);
     buf_init(&t->notes, LOOKS_WAITING_BYTES_MAX);
 }
 
-void trails_forget(struct trails *t)
+void access_log_dedup_forget(struct access_log_dedup *t)
 {
     const uint64_t seed[2] = {t->all.seed[0], t->all.seed[1]};
     struct bytes key;
@@ -71,9 +72,9 @@ void trails_forget(struct trails *t)
     t->known = 0;
 }
 
-void trails_done(struct trails *t)
+void access_log_dedup_done(struct access_log_dedup *t)
 {
-    trails_forget(t);
+    access_log_dedup_forget(t);
     buf_done(&t->names);
     buf_done(&t->notes);
 }
@@ -88,7 +89,7 @@ static void key_add(struct key *k, struct bytes part, char end)
     k->text[k->size++] = end;
 }
 
-static struct trail *find_or_add(struct trails *t, const struct key *k)
+static struct trail *find_or_add(struct access_log_dedup *t, const struct key *k)
 {
     struct trail *trail = map_get(&t->all, bytes_of(k->text, k->size));
     if (trail == NULL) {
@@ -100,7 +101,7 @@ static struct trail *find_or_add(struct trails *t, const struct key *k)
         const struct look look = {.reader = bytes_text(reader),
                                   .kind = bytes_text(KINDS[(size_t)k->text[0]]),
                                   .contract = bytes_text(reader + strlen(reader) + 1)};
-        looks_store_form(&look, &trail->look);
+        access_log_store_form(&look, &trail->look);
         map_put(&t->all, bytes_of(k->text, k->size), trail);
         trail->number = 2 * (uint32_t)t->all.count;
         t->known++;
@@ -111,7 +112,8 @@ static struct trail *find_or_add(struct trails *t, const struct key *k)
     return trail;
 }
 
-struct trail *trails_find(struct trails *t, const struct trail_name *name)
+struct trail *access_log_dedup_find(struct access_log_dedup *t,
+                                    const struct access_log_dedup_name *name)
 {
     struct key k;
     k.text[0] = (char)name->kind;
@@ -123,7 +125,7 @@ struct trail *trails_find(struct trails *t, const struct trail_name *name)
     key_add(&k, bytes_text(name->name), '\0');
     key_add(&k, name->contract, '\0');
     if (t->known >= LOOKS_KNOWN_MAX) {
-        trails_forget(t);
+        access_log_dedup_forget(t);
     }
     if (t->last == NULL || t->last->key.size != k.size ||
         memcmp(t->last->key.text, k.text, k.size) != 0) {
@@ -134,15 +136,15 @@ struct trail *trails_find(struct trails *t, const struct trail_name *name)
 }
 
 /* Whether the name is known under that number; if not, and `learn`, it is from now on. */
-static bool knows(struct trails *t, uint32_t number, struct bytes name, bool learn)
+static bool knows(struct access_log_dedup *t, uint32_t number, struct bytes name, bool learn)
 {
     const uint32_t hash = crc32c(number * UINT32_C(0x9e3779b1), name.data, name.size);
     for (uint32_t i = 0; i < PROBES; i++) {
-        struct trail_known *k = &t->slots[(hash + i) % SLOTS];
+        struct access_log_dedup_known *k = &t->slots[(hash + i) % SLOTS];
         if (k->number == 0) {
             if (learn) {
-                *k = (struct trail_known){number, hash, (uint32_t)t->names.size,
-                                          (uint32_t)name.size};
+                *k = (struct access_log_dedup_known){number, hash, (uint32_t)t->names.size,
+                                                     (uint32_t)name.size};
                 buf_put_bytes(&t->names, name);
                 t->known++;
             }
@@ -156,9 +158,9 @@ static bool knows(struct trails *t, uint32_t number, struct bytes name, bool lea
     return false;
 }
 
-void trail_note(struct trail *trail, struct bytes party)
+void access_log_dedup_note(struct trail *trail, struct bytes party)
 {
-    struct trails *t = trail->of;
+    struct access_log_dedup *t = trail->of;
     const bool room = t->notes.size + LOOK_BYTES_MAX <= LOOKS_WAITING_BYTES_MAX;
     if (trail->everybody || party.size > NAME_BYTES_MAX ||
         (party.size > 0 && knows(t, trail->number, party, room))) {
@@ -172,12 +174,12 @@ void trail_note(struct trail *trail, struct bytes party)
         trail->look.time_ns = clock_wall_ns(&t->clock);
     }
     trail->everybody = party.size == 0 || trail->parties++ == LOOKS_TRAIL_PARTIES_MAX;
-    looks_store_note(trail->everybody ? bytes_text("") : party, &trail->look, &t->notes);
+    access_log_store_note(trail->everybody ? bytes_text("") : party, &trail->look, &t->notes);
 }
 
-bool trail_repeats(struct trail *trail, struct bytes item)
+bool access_log_dedup_repeats(struct trail *trail, struct bytes item)
 {
-    struct trails *t = trail->of;
+    struct access_log_dedup *t = trail->of;
     const bool room = t->known < LOOKS_KNOWN_MAX / 2; /* The rest is for parties. */
     return trail->everybody || (item.size > 0 && item.size <= LOOKS_ITEM_BYTES_MAX &&
                                 knows(t, trail->number + 1, item, room));

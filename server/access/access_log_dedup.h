@@ -23,7 +23,7 @@ enum look_kind {
 };
 
 /* Who was shown what; names have at most NAME_BYTES_MAX. */
-struct trail_name {
+struct access_log_dedup_name {
     const char *institution; /* "": none */
     const char *role;        /* "client", "officer", "person", "auditor" */
     const char *name;
@@ -33,33 +33,36 @@ struct trail_name {
 
 struct trail;
 
-struct trails {
+struct access_log_dedup {
     struct clock clock;
-    struct map all;            /* to struct trail, owned */
-    struct trail *last;        /* the one that was found last, or NULL */
-    struct trail_known *slots; /* owned: parties and accounts of all trails; NULL: no trail yet */
-    struct buf names;          /* of these */
-    size_t known;              /* these and the trails */
-    struct buf notes;          /* new ones (access_log_store.h); the owner takes them away */
-    bool lost;                 /* one found no room there */
+    struct map all;     /* to struct trail, owned */
+    struct trail *last; /* the one that was found last, or NULL */
+    struct access_log_dedup_known
+        *slots;       /* owned: parties and accounts of all trails; NULL: no trail yet */
+    struct buf names; /* of these */
+    size_t known;     /* these and the trails */
+    struct buf notes; /* new ones (access_log_store.h); the owner takes them away */
+    bool lost;        /* one found no room there */
 };
 
-void trails_init(struct trails *t, struct clock clock, const uint64_t map_seed[2]);
+void access_log_dedup_init(struct access_log_dedup *t, struct clock clock,
+                           const uint64_t map_seed[2]);
 
 /* Frees; accepts an all-zero struct. */
-void trails_done(struct trails *t);
+void access_log_dedup_done(struct access_log_dedup *t);
 
 /* Every look is new again. */
-void trails_forget(struct trails *t);
+void access_log_dedup_forget(struct access_log_dedup *t);
 
 /* The trail, valid until the next trails_ function; NULL: it is about everybody already. */
-struct trail *trails_find(struct trails *t, const struct trail_name *name);
+struct trail *access_log_dedup_find(struct access_log_dedup *t,
+                                    const struct access_log_dedup_name *name);
 
 /* Notes a party unless the trail has it; an empty name is everybody. */
-void trail_note(struct trail *trail, struct bytes party);
+void access_log_dedup_note(struct trail *trail, struct bytes party);
 
 /* Whether this account came by before, so that its parties need not be looked for. After
  * false the caller notes them. */
-bool trail_repeats(struct trail *trail, struct bytes item);
+bool access_log_dedup_repeats(struct trail *trail, struct bytes item);
 
 #endif

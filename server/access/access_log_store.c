@@ -33,7 +33,7 @@ static inline uint8_t *text_put(uint8_t *at, struct bytes text)
     return at + 1 + text.size;
 }
 
-void looks_store_form(const struct look *look, struct look_form *ret)
+void access_log_store_form(const struct look *look, struct access_log_form *ret)
 {
     require(look->reader.size + look->kind.size + look->contract.size + 3 <= sizeof ret->texts);
     uint8_t *end = text_put(ret->texts, look->reader);
@@ -43,7 +43,7 @@ void looks_store_form(const struct look *look, struct look_form *ret)
     ret->time_ns = look->time_ns;
 }
 
-void looks_store_note(struct bytes party, const struct look_form *look, struct buf *ret)
+void access_log_store_note(struct bytes party, const struct access_log_form *look, struct buf *ret)
 {
     uint8_t *head = buf_room(ret, LOOK_BYTES_MAX);
     require(head != NULL);
@@ -83,12 +83,12 @@ static err outcome(int64_t result, const char *path, struct errtext *reterr)
                        : err_fail(reterr, ERR_IO, "%.300s: %s", path, strerror((int)-result));
 }
 
-static void dir_of(const struct looks_store *s, char ret[PATH_SIZE])
+static void dir_of(const struct access_log_store *s, char ret[PATH_SIZE])
 {
     snprintf(ret, PATH_SIZE, "%s/looks", s->data);
 }
 
-static void path_of(const struct looks_store *s, uint64_t file, char ret[PATH_SIZE])
+static void path_of(const struct access_log_store *s, uint64_t file, char ret[PATH_SIZE])
 {
     snprintf(ret, PATH_SIZE, "%s/looks/%020llu", s->data, (unsigned long long)file);
 }
@@ -115,7 +115,7 @@ static int by_age(const void *a, const void *b)
 }
 
 /* The caller frees the files, also after a failure. */
-static err list(const struct looks_store *s, struct listing *l, struct errtext *reterr)
+static err list(const struct access_log_store *s, struct listing *l, struct errtext *reterr)
 {
     char dir[PATH_SIZE];
     dir_of(s, dir);
@@ -126,7 +126,7 @@ static err list(const struct looks_store *s, struct listing *l, struct errtext *
     return outcome(result == -ENOENT ? 0 : result, dir, reterr);
 }
 
-static err write_at_end(struct looks_store *s, struct bytes content, struct errtext *reterr)
+static err write_at_end(struct access_log_store *s, struct bytes content, struct errtext *reterr)
 {
     const struct fileops *f = &s->files;
     char path[PATH_SIZE];
@@ -145,7 +145,7 @@ static err write_at_end(struct looks_store *s, struct bytes content, struct errt
     return outcome(result, path, reterr);
 }
 
-static err begin_file(struct looks_store *s, uint64_t time_ns, struct errtext *reterr)
+static err begin_file(struct access_log_store *s, uint64_t time_ns, struct errtext *reterr)
 {
     const struct fileops *f = &s->files;
     char dir[PATH_SIZE];
@@ -159,7 +159,7 @@ static err begin_file(struct looks_store *s, uint64_t time_ns, struct errtext *r
     return outcome(f->dirsync(f->ctx, dir), dir, reterr);
 }
 
-err looks_store_append(struct looks_store *s, struct bytes notes, struct errtext *reterr)
+err access_log_store_append(struct access_log_store *s, struct bytes notes, struct errtext *reterr)
 {
     struct cursor c = cursor_of(notes);
     struct bytes party;
@@ -178,7 +178,7 @@ err looks_store_append(struct looks_store *s, struct bytes notes, struct errtext
 }
 
 /* *total: the size of the newer files, and then of this one too. */
-static err trim_file(struct looks_store *s, uint64_t file, uint64_t now_ns, uint64_t *total,
+static err trim_file(struct access_log_store *s, uint64_t file, uint64_t now_ns, uint64_t *total,
                      struct errtext *reterr)
 {
     const struct fileops *f = &s->files;
@@ -197,7 +197,7 @@ static err trim_file(struct looks_store *s, uint64_t file, uint64_t now_ns, uint
     return outcome(f->unlink(f->ctx, path), path, reterr);
 }
 
-err looks_store_trim(struct looks_store *s, uint64_t now_ns, struct errtext *reterr)
+err access_log_store_trim(struct access_log_store *s, uint64_t now_ns, struct errtext *reterr)
 {
     struct listing l = {NULL, 0};
     uint64_t total = 0;
@@ -255,7 +255,7 @@ static bool scan(struct reading *r, struct bytes content)
     return true;
 }
 
-static err read_files(const struct looks_store *s, const struct listing *l, struct reading *r,
+static err read_files(const struct access_log_store *s, const struct listing *l, struct reading *r,
                       struct errtext *reterr)
 {
     char path[PATH_SIZE];
@@ -290,8 +290,8 @@ static err read_files(const struct looks_store *s, const struct listing *l, stru
     return e;
 }
 
-err looks_store_read(const struct looks_store *s, const struct looks_query *q, struct arena *a,
-                     struct looks_reply *ret, struct errtext *reterr)
+err access_log_store_read(const struct access_log_store *s, const struct access_log_query *q,
+                          struct arena *a, struct looks_reply *ret, struct errtext *reterr)
 {
     struct reading r = {.party = q->party, .arena = a};
     struct listing l = {NULL, 0};

@@ -17,7 +17,7 @@
 #define LOOK_LOST "lost" /* a kind: notes are missing */
 
 /* The caller sets the first four, and zeroes the rest. Nothing is owned or kept open. */
-struct looks_store {
+struct access_log_store {
     struct fileops files;
     const char *data; /* the node's directory */
     uint64_t kept_ns, bytes_max;
@@ -25,26 +25,27 @@ struct looks_store {
 };
 
 /* What the notes of one look share, as it is stored: a page of rows makes hundreds. */
-struct look_form {
+struct access_log_form {
     uint64_t time_ns;
     size_t size;
     uint8_t texts[5 * (NAME_BYTES_MAX + 1)]; /* a reader of three names, kind, contract */
 };
 
 /* Any thread, as the next. */
-void looks_store_form(const struct look *look, struct look_form *ret);
+void access_log_store_form(const struct look *look, struct access_log_form *ret);
 
 /* Appends a note about a party of at most 255 bytes; ret has room for LOOK_BYTES_MAX. */
-void looks_store_note(struct bytes party, const struct look_form *look, struct buf *ret);
+void access_log_store_note(struct bytes party, const struct access_log_form *look, struct buf *ret);
 
 /* Writes one or more such notes, at most LOOKS_WAITING_BYTES_MAX, durably. IO. */
-err looks_store_append(struct looks_store *s, struct bytes notes,
-                       struct errtext *reterr) ERR_MUST_USE;
+err access_log_store_append(struct access_log_store *s, struct bytes notes,
+                            struct errtext *reterr) ERR_MUST_USE;
 
 /* Removes the files whose time is over, and the oldest ones beyond bytes_max. IO. */
-err looks_store_trim(struct looks_store *s, uint64_t now_ns, struct errtext *reterr) ERR_MUST_USE;
+err access_log_store_trim(struct access_log_store *s, uint64_t now_ns,
+                          struct errtext *reterr) ERR_MUST_USE;
 
-struct looks_query {
+struct access_log_query {
     struct bytes party, token;
     uint64_t now_ns;
 };
@@ -52,7 +53,8 @@ struct looks_query {
 /* A page of the notes about that party and about everybody, in an arena of LOOKS_ARENA_MAX: sets
  * looks, token and since_ns. What cannot be read of a file is told as LOOK_LOST. INVALID: the
  * token; IO. */
-err looks_store_read(const struct looks_store *s, const struct looks_query *q, struct arena *a,
-                     struct looks_reply *ret, struct errtext *reterr) ERR_MUST_USE;
+err access_log_store_read(const struct access_log_store *s, const struct access_log_query *q,
+                          struct arena *a, struct looks_reply *ret,
+                          struct errtext *reterr) ERR_MUST_USE;
 
 #endif

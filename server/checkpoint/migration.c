@@ -73,14 +73,14 @@ err layout_remake(const struct config *c, uint32_t level, struct errtext *reterr
     const struct checkpoint_paths paths = {.files = &files, .data = c->data};
     struct progress progress = {.clock = clock_system()};
     uint32_t mib = c->memory_mib != 0 ? c->memory_mib : memory_allowed_mib();
-    const struct layout_plan plan = {
+    const struct migration_plan plan = {
         .layout = layout_of_level(level),
         .memory_mib = (mib < MEMORY_MIB ? mib : MEMORY_MIB) / 2,
         .watch = {tell_progress, &progress},
     };
     progress.told_ns = clock_monotonic_ns(&progress.clock);
     stand_back();
-    return layout_make(&paths, &plan, reterr);
+    return migration_make(&paths, &plan, reterr);
 }
 
 /* ---- the node: begins ---- */
@@ -150,7 +150,7 @@ static void give_up(struct node *n, const char *why)
     layout_done(n);
     n->layout.again_ns = loop_now_ns(n->loop) + AGAIN_NS;
     log_warn("the state stays in its older layout for now: %s", why);
-    if (failed(layout_give_up(&p, &text))) {
+    if (failed(migration_give_up(&p, &text))) {
         log_warn("%s", text.text);
     }
 }
@@ -172,7 +172,7 @@ static void clear_rest(struct node *n)
     if (!n->layout.cleared) {
         n->layout.cleared = true;
         layout_done(n);
-        if (failed(layout_give_up(&p, &why))) {
+        if (failed(migration_give_up(&p, &why))) {
             log_warn("%s", why.text);
         }
     }
@@ -219,11 +219,11 @@ static void replace_state(struct node *n)
     struct errtext why = {""};
     bool switched = false;
     checkpoint_close_state(n);
-    err e = layout_switch(&p, n->layout.log_first, n->layout.log_last, &switched, &why);
+    err e = migration_switch(&p, n->layout.log_first, n->layout.log_last, &switched, &why);
     if (failed(e)) {
         log_warn("the state stays in its older layout for now: %s", why.text);
     }
-    e = layout_recover(&p, &why);
+    e = migration_recover(&p, &why);
     if (!failed(e)) {
         e = node_open_state(n, &why);
     }
@@ -320,10 +320,10 @@ err layout_prepare(struct node *n, const struct logstore_recovered *r, struct er
     struct checkpoint_paths p = checkpoint_paths_of(n);
     struct errtext why;
     bool switched = false;
-    TRY(layout_recover(&p, reterr));
-    if (failed(layout_switch(&p, r->first, r->last, &switched, &why))) {
+    TRY(migration_recover(&p, reterr));
+    if (failed(migration_switch(&p, r->first, r->last, &switched, &why))) {
         log_warn("the state stays in its older layout for now: %s", why.text);
-        return layout_recover(&p, reterr);
+        return migration_recover(&p, reterr);
     }
     if (switched) {
         log_info("the state has its new layout");

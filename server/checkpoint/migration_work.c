@@ -44,7 +44,7 @@ static err open_present(const struct checkpoint_paths *p, struct kv **ret, struc
     return e;
 }
 
-static err open_making(const struct checkpoint_paths *p, const struct layout_plan *plan,
+static err open_making(const struct checkpoint_paths *p, const struct migration_plan *plan,
                        struct ledger_options *ledger, struct kv **ret, struct errtext *reterr)
 {
     struct checkpoint_path making = making_of(p);
@@ -63,8 +63,9 @@ static err open_making(const struct checkpoint_paths *p, const struct layout_pla
 
 /* Comparing a large state takes long. What came meanwhile is applied, and again what came during
  * that, until it is little. */
-static err catch_up(const struct checkpoint_paths *p, struct kv *to, const struct layout_plan *plan,
-                    const struct ledger_options *ledger, struct errtext *reterr)
+static err catch_up(const struct checkpoint_paths *p, struct kv *to,
+                    const struct migration_plan *plan, const struct ledger_options *ledger,
+                    struct errtext *reterr)
 {
     uint64_t applied = 0;
     uint64_t before = 0;
@@ -87,7 +88,7 @@ static err catch_up(const struct checkpoint_paths *p, struct kv *to, const struc
 }
 
 /* Goes on with what is there. CONFLICT, CORRUPT: that is of no use, or the state is not. */
-static err make(const struct checkpoint_paths *p, const struct layout_plan *plan,
+static err make(const struct checkpoint_paths *p, const struct migration_plan *plan,
                 struct errtext *reterr)
 {
     struct ledger_options ledger = {.map_seed = {1, 2}}; /* the keys are this ledger's own */
@@ -123,8 +124,8 @@ static err take_up(const struct checkpoint_paths *p, struct errtext *reterr)
     return tree_move(p->files, made.text, making.text, reterr);
 }
 
-err layout_make(const struct checkpoint_paths *p, const struct layout_plan *plan,
-                struct errtext *reterr)
+err migration_make(const struct checkpoint_paths *p, const struct migration_plan *plan,
+                   struct errtext *reterr)
 {
     require(plan->layout >= KV_LAYOUT_FIRST);
     require(plan->layout <= KV_LAYOUT_LAST);
@@ -141,7 +142,7 @@ err layout_make(const struct checkpoint_paths *p, const struct layout_plan *plan
     return tree_move(p->files, making.text, made.text, reterr);
 }
 
-err layout_give_up(const struct checkpoint_paths *p, struct errtext *reterr)
+err migration_give_up(const struct checkpoint_paths *p, struct errtext *reterr)
 {
     TRY(tree_remove(p->files, making_of(p).text, reterr));
     return tree_remove(p->files, made_of(p).text, reterr);
@@ -199,8 +200,8 @@ static err exchange(const struct checkpoint_paths *p, struct errtext *reterr)
     return tree_remove(p->files, before.text, reterr);
 }
 
-err layout_switch(const struct checkpoint_paths *p, uint64_t log_first, uint64_t log_last,
-                  bool *ret_switched, struct errtext *reterr)
+err migration_switch(const struct checkpoint_paths *p, uint64_t log_first, uint64_t log_last,
+                     bool *ret_switched, struct errtext *reterr)
 {
     struct checkpoint_path made = made_of(p);
     uint64_t applied = 0;
@@ -220,7 +221,7 @@ err layout_switch(const struct checkpoint_paths *p, uint64_t log_first, uint64_t
     return err_ok();
 }
 
-err layout_recover(const struct checkpoint_paths *p, struct errtext *reterr)
+err migration_recover(const struct checkpoint_paths *p, struct errtext *reterr)
 {
     struct checkpoint_path now = checkpoint_path(p, "state", NULL);
     struct checkpoint_path before = checkpoint_path(p, "state.before", NULL);

@@ -14,7 +14,7 @@
 #include "ledger/apply/rebuild.h"
 #include "server/checkpoint/checkpoint_work.h"
 
-struct layout_plan {
+struct migration_plan {
     uint32_t layout;     /* wanted */
     uint32_t memory_mib; /* that it may take */
     struct remake_watch watch;
@@ -23,19 +23,19 @@ struct layout_plan {
 /* Makes data/state.made. FULL: what is made stays, and whoever gives it up removes it. AGAIN: the
  * watch ended it. CONFLICT: the blocks give another state than there is. UNSUPPORTED, CORRUPT,
  * IO. */
-err layout_make(const struct checkpoint_paths *p, const struct layout_plan *plan,
-                struct errtext *reterr) ERR_MUST_USE;
+err migration_make(const struct checkpoint_paths *p, const struct migration_plan *plan,
+                   struct errtext *reterr) ERR_MUST_USE;
 
 /* Puts data/state.made in the place of data/state, which must not be open and whose signed heads it
  * gets. log_first, log_last: the entries that the log has. *ret_switched: false if there is none
  * that it goes on from; then data/state is as it was, also on failure. */
-err layout_switch(const struct checkpoint_paths *p, uint64_t log_first, uint64_t log_last,
-                  bool *ret_switched, struct errtext *reterr) ERR_MUST_USE;
+err migration_switch(const struct checkpoint_paths *p, uint64_t log_first, uint64_t log_last,
+                     bool *ret_switched, struct errtext *reterr) ERR_MUST_USE;
 
 /* Finishes a switch that a crash interrupted; at start, before anything looks at data/state. */
-err layout_recover(const struct checkpoint_paths *p, struct errtext *reterr) ERR_MUST_USE;
+err migration_recover(const struct checkpoint_paths *p, struct errtext *reterr) ERR_MUST_USE;
 
 /* Removes what was made, of any degree. */
-err layout_give_up(const struct checkpoint_paths *p, struct errtext *reterr) ERR_MUST_USE;
+err migration_give_up(const struct checkpoint_paths *p, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

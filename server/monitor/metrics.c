@@ -75,14 +75,14 @@ struct view {
 
 static void gauge(struct view *v, const char *name, const char *help, double value)
 {
-    expose_family(v->out, name, "gauge", help);
-    expose_sample(v->out, name, NULL, 0, value);
+    prometheus_family(v->out, name, "gauge", help);
+    prometheus_sample(v->out, name, NULL, 0, value);
 }
 
 static void counter(struct view *v, const char *name, const char *help, double value)
 {
-    expose_family(v->out, name, "counter", help);
-    expose_sample(v->out, name, NULL, 0, value);
+    prometheus_family(v->out, name, "counter", help);
+    prometheus_sample(v->out, name, NULL, 0, value);
 }
 
 /* Sizes in bytes, as the kernel counts them; 0: it does not say. */
@@ -147,10 +147,11 @@ static void show_identity(struct view *v)
                                  {"ledger", bytes_text(ledger)},
                                  {"institution", bytes_text(n->config.institution)},
                                  {"node", bytes_text(n->config.node)}};
-    expose_family(v->out, "concordat_build_info", "gauge", "Running release.");
-    expose_sample(v->out, "concordat_build_info", build, 1, 1);
-    expose_family(v->out, "concordat_node_info", "gauge", "Identity of this node and its ledger.");
-    expose_sample(v->out, "concordat_node_info", self, sizeof self / sizeof *self, 1);
+    prometheus_family(v->out, "concordat_build_info", "gauge", "Running release.");
+    prometheus_sample(v->out, "concordat_build_info", build, 1, 1);
+    prometheus_family(v->out, "concordat_node_info", "gauge",
+                      "Identity of this node and its ledger.");
+    prometheus_sample(v->out, "concordat_node_info", self, sizeof self / sizeof *self, 1);
 }
 
 static void show_ledger(struct view *v)
@@ -198,9 +199,9 @@ static void show_machine(struct view *v)
     const struct node *n = v->n;
     const struct status_reply *s = &v->status;
     int64_t offset_ns = 0;
-    expose_family(v->out, "concordat_log_sync_seconds", "histogram",
-                  "Latency of syncing the log to disk.");
-    expose_latency(v->out, "concordat_log_sync_seconds", NULL, 0, &v->log.syncs);
+    prometheus_family(v->out, "concordat_log_sync_seconds", "histogram",
+                      "Latency of syncing the log to disk.");
+    prometheus_latency(v->out, "concordat_log_sync_seconds", NULL, 0, &v->log.syncs);
     counter(v, "concordat_log_written_bytes_total", "Bytes written to the log.",
             (double)v->log.bytes_written);
     gauge(v, "concordat_log_size_bytes", "Disk space used by the log.", (double)v->log.disk_bytes);
@@ -240,25 +241,25 @@ static void show_calls(struct view *v)
     size_t count = 0;
     const struct grpc_method *methods = services_methods(&count);
     struct label labels[3];
-    expose_family(v->out, "concordat_requests_total", "counter",
-                  "Completed client calls, by gRPC status.");
+    prometheus_family(v->out, "concordat_requests_total", "counter",
+                      "Completed client calls, by gRPC status.");
     for (size_t i = 0; i <= count; i++) {
         split_path(i < count ? methods[i].path : "/unknown/unknown", labels);
         for (unsigned status = 0; status <= GRPC_STATUS_MAX; status++) {
             uint64_t ended = v->n->metrics.methods[i].ended[status];
             labels[2] = (struct label){"code", bytes_text(grpc_status_name(status))};
             if (ended > 0 || (status == GRPC_OK && i < count)) {
-                expose_sample(v->out, "concordat_requests_total", labels, 3, (double)ended);
+                prometheus_sample(v->out, "concordat_requests_total", labels, 3, (double)ended);
             }
         }
     }
-    expose_family(v->out, "concordat_request_seconds", "histogram",
-                  "Call latency from request headers to response, excluding streams.");
+    prometheus_family(v->out, "concordat_request_seconds", "histogram",
+                      "Call latency from request headers to response, excluding streams.");
     for (size_t i = 0; i < count; i++) {
         const struct latency_buckets *took = &v->n->metrics.methods[i].took;
         split_path(methods[i].path, labels);
         if (took->sum_ns > 0) {
-            expose_latency(v->out, "concordat_request_seconds", labels, 2, took);
+            prometheus_latency(v->out, "concordat_request_seconds", labels, 2, took);
         }
     }
 }
@@ -268,13 +269,13 @@ static void show_requests(struct view *v)
     const struct node *n = v->n;
     struct grpc_server_stats server = grpc_server_stats_of(n->grpc);
     show_calls(v);
-    expose_family(v->out, "concordat_refusals_total", "counter",
-                  "Refused calls, by concordat-reason.");
+    prometheus_family(v->out, "concordat_refusals_total", "counter",
+                      "Refused calls, by concordat-reason.");
 #define REFUSED(name, number, status, retry)                                                       \
     {                                                                                              \
         const struct label reason = {"reason", bytes_text(number == 0 ? "other" : #name)};         \
-        expose_sample(v->out, "concordat_refusals_total", &reason, 1,                              \
-                      (double)n->metrics.refused[number]);                                         \
+        prometheus_sample(v->out, "concordat_refusals_total", &reason, 1,                          \
+                          (double)n->metrics.refused[number]);                                     \
     }
     REASONS(REFUSED)
 #undef REFUSED
@@ -352,12 +353,12 @@ static void show_peers(struct view *v)
         read_peer(v, &s->nodes[i], values[i]);
     }
     for (size_t k = 0; k < PEER_FIGURES; k++) {
-        expose_family(v->out, PEER[k].name, PEER[k].type, PEER[k].help);
+        prometheus_family(v->out, PEER[k].name, PEER[k].type, PEER[k].help);
         for (size_t i = 0; i < s->node_count; i++) {
             const struct label labels[] = {{"institution", s->nodes[i].institution},
                                            {"node", s->nodes[i].name}};
             if (!s->nodes[i].self && !isnan(values[i][k])) {
-                expose_sample(v->out, PEER[k].name, labels, 2, values[i][k]);
+                prometheus_sample(v->out, PEER[k].name, labels, 2, values[i][k]);
             }
         }
     }
@@ -373,11 +374,12 @@ static void show_certificates(struct view *v)
     const struct ledger_institution *all = ledger_institutions(n->ledger, &count);
     gauge(v, "concordat_certificate_expiry_time_seconds",
           "When this node's certificate expires, Unix time.", (double)n->certificate_not_after_s);
-    expose_family(v->out, AUTHORITY, "gauge", "When an institution's last CA expires, Unix time.");
+    prometheus_family(v->out, AUTHORITY, "gauge",
+                      "When an institution's last CA expires, Unix time.");
     for (size_t i = 0; i < count && i < INSTITUTIONS_MAX; i++) {
         const struct label institution = {"institution", all[i].name};
         if (n->authority_ends_s[i] != 0 && n->authority_ends_s[i] != INT64_MAX) {
-            expose_sample(v->out, AUTHORITY, &institution, 1, (double)n->authority_ends_s[i]);
+            prometheus_sample(v->out, AUTHORITY, &institution, 1, (double)n->authority_ends_s[i]);
         }
     }
 }
@@ -402,8 +404,8 @@ static void show_alarms(struct view *v)
 {
     static const char NAME[] = "concordat_alarm";
     const struct status_reply *s = &v->status;
-    expose_family(v->out, NAME, "gauge",
-                  "1 if the alarm is raised for that node, as in `concordat status`.");
+    prometheus_family(v->out, NAME, "gauge",
+                      "1 if the alarm is raised for that node, as in `concordat status`.");
     for (enum alarm_code code = 0; code < ALARM_COUNT; code++) {
         struct label labels[] = {{"alarm", bytes_text(alarm_name(code))},
                                  {"institution", bytes_text("")},
@@ -419,10 +421,10 @@ static void show_alarms(struct view *v)
                 const struct label about[] = {labels[0],
                                               {"institution", s->alarms[i].institution},
                                               {"node", s->alarms[i].node}};
-                expose_sample(v->out, NAME, about, 3, 1);
+                prometheus_sample(v->out, NAME, about, 3, 1);
             }
         }
-        expose_sample(v->out, NAME, labels, 3, general);
+        prometheus_sample(v->out, NAME, labels, 3, general);
     }
 }
 
@@ -430,8 +432,8 @@ static void show_alarms(struct view *v)
 static void show_steps(struct view *v)
 {
     static const char NAME[] = "concordat_alarm_step_days";
-    expose_family(v->out, NAME, "gauge",
-                  "Threshold in days that an expiry alarm has reached; 0: expired.");
+    prometheus_family(v->out, NAME, "gauge",
+                      "Threshold in days that an expiry alarm has reached; 0: expired.");
     for (size_t i = 0; i < ALARMS_RAISED_MAX; i++) {
         const struct raised *r = &v->n->raised[i];
         const struct ledger_node *row = r->since_ns == 0 ? NULL : node_row(v->n, r->node);
@@ -439,7 +441,7 @@ static void show_steps(struct view *v)
             const struct label about[] = {{"alarm", bytes_text(alarm_name(r->code))},
                                           {"institution", row->institution},
                                           {"node", row->name}};
-            expose_sample(v->out, NAME, about, 3, r->step);
+            prometheus_sample(v->out, NAME, about, 3, r->step);
         }
     }
 }

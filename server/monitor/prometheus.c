@@ -4,7 +4,7 @@
 
 #include "base/clock.h"
 
-void expose_family(struct buf *out, const char *name, const char *type, const char *help)
+void prometheus_family(struct buf *out, const char *name, const char *type, const char *help)
 {
     buf_printf(out, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, type);
 }
@@ -35,8 +35,8 @@ static bool put_labels(struct buf *out, const struct label labels[], size_t coun
     return count > 0;
 }
 
-void expose_sample(struct buf *out, const char *name, const struct label labels[], size_t count,
-                   double value)
+void prometheus_sample(struct buf *out, const char *name, const struct label labels[], size_t count,
+                       double value)
 {
     buf_put_text(out, name);
     bool open = put_labels(out, labels, count);
@@ -51,8 +51,8 @@ static void put_bucket(struct buf *out, const char *name, const struct label lab
     buf_printf(out, "%sle=\"%s\"} %llu\n", open ? "," : "{", bound, (unsigned long long)value);
 }
 
-void expose_latency(struct buf *out, const char *name, const struct label labels[], size_t count,
-                    const struct latency_buckets *took)
+void prometheus_latency(struct buf *out, const char *name, const struct label labels[],
+                        size_t count, const struct latency_buckets *took)
 {
     char part[64];
     uint64_t sum = 0;
@@ -65,7 +65,7 @@ void expose_latency(struct buf *out, const char *name, const struct label labels
     sum += took->counts[LATENCY_BUCKETS];
     put_bucket(out, name, labels, count, "+Inf", sum);
     snprintf(part, sizeof part, "%s_sum", name);
-    expose_sample(out, part, labels, count, (double)took->sum_ns / (double)NS_PER_S);
+    prometheus_sample(out, part, labels, count, (double)took->sum_ns / (double)NS_PER_S);
     snprintf(part, sizeof part, "%s_count", name);
-    expose_sample(out, part, labels, count, (double)sum);
+    prometheus_sample(out, part, labels, count, (double)sum);
 }

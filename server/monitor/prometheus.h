@@ -12,13 +12,13 @@ struct label {
 
 /* "# HELP" and "# TYPE"; the samples of the family follow. type: "counter", "gauge", "histogram".
  * help: one line without '\'. */
-void expose_family(struct buf *out, const char *name, const char *type, const char *help);
+void prometheus_family(struct buf *out, const char *name, const char *type, const char *help);
 
-void expose_sample(struct buf *out, const char *name, const struct label labels[], size_t count,
-                   double value);
+void prometheus_sample(struct buf *out, const char *name, const struct label labels[], size_t count,
+                       double value);
 
 /* All samples of one histogram, in seconds. */
-void expose_latency(struct buf *out, const char *name, const struct label labels[], size_t count,
-                    const struct latency_buckets *took);
+void prometheus_latency(struct buf *out, const char *name, const struct label labels[],
+                        size_t count, const struct latency_buckets *took);
 
 #endif

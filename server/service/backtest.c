@@ -1,7 +1,7 @@
 /* Proposals.Trial: a proposed contract, tried on a month that is over. It is computed event by
  * event, in turns with other long reads, one trial at a time. */
-#include "ledger/governance/proposals.h"
 #include "ledger/query/backtest.h"
+#include "ledger/governance/proposals.h"
 #include "rules/rules.h"
 #include "server/parts.h"
 #include "server/service/query.h"
@@ -9,7 +9,7 @@
 struct trial {
     const struct trial_request *q;
     struct bytes month;
-    struct ledger_preview *preview; /* owned; NULL: it has not begun */
+    struct ledger_backtest *preview; /* owned; NULL: it has not begun */
 };
 
 QUERY_DECODE(trial_request)
@@ -57,8 +57,8 @@ static err begin(struct node *n, struct trial *t, struct arena *a, struct errtex
                         (unsigned long long)t->q->number);
     }
     t->month = t->q->month.size > 0 ? t->q->month : found.list[0].trial;
-    const struct ledger_preview_query query = {text, t->month, t->q->loss};
-    TRY(ledger_preview_new(n->ledger, &query, &t->preview, reterr));
+    const struct ledger_backtest_query query = {text, t->month, t->q->loss};
+    TRY(ledger_backtest_new(n->ledger, &query, &t->preview, reterr));
     n->long_queries.trial = t;
     return err_ok();
 }
@@ -69,7 +69,7 @@ static err piece(struct node *n, void *request, struct arena *a, bool *ret_more,
     struct trial *t = request;
     *ret_more = true;
     return t->preview == NULL ? begin(n, t, a, reterr)
-                              : ledger_preview_step(t->preview, n->ledger, ret_more, reterr);
+                              : ledger_backtest_step(t->preview, n->ledger, ret_more, reterr);
 }
 
 static void done(struct node *n, void *request)
@@ -78,11 +78,12 @@ static void done(struct node *n, void *request)
     if (n->long_queries.trial == t) {
         n->long_queries.trial = NULL;
     }
-    ledger_preview_free(t->preview);
+    ledger_backtest_free(t->preview);
     t->preview = NULL;
 }
 
-static bool describe(const struct ledger_preview_group *g, struct arena *a, struct trial_group *ret)
+static bool describe(const struct ledger_backtest_group *g, struct arena *a,
+                     struct trial_group *ret)
 {
     *ret = (struct trial_group){
         .family = g->family,
@@ -96,7 +97,7 @@ static bool describe(const struct ledger_preview_group *g, struct arena *a, stru
         .part_count = g->part_count,
     };
     for (size_t i = 0; i < g->part_count && ret->parts != NULL; i++) {
-        const struct ledger_preview_part *p = &g->parts[i];
+        const struct ledger_backtest_part *p = &g->parts[i];
         ret->parts[i] = (struct trial_part){p->accounts, p->quanta, p->average};
     }
     return ret->parts != NULL;
@@ -107,8 +108,8 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
                  struct refusal *no, struct errtext *reterr)
 {
     const struct trial *t = request;
-    struct ledger_preview_result result;
-    err e = ledger_preview_tell(t->preview, n->ledger, a, &result, reterr);
+    struct ledger_backtest_result result;
+    err e = ledger_backtest_report(t->preview, n->ledger, a, &result, reterr);
     if (failed(e)) {
         return query_or_refuse(e, no, reterr);
     }

@@ -260,8 +260,8 @@ bool watch_filter_effects(const struct watch_filter *f, const struct ledger *l,
         }
     }
     if (f->parties.count > 0 && ledger_contract_find(l, entry->contract, 0, &contract)) {
-        rules_borne_by_effects(contract.program, entry->effects,
-                               &(struct rules_bearing){find_party, &finding, NULL});
+        rules_owners_scan_effects(contract.program, entry->effects,
+                                  &(struct rules_owners){find_party, &finding, NULL});
     }
     return finding.found || f->account_count + f->parties.count == 0;
 }

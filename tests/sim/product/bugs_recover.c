@@ -9,18 +9,18 @@
 #include "tests/sim/product/bugs.h"
 #include "tests/sim/product/machine.h"
 
-WRAP(err, survivor_furthest, const struct survivor sources[], size_t count,
-     const struct survivor **ret, struct errtext *reterr);
+WRAP(err, recovery_source_furthest, const struct recovery_source sources[], size_t count,
+     const struct recovery_source **ret, struct errtext *reterr);
 WRAP(err, logstore_peek, const struct logstore *ls, uint64_t index, struct logstore_info *ret);
 WRAP(void, govern_recover_check, struct deed *d);
 WRAP(void, govern_nodes_remove_all, struct deed *d);
 WRAP(void, headkeys_set, struct head_keys *k, const struct head_keys_now *now,
      struct kv_batch *batch);
 
-err __wrap_survivor_furthest(const struct survivor sources[], size_t count,
-                             const struct survivor **ret, struct errtext *reterr)
+err __wrap_recovery_source_furthest(const struct recovery_source sources[], size_t count,
+                                    const struct recovery_source **ret, struct errtext *reterr)
 {
-    err e = __real_survivor_furthest(sources, count, ret, reterr);
+    err e = __real_recovery_source_furthest(sources, count, ret, reterr);
     if (bugs_is(BUG_POORER_DISK) && *ret != NULL) {
         *ret = *ret == sources ? &sources[count - 1] : sources;
     }

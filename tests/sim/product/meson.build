@@ -37,7 +37,7 @@ foreach name : [
   'submit_leadership_lost', 'submit_sweep', 'tables_heard', 'heads_accepted', 'heads_mark_read',
   'heads_mark_write', 'heads_plan_ripe', 'ledger_tree_root', 'levels_suit', 'threshold_count',
   'govern_nodes_remove_all', 'govern_recover_check', 'headkeys_set', 'logstore_peek',
-  'survivor_furthest', 'watch_request_decode',
+  'recovery_source_furthest', 'watch_request_decode',
   'deed_quorum', 'govern_apply', 'govern_vote', 'ledger_institutions', 'request_check', 'settings_load',
 ]
   bug_wraps += '-Wl,--wrap=' + name

@@ -129,7 +129,7 @@ struct plan {
     struct machine *desk;
     struct machine *owners[SIM_NODES_MAX]; /* of the sources */
     char *names[SIM_NODES_MAX];            /* owned */
-    struct survivor *sources;
+    struct recovery_source *sources;
     size_t count, best;
     char *late;      /* owned: a disk that is given up, and turns up too late; NULL: none */
     uint64_t copies; /* folders that were made on the desk */
@@ -199,15 +199,15 @@ static const char *desk_folder(struct plan *p)
     return path;
 }
 
-static bool is_further(const struct survivor *a, const struct survivor *b)
+static bool is_further(const struct recovery_source *a, const struct recovery_source *b)
 {
     return a->term > b->term || (a->term == b->term && a->index > b->index);
 }
 
 /* It was written, synced, and nothing of it hurt since: so it is all there. */
-static void check_source(const struct machine *m, const struct survivor *s)
+static void check_source(const struct machine *m, const struct recovery_source *s)
 {
-    struct survivor known = {0};
+    struct recovery_source known = {0};
     check_last(m, &known.term, &known.index);
     if (!s->readable || s->why.text[0] != '\0') {
         violation(m->world, "the disk of node %llu is doubtful: %s", (unsigned long long)m->id,
@@ -226,14 +226,14 @@ static void look(struct machine *desk, void *arg)
 {
     struct plan *p = arg;
     struct errtext why = {""};
-    const struct survivor *best = NULL;
+    const struct recovery_source *best = NULL;
     const char *scratch = desk_folder(p);
     p->sources = mem_new(p->count, sizeof *p->sources);
     for (size_t i = 0; i < p->count; i++) {
-        survivor_open(&p->sources[i], p->names[i], scratch, i, true);
+        recovery_source_open(&p->sources[i], p->names[i], scratch, i, true);
         check_source(p->owners[i], &p->sources[i]);
     }
-    err e = survivor_furthest(p->sources, p->count, &best, &why);
+    err e = recovery_source_furthest(p->sources, p->count, &best, &why);
     if (failed(e) || best == NULL) {
         violation(desk->world, "no disk is chosen to go on from: %s", why.text);
     }
@@ -249,7 +249,7 @@ static void look(struct machine *desk, void *arg)
         }
     }
     for (size_t i = 0; i < p->count; i++) {
-        survivor_close(&p->sources[i]);
+        recovery_source_close(&p->sources[i]);
     }
     free(p->sources);
 }
@@ -326,14 +326,14 @@ static void begin(struct machine *desk, void *arg)
 {
     struct beginning *b = arg;
     struct plan *p = b->plan;
-    struct survivor source;
+    struct recovery_source source;
     const struct recovery_place place = {
         .data = b->data, .scratch = desk_folder(p), .trust = b->trust, .silent = true};
     (void)desk;
-    survivor_open(&source, p->names[p->best], place.scratch, 0, true);
+    recovery_source_open(&source, p->names[p->best], place.scratch, 0, true);
     b->result = source.readable ? recovery_begin(b->document, &source, &place, &b->id, &b->why)
                                 : source.failure;
-    survivor_close(&source);
+    recovery_source_close(&source);
 }
 
 /* A document that must not count: too few have signed it, its epoch is not a new one, or it is for
@@ -387,7 +387,7 @@ struct lost_list {
     struct map told; /* by request id */
 };
 
-static void on_loss(void *ctx, const struct loss *loss)
+static void on_loss(void *ctx, const struct recovery_loss *loss)
 {
     struct lost_list *list = ctx;
     struct world *w = list->plan->world;
@@ -403,13 +403,13 @@ static void list_lost(struct machine *desk, void *arg)
 {
     struct lost_list *list = arg;
     struct plan *p = list->plan;
-    struct survivor late;
-    struct survivor taken;
+    struct recovery_source late;
+    struct recovery_source taken;
     struct errtext why = {""};
     const char *scratch = desk_folder(p);
-    survivor_open(&late, p->late, scratch, 0, true);
-    survivor_open(&taken, p->names[p->best], scratch, 1, true);
-    if (!late.readable || failed(losses_each(&late, &taken, list, on_loss, &why))) {
+    recovery_source_open(&late, p->late, scratch, 0, true);
+    recovery_source_open(&taken, p->names[p->best], scratch, 1, true);
+    if (!late.readable || failed(recovery_loss_each(&late, &taken, list, on_loss, &why))) {
         violation(desk->world, "what is lost cannot be listed: %s%s", late.why.text, why.text);
     }
     for (uint64_t i = 0; i < late.applied; i++) {
@@ -422,8 +422,8 @@ static void list_lost(struct machine *desk, void *arg)
                       (unsigned long long)number);
         }
     }
-    survivor_close(&late);
-    survivor_close(&taken);
+    recovery_source_close(&late);
+    recovery_source_close(&taken);
     desk->world->counts.lost_lists += list->told.count > 0;
 }
 

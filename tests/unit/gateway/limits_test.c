@@ -16,68 +16,68 @@
 static unsigned admitted(struct caller *c, uint64_t now_ns)
 {
     unsigned count = 0;
-    for (; caller_admit(c, false, now_ns) == CALLER_ADMITTED; count++) {
-        caller_leave(c, false);
+    for (; rate_limit_admit(c, false, now_ns) == RATE_LIMIT_ADMITTED; count++) {
+        rate_limit_leave(c, false);
     }
     return count;
 }
 
-static struct caller *find(struct callers *all, const char *session)
+static struct caller *find(struct rate_limit *all, const char *session)
 {
-    return callers_find(all, bytes_text(session), "192.0.2.1");
+    return rate_limit_find(all, bytes_text(session), "192.0.2.1");
 }
 
-static const struct caller_session LEA = {"lea", false};
+static const struct rate_limit_session LEA = {"lea", false};
 
 static void rate_and_burst(void **state)
 {
-    struct callers all;
-    callers_init(&all, (struct caller_limits){10, 1}, (struct caller_limits){5, 1});
-    callers_note_session(&all, bytes_text("s"), LEA, 2 * NOW);
+    struct rate_limit all;
+    rate_limit_init(&all, (struct rate_limit_options){10, 1}, (struct rate_limit_options){5, 1});
+    rate_limit_note_session(&all, bytes_text("s"), LEA, 2 * NOW);
     assert_int_equal(admitted(find(&all, "s"), NOW), 20);
     assert_int_equal(admitted(find(&all, ""), NOW), 10);
-    callers_sweep(&all, NOW + NS_PER_S); /* forgives nothing */
+    rate_limit_sweep(&all, NOW + NS_PER_S); /* forgives nothing */
     assert_int_equal(admitted(find(&all, "s"), NOW + NS_PER_S), 10);
     assert_int_equal(admitted(find(&all, "unknown"), NOW + NS_PER_S), 5);
     assert_int_equal(admitted(find(&all, "s"), NOW + 60 * NS_PER_S), 20);
-    callers_done(&all);
+    rate_limit_done(&all);
 }
 
 static void calls_under_way(void **state)
 {
-    struct callers all;
-    callers_init(&all, (struct caller_limits){1, 1}, (struct caller_limits){1, 1});
+    struct rate_limit all;
+    rate_limit_init(&all, (struct rate_limit_options){1, 1}, (struct rate_limit_options){1, 1});
     struct caller *c = find(&all, "");
-    assert_int_equal(caller_admit(c, true, NOW), CALLER_ADMITTED);
-    assert_int_equal(caller_admit(c, true, 2 * NOW), CALLER_TOO_MANY_STREAMS);
-    assert_int_equal(caller_admit(c, false, 3 * NOW), CALLER_ADMITTED);
-    assert_int_equal(caller_admit(c, false, 4 * NOW), CALLER_ADMITTED);
-    callers_sweep(&all, 5 * NOW);
-    assert_int_equal(caller_admit(find(&all, ""), false, 5 * NOW), CALLER_TOO_FAST);
-    caller_leave(c, true);
-    caller_leave(c, false);
-    caller_leave(c, false);
-    callers_sweep(&all, 5 * NOW);
+    assert_int_equal(rate_limit_admit(c, true, NOW), RATE_LIMIT_ADMITTED);
+    assert_int_equal(rate_limit_admit(c, true, 2 * NOW), RATE_LIMIT_TOO_MANY_STREAMS);
+    assert_int_equal(rate_limit_admit(c, false, 3 * NOW), RATE_LIMIT_ADMITTED);
+    assert_int_equal(rate_limit_admit(c, false, 4 * NOW), RATE_LIMIT_ADMITTED);
+    rate_limit_sweep(&all, 5 * NOW);
+    assert_int_equal(rate_limit_admit(find(&all, ""), false, 5 * NOW), RATE_LIMIT_TOO_FAST);
+    rate_limit_leave(c, true);
+    rate_limit_leave(c, false);
+    rate_limit_leave(c, false);
+    rate_limit_sweep(&all, 5 * NOW);
     assert_int_equal(all.addresses.count, 0);
-    callers_done(&all);
+    rate_limit_done(&all);
 }
 
 static void newest_sessions_count_by_party(void **state)
 {
-    struct callers all;
-    callers_init(&all, (struct caller_limits){1, 1}, (struct caller_limits){1, 1});
+    struct rate_limit all;
+    rate_limit_init(&all, (struct rate_limit_options){1, 1}, (struct rate_limit_options){1, 1});
     for (int i = 0; i <= CALLER_SESSIONS_MAX; i++) {
         char session[16];
         snprintf(session, sizeof session, "%d", i);
-        callers_note_session(&all, bytes_text(session), LEA, NOW);
-        callers_note_session(&all, bytes_text(session), LEA, NOW);
+        rate_limit_note_session(&all, bytes_text(session), LEA, NOW);
+        rate_limit_note_session(&all, bytes_text(session), LEA, NOW);
     }
-    assert_false(caller_is_person(find(&all, "0")));
-    assert_true(caller_is_person(find(&all, "1")));
+    assert_false(rate_limit_is_person(find(&all, "0")));
+    assert_true(rate_limit_is_person(find(&all, "1")));
     assert_ptr_equal(find(&all, "1"), find(&all, "16"));
-    callers_sweep(&all, NOW);
+    rate_limit_sweep(&all, NOW);
     assert_int_equal(all.sessions.count + all.persons.count, 0);
-    callers_done(&all);
+    rate_limit_done(&all);
 }
 
 static void networks(void **state)

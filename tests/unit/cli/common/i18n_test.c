@@ -30,10 +30,7 @@ static const char *folder;
 
 /* ---- four proposals ---- */
 
-#define NAME(text)                                                                                 \
-    {                                                                                              \
-        (const uint8_t *)(text), sizeof(text) - 1                                                  \
-    }
+#define NAME(text) {(const uint8_t *)(text), sizeof(text) - 1}
 static struct vote_shown votes[] = {{NAME("energie"), VOTE_YES, 8},
                                     {NAME("sigra"), VOTE_ABSTAIN, 9},
                                     {NAME("social"), VOTE_NONE, 0},
@@ -59,9 +56,9 @@ static void print_tariff(const struct reader *r)
                                      .needed = 3,
                                      .votes = votes,
                                      .vote_count = 4};
-    struct difference d = {
+    struct proposal_diff d = {
         .json = json_pack("{s:i,s:o}", "replaces", 1, "parts",
-                          difference_of_texts(bytes_text(before), bytes_text(after)))};
+                          proposal_diff_of_texts(bytes_text(before), bytes_text(after)))};
     struct trial_part parts[] = {{1200, -59, bytes_text("-0.59 EUR")}};
     struct trial_group groups[] = {
         {.family = bytes_text("wallet"),
@@ -76,9 +73,9 @@ static void print_tariff(const struct reader *r)
     const struct trial_reply t = {
         .month = bytes_text("2026-03"), .groups = groups, .group_count = 2, .hidden = 4};
     proposal_print(&p, r);
-    difference_print(&d, r);
-    trial_print(&t, bytes_text("1000.00 EUR"), r);
-    trial_print(&t, bytes_text(""), r);
+    proposal_diff_print(&d, r);
+    backtest_print(&t, bytes_text("1000.00 EUR"), r);
+    backtest_print(&t, bytes_text(""), r);
     json_decref(d.json);
     buf_done(&args);
 }
@@ -97,19 +94,19 @@ static void print_node(const struct reader *r)
                                      .needed = 2,
                                      .votes = votes,
                                      .vote_count = 1};
-    struct difference d = {.json =
-                               json_pack("{s:{s:i,s:i},s:{s:i,s:i}}", "voters", "before", 3,
-                                         "after", 5, "failures_survived", "before", 1, "after", 2),
-                           .before = {.wish = NODE_WISH_STANDBY,
-                                      .name = bytes_text("ville2"),
-                                      .institution = bytes_text("ville"),
-                                      .peer_address = bytes_text("10.0.0.9:7102"),
-                                      .client_address = bytes_text("10.0.0.9:7101")},
-                           .next_key = true};
+    struct proposal_diff d = {.json = json_pack("{s:{s:i,s:i},s:{s:i,s:i}}", "voters", "before", 3,
+                                                "after", 5, "failures_survived", "before", 1,
+                                                "after", 2),
+                              .before = {.wish = NODE_WISH_STANDBY,
+                                         .name = bytes_text("ville2"),
+                                         .institution = bytes_text("ville"),
+                                         .peer_address = bytes_text("10.0.0.9:7102"),
+                                         .client_address = bytes_text("10.0.0.9:7101")},
+                              .next_key = true};
     d.after = d.before;
     d.after.wish = NODE_WISH_VOTER;
     proposal_print(&p, r);
-    difference_print(&d, r);
+    proposal_diff_print(&d, r);
     json_decref(d.json);
     buf_done(&args);
 }
@@ -124,12 +121,12 @@ static void print_others(const struct reader *r)
                                .needed = 2,
                                .votes = votes,
                                .vote_count = 4};
-    const struct difference same = {.json = json_pack("{s:i,s:[]}", "replaces", 1, "parts")};
-    const struct difference first = {
+    const struct proposal_diff same = {.json = json_pack("{s:i,s:[]}", "replaces", 1, "parts")};
+    const struct proposal_diff first = {
         .json = json_pack("{s:n,s:[{s:s}]}", "replaces", "parts", "part", "clause 1 \"Who\"")};
     proposal_print(&p, r);
-    difference_print(&same, r);
-    difference_print(&first, r);
+    proposal_diff_print(&same, r);
+    proposal_diff_print(&first, r);
     json_decref(same.json);
     json_decref(first.json);
     p.clause = bytes_text("0.3");

@@ -15,7 +15,7 @@
 
 static void assert_difference(const char *before, const char *after, const char *expected)
 {
-    json_t *parts = difference_of_texts(bytes_text(before), bytes_text(after));
+    json_t *parts = proposal_diff_of_texts(bytes_text(before), bytes_text(after));
     char *text = json_dumps(parts, JSON_COMPACT);
     assert_string_equal(text, expected);
     free(text);

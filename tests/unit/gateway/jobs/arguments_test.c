@@ -39,10 +39,10 @@ static err read_order(struct bytes body, struct errtext *ret)
              getenv("TMPDIR") ? getenv("TMPDIR") : "/tmp");
     assert_non_null(mkdtemp(folder));
     snprintf(path, sizeof path, "%s/a.csv", folder);
-    const struct order o = {&JOB, "c", "lea", NULL, open(folder, O_RDONLY | O_DIRECTORY)};
-    arena_init(&a, ORDER_ARENA_BYTES);
+    const struct job_arguments o = {&JOB, "c", "lea", NULL, open(folder, O_RDONLY | O_DIRECTORY)};
+    arena_init(&a, JOB_ARGUMENTS_ARENA_BYTES);
     buf_init(&said, sizeof ret->text - 1);
-    const err e = order_read(&o, body, &a, &argv, ret);
+    const err e = job_arguments_read(&o, body, &a, &argv, ret);
     if (!failed(e)) {
         struct errtext why;
         (void)failed(keyfile_read_public(path, &said, &why));
@@ -135,9 +135,9 @@ static void most_files(void **state)
 
 static void rows_of_the_table(void **state)
 {
-    for (size_t i = 0; jobs_at(i) != NULL; i++) {
-        const struct job *job = jobs_at(i);
-        assert_ptr_equal(jobs_find(bytes_text(job->name)), job);
+    for (size_t i = 0; job_table_at(i) != NULL; i++) {
+        const struct job *job = job_table_at(i);
+        assert_ptr_equal(job_table_find(bytes_text(job->name)), job);
         assert_null(job->inputs[JOB_INPUTS_MAX].name);
         assert_true(!job_takes(job, JOB_FILE) || job->callers == JOB_MANAGERS ||
                     job->callers == JOB_STAFF);

@@ -84,21 +84,21 @@ static void live(struct world *w)
     (void)world_apply(w, NULL, 0);
 }
 
-static struct ledger_preview_result run(struct world *w, struct ledger_preview_query q)
+static struct ledger_backtest_result run(struct world *w, struct ledger_backtest_query q)
 {
-    struct ledger_preview *p = NULL;
-    struct ledger_preview_result r;
+    struct ledger_backtest *p = NULL;
+    struct ledger_backtest_result r;
     struct errtext why = {{0}};
-    if (failed(ledger_preview_new(w->ledger, &q, &p, &why))) {
+    if (failed(ledger_backtest_new(w->ledger, &q, &p, &why))) {
         fail_msg("%s", why.text);
     }
     for (bool more = true; more;) {
-        if (failed(ledger_preview_step(p, w->ledger, &more, &why))) {
+        if (failed(ledger_backtest_step(p, w->ledger, &more, &why))) {
             fail_msg("%s", why.text);
         }
     }
-    assert_false(failed(ledger_preview_tell(p, w->ledger, &w->arena, &r, &why)));
-    ledger_preview_free(p);
+    assert_false(failed(ledger_backtest_report(p, w->ledger, &w->arena, &r, &why)));
+    ledger_backtest_free(p);
     return r;
 }
 
@@ -108,9 +108,9 @@ static void the_same_text_changes_nothing(void **state)
     struct world *w = *state;
     char text[4096];
     live(w);
-    struct ledger_preview_result r =
-        run(w, (struct ledger_preview_query){bytes_text(text_of(text, sizeof(text), 2, "")),
-                                             bytes_text("2026-07")});
+    struct ledger_backtest_result r =
+        run(w, (struct ledger_backtest_query){bytes_text(text_of(text, sizeof(text), 2, "")),
+                                              bytes_text("2026-07")});
     assert_int_equal(r.count, 1);
     assert_int_equal(r.hidden, 1); /* the pot */
     assert_string_equal(world_text(w, r.groups[0].family), "purse");
@@ -130,10 +130,10 @@ static void a_dearer_fee_costs_each_visit_of_the_month(void **state)
     char text[4096];
     live(w);
     (void)text_of(text, sizeof(text), 2, ", 1.50 EUR from 2026-09-01");
-    struct ledger_preview_query q = {bytes_text(text), bytes_text("2026-07"),
-                                     bytes_text("0.50 EUR")};
-    struct ledger_preview_result r = run(w, q);
-    const struct ledger_preview_group *g = &r.groups[0];
+    struct ledger_backtest_query q = {bytes_text(text), bytes_text("2026-07"),
+                                      bytes_text("0.50 EUR")};
+    struct ledger_backtest_result r = run(w, q);
+    const struct ledger_backtest_group *g = &r.groups[0];
     assert_int_equal(r.count, 1);
     assert_string_equal(world_text(w, g->total), "-15.00 EUR");
     assert_int_equal(g->losing, 10);
@@ -154,9 +154,9 @@ static void a_dearer_fee_costs_each_visit_of_the_month(void **state)
 static void groups_under_five_are_not_told(void **state)
 {
     (void)state;
-    struct preview_change changes[24];
-    struct preview_loss loss;
-    struct ledger_preview_result r;
+    struct backtest_change changes[24];
+    struct backtest_loss loss;
+    struct ledger_backtest_result r;
     struct errtext why;
     struct arena a;
     struct world w;
@@ -166,15 +166,15 @@ static void groups_under_five_are_not_told(void **state)
     world_open_texts(&w, &first, 1);
     assert_true(ledger_contract_find(w.ledger, bytes_text("test.fee"), 0, &c));
     arena_init(&a, 1 << 20);
-    assert_true(preview_loss_parse(bytes_of("", 0), &loss));
+    assert_true(backtest_loss_parse(bytes_of("", 0), &loss));
     /* 4 of one institution, 5 of another, 15 of the third, of which 2 lose. */
     for (size_t i = 0; i < 24; i++) {
-        changes[i] = (struct preview_change){bytes_text(i < 4   ? "energie"
-                                                        : i < 9 ? "social"
-                                                                : "ville"),
-                                             0, i >= 22 ? -7 : 3};
+        changes[i] = (struct backtest_change){bytes_text(i < 4   ? "energie"
+                                                         : i < 9 ? "social"
+                                                                 : "ville"),
+                                              0, i >= 22 ? -7 : 3};
     }
-    assert_false(failed(preview_groups(c.program, &loss, changes, 24, &a, &r, &why)));
+    assert_false(failed(backtest_groups(c.program, &loss, changes, 24, &a, &r, &why)));
     assert_int_equal(r.count, 2);
     assert_int_equal(r.hidden, 4);
     assert_int_equal(r.groups[0].accounts, 5);
@@ -211,11 +211,11 @@ static void what_cannot_be_tried(void **state)
         {other, "2026-06", "", "a new contract"},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct ledger_preview_query q = {bytes_text(cases[i].text), bytes_text(cases[i].month),
-                                         bytes_text(cases[i].loss)};
-        struct ledger_preview *p = NULL;
+        struct ledger_backtest_query q = {bytes_text(cases[i].text), bytes_text(cases[i].month),
+                                          bytes_text(cases[i].loss)};
+        struct ledger_backtest *p = NULL;
         struct errtext why = {{0}};
-        assert_int_equal(ledger_preview_new(w->ledger, &q, &p, &why).code, ERR_INVALID);
+        assert_int_equal(ledger_backtest_new(w->ledger, &q, &p, &why).code, ERR_INVALID);
         if (strstr(why.text, cases[i].words) == NULL) {
             fail_msg("'%s' is not in: %s", cases[i].words, why.text);
         }

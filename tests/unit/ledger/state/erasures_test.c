@@ -284,9 +284,9 @@ static void test_the_stubs_of_a_block_are_bounded(void **state)
 static void test_a_trial_counts_what_was_erased(void **state)
 {
     struct world *w = *state;
-    struct ledger_preview *p = NULL;
-    struct ledger_preview_result result;
-    for (int i = 0; i < PREVIEW_GROUP_MIN; i++) {
+    struct ledger_backtest *p = NULL;
+    struct ledger_backtest_result result;
+    for (int i = 0; i < BACKTEST_GROUP_MIN; i++) {
         const char *args = arena_printf(&w->arena, "{\"who\":\"p%d\"}", i);
         assert_string_equal(erase(w, enter(w, "test.bank", "open", args)), "");
     }
@@ -294,15 +294,15 @@ static void test_a_trial_counts_what_was_erased(void **state)
     (void)world_apply(w, NULL, 0);
     const char *text = strstr(world_text(w, world_file(w, CONTRACTS[0])), "\n\"A bank");
     const char *head = "rules 1\ncontract test.bank version 2 effective 2026-09-01 replaces 1";
-    const struct ledger_preview_query query = {
+    const struct ledger_backtest_query query = {
         bytes_text(arena_printf(&w->arena, "%s%s", head, text)), bytes_text("2026-07")};
-    assert_ok(ledger_preview_new(w->ledger, &query, &p, &why));
+    assert_ok(ledger_backtest_new(w->ledger, &query, &p, &why));
     for (bool more = true; more;) {
-        assert_ok(ledger_preview_step(p, w->ledger, &more, &why));
+        assert_ok(ledger_backtest_step(p, w->ledger, &more, &why));
     }
-    assert_ok(ledger_preview_tell(p, w->ledger, &w->arena, &result, &why));
+    assert_ok(ledger_backtest_report(p, w->ledger, &w->arena, &result, &why));
     assert_true(result.count == 1 && result.groups[0].quanta == 0);
-    ledger_preview_free(p);
+    ledger_backtest_free(p);
 }
 
 /* ---- a random history, which begins at level 1 ---- */

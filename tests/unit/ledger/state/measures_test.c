@@ -264,19 +264,19 @@ static void test_counts_from_the_next_block_on(void **state)
 static void test_trials_know_it(void **state)
 {
     struct world *w = *state;
-    struct ledger_preview *p = NULL;
+    struct ledger_backtest *p = NULL;
     struct errtext why = {{0}};
     assert_added(w, "measure CHF to 0.01");
     assert_deployed(w, purse(w, "test.new", 1, "CHF", ""));
     assert_int_equal(give(w, "test.new", "5.00 CHF").end, LEDGER_ACCEPTED);
     w->time_ns += UINT64_C(20) * 86400 * 1000000000;
     (void)world_apply(w, NULL, 0);
-    const struct ledger_preview_query q = {bytes_text(purse(w, "test.new", 2, "CHF", "")),
-                                           bytes_text("2026-07")};
-    err e = ledger_preview_new(w->ledger, &q, &p, &why);
+    const struct ledger_backtest_query q = {bytes_text(purse(w, "test.new", 2, "CHF", "")),
+                                            bytes_text("2026-07")};
+    err e = ledger_backtest_new(w->ledger, &q, &p, &why);
     assert_string_equal(why.text, "");
     assert_false(failed(e));
-    ledger_preview_free(p);
+    ledger_backtest_free(p);
 }
 
 static void test_the_first_level_has_no_such_action(void **state)

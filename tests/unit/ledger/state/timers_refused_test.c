@@ -211,8 +211,8 @@ static void a_dry_run_tells_what_it_would_bring(void **state)
 static void a_trial_of_a_text_fires_it_again_too(void **state)
 {
     struct world *w = *state;
-    struct ledger_preview *p = NULL;
-    struct ledger_preview_result r;
+    struct ledger_backtest *p = NULL;
+    struct ledger_backtest_result r;
     struct errtext why;
     (void)tell(w, "promise",
                "{\"name\":\"all\",\"whom\":[\"a\",\"b\",\"c\",\"d\",\"e\",\"f\",\"g\",\"h\",\"i\","
@@ -222,16 +222,16 @@ static void a_trial_of_a_text_fires_it_again_too(void **state)
     assert_int_equal(retry(w, refusal(w)).end, LEDGER_ACCEPTED);
     w->time_ns += 30 * DAY_NS;
     assert_int_equal(world_apply(w, NULL, 0)->accepted, 1);
-    const struct ledger_preview_query q = {world_file(w, TEXTS[0]), bytes_text("2026-07")};
-    assert_false(failed(ledger_preview_new(w->ledger, &q, &p, &why)));
+    const struct ledger_backtest_query q = {world_file(w, TEXTS[0]), bytes_text("2026-07")};
+    assert_false(failed(ledger_backtest_new(w->ledger, &q, &p, &why)));
     for (bool more = true; more;) {
-        assert_false(failed(ledger_preview_step(p, w->ledger, &more, &why)));
+        assert_false(failed(ledger_backtest_step(p, w->ledger, &more, &why)));
     }
-    assert_false(failed(ledger_preview_tell(p, w->ledger, &w->arena, &r, &why)));
+    assert_false(failed(ledger_backtest_report(p, w->ledger, &w->arena, &r, &why)));
     assert_int_equal(r.count, 1);
     assert_int_equal(r.groups[0].accounts, 12);
     assert_int_equal(r.groups[0].quanta, 0);
-    ledger_preview_free(p);
+    ledger_backtest_free(p);
 }
 
 /* What a line of `rules run` prints, or why it is malformed. */

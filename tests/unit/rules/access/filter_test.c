@@ -30,7 +30,7 @@ static const char TEXT[] =
 struct asker {
     struct law law;
     struct arena arena;
-    struct rules_sight sight;
+    struct rules_rights sight;
     struct rules_book book;
     const char *granted; /* a place, or NULL */
     const char *self;    /* the only party of theirs */
@@ -54,7 +54,7 @@ static int up(void **state)
     static struct asker a;
     a = (struct asker){.law = law_compile(TEXT), .who = {owns, granted, &a}};
     arena_init(&a.arena, RULES_SIGHT_ARENA_MAX);
-    a.sight = rules_sight_of(a.law.program, &a.arena);
+    a.sight = rules_rights_of(a.law.program, &a.arena);
     a.book = (struct rules_book){a.law.program, &a.sight};
     *state = &a;
     return 0;
@@ -82,7 +82,7 @@ static void assert_effects(struct asker *a, const char *self, const char *expect
     char kinds[100] = "";
     buf_init(&seen, sizeof EFFECTS);
     a->self = self;
-    const size_t count = rules_effects_seen(&a->book, bytes_text(EFFECTS), &a->who, &seen);
+    const size_t count = rules_filter_effects(&a->book, bytes_text(EFFECTS), &a->who, &seen);
     buf_put_u8(&seen, 0);
     size_t found = 0;
     for (const char *at = (char *)seen.data; (at = strstr(at, "EUR\"]")) != NULL; at++) {
@@ -116,7 +116,7 @@ static bool row_bears(struct asker *a, const char *table, const char *json)
     while (!bytes_equal(rules_program_table(a->law.program, i)->name, bytes_text(table))) {
         i++;
     }
-    return rules_row_bears(a->law.program, i, bytes_text(json), &a->who);
+    return rules_filter_owns_row(a->law.program, i, bytes_text(json), &a->who);
 }
 
 static void rows_are_shown_to_whom_they_bear(void **state)
@@ -147,7 +147,7 @@ static void accounts_are_shown_to_whom_they_bear(void **state)
         a->self = CASES[i].self;
         assert_false(failed(
             rules_account_key(a->law.program, bytes_text(CASES[i].place), &key, &family, &why)));
-        assert_int_equal(rules_account_bears(a->law.program, buf_bytes(&key), &a->who),
+        assert_int_equal(rules_filter_owns_account(a->law.program, buf_bytes(&key), &a->who),
                          CASES[i].bears);
         buf_done(&key);
     }
@@ -161,7 +161,7 @@ static void decisions_are_for_who_makes_them(void **state)
     for (size_t event = 0; event < 3; event++) {
         for (size_t k = 0; k < 3; k++) {
             a->self = SEES[k];
-            assert_int_equal(rules_sees_event(&a->book, event, &a->who), event == k);
+            assert_int_equal(rules_filter_allows_event(&a->book, event, &a->who), event == k);
         }
     }
 }
@@ -170,10 +170,10 @@ static void a_registration_names_its_institution(void **state)
 {
     const struct bytes effects = bytes_text("[[\"party_add\",\"2\",0,\"lea\",\"ville\",\"00\"]]");
     (void)state;
-    assert_true(rules_effect_names(effects, 4, bytes_text("ville")));
-    assert_false(rules_effect_names(effects, 4, bytes_text("lea")));
-    assert_false(rules_effect_names(effects, 9, bytes_text("ville")));
-    assert_false(rules_effect_names(bytes_text("[]"), 0, bytes_text("ville")));
+    assert_true(rules_filter_effect_names(effects, 4, bytes_text("ville")));
+    assert_false(rules_filter_effect_names(effects, 4, bytes_text("lea")));
+    assert_false(rules_filter_effect_names(effects, 9, bytes_text("ville")));
+    assert_false(rules_filter_effect_names(bytes_text("[]"), 0, bytes_text("ville")));
 }
 
 static void collect(void *ctx, struct bytes party)
@@ -208,16 +208,16 @@ static void test_all_parties_that_are_borne(void **state)
     };
     const struct asker *a = *state;
     struct buf found;
-    const struct rules_bearing to = {collect, &found, NULL};
+    const struct rules_owners to = {collect, &found, NULL};
     buf_init(&found, 256);
     for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
         for (size_t size = 0; size <= strlen(CASES[i].json); size++) {
             const struct bytes json = bytes_of(CASES[i].json, size);
             buf_clear(&found);
             if (CASES[i].table == SIZE_MAX) {
-                rules_borne_by_effects(a->law.program, json, &to);
+                rules_owners_scan_effects(a->law.program, json, &to);
             } else {
-                rules_borne_by_rows(a->law.program, CASES[i].table, &json, 1, &to);
+                rules_owners_scan_rows(a->law.program, CASES[i].table, &json, 1, &to);
             }
             assert_true(bytes_has_prefix(bytes_text(CASES[i].parties), buf_bytes(&found)));
         }

@@ -60,7 +60,7 @@ static void test_need_to_know(void **state)
     struct law law = law_compile(TEXT);
     struct arena a;
     arena_init(&a, 1 << 16);
-    const struct rules_sight s = rules_sight_of(law.program, &a);
+    const struct rules_rights s = rules_rights_of(law.program, &a);
     assert_int_equal(s.viewer_count, 3);
     for (size_t i = 0; i < s.viewer_count; i++) {
         assert_named(law.program, s.viewers[i].tables, s.viewers[i].families, SEES[i]);

@@ -18,7 +18,7 @@
 
 struct world {
     char dir[32];
-    struct looks_store store;
+    struct access_log_store store;
     size_t pages, lost; /* of the last count */
     uint64_t since_ns;
 };
@@ -27,7 +27,8 @@ static int set_up(void **state)
 {
     struct world *w = *state = mem_new(1, sizeof *w);
     snprintf(w->dir, sizeof w->dir, "/tmp/concordat-looks-XXXXXX");
-    w->store = (struct looks_store){fileops_system(), w->dir, 10 * LOOKS_DAY_NS, 64 << 20, 0, 0};
+    w->store =
+        (struct access_log_store){fileops_system(), w->dir, 10 * LOOKS_DAY_NS, 64 << 20, 0, 0};
     return mkdtemp(w->dir) == NULL;
 }
 
@@ -46,11 +47,11 @@ static bool add(struct world *w, const char *party, uint64_t time_ns, size_t not
     for (size_t i = 0; i < notes; i++) {
         const struct look look = {time_ns + i, bytes_text("ville/client/desk"), bytes_text("rows"),
                                   bytes_text("care.office"), false};
-        struct look_form form;
-        looks_store_form(&look, &form);
-        looks_store_note(bytes_text(party), &form, &b);
+        struct access_log_form form;
+        access_log_store_form(&look, &form);
+        access_log_store_note(bytes_text(party), &form, &b);
     }
-    const err e = looks_store_append(&w->store, buf_bytes(&b), NULL);
+    const err e = access_log_store_append(&w->store, buf_bytes(&b), NULL);
     buf_done(&b);
     return !failed(e);
 }
@@ -58,14 +59,14 @@ static bool add(struct world *w, const char *party, uint64_t time_ns, size_t not
 /* Lea's notes; each comes once, in the order of time. */
 static size_t count(struct world *w, uint64_t now_ns)
 {
-    struct looks_query q = {bytes_text("lea"), {NULL, 0}, now_ns};
+    struct access_log_query q = {bytes_text("lea"), {NULL, 0}, now_ns};
     struct looks_reply r;
     struct arena a;
     uint64_t last_ns = 0;
     size_t all = 0;
     arena_init(&a, LOOKS_ARENA_MAX);
     for (w->pages = w->lost = 0; w->pages == 0 || q.token.size > 0; w->pages++) {
-        assert_false(failed(looks_store_read(&w->store, &q, &a, &r, NULL)));
+        assert_false(failed(access_log_store_read(&w->store, &q, &a, &r, NULL)));
         for (size_t i = 0; i < r.look_count; i++) {
             const bool lost = bytes_equal(r.looks[i].kind, bytes_text(LOOK_LOST));
             assert_true(lost || r.looks[i].time_ns > last_ns);
@@ -77,7 +78,7 @@ static size_t count(struct world *w, uint64_t now_ns)
         w->since_ns = r.since_ns;
     }
     q.token = bytes_text("none");
-    assert_true(err_is(looks_store_read(&w->store, &q, &a, &r, NULL), ERR_INVALID));
+    assert_true(err_is(access_log_store_read(&w->store, &q, &a, &r, NULL), ERR_INVALID));
     arena_done(&a);
     return all;
 }
@@ -103,7 +104,7 @@ static void notes_go_with_their_time(void **state)
     assert_int_equal(count(w, DAY(10) + 1), 1);
     const uint64_t times_ns[] = {DAY(11) - 1, DAY(11), DAY(12)};
     for (size_t i = 0; i < 3; i++) {
-        assert_false(failed(looks_store_trim(&w->store, times_ns[i], NULL)));
+        assert_false(failed(access_log_store_trim(&w->store, times_ns[i], NULL)));
         assert_int_equal(count(w, DAY(2)), 2 - i); /* what is on the disk */
     }
 }
@@ -118,7 +119,7 @@ static void the_oldest_go_for_room(void **state)
     assert_int_equal(count(w, DAY(1)), 12);
     assert_int_equal(w->pages, 2);
     w->store.bytes_max = 8 << 20;
-    assert_false(failed(looks_store_trim(&w->store, DAY(1), NULL)));
+    assert_false(failed(access_log_store_trim(&w->store, DAY(1), NULL)));
     assert_int_equal(count(w, DAY(1)), 4);
     assert_int_equal(w->since_ns, DAY(0) + 800000);
 }

@@ -49,7 +49,7 @@ struct place {
     struct faulty files; /* that never fail, and sync nothing: a kill takes no page away */
     struct fileops ops;
     struct checkpoint_paths paths;
-    struct layout_plan plan;
+    struct migration_plan plan;
     uint64_t all; /* bytes of blocks */
 };
 
@@ -65,7 +65,7 @@ static void place_init(struct place *p, const char *dir, uint32_t memory_mib)
     *p = (struct place){0};
     p->ops = faulty_ops(&p->files);
     p->paths = (struct checkpoint_paths){.files = &p->ops, .data = dir};
-    p->plan = (struct layout_plan){KV_LAYOUT_LAST, memory_mib, {go_on, p}};
+    p->plan = (struct migration_plan){KV_LAYOUT_LAST, memory_mib, {go_on, p}};
 }
 
 struct told {
@@ -126,7 +126,7 @@ static int make(const char *data, uint32_t memory_mib)
     struct place p;
     struct errtext why = {""};
     place_init(&p, data, memory_mib);
-    err e = layout_make(&p.paths, &p.plan, &why);
+    err e = migration_make(&p.paths, &p.plan, &why);
     if (failed(e)) {
         fprintf(stderr, "%s\n", why.text);
     }
@@ -219,7 +219,7 @@ static void it_goes_on_after_each_kill(void **state)
     const uint64_t began = now_ns();
     assert_true(make_for(&p, 0));
     const uint64_t work_ns = now_ns() - began;
-    assert_false(failed(layout_give_up(&p.paths, NULL)));
+    assert_false(failed(migration_give_up(&p.paths, NULL)));
     make_with_kills(&p, KILLS, work_ns);
     examine(dir, "state.made", &after);
     assert_int_equal(before.layout, KV_LAYOUT_FIRST);
@@ -259,11 +259,11 @@ static void a_switch_survives_a_fault_at_every_step(void **state)
             struct checkpoint_path to = checkpoint_path(&sound, name, NULL);
             assert_false(failed(tree_clone(&p.ops, from.text, to.text, &why)));
         }
-        whole = !failed(layout_switch(&faulty, 1, index, &switched, &why));
+        whole = !failed(migration_switch(&faulty, 1, index, &switched, &why));
         assert_true(whole == switched);
         /* The next start. */
-        assert_false(failed(layout_recover(&sound, &why)));
-        assert_false(failed(layout_switch(&sound, 1, index, &switched, &why)));
+        assert_false(failed(migration_recover(&sound, &why)));
+        assert_false(failed(migration_switch(&sound, 1, index, &switched, &why)));
         examine(copy, "state", &after);
         assert_int_equal(after.layout, KV_LAYOUT_LAST);
         assert_memory_equal(&before.facts, &after.facts, sizeof before.facts);
@@ -283,17 +283,17 @@ static void a_log_that_does_not_follow_is_waited_for(void **state)
     char dir[64];
     bool switched = true;
     place_open(&p, dir);
-    assert_false(failed(layout_switch(&p.paths, 1, 1000, &switched, &why)));
+    assert_false(failed(migration_switch(&p.paths, 1, 1000, &switched, &why)));
     assert_false(switched); /* nothing was made */
     assert_true(make_for(&p, 0));
     examine(dir, "state", &told);
     const uint64_t index = told.facts.applied_index;
-    assert_false(failed(layout_switch(&p.paths, index + 2, index + 9, &switched, &why)));
+    assert_false(failed(migration_switch(&p.paths, index + 2, index + 9, &switched, &why)));
     assert_false(switched);
-    assert_false(failed(layout_switch(&p.paths, 1, index - 1, &switched, &why)));
+    assert_false(failed(migration_switch(&p.paths, 1, index - 1, &switched, &why)));
     assert_false(switched);
     assert_true(make_for(&p, 0)); /* goes on from the whole one */
-    assert_false(failed(layout_switch(&p.paths, index + 1, index, &switched, &why)));
+    assert_false(failed(migration_switch(&p.paths, index + 1, index, &switched, &why)));
     assert_true(switched);
     assert_false(failed(dir_remove(dir, NULL)));
 }
@@ -328,7 +328,7 @@ static void heads_that_were_signed_meanwhile_stay(void **state)
     assert_false(failed(kv_commit(kv, b, false, &why)));
     kv_batch_free(b);
     kv_close(kv);
-    assert_false(failed(layout_switch(&p.paths, 1, told.facts.applied_index, &switched, &why)));
+    assert_false(failed(migration_switch(&p.paths, 1, told.facts.applied_index, &switched, &why)));
     kv = open_state(&p);
     assert_int_equal(kv_layout(kv), KV_LAYOUT_LAST);
     buf_init(&value, 64);
@@ -359,14 +359,14 @@ static int by_hand(const char *data, uint64_t kills, uint64_t seed)
     place_init(&p, data, HAND_MIB);
     examine(data, "state", &before);
     tell("state", &before);
-    if (failed(layout_give_up(&p.paths, NULL))) {
+    if (failed(migration_give_up(&p.paths, NULL))) {
         return 1;
     }
     const uint64_t began = now_ns();
     require(make_for(&p, 0));
     const uint64_t work_ns = now_ns() - began;
     printf("made again in %llu s\n", (unsigned long long)(work_ns / NS_PER_S));
-    if (kills > 0 && !failed(layout_give_up(&p.paths, NULL))) {
+    if (kills > 0 && !failed(migration_give_up(&p.paths, NULL))) {
         make_with_kills(&p, kills, work_ns);
     }
     examine(data, "state.made", &after);

@@ -22,13 +22,13 @@ static void samples_are_as_prometheus_reads_them(void **state)
     const struct label labels[] = {{"a", bytes_text("x\"y\\z\n")}, {"b", bytes_text("")}};
     struct buf b;
     buf_init(&b, 4096);
-    expose_family(&b, "up", "gauge", "It is up.");
+    prometheus_family(&b, "up", "gauge", "It is up.");
     expect(&b, "# HELP up It is up.\n# TYPE up gauge\n");
-    expose_sample(&b, "up", NULL, 0, 1);
+    prometheus_sample(&b, "up", NULL, 0, 1);
     expect(&b, "up 1\n");
-    expose_sample(&b, "up", labels, 2, -0.25);
+    prometheus_sample(&b, "up", labels, 2, -0.25);
     expect(&b, "up{a=\"x\\\"y\\\\z\\n\",b=\"\"} -0.25\n");
-    expose_sample(&b, "height", NULL, 0, 123456789012345.0);
+    prometheus_sample(&b, "height", NULL, 0, 123456789012345.0);
     expect(&b, "height 123456789012345\n");
     buf_done(&b);
 }
@@ -42,7 +42,7 @@ static void histograms_count_up(void **state)
     latency_count(&took, 400000);
     latency_count(&took, 3000000);
     latency_count(&took, UINT64_C(20000000000));
-    expose_latency(&b, "t", &method, 1, &took);
+    prometheus_latency(&b, "t", &method, 1, &took);
     buf_put_u8(&b, '\0');
     const char *text = (const char *)b.data;
     static const char *const lines[] = {
@@ -60,7 +60,7 @@ static void histograms_count_up(void **state)
         assert_non_null(text);
     }
     buf_clear(&b);
-    expose_latency(&b, "t", NULL, 0, &took);
+    prometheus_latency(&b, "t", NULL, 0, &took);
     buf_put_u8(&b, '\0');
     assert_non_null(strstr((const char *)b.data, "t_bucket{le=\"0.0005\"} 1\n"));
     buf_done(&b);
