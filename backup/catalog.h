@@ -1,13 +1,13 @@
-/* A directory of backups, and what says that one of them is whole.
+/* A directory of backups, and the manifest that marks a backup as complete.
  *
  *   DIR/2026-12-22T03-10-00.000Z/              one backup, laid out as a node's data directory
  *       state/, log/, checkpoint, signed, heads, genesis, genesis.sig
- *       backup.json                            the manifest: written last; without it, none
- *   DIR/2026-12-22T03-10-00.000Z.checked.json  what the last check of it found
- *   DIR/new/                                   one being made, or what an interrupted one has left
- *   DIR/lock                                   locked while one is made
+ *       backup.json                            the manifest: required, and written last
+ *   DIR/2026-12-22T03-10-00.000Z.checked.json  result of its latest verification
+ *   DIR/new/                                   a backup in progress, or an interrupted one
+ *   DIR/lock                                   locked during a backup
  *
- * Names ascend with time. Files that two backups share are one file with two names. */
+ * Names sort by time. Files that two backups share are hard links. */
 #ifndef BACKUP_CATALOG_H
 #define BACKUP_CATALOG_H
 

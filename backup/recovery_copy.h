@@ -1,4 +1,4 @@
-/* A copy of a state database that somebody else owns, so that it can be opened. */
+/* Copies a state database that must not be modified, so that the copy can be opened. */
 #ifndef BACKUP_RECOVERY_COPY_H
 #define BACKUP_RECOVERY_COPY_H
 

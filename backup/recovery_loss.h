@@ -1,4 +1,4 @@
-/* What a ledger would lose if it went on from a poorer disk. */
+/* Lists what would be lost by recovering from a source that is behind another. */
 #ifndef BACKUP_RECOVERY_LOSS_H
 #define BACKUP_RECOVERY_LOSS_H
 

@@ -1,12 +1,11 @@
-/* What is left of a ledger on one disk, opened without changing it: the data directory of a node
- * that was stopped, killed or cut off from power; a state database; what `concordat backup` made;
- * an exported directory.
+/* A source for disaster recovery, opened without modifying it: the data directory of a stopped or
+ * crashed node, a state database, a backup, or an export.
  *
- *   source --copy--> scratch/N --apply the rest of the log--> a ledger as it would go on from there
+ *   source --copy--> scratch/N --apply the rest of the log--> the recovered ledger
  *
- * A state is only as new as its last flush, and the log has what came after it. How much of that
- * was committed one disk cannot tell: all of it is applied to the copy, so that everything that was
- * acknowledged is there, if this disk has it. One thread. */
+ * The state is only as recent as its last flush; the log holds later entries. One disk cannot show
+ * which of them were committed, so all are applied to the copy. That preserves every acknowledged
+ * request on this disk. Single-threaded. */
 #ifndef BACKUP_RECOVERY_SOURCE_H
 #define BACKUP_RECOVERY_SOURCE_H
 

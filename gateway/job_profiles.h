@@ -1,5 +1,5 @@
-/* With whose rights a job of the desk runs: the profiles that the command is given. Those of
- * callers hold no key that signs. Loop only. */
+/* The client profiles, and thus permissions, with which jobs run. A caller's profile contains no
+ * signing key. Loop thread only. */
 #ifndef GATEWAY_JOB_PROFILES_H
 #define GATEWAY_JOB_PROFILES_H
 

@@ -1,8 +1,8 @@
-/* The desk: what only the command can do, for pages. A task is one job for one caller:
+/* The queue of jobs that run the CLI for the web UI. A task is one job for one caller:
  *
- *      WAITING --a place is free--> ASKING the node whether the caller still counts --> RUNNING
+ *   WAITING --a slot is free--> ASKING the node whether the caller is still valid --> RUNNING
  *
- * It ends with its call, whenever that is. Loop only. */
+ * A task is cancelled when its call ends. Loop thread only. */
 #ifndef GATEWAY_JOB_QUEUE_H
 #define GATEWAY_JOB_QUEUE_H
 

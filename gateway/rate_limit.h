@@ -1,6 +1,6 @@
-/* Who is counted for the limits: a person, if this gateway has seen the node open her session, and
- * else the address. What a session's text claims is not believed: anybody could use up another's
- * share with it. Of sessions only hashes are kept. Time comes in from the caller. */
+/* Rate limits per caller: a person, if this gateway saw the node open the session, and otherwise
+ * the address. A token's own claims are not trusted, or anyone could exhaust another's quota. Only
+ * hashes of tokens are stored. The current time is a parameter. */
 #ifndef GATEWAY_RATE_LIMIT_H
 #define GATEWAY_RATE_LIMIT_H
 

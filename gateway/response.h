@@ -1,7 +1,6 @@
-/* What a caller is told, in the form of its call: the Connect protocol, or server-sent events.
- *
- * An answer has a reason only if the node gave one, or nothing was passed on to it: for Submit a
- * reason means that the request has not entered the ledger. Loop only. */
+/* Writes responses in the protocol of the call: Connect or server-sent events. A response has a
+ * reason code only if the node gave one or the request was never forwarded: for Submit, a reason
+ * means that the request was not recorded. Loop thread only. */
 #ifndef GATEWAY_RESPONSE_H
 #define GATEWAY_RESPONSE_H
 

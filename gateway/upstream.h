@@ -1,7 +1,6 @@
-/* The way to the node for one certificate, or for none: as many channels as its calls need, made
- * when they are needed. A channel takes only so many calls that all of them can be given up at
- * once without the node taking it for a flood. Streams have channels of their own, so that no
- * answer waits behind their records. Thread: loop only. */
+/* A pool of channels to the node for one client certificate, or for none, opened on demand. Calls
+ * per channel are limited so that cancelling all of them does not trigger the node's flood
+ * protection. Streams use separate channels to avoid head-of-line blocking. Loop thread only. */
 #ifndef GATEWAY_UPSTREAM_H
 #define GATEWAY_UPSTREAM_H
 

@@ -1,7 +1,7 @@
-/* A temporary folder for a copy of a ledger, which holds names and amounts: it goes away however
- * the command ends, also by a signal. One for a process.
+/* A temporary directory for a copy of a ledger. It holds personal data, so it is removed on exit,
+ * including exit by a signal. One per process.
  *
- *   scratch_hold --> (the folder is made) --> scratch_watch --> work --> scratch_remove */
+ *   scratch_hold --> (the directory is created) --> scratch_watch --> work --> scratch_remove */
 #ifndef STORAGE_TEMPDIR_H
 #define STORAGE_TEMPDIR_H
 

@@ -1,4 +1,4 @@
-/* A contract's file as an editor saved it becomes the text that was meant. */
+/* Normalizes characters that an editor substituted in a contract file, and reports them. */
 #ifndef CLI_AUTHORING_NORMALIZE_H
 #define CLI_AUTHORING_NORMALIZE_H
 

@@ -1,4 +1,4 @@
-/* The dialogue of `concordat rules try`: what each typed line means, over a sandbox. */
+/* The REPL of `concordat rules try`: runs each input line against a sandbox. */
 #ifndef CLI_AUTHORING_REPL_H
 #define CLI_AUTHORING_REPL_H
 

@@ -1,4 +1,4 @@
-/* Events and times as people type them into `concordat rules try`. */
+/* Parses the events and times entered in `concordat rules try`. */
 #ifndef CLI_AUTHORING_REPL_PARSE_H
 #define CLI_AUTHORING_REPL_PARSE_H
 

@@ -1,5 +1,5 @@
-/* A new version of a contract beside the one that it replaces, without a ledger: what changes, what
- * that means for those who send events, and whether a ledger would take it. */
+/* Compares two versions of a contract offline: the changes, their effect on clients, and whether a
+ * ledger would accept the upgrade. */
 #ifndef CLI_AUTHORING_VERSION_DIFF_H
 #define CLI_AUTHORING_VERSION_DIFF_H
 

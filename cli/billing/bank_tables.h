@@ -1,4 +1,4 @@
-/* A contract as `concordat bank` sees it: the tables and events that docs/BANK.md names. */
+/* Access to the contract tables and events that `concordat bank` uses (docs/BANK.md). */
 #ifndef CLI_BILLING_BANK_TABLES_H
 #define CLI_BILLING_BANK_TABLES_H
 

@@ -1,5 +1,5 @@
-/* The two ways in which contracts keep a month's bills, each read into the terms of
- * formats/bill/bill.h. A contract is known by its tables, not by its name. */
+/* Readers for the two table schemas in which contracts store monthly bills. Both produce the types
+ * of formats/bill/bill.h. The schema is detected from the tables, not the contract's name. */
 #ifndef CLI_BILLING_BILL_TABLES_H
 #define CLI_BILLING_BILL_TABLES_H
 

@@ -1,4 +1,4 @@
-/* concordat looks: who was shown a person's data, as each node has noted it. */
+/* concordat looks: queries each node's access log for reads of a person's data. */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>

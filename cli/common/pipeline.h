@@ -1,12 +1,10 @@
-/* Sending: a stream of signed requests, several under way at once, until each has its answer. The
- * caller makes a request when there is room for it, so that a file of any length needs the memory
- * of those under way only.
+/* Pipelined submission of signed requests. The caller builds a request only when the window has
+ * space, so memory use does not depend on the size of the input.
  *
- *   next --> message, tag --> under way --> on_answer, in the order in which answers come
+ *   next --> message, tag --> in flight --> on_answer, in order of arrival
  *
- * How many are under way, and how long a silent node is waited for, follow the ledger (struct
- * sending_pace). Nothing is sent again because the ledger is slow: only when a node is gone, says
- * that it cannot, or gives no sign of life. */
+ * Window and timeout adapt to the ledger's latency (struct sending_pace). A slow ledger causes no
+ * retry; a node that disconnects, reports that it is unavailable or misses keepalives does. */
 #ifndef CLI_COMMON_PIPELINE_H
 #define CLI_COMMON_PIPELINE_H
 

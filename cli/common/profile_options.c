@@ -1,5 +1,4 @@
-/* Profile and keys as the command has them: named by its options, with passphrases from a file or
- * a terminal. */
+/* Loads the profile and keys that the options name, with passphrases from a file or a terminal. */
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>

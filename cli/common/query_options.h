@@ -1,6 +1,6 @@
-/* What the commands that read have in common: how accounts, keys and times are written, and the
- * search for a node that honours all fields of a request (concordat/v1/query.proto, "Revisions").
- * A function that answers false has said what is wrong. */
+/* Shared by the read commands: parsing of accounts, keys and times, and selection of a node that
+ * supports all fields of a request (concordat/v1/query.proto, "Revisions"). A function that returns
+ * false has printed the error. */
 #ifndef CLI_COMMON_QUERY_OPTIONS_H
 #define CLI_COMMON_QUERY_OPTIONS_H
 

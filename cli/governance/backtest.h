@@ -1,4 +1,4 @@
-/* A proposed contract, tried on a month that is over, by the node that is asked. */
+/* Requests and prints the backtest of a proposed contract on a past month. */
 #ifndef CLI_GOVERNANCE_BACKTEST_H
 #define CLI_GOVERNANCE_BACKTEST_H
 

@@ -1,4 +1,4 @@
-/* The first pass of an import: what is to be done with each slot. */
+/* The first pass of an import: chooses the action for each time slot. */
 #include "cli/import/import.h"
 
 #include <stdio.h>

@@ -1,10 +1,10 @@
-/* A list of members, as people keep it, into events that admit them.
+/* Converts a list of community members into admission events.
  *
- *   meter,price           the heading names arguments of one of the contract's events; `point` and
- *   c01,                  `member` may stand for its meter, and a column `id` stays here
+ *   meter,price           the header names arguments of one of the contract's events; `point` and
+ *   c01,                  `member` are aliases for its meter, and a column `id` is not sent
  *   p01,0.12 EUR/kWh
  *
- * Rows that the contract has already are left alone, so a list may grow and be read again. */
+ * Rows already in the contract are skipped, so an extended list can be imported again. */
 #ifndef CLI_IMPORT_MEMBER_LIST_H
 #define CLI_IMPORT_MEMBER_LIST_H
 

@@ -1,9 +1,8 @@
-/* With closed books a node shows the officer of another institution only what a client sees, and
- * its lists and watches do not say that they leave things out (docs/PRIVACY.md). So such a node is
- * asked for its status before the call, and again behind what it has sent, since the books may be
- * closed meanwhile. Nothing is handed on until the node has said that they are open.
- *
- * Thread: that of the channel. */
+/* Guards against silently filtered results. With read access control on, a node gives another
+ * institution's officer only a client's view, and lists and watches may not indicate this
+ * (docs/PRIVACY.md). Such a node's status is therefore checked before the call and again after its
+ * data, since the setting can change in between. Data is delivered only once the node confirms that
+ * access control is off. Runs on the channel's thread. */
 #ifndef CLIENTS_CORE_HOME_NODE_H
 #define CLIENTS_CORE_HOME_NODE_H
 

@@ -1,8 +1,7 @@
-/* The state of a contract as a client sees it: what an event would read comes from the nodes, a
- * page at a time, so that the event can be tried here as the ledger would judge it. Nothing is
- * recorded, and the ledger has the last word.
+/* A client-side cache of a contract's state, fetched page by page, for evaluating events locally.
+ * Nothing is recorded; only the ledger's result is authoritative.
  *
- *   rules_apply > store > a page that holds the key > else Rows, from that key on */
+ *   rules_apply > store > a cached page with the key > otherwise Rows, starting at that key */
 #ifndef CLIENTS_CORE_STATE_CACHE_H
 #define CLIENTS_CORE_STATE_CACHE_H
 

@@ -1,11 +1,11 @@
-/* Learning who certifies for the institutions of a ledger from nodes that need not be believed:
+/* Updates the institutions' CA certificates from untrusted nodes:
  *
- *   the charter beside the profile, or the founding document, whose hash the profile has
- *     --> a node proves the next one (verify/charter.h) --> ... --> the present one
- *     --> the certificates that it names
+ *   the charter stored with the profile, or the genesis, whose hash the profile pins
+ *     --> a node proves the next charter (verify/charter.h) --> ... --> the current one
+ *     --> the certificates that it lists
  *
- * So it does not matter who answers: a node whose certificate nobody known has issued is asked,
- * too, for nothing else. One step does unless a majority of the keys was exchanged since. */
+ * Every step is verified, so even a node with an unknown issuer is queried, for this purpose only.
+ * One step suffices unless a majority of the keys has been rotated. */
 #ifndef CLIENTS_CORE_TRUST_REFRESH_H
 #define CLIENTS_CORE_TRUST_REFRESH_H
 

@@ -1,4 +1,4 @@
-/* The gateway's limits that no setting changes, each with its reason. */
+/* The gateway's fixed limits and their rationale. */
 #ifndef GATEWAY_HTTP_LIMITS_H
 #define GATEWAY_HTTP_LIMITS_H
 

@@ -1,4 +1,4 @@
-/* What a caller asks of the desk, made into files and a command line. Any thread.
+/* Converts a job request into input files and a command line. Any thread.
  *
  *   {"options": {NAME: TEXT}, "files": [{"name": TEXT, "role": TEXT, "content": BASE64}]} */
 #ifndef GATEWAY_JOBS_ARGUMENTS_H

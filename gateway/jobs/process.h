@@ -1,11 +1,11 @@
-/* One job of the desk, from its request to its answer, in a folder of its own below $TMPDIR:
+/* Runs one job as a subprocess in its own directory under $TMPDIR:
  *
- *      concordat-desk-PID-XXXXXX/profile.json, session, output, messages
- *                               /tmp/            $TMPDIR and $HOME of the command
- *                               /work/           where it runs: the caller's files
- *                               /work/out/       what is answered
+ *   concordat-desk-PID-XXXXXX/profile.json, session, output, messages
+ *                            /tmp/            the command's $TMPDIR and $HOME
+ *                            /work/           working directory with the caller's files
+ *                            /work/out/       files for the response
  *
- * It blocks: never on the loop. */
+ * Blocks: never call it on the loop thread. */
 #ifndef GATEWAY_JOBS_PROCESS_H
 #define GATEWAY_JOBS_PROCESS_H
 

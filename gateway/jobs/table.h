@@ -1,5 +1,5 @@
-/* What the desk does: a job is one command of `concordat`, with the inputs that a caller may give.
- * Nothing of a request reaches a command line but through a row of table.c. */
+/* The allowlist of jobs: each is a `concordat` command and the inputs that a caller may supply.
+ * Request data reaches a command line only through a row of table.c. */
 #ifndef GATEWAY_JOBS_TABLE_H
 #define GATEWAY_JOBS_TABLE_H
 

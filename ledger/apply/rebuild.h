@@ -1,10 +1,10 @@
-/* A state made a second time, out of the blocks that it holds: so a node gives it another layout
- * (storage/kv.h). What comes out is the same entry by entry, and that is checked, not believed.
+/* Rebuilds a state by replaying its blocks, to migrate the storage format (storage/kv.h). The
+ * result is compared with the original entry by entry.
  *
- *   from   the state as it is, read only; it does not change meanwhile
- *   to     the second one: empty, or what an earlier call has left, whatever ended that
+ *   from   the current state; read-only and unchanged during the rebuild
+ *   to     the new state: empty, or left by an interrupted call
  *
- * No ledger is open on either. One thread; every other one may go on reading `from`. */
+ * No ledger may be open on either. Single-threaded; other threads may still read `from`. */
 #ifndef LEDGER_APPLY_REBUILD_H
 #define LEDGER_APPLY_REBUILD_H
 

@@ -1,12 +1,11 @@
-/* A proposed version of a contract, tried on a month that is over. The node judges again, in
- * memory, all that its own blocks say of that contract: events whose legal day lies in the month by
- * the new text, others by the versions that judged them. What each account would hold today, less
- * what it holds, is what the text would have changed.
+/* Backtests a proposed contract version on a past month. The contract's events are replayed in
+ * memory: those with a legal date in that month by the new version, the others by their original
+ * version. The result is each account's replayed balance minus its actual balance.
  *
- *   new --> step, step ... (no more) --> tell --> free
+ *   new --> step, step ... (until done) --> report --> free
  *
- * Blocks may be applied between two steps. Who looks at it sees no person: groups under
- * BACKTEST_GROUP_MIN accounts are not told. Loop only. */
+ * Blocks may be applied between steps. For privacy, groups of fewer than BACKTEST_GROUP_MIN
+ * accounts are not reported. Loop thread only. */
 #ifndef LEDGER_QUERY_BACKTEST_H
 #define LEDGER_QUERY_BACKTEST_H
 

@@ -1,4 +1,4 @@
-/* What is told of a trial: groups of accounts, never one alone. */
+/* Aggregates backtest results into groups, so that no single account is reported. */
 #include <stdlib.h>
 
 #include "base/require.h"

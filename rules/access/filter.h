@@ -1,6 +1,6 @@
-/* What somebody sees of a contract's data, by the rule of rules/access/rights.h: tables, families
- * and decisions that a party of theirs sees whole, and of the others what bears a party of
- * theirs. */
+/* Filters a contract's data by a reader's permissions (rules/access/rights.h). The reader gets the
+ * tables, account families and decisions that one of its parties may read in full, and of the rest
+ * whatever refers to one of its parties. */
 #ifndef RULES_ACCESS_FILTER_H
 #define RULES_ACCESS_FILTER_H
 

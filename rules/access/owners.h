@@ -1,4 +1,4 @@
-/* Which parties stored data bear: an account or a row. */
+/* Finds the parties that a stored account or row refers to. */
 #ifndef RULES_ACCESS_OWNERS_H
 #define RULES_ACCESS_OWNERS_H
 

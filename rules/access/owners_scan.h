@@ -1,6 +1,6 @@
-/* The parties that rows and effects bear, found in their canonical JSON in one pass and without
- * memory: each read with closed books asks for them. They are those that rules/access/filter.h asks
- * a reader about. Text that is not canonical gives some of them, or none. The arena is not used. */
+/* Finds the parties that rows and effects refer to, in one pass over their canonical JSON and
+ * without allocating, because every access-controlled read needs them. They are the parties that
+ * rules/access/filter.h checks. Non-canonical input yields a subset. The arena is not used. */
 #ifndef RULES_ACCESS_OWNERS_SCAN_H
 #define RULES_ACCESS_OWNERS_SCAN_H
 

@@ -1,11 +1,11 @@
-/* Who needs to know what of a contract, by its text alone:
+/* Read permissions, derived from the contract source alone:
  *
- *   a party that the text names      all rows and accounts that an event touches which it may sign
- *   everybody                        the rows and accounts that bear a party of theirs
+ *   a party named in the source   all rows and accounts read or written by events it may sign
+ *   every reader                  the rows and accounts that refer to one of its parties
  *
- * It may sign an event that is signed by it, or by anyone as `who` where the text says `who == it`.
- * To touch is to read or to write. Tables of other contracts (`uses`) give no sight. A table whose
- * rows bear no party is closed to everybody who is not named. */
+ * A party may sign an event that is signed by it, or by anyone as `who` where the source says `who
+ * == it`. Tables of other contracts (`uses`) grant no permission. A table whose rows refer to no
+ * party is readable only by named parties. */
 #ifndef RULES_ACCESS_RIGHTS_H
 #define RULES_ACCESS_RIGHTS_H
 

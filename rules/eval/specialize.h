@@ -1,6 +1,6 @@
-/* What types and scales say about a node is decided once, after the check, and not at each visit:
- * it is given its walk. That is its kind, or for a plain node a shorter one that looks at neither.
- * A node that is not marked gives the same value, steps and faults by the walk of its kind. */
+/* Selects each AST node's evaluation routine (its walk) once, after type checking: the generic one
+ * for its kind, or a fast path that inspects neither types nor scales. Both give the same value,
+ * step count and faults. */
 #ifndef RULES_EVAL_SPECIALIZE_H
 #define RULES_EVAL_SPECIALIZE_H
 

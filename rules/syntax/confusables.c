@@ -1,4 +1,4 @@
-/* A ledger records these words when it refuses a text: they are part of level 2. */
+/* These messages are frozen at feature level 2: the ledger records them for rejected contracts. */
 #include "rules/syntax/confusables.h"
 
 #include <assert.h>
@@ -9,31 +9,13 @@
 
 #define MENDS "; concordat rules fmt --write FILE mends it"
 #define QUOTES "a text stands in straight quotes: \"…\"" MENDS
-#define BLANK(text, name)                                                                          \
-    {                                                                                              \
-        text, STRAY_SIGN, " ", name, "this blank is " name MENDS                                   \
-    }
-#define DASH(text)                                                                                 \
-    {                                                                                              \
-        text, STRAY_SIGN, "-", "a dash", "this is a dash; a minus is -" MENDS                      \
-    }
-#define SIGN(text, write, what)                                                                    \
-    {                                                                                              \
-        text, STRAY_SIGN, write, text, what " is written " write MENDS                             \
-    }
-#define QUOTE(text, closers)                                                                       \
-    {                                                                                              \
-        text, STRAY_QUOTE, closers, "typographic quotes", QUOTES                                   \
-    }
+#define BLANK(text, name) {text, STRAY_SIGN, " ", name, "this blank is " name MENDS}
+#define DASH(text) {text, STRAY_SIGN, "-", "a dash", "this is a dash; a minus is -" MENDS}
+#define SIGN(text, write, what) {text, STRAY_SIGN, write, text, what " is written " write MENDS}
+#define QUOTE(text, closers) {text, STRAY_QUOTE, closers, "typographic quotes", QUOTES}
 #define HIDDEN(text, name)                                                                         \
-    {                                                                                              \
-        text, STRAY_HIDDEN, "", name,                                                              \
-            "a contract has no invisible characters; this is " name MENDS                          \
-    }
-#define TOLD(text, told)                                                                           \
-    {                                                                                              \
-        text, STRAY_TOLD, NULL, text, told                                                         \
-    }
+    {text, STRAY_HIDDEN, "", name, "a contract has no invisible characters; this is " name MENDS}
+#define TOLD(text, told) {text, STRAY_TOLD, NULL, text, told}
 
 /* clang-format off */
 static const struct stray STRAYS[] = {

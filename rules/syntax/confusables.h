@@ -1,5 +1,5 @@
-/* Characters that word processors and other systems put into a contract (section 15): what each is,
- * what stands for it in a contract, and the words of the compiler about it from level 2 on. */
+/* Confusable characters that word processors insert into contract source: their names, their
+ * replacements, and the compiler's diagnostics for them from feature level 2 on. */
 #ifndef RULES_SYNTAX_CONFUSABLES_H
 #define RULES_SYNTAX_CONFUSABLES_H
 

@@ -1,4 +1,4 @@
-/* A ledger records these words when it refuses a text: they are part of level 2. */
+/* These messages are frozen at feature level 2: the ledger records them for rejected contracts. */
 #include "rules/syntax/diagnostics.h"
 
 #include <stdio.h>

@@ -1,5 +1,5 @@
-/* From level 2 on a message names the word that is wrong, where the parser only knows what it
- * expected: `12 EURO` ends an argument too early, but the author has misspelt a unit. */
+/* From feature level 2 on, rewrites "expected X" errors to name the wrong token: to the parser `12
+ * EURO` ends an argument too early, but the author has misspelt a unit. */
 #ifndef RULES_SYNTAX_DIAGNOSTICS_H
 #define RULES_SYNTAX_DIAGNOSTICS_H
 

@@ -1,13 +1,12 @@
-/* What an expression stands for, whatever names it goes by, and what follows from conditions: the
- * logic under rules/tools/lint.c. It is sound and incomplete: "follows" is never said wrongly, but
- * may be missed. Nothing here takes part in a decision.
+/* Symbolic expressions and an implication prover for rules/tools/lint.c. The prover is sound but
+ * incomplete. It never affects the outcome of an event.
  *
  * Glossary
- *   claim     a value or a condition over arguments, unknowns and the state. Equal claims are one
- *             object, so a `let` and its formula are the same pointer
- *   unknown   a value of which only what is said is known: an argument, the item of a loop
- *   edition   a number that stands for the state of a table or family between two writes
- *   known     a list of claims that hold; it grows at its head, so a block ends by cutting it */
+ *   claim     a symbolic value or condition over arguments, unknowns and the state. Equal claims
+ *             are one object, so a `let` and its formula are the same pointer
+ *   unknown   a free variable: an argument, or the item of a loop
+ *   edition   the version of a table or account family between two writes
+ *   known     a stack of assumptions; leaving a block pops those that it added */
 #ifndef RULES_TOOLS_IMPLICATION_H
 #define RULES_TOOLS_IMPLICATION_H
 

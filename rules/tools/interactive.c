@@ -1,5 +1,5 @@
-/* What is typed is compiled as one more test at the end of the contract, so it means exactly what
- * it would mean there. Recursion follows types, whose depth the parser limits. */
+/* Input is compiled as an extra test appended to the contract, so it has the semantics of a test.
+ * Recursion follows types, whose depth the parser limits. */
 #include "rules/tools/interactive.h"
 
 #include <string.h>

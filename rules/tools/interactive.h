@@ -1,5 +1,5 @@
-/* A run (rules_run_line) driven by hand: steps typed as in a test become lines of an events file,
- * expressions are evaluated on its state, and its lines become steps of a test again. */
+/* Drives a run (rules_run_line) interactively: converts test steps to lines of an events file and
+ * back, and evaluates expressions on the run's state. */
 #ifndef RULES_TOOLS_INTERACTIVE_H
 #define RULES_TOOLS_INTERACTIVE_H
 

@@ -1,5 +1,5 @@
-/* An event is walked as the evaluator would, with claims in place of values
- * (rules/tools/implication.h). Recursion follows the tree, whose depth the parser limits. */
+/* Executes each event symbolically (rules/tools/implication.h). Recursion follows the AST, whose
+ * depth the parser limits. */
 #include "rules/tools/lint.h"
 
 #include <stdlib.h>

@@ -1,10 +1,9 @@
-/* Where an event can fail in earnest although it compiles and its examples pass. A pass of its own
- * over a checked program, for authors: no decision depends on it.
+/* Static analysis that finds where an event can fail at run time although it compiles and its
+ * examples pass. It is advisory: no outcome depends on it.
  *
- * A row is *guarded* if its presence follows from what came before in the same event: `has` or `in`
- * in a require, an `if`, `&&`, `||`, `?:`, `all` or `filter`; a write or an earlier read of it; the
- * scan that it came from. Definitions and `let` are looked through. What other events have left
- * behind is not known. */
+ * A row is *guarded* if earlier code in the same event implies that it exists: `has` or `in` in a
+ * require, an `if`, `&&`, `||`, `?:`, `all` or `filter`; a write or an earlier read of it; the scan
+ * that produced it. Definitions and `let` are expanded. Other events are not considered. */
 #ifndef RULES_TOOLS_LINT_H
 #define RULES_TOOLS_LINT_H
 

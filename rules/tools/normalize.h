@@ -1,6 +1,6 @@
-/* Undoes what editors do to a contract: the characters of rules/syntax/confusables.h become those
- * that they stand for. Lines stay where they are. In quotes and in notes only what a contract may
- * have nowhere is touched: line ends, tabs, invisible characters. */
+/* Replaces confusable characters (rules/syntax/confusables.h) in contract source, preserving line
+ * numbers. In strings and comments it changes only what is invalid everywhere: line endings, tabs
+ * and invisible characters. */
 #ifndef RULES_TOOLS_NORMALIZE_H
 #define RULES_TOOLS_NORMALIZE_H
 

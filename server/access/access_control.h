@@ -1,15 +1,14 @@
-/* Who sees what: the one place that decides about each answer with data in it.
+/* Read access control: the single place that authorizes every response with data.
  *
- *   open books     every client of the ledger sees all that a node tells
- *   closed books   a client sees what concerns a party that is registered under its institution, by
- *                  the newest text of the contract (rights.h); an officer sees everything at
- *                  the node of its own institution, which has it on its disk
- *   a session      with either: a person sees what concerns that one party, an auditor what the
- *                  institutions have granted it (sessions.h)
+ *   off (open books)    every client of the ledger may read all that a node serves
+ *   on (closed books)   a client may read what concerns its institution's parties, according to
+ *                       the latest contract version (rights.h); an officer may read everything
+ *                       at the own institution's node, which stores it anyway
+ *   with a session      in both modes, a person may read what concerns that one party, and an
+ *                       auditor what the institutions have granted (sessions.h)
  *
- * What is shown of a party is noted for it (access_log.h), unless the books are open to the caller.
- *
- * Names of contracts, positions, counts and times are no secret. Loop thread only. */
+ * Reads of a party's data are logged (access_log.h), unless access control is off for the caller.
+ * Contract names, positions, counts and times are not restricted. Loop thread only. */
 #ifndef SERVER_ACCESS_ACCESS_CONTROL_H
 #define SERVER_ACCESS_ACCESS_CONTROL_H
 

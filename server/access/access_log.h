@@ -1,10 +1,10 @@
-/* Who looked at whose data through this node, and Persons.Looks, which tells the person.
+/* This node's access log, and Persons.Looks, which returns a person's entries.
  *
- *   access_control.c shows data --> access_log_dedup.h: is it new?
- *       --> once a second, a thread --> access_log_store.h
+ *   access_control.c allows a read --> access_log_dedup.h: is it new?
+ *       --> once a second, on a worker thread --> access_log_store.h
  *
- * No read waits for its note: a crash loses those of the last second, and what a disk does not
- * take is told as lost. From level 2 of the ledger on. Loop thread only. */
+ * Reads do not wait for the log: a crash loses the last second, and entries that cannot be written
+ * are reported as lost. Active from feature level 2 on. Loop thread only. */
 #ifndef SERVER_ACCESS_ACCESS_LOG_H
 #define SERVER_ACCESS_ACCESS_LOG_H
 

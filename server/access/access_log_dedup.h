@@ -1,8 +1,7 @@
-/* Which looks are new. A *trail* is what one reader was shown of one kind and contract within the
- * hour; each party in it is noted once. A trail with more than LOOKS_TRAIL_PARTIES_MAX parties ends
- * in one note about everybody, so that a billing run costs little memory and disk.
- *
- * What is forgotten here is noted again, never left out. One thread. */
+/* Deduplicates access log entries. A *trail* covers one reader, kind and contract within the hour,
+ * and logs each party once. Past LOOKS_TRAIL_PARTIES_MAX parties it ends with one entry for all
+ * parties, which bounds the cost of a billing run. Eviction can duplicate an entry but never omits
+ * one. Single-threaded. */
 #ifndef SERVER_ACCESS_ACCESS_LOG_DEDUP_H
 #define SERVER_ACCESS_ACCESS_LOG_DEDUP_H
 

@@ -1,12 +1,12 @@
-/* Notes of who looked at whose data, on disk: files in data/looks that only grow, and go whole.
+/* The access log on disk: append-only files in data/looks, which expire as a whole.
  *
- *   name   20 decimal digits: Unix time in ns of its first note
- *   file   "concordat/looks/v1\n", notes
- *   note   u16 size | u32 CRC-32C of the next size bytes | u64 time | party | reader | kind |
- *          contract; each text is a u8 size and its bytes; an empty party is everybody
+ *   name    20 decimal digits: Unix time in ns of the first entry
+ *   file    "concordat/looks/v1\n", entries
+ *   entry   u16 size | u32 CRC-32C of the next size bytes | u64 time | party | reader | kind |
+ *           contract; each string is a u8 size and its bytes; an empty party means all
  *
- * A new file begins at each start, after a failed write, after a day, and at LOOKS_FILE_BYTES:
- * nothing is ever written behind a torn note. One thread at a time, which waits for the disk. */
+ * The file is rotated at startup, after a failed write, after a day and at LOOKS_FILE_BYTES, so
+ * nothing follows a torn entry. Blocking I/O; one thread at a time. */
 #ifndef SERVER_ACCESS_ACCESS_LOG_STORE_H
 #define SERVER_ACCESS_ACCESS_LOG_STORE_H
 

@@ -1,7 +1,7 @@
-/* Challenges and sessions as texts that a node hands out and knows again, so that it remembers
- * none. The key is made anew at each start: no other node takes them, and no later start.
+/* Stateless challenge and session tokens. The key is generated at startup, so a token is valid only
+ * at the issuing node and until it restarts.
  *
- *   base64 of: u8 kind | u64 time | u32 key | party | 32 HMAC-SHA-256 of all before it
+ *   base64 of: u8 kind | u64 time | u32 key | party | 32 HMAC-SHA-256 of the preceding bytes
  *
  * Pure; any thread. */
 #ifndef SERVER_ACCESS_SESSION_TOKEN_H

@@ -1,12 +1,12 @@
-/* A node's state gets the newest layout once the ledger's level allows it: then no release that
- * does not know the layout takes part any more, and a step back was possible until then.
+/* Migrates the state to the latest storage format once the feature level excludes releases that
+ * cannot read it. Until then a downgrade remains possible.
  *
- *   level raised > room? > another process makes the state again, from its own blocks, at low
- *   priority > compared entry by entry > (a leader hands over) > driver, log and state are closed,
- *   the state exchanged, all opened again, as after a crash: for as long as opening takes
+ *   level raised > check disk space > a low-priority process rebuilds the state from its blocks
+ *   > compare entry by entry > (transfer leadership) > close driver, log and state > swap the
+ *   state > reopen, as after a crash
  *
- * The node serves all the while. A process of its own, because a second ledger must not be able to
- * stop this one: it may be killed, or find no memory, and the next one goes on where it was. */
+ * The node keeps serving except while it reopens. The rebuild is a separate process so that it
+ * cannot crash the node; if it is killed or runs out of memory, the next one resumes. */
 #ifndef SERVER_CHECKPOINT_MIGRATION_H
 #define SERVER_CHECKPOINT_MIGRATION_H
 

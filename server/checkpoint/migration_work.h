@@ -1,13 +1,12 @@
-/* The state of a node gets another layout (storage/kv.h): it is made a second time from its own
- * blocks, beside the first, compared with it, and takes its place. Paths in, directories out; no
- * node, no loop.
+/* The file operations of a storage format migration (storage/kv.h): rebuild, compare, swap. They
+ * need neither a node nor a loop.
  *
- *   data/state.making/   the second one. Killed at any moment, the next run goes on with it
- *   data/state.made/     complete and compared: of the block at which the state had last been
- *                        flushed. The log has what came after it, as after a crash
- *   data/state.before/   the first one, for the moment of the switch
+ *   data/state.making/   the new state; an interrupted rebuild resumes from it
+ *   data/state.made/     complete and verified, as of the state's last flush. The log holds
+ *                        later entries, as after a crash
+ *   data/state.before/   the old state, during the swap
  *
- * Making needs no lock on data/state: a node may run on it meanwhile. */
+ * The rebuild takes no lock on data/state, so a node may keep running on it. */
 #ifndef SERVER_CHECKPOINT_MIGRATION_WORK_H
 #define SERVER_CHECKPOINT_MIGRATION_WORK_H
 

@@ -1,4 +1,4 @@
-/* Descriptors of this process: what keeps the ledger alive has its own, clients share the rest. */
+/* The file descriptor budget: a reserve for the node's own work, and the rest for clients. */
 #ifndef SERVER_CONFIG_FD_LIMIT_H
 #define SERVER_CONFIG_FD_LIMIT_H
 

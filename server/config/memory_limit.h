@@ -1,5 +1,5 @@
-/* How much memory this process may take: what node.yaml says, else what its container or service
- * allows, at most MEMORY_MIB. Caches and buffers are cut to fit it. */
+/* The memory budget: the value in node.yaml, or else the container's or service's limit, capped at
+ * MEMORY_MIB. Caches and buffers are sized to fit. */
 #ifndef SERVER_CONFIG_MEMORY_LIMIT_H
 #define SERVER_CONFIG_MEMORY_LIMIT_H
 

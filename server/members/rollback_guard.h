@@ -1,20 +1,20 @@
-/* Whether a data directory went back in time, or is there twice. A copy that is put back has
- * forgotten votes and what it acknowledged, as an empty disk has (identity.h), and still shows the
- * disk id that the others know. So every start of a data directory is counted, durably and before
- * anything is sent, and each process has a random number, its run. The directory keeps the runs
- * of its last starts, and tells them first on each link; every node keeps the newest start that
- * it heard of each other one, for ever.
+/* Detects a data directory that was rolled back or cloned. Like an empty disk (identity.h), a
+ * restored copy has lost votes and acknowledged entries, yet it has the disk id that peers know.
  *
- *   the original   1 a   2 b   3 c   4 d         who knows 3 c takes 4 d, which descends from it,
- *   the copy       1 a   2 b   3 x   4 y         and neither 3 x nor 4 y
+ * Each start is therefore counted durably before anything is sent, and each process has a random
+ * run id. A node sends its recent run ids first on each link, and permanently stores the latest
+ * start of each peer.
+ *
+ *   the original   1 a   2 b   3 c   4 d         a peer that knows 3 c accepts its successor 4 d,
+ *   the copy       1 a   2 b   3 x   4 y         but neither 3 x nor 4 y
  *
  *   data/starts   u8 version 1 | u64 starts | u32 runs | runs x 16 run, newest first
  *                 | u32 count | count x { u64 node, u64 starts, 16 run, 16 run of a copy, or 0 },
- *                 ascending | u32 CRC-32C of all that
+ *                 ascending | u32 CRC-32C of the preceding bytes
  *
- * The copy that was heard last is kept, too: however often it starts again, it stays one. Who has
- * heard of neither for RUNS_KEPT starts takes the word of the one that comes. The file is this
- * node's own, like data/identity. Loop thread. */
+ * The last detected copy is stored too, so restarting it does not clear it. A peer that has seen
+ * neither for RUNS_KEPT starts trusts the one that connects. The file is local to this node, like
+ * data/identity. Loop thread only. */
 #ifndef SERVER_MEMBERS_ROLLBACK_GUARD_H
 #define SERVER_MEMBERS_ROLLBACK_GUARD_H
 

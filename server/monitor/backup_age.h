@@ -1,6 +1,5 @@
-/* How old the last backup is that was proved, as its directory says (`backups:`). That may be on
- * another machine's disk, which can hang: a thread of the pool for names reads it, and one only.
- * Loop thread. */
+/* Monitors the age of the latest verified backup in the `backups:` directory. A network mount can
+ * hang, so it is read by at most one thread of the resolver pool. Loop thread only. */
 #ifndef SERVER_MONITOR_BACKUP_AGE_H
 #define SERVER_MONITOR_BACKUP_AGE_H
 

@@ -1,10 +1,10 @@
-/* The nodes' wall clocks, as each tells its own with its alarms: which of them is wrong?
+/* Detects clock skew from the wall clock times that nodes send with their alarms.
  *
- *   one far from the median, most others near it --> that one is wrong, and is named
- *   too few agree to tell (two clocks, two times)  --> they differ; people have to look
+ *   one far from the median, most others near it --> the alarm names that node
+ *   too few agree (two clocks, two times)        --> the alarm says only that they differ
  *
- * That is for alarms alone. A leader's stamps are bounded by consensus_median_clock, which also
- * knows the clocks of older builds. */
+ * Used for alarms only. A leader's timestamps are bounded by consensus_median_clock, which also
+ * covers nodes of older releases. */
 #ifndef SERVER_MONITOR_CLOCK_SKEW_H
 #define SERVER_MONITOR_CLOCK_SKEW_H
 

@@ -1,4 +1,4 @@
-/* Prometheus' text format 0.0.4: families of samples, each with its help. Pure. */
+/* Writes the Prometheus text exposition format 0.0.4. Pure. */
 #ifndef SERVER_MONITOR_PROMETHEUS_H
 #define SERVER_MONITOR_PROMETHEUS_H
 

@@ -1,7 +1,7 @@
-/* Words to the service manager that started this process: lines in a datagram to the socket that
- * NOTIFY_SOCKET names (sd_notify(3)). Without one, nothing here does anything. Written here rather
- * than linked: it is one sendto, and libsystemd would bring a cipher library and three compressors
- * into a process that holds keys. */
+/* The sd_notify(3) protocol: datagrams to NOTIFY_SOCKET, or a no-op if that is unset.
+ *
+ * Implemented here because it is one sendto, whereas libsystemd would load a cipher library and
+ * three compressors into a process that holds keys. */
 #ifndef SERVER_MONITOR_SYSTEMD_H
 #define SERVER_MONITOR_SYSTEMD_H
 

@@ -1,9 +1,9 @@
-/* Requests that this node handed to a leader and gave up, while the frame may still be on its way:
- * a link that is held up delivers it later, perhaps to a node that leads again. Until that cannot
- * be any more, nobody may hear that such a request is not on its way (outcome.h).
+/* Requests that were forwarded to a leader and then abandoned, with unknown outcome. A stalled link
+ * may still deliver one, perhaps to a re-elected leader. Until that is impossible, the request must
+ * not be reported as absent (outcome.h).
  *
- *   given up > (the other node answers it, or this one has a new link to it, or PEER_SILENCE_NS
- *               passes, after which the other one has closed the old link) > forgotten
+ *   abandoned > (the peer answers, or the link is replaced, or PEER_SILENCE_NS passes, after
+ *                which the peer has closed the old link) > removed
  *
  * Loop thread only. */
 #ifndef SERVER_REQUEST_ABANDONED_H

@@ -1,10 +1,9 @@
-/* Refusals that another state may not bear out. A node that is behind, or that has just begun to
- * lead, does not know a key that was registered after its last block, and would call a request
- * refused for ever that is recorded: whoever believed it would ask anew, and pay twice.
- * Such a refusal is told once this state holds all that was committed when the request came:
+/* Defers refusals that may result from stale state. A lagging node or a new leader may not know a
+ * recently registered key and would permanently refuse a request that is already recorded; the
+ * client would then submit a new one and pay twice. Such a refusal is sent only once the state
+ * includes everything committed before the request arrived:
  *
- *   refused > held > this node is level with the ledger (reads.h) > judged again > told
- */
+ *   refused > held > this node has caught up (reads.h) > validated again > to */
 #ifndef SERVER_REQUEST_DEFERRED_REFUSALS_H
 #define SERVER_REQUEST_DEFERRED_REFUSALS_H
 

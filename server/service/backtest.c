@@ -1,5 +1,5 @@
-/* Proposals.Trial: a proposed contract, tried on a month that is over. It is computed event by
- * event, in turns with other long reads, one trial at a time. */
+/* Proposals.Trial: backtests a proposed contract on a past month. One backtest runs at a time,
+ * event by event, interleaved with other long reads. */
 #include "ledger/query/backtest.h"
 #include "ledger/governance/proposals.h"
 #include "rules/rules.h"

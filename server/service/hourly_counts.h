@@ -1,5 +1,5 @@
-/* The last day for Operator.Status: records by the hour, counted in the ledger itself, so that a
- * node also knows the hours in which it was away. Loop thread only. */
+/* Records per hour over the last day, for Operator.Status. They are counted from the ledger, so
+ * they include hours in which this node was down. Loop thread only. */
 #ifndef SERVER_SERVICE_HOURLY_COUNTS_H
 #define SERVER_SERVICE_HOURLY_COUNTS_H
 

@@ -1,9 +1,9 @@
-/* Long reads (statements, rows, watches, proofs, blocks, dry runs) share one lane of the loop: one
- * piece a turn, and while somebody writes the lane rests between pieces for longer than they took.
- * So readers, however many, cannot hold up writers; without writers they have the loop.
+/* Schedules long reads (statements, rows, watches, proofs, blocks, dry runs), one time slice per
+ * loop iteration. While there are writes, the pause after a slice is longer than the slice, so
+ * readers cannot starve writers. Without writes there is no pause.
  *
- *   task --> lane_enter: false --> posted again when its turn has come
- *                        true  --> works until lane_over --> lane_leave */
+ *   task --> lane_enter: false --> posted again at its turn
+ *                        true  --> runs until lane_over --> lane_leave */
 #ifndef SERVER_SERVICE_READ_SCHEDULER_H
 #define SERVER_SERVICE_READ_SCHEDULER_H
 
