@@ -14,7 +14,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "cli/common/show.h"
+#include "clients/core/json_bytes.h"
 #include "storage/dir.h"
 #include "storage/proved.h"
 #include "storage/smallfile.h"

@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/progress.h"
+#include "cli/common/profile_options.h"
 #include "clients/core/state_cache.h"
 #include "crypto/random.h"
 #include "formats/meter/decimal.h"

@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "base/limits.h"
 #include "base/mem.h"
+#include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/recovery/archive.h"
 #include "crypto/keyfile.h"

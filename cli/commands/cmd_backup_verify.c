@@ -9,6 +9,7 @@
 #include "backup/backup_copy.h"
 #include "base/clock.h"
 #include "base/hex.h"
+#include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/recovery/replaying.h"
 #include "ledger/state/stored.h"

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "cli/common/meter_options.h"
+#include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/import/import.h"
 #include "rules/model/civil.h"

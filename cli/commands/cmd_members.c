@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
 #include "cli/import/member_list.h"

@@ -7,45 +7,11 @@
 
 #include "base/hex.h"
 #include "base/mem.h"
+#include "cli/common/session.h"
 #include "cli/common/show.h"
 #include "clients/core/node_table.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
-
-static bool is_called(const struct node_entry_shown *n, const char *text)
-{
-    const char *slash = strchr(text, '/');
-    bool institution =
-        slash == NULL || bytes_equal(n->institution, bytes_of(text, (size_t)(slash - text)));
-    return institution && bytes_equal(n->name, bytes_text(slash == NULL ? text : slash + 1));
-}
-
-err node_table_resolve(struct session *s, const char *text, uint64_t *ret)
-{
-    struct nodes_reply *r = NULL;
-    uint64_t found = 0;
-    if (text[0] != '\0' && text[strspn(text, "0123456789")] == '\0' && strlen(text) < 19) {
-        *ret = strtoull(text, NULL, 10);
-        return err_ok();
-    }
-    TRY(node_table_ask(s, false, &r));
-    for (size_t i = 0; i < r->node_count; i++) {
-        if (r->nodes[i].wish == NODE_WISH_REMOVED || !is_called(&r->nodes[i], text)) {
-            continue;
-        }
-        if (found != 0) {
-            return err_fail(&s->why, ERR_INVALID, "several nodes are called %s: say INSTITUTION/%s",
-                            text, text);
-        }
-        found = r->nodes[i].id;
-    }
-    if (found == 0) {
-        return err_fail(&s->why, ERR_NOT_FOUND, "no node is called %s; see `concordat node list`",
-                        text);
-    }
-    *ret = found;
-    return err_ok();
-}
 
 static const char *wish_name(enum node_wish wish)
 {
@@ -109,17 +75,6 @@ static json_t *row_json(const struct node_entry_shown *n)
     json_object_set_new(j, "head_key", show_hex(n->head_key));
     json_object_set_new(j, "next_head_key", show_hex(n->next_head_key));
     return j;
-}
-
-json_t *show_pending(const struct pending_change *list, size_t count)
-{
-    json_t *all = json_array();
-    for (size_t i = 0; i < count; i++) {
-        json_array_append_new(all,
-                              json_pack("{s:I,s:o,s:o}", "node", (json_int_t)list[i].node, "what",
-                                        show_text(list[i].what), "why", show_text(list[i].why)));
-    }
-    return all;
 }
 
 static void print_json(const struct nodes_reply *r)

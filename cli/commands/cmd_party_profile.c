@@ -7,6 +7,7 @@
 
 #include "base/name.h"
 #include "base/require.h"
+#include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "clients/core/profile.h"
 #include "crypto/keyfile.h"

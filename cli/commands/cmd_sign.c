@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "clients/core/request.h"
 #include "crypto/keyfile.h"

@@ -8,6 +8,7 @@
 #include "base/hex.h"
 #include "base/limits.h"
 #include "cli/commands/status.h"
+#include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "clients/core/client.h"
 

@@ -6,6 +6,7 @@
 
 #include "base/hex.h"
 #include "cli/common/events.h"
+#include "cli/common/profile_options.h"
 #include "cli/common/proofs.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"

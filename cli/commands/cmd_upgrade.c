@@ -9,6 +9,7 @@
 
 #include "base/version.h"
 #include "cli/commands/status.h"
+#include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
 #include "ledger/state/level.h"

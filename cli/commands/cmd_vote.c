@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/governance/backtest.h"
 #include "cli/governance/govern.h"

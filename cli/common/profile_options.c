@@ -1,4 +1,5 @@
-/* Loads the profile and keys that the options name, with passphrases from a file or a terminal. */
+#include "cli/common/profile_options.h"
+
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -5,8 +5,10 @@
 #include "base/limits.h"
 #include "cli/commands/commands.h"
 #include "cli/common/pipeline.h"
+#include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "clients/core/addresses.h"
+#include "clients/core/request.h"
 
 enum { DEADLINE_S_MAX = 86400, IMPORT_DEADLINE_S = 600 };
 
@@ -58,6 +60,11 @@ int session_close(struct session *s, int code)
 int session_fail(struct session *s, err e)
 {
     return session_close(s, complain_err(e, &s->why));
+}
+
+int request_code(const struct submit_reply *r)
+{
+    return request_accepted(r) ? EXIT_DONE : EXIT_REFUSED;
 }
 
 void session_note_sifted(const char *missing)

@@ -12,17 +12,6 @@
 #include "base/mem.h"
 #include "base/utf8.h"
 
-void show_time(uint64_t unix_ns, char ret[SHOW_TIME_SIZE])
-{
-    time_t seconds = (time_t)(unix_ns / NS_PER_S);
-    struct tm tm;
-    char day[24] = "?";
-    if (gmtime_r(&seconds, &tm) != NULL) {
-        strftime(day, sizeof day, "%Y-%m-%dT%H:%M:%S", &tm);
-    }
-    snprintf(ret, SHOW_TIME_SIZE, "%s.%03uZ", day, (unsigned)(unix_ns % NS_PER_S / NS_PER_MS));
-}
-
 json_t *show_time_json(uint64_t unix_ns)
 {
     char text[SHOW_TIME_SIZE];
@@ -244,4 +233,15 @@ void show_plain_output(void)
         stdout = f;
         done = true;
     }
+}
+
+json_t *show_pending(const struct pending_change *list, size_t count)
+{
+    json_t *all = json_array();
+    for (size_t i = 0; i < count; i++) {
+        json_array_append_new(all,
+                              json_pack("{s:I,s:o,s:o}", "node", (json_int_t)list[i].node, "what",
+                                        show_text(list[i].what), "why", show_text(list[i].why)));
+    }
+    return all;
 }

@@ -5,18 +5,9 @@
 #include <jansson.h>
 
 #include "base/bytes.h"
+#include "clients/core/json_bytes.h"
 #include "proto/service.h"
 
-enum { SHOW_TIME_SIZE = 40 };
-
-/* A new JSON text; bytes that are no UTF-8 become "". */
-json_t *show_text(struct bytes text);
-
-/* A new JSON text in hex. */
-json_t *show_hex(struct bytes bytes);
-
-/* "2026-07-01T10:00:00.123Z". */
-void show_time(uint64_t unix_ns, char ret[SHOW_TIME_SIZE]);
 json_t *show_time_json(uint64_t unix_ns);
 
 /* {"height":..,"time":..,"size":..,"digest":..}. */

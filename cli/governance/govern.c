@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"

@@ -408,7 +408,7 @@ static err ask_outcome(struct import *im, const char *party, uint32_t count, boo
     }
     TRY(e);
     TRY(submit_reply_decode(answer, &s->arena, &r, &s->why));
-    *ret_accepted = request_code(r) == EXIT_DONE;
+    *ret_accepted = request_accepted(r);
     return err_ok();
 }
 

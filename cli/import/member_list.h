@@ -10,6 +10,7 @@
 
 #include <jansson.h>
 
+#include "cli/common/law.h"
 #include "clients/core/state_cache.h"
 #include "proto/envelope.h"
 #include "rules/host/intake.h"

@@ -5,8 +5,8 @@
 #ifndef CLIENTS_C_CONNECTION_H
 #define CLIENTS_C_CONNECTION_H
 
-#include "cli/common/session.h"
 #include "clients/c/signer.h"
+#include "clients/core/session_ask.h"
 
 /* What has happened since the last answer. */
 struct setbacks {

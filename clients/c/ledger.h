@@ -2,8 +2,8 @@
 #ifndef CLIENTS_C_LEDGER_H
 #define CLIENTS_C_LEDGER_H
 
-#include "cli/common/law.h"
 #include "clients/c/connection.h"
+#include "clients/core/contract_fetch.h"
 #include "rules/model/civil.h"
 
 struct known_contract {

@@ -34,7 +34,7 @@ static struct concordat_done *done_new(const struct submit_reply *r)
         (struct concordat_done){.height = r->height,
                                 .time_ns = r->time_ns,
                                 .position = r->outcomes[0].position,
-                                .accepted = request_code(r) == EXIT_DONE,
+                                .accepted = request_accepted(r),
                                 .duplicate = r->duplicate,
                                 .outcome_count = r->outcome_count,
                                 .outcomes = list,

@@ -7,10 +7,10 @@
 #include <jansson.h>
 
 #include "base/hex.h"
-#include "cli/common/session.h"
-#include "cli/common/show.h"
 #include "clients/core/client.h"
+#include "clients/core/json_bytes.h"
 #include "clients/core/node_table.h"
+#include "clients/core/session_ask.h"
 #include "crypto/keyfile.h"
 
 enum { PATH_BYTES_MAX = 4096 };

@@ -7,7 +7,7 @@
 #include <jansson.h>
 
 #include "base/hex.h"
-#include "cli/common/show.h"
+#include "clients/core/json_bytes.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"

@@ -1,11 +1,10 @@
-/* The part of law.h that needs no command line: versions of a contract from the ledger, and events
- * typed by them. */
+#include "clients/core/contract_fetch.h"
+
 #include <string.h>
 
 #include "base/limits.h"
 #include "base/require.h"
 #include "base/utf8.h"
-#include "cli/common/law.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "proto/service.h"

@@ -4,8 +4,8 @@
 #ifndef CLIENTS_CORE_COSIGNERS_H
 #define CLIENTS_CORE_COSIGNERS_H
 
-#include "cli/common/session.h"
 #include "clients/core/request.h"
+#include "clients/core/session_ask.h"
 
 /* Names in the body everybody who signs and everybody without whom none of its events is accepted
  * (if it is atomic: whom any of them needs);

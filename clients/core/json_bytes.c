@@ -1,9 +1,12 @@
-/* Bytes as JSON, also for files that clients write. */
-#include <stdlib.h>
+#include "clients/core/json_bytes.h"
 
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "base/clock.h"
 #include "base/hex.h"
 #include "base/mem.h"
-#include "cli/common/show.h"
 
 json_t *show_text(struct bytes text)
 {
@@ -19,4 +22,15 @@ json_t *show_hex(struct bytes bytes)
     json_t *value = json_string(text);
     free(text);
     return value;
+}
+
+void show_time(uint64_t unix_ns, char ret[SHOW_TIME_SIZE])
+{
+    time_t seconds = (time_t)(unix_ns / NS_PER_S);
+    struct tm tm;
+    char day[24] = "?";
+    if (gmtime_r(&seconds, &tm) != NULL) {
+        strftime(day, sizeof day, "%Y-%m-%dT%H:%M:%S", &tm);
+    }
+    snprintf(ret, SHOW_TIME_SIZE, "%s.%03uZ", day, (unsigned)(unix_ns % NS_PER_S / NS_PER_MS));
 }

@@ -4,8 +4,8 @@ client_lib = static_library(
   'client',
   files(
     'addresses.c', 'authorities.c', 'client.c', 'client_ask.c', 'contract_fetch.c', 'cosigners.c',
-    'home_node.c', 'json_bytes.c', 'login.c', 'profile.c', 'request.c', 'session_ask.c',
-    'state_cache.c', 'trust.c', 'trust_refresh.c',
+    'home_node.c', 'json_bytes.c', 'login.c', 'node_table.c', 'profile.c', 'request.c',
+    'session_ask.c', 'state_cache.c', 'trust.c', 'trust_refresh.c',
   ),
   include_directories: root_inc,
   dependencies: client_deps,

@@ -2,7 +2,7 @@
 #ifndef CLI_NODE_TABLE_H
 #define CLI_NODE_TABLE_H
 
-#include "cli/common/session.h"
+#include "clients/core/session_ask.h"
 #include "proto/service.h"
 
 /* Asks a node for its table, with the removed nodes if `ever`; *ret lives in the session's

@@ -14,7 +14,7 @@
 #define CLI_PROFILE_H
 
 #include "base/arena.h"
-#include "cli/common/command.h"
+#include "base/err.h"
 
 enum { PROFILE_NODES_MAX = 16, PROFILE_CAS_MAX = 32, PROFILE_KEYS_MAX = 256 };
 
@@ -61,11 +61,7 @@ struct profile {
     size_t key_count;
 };
 
-/* Reads the profile that the command line, the environment or the home folder names. On failure
- * *ret is empty; reterr says file, line and remedy. IO, NOT_FOUND, INVALID, LIMIT. */
-err profile_load(const struct given *g, struct profile *ret, struct errtext *reterr) ERR_MUST_USE;
-
-/* The same of one file, whose name is copied. NOT_FOUND: it cannot be read; CORRUPT: no JSON;
+/* Reads one profile, whose name is copied. NOT_FOUND: it cannot be read; CORRUPT: no JSON;
  * INVALID, LIMIT. */
 err profile_read(const char *path, const struct profile_host *host, struct profile *ret,
                  struct errtext *reterr) ERR_MUST_USE;

@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "cli/common/command.h"
 #include "crypto/sha256.h"
 
 void signers_done(struct signers *s)
@@ -116,12 +115,12 @@ bool request_fill_add(struct request_fill *fill, const struct event *event,
     return true;
 }
 
-int request_code(const struct submit_reply *r)
+bool request_accepted(const struct submit_reply *r)
 {
     for (size_t i = 0; i < r->outcome_count; i++) {
         if (r->outcomes[i].end != END_ACCEPTED) {
-            return EXIT_REFUSED;
+            return false;
         }
     }
-    return EXIT_DONE;
+    return true;
 }

@@ -21,14 +21,6 @@ struct signers {
     size_t count;
 };
 
-/* Adds a party by its key file. LIMIT, and what reading the key may say. */
-err signers_add(struct signers *s, const char *party, const char *path,
-                struct errtext *reterr) ERR_MUST_USE;
-
-/* The same, by the profile. INVALID: the profile has no key of that party. */
-err signers_add_party(struct signers *s, const struct profile *p, const char *party,
-                      struct errtext *reterr) ERR_MUST_USE;
-
 /* Wipes the keys; accepts an all-zero struct. */
 void signers_done(struct signers *s);
 
@@ -61,7 +53,7 @@ struct request_fill {
 bool request_fill_add(struct request_fill *fill, const struct event *event,
                       const struct rules_bound *bound);
 
-/* Exit code of an answer: 1 when any event was not accepted. */
-int request_code(const struct submit_reply *r);
+/* Whether every event of the request was accepted. */
+bool request_accepted(const struct submit_reply *r);
 
 #endif

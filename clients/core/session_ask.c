@@ -1,6 +1,6 @@
-/* The calls of a session that is open, be it the command's or the library's. */
-#include "cli/common/session.h"
-#include "clients/core/node_table.h"
+#include "clients/core/session_ask.h"
+
+#include "proto/service.h"
 
 err session_ask(struct session *s, const char *path, struct bytes *ret)
 {
@@ -32,13 +32,4 @@ err session_level(struct session *s, uint32_t *ret)
     TRY(status_reply_decode(answer, &s->arena, &r, &s->why));
     *ret = r->level == 0 ? 1 : r->level; /* the first release names none */
     return err_ok();
-}
-
-err node_table_ask(struct session *s, bool ever, struct nodes_reply **ret)
-{
-    struct bytes answer;
-    struct nodes_request q = {.ever = ever};
-    nodes_request_encode(&q, &s->request);
-    TRY(session_ask(s, METHOD_NODES, &answer));
-    return nodes_reply_decode(answer, &s->arena, ret, &s->why);
 }

@@ -5,7 +5,7 @@
 #ifndef CLIENTS_CORE_STATE_CACHE_H
 #define CLIENTS_CORE_STATE_CACHE_H
 
-#include "cli/common/law.h"
+#include "clients/core/contract_fetch.h"
 #include "rules/rules.h"
 
 enum { MIRROR_PAGES = 48 };

@@ -1,6 +1,6 @@
 foreach path : [
-  'profile', 'request',
   'billing/people',
+  'commands/command_table',
   'common/pipeline', 'common/query_options',
   'governance/proposal_diff',
 ]

@@ -7,7 +7,6 @@
 #include <cmocka.h>
 
 #include "base/arena.h"
-#include "cli/common/command.h"
 #include "clients/core/request.h"
 #include "crypto/sign.h"
 
@@ -180,9 +179,9 @@ static void one_event_not_accepted_is_a_refusal(void **state)
     (void)state;
     struct event_outcome outcomes[2] = {{.end = END_ACCEPTED}, {.end = END_ACCEPTED}};
     struct submit_reply r = {.outcomes = outcomes, .outcome_count = 2};
-    assert_int_equal(request_code(&r), EXIT_DONE);
+    assert_true(request_accepted(&r));
     outcomes[1].end = END_FAULT;
-    assert_int_equal(request_code(&r), EXIT_REFUSED);
+    assert_false(request_accepted(&r));
 }
 
 int main(void)

@@ -1,0 +1,22 @@
+/* Loads the profile and keys that the options name, with passphrases from a file or a terminal. */
+#ifndef CLI_COMMON_PROFILE_OPTIONS_H
+#define CLI_COMMON_PROFILE_OPTIONS_H
+
+#include "cli/common/command.h"
+#include "clients/core/profile.h"
+
+struct signers;
+
+/* Reads the profile that the command line, the environment or the home folder names. On failure
+ * *ret is empty; reterr says file, line and remedy. IO, NOT_FOUND, INVALID, LIMIT. */
+err profile_load(const struct given *g, struct profile *ret, struct errtext *reterr) ERR_MUST_USE;
+
+/* Adds a party by its key file. LIMIT, and what reading the key may say. */
+err signers_add(struct signers *s, const char *party, const char *path,
+                struct errtext *reterr) ERR_MUST_USE;
+
+/* The same, by the profile. INVALID: the profile has no key of that party. */
+err signers_add_party(struct signers *s, const struct profile *p, const char *party,
+                      struct errtext *reterr) ERR_MUST_USE;
+
+#endif

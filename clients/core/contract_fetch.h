@@ -1,0 +1,64 @@
+/* Fetches and compiles the versions of a contract, and type-checks events against them. */
+#ifndef CLIENTS_CORE_CONTRACT_FETCH_H
+#define CLIENTS_CORE_CONTRACT_FETCH_H
+
+#include "clients/core/session_ask.h"
+#include "rules/rules.h"
+
+enum { LAW_VERSIONS_MAX = 64 };
+
+struct law {
+    struct session *session;
+    const char *name;
+    struct rules_program *programs[LAW_VERSIONS_MAX];    /* owned; newest first */
+    struct rules_registry *registries[LAW_VERSIONS_MAX]; /* owned: what each is compiled with */
+    size_t count;
+    bool whole; /* the ledger has no older version */
+};
+
+/* Reads a registry of measures, or the default one if path is NULL. The caller frees it. */
+err law_registry_read(const char *path, struct rules_registry **ret,
+                      struct errtext *reterr) ERR_MUST_USE;
+
+/* The caller's program of a text that was deployed, at the first level that takes it or at a later
+ * one; NULL: none takes it. */
+struct rules_program *law_compile_deployed(struct bytes text, const struct rules_registry *registry,
+                                           struct rules_diag *reterr);
+
+/* Fetches and compiles the latest version. DENIED: no such contract; TIMEOUT; INVALID. On failure
+ * nothing is owned. */
+err law_load(struct session *s, const char *contract, struct law *ret) ERR_MUST_USE;
+
+/* The same from that version (0: the latest) on, as if there were no later one. */
+err law_load_version(struct session *s, const char *contract, uint64_t version,
+                     struct law *ret) ERR_MUST_USE;
+
+/* Accepts an all-zero struct. */
+void law_done(struct law *law);
+
+/* The version in force on a day, which the law owns; before any was, the oldest. Fetches older
+ * versions if it must. */
+err law_in_force(struct law *law, int32_t day, const struct rules_program **ret) ERR_MUST_USE;
+
+/* One event in its typed form. */
+struct law_event {
+    struct bytes action, json; /* as given */
+    bool has_legal;            /* set: the legal date was given, or may not be the ledger's day */
+    int32_t legal;
+    bool dated_by_row;        /* set: its legal date cannot be found without the state */
+    struct bytes args;        /* an Args message, in the arena */
+    struct rules_bound bound; /* what the event may cost */
+    const struct rules_event_facts *facts;
+    const struct rules_program *program; /* that has typed it, or has refused to */
+};
+
+/* Types e->args from e->json by the version in force on its legal date, which is computed when
+ * e->has_legal is not set. Fetches older versions if it must. INVALID with the path. */
+err law_type_event(struct law *law, struct law_event *e, struct arena *a) ERR_MUST_USE;
+
+/* Converts a NULL-terminated list of NAME=VALUE to the action's JSON arguments. A value declared
+ * as bool, int or list is read as JSON, any other as a string. */
+err law_texts_json(struct law *law, struct bytes action, const char *const *texts, struct arena *a,
+                   struct bytes *ret) ERR_MUST_USE;
+
+#endif

@@ -1,0 +1,20 @@
+/* Formats bytes and times for JSON output and for the files that clients write. */
+#ifndef CLIENTS_CORE_JSON_BYTES_H
+#define CLIENTS_CORE_JSON_BYTES_H
+
+#include <jansson.h>
+
+#include "base/bytes.h"
+
+enum { SHOW_TIME_SIZE = 40 };
+
+/* A new JSON text; bytes that are no UTF-8 become "". */
+json_t *show_text(struct bytes text);
+
+/* A new JSON text in hex. */
+json_t *show_hex(struct bytes bytes);
+
+/* "2026-07-01T10:00:00.123Z". */
+void show_time(uint64_t unix_ns, char ret[SHOW_TIME_SIZE]);
+
+#endif

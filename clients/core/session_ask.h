@@ -1,0 +1,47 @@
+/* A client session and its unary calls, shared by the CLI and the C library. */
+#ifndef CLIENTS_CORE_SESSION_ASK_H
+#define CLIENTS_CORE_SESSION_ASK_H
+
+#include "base/arena.h"
+#include "base/buf.h"
+#include "clients/core/client.h"
+#include "rules/model/civil.h"
+
+struct given; /* the command line; opaque here */
+
+enum { SESSION_ARENA = 256 << 20 };
+
+/* The ledger's clock and time zone, fetched when the first event needs them. */
+struct session_clock {
+    bool fetched, has_zone;
+    struct civil_zone zone;
+    uint64_t ahead_ns; /* of this machine's clock, modulo 2^64 */
+    uint64_t fixed_ns; /* not 0: the time of a dry run, which counts instead */
+};
+
+struct session {
+    const struct given *given; /* NULL in the library */
+    const char *registry;      /* the file of --registry, or NULL */
+    struct profile profile;
+    struct client *client;
+    struct arena arena; /* answers */
+    struct buf request; /* the message being sent */
+    struct buf token;   /* of the next page */
+    struct errtext why; /* of the last failure */
+    bool late;          /* `authority add` has taken an expired node (trust.h) */
+    struct session_clock clock;
+};
+
+/* Sends s->request and gives the answer's bytes; clears the request. */
+err session_ask(struct session *s, const char *path, struct bytes *ret) ERR_MUST_USE;
+
+/* The level of the ledger, from 1. */
+err session_level(struct session *s, uint32_t *ret) ERR_MUST_USE;
+
+/* Keeps the token of the next page and forgets the answers so far; false: there is none. */
+bool session_next_page(struct session *s, struct bytes token);
+
+/* A view of text, empty for NULL. */
+struct bytes session_text(const char *text);
+
+#endif
