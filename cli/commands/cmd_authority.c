@@ -35,7 +35,8 @@ static int run_action(const struct given *g, const char *action)
         buf_done(&der);
         return complain_err(e, &why);
     }
-    code = session_open(g, &s);
+    const struct session_policy policy = {.allow_expired = g->command == &AUTHORITY_ADD};
+    code = session_open_with(g, policy, &s);
     if (code != EXIT_DONE) {
         buf_done(&der);
         return code;

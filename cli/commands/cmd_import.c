@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "cli/common/meter_options.h"
+#include "cli/common/pipeline.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/import/import.h"
@@ -374,7 +375,9 @@ static int run(const struct given *g)
     if (!meter_given_read(g, &given)) {
         return EXIT_USAGE;
     }
-    int code = session_open(g, &s);
+    /* An import runs unattended, so it waits out a restart or a busy ledger. */
+    const struct session_policy policy = {.deadline_s = 600, .silence_ns = SENDING_SILENCE_MIN_NS};
+    int code = session_open_with(g, policy, &s);
     if (code != EXIT_DONE) {
         meter_given_done(&given);
         return code;

@@ -238,7 +238,9 @@ static int run(const struct given *g)
     if (digest != NULL && failed(hex_decode(bytes_text(digest), w.digest, sizeof w.digest))) {
         return complain(EXIT_USAGE, "--digest: 64 hexadecimal digits");
     }
-    int code = session_open(g, &s);
+    /* Keepalives distinguish an idle ledger from a node that hangs. */
+    const struct session_policy policy = {.silence_ns = CLIENT_ATTEMPT_NS};
+    int code = session_open_with(g, policy, &s);
     if (code != EXIT_DONE) {
         return code;
     }

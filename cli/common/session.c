@@ -3,21 +3,21 @@
 #include <string.h>
 
 #include "base/limits.h"
-#include "cli/commands/commands.h"
-#include "cli/common/pipeline.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "clients/core/addresses.h"
 #include "clients/core/request.h"
 
-enum { DEADLINE_S_MAX = 86400, IMPORT_DEADLINE_S = 600 };
+enum { DEADLINE_S_MAX = 86400 };
 
 int session_open(const struct given *g, struct session *ret)
 {
-    /* An import runs unattended: it waits out a restart, and is patient with a busy ledger. A watch
-     * has no answer to wait for: a sign of life tells a quiet ledger from a node that hangs. */
-    bool import = g->command == &IMPORT_READINGS;
-    uint64_t seconds = import ? IMPORT_DEADLINE_S : CLIENT_DEADLINE_NS / NS_PER_S;
+    return session_open_with(g, (struct session_policy){0}, ret);
+}
+
+int session_open_with(const struct given *g, struct session_policy policy, struct session *ret)
+{
+    uint64_t seconds = policy.deadline_s != 0 ? policy.deadline_s : CLIENT_DEADLINE_NS / NS_PER_S;
     *ret = (struct session){.given = g, .registry = given_value(g, "registry")};
     if (!g->json) {
         show_plain_output();
@@ -35,10 +35,8 @@ int session_open(const struct given *g, struct session *ret)
     struct client_options o = {.profile = &ret->profile,
                                .node = given_value(g, "node"),
                                .deadline_ns = seconds * NS_PER_S,
-                               .late = g->command == &AUTHORITY_ADD ? &ret->late : NULL,
-                               .silence_ns = import                 ? SENDING_SILENCE_MIN_NS
-                                             : g->command == &WATCH ? CLIENT_ATTEMPT_NS
-                                                                    : 0};
+                               .late = policy.allow_expired ? &ret->late : NULL,
+                               .silence_ns = policy.silence_ns};
     e = client_open(&o, &ret->client, &ret->why);
     return failed(e) ? session_fail(ret, e) : EXIT_DONE;
 }

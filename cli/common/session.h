@@ -19,6 +19,16 @@
 /* Opens all. On failure it was said why, everything is freed, and the exit code is returned. */
 int session_open(const struct given *g, struct session *ret);
 
+/* Connection behaviour that differs between commands. Zero selects the default. */
+struct session_policy {
+    uint64_t deadline_s; /* default of --deadline */
+    uint64_t silence_ns; /* keepalive timeout; see struct client_options */
+    bool allow_expired;  /* accept a node whose certificate has expired (trust.h) */
+};
+
+/* Like session_open, with a policy. */
+int session_open_with(const struct given *g, struct session_policy policy, struct session *ret);
+
 /* Frees all and returns the code. */
 int session_close(struct session *s, int code);
 
