@@ -1,4 +1,4 @@
-/* From text to program, and what a host asks about programs. */
+/* What a host asks about programs. */
 #include "rules/model/program.h"
 
 #include <stdlib.h>
@@ -10,54 +10,6 @@
 #include "rules/model/canon.h"
 #include "rules/model/compile.h"
 #include "rules/model/json.h"
-#include "rules/syntax/parse.h"
-#include "rules/typecheck/check.h"
-
-static void compile_all(struct compile *c)
-{
-    lex_run(c);
-    parse_contract(c);
-    check_program(c);
-    c->program->tokens = c->tokens;
-    c->program->token_count = c->token_count;
-    struct rules_facts *f = &c->program->facts;
-    f->text = c->text;
-    c->env->sha256(c->text.data, c->text.size, f->text_hash);
-    canon_code_hash(c, f->code_hash);
-}
-
-err rules_compile(const struct rules_env *env, struct bytes text, struct rules_program **ret,
-                  struct rules_diag *reterr)
-{
-    require(env != NULL);
-    require(env->registry != NULL);
-    require(env->sha256 != NULL);
-    require(env->level >= RULES_LEVEL_FIRST && env->level <= RULES_LEVEL_LAST);
-    require(reterr != NULL);
-    struct rules_program *p = mem_new(1, sizeof *p);
-    arena_init(&p->arena, RULES_COMPILE_ARENA_MAX);
-    p->env = *env;
-    memset(reterr, 0, sizeof *reterr);
-    /* in the arena, not in this frame: what changes after setjmp must be in memory */
-    struct compile *c = arena_new(&p->arena, 1, sizeof *c);
-    c->env = &p->env;
-    c->arena = &p->arena;
-    c->program = p;
-    c->diag = reterr;
-    c->code = ERR_OK;
-    if (text.size > CONTRACT_BYTES_MAX) {
-        text.size = CONTRACT_BYTES_MAX + 1; /* enough for the lexer to refuse it */
-    }
-    c->text = arena_copy(&p->arena, text);
-    if (setjmp(c->fail) == 0) {
-        compile_all(c);
-        *ret = p;
-        return err_ok();
-    }
-    err e = {c->code};
-    rules_program_free(p);
-    return e;
-}
 
 void rules_program_free(struct rules_program *p)
 {
