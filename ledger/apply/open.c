@@ -290,18 +290,6 @@ uint64_t ledger_applied_index(const struct ledger *l)
     return l->applied_index;
 }
 
-const uint8_t *ledger_id(const struct ledger *l)
-{
-    require(l != NULL);
-    return l->id;
-}
-
-struct bytes ledger_origin(const struct ledger *l)
-{
-    require(l != NULL);
-    return l->genesis->origin;
-}
-
 uint64_t ledger_head_interval_ns(const struct ledger *l)
 {
     require(l != NULL);
@@ -338,17 +326,6 @@ const struct ledger_node *ledger_nodes_ever(const struct ledger *l, size_t *ret_
     require(l != NULL);
     *ret_count = l->nodes.ever_count;
     return l->nodes.ever;
-}
-
-const struct ledger_node *ledger_node_find(const struct ledger *l, uint64_t id)
-{
-    require(l != NULL);
-    for (size_t i = 0; i < l->nodes.ever_count; i++) {
-        if (l->nodes.ever[i].id == id) {
-            return &l->nodes.ever[i];
-        }
-    }
-    return NULL;
 }
 
 struct bytes ledger_key_party(const struct ledger *l, const uint8_t key_id[32])

@@ -2,13 +2,10 @@
 
 #include <stdio.h>
 
-#include "base/cursor.h"
 #include "base/require.h"
 #include "ledger/state/govern.h"
 #include "ledger/state/level.h"
 #include "ledger/state/state.h"
-
-enum { REQUEST_ENTRY_VERSION = 1 };
 
 __attribute__((format(printf, 3, 4))) static enum reason
 refuse(struct ledger_refusal *refusal, enum reason reason, const char *fmt, ...)
@@ -287,42 +284,4 @@ bool request_verify(struct ledger *l, const struct request *request)
         }
     }
     return true;
-}
-
-void request_entry_key(struct bytes party, const uint8_t id[16], struct buf *key)
-{
-    require(key != NULL);
-    buf_clear(key);
-    buf_put_bytes(key, party); /* holds no 00: names are text without NUL */
-    buf_put_u8(key, 0);
-    buf_put(key, id, REQUEST_ID_SIZE);
-}
-
-void request_entry_put(const struct request_entry *entry, struct buf *value)
-{
-    require(entry != NULL);
-    buf_clear(value);
-    buf_put_u8(value, REQUEST_ENTRY_VERSION);
-    buf_put(value, entry->hash, sizeof(entry->hash));
-    buf_put_u64(value, entry->height);
-    buf_put_u64(value, entry->position);
-    buf_put_u32(value, entry->count);
-}
-
-err request_entry_decode(struct bytes value, struct request_entry *ret)
-{
-    struct cursor c = cursor_of(value);
-    struct request_entry entry = {0};
-    if (cursor_u8(&c) != REQUEST_ENTRY_VERSION) {
-        cursor_fail(&c);
-    }
-    cursor_copy(&c, entry.hash, sizeof(entry.hash));
-    entry.height = cursor_u64(&c);
-    entry.position = cursor_u64(&c);
-    entry.count = cursor_u32(&c);
-    if (!cursor_done(&c)) {
-        return (err){ERR_CORRUPT};
-    }
-    *ret = entry;
-    return err_ok();
 }
