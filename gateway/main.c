@@ -38,7 +38,7 @@ static int run(const char *path, bool check)
     struct settings settings;
     struct gateway gateway;
     struct errtext why = {""};
-    err e = settings_load(path, &settings, &why);
+    err e = gateway_settings_load(path, &settings, &why);
     if (!failed(e)) {
         log_set_level(settings.log_level);
         e = gateway_open(&gateway, &settings, &why);

@@ -142,11 +142,11 @@ static void send_whole(struct call *c, const struct verdict *v, const char *type
 static void put_error(const struct verdict *v, struct buf *b)
 {
     buf_printf(b, "{\"code\":\"%s\",\"message\":", CODES[v->status].code);
-    json_put_string(b, bytes_text(v->text));
+    json_put_quoted(b, bytes_text(v->text));
     for (size_t i = TRAILER_REASON; i <= TRAILER_RETRY; i++) {
         if (v->trailers[i].size > 0) {
             buf_put_text(b, i == TRAILER_REASON ? ",\"reason\":" : ",\"retry\":");
-            json_put_string(b, v->trailers[i]);
+            json_put_quoted(b, v->trailers[i]);
         }
     }
     buf_put_text(b, "}");
@@ -163,7 +163,7 @@ static void put_stream_end(const struct verdict *v, struct buf *b)
         if (v->trailers[i].size > 0) {
             buf_put_text(b, count > 0 || v->status != GRPC_OK ? "," : "");
             buf_printf(b, "%s\"%s\":[", count++ == 0 ? "\"metadata\":{" : "", TRAILERS[i]);
-            json_put_string(b, v->trailers[i]);
+            json_put_quoted(b, v->trailers[i]);
             buf_put_text(b, "]");
         }
     }

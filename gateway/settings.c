@@ -331,7 +331,7 @@ static err parse(struct reading *r, yaml_parser_t *parser)
     return e;
 }
 
-err settings_load(const char *path, struct settings *ret, struct errtext *reterr)
+err gateway_settings_load(const char *path, struct settings *ret, struct errtext *reterr)
 {
     struct reading r = {.path = path, .s = ret, .reterr = reterr};
     yaml_parser_t parser;

@@ -38,7 +38,8 @@ struct settings {
 };
 
 /* IO; INVALID with file, line and remedy. settings_done follows in any case. */
-err settings_load(const char *path, struct settings *ret, struct errtext *reterr) ERR_MUST_USE;
+err gateway_settings_load(const char *path, struct settings *ret,
+                          struct errtext *reterr) ERR_MUST_USE;
 
 void settings_done(struct settings *s);
 

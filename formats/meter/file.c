@@ -56,7 +56,7 @@ static bool read_table(const struct table *t, const char *path, bool plain, stru
         }
     }
     *near_line = l.near_line;
-    layout_done(&l);
+    meter_layout_done(&l);
     return known;
 }
 
@@ -92,7 +92,7 @@ static const char *find_format(struct workbook *w, const char *path)
         struct table t = workbook_sheet(w, i);
         bool found = tabular_recognise(&t, path, NULL, &l) && !l.plain && l.refusal == NULL;
         format = found ? l.format : NULL;
-        layout_done(&l);
+        meter_layout_done(&l);
     }
     return format;
 }

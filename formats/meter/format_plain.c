@@ -271,7 +271,7 @@ bool plain_heading(struct layout *l, const struct row *row)
     empty.take = l->take;
     empty.state = l->state;
     l->meter_id = NULL;
-    layout_done(l); /* what an earlier row seemed to say */
+    meter_layout_done(l); /* what an earlier row seemed to say */
     *l = empty;
     for (uint32_t i = 0; i < row->count; i++) {
         take_heading(l, i, row->cells[i].text);

@@ -33,7 +33,7 @@ struct layout layout_new(const char *path, const char *sheet)
     };
 }
 
-void layout_done(struct layout *l)
+void meter_layout_done(struct layout *l)
 {
     for (size_t i = 0; i < l->value_count; i++) {
         free(l->values[i].meter);

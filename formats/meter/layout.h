@@ -96,7 +96,7 @@ void plain_first(struct layout *l, const struct row *row);
 struct layout layout_new(const char *path, const char *sheet);
 
 /* Accepts an all-zero struct. */
-void layout_done(struct layout *l);
+void meter_layout_done(struct layout *l);
 
 /* Adds a column of values; the id is copied (empty: none). Valid until the next one is added. */
 struct value_column *layout_value(struct layout *l, uint32_t column, struct bytes meter,

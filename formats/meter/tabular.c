@@ -80,7 +80,7 @@ bool tabular_recognise(const struct table *t, const char *path, const struct tak
         found = k.found;
         if (!found) {
             uint64_t near = ret->near_line;
-            layout_done(ret);
+            meter_layout_done(ret);
             *ret = layout_new(path, t->sheet);
             ret->near_line = near;
         }

@@ -190,7 +190,7 @@ static err put_file(const char *path, bool text, struct buf *ret, struct errtext
     buf_init(&content, DESK_ANSWER_BYTES_MAX);
     err e = keyfile_read_public(path, &content, reterr);
     if (!failed(e) && text) {
-        json_put_string(ret, buf_bytes(&content));
+        json_put_quoted(ret, buf_bytes(&content));
     } else if (!failed(e)) {
         buf_put_text(ret, "\"");
         char *room = (char *)buf_room(ret, base64_length(content.size) + 1);
@@ -223,7 +223,7 @@ static err put_files(FTS *walk, size_t root_size, struct buf *ret, struct errtex
             return too_much(reterr);
         }
         buf_put_text(ret, count > 1 ? ",{\"name\":" : "{\"name\":");
-        json_put_string(ret, bytes_text(at->fts_path + root_size + 1));
+        json_put_quoted(ret, bytes_text(at->fts_path + root_size + 1));
         buf_put_text(ret, ",\"content\":");
         TRY(put_file(at->fts_path, false, ret, reterr));
         buf_put_text(ret, "}");

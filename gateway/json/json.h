@@ -34,6 +34,6 @@ err json_from_wire(const struct descriptor_message *type, struct bytes wire, str
                    struct errtext *reterr) ERR_MUST_USE;
 
 /* Appends any bytes as a JSON string; what is not UTF-8 becomes U+FFFD. */
-void json_put_string(struct buf *b, struct bytes text);
+void json_put_quoted(struct buf *b, struct bytes text);
 
 #endif

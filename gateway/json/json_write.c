@@ -42,7 +42,7 @@ static void put_escaped(struct buf *b, uint8_t c)
     }
 }
 
-void json_put_string(struct buf *b, struct bytes text)
+void json_put_quoted(struct buf *b, struct bytes text)
 {
     buf_put_u8(b, '"');
     for (size_t at = 0; at < text.size;) {
@@ -100,7 +100,7 @@ static void put_number(struct buf *b, const struct descriptor_field *f, uint64_t
     const struct json_number n = json_number_decode(f->type, value);
     const char *name = f->type == DESCRIPTOR_ENUM ? value_name(f->enumeration, n) : NULL;
     if (name != NULL) {
-        json_put_string(b, bytes_text(name));
+        json_put_quoted(b, bytes_text(name));
     } else if (f->type == DESCRIPTOR_BOOL) {
         buf_put_text(b, n.magnitude != 0 ? "true" : "false");
     } else if (json_number_is_wide(f->type)) {
@@ -123,7 +123,7 @@ static void put_separator(struct buf *b)
 static void put_name(struct buf *b, const struct descriptor_field *f)
 {
     put_separator(b);
-    json_put_string(b, bytes_text(f->json_name));
+    json_put_quoted(b, bytes_text(f->json_name));
     buf_put_u8(b, ':');
 }
 
@@ -137,7 +137,7 @@ static err write_value(struct writer *w, const struct descriptor_field *f,
         return write_message(w, f->message, entry->bytes);
     }
     if (f->type == DESCRIPTOR_STRING) {
-        json_put_string(w->out, entry->bytes);
+        json_put_quoted(w->out, entry->bytes);
     } else if (f->type == DESCRIPTOR_BYTES) {
         put_base64(w->out, entry->bytes);
     } else {
