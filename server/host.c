@@ -11,6 +11,7 @@
 #include "ledger/state/level.h"
 #include "server/checkpoint/migration.h"
 #include "server/checkpoint/scrub.h"
+#include "server/failure.h"
 #include "server/gossip.h"
 #include "server/host.h"
 #include "server/parts.h"
@@ -265,12 +266,6 @@ static void note_appender(struct node *n, uint64_t from)
     }
 }
 
-uint64_t host_leader_of(const struct node *n, uint64_t term)
-{
-    bool known = term != 0 && n->leaders[term % LEADERS_KEPT].term == term;
-    return known ? n->leaders[term % LEADERS_KEPT].leader : 0;
-}
-
 static void arm_timer(struct node *n)
 {
     uint64_t due = consensus_timeout_ms(n->consensus);
@@ -311,15 +306,6 @@ static void after_turn(struct loop_hook *hook)
     uint64_t began_ns = loop_turn_ns(n->loop);
     uint64_t now_ns = clock_monotonic_ns(&n->clock);
     pace_note(&n->pace.stall, now_ns > began_ns ? (now_ns - began_ns) / NS_PER_US : 0);
-}
-
-void host_frame_refused(struct node *n, uint64_t from, const char *why)
-{
-    n->frames_refused++;
-    if ((n->frames_refused & (n->frames_refused - 1)) == 0) {
-        log_warn("a frame of node %llu was refused (%llu so far of all nodes): %s",
-                 (unsigned long long)from, (unsigned long long)n->frames_refused, why);
-    }
 }
 
 /* A frame that no sound node sends. Its connection is cut, for what follows on it cannot be trusted
@@ -367,18 +353,6 @@ void host_receive(struct node *n, uint64_t from, struct bytes frame)
     } else if (failed(e)) {
         host_frame_refused(n, from, why.text);
     }
-}
-
-bool host_leads(const struct node *n)
-{
-    return consensus_ready(n->consensus);
-}
-
-uint64_t host_leader(const struct node *n)
-{
-    struct consensus_status s;
-    consensus_status(n->consensus, &s);
-    return s.leader;
 }
 
 /* The first start of a founder: entry 1 names the founders as voters, the same bytes on each. */

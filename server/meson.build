@@ -1,8 +1,8 @@
 server_lib = static_library(
   'server',
   files(
-    'chain.c', 'credentials.c', 'disk.c', 'frames.c', 'gossip.c', 'host.c', 'node.c', 'refusal.c',
-    'reload.c', 'resume.c', 'services.c',
+    'chain.c', 'credentials.c', 'disk.c', 'failure.c', 'frames.c', 'gossip.c', 'host.c',
+    'host_status.c', 'node.c', 'refusal.c', 'reload.c', 'resume.c', 'services.c', 'state_open.c',
     'access/access_control.c', 'access/access_log.c', 'access/access_log_dedup.c',
     'access/access_log_store.c', 'access/redact.c', 'access/session_token.c', 'access/sessions.c',
     'checkpoint/checkpoint.c', 'checkpoint/checkpoint_agree.c', 'checkpoint/checkpoint_fetch.c',
@@ -15,8 +15,8 @@ server_lib = static_library(
     'heads/evidence.c', 'heads/heads.c', 'heads/heads_keep.c', 'heads/heads_note.c',
     'heads/heads_plan.c', 'heads/heads_store.c', 'heads/lies.c', 'heads/marks.c',
     'members/bootstrap.c', 'members/disks.c', 'members/handover.c', 'members/identity.c',
-    'members/leadership.c', 'members/levels.c', 'members/members.c', 'members/plan.c',
-    'members/rollback_guard.c', 'members/tables.c',
+    'members/leadership.c', 'members/levels.c', 'members/lookup.c', 'members/members.c',
+    'members/plan.c', 'members/rollback_guard.c', 'members/tables.c',
     'monitor/alarms.c', 'monitor/backup_age.c', 'monitor/clock_skew.c', 'monitor/expiry.c',
     'monitor/metrics.c', 'monitor/metrics_port.c', 'monitor/pace.c', 'monitor/prometheus.c',
     'monitor/systemd.c',

@@ -1,7 +1,6 @@
 #include "server/node.h"
 
 #include <signal.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,6 +16,7 @@
 #include "server/config/memory_limit.h"
 #include "server/credentials.h"
 #include "server/disk.h"
+#include "server/failure.h"
 #include "server/gossip.h"
 #include "server/host.h"
 #include "server/members/handover.h"
@@ -36,6 +36,7 @@
 #include "server/service/status.h"
 #include "server/service/watch.h"
 #include "server/services.h"
+#include "server/state_open.h"
 #include "storage/dir.h"
 
 enum {
@@ -43,17 +44,6 @@ enum {
     NAME_THREADS = 4,             /* a lookup may hang for seconds; the others go on */
     NAME_LOOKUPS = 4 * NODES_MAX, /* one a peer that is dialled, and those given up meanwhile */
 };
-
-void node_fail(struct node *n, const char *fmt, ...)
-{
-    va_list ap;
-    if (n->failure[0] == '\0') {
-        va_start(ap, fmt);
-        vsnprintf(n->failure, sizeof n->failure, fmt, ap);
-        va_end(ap);
-        log_error("this node stops: %s", n->failure);
-    }
-}
 
 /* Nobody else leads yet: every 10 ms another try, until the time is over. */
 static void fail_step(struct loop_timer *timer)
@@ -65,47 +55,6 @@ static void fail_step(struct loop_timer *timer)
     } else if (now >= n->fail_from_ns) {
         node_fail(n, "%s", n->failing);
     }
-}
-
-void node_fail_as_leader(struct node *n, const char *fmt, ...)
-{
-    va_list ap;
-    if (n->failing[0] != '\0' || n->failure[0] != '\0') {
-        return;
-    }
-    va_start(ap, fmt);
-    vsnprintf(n->failing, sizeof n->failing, fmt, ap);
-    va_end(ap);
-    if (n->role != CONSENSUS_LEADER) {
-        node_fail(n, "%s", n->failing);
-        return;
-    }
-    log_error("handing leadership over before this node stops: %s", n->failing);
-    n->fail_at_ns = loop_now_ns(n->loop) + FAIL_HAND_OVER_NS;
-    loop_timer_start(n->loop, &n->fail_timer, 0, FAIL_HAND_OVER_NS / 20);
-}
-
-void node_fail_after(struct node *n, uint64_t at_ns, const char *fmt, ...)
-{
-    va_list ap;
-    require(at_ns > 0);
-    if (n->failure[0] != '\0' || (n->failing[0] != '\0' && n->fail_from_ns == 0)) {
-        return;
-    }
-    va_start(ap, fmt);
-    vsnprintf(n->failing, sizeof n->failing, fmt, ap);
-    va_end(ap);
-    log_error("no client is served any more, this node will stop: %s", n->failing);
-    n->fail_from_ns = at_ns;
-    n->fail_at_ns = at_ns + FAIL_HAND_OVER_NS;
-    health_wake(n);
-    loop_timer_start(n->loop, &n->fail_timer, 0, FAIL_HAND_OVER_NS / 20);
-}
-
-const struct ledger_node *node_row(const struct node *n, uint64_t id)
-{
-    const struct ledger_node *row = members_find(n, id);
-    return row != NULL ? row : ledger_node_find(n->ledger, id);
 }
 
 /* ---- timers and frames ---- */
@@ -213,7 +162,7 @@ static void on_frame(void *ctx, uint64_t from, uint8_t type, struct bytes bytes)
     }
 }
 
-void node_link_lost(struct node *n, uint64_t id)
+static void node_link_lost(struct node *n, uint64_t id)
 {
     submit_link_lost(n, id);
     reads_link_lost(n, id);
@@ -327,28 +276,6 @@ static void on_signal(void *ctx, int number)
 
 /* ---- opening ---- */
 
-err node_open_state(struct node *n, struct errtext *reterr)
-{
-    char path[4096];
-    struct kv_options kv = {.layout = n->layout.founded};
-    struct ledger_options options = {0};
-    snprintf(path, sizeof path, "%s/state", n->config.data);
-    TRY(dir_make(path, reterr));
-    ledger_kv_families(&kv);
-    random_bytes(&kv.turn, sizeof kv.turn);
-    memory_share(n->config.memory_mib != 0 ? n->config.memory_mib : memory_allowed_mib(), &kv,
-                 &options);
-    TRY(kv_open(path, &kv, &n->kv, reterr));
-    random_bytes(options.map_seed, sizeof options.map_seed);
-    err e = ledger_open(n->kv, n->genesis, &options, &n->ledger, reterr);
-    if (failed(e)) {
-        kv_close(n->kv);
-        n->kv = NULL;
-        return err_wrapf(reterr, e, "%s", path);
-    }
-    return e;
-}
-
 /* Is the state one that the log can go on from? A directory that was lost comes back empty. */
 static bool state_fits(const struct node *n)
 {
@@ -427,6 +354,8 @@ static err open_server(struct node *n, struct errtext *reterr)
 
 static void init_parts(struct node *n)
 {
+    n->on_link_lost = node_link_lost;
+    n->on_unhealthy = health_wake;
     metrics_init(n);
     host_init(n);
     apply_init(n);

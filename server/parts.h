@@ -81,6 +81,10 @@ struct node {
     int64_t authority_ends_s[INSTITUTIONS_MAX]; /* then, Unix time; in the ledger's order */
     struct metrics metrics;
 
+    /* Set by node.c, so that lower parts can notify higher ones without depending on them. */
+    void (*on_link_lost)(struct node *n, uint64_t id); /* calls to that peer get no answer */
+    void (*on_unhealthy)(struct node *n);              /* clients are no longer served */
+
     /* host.c: what the driver asks of this node */
     struct loop_hook after_turn;
     struct loop_timer consensus_timer;
@@ -218,29 +222,5 @@ struct node {
     struct loop_timer fail_timer;
     char failure[ERR_TEXT_MAX]; /* why the node stops by itself; empty: it does not */
 };
-
-/* Stops the node with a reason at the end of this turn: its disk or its log cannot be trusted, so
- * it must not answer or vote any more. */
-void node_fail(struct node *n, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-
-/* The same, when others may lead on: this disk takes nothing more, so a leader first hands over,
- * for at most FAIL_HAND_OVER_NS, which needs no write of its own. From now on no request is taken
- * and nothing is proposed or applied. */
-void node_fail_as_leader(struct node *n, const char *fmt, ...)
-    __attribute__((format(printf, 2, 3)));
-
-/* The same, but it goes on to answer the other nodes, who have questions, until then (loop, ns).
- * Once more: another reason and another time. */
-void node_fail_after(struct node *n, uint64_t at_ns, const char *fmt, ...)
-    __attribute__((format(printf, 3, 4)));
-
-/* What was asked of that node over its link has no answer. */
-void node_link_lost(struct node *n, uint64_t id);
-
-/* Opens data/state and the ledger on it. On failure nothing of it is open. */
-err node_open_state(struct node *n, struct errtext *reterr) ERR_MUST_USE;
-
-/* The row of a node, also of one that was removed, or NULL. */
-const struct ledger_node *node_row(const struct node *n, uint64_t id);
 
 #endif

@@ -2,9 +2,17 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "base/require.h"
-#include "server/monitor/metrics.h"
+#include "server/parts.h"
+
+static void count_refusal(struct node *n, enum reason reason)
+{
+    bool known = strcmp(reason_name(reason), "?") != 0;
+    require(!known || (unsigned)reason < METRICS_REASONS);
+    n->metrics.refused[known ? reason : 0]++;
+}
 
 struct refusal refusal_of(enum reason reason, const char *fmt, ...)
 {
@@ -19,7 +27,7 @@ struct refusal refusal_of(enum reason reason, const char *fmt, ...)
 
 void refusal_mark(struct grpc_call *call, enum reason reason, enum retry retry)
 {
-    metrics_refused(grpc_call_server_ctx(call), reason);
+    count_refusal(grpc_call_server_ctx(call), reason);
     grpc_call_trailer(call, "concordat-reason", reason_name(reason));
     grpc_call_trailer(call, "concordat-retry", retry_name(retry));
     if (reason == REASON_BUSY || reason == REASON_RATE_LIMITED) {

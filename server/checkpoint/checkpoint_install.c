@@ -9,6 +9,7 @@
 #include "server/checkpoint/scrub.h"
 #include "server/monitor/systemd.h"
 #include "server/parts.h"
+#include "server/state_open.h"
 
 static void drop_apply(struct node *n)
 {

@@ -20,6 +20,7 @@
 #include "server/members/handover.h"
 #include "server/monitor/systemd.h"
 #include "server/parts.h"
+#include "server/state_open.h"
 
 #define AGAIN_NS (600 * NS_PER_S)          /* after a kill, or when there is no room */
 #define FAILED_AGAIN_NS (86400 * NS_PER_S) /* after a process that failed by itself */

@@ -20,6 +20,7 @@
 #include "server/members/handover.h"
 #include "server/monitor/systemd.h"
 #include "server/parts.h"
+#include "server/state_open.h"
 
 #define AGAIN_NS (10 * NS_PER_S) /* between two attempts to fetch */
 

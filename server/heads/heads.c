@@ -10,6 +10,7 @@
 #include "ledger/state/institutions.h"
 #include "ledger/state/level.h"
 #include "ledger/state/tree.h"
+#include "server/failure.h"
 #include "server/gossip.h"
 #include "server/host.h"
 #include "server/parts.h"

@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "base/require.h"
 #include "crypto/random.h"
+#include "server/failure.h"
 #include "server/host.h"
 #include "server/parts.h"
 

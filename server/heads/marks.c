@@ -6,6 +6,7 @@
 #include "crypto/random.h"
 #include "crypto/statement.h"
 #include "ledger/state/tree.h"
+#include "server/failure.h"
 #include "server/host.h"
 #include "server/parts.h"
 

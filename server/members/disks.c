@@ -5,6 +5,7 @@
 #include "base/log.h"
 #include "base/require.h"
 #include "ledger/state/recovery.h"
+#include "server/failure.h"
 #include "server/frames.h"
 #include "server/host.h"
 #include "server/members/levels.h"

@@ -19,16 +19,6 @@ enum {
 
 /* ---- rows ---- */
 
-const struct ledger_node *members_find(const struct node *n, uint64_t id)
-{
-    for (size_t i = 0; i < n->members.count; i++) {
-        if (n->members.rows[i].id == id) {
-            return &n->members.rows[i];
-        }
-    }
-    return NULL;
-}
-
 struct ledger_node members_copy(struct arena *a, const struct ledger_node *from)
 {
     struct ledger_node row = *from;
@@ -194,7 +184,7 @@ err members_open(struct node *n, struct errtext *reterr)
 static void forget_peer(struct node *n, uint64_t id)
 {
     /* Links that leave the table are not reported. */
-    node_link_lost(n, id);
+    n->on_link_lost(n, id);
     for (size_t i = 0; i < NODES_MAX; i++) {
         if (n->members.peers[i].id == id) {
             n->members.peers[i] = (struct member_peer){.id = 0};

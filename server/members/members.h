@@ -97,6 +97,9 @@ const struct member_peer *members_peer_known(const struct node *n, uint64_t id);
 /* Of rows; NULL: none. */
 const struct ledger_node *members_find(const struct node *n, uint64_t id);
 
+/* The row of a node, also of one that was removed, or NULL. */
+const struct ledger_node *node_row(const struct node *n, uint64_t id);
+
 /* A copy of a row with all that it refers to. */
 struct ledger_node members_copy(struct arena *a, const struct ledger_node *from);
 

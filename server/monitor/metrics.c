@@ -55,13 +55,6 @@ void metrics_call_ended(void *ctx, const struct grpc_method *method, enum grpc_s
     }
 }
 
-void metrics_refused(struct node *n, enum reason reason)
-{
-    bool known = strcmp(reason_name(reason), "?") != 0;
-    require(!known || (unsigned)reason < METRICS_REASONS);
-    n->metrics.refused[known ? reason : 0]++;
-}
-
 /* ---- what is shown ---- */
 
 /* All that one scrape needs, computed once. */

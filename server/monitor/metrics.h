@@ -32,9 +32,6 @@ void metrics_done(struct node *n);
 void metrics_call_ended(void *ctx, const struct grpc_method *method, enum grpc_status status,
                         uint64_t begun_ns);
 
-/* A client was refused for this reason. */
-void metrics_refused(struct node *n, enum reason reason);
-
 /* Appends everything, in Prometheus' text format. */
 void metrics_write(struct node *n, struct buf *out);
 

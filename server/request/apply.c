@@ -9,6 +9,7 @@
 #include "proto/block.h"
 #include "proto/envelope.h"
 #include "server/credentials.h"
+#include "server/failure.h"
 #include "server/gossip.h"
 #include "server/host.h"
 #include "server/monitor/clock_skew.h"

@@ -5,6 +5,7 @@
 #include "base/require.h"
 #include "proto/block.h"
 #include "server/disk.h"
+#include "server/failure.h"
 #include "server/host.h"
 #include "server/members/levels.h"
 #include "server/monitor/clock_skew.h"
