@@ -1,12 +1,12 @@
 /* concordat: the command of operators, contract authors and members. */
 #include <signal.h>
 
-#include "cli/common/command.h"
+#include "cli/commands/commands.h"
 #include "crypto/secret.h"
 
 int main(int argc, char **argv)
 {
     signal(SIGPIPE, SIG_IGN);
     secret_start();
-    return command_main(argc, argv);
+    return command_main(&COMMAND_TABLE, argc, argv);
 }

@@ -109,7 +109,7 @@ const struct command *const COMMANDS[] = {
     NULL,
 };
 
-const struct group GROUPS[] = {
+static const struct group GROUPS[] = {
     {"guided bootstrap", &FOUND_KEYS},
     {"keys and manual bootstrap", &KEYGEN_INSTITUTION},
     {"contracts and parties", &CONTRACT_CHECK},
@@ -123,3 +123,5 @@ const struct group GROUPS[] = {
     {"shell", &COMPLETION},
     {NULL, NULL},
 };
+
+const struct command_table COMMAND_TABLE = {COMMANDS, GROUPS};

@@ -4,6 +4,12 @@
 
 #include "cli/common/command.h"
 
+/* All commands, ended by NULL. */
+extern const struct command *const COMMANDS[];
+
+/* The commands and their groups, for command_main. */
+extern const struct command_table COMMAND_TABLE;
+
 extern const struct command KEYGEN_INSTITUTION, KEYGEN_NODE, KEYGEN_CLIENT, KEYGEN_PARTY,
     KEYGEN_SIGN_REQUEST, KEYGEN_AUTHORITY;
 extern const struct command FOUND_KEYS, FOUND_JOIN, FOUND_SHOW, FOUND_SIGN, FOUND_FINISH,

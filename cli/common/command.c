@@ -140,7 +140,7 @@ static const char ABOUT[] =
     "2 usage error or invalid input, 3 outcome unknown (retry);\n"
     "status: 0 healthy, 1 degraded, 2 no quorum, 3 no node reachable\n";
 
-static void print_overview(void)
+static void print_overview(const struct command_table *table)
 {
     printf("usage: concordat COMMAND [arguments] [options]\n\n"
            "Operate and use a Concordat ledger\n\n"
@@ -148,13 +148,13 @@ static void print_overview(void)
            "imports meter readings, and shows balances, statements, receipts and node\n"
            "status. For options and examples, see `concordat COMMAND --help` or\n"
            "`man concordat-COMMAND`.\n");
-    for (size_t i = 0; COMMANDS[i] != NULL; i++) {
-        for (const struct group *g = GROUPS; g->title != NULL; g++) {
-            if (g->first == COMMANDS[i]) {
+    for (size_t i = 0; table->commands[i] != NULL; i++) {
+        for (const struct group *g = table->groups; g->title != NULL; g++) {
+            if (g->first == table->commands[i]) {
                 printf("\n%s:\n", g->title);
             }
         }
-        print_summary(COMMANDS[i]);
+        print_summary(table->commands[i]);
     }
     printf("\noptions of all commands:\n");
     for (const struct option *o = COMMON_OPTIONS; o->name != NULL; o++) {
@@ -284,10 +284,11 @@ static const char *matching_name(const struct command *c, const char *first, con
 }
 
 /* The command of the first one or two words; *ret_words says how many it took. */
-static const struct command *find_command(int argc, char **argv, int *ret_words)
+static const struct command *find_command(const struct command_table *table, int argc, char **argv,
+                                          int *ret_words)
 {
-    for (size_t i = 0; COMMANDS[i] != NULL; i++) {
-        const struct command *c = COMMANDS[i];
+    for (size_t i = 0; table->commands[i] != NULL; i++) {
+        const struct command *c = table->commands[i];
         const char *name = matching_name(c, argv[1], argc > 2 ? argv[2] : "");
         if (name != NULL) {
             *ret_words = strchr(name, ' ') == NULL ? 1 : 2;
@@ -298,13 +299,13 @@ static const struct command *find_command(int argc, char **argv, int *ret_words)
 }
 
 /* A first word alone, or with a second that is none: which commands begin with it? */
-static int explain_group(const char *word, const char *second)
+static int explain_group(const struct command_table *table, const char *word, const char *second)
 {
     bool any = false;
     bool asked = second != NULL && is_help(second);
     FILE *to = asked ? stdout : stderr;
-    for (size_t i = 0; COMMANDS[i] != NULL; i++) {
-        const struct command *c = COMMANDS[i];
+    for (size_t i = 0; table->commands[i] != NULL; i++) {
+        const struct command *c = table->commands[i];
         const char *name = matching_name(c, word, NULL);
         if (name != NULL) {
             if (!any && !asked && second != NULL) {
@@ -348,35 +349,35 @@ static int parse(struct given *g, int argc, char **argv, int from)
 }
 
 /* `concordat help keygen node`, as people know it from git. */
-static int help_on(int argc, char **argv)
+static int help_on(const struct command_table *table, int argc, char **argv)
 {
     static char asked[] = "--help";
     int words = 0;
-    const struct command *c = find_command(argc, argv, &words);
+    const struct command *c = find_command(table, argc, argv, &words);
     if (c == NULL) {
-        return explain_group(argv[1], asked);
+        return explain_group(table, argv[1], asked);
     }
     print_help(c);
     return EXIT_DONE;
 }
 
-static int run(int argc, char **argv)
+static int run(const struct command_table *table, int argc, char **argv)
 {
     int words = 0;
     if (argc < 2 || is_help(argv[1]) || (argc == 2 && strcmp(argv[1], "help") == 0)) {
-        print_overview();
+        print_overview(table);
         return argc < 2 ? EXIT_USAGE : EXIT_DONE;
     }
     if (strcmp(argv[1], "help") == 0) {
-        return help_on(argc - 1, argv + 1);
+        return help_on(table, argc - 1, argv + 1);
     }
     if (strcmp(argv[1], "version") == 0 || strcmp(argv[1], "--version") == 0) {
         printf("concordat %s\n", version_text());
         return EXIT_DONE;
     }
-    const struct command *c = find_command(argc, argv, &words);
+    const struct command *c = find_command(table, argc, argv, &words);
     if (c == NULL) {
-        return explain_group(argv[1], argc > 2 ? argv[2] : NULL);
+        return explain_group(table, argv[1], argc > 2 ? argv[2] : NULL);
     }
     struct given g = {.command = c};
     int code = parse(&g, argc, argv, 1 + words);
@@ -398,9 +399,9 @@ static int run(int argc, char **argv)
 
 /* What was printed must have arrived, or a full disk would pass for success. A reader that has seen
  * enough (| head) is no failure. */
-int command_main(int argc, char **argv)
+int command_main(const struct command_table *table, int argc, char **argv)
 {
-    int code = run(argc, argv);
+    int code = run(table, argc, argv);
     struct pollfd out = {.fd = STDOUT_FILENO, .events = POLLOUT};
     bool lost = fflush(stdout) != 0 || ferror(stdout) != 0;
     if (lost && !(poll(&out, 1, 0) == 1 && (out.revents & POLLERR) != 0)) {

@@ -50,9 +50,6 @@ struct command {
     int (*run)(const struct given *g);
 };
 
-/* All commands, ended by NULL. */
-extern const struct command *const COMMANDS[];
-
 /* --profile, --json and --help, which every command has; ended by a NULL name. */
 extern const struct option COMMON_OPTIONS[];
 
@@ -62,8 +59,10 @@ struct group {
     const struct command *first;
 };
 
-/* Ended by a NULL title. */
-extern const struct group GROUPS[];
+struct command_table {
+    const struct command *const *commands; /* ended by NULL */
+    const struct group *groups;            /* ended by a NULL title */
+};
 
 /* The value of an option, or NULL; the last one counts. */
 const char *given_value(const struct given *g, const char *name);
@@ -80,7 +79,7 @@ bool given_number(const struct given *g, const char *name, uint64_t least, uint6
                   uint64_t *number);
 
 /* Parses and runs; returns the exit code. */
-int command_main(int argc, char **argv);
+int command_main(const struct command_table *table, int argc, char **argv);
 
 /* "concordat: ..." on standard error; returns the code. */
 int complain(int code, const char *fmt, ...) __attribute__((format(printf, 2, 3)));

@@ -17,7 +17,7 @@ static int call(const char *a, const char *b, const char *c, const char *d)
     while (argv[argc] != NULL) {
         argc++;
     }
-    return command_main(argc, argv);
+    return command_main(&COMMAND_TABLE, argc, argv);
 }
 
 static void wrong_use_is_two(void **state)

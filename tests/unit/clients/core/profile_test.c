@@ -26,7 +26,8 @@ static err load(const char *text, struct profile *p, struct errtext *why)
     assert_non_null(f);
     fputs(text, f);
     fclose(f);
-    err e = profile_read(path, p, why);
+    static const struct profile_host host = {0};
+    err e = profile_read(path, &host, p, why);
     unlink(path);
     return e;
 }
