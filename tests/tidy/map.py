@@ -6,15 +6,16 @@ usage: map.py [WORD ...]     all files, or those whose line has every word
 examples:
   tests/tidy/map.py                      the whole house, folder by folder
   tests/tidy/map.py node table           where is the table of nodes?
-  tests/tidy/map.py cli/cmd_             which file holds which command?
+  tests/tidy/map.py commands/cmd_        which file holds which command?
 """
 import os
 import re
 import sys
 
-from tidy import LAYER, tracked
+from layers import LAYER
+from tidy import tracked
 
-FOLDERS = {*LAYER, "formats", "bench", "deploy", "tests"}
+FOLDERS = {*LAYER, "clients", "formats", "bench", "deploy", "tests"}
 KINDS = (".c", ".h", ".py")
 ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../.."))
 

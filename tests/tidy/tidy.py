@@ -3,26 +3,18 @@
 
 usage: tidy.py [ROOT]      prints FILE:LINE: message for each finding; exit 1 if there is any
 
-The table of layers is that of docs/ARCHITECTURE.md. There is no list of exceptions.
+The order of the folders is in layers.py. There is no list of exceptions.
 """
 import os
 import re
 import subprocess
 import sys
 
-LAYER = {"base": 0, "crypto": 1, "rules": 1, "storage": 1, "proto": 2, "net": 2, "formats/meter": 2,
-         "formats/bill": 2, "formats/bank": 3, "ledger": 3, "consensus": 3, "verify": 3, "server": 4, "audit": 4,
-         "cli": 5, "gateway": 5, "clients": 6}
+import layers
 
-# Rooms of server/ -> those whose functions they may call and whose headers they may include. What
-# stands above them, in server/ itself, composes the node and serves them all.
-ROOMS = {
-    "request": {"service", "heads", "checkpoint", "members"},
-    "service": {"heads", "checkpoint", "members"},
-    "heads": {"checkpoint", "members"},
-    "checkpoint": {"members"},
-    "members": set(),
-}
+# The CLI and the libraries that were split from it share its bans.
+CLI = ["cli/", "clients/core/", "backup/", "base/progress.", "storage/tempdir."]
+LEGACY_LIST = "tests/tidy/legacy_files.txt"
 
 # Foreign header -> where it may be included (folder or file prefixes).
 FOREIGN = {
@@ -49,7 +41,7 @@ BANNED = [
     (r"\b(strcpy|strcat|sprintf|gets|strtok)\s*\(", [], "use snprintf, buf_ or arena_ functions"),
     (r"\b(atoi|atol|atoll|atof)\s*\(", [], "use strtoll with a check of the whole text"),
     (r"\balloca\s*\(", [], "use the arena"),
-    (r"\b(malloc|calloc|realloc)\s*\(", ["rules/", "ledger/", "server/", "cli/"],
+    (r"\b(malloc|calloc|realloc)\s*\(", ["rules/", "ledger/", "server/", *CLI],
      "use mem_new, mem_resize or an arena"),
     (r"\b(float|double)\b", ["base/", "crypto/", "rules/", "storage/", "proto/", "ledger/",
                              "consensus/"], "no floating point below server/"),
@@ -58,7 +50,7 @@ BANNED = [
     (r"\blog_(debug|info|warn|error|line)\s*\(", ["base/", "crypto/", "rules/", "storage/",
      "proto/", "net/", "ledger/", "consensus/"], "only server/ and cli/ log"),
     (r"\bassert\s*\(", ["base/", "crypto/", "rules/", "storage/", "proto/", "net/", "ledger/",
-     "consensus/", "server/", "cli/"], "use require or static_assert"),
+     "consensus/", "server/", *CLI], "use require or static_assert"),
 ]
 MARKS = re.compile(r"\b(TODO|FIXME|XXX|HACK)\b")
 FUNCTION_LINES_MAX = 70
@@ -98,57 +90,16 @@ def line_of(text, at):
     return text.count("\n", 0, at) + 1
 
 
-def layer_of(name):
-    nested = "/".join(name.split("/")[:2])
-    return nested if nested in LAYER else name.split("/")[0]
-
-
 def check_includes(name, text, report):
-    folder = layer_of(name)
     for m in re.finditer(r'^[ \t]*#[ \t]*include[ \t]*(["<])([^">]+)[">]', text, re.M):
         header, line = m.group(2), line_of(text, m.start())
-        target = layer_of(header)
-        if folder in LAYER and m.group(1) == '"' and target in LAYER and target != folder:
-            if LAYER[target] >= LAYER[folder]:
-                report(name, line, f"{folder}/ may not include {header}: includes only point down")
         for pattern, allowed in FOREIGN.items():
             if re.fullmatch(pattern, header) and not any(name.startswith(a) for a in allowed):
                 report(name, line, f"<{header}> may only be included in {', '.join(allowed)}")
 
 
-def room_of(name):
-    parts = name.split("/")
-    return parts[1] if len(parts) == 3 and parts[0] == "server" else None
-
-
-def check_rooms(names, root, report):
-    """Every node's part can be seen through server/parts.h, so calls are looked at, too."""
-    texts, owner = {}, {}
-    for name in names:
-        if room_of(name) and name.endswith((".c", ".h")):
-            with open(os.path.join(root, name), encoding="utf-8") as f:
-                texts[name] = f.read()
-    for name, text in texts.items():
-        if name.endswith(".h"):
-            for m in re.finditer(r"^[a-z][\w \*]*?\b(\w+)\([^;{}]*\)[^;{}()]*;", strip_code(text), re.M):
-                owner[m.group(1)] = room_of(name)
-    for name, text in texts.items():
-        room = room_of(name)
-        if room not in ROOMS:
-            report(name, 1, f"server/{room}/ is no room that tests/tidy/tidy.py knows")
-            continue
-        reached = [(m.start(), m.group(1)) for m in
-                   re.finditer(r'#[ \t]*include[ \t]*"server/(\w+)/', text)]
-        reached += [(m.start(), owner[m.group(1)]) for m in
-                    re.finditer(r"\b(\w+)\s*\(", strip_code(text)) if m.group(1) in owner]
-        for at, other in reached:
-            if other != room and other not in ROOMS[room]:
-                report(name, line_of(text, at), f"server/{room}/ may not reach into server/{other}/")
-
-
 def check_banned(name, code, report):
-    folder = layer_of(name)
-    if folder not in LAYER or name.startswith("base/clock.c"):
+    if not layers.is_product(name) or name.startswith("base/clock.c"):
         return
     for pattern, where, instead in BANNED:
         if where and not any(name.startswith(w) for w in where):
@@ -175,6 +126,16 @@ def check_sizes(name, text, code, report):
     for number, line in enumerate(lines, 1):
         if len(line) > LINE_CHARS_MAX:
             report(name, number, f"{len(line)} characters; at most {LINE_CHARS_MAX} a line")
+
+
+def check_legacy_list(names, root, report):
+    """A stale entry would exempt a future file of that name from the linters."""
+    if LEGACY_LIST not in names:
+        return
+    with open(os.path.join(root, LEGACY_LIST), encoding="utf-8") as f:
+        for number, line in enumerate(f.read().splitlines(), 1):
+            if not line.startswith("#") and line not in names:
+                report(LEGACY_LIST, number, f"{line} does not exist: update or remove the entry")
 
 
 def check_dead(names, root, report):
@@ -266,6 +227,7 @@ def main():
         findings.append(f"{name}:{line}: {text}")
 
     names = tracked(root)
+    texts, codes = {}, {}
     for name in names:
         if not name.endswith((".c", ".h", ".py", ".sh", ".proto", ".js", ".rules")):
             continue
@@ -276,11 +238,13 @@ def main():
                 report(name, line_of(text, m.start()), f"{m.group(0)}: finish it or remove it")
         if name.endswith((".c", ".h")):
             code = strip_code(text)
+            texts[name], codes[name] = text, code
             check_includes(name, text, report)
             check_banned(name, code, report)
             check_sizes(name, text, code, report)
     check_dead(names, root, report)
-    check_rooms(names, root, report)
+    layers.check(texts, codes, report)
+    check_legacy_list(names, root, report)
     check_pages(names, root, report)
     for finding in findings:
         print(finding)
