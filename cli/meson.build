@@ -1,4 +1,4 @@
-# cmd_found_check.c reads a node's configuration (server/).
+# genesis/connectivity.c reads a node's configuration (server/).
 cli_deps = [client_dep, audit_dep, backup_dep, bank_dep, bill_dep, meter_dep, verify_dep, proto_dep, net_dep, rules_dep, jansson_dep, server_dep]
 cli_args = [
   '-DCONCORDAT_CONTRACTS="@0@"'.format(get_option('prefix') / share_dir / 'contracts'),
@@ -41,9 +41,9 @@ cli_lib = static_library(
     'common/meter_options.c', 'common/passphrase.c', 'common/pipeline.c',
     'common/profile_options.c', 'common/proofs.c', 'common/query_options.c', 'common/session.c',
     'common/show.c', 'common/unsigned.c',
-    'genesis/found_files.c', 'genesis/founder.c', 'genesis/genesis_file.c',
-    'genesis/genesis_level.c', 'genesis/genesis_show.c', 'genesis/genesis_sign.c',
-    'genesis/genesis_spec.c',
+    'genesis/connectivity.c', 'genesis/found_files.c', 'genesis/founder.c',
+    'genesis/genesis_file.c', 'genesis/genesis_level.c', 'genesis/genesis_show.c',
+    'genesis/genesis_sign.c', 'genesis/genesis_spec.c',
     'governance/backtest.c', 'governance/govern.c', 'governance/node_change.c',
     'governance/proposal_diff.c', 'governance/proposals.c',
     'import/classify.c', 'import/import.c', 'import/member_list.c', 'import/member_names.c',
