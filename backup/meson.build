@@ -3,7 +3,7 @@ backup_lib = static_library(
   'backup',
   files(
     'backup_cipher.c', 'backup_copy.c', 'backup_node.c', 'backup_take.c', 'catalog.c',
-    'recovery_copy.c', 'recovery_loss.c', 'recovery_source.c',
+    'recovery_compare.c', 'recovery_copy.c', 'recovery_loss.c', 'recovery_source.c',
   ),
   dependencies: backup_deps,
 )

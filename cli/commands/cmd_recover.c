@@ -8,14 +8,12 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "backup/recovery_compare.h"
 #include "backup/recovery_loss.h"
 #include "base/hex.h"
 #include "base/mem.h"
 #include "cli/common/show.h"
 #include "cli/recovery/recovery_file.h"
-#include "crypto/keyfile.h"
-#include "crypto/proof.h"
-#include "ledger/state/stored.h"
 #include "storage/dir.h"
 
 struct plan {
@@ -62,90 +60,7 @@ static int choose(struct plan *p)
     return failed(e) ? complain_err(e, &p->why) : EXIT_DONE;
 }
 
-/* What one source shows to be committed or cosigned is so in every other one that has it. Two that
- * had committed different blocks are of a ledger that was founded twice, or was forked. */
-static err evidence_take(struct recovery_source *to, const struct recovery_source *from,
-                         struct errtext *reterr)
-{
-    uint64_t fork = 0;
-    uint64_t same = 0;
-    TRY(recovery_source_fork(to, from, &fork, reterr));
-    TRY(recovery_source_size_at(to, fork, &same, reterr));
-    const uint32_t epoch = ledger_epoch(to->ledger).number;
-    const uint32_t other = ledger_epoch(from->ledger).number;
-    const bool differs = from->applied > same && to->applied > same && to->why.text[0] == '\0';
-    if (differs && epoch != other) {
-        snprintf(to->why.text, sizeof(to->why.text),
-                 "it is of epoch %u, and %.300s of epoch %u: they share %" PRIu64 " records", epoch,
-                 from->name, other, same);
-    } else if (differs) {
-        snprintf(to->why.text, sizeof(to->why.text),
-                 "it contradicts %.300s: after %" PRIu64 " records both had committed others; keep "
-                 "both as evidence",
-                 from->name, same);
-    }
-    const uint64_t cosigned = from->cosigned < same ? from->cosigned : same;
-    const uint64_t applied = from->applied < same ? from->applied : same;
-    to->cosigned = to->cosigned > cosigned ? to->cosigned : cosigned;
-    to->applied = to->applied > applied ? to->applied : applied;
-    return err_ok();
-}
-
-static err evidence_join(struct plan *p)
-{
-    for (size_t i = 0; i < p->count; i++) {
-        for (size_t k = 0; k < p->count && p->sources[i].readable; k++) {
-            if (k != i && p->sources[k].readable) {
-                TRY(evidence_take(&p->sources[i], &p->sources[k], &p->why));
-            }
-        }
-        p->doubtful = p->doubtful || p->sources[i].why.text[0] != '\0';
-    }
-    return err_ok();
-}
-
-static err lacks_count(struct plan *p)
-{
-    for (size_t i = 0; i < p->count; i++) {
-        uint64_t fork = 0;
-        uint64_t size = 0;
-        if (p->sources[i].readable) {
-            TRY(recovery_source_fork(p->best, &p->sources[i], &fork, &p->why));
-            TRY(recovery_source_size_at(p->best, fork, &size, &p->why));
-            p->lacks[i] = p->best->head.position - size;
-        }
-    }
-    return err_ok();
-}
-
 /* ---- receipts ---- */
-
-static err receipt_find(struct plan *p, const struct recovery_source *in, const char *file,
-                        uint64_t *ret_position, bool *ret_kept)
-{
-    struct arena arena;
-    struct buf wire;
-    struct buf value;
-    struct proof proof = {.index = 0};
-    struct ledger_record record;
-    arena_init(&arena, PROOF_BYTES_MAX);
-    buf_init(&wire, PROOF_BYTES_MAX);
-    buf_init(&value, ROW_BYTES_MAX);
-    err e = keyfile_read_public(file, &wire, &p->why);
-    if (!failed(e) && failed(e = proof_parse(buf_bytes(&wire), &arena, &proof, &p->why))) {
-        e = err_wrapf(&p->why, e, "%s is no receipt", file);
-    }
-    if (!failed(e)) {
-        e = stored_record(in->kv, proof.index, &value, &record, &p->why);
-        *ret_kept = !failed(e) && bytes_equal(record.bytes, proof.extra);
-        *ret_position = proof.index;
-        e = err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
-    }
-    buf_done(&value);
-    buf_done(&wire);
-    arena_done(&arena);
-    return e;
-}
 
 static err receipts_check(struct plan *p)
 {
@@ -154,7 +69,7 @@ static err receipts_check(struct plan *p)
     for (size_t i = 0; (file = given_each(p->given, "receipt", i)) != NULL; i++) {
         uint64_t position = 0;
         bool kept = false;
-        TRY(receipt_find(p, in, file, &position, &kept));
+        TRY(recovery_compare_receipt(in, file, &position, &kept, &p->why));
         json_array_append_new(p->receipts,
                               json_pack("{s:o,s:I,s:b}", "file", show_text(bytes_text(file)),
                                         "position", (json_int_t)position, "kept", (int)kept));
@@ -403,8 +318,11 @@ static err next_tell(struct plan *p)
 
 static int plan_tell(struct plan *p)
 {
-    err e = evidence_join(p);
-    e = failed(e) ? e : lacks_count(p);
+    err e = recovery_compare_evidence(p->sources, p->count, &p->why);
+    for (size_t i = 0; i < p->count; i++) {
+        p->doubtful = p->doubtful || p->sources[i].why.text[0] != '\0';
+    }
+    e = failed(e) ? e : recovery_compare_missing(p->best, p->sources, p->count, p->lacks, &p->why);
     e = failed(e) ? e : receipts_check(p);
     if (!failed(e) && !p->given->json) {
         show_plain_output();
