@@ -5,10 +5,10 @@
 #include "cli/common/command.h"
 #include "proto/genesis.h"
 
-/* Of the commands that make a founding document. */
+/* Options of the commands that create a genesis. deploy/lab parses "default 2" from the help. */
 #define GENESIS_LEVEL_OPTIONS                                                                      \
     {"level", "N",                                                                                 \
-     "initial feature level; default: 2, with read access control. Level\n"                        \
+     "initial feature level; default 2, with read access control. Level\n"                         \
      "1, as in release 0.1, has none",                                                             \
      false},                                                                                       \
     {                                                                                              \
