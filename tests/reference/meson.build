@@ -1,8 +1,8 @@
 # The plain evaluator, and the test that the product's answers the same.
 reference_lib = static_library(
   'reference',
-  'apply.c', 'apportion.c', 'args.c', 'canon.c', 'eval.c', 'eval_call.c', 'exec.c',
-  'exec_effect.c', 'input.c', 'missing.c', 'num.c', 'overlay.c', 'print.c', 'tree.c',
+  'apply.c', 'apportion.c', 'builtin.c', 'canon.c', 'eval.c', 'eval_call.c', 'exec.c',
+  'exec_effect.c', 'missing.c', 'overlay.c', 'print.c', 'tree.c',
   dependencies: rules_dep,
 )
 rules_differ = executable(

@@ -1,7 +1,8 @@
 /* The reference is the plain evaluator: one walk over the tree, every value in 128 bits, every text
  * written piece by piece. It says what rules/ must answer, and is never made faster. Each of its
  * sources begins with this file, so that both evaluators link into one program; what is not
- * named here (the compiler, the calendar, the auction) they share. */
+ * named here (compiler, calendar, auction, arithmetic, argument validation, built-in functions)
+ * they share. */
 #ifndef TESTS_REFERENCE_NAMES_H
 #define TESTS_REFERENCE_NAMES_H
 
@@ -38,8 +39,6 @@
 #define exec_remove reference_exec_remove
 #define exec_schedule reference_exec_schedule
 #define exec_set reference_exec_set
-#define input_arguments reference_input_arguments
-#define input_decode reference_input_decode
 #define machine_check reference_machine_check
 #define machine_effects reference_machine_effects
 #define machine_fault reference_machine_fault
@@ -48,40 +47,8 @@
 #define machine_push reference_machine_push
 #define machine_reject reference_machine_reject
 #define measure_print reference_measure_print
-#define num_abs reference_num_abs
-#define num_add reference_num_add
-#define num_convert reference_num_convert
-#define num_decimal_parse reference_num_decimal_parse
-#define num_end_name reference_num_end_name
-#define num_gcd reference_num_gcd
-#define num_int_add reference_num_int_add
-#define num_int_div reference_num_int_div
-#define num_int_mod reference_num_int_mod
-#define num_int_mul reference_num_int_mul
-#define num_int_neg reference_num_int_neg
-#define num_int_parse reference_num_int_parse
-#define num_int_sub reference_num_int_sub
-#define num_mode_name reference_num_mode_name
-#define num_mode_parse reference_num_mode_parse
-#define num_mul reference_num_mul
-#define num_narrow reference_num_narrow
-#define num_neg reference_num_neg
-#define num_power10 reference_num_power10
 #define num_print reference_num_print
 #define num_print_decimal reference_num_print_decimal
-#define num_quantum_decimals reference_num_quantum_decimals
-#define num_ratio_div reference_num_ratio_div
-#define num_ratio_make reference_num_ratio_make
-#define num_ratio_mul reference_num_ratio_mul
-#define num_round reference_num_round
-#define num_round_wide reference_num_round_wide
-#define num_scale reference_num_scale
-#define num_scale_div reference_num_scale_div
-#define num_scale_equal reference_num_scale_equal
-#define num_scale_factor reference_num_scale_factor
-#define num_scale_gcd reference_num_scale_gcd
-#define num_scale_mul reference_num_scale_mul
-#define num_sub reference_num_sub
 #define overlay_account reference_overlay_account
 #define overlay_accounts reference_overlay_accounts
 #define overlay_issuance reference_overlay_issuance

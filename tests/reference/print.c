@@ -61,6 +61,35 @@ size_t civil_day_print(int32_t day, char *text)
     return (size_t)(at - text);
 }
 
+/* Long multiplication, one decimal digit at a time. */
+size_t num_print_decimal(int128 count, uint64_t multiple, unsigned decimals, char *text)
+{
+    char reversed[NUM_TEXT_MAX];
+    size_t size = 0;
+    size_t length = 0;
+    uint128 rest = multiple == 0 ? 0 : num_abs(count);
+    if (count < 0 && rest != 0) {
+        text[length++] = '-';
+    }
+    for (uint128 carry = 0; rest != 0 || carry != 0 || size <= decimals; rest /= 10, carry /= 10) {
+        carry += rest % 10 * multiple;
+        reversed[size++] = (char)('0' + carry % 10);
+    }
+    while (size > 0) {
+        if (size == decimals) {
+            text[length++] = '.';
+        }
+        text[length++] = reversed[--size];
+    }
+    text[length] = '\0';
+    return length;
+}
+
+size_t num_print(int128 v, char *text)
+{
+    return num_print_decimal(v, 1, 0, text);
+}
+
 void unit_print_suffix(const struct rules_registry *r, const struct unit *u, struct buf *out)
 {
     char text[NUM_TEXT_MAX];
