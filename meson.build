@@ -99,6 +99,7 @@ base_dep = declare_dependency(link_with: base_lib, include_directories: root_inc
 subdir('crypto')
 subdir('rules')
 subdir('storage')
+subdir('formats/config')
 subdir('formats/meter')
 subdir('formats/bill')
 subdir('proto')

@@ -35,7 +35,7 @@ if not llhttp_dep.found()
 endif
 
 gateway_deps = [
-  gateway_json_dep, net_dep, storage_dep, version_dep, yaml_dep, llhttp_dep, dependency('zlib'),
+  gateway_json_dep, net_dep, storage_dep, version_dep, config_file_dep, llhttp_dep, dependency('zlib'),
 ]
 gateway_lib = static_library(
   'gateway',

@@ -3,29 +3,17 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include <yaml.h>
-
 #include "base/name.h"
 #include "base/require.h"
-#include "crypto/keyfile.h"
-#include "gateway/http/web.h"
+#include "net/address.h"
 
-enum { FILE_BYTES_MAX = 1 << 20, TEXT_BYTES_MAX = 4096, ARENA_BYTES_MAX = 8 << 20 };
+enum { TEXT = CONFIG_TEXT, PATH = CONFIG_PATH, NUMBER = CONFIG_U32, LEVEL = CONFIG_LEVEL };
+enum { ADDRESS = CONFIG_CUSTOM, INSTALLED, ORIGINS, PROXIES, TOKENS, PARTIES };
 
-enum kind { TEXT, ADDRESS, PATH, INSTALLED, NUMBER, LEVEL, ORIGINS, PROXIES, TOKENS, PARTIES };
-
-struct key {
-    const char *name;
-    size_t offset;
-    enum kind kind;
-    bool needed;
-    uint32_t most;     /* of a number; the least is 1 */
-    const char *value; /* the default, unless the meaning says "if left out" */
-    const char *meaning;
-};
-
-#define AT(name) #name, offsetof(struct settings, name)
-static const struct key KEYS[] = {
+/* A row: name, kind, required, maximum of a number, value, description. The value is the default
+ * of a NUMBER, an ADDRESS and, if the file exists, an INSTALLED path; otherwise an example. */
+#define AT(field) .least = 1, .name = #field, offsetof(struct settings, field)
+static const struct config_key KEYS[] = {
     {AT(node_address), ADDRESS, true, 0, "127.0.0.1:7101",
      "host:port of the node's client listener"},
     {AT(institution), TEXT, true, 0, "ville",
@@ -85,52 +73,12 @@ static const struct key KEYS[] = {
 #undef AT
 enum { KEY_COUNT = sizeof KEYS / sizeof *KEYS };
 
-struct reading {
-    const char *path;
-    struct settings *s;
-    yaml_document_t document;
-    bool seen[KEY_COUNT];
-    struct errtext *reterr;
-};
-
-static err refuse(struct reading *r, const yaml_node_t *at, const char *key, const char *what)
-{
-    return err_fail(r->reterr, ERR_INVALID, "%s:%zu: %.60s: %s", r->path, at->start_mark.line + 1,
-                    key, what);
-}
-
-static err take_text(struct reading *r, const yaml_node_t *node, const char *key, const char **ret)
-{
-    if (node->type != YAML_SCALAR_NODE || node->data.scalar.length == 0 ||
-        node->data.scalar.length > TEXT_BYTES_MAX ||
-        strlen((const char *)node->data.scalar.value) != node->data.scalar.length) {
-        return refuse(r, node, key, "one value is expected");
-    }
-    *ret = arena_text(&r->s->arena, bytes_of(node->data.scalar.value, node->data.scalar.length));
-    return err_ok();
-}
-
-/* Relative to the file's own folder; systemd names that of a service's keys to it alone. */
-static err take_path(struct reading *r, const yaml_node_t *node, const char *key, const char **ret)
-{
-    static const char HANDED[] = "${CREDENTIALS_DIRECTORY}/";
-    const char *slash = strrchr(r->path, '/');
-    const char *path = "";
-    TRY(take_text(r, node, key, &path));
-    if (strncmp(path, HANDED, sizeof HANDED - 1) == 0) {
-        const char *folder = getenv("CREDENTIALS_DIRECTORY");
-        if (folder == NULL || folder[0] != '/') {
-            return refuse(r, node, key,
-                          "CREDENTIALS_DIRECTORY is not set: systemd sets it for a service with "
-                          "LoadCredential=; by hand, set it to the folder where the keys lie");
-        }
-        path = arena_printf(&r->s->arena, "%.4096s/%s", folder, path + sizeof HANDED - 1);
-    } else if (path[0] != '/' && slash != NULL) {
-        path = arena_printf(&r->s->arena, "%.*s/%s", (int)(slash - r->path), r->path, path);
-    }
-    *ret = path;
-    return err_ok();
-}
+#define AT(field) .name = #field, .offset = offsetof(struct settings_token, field), .kind = PATH
+static const struct config_key TOKEN_KEYS[] = {
+    {AT(token_file)}, {AT(certificate)}, {AT(private_key)}};
+#undef AT
+static const struct config_schema TOKEN = {.keys = TOKEN_KEYS,
+                                           .key_count = sizeof TOKEN_KEYS / sizeof *TOKEN_KEYS};
 
 /* As a browser writes it: anything else would match no request, and nobody would see why. */
 static bool is_origin(const char *text)
@@ -147,129 +95,56 @@ static bool is_origin(const char *text)
            host[strspn(host, "abcdefghijklmnopqrstuvwxyz0123456789.-_:[]")] == '\0';
 }
 
-static err take_token(struct reading *r, const yaml_node_t *node, struct settings_token *ret)
+static err take_item(const struct config_value *v, const struct config_key *k, void *target)
 {
-    static const char FORM[] = "each has token_file, certificate and private_key, once";
-    if (node->type != YAML_MAPPING_NODE) {
-        return refuse(r, node, "tokens", FORM);
-    }
-    for (const yaml_node_pair_t *pair = node->data.mapping.pairs.start;
-         pair != node->data.mapping.pairs.top; pair++) {
-        const yaml_node_t *at = yaml_document_get_node(&r->document, pair->key);
-        const char *name = "";
-        TRY(take_text(r, at, "tokens", &name));
-        const char **field = strcmp(name, "token_file") == 0    ? &ret->token_file
-                             : strcmp(name, "certificate") == 0 ? &ret->certificate
-                             : strcmp(name, "private_key") == 0 ? &ret->private_key
-                                                                : NULL;
-        if (field == NULL || *field != NULL) {
-            return refuse(r, at, "tokens", FORM);
-        }
-        TRY(take_path(r, yaml_document_get_node(&r->document, pair->value), name, field));
-    }
-    return ret->token_file != NULL && ret->certificate != NULL && ret->private_key != NULL
-               ? err_ok()
-               : refuse(r, node, "tokens", FORM);
-}
-
-static err take_item(struct reading *r, const struct key *k, const yaml_node_t *node)
-{
-    struct settings *s = r->s;
+    struct settings *s = target;
     const char *text = "";
     if (k->kind == TOKENS) {
-        return take_token(r, node, &s->tokens[s->token_count++]);
+        return config_value_record(v, &TOKEN,
+                                   "each has token_file, certificate and private_key, once",
+                                   &s->tokens[s->token_count++]);
     }
-    TRY(take_text(r, node, k->name, &text));
+    TRY(config_value_text(v, &text));
     if (k->kind == PROXIES) {
         return proxies_add(&s->trusted_proxies, text)
                    ? err_ok()
-                   : refuse(r, node, k->name,
-                            "write 127.0.0.1, ::1 or 10.0.0.0/8: no name or port");
+                   : config_value_refuse(v, "write 127.0.0.1, ::1 or 10.0.0.0/8: no name or port");
     }
     if (k->kind == PARTIES) {
         s->managers[s->manager_count++] = text;
         return name_party_valid(bytes_text(text))
                    ? err_ok()
-                   : refuse(r, node, k->name, "write a party's name, or a list: [pmo.roquefort]");
+                   : config_value_refuse(v, "write a party's name, or a list: [pmo.roquefort]");
     }
     s->origins[s->origin_count++] = text;
-    return is_origin(text) ? err_ok()
-                           : refuse(r, node, k->name,
-                                    "write https://app.example or http://localhost:5173: lower "
-                                    "case, no path or slash at the end, no :443 or :80");
+    return is_origin(text)
+               ? err_ok()
+               : config_value_refuse(v, "write https://app.example or http://localhost:5173: lower "
+                                        "case, no path or slash at the end, no :443 or :80");
 }
 
-/* One item may stand for a list of it. */
-static err take_list(struct reading *r, const struct key *k, const yaml_node_t *node)
+static err take_custom(const struct config_value *v, const struct config_key *k, void *target)
 {
-    if (node->type != YAML_SEQUENCE_NODE) {
-        return take_item(r, k, node);
+    if (k->kind != ADDRESS && k->kind != INSTALLED) {
+        return config_value_list(v, take_item, k, target);
     }
-    if (node->data.sequence.items.top - node->data.sequence.items.start > SETTINGS_LIST_MAX) {
-        return refuse(r, node, k->name, "a list has at most 64 items");
+    const char **field = (const char **)((char *)target + k->offset);
+    TRY(config_value_text(v, field));
+    if (k->kind == ADDRESS) {
+        struct address address;
+        struct errtext why;
+        return failed(address_parse(*field, &address, &why)) ? config_value_refuse(v, why.text)
+                                                             : err_ok();
     }
-    for (const yaml_node_item_t *item = node->data.sequence.items.start;
-         item != node->data.sequence.items.top; item++) {
-        TRY(take_item(r, k, yaml_document_get_node(&r->document, *item)));
+    if (strcmp(*field, "none") == 0) {
+        *field = NULL;
+        return err_ok();
     }
-    return err_ok();
+    return config_value_path(v, field);
 }
 
-static err set_scalar(struct settings *s, const struct key *k, const char *text,
-                      struct errtext *reterr)
-{
-    static const char *const LEVELS[] = {"debug", "info", "warn", "error"};
-    void *at = (char *)s + k->offset;
-    struct address address;
-    uint64_t number = 0;
-    if (k->kind == NUMBER) {
-        if (!web_text_number(bytes_text(text), &number) || number < 1 || number > k->most) {
-            return err_fail(reterr, ERR_INVALID, "a number from 1 to %u is expected", k->most);
-        }
-        *(uint32_t *)at = (uint32_t)number;
-    } else if (k->kind == LEVEL) {
-        while (number <= LOG_LEVEL_ERROR && strcmp(text, LEVELS[number]) != 0) {
-            number++;
-        }
-        if (number > LOG_LEVEL_ERROR) {
-            return err_fail(reterr, ERR_INVALID, "debug, info, warn or error is expected");
-        }
-        s->log_level = (enum log_level)number;
-    } else {
-        *(const char **)at = text;
-    }
-    return k->kind == ADDRESS ? address_parse(text, &address, reterr) : err_ok();
-}
-
-static err take_pair(struct reading *r, const yaml_node_pair_t *pair)
-{
-    const yaml_node_t *at = yaml_document_get_node(&r->document, pair->key);
-    const yaml_node_t *node = yaml_document_get_node(&r->document, pair->value);
-    const char *text = "";
-    struct errtext why;
-    size_t i = 0;
-    TRY(take_text(r, at, "key", &text));
-    while (i < KEY_COUNT && strcmp(KEYS[i].name, text) != 0) {
-        i++;
-    }
-    if (i == KEY_COUNT || r->seen[i]) {
-        return refuse(r, at, text,
-                      i == KEY_COUNT ? "unknown key; `concordat-gateway --example-config` has all"
-                                     : "given twice");
-    }
-    const struct key *k = &KEYS[i];
-    r->seen[i] = true;
-    if (k->kind == ORIGINS || k->kind == PROXIES || k->kind == TOKENS || k->kind == PARTIES) {
-        return take_list(r, k, node);
-    }
-    TRY(take_text(r, node, k->name, &text));
-    if (k->kind == INSTALLED && strcmp(text, "none") == 0) {
-        text = NULL;
-    } else if (k->kind == PATH || k->kind == INSTALLED) {
-        TRY(take_path(r, node, k->name, &text));
-    }
-    return failed(set_scalar(r->s, k, text, &why)) ? refuse(r, node, k->name, why.text) : err_ok();
-}
+static const struct config_schema SCHEMA = {
+    .program = "concordat-gateway", .keys = KEYS, .key_count = KEY_COUNT, .custom = take_custom};
 
 static bool is_loopback(const char *listen)
 {
@@ -278,83 +153,35 @@ static bool is_loopback(const char *listen)
     return proxies_have(&loopback, listen) || strncmp(listen, "localhost:", 10) == 0;
 }
 
-static err take_document(struct reading *r)
+static void set_defaults(struct settings *s)
 {
-    const struct settings *s = r->s;
-    const yaml_node_t *root = yaml_document_get_root_node(&r->document);
-    if (root == NULL || root->type != YAML_MAPPING_NODE) {
-        return err_fail(r->reterr, ERR_INVALID,
-                        "%s: 'key: value' lines are expected; see --example-config", r->path);
-    }
-    for (const yaml_node_pair_t *pair = root->data.mapping.pairs.start;
-         pair != root->data.mapping.pairs.top; pair++) {
-        TRY(take_pair(r, pair));
-    }
-    for (size_t i = 0; i < KEY_COUNT; i++) {
-        if (KEYS[i].needed && !r->seen[i]) {
-            return err_fail(r->reterr, ERR_INVALID, "%s: the key '%s' is missing: %s", r->path,
-                            KEYS[i].name, KEYS[i].meaning);
+    *s = (struct settings){.log_level = LOG_LEVEL_INFO};
+    for (const struct config_key *k = KEYS; k < KEYS + KEY_COUNT; k++) {
+        void *field = (char *)s + k->offset;
+        if (k->kind == NUMBER) {
+            *(uint32_t *)field = (uint32_t)strtoul(k->value, NULL, 10);
+        } else if (k->kind == ADDRESS || (k->kind == INSTALLED && access(k->value, F_OK) == 0)) {
+            *(const char **)field = k->value;
         }
     }
-    if ((s->certificate == NULL) != (s->private_key == NULL)) {
-        return err_fail(r->reterr, ERR_INVALID, "%s: give certificate and private_key, or neither",
-                        r->path);
-    }
-    if (s->certificate == NULL && s->trusted_proxies.count == 0 && !is_loopback(s->listen)) {
-        return err_fail(r->reterr, ERR_INVALID,
-                        "%s: listen: sessions would cross the network in the clear; give "
-                        "certificate and private_key, or name the proxy in trusted_proxies",
-                        r->path);
-    }
-    return err_ok();
-}
-
-static err load_document(struct reading *r, yaml_parser_t *parser)
-{
-    return yaml_parser_load(parser, &r->document)
-               ? err_ok()
-               : err_fail(r->reterr, ERR_INVALID, "%s:%zu: not YAML: %s", r->path,
-                          parser->problem_mark.line + 1,
-                          parser->problem != NULL ? parser->problem : "");
-}
-
-static err parse(struct reading *r, yaml_parser_t *parser)
-{
-    TRY(load_document(r, parser));
-    err e = take_document(r);
-    yaml_document_delete(&r->document);
-    TRY(e);
-    TRY(load_document(r, parser));
-    const yaml_node_t *more = yaml_document_get_root_node(&r->document);
-    e = more == NULL ? e : refuse(r, more, "---", "a second document is not read; remove the line");
-    yaml_document_delete(&r->document);
-    return e;
 }
 
 err gateway_settings_load(const char *path, struct settings *ret, struct errtext *reterr)
 {
-    struct reading r = {.path = path, .s = ret, .reterr = reterr};
-    yaml_parser_t parser;
-    struct buf text;
-    *ret = (struct settings){.origin_count = 0};
-    arena_init(&ret->arena, ARENA_BYTES_MAX);
-    for (const struct key *k = KEYS; k < KEYS + KEY_COUNT; k++) {
-        if (k->kind == INSTALLED ? access(k->value, F_OK) == 0
-                                 : !k->needed && strstr(k->meaning, "if left out") == NULL) {
-            require(!failed(set_scalar(ret, k, k->value, NULL)));
-        }
+    set_defaults(ret);
+    arena_init(&ret->arena, CONFIG_ARENA_BYTES);
+    TRY(config_file_load(&SCHEMA, path, ret, &ret->arena, reterr));
+    if ((ret->certificate == NULL) != (ret->private_key == NULL)) {
+        return err_fail(reterr, ERR_INVALID, "%s: give certificate and private_key, or neither",
+                        path);
     }
-    buf_init(&text, FILE_BYTES_MAX);
-    err e = keyfile_read_public(path, &text, reterr);
-    if (!failed(e)) {
-        require(yaml_parser_initialize(&parser));
-        yaml_parser_set_input_string(&parser, text.size > 0 ? text.data : (const uint8_t *)"",
-                                     text.size);
-        e = parse(&r, &parser);
-        yaml_parser_delete(&parser);
+    if (ret->certificate == NULL && ret->trusted_proxies.count == 0 && !is_loopback(ret->listen)) {
+        return err_fail(reterr, ERR_INVALID,
+                        "%s: listen: sessions would cross the network in the clear; give "
+                        "certificate and private_key, or name the proxy in trusted_proxies",
+                        path);
     }
-    buf_done(&text);
-    return e;
+    return err_ok();
 }
 
 void settings_done(struct settings *s)
@@ -364,22 +191,9 @@ void settings_done(struct settings *s)
 
 void settings_print_example(FILE *to)
 {
-    enum { COLUMNS = 78 };
     fputs("# Concordat gateway configuration. Paths are relative to the directory of this file.\n"
           "# Commented-out keys are optional. The value shown is the default, unless the\n"
           "# description says otherwise.\n",
           to);
-    for (const struct key *k = KEYS; k < KEYS + KEY_COUNT; k++) {
-        size_t column = COLUMNS;
-        for (struct bytes rest = bytes_text(k->meaning); rest.size > 0;) {
-            const struct bytes word = web_text_take(&rest, ' ');
-            if (column + 1 + word.size > COLUMNS) {
-                fputs("\n#", to);
-                column = 1;
-            }
-            fprintf(to, " %.*s", (int)word.size, (const char *)word.data);
-            column += 1 + word.size;
-        }
-        fprintf(to, "\n%s%s: %s\n", k->needed ? "" : "#", k->name, k->value);
-    }
+    config_file_print_keys(&SCHEMA, to);
 }

@@ -8,9 +8,10 @@
 
 #include "base/arena.h"
 #include "base/log.h"
+#include "formats/config/config_file.h"
 #include "gateway/http/proxies.h"
 
-enum { SETTINGS_LIST_MAX = 64 };
+enum { SETTINGS_LIST_MAX = CONFIG_LIST_MAX };
 
 struct settings_token {
     const char *token_file, *certificate, *private_key;

@@ -33,12 +33,12 @@ server_lib = static_library(
     'service/trial_balance.c', 'service/watch.c', 'service/watch_filter.c',
   ),
   include_directories: root_inc,
-  dependencies: [consensus_dep, ledger_dep, net_dep, proto_dep, storage_dep, version_dep, yaml_dep],
+  dependencies: [consensus_dep, ledger_dep, net_dep, proto_dep, storage_dep, version_dep, config_file_dep],
 )
 server_dep = declare_dependency(
   link_with: server_lib,
   include_directories: root_inc,
-  dependencies: [consensus_dep, ledger_dep, net_dep, proto_dep, storage_dep, version_dep, yaml_dep],
+  dependencies: [consensus_dep, ledger_dep, net_dep, proto_dep, storage_dep, version_dep, config_file_dep],
 )
 concordatd = executable(
   'concordatd',

@@ -5,6 +5,7 @@ fuzz_longer = ['rules_text', 'rules_lines', 'rules_args', 'rules_pair']
 # folder: [targets, their dependencies, further sources]
 foreach folder, parts : {
   'bank': [['camt'], [bank_dep], []],
+  'config': [['yaml'], [server_dep, gateway_dep], []],
   'consensus': [['frame', 'driver'], [consensus_dep], files('../unit/consensus/lab.c')],
   'crypto': [['cert', 'identity', 'receipt', 'tilepath', 'statement'], [crypto_dep], []],
   'gateway': [['json', 'http1'], [gateway_dep], []],
@@ -23,7 +24,7 @@ foreach folder, parts : {
   foreach target : parts[0]
     name = folder + '_' + target
     seeds = []
-    if fuzz_longer.contains(name) or folder in ['bank', 'gateway', 'meter']
+    if fuzz_longer.contains(name) or folder in ['bank', 'config', 'gateway', 'meter']
       seeds = [files(folder / 'seeds.py'), target]
     endif
     test(

@@ -48,6 +48,25 @@ static void a_whole_file_is_read(void **state)
     config_done(&c);
 }
 
+static void aliases_set_the_same_fields(void **state)
+{
+    struct config c;
+    assert_false(failed(load(
+        WHOLE "snapshot_bytes: 8589934592\naccess_log_days: 7\naccess_log_mib: 9\n", &c, NULL)));
+    assert_int_equal(c.checkpoint_bytes, UINT64_C(8589934592));
+    assert_int_equal(c.looks_days, 7);
+    assert_int_equal(c.looks_mib, 9);
+    config_done(&c);
+}
+
+static void all_documents_are_read(void **state)
+{
+    struct config c;
+    assert_false(failed(load("---\nworkers: 5\n---\n" WHOLE, &c, NULL)));
+    assert_int_equal(c.workers, 5);
+    config_done(&c);
+}
+
 static void bad_files_are_refused_with_line_and_reason(void **state)
 {
     (void)state;
@@ -56,6 +75,11 @@ static void bad_files_are_refused_with_line_and_reason(void **state)
     } cases[] = {
         {WHOLE "datta: x\n", ":10: unknown key 'datta'; known keys: institution, node"},
         {WHOLE "node: b\n", ":10: given twice: 'node'"},
+        {WHOLE "looks_days: 1\naccess_log_days: 1\n",
+         ":11: 'looks_days' and 'access_log_days' are the same setting"},
+        {WHOLE "snapshot_bytes: 65536\ncheckpoint_bytes: 65536\n", "are the same setting"},
+        {WHOLE "access_log_mib: 1\n", ":10: access_log_mib must be a number from 8"},
+        {WHOLE "workers: 18446744073709551617\n", "from 1 to 64"},
         {"institution: ville\n", "the key 'node' is missing"},
         {WHOLE "workers: many\n", ":10: workers must be a number from 1 to 64, not 'many'"},
         {WHOLE "workers: 65\n", "from 1 to 64, not '65'"},
@@ -156,6 +180,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_whole_file_is_read),
+        cmocka_unit_test(aliases_set_the_same_fields),
+        cmocka_unit_test(all_documents_are_read),
         cmocka_unit_test(bad_files_are_refused_with_line_and_reason),
         cmocka_unit_test(the_example_is_a_valid_file),
         cmocka_unit_test(handed_keys_are_found),
