@@ -23,3 +23,6 @@ release_h = vcs_tag(
 )
 version_lib = static_library('version', 'version.c', release_h, include_directories: root_inc)
 version_dep = declare_dependency(link_with: version_lib)
+
+# Turns a words.tsv into a header.
+catalog_command = [find_program('catalog.py'), '@INPUT@', '@OUTPUT@']

@@ -21,6 +21,7 @@ rules_lib = static_library(
     'typecheck/check_define.c', 'typecheck/check_expr.c', 'typecheck/check_ops.c',
     'typecheck/check_stmt.c', 'typecheck/presence.c',
   ),
+  custom_target(input: 'explain/words.tsv', output: 'explain_catalog.h', command: catalog_command),
   include_directories: root_inc,
   dependencies: base_dep,
 )

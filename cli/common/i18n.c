@@ -10,19 +10,7 @@
 
 enum { TOLD_MAX = 1 << 20 };
 
-static const char *const TEXTS[WORD_COUNT][RULES_LANGUAGES] = {
-#define WORD_ROW(name, en, fr, nl, de)                                                             \
-    [WORD_##name] = {                                                                              \
-        [RULES_ENGLISH] = en, [RULES_FRENCH] = fr, [RULES_DUTCH] = nl, [RULES_GERMAN] = de},
-    WORDS(WORD_ROW)
-#undef WORD_ROW
-};
-
-#define WORD_CHECK(name, en, fr, nl, de)                                                           \
-    static_assert(sizeof en > 1 && sizeof fr > 1 && sizeof nl > 1 && sizeof de > 1,                \
-                  #name " lacks words in a language");
-WORDS(WORD_CHECK)
-#undef WORD_CHECK
+static const char *const TEXTS[WORD_COUNT][RULES_LANGUAGES] = {WORD_ROWS(CATALOG_TEXTS)};
 
 const char *words_text(enum rules_language l, enum word w)
 {
@@ -61,8 +49,9 @@ const char *reader_words(const struct reader *r, enum word w, const char *const 
     struct buf text;
     buf_init(&text, TOLD_MAX);
     for (const char *c = words_text(r->language, w); *c != '\0'; c++) {
-        if (*c == '%') {
-            buf_put_text(&text, with[*++c - '1']);
+        if (*c == '{') {
+            buf_put_text(&text, with[c[1] - '1']);
+            c += 2;
         } else {
             buf_put_u8(&text, (uint8_t)*c);
         }

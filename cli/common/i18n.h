@@ -4,15 +4,11 @@
 #define CLI_COMMON_I18N_H
 
 #include "base/arena.h"
-#include "cli/common/translations.h"
+#include "cli/cli_catalog.h"
 #include "rules/explain/explain.h"
 
-enum word {
-#define WORD_ENUM(name, en, fr, nl, de) WORD_##name,
-    WORDS(WORD_ENUM)
-#undef WORD_ENUM
-        WORD_COUNT,
-};
+/* The rows of words.tsv. */
+enum word { WORD_ROWS(CATALOG_ENUM) WORD_COUNT };
 
 struct reader {
     enum rules_language language;
@@ -26,7 +22,7 @@ bool reader_language(const char *lang, enum rules_language *ret);
 /* The words as they stand in the table. */
 const char *words_text(enum rules_language l, enum word w);
 
-/* The words with the Nth text for each %N: TOLD(r, WORD_VOTERS, "3", "4"). */
+/* The words with the Nth text for each {N}: TOLD(r, WORD_VOTERS, "3", "4"). */
 const char *reader_words(const struct reader *r, enum word w, const char *const *with);
 #define TOLD(r, w, ...) reader_words(r, w, (const char *const[]){__VA_ARGS__, NULL})
 

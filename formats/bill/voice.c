@@ -10,15 +10,7 @@ enum { TEXT_MAX = 1 << 20, SHOWN_DECIMALS = 4 };
 #define DASH "–"
 #define BLANK "\u00a0" /* no line ends between a number and its unit */
 
-static const char *const TEXTS[SAY_COUNT][RULES_LANGUAGES] = {
-#define WORD_ROW(name, en, fr, nl, de)                                                             \
-    [SAY_##name] = {[RULES_ENGLISH] = (en),                                                        \
-                    [RULES_FRENCH] = (fr),                                                         \
-                    [RULES_DUTCH] = (nl),                                                          \
-                    [RULES_GERMAN] = (de)},
-    BILL_WORDS(WORD_ROW)
-#undef WORD_ROW
-};
+static const char *const TEXTS[SAY_COUNT][RULES_LANGUAGES] = {SAY_ROWS(CATALOG_TEXTS)};
 
 static const struct {
     const char *tag, *group;
@@ -49,8 +41,9 @@ const char *voice_words(const struct voice *v, enum bill_word w, const char *con
     struct buf text;
     buf_init(&text, TEXT_MAX);
     for (const char *c = voice_word(v, w); *c != '\0'; c++) {
-        if (*c == '%' && *++c != '%') {
-            buf_put_text(&text, with[*c - '1']);
+        if (*c == '{') {
+            buf_put_text(&text, with[c[1] - '1']);
+            c += 2;
         } else {
             buf_put_u8(&text, (uint8_t)*c);
         }

@@ -3,21 +3,17 @@
 #define FORMATS_BILL_VOICE_H
 
 #include "formats/bill/bill.h"
-#include "formats/bill/words_list.h"
+#include "formats/bill/bill_catalog.h"
 
-enum bill_word {
-#define BILL_WORD_ENUM(name, en, fr, nl, de) SAY_##name,
-    BILL_WORDS(BILL_WORD_ENUM)
-#undef BILL_WORD_ENUM
-        SAY_COUNT,
-};
+/* The rows of words.tsv. */
+enum bill_word { SAY_ROWS(CATALOG_ENUM) SAY_COUNT };
 
 struct voice {
     enum rules_language language;
     struct arena *arena;
 };
 
-/* The words as they stand in the table; and with the Nth text for each %N. */
+/* The words as they stand in the table; and with the Nth text for each {N}. */
 const char *voice_word(const struct voice *v, enum bill_word w);
 const char *voice_words(const struct voice *v, enum bill_word w, const char *const *with);
 #define SAID(v, w, ...) voice_words(v, w, (const char *const[]){__VA_ARGS__, NULL})

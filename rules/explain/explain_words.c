@@ -5,76 +5,14 @@
 
 #include "base/require.h"
 #include "base/utf8.h"
+#include "rules/explain_catalog.h"
 #include "rules/model/civil.h"
 #include "rules/model/compile.h"
 
 enum { ITEMS_MAX = 10, LANGUAGES = RULES_LANGUAGES, VALUE_DEPTH_MAX = 4 };
 
-static const char *const phrases[PHRASE_COUNT][LANGUAGES] = {
-    [PHRASE_CONTRACT] = {"Contract", "Contrat", "Contract", "Vertrag"},
-    [PHRASE_VERSION] = {"version", "version", "versie", "Fassung"},
-    [PHRASE_EVENT] = {"Request", "Demande", "Verzoek", "Antrag"},
-    [PHRASE_LAW_OF] = {"judged by the rules of", "jugée selon les règles du",
-                       "beoordeeld naar de regels van", "beurteilt nach den Regeln vom"},
-    [PHRASE_ACCEPTED] = {"Decision: accepted.", "Décision : acceptée.", "Besluit: aanvaard.",
-                         "Entscheidung: angenommen."},
-    [PHRASE_REFUSED] = {"Decision: refused under", "Décision : refusée. Fondement :",
-                        "Besluit: afgewezen op grond van", "Entscheidung: abgelehnt. Grundlage:"},
-    [PHRASE_FAULT] =
-        {"Decision: none. The contract or its data is at fault, not the request",
-         "Décision : aucune. Le contrat ou ses données sont en défaut, pas la demande",
-         "Besluit: geen. De fout ligt in het contract of zijn gegevens, niet in het "
-         "verzoek",
-         "Entscheidung: keine. Der Fehler liegt im Vertrag oder in seinen Daten, nicht im Antrag"},
-    [PHRASE_CLAUSE] = {"clause", "article", "artikel", "Ziffer"},
-    [PHRASE_LINE] = {"line", "ligne", "regel", "Zeile"},
-    [PHRASE_LEDGER_RULE] = {"a rule of the ledger itself", "une règle du registre lui-même",
-                            "een regel van het register zelf", "eine Regel des Registers selbst"},
-    [PHRASE_REASON] = {"Reason", "Motif", "Reden", "Grund"},
-    [PHRASE_MISSING] = {"What was missing", "Ce qui manquait", "Wat ontbrak", "Was fehlte"},
-    [PHRASE_REQUIRED] = {"required", "exigé", "vereist", "verlangt"},
-    [PHRASE_FOUND] = {"found", "constaté", "gevonden", "festgestellt"},
-    [PHRASE_AGAINST] = {"against", "contre", "tegenover", "gegenüber"},
-    [PHRASE_DIFFERENCE] = {"difference", "écart", "verschil", "Unterschied"},
-    [PHRASE_DAYS] = {"days", "jours", "dagen", "Tage"},
-    [PHRASE_EXAMINED] = {"What was examined", "Ce qui a été examiné", "Wat is onderzocht",
-                         "Was geprüft wurde"},
-    [PHRASE_HOLDS] = {"fulfilled", "rempli", "voldaan", "erfüllt"},
-    [PHRASE_FAILS] = {"not fulfilled", "non rempli", "niet voldaan", "nicht erfüllt"},
-    [PHRASE_CONDITION] = {"is it so that", "est-ce que", "is het zo dat", "gilt"},
-    [PHRASE_YES] = {"yes", "oui", "ja", "ja"},
-    [PHRASE_NO] = {"no", "non", "nee", "nein"},
-    [PHRASE_TIMES] = {"items gone through", "éléments parcourus", "doorlopen onderdelen",
-                      "durchlaufene Einträge"},
-    [PHRASE_ROUNDED] = {"rounded to", "arrondi à", "afgerond op", "gerundet auf"},
-    [PHRASE_SHARED] = {"shared out", "réparti", "verdeeld", "aufgeteilt"},
-    [PHRASE_WEIGHTS] = {"in proportion to", "au prorata de", "naar verhouding van",
-                        "im Verhältnis"},
-    [PHRASE_SHARES] = {"shares", "parts", "delen", "Anteile"},
-    [PHRASE_PRICE] = {"market price", "prix du marché", "marktprijs", "Marktpreis"},
-    [PHRASE_NO_PRICE] = {"no offer met a bid: no price",
-                         "aucune offre n'a rencontré de demande : pas de prix",
-                         "geen aanbod raakte een vraag: geen prijs",
-                         "kein Angebot traf auf ein Gebot: kein Preis"},
-    [PHRASE_BOUGHT] = {"bought", "acheté", "gekocht", "gekauft"},
-    [PHRASE_SOLD] = {"sold", "vendu", "verkocht", "verkauft"},
-    [PHRASE_CHANGED] = {"What changed", "Ce qui a changé", "Wat is veranderd",
-                        "Was sich geändert hat"},
-    [PHRASE_UNCHANGED] = {"Nothing was changed.", "Rien n'a été modifié.", "Er is niets veranderd.",
-                          "Es wurde nichts geändert."},
-    [PHRASE_FROM] = {"from", "de", "van", "von"},
-    [PHRASE_TO] = {"to", "vers", "naar", "an"},
-    [PHRASE_ISSUED] = {"newly issued into", "nouvellement émis sur", "nieuw uitgegeven op",
-                       "neu ausgegeben auf"},
-    [PHRASE_RETIRED] = {"taken out of circulation from", "retiré de la circulation depuis",
-                        "uit omloop genomen van", "aus dem Umlauf genommen von"},
-    [PHRASE_ANNOUNCED] = {"announced", "annoncé", "aangekondigd", "angekündigt"},
-    [PHRASE_SCHEDULED] = {"set for", "fixé au", "vastgesteld op", "festgesetzt auf"},
-    [PHRASE_WRITTEN] = {"recorded", "inscrit", "vastgelegd", "eingetragen"},
-    [PHRASE_REMOVED] = {"removed", "supprimé", "verwijderd", "gelöscht"},
-    [PHRASE_NO_ROW] = {"there is no", "il n'existe pas de", "er is geen", "es gibt kein"},
-    [PHRASE_MORE] = {"more", "de plus", "meer", "weitere"},
-};
+static const char *const phrases[PHRASE_COUNT][LANGUAGES] = {PHRASE_ROWS(CATALOG_INDEXED)};
+_Static_assert(PHRASE_ROW_COUNT == PHRASE_COUNT, "words.tsv lacks a phrase");
 
 const char *explain_phrase(enum rules_language l, enum phrase phrase)
 {
@@ -141,19 +79,8 @@ static void put_quoted(enum rules_language l, struct bytes text, struct buf *out
 
 static void put_day(enum rules_language l, int32_t day, struct buf *out)
 {
-    static const char *const months[12][LANGUAGES] = {
-        {"January", "janvier", "januari", "Januar"},
-        {"February", "février", "februari", "Februar"},
-        {"March", "mars", "maart", "März"},
-        {"April", "avril", "april", "April"},
-        {"May", "mai", "mei", "Mai"},
-        {"June", "juin", "juni", "Juni"},
-        {"July", "juillet", "juli", "Juli"},
-        {"August", "août", "augustus", "August"},
-        {"September", "septembre", "september", "September"},
-        {"October", "octobre", "oktober", "Oktober"},
-        {"November", "novembre", "november", "November"},
-        {"December", "décembre", "december", "Dezember"}};
+    static const char *const months[12][LANGUAGES] = {MONTH_ROWS(CATALOG_TEXTS)};
+    _Static_assert(MONTH_ROW_COUNT == 12, "words.tsv lacks a month");
     struct civil_date date = civil_day_split(day);
     const char *ordinal = l == RULES_GERMAN ? "." : l == RULES_FRENCH && date.day == 1 ? "er" : "";
     buf_printf(out, "%d%s %s %d", (int)date.day, ordinal, months[date.month - 1][l],
@@ -297,45 +224,7 @@ static void put_part(const struct wording *w, struct bytes text, struct buf *out
 }
 
 /* A reason in four languages; '*' stands for what differs, in the same order in all. */
-static const char *const reasons[][LANGUAGES] = {
-    {"only a timer may do this", "seule une échéance peut le faire",
-     "alleen een termijn kan dit doen", "nur eine Frist kann das auslösen"},
-    {"one signer expected", "un seul signataire est attendu", "er wordt één ondertekenaar verwacht",
-     "genau eine Unterschrift wird erwartet"},
-    {"not signed by *", "il manque la signature de *", "niet ondertekend door *",
-     "nicht unterschrieben von *"},
-    {"timers are due first", "des échéances doivent être traitées d'abord",
-     "eerst moeten verlopen termijnen worden behandeld",
-     "zuerst sind abgelaufene Fristen zu behandeln"},
-    {"the legal date cannot be found (*)", "la date applicable est introuvable (*)",
-     "de toepasselijke datum is niet te vinden (*)",
-     "das maßgebliche Datum ist nicht zu finden (*)"},
-    {"the legal date is *", "la date applicable est le *", "de toepasselijke datum is *",
-     "das maßgebliche Datum ist der *"},
-    {"version * takes effect on *", "la version * entre en vigueur le *", "versie * geldt vanaf *",
-     "Fassung * gilt ab dem *"},
-    {"* would stand at *", "* tomberait à *", "* zou uitkomen op *", "* stünde bei *"},
-    {"* is full (at most * rows)", "* est plein (au plus * lignes)", "* is vol (hoogstens * rijen)",
-     "* ist voll (höchstens * Zeilen)"},
-    {"*: missing", "* : absent", "*: ontbreekt", "*: fehlt"},
-    {"*: not declared", "* : inconnu", "*: onbekend", "*: unbekannt"},
-    {"*: * is not declared", "* : * n'existe pas dans ce contrat",
-     "*: * bestaat niet in dit contract", "*: * gibt es in diesem Vertrag nicht"},
-    {"*: given twice", "* : donné deux fois", "*: twee keer opgegeven", "*: doppelt angegeben"},
-    {"*: out of range", "* : hors limites", "*: buiten bereik", "*: außerhalb des Bereichs"},
-    {"*: longer than * bytes", "* : plus de * octets", "*: meer dan * bytes",
-     "*: mehr als * Bytes"},
-    {"*: more than * items", "* : plus de * éléments", "*: meer dan * onderdelen",
-     "*: mehr als * Einträge"},
-    {"*: not one of *", "* : ne fait pas partie de *", "*: niet een van *", "*: keines von *"},
-    {"*: not a party name", "* : pas un nom de partie", "*: geen naam van een partij",
-     "*: kein Name einer Partei"},
-    {"*: finer than * is measured", "* : plus fin que la mesure * ne le permet",
-     "*: fijner dan * wordt gemeten", "*: feiner, als * gemessen wird"},
-    {"*: not in ascending order of *", "* : pas dans l'ordre croissant de *",
-     "*: niet oplopend naar *", "*: nicht aufsteigend nach *"},
-    {"*: * expected", "* : * attendu", "*: * verwacht", "*: * erwartet"},
-};
+static const char *const reasons[][LANGUAGES] = {REASON_ROWS(CATALOG_TEXTS)};
 
 enum { PARTS_MAX = 2 };
 
@@ -414,56 +303,12 @@ static void put_named(enum rules_language l, struct bytes name, const struct nam
 
 void explain_put_fault(enum rules_language l, struct bytes kind, struct buf *out)
 {
-    static const struct named_words words[] = {
-        {"overflow",
-         {"a number became too large", "un nombre est devenu trop grand", "een getal werd te groot",
-          "eine Zahl wurde zu groß"}},
-        {"divide",
-         {"a division by zero", "une division par zéro", "een deling door nul",
-          "eine Teilung durch null"}},
-        {"row",
-         {"a record is missing", "une inscription manque", "een vastlegging ontbreekt",
-          "ein Eintrag fehlt"}},
-        {"item",
-         {"an item of a list is missing", "un élément d'une liste manque",
-          "een regel van een lijst ontbreekt", "ein Element einer Liste fehlt"}},
-        {"range",
-         {"a date or time out of range", "une date ou une heure hors limites",
-          "een datum of tijd buiten bereik", "ein Datum oder eine Uhrzeit außerhalb des Bereichs"}},
-        {"form",
-         {"a text that cannot be read", "un texte illisible", "een onleesbare tekst",
-          "ein unlesbarer Text"}},
-        {"negative",
-         {"an amount below zero", "un montant négatif", "een bedrag onder nul",
-          "ein Betrag unter null"}},
-        {"weights",
-         {"nothing in proportion to which to share", "aucun poids pour répartir",
-          "niets om naar verhouding te verdelen", "nichts, in dessen Verhältnis zu teilen wäre"}},
-        {"term",
-         {"no value in force on that day", "aucune valeur en vigueur ce jour-là",
-          "geen waarde van kracht op die dag", "kein Wert, der an diesem Tag gilt"}},
-        {"civil",
-         {"no such day or zone", "un jour ou un fuseau inexistant",
-          "geen bestaande dag of tijdzone", "ein Tag oder eine Zeitzone, die es nicht gibt"}},
-    };
+    static const struct named_words words[] = {FAULT_ROWS(CATALOG_NAMED)};
     put_named(l, kind, words, sizeof words / sizeof words[0], out);
 }
 
 void explain_put_mode(enum rules_language l, struct bytes mode, struct buf *out)
 {
-    static const struct named_words words[] = {
-        {"half_up",
-         {"to the nearest, half away from zero", "au plus proche, la moitié en s'éloignant de zéro",
-          "op het dichtstbijzijnde, half van nul af",
-          "zum nächsten Wert, die Hälfte von null weg"}},
-        {"half_even",
-         {"to the nearest, half to even", "au plus proche, la moitié au pair",
-          "op het dichtstbijzijnde, half naar even",
-          "zum nächsten Wert, die Hälfte zur geraden Ziffer"}},
-        {"down", {"towards zero", "vers zéro", "naar nul toe", "zu null hin"}},
-        {"up", {"away from zero", "en s'éloignant de zéro", "van nul af", "von null weg"}},
-        {"floor", {"downwards", "par défaut", "naar beneden", "abwärts"}},
-        {"ceiling", {"upwards", "par excès", "naar boven", "aufwärts"}},
-    };
+    static const struct named_words words[] = {ROUNDING_ROWS(CATALOG_NAMED)};
     put_named(l, mode, words, sizeof words / sizeof words[0], out);
 }

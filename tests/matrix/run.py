@@ -57,13 +57,15 @@ def command(arguments, env=None):
 def build(name, folder, jobs):
     compiler, flags = BUILDS[name]
     folder = os.path.join(folder, name)
-    os.mkdir(folder)
+    os.makedirs(folder + "/rules")
+    command([sys.executable, ROOT + "/base/catalog.py", ROOT + "/rules/explain/words.tsv",
+             folder + "/rules/explain_catalog.h"])
     files = sources()
     own = [os.path.join(ROOT, f) for part in PROGRAMS.values() for f in part]
 
     def one(source):
         target = os.path.join(folder, os.path.relpath(source, ROOT).replace("/", "_") + ".o")
-        command([compiler, *FLAGS, *flags, "-c", source, "-o", target])
+        command([compiler, *FLAGS, *flags, "-I" + folder, "-c", source, "-o", target])
         return target
 
     with concurrent.futures.ThreadPoolExecutor(jobs) as pool:

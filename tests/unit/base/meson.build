@@ -9,3 +9,5 @@ foreach name : ['bytes', 'crc32c', 'log', 'map', 'slab', 'tree']
     suite: 'unit',
   )
 endforeach
+
+test('base_catalog', python, args: files('catalog_test.py'), suite: 'unit', timeout: 120)

@@ -213,11 +213,11 @@ static void proposals_are_told_in_german(void **state)
 
 /* ---- the table, and who reads ---- */
 
-/* Which of %1 to %5 a text has, each once. */
+/* Which of {1} to {5} a text has, each once. */
 static unsigned places_of(const char *text)
 {
     unsigned places = 0;
-    while ((text = strchr(text, '%')) != NULL) {
+    while ((text = strchr(text, '{')) != NULL) {
         const unsigned place = 1U << (*++text - '0');
         assert_in_range(*text, '1', '5');
         assert_int_equal(places & place, 0);

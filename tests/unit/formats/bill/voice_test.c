@@ -22,9 +22,9 @@ static int close_arena(void **state)
 static unsigned places(const char *text)
 {
     unsigned found = 0;
-    for (const char *c = text; (c = strchr(c, '%')) != NULL; c += 2) {
-        assert_true(c[1] == '%' || (c[1] >= '1' && c[1] <= '4'));
-        found |= c[1] == '%' ? 0 : 1U << (c[1] - '1');
+    for (const char *c = text; (c = strchr(c, '{')) != NULL; c += 2) {
+        assert_true(c[1] >= '1' && c[1] <= '4');
+        found |= 1U << (c[1] - '1');
     }
     return found;
 }
