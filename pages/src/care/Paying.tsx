@@ -3,8 +3,9 @@ import type { Amount, Json } from "concordat";
 import { href } from "../shell/area";
 import * as format from "../shell/format";
 import { Card, Table } from "../shell/layout";
+import { catchUp } from "../shell/mirror";
 import { site } from "../shell/site";
-import { keep, recall } from "../shell/store";
+import { keep } from "../shell/store";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { CARE, one, rows, sum } from "./books";
@@ -24,22 +25,19 @@ type Item = Owed & { batch: string; state: string };
 async function owed(): Promise<Owed[]> {
   const { ledger, party } = visit();
   const name = `care/${site().profile.ledger_id}/${party}/owed`;
-  let { next = 0n, parties = [] } = (await recall<{ next: bigint; parties: string[] }>(name)) ?? {};
-  const known = new Set(parties);
-  for await (const entry of ledger.watch({ contract: CARE, fromPosition: next, follow: false })) {
-    for (const [kind, , , , , family, keys] of entry.effects as Json[][]) {
-      if (kind === "transfer" && family === "payable") known.add(`${(keys as Json[])[0]}`);
+  const known = await catchUp<string>(name, { contract: CARE }, (parties, { effects }) => {
+    for (const [kind, , , , , family, keys] of effects as Json[][]) {
+      if (kind === "transfer" && family === "payable") parties.push(`${(keys as Json[])[0]}`);
     }
-    next = entry.position + 1n;
-  }
-  const [all, found] = [[...known].sort(), [] as Owed[]];
+  });
+  const [all, found] = [[...new Set(known.items)].sort(), [] as Owed[]];
   for (let at = 0; at < all.length; at += BALANCES_MAX) {
     const some = all.slice(at, at + BALANCES_MAX);
     const amounts = await ledger.balances(some.map((who) => [CARE, "payable", who]));
     found.push(...amounts.map((amount, index) => ({ who: some[index] ?? "", amount })));
   }
   const open = found.filter(({ amount }) => amount.count > 0n);
-  await keep(name, { next, parties: open.map(({ who }) => who) });
+  await keep(name, { ...known, items: open.map(({ who }) => who) });
   return open;
 }
 

@@ -9,8 +9,9 @@ import {
 } from "concordat/proto/contracts";
 import { Query } from "concordat/proto/query";
 import { gather } from "../shell/load";
+import { catchUp } from "../shell/mirror";
 import { site } from "../shell/site";
-import { keep, recall } from "../shell/store";
+import { keep } from "../shell/store";
 import { type Visit, visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
 import type { Zone } from "./calendar";
@@ -146,29 +147,24 @@ export function holdings(visitor = visit(), fresh = false): Promise<Holdings> {
 
 /** Accounts cannot be listed, so her records tell the categories. Each is read once a browser. */
 async function vouchersOf(schema: SchemaReply): Promise<Account[]> {
-  const { ledger, party } = visit();
+  const { party } = visit();
   const families = schema.families
     .filter((family) => holdsMoney(family) && family.keys.length === 2)
     .filter(({ keys }) => keys[1]?.type?.kind === Kind.STRING)
     .map(({ name }) => name);
   const name = `vouchers/${site().profile.ledger_id}/${nameOf(schema)}/${party}`;
-  const known = (await recall<{ next: bigint; places: [string, string][] }>(name)) ?? {
-    next: 0n,
-    places: [],
-  };
-  const filter = { contract: nameOf(schema), parties: party, fromPosition: known.next };
-  for await (const { position, effects } of ledger.watch({ ...filter, follow: false })) {
-    known.next = position + 1n;
+  const filter = { contract: nameOf(schema), parties: party };
+  const known = await catchUp<[string, string]>(name, filter, (places, { effects }) => {
     for (const effect of effects as unknown[][]) {
       const [family, keys] = effect.slice(effect[0] === "transfer" ? 5 : 3) as [string, string[]];
       if (!families.includes(family) || keys[0] !== party) continue;
-      if (!known.places.some((place) => place[0] === family && place[1] === keys[1])) {
-        known.places.push([family, `${keys[1]}`]);
+      if (!places.some((place) => place[0] === family && place[1] === keys[1])) {
+        places.push([family, `${keys[1]}`]);
       }
     }
-  }
+  });
   await keep(name, known);
-  return known.places.map(([family, category]) => ({ schema, family, keys: [party, category] }));
+  return known.items.map(([family, category]) => ({ schema, family, keys: [party, category] }));
 }
 
 export async function allAccounts({ accounts, ways }: Holdings): Promise<Account[]> {
