@@ -10,7 +10,7 @@ concordat_bench_rules = executable(
   'hand.c', 'law.c', 'rules.c',
   dependencies: [rules_dep, crypto_dep],
 )
-# Ten million leaves by hand (docs/PERFORMANCE.md); the test is the small form, without times.
+# Ten million leaves by hand (docs/reference/performance.md); the test is the small form, without times.
 concordat_bench_tree = executable(
   'tree',
   'tree.c',

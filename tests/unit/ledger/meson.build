@@ -39,7 +39,7 @@ foreach path : [
     timeout: 120, # opened at every size; under sanitizers, on a busy machine
   )
 endforeach
-# What applying a record costs, stage by stage (docs/PERFORMANCE.md); run by hand.
+# What applying a record costs, stage by stage (docs/reference/performance.md); run by hand.
 executable(
   'stages',
   '../../../bench/stages.c',
