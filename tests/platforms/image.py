@@ -24,8 +24,9 @@ NODES = ("ville", "energie", "social")
 class Compose:
     def __init__(self, folder):
         self.folder = folder
+        driver = "overlay" if "overlay" in roots.output("cat", "/proc/filesystems") else "vfs"
         self.buildah = ["buildah", "--root", f"{folder}/storage", "--runroot", f"{folder}/run",
-                        "--storage-driver", "vfs"]
+                        "--storage-driver", driver]
         with open(f"{SOURCES}/compose.yaml", encoding="utf-8") as f:
             self.services = yaml.safe_load(f)["services"]
         self.network = f"--net={folder}/network"
@@ -51,10 +52,12 @@ class Service(packages.Desk):
         spec = compose.services[name]
         self.container = compose.ask("from", "--pull-never", spec["image"])
         self.files = compose.ask("mount", self.container)
+        with open(f"{self.files}/etc/hosts", "w", encoding="ascii") as f:
+            f.write(f"127.0.0.1 localhost {' '.join(NODES)}\n")
         image = yaml.safe_load(compose.ask("inspect", self.container))["OCIv1"]["config"]
         self.main = " ".join(spec.get("entrypoint", []) + spec.get("command", image["Cmd"]))
         self.home = f"{compose.folder}/keys"
-        self.options = [f"--volume={compose.folder}/hosts:/etc/hosts:ro", "--cap-drop=all",
+        self.options = ["--no-hosts", "--cap-drop=all",
                         *(f"--env={k}={v}" for k, v in spec.get("environment", {}).items()),
                         *(self.volume(*text.split(":", 1)) for text in spec["volumes"])]
 
@@ -105,8 +108,8 @@ def test(compose, nodes):
 
 def main(debs, base):
     with tempfile.TemporaryDirectory(dir=os.path.dirname(base)) as folder:
-        with open(f"{folder}/hosts", "w", encoding="ascii") as f:
-            f.write(f"127.0.0.1 localhost {' '.join(NODES)}\n")
+        # overlay works on tmpfs even where the host's own file system is an overlay.
+        roots.output("mount", "-t", "tmpfs", "tmpfs", folder)
         compose, nodes = Compose(folder), []
         try:
             compose.build(debs, base)
@@ -114,7 +117,7 @@ def main(debs, base):
         finally:
             for node in nodes:
                 node.stop()
-            roots.output("umount", f"{folder}/network")
+            roots.output("umount", "--lazy", folder)
 
 
 if __name__ == "__main__":
