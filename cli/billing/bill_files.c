@@ -50,6 +50,7 @@ static err write_content(struct writing *w, const char *path)
         fault = fwrite(w->content.data, 1, w->content.size, file) == w->content.size ? 0 : errno;
         fault = fclose(file) == 0 ? fault : errno;
     } else if (fd >= 0) {
+        // cppcheck-suppress doubleFree ; a failed fdopen leaves fd open
         close(fd);
     }
     buf_clear(&w->content);

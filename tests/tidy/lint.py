@@ -31,6 +31,9 @@ UNREAD = re.compile(r"\[(syntaxError|unknownMacro|internal\w*Error|cppcheckError
                     r"preprocessorErrorDirective)\]$")
 # gcc judges uninitialised variables better; readdir_r is what readdir's manual advises against.
 UNHEARD = ["uninitvar", "legacyUninitvar", "uninitStructMember", "readdirCalled"]
+# Only Debian 13's cppcheck has these: a notice of its own limits, and tests' unchecked allocations.
+UNHEARD += ["normalCheckLevelMaxBranches", "nullPointerOutOfMemory:*tests/*",
+            "nullPointerOutOfResources:*tests/*"]
 
 
 class Skip(Exception):
