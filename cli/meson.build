@@ -1,8 +1,7 @@
 # genesis/connectivity.c reads a node's configuration (server/).
 cli_deps = [client_dep, audit_dep, backup_dep, bank_dep, bill_dep, meter_dep, verify_dep, proto_dep, net_dep, rules_dep, jansson_dep, server_dep]
-cli_deps += declare_dependency(
-  sources: custom_target(input: 'common/words.tsv', output: 'cli_catalog.h', command: catalog_command),
-)
+subdir('common')
+cli_deps += declare_dependency(sources: cli_catalog)
 cli_args = [
   '-DCONCORDAT_CONTRACTS="@0@"'.format(get_option('prefix') / share_dir / 'contracts'),
 ]

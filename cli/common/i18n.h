@@ -4,7 +4,7 @@
 #define CLI_COMMON_I18N_H
 
 #include "base/arena.h"
-#include "cli/cli_catalog.h"
+#include "cli/common/cli_catalog.h"
 #include "rules/explain/explain.h"
 
 /* The rows of words.tsv. */
