@@ -40,7 +40,7 @@ struct days {
         char zone[ZONE_BYTES_MAX + 1];
         uint64_t height; /* of the block that changed it: it counts for later ones; genesis: 0 */
         int32_t day;     /* no block after that has an earlier one */
-    } * list;            /* owned; ascending */
+    } *list;             /* owned; ascending */
     size_t count;
 };
 

@@ -42,7 +42,7 @@ struct measures {
         struct bytes line;
         uint64_t height;
         struct rules_registry *registry; /* with it and all before it */
-    } * added;
+    } *added;
     size_t count;
 };
 

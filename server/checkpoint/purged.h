@@ -12,7 +12,7 @@
 struct purged {
     struct purged_at {
         uint64_t height, time_s;
-    } * list; /* owned: free() */
+    } *list; /* owned: free() */
     size_t count;
 };
 

@@ -10,7 +10,7 @@
 #include "base/progress.h"
 #include "cli/common/pipeline.h"
 
-#define MS(n) ((uint64_t)(n)*NS_PER_MS)
+#define MS(n) ((uint64_t)(n) * NS_PER_MS)
 
 static void answers(struct sending_pace *p, size_t count, uint64_t took_ns)
 {

@@ -73,7 +73,7 @@ static void there_and_back(struct store *s, uint64_t count, void (*make)(uint64_
 static void make_short(uint64_t position, struct buf *ret)
 {
     for (uint64_t left = position + 1; left > 0; left = (left - 1) / 6) {
-        buf_put_u8(ret, (uint8_t) "\"01. x"[(left - 1) % 6]);
+        buf_put_u8(ret, (uint8_t)"\"01. x"[(left - 1) % 6]);
     }
 }
 
