@@ -66,7 +66,7 @@ def may_use(user: str, used: str) -> bool:
     if source not in FOLDERS or target not in FOLDERS:
         return is_product(used)
     if used == SERVER_NODE:
-        return user == SERVER_MAIN
+        return user in (SERVER_MAIN, SERVER_NODE)
     (component, rank), (other, other_rank) = FOLDERS[source], FOLDERS[target]
     if component != other:
         return LAYER[other] < LAYER[component]

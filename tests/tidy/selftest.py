@@ -15,7 +15,7 @@ CLEAN = {
     "ledger/meson.build": "files('y.c')\n",
     "server/heads/h.h": "bool heads_seen(struct node *n);\n",
     "server/heads/h.c": '#include "server/heads/h.h"\nbool heads_seen(struct node *n)\n{\n}\n',
-    "server/node.c": PARTS + "void node_run(void)\n{\n    heads_seen(0);\n}\n",
+    "server/node.c": PARTS + "void node_run(void)\n{\n    heads_seen(node_run);\n}\n",
     "cli/commands/w.c": "const struct command WATCH = {0};\nstatic int x_get(void)\n{\n}\n",
     "cli/common/s.c": "int s(void)\n{\n    return WATCH; /* an enumerator */\n}\n",
     "cli/meson.build": "files('commands/w.c', 'common/s.c')\n",
