@@ -1,7 +1,7 @@
-/* A ledger as a directory that needs no server (docs/formats/export.md): tiles and bundles of
- * records as c2sp.org/tlog-tiles has them, blocks, contracts, policy, cosigned heads, and a page
- * that a browser opens from disk. Everything but the heads is a function of the ledger, so the same
- * code writes a directory and checks one (audit/sink.h). */
+/* A ledger as a directory that needs no server (docs/reference/formats/export.md): tiles and
+ * bundles of records as c2sp.org/tlog-tiles has them, blocks, contracts, policy, cosigned heads,
+ * and a page that a browser opens from disk. Everything but the heads is a function of the ledger,
+ * so the same code writes a directory and checks one (audit/sink.h). */
 #ifndef AUDIT_EXPORT_H
 #define AUDIT_EXPORT_H
 

@@ -1,4 +1,4 @@
-/* The names of the files of an exported directory (docs/formats/export.md). */
+/* The names of the files of an exported directory (docs/reference/formats/export.md). */
 #ifndef AUDIT_LAYOUT_H
 #define AUDIT_LAYOUT_H
 

@@ -5,7 +5,7 @@
  *   snapshot -> state, signed, term -> segments -> the same snapshot again? else from the beginning
  *
  * In this order the log always reaches what the node has signed, and holds every group that `term`
- * knows as synced (docs/formats/log.md). */
+ * knows as synced (docs/reference/formats/log.md). */
 #ifndef BACKUP_BACKUP_NODE_H
 #define BACKUP_BACKUP_NODE_H
 

@@ -1,6 +1,6 @@
 /* Checks Ed25519 signatures of one key by a table of its multiples: 64 additions of points, where
  * sign_check also doubles 253 times. The verdict is that of sign_check for every input
- * (docs/adr/0018-tables-of-keys.md). */
+ * (docs/internals/adr/0018-tables-of-keys.md). */
 #ifndef CRYPTO_SIGN_TABLE_H
 #define CRYPTO_SIGN_TABLE_H
 

@@ -521,8 +521,8 @@ struct ledger_voids {
 err ledger_query_voids(const struct ledger *l, uint64_t height, struct arena *a,
                        struct ledger_voids *ret, struct errtext *reterr) ERR_MUST_USE;
 
-/* SHA-256 over the replicated families (docs/formats/state.md): equal on all nodes at a height.
- * Reads everything; for tests and audits. */
+/* SHA-256 over the replicated families (docs/reference/formats/state.md): equal on all nodes at a
+ * height. Reads everything; for tests and audits. */
 err ledger_state_digest(const struct ledger *l, uint8_t ret[32],
                         struct errtext *reterr) ERR_MUST_USE;
 

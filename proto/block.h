@@ -1,5 +1,5 @@
 /* A block: one Raft command, the unit that is ordered, stamped with a time and committed. Canonical
- * big-endian bytes; docs/formats/records.md shows them.
+ * big-endian bytes; docs/reference/formats/records.md shows them.
  *
  *   u16 version | u64 height | 32 previous | u64 time_ns | u32 count | count x { u32 size | bytes }
  *

@@ -1,6 +1,6 @@
 /* The genesis: what the founding institutions agree on and sign. ledger_id is the SHA-256 of its
- * bytes. Canonical big-endian; every list is strictly ascending; docs/formats/records.md shows
- * it. */
+ * bytes. Canonical big-endian; every list is strictly ascending; docs/reference/formats/records.md
+ * shows it. */
 #ifndef PROTO_GENESIS_H
 #define PROTO_GENESIS_H
 

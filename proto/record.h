@@ -1,6 +1,6 @@
 /* A record: what the ledger says for ever about one event, timer or governance action. Canonical
- * big-endian bytes; docs/formats/records.md shows them. Hash fields that do not apply are 32 zero
- * bytes. */
+ * big-endian bytes; docs/reference/formats/records.md shows them. Hash fields that do not apply are
+ * 32 zero bytes. */
 #ifndef PROTO_RECORD_H
 #define PROTO_RECORD_H
 

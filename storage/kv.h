@@ -9,9 +9,9 @@
  * which is after some whole batch; its owner replays the Raft log from the applied index that it
  * reads there. What must survive by itself is asked for by kv_flush or by kv_commit with sync.
  *
- * A store has a *layout*: how it lays values out on disk (docs/formats/state.md). Whoever reads or
- * writes it sees the same in each. It is chosen when the store is made and stays with it, also in
- * copies; a release that does not know it refuses the store by name.
+ * A store has a *layout*: how it lays values out on disk (docs/reference/formats/storage.md).
+ * Whoever reads or writes it sees the same in each. It is chosen when the store is made and stays
+ * with it, also in copies; a release that does not know it refuses the store by name.
  *
  * Threads: kv_commit, kv_get and iterators may be used from several threads, each batch and each
  * iterator from one at a time. open and close belong to the thread that owns the store. */

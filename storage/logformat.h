@@ -1,5 +1,5 @@
 /* The bytes of the log on disk: encoders and bounded decoders, pure functions. Everything is
- * big-endian; tables are in docs/formats/log.md.
+ * big-endian; tables are in docs/reference/formats/log.md.
  *
  * Glossary: a *record* is {u32 size, u32 crc, u64 index, u64 term, u8 type, data}; a *group* is a
  * record of type LOG_TYPE_GROUP, which counts and checks the records behind it; a *segment* is a

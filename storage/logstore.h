@@ -9,7 +9,7 @@
  *
  * Invariants: a completed job survives a power cut. After a failed write or sync every later job
  * fails too: what the disk holds is unknown, and only reopening can tell. Index i of the log is
- * present for first <= i <= last; terms do not fall. Formats: docs/formats/log.md.
+ * present for first <= i <= last; terms do not fall. Formats: docs/reference/formats/log.md.
  *
  * Threads: all functions are for one thread, the loop; only on_done is called from the writer. */
 #ifndef STORAGE_LOGSTORE_H

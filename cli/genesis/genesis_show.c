@@ -132,7 +132,7 @@ static json_t *limits_json(const struct genesis_limits *l)
                      (json_int_t)l->request_bytes_max);
 }
 
-/* Numbers of kinds and rules are those of docs/formats/records.md. */
+/* Numbers of kinds and rules are those of docs/reference/formats/records.md. */
 static json_t *thresholds_json(const struct genesis *g)
 {
     json_t *list = json_array();

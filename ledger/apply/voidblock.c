@@ -1,6 +1,6 @@
 /* Committed entries that are no block of this ledger. A faulty or hostile leader can have anything
- * committed; every node then finds the same (docs/adr/0005-void-blocks.md): the entry takes no
- * height and has no effect, and is counted. */
+ * committed; every node then finds the same (docs/internals/adr/0005-void-blocks.md): the entry
+ * takes no height and has no effect, and is counted. */
 #include "base/cursor.h"
 #include "base/require.h"
 #include "ledger/state/state.h"

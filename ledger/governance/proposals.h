@@ -10,7 +10,7 @@
  *
  * The two dates are timers of the reserved contract `ledger`, so every node keeps them at the same
  * block. ledger/governance/govern_proposals.c decides all of this; here is what is stored, in
- * FAMILY_META (docs/formats/state.md). */
+ * FAMILY_META (docs/reference/formats/governance.md). */
 #ifndef LEDGER_GOVERNANCE_PROPOSALS_H
 #define LEDGER_GOVERNANCE_PROPOSALS_H
 

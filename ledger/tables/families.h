@@ -1,5 +1,5 @@
-/* The families of the state database (docs/formats/state.md). Their numbers are the order in which
- * the database is opened; new ones come before FAMILIES_COUNT. */
+/* The families of the state database (docs/reference/formats/state.md). Their numbers are the order
+ * in which the database is opened; new ones come before FAMILIES_COUNT. */
 #ifndef LEDGER_FAMILIES_H
 #define LEDGER_FAMILIES_H
 

@@ -2,7 +2,7 @@
  * later ones. Of an account that the run has met, a posting keeps only where that was; its name,
  * balance, links and chain are derived when it is read. A certificate of origin then takes 5 octets
  * instead of 90, most of which are hashes that no compression shortens. The octets are in
- * docs/formats/state.md, "Folded postings".
+ * docs/reference/formats/storage.md, "Folded postings".
  *
  * Readers of the state see the values of postings.h, as in every layout. */
 #ifndef LEDGER_TABLES_POSTINGS_FOLD_H

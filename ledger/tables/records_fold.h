@@ -1,7 +1,7 @@
 /* Stored records that follow each other, folded: the amounts are taken out of their texts and kept
  * as numbers beside them. What is left of a quarter-hour's effects is nearly what was left of the
  * one before, so Zstandard makes little more than half of it, in a third of the time. The octets
- * are in docs/formats/state.md, "Folded records".
+ * are in docs/reference/formats/storage.md, "Folded records".
  *
  * Readers of the state see the values of record.h, as in every layout. */
 #ifndef LEDGER_TABLES_RECORDS_FOLD_H

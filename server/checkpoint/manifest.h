@@ -1,4 +1,4 @@
-/* What is written, sent and agreed of a checkpoint (docs/formats/checkpoint.md).
+/* What is written, sent and agreed of a checkpoint (docs/reference/formats/checkpoint.md).
  *
  *   id        which state it is: the same on every node; travels in Raft's InstallSnapshot
  *   manifest  the id, Raft's configuration there, and the files of one node's checkpoint: the files

@@ -61,7 +61,7 @@ static struct verify_job *make_checks(struct node *n, const struct block *block)
 
 /* An honest leader's stamp is at most CLOCK_AHEAD_NS_MAX over the voters' median, or just after the
  * block before. What is further ahead is said aloud, and followed all the same, for one node's
- * clock decides nothing (docs/adr/0005-void-blocks.md). */
+ * clock decides nothing (docs/internals/adr/0005-void-blocks.md). */
 static void check_stamp(struct node *n, const struct chained *b, const struct block *block)
 {
     uint64_t now = clocks_latest(n);

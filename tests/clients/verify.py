@@ -2,7 +2,7 @@
 """Checks receipts, statements and consistency proofs of a ledger with nothing but Python's standard
 library and the `cryptography` of Debian (python3-cryptography). It was written from the C2SP texts
 (signed-note, tlog-checkpoint, tlog-cosignature, tlog-proof, tlog-policy, tlog-witness), RFC 6962,
-RFC 9162 and docs/formats, and shares no line with the programs in C.
+RFC 9162 and docs/reference/formats, and shares no line with the programs in C.
 
     verify.py receipt FILE --policy POLICY [--request FILE] [--outcome FILE] [--effects FILE]
     verify.py statement FILE --policy POLICY
@@ -245,7 +245,7 @@ def grew(first, first_root, second, second_root, path):
     return sn == 0 and (fr, sr) == (first_root, second_root)
 
 
-# ---- records: docs/formats/records.md ----
+# ---- records: docs/reference/formats/records.md ----
 
 class Cursor:
     def __init__(self, data): self.data, self.at = data, 0

@@ -108,7 +108,7 @@ def same_states(bench):
             path = os.path.join(folder, index, "manifest")
             if os.path.exists(path):
                 with open(path, "rb") as f:
-                    heads[index] = f.read()[12:12 + 97]  # the id: docs/formats/checkpoint.md
+                    heads[index] = f.read()[12:12 + 97]  # the id: docs/reference/formats/checkpoint.md
         pairs = set(heads.items())
         common = pairs if common is None else common & pairs
     return common

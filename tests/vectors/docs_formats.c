@@ -1,7 +1,7 @@
-/* docs_formats PAGE: the examples of docs/formats/rules.md against the code. The block `rules` of
- * the page is the contract; a line of the block `keys` is TEXT = HEX; the block `put` is the JSON
- * arguments of the event `put`, and the message, key and row that follow from them. Spaces in
- * hexadecimal are for the reader. Exit 1 names what differs. */
+/* docs_formats PAGE: the examples of docs/reference/formats/rules.md against the code. The block
+ * `rules` of the page is the contract; a line of the block `keys` is TEXT = HEX; the block `put` is
+ * the JSON arguments of the event `put`, and the message, key and row that follow from them. Spaces
+ * in hexadecimal are for the reader. Exit 1 names what differs. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

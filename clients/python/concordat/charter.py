@@ -26,7 +26,7 @@ class Told:
 
 
 def founding_policy(genesis: bytes) -> Policy:
-    """Reads as far as the nodes (docs/formats/records.md, "Genesis")."""
+    """Reads as far as the nodes (docs/reference/formats/records.md, "Genesis")."""
     c = Cursor(genesis, "founding document")
     version = c.number(2)
     need(version in (1, 2), "the founding document is of a newer release")

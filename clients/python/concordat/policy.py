@@ -1,4 +1,4 @@
-"""Whose signatures make a checkpoint true: policies and signed notes (docs/formats/receipts.md).
+"""Policies and signed notes: who must sign a checkpoint (docs/reference/formats/receipts.md).
 
 What does not hold is a ValueError.
 """

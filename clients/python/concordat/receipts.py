@@ -18,7 +18,7 @@ RECEIPT = re.compile(r"c2sp\.org/tlog-proof@v1\nextra (.+)\nindex (.+)\n((?:.+\n
 
 @dataclass(frozen=True)
 class Record:
-    """What docs/formats/records.md describes; `size` is that of the tree which proves it."""
+    """What docs/reference/formats/records.md describes; `size` is that of the tree which proves it."""
 
     version: int
     position: int
@@ -41,7 +41,7 @@ class Record:
 
 
 class Cursor:
-    """Reads the big-endian forms of docs/formats."""
+    """Reads the big-endian forms of docs/reference/formats."""
 
     def __init__(self, data: bytes, what: str) -> None:
         self.data, self.what, self.at = data, what, 0

@@ -61,7 +61,7 @@ class Schema:
         return BadArgument(path, text, self.see)
 
     def encode(self, event: Message, args: object) -> bytes:
-        """The very bytes that the command makes (docs/formats/rules.md)."""
+        """The very bytes that the command makes (docs/reference/formats/rules.md)."""
         encoded = self._fields(event.arguments, args, "args")
         if len(encoded) > ARGS_BYTES_MAX:
             raise BadArgument("args", f"larger than {ARGS_BYTES_MAX} bytes", "split the event")

@@ -63,7 +63,7 @@ export function equal(a: Uint8Array, b: Uint8Array): boolean {
   return compare(a, b) === 0;
 }
 
-/** Reads the big-endian forms of docs/formats. Throws RangeError past the end. */
+/** Reads the big-endian forms of docs/reference/formats. Throws RangeError past the end. */
 export class Cursor {
   #rest: Uint8Array;
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A second writer of the canonical formats, from docs/formats/records.md alone. It prints golden.h:
+"""A second writer of the canonical formats, from docs/reference/formats/records.md alone. It prints golden.h:
     python3 golden.py > golden.h
 The Body and Envelope in it were made by protoc --encode from golden_body.txt."""
 import hashlib

@@ -1,4 +1,4 @@
-/* The bytes on disk, as docs/formats/log.md shows them, and what decoders refuse. */
+/* The bytes on disk, as docs/reference/formats/log.md shows them, and what decoders refuse. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -5,13 +5,13 @@ import { LOG, notProved, printKey, WITNESS } from "./note.js";
 import { Policy, sealOf } from "./policy.js";
 import { proveReceipt } from "./receipt.js";
 
-/** The policy of those who take part after a block (docs/formats/receipts.md). */
+/** The policy of those who take part after a block (docs/reference/formats/receipts.md). */
 export interface Charter {
   height: bigint;
   text: string;
 }
 
-/** What a charter needs of a genesis (docs/formats/records.md). */
+/** What a charter needs of a genesis (docs/reference/formats/records.md). */
 function readGenesis(genesis: Uint8Array) {
   const from = new Cursor(genesis);
   if (from.number(2) > 1) from.take(5); // level, draft

@@ -1,4 +1,4 @@
-/** Signed notes, their keys, and checkpoints (c2sp.org/signed-note, docs/formats/receipts.md). */
+/** Signed notes, their keys, and checkpoints (c2sp.org/signed-note, docs/reference/formats/receipts.md). */
 import { base64Encode } from "@bufbuild/protobuf/wire";
 import { Cursor, concat, equal, fromBase64, hex } from "../bytes.js";
 import { primitives, sha256 } from "../crypto.js";

@@ -1,4 +1,4 @@
-/** Whose signatures make a checkpoint count (c2sp.org/tlog-policy, docs/formats/receipts.md). */
+/** Whose signatures make a checkpoint count (c2sp.org/tlog-policy, docs/reference/formats/receipts.md). */
 import { equal, hex } from "../bytes.js";
 import { sha256 } from "../crypto.js";
 import {

@@ -1,4 +1,4 @@
-/** The canonical record of a decision (docs/formats/records.md). */
+/** The canonical record of a decision (docs/reference/formats/records.md). */
 import { Cursor, text } from "../bytes.js";
 import { dateOf, Time } from "../time.js";
 

@@ -67,7 +67,7 @@ static uint64_t section_of(size_t family, struct bytes key)
     return keys == 0 ? UINT64_MAX : level > 0 ? HIGHER_TILES : cursor_u64(&c) / keys;
 }
 
-/* As docs/formats/state.md tells it, in the plainest way. */
+/* As docs/reference/formats/state.md tells it, in the plainest way. */
 static void family_by_hand(struct world *w, size_t family, uint8_t ret[32])
 {
     struct kv_range range = {.family = family};

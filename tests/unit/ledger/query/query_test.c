@@ -208,8 +208,8 @@ static void a_statement_runs_and_its_chain_can_be_followed(void **state)
     assert_int_equal(ledger_query_statement(w->ledger, &q, &w->arena, &s, &why).code, ERR_INVALID);
 }
 
-/* docs/formats/state.md, followed by hand: each link from the stored postings, the head in the
- * account, and the root in the record that touched it. */
+/* docs/reference/formats/state.md, followed by hand: each link from the stored postings, the head
+ * in the account, and the root in the record that touched it. */
 static void a_chain_is_what_the_format_says(void **state)
 {
     struct world *w = *state;

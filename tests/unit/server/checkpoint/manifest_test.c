@@ -50,7 +50,7 @@ static void mend_checksum(struct buf *wire)
     }
 }
 
-/* The example of docs/formats/checkpoint.md. */
+/* The example of docs/reference/formats/checkpoint.md. */
 #define GOLDEN                                                                                     \
     "4343434845434b50000000020100000000000000640000000000000003000000000000006100000000000003"     \
     "e8aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaabbbbbbbbbbbbbbbbbbbbbb"     \
