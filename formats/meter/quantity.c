@@ -10,7 +10,11 @@ static const char FOREIGN[] =
     "kaltwasser warmwasser trinkwasser abwasser drinkwater warmwater heat warme waerme fernwarme "
     "fernwaerme nahwarme chaleur warmte stadswarmte stadsverwarming thermal thermique thermisch "
     "thermische kalte fernkalte koude steam dampf vapeur stoom heizol fioul m3 nm3 gj mj therms "
-    "liter liters litre litres reactive reactief reactieve blind kvarh kvar varh";
+    "liter liters litre litres";
+static const char REACTIVE[] = "reactive reactief reactieve blind kvarh kvar varh";
+static const char WHOLE[] = "total totale totaal gesamt gesamter";
+/* "Verbrauch inkl. Eigenverbrauch" is a total. */
+static const char INCLUDING[] = "incl including inkl inklusive inclusief";
 static const char PARTIAL[] =
     "rest residual remaining residuel residuelle restant restante resterend resterende "
     "verbleibender restlicher residueel residuele reststrom restnetz restuberschuss eigendeckung "
@@ -42,7 +46,7 @@ static const char KINDS[] =
 
 struct tally {
     size_t sources, foreign, partial, electric, kinds, unknown;
-    bool produces, heating;
+    bool produces, heating, reactive, including;
 };
 
 static bool is_listed(const char *list, const char *word)
@@ -80,13 +84,17 @@ static struct tally count_words(struct bytes text)
             t.sources++;
         } else if (is_listed(FOREIGN, word) || (cubic && strcmp(word, "m") == 0)) {
             t.foreign++;
+        } else if (is_listed(REACTIVE, word)) {
+            t.reactive = true;
+        } else if (words_have(INCLUDING, word)) {
+            t.including = true;
         } else if (is_listed(PARTIAL, word)) {
-            t.partial++;
+            t.partial += !t.including;
         } else if (words_have(ELECTRIC, word)) {
             t.electric++;
         } else if (words_have(KINDS, word)) {
             t.kinds++;
-        } else if (!words_have(PERIODS, word)) {
+        } else if (!words_have(PERIODS, word) && !is_listed(WHOLE, word)) {
             t.heating |= words_have(HEATING, word);
             t.unknown +=
                 word[0] > '9' && !words_have(NEUTRAL, word) && words_side(word) == METER_ASK;
@@ -98,7 +106,7 @@ static struct tally count_words(struct bytes text)
 static enum quantity classify(struct tally t)
 {
     /* "Erzeugung Wasser" is electricity from a hydro plant. */
-    if (t.electric == 0 && (t.foreign > 0 || (t.sources > 0 && !t.produces))) {
+    if (t.reactive || (t.electric == 0 && (t.foreign > 0 || (t.sources > 0 && !t.produces)))) {
         return QUANTITY_FOREIGN;
     }
     return t.partial > 0 ? QUANTITY_PARTIAL : QUANTITY_TOTAL;
@@ -113,6 +121,11 @@ enum quantity quantity_of_label(struct bytes text)
 {
     const struct tally t = count_words(text);
     return t.unknown > 0 ? QUANTITY_TOTAL : classify(t);
+}
+
+bool quantity_is_unqualified(struct bytes text)
+{
+    return count_words(text).unknown == 0;
 }
 
 bool quantity_is_doubtful(struct bytes text)

@@ -18,6 +18,9 @@ enum quantity quantity_of_heading(struct bytes text);
 /* For any other text, which must say nothing else: "Gaz naturel", but not "Rue du Gaz". */
 enum quantity quantity_of_label(struct bytes text);
 
+/* Whether a heading has no word that could narrow it to a part: "Bezug", but not "Bezug EEG". */
+bool quantity_is_unqualified(struct bytes text);
+
 /* Whether any word of a text hints at another quantity: "Gas off-peak", "Heating". */
 bool quantity_is_doubtful(struct bytes text);
 

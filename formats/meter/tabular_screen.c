@@ -31,7 +31,9 @@ static bool screen_columns(struct tabular *s, const struct row *row)
         const bool is_name = v->meter != NULL && row->line == l->heading_line;
         found[i] = is_name ? QUANTITY_TOTAL : quantity_of_heading(row_text(row, v->column));
         replaced[QUANTITY_FOREIGN] |= found[i] == QUANTITY_TOTAL;
-        replaced[QUANTITY_PARTIAL] |= found[i] == QUANTITY_TOTAL && v->side != METER_PRODUCES;
+        replaced[QUANTITY_PARTIAL] |=
+            found[i] == QUANTITY_TOTAL && v->side != METER_PRODUCES &&
+            (is_name || quantity_is_unqualified(row_text(row, v->column)));
     }
     for (size_t i = 0; i < l->value_count; i++) {
         const struct value_column v = l->values[i];
@@ -135,6 +137,16 @@ static bool is_harmless(struct tabular *s, struct bytes text)
     return harmless;
 }
 
+/* There a type such as "Water" may be the plant's source. */
+static bool has_production(const struct layout *l)
+{
+    size_t i = 0;
+    while (i < l->value_count && l->values[i].side != METER_PRODUCES) {
+        i++;
+    }
+    return i < l->value_count;
+}
+
 bool tabular_screen_row(struct tabular *s, const struct row *row, struct findings *f)
 {
     uint32_t doubtful = NO_COLUMN;
@@ -144,7 +156,7 @@ bool tabular_screen_row(struct tabular *s, const struct row *row, struct finding
             continue;
         }
         const enum quantity q = quantity_of_label(row->cells[i].text);
-        if (q != QUANTITY_TOTAL && c->announced) {
+        if (q == QUANTITY_FOREIGN && c->announced && !has_production(s->layout)) {
             const struct place at = tabular_place(s, row, i);
             find_notice(f, &at, row->cells[i].text,
                         "this row is left out: by its column '%s' it is %s", c->heading, WHAT[q]);

@@ -31,6 +31,8 @@ static const char *const OTHERS[] = {"Gas",
                                      "Eigendeckung",
                                      "Autoconsommation"};
 
+enum { FOREIGN_COUNT = 11 }; /* the others are parts of the total */
+
 static const char *read_with(const char *before, const char *word, const char *after,
                              const struct meter_options *o)
 {
@@ -57,6 +59,10 @@ static void a_table_of_another_quantity_is_refused(void **state)
     assert_refused(read_with("Start;c07\n;", "m3", "\n" T ";0,25\n", &ONE), "m3");
     assert_refused(read_with("Start;Einspeisung (kWh);", "Restbezug", " (kWh)\n" T ";1;2\n", &ONE),
                    "Restbezug");
+    assert_refused(read_with("Start;Bezug EEG (kWh);", "Restbezug", " (kWh)\n" T ";1;2\n", &ONE),
+                   "Restbezug");
+    assert_refused(read_with("Start;", "Reactive", " electricity (kWh)\n" T ";1\n", &ONE),
+                   "Reactive");
 }
 
 static void beside_electricity_it_is_left_out(void **state)
@@ -65,9 +71,13 @@ static void beside_electricity_it_is_left_out(void **state)
         assert_string_equal(
             read_with("Start;", OTHERS[i], " (kWh);Verbrauch (kWh)\n" T ";9;0,25\n", &ONE),
             READING);
-        assert_string_equal(
-            read_with("Start;kWh;Sparte\n" T ";9;", OTHERS[i], "\n" T ";0,25;Strom\n", &ONE),
-            READING);
+        const char *rows =
+            read_with("Start;kWh;Sparte\n" T ";9;", OTHERS[i], "\n" T ";0,25;Strom\n", &ONE);
+        if (i < FOREIGN_COUNT) {
+            assert_string_equal(rows, READING);
+        } else {
+            assert_refused(rows, "--leave-out 'Sparte'");
+        }
     }
     assert_string_equal(read_with("Start;Wert;Einheit\n" T ";9;", "m³", "\n" T ";0,25;kWh\n", &ONE),
                         READING);
@@ -80,6 +90,7 @@ static void an_unclear_label_is_a_question(void **state)
                    "--leave-out 'Heizung'");
     assert_refused(read_with("Start;kWh;Type\n" T ";1;", "Gas dal", "\n", &o), "Gas dal");
     assert_refused(read_with("Start;kWh;Type\n" T ";1;", "Heating", "\n", &o), "Heating");
+    assert_refused(read_with("Start;Production (kWh);Type\n" T ";1;", "Water", "\n", &o), "Water");
     o.left_out = (const char *const[]){"Heizung"};
     o.left_out_count = 1;
     assert_string_equal(read_with("Start;kWh;Heizung\n" T ";0,25;", "Gas", "\n", &o), READING);
@@ -94,6 +105,9 @@ static void similar_words_are_electricity(void **state)
         assert_string_equal(read_with("Start;kWh;Type\n" T ";0,25;", WORDS[i], "\n", &ONE),
                             READING);
     }
+    assert_string_equal(read_with("Start;Restbezug (kWh);Gesamtverbrauch ", "inkl.",
+                                  " Eigenverbrauch (kWh)\n" T ";0,1;0,25\n", &ONE),
+                        READING);
     assert_string_equal(read_with("Start;kWh;Adresse\n" T ";0,25;", "Rue du Gaz", "\n", &ONE),
                         READING);
 }
