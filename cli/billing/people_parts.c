@@ -1,5 +1,6 @@
 #include "cli/billing/people_parts.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #include "formats/meter/layout.h"
@@ -48,7 +49,8 @@ size_t people_parts_find(const struct row *heading, const uint32_t columns[PEOPL
         ret->columns[p] = row_find(heading, HEADINGS[p]);
         count += ret->columns[p] != NO_COLUMN;
     }
-    if (ret->columns[PART_NUMBER] == NO_COLUMN && street != NO_COLUMN) {
+    ret->number_guessed = ret->columns[PART_NUMBER] == NO_COLUMN;
+    if (ret->number_guessed && street != NO_COLUMN) {
         if (is_headed(heading, street + 1, BARE_NUMBER)) {
             ret->columns[PART_NUMBER] = street + 1;
         } else if (street > 1 && is_headed(heading, street - 1, BARE_NUMBER)) {
@@ -116,6 +118,14 @@ static void join_address(struct arena *a, bool french, const char *const part[PE
     *street = join(a, *street, "\n", part[PART_SECOND_LINE]);
 }
 
+/* Whether a street begins or ends with another number than this one. */
+static bool has_other_number(const char *street, const char *number)
+{
+    const char *blank = strrchr(street, ' ');
+    return number[0] != '\0' && blank != NULL && !includes(street, number) &&
+           (isdigit((unsigned char)street[0]) || isdigit((unsigned char)blank[1]));
+}
+
 void people_parts_join(const struct people_parts *parts, const struct row *row, struct arena *a,
                        struct person *to, struct findings *f)
 {
@@ -140,5 +150,12 @@ void people_parts_join(const struct people_parts *parts, const struct row *row, 
                     "belongs on bills and bank files");
     }
     to->cells[PEOPLE_NAME] = name;
+    if (parts->number_guessed && (has_other_number(to->cells[PEOPLE_STREET], part[PART_NUMBER]) ||
+                                  has_other_number(to->cells[PEOPLE_ADDRESS], part[PART_NUMBER]))) {
+        find_notice(f, &to->at, bytes_text(part[PART_NUMBER]),
+                    "this number is not used, as the street has one; if it is the house number, "
+                    "name its column 'House number'");
+        part[PART_NUMBER] = "";
+    }
     join_address(a, parts->french, part, to->cells);
 }

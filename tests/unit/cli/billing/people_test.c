@@ -63,6 +63,7 @@ static void streets_get_their_numbers(void **state)
         {"Straat;Huisnummer;Toevoeging", "Dijk;4;2", "Dijk 4-2", 0},
         {"Street;House number;Country", "Mill Lane;4;GB", "4 Mill Lane", 0},
         {"Straße;Hausnummer;Adresszusatz", "Am Bach;4;Top 2", "Am Bach 4\nTop 2", 0},
+        {"Name;Nr;Straße", "Berg;17;Am Bach 4", "Am Bach 4", 1},
         {"Nr;Name;Straße", "17;Berg;Am Bach 4", "Am Bach 4", 1},
     };
     static const struct example WHOLE = {"Adres;Huisnr", "Dijk;4", "Dijk 4", 0};
