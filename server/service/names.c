@@ -1,7 +1,7 @@
 /* Persons.CheckNames: which names are in use outside a contract that is about to admit them. The
  * caller cannot find that out by reading, and learns one bit per name: never where it is used. */
-#include "base/name.h"
 #include "ledger/state/names.h"
+#include "base/name.h"
 #include "proto/persons.h"
 #include "rules/host/lookup.h"
 #include "server/parts.h"
@@ -14,6 +14,7 @@ struct scope {
 };
 
 struct checking {
+    const struct sight *who;
     struct check_names_request *q;
     struct scope *scopes; /* the own ones first */
     size_t scope_count, own_count;
@@ -52,7 +53,8 @@ static const struct rules_event_facts *find_event(const struct node *n,
 
 static void permit(const struct sight *who, void *request, struct refusal *no)
 {
-    const struct checking *c = request;
+    struct checking *c = request;
+    c->who = who;
     if (find_event(who->node, c->q) == NULL) {
         *no = refusal_of(REASON_NOT_FOUND, "there is no such contract, or it has no such event");
     } else if (!sight_decision(who, c->q->contract, c->q->action)) {
@@ -140,9 +142,22 @@ static err make_scopes(const struct node *n, struct checking *c, struct arena *a
 
 /* ---- searching ---- */
 
-static err search(const struct ledger *l, const struct scope *in, struct bytes name,
+/* A match in an own contract clears a name, so it would reveal who is in that very table. */
+static bool may_read(const struct sight *who, const struct ledger_place *place, bool account)
+{
+    struct refusal no;
+    bool whole = false;
+    if (account) {
+        return sight_account_readable(who, place->contract, place->place);
+    }
+    sight_table(who, place, &whole, &no);
+    return whole;
+}
+
+static err search(const struct sight *who, const struct scope *in, struct bytes name,
                   struct arena *a, bool *ret, struct errtext *reterr)
 {
+    const struct ledger *l = who->node->ledger;
     struct rules_lookup lookups[RULES_LOOKUPS_MAX];
     struct ledger_contract contract;
     if (!ledger_contract_find(l, in->contract, 0, &contract)) {
@@ -154,6 +169,9 @@ static err search(const struct ledger *l, const struct scope *in, struct bytes n
         const char *place = arena_printf(a, "%s\"%.*s\"]", lookups[i].start, (int)name.size,
                                          (const char *)name.data);
         const struct ledger_rows_query q = {.place = {in->contract, bytes_text(place)}, .limit = 1};
+        if (in->own && !may_read(who, &q.place, lookups[i].account)) {
+            continue;
+        }
         struct ledger_balance balance = {.postings = 0};
         struct ledger_rows rows = {.count = 0};
         const err e = lookups[i].account ? ledger_query_balance(l, &q.place, a, &balance, reterr)
@@ -189,7 +207,7 @@ static err piece(struct node *n, void *request, struct arena *a, bool *ret_more,
     }
     if (!found && c->scope < c->scope_count) {
         arena_init(&scratch, LEDGER_QUERY_ARENA_MAX);
-        const err e = search(n->ledger, &c->scopes[c->scope], name, &scratch, &found, reterr);
+        const err e = search(c->who, &c->scopes[c->scope], name, &scratch, &found, reterr);
         arena_done(&scratch);
         TRY(e);
     }

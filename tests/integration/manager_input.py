@@ -37,7 +37,13 @@ contract hill.rota version 1 effective 2026-01-01
 "A rota of the community's members"
 party office = "{OFFICE}"
 uses member [meter: party] {{ since: date }} from {HILL}
+party doctor = "pmo.roquefort"
 table turn [who: party] {{ inside: bool }}
+table excused [who: party] {{ ill: bool }}
+on excuse(ill: party) signed by doctor dated day(now, "Europe/Paris") {{
+  clause 2 "The office does not read this"
+  set excused[ill] = {{ ill: true }}
+}}
 on enrol(who: party) signed by office dated day(now, "Europe/Paris") {{
   clause 1 "Enrolling"
   set turn[who] = {{ inside: who in member }}
@@ -124,6 +130,9 @@ def names(town):
     check("produces" in refused.stdout + refused.stderr, "a prefixed producer needs its price")
     household = town.person("otto", "ville.officer")
     longer = MEMBERS + "C01;\nc0;\notto;\np01;0.1 EUR/kWh\n"
+    town.bench.run("submit", "hill.rota", "excuse", "--as", "pmo.roquefort", "--arg", "ill=otto")
+    check(taken("hill.rota", "who\notto\n", code=1) == ["otto"],
+          "a table that the office may not read does not change the answer")
     height = town.bench.facts()["height"]
     requests = town.folder / "requests"
     for more in ([], ["--check"], ["--unsigned", str(requests)]):
