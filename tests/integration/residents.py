@@ -70,6 +70,10 @@ def documents(register):
     register.submit(CITY, "change", id="PERMIT-42", no=1, what="revoke", from_day=day,
                     reason="error")
     check("REVOKED" in verify(real, 1), "and the city revokes it by that id")
+    entry, = register.bench.lines("watch", "--action", "change", "--node", "ville",
+                                  profile=register.bench.officer())
+    changed, = (effect[4] for effect in entry["effects"] if effect[0] == "emit")
+    check((changed["id"], changed["issuer"]) == ("PERMIT-42", CITY), "which the event names")
 
 
 def sensors(trigger):
