@@ -18,7 +18,7 @@ RECEIPT = re.compile(r"c2sp\.org/tlog-proof@v1\nextra (.+)\nindex (.+)\n((?:.+\n
 
 @dataclass(frozen=True)
 class Record:
-    """What docs/reference/formats/records.md describes; `size` is that of the tree which proves it."""
+    """See docs/reference/formats/records.md. `size` is that of the tree which proves it."""
 
     version: int
     position: int
