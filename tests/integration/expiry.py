@@ -106,6 +106,10 @@ def main(bench, args):
     first = tables.expiry_steps()[0][0]
     clock.go(DAYS - first + 1)
     code, _ = wait(bench, {CERTIFICATE}, f"has {first - 2} days left", "the first step")
+    deadline = time.time() + 90  # the jump can raise a clock alarm, until the next samples
+    while code != 0 and time.time() < deadline:
+        time.sleep(0.5)
+        code, _ = asked(bench)
     check(code == 0, "a certificate that holds for months leaves the ledger well")
     short_authority(bench, first - 1)
     code, _ = wait(bench, {AUTHORITY, CERTIFICATE}, f"has {first - 2} days left", "an authority")
