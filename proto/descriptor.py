@@ -134,7 +134,7 @@ class FileReader:
                          for info in wire.messages(9) for place in info.messages(1)}
         self.file = File(wire.text(1), wire.texts(3), self.comment((12,)))
         if wire.text(12) != "proto3":
-            sys.exit(f"{self.file.name}: only proto3 has the JSON form that gateway/json/json.h writes")
+            sys.exit(f"{self.file.name}: only proto3 has the JSON form that the gateway writes")
         for i, message in enumerate(wire.messages(4)):
             self.message(message, wire.text(2), (4, i))
         for i, enum in enumerate(wire.messages(5)):
@@ -153,7 +153,7 @@ class FileReader:
     def member(self, wire: Wire, scope: str, path: Path) -> Field:
         name, type_name = self.declare(scope, wire), wire.text(6).removeprefix(".")
         if wire.numbers[5] not in TYPES or type_name.startswith("google.protobuf."):
-            sys.exit(f"{self.file.name}: {name}: gateway/json/json.h has no form for this type")
+            sys.exit(f"{self.file.name}: {name}: the gateway has no form for this type")
         oneof = wire.numbers.get(9, -1) + 1
         comments = [self.comment((*path[:-2], 8, oneof - 1)), self.comment(path)]
         return Field(wire.text(1), wire.text(10), wire.numbers[3], TYPES[wire.numbers[5]],

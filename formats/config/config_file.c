@@ -174,6 +174,7 @@ err config_value_list(const struct config_value *v, config_setter *item, const s
     }
     for (; at != v->node->data.sequence.items.top; at++) {
         const struct config_value value = value_at(v->loader, *at, v->name);
+        // cppcheck-suppress returnDanglingLifetime ; an err holds no pointer
         TRY(item(&value, k, target));
     }
     return err_ok();

@@ -1,7 +1,7 @@
 /* Query.Timers. That a contract has a timer, and when, is no secret; its event, its arguments and
  * why it was refused are for those who see the whole decision of that event. */
-#include "ledger/state/timers_list.h"
 #include "proto/timers.h"
+#include "ledger/state/timers_list.h"
 #include "server/parts.h"
 #include "server/service/answers.h"
 #include "server/service/query.h"

@@ -38,7 +38,7 @@ def to_timeout(value: object) -> float:
 
 
 def merge(nodes: list[Node], rows: list[Message]) -> list[Node]:
-    """The profile's nodes by the ledger's table, as the command does it (clients/core/addresses.h)."""
+    """The profile's nodes by the ledger's table, as in clients/core/addresses.h."""
     known = {row.client_address for row in rows}
     if not any(node.address in known for node in nodes):
         return nodes  # it goes ways of its own, such as a tunnel

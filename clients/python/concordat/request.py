@@ -88,7 +88,7 @@ def with_signature(envelope: Message, signer: Signer) -> bytes:
 
 
 def seal(body: Message, signers: Sequence[Signer]) -> bytes:
-    """The envelope. A body with an id gets the salt of clients/core/request.h, the same each time."""
+    """The envelope. A body with an id gets the reproducible salt of clients/core/request.h."""
     if body.request_id:
         body.salt = bytes(32)
         message = b"concordat/salt/v1\n" + hashlib.sha256(body.SerializeToString()).digest()

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""gateway/json/json.h against protobuf's own json_format, on random messages of every type, both ways;
+"""gateway/json/ against protobuf's own json_format, on random messages of every type, both ways;
 and what it says of bad input."""
 import argparse
 import base64
