@@ -78,6 +78,9 @@ def fetch_schemas(folder: str) -> dict[str, str]:
                 subprocess.run(["dpkg-deb", "-x", package, scratch], check=True)
             for path in glob.glob(os.path.join(scratch, "**", "*.xsd"), recursive=True):
                 shutil.copy(path, folder)
+            if os.listdir(scratch) and not glob.glob(pattern):
+                print(f"SKIP: this release's {PACKAGE} has no ISO 20022 schemas")
+                sys.exit(77)
     return {os.path.basename(path)[:-4]: path for path in glob.glob(pattern)}
 
 

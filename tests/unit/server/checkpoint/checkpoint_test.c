@@ -468,11 +468,12 @@ static void what_was_fetched_is_checked(void **state)
     assert_false(failed(work_verify(&d.paths, staging.text, m, have, &damaged, &why)));
     assert_int_equal(damaged, 0);
     /* A byte of one file: found, removed, and alone fetched again. */
-    damage(&d, m->files[0].name);
+    const uint32_t last = m->file_count - 1; /* with RocksDB 9 the first file is empty */
+    damage(&d, m->files[last].name);
     assert_false(failed(work_verify(&d.paths, staging.text, m, have, &damaged, &why)));
     assert_int_equal(damaged, 1);
-    assert_int_equal(have[0], 0);
-    assert_int_equal(have[1], m->files[1].size);
+    assert_int_equal(have[last], 0);
+    assert_int_equal(have[last - 1], m->files[last - 1].size);
     copy_to_staging(&d, m);
     /* Sound files of a state that is not the one that was agreed upon. */
     m->id.state_digest[0] ^= 1;
