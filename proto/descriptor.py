@@ -164,7 +164,7 @@ class FileReader:
         name = self.declare(scope, wire)
         fields = [self.member(f, name, (*path, 2, i)) for i, f in enumerate(wire.messages(2))]
         if len(fields) > FIELDS_MAX or any(options.numbers.get(7) for options in wire.messages(7)):
-            sys.exit(f"{self.file.name}: {name}: gateway/json/json.h has no form for a map, or for over "
+            sys.exit(f"{self.file.name}: {name}: the gateway has no form for a map, or for over "
                      f"{FIELDS_MAX} fields")
         fields.sort(key=lambda f: f.number)
         self.file.messages.append(Message(name, fields, self.comment(path)))
