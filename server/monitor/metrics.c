@@ -86,7 +86,9 @@ static void read_memory(double *ret_virtual, double *ret_resident)
     char *end = text;
     FILE *f = fopen("/proc/self/statm", "r");
     if (f != NULL) {
-        (void)fgets(text, sizeof text, f);
+        if (fgets(text, sizeof text, f) == NULL) {
+            text[0] = '\0';
+        }
         fclose(f);
     }
     *ret_virtual = (double)strtoull(text, &end, 10) * page;
