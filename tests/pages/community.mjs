@@ -54,8 +54,8 @@ const AT_GRID = { institution: "energie" };
 async function prepare(stage) {
   const names = (letter, count) =>
     Array.from({ length: count }, (_, at) => letter + `${at + 1}`.padStart(2, "0"));
-  const [consumers, producers, days] = stage.options.full ? [150, 2, 27] : [3, 1, 2];
-  const meters = [...names("c", consumers), ...names("p", producers)];
+  const [consumers, producers, days] = stage.options.full ? [150, 2, 27] : [4, 1, 2];
+  const meters = [...names("c", consumers - 1), "lea.martin", ...names("p", producers)];
   const text = read(join(stage.root, "contracts/solar.rules"));
   for (const name of [PAGE, TWIN]) {
     const renamed = text.replace("contract solar.roquefort", `contract ${name}`);
