@@ -74,7 +74,7 @@ json_t *mending_run(struct bytes file, struct buf *out)
                                                               [STRAY_WINDOWS_1252] =
                                                                   "Windows-1252"};
     const enum stray_encoding encoding = stray_encoding_of(file);
-    json_t *mended = json_array();
+    json_t *changes = json_array();
     struct buf decoded;
     buf_init(&decoded, 3 * file.size + 1);
     const bool converted =
@@ -84,12 +84,12 @@ json_t *mending_run(struct bytes file, struct buf *out)
         buf_put_bytes(out, file);
     } else {
         if (converted) {
-            (void)entry_of(mended, ENCODINGS[encoding], "code", "UTF-8");
+            (void)entry_of(changes, ENCODINGS[encoding], "code", "UTF-8");
         }
-        rules_normalize(text, out, mended, note);
+        rules_normalize(text, out, changes, note);
     }
     buf_done(&decoded);
-    return mended;
+    return changes;
 }
 
 static const char *named(const char *with)
@@ -97,11 +97,11 @@ static const char *named(const char *with)
     return with[0] == ' ' ? "a blank" : with[0] == '\n' ? "line feeds" : with;
 }
 
-void mending_print(const json_t *mended, const char *path, const char *verb)
+void mending_print(const json_t *changes, const char *path, const char *verb)
 {
     size_t i;
     const json_t *entry;
-    json_array_foreach(mended, i, entry)
+    json_array_foreach(changes, i, entry)
     {
         const char *in = json_string_value(json_object_get(entry, "in"));
         const char *with = json_string_value(json_object_get(entry, "with"));

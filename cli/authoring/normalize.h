@@ -6,12 +6,12 @@
 
 #include "base/buf.h"
 
-/* Appends the file as UTF-8 with its stray characters mended (rules/tools/normalize.h), and returns
- * a new array of what was mended: {"what":"a tab","in":"code","with":" ","lines":[3,4]}. A file
- * that is no plain text is appended as it is. */
+/* Appends the file as UTF-8 with confusable characters replaced (rules/tools/normalize.h), and
+ * returns a new array of the changes: {"what":"a tab","in":"code","with":" ","lines":[3,4]}.
+ * A file that is not plain text is appended as it is. */
 json_t *mending_run(struct bytes file, struct buf *out);
 
 /* One line for each on standard error; `verb` is "mended" or "to mend". */
-void mending_print(const json_t *mended, const char *path, const char *verb);
+void mending_print(const json_t *changes, const char *path, const char *verb);
 
 #endif

@@ -368,7 +368,7 @@ static err write_batch(struct bank_export *x, const struct bank_tables_batch *ba
                                                              : hindrance(x, o, batch->collects);
         if (why != NULL) {
             return err_fail(&b->session.why, ERR_INVALID,
-                            "%s orders for %s, but: %s. Mend the list, or: concordat bank withdraw "
+                            "%s orders for %s, but: %s. Fix the list, or: concordat bank withdraw "
                             "%s %s %s",
                             batch->name, o->who, why, b->law.name, batch->name, o->who);
         }

@@ -73,7 +73,7 @@ typedef err bank_tables_on_row(struct bank_tables *b, void *ctx, const json_t *k
 err bank_tables_each_row(struct bank_tables *b, const char *table, bank_tables_on_row *take,
                          void *ctx) ERR_MUST_USE;
 
-/* Each reads anew. Known is whoever the list, the text or the contract's tables name. */
+/* Each call reads again. A party is known if the list, the contract or its tables name it. */
 err bank_tables_read_orders(struct bank_tables *b) ERR_MUST_USE;
 err bank_tables_read_bookings(struct bank_tables *b) ERR_MUST_USE;
 err bank_tables_read_known(struct bank_tables *b) ERR_MUST_USE;

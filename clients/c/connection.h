@@ -1,4 +1,4 @@
-/* The command's session (cli/common/session.h) with what a library adds: a time limit for each of
+/* A session (clients/core/session_ask.h) with what a library adds: a time limit for each of
  * its calls, nodes that are discovered while it runs, and failures sorted into kinds.
  *
  *   connection_begin --> asks through the session --> connection_fail? --> connection_end */

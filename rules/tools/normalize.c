@@ -6,22 +6,22 @@
 #include "base/utf8.h"
 #include "rules/syntax/confusables.h"
 
-struct mending {
+struct normalizer {
     struct bytes text;
     size_t at;
     uint32_t line;
     size_t brackets; /* ( and [ that are open */
     struct buf *out;
     void *to;
-    void (*on_mended)(void *to, const struct rules_normalized *mended);
+    void (*on_change)(void *to, const struct rules_normalized *change);
 };
 
-static struct bytes from(const struct mending *m, size_t at)
+static struct bytes from(const struct normalizer *m, size_t at)
 {
     return bytes_of(m->text.data + at, m->text.size - at);
 }
 
-static bool stands(const struct mending *m, size_t at, const char *text)
+static bool stands(const struct normalizer *m, size_t at, const char *text)
 {
     return bytes_has_prefix(from(m, at), bytes_text(text));
 }
@@ -31,13 +31,13 @@ static bool is_digit(uint8_t c)
     return c >= '0' && c <= '9';
 }
 
-static bool ends_line(const struct mending *m, size_t at)
+static bool ends_line(const struct normalizer *m, size_t at)
 {
     return at >= m->text.size || m->text.data[at] == '\n' || m->text.data[at] == '\r';
 }
 
 /* The octets of the blank of any kind at that place, or 0. */
-static size_t blank_size(const struct mending *m, size_t at)
+static size_t blank_size(const struct normalizer *m, size_t at)
 {
     const struct stray *s = stray_at(from(m, at));
     if (s != NULL && s->write != NULL && strcmp(s->write, " ") == 0) {
@@ -46,7 +46,7 @@ static size_t blank_size(const struct mending *m, size_t at)
     return stands(m, at, " ") ? 1 : 0;
 }
 
-static size_t behind_blanks(const struct mending *m, size_t at)
+static size_t behind_blanks(const struct normalizer *m, size_t at)
 {
     while (blank_size(m, at) > 0) {
         at += blank_size(m, at);
@@ -54,7 +54,7 @@ static size_t behind_blanks(const struct mending *m, size_t at)
     return at;
 }
 
-static void copy(struct mending *m, size_t size)
+static void copy(struct normalizer *m, size_t size)
 {
     for (; size > 0; size--, m->at++) {
         m->line += m->text.data[m->at] == '\n';
@@ -62,14 +62,14 @@ static void copy(struct mending *m, size_t size)
     }
 }
 
-static void tell(struct mending *m, enum rules_normalize_place place, const char *what,
+static void tell(struct normalizer *m, enum rules_normalize_place place, const char *what,
                  const char *with)
 {
-    const struct rules_normalized mended = {m->line, place, what, with};
-    m->on_mended(m->to, &mended);
+    const struct rules_normalized change = {m->line, place, what, with};
+    m->on_change(m->to, &change);
 }
 
-static void replace(struct mending *m, enum rules_normalize_place place, const struct stray *s,
+static void replace(struct normalizer *m, enum rules_normalize_place place, const struct stray *s,
                     const char *with)
 {
     tell(m, place, s->name, with);
@@ -79,7 +79,7 @@ static void replace(struct mending *m, enum rules_normalize_place place, const s
 }
 
 /* One character in quotes or in a note. A tab keeps its value where there are escapes. */
-static void take_inside(struct mending *m, enum rules_normalize_place place, bool escapes)
+static void take_inside(struct normalizer *m, enum rules_normalize_place place, bool escapes)
 {
     const struct stray *s = stray_at(from(m, m->at));
     if (s != NULL && s->kind == STRAY_HIDDEN) {
@@ -89,7 +89,7 @@ static void take_inside(struct mending *m, enum rules_normalize_place place, boo
     }
 }
 
-static void take_note(struct mending *m)
+static void take_note(struct normalizer *m)
 {
     while (!ends_line(m, m->at)) {
         take_inside(m, RULES_NORMALIZE_NOTE, false);
@@ -97,7 +97,7 @@ static void take_note(struct mending *m)
 }
 
 /* A text in straight quotes, as the lexer reads it. */
-static void take_text(struct mending *m)
+static void take_text(struct normalizer *m)
 {
     const char quote = (char)m->text.data[m->at];
     const char triple[] = {quote, quote, quote, '\0'};
@@ -115,7 +115,7 @@ static void take_text(struct mending *m)
 }
 
 /* The octets of the quote at that place if it closes what s has opened, or 0. */
-static size_t closer_size(const struct mending *m, size_t at, const struct stray *s)
+static size_t closer_size(const struct normalizer *m, size_t at, const struct stray *s)
 {
     for (const char *c = s->write; *c != '\0';) {
         size_t size = 1;
@@ -132,7 +132,7 @@ static size_t closer_size(const struct mending *m, size_t at, const struct stray
 
 /* False: it is not closed on its line, or has a straight quote inside. The blanks inside « » belong
  * to the quotes. */
-static bool take_quoted(struct mending *m, const struct stray *s)
+static bool take_quoted(struct normalizer *m, const struct stray *s)
 {
     const bool padded = strcmp(s->text, "«") == 0 || strcmp(s->text, "‹") == 0;
     const size_t open = m->at + strlen(s->text);
@@ -158,7 +158,7 @@ static bool take_quoted(struct mending *m, const struct stray *s)
 }
 
 /* 10 €, 10€, €/kWh; and € 10, whose number comes first. */
-static void take_euro(struct mending *m, const struct stray *s)
+static void take_euro(struct normalizer *m, const struct stray *s)
 {
     const size_t number = behind_blanks(m, m->at + strlen(s->text));
     size_t end = number;
@@ -178,7 +178,7 @@ static void take_euro(struct mending *m, const struct stray *s)
 }
 
 /* Between two values a semicolon may be meant as a comma; # in a word is not a note. */
-static bool is_plain(const struct mending *m, const struct stray *s)
+static bool is_plain(const struct normalizer *m, const struct stray *s)
 {
     if (s->text[0] == ';') {
         const size_t next = behind_blanks(m, m->at + 1);
@@ -191,7 +191,7 @@ static bool is_plain(const struct mending *m, const struct stray *s)
     return s->kind == STRAY_SIGN || s->kind == STRAY_HIDDEN;
 }
 
-static void take_code(struct mending *m)
+static void take_code(struct normalizer *m)
 {
     const uint8_t c = m->text.data[m->at];
     const struct stray *s = stray_at(from(m, m->at));
@@ -214,11 +214,11 @@ static void take_code(struct mending *m)
 }
 
 void rules_normalize(struct bytes text, struct buf *out, void *to,
-                     void (*on_mended)(void *to, const struct rules_normalized *mended))
+                     void (*on_change)(void *to, const struct rules_normalized *change))
 {
     require(utf8_valid(text));
     require(out->size == 0);
-    struct mending m = {.text = text, .line = 1, .out = out, .to = to, .on_mended = on_mended};
+    struct normalizer m = {.text = text, .line = 1, .out = out, .to = to, .on_change = on_change};
     while (m.at < text.size) {
         take_code(&m);
     }

@@ -15,8 +15,8 @@ struct rules_normalized {
     const char *with; /* what stands there instead, "" if nothing; static */
 };
 
-/* Appends the mended text, which is UTF-8 like the given one, and tells every change. */
+/* Appends the normalized text, which is UTF-8 like the given one, and reports every change. */
 void rules_normalize(struct bytes text, struct buf *out, void *to,
-                     void (*on_mended)(void *to, const struct rules_normalized *mended));
+                     void (*on_change)(void *to, const struct rules_normalized *change));
 
 #endif
