@@ -22,13 +22,16 @@
       "signed heads name their ledger; requests name who signs; institutions vote, join and "      \
       "leave, end certificates and exchange their keys, officers and authorities; books can be "   \
       "closed, persons read by their keys, requests can be erased; refused timers are kept; "      \
-      "contracts have definitions and parameters")
+      "contracts have definitions and parameters")                                                 \
+    X(3, "0.3.0", true,                                                                            \
+      "read policies and strict reads; higher limits; validated public keys; erasure of several "  \
+      "requests by one decision")
 
 enum {
 #define LEVEL_ENUM(number, release, draft, brings) LEVEL_##number = (number),
     LEVELS(LEVEL_ENUM)
 #undef LEVEL_ENUM
-        LEVEL_KNOWN = LEVEL_2,
+        LEVEL_KNOWN = LEVEL_3,
     LEVEL_LIMIT = 1000, /* none above it is ever asked for by mistake */
     LEVELS_EVER_MAX = 16,
 };

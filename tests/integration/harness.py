@@ -96,6 +96,8 @@ class Bench:
 
     def up(self, nodes=3, election_ms=1000, options=(), apart=True, **keys):
         options = [*options, "--level", str(self.level), *(["--apart"] if apart else [])]
+        if self.level > lab_module.default_level(self.cli):
+            options.append("--draft")
         command = [os.path.join(ROOT, "deploy", "lab"), "up", "--nodes", str(nodes), "--build",
                    self.build, "--dir", self.lab.folder, "--election-ms", str(election_ms), *options,
                    *[f"--set={key}={value}" for key, value in keys.items()]]

@@ -249,7 +249,7 @@ def levels(folder):
         said = run("genesis", "create", "--from", "level.json", "--out", "told.bin", *options,
                    cwd=folder)
         check(("level: 1" in said) == told, "the level is explained only when it is the default")
-    check("1 to 2" in run("genesis", "create", "--from", "level.json", "--level", "3", "--draft",
+    check("1 to 3" in run("genesis", "create", "--from", "level.json", "--level", "4", "--draft",
                           cwd=folder, code=2), "an unknown level")
     sign("level")
     with open(f"{folder}/level.bin", "rb") as f:

@@ -255,11 +255,11 @@ static void test_unknown_level_is_seen(void **state)
     struct world *w = *state;
     struct errtext why;
     assert_false(ledger_outdated(w->ledger));
-    raise(w, 8, 3);
+    raise(w, 8, 99);
     assert_true(ledger_outdated(w->ledger));
     assert_int_equal(ledger_level_check(w->ledger, &why).code, ERR_UNSUPPORTED);
-    assert_non_null(strstr(why.text, "written by a newer release, at level 3"));
-    assert_null(ledger_level_facts(3));
+    assert_non_null(strstr(why.text, "written by a newer release, at level 99"));
+    assert_null(ledger_level_facts(99));
     world_restart(w);
     assert_true(ledger_outdated(w->ledger));
 }
