@@ -1,26 +1,21 @@
 /* concordat found keys, join, show, sign, finish: institutions that only share e-mail found a
- * ledger (docs/FOUNDING.md). `found check` is in cmd_found_check.c. */
+ * ledger (docs/how-to/operate/bootstrap.md). `found check` is in cmd_found_check.c. */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "base/clock.h"
 #include "base/hex.h"
-#include "base/name.h"
 #include "cli/commands/keygen.h"
 #include "cli/common/passphrase.h"
 #include "cli/common/show.h"
 #include "cli/genesis/found_files.h"
-#include "cli/genesis/founder.h"
+#include "cli/genesis/found_genesis.h"
+#include "cli/genesis/found_keys.h"
 #include "cli/genesis/genesis_level.h"
 #include "cli/genesis/genesis_show.h"
-#include "cli/genesis/genesis_sign.h"
-#include "cli/genesis/genesis_spec.h"
 #include "crypto/keyfile.h"
-#include "storage/dir.h"
 
 #define DIR_OPTION {"dir", "DIR", "directory created by `found keys`; default: founding", false}
 
@@ -53,113 +48,6 @@ static const struct option KEYS_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-/* A command line for another command, as a person would type it. */
-static void type_option(struct given *to, const char *name, const char *value)
-{
-    const struct option *o = to->command->options;
-    while (strcmp(o->name, name) != 0) {
-        o++;
-    }
-    to->values[to->value_count].option = o;
-    to->values[to->value_count++].value = value;
-}
-
-static void type_each(struct given *to, const char *name, const struct given *from)
-{
-    for (size_t i = 0; given_each(from, name, i) != NULL; i++) {
-        type_option(to, name, given_each(from, name, i));
-    }
-}
-
-static struct given *type_command(struct arena *a, const struct given *g, const struct command *c,
-                                  const char *argument)
-{
-    struct given *ret = arena_new(a, 1, sizeof *ret);
-    ret->command = c;
-    ret->json = g->json;
-    ret->arguments[ret->argument_count++] = argument;
-    return ret;
-}
-
-static err check_names(const struct given *g, const char *origin, struct errtext *reterr)
-{
-    const char *name = g->arguments[0];
-    if (!name_institution_valid(bytes_text(name))) {
-        return err_fail(reterr, ERR_INVALID,
-                        "'%s' is no name of an institution (lower-case letters, digits, '-')",
-                        name);
-    }
-    if (!name_origin_valid(bytes_text(origin))) {
-        return err_fail(reterr, ERR_INVALID,
-                        "--origin '%s': lower-case words between slashes are expected, such as "
-                        "concordat.example/roquefort",
-                        origin);
-    }
-    for (size_t i = 0; i < g->value_count; i++) {
-        const char *option = g->values[i].option->name;
-        struct bytes value = bytes_text(g->values[i].value);
-        bool named = strcmp(option, "officer") == 0 || strcmp(option, "party") == 0;
-        if (named && (!name_party_valid(value) || name_party_reserved(value))) {
-            return err_fail(reterr, ERR_INVALID,
-                            "--%s '%s': lower-case letters, digits and . _ : - are expected, and "
-                            "neither 'clock' nor 'ledger'",
-                            option, g->values[i].value);
-        }
-    }
-    return err_ok();
-}
-
-/* "ledger.ville.example:7102"; an IPv6 address gets its brackets. */
-static err address_of(const struct given *g, const char *option, uint64_t port, struct arena *a,
-                      const char **ret, struct errtext *reterr)
-{
-    const char *host = given_value(g, "host");
-    if (!given_number(g, option, 1, 65535, &port)) {
-        return err_fail(reterr, ERR_INVALID, "--%s", option);
-    }
-    *ret = strchr(host, ':') == NULL ? arena_printf(a, "%s:%u", host, (unsigned)port)
-                                     : arena_printf(a, "[%s]:%u", host, (unsigned)port);
-    return name_address_valid(bytes_text(*ret))
-               ? err_ok()
-               : err_fail(reterr, ERR_INVALID, "--host '%s': a DNS name or an address is expected",
-                          host);
-}
-
-/* Keys by the commands that make them one at a time. */
-static int make_keys(const struct given *g, const struct founder *f, struct arena *a,
-                     struct bytes passphrase)
-{
-    struct errtext why;
-    const char *institution = founder_path(f, a, "institution");
-    struct given *keys = type_command(a, g, &KEYGEN_INSTITUTION, f->institution);
-    type_option(keys, "origin", f->origin);
-    type_option(keys, "dir", institution);
-    type_each(keys, "officer", g);
-    err e = keygen_institution(keys, passphrase, &why);
-    for (size_t i = 0; given_each(g, "party", i) != NULL && !failed(e); i++) {
-        const char *party = given_each(g, "party", i);
-        struct given *key = type_command(a, g, &KEYGEN_PARTY, party);
-        type_option(key, "out", founder_path(f, a, arena_printf(a, "parties/%s.key", party)));
-        e = dir_make(founder_path(f, a, "parties"), &why);
-        e = failed(e) ? e : keygen_party(key, passphrase, &why);
-    }
-    if (failed(e)) {
-        return complain_err(e, &why);
-    }
-    struct given *node = type_command(a, g, &KEYGEN_NODE, f->institution);
-    type_option(node, "institution-dir", institution);
-    type_option(node, "dir", founder_path(f, a, "node"));
-    type_each(node, "host", g);
-    int code = node->command->run(node);
-    if (code != EXIT_DONE) {
-        return code;
-    }
-    struct given *client = type_command(a, g, &KEYGEN_CLIENT, "people");
-    type_option(client, "institution-dir", institution);
-    type_option(client, "dir", founder_path(f, a, "client"));
-    return client->command->run(client);
-}
-
 static int tell_founder(const struct given *g, const struct founder *f, struct arena *a)
 {
     struct errtext why;
@@ -184,61 +72,57 @@ static int tell_founder(const struct given *g, const struct founder *f, struct a
     return EXIT_DONE;
 }
 
-static int found_keys(const struct given *g, struct founder *f, struct arena *a)
+static err ask_passphrase(const struct given *g, struct arena *a, struct bytes *ret,
+                          struct errtext *reterr)
 {
-    struct errtext why;
-    struct founder_addresses at;
-    struct bytes passphrase = bytes_of(NULL, 0);
-    err e = check_names(g, f->origin, &why);
-    e = failed(e) ? e : address_of(g, "peer-port", PEER_PORT, a, &at.peer, &why);
-    e = failed(e) ? e : address_of(g, "client-port", CLIENT_PORT, a, &at.client, &why);
-    if (!failed(e) && access(f->dir, F_OK) == 0) {
-        e = err_fail(&why, ERR_EXISTS,
-                     "%s is there already. Each ledger gets keys of its own: name a new folder "
-                     "with --dir",
-                     f->dir);
+    if (given_has(g, "no-passphrase")) {
+        return err_ok();
     }
-    if (!failed(e) && !given_has(g, "no-passphrase")) {
-        e = passphrase_terminal() || passphrase_file_named()
-                ? passphrase_new(arena_printf(a,
-                                              "the keys with which people of %s sign (empty: none)",
-                                              f->institution),
-                                 true, &passphrase, &why)
-                : err_fail(&why, ERR_INVALID,
-                           "there is no terminal to ask for a passphrase on: give "
-                           "--passphrase-file FILE or --no-passphrase");
+    if (!passphrase_terminal() && !passphrase_file_named()) {
+        return err_fail(reterr, ERR_INVALID,
+                        "there is no terminal to ask for a passphrase on: give "
+                        "--passphrase-file FILE or --no-passphrase");
     }
-    if (failed(e)) {
-        return complain_err(e, &why);
-    }
-    int code = make_keys(g, f, a, passphrase);
-    if (code == EXIT_DONE) {
-        e = founder_write(f, &at, &why);
-        code = failed(e) ? complain_err(e, &why) : tell_founder(g, f, a);
-    }
-    if (code != EXIT_DONE) {
-        e = dir_remove(f->dir, &why); /* it was not there before, and nobody has seen these keys */
-        return failed(e) ? complain_err(e, &why) : code;
-    }
-    return code;
+    const char *whose =
+        arena_printf(a, "the keys with which people of %s sign (empty: none)", g->arguments[0]);
+    return passphrase_new(whose, true, ret, reterr);
 }
 
 static int run_keys(const struct given *g)
 {
+    struct errtext why;
     struct arena a;
-    struct founder f = {.dir = folder(g)};
-    const char *origin = given_value(g, "origin");
-    if (origin == NULL || given_value(g, "host") == NULL) {
+    struct founder f;
+    char origin[ORIGIN_BYTES_MAX + 1];
+    const char *lists[3][OPTION_VALUES_MAX];
+    struct found_keys keys = {
+        .keygen = keygen_given(g),
+        .dir = folder(g),
+        .institution = g->arguments[0],
+        .origin = origin,
+        .hosts = keygen_given_list(g, "host", lists[0]),
+        .officers = keygen_given_list(g, "officer", lists[1]),
+        .parties = keygen_given_list(g, "party", lists[2]),
+        .peer_port = PEER_PORT,
+        .client_port = CLIENT_PORT,
+    };
+    if (!given_has(g, "origin") || keys.hosts.count == 0) {
         return complain(EXIT_USAGE, "found keys needs --origin NAME and --host NAME");
     }
-    snprintf(f.institution, sizeof f.institution, "%s", g->arguments[0]);
-    int size =
-        snprintf(f.origin, sizeof f.origin, "%s%s", origin, given_has(g, "trial") ? "/trial" : "");
-    if (size < 0 || (size_t)size >= sizeof f.origin) {
+    int size = snprintf(origin, sizeof origin, "%s%s", given_value(g, "origin"),
+                        given_has(g, "trial") ? "/trial" : "");
+    if (size < 0 || (size_t)size >= sizeof origin) {
         return complain(EXIT_USAGE, "--origin: at most %d characters", ORIGIN_BYTES_MAX);
     }
+    if (!given_number(g, "peer-port", 1, UINT16_MAX, &keys.peer_port) ||
+        !given_number(g, "client-port", 1, UINT16_MAX, &keys.client_port)) {
+        return EXIT_USAGE;
+    }
     arena_init(&a, 8 << 20);
-    int code = found_keys(g, &f, &a);
+    err e = found_keys_check(&keys, &a, &why);
+    e = failed(e) ? e : ask_passphrase(g, &a, &keys.passphrase, &why);
+    e = failed(e) ? e : found_keys_write(&keys, &a, &f, &why);
+    int code = failed(e) ? complain_err(e, &why) : tell_founder(g, &f, &a);
     arena_done(&a);
     return code;
 }
@@ -270,59 +154,23 @@ static const struct option JOIN_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-static void add_texts(json_t *description, const char *key, const struct given *g,
-                      const char *option)
-{
-    json_t *list = json_array();
-    for (size_t i = 0; given_each(g, option, i) != NULL; i++) {
-        json_array_append_new(list, json_string(given_each(g, option, i)));
-    }
-    if (json_array_size(list) > 0) {
-        json_object_set(description, key, list);
-    }
-    json_decref(list);
-}
-
-static err check_parties(const struct genesis_file *f, struct errtext *reterr)
-{
-    struct bytes party;
-    struct bytes contract;
-    return genesis_file_missing(f, &party, &contract)
-               ? err_fail(reterr, ERR_INVALID,
-                          "'%.*s' has to sign in %.*s, and no institution brings it: whose party "
-                          "it is makes its keys again, with --party %.*s",
-                          (int)party.size, (const char *)party.data, (int)contract.size,
-                          (const char *)contract.data, (int)party.size, (const char *)party.data)
-               : err_ok();
-}
-
-static err join(const struct given *g, json_t *description, struct genesis_file *ret,
-                struct errtext *reterr)
+static err join(const struct given *g, struct genesis_file *ret, struct errtext *reterr)
 {
     struct arena a;
-    struct genesis genesis = {.created_ns = clock_system().wall_ns(NULL)};
-    json_object_set_new(description, "zone", json_string(given_value(g, "zone")));
-    json_object_set_new(description, "public_reading",
-                        json_boolean(given_has(g, "public-reading")));
-    add_texts(description, "contracts", g, "contract");
-    add_texts(description, "measures", g, "measure");
-    for (size_t i = 0; i < g->argument_count; i++) {
-        TRY(founder_join(description, g->arguments[i], reterr));
-    }
+    struct genesis genesis;
+    const char *lists[2][OPTION_VALUES_MAX];
+    const struct found_join parts = {
+        .founders = {g->arguments, g->argument_count},
+        .contracts = keygen_given_list(g, "contract", lists[0]),
+        .measures = keygen_given_list(g, "measure", lists[1]),
+        .zone = given_value(g, "zone"),
+        .public_reading = given_has(g, "public-reading"),
+    };
     arena_init(&a, (size_t)4 * GENESIS_ARENA_MAX);
-    err e = genesis_spec_take(description, "founding", &a, &genesis, reterr);
+    err e = found_genesis_join(&parts, &a, &genesis, reterr);
     e = failed(e) ? e : genesis_level_given(g, &genesis, reterr);
-    if (!failed(e)) {
-        e = genesis_file_make(&genesis, ret, reterr);
-    }
+    e = failed(e) ? e : found_genesis_make(&genesis, ret, reterr);
     arena_done(&a);
-    TRY(e);
-    e = check_parties(ret, reterr);
-    e = failed(e) ? e : genesis_file_examples(ret, reterr);
-    e = failed(e) ? e : genesis_file_try(ret, reterr);
-    if (failed(e)) {
-        genesis_file_done(ret);
-    }
     return e;
 }
 
@@ -352,9 +200,7 @@ static int run_join(const struct given *g)
     if (!given_has(g, "zone")) {
         return complain(EXIT_USAGE, "found join needs --zone ZONE, such as Europe/Paris");
     }
-    json_t *description = json_object();
-    err e = join(g, description, &f, &why);
-    json_decref(description);
+    err e = join(g, &f, &why);
     if (!failed(e)) {
         e = keyfile_write_public(out, buf_bytes(&f.wire), &why);
     }
@@ -444,26 +290,6 @@ static const struct option SIGN_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-/* Whoever joined the files could have exchanged a key: here the own part is compared, and for the
- * others people have the telephone. */
-static err check_own_part(const struct founder *own, const struct genesis_file *f, struct arena *a,
-                          struct errtext *reterr)
-{
-    char sent[PART_TEXT_SIZE];
-    char there[PART_TEXT_SIZE];
-    if (genesis_file_institution(f, own->institution) == NULL) {
-        return err_fail(reterr, ERR_INVALID, "'%s' is not among the founders", own->institution);
-    }
-    TRY(founder_fingerprint(founder_file(own, a), sent, reterr));
-    genesis_part_text(f->genesis, bytes_text(own->institution), there);
-    return strcmp(sent, there) == 0
-               ? err_ok()
-               : err_fail(reterr, ERR_CONFLICT,
-                          "what it says of %s (%s) is not what you have sent (%s): do not sign it, "
-                          "and ask who joined the files",
-                          own->institution, there, sent);
-}
-
 static bool is_agreed(const struct given *g)
 {
     char answer[16] = "";
@@ -479,23 +305,14 @@ static bool is_agreed(const struct given *g)
 static err sign_and_keep(const struct given *g, const struct founder *own,
                          const struct genesis_file *f, struct arena *a, struct errtext *reterr)
 {
-    uint32_t count = 0;
-    const struct genesis_signing s = {
-        .institution = own->institution,
-        .key = founder_path(own, a, "institution/governance.key"),
-        .sig = arena_printf(a, "%s.sig", own->institution),
-        .never_ran = given_has(g, "never-ran"),
-    };
-    unlink(s.sig); /* of an earlier document */
-    TRY(genesis_sign(f, &s, &count, reterr));
-    TRY(keyfile_write_public(founder_path(own, a, "node/genesis.bin"), buf_bytes(&f->wire),
-                             reterr));
+    const char *path = found_genesis_signature_path(own, a);
+    TRY(found_genesis_sign(own, f, given_has(g, "never-ran"), a, reterr));
     if (g->json) {
-        show_json_line(json_pack("{s:s}", "signature", s.sig));
+        show_json_line(json_pack("{s:s}", "signature", path));
     } else {
         printf("\nSigned. Send this file to all the others:\n  %s\n"
                "When theirs have come: concordat found finish *.sig\n",
-               s.sig);
+               path);
     }
     return err_ok();
 }
@@ -509,7 +326,7 @@ static int run_sign(const struct given *g)
     arena_init(&a, 1 << 20);
     err e = founder_read(folder(g), &own, &why);
     e = failed(e) ? e : genesis_file_read(g->arguments[0], &f, &why);
-    e = failed(e) ? e : check_own_part(&own, &f, &a, &why);
+    e = failed(e) ? e : found_genesis_check_part(&own, &f, &a, &why);
     if (!failed(e) && !g->json) {
         show_plain_output();
         genesis_show_text(&f);
@@ -575,16 +392,8 @@ static int run_finish(const struct given *g)
     struct genesis_file f = {.genesis = NULL};
     arena_init(&a, 8 << 20);
     err e = founder_read(folder(g), &files.own, &why);
-    if (!failed(e)) {
-        e = genesis_file_read(founder_path(&files.own, &a, "node/genesis.bin"), &f, &why);
-        e = err_is(e, ERR_NOT_FOUND)
-                ? err_fail(&why, ERR_NOT_FOUND, "sign first: concordat found sign genesis.bin")
-                : e;
-    }
-    if (!failed(e)) {
-        e = genesis_signatures_merge(&f, g->arguments, g->argument_count,
-                                     founder_path(&files.own, &a, "node/genesis.sig"), &why);
-    }
+    const struct text_list signatures = {g->arguments, g->argument_count};
+    e = failed(e) ? e : found_genesis_complete(&files.own, signatures, &a, &f, &why);
     files.genesis = &f;
     for (size_t i = 0; !failed(e) && given_each(g, "gateway", i) != NULL; i++) {
         e = found_files_add_gateway(&files, given_each(g, "gateway", i), &why);

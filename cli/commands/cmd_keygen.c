@@ -2,62 +2,33 @@
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <time.h>
-#include <unistd.h>
 
 #include "cli/commands/keygen.h"
 #include "cli/common/passphrase.h"
-#include "crypto/cert.h"
-#include "crypto/keyfile.h"
-#include "crypto/sign.h"
-#include "storage/dir.h"
 
-enum { DAY_S = 86400, CA_DAYS = 3650, CA_DAYS_MAX = 36500 };
-
-void keygen_tell(const struct given *g, const char *what, const char *path)
+static void print_file(const char *what, const char *path)
 {
-    if (g->json) {
-        printf("{\"wrote\":\"%s\",\"what\":\"%s\"}\n", path, what);
-    } else {
-        printf("%s: %s\n", what, path);
-    }
+    printf("%s: %s\n", what, path);
 }
 
-void keygen_join(char ret[KEYGEN_PATH_MAX], const char *dir, const char *name)
+static void print_file_json(const char *what, const char *path)
 {
-    snprintf(ret, KEYGEN_PATH_MAX, "%s/%s", dir, name);
+    printf("{\"wrote\":\"%s\",\"what\":\"%s\"}\n", path, what);
 }
 
-void keygen_make_way(const struct given *g, const char *path)
+struct keygen keygen_given(const struct given *g)
 {
-    if (given_has(g, "force")) {
-        unlink(path);
-    }
+    return (struct keygen){given_has(g, "force"), g->json ? print_file_json : print_file};
 }
 
-err keygen_sign_key(const struct given *g, const struct keygen_key *n, struct errtext *reterr)
+struct text_list keygen_given_list(const struct given *g, const char *option,
+                                   const char *storage[OPTION_VALUES_MAX])
 {
-    char pub_path[KEYGEN_PATH_MAX];
-    uint8_t public[SIGN_PUBLIC_SIZE];
-    char text[SIGN_PUBLIC_TEXT_SIZE];
-    char line[SIGN_PUBLIC_TEXT_SIZE + 1];
-    struct sign_key *key = sign_key_generate();
-    keygen_make_way(g, n->path);
-    err e = sign_key_write_locked(key, n->passphrase, n->path, reterr);
-    if (!failed(e)) {
-        sign_key_public(key, public);
-        sign_public_print(public, text);
-        snprintf(line, sizeof line, "%s\n", text);
-        snprintf(pub_path, sizeof pub_path, "%s.pub", n->path);
-        e = keyfile_write_public(pub_path, bytes_text(line), reterr);
+    size_t count = 0;
+    for (; given_each(g, option, count) != NULL; count++) {
+        storage[count] = given_each(g, option, count);
     }
-    sign_key_free(key);
-    if (!failed(e)) {
-        keygen_tell(g, n->what, n->path);
-    }
-    return e;
+    return (struct text_list){storage, count};
 }
 
 /* The passphrase of new keys of people, if there is to be one. */
@@ -82,77 +53,23 @@ static const struct option INSTITUTION_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-err keygen_ca(const struct given *g, const char *institution, const char *dir,
-              struct errtext *reterr)
-{
-    char path[KEYGEN_PATH_MAX];
-    int64_t now = (int64_t)time(NULL);
-    uint64_t days = CA_DAYS;
-    struct cert *ca = NULL;
-    if (!given_number(g, "days", 1, CA_DAYS_MAX, &days)) {
-        return err_fail(reterr, ERR_INVALID, "--days");
-    }
-    struct cert_key *key = cert_key_generate();
-    keygen_join(path, dir, "ca.key");
-    keygen_make_way(g, path);
-    err e = cert_key_write(key, path, reterr);
-    if (!failed(e)) {
-        e = cert_make_ca(institution, key, now - DAY_S, now + (int64_t)days * DAY_S, &ca);
-        if (failed(e)) {
-            e = err_fail(reterr, ERR_INVALID,
-                         "'%s' is no name of an institution (lower-case letters, digits, '-')",
-                         institution);
-        }
-    }
-    if (!failed(e)) {
-        keygen_join(path, dir, "ca.crt");
-        e = cert_write(ca, path, reterr);
-    }
-    cert_free(ca);
-    cert_key_free(key);
-    if (!failed(e)) {
-        keygen_tell(g, "certificate authority", path);
-    }
-    return e;
-}
-
-err keygen_names(const char *dir, const char *institution, const char *origin,
-                 struct errtext *reterr)
-{
-    char path[KEYGEN_PATH_MAX];
-    char facts[512];
-    snprintf(facts, sizeof facts, "%s\n%s\n", institution, origin);
-    keygen_join(path, dir, "institution");
-    return keyfile_write_public(path, bytes_text(facts), reterr);
-}
-
-err keygen_institution(const struct given *g, struct bytes passphrase, struct errtext *reterr)
-{
-    char path[KEYGEN_PATH_MAX];
-    const char *dir = given_value(g, "dir");
-    const char *origin = given_value(g, "origin");
-    TRY(dir_make(dir, reterr));
-    TRY(keygen_ca(g, g->arguments[0], dir, reterr));
-    keygen_join(path, dir, "governance.key");
-    TRY(keygen_sign_key(g, &(struct keygen_key){"governance key", path, passphrase}, reterr));
-    for (size_t i = 0; given_each(g, "officer", i) != NULL; i++) {
-        char name[160];
-        snprintf(name, sizeof name, "officer-%.100s.key", given_each(g, "officer", i));
-        keygen_join(path, dir, name);
-        TRY(keygen_sign_key(g, &(struct keygen_key){"officer's key", path, passphrase}, reterr));
-    }
-    return keygen_names(dir, g->arguments[0], origin, reterr);
-}
-
 static int run_institution(const struct given *g)
 {
     struct errtext why;
-    struct bytes passphrase;
-    if (given_value(g, "dir") == NULL || given_value(g, "origin") == NULL) {
+    const char *officers[OPTION_VALUES_MAX];
+    const struct keygen k = keygen_given(g);
+    struct keygen_institution in = {
+        .name = g->arguments[0],
+        .origin = given_value(g, "origin"),
+        .dir = given_value(g, "dir"),
+        .ca_days = KEYGEN_CA_DAYS,
+        .officers = keygen_given_list(g, "officer", officers),
+    };
+    if (in.dir == NULL || in.origin == NULL) {
         return complain(EXIT_USAGE, "keygen institution needs --origin NAME and --dir DIR");
     }
-    err e = new_passphrase(g, &passphrase, &why);
-    e = failed(e) ? e : keygen_institution(g, passphrase, &why);
+    err e = new_passphrase(g, &in.passphrase, &why);
+    e = failed(e) ? e : keygen_institution(&k, &in, &why);
     return failed(e) ? complain_err(e, &why) : EXIT_DONE;
 }
 
@@ -171,13 +88,14 @@ const struct command KEYGEN_INSTITUTION = {
 
 /* ---- signing keys ---- */
 
-err keygen_party(const struct given *g, struct bytes passphrase, struct errtext *reterr)
+static err keygen_party(const struct given *g, struct bytes passphrase, struct errtext *reterr)
 {
     char name[80];
+    const struct keygen k = keygen_given(g);
     const char *out = given_value(g, "out");
     snprintf(name, sizeof name, "%.64s.key", g->arguments[0]);
     return keygen_sign_key(
-        g, &(struct keygen_key){"signing key", out == NULL ? name : out, passphrase}, reterr);
+        &k, &(struct keygen_key){"signing key", out == NULL ? name : out, passphrase}, reterr);
 }
 
 static int run_party(const struct given *g)

@@ -1,0 +1,259 @@
+#include "cli/genesis/certificates.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+#include "cli/common/passphrase.h"
+#include "crypto/keyfile.h"
+#include "storage/dir.h"
+
+err issuer_read_names(const char *dir, struct issuer *ret, struct errtext *reterr)
+{
+    char path[KEYGEN_PATH_MAX];
+    struct buf facts;
+    *ret = (struct issuer){.ca = NULL};
+    keygen_join(path, dir, "institution");
+    buf_init(&facts, 1024);
+    err e = keyfile_read_public(path, &facts, reterr);
+    if (!failed(e)) {
+        buf_put_u8(&facts, 0);
+        int got = sscanf((char *)facts.data, "%64[^\n]\n%128[^\n]", ret->institution, ret->origin);
+        e = got == 2
+                ? e
+                : err_fail(reterr, ERR_INVALID, "%s: two lines are expected: name, origin", path);
+    }
+    buf_done(&facts);
+    return e;
+}
+
+err issuer_read(const char *dir, struct issuer *ret, struct errtext *reterr)
+{
+    char path[KEYGEN_PATH_MAX];
+    TRY(issuer_read_names(dir, ret, reterr));
+    keygen_join(path, dir, "ca.crt");
+    TRY(cert_read(path, &ret->ca, reterr));
+    keygen_join(path, dir, "ca.key");
+    return passphrase_cert_key(path, &ret->key, reterr);
+}
+
+void issuer_done(struct issuer *i)
+{
+    cert_free(i->ca);
+    cert_key_free(i->key);
+}
+
+err issuer_from_names(const char *institution, const char *origin, struct issuer *ret,
+                      struct errtext *reterr)
+{
+    *ret = (struct issuer){.ca = NULL};
+    if (strlen(institution) > NAME_BYTES_MAX || strlen(origin) > ORIGIN_BYTES_MAX) {
+        return err_fail(reterr, ERR_INVALID, "--institution has at most %d characters, --origin %d",
+                        NAME_BYTES_MAX, ORIGIN_BYTES_MAX);
+    }
+    snprintf(ret->institution, sizeof ret->institution, "%s", institution);
+    snprintf(ret->origin, sizeof ret->origin, "%s", origin);
+    return err_ok();
+}
+
+/* ---- what a certificate says ---- */
+
+struct wording {
+    struct identity identity;
+    struct cert_hosts hosts;
+    const char *dns[CERT_ALT_NAMES_MAX], *addresses[CERT_ALT_NAMES_MAX];
+    struct cert_spec spec; /* views into the above */
+};
+
+/* An empty list leaves *ret unchanged. */
+static err take_hosts(struct text_list hosts, struct cert_hosts *ret, struct errtext *reterr)
+{
+    for (size_t i = 0; i < hosts.count; i++) {
+        const char *host = hosts.items[i];
+        if (i == CERT_ALT_NAMES_MAX || strlen(host) >= CERT_HOST_SIZE) {
+            return err_fail(reterr, ERR_LIMIT, "--host: at most %d names of %d characters",
+                            CERT_ALT_NAMES_MAX, CERT_HOST_SIZE - 1);
+        }
+        snprintf(ret->list[i], CERT_HOST_SIZE, "%s", host);
+        ret->count = i + 1;
+    }
+    return err_ok();
+}
+
+/* Splits the hosts into DNS names and addresses, and sets the times. */
+static void wording_finish(struct wording *w, uint64_t days)
+{
+    int64_t now = (int64_t)time(NULL);
+    w->spec = (struct cert_spec){.identity = &w->identity,
+                                 .dns_names = w->dns,
+                                 .addresses = w->addresses,
+                                 .not_before_s = now - KEYGEN_DAY_S,
+                                 .not_after_s = now + (int64_t)days * KEYGEN_DAY_S};
+    for (size_t i = 0; i < w->hosts.count; i++) {
+        const char *host = w->hosts.list[i];
+        bool numeric = strspn(host, "0123456789.") == strlen(host) || strchr(host, ':') != NULL;
+        if (numeric) {
+            w->addresses[w->spec.address_count++] = host;
+        } else {
+            w->dns[w->spec.dns_count++] = host;
+        }
+    }
+}
+
+static void set_identity(struct wording *w, enum identity_kind kind, const struct issuer *by,
+                         const char *name)
+{
+    w->identity = (struct identity){.kind = kind};
+    snprintf(w->identity.origin, sizeof w->identity.origin, "%s", by->origin);
+    snprintf(w->identity.institution, sizeof w->identity.institution, "%s", by->institution);
+    snprintf(w->identity.name, sizeof w->identity.name, "%.64s", name);
+}
+
+/* ---- new and renewed certificates ---- */
+
+static void file_path(const struct certificate_order *m, const char *ending,
+                      char ret[KEYGEN_PATH_MAX])
+{
+    char file[32];
+    snprintf(file, sizeof file, "%s.%s", identity_kind_name(m->kind), ending);
+    keygen_join(ret, m->dir, file);
+}
+
+/* The holder's key: a new one, or with --renew the one in the file, because the ledger names a node
+ * by its key and a new certificate must carry the same. */
+static err holder_key(const struct certificate_order *m, struct cert_key **ret,
+                      struct errtext *reterr)
+{
+    char path[KEYGEN_PATH_MAX];
+    file_path(m, "key", path);
+    if (m->renew) {
+        return cert_key_read(path, ret, reterr);
+    }
+    keygen_make_way(m->keygen, path);
+    struct cert_key *key = cert_key_generate();
+    err e = cert_key_write(key, path, reterr);
+    if (failed(e)) {
+        cert_key_free(key);
+        return e;
+    }
+    *ret = key;
+    return err_ok();
+}
+
+/* A renewed certificate names the hosts of the present one, unless others are given. */
+static err hosts_of_present(const struct certificate_order *m, struct cert_hosts *ret,
+                            struct errtext *reterr)
+{
+    char path[KEYGEN_PATH_MAX];
+    struct cert *present = NULL;
+    file_path(m, "crt", path);
+    bool wanted = m->renew && m->hosts.count == 0;
+    err e = wanted ? cert_read(path, &present, reterr) : err_ok();
+    if (present != NULL) {
+        cert_read_hosts(present, ret);
+        cert_free(present);
+    }
+    return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+}
+
+static err issue(const struct certificate_order *m, const struct issuer *by, struct cert_key *key,
+                 struct errtext *reterr)
+{
+    char path[KEYGEN_PATH_MAX];
+    struct wording w = {.hosts.count = 0};
+    struct cert *cert = NULL;
+    set_identity(&w, m->kind, by, m->name);
+    TRY(hosts_of_present(m, &w.hosts, reterr));
+    TRY(take_hosts(m->hosts, &w.hosts, reterr));
+    wording_finish(&w, m->days);
+    if (m->request) {
+        file_path(m, "csr", path);
+        TRY(cert_request_write(&w.spec, key, path, reterr));
+        m->keygen->on_file("request for a certificate", path);
+        return err_ok();
+    }
+    TRY(cert_issue(&w.spec, (struct cert_issuer){by->ca, by->key}, key, &cert, reterr));
+    file_path(m, "crt", path);
+    err e = cert_write(cert, path, reterr);
+    cert_free(cert);
+    if (!failed(e)) {
+        m->keygen->on_file("certificate", path);
+    }
+    return e;
+}
+
+err certificate_make(const struct certificate_order *m, const struct issuer *by,
+                     struct errtext *reterr)
+{
+    char path[KEYGEN_PATH_MAX];
+    struct cert_key *key = NULL;
+    TRY(dir_make(m->dir, reterr));
+    TRY(holder_key(m, &key, reterr));
+    err e = issue(m, by, key, reterr);
+    cert_key_free(key);
+    if (!failed(e) && m->kind == IDENTITY_NODE && !m->renew) {
+        keygen_join(path, m->dir, "head.key");
+        e = keygen_sign_key(m->keygen, &(struct keygen_key){.what = "tree-head key", .path = path},
+                            reterr);
+    }
+    return e;
+}
+
+/* ---- signing requests ---- */
+
+/* Whom the certificate is for: the request says it, or, if another tool made it, the options. */
+static err settle_identity(const struct certificate_approval *approval, const struct issuer *by,
+                           const struct cert_request *request, struct wording *w,
+                           struct errtext *reterr)
+{
+    const char *node = approval->node;
+    const char *client = approval->client;
+    const struct identity *asked = &request->identity;
+    bool officer = approval->officer;
+    if (node != NULL && client != NULL) {
+        return err_fail(reterr, ERR_INVALID, "--node or --client, not both");
+    }
+    if (!request->has_identity && node == NULL && client == NULL) {
+        return err_fail(reterr, ERR_INVALID,
+                        "the request does not say for whom it is in this ledger: give --node NAME "
+                        "or --client NAME (its common name is '%.64s')",
+                        request->common_name);
+    }
+    enum identity_kind kind = node != NULL     ? IDENTITY_NODE
+                              : client == NULL ? asked->kind
+                              : officer        ? IDENTITY_OFFICER
+                                               : IDENTITY_CLIENT;
+    set_identity(w, kind, by, node != NULL ? node : client != NULL ? client : asked->name);
+    if (request->has_identity && !identity_equal(&w->identity, asked)) {
+        char uri[IDENTITY_URI_SIZE];
+        identity_print(asked, uri);
+        return err_fail(reterr, ERR_DENIED,
+                        "it asks for %s, which is not what this authority (%s of %s) was told to "
+                        "certify",
+                        uri, by->institution, by->origin);
+    }
+    if (kind == IDENTITY_OFFICER && !officer) {
+        return err_fail(reterr, ERR_DENIED,
+                        "it asks for an officer's certificate, which reads every block: give "
+                        "--officer if that is meant");
+    }
+    return err_ok();
+}
+
+err certificate_sign_request(const struct certificate_approval *approval, const struct issuer *by,
+                             struct cert_request *request, struct errtext *reterr)
+{
+    struct wording w = {.hosts = request->hosts};
+    struct cert *cert = NULL;
+    TRY(settle_identity(approval, by, request, &w, reterr));
+    TRY(take_hosts(approval->hosts, &w.hosts, reterr));
+    wording_finish(&w, approval->days);
+    TRY(cert_issue(&w.spec, (struct cert_issuer){by->ca, by->key}, request->holder, &cert, reterr));
+    err e = cert_write(cert, approval->out, reterr);
+    cert_free(cert);
+    if (!failed(e)) {
+        request->identity = w.identity;
+        request->hosts = w.hosts;
+    }
+    return e;
+}
