@@ -1,7 +1,7 @@
 """The order of builds and tests.
 
-Tests with real nodes mostly wait for elections, timers and disks. The later builds and the tests
-that only compute run beside them at a lower priority. Tests that measure time run last, alone.
+Tests with real nodes mostly wait for elections, timers and disks. The later builds, the unit tests
+and the tests that only compute run beside them. Tests that measure time run last, alone.
 """
 import os
 import time
@@ -15,7 +15,7 @@ CORES = len(os.sched_getaffinity(0))
 BUILD_NICENESS = 15
 # group: tests at once, niceness, factor for meson's timeouts
 GROUPS = {
-    "unit": (CORES, 0, 3),
+    "unit": (CORES, 0, 6),
     "nodes": (CORES + 1, 0, 1),
     "compute": (CORES, 5, 10),
     "alone": (1, 0, 1),
@@ -45,9 +45,9 @@ def run_builds(builds: list[Build], results: list[Result]) -> None:
 
     background = ThreadPoolExecutor(1)
     built = {build: background.submit(make, build) for build in builds}
-    computing = [background.submit(run, build, "compute") for build in builds]
+    computing = [background.submit(run, build, group)
+                 for build in builds for group in ("unit", "compute")]
     for build in builds:
-        run(build, "unit")
         run(build, "nodes")
     for job in computing:
         job.result()

@@ -23,9 +23,11 @@ test('varies', sh, args: files('varies.sh'), suite: 'integration')
     "tests/platforms/run": "#!/bin/sh\necho fresh root\n",
 }
 LISTS = """
-STAGES = {"plain": STAGES["plain"], "asan": Stage("build-asan", "gcc", (), ("unit", "sim"),
-                                                  ("unit",), ("integration",))}
+STAGES = {"plain": STAGES["plain"],
+          "asan": Stage("build-asan", "gcc", (), ("unit", "sim", "sanitized"),
+                        ("unit", "sanitized"), ("integration",))}
 QUICK, FULL_ONLY, DECLARED_SKIPS = ["varies"], ["lo*"], [("data", "no data")]
+SLOW_UNIT_TESTS = []
 """
 
 
@@ -62,6 +64,13 @@ def tiers_and_skips(root):
         expect(root, "--ci --stages plain varies", 1, f"| {shown}\n0 passed, 1 failed, 0 skipped")
 
 
+def slow_tests_run_once(root):
+    append(root / "tests/runner/tiers.py", "SLOW_UNIT_TESTS = ['small']\n")
+    append(root / "meson.build", "test('nodes', sh, suite: ['integration', 'sanitized'])\n")
+    assert expect(root, "--ci --list small nodes", 0, "nodes").split()[::3] == ["plain", "asan"]
+    assert len(expect(root, "--full --list small nodes", 0, "small").splitlines()) == 4
+
+
 def broken_projects(root):
     (root / "small.c").write_text("int main(void) { int spare; return 0; }\n")
     expect(root, "small", 0, "1 passed, 0 failed, 0 skipped")
@@ -84,6 +93,7 @@ def main():
             (root / name).write_text(text)
         (root / "tests/platforms/run").chmod(0o755)
         tiers_and_skips(root)
+        slow_tests_run_once(root)
         broken_projects(root)
 
 

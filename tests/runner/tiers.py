@@ -61,7 +61,13 @@ FULL_ONLY = [
     "chaos_5", "community_5", "community_7",  # CI runs them with three nodes
     "*_level1",                               # CI runs them at the default level
     "catchup", "years", "persons_cost",       # costs at size
+    "decades", "slow_disk", "idle",           # minutes of waiting
 ]
+
+# The ci tier runs slow tests in one stage only: these in the plain one, and the suite `sanitized`
+# under ASan.
+SLOW_UNIT_TESTS = ["server_layout", "cli_founding", "cli_manual", "ledger_accounts",
+                   "storage_logfault", "*_property"]
 
 # The only skips that the ci and full tiers accept: a test, and words of its SKIP line.
 DECLARED_SKIPS = [
@@ -90,10 +96,18 @@ def suites_of(tier: str, stage: str) -> tuple[str, ...]:
     return STAGES[stage].suites if tier == "full" else STAGES[stage].ci_suites
 
 
+def left_to_another_stage(stage: str, test: Test) -> bool:
+    if stage == "plain":
+        return "sanitized" in test.suites and not matches(test.name, QUICK)
+    return stage == "asan" and "unit" in test.suites and matches(test.name, SLOW_UNIT_TESTS)
+
+
 def includes(tier: str, stage: str, test: Test) -> bool:
     if test.suites.isdisjoint(suites_of(tier, stage)):
         return False
     if tier != "full" and matches(test.name, FULL_ONLY):
+        return False
+    if tier == "ci" and left_to_another_stage(stage, test):
         return False
     return tier != "quick" or "unit" in test.suites or matches(test.name, QUICK)
 
@@ -107,7 +121,7 @@ def mistakes(stage: str, tests: list[Test]) -> list[str]:
     found = [f"no stage runs the test '{test.name}'; give it one of the suites "
              f"{', '.join(sorted(SUITES))}" for test in tests if test.suites.isdisjoint(SUITES)]
     if stage == "plain":
-        listed = [*QUICK, *FULL_ONLY, *(pattern for pattern, _ in DECLARED_SKIPS)]
+        listed = [*QUICK, *FULL_ONLY, *SLOW_UNIT_TESTS, *(name for name, _ in DECLARED_SKIPS)]
         found += [f"tests/runner/tiers.py lists '{pattern}', which matches no test"
                   for pattern in unmatched(listed, [test.name for test in tests])]
     return found
