@@ -132,6 +132,7 @@ foreach name, call : {
   'tutorial_settle_a_month': [files('tutorials.py'), ['--page', 'settle-a-month']],
   'years': [files('years.py'), ['--rows', '500000', '--months', '12']],
   'compat': [files('compat.py'), []],
+  'rolling_upgrade': [files('rolling_upgrade.py'), []],
   'upgrade': [files('upgrade.py'), []], # builds the released commit first
 }
   foreach suffix : also_level1.contains(name) ? ['', '_level1'] : ['']

@@ -1,0 +1,100 @@
+#!/usr/bin/env python3
+"""A cluster of release 0.2 is upgraded node by node under load, and no request fails.
+
+Snapshots travel in both directions between the releases, and one node is downgraded on the way.
+"""
+import json
+import os
+import subprocess
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import harness
+import restart
+import upgrade
+from harness import check
+
+CONTRACT = os.path.join(harness.ROOT, "contracts", "released", "0.2", "transfer.rules")
+COMPACTED, INSTALLED = "the log begins at entry", "the state is that of height"
+
+
+def run_load(bench, old, stop):
+    """Clients of the old release pay until `stop` is set. Returns the acknowledgement files."""
+    with open(bench.lab.profile, encoding="utf-8") as f:
+        key = bench.lab.path(json.load(f)["parties"][restart.PARTY])
+    acknowledged = {}
+    while not stop.is_set():
+        name = f"round{len(acknowledged)}"
+        acks = os.path.join(bench.folder, name)
+        command = restart.load_command(bench, bench.nodes, "--contract", CONTRACT, "--party-key",
+                                       key, "--clients", "2", "--warmup", "0", "--seconds", "5",
+                                       "--acks", acks, "--prefix", name)
+        command[0] = os.path.join(old, "bench", "concordat-load")
+        result = json.loads(subprocess.check_output(command, timeout=300).splitlines()[-1])
+        check(result["refused"] == result["rejected"] == result["unanswered"] == 0,
+              f"{name}: none of {result['all_requests']} requests failed")
+        acknowledged[acks] = result["all_requests"]
+    return acknowledged
+
+
+def wait_logged(bench, names, words, times):
+    wanted = {name: bench.log(name).count(words) + times for name in names}
+    deadline = time.time() + 180
+    while any(bench.log(name).count(words) < count for name, count in wanted.items()):
+        assert time.time() < deadline, f"{names} did not log '{words}' {times} more times"
+        time.sleep(0.1)
+
+
+def return_late(bench, name, build):
+    """Stops a node until the others have compacted their logs, then starts it as `build`."""
+    installed = bench.log(name).count(INSTALLED)
+    bench.kill(name, 15)
+    wait_logged(bench, [other for other in bench.nodes if other != name], COMPACTED, 3)
+    bench.lab.facts["concordatd"] = harness.lab_module.binary(build, "concordatd")
+    bench.lab.save()
+    bench.start(name)
+    bench.wait_well(180)
+    check(bench.log(name).count(INSTALLED) > installed,
+          f"{name}, as {upgrade.version_of(build)}, installs a snapshot of the other release")
+
+
+def replace_all(bench, old, new):
+    first, second, last = bench.nodes
+    before, now = upgrade.version_of(old), upgrade.version_of(new)
+    return_late(bench, first, new)
+    upgrade.check_versions(bench, {first: now, second: before, last: before}, 1)
+    upgrade.run_as(bench, second, new, 9)
+    upgrade.run_as(bench, last, new)
+    return_late(bench, last, old)
+    upgrade.check_refused(bench, "does not know level 3", "--draft")
+    upgrade.run_as(bench, last, new)
+    upgrade.check_versions(bench, dict.fromkeys(bench.nodes, now), 0)
+
+
+def main(bench, args):
+    """A rolling upgrade from release 0.2, and the raise to level 3."""
+    new, old = bench.build, upgrade.released("f2ea034")
+    bench.build = old
+    bench.up(3, checkpoint_bytes=1 << 19, log_tail_bytes=1 << 18, log_segment_bytes=1 << 20)
+    bench.build = new
+    bench.run("contract", "deploy", CONTRACT)
+    stop = threading.Event()
+    with ThreadPoolExecutor(1) as pool:
+        load = pool.submit(run_load, bench, old, stop)
+        try:
+            replace_all(bench, old, new)
+            bench.raise_level("--draft")
+        finally:
+            stop.set()
+            acknowledged = load.result()
+    restart.level(bench, 60)
+    check(bench.json("status")["level"] == 3, "all nodes have the same digest, at level 3")
+    for acks, count in acknowledged.items():
+        restart.check_acknowledged(bench, acks, count)
+    bench.run("audit", bench.nodes[0], profile=bench.officer(node=bench.nodes[0]))
+    harness.note(f"{sum(acknowledged.values())} requests, none failed; the audit passes")
+
+
+if __name__ == "__main__":
+    harness.main(main, level=2)
