@@ -5,6 +5,7 @@
 #include "base/newer.h"
 #include "base/require.h"
 #include "crypto/sha256.h"
+#include "proto/genesis_annex.h"
 #include "proto/genesis_check.h"
 
 /* What a decoder carries: where it reads, where it allocates, whether there was room. */
@@ -180,6 +181,7 @@ err genesis_decode(struct bytes wire, struct arena *a, struct genesis **ret, str
         return err_fail(reterr, ERR_INVALID, "genesis: malformed at byte %zu", s.c.at);
     }
     err e = genesis_check(g, a, reterr);
+    e = failed(e) ? e : genesis_annexes_extract(g, reterr);
     if (failed(e)) {
         return err_wrapf(reterr, e, "genesis");
     }
@@ -273,7 +275,7 @@ void genesis_encode(const struct genesis *g, struct buf *buf)
         buf_put_sized(buf, p->institution);
         keys_encode(buf, (const uint8_t(*)[32])p->keys, p->key_count);
     }
-    texts_encode(buf, g->contracts, g->contract_count);
+    genesis_contracts_encode(g, buf);
 }
 
 void genesis_ledger_id(struct bytes wire, uint8_t ret[32])

@@ -102,7 +102,13 @@ struct genesis {
     uint32_t party_count;
     struct bytes *contracts; /* initial texts, ascending by octets */
     uint32_t contract_count;
+    /* From level 3 on. */
+    struct bytes policies[GENESIS_CONTRACTS_MAX]; /* read policy of each contract; empty: none */
+    bool strict_reads;
 };
+
+/* Each policy, and strict reads, takes one of the GENESIS_CONTRACTS_MAX entries. */
+uint32_t genesis_annex_count(const struct genesis *g);
 
 /* Decodes and checks a genesis: every list ascending, names and addresses well formed, every
  * institution named exists, every institution has a node, no key used twice, limits within those of

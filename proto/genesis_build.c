@@ -55,6 +55,22 @@ static void sort(void *list, size_t count, size_t size, int (*order)(const void 
     }
 }
 
+/* Each policy moves with its contract. A longer list does not decode in any order. */
+static void contracts_sort(struct genesis *g)
+{
+    struct bytes pairs[GENESIS_CONTRACTS_MAX][2];
+    const uint32_t count = g->contract_count <= GENESIS_CONTRACTS_MAX ? g->contract_count : 0;
+    for (uint32_t i = 0; i < count; i++) {
+        pairs[i][0] = g->contracts[i];
+        pairs[i][1] = g->policies[i];
+    }
+    sort(pairs, count, sizeof(pairs[0]), bytes_order);
+    for (uint32_t i = 0; i < count; i++) {
+        g->contracts[i] = pairs[i][0];
+        g->policies[i] = pairs[i][1];
+    }
+}
+
 void genesis_sort(struct genesis *g)
 {
     require(g != NULL);
@@ -72,7 +88,7 @@ void genesis_sort(struct genesis *g)
     sort(g->institutions, g->institution_count, sizeof(g->institutions[0]), institution_order);
     sort(g->nodes, g->node_count, sizeof(g->nodes[0]), node_order);
     sort(g->parties, g->party_count, sizeof(g->parties[0]), party_order);
-    sort(g->contracts, g->contract_count, sizeof(g->contracts[0]), bytes_order);
+    contracts_sort(g);
 }
 
 struct genesis_limits genesis_limits_default(void)

@@ -194,6 +194,9 @@ static const struct shape_field FIELDS_get_contract_reply[] = {
     F_INNER(get_contract_reply, contract, &SHAPE_contract_info),
     F_VALUE(get_contract_reply, text),
     F_VALUE(get_contract_reply, measures),
+    F_VALUE(get_contract_reply, policy),
+    F_VALUE(get_contract_reply, policy_revision),
+    F_VALUE(get_contract_reply, policy_height),
 };
 SHAPE(get_contract_reply, concordat__v1__get_contract_reply__descriptor);
 
@@ -500,6 +503,7 @@ static const struct shape_field FIELDS_status_reply[] = {
     F_VALUE(status_reply, closed_books),
     F_VALUE(status_reply, read_revision),
     F_LIST(status_reply, hours, hour_count, &SHAPE_hour_status),
+    F_VALUE(status_reply, strict_reads),
 };
 SHAPE(status_reply, concordat__v1__status_reply__descriptor);
 

@@ -169,7 +169,8 @@ struct get_contract_request {
 struct get_contract_reply {
     struct at at;
     struct contract_info contract;
-    struct bytes text, measures;
+    struct bytes text, measures, policy;
+    uint64_t policy_revision, policy_height;
 };
 
 struct measure_shown {
@@ -438,7 +439,7 @@ struct status_reply {
     uint64_t stall_us, stall_worst_us, heartbeat_late_us, heartbeat_late_worst_us;
     uint64_t backup_proved_ns, backup_records;
     uint32_t level, read_revision;
-    bool draft, closed_books;
+    bool draft, closed_books, strict_reads;
     struct hour_status *hours;
     size_t hour_count;
 };

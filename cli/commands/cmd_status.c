@@ -125,6 +125,7 @@ static json_t *status_json(const struct status_reply *r)
     json_object_set_new(j, "level", json_integer(r->level == 0 ? 1 : r->level));
     json_object_set_new(j, "draft", json_boolean(r->draft));
     json_object_set_new(j, "closed_books", json_boolean(r->closed_books));
+    json_object_set_new(j, "strict_reads", json_boolean(r->strict_reads));
     json_object_set_new(j, "void_blocks", json_integer((json_int_t)r->void_blocks));
     json_object_set_new(j, "backup",
                         r->backup_proved_ns == 0
@@ -210,6 +211,11 @@ static void print_status(const struct status_reply *r)
     printf("books      %s\n", r->closed_books
                                   ? "closed: a client sees what concerns its institution's parties"
                                   : "open: every client of the ledger sees everything");
+    if (r->level >= 3) {
+        printf("reads      %s\n",
+               r->strict_reads ? "strict: a credential reads only as the parties that it was given"
+                               : "strict reads are off (ledger setting strict_reads)");
+    }
     if (r->void_blocks > 0) {
         printf("void       %llu committed entr%s no block (see docs/reference/alarms.md)\n",
                (unsigned long long)r->void_blocks, r->void_blocks == 1 ? "y was" : "ies were");

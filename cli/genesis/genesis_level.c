@@ -27,6 +27,20 @@ err genesis_level_given(const struct given *g, struct genesis *to, struct errtex
     }
     const struct ledger_level_facts *facts = ledger_level_facts(to->level);
     to->draft = (to->draft || given_has(g, "draft")) && (facts == NULL || facts->draft);
+    to->strict_reads = to->strict_reads || given_has(g, "strict-reads");
+    if (to->level < LEVEL_3 && to->strict_reads) {
+        return err_fail(reterr, ERR_INVALID, "strict reads need feature level 3: add --level 3");
+    }
+    if (to->level < LEVEL_3 && genesis_annex_count(to) > 0) {
+        (void)complain(EXIT_DONE, "read policies were left out: they need feature level 3");
+        memset(to->policies, 0, sizeof to->policies);
+    }
+    if (to->contract_count + genesis_annex_count(to) > GENESIS_CONTRACTS_MAX) {
+        return err_fail(reterr, ERR_INVALID,
+                        "too many contracts and read policies: a genesis holds %d in all; deploy "
+                        "the others later",
+                        GENESIS_CONTRACTS_MAX - to->strict_reads);
+    }
     return err_ok();
 }
 

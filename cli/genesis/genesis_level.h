@@ -11,6 +11,10 @@
      "initial feature level; default 2, with read access control. Level\n"                         \
      "1, as in release 0.1, has none",                                                             \
      false},                                                                                       \
+        {"strict-reads", NULL,                                                                     \
+         "a certificate or token reads only as the parties that it was given,\n"                   \
+         "not as all parties of its institution; needs level 3",                                   \
+         false},                                                                                   \
     {                                                                                              \
         "draft", NULL,                                                                             \
             "allow a draft feature level, which permanently marks a test ledger;\n"                \

@@ -120,6 +120,9 @@ static json_t *contract_json(const struct genesis_file *f, uint32_t i)
         json_object_set_new(ret, "version", json_integer((json_int_t)facts->version));
         json_object_set_new(ret, "title", show_text(facts->title));
     }
+    if (f->genesis->policies[i].size > 0) {
+        json_object_set_new(ret, "policy", show_text(f->genesis->policies[i]));
+    }
     return ret;
 }
 
@@ -158,6 +161,7 @@ static void add_rest(const struct genesis_file *f, json_t *doc)
     json_object_set_new(doc, "thresholds", thresholds_json(g));
     json_object_set_new(doc, "level", json_integer((json_int_t)g->level));
     json_object_set_new(doc, "draft", json_boolean(g->draft));
+    json_object_set_new(doc, "strict_reads", json_boolean(g->strict_reads));
 }
 
 json_t *genesis_show_json(const struct genesis_file *f)
@@ -276,6 +280,10 @@ static void print_contracts(const struct genesis_file *f)
         struct bytes name = facts == NULL ? bytes_text("(does not compile)") : facts->contract;
         printf("  %.*s version %" PRId64 "  sha256 %s\n", (int)name.size, (const char *)name.data,
                facts == NULL ? 0 : facts->version, hash_of(f->genesis->contracts[i]).text);
+        if (f->genesis->policies[i].size > 0) {
+            printf("    read policy (--json shows it)  sha256 %s\n",
+                   hash_of(f->genesis->policies[i]).text);
+        }
     }
     if (f->genesis->contract_count > 0) {
         printf("  read a text: concordat found show GENESIS --contract NAME\n");
@@ -287,6 +295,9 @@ static void print_level(const struct genesis *g)
     const struct ledger_level_facts *facts = ledger_level_facts(g->level);
     printf("rules       of level %" PRIu32 "%s%s\n", g->level, facts == NULL ? "" : ": ",
            facts == NULL ? ", which this release does not know" : facts->brings);
+    if (g->level >= LEVEL_3) {
+        printf("reads       %s\n", g->strict_reads ? "strict" : "not strict (see --strict-reads)");
+    }
     if (g->draft) {
         printf("DRAFT       for trials: no later release has to read this ledger, for ever\n");
     }

@@ -1,6 +1,7 @@
 #include "cli/genesis/genesis_spec.h"
 
 #include <string.h>
+#include <unistd.h>
 
 #include "base/limits.h"
 #include "base/require.h"
@@ -10,6 +11,7 @@
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "crypto/sign.h"
+#include "ledger/state/read_policies.h"
 #include "rules/rules.h"
 
 struct spec {
@@ -259,11 +261,26 @@ static err check_contract(struct spec *s, const struct genesis *g, const char *p
                      : e;
 }
 
+/* The read policy beside a contract, if there is one: NAME.access for NAME.rules. */
+static err take_policy(struct spec *s, const char *contract_path, struct bytes *ret)
+{
+    const char *dot = strrchr(contract_path, '.');
+    if (dot == NULL || strcmp(dot, ".rules") != 0) {
+        return err_ok();
+    }
+    const char *path = arena_printf(s->a, "%.*s.access", (int)(dot - contract_path), contract_path);
+    return access(resolve(s, path), F_OK) == 0 ? read_text_file(s, path, READ_POLICY_BYTES_MAX, ret)
+                                               : err_ok();
+}
+
 static err take_contracts(struct spec *s, const json_t *root, struct genesis *g)
 {
     const json_t *list;
     TRY(take_list(s, root, "contracts", true, &list));
     g->contract_count = (uint32_t)json_array_size(list);
+    if (g->contract_count > GENESIS_CONTRACTS_MAX) {
+        return fail(s, "contracts", "too many for a genesis; deploy some of them later");
+    }
     g->contracts = arena_new(s->a, g->contract_count, sizeof *g->contracts);
     for (uint32_t i = 0; i < g->contract_count; i++) {
         const char *path = json_string_value(json_array_get(list, i));
@@ -272,6 +289,7 @@ static err take_contracts(struct spec *s, const json_t *root, struct genesis *g)
         }
         TRY(read_text_file(s, path, CONTRACT_BYTES_MAX, &g->contracts[i]));
         TRY(check_contract(s, g, path, g->contracts[i]));
+        TRY(take_policy(s, path, &g->policies[i]));
     }
     return err_ok();
 }
@@ -320,6 +338,11 @@ static err take_level(struct spec *s, const json_t *root, struct genesis *g)
     }
     g->level = (uint32_t)number;
     g->draft = json_is_true(json_object_get(root, "draft"));
+    const json_t *strict = json_object_get(root, "strict_reads");
+    if (strict != NULL && !json_is_boolean(strict)) {
+        return fail(s, "strict_reads", "true or false is expected");
+    }
+    g->strict_reads = json_is_true(strict);
     return err_ok();
 }
 
@@ -327,7 +350,7 @@ static err take_all(struct spec *s, const json_t *root, struct genesis *g)
 {
     static const char *const known[] = {"origin",           "zone",  "public_reading", "measures",
                                         "institutions",     "nodes", "parties",        "contracts",
-                                        "head_interval_ms", "level", "draft"};
+                                        "head_interval_ms", "level", "draft",          "strict_reads"};
     const char *key;
     json_t *value;
     json_object_foreach((json_t *)(uintptr_t)root, key, value)

@@ -215,7 +215,7 @@ static const char *deed_of(const struct proposal_shown *p, const struct reader *
                  {"node_update", WORD_DO_NODE_UPDATE},   {"setting_change", WORD_DO_SETTING},
                  {"measure_add", WORD_DO_MEASURE},       {"keys_restore", WORD_DO_KEYS_RESTORE},
                  {"sight_grant", WORD_DO_SIGHT},         {"erase", WORD_DO_ERASE},
-                 {"name_assign", WORD_DO_NAME}};
+                 {"name_assign", WORD_DO_NAME},          {"policy_set", WORD_DO_POLICY}};
     for (size_t i = 0; i < sizeof DEEDS / sizeof *DEEDS; i++) {
         if (bytes_equal(p->action, bytes_text(DEEDS[i].action))) {
             return words_text(r->language, DEEDS[i].word);

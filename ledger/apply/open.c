@@ -91,6 +91,14 @@ static err found_contracts(struct ledger *l, struct errtext *reterr)
         if (end != DEPLOY_OK) {
             return err_fail(reterr, ERR_INVALID, "genesis: contracts[%u]: %s", i, why.text);
         }
+        const struct bytes policy = l->genesis->policies[i];
+        if (policy.size > READ_POLICY_BYTES_MAX) {
+            return err_fail(reterr, ERR_INVALID, "genesis: contracts[%u]: policy over %d bytes", i,
+                            READ_POLICY_BYTES_MAX);
+        }
+        if (policy.size > 0) {
+            (void)read_policy_put(l, contract, policy);
+        }
     }
     return err_ok();
 }
@@ -156,6 +164,7 @@ static err load(struct ledger *l, struct errtext *reterr)
     TRY(parties_load(&l->parties, reterr));
     TRY(measures_load(l, reterr));
     TRY(contracts_load(&l->contracts, reterr));
+    TRY(read_policies_load(l, reterr));
     TRY(nodes_load(&l->nodes, reterr));
     TRY(institutions_load(l, reterr));
     TRY(settings_load(l, reterr));
@@ -204,6 +213,7 @@ static void prepare(struct ledger *l, struct kv *kv)
     l->proposals.cached = false;
     erasures_init(&l->erasures, kv, seed);
     parties_init(&l->parties, kv, seed);
+    read_policies_init(&l->read_policies, seed);
     nodes_init(&l->nodes, kv);
     l->tiles = tiles_new(kv);
     buf_init(&l->key, ROW_BYTES_MAX);
@@ -256,6 +266,7 @@ void ledger_close(struct ledger *l)
     rows_done(&l->proposals);
     erasures_done(&l->erasures);
     parties_done(&l->parties);
+    read_policies_done(&l->read_policies);
     nodes_done(&l->nodes);
     institutions_done(&l->institutions);
     tiles_free(l->tiles);

@@ -14,11 +14,12 @@
 #define ARG(name) (UINT64_C(1) << ARG_##name)
 #define ARGS_NEW_NODE (ARG(NAME) | ARG(PEER) | ARG(CLIENT) | ARG(TRANSPORT) | ARG(HEAD))
 
-static void deploy(struct deed *d);
 static void raise(struct deed *d);
 
 static const struct action_form ACTIONS[] = {
-    {"contract_deploy", ACTION_DEPLOY, BY_MAJORITY, LEVEL_1, deploy, ARG(TEXT), 0},
+    {"contract_deploy", ACTION_DEPLOY, BY_MAJORITY, LEVEL_1, govern_deploy, ARG(TEXT), ARG(POLICY)},
+    {"policy_set", ACTION_POLICY_SET, BY_MAJORITY, LEVEL_3, govern_policy_set,
+     ARG(CONTRACT) | ARG(VERSION) | ARG(POLICY), 0},
     {"party_add", ACTION_PARTY_ADD, BY_OFFICER, LEVEL_1, govern_party_add, ARG(PARTY) | ARG(KEY),
      0},
     {"key_add", ACTION_KEY_ADD, BY_OFFICER, LEVEL_1, govern_key_add, ARG(PARTY) | ARG(KEY), 0},
@@ -102,7 +103,15 @@ static const struct argument_form ARGUMENTS[ARGS_COUNT] = {
     [ARG_PLACE] = {"place", RULES_ARG_TEXT, 0},
     [ARG_UNTIL] = {"until", RULES_ARG_TEXT, 0},
     [ARG_POSITION] = {"position", RULES_ARG_INT, 0},
+    [ARG_VERSION] = {"version", RULES_ARG_INT, 0},
+    [ARG_POLICY] = {"policy", RULES_ARG_TEXT, 0},
 };
+
+uint64_t deed_action_arguments(const struct action_form *form, uint32_t level)
+{
+    const uint64_t later = level < LEVEL_3 ? ARG(POLICY) : 0;
+    return (form->needed | form->optional) & ~later;
+}
 
 const struct action_form *deed_action_forms(size_t *ret_count)
 {
@@ -192,9 +201,11 @@ static bool argument_take(struct deed *d, const struct action_form *form,
                           const struct rules_arg *arg)
 {
     int size = (int)(arg->name.size < 64 ? arg->name.size : 64);
+    const uint64_t declared =
+        deed_action_arguments(form, d->l == NULL ? LEVEL_1 : ledger_level(d->l));
     for (unsigned i = 0; i < ARGS_COUNT; i++) {
         if (!bytes_equal(arg->name, bytes_text(ARGUMENTS[i].name)) ||
-            ((form->needed | form->optional) & (UINT64_C(1) << i)) == 0) {
+            (declared & (UINT64_C(1) << i)) == 0) {
             continue;
         }
         if (d->args[i].data != NULL) {
@@ -286,6 +297,7 @@ static enum threshold_rule rule_of(const struct deed *d)
 {
     switch (d->action) {
     case ACTION_DEPLOY:
+    case ACTION_POLICY_SET:
         return settings_rule(d->l, PROPOSAL_CONTRACT_DEPLOY);
     case ACTION_INSTITUTION_ADD:
         return settings_rule(d->l, PROPOSAL_INSTITUTION_ADD);
@@ -401,29 +413,6 @@ static bool authorised(struct deed *d, enum authority by)
 }
 
 /* ---- decisions ---- */
-
-static void deploy(struct deed *d)
-{
-    static const char *const CLAUSES[] = {"1", "1.1", "1.2", "1.3", "1.4", "1.5", "1.6"};
-    const struct ledger_contract *contract = NULL;
-    enum deploy_end end =
-        contracts_deploy(&d->l->contracts, d->args[ARG_TEXT], d->l->apply.head.height,
-                         d->trial ? NULL : d->l->batch, &contract, &d->why);
-    require((size_t)end < sizeof(CLAUSES) / sizeof(CLAUSES[0]));
-    if (end != DEPLOY_OK) {
-        d->clause = CLAUSES[end];
-    }
-    if (end != DEPLOY_OK || d->trial) {
-        return;
-    }
-    buf_put_text(&d->effects, "[[\"contract\",\"1\",0,");
-    json_put_string(&d->effects, contract->name);
-    char day[11];
-    rules_day_print(contract->effective, day);
-    buf_printf(&d->effects, ",%llu,\"%s\",", (unsigned long long)contract->version, day);
-    json_put_hex(&d->effects, bytes_of(contract->text_hash, sizeof(contract->text_hash)));
-    buf_put_text(&d->effects, "]]");
-}
 
 static void raise_check(struct deed *d)
 {
@@ -581,7 +570,7 @@ static bool is_of_timers(enum govern_action action)
 bool govern_has_dry_run(struct bytes action, size_t events)
 {
     const enum govern_action a = deed_action(action);
-    const bool alone = a == ACTION_DEPLOY || a == ACTION_SETTING_CHANGE ||
+    const bool alone = a == ACTION_DEPLOY || a == ACTION_POLICY_SET || a == ACTION_SETTING_CHANGE ||
                        a == ACTION_MEASURE_ADD || a == ACTION_INSTITUTION_ADD ||
                        a == ACTION_INSTITUTION_REMOVE; /* the next would not see what they make */
     return is_of_timers(a) || (alone && events == 1);

@@ -59,6 +59,10 @@ bool deed_key_taken(const struct deed *d, const uint8_t key[32]);
 /* Whether an institution is one of those that decide in this block. */
 bool deed_takes_part(const struct ledger *l, const char *institution);
 
+/* govern_contracts.c */
+void govern_deploy(struct deed *d);
+void govern_policy_set(struct deed *d);
+
 /* govern_parties.c */
 void govern_party_add(struct deed *d);
 void govern_key_add(struct deed *d);

@@ -14,6 +14,7 @@ struct deed;
 enum govern_action {
     ACTION_NONE,
     ACTION_DEPLOY,
+    ACTION_POLICY_SET,
     ACTION_PARTY_ADD,
     ACTION_KEY_ADD,
     ACTION_KEY_REVOKE,
@@ -79,6 +80,8 @@ enum govern_arg {
     ARG_PLACE,
     ARG_UNTIL,
     ARG_POSITION,
+    ARG_VERSION,
+    ARG_POLICY,
     ARGS_COUNT,
 };
 
@@ -111,5 +114,8 @@ struct argument_form {
 /* The tables that every action is read by. */
 const struct action_form *deed_action_forms(size_t *ret_count);
 const struct argument_form *deed_argument_form(enum govern_arg arg);
+
+/* The arguments that an action takes at a feature level, as a bit set. */
+uint64_t deed_action_arguments(const struct action_form *form, uint32_t level);
 
 #endif

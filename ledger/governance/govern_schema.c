@@ -8,6 +8,7 @@
 
 static const char *const TITLES[] = {
     [ACTION_DEPLOY] = "Makes the text of a contract law",
+    [ACTION_POLICY_SET] = "Sets the read policy of a deployed contract version",
     [ACTION_PARTY_ADD] = "Registers a party with its first Ed25519 key",
     [ACTION_KEY_ADD] = "Gives a party another key",
     [ACTION_KEY_REVOKE] = "Revokes a key of a party",
@@ -68,14 +69,14 @@ static struct schema_type type_of(const struct argument_form *form)
     };
 }
 
-static struct schema_event event_of(const struct action_form *form, struct arena *a)
+static struct schema_event event_of(const struct action_form *form, uint32_t level, struct arena *a)
 {
     struct schema_field *fields = arena_new(a, ARGS_COUNT, sizeof *fields);
     size_t count = 0;
     for (unsigned i = 0; i < ARGS_COUNT; i++) {
         const struct argument_form *argument = deed_argument_form((enum govern_arg)i);
         const uint64_t bit = UINT64_C(1) << i;
-        if (((form->needed | form->optional) & bit) != 0) {
+        if ((deed_action_arguments(form, level) & bit) != 0) {
             fields[count++] = (struct schema_field){bytes_text(argument->name), type_of(argument),
                                                     (form->needed & bit) == 0};
         }
@@ -106,7 +107,7 @@ void schema_of_governance(uint32_t level, struct arena *a, struct schema_reply *
     };
     for (size_t i = 0; i < count; i++) {
         if (forms[i].level <= level) {
-            events[ret->event_count++] = event_of(&forms[i], a);
+            events[ret->event_count++] = event_of(&forms[i], level, a);
         }
     }
 }

@@ -38,6 +38,9 @@ static void number_check(struct deed *d, enum setting setting, uint64_t *ret)
 {
     if (failed(setting_read(setting, d->args[ARG_VALUE], ret, &d->why))) {
         d->clause = "24.2";
+    } else if (setting == SETTING_CLOSED_BOOKS && *ret == 0 &&
+               d->l->settings.next[SETTING_STRICT_READS].number != 0) {
+        deed_reject(d, "24.5", "closed_books: strict reads need it; turn strict_reads off first");
     } else if (*ret == d->l->settings.next[setting].number) {
         deed_reject(d, "24.3", HAS_IT);
     }
@@ -48,7 +51,7 @@ void govern_setting_change(struct deed *d)
 {
     const enum setting setting = setting_find(d->args[ARG_NAME]);
     uint64_t value = 0;
-    if (setting == SETTINGS_COUNT) {
+    if (setting >= ledger_settings_count(d->l)) {
         deed_reject(d, "24.1",
                     "args.name: there is no such setting; `concordat setting list` "
                     "shows all");
@@ -64,6 +67,10 @@ void govern_setting_change(struct deed *d)
         zone_put(d->l, d->args[ARG_VALUE]);
     } else {
         setting_put(d->l, setting, value);
+    }
+    if (setting == SETTING_STRICT_READS && value != 0 &&
+        d->l->settings.next[SETTING_CLOSED_BOOKS].number == 0) {
+        setting_put(d->l, SETTING_CLOSED_BOOKS, 1);
     }
     buf_put_text(&d->effects, "[[\"setting_change\",\"24\",0,");
     json_put_string(&d->effects, d->args[ARG_NAME]);

@@ -2,6 +2,8 @@
  * are law, and which nodes take part. A request carries the signatures itself:
  *
  *   contract_deploy {text: text}             governance keys of a majority of institutions
+ *                                            (from level 3 on with an optional policy: text)
+ *   policy_set {contract: text, version: int, policy: text}    likewise (level 3)
  *   party_add  {party: text, key: octets}    an officer (or a governance key) of the institution;
  *                                            an officer, `ledger.INSTITUTION.NAME`, with a
  *                                            governance key (from level 2 on)

@@ -66,6 +66,19 @@ const struct ledger_grant *ledger_grants(const struct ledger *l, size_t *ret_cou
     return l->grants.list;
 }
 
+const struct ledger_grant *ledger_party_grants(const struct ledger *l, struct bytes party,
+                                               struct arena *a, size_t *ret_count)
+{
+    struct ledger_grant *list = arena_new(a, l->grants.count + 1, sizeof(*list));
+    *ret_count = 0;
+    for (size_t i = 0; i < l->grants.count; i++) {
+        if (bytes_equal(l->grants.list[i].party, party)) {
+            list[(*ret_count)++] = l->grants.list[i];
+        }
+    }
+    return list;
+}
+
 bool ledger_grant_counts(const struct ledger *l, const struct ledger_grant *grant, uint64_t now_ns)
 {
     return ledger_day(l, next_height(l), now_ns) <= grant->until;

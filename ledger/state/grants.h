@@ -27,6 +27,10 @@ struct ledger_grant {
 /* Views last until the next finish. Those that have ended may be among them. */
 const struct ledger_grant *ledger_grants(const struct ledger *l, size_t *ret_count);
 
+/* Those of one party, in the arena. */
+const struct ledger_grant *ledger_party_grants(const struct ledger *l, struct bytes party,
+                                               struct arena *a, size_t *ret_count);
+
 /* Whether it counts at that time. */
 bool ledger_grant_counts(const struct ledger *l, const struct ledger_grant *grant, uint64_t now_ns);
 

@@ -52,6 +52,8 @@ static const struct {
                                    "who has to agree to another measure"},
     [SETTING_AGREE_SETTING_CHANGE] = {"agree_setting_change", RULE, 0, 0,
                                       "who has to agree to another setting"},
+    [SETTING_STRICT_READS] = {"strict_reads", TRUTH, 0, 1,
+                              "whether a credential reads only as the parties that it was given"},
 };
 
 static const char *const RULES[] = {
@@ -117,6 +119,7 @@ void settings_found(struct settings *s, const struct genesis *genesis)
                                [SETTING_HEAD_INTERVAL_MS] = {genesis->head_interval_ms, 0},
                                [SETTING_PUBLIC_READING] = {genesis->public_reading, 0},
                                [SETTING_CLOSED_BOOKS] = {genesis->level >= LEVEL_2, 0},
+                               [SETTING_STRICT_READS] = {genesis->strict_reads, 0},
                            }};
     for (enum proposal_kind kind = PROPOSAL_CONTRACT_DEPLOY; kind <= PROPOSAL_ERASE; kind++) {
         if (agree_of(kind) != SETTINGS_COUNT) {
@@ -253,6 +256,17 @@ bool ledger_closed_books(const struct ledger *l)
 {
     require(l != NULL);
     return l->settings.now[SETTING_CLOSED_BOOKS].number != 0;
+}
+
+bool ledger_strict_reads(const struct ledger *l)
+{
+    require(l != NULL);
+    return l->settings.now[SETTING_STRICT_READS].number != 0;
+}
+
+size_t ledger_settings_count(const struct ledger *l)
+{
+    return ledger_level(l) >= LEVEL_3 ? SETTINGS_COUNT : SETTING_STRICT_READS;
 }
 
 const struct ledger_setting *ledger_settings(const struct ledger *l, struct arena *a)

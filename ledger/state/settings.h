@@ -24,7 +24,7 @@ enum setting {
     SETTING_PUBLIC_READING,
     SETTING_CLOSED_BOOKS,
     SETTING_ZONE,                  /* its value is in ledger/state/days.h */
-    SETTING_AGREE_CONTRACT_DEPLOY, /* thresholds, from here on */
+    SETTING_AGREE_CONTRACT_DEPLOY, /* thresholds */
     SETTING_AGREE_INSTITUTION_ADD,
     SETTING_AGREE_INSTITUTION_REMOVE,
     SETTING_AGREE_NODE_ADD,
@@ -32,6 +32,7 @@ enum setting {
     SETTING_AGREE_NODE_REMOVE,
     SETTING_AGREE_MEASURE_ADD,
     SETTING_AGREE_SETTING_CHANGE,
+    SETTING_STRICT_READS, /* level 3 */
     SETTINGS_COUNT,
 };
 
@@ -50,6 +51,12 @@ const struct ledger_setting *ledger_settings(const struct ledger *l, struct aren
 /* Whether clients see only what concerns their institution's parties: from the start in a ledger
  * that is founded at level 2 or later, else once the institutions have decided so. */
 bool ledger_closed_books(const struct ledger *l);
+
+/* How many of the settings exist at the ledger's level: the first ones. */
+size_t ledger_settings_count(const struct ledger *l);
+
+/* Whether a credential reads only as the parties that it was given. Implies closed books. */
+bool ledger_strict_reads(const struct ledger *l);
 
 /* ---- for this folder ---- */
 

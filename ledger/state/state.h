@@ -14,6 +14,7 @@
 #include "ledger/state/names.h"
 #include "ledger/state/nodes.h"
 #include "ledger/state/parties.h"
+#include "ledger/state/read_policies.h"
 #include "ledger/state/recovery.h"
 #include "ledger/state/request.h"
 #include "ledger/state/settings.h"
@@ -94,6 +95,7 @@ struct ledger {
     struct rows proposals; /* of FAMILY_META: theirs alone */
     struct parties parties;
     struct contracts contracts;
+    struct read_policies read_policies;
     struct nodes nodes;
     struct institutions institutions;
     struct settings settings;

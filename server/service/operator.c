@@ -160,8 +160,8 @@ void institutions_call(struct grpc_call *call, struct bytes message)
     }
     const struct ledger_setting *settings = ledger_settings(n->ledger, &a);
     r.settings = arena_new(&a, SETTINGS_COUNT, sizeof *r.settings);
-    r.setting_count = SETTINGS_COUNT;
-    for (size_t i = 0; i < SETTINGS_COUNT; i++) {
+    r.setting_count = ledger_settings_count(n->ledger);
+    for (size_t i = 0; i < r.setting_count; i++) {
         r.settings[i] = (struct setting_shown){.name = settings[i].name,
                                                .value = settings[i].value,
                                                .is = bytes_text(settings[i].is),

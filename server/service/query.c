@@ -10,6 +10,7 @@
 #include "ledger/query/pages.h"
 #include "ledger/state/level.h"
 #include "ledger/state/measures.h"
+#include "ledger/state/read_policies.h"
 #include "proto/service.h"
 #include "rules/model/place.h"
 #include "rules/rules.h"
@@ -283,14 +284,18 @@ static err serve_get_contract(struct node *n, const void *request, struct arena 
 {
     const struct get_contract_request *q = request;
     struct ledger_contract c;
-    (void)reterr;
+    struct ledger_read_policy policy;
     if (!ledger_contract_find(n->ledger, q->name, q->version, &c)) {
         *no = refusal_of(REASON_NOT_FOUND, "no contract '%.*s'%s on this ledger",
                          (int)(q->name.size < 64 ? q->name.size : 64), (const char *)q->name.data,
                          q->version == 0 ? "" : " of that version");
         return err_ok();
     }
-    struct get_contract_reply r = {.text = c.text};
+    TRY(ledger_read_policy(n->ledger, c.name, c.version, a, &policy, reterr));
+    struct get_contract_reply r = {.text = c.text,
+                                   .policy = policy.text,
+                                   .policy_revision = policy.revision,
+                                   .policy_height = policy.height};
     if (ledger_level(n->ledger) > 1) {
         r.measures = ledger_measures_text(n->ledger, c.height, a);
     }

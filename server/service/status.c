@@ -416,6 +416,7 @@ static void make_report(struct node *n, struct arena *a, struct status_reply *r,
         .backup_records = n->backups.proved.records,
         .draft = ledger_draft(n->ledger),
         .closed_books = ledger_closed_books(n->ledger),
+        .strict_reads = ledger_strict_reads(n->ledger),
     };
     memcpy(r->at.digest, head.digest, 32);
     memcpy(r->ledger_id, ledger_id(n->ledger), 32);

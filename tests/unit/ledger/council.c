@@ -176,3 +176,28 @@ struct ledger_proposal council_show(struct world *w, uint64_t number)
     require(found.count == 1);
     return found.list[0];
 }
+
+struct bytes council_args(struct world *w, struct buf *args)
+{
+    require(!args->overflow);
+    const struct bytes copy = arena_copy(&w->arena, buf_bytes(args));
+    buf_done(args);
+    return copy;
+}
+
+struct plan council_majority(const char *action, struct bytes args)
+{
+    static uint32_t serial;
+    return (struct plan){.actions = {{"ledger", action, NULL, args}},
+                         .signers = {KEY_GOVERN_ENERGIE, KEY_GOVERN_SOCIAL},
+                         .signer_count = 2,
+                         .on_behalf = "ledger.energie",
+                         .id = 0xc0,
+                         .serial = ++serial};
+}
+
+const char *council_decide(struct world *w, const char *action, struct bytes args)
+{
+    const struct plan plan = council_majority(action, args);
+    return world_text(w, world_do(w, &plan).clause);
+}

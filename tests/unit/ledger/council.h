@@ -39,4 +39,13 @@ struct bytes council_address(struct world *w, int64_t port);
 /* The proposal, which is there. */
 struct ledger_proposal council_show(struct world *w, uint64_t number);
 
+/* Moves encoded arguments into the arena. */
+struct bytes council_args(struct world *w, struct buf *args);
+
+/* An action signed by two of three institutions, with a fresh request id. */
+struct plan council_majority(const char *action, struct bytes args);
+
+/* Applies that in a block of its own. Returns the rejecting clause, or "". */
+const char *council_decide(struct world *w, const char *action, struct bytes args);
+
 #endif

@@ -1,0 +1,46 @@
+/* Read policies (level 3): one text per contract version, stored as voted. Apply never compiles a
+ * policy, so the policy language can change without a feature level.
+ *
+ * Stored in FAMILY_META under "policy/", contract, 00, u64 contract version: u8 version, u64
+ * revision, u64 height, sized text. Only revisions are kept in memory. Loop only. */
+#ifndef LEDGER_STATE_READ_POLICIES_H
+#define LEDGER_STATE_READ_POLICIES_H
+
+#include "base/map.h"
+#include "ledger/ledger.h"
+
+/* A quarter of an event's arguments, which a policy shares with its contract. */
+enum { READ_POLICY_BYTES_MAX = 64 << 10 };
+
+struct ledger_read_policy {
+    uint64_t revision; /* counts from 1 within a contract version; 0: there never was a policy */
+    uint64_t height;   /* of the block that set it; 0: genesis */
+    struct bytes text; /* empty: none, or removed */
+};
+
+/* The revision as of the last finished block, without disk access. Version 0 means the latest. */
+uint64_t ledger_read_policy_revision(const struct ledger *l, struct bytes contract,
+                                     uint64_t version);
+
+/* That policy, with its text in the arena; all zeros if there is none. LIMIT, CORRUPT, IO. */
+err ledger_read_policy(const struct ledger *l, struct bytes contract, uint64_t version,
+                       struct arena *a, struct ledger_read_policy *ret,
+                       struct errtext *reterr) ERR_MUST_USE;
+
+/* ---- internal to ledger/ ---- */
+
+struct read_policies {
+    struct map revisions; /* by stored key */
+};
+
+void read_policies_init(struct read_policies *p, const uint64_t map_seed[2]);
+void read_policies_done(struct read_policies *p);
+
+/* CORRUPT, IO. */
+err read_policies_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
+
+/* Adds the policy to the batch of the block being applied, and returns its revision. */
+uint64_t read_policy_put(struct ledger *l, const struct ledger_contract *contract,
+                         struct bytes text);
+
+#endif
