@@ -2,6 +2,7 @@ rules_lib = static_library(
   'rules',
   files(
     'access/filter.c', 'access/owners.c', 'access/owners_scan.c', 'access/rights.c',
+    'access/policy_check.c', 'access/policy_compile.c', 'access/policy_eval.c',
     'eval/adopt.c', 'eval/apply.c', 'eval/apportion.c', 'eval/clear.c', 'eval/cost.c',
     'eval/eval.c', 'eval/eval_call.c', 'eval/exec.c', 'eval/exec_effect.c', 'eval/machine.c',
     'eval/missing.c', 'eval/overlay.c', 'eval/specialize.c',
@@ -16,7 +17,7 @@ rules_lib = static_library(
     'syntax/parse_type.c',
     'tools/advice.c', 'tools/format.c', 'tools/implication.c', 'tools/interactive.c',
     'tools/lint.c', 'tools/memory.c', 'tools/mutate.c', 'tools/normalize.c', 'tools/run.c',
-    'tools/test_run.c',
+    'tools/policy_tests.c', 'tools/test_run.c',
     'typecheck/authority.c', 'typecheck/check.c', 'typecheck/check_call.c',
     'typecheck/check_define.c', 'typecheck/check_expr.c', 'typecheck/check_ops.c',
     'typecheck/check_stmt.c', 'typecheck/presence.c',

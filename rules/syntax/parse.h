@@ -23,6 +23,9 @@ struct parser {
 /* The whole text into c->program. */
 void parse_contract(struct compile *c);
 
+/* Appends the `uses` and `define` declarations of a read policy to the parsed contract. */
+void parse_policy_declarations(struct parser *x);
+
 /* One expression and nothing else: for tools and tests. */
 struct node *parse_only_expr(struct compile *c);
 
@@ -37,6 +40,7 @@ const struct type *parse_type(struct parser *x);
 struct block *parse_block(struct parser *x);
 struct place parse_place(struct parser *x);
 void parse_arguments(struct parser *x, struct node ***args, struct bytes **names, uint32_t *count);
+struct step *parse_step(struct parser *x);
 struct test *parse_test(struct parser *x);
 struct field *parse_fields(struct parser *x, const char *open, const char *close, uint32_t *count);
 struct type *parse_new_type(struct parser *x, enum type_kind kind, uint32_t size_max);

@@ -586,3 +586,25 @@ void parse_contract(struct compile *c)
         publish(&x, &d);
     }
 }
+
+static struct pointers declared(void *items, size_t count)
+{
+    return (struct pointers){items, count, count};
+}
+
+void parse_policy_declarations(struct parser *x)
+{
+    const struct rules_program *p = x->p;
+    struct declarations d = {.measures = declared(p->measures, p->measure_count),
+                             .parties = declared(p->parties, p->party_count),
+                             .terms = declared(p->terms, p->term_count),
+                             .definitions = declared(p->definitions, p->definition_count),
+                             .records = declared(p->records, p->record_count),
+                             .tables = declared(p->tables, p->table_count),
+                             .families = declared(p->families, p->family_count),
+                             .events = declared(p->events, p->event_count)};
+    while (token_is(parse_peek(x), "uses") || token_is(parse_peek(x), "define")) {
+        parse_declaration(x, &d);
+        publish(x, &d);
+    }
+}

@@ -364,7 +364,7 @@ static void parse_when(struct parser *x, struct step *s)
     }
 }
 
-static struct step *parse_step(struct parser *x)
+struct step *parse_step(struct parser *x)
 {
     struct step *s = compile_new(x->c, 1, sizeof *s);
     s->token = x->at;

@@ -1,4 +1,6 @@
 /* The worked examples of a contract (section 14). */
+#include "rules/tools/test_run.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -14,6 +16,7 @@ enum { STEPS_OF_A_STEP = 1000 }; /* a machine of its own: some 10 us */
 struct testing {
     const struct rules_program *p;
     const struct test *test;
+    const struct test_assertions *assertions;
     struct memory state;
     struct rules_time now;
     uint64_t results;
@@ -118,6 +121,14 @@ static bool holds(struct testing *t, struct machine *m, const struct step *s)
     (void)fail(t, s, "does not hold", buf_bytes(&text));
     buf_done(&text);
     return false;
+}
+
+static bool asserted(struct testing *t, struct machine *m, const struct step *s)
+{
+    require(t->assertions != NULL);
+    const char *why = t->assertions->check(t->assertions->ctx, m, s);
+    t->result->checks += why == NULL;
+    return why == NULL || fail(t, s, why, bytes_text(""));
 }
 
 static bool set_now(struct testing *t, struct machine *m, const struct step *s)
@@ -242,7 +253,7 @@ static bool run_step(struct testing *t, const struct step *s)
     case STEP_GIVEN:
         return with_machine(t, s, give);
     case STEP_THEN:
-        return with_machine(t, s, holds);
+        return with_machine(t, s, s->value != NULL ? holds : asserted);
     case STEP_WHEN:
         return with_machine(t, s, happen);
     case STEP_WAIT:
@@ -265,13 +276,21 @@ static bool run_step(struct testing *t, const struct step *s)
 void rules_test_run(const struct rules_program *program, size_t index, int64_t *steps,
                     struct rules_test_result *ret)
 {
+    test_run_with(program, index, NULL, steps, ret);
+}
+
+void test_run_with(const struct rules_program *program, size_t index,
+                   const struct test_assertions *assertions, int64_t *steps,
+                   struct rules_test_result *ret)
+{
     require(program != NULL);
     require(index < program->test_count);
     require(steps != NULL);
     require(ret != NULL);
     const struct test *test = program->tests[index];
     *ret = (struct rules_test_result){.name = test->name, .passed = true};
-    struct testing t = {.p = program, .test = test, .steps = steps, .result = ret};
+    struct testing t = {
+        .p = program, .test = test, .assertions = assertions, .steps = steps, .result = ret};
     t.now.seconds = (int64_t)test->first * 86400 + 43200; /* noon UTC */
     memory_init(&t.state);
     for (size_t i = 0; i < test->count && ret->passed; i++) {

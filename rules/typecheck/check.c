@@ -293,7 +293,7 @@ static struct node *check_instant(struct checker *k, struct node *n)
     return n;
 }
 
-static void check_step(struct checker *k, struct step *s)
+void check_step(struct checker *k, struct step *s)
 {
     switch (s->kind) {
     case STEP_GIVEN:
@@ -319,6 +319,12 @@ static void check_step(struct checker *k, struct step *s)
     }
 }
 
+void check_step_bound(struct checker *k, const struct step *s)
+{
+    struct rules_bound b = cost_step(k->c, s);
+    check_bound(k, s->token, &b, "this step", "a step of a test");
+}
+
 static void check_tests(struct checker *k)
 {
     k->mode = CHECK_TEST;
@@ -329,8 +335,7 @@ static void check_tests(struct checker *k)
         k->slot_count = 0;
         for (size_t s = 0; s < t->count; s++) {
             check_step(k, t->steps[s]);
-            struct rules_bound b = cost_step(k->c, t->steps[s]);
-            check_bound(k, t->steps[s]->token, &b, "this step", "a step of a test");
+            check_step_bound(k, t->steps[s]);
         }
         t->slot_count = k->slot_count;
     }

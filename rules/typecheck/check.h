@@ -63,6 +63,10 @@ struct checker {
 /* The whole program. */
 void check_program(struct compile *c);
 
+/* One step of a test, and then its cost. */
+void check_step(struct checker *k, struct step *s);
+void check_step_bound(struct checker *k, const struct step *s);
+
 /* ---- expressions: check_expr.c, check_ops.c, check_call.c ---- */
 
 /* Checks n; want is the type of the place it goes to, or NULL. Returns the checked node. */
