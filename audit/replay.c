@@ -353,7 +353,7 @@ static err root_check(struct replay *r, const struct checkpoint *told, struct fi
         return err_ok();
     }
     if (told->size != r->note_size || told->size > ledger_head(r->ledger).position) {
-        finding_set(finding, FINDING_HEAD, "another head of size %llu was given when asked again",
+        finding_set(finding, FINDING_HEAD, "another head of size %llu was returned on retry",
                     (unsigned long long)r->note_size);
         return err_ok();
     }

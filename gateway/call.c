@@ -118,7 +118,7 @@ static void on_message(void *ctx, struct grpc_client_call *grpc, struct bytes me
 {
     struct call *c = ctx;
     if (!response_message(c, message, "")) {
-        response_fail(c, GRPC_RESOURCE_EXHAUSTED, "you read too slowly; ask again");
+        response_fail(c, GRPC_RESOURCE_EXHAUSTED, "the client reads too slowly; retry");
     }
 }
 

@@ -67,7 +67,7 @@ static const char *objection(const struct job_queue *d, const struct job *job,
     }
     return (job->callers == JOB_MANAGERS || job_takes(job, JOB_FILE)) &&
                    !is_manager(d->gateway->settings, who.party)
-               ? "is for the parties in this gateway's `managers`; ask whoever runs it"
+               ? "is for the parties in this gateway's `managers`; ask its operator"
                : NULL;
 }
 

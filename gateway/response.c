@@ -269,7 +269,7 @@ static void send_reply(struct call *c, const struct verdict *v, struct bytes mes
         } else {
             response_fail(c, GRPC_RESOURCE_EXHAUSTED,
                           "the node has answered, but too many long answers wait for their readers "
-                          "here; ask again later, or another gateway");
+                          "here; retry later, or use another gateway");
         }
     }
     buf_done(&b);
@@ -348,8 +348,8 @@ void response_work(struct call *c, struct bytes json)
         send_whole(c, &(struct verdict){.http = 200}, "application/json", json);
     } else {
         response_fail(c, GRPC_RESOURCE_EXHAUSTED,
-                      "the job is done, but too many long answers wait for their readers here; ask "
-                      "again later, or another gateway");
+                      "the job is done, but too many long answers wait for their readers here; "
+                      "retry later, or use another gateway");
     }
 }
 

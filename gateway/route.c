@@ -212,7 +212,7 @@ static bool admit(struct call *c)
     }
     if (c->uplink == NULL) {
         response_refuse(c, 401, REASON_DENIED,
-                        "this gateway does not know that token; ask whoever runs it");
+                        "this gateway does not know that token; ask its operator");
     } else if (c->form != CALL_UNARY && g->stream_count >= g->settings->streams_max) {
         response_refuse(c, 0, REASON_BUSY,
                         "this gateway has no place for more streams; try later, or another one");

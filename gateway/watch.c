@@ -258,7 +258,7 @@ static void go_on(struct watch *w)
     }
     /* A node that has started again may have other records: a reader must notice the break. */
     if (upstream_losses(c->uplink) != w->losses && (!w->at.has_digest || w->at.offset > 0)) {
-        response_fail(c, GRPC_UNAVAILABLE, "the gateway has lost its node meanwhile; ask again");
+        response_fail(c, GRPC_UNAVAILABLE, "the gateway lost the connection to its node; retry");
         return;
     }
     const err e = ask(w, true);

@@ -405,7 +405,7 @@ static err send_parcel(struct bank_tables *b, struct parcel *p)
     p->fill = (struct request_fill){0};
     const char *party = signer_of(b, p->of[0]->action);
     if (party == NULL) {
-        return err_fail(&s->why, ERR_INVALID, "who signs? Give --as PARTY");
+        return err_fail(&s->why, ERR_INVALID, "no signer: give --as PARTY");
     }
     body.on_behalf = bytes_text(party);
     memcpy(body.ledger_id, s->profile.ledger_id, sizeof body.ledger_id);

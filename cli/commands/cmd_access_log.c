@@ -47,7 +47,8 @@ static err take_pages(struct session *s, struct client *c, json_t *node)
             return err_ok();
         }
     }
-    return err_fail(&s->why, ERR_LIMIT, "its list does not end; tell its institution");
+    return err_fail(&s->why, ERR_LIMIT,
+                    "its access log has no last page; report this to its institution");
 }
 
 static err ask_node(struct session *s, const char *name, uint64_t deadline_s, json_t *nodes)

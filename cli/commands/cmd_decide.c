@@ -89,7 +89,7 @@ static err take_events(struct simulating *u)
 {
     struct session *s = u->s;
     if (u->q.signer_count == 0) {
-        return err_fail(&s->why, ERR_INVALID, "who would sign? Give --as PARTY");
+        return err_fail(&s->why, ERR_INVALID, "no signer: give --as PARTY");
     }
     s->clock.fixed_ns = u->q.now_ns;
     TRY(events_read(&u->events));

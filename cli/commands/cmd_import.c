@@ -334,7 +334,7 @@ static int import_all(struct import *im, struct meter_given *given, err *ret)
         im->counts.requests = 0;
         im->unsigned_as = party_of(im);
         *ret = im->unsigned_as[0] == '\0'
-                   ? err_fail(&s->why, ERR_INVALID, "who will sign? Give --as PARTY")
+                   ? err_fail(&s->why, ERR_INVALID, "no signer: give --as PARTY")
                    : import_send(im);
         *ret = failed(*ret) ? *ret : unsigned_write(&im->unsent, s);
     } else if (good && !given_has(g, "check")) {

@@ -98,7 +98,7 @@ static err find_signer(struct member_list *m, struct sender *ret)
     const char *as = given_value(s->given, "as");
     const struct rules_event_facts *e = rules_program_event_find(m->law->programs[0], m->event);
     if (as == NULL && (e == NULL || e->signer_count != 1)) {
-        return err_fail(&s->why, ERR_INVALID, "who signs? Give --as PARTY");
+        return err_fail(&s->why, ERR_INVALID, "no signer: give --as PARTY");
     }
     ret->party = as == NULL ? arena_text(&m->arena, e->signers[0]) : as;
     return given_has(s->given, "unsigned")

@@ -177,7 +177,7 @@ static err submit_events(struct submitting *u)
         TRY(signers_add_party(&u->signers, &u->s->profile, party, &u->s->why));
     }
     if (u->signers.count == 0) {
-        return err_fail(&u->s->why, ERR_INVALID, "who signs? Give --as PARTY");
+        return err_fail(&u->s->why, ERR_INVALID, "no signer: give --as PARTY");
     }
     TRY(events_read(&u->events));
     return send_all(u);

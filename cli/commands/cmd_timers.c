@@ -127,7 +127,7 @@ static int run_list(const struct given *g)
         printf("An officer sees all of them at the node of its own institution (--node).\n");
     }
     if (!g->json && refused > 0) {
-        printf("%zu refused: mend the cause, then `concordat timers retry CONTRACT POSITION --as "
+        printf("%zu refused: fix the cause, then `concordat timers retry CONTRACT POSITION --as "
                "OFFICER`\n",
                refused);
     } else if (!g->json && count == 0) {
@@ -218,7 +218,7 @@ static err signers_of(struct session *s, bool officer, struct signers *ret)
         return govern_signers(s->given, &s->profile, &s->profile.arena, ret, &s->why);
     }
     if (as == NULL) {
-        return err_fail(&s->why, ERR_INVALID, "who signs? Give --as INSTITUTION.OFFICER");
+        return err_fail(&s->why, ERR_INVALID, "no signer: give --as INSTITUTION.OFFICER");
     }
     return signers_add_party(ret, &s->profile, govern_party(&s->profile, as), &s->why);
 }

@@ -90,8 +90,7 @@ static void wait_find(struct upgrade *u)
     if (u->wait[0] == '\0' && r->failures_survived == 0) {
         snprintf(
             u->wait, sizeof(u->wait),
-            "%u of %u voters answer and %u are needed: without one more the ledger would stand "
-            "still",
+            "%u of %u voters answer and %u are needed: stopping one more would lose the quorum",
             r->voters_reachable, r->voters, r->quorum);
     }
 }
@@ -330,8 +329,8 @@ static err level_wanted(struct session *s, uint32_t *ret)
     }
     if (!g->json) {
         fprintf(stderr,
-                "from level %u to %u: %s. For ever: no release before %s can take part "
-                "afterwards.\n",
+                "from level %u to %u: %s. This is irreversible: nodes older than %s cannot take "
+                "part afterwards.\n",
                 level_now(r), facts->level, facts->brings, facts->release);
     }
     *ret = facts->level;

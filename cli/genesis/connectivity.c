@@ -238,8 +238,7 @@ static void say_unreached(const struct checking *c, const struct other *o, char 
                  o->institution);
     } else if (s.last_reason == PEER_REASON_WRONG_LEDGER) {
         snprintf(ret, TEXT_MAX,
-                 "has another founding document: compare the ledger ids, which this command shows "
-                 "first");
+                 "has a different genesis: compare the ledger ids, which this command shows first");
     } else {
         snprintf(ret, TEXT_MAX, "answers at %s, but not as expected: %s", o->peer, s.last_error);
     }

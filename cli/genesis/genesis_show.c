@@ -299,7 +299,7 @@ static void print_level(const struct genesis *g)
         printf("reads       %s\n", g->strict_reads ? "strict" : "not strict (see --strict-reads)");
     }
     if (g->draft) {
-        printf("DRAFT       for trials: no later release has to read this ledger, for ever\n");
+        printf("DRAFT       permanently a test ledger: later releases may refuse to open it\n");
     }
 }
 

@@ -164,10 +164,9 @@ void recovery_file_tell(const struct recovery_file *f)
     printf("%s: a recovery document, signed by %u\n"
            "  ledger       %s\n"
            "  epoch        %u\n"
-           "  goes on from block %" PRIu64 "\n"
-           "               %s\n"
-           "  what came after that block is lost, and all nodes there were are out for ever.\n"
-           "  Then these take part, and no others:\n",
+           "  goes on from block %" PRIu64
+           "\n               %s\n  what came after that block is lost, and all former nodes are "
+           "removed permanently.\n  Then these take part, and no others:\n",
            f->path, f->envelope.signature_count, ledger, r->epoch, r->height, base);
     for (size_t i = 0; i < r->node_count; i++) {
         const struct ledger_node *n = &r->nodes[i];

@@ -29,7 +29,7 @@ static const struct {
     {REASON_NOT_A_SIGNER, CONCORDAT_REFUSED,
      "each party that the request names signs with its own key: concordat_request_sign"},
     {REASON_REQUEST_ID_REUSED, CONCORDAT_REUSED_ID,
-     "give other content another id; concordat_outcome_of tells what became of the first"},
+     "use a new request id for different content; concordat_outcome_of returns the first outcome"},
     {REASON_WRONG_LEDGER, CONCORDAT_REFUSED,
      "the profile's \"ledger_id\" must be the one that `concordat status` shows"},
     {REASON_TOO_LARGE, CONCORDAT_REFUSED, "put fewer events into one request"},

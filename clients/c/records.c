@@ -109,7 +109,7 @@ struct concordat_record *concordat_verify_receipt(const char *receipt, const cha
         ERROR_SET(error, CONCORDAT_NOT_PROVED,
                   "do not rely on it, unless it was changed on its way or the policy is older than "
                   "the keys that signed",
-                  "the receipt is not proved: %s", why.text);
+                  "the receipt failed verification: %s", why.text);
     } else {
         record = mem_new(1, sizeof *record);
         records_show(&proved.record, record);

@@ -152,7 +152,7 @@ static void fail_rejected(struct concordat_done *done, struct concordat_error **
     const struct error_facts facts = {
         .kind = CONCORDAT_REJECTED,
         .remedy =
-            "that is recorded, and `concordat explain` tells more; another try needs another id",
+            "that is recorded, and `concordat explain` shows why; a retry needs a new request id",
         .done = done};
     /* Clause 0.7 only says that another event of an atomic request was not accepted. */
     while (o[1] != NULL &&

@@ -254,7 +254,7 @@ static bool is_busy(const struct client *c, bool has_reason, enum reason reason)
 static const char *text_of(const struct op *op, const struct grpc_result *r)
 {
     if (is_hung(op->link)) {
-        return "connected, but it gives no sign of life";
+        return "connected, but it does not answer keepalives";
     }
     return r->text[0] == '\0' ? grpc_status_name(r->status) : r->text;
 }

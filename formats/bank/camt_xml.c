@@ -409,7 +409,7 @@ static void end_statement(struct camt_xml *r)
     }
     if (r->sound && (!r->opened || !r->closed)) {
         find_fault(c->findings, &s->at, bytes_text(s->id),
-                   "this statement has no %s balance, so nothing tells that it is whole",
+                   "this statement has no %s balance, so it cannot be checked for completeness",
                    r->opened ? "closing" : "opening");
     } else if (r->sound && sum != s->closing) {
         find_fault(c->findings, &s->at, bytes_text(s->id),

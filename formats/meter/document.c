@@ -34,13 +34,13 @@ bool document_amount(struct take *t, struct bytes text, int64_t mwh, const struc
     text = texts_trim(text);
     if (!decimal_parse(text, &d)) {
         find_fault(t->findings, at, text,
-                   "a number is expected; ask who made the file for another");
+                   "a number is expected; ask the file's sender for a new export");
         return false;
     }
     if (d.negative && d.digits > 0) {
         find_fault(t->findings, at, text,
-                   "energy below zero; a meter counts each direction for itself: ask who made the "
-                   "file for both");
+                   "energy below zero; a meter counts each direction for itself: ask the file's "
+                   "sender for both");
         return false;
     }
     if (!decimal_to_mwh(d, mwh, ret, &rounded)) {

@@ -164,8 +164,7 @@ static void end_observation(struct xml *x)
     if (!document_whole(bytes_text(s->sequence), &sequence) || sequence < 1 ||
         sequence > (b->end_s - b->start_s) / b->step_s) {
         fault(x, s->sequence,
-              "no such position in the block's interval; ask who made the file for "
-              "another");
+              "no such position in the block's interval; ask the file's sender for a new export");
     } else if (s->volume[0] == '\0') {
         take_remark(s->take, TAKE_BLANK);
     } else if (document_amount(s->take, bytes_text(s->volume), b->mwh, &at, &mwh)) {

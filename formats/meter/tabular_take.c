@@ -138,10 +138,10 @@ static bool to_mwh(struct tabular *s, const struct row *row, uint32_t column,
         return false;
     }
     if (unit->power && step_s == 0) {
-        find_fault(s->take->findings, &at, text,
-                   "%s is power, and no other row tells how long it lasted: give --step 15, 30 or "
-                   "60",
-                   unit->name);
+        find_fault(
+            s->take->findings, &at, text,
+            "%s is power, and no other row shows how long it lasted: give --step 15, 30 or 60",
+            unit->name);
         return false;
     }
     int64_t factor = unit->power ? unit->mwh / (3600 / step_s) : unit->mwh;

@@ -169,8 +169,8 @@ void tabular_settle_dates(struct tabular *s)
         struct place at = {
             .file = s->table->source->name, .sheet = s->table->sheet, .line = l->line + 1};
         find_fault(s->take->findings, &at, bytes_of(NULL, 0),
-                   "is the day or the month first in dates like 04/11/2025? No date tells; give "
-                   "--dates dmy or --dates mdy");
+                   "is the day or the month first in dates like 04/11/2025? Every date fits both; "
+                   "give --dates dmy or --dates mdy");
         s->dry = true;
     }
 }
@@ -185,7 +185,7 @@ static void ask_twice(struct tabular *s, int64_t hour_s)
     civil_day_print(day, text);
     find_fault(s->take->findings, &at, bytes_text(text),
                "the clock went back that night, so the hour from %02d:00 was there twice, and the "
-               "file does not tell which rows are of which: save it with offsets (+02:00, +01:00), "
+               "file does not show which rows are of which: save it with offsets (+02:00, +01:00), "
                "or if its clock never changes, give that: --zone +01:00",
                (int)(hour_s % DAY_S / HOUR_S));
     s->dry = true;
@@ -210,8 +210,8 @@ static void ask_days(struct tabular *s)
     }
     if (l->stamped == COLUMN_TIME && starts == ends) {
         find_fault(s->take->findings, &at, bytes_of(NULL, 0),
-                   "are these times the start or the end of each step? No whole day tells; give "
-                   "--stamped start or --stamped end");
+                   "are these times the start or the end of each step? No complete day shows "
+                   "which; give --stamped start or --stamped end");
         s->dry = true;
     } else if (l->stamped == COLUMN_START && l->own && ends > starts) {
         find_fault(s->take->findings, &at, bytes_of(NULL, 0),
@@ -427,9 +427,9 @@ enum slot_end tabular_slot(struct tabular *s, struct series *series, const struc
     int64_t fixed = l->step_s > 0 ? l->step_s : s->take->options->step_s;
     ret->step_s = fixed > 0 ? fixed : said > 0 ? said : row_step(s, series, shown_s);
     if (s->ends && ret->step_s == 0 && end == SLOT_GOOD && shown_s % METER_QUARTER_S == 0) {
-        return bad_time(s, row, l->date,
-                        "how long is the step that ends here? No other row tells; give --step 15, "
-                        "30 or 60");
+        return bad_time(
+            s, row, l->date,
+            "how long is the step that ends here? No other row shows it; give --step 15, 30 or 60");
     }
     ret->start_s -= s->ends ? ret->step_s : 0;
     return end;

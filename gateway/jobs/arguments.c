@@ -106,7 +106,7 @@ static const char *expected(enum job_kind kind, struct bytes text)
     case JOB_PARTY:
         break;
     }
-    return "the session says who asks";
+    return "the session identifies the caller";
 }
 
 static err check_value(struct reading *r, enum job_kind kind, struct bytes text)

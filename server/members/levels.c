@@ -86,7 +86,7 @@ bool levels_admit(struct node *n, const struct ledger_admission *a, struct refus
     } else if (lacks != NULL) {
         *ret = refusal_of(REASON_CHANGE_REFUSED,
                           "%.*s (node %llu) does not answer, or runs a release that does not know "
-                          "level %u: `concordat upgrade status` names who is missing",
+                          "level %u: `concordat upgrade status` lists these nodes",
                           (int)lacks->name.size, (const char *)lacks->name.data,
                           (unsigned long long)lacks->id, a->raises_to);
     } else {
@@ -105,8 +105,8 @@ static void alarm_lacking(struct node *n, const struct ledger_node *row)
         return;
     }
     alarm_raise(n, ALARM_OUTDATED, row->id,
-                "%.*s (node %llu) runs a release that does not know the ledger's level %u: it is "
-                "told no blocks",
+                "%.*s (node %llu) runs a release that does not know the ledger's level %u: it "
+                "receives no blocks",
                 (int)row->name.size, (const char *)row->name.data, (unsigned long long)row->id,
                 ledger_level(n->ledger));
 }

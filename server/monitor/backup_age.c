@@ -32,11 +32,10 @@ static void judge(struct node *n)
     if (age < BACKUP_OLD_NS) {
         alarm_clear(n, ALARM_BACKUP, n->id);
     } else if (b->proved.at_ns == 0) {
-        alarm_raise(n, ALARM_BACKUP, n->id, "no backup in %s has been proved", n->config.backups);
+        alarm_raise(n, ALARM_BACKUP, n->id, "no backup in %s has been verified", n->config.backups);
     } else {
-        alarm_raise(n, ALARM_BACKUP, n->id,
-                    "the last backup in %s that was proved is %llu days old", n->config.backups,
-                    (unsigned long long)(age / (UINT64_C(86400) * NS_PER_S)));
+        alarm_raise(n, ALARM_BACKUP, n->id, "the last verified backup in %s is %llu days old",
+                    n->config.backups, (unsigned long long)(age / (UINT64_C(86400) * NS_PER_S)));
     }
 }
 

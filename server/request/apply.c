@@ -178,7 +178,7 @@ static void follow_settings(struct node *n)
     struct errtext why;
     heads_members(n);
     if (failed(credentials_reload(n, &why))) {
-        log_warn("who may read the tree is as before until this node reloads: %s", why.text);
+        log_warn("read access to the tree is unchanged until this node reloads: %s", why.text);
     }
 }
 

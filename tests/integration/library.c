@@ -120,7 +120,7 @@ static void a_request_is_recorded_once(struct concordat_ledger *l)
     GOOD(sent(copy(l, r)) == SENT_DUPLICATE);
     GOOD(sent(payment(l, "creditor=mill", "amount=12.340 EUR", ID("first"))) == SENT_DUPLICATE);
     FAILS(sent(payment(l, "creditor=mill", "amount=12.35 EUR", ID("first"))), CONCORDAT_REUSED_ID,
-          "another id");
+          "a new request id");
     GOOD(has(l, "mill", "12.34 EUR") && has(l, "nobody", "0.00 EUR"));
     struct concordat_done *again = concordat_outcome_of(
         l, &(struct concordat_options){.raw_id = concordat_request_id(r)}, &error);
