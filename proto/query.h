@@ -7,9 +7,10 @@
 
 /* Of reads and watches: which of their fields this build honours. */
 enum {
-    READ_REVISION_FILTERS = 1, /* keys, ranges and the lists of a watch */
-    READ_REVISION_SIFTED = 2,  /* every partial view is marked; digests and chunks in watches */
-    READ_REVISION = READ_REVISION_SIFTED,
+    READ_REVISION_FILTERS = 1,  /* keys, ranges and the lists of a watch */
+    READ_REVISION_SIFTED = 2,   /* every partial view is marked; digests and chunks in watches */
+    READ_REVISION_REQUESTS = 3, /* requests and named effects in watches */
+    READ_REVISION = READ_REVISION_REQUESTS,
 };
 
 struct account {

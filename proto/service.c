@@ -116,6 +116,8 @@ static const struct shape_field FIELDS_watch_request[] = {
     F_ITEMS(watch_request, parties, party_count),
     F_VALUE(watch_request, chunks),
     F_VALUE(watch_request, effects_offset),
+    F_VALUE(watch_request, requests),
+    F_VALUE(watch_request, named_effects),
 };
 SHAPE(watch_request, concordat__v1__watch_request__descriptor);
 
@@ -134,6 +136,13 @@ static const struct shape_field FIELDS_watch_entry[] = {
     F_VALUE(watch_entry, action),
     F_VALUE(watch_entry, end),
     F_VALUE(watch_entry, sifted),
+    F_VALUE(watch_entry, party),
+    F_VALUE(watch_entry, request_id),
+    F_VALUE(watch_entry, args),
+    F_VALUE(watch_entry, request_sifted),
+    F_VALUE(watch_entry, erased),
+    F_VALUE(watch_entry, named_effects),
+    F_VALUE(watch_entry, outcome_json),
 };
 SHAPE(watch_entry, concordat__v1__watch_entry__descriptor);
 
@@ -147,6 +156,7 @@ static const struct shape_field FIELDS_watch_reply[] = {
     F_VALUE(watch_reply, effects_chunk),
     F_VALUE(watch_reply, effects_offset),
     F_VALUE(watch_reply, effects_size),
+    F_VALUE(watch_reply, contracts_sifted),
 };
 SHAPE(watch_reply, concordat__v1__watch_reply__descriptor);
 

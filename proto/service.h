@@ -105,7 +105,7 @@ struct watch_request {
     const struct bytes *contracts, *actions, *accounts, *parties;
     const enum end *ends;
     size_t contract_count, action_count, account_count, party_count, end_count;
-    bool chunks;
+    bool chunks, requests, named_effects;
     uint64_t effects_offset;
 };
 
@@ -120,7 +120,8 @@ struct watch_entry {
     uint64_t contract_version;
     struct bytes action;
     enum end end;
-    bool sifted;
+    bool sifted, request_sifted, erased;
+    struct bytes party, request_id, args, named_effects, outcome_json;
 };
 
 struct watch_reply {
@@ -129,7 +130,7 @@ struct watch_reply {
     uint64_t next_position, size;
     uint32_t revision;
     struct bytes digest; /* of the record before next_position, or empty */
-    bool sifted;
+    bool sifted, contracts_sifted;
     struct bytes effects_chunk;
     uint64_t effects_offset, effects_size;
 };

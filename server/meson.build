@@ -30,7 +30,7 @@ server_lib = static_library(
     'service/pages.c', 'service/proposals.c', 'service/query.c', 'service/read_scheduler.c',
     'service/reads.c', 'service/receipts.c', 'service/reflection.c', 'service/rows.c',
     'service/schema.c', 'service/statement.c', 'service/status.c', 'service/timers.c',
-    'service/trial_balance.c', 'service/watch.c', 'service/watch_filter.c',
+    'service/trial_balance.c', 'service/watch.c', 'service/watch_entry.c', 'service/watch_filter.c',
   ),
   include_directories: root_inc,
   dependencies: [consensus_dep, ledger_dep, net_dep, proto_dep, storage_dep, version_dep, config_file_dep],

@@ -54,11 +54,19 @@ static const char *kind_name(uint32_t kind)
     return kind < sizeof names / sizeof *names ? names[kind] : names[0];
 }
 
+static json_t *request_json(const struct watch_entry *w)
+{
+    return json_pack("{s:o,s:o,s:o,s:b,s:b}", "party", show_text(w->party), "request_id",
+                     show_hex(w->request_id), "args",
+                     w->args.size > 0 ? show_parsed(w->args) : json_object(), "request_sifted",
+                     w->request_sifted, "erased", w->erased);
+}
+
 static void print_entry(const struct watch_entry *w, const uint8_t digest[32], bool json)
 {
     char time[SHOW_TIME_SIZE];
     if (json) {
-        show_json_line(
+        json_t *line =
             json_pack("{s:I,s:I,s:o,s:s,s:o,s:I,s:o,s:s,s:o,s:i,s:o,s:o,s:o}", "position",
                       (json_int_t)w->position, "height", (json_int_t)w->height, "time",
                       show_time_json(w->time_ns), "kind", kind_name(w->kind), "contract",
@@ -66,7 +74,9 @@ static void print_entry(const struct watch_entry *w, const uint8_t digest[32], b
                       show_text(w->action), "end", show_end(w->end), "request_hash",
                       show_hex(bytes_of(w->request_hash, 32)), "event_index", (int)w->event_index,
                       "outcome", show_parsed(w->outcome), "effects", show_parsed(w->effects),
-                      "digest", show_hex(bytes_of(digest, 32))));
+                      "digest", show_hex(bytes_of(digest, 32)));
+        json_object_update_new(line, request_json(w));
+        show_json_line(line);
         return;
     }
     show_time(w->time_ns, time);
@@ -141,7 +151,7 @@ static void follow_once(struct watching *w)
     struct session *s = w->s;
     struct watch_request q = w->asked;
     q.from_position = w->next;
-    q.chunks = true;
+    q.chunks = q.requests = true;
     q.until_now = !given_has(s->given, "follow");
     if (w->last > 0 && w->last == w->next) { /* it may have been recovered without what was shown */
         q.digest = bytes_of(w->digest, sizeof w->digest);
@@ -272,7 +282,8 @@ const struct command WATCH = {
     "Stream the ledger's records in order\n\n"
     "Filters run on the node. A repeated option matches any of its values, as do\n"
     "--account and --party together. These two match a record's postings and rows,\n"
-    "not its signers. With --json, prints one object per record and line.\n\n"
+    "not its signers. With --json, prints one object per record and line, with the\n"
+    "signer, request id and arguments if the profile may read them.\n\n"
     "To resume, pass the position after the last record, and that record's digest.\n"
     "Exits with 1 if that record was lost in a disaster recovery, if a contract or\n"
     "action is unknown or, without --follow, if the position is beyond the end. If\n"

@@ -122,15 +122,48 @@ err ledger_reveal(const struct ledger *l, uint64_t height, uint64_t position, st
     return err_ok();
 }
 
-/* What the record's request says of it. */
-static err reveal_request(struct ledger_revelation *v, const struct record *r,
-                          struct ledger_revealed *ret, struct errtext *reterr)
+static err reveal_origin(struct ledger_revelation *v, const struct record *r,
+                         struct errtext *reterr)
 {
     if (v->origin == NULL || memcmp(v->request_hash, r->request_hash, 32) != 0 ||
         r->index >= v->origin->envelope->body.event_count) {
         TRY(origin_in(v->decoded, r, &v->next, v->arena, &v->origin, reterr));
         memcpy(v->request_hash, r->request_hash, 32);
     }
+    return err_ok();
+}
+
+err origin_cursor_find(struct origin_cursor *c, const struct ledger *l, const struct record *record,
+                       const struct origin **ret, struct errtext *reterr)
+{
+    if (record->kind == RECORD_TIMER) {
+        *ret = NULL;
+        return err_ok();
+    }
+    const bool same = c->block.height == record->height;
+    if (!same || c->block.decoded == NULL) {
+        const uint32_t last = same && c->block.next > 0 ? c->block.next - 1 : 0;
+        origin_cursor_release(c);
+        arena_init(&c->arena, LEDGER_QUERY_ARENA_MAX);
+        TRY(ledger_reveal(l, record->height, record->position, &c->arena, &c->block, reterr));
+        c->block.next = last;
+    }
+    TRY(reveal_origin(&c->block, record, reterr));
+    *ret = c->block.origin;
+    return err_ok();
+}
+
+void origin_cursor_release(struct origin_cursor *c)
+{
+    arena_done(&c->arena);
+    c->block.decoded = NULL;
+}
+
+/* What the record's request says of it. */
+static err reveal_request(struct ledger_revelation *v, const struct record *r,
+                          struct ledger_revealed *ret, struct errtext *reterr)
+{
+    TRY(reveal_origin(v, r, reterr));
     const struct body *body = &v->origin->envelope->body;
     if (v->origin->stub != NULL) {
         memcpy(ret->seal, v->origin->stub->records[r->index].seal, sizeof(ret->seal));

@@ -190,29 +190,6 @@ static bool sees_effect(const struct effect *e)
     return (is_text(e, 0, "put") || is_text(e, 0, "del")) && sees_row(e);
 }
 
-/* Takes the next item off the front of a canonical list, whose bracket is taken. */
-static struct bytes next_item(struct bytes *rest)
-{
-    size_t size = 0;
-    size_t depth = 0;
-    bool quoted = false;
-    for (; size < rest->size; size++) {
-        const uint8_t c = rest->data[size];
-        if (!quoted && depth == 0 && (c == ',' || c == ']')) {
-            break;
-        }
-        size += quoted && c == '\\'; /* with what it escapes */
-        quoted = quoted != (c == '"');
-        depth += !quoted && (c == '[' || c == '{');
-        depth -= !quoted && (c == ']' || c == '}');
-    }
-    size = size < rest->size ? size : rest->size;
-    const struct bytes item = bytes_of(rest->data, size);
-    const size_t taken = size + (size < rest->size);
-    *rest = bytes_of(rest->data + taken, rest->size - taken);
-    return item;
-}
-
 size_t rules_filter_effects(const struct rules_book *b, struct bytes effects,
                             const struct rules_reader *who, struct buf *ret)
 {
@@ -222,7 +199,7 @@ size_t rules_filter_effects(const struct rules_book *b, struct bytes effects,
     struct raw raw;
     arena_init(&a, SEEN_ARENA);
     buf_put_u8(ret, '[');
-    for (struct bytes item = next_item(&rest); item.size > 0; item = next_item(&rest)) {
+    for (struct bytes item = json_next_item(&rest); item.size > 0; item = json_next_item(&rest)) {
         struct effect e = {.book = b, .who = who};
         if (json_parse(item, &a, &raw) == NULL && raw.kind == RAW_LIST) {
             e.parts = raw.as.list.items;

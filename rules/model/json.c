@@ -387,3 +387,25 @@ const struct raw *json_member(const struct raw *object, const char *name)
     }
     return NULL;
 }
+
+struct bytes json_next_item(struct bytes *rest)
+{
+    size_t size = 0;
+    size_t depth = 0;
+    bool quoted = false;
+    for (; size < rest->size; size++) {
+        const uint8_t c = rest->data[size];
+        if (!quoted && depth == 0 && (c == ',' || c == ']')) {
+            break;
+        }
+        size += quoted && c == '\\'; /* with what it escapes */
+        quoted = quoted != (c == '"');
+        depth += !quoted && (c == '[' || c == '{');
+        depth -= !quoted && (c == ']' || c == '}');
+    }
+    size = size < rest->size ? size : rest->size;
+    const struct bytes item = bytes_of(rest->data, size);
+    const size_t taken = size + (size < rest->size);
+    *rest = bytes_of(rest->data + taken, rest->size - taken);
+    return item;
+}

@@ -6,10 +6,12 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "ledger/state/contracts.h"
 #include "ledger/state/recovery.h"
 #include "proto/service.h"
 #include "server/parts.h"
 #include "server/service/watch.h"
+#include "server/service/watch_entry.h"
 #include "server/service/watch_filter.h"
 
 enum {
@@ -17,7 +19,7 @@ enum {
     WATCH_BATCH_ALONE = 256, /* the same while nobody writes */
     QUIET_MAX = 10000, /* records of others between two messages: the watcher hears how far it is */
     CHUNK_BYTES = GRPC_MESSAGE_BYTES_MAX / 2,
-    UNSPLIT_BYTES_MAX = GRPC_MESSAGE_BYTES_MAX / 4 * 3, /* of effects; the rest of an entry fits */
+    UNSPLIT_BYTES_MAX = GRPC_MESSAGE_BYTES_MAX / 4 * 3, /* by watch_entry_size; the rest fits */
 };
 
 struct watcher {
@@ -33,8 +35,9 @@ struct watcher {
     bool doubts;     /* the caller's digest is not verified yet */
     bool has_digest; /* of the record before `told` */
     uint8_t digest[32];
-    bool sifted; /* since the last message */
-    bool chunks;
+    bool sifted, contracts_sifted; /* since the last message */
+    bool chunks, requests, named_effects;
+    struct origin_cursor origins; /* released after each page */
     uint64_t offset; /* bytes of the next entry's effects that the caller has */
     struct sight who;
 };
@@ -77,10 +80,39 @@ static void fill_entry(const struct ledger_record *r, struct watch_entry *ret)
     memcpy(ret->request_hash, r->record.request_hash, 32);
 }
 
-/* What the watcher sees and wants of the records before `end`. */
-static void take_seen(struct watcher *w, const struct ledger_records *found, uint64_t end,
-                      struct arena *a, struct watch_reply *reply)
+/* Reduces the entry to what the watcher may read, and adds the parts that it asked for. */
+static err complete_entry(struct watcher *w, const struct ledger_record *r, bool whole,
+                          struct arena *a, struct watch_entry *entry, bool *ret_wanted,
+                          struct errtext *reterr)
 {
+    const struct ledger *l = w->who.node->ledger;
+    const struct origin *origin = NULL;
+    const bool readable = whole || sight_record(&w->who, r, a, &entry->effects);
+    if (!readable) {
+        entry->effects = bytes_text("[]");
+    }
+    /* Readable governance records are whole. */
+    entry->sifted = !whole && (entry->kind != RECORD_GOVERNANCE || !readable);
+    const bool matches = (readable || w->requests) && watch_filter_effects(&w->filter, l, entry);
+    if (matches && w->requests) {
+        TRY(origin_cursor_find(&w->origins, l, &r->record, &origin, reterr));
+    }
+    *ret_wanted = matches && (readable || (origin != NULL &&
+                                           sight_owns(&w->who, origin->envelope->body.on_behalf)));
+    if (*ret_wanted && origin != NULL) {
+        watch_entry_add_request(entry, &w->who, origin, a);
+    }
+    if (*ret_wanted && w->named_effects) {
+        watch_entry_add_names(entry, l, a);
+    }
+    return err_ok();
+}
+
+/* What the watcher sees and wants of the records before `end`. */
+static err take_seen(struct watcher *w, const struct ledger_records *found, uint64_t end,
+                     struct arena *a, struct watch_reply *reply, struct errtext *reterr)
+{
+    size_t size = 0;
     const bool all = sight_all(&w->who);
     const struct ledger_record *judged = NULL;
     bool whole = all; /* decided once for a run of the same event */
@@ -98,26 +130,29 @@ static void take_seen(struct watcher *w, const struct ledger_records *found, uin
             judged = r;
         }
         w->sifted = w->sifted || !whole;
-        entry->sifted = !whole && entry->kind != RECORD_GOVERNANCE; /* those are whole or hidden */
-        reply->entry_count += (whole || sight_record(&w->who, r, a, &entry->effects)) &&
-                              watch_filter_effects(&w->filter, w->who.node->ledger, entry);
-    }
-    /* A large record ends a page of the ledger. It gets a message of its own. */
-    if (reply->entry_count > 1) {
-        const struct watch_entry *last = &reply->entries[reply->entry_count - 1];
-        if (last->outcome.size + last->effects.size > CHUNK_BYTES) {
-            reply->next_position = last->position;
-            reply->entry_count--;
+        w->contracts_sifted |=
+            !whole && !bytes_equal(entry->contract, bytes_text(GOVERNANCE_CONTRACT));
+        bool wanted = false;
+        TRY(complete_entry(w, r, whole, a, entry, &wanted, reterr));
+        if (!wanted) {
+            continue;
         }
+        size += watch_entry_size(entry);
+        if (reply->entry_count > 0 && size > CHUNK_BYTES) { /* so a large entry is sent alone */
+            reply->next_position = entry->position;
+            break;
+        }
+        reply->entry_count++;
     }
     sight_note_entries(&w->who, LOOK_RECORDS, reply->entries, reply->entry_count);
+    return err_ok();
 }
 
 /* Reduces a reply with one large entry to the next part of its effects. */
 static void cut_chunk(const struct watcher *w, struct watch_reply *reply)
 {
     struct watch_entry *entry = reply->entries;
-    if (!w->chunks || reply->entry_count != 1 || entry->effects.size <= UNSPLIT_BYTES_MAX) {
+    if (!w->chunks || reply->entry_count != 1 || watch_entry_size(entry) <= UNSPLIT_BYTES_MAX) {
         return;
     }
     const size_t offset = w->offset < entry->effects.size ? (size_t)w->offset : 0;
@@ -246,7 +281,7 @@ static bool send_reply(struct watcher *w, struct grpc_call *call, const struct w
         w->told = reply->next_position;
         w->offset = reply->entry_count > 0 ? 0 : reply->effects_offset + reply->effects_chunk.size;
         w->first_sent = true;
-        w->sifted = false;
+        w->sifted = w->contracts_sifted = false;
         w->has_digest = reply->digest.size > 0;
         memmove(w->digest, reply->digest.data, reply->digest.size);
     }
@@ -277,7 +312,11 @@ static bool send_page(struct watcher *w, struct grpc_call *call, uint64_t end, s
     if (reply.next_position < w->from) {
         reply.next_position = w->from; /* it asked for what is not recorded here yet */
     }
-    take_seen(w, &found, end, a, &reply);
+    const err e = take_seen(w, &found, end, a, &reply, &why);
+    origin_cursor_release(&w->origins);
+    if (failed(e)) {
+        return end_broken(w, call, &why);
+    }
     if (is_quiet(w, &reply, end)) {
         w->from = reply.next_position;
         return true;
@@ -287,7 +326,9 @@ static bool send_page(struct watcher *w, struct grpc_call *call, uint64_t end, s
     if (failed(add_digest(w, &found, a, &reply, &why))) {
         return end_broken(w, call, &why);
     }
-    reply.sifted = w->sifted || watch_filter_sifted(&w->filter, &w->who, a);
+    reply.sifted = w->sifted || watch_filter_sifted(&w->filter, &w->who, true, a);
+    reply.contracts_sifted =
+        w->contracts_sifted || (reply.sifted && watch_filter_sifted(&w->filter, &w->who, false, a));
     return send_reply(w, call, &reply, next);
 }
 
@@ -392,6 +433,8 @@ static err watcher_read(struct watcher *w, struct bytes message, struct arena *a
     }
     w->from = w->told = q->from_position;
     w->chunks = q->chunks;
+    w->requests = q->requests;
+    w->named_effects = q->named_effects;
     w->offset = q->chunks ? q->effects_offset : 0;
     w->until = q->until_now ? ledger_head(ledger).position : UINT64_MAX;
     w->doubts = w->has_digest = q->digest.size > 0 && q->from_position > 0;

@@ -222,18 +222,21 @@ err watch_filter_check_names(const struct watch_filter *f, const struct ledger *
 struct filtered_sight {
     const struct watch_filter *filter;
     const struct sight *who;
+    bool governance;
 };
 
 static bool is_hidden(const void *ctx, struct bytes contract, struct bytes action)
 {
     const struct filtered_sight *s = ctx;
-    return wants(s->filter, contract, action) && !sight_decision(s->who, contract, action);
+    return (s->governance || !bytes_equal(contract, bytes_text(GOVERNANCE_CONTRACT))) &&
+           wants(s->filter, contract, action) && !sight_decision(s->who, contract, action);
 }
 
-bool watch_filter_sifted(const struct watch_filter *f, const struct sight *who, struct arena *a)
+bool watch_filter_sifted(const struct watch_filter *f, const struct sight *who, bool governance,
+                         struct arena *a)
 {
-    return !sight_all(who) &&
-           any_action(who->node->ledger, is_hidden, &(struct filtered_sight){f, who}, a);
+    return !sight_all(who) && any_action(who->node->ledger, is_hidden,
+                                         &(struct filtered_sight){f, who, governance}, a);
 }
 
 struct finding {

@@ -38,8 +38,10 @@ err watch_filter_check_names(const struct watch_filter *f, const struct ledger *
                              struct errtext *reterr) ERR_MUST_USE;
 
 /* Whether the filter admits an action whose records the caller does not see whole. It depends on
- * contracts and read rights, not on what was recorded. The arena is scratch space. */
-bool watch_filter_sifted(const struct watch_filter *f, const struct sight *who, struct arena *a);
+ * contracts and read rights, not on what was recorded. governance: whether the contract "ledger"
+ * counts. The arena is scratch space. */
+bool watch_filter_sifted(const struct watch_filter *f, const struct sight *who, bool governance,
+                         struct arena *a);
 
 /* False, with *no: the caller would see only some postings of an account. Else all are noted. */
 bool watch_filter_permit(const struct watch_filter *f, const struct sight *who, struct refusal *no);

@@ -1,0 +1,61 @@
+#include "server/service/watch_entry.h"
+
+#include "rules/host/named_effects.h"
+#include "server/parts.h"
+
+/* NULL: it is a governance action, or no version was in force. */
+static const struct rules_program *program_of(const struct watch_entry *entry,
+                                              const struct ledger *l)
+{
+    struct ledger_contract contract;
+    return entry->contract_version != 0 &&
+                   ledger_contract_find(l, entry->contract, entry->contract_version, &contract)
+               ? contract.program
+               : NULL;
+}
+
+void watch_entry_add_request(struct watch_entry *entry, const struct sight *who,
+                             const struct origin *origin, struct arena *a)
+{
+    const struct body *body = &origin->envelope->body;
+    const struct rules_program *program = program_of(entry, who->node->ledger);
+    entry->erased = origin->stub != NULL;
+    if (entry->erased) {
+        return;
+    }
+    entry->request_sifted =
+        !sight_trace(who, entry->contract, entry->action) && !sight_owns(who, body->on_behalf);
+    if (entry->request_sifted) {
+        return;
+    }
+    entry->party = arena_copy(a, body->on_behalf);
+    entry->request_id = arena_copy(a, bytes_of(body->request_id, sizeof body->request_id));
+    struct buf args;
+    buf_init(&args, WATCH_ARGS_BYTES_MAX);
+    if (program != NULL &&
+        rules_args_to_json(program, entry->action, body->events[entry->event_index].args, &args) &&
+        !args.overflow) {
+        entry->args = arena_copy(a, buf_bytes(&args));
+    }
+    buf_done(&args);
+    sight_note_trace(who, LOOK_RECORDS, entry->contract, entry->party);
+    sight_note_trace(who, LOOK_RECORDS, entry->contract, entry->args);
+}
+
+void watch_entry_add_names(struct watch_entry *entry, const struct ledger *l, struct arena *a)
+{
+    struct buf named;
+    buf_init(&named, WATCH_NAMED_BYTES_MAX);
+    rules_named_effects(program_of(entry, l), entry->effects, &named);
+    if (!named.overflow) {
+        entry->named_effects = arena_copy(a, buf_bytes(&named));
+    }
+    buf_done(&named);
+    entry->outcome_json = entry->outcome;
+}
+
+size_t watch_entry_size(const struct watch_entry *entry)
+{
+    return entry->outcome.size + entry->effects.size + entry->args.size +
+           entry->named_effects.size + entry->outcome_json.size;
+}
