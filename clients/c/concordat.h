@@ -315,6 +315,12 @@ struct concordat_entry {
     enum concordat_end end;
     const char *outcome, *effects; /* JSON, as far as the caller may see them */
     bool sifted;                   /* the caller may read only a part of this decision */
+    /* Of the request: "", NULL and "{}" for a timer, after an erasure, or if they are hidden. */
+    const char *party;
+    const uint8_t *request_id; /* CONCORDAT_ID_SIZE bytes */
+    const char *args;          /* a JSON object */
+    bool request_sifted;       /* the caller may not read the whole request */
+    bool erased;
 };
 
 struct concordat_watch_options {
@@ -326,7 +332,10 @@ struct concordat_watch_options {
     /* Of the record before from_position (CONCORDAT_HASH_SIZE bytes), or NULL. The watch is refused
      * with RECORDS_REPLACED if a recovery has lost that record. */
     const uint8_t *digest;
-    const void *reserved[3];
+    /* Save the checkpoint after this many entries, when idle and at the end; 0: after each. After a
+     * crash, this many can come again. */
+    size_t checkpoint_every;
+    const void *reserved[2];
 };
 
 /* The records in order, over a connection of its own, going on at any node. */
@@ -339,6 +348,11 @@ struct concordat_watch *concordat_watch_new(struct concordat_ledger *ledger,
  * came. */
 const struct concordat_entry *concordat_watch_next(struct concordat_watch *watch, int wait_ms,
                                                    struct concordat_error **error);
+
+/* The effects of the entry that concordat_watch_next has just returned, as a JSON list of objects
+ * with named fields. Valid until the next call with this watch. It may fetch the contract. */
+const char *concordat_watch_named_effects(struct concordat_watch *watch,
+                                          struct concordat_error **error);
 
 /* Whether a watch with until_now has given everything. */
 bool concordat_watch_ended(const struct concordat_watch *watch);

@@ -7,8 +7,8 @@ endif
 libconcordat = shared_library(
   'concordat',
   files(
-    'amount.c', 'checkpoint.c', 'connection.c', 'errors.c', 'ledger.c', 'place.c', 'prepare.c', 'reads.c',
-    'records.c', 'request.c', 'send.c', 'signer.c', 'watch.c',
+    'amount.c', 'checkpoint.c', 'connection.c', 'effect_names.c', 'errors.c', 'ledger.c', 'place.c',
+    'prepare.c', 'reads.c', 'records.c', 'request.c', 'send.c', 'signer.c', 'watch.c',
   ),
   dependencies: [client_dep, version_dep],
   link_args: libconcordat_link_args,

@@ -8,6 +8,7 @@
 
 #include "base/mem.h"
 #include "clients/c/checkpoint.h"
+#include "clients/c/effect_names.h"
 #include "clients/c/errors.h"
 #include "clients/c/ledger.h"
 #include "clients/c/records.h"
@@ -45,10 +46,12 @@ struct concordat_watch {
     struct watch_reply *reply;
     size_t at;                /* its next entry */
     struct watch_place place; /* behind all that was handed out */
-    bool handed, moved;       /* since the place was saved: an entry, anything */
+    size_t handed, every;     /* entries since the place was saved, and between two saves */
+    bool moved;               /* since the place was saved */
     uint64_t saved_ns;
     struct owned_record record;
-    struct concordat_entry entry;
+    struct concordat_entry entry; /* without a record: there is no current one */
+    struct effect_names names;
 };
 
 /* ---- streams ---- */
@@ -250,9 +253,14 @@ static bool take_entry(struct concordat_watch *w, struct concordat_error **error
                                         .end = (enum concordat_end)e->end,
                                         .outcome = arena_text(&w->arena, e->outcome),
                                         .effects = arena_text(&w->arena, e->effects),
-                                        .sifted = e->sifted};
+                                        .sifted = e->sifted,
+                                        .party = arena_text(&w->arena, e->party),
+                                        .request_sifted = e->request_sifted,
+                                        .erased = e->erased};
+    w->entry.request_id = e->request_id.size == CONCORDAT_ID_SIZE ? e->request_id.data : NULL;
+    w->entry.args = e->args.size > 0 ? arena_text(&w->arena, e->args) : "{}";
     move_to(w, record.position + 1, bytes_of(record.digest, sizeof record.digest));
-    w->handed = true;
+    w->handed++;
     return true;
 }
 
@@ -272,7 +280,8 @@ static bool save(struct concordat_watch *w, struct concordat_error **error)
         !checkpoint_save(w->checkpoint, w->connection.s.profile.ledger_id, &w->place, error)) {
         return false;
     }
-    w->handed = w->moved = false;
+    w->handed = 0;
+    w->moved = false;
     w->saved_ns = connection_now_ns();
     return true;
 }
@@ -281,8 +290,11 @@ const struct concordat_entry *concordat_watch_next(struct concordat_watch *watch
                                                    struct concordat_error **error)
 {
     struct concordat_watch *w = watch;
-    if (!error_unless_given(error, w, "watch") || (w->handed && !save(w, error)) ||
-        (w->broken && !abandon(w, 0, error))) {
+    if (!error_unless_given(error, w, "watch")) {
+        return NULL;
+    }
+    w->entry.record = NULL;
+    if ((w->handed >= w->every && !save(w, error)) || (w->broken && !abandon(w, 0, error))) {
         return NULL;
     }
     const uint64_t until_ns =
@@ -306,6 +318,19 @@ const struct concordat_entry *concordat_watch_next(struct concordat_watch *watch
         }
     }
     return NULL;
+}
+
+const char *concordat_watch_named_effects(struct concordat_watch *watch,
+                                          struct concordat_error **error)
+{
+    if (!error_unless_given(error, watch, "watch")) {
+        return NULL;
+    }
+    if (watch->entry.record == NULL) {
+        (void)ERROR_MISUSE(error, "the watch has no current entry: call concordat_watch_next");
+        return NULL;
+    }
+    return effect_names_json(&watch->names, watch->ledger, &watch->entry, error);
 }
 
 /* ---- its life ---- */
@@ -389,7 +414,9 @@ static bool take_options(struct concordat_watch *w, const struct concordat_watch
                                         .until_now = o->until_now,
                                         .actions = actions,
                                         .action_count = count,
-                                        .chunks = true};
+                                        .chunks = true,
+                                        .requests = true};
+    w->every = o->checkpoint_every > 0 ? o->checkpoint_every : 1;
     move_to(w, o->from_position, bytes_of(o->digest, o->digest == NULL ? 0 : CONCORDAT_HASH_SIZE));
     w->checkpoint = o->checkpoint == NULL ? NULL : ledger_whole_path(o->checkpoint);
     return true;
@@ -466,5 +493,6 @@ void concordat_watch_free(struct concordat_watch *watch)
     buf_done(&watch->sent);
     buf_done(&watch->inbox);
     chunks_done(&watch->chunks);
+    effect_names_done(&watch->names);
     free(watch);
 }

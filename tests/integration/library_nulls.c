@@ -64,6 +64,7 @@ static void reads(struct concordat_ledger *l)
     REFUSES(concordat_statement_next, NULL);
     REFUSES(concordat_watch_new, NULL, NULL);
     REFUSES(concordat_watch_next, NULL, 0);
+    REFUSES(concordat_watch_named_effects, NULL);
     REFUSES(concordat_receipt, NULL, 0);
     REFUSES(concordat_policy, NULL);
     REFUSES(concordat_verify_receipt, NULL, "");

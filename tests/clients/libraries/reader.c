@@ -14,6 +14,25 @@ static const char *text(const json_t *job, const char *name)
     return json_string_value(json_object_get(job, name));
 }
 
+static json_t *request_json(struct concordat_watch *w, const struct concordat_entry *e)
+{
+    char id[2 * CONCORDAT_ID_SIZE + 1];
+    const char *named = concordat_watch_named_effects(w, &error);
+    hex_encode(bytes_of(e->request_id, e->request_id == NULL ? 0 : CONCORDAT_ID_SIZE), id);
+    return json_pack("{s:s,s:s,s:o,s:b,s:b,s:o?}", "party", e->party, "request_id", id, "args",
+                     json_loads(e->args, 0, NULL), "request_sifted", e->request_sifted, "erased",
+                     e->erased, "named_effects", json_loads(named, 0, NULL));
+}
+
+/* The position in the cursor file; NULL without one. */
+static json_t *saved_json(const char *checkpoint)
+{
+    json_t *file = json_load_file(checkpoint, 0, NULL);
+    json_t *position = json_incref(json_object_get(file, "next_position"));
+    json_decref(file);
+    return position;
+}
+
 static json_t *read_watch(struct concordat_ledger *l, const json_t *job)
 {
     const char *actions[ACTIONS_MAX + 1] = {NULL};
@@ -28,6 +47,7 @@ static json_t *read_watch(struct concordat_ledger *l, const json_t *job)
         .actions = actions,
         .from_position = (uint64_t)json_integer_value(json_object_get(job, "position")),
         .checkpoint = text(job, "checkpoint"),
+        .checkpoint_every = (size_t)json_integer_value(json_object_get(job, "every")),
         .until_now = true,
         .digest = given == NULL ? NULL : digest};
     struct concordat_watch *w = concordat_watch_new(l, &o, &error);
@@ -35,10 +55,12 @@ static json_t *read_watch(struct concordat_ledger *l, const json_t *job)
     for (const struct concordat_entry *e; (e = concordat_watch_next(w, -1, &error)) != NULL;) {
         char hex[2 * CONCORDAT_HASH_SIZE + 1];
         hex_encode(bytes_of(e->record->digest, CONCORDAT_HASH_SIZE), hex);
-        json_array_append_new(entries,
-                              json_pack("{s:b,s:I,s:s,s:o?}", "sifted", e->sifted, "position",
-                                        (json_int_t)e->record->position, "digest", hex, "effects",
-                                        json_loads(e->effects, 0, NULL)));
+        json_t *entry =
+            json_pack("{s:b,s:I,s:s,s:o?,s:o?}", "sifted", e->sifted, "position",
+                      (json_int_t)e->record->position, "digest", hex, "effects",
+                      json_loads(e->effects, 0, NULL), "saved", saved_json(o.checkpoint));
+        json_object_update_new(entry, request_json(w, e));
+        json_array_append_new(entries, entry);
     }
     json_t *result = json_pack("{s:o,s:b,s:s?}", "entries", entries, "sifted",
                                concordat_watch_sifted(w), "warning", concordat_watch_warning(w));
