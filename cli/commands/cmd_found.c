@@ -370,18 +370,23 @@ static void show_finished(const struct found_files *files, bool json, struct are
     const struct founder *own = &files->own;
     const char *node = founder_path(own, a, "node");
     const char *profile = founder_path(own, a, "profile.json");
+    const char *officer = found_files_officer(files, a);
     const bool has_gateway = found_files_gateway(files, bytes_text(own->institution)) != NULL;
     const char *gateway = has_gateway ? founder_path(own, a, "gateway") : NULL;
     if (json) {
-        show_json_line(
-            json_pack("{s:s,s:s,s:s*}", "node", node, "profile", profile, "gateway", gateway));
+        show_json_line(json_pack("{s:s,s:s,s:s*,s:s*}", "node", node, "profile", profile, "officer",
+                                 officer, "gateway", gateway));
         return;
     }
     printf("All have signed.\n  %s/   for the node's machine\n  %s   for people\n", node, profile);
+    if (officer != NULL) {
+        printf("  %s   for audit, export and node transfer\n", officer);
+    }
     if (has_gateway) {
         printf("  %s/   for /etc/concordat-gateway\n", gateway);
     }
-    printf("Next, there: concordat found check node.yaml\n");
+    printf("Next, there: concordat found check node.yaml\n"
+           "Then: systemctl enable --now concordat-node concordat-backup.timer\n");
 }
 
 static int run_finish(const struct given *g)
@@ -412,8 +417,10 @@ const struct command FOUND_FINISH = {
     "SIGNATURE...",
     1,
     INSTITUTIONS_MAX,
-    "Write node.yaml and the client profile (step 4)\n\n"
-    "Also combines the signatures of all institutions.",
+    "Write node.yaml and the client profiles (step 4)\n\n"
+    "Also combines the signatures of all institutions. The profiles are profile.json\n"
+    "for daily work, officer.json for `audit`, `export` and `node transfer`, and\n"
+    "node/profile.json for the backup timer.",
     FINISH_OPTIONS,
     "  concordat found finish ville.sig energie.sig social.sig --data /var/lib/concordat\n"
     "  concordat found finish *.sig --gateway https://ledger.ville.example\n",

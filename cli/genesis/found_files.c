@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/hex.h"
 #include "base/utf8.h"
@@ -126,12 +127,12 @@ static err write_node(const struct found_files *f, struct arena *a, struct errte
 
 /* ---- the profile ---- */
 
-/* The CAs of all, so that people can ask any node. prefix leads from the profile to the folder. */
+/* The CAs of all, so that people can ask any node. `folder` is that of the profile, and each path
+ * in it begins with `prefix`. */
 static err write_authorities(const struct found_files *f, const char *folder, const char *prefix,
                              json_t *paths, struct arena *a, struct errtext *reterr)
 {
     const struct genesis *g = f->genesis->genesis;
-    TRY(dir_make(founder_path(&f->own, a, folder), reterr));
     for (uint32_t i = 0; i < g->institution_count; i++) {
         const struct institution *in = &g->institutions[i];
         for (uint32_t k = 0; k < in->ca_cert_count; k++) {
@@ -139,7 +140,8 @@ static err write_authorities(const struct found_files *f, const char *folder, co
             const char *name =
                 arena_printf(a, k == 0 ? "%s.crt" : "%s-%u.crt", arena_text(a, in->name), k + 1);
             TRY(cert_from_der(in->ca_certs[k], &cert, reterr));
-            err e = cert_write(cert, arena_printf(a, "%s/%s/%s", f->own.dir, folder, name), reterr);
+            err e = cert_write(
+                cert, arena_printf(a, "%s/%s/%s%s", f->own.dir, folder, prefix, name), reterr);
             cert_free(cert);
             TRY(e);
             json_array_append_new(paths, json_sprintf("%s%s", prefix, name));
@@ -211,6 +213,7 @@ static err write_json(const char *path, const json_t *json, struct arena *a, str
 static err write_gateway(const struct found_files *f, const char *id, struct arena *a,
                          struct errtext *reterr)
 {
+    TRY(dir_make(founder_path(&f->own, a, "gateway"), reterr));
     json_t *cas = json_array();
     json_t *nodes = nodes_json(f, a);
     json_t *profile = json_pack("{s:s,s:s,s:o,s:o}", "origin", f->own.origin, "ledger_id", id,
@@ -240,18 +243,56 @@ static err write_gateway(const struct found_files *f, const char *id, struct are
                                 reterr);
 }
 
+static bool has_file(const struct found_files *f, const char *name, struct arena *a)
+{
+    return access(founder_path(&f->own, a, name), F_OK) == 0;
+}
+
+const char *found_files_officer(const struct found_files *files, struct arena *a)
+{
+    return has_file(files, "officer-tls/officer.crt", a)
+               ? founder_path(&files->own, a, "officer.json")
+               : NULL;
+}
+
+/* For the backup job. It has no signing keys, and is installed with the node's other files. */
+static err write_backup_profile(const struct found_files *f, const char *id, struct arena *a,
+                                struct errtext *reterr)
+{
+    json_t *cas = json_array();
+    json_t *profile =
+        json_pack("{s:s,s:s,s:o,s:o,s:s,s:s}", "origin", f->own.origin, "ledger_id", id, "nodes",
+                  nodes_json(f, a), "ca", cas, "cert", "client.crt", "key", "client.key");
+    err e = write_authorities(f, "node", "ca-", cas, a, reterr);
+    if (!failed(e)) {
+        e = write_json(founder_path(&f->own, a, "node/profile.json"), profile, a, reterr);
+    }
+    json_decref(profile);
+    return e;
+}
+
 static err write_profile(const struct found_files *f, struct arena *a, struct errtext *reterr)
 {
     char id[65];
+    TRY(dir_make(founder_path(&f->own, a, "authorities"), reterr));
     json_t *cas = json_array();
     hex_encode(bytes_of(f->genesis->id, sizeof f->genesis->id), id);
-    err e = write_authorities(f, "authorities", "authorities/", cas, a, reterr);
+    err e = write_authorities(f, ".", "authorities/", cas, a, reterr);
     json_t *profile = json_pack("{s:s,s:s,s:o,s:o,s:s,s:s}", "origin", f->own.origin, "ledger_id",
                                 id, "nodes", nodes_json(f, a), "ca", cas, "cert",
                                 "client/client.crt", "key", "client/client.key");
     if (!failed(e)) {
         add_people(f, profile, a);
         e = write_json(founder_path(&f->own, a, "profile.json"), profile, a, reterr);
+    }
+    const char *officer = found_files_officer(f, a);
+    if (!failed(e) && officer != NULL) {
+        json_object_set_new(profile, "cert", json_string("officer-tls/officer.crt"));
+        json_object_set_new(profile, "key", json_string("officer-tls/officer.key"));
+        e = write_json(officer, profile, a, reterr);
+    }
+    if (!failed(e) && has_file(f, "node/client.crt", a)) {
+        e = write_backup_profile(f, id, a, reterr);
     }
     if (!failed(e) && found_files_gateway(f, bytes_text(f->own.institution)) != NULL) {
         e = write_gateway(f, id, a, reterr);

@@ -19,8 +19,12 @@ err found_files_add_gateway(struct found_files *files, const char *option,
 /* The URL of an institution's gateway, or NULL. */
 const char *found_files_gateway(const struct found_files *files, struct bytes institution);
 
-/* Writes DIR/node/node.yaml, DIR/profile.json and DIR/authorities/NAME.crt; DIR/gateway too, if the
- * own institution has a gateway. IO, INVALID. */
+/* The path of the officer's profile. NULL: the folder is of release 0.2, which made no certificate
+ * for it. */
+const char *found_files_officer(const struct found_files *files, struct arena *a);
+
+/* Writes DIR/node/node.yaml and the profiles for people, the officer and the backup job;
+ * DIR/gateway too, if the own institution has a gateway. IO, INVALID. */
 err found_files_write(const struct found_files *files, struct arena *a,
                       struct errtext *reterr) ERR_MUST_USE;
 

@@ -92,6 +92,8 @@ static err write_certificates(const struct found_keys *keys, const struct founde
     struct certificate_order orders[] = {
         {.kind = IDENTITY_NODE, .name = f->institution, .dir = "node", .hosts = keys->hosts},
         {.kind = IDENTITY_CLIENT, .name = "people", .dir = "client"},
+        {.kind = IDENTITY_OFFICER, .name = "officer", .dir = "officer-tls"},
+        {.kind = IDENTITY_CLIENT, .name = "backup", .dir = "node"},
     };
     struct issuer by;
     err e = issuer_read(founder_path(f, a, "institution"), &by, reterr);

@@ -57,7 +57,8 @@ class Desk:
         for there, here in ((f"--host ledger.{self.name}.example",
                              f"--host 127.0.0.1 --peer-port {self.ports[0]} "
                              f"--client-port {self.ports[1]}"),
-                            ("/etc/concordat", self.etc), ("sudo ", ""), ("-g concordat ", ""),
+                            ("/etc/concordat", self.etc), ("sudo ", ""),
+                            ("-g concordat -m 440", "-m 400"),
                             ("/usr/share/concordat", harness.ROOT),
                             ("/var/lib/concordat", os.path.join(self.folder, "data"))):
             command = command.replace(there, here)
@@ -171,6 +172,10 @@ def follow(bench, desks):
         if command.startswith("export"):
             for name in who:
                 desks[name].export(command)
+        elif "start concordat-backup" in command:  # booted_instances.py runs the unit itself
+            job = ("concordat backup backups --config etc/node.yaml --profile etc/profile.json"
+                   " && concordat backup verify backups")
+            must([desks[name].start(job) for name in who])
         elif "systemctl" in command:
             start_nodes(bench, desks)
         elif command == "concordat status":

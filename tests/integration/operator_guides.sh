@@ -29,7 +29,7 @@ sudo() {
 systemctl() {
     local config=$HOME/etc/concordat/node.yaml
     case "$*" in
-    "start concordat-node" | "enable --now concordat-node")
+    "start concordat-node" | "enable --now concordat-node"*)
         concordatd --config "$config" >>"$HOME/node.log" 2>&1 &
         echo $! >"$HOME/node.pid"
         ;;
@@ -42,6 +42,11 @@ systemctl() {
         systemctl start concordat-node
         ;;
     "reload concordat-node") concordatd --config "$config" --reload ;;
+    "start concordat-backup")
+        concordat backup "$HOME/var/lib/concordat-backup" --config "$config" \
+            --profile "$HOME/etc/concordat/profile.json"
+        concordat backup verify "$HOME/var/lib/concordat-backup"
+        ;;
     *) return 1 ;;
     esac
 }
@@ -56,6 +61,18 @@ lose_disk() {
 approve() { concordat vote "$1" yes --profile "$MACHINES/energie/founding/profile.json"; }
 
 healthy() { eventually concordat status --node ville; }
+
+alarm() { { concordat status --json || true; } | grep "\"$1\""; }
+
+update_peer() {
+    concordat node update "$1" --peer "$2" --key ville=founding/institution/governance.key \
+        --key energie=../energie/founding/institution/governance.key
+}
+
+listen_at() {
+    sed -i "s/^listen_client:.*/listen_client: $1/; s/^listen_peer:.*/listen_peer: $2/" \
+        "$HOME/etc/concordat/node.yaml"
+}
 
 refused() { if "$@"; then return 1; fi; }
 
@@ -87,9 +104,6 @@ found() {
         systemctl start concordat-node
     done
     on ville
-    concordat keygen client anna --officer --institution-dir founding/institution \
-        --dir founding/officer
-    sed 's|client/client|officer/officer|' founding/profile.json >founding/officer.json
     healthy
     pay --node ville
 }
