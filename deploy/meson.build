@@ -16,10 +16,16 @@ install_data(
   'monitoring/concordat.rules.yml', 'monitoring/grafana-dashboard.json', 'monitoring/prometheus.yml',
   install_dir: share_dir / 'monitoring',
 )
-if import('fs').exists('systemd/concordat-node.service')
-  install_data(
-    'systemd/concordat-node.service', 'systemd/concordat-backup.service',
-    'systemd/concordat-backup.timer', 'systemd/concordat-gateway.service',
+foreach unit : [
+  'concordat-node.service', 'concordat-gateway.service', 'concordat-backup.service',
+  'concordat-backup.timer',
+]
+  install_data('systemd' / unit, install_dir: get_option('systemdunitdir'))
+  configure_file(
+    input: ['systemd/template.sed', 'systemd' / unit],
+    output: unit.replace('.', '@.'),
+    command: ['sed', '-E', '-f', '@INPUT@'],
+    capture: true,
     install_dir: get_option('systemdunitdir'),
   )
-endif
+endforeach

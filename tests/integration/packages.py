@@ -233,9 +233,7 @@ def use(desks):
     settle(ville, energie)
     serve(social)
     # Only an officer's certificate reads whole blocks.
-    ville.must("concordat keygen client anna --officer --institution-dir founding/institution"
-               " --dir founding/anna && sed s,client/client,anna/officer, founding/profile.json"
-               " >founding/anna.json && concordat export ./exported --profile founding/anna.json")
+    ville.must("concordat export ./exported --profile founding/officer.json")
     check(filecmp.cmp(os.path.join(ville.home, "exported", "page", "verify.js"),
                       os.path.join(harness.ROOT, "audit", "page", "verify.js")),
           "an export has its page")
@@ -258,6 +256,7 @@ def installed(bench):
                  "share/zsh/site-functions/_concordat", "share/doc/concordat/examples/node.yaml",
                  "bin/concordat-gateway", "lib/systemd/system/concordat-gateway.service",
                  "share/fish/vendor_completions.d/concordat.fish",
+                 f"lib/systemd/system/{UNIT}@.service",
                  f"lib/systemd/system/{UNIT}.service", "share/doc/concordat/docs/OPERATING.md"):
         check(prefix + name in there, f"{name} is installed")
     with open(os.path.join(harness.ROOT, "debian", "changelog"), encoding="utf-8") as f:
