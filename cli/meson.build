@@ -47,6 +47,7 @@ cli_lib = static_library(
     'genesis/found_genesis.c', 'genesis/found_keys.c', 'genesis/founder.c', 'genesis/keygen.c',
     'genesis/genesis_file.c', 'genesis/genesis_level.c', 'genesis/genesis_show.c',
     'genesis/genesis_sign.c', 'genesis/genesis_spec.c',
+    'governance/address_check.c',
     'governance/backtest.c', 'governance/govern.c', 'governance/node_change.c',
     'governance/proposal_diff.c', 'governance/proposals.c',
     'import/classify.c', 'import/import.c', 'import/member_list.c', 'import/member_names.c',

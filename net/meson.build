@@ -6,7 +6,7 @@ net_lib = static_library(
     'grpc_facts.c', 'grpc_places.c', 'grpc_server.c',
     'grpc_wire.c', 'h2.c', 'h2_pump.c', 'h2_stream.c', 'http.c', 'listener.c',
     'loop.c', 'pool.c', 'tls.c', 'tls_ctx.c', 'url.c',
-    'frame.c', 'peer.c', 'peer_link.c', 'peer_send.c', 'peer_table.c',
+    'frame.c', 'peer.c', 'peer_link.c', 'peer_probe.c', 'peer_send.c', 'peer_table.c',
   ),
   include_directories: root_inc,
   dependencies: net_deps,

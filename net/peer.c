@@ -97,6 +97,7 @@ static void free_peer(struct peer *peer)
     require(peer->out == NULL);
     require(peer->in == NULL);
     loop_timer_stop(peer->links->loop, &peer->redial);
+    peer_probe_reset(peer);
     peer_queue_clear(peer);
     free(peer);
 }
@@ -141,6 +142,10 @@ static void use_table(struct peer_links *links, struct peer_table *table)
         bool moved = strcmp(row->address, peer->row->address) != 0;
         peer->row = row;
         peer->told_turn = peer->told_turn && !moved;
+        if (moved) {
+            peer_probe_reset(peer);
+            peer_probe(peer);
+        }
         judge_again(peer, peer->out);
         judge_again(peer, peer->in);
         if (peer->out == NULL && (moved || peer->refused)) {

@@ -81,6 +81,7 @@ struct peer_node {
     size_t key_count;
     struct bytes cas[PEER_CAS_MAX]; /* DER CA certificates of the institution; may be none */
     size_t ca_count;
+    const char *fallback; /* host:port that is dialled if `address` fails; NULL: none */
 };
 
 enum peer_link_state { PEER_LINK_DOWN, PEER_LINK_UP };
@@ -121,6 +122,7 @@ struct peer_config {
 struct peer_status {
     uint64_t id;
     bool out_up, in_up;
+    bool address_failed;  /* it was reached, but not at its address in the table */
     uint64_t received_ns; /* when the last bytes of an admitted connection came */
     uint64_t out_up_ns;   /* since when the dialled connection is up; 0 when it is not */
     uint64_t sent_frames, sent_bytes, received_frames, received_bytes;

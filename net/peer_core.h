@@ -57,6 +57,10 @@ struct peer {
     char told_address[FRAME_REFUSAL_TEXT_MAX + 1];
     bool told_turn;            /* the next dial goes there */
     struct peer_status status; /* what has to be remembered beyond a link */
+
+    char dialled[ADDRESS_BYTES_MAX + 1];    /* the address of `out` */
+    char reached_at[ADDRESS_BYTES_MAX + 1]; /* where it last answered; "": nowhere yet */
+    struct conn *probe;                     /* owns itself; NULL: none is running */
 };
 
 /* A frame that a test's fault hook holds back. */
@@ -104,6 +108,18 @@ void peer_redial_soon(struct peer *peer);
 
 /* Dials now; the peer has no outgoing link. */
 void peer_dial(struct peer *peer);
+
+/* Records where the peer has answered. */
+void peer_reached_at(struct peer *peer, const char *address);
+
+/* The address that is dialled in turn with the table's; that one if no other is known. */
+const char *peer_fallback(const struct peer *peer);
+
+/* Tests the table's address, if the link runs over another one and no probe is running. */
+void peer_probe(struct peer *peer);
+
+/* Cancels a running probe and forgets the last result. */
+void peer_probe_reset(struct peer *peer);
 
 /* What all connections between nodes have in common. */
 void link_options(const struct peer_links *links, struct conn_options *options);

@@ -257,8 +257,8 @@ void peer_dial(struct peer *peer)
     link_options(links, &options);
     options.events = &out_events;
     struct errtext why = {""};
-    bool told = peer->told_turn && peer->told_address[0] != '\0';
-    const char *address = told ? peer->told_address : peer->row->address;
+    const char *address = peer->told_turn ? peer_fallback(peer) : peer->row->address;
+    snprintf(peer->dialled, sizeof peer->dialled, "%s", address);
     if (failed(conn_dial(&options, address, &link->conn, &why))) {
         forget(link);
         peer->told_turn = !peer->told_turn;
@@ -334,6 +334,7 @@ static void out_welcomed(struct link *link, struct bytes bytes)
     enter(link, LINK_UP);
     peer->status.out_up_ns = link->since_ns;
     peer->status.dial_failures = 0;
+    peer_reached_at(peer, peer->dialled);
     peer->refused = false;
     links->host.on_link(links->host.ctx, peer->row->id, PEER_DIRECTION_OUT, PEER_LINK_UP,
                         PEER_REASON_NONE);
@@ -588,6 +589,7 @@ void peer_tick(struct peer_links *links, uint64_t now_ns)
     for (size_t i = 0; i < links->peer_count; i++) {
         struct peer *peer = links->peers[i];
         struct link *out = peer->out;
+        peer_probe(peer);
         if (out != NULL && out->state == LINK_UP && peer->first == NULL &&
             now_ns - conn_sent_ns(out->conn) >= period_ns / 2) {
             struct buf ping;

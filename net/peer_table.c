@@ -47,6 +47,7 @@ static void copy_node(const struct peer_node *n, struct peer_row *row)
     snprintf(row->institution, sizeof row->institution, "%s", n->institution);
     snprintf(row->name, sizeof row->name, "%s", n->name);
     snprintf(row->address, sizeof row->address, "%s", n->address);
+    snprintf(row->fallback, sizeof row->fallback, "%s", n->fallback == NULL ? "" : n->fallback);
     memcpy(row->keys, n->keys, sizeof row->keys);
     row->key_count = n->key_count;
     row->ca_count = n->ca_count;

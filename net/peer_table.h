@@ -11,6 +11,7 @@ struct peer_row {
     char institution[NAME_BYTES_MAX + 1];
     char name[NAME_BYTES_MAX + 1];
     char address[ADDRESS_BYTES_MAX + 1];
+    char fallback[ADDRESS_BYTES_MAX + 1];
     uint8_t keys[PEER_KEYS_MAX][SHA256_SIZE];
     size_t key_count;
     struct bytes cas[PEER_CAS_MAX]; /* owned */

@@ -149,6 +149,7 @@ static void describe_peer(const struct node *n, const struct ledger_node *row, s
         .institution = arena_text(a, row->institution),
         .name = arena_text(a, row->name),
         .address = arena_text(a, row->peer_address),
+        .fallback = arena_text(a, config_peer_fallback(&n->config, row->name)),
         .key_count = row->transport_key_next.size > 0 ? 2 : 1,
     };
     sha256(row->transport_key.data, row->transport_key.size, ret->keys[0]);

@@ -21,6 +21,7 @@
 #include "server/host.h"
 #include "server/members/handover.h"
 #include "server/members/levels.h"
+#include "server/monitor/addresses.h"
 #include "server/monitor/clock_skew.h"
 #include "server/monitor/expiry.h"
 #include "server/monitor/metrics_port.h"
@@ -209,6 +210,7 @@ static void each_second(struct loop_timer *timer)
     status_tell_alarms(n);
     clocks_second(n);
     backups_second(n);
+    addresses_second(n);
     credentials_second(n);
     expiry_second(n);
     submit_sweep(n);

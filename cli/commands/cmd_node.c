@@ -201,7 +201,8 @@ const struct command NODE_UPDATE = {
     1,
     "Change a node's addresses or rotate its keys\n\n"
     "A new key is valid alongside the current one. Registering a third key revokes\n"
-    "the older of the two.",
+    "the older of the two. A new address is tested: the command warns if nothing\n"
+    "listens there, and a wrong peer address raises the alarm address-unreachable.",
     NODE_OPTIONS,
     "  concordat node update 2 --peer 10.0.0.12:7102\n"
     "  concordat node update 2 --certificate new/node.crt\n",

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/require.h"
+#include "cli/governance/address_check.h"
 #include "cli/governance/govern.h"
 #include "clients/core/node_table.h"
 #include "crypto/cert.h"
@@ -47,6 +48,18 @@ static err put_head_key(struct buf *args, const char *name, const char *path,
     return err_ok();
 }
 
+/* Only a warning: the node may move after the vote, or a firewall may keep this machine out. */
+static void warn_if_unreachable(const char *option, const char *address)
+{
+    struct errtext why;
+    if (err_is(address_check(address, &why), ERR_IO)) {
+        complain(EXIT_DONE,
+                 "warning: --%s %s is unreachable from this machine (%s). Check the address, "
+                 "unless the node has yet to move there",
+                 option, address, why.text);
+    }
+}
+
 /* What is said of the node: all of it for a new one; of one that is there, what changes. */
 static err put_node(const struct given *g, bool is_new, struct buf *args, struct errtext *reterr)
 {
@@ -57,6 +70,9 @@ static err put_node(const struct given *g, bool is_new, struct buf *args, struct
         const char *value = given_value(g, texts[i]);
         if (value != NULL) {
             rules_args_put_text(args, texts[i], bytes_text(value));
+            if (!is_new) {
+                warn_if_unreachable(texts[i], value);
+            }
         } else if (is_new) {
             return err_fail(reterr, ERR_INVALID, "%s needs --%s HOST:PORT", g->command->name,
                             texts[i]);

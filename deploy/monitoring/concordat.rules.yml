@@ -129,6 +129,13 @@ groups:
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}authority-expiring: an institution's last registered CA has no time left; after it expires, the institution's clients are refused even with unexpired certificates, but peer links keep working"
           remedy: "`concordat keygen authority --institution-dir keys/{{ $labels.institution }} --dir keys/{{ $labels.institution }}-next`, then `concordat authority add keys/{{ $labels.institution }}-next/ca.crt --as {{ $labels.institution }}`, and renew the certificates of its nodes and clients with the new CA; at feature level 1, raise the level first (`concordat upgrade raise`)"
+      - alert: ConcordatAddressUnreachable
+        expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='address-unreachable'}) == 1"
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}address-unreachable: the named node does not answer at its peer address in the ledger; it is still reached at a fallback, or at its previous address until the other nodes restart"
+          remedy: "finish moving {{ $labels.node }}, or correct the address before any node restarts: `concordat propose node update {{ $labels.node }} --peer HOST:PORT`"
       - alert: ConcordatBackupOld
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='backup-old'}) == 1"
         for: 0s

@@ -7,6 +7,7 @@
 
 #include "base/limits.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "base/require.h"
 #include "formats/config/config_file.h"
 #include "server/config/config_keys.h"
@@ -47,6 +48,46 @@ static char *default_head_key(const char *private_key)
     return full;
 }
 
+/* Takes the next NODE=ADDRESS from *list, which may be NULL. */
+static bool next_fallback(const char **list, struct bytes *ret_node, struct bytes *ret_address)
+{
+    const char *item = *list == NULL ? "" : *list + strspn(*list, ", \n");
+    const size_t size = strcspn(item, ", \n");
+    const size_t name = strcspn(item, "=, \n");
+    const size_t skipped = name < size ? name + 1 : size;
+    *ret_node = bytes_of(item, name);
+    *ret_address = bytes_of(item + skipped, size - skipped);
+    *list = item + size;
+    return size > 0;
+}
+
+struct bytes config_peer_fallback(const struct config *c, struct bytes node)
+{
+    struct bytes name;
+    struct bytes address;
+    for (const char *list = c->peer_fallbacks; next_fallback(&list, &name, &address);) {
+        if (bytes_equal(name, node)) {
+            return address;
+        }
+    }
+    return bytes_text("");
+}
+
+static err check_fallbacks(const struct config *c, const char *path, struct errtext *reterr)
+{
+    struct bytes name;
+    struct bytes address;
+    for (const char *list = c->peer_fallbacks; next_fallback(&list, &name, &address);) {
+        if (name.size == 0 || !name_address_valid(address) ||
+            config_peer_fallback(c, name).data != address.data) {
+            return err_fail(reterr, ERR_INVALID,
+                            "%s: peer_fallbacks: at '%.*s': write NODE=HOST:PORT, once per node",
+                            path, (int)name.size, (const char *)name.data);
+        }
+    }
+    return err_ok();
+}
+
 static err check_complete(const struct config *c, const char *path, struct errtext *reterr)
 {
     if (c->heartbeat_ms * 3 > c->election_timeout_ms) {
@@ -59,7 +100,7 @@ static err check_complete(const struct config *c, const char *path, struct errte
                         "%s: disk_stop_mib (%u) must be at most disk_low_mib (%u)", path,
                         c->disk_stop_mib, c->disk_low_mib);
     }
-    return err_ok();
+    return check_fallbacks(c, path, reterr);
 }
 
 static const struct config DEFAULTS = {

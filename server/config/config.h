@@ -9,6 +9,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "base/bytes.h"
 #include "base/err.h"
 #include "base/log.h"
 
@@ -21,6 +22,7 @@ struct config {
     char *bootstrap; /* NULL: none */
     char *metrics;   /* host:port; NULL: none */
     char *backups;   /* directory of `concordat backup`; NULL: not known */
+    char *peer_fallbacks;
     uint32_t election_timeout_ms, heartbeat_ms;
     uint32_t workers;
     uint32_t clients_max;
@@ -40,6 +42,9 @@ err config_load(const char *path, struct config *ret, struct errtext *reterr) ER
 /* A node that runs takes from the file, read again, what it can use at once; ret names the keys
  * that differ and wait for its next start, "" if there are none. What was there is in *fresh. */
 void config_take(struct config *now, struct config *fresh, char *ret, size_t size);
+
+/* The address of that node in peer_fallbacks, as a view; empty if it has none. */
+struct bytes config_peer_fallback(const struct config *c, struct bytes node);
 
 /* Frees the texts; accepts an all-zero struct. */
 void config_done(struct config *c);

@@ -41,6 +41,9 @@
     X(bootstrap, PATH, OPTIONAL, 0, 0, "nodes.txt",                                                \
       "node table for a joining node (`concordat node list --bootstrap`); if left out, the table " \
       "in the genesis")                                                                            \
+    X(peer_fallbacks, TEXT, OPTIONAL, 0, 0, "energie=10.0.0.2:7102",                               \
+      "addresses to try when a node does not answer at its peer address in the ledger: "           \
+      "NODE=HOST:PORT, separated by commas; if left out, none")                                    \
     X(backups, PATH, OPTIONAL, 0, 0, "/var/lib/concordat-backup",                                  \
       "directory of this node's backups (`concordat backup`). Status, metrics and an alarm "       \
       "report the age of the last verified backup; if left out, backups are not monitored")        \

@@ -58,6 +58,11 @@
       "keys/INSTITUTION-next`, then `concordat authority add keys/INSTITUTION-next/ca.crt --as "   \
       "INSTITUTION`, and renew the certificates of its nodes and clients with the new CA; at "     \
       "feature level 1, raise the level first (`concordat upgrade raise`)")                        \
+    X(ADDRESS, "address-unreachable", MEMBER,                                                      \
+      "the named node does not answer at its peer address in the ledger; it is still reached at "  \
+      "a fallback, or at its previous address until the other nodes restart",                      \
+      "finish moving NODE, or correct the address before any node restarts: `concordat propose "   \
+      "node update NODE --peer HOST:PORT`")                                                        \
     X(BACKUP, "backup-old", CAUSE,                                                                 \
       "the `backups` directory holds no backup of this node verified in the last three days",      \
       "check `systemctl status concordat-backup`, then run `concordat backup` and `concordat "     \

@@ -6,7 +6,7 @@ import guide
 import harness
 
 ADDRESSES = [rf"ledger\.{name}\.example:{port}"
-             for name in ("ville", "energie", "social") for port in (7101, 7102)]
+             for name in ("ville", "energie", "social", "new") for port in (7101, 7102)]
 
 
 def main(bench, args):

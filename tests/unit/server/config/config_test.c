@@ -46,6 +46,10 @@ static void a_whole_file_is_read(void **state)
     assert_false(failed(load(WHOLE "metrics: 127.0.0.1:9464\n", &c, &why)));
     assert_string_equal(c.metrics, "127.0.0.1:9464");
     config_done(&c);
+    assert_false(failed(load(WHOLE "peer_fallbacks: ab=a.example:1, a=[::1]:2\n", &c, &why)));
+    assert_true(bytes_equal(config_peer_fallback(&c, bytes_text("a")), bytes_text("[::1]:2")));
+    assert_int_equal(config_peer_fallback(&c, bytes_text("b")).size, 0);
+    config_done(&c);
 }
 
 static void aliases_set_the_same_fields(void **state)
@@ -87,6 +91,9 @@ static void bad_files_are_refused_with_line_and_reason(void **state)
         {WHOLE "workers: -1\n", "from 1 to 64, not '-1'"},
         {WHOLE "log_level: loud\n", ":10: log_level is debug, info, warn or error, not 'loud'"},
         {WHOLE "heartbeat_ms: 400\n", "at most a third of election_timeout_ms"},
+        {WHOLE "peer_fallbacks: a.example:7102\n", "write NODE=HOST:PORT"},
+        {WHOLE "peer_fallbacks: a=a.example:1, b=b.example\n", "at 'b'"},
+        {WHOLE "peer_fallbacks: a=a.example:1, a=b.example:1\n", "once per node"},
         {WHOLE "workers:\n", ":10: "},
         {WHOLE "workers: [1, 2]\n", ":10: only 'key: value' lines"},
         {WHOLE "workers: {a: 1}\n", ":10: a nested mapping is not expected"},
