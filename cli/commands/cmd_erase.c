@@ -17,16 +17,32 @@
 enum { WAIT_SECONDS_MAX = 86400, POLICY_ARENA_BYTES = 4 << 20 };
 #define NODE_DEADLINE_NS (3 * NS_PER_S)
 
-err erase_position(const struct given *g, uint64_t *ret, struct errtext *reterr)
+err erase_positions(const struct given *g, struct erase_list *ret, struct errtext *reterr)
 {
-    int64_t position = 0;
-    if (num_int_parse(bytes_text(g->arguments[0]), &position) != NUM_OK || position < 0) {
-        return err_fail(reterr, ERR_INVALID,
-                        "'%s': the position of a record is expected; `concordat outcome` shows "
-                        "that of a request",
-                        g->arguments[0]);
+    ret->count = 0;
+    if (g->argument_count > ERASURES_A_LIST_MAX) {
+        return err_fail(reterr, ERR_INVALID, "at most %d positions at a time: split the list",
+                        ERASURES_A_LIST_MAX);
     }
-    *ret = (uint64_t)position;
+    for (size_t i = 0; i < g->argument_count; i++) {
+        int64_t position = 0;
+        if (num_int_parse(bytes_text(g->arguments[i]), &position) != NUM_OK || position < 0) {
+            return err_fail(reterr, ERR_INVALID,
+                            "'%s': the position of a record is expected; `concordat outcome` shows "
+                            "that of a request",
+                            g->arguments[i]);
+        }
+        uint64_t *at = ret->positions;
+        const uint64_t *end = at + ret->count;
+        while (at < end && *at < (uint64_t)position) {
+            at++;
+        }
+        if (at == end || *at != (uint64_t)position) {
+            memmove(at + 1, at, (size_t)(end - at) * sizeof *at);
+            *at = (uint64_t)position;
+            ret->count++;
+        }
+    }
     return err_ok();
 }
 
@@ -103,7 +119,6 @@ static err gather_begin(struct gathering *x)
     struct bytes answer;
     struct erasure_reply *erasure = NULL;
     struct get_policy_reply *policy = NULL;
-    TRY(erase_position(s->given, &x->request.position, &s->why));
     erasure_request_encode(&x->request, &s->request);
     TRY(session_ask(s, METHOD_ERASURE, &answer));
     TRY(erasure_reply_decode(answer, &s->arena, &erasure, &s->why));
@@ -167,18 +182,19 @@ static void gather(struct gathering *x, uint64_t seconds)
     progress_end(&progress, confirmed_count(c), "");
 }
 
-static int run_status(const struct given *g)
+static int status_of(const struct given *g, uint64_t position, uint64_t seconds)
 {
-    struct gathering x = {0};
-    uint64_t seconds = 0;
-    if (!given_number(g, "wait", 0, WAIT_SECONDS_MAX, &seconds)) {
-        return EXIT_USAGE;
-    }
+    struct gathering x = {.request.position = position};
     int code = session_open(g, &x.s);
     if (code != EXIT_DONE) {
         return code;
     }
     err e = gather_begin(&x);
+    /* The requests of a list are erased shortly after the decision. */
+    for (; err_is(e, ERR_NOT_FOUND) && g->argument_count > 1 && seconds > 0; seconds--) {
+        (void)sleep(1);
+        e = gather_begin(&x);
+    }
     if (!failed(e)) {
         gather(&x, seconds);
     }
@@ -186,6 +202,32 @@ static int run_status(const struct given *g)
         e = proofs_write(given_value(g, "out"), buf_bytes(&x.note), &x.s.why);
     }
     return failed(e) ? session_fail(&x.s, e) : session_close(&x.s, tell(g, &x.certificate));
+}
+
+static int run_status(const struct given *g)
+{
+    const struct clock clock = clock_system();
+    const uint64_t began_ns = clock_monotonic_ns(&clock);
+    struct erase_list list;
+    struct errtext why;
+    uint64_t seconds = 0;
+    if (!given_number(g, "wait", 0, WAIT_SECONDS_MAX, &seconds)) {
+        return EXIT_USAGE;
+    }
+    const err e = erase_positions(g, &list, &why);
+    if (failed(e)) {
+        return complain_err(e, &why);
+    }
+    if (list.count > 1 && given_has(g, "out")) {
+        return complain(EXIT_USAGE, "--out takes one position: a certificate is for one request");
+    }
+    int code = EXIT_DONE;
+    for (size_t i = 0; i < list.count && (code == EXIT_DONE || code == EXIT_REFUSED); i++) {
+        const uint64_t spent = (clock_monotonic_ns(&clock) - began_ns) / NS_PER_S;
+        const int one = status_of(g, list.positions[i], spent < seconds ? seconds - spent : 0);
+        code = one == EXIT_DONE ? code : one;
+    }
+    return code;
 }
 
 static const struct option STATUS_OPTIONS[] = {
@@ -196,9 +238,9 @@ static const struct option STATUS_OPTIONS[] = {
 
 const struct command ERASE_STATUS = {
     "erase status",
-    "POSITION",
+    "POSITION...",
     1,
-    1,
+    ARGUMENTS_MAX,
     "Check an erasure on all nodes and build its certificate\n\n"
     "A node signs once the content is gone from its state, log and snapshots. Exits\n"
     "with 1 if not all nodes have signed or no erasure of the record was approved.",

@@ -46,7 +46,7 @@ static err put_newcomer(const struct given *g, struct buf *args, struct errtext 
 {
     uint8_t key[SIGN_PUBLIC_SIZE];
     TRY(put_authority(args, given_value(g, "authority"), reterr));
-    TRY(govern_public_key(given_value(g, "governance-key"), key, reterr));
+    TRY(govern_new_key(given_value(g, "governance-key"), key, reterr));
     rules_args_put_octets(args, "key", bytes_of(key, sizeof key));
     return err_ok();
 }

@@ -4,9 +4,12 @@
 
 #include <string.h>
 
+#include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
 #include "crypto/cert.h"
+#include "crypto/public_key.h"
+#include "proto/persons.h"
 #include "rules/rules.h"
 
 static const struct option OPTIONS[] = {
@@ -18,6 +21,65 @@ static const struct option OPTIONS[] = {
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
+
+/* Below level 3 the ledger counts an invalid key as one that remains. A profile that may not list
+ * the keys leaves the decision to the ledger. */
+static err check_remaining(struct session *s, const char *party, const uint8_t *revoked)
+{
+    struct keys_reply *r = NULL;
+    struct bytes answer;
+    size_t others = 0;
+    size_t valid = 0;
+    keys_request_encode(&(struct keys_request){bytes_text(party)}, &s->request);
+    if (failed(session_ask(s, METHOD_KEYS, &answer))) {
+        return err_ok();
+    }
+    TRY(keys_reply_decode(answer, &s->arena, &r, &s->why));
+    for (size_t i = 0; i < r->key_count; i++) {
+        if (memcmp(r->keys[i].public_key, revoked, SIGN_PUBLIC_SIZE) != 0) {
+            others++;
+            valid += public_key_valid(r->keys[i].public_key);
+        }
+    }
+    return others == 0 || valid > 0
+               ? err_ok()
+               : err_fail(&s->why, ERR_INVALID,
+                          "this is the last valid governance key of %s: add another first", party);
+}
+
+/* Signing with another key proves that one remains; a key that revokes itself proves nothing. */
+static err revoke_governance_key(struct session *s, const uint8_t *key, const struct buf *args,
+                                 int *ret_code)
+{
+    const char *party = s->given->arguments[0];
+    const struct event event = {.contract = bytes_text("ledger"),
+                                .action = bytes_text("key_revoke"),
+                                .args = buf_bytes(args)};
+    struct signers signers = {.count = 0};
+    struct body body;
+    uint8_t own[SIGN_PUBLIC_SIZE];
+    TRY(check_remaining(s, party, key));
+    TRY(signers_add_party(&signers, &s->profile, party, &s->why));
+    sign_key_public(signers.list[0].key, own);
+    govern_body(&s->profile, &event, party, &body);
+    const err e = govern_submit(s, &body, &signers, ret_code);
+    if (!failed(e) && *ret_code == EXIT_DONE && memcmp(own, key, sizeof own) == 0) {
+        (void)complain(EXIT_DONE,
+                       "warning: the revoked key signed this request, so no remaining key of %s "
+                       "has proved that it works. Put one into the profile and test it; if all are "
+                       "lost, the other institutions can vote `keys_restore`",
+                       party);
+    }
+    signers_done(&signers);
+    return e;
+}
+
+static bool is_own_governance_party(struct session *s)
+{
+    const char *signer = govern_party(&s->profile, given_value(s->given, "as"));
+    return strcmp(signer, s->given->arguments[0]) == 0 &&
+           strchr(signer + strlen("ledger."), '.') == NULL;
+}
 
 static int run_action(const struct given *g, const char *action)
 {
@@ -33,11 +95,13 @@ static int run_action(const struct given *g, const char *action)
         return code;
     }
     buf_init(&args, ARGS_BYTES_MAX);
-    err e = govern_public_key(from, key, &s.why);
+    const bool revokes = strcmp(action, "key_revoke") == 0;
+    err e = (revokes ? govern_public_key : govern_new_key)(from, key, &s.why);
     if (!failed(e)) {
         rules_args_put_text(&args, "party", bytes_text(g->arguments[0]));
         rules_args_put_octets(&args, "key", bytes_of(key, sizeof key));
-        e = govern_act(&s, action, &args, &code);
+        e = revokes && is_own_governance_party(&s) ? revoke_governance_key(&s, key, &args, &code)
+                                                   : govern_act(&s, action, &args, &code);
     }
     buf_done(&args);
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
@@ -145,7 +209,10 @@ const struct command KEY_REVOKE = {
     "PARTY",
     1,
     1,
-    "Revoke a party's key, effective from the next block",
+    "Revoke a party's key, effective from the next block\n\n"
+    "Sign the revocation of a governance key with its successor, which proves that\n"
+    "the successor works. From feature level 3, keys of an institution that has left\n"
+    "are revoked with `concordat propose action key_revoke`.",
     OPTIONS,
     "  concordat key revoke enedis --key old.key.pub --as energie.officer\n",
     run_key_revoke};

@@ -13,7 +13,9 @@
 #include "cli/governance/node_change.h"
 #include "cli/governance/proposals.h"
 #include "crypto/cert.h"
+#include "crypto/public_key.h"
 #include "ledger/state/govern.h"
+#include "ledger/state/level.h"
 #include "rules/model/civil.h"
 #include "rules/rules.h"
 
@@ -215,10 +217,30 @@ static const struct option ERASE_OPTIONS[] = {
 
 static err ask_erase(struct session *s, const char **ret_action, struct buf *args)
 {
-    uint64_t position = 0;
-    TRY(erase_position(s->given, &position, &s->why));
-    rules_args_put_int(args, "position", (int64_t)position);
-    *ret_action = "erase";
+    struct erase_list list;
+    uint32_t level = 0;
+    TRY(erase_positions(s->given, &list, &s->why));
+    if (list.count == 1) {
+        rules_args_put_int(args, "position", (int64_t)list.positions[0]);
+        *ret_action = "erase";
+        return err_ok();
+    }
+    if (!given_has(s->given, "out")) {
+        TRY(session_level(s, &level));
+    }
+    if (level > 0 && level < LEVEL_3) {
+        return err_fail(&s->why, ERR_INVALID,
+                        "a list needs feature level 3, and the ledger is at level %u: erase one "
+                        "position at a time, or see `concordat upgrade`",
+                        level);
+    }
+    struct buf text;
+    buf_init_in(&text, &s->arena, ARGS_BYTES_MAX);
+    for (size_t i = 0; i < list.count; i++) {
+        buf_printf(&text, "%s%llu", i == 0 ? "" : ",", (unsigned long long)list.positions[i]);
+    }
+    rules_args_put_text(args, "positions", buf_bytes(&text));
+    *ret_action = "erase_list";
     return err_ok();
 }
 
@@ -229,19 +251,22 @@ static int run_erase(const struct given *g)
 
 const struct command ERASE = {
     "erase",
-    "POSITION",
+    "POSITION...",
     1,
-    1,
+    ARGUMENTS_MAX,
     "Propose to permanently erase a request's content\n\n"
     "POSITION is the position of any record of the request, as shown by `submit`,\n"
     "`outcome` and `statement`. Once a majority of institutions approves (`concordat\n"
     "vote`), every node deletes the arguments and evaluation details of all its\n"
     "events. Balances, rows and outcomes remain, and receipts stay valid.\n\n"
+    "From feature level 3, one proposal takes up to 1,000 positions. The requests are\n"
+    "erased in the blocks after the decision; check them with `erase status`.\n\n"
     "Warning: the note is permanent and visible to everyone. Do not put personal data\n"
     "in it.",
     ERASE_OPTIONS,
     "  concordat explain 1742                  # check first: it cannot be undone\n"
     "  concordat erase 1742 --note 'File 2026-118 of the data-protection officer'\n"
+    "  concordat erase 17 204 1742\n"
     "  concordat erase status 1742 --out erased-1742.txt\n",
     run_erase};
 
@@ -321,6 +346,21 @@ static err put_argument(struct session *s, const char *name, const char *value, 
     return err_fail(&s->why, ERR_INVALID, "--arg %s: no action has such an argument", name);
 }
 
+/* Below level 3 the ledger would register an invalid key. */
+static err check_new_keys(struct session *s, struct bytes args)
+{
+    static const char *const NAMES[] = {"key", "head_key", "next_head_key"};
+    const struct proposal_shown proposal = {.args = args};
+    for (size_t i = 0; i < sizeof NAMES / sizeof *NAMES; i++) {
+        const struct bytes key = proposal_argument(&proposal, NAMES[i]);
+        const err e = key.size == SIGN_PUBLIC_SIZE ? public_key_check(key.data, &s->why) : err_ok();
+        if (failed(e)) {
+            return err_wrapf(&s->why, e, "--arg %s", NAMES[i]);
+        }
+    }
+    return err_ok();
+}
+
 static err ask_action(struct session *s, const char **ret_action, struct buf *args)
 {
     const char *text;
@@ -333,7 +373,7 @@ static err ask_action(struct session *s, const char **ret_action, struct buf *ar
         const struct bytes name = bytes_of(text, (size_t)(equals - text));
         TRY(put_argument(s, arena_text(&s->profile.arena, name), equals + 1, args));
     }
-    return err_ok();
+    return strcmp(*ret_action, "key_revoke") == 0 ? err_ok() : check_new_keys(s, buf_bytes(args));
 }
 
 static int run_action(const struct given *g)

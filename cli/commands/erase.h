@@ -3,8 +3,15 @@
 #define CLI_COMMANDS_ERASE_H
 
 #include "cli/common/command.h"
+#include "ledger/state/erasures.h"
 
-/* The position of a record that the command line names first. INVALID. */
-err erase_position(const struct given *g, uint64_t *ret, struct errtext *reterr) ERR_MUST_USE;
+struct erase_list {
+    uint64_t positions[ERASURES_A_LIST_MAX]; /* ascending, each once */
+    size_t count;
+};
+
+/* The positions that the command line names. INVALID. */
+err erase_positions(const struct given *g, struct erase_list *ret,
+                    struct errtext *reterr) ERR_MUST_USE;
 
 #endif

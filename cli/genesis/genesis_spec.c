@@ -9,6 +9,7 @@
 #include "cli/genesis/genesis_level.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
+#include "crypto/public_key.h"
 #include "crypto/sha256.h"
 #include "crypto/sign.h"
 #include "ledger/state/read_policies.h"
@@ -68,13 +69,15 @@ static err read_public_key(struct spec *s, const json_t *value, uint8_t ret[32])
         return fail(s, "key", "the path of a .pub file is expected");
     }
     if (strncmp(json_string_value(value), "ed25519:", 8) == 0) {
-        return sign_public_parse(bytes_text(json_string_value(value)), ret, s->reterr);
+        text = bytes_text(json_string_value(value));
+    } else {
+        TRY(read_text_file(s, json_string_value(value), 256, &text));
     }
-    TRY(read_text_file(s, json_string_value(value), 256, &text));
     while (text.size > 0 && text.data[text.size - 1] == '\n') {
         text.size--;
     }
     err e = sign_public_parse(text, ret, s->reterr);
+    e = failed(e) ? e : public_key_check(ret, s->reterr);
     return failed(e) ? err_wrapf(s->reterr, e, "%s", json_string_value(value)) : e;
 }
 
@@ -350,7 +353,7 @@ static err take_all(struct spec *s, const json_t *root, struct genesis *g)
 {
     static const char *const known[] = {"origin",           "zone",  "public_reading", "measures",
                                         "institutions",     "nodes", "parties",        "contracts",
-                                        "head_interval_ms", "level", "draft",          "strict_reads"};
+                                        "head_interval_ms", "level", "draft", "strict_reads"};
     const char *key;
     json_t *value;
     json_object_foreach((json_t *)(uintptr_t)root, key, value)

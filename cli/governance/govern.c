@@ -7,6 +7,7 @@
 #include "cli/common/show.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
+#include "crypto/public_key.h"
 #include "crypto/random.h"
 
 void govern_body(const struct profile *p, const struct event *event, const char *on_behalf,
@@ -163,6 +164,13 @@ err govern_public_key(const char *from, uint8_t ret[SIGN_PUBLIC_SIZE], struct er
     }
     buf_done(&text);
     return e;
+}
+
+err govern_new_key(const char *from, uint8_t ret[SIGN_PUBLIC_SIZE], struct errtext *reterr)
+{
+    TRY(govern_public_key(from, ret, reterr));
+    const err e = public_key_check(ret, reterr);
+    return failed(e) ? err_wrapf(reterr, e, "%s", from) : e;
 }
 
 err govern_certificate(const char *path, struct buf *ret, struct errtext *reterr)

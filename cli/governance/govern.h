@@ -62,4 +62,8 @@ err govern_ask(struct session *s, struct institutions_reply **ret) ERR_MUST_USE;
 typedef void govern_print(const struct institutions_reply *r);
 int govern_list(const struct given *g, govern_print *json, govern_print *table);
 
+/* As govern_public_key, for a key that is to be registered: it must also be valid. */
+err govern_new_key(const char *from, uint8_t ret[SIGN_PUBLIC_SIZE],
+                   struct errtext *reterr) ERR_MUST_USE;
+
 #endif

@@ -43,7 +43,7 @@ static err put_head_key(struct buf *args, const char *name, const char *path,
                         struct errtext *reterr)
 {
     uint8_t key[SIGN_PUBLIC_SIZE];
-    TRY(govern_public_key(path, key, reterr));
+    TRY(govern_new_key(path, key, reterr));
     rules_args_put_octets(args, name, bytes_of(key, sizeof key));
     return err_ok();
 }

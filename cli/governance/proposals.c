@@ -215,7 +215,8 @@ static const char *deed_of(const struct proposal_shown *p, const struct reader *
                  {"node_update", WORD_DO_NODE_UPDATE},   {"setting_change", WORD_DO_SETTING},
                  {"measure_add", WORD_DO_MEASURE},       {"keys_restore", WORD_DO_KEYS_RESTORE},
                  {"sight_grant", WORD_DO_SIGHT},         {"erase", WORD_DO_ERASE},
-                 {"name_assign", WORD_DO_NAME},          {"policy_set", WORD_DO_POLICY}};
+                 {"name_assign", WORD_DO_NAME},          {"policy_set", WORD_DO_POLICY},
+                 {"erase_list", WORD_DO_ERASE_LIST},     {"key_revoke", WORD_DO_KEY_REVOKE}};
     for (size_t i = 0; i < sizeof DEEDS / sizeof *DEEDS; i++) {
         if (bytes_equal(p->action, bytes_text(DEEDS[i].action))) {
             return words_text(r->language, DEEDS[i].word);
@@ -234,6 +235,10 @@ void proposal_print(const struct proposal_shown *p, const struct reader *r)
                 arena_text(r->arena, p->institution), deed == NULL ? what : deed));
     if (deed != NULL) {
         printf("  %s\n", what);
+    }
+    const struct bytes positions = proposal_argument(p, "positions");
+    if (positions.size > VALUE_SHOWN) {
+        printf("  positions %.*s\n", TEXT(positions));
     }
     if (p->note.size > 0) {
         printf("  %s\n", TOLD(r, WORD_NOTE, arena_text(r->arena, p->note)));

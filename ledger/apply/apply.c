@@ -17,6 +17,7 @@
 #include "ledger/state/state.h"
 #include "ledger/state/timers.h"
 #include "ledger/trust/charter.h"
+#include "rules/host/lookup.h"
 #include "rules/model/civil.h"
 
 /* Rejection of the events of an atomic request in which another one did not succeed. Clause 0 is
@@ -323,7 +324,12 @@ void apply_names(struct ledger *l, const struct rules_program *program, struct b
     const struct rules_event_facts *event = rules_program_event_find(program, action);
     const struct party *who =
         parties_find(&l->parties, l->apply.request.envelope->body.on_behalf);
-    if (level_at_least(l, l->apply.head.height, LEVEL_2) && !event->anyone && who != NULL) {
+    const uint32_t level = ledger_level(l);
+    if (level < LEVEL_2 || who == NULL) {
+        return;
+    }
+    if (!event->anyone ||
+        (level >= LEVEL_3 && rules_declares_party(program, bytes_text(who->name)))) {
         names_take(l, program, out, who->institution);
     }
 }

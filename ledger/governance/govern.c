@@ -4,7 +4,7 @@
 
 #include "base/require.h"
 #include "base/utf8.h"
-#include "crypto/sign.h"
+#include "crypto/public_key.h"
 #include "ledger/governance/govern_deed.h"
 #include "ledger/state/level.h"
 #include "ledger/state/outcome.h"
@@ -52,6 +52,7 @@ static const struct action_form ACTIONS[] = {
     {"sight_grant", ACTION_SIGHT_GRANT, BY_MAJORITY, LEVEL_2, govern_sight_grant,
      ARG(PARTY) | ARG(CONTRACT) | ARG(PLACE) | ARG(UNTIL), 0},
     {"erase", ACTION_ERASE, BY_MAJORITY, LEVEL_2, govern_erase, ARG(POSITION), 0},
+    {"erase_list", ACTION_ERASE_LIST, BY_MAJORITY, LEVEL_3, govern_erase_list, ARG(POSITIONS), 0},
     {"timer_retry", ACTION_TIMER_RETRY, BY_OFFICER, LEVEL_2, govern_timer_retry,
      ARG(CONTRACT) | ARG(POSITION), 0},
     {"timer_abandon", ACTION_TIMER_ABANDON, BY_MAJORITY, LEVEL_2, govern_timer_abandon,
@@ -103,6 +104,7 @@ static const struct argument_form ARGUMENTS[ARGS_COUNT] = {
     [ARG_PLACE] = {"place", RULES_ARG_TEXT, 0},
     [ARG_UNTIL] = {"until", RULES_ARG_TEXT, 0},
     [ARG_POSITION] = {"position", RULES_ARG_INT, 0},
+    [ARG_POSITIONS] = {"positions", RULES_ARG_TEXT, 0},
     [ARG_VERSION] = {"version", RULES_ARG_INT, 0},
     [ARG_POLICY] = {"policy", RULES_ARG_TEXT, 0},
 };
@@ -264,6 +266,15 @@ bool deed_key_taken(const struct deed *d, const uint8_t key[32])
     const struct ledger_key *found = NULL;
     sign_key_id(key, id);
     return parties_find_key(&d->l->parties, id, &found) != NULL;
+}
+
+bool deed_key_valid(struct deed *d, const uint8_t key[32])
+{
+    if (ledger_level(d->l) >= LEVEL_3 && !public_key_valid(key)) {
+        deed_reject(d, "3.6", "not a valid Ed25519 public key; copy the .pub file again");
+        return false;
+    }
+    return true;
 }
 
 /* ---- signers ---- */
@@ -499,7 +510,8 @@ bool deed_take(struct deed *d, struct bytes action, struct bytes args)
                     "'%.*s' needs a block of its own, so institutions sign it in a request that "
                     "goes round",
                     size, name);
-    } else if (form->authority != BY_MAJORITY && form->authority != BY_VOTE) {
+    } else if (form->authority != BY_MAJORITY && form->authority != BY_VOTE &&
+               (form->action != ACTION_KEY_REVOKE || ledger_level(d->l) < LEVEL_3)) {
         deed_reject(d, "20.1", "'%.*s' is each institution's own decision: nobody votes on it",
                     size, name);
     } else {
@@ -603,8 +615,8 @@ void govern_timer(struct ledger *l, const struct timer *timer, struct arena *a,
                   struct rules_out *ret)
 {
     require(l != NULL);
-    struct deed d = {.l = l, .salt = timer->salt};
+    struct deed d = {.l = l, .salt = timer->salt, .action = deed_action(timer->event)};
     buf_init(&d.effects, EFFECTS_BYTES_MAX);
-    govern_proposal_due(&d, timer);
+    (d.action == ACTION_ERASE ? govern_erase_due : govern_proposal_due)(&d, timer);
     outcome_of(&d, timer->event, a, ret);
 }

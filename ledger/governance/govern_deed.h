@@ -56,6 +56,9 @@ struct bytes deed_why(const struct deed *d);
 /* Whether a party has or had this Ed25519 key. */
 bool deed_key_taken(const struct deed *d, const uint8_t key[32]);
 
+/* From level 3 on, rejects a public key that no private key can belong to. */
+bool deed_key_valid(struct deed *d, const uint8_t key[32]);
+
 /* Whether an institution is one of those that decide in this block. */
 bool deed_takes_part(const struct ledger *l, const char *institution);
 
@@ -106,6 +109,12 @@ void govern_name_assign(struct deed *d);
 
 /* govern_erase.c */
 void govern_erase(struct deed *d);
+bool govern_erase_counted(struct deed *d); /* against the block's limit; false: rejected */
+void govern_erase_request(struct deed *d, uint64_t position); /* of a record that exists */
+
+/* govern_erase_list.c */
+void govern_erase_list(struct deed *d);
+void govern_erase_due(struct deed *d, const struct timer *timer);
 
 /* govern_timers.c: they change nothing but the overlay of timers. */
 void govern_timer_retry(struct deed *d);

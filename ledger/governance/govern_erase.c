@@ -249,24 +249,33 @@ static void erase(struct deed *d, struct erasing *x)
     buf_put_text(&d->effects, "]]");
 }
 
-void govern_erase(struct deed *d)
+bool govern_erase_counted(struct deed *d)
 {
-    struct erasing x = {.l = d->l, .arena = &d->l->apply.event_arena};
-    const int64_t position = d->numbers[ARG_POSITION];
-    if (position < 0 || (uint64_t)position >= d->l->head.position) {
-        deed_reject(d, "29.1", "args.position: there is no such record");
-        return;
-    }
     if (d->l->erasures.judged_count++ >= ERASURES_A_BLOCK_MAX) {
         deed_reject(d, "29.6", "one block judges %d erasures at most; ask again",
                     ERASURES_A_BLOCK_MAX);
-        return;
     }
+    return d->clause == NULL;
+}
+
+void govern_erase_request(struct deed *d, uint64_t position)
+{
+    struct erasing x = {.l = d->l, .arena = &d->l->apply.event_arena};
     arena_init(&x.scratch, RULES_APPLY_ARENA_MAX);
-    judge(d, &x, (uint64_t)position);
+    judge(d, &x, position);
     if (d->clause == NULL && !d->trial) {
         erase(d, &x);
     }
     arena_done(&x.scratch);
     free(x.voids);
+}
+
+void govern_erase(struct deed *d)
+{
+    const int64_t position = d->numbers[ARG_POSITION];
+    if (position < 0 || (uint64_t)position >= d->l->head.position) {
+        deed_reject(d, "29.1", "args.position: there is no such record");
+    } else if (govern_erase_counted(d)) {
+        govern_erase_request(d, (uint64_t)position);
+    }
 }

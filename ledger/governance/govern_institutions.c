@@ -133,7 +133,7 @@ static void join_check(struct deed *d)
     } else if (institutions_count(t) >= INSTITUTIONS_MAX || t->count >= INSTITUTIONS_EVER_MAX) {
         deed_reject(d, "11.3", "a ledger has at most %d institutions, and %d ever",
                     INSTITUTIONS_MAX, INSTITUTIONS_EVER_MAX);
-    } else if (!is_authority(d)) {
+    } else if (!is_authority(d) || !deed_key_valid(d, key)) {
         return;
     } else if (deed_key_taken(d, key) || headkeys_taken(d->l->nodes.head_keys, key)) {
         deed_reject(d, "3.4", "the key is somebody's already");

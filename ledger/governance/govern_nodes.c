@@ -82,6 +82,9 @@ static bool keys_good(struct deed *d, struct bytes transport, struct bytes head)
         deed_reject(d, "5.5", "the tree-head key is zero");
         return false;
     }
+    if (has_head && !deed_key_valid(d, head.data)) {
+        return false;
+    }
     if (has_transport && transport_taken(&d->l->nodes, transport)) {
         deed_reject(d, "5.6", "the transport key is or was a node's; a new node has a new key");
         return false;

@@ -4,16 +4,19 @@
 
 #include "base/name.h"
 #include "base/require.h"
-#include "crypto/sign.h"
+#include "crypto/public_key.h"
 #include "ledger/governance/govern_deed.h"
 #include "ledger/state/level.h"
 #include "ledger/state/names.h"
 #include "ledger/state/outcome.h"
 #include "ledger/state/revoked.h"
 
-static bool taken(const struct deed *d)
+static bool key_available(struct deed *d)
 {
-    return deed_key_taken(d, d->args[ARG_KEY].data);
+    if (deed_key_valid(d, d->args[ARG_KEY].data) && deed_key_taken(d, d->args[ARG_KEY].data)) {
+        deed_reject(d, "3.4", "the key is a party's already");
+    }
+    return d->clause == NULL;
 }
 
 static void effect_party(struct deed *d, const char *name, const char *clause)
@@ -75,8 +78,7 @@ void govern_party_add(struct deed *d)
                     PARTIES_MAX, parties->by_name.count);
         return;
     }
-    if (taken(d)) {
-        deed_reject(d, "3.4", "the key is a party's already");
+    if (!key_available(d)) {
         return;
     }
     uint64_t height = d->l->apply.head.height;
@@ -141,8 +143,7 @@ void govern_key_add(struct deed *d)
     if (!has_room(d, party)) {
         return;
     }
-    if (taken(d)) {
-        deed_reject(d, "3.4", "the key is a party's already");
+    if (!key_available(d)) {
         return;
     }
     parties_add_key(&d->l->parties, party, d->args[ARG_KEY].data, d->l->apply.head.height);
@@ -151,14 +152,52 @@ void govern_key_add(struct deed *d)
 }
 
 /* An institution that has no governance key can decide nothing any more, nor get another one. */
-static bool is_last(const struct party *party)
+static bool is_last(const struct deed *d, const struct party *party, size_t index)
 {
-    return party->kind == PARTY_GOVERNANCE && party_keys_counting(party) == 1;
+    const bool validated = ledger_level(d->l) >= LEVEL_3;
+    if (party->kind != PARTY_GOVERNANCE || !deed_takes_part(d->l, party->institution)) {
+        return false;
+    }
+    for (size_t i = 0; i < party->key_count; i++) {
+        const struct ledger_key *key = &party->keys[i];
+        if (i != index && key->revoked_height == 0 &&
+            (!validated || public_key_valid(key->public_key))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* From level 3 on, a majority acts for an institution that has left. */
+static struct party *party_to_revoke(struct deed *d)
+{
+    struct party *party = parties_find(&d->l->parties, d->args[ARG_PARTY]);
+    const bool voted = d->request == NULL;
+    const bool orphaned = party != NULL && ledger_level(d->l) >= LEVEL_3 &&
+                          !deed_takes_part(d->l, party->institution);
+    if (!orphaned && !voted) {
+        return party_own(d);
+    }
+    if (!orphaned) {
+        deed_reject(d, "20.1",
+                    "'key_revoke' is each institution's own decision: a vote is only for a party "
+                    "whose institution has left");
+        return NULL;
+    }
+    if (!voted && d->agreed < deed_quorum(d).needed) {
+        deed_reject(d, "3.2",
+                    "the party belongs to %s, which has left; a majority revokes its keys with "
+                    "`concordat propose action key_revoke`",
+                    party->institution);
+        return NULL;
+    }
+    d->institution = party->institution;
+    return party;
 }
 
 void govern_key_revoke(struct deed *d)
 {
-    struct party *party = party_own(d);
+    struct party *party = party_to_revoke(d);
     if (party == NULL) {
         return;
     }
@@ -175,9 +214,12 @@ void govern_key_revoke(struct deed *d)
         deed_reject(d, "4.2", "the key is revoked already");
         return;
     }
-    if (is_last(party)) {
+    if (is_last(d, party, index)) {
         deed_reject(d, "4.3", "it is the last governance key of %s: add the next one first",
                     party->institution);
+        return;
+    }
+    if (d->trial) {
         return;
     }
     parties_revoke_key(party, index, d->l->apply.head.height);

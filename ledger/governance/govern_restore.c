@@ -24,7 +24,7 @@ static struct party *party_of(struct deed *d)
 void govern_keys_restore(struct deed *d)
 {
     struct party *party = party_of(d);
-    if (party == NULL) {
+    if (party == NULL || !deed_key_valid(d, d->args[ARG_KEY].data)) {
         return;
     }
     if (deed_key_taken(d, d->args[ARG_KEY].data)) {

@@ -28,6 +28,7 @@ static const char *const TITLES[] = {
     [ACTION_SIGHT_GRANT] = "Lets a party see rows or accounts of a contract until a day",
     [ACTION_NAME_ASSIGN] = "Assigns a party's name to an institution",
     [ACTION_ERASE] = "Erases what the record at a position says",
+    [ACTION_ERASE_LIST] = "Erases the requests at ascending positions, separated by commas",
     [ACTION_TIMER_RETRY] = "Fires a refused timer again",
     [ACTION_TIMER_ABANDON] = "Gives a refused timer up",
     [ACTION_KEYS_RESTORE] = "Gives a governance key to an institution that has lost its own",

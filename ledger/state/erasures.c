@@ -198,6 +198,7 @@ void erasures_done(struct erasures *e)
 {
     rows_done(&e->entries);
     rows_done(&e->blocks);
+    free(e->made);
 }
 
 static bool weigh(void *to, struct bytes key, struct bytes value)
@@ -214,9 +215,11 @@ static bool weigh(void *to, struct bytes key, struct bytes value)
 bool erasures_find(struct ledger *l, const struct ledger_erasure *erasure, uint64_t *ret_bytes)
 {
     struct bytes value;
-    *ret_bytes = 0;
-    block_prefix(erasure->height, &l->key);
-    rows_scan(&l->erasures.entries, buf_bytes(&l->key), ret_bytes, weigh);
+    if (ret_bytes != NULL) {
+        *ret_bytes = 0;
+        block_prefix(erasure->height, &l->key);
+        rows_scan(&l->erasures.entries, buf_bytes(&l->key), ret_bytes, weigh);
+    }
     entry_key(erasure->height, erasure->position, &l->key);
     return rows_get(&l->erasures.entries, buf_bytes(&l->key), &value);
 }
@@ -239,7 +242,7 @@ void erasures_expect(struct ledger *l, const uint8_t request_hash[32])
 void erasures_add(struct ledger *l, const struct ledger_erasure *erasure)
 {
     struct erasures *e = &l->erasures;
-    require(e->made_count < ERASURES_A_BLOCK_MAX);
+    e->made = mem_resize(e->made, e->made_count + 1, sizeof(*e->made));
     e->made[e->made_count++] = *erasure;
     entry_key(erasure->height, erasure->position, &l->key);
     entry_encode(erasure, &l->value);

@@ -18,6 +18,8 @@
 #include "ledger/ledger.h"
 #include "ledger/tables/rows.h"
 
+enum { ERASURES_A_LIST_MAX = 1000 }; /* of one decision, which reads a record for each */
+
 struct ledger_erasure {
     uint64_t height, position; /* of the request's block and its first record */
     uint32_t events;
@@ -60,7 +62,7 @@ struct erasures {
     uint64_t height;
     /* of the block being applied */
     struct rows entries, blocks; /* of FAMILY_META and FAMILY_BLOCKS */
-    struct ledger_erasure made[ERASURES_A_BLOCK_MAX];
+    struct ledger_erasure *made; /* owned */
     size_t made_count, judged_count;
 };
 
@@ -68,7 +70,7 @@ void erasures_init(struct erasures *e, struct kv *kv, const uint64_t map_seed[2]
 void erasures_done(struct erasures *e);
 
 /* Whether the request of *erasure (height, position) is erased, and what the stubs of its block
- * weigh together. */
+ * weigh together unless ret_bytes is NULL. */
 bool erasures_find(struct ledger *l, const struct ledger_erasure *erasure, uint64_t *ret_bytes);
 
 /* Enters one that the block being applied has decided. */

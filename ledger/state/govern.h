@@ -33,6 +33,7 @@
  *   sight_grant {party, contract, place, until: text}    likewise (ledger/state/grants.h)
  *   name_assign {party, institution: text}   likewise (ledger/state/names.h)
  *   erase {position: int}                    likewise (ledger/state/erasures.h)
+ *   erase_list {positions: text}             likewise (level 3)
  *   timer_abandon {contract: text, position: int}    likewise (ledger/state/timers.h)
  *   timer_retry {contract: text, position: int}      an officer of an institution whose party signs
  *                                            in that contract (from level 2 on)
@@ -43,6 +44,9 @@
  *                                            Unix seconds; who signs it votes yes with it
  *   vote     {proposal: int, vote: text}     yes, no or abstain: of all institutions that sign
  *   withdraw {proposal: int}                 of the institution that opened it
+ *
+ * From level 3 on, a majority can also sign or vote key_revoke for a party of a former member.
+ * The clauses of level 3 are in docs/reference/formats/governance.md.
  *
  * By such a vote alone:
  *   keys_restore {institution: text, key: octets}    for one that has lost its governance keys: it

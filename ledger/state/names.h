@@ -4,6 +4,8 @@
  *   event that the contract lets a named party sign --> accepted, writes a name that is new
  *     --> the name belongs to that party's institution
  *
+ * From level 3 on, so does an `anyone` event whose signer is a party of the contract's header.
+ *
  * Names that others write (a household pays somebody) belong to nobody; whoever registers one first
  * has it, as at level 1. A majority of institutions can give a name to another one (`name_assign`):
  * then the keys that it had count no more. From level 2 on.

@@ -89,6 +89,7 @@ foreach name, call : {
   'idle': [files('idle.py'), ['--times', '5']],
   'late': [files('late.py'), []],
   'layout': [files('layout.py'), []], # builds the released commit first
+  'level3': [files('level3.py'), []],
   'lies': [files('lies.py'), []],
   'lost_disks': [files('lost_disks.py'), []],
   'packages': [files('packages.py'), []],

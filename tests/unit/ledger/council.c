@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/require.h"
+#include "proto/block.h"
 #include "proto/genesis.h"
 #include "rules/rules.h"
 
@@ -200,4 +201,25 @@ const char *council_decide(struct world *w, const char *action, struct bytes arg
 {
     const struct plan plan = council_majority(action, args);
     return world_text(w, world_do(w, &plan).clause);
+}
+
+void council_raise(struct world *w, uint32_t level)
+{
+    struct buf bytes;
+    buf_init(&bytes, ARGS_BYTES_MAX);
+    rules_args_put_int(&bytes, "level", level);
+    rules_args_put_bool(&bytes, "draft", true);
+    struct plan plan = council_majority("level_raise", council_args(w, &bytes));
+    plan.signers[plan.signer_count++] = KEY_GOVERN_VILLE;
+    struct bytes envelope = world_envelope(w, &plan);
+    w->time_ns += 1000000000;
+    struct block block = {.decree = true,
+                          .height = w->head.height + 1,
+                          .time_ns = w->time_ns,
+                          .envelopes = &envelope,
+                          .envelope_count = 1};
+    memcpy(block.previous, w->head.block_hash, sizeof(block.previous));
+    buf_init_in(&bytes, &w->arena, BLOCK_BYTES_MAX);
+    block_encode(&block, &bytes);
+    (void)world_apply_block(w, buf_bytes(&bytes));
 }

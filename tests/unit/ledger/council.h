@@ -48,4 +48,7 @@ struct plan council_majority(const char *action, struct bytes args);
 /* Applies that in a block of its own. Returns the rejecting clause, or "". */
 const char *council_decide(struct world *w, const char *action, struct bytes args);
 
+/* Raises a ledger of up to five institutions to that level. */
+void council_raise(struct world *w, uint32_t level);
+
 #endif

@@ -17,7 +17,7 @@ foreach path : [
   'language',
   'apply/admit', 'apply/apply', 'apply/explain', 'apply/restart',
   'governance/govern', 'governance/proposals', 'governance/proposals_property',
-  'governance/restore',
+  'governance/keys', 'governance/restore',
   'query/backtest', 'query/examine', 'query/prove', 'query/query',
   'state/days', 'state/erasures', 'state/grants', 'state/institutions',
   'state/institutions_property', 'state/level', 'state/measures', 'state/names', 'state/nodes',

@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "council.h"
 #include "ledger/query/backtest.h"
 #include "ledger/state/erasures.h"
 #include "ledger/tables/families.h"
@@ -393,6 +394,48 @@ static void test_a_random_history(void **state)
     world_close(&w);
 }
 
+static const char *erase_list(struct world *w, const char *positions)
+{
+    struct buf args;
+    buf_init(&args, ARGS_BYTES_MAX);
+    rules_args_put_text(&args, "positions", bytes_text(positions));
+    return council_decide(w, "erase_list", council_args(w, &args));
+}
+
+static void test_one_decision_erases_a_list(void **state)
+{
+    enum { REQUESTS = 150 };
+    static const char *const MALFORMED[] = {"", ",", "1,", "2,1", "1,1", "-1", "1 2", "x"};
+    struct world *w = *state;
+    const char *all = "0";
+    for (unsigned i = 0; i < REQUESTS; i++) {
+        struct plan plan = of_teller("test.bank", "split", "{\"who\":\"" SECRET "\",\"parts\":1}");
+        plan.actions[1] = plan.actions[0];
+        (void)world_do(w, &plan);
+    }
+    for (unsigned i = 1; i < 2 * (REQUESTS - 1); i++) { /* both records of all but the last */
+        all = arena_printf(&w->arena, "%s,%u", all, i);
+    }
+    assert_string_equal(erase_list(w, all), "0.1");
+    council_raise(w, 3);
+    for (size_t i = 0; i < sizeof(MALFORMED) / sizeof(*MALFORMED); i++) {
+        assert_string_equal(erase_list(w, MALFORMED[i]), "32.1");
+    }
+    assert_string_equal(erase_list(w, "0,9999"), "29.1");
+    assert_string_equal(erase_list(w, "0,300"), "29.2");
+    assert_string_equal(erase(w, 4), "");
+    assert_int_equal(values_with(w, bytes_text(SECRET)), REQUESTS - 1);
+    assert_string_equal(erase_list(w, all), "");
+    assert_string_equal(erase(w, 296), ""); /* overtakes the list, whose timer is then rejected */
+    world_restart(w);
+    assert_int_equal(world_apply(w, NULL, 0)->timers, RULES_TIMERS_MAX);
+    assert_int_equal(world_apply(w, NULL, 0)->timers, REQUESTS - 2 - 2 * RULES_TIMERS_MAX);
+    assert_int_equal(values_with(w, bytes_text(SECRET)), 1);
+    assert_string_equal(erase_list(w, all), "29.3");
+    assert_seals_open(w);
+    assert_computed_again(w);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -402,6 +445,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_fields_of_a_newer_version_stay, up, down),
         cmocka_unit_test_setup_teardown(test_the_stubs_of_a_block_are_bounded, up, down),
         cmocka_unit_test_setup_teardown(test_a_trial_counts_what_was_erased, up, down),
+        cmocka_unit_test_setup_teardown(test_one_decision_erases_a_list, up, down),
         cmocka_unit_test(test_a_random_history),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
