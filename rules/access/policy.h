@@ -32,6 +32,10 @@ err rules_policy_compile(const struct rules_program *program, struct bytes text,
 /* Accepts NULL. */
 void rules_policy_free(struct rules_policy *policy);
 
+/* As rules_uses_check. While it fails for an import, rules that read imported tables add nobody. */
+err rules_policy_uses_check(const struct rules_policy *policy, const struct rules_program *owner,
+                            struct errtext *reterr) ERR_MUST_USE;
+
 /* ---- decisions ---- */
 
 enum rules_subject_kind {
@@ -129,7 +133,9 @@ struct rules_route {
 
 struct rules_policy_facts {
     size_t route_count, test_count;
-    bool sensitive; /* it marks some data as sensitive */
+    bool sensitive;              /* it marks some data as sensitive */
+    const struct bytes *imports; /* the contracts that its own `uses` declarations name */
+    size_t import_count;
     /* The table of mandates, whose two keys are parties. Whom an agent may represent is in the rows
      * with her as key number `agent_key`. The names are empty if there are no representatives. */
     struct bytes mandate_contract, mandate_table;

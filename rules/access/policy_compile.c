@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/utf8.h"
 #include "rules/access/policy_check.h"
 #include "rules/syntax/parse.h"
 
@@ -78,14 +79,39 @@ static void parse_subjects(struct policy_parser *p)
 
 /* ---- statements ---- */
 
-static void begin_statement(struct policy_parser *p, enum policy_statement_kind kind)
+static void add_statement(struct policy_parser *p, enum policy_statement_kind kind,
+                          struct bytes title)
 {
     struct policy_statement *s = compile_new(p->x.c, 1, sizeof *s);
     s->kind = kind;
-    s->title = parse_string(&p->x, "a description");
+    s->title = title;
     s->lookups = compile_new(p->x.c, p->x.p->table_count + 1, sizeof *s->lookups);
     compile_push(p->x.c, &p->statements, s);
     p->pc.statement = s;
+}
+
+/* Voters read descriptions beside the rules, so one must not be able to imitate further lines. */
+static void begin_statement(struct policy_parser *p, enum policy_statement_kind kind)
+{
+    const struct bytes title = parse_string(&p->x, "a description");
+    for (size_t i = 0; i < title.size; i++) {
+        if (i == RULES_REASON_MAX || title.data[i] < ' ' ||
+            utf8_misleading(bytes_of(title.data + i, title.size - i)) > 0) {
+            compile_fail(p->x.c, p->x.at - 1,
+                         "a description is one line of plain text, of at most %d bytes",
+                         RULES_REASON_MAX);
+        }
+    }
+    add_statement(p, kind, title);
+}
+
+static void record_definitions(struct policy_parser *p, size_t first)
+{
+    struct parser x = p->x;
+    for (size_t i = first; i < x.p->definition_count; i++) {
+        x.at = x.p->definitions[i]->end;
+        add_statement(p, POLICY_DEFINE, source_since(&x, x.p->definitions[i]->token - 1));
+    }
 }
 
 static void record_reader(struct policy_parser *p, struct pointers *readers, uint32_t first)
@@ -206,6 +232,8 @@ static void parse_stored_item(struct policy_parser *p, struct policy_assertion *
     }
     a->subject.kind = place->kind == PLACE_ROW ? RULES_SUBJECT_TABLE : RULES_SUBJECT_ACCOUNT;
     a->subject.name = place->name;
+    a->step.args = place->keys;
+    a->step.arg_count = place->key_count;
     a->target = policy_check_subject(&p->pc, &a->subject, place->token);
 }
 
@@ -251,7 +279,7 @@ static void parse_assertions(struct policy_parser *p, struct pointers *steps)
     do {
         struct policy_assertion *a = compile_new(x->c, 1, sizeof *a);
         enum rules_subject_kind kind = RULES_SUBJECT_TABLE;
-        a->step = (struct step){.kind = STEP_GIVEN, .token = x->at, .line = parse_peek(x)->line};
+        a->step = (struct step){.kind = STEP_THEN, .token = x->at, .line = parse_peek(x)->line};
         a->reader = reader->constant.as.text;
         a->reads = reads;
         if (take_kind(x, &kind) && kind >= RULES_SUBJECT_EMIT) {
@@ -259,8 +287,7 @@ static void parse_assertions(struct policy_parser *p, struct pointers *steps)
         } else {
             parse_stored_item(p, a);
         }
-        check_step_bound(k, &a->step); /* as a `given`, so that the keys count */
-        a->step.kind = STEP_THEN;
+        check_step_bound(k, &a->step);
         a->source = source_since(x, a->step.token);
         compile_push(x->c, steps, &a->step);
     } while (parse_take(x, ","));
@@ -340,6 +367,23 @@ static void parse_policy_statement(struct policy_parser *p)
     }
 }
 
+static void list_imports(struct compile *c, struct rules_policy *policy)
+{
+    const struct rules_program *p = policy->program;
+    struct bytes *names = compile_new(c, p->table_count + 1, sizeof *names);
+    size_t count = 0;
+    for (size_t i = policy->first_import; i < p->table_count; i++) {
+        size_t at = 0;
+        while (at < count && !bytes_equal(names[at], p->tables[i]->owner)) {
+            at++;
+        }
+        names[at] = p->tables[i]->owner;
+        count += at == count;
+    }
+    policy->facts.imports = names;
+    policy->facts.import_count = count;
+}
+
 /* Switches the compilation to the policy's source, and returns the index of its first token. */
 static uint32_t append_tokens(struct compile *c, struct bytes text)
 {
@@ -383,12 +427,15 @@ static struct rules_policy *compile_policy(struct compile *c, struct bytes contr
     struct policy_parser p = {.x = {.c = c, .p = program, .at = append_tokens(c, text)},
                               .pc = {.k = {.c = c, .p = program}, .policy = policy}};
     p.pc.k.slots = compile_new(c, RULES_SLOTS_MAX, sizeof *p.pc.k.slots);
+    const size_t first_definition = program->definition_count;
     parse_policy_header(&p.x);
     parse_policy_declarations(&p.x);
+    list_imports(c, policy);
     check_definitions(&p.pc.k);
     while (parse_peek(&p.x)->kind != TOKEN_END) {
         parse_policy_statement(&p);
     }
+    record_definitions(&p, first_definition);
     policy->statements = (struct policy_statement **)p.statements.at;
     policy->statement_count = p.statements.count;
     program->tests = (struct test **)p.tests.at;
@@ -424,6 +471,12 @@ void rules_policy_free(struct rules_policy *policy)
     if (policy != NULL) {
         rules_program_free(policy->program);
     }
+}
+
+err rules_policy_uses_check(const struct rules_policy *policy, const struct rules_program *owner,
+                            struct errtext *reterr)
+{
+    return rules_uses_check(policy->program, owner, reterr);
 }
 
 const struct rules_policy_facts *rules_policy_facts(const struct rules_policy *policy)

@@ -131,21 +131,16 @@ static void decode_item(struct decision *d, const struct rules_item *item)
 /* The ledger checks a contract's `uses` against their owners, but it never compiles a policy. */
 static bool imports_valid(struct decision *d)
 {
-    const struct rules_program *p = d->policy->program;
+    const struct rules_policy_facts *facts = &d->policy->facts;
     const struct rules_store *store = d->reader->store;
     if (d->imports_checked) {
         return d->imports_valid;
     }
     d->imports_checked = true;
-    struct bytes checked = {0};
-    for (size_t i = d->policy->first_import; store->owner != NULL && i < p->table_count; i++) {
-        if (bytes_equal(checked, p->tables[i]->owner)) {
-            continue;
-        }
-        checked = p->tables[i]->owner;
-        const struct rules_program *owner = store->owner(store->ctx, checked);
+    for (size_t i = 0; store->owner != NULL && i < facts->import_count; i++) {
+        const struct rules_program *owner = store->owner(store->ctx, facts->imports[i]);
         struct errtext why;
-        if (owner == NULL || failed(rules_uses_check(p, owner, &why))) {
+        if (owner == NULL || failed(rules_policy_uses_check(d->policy, owner, &why))) {
             return false;
         }
     }

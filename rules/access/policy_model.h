@@ -34,12 +34,17 @@ struct policy_rule {
     struct policy_expr party, condition;
 };
 
-enum policy_statement_kind { POLICY_ALLOW, POLICY_REPRESENTATIVES, POLICY_SENSITIVE };
+enum policy_statement_kind {
+    POLICY_ALLOW,
+    POLICY_REPRESENTATIVES,
+    POLICY_SENSITIVE,
+    POLICY_DEFINE
+};
 
 /* A statement as written, for descriptions. */
 struct policy_statement {
     enum policy_statement_kind kind;
-    struct bytes title;
+    struct bytes title; /* DEFINE: its source */
     struct rules_subject **subjects;
     size_t subject_count;
     struct bytes **readers; /* the source of each `to` line, without comments */
@@ -48,7 +53,7 @@ struct policy_statement {
 };
 
 /* The test step `then X reads Y`: a STEP_THEN without a value. A row or account is in
- * `step.place`; the fields of an emitted event or the arguments are in `step.args`. */
+ * `step.place`. Its keys, an emitted event's fields or the arguments are in `step.args`. */
 struct policy_assertion {
     struct step step;
     struct bytes reader;

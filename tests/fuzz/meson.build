@@ -16,7 +16,8 @@ foreach folder, parts : {
     ['envelope', 'block', 'record', 'genesis', 'service', 'chunks'], [proto_dep, protobuf_c_dep], [],
   ],
   'rules': [
-    ['num', 'civil', 'text', 'lines', 'args', 'pair', 'layout', 'told'], [rules_dep, crypto_dep], [],
+    ['num', 'civil', 'text', 'lines', 'args', 'pair', 'layout', 'told', 'policy'],
+    [rules_dep, crypto_dep], [],
   ],
   'server': [['frames', 'heads', 'identity', 'bootstrap', 'manifest'], [server_dep], []],
   'storage': [['segment', 'root'], [storage_dep], []],
@@ -26,6 +27,8 @@ foreach folder, parts : {
     seeds = []
     if fuzz_longer.contains(name) or folder in ['bank', 'config', 'gateway', 'meter']
       seeds = [files(folder / 'seeds.py'), target]
+    elif name == 'rules_policy'
+      seeds = [files('rules/seeds.py'), target]
     endif
     test(
       name,

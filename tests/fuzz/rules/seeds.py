@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Where the fuzz targets of the language begin: seeds.py TARGET FOLDER.
 
-TARGET is text, lines, args or pair. From nothing a fuzzer needs days to write a contract that
+TARGET is text, lines, args, pair or policy. From nothing a fuzzer needs days to write a contract that
 compiles; so FOLDER is given the contracts and examples of the project, with their events where the
 target takes them, and FOLDER.dict the words of the language (for -dict=).
 """
@@ -18,7 +18,7 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.a
 MARK = "  …\n"
 DECLARATIONS = {"measure", "party", "term", "record", "table", "uses", "account", "on", "test"}
 EVENTS_OF_PAIR = 12  # a pair is run whole each time: few events, many tries
-SIZE_MAX = {"text": 8192, "lines": 4096, "args": 4096, "pair": 4096}
+SIZE_MAX = {"text": 8192, "lines": 4096, "args": 4096, "pair": 4096, "policy": 16384}
 
 # Arguments for the event `go` of law.h, one or more of every type: kind and value as Args has them.
 ARGUMENTS = [
@@ -143,7 +143,14 @@ def pairs():
                    read(path).split("\n")[:EVENTS_OF_PAIR])
 
 
+def policies():
+    for path in sorted(glob.glob(ROOT + "/contracts/*.access")):
+        yield read(path) + "\0" + without_tests(read(path.removesuffix("access") + "rules"))
+
+
 def seeds(target):
+    if target == "policy":
+        return [t.encode() for t in policies()]
     if target == "text":
         return [t.encode() for t in texts()]
     if target == "lines":
@@ -165,7 +172,7 @@ def words():
 
 
 def main():
-    if len(sys.argv) != 3 or sys.argv[1] not in ("text", "lines", "args", "pair"):
+    if len(sys.argv) != 3 or sys.argv[1] not in ("text", "lines", "args", "pair", "policy"):
         raise SystemExit(__doc__)
     target, folder = sys.argv[1:]
     os.makedirs(folder, exist_ok=True)

@@ -28,7 +28,7 @@ endforeach
 # ---- the language ----
 foreach path : [
   'grown', 'limits', 'versions',
-  'access/filter', 'access/rights',
+  'access/filter', 'access/policy', 'access/rights',
   'eval/apply',
   'host/expr',
   'model/args', 'model/direct', 'model/program',
