@@ -1,4 +1,4 @@
-/* concordat contract deploy, list, get: contracts on the ledger. */
+/* concordat contract deploy, policy, list, get: contracts on the ledger. */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
@@ -7,6 +7,7 @@
 #include "base/hex.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
+#include "cli/governance/deployment.h"
 #include "cli/governance/govern.h"
 #include "crypto/keyfile.h"
 #include "rules/rules.h"
@@ -15,37 +16,39 @@
 
 /* ---- deploy ---- */
 
-static const struct option DEPLOY_OPTIONS[] = {
-    {"key", "INSTITUTION=FILE", "governance key; default: all governance keys in the profile",
-     true},
-    {"out", "FILE", "write the request to a file for others to sign; do not submit it", false},
-    {"dry-run", NULL, "show the outcome as if all had signed; needs no key", false},
-    REGISTRY_OPTION,
-    SESSION_OPTIONS,
-    {NULL, NULL, NULL, false},
-};
+#define DECISION_OPTIONS                                                                           \
+    {"key", "INSTITUTION=FILE", "governance key; default: all governance keys in the profile",     \
+     true},                                                                                        \
+        {"out", "FILE", "write the request to a file for others to sign; do not submit it",        \
+         false},                                                                                   \
+        {"dry-run", NULL, "show the outcome as if all had signed; needs no key", false},           \
+        REGISTRY_OPTION, SESSION_OPTIONS
 
-static int run_deploy(const struct given *g)
+static const struct option DEPLOY_OPTIONS[] = {
+    DEPLOYMENT_POLICY_OPTIONS, DECISION_OPTIONS, {NULL, NULL, NULL, false}};
+
+static int decide(const struct given *g,
+                  err (*build)(struct session *s, const char **ret_action, struct buf *args))
 {
     struct session s;
     struct signers signers = {.count = 0};
     struct buf args;
-    struct bytes text;
+    const char *action = NULL;
     struct body body;
     int code = session_open(g, &s);
     if (code != EXIT_DONE) {
         return code;
     }
-    if (!law_text_tested(&s, &text)) {
-        return session_close(&s, EXIT_REFUSED);
+    buf_init(&args, BODY_BYTES_MAX);
+    err e = build(&s, &action, &args);
+    if (failed(e)) {
+        buf_done(&args);
+        return s.why.text[0] == '\0' ? session_close(&s, EXIT_REFUSED) : session_fail(&s, e);
     }
     const bool dry = given_has(g, "dry-run");
-    err e = dry ? err_ok() : govern_signers(g, &s.profile, &s.arena, &signers, &s.why);
-    buf_init(&args, BODY_BYTES_MAX);
-    rules_args_put_text(&args, "text", text);
-    struct event event = {.contract = bytes_text("ledger"),
-                          .action = bytes_text("contract_deploy"),
-                          .args = buf_bytes(&args)};
+    e = dry ? err_ok() : govern_signers(g, &s.profile, &s.arena, &signers, &s.why);
+    struct event event = {
+        .contract = bytes_text("ledger"), .action = bytes_text(action), .args = buf_bytes(&args)};
     if (!failed(e) && args.size > ARGS_BYTES_MAX) {
         e = err_fail(&s.why, ERR_LIMIT, "%s: with its frame larger than %d bytes", g->arguments[0],
                      ARGS_BYTES_MAX);
@@ -61,18 +64,46 @@ static int run_deploy(const struct given *g)
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
 }
 
+static int run_deploy(const struct given *g)
+{
+    return decide(g, deployment_of_contract);
+}
+
 const struct command CONTRACT_DEPLOY = {
     "contract deploy",
     "FILE",
     1,
     1,
     "Deploy a contract version\n\n"
-    "Requires the signatures of a majority of institutions.",
+    "Requires the signatures of a majority of institutions. From feature level 3,\n"
+    "the read policy beside FILE is tested and deployed with it.",
     DEPLOY_OPTIONS,
     "  concordat contract deploy contracts/solar.rules\n"
     "  concordat contract deploy solar.rules --dry-run\n"
     "  concordat contract deploy solar.rules --key ville=governance.key --out solar.request\n",
     run_deploy};
+
+/* ---- policy ---- */
+
+static const struct option POLICY_OPTIONS[] = {DECISION_OPTIONS, {NULL, NULL, NULL, false}};
+
+static int run_policy(const struct given *g)
+{
+    return decide(g, deployment_of_policy);
+}
+
+const struct command CONTRACT_POLICY = {
+    "contract policy",
+    "NAME FILE",
+    2,
+    2,
+    "Set the read policy of a deployed contract\n\n"
+    "Tests FILE against the contract's latest version and replaces its policy.\n"
+    "Requires feature level 3 and the same signatures as `contract deploy`.",
+    POLICY_OPTIONS,
+    "  concordat contract policy care.pgb care.access --dry-run\n"
+    "  concordat contract policy care.pgb care.access\n",
+    run_policy};
 
 /* ---- list ---- */
 
@@ -155,6 +186,7 @@ const struct command CONTRACT_LIST = {"contract list",
 
 static const struct option GET_OPTIONS[] = {
     {"version", "N", "contract version; default: the latest", false},
+    {"policy", NULL, "print the read policy instead", false},
     LOCAL_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -182,10 +214,19 @@ static int run_get(const struct given *g)
     if (failed(e)) {
         return session_fail(&s, e);
     }
+    if (given_has(g, "policy") && r->policy.size == 0) {
+        return session_close(&s, complain(EXIT_REFUSED, "%s version %llu has no read policy",
+                                          g->arguments[0], (unsigned long long)r->contract.version));
+    }
     if (g->json) {
         json_t *j = info_json(&r->contract);
         json_object_set_new(j, "text", show_text(r->text));
+        if (r->policy.size > 0) {
+            json_object_set_new(j, "policy", show_text(r->policy));
+        }
         show_json_line(j);
+    } else if (given_has(g, "policy")) {
+        fwrite(r->policy.data, 1, r->policy.size, stdout);
     } else {
         fwrite(r->text.data, 1, r->text.size, stdout);
     }

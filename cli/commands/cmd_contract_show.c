@@ -6,7 +6,10 @@
 
 #include "base/limits.h"
 #include "cli/common/law.h"
+#include "cli/common/policy_file.h"
+#include "cli/common/policy_show.h"
 #include "cli/common/show.h"
+#include "cli/governance/deployment.h"
 #include "rules/access/rights.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
@@ -14,7 +17,7 @@
 enum { SHOW_ARENA = RULES_SIGHT_ARENA_MAX };
 
 static const struct option SHOW_OPTIONS[] = {
-    {"rights", NULL, "show the read permissions for rows and accounts", false},
+    {"rights", NULL, "show the read permissions and the read policy", false},
     REGISTRY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -134,19 +137,39 @@ static json_t *contract_json(const struct rules_program *p, const struct rules_r
 
 /* ---- the command ---- */
 
-static void show(const struct given *g, const struct rules_program *p)
+static void show(const struct given *g, const struct rules_program *p, struct bytes policy_text)
 {
     struct arena a;
     arena_init(&a, SHOW_ARENA);
     const struct rules_rights s = rules_rights_of(p, &a);
+    json_t *policy = policy_show_json(p, policy_text);
     if (g->json) {
-        show_json_line(contract_json(p, &s));
+        json_t *j = contract_json(p, &s);
+        json_object_set(j, "policy", policy);
+        show_json_line(j);
     } else if (given_has(g, "rights")) {
         print_rights(p, &s);
+        policy_show_print(policy, &(struct reader){RULES_ENGLISH, &a});
     } else {
         print_contract(p);
     }
+    json_decref(policy);
     arena_done(&a);
+}
+
+static int show_file(const struct given *g, const struct rules_program *p)
+{
+    struct arena a;
+    struct errtext why;
+    struct bytes policy = {0};
+    arena_init(&a, SHOW_ARENA);
+    const char *path = policy_file_beside(g->arguments[0], &a);
+    const err e = path != NULL ? policy_file_read(path, &a, &policy, &why) : err_ok();
+    if (!failed(e)) {
+        show(g, p, policy);
+    }
+    arena_done(&a);
+    return failed(e) ? complain_err(e, &why) : EXIT_DONE;
 }
 
 static int run_show(const struct given *g)
@@ -157,7 +180,7 @@ static int run_show(const struct given *g)
     if (access(g->arguments[0], F_OK) == 0) {
         int code = law_file_open(g, &file);
         if (code == EXIT_DONE) {
-            show(g, file.program);
+            code = show_file(g, file.program);
         }
         return law_file_close(&file, code);
     }
@@ -169,9 +192,14 @@ static int run_show(const struct given *g)
     if (failed(e)) {
         return session_fail(&s, e);
     }
-    show(g, law.programs[0]);
+    const struct rules_facts *f = rules_program_facts(law.programs[0]);
+    struct bytes policy = {0};
+    e = deployment_fetch_policy(&s, f->contract, (uint64_t)f->version, &policy);
+    if (!failed(e)) {
+        show(g, law.programs[0], policy);
+    }
     law_done(&law);
-    return session_close(&s, EXIT_DONE);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
 }
 
 const struct command CONTRACT_SHOW = {"contract show",

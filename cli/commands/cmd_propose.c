@@ -9,6 +9,7 @@
 #include "cli/commands/erase.h"
 #include "cli/commands/status.h"
 #include "cli/common/law.h"
+#include "cli/governance/deployment.h"
 #include "cli/governance/govern.h"
 #include "cli/governance/node_change.h"
 #include "cli/governance/proposals.h"
@@ -130,25 +131,15 @@ static const struct option CONTRACT_OPTIONS[] = {
     PROPOSE_OPTIONS,
     {"trial", "MONTH", "show voters a backtest on this month, such as 2026-07", false},
     {"from", "DATE", "deploy on this day, not before voting closes; default: on approval", false},
+    DEPLOYMENT_POLICY_OPTIONS,
     REGISTRY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
 
-static err ask_contract(struct session *s, const char **ret_action, struct buf *args)
-{
-    struct bytes text;
-    if (!law_text_tested(s, &text)) {
-        return (err){ERR_INVALID};
-    }
-    rules_args_put_text(args, "text", text);
-    *ret_action = "contract_deploy";
-    return err_ok();
-}
-
 static int run_contract(const struct given *g)
 {
-    return run(g, ask_contract);
+    return run(g, deployment_of_contract);
 }
 
 const struct command PROPOSE_CONTRACT = {
@@ -165,6 +156,33 @@ const struct command PROPOSE_CONTRACT = {
     "  concordat propose contract tariff.rules --closes 2026-12-15 --from 2027-01-01 \\\n"
     "      --note 'Prices of 2027, as discussed in November'\n",
     run_contract};
+
+/* ---- a read policy ---- */
+
+static const struct option POLICY_OPTIONS[] = {
+    PROPOSE_OPTIONS,
+    {"from", "DATE", "effective date, not before voting closes; default: on approval", false},
+    REGISTRY_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static int run_policy(const struct given *g)
+{
+    return run(g, deployment_of_policy);
+}
+
+const struct command PROPOSE_POLICY = {
+    "propose policy",
+    "NAME FILE",
+    2,
+    2,
+    "Propose a read policy for a deployed contract\n\n"
+    "Tests FILE against the contract's latest version. Once approved, it replaces\n"
+    "that version's policy. Requires feature level 3.",
+    POLICY_OPTIONS,
+    "  concordat propose policy care.pgb care.access --note 'Parents read budgets'\n",
+    run_policy};
 
 /* ---- nodes ---- */
 

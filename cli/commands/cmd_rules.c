@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "cli/common/law.h"
+#include "cli/common/policy_file.h"
 #include "cli/common/show.h"
 
 enum { LINE_BYTES_MAX = 16 << 20, OUT_BYTES_MAX = 64 << 20 };
@@ -19,6 +20,9 @@ static const struct option OPTIONS[] = {
 static int run_test(const struct given *g)
 {
     struct law_file t;
+    if (policy_file_named(g->arguments[0])) {
+        return policy_file_run(g, POLICY_FILE_TEST);
+    }
     int code = law_file_open(g, &t);
     if (code != EXIT_DONE) {
         return code;
@@ -102,9 +106,10 @@ const struct command RULES_TEST = {"rules test",
                                    "FILE",
                                    1,
                                    1,
-                                   "Run a contract's tests, stopping at the first failure",
+                                   "Run the tests of a contract or read policy until one fails",
                                    OPTIONS,
-                                   "  concordat rules test contracts/solar.rules\n",
+                                   "  concordat rules test contracts/solar.rules\n"
+                                   "  concordat rules test contracts/solar.access\n",
                                    run_test};
 
 const struct command RULES_RUN = {
@@ -123,7 +128,7 @@ const struct command CONTRACT_TEST = {"contract test",
                                       "FILE",
                                       1,
                                       1,
-                                      "Run a contract's tests, stopping at the first failure",
+                                      "Run the tests of a contract or read policy until one fails",
                                       OPTIONS,
                                       "  concordat contract test contracts/solar.rules\n",
                                       run_test};

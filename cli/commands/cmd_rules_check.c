@@ -5,6 +5,7 @@
 
 #include "cli/authoring/version_diff.h"
 #include "cli/common/law.h"
+#include "cli/common/policy_file.h"
 #include "cli/common/show.h"
 #include "rules/model/compile.h"
 #include "rules/tools/lint.h"
@@ -100,6 +101,9 @@ static int check_against(const struct given *g, const struct law_file *new)
 static int run_check(const struct given *g)
 {
     struct law_file t;
+    if (policy_file_named(g->arguments[0])) {
+        return policy_file_run(g, POLICY_FILE_CHECK);
+    }
     int code = law_file_open(g, &t);
     if (code != EXIT_DONE) {
         return code;
@@ -112,7 +116,7 @@ static int run_check(const struct given *g)
 }
 
 #define SUMMARY                                                                                    \
-    "Compile a contract and print its static bounds\n\n"                                           \
+    "Compile a contract or read policy and print its static bounds\n\n"                            \
     "Prints JSON lines. `unguarded` lists rows that an event reads without checking\n"             \
     "that they exist, `may_fail` lists what can reject a timer, and `level` is the\n"              \
     "required feature level, if above 1."
@@ -125,6 +129,7 @@ const struct command RULES_CHECK = {
     SUMMARY,
     OPTIONS,
     "  concordat rules check contracts/solar.rules\n"
+    "  concordat rules check contracts/solar.access\n"
     "  concordat rules check tariff-2.rules --against tariff-1.rules\n",
     run_check};
 

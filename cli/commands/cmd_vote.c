@@ -93,6 +93,7 @@ static const struct option SHOW_OPTIONS[] = {
     {"no-trial", NULL, "skip the backtest that the proposal names", false},
     {"loss", "SUM", "count accounts that lose more than this in the backtest: '5.00 EUR'", false},
     {"text", NULL, "print only the proposed contract source, byte for byte", false},
+    {"policy", NULL, "print only the proposed read policy, byte for byte", false},
     {"lang", "LANG",
      "output language: en, fr, nl or de; default: from LC_ALL, LC_MESSAGES\n"
      "or LANG",
@@ -131,9 +132,12 @@ static err show(struct session *s, uint64_t number, const struct reader *reader)
         return err_fail(&s->why, ERR_INVALID, "the node did not return the proposal");
     }
     const struct proposal_shown *p = &r->proposals[0];
-    if (given_has(s->given, "text")) {
-        const struct bytes text = proposal_argument(p, "text");
-        fwrite(text.data, 1, text.size, stdout);
+    if (given_has(s->given, "text") || given_has(s->given, "policy")) {
+        const struct bytes text =
+            proposal_argument(p, given_has(s->given, "text") ? "text" : "policy");
+        if (text.size > 0) {
+            fwrite(text.data, 1, text.size, stdout);
+        }
         return err_ok();
     }
     const struct bytes loss = session_text(given_value(s->given, "loss"));

@@ -37,7 +37,7 @@ uint32_t law_level_needed(const struct rules_env *env, struct bytes text)
 }
 
 /* The line is shown as far as it is text, and does nothing to a terminal. */
-static void print_diag(struct rules_diag *diag, const char *path)
+void law_print_diag(struct rules_diag *diag, const char *path)
 {
     struct buf out;
     size_t size = strlen(diag->source);
@@ -75,7 +75,7 @@ struct rules_program *law_text_compile(const struct rules_env *env, struct bytes
     if (!failed(rules_compile(env, text, &program, &diag))) {
         return program;
     }
-    print_diag(&diag, path);
+    law_print_diag(&diag, path);
     const uint32_t needed = env->level < RULES_LEVEL_LAST ? law_level_needed(env, text) : 0;
     if (needed > env->level) {
         complain(EXIT_REFUSED,
@@ -97,7 +97,7 @@ static struct rules_program *compile_deployed(struct bytes text, const char *lab
     struct rules_diag diag;
     struct rules_program *program = law_compile_deployed(text, registry, &diag);
     if (program == NULL) {
-        print_diag(&diag, label);
+        law_print_diag(&diag, label);
     }
     return program;
 }
@@ -227,7 +227,7 @@ static void hint_skipped_version(struct session *s, const char *path,
     law_done(&deployed);
 }
 
-bool law_text_tested(struct session *s, struct bytes *ret)
+bool law_text_tested(struct session *s, struct law_file *ret)
 {
     const char *path = s->given->arguments[0];
     struct law_file f = {0};
@@ -250,10 +250,11 @@ bool law_text_tested(struct session *s, struct bytes *ret)
         }
     }
     if (good) {
-        *ret = arena_copy(&s->profile.arena, rules_program_facts(p)->text);
+        *ret = f;
         hint_skipped_version(s, path, rules_program_facts(p));
+    } else {
+        law_file_close(&f, EXIT_DONE);
     }
-    law_file_close(&f, EXIT_DONE);
     return good;
 }
 

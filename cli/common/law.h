@@ -52,9 +52,12 @@ uint32_t law_level_needed(const struct rules_env *env, struct bytes text);
 /* Frees what is owned; returns the code. */
 int law_file_close(struct law_file *file, int code);
 
-/* The text of the same file, in the profile's arena, if it compiles with the ledger's measures and
- * level, and its examples pass: worth sending. False: it was said why. */
-bool law_text_tested(struct session *s, struct bytes *ret);
+/* Opens the same file if it compiles with the ledger's measures and level, and its examples pass:
+ * worth sending. False: it was said why. */
+bool law_text_tested(struct session *s, struct law_file *ret);
+
+/* Prints a compile error with its source line on standard error. */
+void law_print_diag(struct rules_diag *diag, const char *path);
 
 /* Warns on standard error about each amount such as "1.250 EUR" in e->json, which is read as 1.25
  * but may be meant as 1250. Needs e->program and e->action. file is NULL for the command line. */

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/genesis/genesis_spec.h"
 #include "ledger/state/level.h"
 
 static err level_parse(const char *asked, uint32_t *ret, struct errtext *reterr)
@@ -41,7 +42,7 @@ err genesis_level_given(const struct given *g, struct genesis *to, struct errtex
                         "the others later",
                         GENESIS_CONTRACTS_MAX - to->strict_reads);
     }
-    return err_ok();
+    return to->level < LEVEL_3 ? err_ok() : genesis_spec_check_policies(to, reterr);
 }
 
 err genesis_level_check(const struct genesis *g, struct errtext *reterr)

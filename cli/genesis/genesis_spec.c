@@ -1,18 +1,18 @@
 #include "cli/genesis/genesis_spec.h"
 
+#include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/limits.h"
 #include "base/require.h"
 #include "cli/common/law.h"
+#include "cli/common/policy_file.h"
 #include "cli/genesis/genesis_level.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
 #include "crypto/public_key.h"
 #include "crypto/sha256.h"
 #include "crypto/sign.h"
-#include "ledger/state/read_policies.h"
 #include "rules/rules.h"
 
 struct spec {
@@ -233,6 +233,20 @@ static err take_measures(struct spec *s, const json_t *root, struct genesis *g)
     return err_ok();
 }
 
+static err parse_measures(const struct genesis *g, struct rules_registry **ret,
+                          struct errtext *reterr)
+{
+    struct buf lines;
+    buf_init(&lines, GENESIS_BYTES_MAX);
+    for (uint32_t i = 0; i < g->measure_count; i++) {
+        buf_put_bytes(&lines, g->measures[i]);
+        buf_put_u8(&lines, '\n');
+    }
+    const err e = rules_registry_parse(buf_bytes(&lines), ret, reterr);
+    buf_done(&lines);
+    return e;
+}
+
 /* A text that does not compile would keep the nodes from starting, so it is told here, with its
  * place. */
 static err check_contract(struct spec *s, const struct genesis *g, const char *path,
@@ -241,14 +255,7 @@ static err check_contract(struct spec *s, const struct genesis *g, const char *p
     struct rules_registry *registry = NULL;
     struct rules_program *program = NULL;
     struct rules_diag diag;
-    struct buf lines;
-    buf_init(&lines, GENESIS_BYTES_MAX);
-    for (uint32_t i = 0; i < g->measure_count; i++) {
-        buf_put_bytes(&lines, g->measures[i]);
-        buf_put_u8(&lines, '\n');
-    }
-    err e = rules_registry_parse(buf_bytes(&lines), &registry, s->reterr);
-    buf_done(&lines);
+    err e = parse_measures(g, &registry, s->reterr);
     if (failed(e)) {
         return err_wrapf(s->reterr, e, "%s: measures", s->path);
     }
@@ -267,13 +274,41 @@ static err check_contract(struct spec *s, const struct genesis *g, const char *p
 /* The read policy beside a contract, if there is one: NAME.access for NAME.rules. */
 static err take_policy(struct spec *s, const char *contract_path, struct bytes *ret)
 {
-    const char *dot = strrchr(contract_path, '.');
-    if (dot == NULL || strcmp(dot, ".rules") != 0) {
-        return err_ok();
+    const char *path = policy_file_beside(resolve(s, contract_path), s->a);
+    return path != NULL ? policy_file_read(path, s->a, ret, s->reterr) : err_ok();
+}
+
+static err check_policy(const struct genesis *g, uint32_t index,
+                        const struct rules_registry *registry, struct errtext *reterr)
+{
+    struct rules_diag diag;
+    struct rules_program *program = law_compile_deployed(g->contracts[index], registry, &diag);
+    if (program == NULL) {
+        return err_fail(reterr, ERR_INVALID, "contract %u: %s", index + 1, diag.message);
     }
-    const char *path = arena_printf(s->a, "%.*s.access", (int)(dot - contract_path), contract_path);
-    return access(resolve(s, path), F_OK) == 0 ? read_text_file(s, path, READ_POLICY_BYTES_MAX, ret)
-                                               : err_ok();
+    const struct bytes name = rules_program_facts(program)->contract;
+    char label[NAME_BYTES_MAX + 32];
+    (void)snprintf(label, sizeof label, "the read policy of %.*s", (int)name.size,
+                   (const char *)name.data);
+    struct rules_policy *policy = policy_file_tested(program, g->policies[index], label);
+    const bool valid = policy != NULL;
+    if (valid && !g->strict_reads) {
+        policy_file_warn_sensitive(policy, true, "add --strict-reads");
+    }
+    rules_policy_free(policy);
+    rules_program_free(program);
+    return valid ? err_ok() : err_fail(reterr, ERR_INVALID, "fix or remove %s", label);
+}
+
+err genesis_spec_check_policies(const struct genesis *g, struct errtext *reterr)
+{
+    struct rules_registry *registry = NULL;
+    err e = parse_measures(g, &registry, reterr);
+    for (uint32_t i = 0; i < g->contract_count && !failed(e); i++) {
+        e = g->policies[i].size > 0 ? check_policy(g, i, registry, reterr) : e;
+    }
+    rules_registry_free(registry);
+    return e;
 }
 
 static err take_contracts(struct spec *s, const json_t *root, struct genesis *g)

@@ -39,4 +39,7 @@ err genesis_spec_take(const json_t *root, const char *path, struct arena *a, str
 err genesis_spec_nodes(const char *path, struct arena *a, struct node_entry **ret,
                        uint32_t *ret_count, struct errtext *reterr) ERR_MUST_USE;
 
+/* Compiles and tests the read policies, once the level is known to keep them. */
+err genesis_spec_check_policies(const struct genesis *g, struct errtext *reterr) ERR_MUST_USE;
+
 #endif

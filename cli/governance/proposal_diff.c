@@ -6,6 +6,9 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "cli/common/law.h"
+#include "cli/common/measures.h"
+#include "cli/common/policy_show.h"
 #include "cli/common/show.h"
 #include "clients/core/node_table.h"
 #include "rules/rules.h"
@@ -255,6 +258,34 @@ static uint64_t number_after(struct bytes heading, const char *name)
     return strtoull(text, NULL, 10);
 }
 
+static err describe_policy(struct session *s, struct bytes contract, struct bytes policy,
+                           json_t **ret)
+{
+    struct rules_registry *registry = NULL;
+    struct rules_diag diag;
+    TRY(registry_ask(s, &registry));
+    struct rules_program *program = law_compile_deployed(contract, registry, &diag);
+    *ret = program != NULL ? policy_show_json(program, policy)
+                           : json_pack("{s:s}", "error", "its contract does not compile");
+    rules_program_free(program);
+    rules_registry_free(registry);
+    return err_ok();
+}
+
+static err policy_difference(struct session *s, const struct proposal_shown *p,
+                             struct proposal_diff *ret)
+{
+    const struct bytes name = proposal_argument(p, "contract");
+    const int64_t version = proposal_number(p, "version");
+    struct law deployed;
+    TRY(law_load_version(s, arena_text(&s->arena, name), (uint64_t)version, &deployed));
+    ret->json =
+        json_pack("{s:o,s:I,s:o}", "contract", show_text(name), "version", (json_int_t)version,
+                  "policy", policy_show_json(deployed.programs[0], proposal_argument(p, "policy")));
+    law_done(&deployed);
+    return err_ok();
+}
+
 static err contract_difference(struct session *s, const struct proposal_shown *p,
                                struct proposal_diff *ret)
 {
@@ -263,6 +294,7 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
     const struct bytes name = word_after(heading, "contract");
     const uint64_t replaces = number_after(heading, "replaces");
     struct bytes old = bytes_of(NULL, 0);
+    json_t *policy = NULL;
     if (replaces != 0) {
         const struct get_contract_request q = {.name = name, .version = replaces};
         struct bytes answer;
@@ -271,11 +303,15 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
         TRY(session_ask(s, METHOD_GET_CONTRACT, &answer));
         TRY(get_contract_reply_decode(answer, &s->arena, &r, &s->why));
         old = r->text;
+        policy = r->policy.size > 0 ? json_null() : NULL;
     }
-    ret->json = json_pack("{s:o,s:I,s:o,s:o}", "contract", show_text(name), "version",
+    if (proposal_argument(p, "policy").size > 0) {
+        TRY(describe_policy(s, text, proposal_argument(p, "policy"), &policy));
+    }
+    ret->json = json_pack("{s:o,s:I,s:o,s:o,s:o*}", "contract", show_text(name), "version",
                           (json_int_t)number_after(heading, "version"), "replaces",
                           replaces == 0 ? json_null() : json_integer((json_int_t)replaces), "parts",
-                          proposal_diff_of_texts(old, text));
+                          proposal_diff_of_texts(old, text), "policy", policy);
     return err_ok();
 }
 
@@ -369,6 +405,8 @@ err proposal_diff_make(struct session *s, const struct proposal_shown *p, struct
     err e = err_ok();
     if (bytes_equal(p->action, bytes_text("contract_deploy"))) {
         e = contract_difference(s, p, ret);
+    } else if (bytes_equal(p->action, bytes_text("policy_set"))) {
+        e = policy_difference(s, p, ret);
     } else if (bytes_has_prefix(p->action, bytes_text("node_")) && p->ended_height == 0) {
         e = node_difference(s, p, ret);
     }
@@ -434,10 +472,13 @@ void proposal_diff_print(const struct proposal_diff *d, const struct reader *r)
         proposal_diff_print_parts(parts, r);
     } else if (json_is_array(parts)) {
         print_titles(parts, r);
-    } else if (json_is_object(d->json)) {
+    } else if (json_object_get(d->json, "node") != NULL) {
         printf("\n%s\n", TOLD(r, WORD_NODE_BEFORE, node_words(r, &d->before, false)));
         printf("%s\n", TOLD(r, WORD_NODE_AFTER, node_words(r, &d->after, d->next_key)));
         print_two(json_object_get(d->json, "voters"), r, WORD_VOTERS);
         print_two(json_object_get(d->json, "failures_survived"), r, WORD_SURVIVED);
+    }
+    if (json_object_get(d->json, "policy") != NULL) {
+        policy_show_print(json_object_get(d->json, "policy"), r);
     }
 }

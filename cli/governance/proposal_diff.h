@@ -3,7 +3,9 @@
  *   {"contract":"tariff","version":2,"replaces":1,
  *    "parts":[{"part":"clause 4 \"Prices\"","change":"changed","lines":["- ...","+ ..."]}]}
  *   {"node":{"before":"ville2 of ville, standby, ...","after":"ville2 of ville, voter, ..."},
- *    "voters":{"before":3,"after":4},"failures_survived":{"before":1,"after":1}} */
+ *    "voters":{"before":3,"after":4},"failures_survived":{"before":1,"after":1}}
+ *
+ * A proposal with a read policy has "policy" (cli/common/policy_show.h); null if it drops one. */
 #ifndef CLI_GOVERNANCE_PROPOSAL_DIFF_H
 #define CLI_GOVERNANCE_PROPOSAL_DIFF_H
 

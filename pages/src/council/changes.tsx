@@ -186,7 +186,7 @@ function Arguments({ motion: { args, node, proposal } }: { motion: Motion }) {
     if (/(^|_)key$|^certificate$/.test(name)) return <Octets digits={value} />;
     return proposal.action === "setting_change" ? named("council.value", value) : value;
   }
-  const items = Object.entries(args);
+  const items = Object.entries(args).filter(([name]) => name !== "policy");
   return <Facts items={items.map(([name, v]) => [named("council.arg", name), shown(name, v)])} />;
 }
 
@@ -197,6 +197,12 @@ export function Changes({ motion }: { motion: Motion }) {
     <Card title={t("council.changes")}>
       {pending && action.startsWith("node_") && <Failures motion={motion} />}
       {action === "contract_deploy" ? <Contract motion={motion} /> : <Arguments motion={motion} />}
+      {motion.args.policy && (
+        <details open={action === "policy_set"}>
+          <summary>{t("council.policy")}</summary>
+          <pre>{motion.args.policy}</pre>
+        </details>
+      )}
       {pending && action === "setting_change" && <Setting motion={motion} />}
     </Card>
   );

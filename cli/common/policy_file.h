@@ -1,0 +1,30 @@
+/* Reads, compiles and tests the read policy file beside a contract: NAME.access for NAME.rules. */
+#ifndef CLI_COMMON_POLICY_FILE_H
+#define CLI_COMMON_POLICY_FILE_H
+
+#include "cli/common/command.h"
+#include "rules/access/policy.h"
+
+bool policy_file_named(const char *path);
+
+/* The path of a contract's policy, or NULL if there is no such file. */
+const char *policy_file_beside(const char *contract_path, struct arena *a);
+
+/* Reads a policy, and normalizes what editors change: line endings, byte order marks, quotes. */
+err policy_file_read(const char *path, struct arena *a, struct bytes *ret,
+                     struct errtext *reterr) ERR_MUST_USE;
+
+/* Compiles a policy and runs its tests. Returns the caller's policy, or prints why not and returns
+ * NULL. */
+struct rules_policy *policy_file_tested(const struct rules_program *program, struct bytes text,
+                                        const char *path);
+
+/* For a ledger without strict reads: says who can read the data marked as sensitive. */
+void policy_file_warn_sensitive(const struct rules_policy *policy, bool access_control,
+                                const char *remedy);
+
+/* `rules check` and `rules test` for the policy in the first argument; returns the exit code. */
+enum policy_file_action { POLICY_FILE_CHECK, POLICY_FILE_TEST };
+int policy_file_run(const struct given *g, enum policy_file_action action);
+
+#endif

@@ -1,0 +1,132 @@
+#include "cli/common/policy_show.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/common/show.h"
+#include "rules/access/policy_model.h"
+#include "rules/model/compile.h"
+
+static const char *const KINDS[] = {[POLICY_ALLOW] = "allow",
+                                    [POLICY_REPRESENTATIVES] = "representatives",
+                                    [POLICY_SENSITIVE] = "sensitive",
+                                    [POLICY_DEFINE] = "define"};
+
+static json_t *subject_json(const struct rules_subject *s)
+{
+    if (s->kind != RULES_SUBJECT_ARGUMENT) {
+        return json_sprintf("%s %.*s", policy_keyword(s->kind), BYTES_ARG(s->name));
+    }
+    const struct bytes argument = s->argument.size > 0 ? s->argument : bytes_text("*");
+    return json_sprintf("argument %.*s.%.*s", BYTES_ARG(s->name), BYTES_ARG(argument));
+}
+
+static json_t *statement_json(const struct rules_program *p, const struct policy_statement *s)
+{
+    json_t *data = json_array();
+    json_t *readers = json_array();
+    json_t *lookups = json_array();
+    for (size_t i = 0; i < s->subject_count; i++) {
+        json_array_append_new(data, subject_json(s->subjects[i]));
+    }
+    for (size_t i = 0; i < s->reader_count; i++) {
+        json_array_append_new(readers, show_text(*s->readers[i]));
+    }
+    for (size_t i = 0; i < p->table_count; i++) {
+        const struct table *t = p->tables[i];
+        if (s->lookups[i] && t->uses) {
+            json_array_append_new(
+                lookups, json_sprintf("%.*s/%.*s", BYTES_ARG(t->owner), BYTES_ARG(t->name)));
+        }
+    }
+    return json_pack("{s:s,s:o,s:o,s:o,s:o}", "kind", KINDS[s->kind], "description",
+                     show_text(s->title), "data", data, "readers", readers, "lookups", lookups);
+}
+
+json_t *policy_show_json(const struct rules_program *program, struct bytes text)
+{
+    struct rules_policy *policy = NULL;
+    struct rules_diag diag;
+    if (text.size == 0) {
+        return json_null();
+    }
+    if (failed(rules_policy_compile(program, text, &policy, &diag))) {
+        char error[sizeof diag.message + 32];
+        (void)snprintf(error, sizeof error, "line %u: %s", diag.line, diag.message);
+        return json_pack("{s:o}", "error", show_text(bytes_text(error)));
+    }
+    json_t *statements = json_array();
+    for (size_t i = 0; i < policy->statement_count; i++) {
+        json_array_append_new(statements, statement_json(policy->program, policy->statements[i]));
+    }
+    json_t *j =
+        json_pack("{s:o,s:i}", "statements", statements, "tests", (int)policy->facts.test_count);
+    rules_policy_free(policy);
+    return j;
+}
+
+static void print_list(const json_t *list, const char *label)
+{
+    enum { WIDTH = 96, INDENT = 8 };
+    const size_t count = json_array_size(list);
+    size_t column = count > 0 ? (size_t)printf("    %s", label) : 0;
+    for (size_t i = 0; i < count; i++) {
+        const char *item = json_string_value(json_array_get(list, i));
+        if (i > 0 && column + strlen(item) > WIDTH) {
+            column = (size_t)printf("\n%*s", INDENT - 1, "");
+        }
+        column += (size_t)printf(" %s%s", item, i + 1 < count ? "," : "\n");
+    }
+}
+
+static void print_statement(const json_t *s, const struct reader *r)
+{
+    const char *kind = json_string_value(json_object_get(s, "kind"));
+    const char *title = json_string_value(json_object_get(s, "description"));
+    const json_t *readers = json_object_get(s, "readers");
+    const bool mandates = strcmp(kind, KINDS[POLICY_REPRESENTATIVES]) == 0;
+    const bool sensitive = strcmp(kind, KINDS[POLICY_SENSITIVE]) == 0;
+    printf("\n  %s\n", sensitive ? TOLD(r, WORD_POLICY_SENSITIVE, title) : title);
+    print_list(json_object_get(s, "data"), words_text(r->language, WORD_POLICY_DATA));
+    for (size_t i = 0; i < json_array_size(readers); i++) {
+        printf("    %s %s\n",
+               words_text(r->language, mandates ? WORD_POLICY_MANDATES : WORD_POLICY_READER),
+               json_string_value(json_array_get(readers, i)));
+    }
+    print_list(json_object_get(s, "lookups"), words_text(r->language, WORD_POLICY_LOOKUPS));
+}
+
+void policy_show_print(const json_t *policy, const struct reader *r)
+{
+    const char *error = json_string_value(json_object_get(policy, "error"));
+    const json_t *statements = json_object_get(policy, "statements");
+    const enum word heading = json_array_size(statements) > 0 ? WORD_POLICY_ADDS : WORD_POLICY_NONE;
+    printf("\n%s\n",
+           error != NULL ? TOLD(r, WORD_POLICY_INVALID, error) : words_text(r->language, heading));
+    for (size_t i = 0; i < json_array_size(statements); i++) {
+        print_statement(json_array_get(statements, i), r);
+    }
+}
+
+void policy_show_bounds(const struct rules_policy *policy)
+{
+    const struct rules_facts *f = rules_program_facts(policy->program);
+    show_json_line(json_pack("{s:o,s:I,s:i,s:i}", "policy", show_text(f->contract), "version",
+                             (json_int_t)f->version, "rules", (int)policy->facts.route_count,
+                             "tests", (int)policy->facts.test_count));
+    for (size_t i = 0; i < policy->target_count; i++) {
+        const struct policy_target *t = policy->targets[i];
+        bool opened = false;
+        bool scans = false;
+        for (size_t k = 0; k < policy->facts.route_count; k++) {
+            const struct policy_rule *rule = policy->rules[k];
+            opened |= rule->target == t;
+            scans |= rule->target == t && rule->route.kind == RULES_ROUTE_SCAN;
+        }
+        if (opened) {
+            show_json_line(json_pack("{s:s,s:o,s:I,s:b}", "kind", policy_keyword(t->kind), "name",
+                                     show_text(t->name), "steps", (json_int_t)t->steps, "scans",
+                                     scans));
+        }
+    }
+}

@@ -1,0 +1,159 @@
+#include "cli/governance/deployment.h"
+
+#include "cli/common/law.h"
+#include "cli/common/policy_file.h"
+#include "ledger/state/level.h"
+#include "proto/service.h"
+
+#define TEXT(b) (int)(b).size, (const char *)(b).data
+
+static err already_printed(struct session *s)
+{
+    s->why.text[0] = '\0';
+    return (err){ERR_INVALID};
+}
+
+static err ask_status(struct session *s, struct status_reply **ret)
+{
+    struct bytes answer;
+    status_request_encode(&(struct status_request){0}, &s->request);
+    TRY(session_ask(s, METHOD_STATUS, &answer));
+    return status_reply_decode(answer, &s->arena, ret, &s->why);
+}
+
+err deployment_fetch_policy(struct session *s, struct bytes contract, uint64_t version,
+                            struct bytes *ret)
+{
+    const struct get_contract_request q = {.name = contract, .version = version};
+    struct get_contract_reply *r = NULL;
+    struct bytes answer;
+    get_contract_request_encode(&q, &s->request);
+    TRY(session_ask(s, METHOD_GET_CONTRACT, &answer));
+    TRY(get_contract_reply_decode(answer, &s->arena, &r, &s->why));
+    *ret = r->policy;
+    return err_ok();
+}
+
+/* A missing owner is only a warning, so that a policy does not change the order of deployment. */
+static err check_imports(struct session *s, const struct rules_policy *policy, const char *path)
+{
+    const struct rules_policy_facts *facts = rules_policy_facts(policy);
+    for (size_t i = 0; i < facts->import_count; i++) {
+        const char *name = arena_text(&s->arena, facts->imports[i]);
+        struct law owner;
+        err e = law_load(s, name, &owner);
+        if (err_is(e, ERR_DENIED)) {
+            complain(EXIT_DONE,
+                     "warning: %s uses %s, which is not deployed; until it is, the rules that "
+                     "depend on it add no readers",
+                     path, name);
+            continue;
+        }
+        TRY(e);
+        e = rules_policy_uses_check(policy, owner.programs[0], &s->why);
+        law_done(&owner);
+        if (failed(e)) {
+            complain(EXIT_REFUSED, "%s does not match the deployed %s: %s", path, name,
+                     s->why.text);
+            return already_printed(s);
+        }
+    }
+    return err_ok();
+}
+
+static err put_policy(struct session *s, const struct rules_program *program, const char *path,
+                      const struct status_reply *status, struct buf *args)
+{
+    struct bytes text = {0};
+    if (status->level < LEVEL_3) {
+        complain(EXIT_REFUSED,
+                 "%s: read policies need feature level 3; raise the ledger's level with "
+                 "`concordat upgrade raise`",
+                 path);
+        return already_printed(s);
+    }
+    TRY(policy_file_read(path, &s->arena, &text, &s->why));
+    struct rules_policy *policy = policy_file_tested(program, text, path);
+    if (policy == NULL) {
+        return already_printed(s);
+    }
+    const err e = check_imports(s, policy, path);
+    if (!failed(e) && !status->strict_reads) {
+        policy_file_warn_sensitive(policy, status->closed_books,
+                                   "run `concordat propose action setting_change --arg "
+                                   "name=strict_reads --arg value=true`");
+    }
+    rules_args_put_text(args, "policy", text);
+    rules_policy_free(policy);
+    return e;
+}
+
+/* A missing predecessor is left for the ledger to report. */
+static void warn_dropped_policy(struct session *s, const struct rules_facts *next)
+{
+    struct bytes previous = {0};
+    if (next->replaces > 0 &&
+        !failed(deployment_fetch_policy(s, next->contract, (uint64_t)next->replaces, &previous)) &&
+        previous.size > 0) {
+        complain(EXIT_DONE,
+                 "warning: version %lld has a read policy and this version has none, so its "
+                 "readers lose access; `concordat contract get %.*s --version %lld --policy` "
+                 "prints it",
+                 (long long)next->replaces, TEXT(next->contract), (long long)next->replaces);
+    }
+}
+
+static err put_policy_beside(struct session *s, const struct rules_program *program,
+                             struct buf *args)
+{
+    const char *chosen = given_value(s->given, "policy");
+    const char *path =
+        chosen != NULL ? chosen : policy_file_beside(s->given->arguments[0], &s->arena);
+    struct status_reply *status = NULL;
+    if (path == NULL || given_has(s->given, "no-policy")) {
+        warn_dropped_policy(s, rules_program_facts(program));
+        return err_ok();
+    }
+    TRY(ask_status(s, &status));
+    if (status->level < LEVEL_3 && chosen == NULL) {
+        complain(EXIT_DONE, "the read policy %s was left out: it needs feature level 3", path);
+        return err_ok();
+    }
+    return put_policy(s, program, path, status, args);
+}
+
+err deployment_of_contract(struct session *s, const char **ret_action, struct buf *args)
+{
+    struct law_file file;
+    if (given_has(s->given, "policy") && given_has(s->given, "no-policy")) {
+        return err_fail(&s->why, ERR_INVALID, "give --policy or --no-policy, not both");
+    }
+    if (policy_file_named(s->given->arguments[0])) {
+        return err_fail(&s->why, ERR_INVALID,
+                        "%s is a read policy; use `contract policy` or `propose policy`",
+                        s->given->arguments[0]);
+    }
+    if (!law_text_tested(s, &file)) {
+        return already_printed(s);
+    }
+    *ret_action = "contract_deploy";
+    rules_args_put_text(args, "text", rules_program_facts(file.program)->text);
+    const err e = put_policy_beside(s, file.program, args);
+    law_file_close(&file, EXIT_DONE);
+    return e;
+}
+
+err deployment_of_policy(struct session *s, const char **ret_action, struct buf *args)
+{
+    struct status_reply *status = NULL;
+    struct law deployed;
+    TRY(ask_status(s, &status));
+    TRY(law_load(s, s->given->arguments[0], &deployed));
+    const struct rules_facts *f = rules_program_facts(deployed.programs[0]);
+    *ret_action = "policy_set";
+    rules_args_put_text(args, "contract", f->contract);
+    rules_args_put_int(args, "version", f->version);
+    const err e = put_policy(s, deployed.programs[0], s->given->arguments[1], status, args);
+    law_done(&deployed);
+    return e;
+}
