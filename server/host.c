@@ -487,7 +487,9 @@ static err start_driver(struct node *n, struct errtext *reterr)
 err host_open_log(struct node *n, struct errtext *reterr)
 {
     char path[4096];
+    struct errtext repaired = {""};
     struct logstore_options options = {
+        .ret_repaired = &repaired,
         .done_ctx = n,
         .on_done = log_wakes_loop,
         .segment_bytes = n->config.log_segment_bytes,
@@ -498,7 +500,21 @@ err host_open_log(struct node *n, struct errtext *reterr)
     if (n->log_wake == NULL) {
         n->log_wake = loop_wake_new(n->loop, log_done, n);
     }
-    TRY(logstore_open(path, &options, &n->log, &n->recovered, reterr));
+    const err e = logstore_open(path, &options, &n->log, &n->recovered, reterr);
+    if (err_is(e, ERR_CORRUPT)) {
+        const struct errtext damage = *reterr;
+        return err_fail(reterr, ERR_CORRUPT,
+                        "%.300s; no snapshot covers the damage. Keep this directory and replace "
+                        "the node (`concordat node replace`), or use `concordat recover plan` if "
+                        "a majority of nodes is lost",
+                        damage.text);
+    }
+    TRY(e);
+    if (repaired.text[0] != '\0') {
+        log_warn("repaired the log by compacting it up to the snapshot at entry %llu; nothing is "
+                 "lost, but check the disk: %s",
+                 (unsigned long long)n->recovered.snapshot.index, repaired.text);
+    }
     if (n->recovered.cut_bytes > 0) {
         log_warn("cut a torn last write of %llu bytes off the log; nothing in it was acknowledged",
                  (unsigned long long)n->recovered.cut_bytes);

@@ -12,6 +12,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "storage/logrepair.h"
 #include "storage/logstore_own.h"
 
 struct found {
@@ -34,6 +35,8 @@ struct recovery {
     bool base_known;
     struct bytes last_group;  /* in the last segment: a view of segment_file; empty: none */
     size_t torn_at, torn_end; /* in the last segment */
+    struct logrepair repair;  /* read in place of the segment of its number; 0: none */
+    struct errtext *repaired; /* NULL: no repair is attempted */
 };
 
 static void on_name(void *arg, const char *name)
@@ -209,7 +212,14 @@ static err damaged_at(struct recovery *r, uint64_t segment, size_t at, const cha
 static err read_segment(struct recovery *r, uint64_t number, uint64_t group_limit)
 {
     uint64_t size = 0;
-    TRY(logdir_read_segment(&r->ls->dir, number, &r->segment_file, &size, r->reterr));
+    if (number == r->repair.head.number) {
+        r->head = r->repair.head;
+        size = r->repair.content.size;
+        buf_clear(&r->segment_file);
+        buf_put_bytes(&r->segment_file, buf_bytes(&r->repair.content));
+    } else {
+        TRY(logdir_read_segment(&r->ls->dir, number, &r->segment_file, &size, r->reterr));
+    }
     struct log_scan s = {.segment = buf_bytes(&r->segment_file), .seed = log_seed(r->head.salt)};
     r->last_group = bytes_of(NULL, 0);
     s.group_next = r->head.group_first;
@@ -434,6 +444,34 @@ static void publish(struct recovery *r)
     };
 }
 
+static err read_log(struct recovery *r)
+{
+    r->ls->segment_first = r->snapshot.index > 0 ? r->snapshot.segment_first : 1;
+    r->group_next = 0;
+    r->base_known = false;
+    r->torn_at = r->torn_end = 0;
+    TRY(check_segments(r));
+    return read_segments(r);
+}
+
+/* The repaired log passes the same checks as any other before a file is changed. */
+static err repair_log(struct recovery *r)
+{
+    require(r->reterr != NULL);
+    const struct errtext damage = *r->reterr;
+    const err e =
+        logrepair_plan(&r->ls->dir, &r->snapshot, r->root.segment_last, &r->repair, r->reterr);
+    TRY(err_is(e, ERR_CORRUPT) ? err_fail(r->reterr, ERR_CORRUPT, "%s", damage.text) : e);
+    r->snapshot.segment_first = r->repair.head.number;
+    r->snapshot.log_first = r->snapshot.index + 1;
+    err rest = read_log(r); /* its offsets would be those of a file that is not on disk */
+    rest = failed(rest) ? rest : check_whole(r);
+    TRY(err_is(rest, ERR_CORRUPT) ? err_fail(r->reterr, ERR_CORRUPT, "%s", damage.text) : rest);
+    TRY(logrepair_commit(&r->ls->dir, &r->snapshot, &r->repair, r->reterr));
+    *r->repaired = damage;
+    return err_ok();
+}
+
 static err recover_files(struct recovery *r)
 {
     TRY(list_files(r));
@@ -447,23 +485,25 @@ static err recover_files(struct recovery *r)
         TRY(read_root(r));
     }
     TRY(read_snapshot(r));
-    r->ls->segment_first = r->snapshot.index > 0 ? r->snapshot.segment_first : 1;
-    TRY(check_segments(r));
-    TRY(read_segments(r));
-    TRY(check_whole(r));
+    const err e = read_log(r);
+    const bool repairs = err_is(e, ERR_CORRUPT) && r->repaired != NULL && r->snapshot.index > 0;
+    TRY(repairs ? repair_log(r) : failed(e) ? e : check_whole(r));
     TRY(open_writer(r));
     remove_rest(r);
     publish(r);
     return err_ok();
 }
 
-err logrecover_run(struct logstore *ls, struct logstore_recovered *ret, struct errtext *reterr)
+err logrecover_run(struct logstore *ls, struct logstore_recovered *ret,
+                   struct errtext *ret_repaired, struct errtext *reterr)
 {
-    struct recovery r = {.ls = ls, .out = ret, .reterr = reterr};
+    struct recovery r = {.ls = ls, .out = ret, .reterr = reterr, .repaired = ret_repaired};
+    buf_init(&r.repair.content, LOG_SEGMENT_BYTES_MAX);
     buf_init(&r.snapshot_file, LOG_SNAPSHOT_HEAD_BYTES + LOG_MANIFEST_BYTES_MAX + 4);
     buf_init(&r.segment_file, LOG_SEGMENT_BYTES_MAX);
     err e = recover_files(&r);
     free(r.found.segments);
+    buf_done(&r.repair.content);
     buf_done(&r.snapshot_file);
     buf_done(&r.segment_file);
     return e;

@@ -114,7 +114,7 @@ err logstore_open(const char *dir, const struct logstore_options *o, struct logs
     struct logstore_recovered recovered = {0};
     err e = lock_dir(ls, reterr);
     if (!failed(e)) {
-        e = logrecover_run(ls, &recovered, reterr);
+        e = logrecover_run(ls, &recovered, o->ret_repaired, reterr);
     }
     if (!failed(e) && !ls->no_thread) {
         int rc = pthread_create(&ls->thread, NULL, logwriter_main, ls);

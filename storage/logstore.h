@@ -70,6 +70,8 @@ struct logstore_options {
     bool press;             /* logstore_press, before the first segment is made */
     size_t press_bytes_min; /* zero: LOG_PRESSED_BYTES_MIN; tests use less, but at least 8 */
     bool no_thread;         /* jobs are executed by logstore_run instead of a writer thread */
+    /* Not NULL: damage that the snapshot covers is repaired (logrepair.h) and described here. */
+    struct errtext *ret_repaired;
     void *done_ctx;
     void (*on_done)(void *done_ctx); /* writer thread: jobs are ready for logstore_completed */
 };

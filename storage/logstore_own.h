@@ -150,6 +150,6 @@ void *logwriter_main(void *ls);
 /* Reads what is in the directory, mends a torn end and leaves the store ready to run. On failure
  * the caller closes what is open. */
 err logrecover_run(struct logstore *ls, struct logstore_recovered *ret,
-                   struct errtext *reterr) ERR_MUST_USE;
+                   struct errtext *ret_repaired, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

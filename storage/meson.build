@@ -3,8 +3,8 @@ storage_lib = static_library(
   files(
     'dir.c', 'fileops.c', 'fileops_reading.c', 'kv_pack.c', 'kv_rocks.c', 'kv_rocks_flush.c',
     'kv_rocks_iter.c', 'kv_rocks_layout.c', 'kv_rocks_merge.c', 'latency.c', 'logfiles.c',
-    'logformat.c', 'logindex.c', 'logrecover.c', 'logscan.c', 'logscrub.c', 'logstore.c',
-    'logwriter.c', 'proved.c', 'smallfile.c', 'tempdir.c', 'tree.c',
+    'logformat.c', 'logindex.c', 'logrecover.c', 'logrepair.c', 'logscan.c', 'logscrub.c',
+    'logstore.c', 'logwriter.c', 'proved.c', 'smallfile.c', 'tempdir.c', 'tree.c',
   ),
   include_directories: root_inc,
   dependencies: [rocksdb_dep, lz4_dep, zstd_dep, threads_dep],

@@ -4,7 +4,10 @@ storage_log_test = static_library(
   dependencies: [storage_dep],
 )
 
-foreach name : ['dir', 'kill', 'kv', 'logfault', 'logformat', 'logparts', 'logscrub', 'logstore', 'pack', 'purge']
+foreach name : [
+  'dir', 'kill', 'kv', 'logfault', 'logformat', 'logparts', 'logrepair', 'logscrub', 'logstore',
+  'pack', 'purge',
+]
   test(
     'storage_' + name,
     executable(
