@@ -175,3 +175,37 @@ void call_start_health(struct call *c)
         call_end_unsent(c, e);
     }
 }
+
+static void on_checkpoint(void *ctx, const struct grpc_result *result)
+{
+    struct call *c = ctx;
+    c->upstream = NULL;
+    response_tree(c, result, false);
+}
+
+static void on_tile(void *ctx, const struct grpc_result *result)
+{
+    struct call *c = ctx;
+    c->upstream = NULL;
+    response_tree(c, result, true);
+}
+
+void call_start_tree(struct call *c, const struct tile_path *which)
+{
+    struct buf path;
+    buf_init(&path, TILE_PATH_BYTES_MAX + 2);
+    buf_put_u8(&path, '/');
+    tile_path_print(which, &path);
+    buf_put_u8(&path, 0);
+    const struct grpc_client_request ask = {
+        .get = true,
+        .path = (const char *)path.data,
+        .message = bytes_text(""),
+        .on_end = which->kind == TILE_PATH_CHECKPOINT ? on_checkpoint : on_tile,
+        .ctx = c};
+    const err e = call_ask(c, ask, true);
+    buf_done(&path);
+    if (failed(e)) {
+        call_end_unsent(c, e);
+    }
+}

@@ -2,6 +2,7 @@
 #ifndef GATEWAY_CALL_H
 #define GATEWAY_CALL_H
 
+#include "crypto/tilepath.h"
 #include "gateway/gateway.h"
 #include "proto/descriptor.h"
 
@@ -42,6 +43,9 @@ void call_start(struct call *c, struct bytes request, struct bytes last_id);
 
 /* Asks the node something that anybody may ask, and says whether it answers. */
 void call_start_health(struct call *c);
+
+/* Fetches the checkpoint or a tile from the node, which decides whether the caller may read it. */
+void call_start_tree(struct call *c, const struct tile_path *which);
 
 /* Sets c->upstream. FULL, LIMIT, TIMEOUT: call_end_unsent tells the caller. */
 err call_ask(struct call *c, struct grpc_client_request request, bool patient) ERR_MUST_USE;

@@ -57,6 +57,7 @@ struct head {
     struct h2_field fields[WEB_FIELDS_MAX];
     size_t count;
     bool kept; /* by caches, which ask each time whether it still holds */
+    bool immutable; /* any cache may keep it without asking */
 };
 
 static void add(struct head *h, const char *name, const char *value)
@@ -73,7 +74,10 @@ static void respond(struct call *c, unsigned http, struct head *h, size_t size)
     if (strftime(date, sizeof date, "%a, %d %b %Y %T GMT", gmtime_r(&now, &parts)) > 0) {
         add(h, "date", date);
     }
-    add(h, "cache-control", h->kept ? "no-cache" : "no-store");
+    add(h, "cache-control",
+        h->immutable ? "public, max-age=31536000, immutable"
+        : h->kept    ? "no-cache"
+                     : "no-store");
     add(h, "x-content-type-options", "nosniff");
     if (c->gateway->tls != NULL) {
         add(h, "strict-transport-security", "max-age=31536000"); /* a year (RFC 6797) */
@@ -392,6 +396,26 @@ void response_file(struct call *c, const struct site_file *f)
     respond(c, known ? 304 : 200, &h, v->content.size);
     web_write(c->exchange, known ? bytes_text("") : buf_bytes(&v->content));
     end(c, GRPC_OK);
+}
+
+void response_tree(struct call *c, const struct grpc_result *result, bool tile)
+{
+    const struct bytes body = result->message;
+    if (result->status != GRPC_OK) {
+        response_result(c, result);
+        return;
+    }
+    if (!web_fits(c->exchange, body.size, WEB_SHARED_OUT_BYTES / 4)) {
+        response_refuse(c, 0, REASON_BUSY, "too many answers wait for their readers; try later");
+        return;
+    }
+    /* A shared cache must not keep what was read with credentials. */
+    const bool binary = tile && result->http_status == 200;
+    struct head h = {.immutable = binary && c->token == NULL && c->session == NULL};
+    add(&h, "content-type", binary ? "application/octet-stream" : "text/plain; charset=utf-8");
+    respond(c, result->http_status, &h, body.size);
+    web_write(c->exchange, body);
+    end(c, result->http_status == 200 ? GRPC_OK : GRPC_UNKNOWN);
 }
 
 void response_preflight(struct call *c)

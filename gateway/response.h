@@ -33,6 +33,9 @@ void response_work(struct call *c, struct bytes json);
 /* A file of the site, or 304. */
 void response_file(struct call *c, const struct site_file *f);
 
+/* The node's response to a GET of the checkpoint or a tile, with its HTTP status. */
+void response_tree(struct call *c, const struct grpc_result *result, bool tile);
+
 void response_preflight(struct call *c);
 
 #endif

@@ -312,6 +312,22 @@ static bool admit_reader(struct call *c)
     return admit(c);
 }
 
+/* False: the path names no part of the Merkle tree (c2sp.org/tlog-tiles). */
+static bool serve_tree(struct call *c, struct bytes path)
+{
+    struct tile_path which;
+    if (!bytes_equal(path, bytes_text("/checkpoint")) &&
+        !bytes_has_prefix(path, bytes_text("/tile/"))) {
+        return false;
+    }
+    if (failed(tile_path_parse(bytes_of(path.data + 1, path.size - 1), &which))) {
+        response_refuse(c, 0, REASON_MALFORMED, "not the name of a tile: see c2sp.org/tlog-tiles");
+    } else if (take_deadline(c) && take_session(c) && admit_reader(c)) {
+        call_start_tree(c, &which);
+    }
+    return true;
+}
+
 /* False: no page has that path. */
 static bool serve_page(struct call *c, struct bytes path)
 {
@@ -405,7 +421,7 @@ static void serve(struct call *c)
     c->method = descriptor_find_method(path);
     if (web_method(c->exchange) == WEB_OPTIONS) {
         serve_options(c);
-    } else if (c->method == NULL && serve_page(c, path)) {
+    } else if (c->method == NULL && (serve_tree(c, path) || serve_page(c, path))) {
         return;
     } else if (c->method == NULL || c->method->client_streams) {
         response_refuse(c, 404, REASON_MALFORMED,

@@ -28,13 +28,14 @@ struct grpc_client_call {
     char **metadata;                    /* owned texts, NULL-terminated; NULL: none */
     struct grpc_deframer in;
     struct bytes answer; /* unary: the message, when got_answer */
+    struct buf page;     /* the body of the response to a GET */
     struct loop_timer deadline;
     uint64_t deadline_ns;    /* UINT64_MAX: none */
     struct loop_task ending; /* on_end from outside of any callback */
     enum grpc_status status; /* when decided */
     char text[GRPC_TEXT_BYTES_MAX + 1];
     unsigned http_status;
-    bool got_answer, decided, good_type;
+    bool got_answer, decided, good_type, complete;
 };
 
 struct grpc_channel {
@@ -82,6 +83,7 @@ static void call_free(struct grpc_client_call *c)
     loop_timer_stop(loop, &c->deadline);
     loop_unpost(loop, &c->ending);
     grpc_deframer_done(&c->in);
+    buf_done(&c->page);
     for (char **m = c->metadata; m != NULL && *m != NULL; m++) {
         free(*m);
     }
@@ -107,6 +109,7 @@ static void deliver(struct grpc_client_call *c, bool from_server)
         .message = c->status == GRPC_OK ? c->answer : bytes_of(NULL, 0),
         .from_server = from_server,
         .call = c,
+        .http_status = c->http_status,
     };
     c->request.on_end(c->request.ctx, &result);
     if (c->stream != NULL) {
@@ -157,7 +160,7 @@ static size_t request_fields(struct grpc_client_call *c, struct h2_field *fields
     struct grpc_channel *ch = c->channel;
     size_t count = 0;
     const char *scheme = ch->options.tls != NULL ? "https" : "http";
-    fields[count++] = (struct h2_field){":method", bytes_text("POST")};
+    fields[count++] = (struct h2_field){":method", bytes_text(c->request.get ? "GET" : "POST")};
     fields[count++] = (struct h2_field){":scheme", bytes_text(scheme)};
     fields[count++] = (struct h2_field){":path", bytes_text(c->path)};
     fields[count++] = (struct h2_field){":authority", bytes_text(ch->authority)};
@@ -187,7 +190,7 @@ static err start_call(struct grpc_client_call *c)
     uint8_t prefix[GRPC_PREFIX_SIZE];
     grpc_prefix_write(prefix, c->request.message.size);
     struct bytes parts[] = {bytes_of(prefix, sizeof(prefix)), c->request.message};
-    err e = h2_stream_write(c->stream, parts, 2);
+    err e = c->request.get ? err_ok() : h2_stream_write(c->stream, parts, 2);
     require(!failed(e)); /* no budget here, and a message fits */
     h2_stream_finish(c->stream, NULL, 0);
     free(c->message);
@@ -249,6 +252,10 @@ static void on_data(void *ctx, struct h2_stream *stream, struct bytes data)
 {
     struct grpc_client_call *c = h2_stream_user(stream);
     size_t size = data.size;
+    if (c != NULL && c->request.get) {
+        buf_put_bytes(&c->page, data);
+        data.size = 0;
+    }
     while (c != NULL && data.size > 0 && !c->decided && c->http_status == 200) {
         if (c->got_answer) {
             fail(c, GRPC_INTERNAL, "more than one answer to a unary call");
@@ -271,6 +278,10 @@ static void on_data(void *ctx, struct h2_stream *stream, struct bytes data)
 static void on_end(void *ctx, struct h2_stream *stream)
 {
     /* The end is told when the stream closes, which follows: our side has ended long ago. */
+    struct grpc_client_call *c = h2_stream_user(stream);
+    if (c != NULL) {
+        c->complete = true;
+    }
 }
 
 static void decide(struct grpc_client_call *c, enum grpc_status status, const char *text)
@@ -317,6 +328,17 @@ static bool conclude(struct grpc_client_call *c, uint32_t code)
     return true;
 }
 
+static bool conclude_get(struct grpc_client_call *c)
+{
+    if (!c->complete || c->page.overflow) {
+        decide(c, GRPC_UNAVAILABLE, "the response is incomplete or too large");
+        return false;
+    }
+    c->answer = buf_bytes(&c->page);
+    decide(c, GRPC_OK, "");
+    return true;
+}
+
 static void on_stream_close(void *ctx, struct h2_stream *stream, uint32_t code)
 {
     struct grpc_channel *ch = ctx;
@@ -333,7 +355,7 @@ static void on_stream_close(void *ctx, struct h2_stream *stream, uint32_t code)
         fail(c, GRPC_UNAVAILABLE, ch->reason);
         return;
     }
-    bool from_server = conclude(c, code);
+    bool from_server = c->request.get ? conclude_get(c) : conclude(c, code);
     h2_stream_set_user(stream, NULL);
     if (from_server) {
         deliver(c, true); /* the stream still has the trailers */
@@ -621,6 +643,7 @@ err grpc_client_call(struct grpc_channel *channel, const struct grpc_client_requ
     copy_metadata(c, request->metadata);
     size_t max = channel->options.message_bytes_max;
     grpc_deframer_init(&c->in, max != 0 ? max : GRPC_MESSAGE_BYTES_MAX, NULL);
+    buf_init(&c->page, max != 0 ? max : GRPC_MESSAGE_BYTES_MAX);
     c->in.copy = request->on_message == NULL;
     loop_timer_init(&c->deadline, on_deadline, c);
     loop_task_init(&c->ending, on_ending, c);

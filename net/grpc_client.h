@@ -46,6 +46,7 @@ struct grpc_result {
     struct bytes message; /* unary: the answer when status is OK; empty otherwise */
     bool from_server;     /* false: made here (connection lost, deadline, protocol error) */
     const struct grpc_client_call *call; /* for grpc_client_trailer */
+    unsigned http_status;                /* 0: no response */
 };
 
 struct grpc_client_request {
@@ -59,6 +60,8 @@ struct grpc_client_request {
     /* Exactly once, the last call. Must not free the channel. */
     void (*on_end)(void *ctx, const struct grpc_result *result);
     void *ctx;
+    /* A plain HTTP GET of the path. Any complete response ends with OK, its body as the message. */
+    bool get;
 };
 
 /* Starts to connect. INVALID for a malformed address. Calls may be started at once: they wait

@@ -14,6 +14,7 @@ import time
 
 import harness
 import restart
+from gateways import Gateway
 from harness import check
 
 FILES = 1024    # the hard limit too, as some hosts have it
@@ -160,6 +161,37 @@ def crowded(bench, name):
     bench.wait_well()
 
 
+def through_gateway(bench, name, checkpoint):
+    """The same bytes over HTTP/1.1, without credentials."""
+    with Gateway(bench, name) as gateway:
+        answer = gateway.ask("GET", "/checkpoint")
+        check(answer.body.decode().split("\n\n")[0] == checkpoint.split("\n\n")[0] and
+              answer.headers["content-type"] == "text/plain; charset=utf-8" and
+              answer.headers["cache-control"] == "no-store", "the gateway serves the checkpoint")
+        for path in ("/tile/0/000", "/tile/0/001.p/7", "/tile/1/000.p/1", "/tile/entries/000"):
+            answer, head = gateway.ask("GET", path), gateway.ask("HEAD", path)
+            check(answer.body == get(bench, name, path)[1] and
+                  "immutable" in answer.headers["cache-control"] and
+                  int(head.headers["content-length"]) == len(answer.body), f"and {path}")
+        for method, path, status in (("GET", "/tile/0/x999/999", 404), ("GET", "/tile/0/00", 400),
+                                     ("POST", "/checkpoint", 405)):
+            answer = gateway.ask(method, path)
+            check((answer.status, answer.headers["cache-control"]) == (status, "no-store"),
+                  f"{method} {path} at the gateway: {answer.status}")
+
+
+def closed_at_gateway(bench, name):
+    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"),
+              "--node", name)
+    with Gateway(bench, name, tokens={"app": f"{name}/client/client"}) as gateway:
+        for path in ("/checkpoint", "/tile/0/000.p/1"):
+            check(gateway.ask("GET", path).status == (503 if bench.level == 1 else 403),
+                  f"the gateway does not make {path} public")
+        answer = gateway.ask("GET", "/tile/0/000.p/1", gateway.bearer("app"))
+        check(len(answer.body) == 32 and answer.headers["cache-control"] == "no-store",
+              "a token reads a tile, which caches must not keep")
+
+
 def opened(bench):
     """Anybody may read: the whole tree, and nothing else."""
     bench.up(3, options=["--public-reading"], clients_max=PLACES)
@@ -175,6 +207,7 @@ def opened(bench):
     origin, count, digest = text.split("\n")[:3]
     check(int(count) == size and base64.b64decode(digest) == root(leaves),
           f"the cosigned root of {origin} at {count} records is the one computed from the entries")
+    through_gateway(bench, name, text)
     refused(bench, name)
     crowded(bench, name)
 
@@ -207,6 +240,7 @@ def closed(bench):
     else:  # persons connect without one, to open sessions
         check([status] + [curl(bench, name, f"/tile/{kind}/000.p/1")[0] for kind in (0, "entries")]
               == [403] * 3, "no certificate: the head, tiles and entries are refused")
+    closed_at_gateway(bench, name)
     own = certified(bench, name)
     status, _, _ = curl(bench, name, "/tile/0/x999/999", *own)
     check(status == 404, "a client's certificate: answered")
