@@ -199,7 +199,7 @@ void outcome_told(struct node *n, uint64_t from, struct bytes frame)
 /* ---- the answer ---- */
 
 /* Nothing is recorded, and nobody who answers has a copy. */
-static struct refusal not_found(const struct outcome *o)
+static struct refusal not_recorded(const struct outcome *o, const struct refusal *no)
 {
     char names[200] = "";
     size_t used = 0;
@@ -210,11 +210,11 @@ static struct refusal not_found(const struct outcome *o)
                                  size, row == NULL ? "" : (const char *)row->name.data);
     }
     return o->silent_count == 0
-               ? refusal_of(REASON_NOT_FOUND, "no request of this party with this id is recorded")
-               : refusal_of(REASON_NOT_FOUND,
-                            "no request of this party with this id is recorded; a copy at a node "
-                            "that does not answer (%s) may still be, until its not_after_ns",
-                            names);
+               ? *no
+               : refusal_of(no->reason,
+                            "%s; a copy at a node that does not answer (%s) may still be recorded, "
+                            "until its not_after_ns",
+                            no->text, names);
 }
 
 static void answer(struct grpc_call *call, const struct ledger_answer *found, struct arena *a)
@@ -246,7 +246,7 @@ static void look(struct outcome *o, struct grpc_call *call)
     memcpy(id.id, q->request_id, sizeof id.id);
     arena_init(&a, LEDGER_QUERY_ARENA_MAX);
     err e = query_answer(o->node, &id, &a, &found, &no, &why);
-    bool asks = !failed(e) && no.reason == REASON_NOT_FOUND && !q->local && !o->clear &&
+    bool asks = !failed(e) && no.reason != REASON_NONE && !q->local && !o->clear &&
                 q->party.size > 0 && q->party.size <= NAME_BYTES_MAX;
     if (asks) {
         ask_nodes(o);
@@ -255,7 +255,7 @@ static void look(struct outcome *o, struct grpc_call *call)
         refusal_send_broken(call, &why);
         outcome_free(o);
     } else if (no.reason != REASON_NONE) {
-        no = no.reason == REASON_NOT_FOUND ? not_found(o) : no;
+        no = not_recorded(o, &no);
         refuse(o, &no);
     } else {
         answer(call, &found, &a);
