@@ -38,18 +38,29 @@ struct submitting {
 
 /* ---- sending ---- */
 
-/* The receipt of the first event, if it is there in time; the request is recorded all the same. */
-static err keep_receipt(struct session *s, const struct submit_reply *r)
+/* The receipt of the first event, if it is there in time; the request is recorded all the same.
+ * It takes a second call, so that a timeout cannot make the outcome unknown. That call repeats the
+ * submission, because GetReceipt needs read permission, which a sender may lack. */
+static err keep_receipt(struct session *s, struct bytes envelope, struct submit_reply *r)
 {
     const char *path = given_value(s->given, "receipt");
-    if (path == NULL) {
+    const struct submit_request q = {.envelope = envelope, .wait = WAIT_COSIGNED};
+    struct submit_reply *cosigned = NULL;
+    struct bytes answer;
+    if (path == NULL || r->outcome_count == 0) {
         return err_ok();
     }
-    if (r->receipt.size > 0) {
+    submit_request_encode(&q, &s->request);
+    err e = session_ask(s, METHOD_SUBMIT, &answer);
+    e = failed(e) ? e : submit_reply_decode(answer, &s->arena, &cosigned, &s->why);
+    if (!failed(e) && cosigned->receipt.size > 0) {
+        r->receipt = cosigned->receipt;
         return proofs_write(path, r->receipt, &s->why);
     }
-    fprintf(stderr,
-            "concordat: recorded, and not cosigned yet; ask later: concordat receipt get\n");
+    (void)complain(EXIT_DONE,
+                   "the request is recorded, but not cosigned yet, so %s was not written; fetch it "
+                   "later with `concordat receipt get --position %llu`",
+                   path, (unsigned long long)r->outcomes[0].position);
     return err_ok();
 }
 
@@ -62,7 +73,6 @@ static err send_envelope(struct session *s, struct bytes envelope, const struct 
     struct bytes answer;
     char id[2 * REQUEST_ID_SIZE + 1];
     hex_encode(bytes_of(body->request_id, REQUEST_ID_SIZE), id);
-    q.wait = given_has(s->given, "receipt") ? WAIT_COSIGNED : WAIT_COMMITTED;
     if (save != NULL) {
         TRY(proofs_write(save, envelope, &s->why));
     }
@@ -78,7 +88,7 @@ static err send_envelope(struct session *s, struct bytes envelope, const struct 
     }
     TRY(e);
     TRY(submit_reply_decode(answer, &s->arena, &r, &s->why));
-    TRY(keep_receipt(s, r));
+    TRY(keep_receipt(s, envelope, r));
     if (s->given->json) {
         json_t *j = show_reply_json(r);
         json_object_set_new(j, "party", show_text(body->on_behalf));
@@ -231,7 +241,8 @@ const struct command SUBMIT = {
     2,
     "Submit events and print their outcomes\n\n"
     "Argument types come from the deployed contract. Exits with 1 if an event is\n"
-    "rejected, and with 3 if the outcome is unknown.",
+    "rejected, and with 3 if the outcome is unknown. If only the cosignatures for\n"
+    "--receipt are missing, it prints the outcome and a warning.",
     OPTIONS,
     "  concordat submit solar.roquefort admit --as pmo.roquefort --arg meter=c01\n"
     "  concordat submit solar.roquefort admit --as pmo.roquefort --arg meter=p01 \\\n"

@@ -109,7 +109,7 @@ export class Request {
     checkOptions(options, ["timeout", "receipt"]);
     const { caller, schemas } = this.#context;
     const attempts = new Attempts(caller, options.timeout ?? caller.seconds);
-    const fields = { envelope: this.bytes, wait: options.receipt ? Wait.COSIGNED : Wait.COMMITTED };
+    const fields = { envelope: this.bytes, wait: Wait.COMMITTED };
     const reply = await caller
       .call(Ledger.method.submit, fields, attempts)
       .catch((error) => this.#settle(error, attempts));
@@ -127,12 +127,19 @@ export class Request {
     return { party: this.party, requestId: this.id };
   }
 
-  /** The request is recorded, whatever becomes of this. */
-  #receipt(attempts: Attempts): Promise<string | undefined> {
-    return this.#context.caller.call(Ledger.method.getReceipt, this.#name, attempts).then(
-      (reply) => reply.receipt,
-      () => undefined,
-    );
+  /**
+   * A separate call, so that a timeout cannot make the outcome unknown. It repeats the submission
+   * first, because GetReceipt needs read permission, which a sender may lack.
+   */
+  async #receipt(attempts: Attempts): Promise<string | undefined> {
+    const { caller } = this.#context;
+    const fields = { envelope: this.bytes, wait: Wait.COSIGNED };
+    try {
+      const { receipt } = await caller.call(Ledger.method.submit, fields, attempts);
+      return receipt || (await caller.call(Ledger.method.getReceipt, this.#name, attempts)).receipt;
+    } catch {
+      return undefined;
+    }
   }
 
   /** A refusal speaks of one attempt: after an unknown end it counts only if it speaks for all. */

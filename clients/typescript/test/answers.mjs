@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { test } from "node:test";
 import { create, toBinary } from "@bufbuild/protobuf";
 import * as c from "concordat";
-import { BodySchema, EnvelopeSchema, Ledger } from "concordat/proto/ledger";
+import { BodySchema, EnvelopeSchema, Ledger, Wait } from "concordat/proto/ledger";
 import { Gateway } from "./node_modules/concordat/dist/browser/gateway.js";
 import { BaseLedger } from "./node_modules/concordat/dist/ledger.js";
 import { Link, Miss } from "./node_modules/concordat/dist/link.js";
@@ -48,6 +48,12 @@ test("a refusal after an unknown end is final only if it holds for every copy", 
   assert.equal((await send(LOST, no("NEW", "later"), DONE)).position, 7n);
   const denied = ledgerOf(() => no("DENIED"));
   await assert.rejects(requestOf(denied, []).send(), { name: "OutcomeUnknown" });
+});
+
+test("missing cosignatures do not make the outcome unknown", async () => {
+  const node = (_method, { wait }) => (wait === Wait.COSIGNED ? "silence" : DONE);
+  const done = await requestOf(ledgerOf(node)).send({ receipt: true, timeout: 1 });
+  assert.deepEqual([done.position, done.receipt], [7n, undefined]);
 });
 
 test("after an unknown end an id counts as reused once another body is recorded", async () => {
