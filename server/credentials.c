@@ -53,8 +53,11 @@ static err check_pair(const struct node *n, const struct pair *p, struct errtext
         (row->transport_key_next.size > 0 && memcmp(p->facts.spki_sha256, next, SHA256_SIZE) == 0);
     if (!known) {
         return err_fail(reterr, ERR_INVALID,
-                        "the public key of %s is not this node's in the ledger",
-                        n->config.certificate);
+                        "the public key of %s is not this node's in the ledger as of height %llu. "
+                        "Register it with `concordat node update`. If that was done while this "
+                        "node was down, save `concordat node list --bootstrap` to a file and name "
+                        "it as 'bootstrap:' in the configuration",
+                        n->config.certificate, (unsigned long long)ledger_head(n->ledger).height);
     }
     return err_ok();
 }

@@ -115,17 +115,20 @@ static bool is_key(struct bytes spki, const uint8_t hash[SHA256_SIZE])
 }
 
 /* Before the first start, the tables at hand are those that it will use. Later the ledger may have
- * other keys for this node, and only its state knows them. */
+ * other keys for this node, and only its state knows them. The same holds for a directory from
+ * `recover start`, which has a snapshot before its first start. */
 static err check_row(const struct checking *k, const struct cert_facts *facts,
                      struct errtext *reterr)
 {
     const struct config *c = k->config;
     const struct bootstrap *b = &k->bootstrap;
     char identity[4096];
+    char snapshot[4096];
     bool named = false;
     bool known = false;
     snprintf(identity, sizeof identity, "%s/identity", c->data);
-    if (access(identity, F_OK) == 0) {
+    snprintf(snapshot, sizeof snapshot, "%s/log/snapshot", c->data);
+    if (access(identity, F_OK) == 0 || access(snapshot, F_OK) == 0) {
         return err_ok();
     }
     for (size_t i = 0; i < (b->count > 0 ? b->count : k->genesis->node_count); i++) {
@@ -146,10 +149,12 @@ static err check_row(const struct checking *k, const struct cert_facts *facts,
                         "the output of `concordat node list --bootstrap` as 'bootstrap:'",
                         b->count > 0 ? c->bootstrap : c->genesis, c->node, c->institution);
     }
-    return known
-               ? err_ok()
-               : err_fail(reterr, ERR_INVALID,
-                          "the public key of %s is not this node's in the ledger", c->certificate);
+    return known ? err_ok()
+                 : err_fail(reterr, ERR_INVALID,
+                            "the public key of %s is not this node's in the ledger according to "
+                            "%s; if it was registered later, name the output of `concordat node "
+                            "list --bootstrap` as 'bootstrap:'",
+                            c->certificate, b->count > 0 ? c->bootstrap : c->genesis);
 }
 
 /* A node starts whatever the date is, so that no certificate can stop a ledger. */
