@@ -166,7 +166,8 @@ static err segment_open(struct opening *o, uint64_t number, bool last)
         return err_fail(o->reterr, ERR_CORRUPT, "%s: damaged at offset 0", path);
     }
     f->grows = last;
-    snprintf(f->mark, sizeof f->mark, "salt-%016" PRIx64, s.salt);
+    /* A repaired segment keeps its salt, but starts at a later group (storage/logrepair.h). */
+    snprintf(f->mark, sizeof f->mark, "salt-%016" PRIx64, s.salt + s.group_first);
     return err_ok();
 }
 
@@ -223,6 +224,44 @@ err node_segment_read(const struct node_file *f, struct buf *ret, struct errtext
     return err_ok();
 }
 
+/* ---- the access log ---- */
+
+err node_access_log_list(const char *data, struct tree_names *ret, struct errtext *reterr)
+{
+    const struct fileops files = fileops_reading();
+    char path[PATH_BYTES];
+    size_t count = 0;
+    snprintf(path, sizeof path, "%s/" BACKUP_ACCESS_LOG, data);
+    const err e = tree_list(&files, path, ret, reterr);
+    for (size_t i = 0; i < ret->count; i++) {
+        const char *name = ret->list[i].text;
+        if (strspn(name, "0123456789") == strlen(name)) {
+            ret->list[count++] = ret->list[i];
+        }
+    }
+    ret->count = count;
+    return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+}
+
+static err access_log_open(struct opening *o)
+{
+    struct tree_names names = {0};
+    err e = node_access_log_list(o->data, &names, o->reterr);
+    for (size_t i = 0; i < names.count && !failed(e); i++) {
+        char path[PATH_BYTES];
+        char name[96];
+        struct node_file *f = NULL;
+        snprintf(name, sizeof name, BACKUP_ACCESS_LOG "/%s", names.list[i].text);
+        snprintf(path, sizeof path, "%s/%s", o->data, name);
+        e = file_open(o, path, name, &f);
+        if (!failed(e)) {
+            snprintf(f->mark, sizeof f->mark, "append-only"); /* name and size identify it */
+        }
+    }
+    tree_names_done(&names);
+    return e;
+}
+
 /* ---- all ---- */
 
 static void files_init(struct node_files *n)
@@ -269,6 +308,7 @@ static err open_once(struct opening *o)
     TRY(checkpoint_files_open(o));
     TRY(mark_read(o));
     TRY(log_open(o));
+    TRY(access_log_open(o));
     buf_init(&again, o->ret->snapshot.size_max);
     err e = small_read(o, "log/snapshot", again.size_max, &again);
     if (!failed(e) && !bytes_equal(buf_bytes(&again), buf_bytes(&o->ret->snapshot))) {

@@ -12,6 +12,7 @@
 #include "backup/catalog.h"
 #include "base/buf.h"
 #include "storage/fileops.h"
+#include "storage/tree.h"
 
 /* A large file. */
 struct node_file {
@@ -41,6 +42,11 @@ err node_files_open(const char *data, struct node_files *ret, struct errtext *re
 
 /* Accepts an all-zero struct. */
 void node_files_close(struct node_files *n);
+
+/* The files of the access log in a data directory or backup, if any, into an all-zero struct that
+ * the caller frees with tree_names_done. LIMIT, IO. */
+err node_access_log_list(const char *data, struct tree_names *ret,
+                         struct errtext *reterr) ERR_MUST_USE;
 
 /* Reads a growing segment up to the last group that is whole; ret allows LOG_SEGMENT_BYTES_MAX. A
  * group that is being written is left out: it was acknowledged to nobody. CORRUPT, IO. */

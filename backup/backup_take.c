@@ -247,6 +247,21 @@ static void describe(const struct taking *t, const uint8_t ledger_id[32], struct
     memcpy(b->ledger_id, ledger_id, 32);
 }
 
+/* A stale copy is discarded, so that it cannot displace good backups or pass as the newest. */
+static err freshness_check(const struct taking *t, struct backup *b, struct errtext *reterr)
+{
+    const bool stale = b->height < t->ledger_height;
+    b->current_ns = stale || t->ledger_seen_ns == 0 ? b->time_ns : t->ledger_seen_ns;
+    if (!stale || t->allow_stale) {
+        return err_ok();
+    }
+    return err_fail(reterr, ERR_CONFLICT,
+                    "%s is stale: it ends at height %llu, but the ledger is at %llu, so no backup "
+                    "was made. Its node is stopped, removed or behind (`concordat status`): back "
+                    "up a current node, or pass --allow-stale",
+                    t->data, (unsigned long long)b->height, (unsigned long long)t->ledger_height);
+}
+
 /* The manifest comes last, when all else is on the disk; then the name. */
 static err complete(const struct taking *t, struct backup *b, struct errtext *reterr)
 {
@@ -278,6 +293,7 @@ static err take(const struct taking *t, const struct backup *before, const uint8
     node_files_close(&files);
     copying_end(&c);
     describe(t, ledger_id, &ret->backup);
+    e = failed(e) ? e : freshness_check(t, &ret->backup, reterr);
     e = failed(e) ? e : complete(t, &ret->backup, reterr);
     ret->written += c.written;
     ret->shared = c.shared;

@@ -86,13 +86,15 @@ err backup_dirs_make(const char *dir, struct errtext *reterr)
     char path[BACKUP_PATH_MAX + 8];
     snprintf(path, sizeof path, "%s/state", dir);
     TRY(dir_make(path, reterr));
+    snprintf(path, sizeof path, "%s/" BACKUP_ACCESS_LOG, dir);
+    TRY(dir_make(path, reterr));
     snprintf(path, sizeof path, "%s/log", dir);
     return dir_make(path, reterr);
 }
 
 static err dirs_sync(const struct backup *b, struct errtext *reterr)
 {
-    static const char *const NAMES[] = {"state", "log", "."};
+    static const char *const NAMES[] = {"state", "log", BACKUP_ACCESS_LOG, "."};
     for (size_t i = 0; i < sizeof NAMES / sizeof *NAMES; i++) {
         char path[BACKUP_PATH_MAX + 8];
         snprintf(path, sizeof path, "%s/%s", b->dir, NAMES[i]);
@@ -135,6 +137,7 @@ err backup_write(const struct backup *b, struct errtext *reterr)
         "time_ns", (json_int_t)b->time_ns, "checkpoint_height", (json_int_t)b->checkpoint,
         "cosigned_size", (json_int_t)b->cosigned_size, "files", files);
     json_object_set_new(document, "purged_height", json_integer((json_int_t)b->purged_height));
+    json_object_set_new(document, "current_ns", json_integer((json_int_t)b->current_ns));
     if (b->key_id[0] != '\0') {
         json_object_set_new(document, "concordat_backup", json_integer(FORMAT_ENCRYPTED));
         json_object_set_new(document, "key_id", json_string(b->key_id));
@@ -194,6 +197,8 @@ static bool manifest_take(struct backup *b, json_t *j)
     b->checkpoint = (uint64_t)n[3];
     b->cosigned_size = (uint64_t)n[4];
     b->purged_height = (uint64_t)json_integer_value(json_object_get(j, "purged_height"));
+    const json_t *current = json_object_get(j, "current_ns"); /* not written by release 0.2 */
+    b->current_ns = current == NULL ? b->made_ns : (uint64_t)json_integer_value(current);
     const char *key_id = json_string_value(json_object_get(j, "key_id"));
     b->key_id = key_id == NULL ? "" : arena_text(&b->arena, bytes_text(key_id));
     return files_take(b, files);
@@ -354,26 +359,37 @@ void backup_check_read(const char *dir, struct backup_check *ret)
     json_decref(j);
 }
 
-/* For the node, which may read this directory (`backups:` of its configuration). */
-static err tell_node(const char *folder, const struct backup_check *check, struct errtext *reterr)
+/* For the node, which may read this directory (`backups:` of its configuration). Verifying an old
+ * backup neither renews the note nor sets it back. */
+static err tell_node(const char *folder, const struct backup *b, const struct backup_check *check,
+                     struct errtext *reterr)
 {
     const struct fileops files = fileops_system();
-    const struct proved p = {check->at_ns, check->height, check->size};
+    const struct proved p = {b->current_ns, check->height, check->size};
+    char path[BACKUP_PATH_MAX + sizeof PROVED_FILE];
+    struct proved known = {0};
     struct buf text;
+    snprintf(path, sizeof path, "%s/" PROVED_FILE, folder);
     buf_init(&text, PROVED_BYTES_MAX);
+    const bool superseded = !failed(smallfile_read(&files, path, &text, NULL)) &&
+                            !failed(proved_decode(buf_bytes(&text), &known)) &&
+                            known.at_ns > p.at_ns && known.at_ns <= check->at_ns;
+    buf_clear(&text);
     proved_encode(&p, &text);
-    err e = smallfile_write(&files, folder, PROVED_FILE, buf_bytes(&text), reterr);
+    err e = superseded ? err_ok()
+                       : smallfile_write(&files, folder, PROVED_FILE, buf_bytes(&text), reterr);
     buf_done(&text);
     return e;
 }
 
-err backup_check_write(const char *dir, const struct backup_check *check, struct errtext *reterr)
+err backup_check_write(const struct backup *b, const struct backup_check *check,
+                       struct errtext *reterr)
 {
     char folder[BACKUP_PATH_MAX];
     char name[BACKUP_PATH_MAX];
     json_t *j =
         json_pack("{s:b,s:I}", "proved", check->proved, "checked_ns", (json_int_t)check->at_ns);
-    note_place(dir, folder, name);
+    note_place(b->dir, folder, name);
     if (check->proved) {
         json_object_set_new(j, "height", json_integer((json_int_t)check->height));
         json_object_set_new(j, "size", json_integer((json_int_t)check->size));
@@ -382,7 +398,7 @@ err backup_check_write(const char *dir, const struct backup_check *check, struct
         json_object_set_new(j, "why", show_text(bytes_text(check->why)));
     }
     TRY(json_write(folder, name, j, reterr));
-    return check->proved ? tell_node(folder, check, reterr) : err_ok();
+    return check->proved ? tell_node(folder, b, check, reterr) : err_ok();
 }
 
 err backup_remove(const char *dir, struct errtext *reterr)

@@ -1,7 +1,7 @@
 /* A directory of backups, and the manifest that marks a backup as complete.
  *
  *   DIR/2026-12-22T03-10-00.000Z/              one backup, laid out as a node's data directory
- *       state/, log/, checkpoint, signed, heads, genesis, genesis.sig
+ *       state/, log/, looks/, checkpoint, signed, heads, genesis, genesis.sig
  *       backup.json                            the manifest: required, and written last
  *   DIR/2026-12-22T03-10-00.000Z.checked.json  result of its latest verification
  *   DIR/new/                                   a backup in progress, or an interrupted one
@@ -17,6 +17,7 @@
 enum { BACKUP_PATH_MAX = 4096, BACKUP_NAME_SIZE = 40, BACKUP_MARK_SIZE = 32 };
 
 #define BACKUP_NEW "new"
+#define BACKUP_ACCESS_LOG "looks"
 
 struct backup_file {
     const char *name; /* "state/000012.sst" */
@@ -33,6 +34,7 @@ struct backup {
     const char *origin, *institution, *node; /* of whom; the last two "" if not known */
     uint8_t ledger_id[32];
     uint64_t made_ns;         /* wall clock */
+    uint64_t current_ns;      /* when it is last known to have held the whole ledger */
     uint64_t height, time_ns; /* of the last block in it, and the ledger's time there */
     uint64_t checkpoint;      /* height of the state; 0: there is none, the log begins at entry 1 */
     uint64_t cosigned_size;   /* records under the newest cosigned head in it; 0: no such head */
@@ -89,7 +91,7 @@ err backups_newest(const char *dir, char ret[BACKUP_PATH_MAX], struct errtext *r
 
 /* What is noted beside a backup; writing replaces it. A missing or broken note: is = false. */
 void backup_check_read(const char *dir, struct backup_check *ret);
-err backup_check_write(const char *dir, const struct backup_check *check,
+err backup_check_write(const struct backup *b, const struct backup_check *check,
                        struct errtext *reterr) ERR_MUST_USE;
 
 /* Removes a backup and the note beside it: first the manifest, so that half of one never counts. */

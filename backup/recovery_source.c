@@ -15,10 +15,8 @@
 #include "crypto/keyfile.h"
 #include "crypto/note.h"
 #include "ledger/state/level.h"
-#include "ledger/state/recovery.h"
 #include "ledger/state/stored.h"
 #include "ledger/state/tree.h"
-#include "proto/block.h"
 #include "storage/dir.h"
 #include "storage/logstore.h"
 #include "storage/tree.h"
@@ -30,6 +28,19 @@ static bool is_there(const char *dir, const char *name)
     bool there = false;
     return !failed(scratch_join(path, dir, name, NULL)) &&
            !failed(tree_exists(&files, path, &there, NULL)) && there;
+}
+
+/* One doubt more about a source that can be read. */
+__attribute__((format(printf, 2, 3))) static void doubt(struct recovery_source *s, const char *fmt,
+                                                        ...)
+{
+    const size_t size = strlen(s->why.text);
+    va_list args;
+    va_start(args, fmt);
+    (void)snprintf(s->why.text + size, sizeof(s->why.text) - size, size == 0 ? "" : "; ");
+    const size_t from = strlen(s->why.text);
+    (void)vsnprintf(s->why.text + from, sizeof(s->why.text) - from, fmt, args);
+    va_end(args);
 }
 
 /* ---- the state ---- */
@@ -49,7 +60,8 @@ static err state_fail(const struct recovery_source *s, const char *from, err e,
     const struct errtext why = *reterr;
     const size_t size = strlen(s->copy);
     const bool named = strncmp(why.text, s->copy, size) == 0 && why.text[size] == ':';
-    return err_fail(reterr, e.code, "%s cannot be opened: %s; try another copy of it", from,
+    return err_fail(reterr, e.code,
+                    "%s cannot be opened: %s; add a backup or another copy as a source", from,
                     named ? why.text + size + 2 : why.text);
 }
 
@@ -62,7 +74,11 @@ static err ledger_begin(struct recovery_source *s, struct bytes genesis, struct 
     ledger_kv_families(&options);
     TRY(kv_open(s->copy, &options, &s->kv, reterr));
     buf_init(&stored, GENESIS_BYTES_MAX);
-    err e = genesis.size > 0 ? err_ok() : stored_genesis(s->kv, &stored, reterr);
+    err e = kv_verify(s->kv, reterr);
+    if (failed(e) && s->why.text[0] == '\0') { /* shown only if a snapshot can be opened */
+        doubt(s, "its state fails a checksum, so its snapshot and log are used");
+    }
+    e = failed(e) || genesis.size > 0 ? e : stored_genesis(s->kv, &stored, reterr);
     genesis = genesis.size > 0 ? genesis : buf_bytes(&stored);
     e = failed(e) ? e : ledger_open(s->kv, genesis, &none, &s->ledger, reterr);
     buf_done(&stored);
@@ -186,19 +202,6 @@ static err state_head(struct recovery_source *s, struct buf *note, struct errtex
     return e;
 }
 
-/* One doubt more about a source that can be read. */
-__attribute__((format(printf, 2, 3))) static void doubt(struct recovery_source *s, const char *fmt,
-                                                        ...)
-{
-    const size_t size = strlen(s->why.text);
-    va_list args;
-    va_start(args, fmt);
-    (void)snprintf(s->why.text + size, sizeof(s->why.text) - size, size == 0 ? "" : "; ");
-    const size_t from = strlen(s->why.text);
-    (void)vsnprintf(s->why.text + from, sizeof(s->why.text) - from, fmt, args);
-    va_end(args);
-}
-
 static err root_check(struct recovery_source *s, uint64_t size, const uint8_t root[32],
                       const char *who, struct errtext *reterr)
 {
@@ -292,7 +295,9 @@ static err entry_apply(struct recovery_source *s, struct logstore *log, uint64_t
 static err log_apply(struct recovery_source *s, struct logstore *log, uint64_t last, bool silent,
                      struct errtext *reterr)
 {
-    const uint64_t from = ledger_applied_index(s->ledger);
+    /* Entries other than blocks do not advance the applied index. */
+    const uint64_t applied = ledger_applied_index(s->ledger);
+    const uint64_t from = applied < s->log_first ? s->log_first - 1 : applied;
     struct progress progress;
     struct buf data;
     err e = err_ok();
@@ -318,15 +323,46 @@ static err without_log(struct recovery_source *s, bool silent, struct errtext *r
     return err_ok();
 }
 
-static err data_open(struct recovery_source *s, bool silent, struct errtext *reterr)
+/* Damage that the snapshot covers is repaired in a copy, as the node would on its own disk. */
+static err log_open_repaired(struct recovery_source *s, const char *path, bool silent,
+                             struct logstore **ret, struct logstore_recovered *ret_found)
+{
+    char copy[SCRATCH_PATH_SIZE + 8];
+    struct errtext damage;
+    struct errtext why;
+    const struct logstore_options options = {.no_thread = true, .ret_repaired = &damage};
+    snprintf(copy, sizeof copy, "%s.log", s->copy);
+    TRY(survivor_copy(path, copy, silent, &why));
+    TRY(logstore_open(copy, &options, ret, ret_found, &why));
+    doubt(s, "its log is damaged, but only in entries that its snapshot covers");
+    return err_ok();
+}
+
+static err log_open(struct recovery_source *s, bool silent, struct logstore **ret,
+                    struct logstore_recovered *found, struct errtext *reterr)
 {
     char path[SCRATCH_PATH_SIZE];
     const struct logstore_options options = {.files = fileops_reading(), .no_thread = true};
-    struct logstore_recovered found = {0};
     struct logstore_info info = {0};
-    struct logstore *log = NULL;
     TRY(scratch_join(path, s->dir, "log", reterr));
-    err e = logstore_open(path, &options, &log, &found, reterr);
+    const err e = logstore_open(path, &options, ret, found, reterr);
+    if (failed(e) &&
+        (!err_is(e, ERR_CORRUPT) || failed(log_open_repaired(s, path, silent, ret, found)))) {
+        return e;
+    }
+    s->has_log = true;
+    s->log_first = found->first;
+    s->index = found->last >= found->first ? found->last : found->snapshot.index;
+    s->term = !failed(logstore_peek(*ret, s->index, &info)) ? info.term : found->snapshot.term;
+    return err_ok();
+}
+
+/* Opens the state, and applies the log up to the entry `until` at most. */
+static err data_open(struct recovery_source *s, uint64_t until, bool silent, struct errtext *reterr)
+{
+    struct logstore_recovered found = {0};
+    struct logstore *log = NULL;
+    err e = log_open(s, silent, &log, &found, reterr);
     if (err_is(e, ERR_AGAIN)) {
         return err_fail(reterr, ERR_AGAIN,
                         "%s: the node runs; stop it first (systemctl stop concordat-node)", s->dir);
@@ -334,13 +370,10 @@ static err data_open(struct recovery_source *s, bool silent, struct errtext *ret
     if (failed(e)) {
         return without_log(s, silent, reterr);
     }
-    s->has_log = true;
-    s->index = found.last >= found.first ? found.last : found.snapshot.index;
-    s->term = !failed(logstore_peek(log, s->index, &info)) ? info.term : found.snapshot.term;
     e = state_find(s, found.first, silent, reterr);
     if (!failed(e)) {
         s->applied = ledger_head(s->ledger).position;
-        e = log_apply(s, log, found.last, silent, reterr);
+        e = log_apply(s, log, found.last < until ? found.last : until, silent, reterr);
     }
     logstore_close(log);
     return e;
@@ -416,10 +449,10 @@ static err open_any(struct recovery_source *s, bool silent, struct errtext *rete
         s->kind = RECOVERY_SOURCE_BACKUP;
         snprintf(s->dir, sizeof(s->dir), "%s", backup);
         TRY(backup_plain_check(backup, reterr));
-        TRY(data_open(s, silent, reterr));
+        TRY(data_open(s, UINT64_MAX, silent, reterr));
     } else if (is_there(s->dir, "log")) {
         s->kind = RECOVERY_SOURCE_DATA;
-        TRY(data_open(s, silent, reterr));
+        TRY(data_open(s, UINT64_MAX, silent, reterr));
     } else if (is_there(s->dir, "CURRENT") || is_there(s->dir, "state/CURRENT")) {
         char path[SCRATCH_PATH_SIZE];
         s->kind = RECOVERY_SOURCE_STATE;
@@ -463,98 +496,64 @@ void recovery_source_close(struct recovery_source *s)
     *s = (struct recovery_source){0};
 }
 
-/* ---- comparing ---- */
+/* ---- combining ---- */
 
-static err same_block(const struct recovery_source *a, const struct recovery_source *b,
-                      uint64_t height, bool *ret, struct errtext *reterr)
+/* Only entries before the later log are taken from the base: its last ones may be uncommitted, and
+ * replaced since. Block hashes and signed tree heads then show whether the two belong together. */
+static err open_on_base(struct recovery_source *s, const struct recovery_source *later, bool silent,
+                        struct errtext *reterr)
 {
-    struct buf one;
-    struct buf other;
-    buf_init(&one, STORED_BLOCK_BYTES_MAX);
-    buf_init(&other, STORED_BLOCK_BYTES_MAX);
-    err e = stored_block(a->kv, height, &one, reterr);
-    e = failed(e) ? e : stored_block(b->kv, height, &other, reterr);
-    *ret = !failed(e) && block_same(buf_bytes(&one), buf_bytes(&other));
-    buf_done(&one);
-    buf_done(&other);
-    return e;
+    struct logstore_recovered found;
+    struct logstore *log = NULL;
+    TRY(s->kind == RECOVERY_SOURCE_STATE ? open_any(s, silent, reterr)
+                                         : data_open(s, later->log_first - 1, silent, reterr));
+    if (ledger_applied_index(s->ledger) + 1 < later->log_first &&
+        (!s->has_log || s->index + 1 < later->log_first)) {
+        return err_fail(reterr, ERR_NOT_FOUND, "it ends before that log begins");
+    }
+    const uint64_t height = ledger_head(s->ledger).height;
+    s->kind = later->kind;
+    memcpy(s->dir, later->dir, sizeof s->dir);
+    TRY(log_open(s, silent, &log, &found, reterr));
+    const err e = log_apply(s, log, found.last, silent, reterr);
+    logstore_close(log);
+    TRY(e);
+    s->head = ledger_head(s->ledger);
+    s->why.text[0] = '\0';
+    TRY(heads_weigh(s, reterr));
+    return s->head.height > height && s->why.text[0] == '\0'
+               ? err_ok()
+               : err_fail(reterr, ERR_CONFLICT, "that log does not continue it");
 }
 
-/* A block names the one before it, so what is the same at one height is the same below. */
-err recovery_source_fork(const struct recovery_source *a, const struct recovery_source *b,
-                         uint64_t *ret, struct errtext *reterr)
+static void combine(struct recovery_source *later, const struct recovery_source *base, bool silent)
 {
-    uint64_t same = 0;
-    uint64_t other = (a->head.height < b->head.height ? a->head.height : b->head.height) + 1;
-    uint64_t next = other - 1; /* mostly all of it */
-    while (same + 1 < other) {
-        bool equal = false;
-        TRY(same_block(a, b, next, &equal, reterr));
-        same = equal ? next : same;
-        other = equal ? other : next;
-        next = same + (other - same) / 2;
+    struct recovery_source s = {.name = base->name, .kind = base->kind, .base = base->name};
+    struct errtext why;
+    memcpy(s.dir, base->dir, sizeof s.dir);
+    memcpy(s.copy, later->copy, sizeof s.copy);
+    state_close(later);
+    if (failed(open_on_base(&s, later, silent, &why))) {
+        doubt(later, "its log cannot be applied to %s: %s", base->name, why.text);
+        recovery_source_close(&s);
+        return;
     }
-    *ret = same;
-    return err_ok();
+    doubt(&s, "its state is damaged or missing, so its log is applied to the state of %s",
+          base->name);
+    s.name = later->name;
+    s.readable = true;
+    *later = s;
 }
 
-err recovery_source_size_at(const struct recovery_source *s, uint64_t height, uint64_t *ret,
-                            struct errtext *reterr)
+void recovery_source_combine(struct recovery_source sources[], size_t count, bool silent)
 {
-    uint64_t low = 0;
-    uint64_t high = s->head.position;
-    struct buf value;
-    err e = err_ok();
-    buf_init(&value, ROW_BYTES_MAX);
-    while (!failed(e) && low < high) {
-        const uint64_t middle = low + (high - low) / 2;
-        struct ledger_record record;
-        buf_clear(&value);
-        e = stored_record(s->kv, middle, &value, &record, reterr);
-        if (!failed(e) && record.record.height <= height) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    buf_done(&value);
-    *ret = low;
-    return e;
-}
-
-err recovery_source_further(const struct recovery_source *a, const struct recovery_source *b,
-                            bool *ret, struct errtext *reterr)
-{
-    uint64_t fork = 0;
-    const uint32_t epochs[] = {ledger_epoch(a->ledger).number, ledger_epoch(b->ledger).number};
-    if (epochs[0] != epochs[1]) { /* each has a log of its own */
-        *ret = epochs[0] > epochs[1];
-        return err_ok();
-    }
-    if (a->has_log && b->has_log) {
-        *ret = a->term > b->term || (a->term == b->term && a->index > b->index);
-        return err_ok();
-    }
-    TRY(recovery_source_fork(a, b, &fork, reterr));
-    if (fork < a->head.height && fork < b->head.height) {
-        *ret = !a->has_log; /* the other one's last blocks were never committed */
-        return err_ok();
-    }
-    *ret = a->head.height > b->head.height || (a->head.height == b->head.height && a->has_log);
-    return err_ok();
-}
-
-err recovery_source_furthest(const struct recovery_source sources[], size_t count,
-                             const struct recovery_source **ret, struct errtext *reterr)
-{
-    const struct recovery_source *best = NULL;
     for (size_t i = 0; i < count; i++) {
-        bool further = sources[i].readable;
-        if (further && best != NULL) {
-            TRY(recovery_source_further(&sources[i], best, &further, reterr));
+        struct recovery_source *later = &sources[i];
+        for (size_t k = 0; k < count && !later->readable && later->has_log; k++) {
+            const struct recovery_source *base = &sources[k];
+            if (base->readable && base->base == NULL && base->kind != RECOVERY_SOURCE_EXPORT) {
+                combine(later, base, silent);
+            }
         }
-        best = further ? &sources[i] : best;
     }
-    *ret = best;
-    return err_ok();
 }

@@ -39,12 +39,18 @@ struct recovery_source {
     char copy[SCRATCH_PATH_SIZE];
     struct source *source; /* of what was computed */
     struct replay *replay;
+    uint64_t log_first; /* has_log: its first entry */
+    const char *base;   /* the source whose state replaces its own; NULL: none */
 };
 
 /* Opens a source into an all-zero struct, with its copy in scratch/NUMBER. Whatever is wrong with
  * the source itself is told by `readable`. silent: no progress on standard error. */
 void recovery_source_open(struct recovery_source *s, const char *name, const char *scratch,
                           size_t number, bool silent);
+
+/* Makes open sources readable whose state is damaged or missing, by applying their log to the state
+ * of another source that it continues. Exports do not serve: they have no log indexes. */
+void recovery_source_combine(struct recovery_source sources[], size_t count, bool silent);
 
 /* Exchanges the copy of a state, for which nobody but the source vouches, by one that is computed
  * from its genesis and its blocks, in another folder of scratch. Of an exported directory that is

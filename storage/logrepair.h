@@ -1,5 +1,5 @@
-/* Repairs a log whose damage lies only in entries that its snapshot covers, by compacting it exactly
- * up to the snapshot. Private to the log store.
+/* Repairs a log whose damage lies only in entries that its snapshot covers, by compacting it
+ * exactly up to the snapshot. Private to the log store.
  *
  *   before   [ 1 2 3 ] [ 4 X 6 | 7 8 ] [ 9 ]      X: damaged; |: the snapshot
  *   after                    [ 7 8 ] [ 9 ]

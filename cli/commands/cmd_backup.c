@@ -1,12 +1,14 @@
-/* concordat backup, backup list. */
+/* concordat backup, backup restore-access-log, backup list. */
 #include "cli/commands/commands.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include "backup/access_log_restore.h"
 #include "backup/backup_copy.h"
 #include "backup/backup_take.h"
 #include "base/clock.h"
@@ -17,6 +19,7 @@
 #include "cli/recovery/archive.h"
 #include "crypto/keyfile.h"
 #include "proto/genesis.h"
+#include "proto/service.h"
 #include "server/config/config.h"
 #include "server/config/genesis_files.h"
 
@@ -27,6 +30,7 @@ enum {
     STATE_TRIES = 5,
     HEADS_TRIES = 12,
     HEADS_PAUSE_US = 250000,
+    CATCH_UP_S = 2, /* for a healthy node to receive what another has reported */
     AGE_DAYS_MAX = 36500
 };
 
@@ -57,6 +61,7 @@ static const struct option BACKUP_OPTIONS[] = {
     {"keep", "N", "keep only the N newest backups and the newest verified one", false},
     {"key", "FILE", "encrypt the backup with this key (64 hexadecimal digits)", false},
     {"rate", "MIB", "limit copying to this many MiB per second; default: 64", false},
+    {"allow-stale", NULL, "keep the backup even if the node is behind the ledger", false},
     {NULL, NULL, NULL, false}};
 
 /* A state database that the node has open: read as it was at its last flush. Tables may go while it
@@ -111,21 +116,70 @@ static err heads_await(struct session *s, uint64_t wanted, struct heads *ret,
     return e;
 }
 
-/* False: the node was not asked, or did not answer. */
-static bool heads_ask(const struct asked *a, uint64_t wanted, struct heads *ret)
+static bool has_profile(const struct asked *a)
 {
     struct profile profile = {0};
-    struct session s;
     struct errtext why;
     uint8_t id[32];
     genesis_ledger_id(buf_bytes(&a->genesis), id);
-    bool known = a->node != NULL && !failed(profile_load(a->given, &profile, &why)) &&
-                 memcmp(profile.ledger_id, id, 32) == 0;
+    const bool found =
+        !failed(profile_load(a->given, &profile, &why)) && memcmp(profile.ledger_id, id, 32) == 0;
     profile_done(&profile);
-    if (!known || session_open(a->given, &s) != EXIT_DONE) {
+    return found;
+}
+
+/* A linearizable read that every client may make. node NULL: at any node. */
+static err height_read(struct session *s, const char *node, uint64_t *ret)
+{
+    const struct client_options o = {.profile = &s->profile, .node = node, .once = true};
+    struct get_policy_reply *reply = NULL;
+    struct bytes answer;
+    client_free(s->client);
+    s->client = NULL;
+    TRY(client_open(&o, &s->client, &s->why));
+    get_policy_request_encode(&(struct get_policy_request){0}, &s->request);
+    TRY(session_ask(s, METHOD_GET_POLICY, &answer));
+    TRY(get_policy_reply_decode(answer, &s->arena, &reply, &s->why));
+    *ret = reply->at.height;
+    return err_ok();
+}
+
+/* The node itself is asked first: it answers only once it has caught up, so replication lag is not
+ * mistaken for staleness. A ledger without a quorum must still be backed up. */
+static void ledger_height_find(const struct asked *a, struct taking *t)
+{
+    struct session s;
+    if (!has_profile(a) ||
+        session_open_with(a->given, (struct session_policy){.any_node = true}, &s) != EXIT_DONE) {
+        (void)complain(
+            EXIT_DONE,
+            "warning: cannot check that %s is up to date without a --profile of this ledger",
+            a->data);
+        return;
+    }
+    const uint64_t now_ns = wall_ns();
+    err e = err_ok();
+    if (a->node == NULL || failed(height_read(&s, a->node, &t->ledger_height))) {
+        e = height_read(&s, NULL, &t->ledger_height);
+        (void)sleep(failed(e) ? 0 : CATCH_UP_S);
+    }
+    if (failed(e)) {
+        (void)complain(EXIT_DONE, "warning: cannot check that %s is up to date: %s", a->data,
+                       s.why.text);
+    }
+    t->ledger_seen_ns = failed(e) ? 0 : now_ns;
+    (void)session_close(&s, EXIT_DONE);
+}
+
+/* False: the node was not asked, or did not answer. */
+static bool heads_ask(const struct asked *a, uint64_t wanted, struct heads *ret)
+{
+    struct session s;
+    struct errtext why;
+    if (a->node == NULL || !has_profile(a) || session_open(a->given, &s) != EXIT_DONE) {
         return false;
     }
-    struct client_options o = {.profile = &s.profile, .node = a->node};
+    struct client_options o = {.profile = &s.profile, .node = a->node, .once = true};
     client_free(s.client);
     s.client = NULL;
     err e = client_open(&o, &s.client, &why);
@@ -252,7 +306,9 @@ static int run_backup(const struct given *g)
                            .rate = rate << 20,
                            .reserve = reserve_of(&a.config),
                            .key = given_has(g, "key") ? &a.key : NULL,
+                           .allow_stale = given_has(g, "allow-stale"),
                            .silent = g->json};
+        ledger_height_find(&a, &t);
         err e = backup_take(&t, &taken, &a.why);
         code = failed(e) ? complain_err(e, &a.why) : EXIT_DONE;
     }
@@ -279,11 +335,12 @@ const struct command BACKUP = {
     1,
     "Back up a running node without pausing it\n\n"
     "Run it on the node's machine. Each backup is a subdirectory of DIR with the\n"
-    "latest agreed snapshot, the log after it, the genesis and signed tree heads.\n"
-    "Backups are incremental: files already in DIR are not copied again. The node is\n"
-    "not modified. With a profile, the latest cosigned tree head is fetched so that\n"
-    "the backup can be verified to its end. Backups that predate an erasure are\n"
-    "deleted once a later one is verified.\n\n"
+    "latest agreed snapshot, the log after it, the genesis, signed tree heads and the\n"
+    "access log. Backups are incremental: files already in DIR are not copied again.\n"
+    "The node is not modified. With a profile, the command fails if the node is behind\n"
+    "the ledger, and fetches the latest cosigned tree head so that the backup can be\n"
+    "verified to its end. Backups that predate an erasure are deleted once a later\n"
+    "one is verified.\n\n"
     "Warning: a backup contains the whole ledger, including personal data. It\n"
     "contains no private keys.",
     BACKUP_OPTIONS,
@@ -293,10 +350,76 @@ const struct command BACKUP = {
     "  concordat backup ./backup --data /var/lib/concordat --rate 16\n",
     run_backup};
 
+/* ---- restore-access-log ---- */
+
+static err access_log_put(struct asked *a, struct backup *b, size_t *count)
+{
+    char dir[BACKUP_PATH_MAX];
+    uint8_t id[32];
+    struct stat data;
+    TRY(backups_newest(a->given->arguments[0], dir, &a->why));
+    TRY(backup_read(dir, b, &a->why));
+    genesis_ledger_id(buf_bytes(&a->genesis), id);
+    if (memcmp(id, b->ledger_id, sizeof id) != 0) {
+        return err_fail(&a->why, ERR_CONFLICT, "%s is a backup of another ledger, %s", dir,
+                        b->origin);
+    }
+    /* The node could neither read nor expire another user's files. */
+    if (stat(a->data, &data) != 0 || data.st_uid != geteuid()) {
+        return err_fail(&a->why, ERR_DENIED,
+                        "%s is missing or belongs to another user: start the node once, and run "
+                        "this as its user (sudo -u concordat)",
+                        a->data);
+    }
+    return access_log_restore(b, given_value(a->given, "key"), a->data, count, &a->why);
+}
+
+static int run_restore_access_log(const struct given *g)
+{
+    struct asked a;
+    struct backup b = {0};
+    size_t count = 0;
+    int code = asked_open(&a, g);
+    if (code == EXIT_DONE) {
+        const err e = access_log_put(&a, &b, &count);
+        code = failed(e) ? complain_err(e, &a.why) : EXIT_DONE;
+    }
+    if (code == EXIT_DONE && g->json) {
+        show_json_line(json_pack("{s:o,s:I}", "backup", show_text(bytes_text(b.dir)), "files",
+                                 (json_int_t)count));
+    } else if (code == EXIT_DONE) {
+        printf("access log files restored from %s: %zu%s\n", b.dir, count,
+               count > 0 ? "" : " (it has none that the node lacks)");
+    }
+    backup_done(&b);
+    asked_close(&a);
+    return code;
+}
+
+static const struct option RESTORE_OPTIONS[] = {
+    {"config", "FILE", "node configuration; default: /etc/concordat/node.yaml", false},
+    {"data", "DATA", "the node's data directory, instead of --config", false},
+    {"key", "FILE", "encryption key of the backup", false},
+    {NULL, NULL, NULL, false}};
+
+const struct command BACKUP_RESTORE_ACCESS_LOG = {
+    "backup restore-access-log",
+    "DIR",
+    1,
+    1,
+    "Add a backup's access log to a node\n\n"
+    "The access log is not replicated, so a replacement node starts without it. DIR\n"
+    "is one backup, or a directory of backups, of which the newest is used. Run it as\n"
+    "the node's user. The node may be running, and keeps its own entries.",
+    RESTORE_OPTIONS,
+    "  concordat backup restore-access-log /mnt/backup --key /etc/concordat/backup.key\n",
+    run_restore_access_log};
+
 /* ---- list ---- */
 
 static const struct option LIST_OPTIONS[] = {
-    {"proved-within", "DAYS", "exit with 1 if no backup was verified in the last DAYS days", false},
+    {"proved-within", "DAYS",
+     "exit with 1 unless a verified backup was up to date in the last\nDAYS days", false},
     {NULL, NULL, NULL, false}};
 
 static json_t *listed_json(const struct backup *b, const struct backup_check *check)
@@ -306,6 +429,7 @@ static json_t *listed_json(const struct backup *b, const struct backup_check *ch
                   "made", show_time_json(b->made_ns), "time", show_time_json(b->time_ns), "height",
                   (json_int_t)b->height, "bytes", (json_int_t)backup_bytes(b), "checked", check->is,
                   "proved", check->proved);
+    json_object_set_new(j, "current_at", show_time_json(b->current_ns));
     if (check->is) {
         json_object_set_new(j, "checked_at", show_time_json(check->at_ns));
     }
@@ -329,9 +453,10 @@ static void listed_tell(const struct backup *b, const char *name, const struct b
            at, check->why[0] == '\0' ? "" : ": ", check->why);
 }
 
-/* When a backup was last proved, of those listed; 0: never. */
-static err list_all(const struct given *g, uint64_t *ret_proved_ns, struct errtext *reterr)
+/* When the newest verified backup was up to date; 0: none is verified. */
+static err list_all(const struct given *g, uint64_t *ret_current_ns, struct errtext *reterr)
 {
+    uint64_t proved_ns = 0;
     struct backup_names names;
     TRY(backups_list(g->arguments[0], &names, reterr));
     json_t *list = json_array();
@@ -347,8 +472,11 @@ static err list_all(const struct given *g, uint64_t *ret_proved_ns, struct errte
             continue;
         }
         backup_check_read(dir, &check);
-        if (check.proved && check.at_ns > *ret_proved_ns) {
-            *ret_proved_ns = check.at_ns;
+        if (check.proved && check.at_ns > proved_ns) {
+            proved_ns = check.at_ns;
+        }
+        if (check.proved && b.current_ns > *ret_current_ns) {
+            *ret_current_ns = b.current_ns;
         }
         if (g->json) {
             json_array_append_new(list, listed_json(&b, &check));
@@ -358,9 +486,8 @@ static err list_all(const struct given *g, uint64_t *ret_proved_ns, struct errte
         backup_done(&b);
     }
     if (g->json) {
-        show_json_line(
-            json_pack("{s:o,s:o}", "backups", json_incref(list), "last_proved",
-                      *ret_proved_ns == 0 ? json_null() : show_time_json(*ret_proved_ns)));
+        show_json_line(json_pack("{s:o,s:o}", "backups", json_incref(list), "last_proved",
+                                 proved_ns == 0 ? json_null() : show_time_json(proved_ns)));
     }
     json_decref(list);
     free(names.list);
@@ -384,8 +511,8 @@ static int run_list(const struct given *g)
     if (!g->json && proved_ns == 0) {
         puts("none is proved: concordat backup verify proves the newest");
     } else if (!g->json) {
-        printf("the last proof is %" PRIu64 " days and %" PRIu64 " hours old\n", age_h / 24,
-               age_h % 24);
+        printf("the newest verified data is %" PRIu64 " days and %" PRIu64 " hours old\n",
+               age_h / 24, age_h % 24);
     }
     return days > 0 && (proved_ns == 0 || age_h >= 24 * days) ? EXIT_REFUSED : EXIT_DONE;
 }

@@ -151,7 +151,7 @@ static int verdict(struct replaying *r, const struct backup *b)
         }
         proved_tell(r, b, &check);
     }
-    if (failed(backup_check_write(b->dir, &check, &why))) {
+    if (failed(backup_check_write(b, &check, &why))) {
         fprintf(stderr, "concordat: this is not noted beside the backup: %s\n", why.text);
     }
     return code;

@@ -113,6 +113,9 @@ static json_t *source_json(const struct plan *p, size_t i)
     if (s->why.text[0] != '\0') {
         json_object_set_new(j, "why", show_text(bytes_text(s->why.text)));
     }
+    if (s->base != NULL) {
+        json_object_set_new(j, "state_from", show_text(bytes_text(s->base)));
+    }
     if (s->readable) {
         json_t *more = json_pack(
             "{s:o,s:o,s:I,s:I,s:I,s:I,s:I,s:I,s:I}", "term",
@@ -208,13 +211,15 @@ static void tell_receipts(const struct plan *p)
 
 static void tell_next(const struct plan *p)
 {
-    const char *name = p->best->name;
+    const char *name = p->best->base != NULL ? p->best->base : p->best->name;
     printf("\nWhat now:\n"
            "  1. Stop the nodes of this ledger that are left, for good (systemctl disable --now\n"
            "     concordat-node), and keep all disks as they are, also broken ones.\n"
            "  2. Check what is left: concordat audit %s\n",
            name);
-    if (p->best->kind == RECOVERY_SOURCE_EXPORT) {
+    if (p->best->base != NULL) {
+        printf("     Pass both %s and %s to the next commands.\n", p->best->name, name);
+    } else if (p->best->kind == RECOVERY_SOURCE_EXPORT) {
         printf("     and read it: open %s/index.html in a browser\n", name);
     } else if (p->best->kept_head > 0) {
         printf("     and read its first %" PRIu64 " records: concordat export DIR %s\n",
@@ -274,8 +279,9 @@ static void tell_proposal(const struct plan *p, const struct recovery_file *f)
     printf("\nWhat now:\n"
            "  1. Each institution reads and signs it: concordat recover sign %s --key KEY\n"
            "  2. With a majority's signatures each makes the data of its new node from the same\n"
-           "     source, or a copy of it: concordat recover start %s %s --data DIR\n",
-           f->path, f->path, p->best->name);
+           "     source, or a copy of it: concordat recover start %s %s%s%s --data DIR\n",
+           f->path, f->path, p->best->name, p->best->base != NULL ? " " : "",
+           p->best->base != NULL ? p->best->base : "");
 }
 
 /* ---- the command ---- */
@@ -345,6 +351,7 @@ static int plan_make(struct plan *p, const char *scratch)
             p->than = &p->sources[i];
         }
     }
+    recovery_source_combine(p->sources, p->count, p->given->json);
     int code = choose(p);
     if (code != EXIT_DONE) {
         return code;
@@ -426,6 +433,8 @@ const struct command RECOVER_PLAN = {
     "database or an export. Sources are not modified: files that must be opened are\n"
     "copied to TMPDIR. The most recent source is the one whose last entry has the\n"
     "highest term and index. It has every acknowledged request that any source has.\n"
+    "All checksums are verified. If a state is damaged, its log is applied to the\n"
+    "state of another source, such as an earlier backup.\n"
     "Exits with 1 if a source is unreadable or suspect, or a receipt's record is\n"
     "lost.",
     PLAN_OPTIONS,

@@ -3,9 +3,12 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "backup/access_log_restore.h"
 #include "base/hex.h"
+#include "base/mem.h"
 #include "cli/common/show.h"
 #include "cli/recovery/recovery_begin.h"
 #include "storage/dir.h"
@@ -58,7 +61,8 @@ const struct command RECOVER_SIGN = {
 struct start {
     const struct given *given;
     struct recovery_file document;
-    struct recovery_source source;
+    struct recovery_source *sources;
+    size_t count;
     char scratch[SCRATCH_PATH_SIZE]; /* beside the new directory: on its disk */
     struct checkpoint_id id;         /* of the state that the node begins with */
     struct errtext why;
@@ -104,21 +108,71 @@ static err place_check(const char *data, char parent[SCRATCH_PATH_SIZE], struct 
                                          data);
 }
 
+/* The source that ends at the document's base block. Otherwise the most recent one, which
+ * recovery_begin accepts only if it was made from the same document. */
+static err source_choose(struct start *s, struct recovery_source **ret)
+{
+    const struct recovery_source *furthest = NULL;
+    const uint8_t *id = s->document.envelope.body.ledger_id;
+    *ret = NULL;
+    for (size_t i = 0; i < s->count; i++) {
+        struct recovery_source *one = &s->sources[i];
+        if (one->readable && memcmp(ledger_id(one->ledger), id, 32) != 0) {
+            return err_fail(&s->why, ERR_DENIED, "%s is for another ledger than %s",
+                            s->document.path, one->name);
+        }
+        if (one->why.text[0] != '\0' && (one->readable || s->count > 1)) {
+            (void)complain(EXIT_DONE, "warning: %s: %s", one->name, one->why.text);
+        }
+        if (*ret == NULL && one->readable &&
+            memcmp(one->head.block_hash, s->document.recovery.base, 32) == 0) {
+            *ret = one;
+        }
+    }
+    TRY(recovery_source_furthest(s->sources, s->count, &furthest, &s->why));
+    if (furthest == NULL) {
+        s->why = s->sources[0].why;
+        return s->sources[0].failure;
+    }
+    *ret = *ret != NULL ? *ret : &s->sources[furthest - s->sources];
+    return err_ok();
+}
+
+/* An unreadable access log must not prevent the recovery. */
+static void access_logs_merge(struct start *s, const char *data)
+{
+    for (size_t i = 0; i < s->count; i++) {
+        char backup[BACKUP_PATH_MAX];
+        const char *name = s->given->arguments[i + 1];
+        const char *from = failed(backups_newest(name, backup, NULL)) ? name : backup;
+        struct errtext why;
+        size_t count = 0;
+        if (failed(backup_plain_check(from, &why)) ||
+            failed(access_log_merge(from, data, &count, &why))) {
+            (void)complain(EXIT_DONE, "warning: the access log of %s is not fully restored: %s",
+                           name, why.text);
+        }
+    }
+}
+
 static err start_run(struct start *s, const char *data)
 {
-    recovery_source_open(&s->source, s->given->arguments[1], s->scratch, 0, s->given->json);
-    if (!s->source.readable) {
-        s->why = s->source.why;
-        return s->source.failure;
+    struct recovery_source *source = NULL;
+    for (size_t i = 0; i < s->count; i++) {
+        recovery_source_open(&s->sources[i], s->given->arguments[i + 1], s->scratch, i,
+                             s->given->json);
     }
-    if (s->source.why.text[0] != '\0') {
-        (void)complain(EXIT_DONE, "warning: %s: %s", s->source.name, s->source.why.text);
-    }
+    recovery_source_combine(s->sources, s->count, s->given->json);
+    TRY(source_choose(s, &source));
     const struct recovery_place place = {.data = data,
                                          .scratch = s->scratch,
                                          .trust = given_has(s->given, "trust"),
                                          .silent = s->given->json};
-    return recovery_begin(&s->document, &s->source, &place, &s->id, &s->why);
+    TRY(recovery_begin(&s->document, source, &place, &s->id, &s->why));
+    if (!given_has(s->given, "no-access-log")) {
+        access_logs_merge(s, data);
+    }
+    return err_ok();
 }
 
 static int run_start(const struct given *g)
@@ -126,7 +180,7 @@ static int run_start(const struct given *g)
     char parent[SCRATCH_PATH_SIZE];
     struct arena a;
     const char *data = given_value(g, "data");
-    struct start s = {.given = g};
+    struct start s = {.given = g, .count = g->argument_count - 1};
     if (data == NULL || data[0] == '\0') {
         return complain(EXIT_USAGE, "recover start needs --data DIR");
     }
@@ -137,9 +191,13 @@ static int run_start(const struct given *g)
     e = failed(e) ? e : scratch_make(parent, s.scratch, &s.why);
     if (!failed(e)) {
         struct errtext why;
+        s.sources = mem_new(s.count, sizeof *s.sources);
         e = scratch_watch(&s.why);
         e = failed(e) ? e : start_run(&s, data);
-        recovery_source_close(&s.source);
+        for (size_t i = 0; i < s.count; i++) {
+            recovery_source_close(&s.sources[i]);
+        }
+        free(s.sources);
         if (failed(dir_remove(s.scratch, &why))) {
             (void)complain(EXIT_DONE, "%s", why.text);
         }
@@ -153,6 +211,7 @@ static int run_start(const struct given *g)
 
 static const struct option START_OPTIONS[] = {
     {"data", "DIR", "data directory to create for a node named in the document", false},
+    {"no-access-log", NULL, "do not copy the access logs of the sources to the new node", false},
     {"trust", NULL,
      "trust the balances and tables of SOURCE instead of replaying its\n"
      "blocks, for very large ledgers; earlier decisions can then no longer\n"
@@ -163,14 +222,15 @@ static const struct option START_OPTIONS[] = {
 
 const struct command RECOVER_START = {
     "recover start",
-    "DOCUMENT SOURCE",
+    "DOCUMENT SOURCE...",
     2,
-    2,
+    ARGUMENTS_MAX,
     "Create a new node's data directory after a disaster\n\n"
     "DOCUMENT must be signed by a majority of institutions. SOURCE is the source that\n"
     "the document was made from, a copy of it, or an unused directory created by this\n"
-    "command. It is not modified. The result is the same for every node: compare the\n"
-    "digests.",
+    "command. It is not modified. If its state is damaged, add a backup that its log\n"
+    "continues. The result is the same for every node: compare the digests.",
     START_OPTIONS,
-    "  concordat recover start recovery.request /mnt/ville/concordat --data /var/lib/concordat/2\n",
+    "  concordat recover start recovery.request /mnt/ville/concordat --data /var/lib/concordat/2\n"
+    "  concordat recover start recovery.request /mnt/damaged /mnt/backup --data ./epoch2\n",
     run_start};

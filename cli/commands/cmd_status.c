@@ -222,7 +222,7 @@ static void print_status(const struct status_reply *r)
     }
     if (r->backup_proved_ns != 0) {
         show_time(r->backup_proved_ns, time);
-        printf("backup     of the node asked: last proved %s, %llu records\n", time,
+        printf("backup     of the node asked: verified, as of %s, %llu records\n", time,
                (unsigned long long)r->backup_records);
     }
     if (r->scrub_last_ns != 0) {

@@ -95,6 +95,7 @@ const struct command *const COMMANDS[] = {
     &BACKUP_VERIFY,
     &BACKUP_LIST,
     &BACKUP_DECRYPT,
+    &BACKUP_RESTORE_ACCESS_LOG,
     &BACKUP,
     &RECOVER_PLAN,
     &RECOVER_PROPOSE,

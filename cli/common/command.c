@@ -112,7 +112,7 @@ static void print_help(const struct command *c)
 static void print_summary(const struct command *c)
 {
     const char *alias = alias_of(c->name, "");
-    printf("  %-22s %.*s\n", c->name, (int)strcspn(c->summary, "\n"), c->summary);
+    printf("  %-21s  %.*s\n", c->name, (int)strcspn(c->summary, "\n"), c->summary);
     if (alias != NULL) {
         printf("%-25s(alias: %s)\n", "", alias);
     }

@@ -33,7 +33,7 @@ int session_open_with(const struct given *g, struct session_policy policy, struc
     buf_init(&ret->request, GRPC_MESSAGE_BYTES_MAX);
     buf_init(&ret->token, GRPC_MESSAGE_BYTES_MAX);
     struct client_options o = {.profile = &ret->profile,
-                               .node = given_value(g, "node"),
+                               .node = policy.any_node ? NULL : given_value(g, "node"),
                                .deadline_ns = seconds * NS_PER_S,
                                .late = policy.allow_expired ? &ret->late : NULL,
                                .silence_ns = policy.silence_ns};

@@ -24,6 +24,7 @@ struct session_policy {
     uint64_t deadline_s; /* default of --deadline */
     uint64_t silence_ns; /* keepalive timeout; see struct client_options */
     bool allow_expired;  /* accept a node whose certificate has expired (trust.h) */
+    bool any_node;       /* --node does not select the node to connect to */
 };
 
 /* Like session_open, with a policy. */

@@ -141,7 +141,7 @@ groups:
         for: 0s
         labels: {severity: warning}
         annotations:
-          summary: "{{ with $labels.node }}{{ . }}: {{ end }}backup-old: the `backups` directory holds no backup of this node verified in the last three days"
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}backup-old: the `backups` directory holds no verified backup with data of the last three days"
           remedy: "check `systemctl status concordat-backup`, then run `concordat backup` and `concordat backup verify`"
       - alert: ConcordatDiskLow
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='disk-low'}) == 1"
@@ -275,7 +275,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}log-damaged: the scrub found corruption in this node's log; the alarm names the file"
-          remedy: "examine the disk (smartctl, dmesg); the node cannot restart until the next snapshot compacts the damaged segment away: keep it running, or replace it while the others are healthy"
+          remedy: "examine the disk (smartctl, dmesg) and keep the node running until its next snapshot, after which compaction or a restart removes the damage; or replace it while the others are healthy"
       - alert: ConcordatStateDamaged
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='state-damaged'}) == 1"
         for: 0s

@@ -64,7 +64,7 @@
       "finish moving NODE, or correct the address before any node restarts: `concordat propose "   \
       "node update NODE --peer HOST:PORT`")                                                        \
     X(BACKUP, "backup-old", CAUSE,                                                                 \
-      "the `backups` directory holds no backup of this node verified in the last three days",      \
+      "the `backups` directory holds no verified backup with data of the last three days",         \
       "check `systemctl status concordat-backup`, then run `concordat backup` and `concordat "     \
       "backup verify`")                                                                            \
     X(DISK_LOW, "disk-low", FIGURES, "a node has less free disk space than its `disk_low_mib`",    \
@@ -142,9 +142,9 @@
       "compare the versions of both nodes; if they are equal, stop that node and examine it")      \
     X(LOG_DAMAGED, "log-damaged", CAUSE,                                                           \
       "the scrub found corruption in this node's log; the alarm names the file",                   \
-      "examine the disk (smartctl, dmesg); the node cannot restart until the next snapshot "       \
-      "compacts the damaged segment away: keep it running, or replace it while the others are "    \
-      "healthy")                                                                                   \
+      "examine the disk (smartctl, dmesg) and keep the node running until its next snapshot, "     \
+      "after which compaction or a restart removes the damage; or replace it while the others "    \
+      "are healthy")                                                                               \
     X(STATE_DAMAGED, "state-damaged", CAUSE, "the scrub found corruption in this node's state",    \
       "examine the disk (smartctl, dmesg); the node rebuilds its state automatically from "        \
       "another node's snapshot and its own log")                                                   \

@@ -212,7 +212,7 @@ static void show_machine(struct view *v)
     }
     if (v->n->backups.proved.at_ns != 0) {
         gauge(v, "concordat_backup_proved_time_seconds",
-              "When a backup of this node was last verified, Unix time; requires `backups`.",
+              "When the newest verified backup was up to date, Unix time; requires `backups`.",
               (double)v->n->backups.proved.at_ns / NS);
     }
     gauge(v, "concordat_scrub_findings", "Corruptions found by the scrub since the node started.",

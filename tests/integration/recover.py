@@ -56,7 +56,7 @@ class Epoch:
         return self.bench.run("recover", "start", document or self.document, source or self.source,
                               "--data", self.data(name), "--json", *arguments, **options)
 
-    def start(self):
+    def configure(self):
         for name, text in self.configs.items():
             lines = []
             for line in text.splitlines():
@@ -66,6 +66,10 @@ class Epoch:
                 lines.append(f"data: data{self.number}" if key == "data" else line)
             with open(self.bench.lab.path(name, "node.yaml"), "w", encoding="utf-8") as f:
                 f.write("\n".join(lines) + "\n")
+
+    def start(self):
+        self.configure()
+        for name in self.configs:
             self.bench.start(name)
 
     def run(self):

@@ -171,7 +171,8 @@ def damaged(bench, best, poor, backup):
     told, by = plan(bench, sources=[broken, backup, best, unlogged, stateless], code=1)
     check(all(s["readable"] for s in told["sources"][1:]),
           f"the others can be read {[s.get('why') for s in told['sources']]}")
-    check(told["best"] == best and not by[broken]["readable"] and broken in by[broken]["why"],
+    check(told["best"] == best and "damaged" in by[broken]["why"] and
+          by[broken]["state_from"] == backup,
           f"a damaged one is told: {by[broken]['why']}")
     check(by[stateless]["lacks"] == 0 and by[stateless]["index"] == by[best]["index"],
           "a lost state is replaced by the newest checkpoint")
@@ -195,9 +196,15 @@ def founded_twice(bench, data):
     bench.wait_well()
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     wait_signed(data[0], 1)
+    wait_signed(data[1], 1)
     bench.kill(bench.nodes[0])
     _, by = plan(bench, sources=[old, data[0]], code=1)
     check(all("contradicts" in s["why"] for s in by.values()), "two histories contradict")
+    broken = os.path.join(bench.folder, "broken")
+    bench.kill(bench.nodes[1], 15)  # its state then has the other first block
+    _, by = plan(bench, sources=[broken, data[1]], code=1)
+    check(not by[broken]["readable"] and "does not continue" in by[broken]["why"],
+          "a log is not applied to the state of another history")
 
 
 def interrupted(bench):
