@@ -160,6 +160,10 @@ err consensus_check(const struct consensus *c, struct errtext *reterr) ERR_MUST_
 err consensus_receive(struct consensus *c, uint64_t from, struct bytes frame,
                       struct errtext *reterr) ERR_MUST_USE;
 
+/* Part of a frame, of any type, has come from that peer. It counts as contact, because heartbeats
+ * and their replies may be queued behind it. */
+void consensus_arriving(struct consensus *c, uint64_t from);
+
 /* When (now_ms) consensus_tick wants to be called; ask again after every event. */
 uint64_t consensus_timeout_ms(const struct consensus *c);
 

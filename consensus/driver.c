@@ -8,6 +8,9 @@
 #include "base/require.h"
 #include "consensus/codec.h"
 
+/* A hung disk keeps the gate closed indefinitely. Further packets are lost, which Raft allows. */
+enum { HELD_MAX = 1024 };
+
 struct held {
     uint64_t seq;
     struct packet *packet;
@@ -84,6 +87,11 @@ void driver_post(struct consensus *c, struct packet *p, uint64_t to)
         c->host.send(c->host.ctx, to, p);
         return;
     }
+    if (c->held_count == HELD_MAX) {
+        packet_free(p);
+        return;
+    }
+    c->held_count++;
     struct held *held = mem_new(1, sizeof *held);
     *held = (struct held){.seq = c->gate, .packet = p};
     *c->held_tail = held;
@@ -95,6 +103,7 @@ static void release_held(struct consensus *c)
     while (c->held != NULL && c->held->seq <= c->durable) {
         struct held *held = c->held;
         c->held = held->next;
+        c->held_count--;
         if (c->held == NULL) {
             c->held_tail = &c->held;
         }
@@ -236,6 +245,7 @@ static void send_append(struct consensus *c, const struct raft_message *m)
     struct raft_append_entries ae = m->append_entries;
     uint64_t index = ae.prev_log_index + 1;
     uint64_t end = status_silent(c, m->server_id, 1) ? index : index + ae.n_entries;
+    index = slow_link_first_unsent(c, m->server_id, index, end);
     do {
         struct packet *p = packet_new(PACKET_APPEND);
         uint32_t room = codec_append_room(end - index);

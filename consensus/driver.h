@@ -11,7 +11,7 @@
  * pace.c, window.c, tell.c   how often a leader speaks, how much, and when it has committed
  *
  * A guard stands before each defect or trap of the core that a driver has to know. Its comment says
- * what happens without it; the test build can switch each off to show that it is needed. T1 to T24
+ * what happens without it; the test build can switch each off to show that it is needed. T1 to T25
  * are the traps' numbers in docs/ARCHITECTURE.md. */
 #ifndef CONSENSUS_DRIVER_H
 #define CONSENSUS_DRIVER_H
@@ -22,6 +22,7 @@
 #include "consensus/consensus.h"
 #include "consensus/memlog.h"
 #include "consensus/packet.h"
+#include "consensus/peer_clock.h"
 
 #if RAFT_VERSION_NUMBER != 2201
 #error "memory ownership in raft_step() changed after 0.22.1: read the contract again"
@@ -70,8 +71,10 @@ struct pin { /* a peer that fetches our snapshot */
 
 struct contact { /* what a peer's packets say besides their content */
     uint64_t id, contact_ms;
-    uint64_t clock_ns, clock_ms; /* what it said and when; 0: nothing yet */
-    uint64_t told;               /* as leader: the commit index it was told outside the core */
+    struct peer_clock clock;
+    uint64_t replicated_ms;       /* of its last AppendEntries or result */
+    uint64_t unsent, unsent_term; /* as leader of that term: the first entry not sent to it */
+    uint64_t told;                /* as leader: the commit index it was told outside the core */
 };
 
 /* Reads: one round is under way at a time; those that arrive meanwhile wait for the next. */
@@ -123,6 +126,7 @@ struct consensus {
     uint64_t gate;           /* packets wait until this job is done */
     struct consensus_job *jobs, **jobs_tail; /* in flight, in order; the host owns them */
     struct held *held, **held_tail;          /* owned, in order */
+    uint32_t held_count;
     struct read_round round;
     uint64_t last_tick_ms;
     uint32_t pace_ms; /* what the core takes for the heartbeat timeout (pace.c) */
@@ -245,10 +249,20 @@ void snapshot_pin(struct consensus *c, uint64_t id, uint64_t index);
 
 /* A packet of a peer has arrived; clock_ns is 0 when it carries none. */
 void status_contact(struct consensus *c, uint64_t id, uint64_t clock_ns);
+/* NULL: no packet of that peer has arrived. */
+struct contact *status_find(struct consensus *c, uint64_t id);
 /* Nothing has been heard of the peer for so many election timeouts. */
 bool status_silent(const struct consensus *c, uint64_t id, uint32_t elections);
 /* Whether a peer that was heard of has not been told of this commit index; from now on it has. */
 bool status_tell(struct consensus *c, uint64_t id, uint64_t index);
+
+/* ---- slow_link.c ---- */
+
+/* Call for each valid packet, before the core sees it. */
+void slow_link_received(struct consensus *c, const struct packet *p);
+/* The first of the entries [first, end) that must be sent to that peer, or end. All of them count
+ * as sent afterwards. */
+uint64_t slow_link_first_unsent(struct consensus *c, uint64_t to, uint64_t first, uint64_t end);
 
 /* ---- pace.c ---- */
 

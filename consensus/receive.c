@@ -311,6 +311,7 @@ err consensus_receive(struct consensus *c, uint64_t from, struct bytes frame,
     if (!failed(e)) {
         bool back = status_silent(c, from, 1);
         status_contact(c, from, p->clock_ns);
+        slow_link_received(c, p);
         if (back) {
             window_set(c); /* what it lacks counts again, before the core sends it anything */
         }

@@ -32,6 +32,12 @@ static const struct contact *contact_of(const struct consensus *c, uint64_t id)
     return NULL;
 }
 
+struct contact *status_find(struct consensus *c, uint64_t id)
+{
+    const struct contact *k = contact_of(c, id);
+    return k == NULL ? NULL : &c->contacts[k - c->contacts];
+}
+
 /* The slot of id, or a free one, or that of a node which has left the configuration. */
 static struct contact *contact_slot(struct consensus *c, uint64_t id)
 {
@@ -60,9 +66,11 @@ void status_contact(struct consensus *c, uint64_t id, uint64_t clock_ns)
     if (k->id != id) {
         *k = (struct contact){.id = id};
     }
+    if (now - k->contact_ms > c->options.election_ms) {
+        peer_clock_interrupt(&k->clock);
+    }
     if (clock_ns != 0) {
-        k->clock_ns = clock_ns;
-        k->clock_ms = now;
+        peer_clock_sample(&k->clock, clock_ns, now * NS_PER_MS);
     }
     k->contact_ms = now;
 }
@@ -81,14 +89,6 @@ bool status_tell(struct consensus *c, uint64_t id, uint64_t index)
     }
     k->told = index;
     return true;
-}
-
-/* A peer's clock as it is now, by what it last said and the time since: saturating, for it may say
- * anything. */
-static uint64_t contact_clock(const struct contact *k, uint64_t now)
-{
-    uint64_t since_ns = (now - k->clock_ms) * NS_PER_MS;
-    return k->clock_ns > UINT64_MAX - since_ns ? UINT64_MAX : k->clock_ns + since_ns;
 }
 
 static int compare_u64(const void *a, const void *b)
@@ -112,8 +112,8 @@ uint64_t consensus_median_clock(const struct consensus *c, uint64_t own_ns)
         }
         if (s->id == c->options.id) {
             clocks[count++] = own_ns;
-        } else if (k != NULL && k->clock_ns != 0) {
-            clocks[count++] = contact_clock(k, now_ms(c));
+        } else if (k != NULL && k->clock.sample_ns != 0) {
+            clocks[count++] = peer_clock_read(&k->clock, now_ms(c) * NS_PER_MS);
         }
     }
     if (count == 0) {
@@ -137,7 +137,7 @@ static struct consensus_peer peer_status(const struct consensus *c, const struct
     if (k != NULL) {
         peer.contacted = true;
         peer.last_contact_ms = k->contact_ms;
-        peer.clock_ns = k->clock_ns;
+        peer.clock_ns = k->clock.sample_ns;
     }
     return peer;
 }

@@ -102,6 +102,8 @@ struct peer_host {
     /* For tests, else NULL: decides over each outgoing frame; a delayed one leaves after
      * *ret_delay_ns, and may then come after later ones. */
     enum peer_fault (*fault)(void *ctx, uint64_t to, uint8_t type, uint64_t *ret_delay_ns);
+    /* Optional: bytes of an admitted peer have come that do not complete a frame yet. */
+    void (*on_partial)(void *ctx, uint64_t from);
 };
 
 /* Views must live during peer_links_new only. */

@@ -538,6 +538,11 @@ static void on_data(struct conn *conn, void *ctx, struct bytes data)
             in_on_frame(link, &frame);
         }
     }
+    const struct peer_host *host = &link->links->host;
+    if (!more && link->reader.partial.size > 0 && link->direction == PEER_DIRECTION_IN &&
+        link->state == LINK_UP && host->on_partial != NULL) {
+        host->on_partial(host->ctx, link->peer->row->id);
+    }
 }
 
 static const struct conn_events out_events = {out_on_open, on_data, out_on_fill, on_close};

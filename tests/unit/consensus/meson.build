@@ -1,4 +1,4 @@
-foreach name : ['codec', 'conf', 'memlog']
+foreach name : ['codec', 'conf', 'memlog', 'peer_clock']
   test(
     'consensus_' + name,
     executable(

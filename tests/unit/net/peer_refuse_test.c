@@ -350,7 +350,7 @@ static void a_node_must_be_configured_well(void **state)
     (void)state;
     world_start(&w, 1);
     struct node *n = &w.nodes[2];
-    struct peer_host host = {n, NULL, NULL, NULL};
+    struct peer_host host = {.ctx = n};
     struct peer_links *links = NULL;
     struct errtext why = {""};
     host.on_frame = (void (*)(void *, uint64_t, uint8_t, struct bytes))(uintptr_t)1;

@@ -158,7 +158,7 @@ void world_start(struct world *w, uint64_t id)
         .silence_ns = w->silence_ns,
     };
     memcpy(config.ledger_id, w->ledger_id, sizeof config.ledger_id);
-    struct peer_host host = {n, on_frame, on_link, on_fault};
+    struct peer_host host = {n, on_frame, on_link, on_fault, NULL};
     struct errtext why = {""};
     if (failed(peer_links_new(w->loop, &config, &host, &n->links, &why))) {
         fail_msg("%s", why.text);
