@@ -198,6 +198,8 @@ bool frame_gossip_read(struct bytes frame, struct frame_gossip *ret)
     f.disk_slow = (flags & GOSSIP_DISK_SLOW) != 0;
     f.lost = (flags & GOSSIP_LOST) != 0;
     f.hears_lost = (flags & GOSSIP_HEARS_LOST) != 0;
+    f.stalled = (flags & GOSSIP_STALLED) != 0;
+    f.log_stalled = (flags & GOSSIP_LOG_STALLED) != 0;
     f.disk_level = (flags & GOSSIP_DISK_STOP) != 0  ? DISK_STOP
                    : (flags & GOSSIP_DISK_LOW) != 0 ? DISK_LOW
                                                     : DISK_ROOM;

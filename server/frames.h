@@ -72,7 +72,7 @@ bool frame_ready_read(struct bytes frame, struct frame_ready *ret);
 /* How much room a node's data directory has (disk.c). */
 enum disk_level { DISK_ROOM, DISK_LOW, DISK_STOP };
 
-/* The flags of a gossip frame; others are a newer node's. */
+/* The flags of a gossip frame. Older nodes ignore those that they do not know. */
 enum {
     GOSSIP_DRAINING = 1 << 0,
     GOSSIP_DISK_LOW = 1 << 1,
@@ -80,6 +80,8 @@ enum {
     GOSSIP_DISK_SLOW = 1 << 3,
     GOSSIP_LOST = 1 << 4,       /* behind, and nothing comes: please tell the node table */
     GOSSIP_HEARS_LOST = 1 << 5, /* a lost node speaks to this one */
+    GOSSIP_STALLED = 1 << 6,    /* monitor/progress.h */
+    GOSSIP_LOG_STALLED = 1 << 7,
 };
 
 /* The text of a bootstrap table (bootstrap.h), not looked into. */
@@ -116,7 +118,7 @@ struct frame_gossip {
     uint64_t term, height, position;
     uint8_t digest[32];
     uint8_t role; /* enum consensus_role, or a number that only a newer node knows */
-    bool draining, disk_slow, lost, hears_lost;
+    bool draining, disk_slow, lost, hears_lost, stalled, log_stalled;
     enum disk_level disk_level;
     uint64_t disk_free_bytes, sync_p99_us;
     int64_t certificate_days_left;

@@ -30,6 +30,8 @@ static void describe_self(struct node *n, struct told *t)
         .disk_slow = n->members.disk_slow,
         .lost = n->members.tables.lost,
         .hears_lost = tables_hear_lost(n),
+        .stalled = n->progress.cause != NULL,
+        .log_stalled = n->progress.log_stalled,
         .disk_level = n->disk_level,
         .disk_free_bytes = n->disk_free_bytes,
         .sync_p99_us = log.sync_p99_ns / NS_PER_US,
@@ -57,6 +59,8 @@ static uint8_t flags_of(const struct told *t)
     flags |= t->disk_slow ? GOSSIP_DISK_SLOW : 0;
     flags |= t->disk_level >= DISK_LOW ? GOSSIP_DISK_LOW : 0;
     flags |= t->disk_level == DISK_STOP ? GOSSIP_DISK_STOP : 0;
+    flags |= t->stalled ? GOSSIP_STALLED : 0;
+    flags |= t->log_stalled ? GOSSIP_LOG_STALLED : 0;
     return (uint8_t)flags;
 }
 
@@ -153,6 +157,8 @@ void gossip_receive(struct node *n, uint64_t from, struct bytes frame)
         .disk_slow = f.disk_slow,
         .lost = f.lost,
         .hears_lost = f.hears_lost,
+        .stalled = f.stalled,
+        .log_stalled = f.log_stalled,
         .disk_level = f.disk_level,
         .disk_free_bytes = f.disk_free_bytes,
         .sync_p99_us = f.sync_p99_us,

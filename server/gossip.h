@@ -19,6 +19,7 @@ struct told {
     bool draining;
     bool disk_slow;        /* by its own judgement, against the others */
     bool lost, hears_lost; /* server/members/tables.h */
+    bool stalled, log_stalled; /* server/monitor/progress.h */
     enum disk_level disk_level;
     uint64_t disk_free_bytes, sync_p99_us;
     int64_t certificate_days_left;

@@ -146,7 +146,7 @@ static void log_wakes_loop(void *ctx) /* writer thread */
 static void host_send(void *ctx, uint64_t to, struct packet *p)
 {
     struct node *n = ctx;
-    if (!members_speaks_to(n, to)) {
+    if (!members_speaks_to(n, to) || (n->step_down.silent && n->role == CONSENSUS_LEADER)) {
         packet_free(p);
         return;
     }

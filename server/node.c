@@ -117,6 +117,7 @@ static void on_frame(void *ctx, uint64_t from, uint8_t type, struct bytes bytes)
         reads_answered(n, from, bytes);
         break;
     case FRAME_GOSSIP:
+        levels_greeted(n, from);
         gossip_receive(n, from, bytes);
         break;
     case FRAME_ALARMS:
@@ -163,6 +164,14 @@ static void on_frame(void *ctx, uint64_t from, uint8_t type, struct bytes bytes)
     }
 }
 
+static void on_partial(void *ctx, uint64_t from)
+{
+    struct node *n = ctx;
+    if (n->failure[0] == '\0' && members_hears(n, from)) {
+        consensus_arriving(n->consensus, from);
+    }
+}
+
 static void node_link_lost(struct node *n, uint64_t id)
 {
     submit_link_lost(n, id);
@@ -179,6 +188,9 @@ static void on_link(void *ctx, uint64_t id, enum peer_direction direction,
              state == PEER_LINK_UP ? "up" : "down", state == PEER_LINK_UP ? "" : ": ",
              state == PEER_LINK_UP ? "" : peer_reason_text(reason));
     members_link(n, id, direction, state == PEER_LINK_UP);
+    if (state == PEER_LINK_UP && direction == PEER_DIRECTION_IN) {
+        clocks_reconnected(n, id);
+    }
     if (state == PEER_LINK_UP && direction == PEER_DIRECTION_OUT) {
         gossip_send(n); /* whoever is connected is known: its release, its height */
         astray_link(&n->astray, id);
@@ -197,6 +209,7 @@ static void each_second(struct loop_timer *timer)
 {
     struct node *n = timer->ctx;
     pace_second(&n->pace);
+    progress_second(n);
     disk_sample(n);
     scrub_second(n);
     gossip_send(n);
@@ -221,6 +234,7 @@ static void each_second(struct loop_timer *timer)
     health_second(n);
     members_second(n);
     leadership_second(n);
+    step_down_second(n);
     heads_second(n);
     marks_second(n);
     loop_post(n->loop, &n->pump_task); /* a timer of a contract may be due */
@@ -386,7 +400,8 @@ static void init_parts(struct node *n)
 
 static err open_parts(struct node *n, struct errtext *reterr)
 {
-    const struct peer_host host = {.ctx = n, .on_frame = on_frame, .on_link = on_link};
+    const struct peer_host host = {
+        .ctx = n, .on_frame = on_frame, .on_link = on_link, .on_partial = on_partial};
     TRY(read_genesis(n, reterr));
     TRY(dir_make(n->config.data, reterr));
     TRY(genesis_files_keep(n->config.genesis_signatures, n->config.data, reterr));

@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/limits.h"
 #include "consensus/consensus.h"
+#include "consensus/peer_clock.h"
 #include "ledger/ledger.h"
 #include "net/grpc.h"
 #include "net/loop.h"
@@ -24,10 +25,12 @@
 #include "server/heads/lies.h"
 #include "server/heads/marks.h"
 #include "server/members/members.h"
+#include "server/members/step_down.h"
 #include "server/monitor/alarms.h"
 #include "server/monitor/backup_age.h"
 #include "server/monitor/metrics.h"
 #include "server/monitor/pace.h"
+#include "server/monitor/progress.h"
 #include "server/refusal.h"
 #include "server/request/abandoned.h"
 #include "server/request/deferred_refusals.h"
@@ -50,6 +53,7 @@ struct garbled {
 struct heard {
     uint64_t id, received_ns; /* loop time */
     struct frame_alarms said;
+    struct peer_clock clock;
     unsigned wrong_seconds; /* its clock, until now (clock_skew.c) */
 };
 
@@ -166,6 +170,8 @@ struct node {
     struct members members;
     struct leadership leadership;
     struct leadership_asked leadership_asked;
+    struct step_down step_down;
+    struct progress_monitor progress;
 
     struct heads heads; /* heads.c */
     struct lies lies;   /* lies.c */

@@ -24,6 +24,27 @@ groups:
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}link-one-way: the named node can connect to others, but they cannot connect to it; it counts as failed because it could not help if another node failed"
           remedy: "open the port of {{ $labels.node }} for the other nodes (`listen_peer`, firewall, router), and check its address in `concordat node list`"
+      - alert: ConcordatLinkDown
+        expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='link-down'}) == 1"
+        for: 15s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}link-down: two nodes are running but cannot reach each other; only one of them counts towards the failures that the ledger survives"
+          remedy: "check the firewalls and routes between the two nodes, in both directions"
+      - alert: ConcordatDiskStalled
+        expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='disk-stalled'}) == 1"
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}disk-stalled: a write of the named node's log, state, signed tree head or snapshot does not return; it counts as failed and gives up leadership"
+          remedy: "check the storage of {{ $labels.node }} (dmesg, iostat); it rejoins when the disk responds, otherwise replace it (`concordat node replace`)"
+      - alert: ConcordatNodeStalled
+        expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='node-stalled'}) == 1"
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}node-stalled: the named voter responds, but is behind and makes no progress; it counts as failed"
+          remedy: "check the log and the storage of {{ $labels.node }}, and its bandwidth to the leader"
       - alert: ConcordatCatchingUp
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='catching-up'}) == 1"
         for: 5m

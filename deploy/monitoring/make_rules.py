@@ -24,7 +24,7 @@ CRITICAL = {"no-quorum", "disks-short", "digest-differs", "head-differs", "two-h
 INFO = {"catching-up", "repairing", "installing"}
 # A node that is started again is back before that.
 PATIENT = {"no-quorum": "10s", "node-unreachable": "15s", "link-one-way": "10s",
-           "catching-up": "5m", "heads-stale": "10s"}
+           "catching-up": "5m", "heads-stale": "10s", "link-down": "15s"}
 
 ABOUT = "{{ with $labels.node }}{{ . }}: {{ end }}"
 

@@ -12,7 +12,7 @@ static bool fits(struct node *n, const struct consensus_peer *peer, enum disk_le
     struct peer_status link;
     const struct told *t = gossip_of(n, peer->id);
     if (peer->member != CONSENSUS_VOTER || failed(peer_status(n->links, peer->id, &link)) ||
-        !link.out_up) {
+        !link.out_up || progress_reports_stall(n, peer->id)) {
         return false;
     }
     return worse == DISK_ROOM || (t != NULL && t->id == peer->id && t->disk_level < worse);

@@ -14,6 +14,7 @@
 
 enum {
     HANDOVER_ELECTIONS = 3, /* so many election timeouts may it take: blocks wait */
+    SLOW_SYNCS_MIN = 12,    /* among fewer, one sync that hung is the 90th percentile */
     SLOW_TIMES = 4,         /* an own disk so many times slower than the others' median ... */
     SLOW_SECONDS = 10,      /* ... for so long hands over, */
 };
@@ -39,7 +40,7 @@ uint64_t leadership_best(struct node *n)
         bool stays = row == NULL || row->wish == LEDGER_WISH_VOTER;
         const struct told *t = gossip_of(n, s.peers[i].id);
         bool slow = t != NULL && t->id == s.peers[i].id && t->disk_slow;
-        bool fit = up && stays && !slow;
+        bool fit = up && stays && !slow && !progress_is_suspect(n, s.peers[i].id);
         if (fit && s.peers[i].member == CONSENSUS_VOTER && s.peers[i].match > match) {
             best = s.peers[i].id;
             match = s.peers[i].match;
@@ -218,7 +219,8 @@ static bool is_slow(struct node *n)
     uint64_t others = others_sync_us(n);
     logstore_stats(n->log, &log);
     uint64_t own = log.sync_recent_ns / NS_PER_US;
-    bool slow = others > 0 && own > SLOW_SYNC_US_MIN && own > SLOW_TIMES * others;
+    bool slow = others > 0 && log.syncs_count >= SLOW_SYNCS_MIN && own > SLOW_SYNC_US_MIN &&
+                own > SLOW_TIMES * others;
     m->slow_seconds = slow ? m->slow_seconds + 1 : 0;
     slow = m->slow_seconds >= SLOW_SECONDS;
     if (slow && !m->disk_slow) {

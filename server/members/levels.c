@@ -35,6 +35,14 @@ void levels_heard(struct node *n, uint64_t from, struct bytes frame)
     }
 }
 
+void levels_greeted(struct node *n, uint64_t from)
+{
+    struct member_peer *p = members_peer(n, from);
+    if (p != NULL && p->level_known == 0) {
+        p->level_known = 1;
+    }
+}
+
 uint32_t levels_known_by(const struct node *n, uint64_t id)
 {
     const struct member_peer *p = members_peer_known(n, id);
@@ -100,7 +108,8 @@ bool levels_admit(struct node *n, const struct ledger_admission *a, struct refus
 static void alarm_lacking(struct node *n, const struct ledger_node *row)
 {
     struct peer_status link;
-    if (row->id == n->id || levels_suit(n, row->id) ||
+    const struct member_peer *p = members_peer_known(n, row->id);
+    if (row->id == n->id || p == NULL || p->level_known == 0 || levels_suit(n, row->id) ||
         failed(peer_status(n->links, row->id, &link)) || !link.in_up) {
         return;
     }

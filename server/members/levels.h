@@ -19,6 +19,8 @@ struct node;
 void levels_tell(struct node *n, uint64_t to);
 /* Frame LEVELS. */
 void levels_heard(struct node *n, uint64_t from, struct bytes frame);
+/* Gossip has come. It follows LEVELS on every link, so a peer that sent none knows level 1. */
+void levels_greeted(struct node *n, uint64_t from);
 
 /* The highest level that a node knows, as far as it is known here; this one too. */
 uint32_t levels_known_by(const struct node *n, uint64_t id);

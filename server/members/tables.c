@@ -311,7 +311,7 @@ void tables_second(struct node *n)
     bool behind = s.role != CONSENSUS_LEADER && others_reached(n) > height;
     t->height = height;
     t->last_index = s.last_index;
-    t->still_seconds = behind && !moved ? t->still_seconds + 1 : 0;
+    t->still_seconds = behind && !moved && !n->progress.blocked ? t->still_seconds + 1 : 0;
     bool lost = t->still_seconds >= LOST_SECONDS;
     if (lost && !t->lost) {
         log_info("this node is behind, and nothing comes: it asks the others who takes part");

@@ -35,6 +35,18 @@
       "because it could not help if another node failed",                                          \
       "open the port of NODE for the other nodes (`listen_peer`, firewall, router), and check "    \
       "its address in `concordat node list`")                                                      \
+    X(LINK_DOWN, "link-down", FIGURES,                                                             \
+      "two nodes are running but cannot reach each other; only one of them counts towards the "    \
+      "failures that the ledger survives",                                                         \
+      "check the firewalls and routes between the two nodes, in both directions")                  \
+    X(DISK_STALLED, "disk-stalled", CAUSE,                                                         \
+      "a write of the named node's log, state, signed tree head or snapshot does not return; it "  \
+      "counts as failed and gives up leadership",                                                  \
+      "check the storage of NODE (dmesg, iostat); it rejoins when the disk responds, otherwise "   \
+      "replace it (`concordat node replace`)")                                                     \
+    X(STALLED, "node-stalled", FIGURES,                                                            \
+      "the named voter responds, but is behind and makes no progress; it counts as failed",        \
+      "check the log and the storage of NODE, and its bandwidth to the leader")                    \
     X(CATCHING_UP, "catching-up", FIGURES, "a node has a large replication lag",                   \
       "wait; check its disk if the lag does not shrink")                                           \
     X(REPAIRING, "repairing", FIGURES,                                                             \

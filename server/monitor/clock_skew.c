@@ -48,8 +48,7 @@ static size_t known(const struct node *n, uint64_t ret_ns[NODES_MAX], size_t ret
         const struct heard *h = &n->heard[i];
         uint64_t since_ns = now - h->received_ns;
         if (h->id != 0 && since_ns <= TOLD_FRESH_NS && members_find(n, h->id) != NULL) {
-            uint64_t said = h->said.clock_ns; /* it may say anything */
-            ret_ns[count] = said > UINT64_MAX - since_ns ? UINT64_MAX : said + since_ns;
+            ret_ns[count] = peer_clock_read(&h->clock, now);
             ret_places[count++] = i;
         }
     }
@@ -120,6 +119,15 @@ static void raise_wrong(struct node *n, uint64_t id, enum clock_verdict verdict,
                 "the clock of %.*s is %llu s %s the others'", row == NULL ? 1 : (int)row->name.size,
                 row == NULL ? "?" : (const char *)row->name.data, seconds,
                 ahead ? "ahead of" : "behind");
+}
+
+void clocks_reconnected(struct node *n, uint64_t id)
+{
+    for (size_t i = 0; i < NODES_MAX; i++) {
+        if (n->heard[i].id == id) {
+            peer_clock_interrupt(&n->heard[i].clock);
+        }
+    }
 }
 
 void clocks_second(struct node *n)

@@ -31,6 +31,9 @@ bool clocks_offset(const struct node *n, uint64_t id, int64_t *ret_ns);
  * so by a clock that is ahead it would run ahead, and by one that is behind stand still. */
 uint64_t clocks_leader(struct node *n);
 
+/* That peer has connected again: its clock may have been set meanwhile. */
+void clocks_reconnected(struct node *n, uint64_t id);
+
 /* Each second: raises an alarm for each clock that has been wrong for some seconds. */
 void clocks_second(struct node *n);
 

@@ -345,6 +345,12 @@ void submit_judge(struct node *n, struct bytes envelope, struct waiter w, bool w
         submit_refuse_waiter(n, &w, &no);
         return;
     }
+    if (n->progress.blocked && n->role != CONSENSUS_LEADER) {
+        no = refusal_of(REASON_NO_LEADER, "this node cannot %s; ask another one",
+                        n->progress.cause);
+        submit_refuse_waiter(n, &w, &no);
+        return;
+    }
     arena_init(&a, LEDGER_QUERY_ARENA_MAX);
     /* Expiry is judged by the ledger's own time: a copy that is committed already and not applied
      * here must not be told that it never can be. */
@@ -557,6 +563,9 @@ static bool waited_too_long(const struct node *n, const struct inflight *r, uint
 void submit_sweep(struct node *n)
 {
     end_where(n, waited_too_long, 0, "no majority answered in time");
+    if (n->progress.blocked && n->role != CONSENSUS_LEADER) {
+        end_where(n, lost_with_state, 0, "this node's disk does not respond");
+    }
 }
 
 void submit_init(struct node *n)

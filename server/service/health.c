@@ -9,12 +9,24 @@
 #include "server/gossip.h"
 #include "server/host.h"
 #include "server/members/levels.h"
+#include "server/monitor/mesh.h"
 #include "server/monitor/systemd.h"
 #include "server/parts.h"
 #include "server/service/status.h"
 
+/* As long as the systemd watchdog allows a stalled loop: a restart does not help a slow disk. */
+enum { LIVE_STALLED_SECONDS_MAX = 30 };
+
+static err fail_stalled(const struct node *n, struct errtext *reterr)
+{
+    return err_fail(reterr, ERR_AGAIN, "cannot %s: the disk does not respond", n->progress.cause);
+}
+
 err health_live(const struct node *n, struct errtext *reterr)
 {
+    if (n->progress.blocked && n->progress.stalled_seconds > LIVE_STALLED_SECONDS_MAX) {
+        return fail_stalled(n, reterr);
+    }
     const char *why = n->failure[0] != '\0' ? n->failure : n->failing;
     return why[0] == '\0' ? err_ok()
                           : err_fail(reterr, ERR_AGAIN, "this node stops by itself: %s", why);
@@ -52,7 +64,7 @@ static bool has_quorum(struct node *n, struct quorum *ret)
     status_make(n, &a, &r);
     *ret = (struct quorum){.voters = r.voters, .answering = r.voters_reachable, .needed = r.quorum};
     arena_done(&a);
-    return r.health != HEALTH_NO_QUORUM;
+    return r.health != HEALTH_NO_QUORUM && r.leader_id != 0;
 }
 
 static err fail_leaderless(struct node *n, struct errtext *reterr)
@@ -97,6 +109,25 @@ static err check_leader(struct node *n, struct errtext *reterr)
     return err_ok();
 }
 
+/* Heartbeats go on while disks hang, so having a leader is not enough. */
+static err check_progress(struct node *n, struct errtext *reterr)
+{
+    uint64_t leader = host_leader(n);
+    if (progress_reports_log_stall(n, leader) || progress_is_stuck(n, leader)) {
+        return err_fail(reterr, ERR_AGAIN, "waits for the leader, which makes no progress");
+    }
+    if (mesh_reports(n, leader, ALARM_STALLED, n->id)) {
+        return err_fail(reterr, ERR_AGAIN, "is behind the leader and makes no progress");
+    }
+    for (size_t i = 0; i < n->members.count; i++) {
+        struct quorum q;
+        if (progress_reports_log_stall(n, n->members.rows[i].id) && !has_quorum(n, &q)) {
+            return err_fail(reterr, ERR_AGAIN, "waits for other nodes, whose disks do not respond");
+        }
+    }
+    return err_ok();
+}
+
 err health_ready(struct node *n, struct errtext *reterr)
 {
     TRY(health_live(n, reterr));
@@ -104,8 +135,12 @@ err health_ready(struct node *n, struct errtext *reterr)
         return err_fail(reterr, ERR_AGAIN, "stops as asked: %zu requests are under way",
                         n->inflight.count);
     }
+    if (n->progress.cause != NULL) {
+        return fail_stalled(n, reterr);
+    }
     TRY(check_state(n, reterr));
-    return check_leader(n, reterr);
+    TRY(check_leader(n, reterr));
+    return check_progress(n, reterr);
 }
 
 void health_second(struct node *n)
@@ -173,7 +208,7 @@ static enum serving_status serving(struct node *n, struct bytes service, struct 
     if (n->draining || n->failing[0] != '\0' || ledger_outdated(n->ledger)) {
         return NOT_SERVING;
     }
-    return !ledger || has_quorum(n, &q) ? SERVING : NOT_SERVING;
+    return !ledger || (!n->progress.blocked && has_quorum(n, &q)) ? SERVING : NOT_SERVING;
 }
 
 static void encode_serving(enum serving_status status, struct buf *ret)

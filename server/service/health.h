@@ -8,8 +8,8 @@
 
 struct node;
 
-/* Does it work? AGAIN: it is about to end by itself, and says why. Whoever gets no answer at all
- * has found a process that hangs. */
+/* Does it work? AGAIN: it is about to end by itself, or its disk has hung for long. Whoever gets
+ * no answer at all has found a process that hangs. */
 err health_live(const struct node *n, struct errtext *reterr) ERR_MUST_USE;
 
 /* Does it serve reads, those that must see the newest too? AGAIN: not now, and why, in words of an

@@ -75,7 +75,10 @@ static void call_settled(struct loop_task *task)
         if (!is_whole(n, w)) {
             continue;
         }
-        if (w->state == READ_FAILED) {
+        if (w->state == READ_FAILED && n->progress.blocked) {
+            no = refusal_of(REASON_NO_LEADER, "this node cannot %s; ask another one",
+                            n->progress.cause);
+        } else if (w->state == READ_FAILED) {
             no = refusal_of(REASON_NO_LEADER,
                             "no majority confirmed this read; try again, or read locally");
         } else if (w->state == READ_CROWDED) {
@@ -112,7 +115,7 @@ static void ask_leader(struct node *n, struct read_wait *w)
     struct bytes part = buf_bytes(&frame);
     w->state = READ_ASKED;
     w->asked = leader;
-    if (leader == 0 || leader == n->id ||
+    if (leader == 0 || leader == n->id || n->progress.blocked ||
         failed(peer_send(n->links, leader, FRAME_READ, &part, 1))) {
         settle(n, w, false);
     }

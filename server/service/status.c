@@ -15,6 +15,7 @@
 #include "server/members/levels.h"
 #include "server/monitor/clock_skew.h"
 #include "server/monitor/expiry.h"
+#include "server/monitor/mesh.h"
 #include "server/parts.h"
 #include "server/service/status.h"
 
@@ -27,6 +28,9 @@ struct report {
     struct consensus_status s;
     struct status_reply *r;
     uint64_t leader_height;
+    bool for_peers;          /* they get what this node observes, and draw their own conclusions */
+    bool has_quorum;
+    uint32_t voters_stalled; /* reachable, but unable to sync their log */
     uint64_t about[ALARMS_MAX]; /* whom each alarm is about; 0: nobody */
 };
 
@@ -57,30 +61,6 @@ static void add_alarm(struct report *p, uint64_t node, enum alarm_code code, con
         .node = row == NULL ? bytes_text("") : row->name,
         .since_ns = clock_wall_ns(&p->n->clock),
     };
-}
-
-/* Which ways are open between this node and another one; a vote needs both. IN: it was heard of
- * within two election timeouts, by whatever came from it. */
-enum way { WAY_NONE, WAY_IN, WAY_OUT, WAY_BOTH };
-
-static enum way way_to(const struct report *p, uint64_t id, uint64_t *ret_ms)
-{
-    struct peer_status link;
-    uint64_t now = loop_now_ns(p->n->loop);
-    *ret_ms = UINT64_MAX;
-    if (failed(peer_status(p->n->links, id, &link))) {
-        return WAY_NONE;
-    }
-    if (link.received_ns != 0) {
-        *ret_ms = now > link.received_ns ? (now - link.received_ns) / NS_PER_MS : 0;
-    }
-    if (link.in_up && *ret_ms < 2 * (uint64_t)p->n->config.election_timeout_ms + 1000) {
-        return link.out_up ? WAY_BOTH : WAY_IN;
-    }
-    /* It answered this node's call, and had the time to call itself. Who was heard since that call
-     * and is silent now has another trouble. */
-    bool called = link.out_up && link.received_ns < link.out_up_ns;
-    return called && now - link.out_up_ns > WAY_SETTLED_NS ? WAY_OUT : WAY_NONE;
 }
 
 static enum consensus_member member_of(const struct report *p, uint64_t id)
@@ -129,7 +109,7 @@ static void describe_node(struct report *p, const struct ledger_node *row, struc
     t = t != NULL && t->id == row->id ? t : NULL;
     uint64_t ms = 0;
     bool self = row->id == n->id;
-    bool up = self || way_to(p, row->id, &ms) == WAY_BOTH;
+    bool up = self || mesh_way(p->n, row->id, &ms) == WAY_BOTH;
     *ret = (struct node_status){
         .id = row->id,
         .institution = row->institution,
@@ -158,6 +138,68 @@ static void describe_node(struct report *p, const struct ledger_node *row, struc
     if (member_of(p, row->id) == CONSENSUS_VOTER) {
         p->r->voters++;
         p->r->voters_reachable += up;
+        p->voters_stalled += up && progress_reports_log_stall(n, row->id);
+    }
+}
+
+/* A node that this one does not reach is running: the link is at fault. */
+static bool is_cut_off(const struct report *p, uint64_t id)
+{
+    return !p->for_peers && mesh_reached_by_others(p->n, id);
+}
+
+/* Names the node with the higher id, so that every status shows the same alarm. */
+static void alarm_link_down(struct report *p, uint64_t a, uint64_t b)
+{
+    const struct ledger_node *low = members_find(p->n, a < b ? a : b);
+    const struct ledger_node *high = members_find(p->n, a < b ? b : a);
+    if (low != NULL && high != NULL && !has_alarm(p, high->id, alarm_name(ALARM_LINK_DOWN))) {
+        add_alarm(p, high->id, ALARM_LINK_DOWN,
+                  arena_printf(p->a, "the link between %.*s and %.*s is down", (int)low->name.size,
+                               (const char *)low->name.data, (int)high->name.size,
+                               (const char *)high->name.data));
+    }
+}
+
+/* Links between nodes that this one reaches. Any other node has an alarm of its own. */
+static void alarm_other_links(struct report *p)
+{
+    const struct node_status *nodes = p->r->nodes;
+    for (size_t a = 0; a < p->r->node_count; a++) {
+        for (size_t b = 0; b < a && nodes[a].connected; b++) {
+            if (nodes[b].connected && !mesh_linked(p->n, nodes[a].id, nodes[b].id)) {
+                alarm_link_down(p, nodes[a].id, nodes[b].id);
+            }
+        }
+    }
+}
+
+/* Whether a disk or a link, which has its own alarm, keeps that node behind. */
+static bool is_held_back(const struct report *p, uint64_t id)
+{
+    return progress_reports_stall(p->n, id) || !mesh_linked(p->n, p->n->id, id) ||
+           p->s.leader == 0 || !mesh_linked(p->n, p->s.leader, id);
+}
+
+/* Whether another alarm says why that peer applies nothing. */
+static bool is_excused(const struct report *p, uint64_t id)
+{
+    return !members_hears(p->n, id) || mesh_reports(p->n, id, ALARM_INSTALLING, id) ||
+           mesh_reports(p->n, id, ALARM_REPAIRING, id);
+}
+
+static void alarm_lag(struct report *p, const struct node_status *s, const char *name)
+{
+    if (is_held_back(p, s->id)) {
+        return;
+    }
+    if (progress_is_stuck(p->n, s->id) && !is_excused(p, s->id)) {
+        add_alarm(p, s->id, ALARM_STALLED,
+                  arena_printf(p->a, "%s responds, but makes no progress beyond height %llu", name,
+                               (unsigned long long)s->height));
+    } else if (s->role == NODE_ROLE_CATCHING_UP) {
+        add_alarm(p, s->id, ALARM_CATCHING_UP,
+                  arena_printf(p->a, "%s is %llu blocks behind", name, (unsigned long long)s->lag));
     }
 }
 
@@ -166,7 +208,7 @@ static void alarm_link(struct report *p, const struct node_status *s, const char
 {
     struct peer_status link = {.last_error = ""};
     uint64_t ms = 0;
-    enum way way = way_to(p, s->id, &ms);
+    enum way way = mesh_way(p->n, s->id, &ms);
     err e = peer_status(p->n->links, s->id, &link);
     bool said = !failed(e) && link.last_error[0] != '\0';
     const char *why = arena_printf(p->a, "%s%s%s", said ? " (" : "", said ? link.last_error : "",
@@ -179,6 +221,8 @@ static void alarm_link(struct report *p, const struct node_status *s, const char
         add_alarm(p, p->n->id, ALARM_ONE_WAY,
                   arena_printf(p->a, "this node speaks to node %s, which does not connect to it%s",
                                name, why));
+    } else if (way != WAY_OUT && is_cut_off(p, s->id)) {
+        alarm_link_down(p, p->n->id, s->id);
     } else if (way != WAY_OUT) {
         add_alarm(p, s->id, ALARM_UNREACHABLE,
                   arena_printf(p->a, "node %s does not answer%s", name, why));
@@ -198,14 +242,11 @@ static void alarm_node(struct report *p, const struct node_status *s)
                                (unsigned long long)(s->disk_free_bytes >> 20),
                                t->disk_level == DISK_STOP ? ": as leader it takes nothing" : ""));
     }
-    if (t != NULL && t->id == s->id && t->disk_slow && s->connected) {
+    if (t != NULL && t->id == s->id && t->disk_slow && !t->stalled && s->connected) {
         add_alarm(p, s->id, ALARM_DISK_SLOW,
                   arena_printf(p->a, "the disk of %s is much slower than others are", name));
     }
-    if (s->role == NODE_ROLE_CATCHING_UP) {
-        add_alarm(p, s->id, ALARM_CATCHING_UP,
-                  arena_printf(p->a, "%s is %llu blocks behind", name, (unsigned long long)s->lag));
-    }
+    alarm_lag(p, s, name);
 }
 
 /* This node is too far behind, and what becomes of that. */
@@ -244,7 +285,8 @@ static void alarm_heads(struct report *p)
                   "this node's key for heads of the tree is not the one in the ledger: it signs "
                   "none");
     }
-    if (h->uncovered_ns != 0 && now - h->uncovered_ns > late_ns) {
+    if (h->uncovered_ns != 0 && now - h->uncovered_ns > late_ns && p->has_quorum &&
+        !is_held_back(p, p->n->id)) {
         add_alarm(p, 0, ALARM_HEADS_STALE,
                   arena_printf(p->a,
                                "for %llu s no checkpoint was cosigned by a majority of "
@@ -321,6 +363,17 @@ static void add_heard(struct report *p, const struct ledger_node *from,
     };
 }
 
+/* Whether a peer's alarm only follows from a cause that this status shows. */
+static bool is_symptom(const struct report *p, uint64_t from, const struct frame_alarm *said)
+{
+    enum alarm_code code = alarm_of_name(said->name);
+    uint64_t about = said->node == 0 ? from : said->node;
+    if (code == ALARM_CATCHING_UP || code == ALARM_STALLED || code == ALARM_HEADS_STALE) {
+        return is_held_back(p, about) || has_alarm(p, about, alarm_name(ALARM_STALLED));
+    }
+    return code == ALARM_NO_QUORUM || code == ALARM_UNREACHABLE || code == ALARM_ONE_WAY;
+}
+
 /* What this node does not see by itself. Only of nodes that speak: the rest is old. */
 static void alarm_heard(struct report *p)
 {
@@ -333,7 +386,8 @@ static void alarm_heard(struct report *p)
             continue;
         }
         for (uint8_t k = 0; k < h->said.count && p->r->alarm_count < ALARMS_MAX; k++) {
-            if (!has_alarm(p, h->said.items[k].node, h->said.items[k].name)) {
+            if (!has_alarm(p, h->said.items[k].node, h->said.items[k].name) &&
+                !is_symptom(p, h->id, &h->said.items[k])) {
                 add_heard(p, from, &h->said.items[k]);
             }
         }
@@ -350,29 +404,51 @@ void status_hear_alarms(struct node *n, uint64_t from, struct bytes frame)
     }
     if (place != NULL && frame_alarms_read(frame, &place->said)) {
         place->wrong_seconds = place->id == from ? place->wrong_seconds : 0;
+        if (place->id != from || from == n->id) {
+            peer_clock_interrupt(&place->clock);
+        }
+        peer_clock_sample(&place->clock, place->said.clock_ns, loop_now_ns(n->loop));
         place->id = from;
         place->received_ns = loop_now_ns(n->loop);
     }
 }
 
-/* A leader that has a majority, as this node sees it. */
+/* A leader that has a majority, as this node sees it. The leader may be beyond a cut link. */
 static bool has_quorum(const struct report *p)
 {
-    return p->r->voters_reachable >= p->r->quorum && p->s.leader != 0;
+    const struct status_reply *r = p->r;
+    bool led = p->s.leader != 0;
+    for (size_t i = 0; i < r->node_count && !led; i++) {
+        led = !r->nodes[i].connected && is_cut_off(p, r->nodes[i].id);
+    }
+    return led && r->voters_reachable - p->voters_stalled >= r->quorum;
+}
+
+static void alarm_quorum(struct report *p)
+{
+    const struct status_reply *r = p->r;
+    const char *but = "";
+    if (p->voters_stalled > 0) {
+        but = arena_printf(p->a, ", but %u cannot write to disk", p->voters_stalled);
+    } else if (r->voters_reachable >= r->quorum) {
+        but = ", but no leader is known";
+    }
+    add_alarm(p, 0, ALARM_NO_QUORUM,
+              arena_printf(p->a,
+                           "%u of %u voters answer and %u are needed%s: nothing can be committed",
+                           r->voters_reachable, r->voters, r->quorum, but));
 }
 
 static void judge(struct report *p)
 {
     struct status_reply *r = p->r;
+    uint32_t healthy = mesh_healthy_voters(p->n, &p->s);
     r->quorum = r->voters / 2 + 1;
-    bool quorum = has_quorum(p);
-    r->failures_survived = quorum ? r->voters_reachable - r->quorum : 0;
-    if (!quorum) {
-        add_alarm(p, 0, ALARM_NO_QUORUM,
-                  arena_printf(p->a,
-                               "%u of %u voters answer and %u are needed: nothing can be "
-                               "committed",
-                               r->voters_reachable, r->voters, r->quorum));
+    p->has_quorum = has_quorum(p);
+    healthy = healthy < r->voters_reachable ? healthy : r->voters_reachable;
+    r->failures_survived = p->has_quorum && healthy > r->quorum ? healthy - r->quorum : 0;
+    if (!p->has_quorum) {
+        alarm_quorum(p);
     }
     if (p->n->disks_short != DISK_ROOM) {
         add_alarm(
@@ -391,9 +467,10 @@ static void judge(struct report *p)
 }
 
 /* With the alarms that this node has by itself. */
-static void make_report(struct node *n, struct arena *a, struct status_reply *r, struct report *ret)
+static void make_report(struct node *n, struct arena *a, struct status_reply *r, bool for_peers,
+                        struct report *ret)
 {
-    struct report p = {.n = n, .a = a, .r = r};
+    struct report p = {.n = n, .a = a, .r = r, .for_peers = for_peers};
     struct ledger_head head = ledger_head(n->ledger);
     size_t count = n->members.count;
     const struct ledger_node *rows = n->members.rows;
@@ -461,12 +538,13 @@ void status_make(struct node *n, struct arena *a, struct status_reply *r)
 {
     struct report p;
     size_t early = 0;
-    make_report(n, a, r, &p);
+    make_report(n, a, r, false, &p);
+    alarm_other_links(&p);
     alarm_heard(&p);
     for (size_t i = 0; i < r->alarm_count; i++) {
         early += is_early(&p, i);
     }
-    r->health = !has_quorum(&p)          ? HEALTH_NO_QUORUM
+    r->health = !p.has_quorum            ? HEALTH_NO_QUORUM
                 : r->alarm_count > early ? HEALTH_DEGRADED
                                          : HEALTH_GOOD;
 }
@@ -484,7 +562,7 @@ void status_tell_alarms(struct node *n)
     struct buf frame;
     uint64_t ids[NODES_MAX];
     arena_init(&a, 1 << 20);
-    make_report(n, &a, &r, &p);
+    make_report(n, &a, &r, true, &p);
     size_t told = r.alarm_count < ALARMS_TOLD_MAX ? r.alarm_count : ALARMS_TOLD_MAX;
     buf_init(&frame, 16 + ALARMS_TOLD_MAX * sizeof(struct frame_alarm));
     buf_put_u8(&frame, ALARMS_FRAME_VERSION);

@@ -15,3 +15,6 @@ concordatd_faulty = executable(
 
 # A clock that is wrong for whom it is preloaded (tests/integration/metrics.py --faults).
 wrong_clock = shared_module('wrong_clock', 'clock.c', name_prefix: '')
+
+# Syncs that do not return (tests/integration/progress.py).
+hung_disk = shared_module('hung_disk', 'hung_disk.c', name_prefix: '')

@@ -1,0 +1,34 @@
+/* Which voters work, and which of them reach each other.
+ *
+ * A node knows its own links. It learns the others' from the alarms that every node sends each
+ * second, so this needs no frame of its own and covers older releases. Loop thread only. */
+#ifndef SERVER_MONITOR_MESH_H
+#define SERVER_MONITOR_MESH_H
+
+#include "consensus/consensus.h"
+#include "server/monitor/alarms.h"
+
+struct node;
+
+/* The open directions between this node and a peer; a vote needs both. */
+enum way { WAY_NONE, WAY_IN, WAY_OUT, WAY_BOTH };
+
+/* ret_silent_ms: since bytes last came from that peer; UINT64_MAX: never. */
+enum way mesh_way(const struct node *n, uint64_t id, uint64_t *ret_silent_ms);
+
+/* Whether the peer `from` currently has this alarm about that node (0: about none). */
+bool mesh_reports(const struct node *n, uint64_t from, enum alarm_code code, uint64_t about);
+
+/* Whether nothing is known to be wrong with the link between two nodes. Either may be this one. */
+bool mesh_linked(const struct node *n, uint64_t a, uint64_t b);
+
+/* Whether a peer with a quorum still reaches the node `id`, well after this node lost contact. */
+bool mesh_reached_by_others(struct node *n, uint64_t id);
+
+/* The voters that could acknowledge entries if that node led, including itself. */
+uint32_t mesh_support(struct node *n, const struct consensus_status *s, uint64_t id);
+
+/* The size of the largest group of voters that all make progress and all reach each other. */
+uint32_t mesh_healthy_voters(struct node *n, const struct consensus_status *s);
+
+#endif

@@ -1,0 +1,51 @@
+/* Preloaded: while the file $HUNG_PATHS has a line that begins a file's path, syncs of that file do
+ * not return. */
+#include <limits.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+static bool is_listed(const char *path)
+{
+    const char *name = getenv("HUNG_PATHS");
+    FILE *list = name == NULL ? NULL : fopen(name, "re");
+    char line[PATH_MAX];
+    bool listed = false;
+    if (list == NULL) {
+        return false;
+    }
+    while (!listed && fgets(line, sizeof line, list) != NULL) {
+        listed = strncmp(path, line, strcspn(line, "\n")) == 0;
+    }
+    (void)fclose(list);
+    return listed;
+}
+
+static void wait_for_disk(int fd)
+{
+    const struct timespec pause = {.tv_nsec = 50000000};
+    char link[64];
+    char path[PATH_MAX] = "";
+    (void)snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
+    if (readlink(link, path, sizeof path - 1) > 0) {
+        while (is_listed(path)) {
+            (void)nanosleep(&pause, NULL);
+        }
+    }
+}
+
+int fsync(int fd)
+{
+    wait_for_disk(fd);
+    return (int)syscall(SYS_fsync, fd);
+}
+
+int fdatasync(int fildes)
+{
+    wait_for_disk(fildes);
+    return (int)syscall(SYS_fdatasync, fildes);
+}
