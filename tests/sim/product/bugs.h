@@ -45,6 +45,10 @@
     X(SIGNED_LOST, "signed-lost")       /* what was signed is not applied at the start */          \
     X(DENIED, "denied")                 /* a node denies a request that it has under way */        \
     X(OWN_CLOCK, "own-clock")           /* a leader stamps blocks by its own clock alone */        \
+    X(STALLED_LEADS, "stalled-leads")   /* a leader with a hung disk keeps leading */              \
+    X(STALLED_COUNTS, "stalled-counts") /* every voter that responds counts as healthy */          \
+    X(BYTES_IGNORED, "bytes-ignored")   /* only whole frames count as contact */                   \
+    X(ENTRIES_REPEATED, "entries-repeated") /* entries in flight are sent with each heartbeat */   \
     X(LEVEL_UNASKED, "level-unasked")   /* the level is raised without asking who knows it */      \
     X(LEVEL_DEAF, "level-deaf")         /* who does not know the level is told the log */          \
     X(DECREE_UNSIGNED, "decree-unsigned") /* one institution alone may raise the level */          \

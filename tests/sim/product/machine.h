@@ -16,6 +16,8 @@ struct sim_call;
 struct ledger;
 struct node;
 
+#define HANG_POLL_NS (500 * NS_PER_MS) /* how often a hung write checks whether it may go on */
+
 /* What waits for a node's loop, in the order in which it came. */
 enum arrival_kind { INPUT_FRAME, INPUT_LINK, INPUT_WAKE, INPUT_JOB, INPUT_SIGNAL, INPUT_CALL };
 struct arrival {
@@ -55,6 +57,7 @@ struct machine {
     uint64_t mono_base_ns;   /* its monotonic clock at time 0 */
     uint64_t sync_ns;        /* how long a sync takes about */
     uint64_t stalled_until_ns;
+    bool log_hangs, state_hangs, marker_hangs, snapshot_hangs; /* liveness.h */
     uint64_t full_until_ns; /* its disk has no space until then */
     bool disk_hurt;         /* a fault of its disk may stop the process */
     bool rotten;            /* bits were flipped */

@@ -13,7 +13,7 @@ endforeach
 sim_sources = files(
   'backup.c', 'bootstrap.c', 'check.c', 'check_end.c', 'check_heads.c', 'client.c', 'council.c', 'council_book.c', 'deeds.c', 'directed.c', 'disk.c', 'faults.c', 'fixture.c', 'keepers.c', 'keyring.c', 'kv_store.c', 'machine.c', 'model.c', 'officer.c', 'polls.c', 'recover.c', 'releases.c', 'roster.c', 'seam_cert.c', 'seam_edge.c',
   'seam_grpc.c', 'seam_kv.c', 'seam_log.c', 'seam_loop.c', 'seam_peer.c', 'seam_product.c',
-  'seeds.c', 'signing.c', 'sim.c', 'view.c', 'world.c',
+  'liveness.c', 'seeds.c', 'signing.c', 'sim.c', 'view.c', 'world.c',
 )
 
 sim_product = executable(
@@ -38,6 +38,7 @@ foreach name : [
   'heads_mark_write', 'heads_plan_ripe', 'ledger_tree_root', 'levels_suit', 'threshold_count',
   'govern_nodes_remove_all', 'govern_recover_check', 'headkeys_set', 'logstore_peek',
   'recovery_source_furthest', 'watch_request_decode',
+  'consensus_arriving', 'mesh_healthy_voters', 'slow_link_first_unsent', 'step_down_second',
   'deed_quorum', 'govern_apply', 'govern_vote', 'ledger_institutions', 'request_check', 'settings_load',
 ]
   bug_wraps += '-Wl,--wrap=' + name
@@ -45,7 +46,7 @@ endforeach
 
 sim_bugs = executable(
   'sim_bugs',
-  sim_sources + files('bugs.c', 'bugs_council.c', 'bugs_recover.c'),
+  sim_sources + files('bugs.c', 'bugs_council.c', 'bugs_liveness.c', 'bugs_recover.c'),
   include_directories: root_inc,
   c_args: [
     '-DSOURCE_ROOT="@0@"'.format(meson.project_source_root()),
@@ -91,6 +92,15 @@ test(
   'product_wrong_clock',
   sim_product,
   args: ['--wrong-clock', '--profile', 'calm', '--count', '4'],
+  suite: 'sim',
+  timeout: 300,
+)
+
+# Hung disks, slow links and cut links.
+test(
+  'product_liveness',
+  sim_product,
+  args: ['--liveness', '--level', '2', '--count', sim_sanitized ? '10' : '100'],
   suite: 'sim',
   timeout: 300,
 )
@@ -203,6 +213,17 @@ foreach bug : sim_sanitized ? [] : [
     'product_bug_' + bug[0],
     sim_bugs,
     args: ['--bug', bug[0], '--count', bug[1].to_string(), '--level', '2', '--off', 'recover'],
+    suite: 'sim',
+    timeout: 600,
+  )
+endforeach
+
+# Those of liveness.
+foreach bug : sim_sanitized ? [] : ['stalled-leads', 'stalled-counts', 'bytes-ignored', 'entries-repeated']
+  test(
+    'product_bug_' + bug,
+    sim_bugs,
+    args: ['--bug', bug, '--liveness', '--level', '2', '--count', '100'],
     suite: 'sim',
     timeout: 600,
   )

@@ -532,7 +532,7 @@ bool kv_busy(struct kv *kv)
     struct machine *m = kv->machine;
     bool busy = machine_acts(m) && draw_chance(&m->world->random_store, BUSY_PPM);
     m->world->counts.busy_states += busy;
-    return busy;
+    return busy || m->state_hangs;
 }
 
 err seam_kv_commit_parts(struct kv *kv, const struct kv_batch *b, bool sync, struct errtext *reterr)

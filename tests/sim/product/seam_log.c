@@ -216,6 +216,10 @@ static void on_log(struct happening *event)
         free(e);
         return;
     }
+    if (m->log_hangs) {
+        world_after(w, event, HANG_POLL_NS);
+        return;
+    }
     if (m->stalled_until_ns > w->now_ns) {
         world_after(w, event, m->stalled_until_ns - w->now_ns);
         return;

@@ -7,6 +7,7 @@
 #include "base/require.h"
 #include "net/loop.h"
 #include "net/pool.h"
+#include "tests/sim/product/liveness.h"
 #include "tests/sim/product/machine.h"
 
 enum { LOOP_TIMERS_MAX = 64, LOOP_SIGNALS_MAX = 8 };
@@ -401,6 +402,10 @@ static void on_job(struct happening *event)
     struct job_event *e = (struct job_event *)event;
     struct machine *m = e->machine;
     if (m->up && m->life == e->life && !m->dead) {
+        if (liveness_pool_hangs(m, e->pool)) {
+            world_after(m->world, event, HANG_POLL_NS);
+            return;
+        }
         run_next(e->pool);
         machine_after_call(m);
     }

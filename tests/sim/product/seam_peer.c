@@ -10,14 +10,19 @@
 #include "net/loop.h"
 #include "server/parts.h"
 #include "tests/sim/product/check.h"
+#include "tests/sim/product/liveness.h"
 #include "tests/sim/product/officer.h"
 #include "tests/sim/product/releases.h"
 
 #define LATENCY_NS UINT64_C(150000) /* one way, at least */
+#define RECORD_NS (130 * NS_PER_MS) /* a TLS record at 1 Mbit/s */
+
+enum { PART_OF_FRAME = PEER_TYPE_MAX + 1 }; /* in place of a type */
 
 struct parcel {
     struct parcel *next;
     uint64_t due_ns;
+    bool slow; /* it arrives in parts until then */
     uint8_t type;
     struct bytes bytes; /* owned */
 };
@@ -267,6 +272,9 @@ static void pump_after(struct world *w, uint32_t from, uint32_t to)
     if (!wire->pumping && wire->first != NULL && w->net->blocked[from][to] == 0) {
         const struct wire_event e = {.what = WIRE_PUMP, .from = from, .to = to};
         uint64_t due_ns = wire->first->due_ns;
+        if (wire->first->slow && due_ns > w->now_ns + RECORD_NS) {
+            due_ns = w->now_ns + RECORD_NS;
+        }
         wire->pumping = true;
         wire_after(w, &e, due_ns > w->now_ns ? due_ns - w->now_ns : 0);
     }
@@ -296,6 +304,11 @@ static void pump(struct world *w, uint32_t from, uint32_t to)
     wire->pumping = false;
     if (w->net->blocked[from][to] == 0 && wire->first != NULL && wire->first->due_ns <= w->now_ns) {
         deliver(w, from, to);
+    } else if (w->net->blocked[from][to] == 0 && wire->first != NULL && wire->first->slow) {
+        machine_input(w->machines[to], &(struct arrival){.kind = INPUT_FRAME,
+                                                         .peer = node_id(w->epoch, from),
+                                                         .type = PART_OF_FRAME,
+                                                         .epoch = wire->epoch});
     }
     pump_after(w, from, to);
 }
@@ -422,6 +435,10 @@ void seam_peer_frame(struct machine *m, const struct arrival *input)
         return;
     }
     peer->status.received_ns = loop_now_ns(m->loop);
+    if (input->type == PART_OF_FRAME) {
+        links->host.on_partial(links->host.ctx, input->peer);
+        return;
+    }
     peer->status.received_frames++;
     peer->status.received_bytes += input->bytes.size;
     links->host.on_frame(links->host.ctx, input->peer, input->type, input->bytes);
@@ -579,7 +596,10 @@ static err put_on_wire(struct machine *m, struct seam_peer *peer, uint8_t type, 
     struct parcel *p = mem_new(1, sizeof *p);
     uint64_t due_ns = w->now_ns + m->lag_ns + latency_ns(w, m->number, to);
     wire->last_due_ns = due_ns > wire->last_due_ns ? due_ns : wire->last_due_ns;
-    *p = (struct parcel){.due_ns = wire->last_due_ns, .type = type, .bytes = frame};
+    uint64_t transfer_ns = liveness_transfer_ns(w, type, frame);
+    wire->last_due_ns += transfer_ns;
+    *p = (struct parcel){
+        .due_ns = wire->last_due_ns, .slow = transfer_ns > 0, .type = type, .bytes = frame};
     *wire->last = p;
     wire->last = &p->next;
     wire->queued_bytes += frame.size;

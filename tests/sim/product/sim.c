@@ -10,6 +10,7 @@
 #include "tests/sim/product/council.h"
 #include "tests/sim/product/directed.h"
 #include "tests/sim/product/faults.h"
+#include "tests/sim/product/liveness.h"
 #include "tests/sim/product/model.h"
 #include "tests/sim/product/officer.h"
 #include "tests/sim/product/recover.h"
@@ -40,6 +41,7 @@ static const char HELP[] =
     "  --slow-leader  the leader's disk becomes slow; it must hand over (with --profile calm)\n"
     "  --wrong-clock  the leader's clock becomes wrong; the ledger's time must not\n"
     "  --burn         twice all machines but one burn; the ledger must go on (with calm)\n"
+    "  --liveness     hung disks, slow and cut links alone; a healthy majority must commit\n"
     "  --trace        every step on standard output: the same bytes for the same seed\n"
     "  --minimise     finds fewer steps, nodes and faults with which the seed still fails, and\n"
     "                 prints the command\n"
@@ -60,6 +62,10 @@ static bool is_well(const struct world *w, struct errtext *ret)
             snprintf(ret->text, sizeof ret->text, "client %u waits", i);
             return false;
         }
+    }
+    if (w->liveness.probes > 0) {
+        snprintf(ret->text, sizeof ret->text, "a probe waits");
+        return false;
     }
     if (!recovery_is_idle(w)) {
         snprintf(ret->text, sizeof ret->text, "the ledger is not recovered");
@@ -166,10 +172,15 @@ static void history(const struct options *o, struct fixture *fixtures[], struct 
     w.pace_ms = PACES_MS[draw_below(&w.random, 4)];
     w.checkpoint_bytes = UINT64_C(8192) << draw_below(&w.random, 5);
     w.client_count = SIM_CLIENTS_MAX;
+    if (o->liveness) { /* its probes are the main load */
+        w.client_count = 2;
+        w.pace_ms = 2000;
+        w.checkpoint_bytes = 8192;
+    }
     for (uint32_t i = 0; i < w.client_count; i++) {
         w.clients[i] = client_new(&w, i);
     }
-    bool directed = o->slow_leader || o->wrong_clock || o->burn;
+    bool directed = o->slow_leader || o->wrong_clock || o->burn || o->liveness;
     while (!directed && w.steps < o->steps && world_step(&w)) {
     }
     if (o->slow_leader) {
@@ -180,6 +191,9 @@ static void history(const struct options *o, struct fixture *fixtures[], struct 
     }
     if (o->burn) {
         directed_burn(&w);
+    }
+    if (o->liveness) {
+        liveness_run(&w);
     }
     heal(&w);
     check_end(&w);
@@ -253,6 +267,11 @@ static bool take_flag(struct run *run, const char *name)
     if (strcmp(name, "--help") == 0) {
         fputs(HELP, stdout);
         exit(0);
+    }
+    if (strcmp(name, "--liveness") == 0) {
+        run->options.liveness = true;
+        run->options.off |= faults_profile("calm");
+        return true;
     }
     bool is_trace = strcmp(name, "--trace") == 0;
     bool is_minimise = strcmp(name, "--minimise") == 0;

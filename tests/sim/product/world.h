@@ -18,7 +18,7 @@
  *     deeds.c      what they ask for     check_end.c  all is well at the end
  *     keyring.c    who has which key     signing.c    who signs with which
  *     keepers.c    keys, and who joins    polls.c      votes on nodes
- *     roster.c     which nodes take part
+ *     roster.c     which nodes take part   liveness.c  hung disks and slow links
  *
  * A *machine* is what a node runs on: its disks and clocks outlive the *process* (struct node). A
  * *step* is one event: a turn of a node's loop, a frame that arrives, a write that is done, ... */
@@ -88,6 +88,7 @@ struct options {
     bool slow_leader; /* directed.h */
     bool wrong_clock; /* the same */
     bool burn;        /* the same */
+    bool liveness;    /* liveness.h */
     bool expected;    /* a violation is what is looked for */
     uint64_t first;   /* seed of the first history of this run */
 };
@@ -125,6 +126,9 @@ struct sim_recovery;
     X(stops, "SIGTERM")                                                                            \
     X(restarts, "starts")                                                                          \
     X(slow_disks, "disks slow or stalled")                                                         \
+    X(hung_disks, "disks hung")                                                                    \
+    X(slow_links, "large requests on slow links")                                                  \
+    X(promised_failures, "failures injected as status promised")                                   \
     X(bad_disks, "EIO: log and files")                                                             \
     X(bad_states, "EIO: state database")                                                           \
     X(full_disks, "disks full")                                                                    \
@@ -257,6 +261,13 @@ struct world {
         uint64_t since_ns;
         bool handed; /* it does not lead any more */
     } directed;
+    struct liveness {
+        struct bytes large;      /* the envelope that is slow to send; the fixture's */
+        uint64_t transfer_ns;    /* how slow */
+        uint64_t answered_ns;    /* when a probe last committed */
+        uint64_t proven_ns;      /* when the newest committed probe was sent */
+        uint32_t probes, target; /* in flight; the machine of the last one */
+    } liveness;
     struct counts {
 #define SIM_COUNT_FIELD(name, text) uint64_t name;
         SIM_COUNTS(SIM_COUNT_FIELD)
