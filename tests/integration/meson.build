@@ -47,6 +47,7 @@ foreach name, call : {
   'booted_instances': [files('booted_instances.py'), []],
   'busy': [files('busy.py'), []],
   'care': [files('care.py'), []],
+  'policy_commands': [files('policy_commands.py'), []],
   'catchup': [files('catchup.py'), ['--behind', '200000', '--rate', '2000', '--late-ms', '0']],
   'chaos_3': [files('chaos.py'), ['--nodes', '3', '--seconds', '60', '--seed', '12']],
   'chaos_5': [files('chaos.py'), ['--nodes', '5', '--seconds', '60', '--seed', '11']],
