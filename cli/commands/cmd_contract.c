@@ -215,8 +215,9 @@ static int run_get(const struct given *g)
         return session_fail(&s, e);
     }
     if (given_has(g, "policy") && r->policy.size == 0) {
-        return session_close(&s, complain(EXIT_REFUSED, "%s version %llu has no read policy",
-                                          g->arguments[0], (unsigned long long)r->contract.version));
+        complain(EXIT_REFUSED, "%s version %llu has no read policy", g->arguments[0],
+                 (unsigned long long)r->contract.version);
+        return session_close(&s, EXIT_REFUSED);
     }
     if (g->json) {
         json_t *j = info_json(&r->contract);

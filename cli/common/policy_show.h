@@ -4,7 +4,7 @@
  *                   "readers":["bill[this.id].payer"],"lookups":["registry.mandates/latest"]}],
  *    "tests":2}
  *
- * The other kinds are `representatives`, `sensitive`, and `define`, whose description is its source.
+ * The other kinds are `representatives`, `sensitive`, and `define`, described by its source.
  * `lookups` lists tables of other contracts. A policy that does not compile is {"error":"..."}. */
 #ifndef CLI_COMMON_POLICY_SHOW_H
 #define CLI_COMMON_POLICY_SHOW_H

@@ -48,7 +48,7 @@ static bool emits(const struct block *b, struct bytes name)
     return false;
 }
 
-/* An emitted event can come from several events. `reads` must hold for all, its negation for none. */
+/* Several events can emit it. `reads` must hold for all, its negation for none. */
 static bool sees_emitted(const struct rules_book *book, const struct policy_assertion *a,
                          const struct rules_reader *who)
 {
