@@ -1,7 +1,9 @@
 /** What the package exports on every platform. */
 export { Amount, type AmountLike } from "./amount.js";
 export { type CheckpointStore, storageCheckpoint } from "./checkpoint.js";
+export type { Abortable } from "./context.js";
 export type { Done, Explanation, Outcome, Simulation } from "./done.js";
+export type { Effect } from "./effects.js";
 export type { Id } from "./envelope.js";
 export {
   BadArgument,

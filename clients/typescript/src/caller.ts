@@ -11,6 +11,7 @@ import {
   type MessageShape,
 } from "@bufbuild/protobuf";
 import { BadArgument, type ConcordatError, refusal, shown, Unavailable } from "./errors.js";
+import { serializable } from "./json.js";
 import { Limit } from "./limit.js";
 import { AWAY, type Link, Miss, only } from "./link.js";
 
@@ -81,7 +82,7 @@ export class Attempts {
   #deadline: number;
 
   constructor(
-    private readonly caller: Caller,
+    readonly caller: Caller,
     readonly seconds: number,
     private readonly wanted = caller.open,
   ) {
@@ -133,12 +134,16 @@ export class Attempts {
     this.caller.leave(link);
     const grown = this.#round === 0 ? 0 : PAUSE_MS.least * 2 ** (this.#round - 1);
     const pause = Math.max(Math.min(grown, PAUSE_MS.most) * (0.5 + Math.random() / 2), pushbackMs);
-    await new Limit(Math.min(pause, this.leftMs), this.wanted).during((wait) => wait.reached());
+    await new Limit(Math.min(pause, this.leftMs), this.wanted).during(
+      (wait) => wait.reached(),
+      this.caller.signal,
+    );
     this.#checkWanted();
     if (this.leftMs <= 1) throw this.#timeIsOver();
   }
 
   #checkWanted(): void {
+    this.caller.signal?.throwIfAborted();
     if (this.wanted.signal.aborted)
       throw new Unavailable("this Ledger is closed", "open another one");
   }
@@ -181,24 +186,32 @@ function refusedBy(link: Link, { facts, message }: Miss): ConcordatError {
 }
 
 export class Caller {
-  #at = 0;
-  /** The parent of all its waiting. */
-  readonly open = new Limit();
+  #current = { at: 0 };
 
   constructor(
     readonly nodes: Nodes,
     readonly seconds: number,
+    /** The parent of all its waiting. */
+    readonly open = new Limit(),
+    readonly signal?: AbortSignal,
   ) {
     checkTimeout(seconds);
   }
 
+  /** The same nodes, for calls that the signal ends. */
+  until(signal: AbortSignal): Caller {
+    const caller = new Caller(this.nodes, this.seconds, this.open, signal);
+    caller.#current = this.#current;
+    return caller;
+  }
+
   /** Calls stay with a node until it fails one. */
   get link(): Link {
-    return this.nodes.links[this.#at % this.nodes.links.length] as Link;
+    return this.nodes.links[this.#current.at % this.nodes.links.length] as Link;
   }
 
   leave(link: Link): void {
-    if (link === this.link) this.#at++;
+    if (link === this.link) this.#current.at++;
   }
 
   async call<I extends DescMessage, O extends DescMessage>(
@@ -208,14 +221,15 @@ export class Caller {
   ): Promise<MessageShape<O>> {
     const input = create<I>(method.input, fields);
     for (;;) {
+      this.signal?.throwIfAborted();
       const { link } = this;
       try {
         const reply = await attempts
           .limit()
-          .during((limit) => only<MessageShape<O>>(link.call(method, input, limit)));
+          .during((limit) => only<MessageShape<O>>(link.call(method, input, limit)), this.signal);
         checkRevision(input, reply);
         await this.nodes.answered?.(link);
-        return reply;
+        return serializable(reply);
       } catch (error) {
         await attempts.missed(link, error);
       }

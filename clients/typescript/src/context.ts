@@ -19,8 +19,22 @@ export interface Context extends Platform {
   readonly ledgerId: string;
   /** For whom requests are made unless they say otherwise. */
   readonly party: string | undefined;
-  /** The ledger's level, as far as it was asked; it never falls. */
-  level: number;
-  /** Of the ledger's civil day, once it was asked. */
-  zone?: string;
+  readonly known: {
+    /** The ledger's level, as far as it was asked; it never falls. */
+    level: number;
+    /** Of the ledger's civil day, once it was asked. */
+    zone?: string;
+  };
+}
+
+export interface Abortable {
+  /** Ends the call with the signal's reason; with OutcomeUnknown if a request may have entered. */
+  signal?: AbortSignal | undefined;
+}
+
+/** The same ledger, for calls that the signal ends. */
+export function abortable(context: Context, { signal }: Abortable): Context {
+  if (!signal) return context;
+  const caller = context.caller.until(signal);
+  return { ...context, caller, schemas: context.schemas.through(caller) };
 }

@@ -2,7 +2,7 @@
 import { text } from "./bytes.js";
 import type { ExplainReply, SimulateReply } from "./gen/concordat/v1/contracts_pb.js";
 import { End, type EventOutcome, type SubmitReply } from "./gen/concordat/v1/ledger_pb.js";
-import { type Json, parseTold } from "./json.js";
+import { type Json, parseTold, serializable } from "./json.js";
 import { Time } from "./time.js";
 
 export const ENDS = { accepted: End.ACCEPTED, rejected: End.REJECTED, fault: End.FAULT };
@@ -65,16 +65,16 @@ export function endOf(end: End): Outcome["end"] {
 }
 
 export function jsonOf<T extends Json>(bytes: Uint8Array): T | null {
-  return bytes.length === 0 ? null : (parseTold(text(bytes)) as T);
+  return bytes.length === 0 ? null : serializable(parseTold(text(bytes)) as T);
 }
 
 function outcomeOf({ $typeName, $unknown, end, ...rest }: EventOutcome): Outcome {
-  return { ...rest, end: endOf(end) };
+  return serializable({ ...rest, end: endOf(end) });
 }
 
 export function doneOf(reply: SubmitReply): Done {
   const outcomes = reply.outcomes.map(outcomeOf);
-  return {
+  return serializable({
     height: reply.height,
     time: new Time(reply.timeNs),
     duplicate: reply.duplicate,
@@ -83,7 +83,7 @@ export function doneOf(reply: SubmitReply): Done {
     position: outcomes[0]?.position ?? 0n,
     receipt: reply.receipt || undefined,
     requestHash: reply.requestHash,
-  };
+  });
 }
 
 export function explanationOf(
@@ -92,7 +92,7 @@ export function explanationOf(
     "outcome" | "height" | "timeNs" | "effects" | "trace" | "words" | "sifted"
   >,
 ): Explanation {
-  return {
+  return serializable({
     outcome: outcomeOf(told.outcome as EventOutcome),
     height: told.height,
     time: new Time(told.timeNs),
@@ -100,7 +100,7 @@ export function explanationOf(
     trace: jsonOf<Json[]>(told.trace),
     words: told.words,
     sifted: told.sifted,
-  };
+  });
 }
 
 export function simulationOf({ at, accepted, nowNs, events }: SimulateReply): Simulation {
@@ -108,6 +108,8 @@ export function simulationOf({ at, accepted, nowNs, events }: SimulateReply): Si
   return {
     accepted,
     time: new Time(nowNs),
-    events: events.map((one) => ({ ...explanationOf({ ...one, ...block }), timer: one.timer })),
+    events: events.map((one) =>
+      serializable({ ...explanationOf({ ...one, ...block }), timer: one.timer }),
+    ),
   };
 }

@@ -1,6 +1,6 @@
 /** What can go wrong. Each error says what happened, and then its remedy. */
 import type { Done } from "./done.js";
-import { isObject } from "./json.js";
+import { isObject, plain } from "./json.js";
 import type { Request } from "./request.js";
 
 export class ConcordatError extends Error {
@@ -14,6 +14,10 @@ export class ConcordatError extends Error {
     this.name = new.target.name;
     this.what = what;
     this.remedy = remedy;
+  }
+
+  toJSON(): unknown {
+    return plain({ ...this, message: this.message });
   }
 }
 
@@ -173,6 +177,12 @@ const isIterable = (value: unknown) =>
 /** The types of the API's parameters and options, by name. Others have a parser of their own. */
 const TYPES: Record<string, Type> = {
   ...{ atomic: FLAG, receipt: FLAG, follow: FLAG, descending: FLAG, newestFirst: FLAG },
+  requests: FLAG,
+  checkpointEvery: [
+    "a whole number from 1",
+    (value) => Number.isInteger(value) && Number(value) >= 1,
+  ],
+  signal: ["an AbortSignal", having("aborted", "addEventListener", "removeEventListener")],
   ...{ local: FLAG, as: TEXT, party: TEXT, language: TEXT, node: TEXT, token: TEXT, key: TEXT },
   path: ["a path", (value) => typeof value === "string" || value instanceof URL],
   message: ["a Uint8Array", (value) => typeof value === "string" || value instanceof Uint8Array],

@@ -1,4 +1,5 @@
 /** JSON as the ledger means it: integers stay exact, and no member stands twice. */
+import { hex } from "./bytes.js";
 
 /** An integer is a number up to 2^53, and a bigint beyond. */
 export type Json = null | boolean | number | bigint | string | Json[] | { [name: string]: Json };
@@ -30,8 +31,8 @@ export function parseJson(source: string): Json {
       }
       return Object.fromEntries(members);
     }
-    const plain = JSON.parse(token);
-    return /^-?\d+$/.test(token) && !Number.isSafeInteger(plain) ? BigInt(token) : plain;
+    const parsed = JSON.parse(token);
+    return /^-?\d+$/.test(token) && !Number.isSafeInteger(parsed) ? BigInt(token) : parsed;
   };
   return value(next());
 }
@@ -39,4 +40,27 @@ export function parseJson(source: string): Json {
 /** A node writes no member twice: unless numbers are long, the platform's parser will do. */
 export function parseTold(source: string): Json {
   return /\d{16}/.test(source) ? parseJson(source) : JSON.parse(source);
+}
+
+/** A copy in which a bigint is a decimal string, and bytes are hex. */
+export function plain(value: unknown): unknown {
+  if (typeof value === "bigint") return `${value}`;
+  if (value instanceof Uint8Array) return hex(value);
+  if (Array.isArray(value)) return value.map(plain);
+  if (!isObject(value) || Object.getPrototypeOf(value) !== Object.prototype) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, plain(item)]));
+}
+
+function toJSON(this: object): unknown {
+  return plain(this);
+}
+
+/** Lets JSON.stringify take a result. Spreading, comparing and cloning do not see the method. */
+export function serializable<T>(value: T): T {
+  if (typeof value !== "object" || value === null || "toJSON" in value) return value;
+  return Object.defineProperty(value, "toJSON", {
+    value: toJSON,
+    writable: true,
+    configurable: true,
+  });
 }

@@ -12,7 +12,7 @@ import type { Amount } from "./amount.js";
 import { fromHex } from "./bytes.js";
 import { Caller, type Method, type Nodes } from "./caller.js";
 import { fetchExplanation } from "./chunks.js";
-import type { Context, Platform } from "./context.js";
+import { type Abortable, abortable, type Context, type Platform } from "./context.js";
 import { legalDay } from "./dating.js";
 import { type Done, doneOf, type Explanation, explanationOf } from "./done.js";
 import { type Id, requestId } from "./envelope.js";
@@ -95,7 +95,20 @@ export class BaseLedger {
     const caller = new Caller(nodes, options.timeout ?? 30);
     const party = options.as ?? options.signer?.party ?? profile.person;
     const schemas = new Schemas(caller);
-    this.#context = { ...platform, caller, schemas, party, ledgerId: profile.ledger_id, level: 0 };
+    this.#context = {
+      ...platform,
+      caller,
+      schemas,
+      party,
+      ledgerId: profile.ledger_id,
+      known: { level: 0 },
+    };
+  }
+
+  /** Checks the options of a call, and applies its signal. */
+  #with(options: Abortable, ...names: string[]): Context {
+    checkOptions(options, [...names, "signal"]);
+    return abortable(this.#context, options);
   }
 
   /** prepare() and send() in one. Give an `id`, and calling it again cannot do it twice. */
@@ -109,13 +122,14 @@ export class BaseLedger {
       "atomic",
       "timeout",
       "receipt",
+      "signal",
     ]);
     const { timeout, receipt, ...rest } = options;
     const request = await this.prepare(contract, event, args, rest).catch((error) => {
       if (!(error instanceof Unavailable) || this.#context.caller.open.signal.aborted) throw error;
       throw new NoQuorum(undefined, `nothing was sent: ${error.what}`, SEND_AGAIN);
     });
-    return request.send({ timeout, receipt });
+    return request.send({ timeout, receipt, signal: options.signal });
   }
 
   /** Checks the arguments by the contract's schema, and signs. Nothing enters the ledger. */
@@ -133,15 +147,15 @@ export class BaseLedger {
   }
 
   /** What became of a request, accepted or not; null if the ledger has none of that id. */
-  async outcome(id: Id, options: { as?: string } = {}): Promise<Done | null> {
-    checkOptions(options, ["as"]);
+  async outcome(id: Id, options: { as?: string } & Abortable = {}): Promise<Done | null> {
+    const { caller } = this.#with(options, "as");
     const party = options.as ?? this.#context.party;
     if (party === undefined) {
       throw new BadArgument("as", "whose request is it?", "name the party in the option `as`");
     }
     const fields = { party, requestId: await requestId(id) };
     try {
-      return doneOf(await this.#context.caller.call(Ledger.method.getOutcome, fields));
+      return doneOf(await caller.call(Ledger.method.getOutcome, fields));
     } catch (error) {
       if (!(error instanceof NotFound)) throw error;
     }
@@ -155,20 +169,31 @@ export class BaseLedger {
   }
 
   /** Of the version in force today, or on a legal date. */
-  async schema(contract: string, options: { legalDate?: DateLike } = {}): Promise<SchemaReply> {
-    checkOptions(options, ["legalDate"]);
-    return this.#context.schemas.ask(contract, 0n, legalDay(options.legalDate), false);
+  async schema(
+    contract: string,
+    options: { legalDate?: DateLike } & Abortable = {},
+  ): Promise<SchemaReply> {
+    const { schemas } = this.#with(options, "legalDate");
+    return schemas.ask(contract, 0n, legalDay(options.legalDate), false);
   }
 
-  balance(contract: string, family: string, ...keys: Key[]): Promise<Amount> {
-    return reads.balance(this.#context, [contract, family, ...keys]);
+  async balance(
+    contract: string,
+    family: string,
+    ...rest: Key[] | [...Key[], Abortable]
+  ): Promise<Amount> {
+    const last = rest.at(-1);
+    const options = isObject(last) && "signal" in last ? (rest.pop() as Abortable) : {};
+    return reads.balance(this.#with(options), [contract, family, ...(rest as Key[])]);
   }
 
   /** Up to 256, all at one height. */
-  async balances(accounts: readonly reads.Account[], options: { local?: boolean } = {}) {
+  async balances(
+    accounts: readonly reads.Account[],
+    options: { local?: boolean } & Abortable = {},
+  ) {
     checkTypes({ accounts });
-    checkOptions(options, ["local"]);
-    return reads.balances(this.#context, accounts, options.local ?? false);
+    return reads.balances(this.#with(options, "local"), accounts, options.local ?? false);
   }
 
   /** The rows whose keys begin with `keys`, in key order. */
@@ -200,36 +225,47 @@ export class BaseLedger {
     return listing((view) => watch(this.#context, options, view));
   }
 
-  async explain(position: IntLike, options: { language?: string } = {}): Promise<Explanation> {
-    checkOptions(options, ["language"]);
+  async explain(
+    position: IntLike,
+    options: { language?: string } & Abortable = {},
+  ): Promise<Explanation> {
+    const { caller } = this.#with(options, "language");
     const at = positionOf(position, "position");
-    return explanationOf(
-      await fetchExplanation(this.#context.caller, at, options.language ?? "en"),
-    );
+    return explanationOf(await fetchExplanation(caller, at, options.language ?? "en"));
   }
 
   /** For verifyReceipt(); waits until a majority has cosigned the record. */
-  async receipt(position: IntLike): Promise<string> {
+  async receipt(position: IntLike, options: Abortable = {}): Promise<string> {
     const positionOpt = { case: "position", value: positionOf(position, "position") } as const;
-    return (await this.#context.caller.call(Ledger.method.getReceipt, { positionOpt })).receipt;
+    return (await this.#with(options).caller.call(Ledger.method.getReceipt, { positionOpt }))
+      .receipt;
   }
 
   /** For verifyReceipt(). It is one node's word: compare its seal once, and keep it. */
-  async policy(): Promise<string> {
-    return (await this.#context.caller.call(Ledger.method.getPolicy, {})).policy;
+  async policy(options: Abortable = {}): Promise<string> {
+    return (await this.#with(options).caller.call(Ledger.method.getPolicy, {})).policy;
   }
 
-  status(): Promise<StatusReply> {
-    return this.#context.caller.call(Operator.method.status, {});
+  async status(options: Abortable = {}): Promise<StatusReply> {
+    return this.#with(options).caller.call(Operator.method.status, {});
   }
 
   /** Any unary method, with the same patience: "Ledger/GetPolicy", or one of concordat/proto. */
   call<I extends DescMessage, O extends DescMessage>(
     method: Method<I, O>,
     fields?: MessageInitShape<I>,
+    options?: Abortable,
   ): Promise<MessageShape<O>>;
-  call(method: string, fields?: object): Promise<Message & Record<string, unknown>>;
-  async call(given: string | DescMethod, fields: object = {}): Promise<Message> {
+  call(
+    method: string,
+    fields?: object,
+    options?: Abortable,
+  ): Promise<Message & Record<string, unknown>>;
+  async call(
+    given: string | DescMethod,
+    fields: object = {},
+    options: Abortable = {},
+  ): Promise<Message> {
     checkTypes({ method: given, fields: fields ?? {} });
     const method = typeof given === "string" ? methodOf(given) : given;
     if (method.methodKind !== "unary") {
@@ -247,7 +283,7 @@ export class BaseLedger {
         `see ${method.input.name} in the .proto files`,
       );
     }
-    return this.#context.caller.call(method, input);
+    return this.#with(options).caller.call(method, input);
   }
 
   /** Ends connections, calls and watches. */

@@ -37,10 +37,13 @@ export class Limit {
   }
 
   /** Runs the work, and ends the limit behind it. */
-  async during<T>(work: (limit: Limit) => Promise<T>): Promise<T> {
+  async during<T>(work: (limit: Limit) => Promise<T>, signal?: AbortSignal): Promise<T> {
+    const abort = () => this.abort("the call was aborted");
+    signal?.addEventListener("abort", abort);
     try {
       return await work(this);
     } finally {
+      signal?.removeEventListener("abort", abort);
       this.end();
     }
   }

@@ -2,7 +2,7 @@
 import { create, fromBinary } from "@bufbuild/protobuf";
 import { encodeArgs } from "./args.js";
 import { fromHex, hex } from "./bytes.js";
-import type { Context } from "./context.js";
+import { type Abortable, abortable, type Context } from "./context.js";
 import { primitives } from "./crypto.js";
 import { dayByDryRun, dayBySchema, legalDay } from "./dating.js";
 import { type Id, requestId, saltOf, seal } from "./envelope.js";
@@ -33,7 +33,7 @@ export interface Event {
   args?: Args | undefined;
 }
 
-export interface Options {
+export interface Options extends Abortable {
   /** The same id with the same content is recorded once. Default: random. */
   id?: Id | undefined;
   /** Whose request it is; default: the ledger's. */
@@ -92,10 +92,10 @@ async function namedSigners(context: Context, signers: Signer[], all: Planned[],
   if (names.length > SIGNERS_MAX) {
     throw new BadArgument("signers", `${names.length} parties would sign`, "at most 8 can");
   }
-  if (names.length > 1 && context.level < 2) {
-    context.level = (await context.caller.call(Operator.method.status, {})).level;
+  if (names.length > 1 && context.known.level < 2) {
+    context.known.level = (await context.caller.call(Operator.method.status, {})).level;
   }
-  return names.length > 1 && context.level >= 2 ? names : [];
+  return names.length > 1 && context.known.level >= 2 ? names : [];
 }
 
 function signersOf(context: Context, options: Options, first: SchemaEvent | undefined): Signer[] {
@@ -113,8 +113,10 @@ function signersOf(context: Context, options: Options, first: SchemaEvent | unde
   return [own, ...given.filter((one) => one.party !== party)];
 }
 
-export async function prepare(context: Context, events: readonly Event[], options: Options) {
-  checkOptions(options, ["id", "as", "signers", "legalDate", "notAfter", "atomic"]);
+export async function prepare(shared: Context, events: readonly Event[], options: Options) {
+  checkOptions(options, ["id", "as", "signers", "legalDate", "notAfter", "atomic", "signal"]);
+  options.signal?.throwIfAborted();
+  const context = abortable(shared, options);
   if (!Array.isArray(events) || events.length < 1 || events.length > EVENTS_MAX) {
     throw new BadArgument("events", "a request has 1 to 4096 events", "make several requests");
   }
@@ -146,7 +148,7 @@ export async function prepare(context: Context, events: readonly Event[], option
   if (envelope.body.length > BODY_BYTES_MAX) {
     throw refusal("TOO_LARGE", `the request has ${envelope.body.length} bytes, over 1 MiB`);
   }
-  return new Request(context, envelope, body, false);
+  return new Request(shared, envelope, body, false);
 }
 
 export function restore(context: Context, bytes: Uint8Array): Request {

@@ -1,11 +1,11 @@
 /** Balances, rows and statements, named by typed keys and told as typed values. */
 import { type Amount, amountTold } from "./amount.js";
-import type { Context } from "./context.js";
+import { type Abortable, abortable, type Context } from "./context.js";
 import { BadArgument, ConcordatError, checkOptions, shown } from "./errors.js";
 import type { SchemaField, SchemaReply } from "./gen/concordat/v1/contracts_pb.js";
 import { Operator } from "./gen/concordat/v1/operator_pb.js";
 import { Query } from "./gen/concordat/v1/query_pb.js";
-import { type Json, parseTold } from "./json.js";
+import { type Json, parseTold, serializable } from "./json.js";
 import type { View } from "./listing.js";
 import { type DateLike, daysOf, startOfDay, Time, type TimeLike } from "./time.js";
 import {
@@ -24,7 +24,7 @@ export type Account = readonly [contract: string, family: string, ...keys: Key[]
 /** Keys and fields by the contract's own names; absent ones are left out. */
 export type Row = Record<string, Value>;
 
-export interface ListOptions {
+export interface ListOptions extends Abortable {
   /** How many are fetched at a time, at most 1000. */
   pageSize?: number | undefined;
   /** From a node's own state, also without a quorum: it may be behind. */
@@ -130,14 +130,15 @@ function rowOf(schema: SchemaReply, name: string, json: string): Row | undefined
 }
 
 export async function* rows(
-  context: Context,
+  shared: Context,
   contract: string,
   name: string,
   keys: readonly Key[],
   options: RowsOptions,
   view: View = {},
 ): AsyncGenerator<Row, void> {
-  checkOptions(options, ["descending", "from", "through", "before", "pageSize", "local"]);
+  checkOptions(options, ["descending", "from", "through", "before", "pageSize", "local", "signal"]);
+  const context = abortable(shared, options);
   const page = paging(options);
   let { schema, ...places } = await context.schemas.use(contract, async (schemaOf) => {
     const schema = await schemaOf("latest");
@@ -172,8 +173,8 @@ export async function* rows(
 }
 
 export async function zoneOf(context: Context): Promise<string> {
-  context.zone ??= (await context.caller.call(Operator.method.status, {})).zone;
-  return context.zone;
+  context.known.zone ??= (await context.caller.call(Operator.method.status, {})).zone;
+  return context.known.zone;
 }
 
 /** `after`: 1 for the end of a day. */
@@ -186,7 +187,7 @@ async function boundOf(context: Context, bound: unknown, path: string, after: nu
 }
 
 export async function* statement(
-  context: Context,
+  shared: Context,
   account: Account,
   options: StatementOptions,
 ): AsyncGenerator<Posting, void> {
@@ -198,8 +199,10 @@ export async function* statement(
     "toPosition",
     "pageSize",
     "local",
+    "signal",
   ];
   checkOptions(options, names);
+  const context = abortable(shared, options);
   const page = paging(options);
   const range = {
     newestFirst: options.newestFirst ?? false,
@@ -218,7 +221,7 @@ export async function* statement(
     const reply = await context.caller.call(Query.method.statement, fields);
     for (const posting of reply.postings) {
       const { number, position, ordinal, clause } = posting;
-      yield {
+      yield serializable({
         number,
         position,
         ordinal,
@@ -227,7 +230,7 @@ export async function* statement(
         balance: amountTold(posting.balance),
         counter: posting.counterPlace || posting.counter,
         clause,
-      };
+      });
     }
     page.pageToken = reply.nextPageToken;
   } while (page.pageToken.length > 0);

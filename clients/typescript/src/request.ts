@@ -2,7 +2,7 @@
 import { toBinary } from "@bufbuild/protobuf";
 import { equal, hex } from "./bytes.js";
 import { Attempts } from "./caller.js";
-import type { Context } from "./context.js";
+import { type Abortable, abortable, type Context } from "./context.js";
 import { type Done, doneOf, type Simulation, simulationOf } from "./done.js";
 import { addSignature, requestHash } from "./envelope.js";
 import {
@@ -26,7 +26,7 @@ import {
 } from "./gen/concordat/v1/ledger_pb.js";
 import { checkSigner, type Signer } from "./signer.js";
 
-export interface SendOptions {
+export interface SendOptions extends Abortable {
   /** Seconds; default: the ledger's. */
   timeout?: number | undefined;
   /** Also wait until a majority has cosigned, for `done.receipt`. */
@@ -84,6 +84,11 @@ export class Request {
     return toBinary(EnvelopeSchema, this.#envelope);
   }
 
+  /** Without the bytes, which a log should not hold. */
+  toJSON(): { party: string; id: string } {
+    return { party: this.party, id: hex(this.id) };
+  }
+
   /** Adds the signature of another party: a Signer, or a name in the profile. */
   async sign(signer: Signer | string): Promise<this> {
     const own = typeof signer === "string" ? this.#context.keyOf(signer) : checkSigner(signer);
@@ -92,13 +97,15 @@ export class Request {
   }
 
   /** What would become of it, if all whom it names had signed. Nothing is recorded. */
-  async simulate(options: { language?: string } = {}): Promise<Simulation> {
-    checkOptions(options, ["language"]);
+  async simulate(options: { language?: string } & Abortable = {}): Promise<Simulation> {
+    checkOptions(options, ["language", "signal"]);
     const { signers: named } = this.#body;
     const missing = named.length > this.#envelope.signatures.length;
     const signers = missing ? named.map((party) => ({ party })) : [];
     const fields = { envelope: this.bytes, signers, language: options.language ?? "en" };
-    return simulationOf(await this.#context.caller.call(Contracts.method.simulate, fields));
+    return simulationOf(
+      await abortable(this.#context, options).caller.call(Contracts.method.simulate, fields),
+    );
   }
 
   /**
@@ -106,8 +113,8 @@ export class Request {
    * (it has not entered), or OutcomeUnknown (send it again).
    */
   async send(options: SendOptions = {}): Promise<Done> {
-    checkOptions(options, ["timeout", "receipt"]);
-    const { caller, schemas } = this.#context;
+    checkOptions(options, ["timeout", "receipt", "signal"]);
+    const { caller, schemas } = abortable(this.#context, options);
     const attempts = new Attempts(caller, options.timeout ?? caller.seconds);
     const fields = { envelope: this.bytes, wait: Wait.COMMITTED };
     const reply = await caller
@@ -132,7 +139,7 @@ export class Request {
    * first, because GetReceipt needs read permission, which a sender may lack.
    */
   async #receipt(attempts: Attempts): Promise<string | undefined> {
-    const { caller } = this.#context;
+    const { caller } = attempts;
     const fields = { envelope: this.bytes, wait: Wait.COSIGNED };
     try {
       const { receipt } = await caller.call(Ledger.method.submit, fields, attempts);
@@ -148,7 +155,7 @@ export class Request {
     if (!this.#doubt && !(error instanceof Unavailable)) throw error;
     if (error instanceof Refused && FOR_EVERY_COPY.includes(error.reason)) throw error;
     if (error instanceof ReusedId) {
-      const recorded = await this.#context.caller
+      const recorded = await attempts.caller
         .call(Ledger.method.getOutcome, this.#name, attempts)
         .catch(() => undefined);
       if (recorded && equal(recorded.requestHash, await requestHash(this.#envelope)))

@@ -18,9 +18,16 @@ interface Kept {
 }
 
 export class Schemas {
-  readonly #kept = new Map<string, Kept>();
+  #kept = new Map<string, Kept>();
 
   constructor(private readonly caller: Caller) {}
+
+  /** The same cache, filled by another caller. */
+  through(caller: Caller): Schemas {
+    const schemas = new Schemas(caller);
+    schemas.#kept = this.#kept;
+    return schemas;
+  }
 
   /** `local`: from a node's own state, which it tells also without a quorum. */
   async ask(contract: string, version: bigint, day: number | undefined, local: boolean) {

@@ -9,7 +9,7 @@ import {
   type SchemaReply,
   type SchemaType,
 } from "./gen/concordat/v1/contracts_pb.js";
-import { isObject, type Json } from "./json.js";
+import { isObject, type Json, serializable } from "./json.js";
 import {
   DURATION_FORM,
   Duration,
@@ -254,7 +254,7 @@ export function typedFields(
     if (value === undefined) return undefined;
     values.push([name, value]);
   }
-  return Object.fromEntries(values);
+  return serializable(Object.fromEntries(values));
 }
 
 function typed(schema: SchemaReply, type: SchemaType | undefined, json: Json): Value | undefined {

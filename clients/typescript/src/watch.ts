@@ -9,8 +9,9 @@ import {
   printCheckpoint,
 } from "./checkpoint.js";
 import { Chunks } from "./chunks.js";
-import type { Context } from "./context.js";
+import { abortable, type Context } from "./context.js";
 import { ENDS, endOf, jsonOf, type Outcome } from "./done.js";
+import { type Effect, EffectNames } from "./effects.js";
 import { BadArgument, checkOptions, nearest, Refused, shown, Unavailable } from "./errors.js";
 import { Contracts, type SchemaReply } from "./gen/concordat/v1/contracts_pb.js";
 import {
@@ -20,7 +21,7 @@ import {
   type WatchRequest,
   WatchRequestSchema,
 } from "./gen/concordat/v1/ledger_pb.js";
-import type { Json } from "./json.js";
+import { type Json, parseTold, serializable } from "./json.js";
 import { Limit } from "./limit.js";
 import { Miss } from "./link.js";
 import type { View } from "./listing.js";
@@ -44,6 +45,10 @@ export interface WatchOptions {
   digest?: Uint8Array | undefined;
   /** A file (Node), or any store. An entry counts as handled when the next one is asked for. */
   checkpoint?: string | CheckpointStore | undefined;
+  /** Save it after this many entries, when idle and at the end; default 1. */
+  checkpointEvery?: number | undefined;
+  /** False omits party, requestId and args, and records that are shown only to their signer. */
+  requests?: boolean | undefined;
   /** False: end behind all that was committed when it began. Default: go on for ever. */
   follow?: boolean | undefined;
   /** Seconds without any node that serves, until Unavailable; default: the ledger's. */
@@ -67,6 +72,15 @@ export interface Entry {
   /** docs/RULES.md, 10 and 13.3; of the effects, those that the caller may see. */
   outcome: { [name: string]: Json };
   effects: Json[];
+  /** The same with named fields; null from nodes of release 0.1. */
+  namedEffects: Effect[] | null;
+  /** Of the request; empty for a timer, after an erasure, or as far as they are hidden. */
+  party: string;
+  requestId: Uint8Array;
+  args: { [name: string]: Json };
+  /** The caller may not read the whole request. */
+  requestSifted: boolean;
+  erased: boolean;
   /** The caller may read only a part of this decision. */
   sifted: boolean;
   /** The canonical record, and the digest chain after it. */
@@ -75,22 +89,27 @@ export interface Entry {
 }
 
 const OPTIONS = [
-  ...["contract", "actions", "ends", "accounts", "parties"],
-  ...["fromPosition", "digest", "checkpoint", "follow", "timeout", "signal"],
+  ...["contract", "actions", "ends", "accounts", "parties", "requests"],
+  ...["fromPosition", "digest", "checkpoint", "checkpointEvery", "follow", "timeout", "signal"],
 ];
 
-function entryOf(told: WatchEntry): Entry {
+async function entryOf(told: WatchEntry, names: EffectNames): Promise<Entry> {
   const { position, height, contract, contractVersion, action, requestHash, eventIndex } = told;
   const { kind, digest } = decodeRecord(told.record);
-  return {
+  const { party, requestId, requestSifted, erased } = told;
+  const effects = jsonOf<Json[][]>(told.effects) ?? [];
+  return serializable({
     ...{ position, height, time: new Time(told.timeNs), kind, contract, contractVersion, action },
     ...{ end: endOf(told.end), accepted: told.end === ENDS.accepted, requestHash, eventIndex },
     outcome: jsonOf<Entry["outcome"]>(told.outcome) ?? {},
-    effects: jsonOf<Json[]>(told.effects) ?? [],
+    effects,
+    namedEffects: serializable(await names.of(told, effects)),
+    ...{ party, requestId, requestSifted, erased },
+    args: serializable(parseTold(told.args || "{}") as Entry["args"]),
     sifted: told.sifted,
     record: told.record,
     digest,
-  };
+  });
 }
 
 /** On the wire an empty list, or an empty name, matches everything. */
@@ -143,6 +162,7 @@ async function requestOf(context: Context, options: WatchOptions): Promise<Watch
   return create(WatchRequestSchema, {
     untilNow: options.follow === false,
     chunks: true,
+    requests: options.requests ?? true,
     ...(contracts.length === 1 ? { contract: contracts[0] ?? "" } : { contracts }),
     actions,
     ends: listOf(options.ends, "ends", (end) => isName(end) && Object.hasOwn(ENDS, end)).map(
@@ -222,9 +242,6 @@ export async function* watch(
   if (store !== undefined && ![store?.load, store?.save].every((f) => typeof f === "function")) {
     throw new BadArgument("checkpoint", "this is no store", "give a path, or load() and save()");
   }
-  if (signal !== undefined && typeof signal?.addEventListener !== "function") {
-    throw new BadArgument("signal", "this is no AbortSignal", "give the controller's .signal");
-  }
   const saved = await store?.load();
   const where = store === checkpoint ? "checkpoint" : `${checkpoint}`;
   const progress =
@@ -234,9 +251,15 @@ export async function* watch(
   const request = await requestOf(context, options);
   // A page that is served by plain HTTP can watch with a token, but has no SHA-256.
   const filter = store && (await filterHash(request).catch(() => undefined));
+  let unsaved = 0;
+  const save = async () => {
+    if (unsaved === 0) return;
+    unsaved = 0;
+    await store?.save(printCheckpoint(context.ledgerId, progress));
+  };
   const reach = async (next: bigint, digest: Uint8Array) => {
     Object.assign(progress, { next, digest, filter });
-    await store?.save(printCheckpoint(context.ledgerId, progress));
+    if (++unsaved >= (options.checkpointEvery ?? 1)) await save();
   };
   if (filter && progress.filter && progress.filter !== filter) {
     context.warn(
@@ -249,10 +272,12 @@ export async function* watch(
   const stop = () => wanted.abort("the watch was ended");
   signal?.addEventListener("abort", stop);
   if (signal?.aborted) stop();
+  const names = new EffectNames(abortable(context, options).schemas);
   try {
     for await (const reply of replies(context, request, progress, timeout, wanted)) {
       if (reply.revision >= 2) view.sifted ||= reply.sifted;
-      for (const entry of reply.entries.map(entryOf)) {
+      for (const told of reply.entries) {
+        const entry = await entryOf(told, names);
         if (wanted.signal.aborted) return;
         const [next, digest] = [entry.position + 1n, entry.digest.slice()];
         yield entry;
@@ -261,11 +286,14 @@ export async function* watch(
       const { nextPosition, digest } = reply;
       const gainsDigest = nextPosition === progress.next && digest.length > progress.digest.length;
       if (nextPosition > progress.next || gainsDigest) await reach(nextPosition, digest);
+      if (reply.entries.length === 0 || nextPosition >= reply.size) await save();
     }
   } catch (error) {
-    if (!(wanted.signal.aborted && error instanceof Unavailable)) throw error;
+    const ended = error instanceof Unavailable || error === signal?.reason;
+    if (!(wanted.signal.aborted && ended)) throw error;
   } finally {
     signal?.removeEventListener("abort", stop);
     wanted.end();
+    await save();
   }
 }

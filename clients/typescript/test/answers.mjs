@@ -128,13 +128,31 @@ test("chunks that do not fit are never joined", async () => {
   assert.deepEqual(saved, [2]);
 });
 
-test("a gateway of 0.2.0 is asked again without `chunks`", async (t) => {
+test("a gateway of 0.2.0 is asked again without the fields that it lacks", async (t) => {
   t.mock.method(globalThis, "fetch", async (_, { body }) =>
-    JSON.parse(body).chunks
-      ? Response.json({ message: "WatchRequest has no field `chunks`" }, { status: 400 })
+    body !== "{}"
+      ? Response.json({ message: `has no field \`${body.split('"')[1]}\`` }, { status: 400 })
       : new Response('data: {"nextPosition": "3"}\n\n'),
   );
   const { watch } = Ledger.method;
-  const replies = new Gateway("a/a", "").call(watch, create(watch.input, { chunks: true }), "");
+  const replies = new Gateway("a/a", "").call(
+    watch,
+    create(watch.input, { chunks: true, requests: true }),
+    "",
+  );
   assert.equal((await replies.next()).value.nextPosition, 3n);
+});
+
+test("a signal ends a waiting call, and leaves a sent request in doubt", async () => {
+  for (const [name, call] of [
+    ["AbortError", (ledger, signal) => ledger.status({ signal })],
+    ["OutcomeUnknown", (ledger, signal) => requestOf(ledger).send({ signal })],
+  ]) {
+    const controller = new AbortController();
+    const silent = () => {
+      setImmediate(() => controller.abort());
+      return ["silence", LOST];
+    };
+    await assert.rejects(call(ledgerOf(silent), controller.signal), { name });
+  }
 });

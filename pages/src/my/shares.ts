@@ -78,7 +78,8 @@ async function seek(start: number, filter: WatchOptions): Promise<bigint> {
 async function fromRecords(meter: Meter, day: string, readings: Reading[]) {
   const { ledger, party } = visit();
   const signal = AbortSignal.timeout(SEARCH_MS);
-  const filter = { contract: nameOf(meter.schema), parties: party, follow: false, signal };
+  const contract = nameOf(meter.schema);
+  const filter = { contract, parties: party, follow: false, requests: false, signal };
   const fromPosition = await seek(+(readings[0]?.start ?? 0), { ...filter, actions: meter.event });
   const shares: Shares = new Map();
   const sums = new Map<Side, Amount>();

@@ -18,7 +18,7 @@ export async function catchUp<T>(
 ): Promise<Mirror<T>> {
   async function advance(mirror: Mirror<T>): Promise<Mirror<T>> {
     const from = { fromPosition: mirror.next, digest: mirror.digest, follow: false };
-    for await (const entry of visit().ledger.watch({ ...filter, ...from })) {
+    for await (const entry of visit().ledger.watch({ ...filter, ...from, requests: false })) {
       apply(mirror.items, entry);
       mirror.next = entry.position + 1n;
       mirror.digest = entry.digest;

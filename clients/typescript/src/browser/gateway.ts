@@ -105,9 +105,10 @@ export class Gateway implements Channel {
     if (response.ok) return response;
     const told: Failure | null = await response.json().catch(() => null);
     const error = { message: `HTTP ${response.status}`, ...told };
-    // A gateway below revision 2 refuses this field, which a node would ignore.
-    if ("chunks" in input && input.chunks && /has no field `chunks`/.test(error.message)) {
-      return this.#post(method, { ...input, chunks: false } as Message, session, signal);
+    // An older gateway refuses these fields, which a node would ignore.
+    const field = /has no field `(chunks|requests)`/.exec(error.message)?.[1];
+    if (field && Reflect.get(input, field)) {
+      return this.#post(method, { ...input, [field]: false }, session, signal);
     }
     throw failure(error, (name) => response.headers.get(name) ?? undefined);
   }

@@ -1,7 +1,9 @@
 /** Receipts, checked without any node (c2sp.org/tlog-proof, docs/VERIFYING.md). */
+
 import { equal, fromBase64, text } from "../bytes.js";
 import { sha256 } from "../crypto.js";
 import { messageOf } from "../errors.js";
+import { serializable } from "../json.js";
 import {
   type Checkpoint,
   decimalOf,
@@ -60,7 +62,7 @@ export async function proveReceipt(receipt: string, policy: Policy): Promise<Pro
     notProved(`this record does not stand at position ${index} of the checkpoint's tree`);
   }
   const cosigned = await policy.check(note, checkpoint);
-  return { ...record, size: checkpoint.size, checkpoint, cosigned };
+  return serializable({ ...record, size: checkpoint.size, checkpoint, cosigned });
 }
 
 function textOf(given: string | Uint8Array, what: string): string {
