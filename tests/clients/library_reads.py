@@ -6,6 +6,7 @@ import os
 import shutil
 import subprocess
 import sys
+import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -111,6 +112,76 @@ def partial_views(clients, older):
                    position=clients.submit("tip", SKIPPER))
 
 
+def entry_has(**wanted):
+    return lambda r: [{name: e[name] for name in wanted} for e in r.get("entries", ())] == [wanted]
+
+
+def requests(clients):
+    bench, args = clients.bench, {"memo": 'order "4711" é'}
+    for party, id_ in ((SKIPPER, "01" * 16), (CLERK, "02" * 16)):
+        bench.run("submit", CONTRACT, "complain", "--as", party, "--arg", f"memo={args['memo']}",
+                  "--request-id", id_, profile=bench.role(party), code=1)
+    own = entry_has(party=CLERK, request_id="02" * 16, args=args, effects=[], request_sifted=False)
+    clients.expect("a client sees its own rejected request, and nobody else's", own,
+                   actions=["complain"])
+    check(own({"entries": bench.lines("watch", "--action", "complain", profile=clients.profile)}),
+          "so does the command")
+    check(http_entries(bench, actions=["complain"]) == [], "a call without `requests` is unchanged")
+    left = clients.submit("leave", PILOT, who=SKIPPER, **args)
+    seen = clients.expect("the reader of some effects does not get the request", entry_has(
+        party="", request_id="", args={}, request_sifted=True), position=left)
+    [entry] = http_entries(bench, fromPosition=left, namedEffects=True, requests=True)
+    check(json.loads(entry["namedEffects"]) == seen["entries"][0]["named_effects"]
+          and json.loads(entry["outcomeJson"])["end"] == "accepted" and "args" not in entry,
+          "the gateway names the same effects")
+    named_effects(clients, left)
+
+
+def http_entries(bench, **fields):
+    url = json.loads(Path(bench.lab.profile).read_text())["nodes"][0]["gateway"]
+    request = urllib.request.Request(
+        f"{url}/concordat.v1.Ledger/Watch", json.dumps({"untilNow": True, **fields}).encode(),
+        {"content-type": "application/json",
+         "authorization": f"Bearer {Path('gateway.token').read_text().strip()}"})
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as lines:
+        return [entry for line in lines if line.startswith(b"data:")
+                for entry in json.loads(line[5:]).get("entries", ())]
+
+
+def named_effects(clients, position):
+    profile = clients.bench.role(PILOT)
+    [entry] = clients.bench.lines("watch", "--from", str(position), profile=profile)
+    _, clause, line, _, _, at, legal = entry["effects"][4]
+    who = {"who": SKIPPER}
+    purse, pilotage = {"family": "purse", "keys": who}, {"family": "pilotage", "keys": {}}
+    named = [{**effect, "clause": clause, "line": line - 4 + i} for i, effect in enumerate((
+        {"kind": "issue", "to": purse, "amount": "2.00 EUR"},
+        {"kind": "retire", "from": purse, "amount": "1.00 EUR"},
+        {"kind": "transfer", "from": purse, "to": pilotage, "amount": "1.00 EUR"},
+        {"kind": "emit", "name": "left", "fields": who},
+        {"kind": "schedule", "event": "expect", "args": who, "at": at, "legal": legal}))]
+    named += [{"kind": "put", "line": line + 2, "table": "berth", "keys": {"who": PILOT},
+               "fields": {"metres": 1}},
+              {"kind": "del", "line": line + 1, "table": "berth", "keys": who}]
+    clients.expect("every kind of effect has named fields", entry_has(named_effects=named),
+                   among=("python", "node", "c"), position=position, profile=profile)
+    [deployed] = clients.bench.lines("watch", "--contract", "ledger", profile=profile)
+    clients.expect("a governance effect keeps its values", contract="ledger", holds=entry_has(
+        named_effects=[{"kind": "governance", "name": "contract",
+                        "values": deployed["effects"][0][1:]}]))
+
+
+def backends(clients):
+    start, *_ = [clients.submit("ring") for _ in range(5)]
+    clients.bench.wait_level()
+    clients.expect("a cursor file is saved every second entry", lambda r: [
+        e["saved"] - start for e in r["entries"][2:]] == [2, 2, 4], position=start, cursor="b",
+        every=2)
+    check(clients.saved("b")["next_position"] == start + 5, "and at the end")
+    check(output(sys.executable, "backend.py", clients.profile) == 2, "asyncio and fork()")
+    check(output("node", "backend.mjs", clients.profile) == 15, "JSON.stringify and signals")
+
+
 def recovery(bench, clients):
     start = clients.submit("pay", who="kept", amount="1 EUR")
     clients.submit("ring")
@@ -146,6 +217,10 @@ def large(clients):
                                                               for no in range(450)]
     clients.expect("7 MB of effects are one entry", position=posted,
                    holds=lambda r: gives(posted, paid)(r) and whole(r["entries"][0]))
+    [entry] = http_entries(clients.bench, actions=["post"], chunks=True, namedEffects=True,
+                           requests=True)
+    check(json.loads(entry["args"])["text"] == text and "namedEffects" not in entry,
+          "which keeps its arguments, and is too large for the node to name")
     clients.expect("and one explanation", whole, "explain", NOT_C, position=posted)
     clients.expect("256 balances with the longest party names",
                    lambda r: r == ["0.00 EUR"] * 255 + ["3.00 EUR"], "balances", NOT_C, keys=keys)
@@ -166,6 +241,9 @@ def main(bench, args):
     os.environ["CONCORDAT_PROFILE"] = clients.profile
     cursors(clients)
     partial_views(clients, args.older)
+    if not args.older:
+        requests(clients)
+        backends(clients)
     for command in ([sys.executable, "wrong_types.py"], ["node", "wrong_types.mjs"]):
         calls = output(*command, clients.profile)
         check(calls > 500, f"{command[1]}: none of {calls} calls raises another kind of error")

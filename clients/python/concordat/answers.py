@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -85,6 +86,14 @@ class Entry:
     digest: bytes
     record: bytes = field(repr=False)
     sifted: bool = False  # it has only the effects that the caller may read
+    # Of the request; empty for a timer, after an erasure, or as far as they are hidden.
+    party: str = ""
+    request_id: bytes = b""
+    args: dict[str, Any] = field(default_factory=dict)
+    request_sifted: bool = False  # the caller may not read the whole request
+    erased: bool = False
+    # docs/reference/watch-entries.md; None from nodes of release 0.1
+    named_effects: list[dict[str, Any]] | None = field(default=None, repr=False)
 
     @property
     def accepted(self) -> bool:
@@ -129,11 +138,15 @@ def posting_of(m: Message) -> Posting:
                    told_amount(m.balance), m.counter_place or m.counter, m.clause)
 
 
-def entry_of(m: Message) -> Entry:
+def entry_of(m: Message,
+             name: Callable[[Message, list[Any]], list[dict[str, Any]] | None]) -> Entry:
+    effects = json.loads(m.effects or "[]")
     return Entry(m.position, m.height, Time.from_ns(m.time_ns), KINDS.get(m.kind, "unknown"),
                  m.contract, m.contract_version, m.action, ENDS.get(m.end, "unknown"),
                  m.request_hash, m.event_index, json.loads(m.outcome or "{}"),
-                 json.loads(m.effects or "[]"), read_record(m.record, 0).digest, m.record, m.sifted)
+                 effects, read_record(m.record, 0).digest, m.record, m.sifted, m.party,
+                 m.request_id, json.loads(m.args or "{}"), m.request_sifted, m.erased,
+                 name(m, effects))
 
 
 def explanation_of(m: Message, height: int, time_ns: int) -> Explanation:

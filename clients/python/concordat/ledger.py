@@ -11,6 +11,7 @@ from typing import Any
 from .answers import ENDS, Done, Explanation, Posting, done_of, explanation_of, posting_of
 from .chunks import fetch_explanation
 from .dating import Dating, midnight_ns
+from .effects import Versions
 from .errors import (REGISTER, BadArgument, ConcordatError, NoQuorum, NotFound, OutcomeUnknown,
                      Unavailable, UnknownParty)
 from .nodes import Nodes, Tries, to_timeout
@@ -24,7 +25,7 @@ from .trust import Trust
 from .typecheck import typechecked
 from .values import (DATE, Amount, check_flags, shown, to_count, to_days, to_name, to_time_ns,
                      told_amount)
-from .watch import WATCH, Cursor, Watch, filter_hash, to_digest
+from .watch import WATCH, Cursor, Reader, Watch, filter_hash, to_digest
 from .wire import METHODS, Body, DecodeError, Message, find_method
 
 EVENTS_MAX = 4096
@@ -288,14 +289,19 @@ class Ledger:
               accounts: Iterable[Sequence[object]] | None = None,
               parties: str | Iterable[str] | None = None, from_position: int = 0,
               digest: bytes | None = None, checkpoint: str | os.PathLike[str] | None = None,
-              follow: bool = True) -> Watch:
+              checkpoint_every: int = 1, requests: bool = True, follow: bool = True) -> Watch:
         """The records that match each filter that is given; accounts and parties are one filter.
 
         digest: of the entry before from_position; RECORDS_REPLACED if a recovery has lost it.
         checkpoint: a file that keeps how far they are handled, and goes before from_position.
+        checkpoint_every: save it after this many entries, when idle and at the end.
+        requests: False omits party, request_id and args, and records shown only to their signer.
         follow: go on for ever; else end behind all that was committed at this call.
         """
-        check_flags(follow=follow)
+        check_flags(follow=follow, requests=requests)
+        if type(checkpoint_every) is not int or checkpoint_every < 1:
+            raise BadArgument("checkpoint_every", f"{shown(checkpoint_every)} is out of range",
+                              "give a whole number from 1")
         numbers = {name: number for number, name in ENDS.items()}
         wanted = names(ends, "ends")
         if any(end not in numbers for end in wanted):
@@ -313,13 +319,14 @@ class Ledger:
                  "ends": [numbers[end] for end in wanted], "accounts": self._schemas.use(name),
                  "parties": names(parties, "parties")}
         request = WATCH.request(contract="".join(contracts[:1]), until_now=not follow, chunks=True,
-                                **lists)
+                                requests=requests, **lists)
         start = to_count(from_position, "from_position")
         cursor = Cursor(self._profile.ledger_id, filter_hash(request), start,
                         to_digest(digest, start),
-                        None if checkpoint is None else os.path.abspath(checkpoint))
+                        None if checkpoint is None else os.path.abspath(checkpoint),
+                        checkpoint_every)
         end = None if follow else self._nodes.ask("Contracts/List", {"page_size": 1}).at.size
-        return Watch(self._nodes, request, cursor, end)
+        return Watch(Reader(self._nodes, Versions(self._schemas), request, cursor, end))
 
     def _check_names(self, lookup: Lookup, contracts: list[str], actions: list[str]) -> None:
         """Nodes below revision 2 accept a misspelt one, and the checkpoint would move on."""

@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import os
 import threading
 import time
 from collections.abc import Iterator
@@ -29,6 +30,14 @@ CHANNEL = [
     ("grpc.default_authority", "concordat"),
     ("grpc.keepalive_time_ms", 30_000),  # for a watch whose reader is busy; nodes bear one in 9 s
 ]
+
+
+def inherited_grpc() -> bool:
+    """Whether this process was forked from one that has used gRPC, and so may hang in any call.
+
+    That happens with grpcio 1.80 even if all channels were closed, but not with Debian's 1.51.
+    """
+    return Link.pid not in (0, os.getpid()) and not grpc.__version__.startswith("1.51.")
 
 
 @dataclass(eq=False)
@@ -65,6 +74,8 @@ def failure_of(node: Node, error: Any) -> Failure:
 class Link:
     """Shared by all threads. One that has failed is closed for good, with all its calls."""
 
+    pid = 0  # of the process that last made one
+
     def __init__(self, node: Node, peer: Peer, name: str, trust: Trust) -> None:
         self.node, self.peer, self._trust = node, peer, trust
         self.closed = ""  # why
@@ -74,6 +85,7 @@ class Link:
         self._waiting: dict[object, float] = {}  # calls, since when
         self._watched = False
         self._session, self._renew_at = "", 0.0
+        Link.pid = os.getpid()
         self._channel = grpc.secure_channel(
             peer.target, grpc.ssl_channel_credentials(peer.roots, peer.own_key, peer.own_chain),
             [*CHANNEL, ("grpc.ssl_target_name_override", name)])

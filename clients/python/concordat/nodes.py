@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from .errors import BadArgument, ConcordatError, ProfileError, Unavailable, refusal
-from .link import Failure, Link, turned_away
+from .link import Failure, Link, inherited_grpc, turned_away
 from .profile import NODES_MAX, Node
 from .trust import Trust
 from .values import shown
@@ -110,7 +110,7 @@ class Nodes:
     def check_open(self) -> None:
         if self.closed.is_set():
             raise ConcordatError("the ledger is closed", "open another Ledger")
-        if self._pid not in (0, os.getpid()):
+        if self._pid not in (0, os.getpid()) or inherited_grpc():
             raise ConcordatError("gRPC's connections do not outlast fork()", "start processes by "
                                  '"spawn", or let each open its own Ledger and the parent none')
 

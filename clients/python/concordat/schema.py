@@ -273,6 +273,14 @@ class Schemas:
             self._kept = {k: s for k, s in self._kept.items() if s.read_at >= oldest} | {key: found}
         return found
 
+    def version(self, contract: str, version: int) -> Schema:
+        """Never from the cache: after a recovery, a version number may name another text."""
+        try:
+            return Schema(self._nodes.ask("Contracts/Schema", {
+                "contract": contract, "version": version, "local": True}))
+        except NotFound:  # that node is behind
+            return self.get(contract, None, version, time.monotonic())
+
     def forget(self) -> None:
         with self._lock:
             self._kept = {}

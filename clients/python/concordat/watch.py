@@ -1,6 +1,9 @@
 """The ledger's records in order: none is lost and none comes twice, whichever nodes fail."""
 from __future__ import annotations
 
+import asyncio
+import concurrent.futures
+import contextlib
 import hashlib
 import os
 import re
@@ -12,7 +15,8 @@ from typing import Any
 
 from .answers import Entry, entry_of
 from .chunks import Chunks
-from .errors import BadArgument, ProfileError, Refused
+from .effects import Versions
+from .errors import BadArgument, ConcordatError, ProfileError, Refused, refusal
 from .files import read_json, write_json
 from .link import Failure, Link
 from .nodes import Nodes, Tries, check_revision, check_sight
@@ -44,7 +48,9 @@ class Cursor:
     """How far the records are handled; in a file, if there is one."""
 
     def __init__(self, ledger_id: bytes, filter_: str, position: int, digest: bytes,
-                 path: str | None) -> None:
+                 path: str | None, every: int) -> None:
+        self._every, self._unsaved = every, 0
+        self._lock = threading.RLock()  # close() saves, from any thread or a signal handler
         self.position, self.digest = position, digest  # of the record before, if that is known
         self._ledger_id, self._filter, self._path = ledger_id.hex(), filter_, path
         if path and os.path.exists(path):
@@ -80,19 +86,28 @@ class Cursor:
 
     def move(self, position: int, digest: bytes) -> None:
         if position > self.position or (position == self.position and digest and not self.digest):
-            self.position, self.digest = position, digest
-            self._write()
+            with self._lock:
+                self.position, self.digest = position, digest
+                self._unsaved += 1
+            if self._unsaved >= self._every:
+                self.save()
+
+    def save(self) -> None:
+        with self._lock:
+            if self._unsaved:
+                self._write()
+                self._unsaved = 0
 
 
 class Watch:
     """An iterator of entries. One counts as handled when the next is asked for.
 
     Unavailable: no node has served it for the Ledger's timeout. After that, or Ctrl-C, it can be
-    iterated again.
+    iterated again. It also serves `async for`, and cancellation then closes it.
     """
 
-    def __init__(self, nodes: Nodes, request: Message, cursor: Cursor, end: int | None) -> None:
-        self._reader = Reader(nodes, request, cursor, end)
+    def __init__(self, reader: Reader) -> None:
+        self._reader, self._cancelled = reader, False
         self._entries = self._reader.entries()
 
     @property
@@ -114,6 +129,9 @@ class Watch:
         return self
 
     def __next__(self) -> Entry:
+        if self._cancelled:  # going on would mark an entry as handled that nobody has received
+            raise ConcordatError("the watch was cancelled",
+                                 "open another one at its next_position and digest")
         try:
             return next(self._entries)
         except StopIteration:
@@ -122,11 +140,36 @@ class Watch:
             self._entries = self._reader.entries()
             raise
 
+    def __aiter__(self) -> Watch:
+        return self
+
+    async def __anext__(self) -> Entry:
+        result: concurrent.futures.Future[Entry] = concurrent.futures.Future()
+        result.set_running_or_notify_cancel()
+
+        def wait() -> None:
+            try:
+                result.set_result(next(self))
+            except StopIteration:
+                result.set_exception(StopAsyncIteration())
+            except Exception as error:
+                result.set_exception(error)
+
+        # Idle watches would exhaust the loop's executor, and asyncio.run waits for its threads.
+        threading.Thread(target=wait, name="concordat", daemon=True).start()
+        try:
+            return await asyncio.wrap_future(result)
+        except asyncio.CancelledError:
+            self._cancelled = True
+            self.close()
+            raise
+
     def close(self) -> None:
         """Ends the iteration; from any thread."""
         self._reader.stop.set()
         if call := self._reader.call:
             call.cancel()
+        self._reader.cursor.save()
 
     def __enter__(self) -> Watch:
         return self
@@ -138,8 +181,9 @@ class Watch:
 class Reader:
     """Apart from Watch, so that one which is dropped ends its call at once."""
 
-    def __init__(self, nodes: Nodes, request: Message, cursor: Cursor, end: int | None) -> None:
-        self.nodes, self.request = nodes, request
+    def __init__(self, nodes: Nodes, versions: Versions, request: Message, cursor: Cursor,
+                 end: int | None) -> None:
+        self.nodes, self.versions, self.request = nodes, versions, request
         self.cursor, self.end = cursor, end  # end: None for ever
         self.stop = threading.Event()
         self.call: Any = None
@@ -147,19 +191,38 @@ class Reader:
         self.start = cursor.position
         self.sifted: bool | None = None
 
+    def entry(self, message: Message) -> Entry:
+        return entry_of(message, self.versions.named)
+
     def entries(self) -> Generator[Entry, None, None]:
+        with contextlib.closing(self.replies()) as replies:
+            for reply in replies:
+                for entry in map(self.entry, reply.entries):
+                    yield entry
+                    self.cursor.move(entry.position + 1, entry.digest)
+                    if self.stop.is_set():
+                        self.cursor.save()
+                        return
+                self.cursor.move(reply.next_position, reply.digest)
+                if not reply.entries or reply.next_position >= reply.size:
+                    self.cursor.save()
+        self.cursor.save()
+
+    def replies(self, revision: int = 0) -> Generator[Message, None, None]:
+        """From nodes of at least that revision. The caller moves the cursor past each."""
         tries = Tries(self.nodes, self.nodes.timeout, self.stop)
         while not self.stop.is_set():
             node, link, well_at, self.heard = tries.next(), None, 0.0, False
             try:
                 link = self.nodes.link(node, tries.deadline)
                 well_at = link.well_at
-                yield from self._stream(link, tries.deadline)
+                yield from self._stream(link, tries.deadline, revision)
                 if self.end is not None and self.cursor.position >= self.end:
                     self._check_start(self.end)
                     return
                 raise Failure("it is behind the other nodes", "CATCHING_UP")
             except Failure as failure:
+                self.cursor.save()
                 if self.stop.is_set():
                     return
                 if self.heard or (link and link.well_at > well_at):
@@ -173,7 +236,7 @@ class Reader:
             raise Refused("BAD_REQUEST", f"from_position: {self.start} is beyond the end of the "
                           f"ledger, which has {size} records", "watch from an earlier position")
 
-    def _stream(self, link: Link, deadline: float) -> Generator[Entry, None, None]:
+    def _stream(self, link: Link, deadline: float, revision: int) -> Generator[Message, None, None]:
         cursor, request, chunks = self.cursor, self.request, Chunks()
         request.from_position, request.digest = cursor.position, cursor.digest
         check_sight(link, request, deadline)
@@ -181,16 +244,15 @@ class Reader:
         try:
             while not self.stop.is_set() and (reply := link.receive(self.call)) is not None:
                 check_revision(link.node, request, reply)
+                if reply.revision < revision:
+                    text = "its release is too old for this watch"
+                    raise Failure(text, "UNIMPLEMENTED",
+                                  refusal("UNIMPLEMENTED", f"node {link.node.name}: {text}"))
                 check_sight(link, request, time.monotonic() + self.nodes.timeout)
                 chunks.complete(reply)
                 self.heard = True
                 if reply.revision >= 2:
                     self.sifted = self.sifted or reply.sifted
-                for entry in map(entry_of, reply.entries):
-                    yield entry
-                    cursor.move(entry.position + 1, entry.digest)
-                    if self.stop.is_set():
-                        return
-                cursor.move(reply.next_position, reply.digest)
+                yield reply
         finally:
             self.call.cancel()

@@ -4,7 +4,7 @@ import { ConcordatError, Ledger } from "concordat";
 import * as browser from "concordat/browser";
 
 const [way, profile, job] = process.argv.slice(2);
-const { read, contract, actions, position, digest, checkpoint, table, keys } = JSON.parse(job);
+const { read, contract, actions, position, digest, checkpoint, every, table, keys } = JSON.parse(job);
 const text = (path) => (existsSync(path) ? readFileSync(path, "utf8").trim() : null);
 const ledger =
   way === "node"
@@ -18,17 +18,24 @@ process.on("warning", ({ name, message }) => name === "ConcordatWarning" && cons
 const reads = {
   async watch() {
     const found = ledger.watch({
-      ...{ contract, actions, fromPosition: position, follow: false },
+      ...{ contract, actions, fromPosition: position, follow: false, checkpointEvery: every },
       digest: digest && Buffer.from(digest, "hex"),
       checkpoint: checkpoint && (way === "node" ? checkpoint : store),
     });
     const entries = [];
-    for await (const { position, digest, effects, sifted } of found) {
+    for await (const { position, digest, effects, sifted, ...entry } of found) {
       entries.push({
         position: Number(position),
         digest: Buffer.from(digest).toString("hex"),
         effects,
         sifted,
+        party: entry.party,
+        request_id: Buffer.from(entry.requestId).toString("hex"),
+        args: entry.args,
+        request_sifted: entry.requestSifted,
+        erased: entry.erased,
+        named_effects: entry.namedEffects,
+        saved: checkpoint && JSON.parse(store.load())?.next_position,
       });
     }
     return { entries, sifted: found.sifted, warning };
