@@ -61,3 +61,13 @@ foreach tool : ['pip', 'npm']
     timeout: 1200,
   )
 endforeach
+
+test(
+  'mirror',
+  find_program('/usr/bin/python3', 'python3'),
+  args: files('mirror.py'),
+  suite: 'integration',
+  depends: [concordat, concordatd],
+  env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
+  timeout: 1200,
+)

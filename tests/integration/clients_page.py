@@ -32,7 +32,7 @@ import typescript_package  # noqa: E402
 # In the order in which their examples build on each other.
 PAGES = ("reference/python.md", "reference/typescript.md", "reference/c.md",
          "how-to/use/submit-exactly-once.md", "reference/clients.md",
-         "how-to/use/watch-the-ledger.md")
+         "how-to/use/watch-the-ledger.md", "how-to/use/mirror-into-sql.md")
 PYTHON = "venv/bin/python"
 PAY = {"profile": "profile.json", "as": "pmo.roquefort", "timeout": 120,
        "contract": "transfer.roquefort", "event": "pay"}

@@ -1,0 +1,74 @@
+"""python3 -m concordat mirror: the command line of concordat.mirror."""
+import argparse
+import json
+import signal
+import sys
+
+from .errors import BadArgument, ConcordatError, ProfileError, Unavailable
+from .ledger import Ledger
+from .mirror import Mirror
+
+SUMMARY = "Copy a ledger's tables and postings into SQLite or PostgreSQL"
+EPILOG = """\
+Each run resumes where the last one ended, even after a crash.
+
+exit codes: 0 done, 1 failed, 2 wrong usage or profile, 3 no node answers
+
+examples:
+  python3 -m concordat mirror --contract transfer.roquefort
+  python3 -m concordat mirror postgresql://reports@db/ledger --follow
+"""
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="python3 -m concordat")
+    add = parser.add_subparsers(dest="command", required=True).add_parser(
+        "mirror", help=SUMMARY, description=SUMMARY, epilog=EPILOG, allow_abbrev=False,
+        formatter_class=argparse.RawDescriptionHelpFormatter).add_argument
+    add("database", nargs="?", default="ledger.db",
+        help="an SQLite file or a postgresql:// URL; default: ledger.db")
+    add("--profile", metavar="FILE", help="client profile; default: $CONCORDAT_PROFILE")
+    add("--contract", metavar="NAME", action="append", help="repeatable; default: all contracts")
+    add("--follow", action="store_true", help="keep copying new records, and wait out outages")
+    add("--partial", action="store_true", help="accept that the profile may read only a part")
+    add("--rebuild", action="store_true", help="drop the mirror's tables and copy everything again")
+    add("--deadline", metavar="SECONDS", type=float, default=30,
+        help="how long to wait for a node; default: 30")
+    add("--json", action="store_true", help="print the result as JSON")
+    return parser.parse_args()
+
+
+def report(message: object) -> None:
+    print(f"concordat mirror: {message}", file=sys.stderr)
+
+
+def run(args: argparse.Namespace) -> None:
+    with Ledger(args.profile, timeout=args.deadline) as ledger:
+        mirror = Mirror(ledger, args.database, args.contract, partial=args.partial)
+        if args.partial:
+            report("partial view: the partial_* tables hold only what this profile may read")
+        if args.rebuild or not args.follow:
+            position = mirror.run(rebuild=args.rebuild)
+            print(json.dumps({"next_position": position, "partial": args.partial}) if args.json
+                  else f"mirrored up to position {position}", flush=True)
+        while args.follow:
+            try:
+                mirror.run(follow=True)
+            except Unavailable as error:
+                report(f"{error.text}; retrying")
+
+
+def main() -> int:
+    signal.signal(signal.SIGINT, signal.SIG_DFL)  # it is safe to end at any moment
+    try:
+        run(parse_arguments())
+    except ConcordatError as error:
+        report(error)
+        if isinstance(error, Unavailable):
+            return 3
+        return 2 if isinstance(error, (BadArgument, ProfileError)) else 1
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

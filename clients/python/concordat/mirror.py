@@ -1,0 +1,144 @@
+"""A copy of a ledger's tables and postings in SQLite or PostgreSQL.
+
+    from concordat import Ledger
+    from concordat.mirror import Mirror
+
+    Mirror(Ledger("profile.json"), "ledger.db", "transfer.roquefort").run()
+
+Each batch of records commits together with its position, so every record is applied exactly once.
+"""
+from __future__ import annotations
+
+import contextlib
+import os
+import secrets
+import threading
+from collections.abc import Iterable
+
+from .errors import Refused
+from .ledger import Ledger, names
+from .mirror_database import Database, MirrorError, connect
+from .mirror_writer import Writer, create_tables, drop_tables
+from .typecheck import typechecked
+from .values import check_flags
+from .watch import Reader, Watch
+from .wire import Message
+
+__all__ = ["Mirror", "MirrorError"]
+
+FORMAT = 1
+REVISION = 3  # of a node's reads: from it on, a node says whether it has filtered a contract
+REBUILD = "rebuild the mirror with --rebuild (in Python: rebuild=True)"
+
+
+@typechecked
+class Mirror:
+    """database: the path of an SQLite file, or postgresql://USER@HOST/NAME.
+    contracts: default: all, including those deployed later.
+    partial: accept that the profile reads only a part; table names then begin with "partial_".
+    """
+
+    def __init__(self, ledger: Ledger, database: str | os.PathLike[str] = "ledger.db",
+                 contracts: str | Iterable[str] | None = None, *, partial: bool = False) -> None:
+        check_flags(partial=partial)
+        self._ledger, self._database, self._partial = ledger, os.fsdecode(database), partial
+        self._contracts = sorted(set(names(contracts, "contracts")))
+        self._settings = {"format": FORMAT, "ledger_id": ledger._profile.ledger_id.hex(),
+                          "contracts": " ".join(self._contracts) or "*", "partial": partial}
+        self._stopped = threading.Event()
+        self._watch: Watch | None = None
+        self._owner = secrets.token_hex(8)
+
+    def run(self, *, follow: bool = False, rebuild: bool = False) -> int:
+        """Copies what was committed before this call, and returns the next position.
+
+        follow: continue until stop(). rebuild: drop the mirror's tables and start from position 0.
+        After any exception the database is consistent, and another run resumes.
+        """
+        check_flags(follow=follow, rebuild=rebuild)
+        with connect(self._database) as db:
+            with db.transaction():
+                position, digest = self._resume(db, rebuild)
+            db.purge()  # the last run may have ended just after an erasure
+            self._watch = self._ledger.watch(
+                [*self._contracts, "ledger"] if self._contracts else None,
+                from_position=position, digest=digest, follow=follow)
+            try:
+                if not self._stopped.is_set():
+                    self._copy(db, self._watch._reader)
+            except Refused as error:
+                if error.reason != "RECORDS_REPLACED":
+                    raise
+                self._set(db, state="replaced")
+                raise Refused(error.reason, "the ledger was recovered without records that the "
+                              "mirror holds", REBUILD) from error
+            return self._watch.next_position
+
+    def stop(self) -> None:
+        """Makes run() return after its current transaction; from any thread."""
+        self._stopped.set()
+        if self._watch:
+            self._watch.close()
+
+    def _resume(self, db: Database, rebuild: bool) -> tuple[int, bytes]:
+        db.execute("create table if not exists concordat_mirror (format bigint, ledger_id text, "
+                   "contracts text, partial boolean, state text, next_position bigint, "
+                   "digest text, owner text)")
+        rows = db.execute(f"select next_position, digest, {', '.join(self._settings)} "
+                          "from concordat_mirror").fetchall()
+        if rebuild or not rows:
+            return 0, b""
+        position, digest, *stored = rows[0]
+        for (name, wanted), found in zip(self._settings.items(), stored):
+            if found != wanted:
+                held = bool(found) if name == "partial" else found
+                raise MirrorError(f"the database holds a mirror with {name} = {held}, not {wanted}",
+                                  f"use the same settings or another database, or {REBUILD}")
+        db.execute("update concordat_mirror set owner = ?", self._owner)
+        return position, bytes.fromhex(digest)
+
+    def _create(self, db: Database, writer: Writer) -> None:
+        for was_partial, in db.execute("select partial from concordat_mirror").fetchall():
+            drop_tables(db, was_partial)
+        db.execute("delete from concordat_mirror")
+        db.insert("concordat_mirror", {**self._settings, "owner": self._owner})
+        create_tables(db, self._partial)
+        for page in self._ledger._pages("Contracts/List", {}):
+            for contract in page.contracts:
+                if contract.height == 0:  # of the genesis, so no record deploys it
+                    writer.deploy(contract.name, contract.version)
+
+    def _set(self, db: Database, **values: object) -> bool:
+        """False: a mirror that started later owns the database."""
+        changes = ", ".join(f"{name} = ?" for name in values)
+        return bool(db.execute(f"update concordat_mirror set {changes} where owner = ?",
+                               *values.values(), self._owner).rowcount)
+
+    def _check_complete(self, db: Database, reply: Message) -> None:
+        if reply.contracts_sifted and not self._partial:
+            self._set(db, state="denied")
+            raise MirrorError(
+                f"this profile may not read all of {', '.join(self._contracts) or 'the contracts'}",
+                "name only contracts that it reads completely (--contract), obtain a grant, or "
+                "accept a partial mirror with --partial (in Python: partial=True)")
+
+    def _copy(self, db: Database, reader: Reader) -> None:
+        writer = Writer(db, self._ledger, reader.versions, self._contracts, self._partial)
+        fresh = reader.cursor.position == 0
+        with contextlib.closing(reader.replies(REVISION)) as replies:
+            for reply in replies:
+                self._check_complete(db, reply)
+                state = "current" if reply.next_position >= reply.size else "loading"
+                with db.transaction():
+                    if fresh:  # not earlier: a refused rebuild must leave the old tables
+                        self._create(db, writer)
+                    if not self._set(db, state=state, next_position=reply.next_position,
+                                     digest=reply.digest.hex()):
+                        raise MirrorError("another mirror has taken over this database",
+                                          "run one mirror per database")
+                    for entry in reply.entries:
+                        writer.write(reader.entry(entry))
+                reader.cursor.move(reply.next_position, reply.digest)
+                if fresh or writer.has_erased:
+                    db.purge()
+                fresh = writer.has_erased = False

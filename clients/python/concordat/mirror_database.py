@@ -1,0 +1,120 @@
+"""The mirror's SQL connection, and all that differs between SQLite and PostgreSQL."""
+from __future__ import annotations
+
+import contextlib
+import importlib
+import os
+import sqlite3
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from .errors import BadArgument, ConcordatError
+
+LOCK_WAIT_S = 60
+ADVISORY_LOCK = 0x636F6E63  # "conc"; the second half of the key is the schema
+
+
+class MirrorError(ConcordatError):
+    """The database cannot be used, or it cannot be made equal to the ledger."""
+
+
+def quoted(name: str) -> str:
+    return '"' + name.replace('"', '""') + '"'
+
+
+class Database:
+    """Statements mark their parameters with "?". Values never appear in their text."""
+
+    connection: Any
+    error: type[Exception]
+    NUMERIC, DATE, BYTES = "numeric", "date", "bytea"
+
+    def execute(self, statement: str, *values: object) -> Any:
+        return self.connection.execute(statement, values)
+
+    def insert(self, table: str, row: Mapping[str, object]) -> None:
+        self.execute(f"insert into {quoted(table)} ({', '.join(map(quoted, row))}) "
+                     f"values ({', '.join('?' * len(row))})", *row.values())
+
+    def begin(self) -> None:
+        """Starts a transaction once that of any other mirror has ended."""
+        raise NotImplementedError
+
+    def purge(self) -> None:
+        """Removes overwritten values from the files, where a client can do that."""
+
+    @contextlib.contextmanager
+    def transaction(self) -> Iterator[None]:
+        """After an exception, close the connection: that rolls back."""
+        self.begin()
+        yield
+        self.execute("commit")
+
+
+class SQLite(Database):
+    error = sqlite3.Error
+    NUMERIC, DATE, BYTES = "text", "text", "blob"  # its "numeric" would round to a float
+
+    def __init__(self, path: str) -> None:
+        try:
+            with contextlib.suppress(FileExistsError):  # it will hold personal data
+                os.close(os.open(path, os.O_CREAT | os.O_EXCL | os.O_WRONLY, 0o600))
+            self.connection = sqlite3.connect(os.path.abspath(path), timeout=LOCK_WAIT_S,
+                                              isolation_level=None)
+            # A power loss may undo the last transactions, but together with their position.
+            for setting in ("journal_mode = wal", "synchronous = normal", "secure_delete = on"):
+                self.execute(f"pragma {setting}").fetchall()
+        except (OSError, ValueError, sqlite3.Error) as error:
+            raise MirrorError(f"{path}: {getattr(error, 'strerror', error)}",
+                              "name an SQLite file in a writable folder") from None
+
+    def begin(self) -> None:
+        self.execute("begin immediate")
+
+    def purge(self) -> None:
+        self.execute("pragma wal_checkpoint(truncate)").fetchall()
+
+
+class PostgreSQL(Database):
+    def __init__(self, url: str) -> None:
+        try:
+            psycopg = importlib.import_module("psycopg")
+        except ImportError:
+            raise MirrorError("a PostgreSQL mirror needs psycopg 3", "run `apt install "
+                              "python3-psycopg` or `pip install 'psycopg[binary]'`") from None
+        self.error = psycopg.Error
+        try:
+            self.connection = psycopg.connect(url, autocommit=True, client_encoding="utf8")
+        except psycopg.ProgrammingError:  # its message would quote the password
+            raise BadArgument("database", "the URL is invalid", "write postgresql://USER@HOST/NAME "
+                              "and percent-encode special characters") from None
+        except psycopg.Error as error:
+            raise MirrorError(f"PostgreSQL: {' '.join(str(error).split())}",
+                              "check the URL, and that the database exists") from None
+
+    def execute(self, statement: str, *values: object) -> Any:
+        # Its text cannot hold U+0000. The noncharacter U+FFFF escapes that, so keys stay distinct.
+        return self.connection.execute(statement.replace("?", "%s"), [
+            v.replace("\uffff", "\uffff1").replace("\0", "\uffff0") if isinstance(v, str) else v
+            for v in values])
+
+    def begin(self) -> None:
+        self.execute("begin isolation level read committed")
+        self.execute(f"select pg_advisory_xact_lock({ADVISORY_LOCK}, hashtext(current_schema()))")
+
+
+@contextlib.contextmanager
+def connect(target: str) -> Iterator[Database]:
+    """Reports the driver's errors as MirrorError."""
+    scheme, is_url, _ = target.partition("://")
+    if is_url and scheme not in ("postgresql", "postgres"):
+        raise BadArgument("database", f"{scheme}:// is not supported",
+                          "give the path of an SQLite file, or postgresql://USER@HOST/NAME")
+    database = PostgreSQL(target) if is_url else SQLite(target)
+    try:
+        yield database
+    except database.error as error:
+        raise MirrorError(f"{'PostgreSQL' if is_url else target}: {' '.join(str(error).split())}",
+                          "fix that and start the mirror again; it resumes where it was") from error
+    finally:
+        database.connection.close()

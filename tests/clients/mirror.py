@@ -1,0 +1,313 @@
+#!/usr/bin/python3
+"""The SQL mirror, run by a plain client, ends equal to the ledger in SQLite and in PostgreSQL while
+it and the nodes are killed at random; and across an upgrade, an erasure and a recovery."""
+import contextlib
+import glob
+import json
+import os
+import random
+import shutil
+import signal
+import sqlite3
+import subprocess
+import sys
+import tempfile
+import time
+from concurrent.futures import ThreadPoolExecutor
+from decimal import Decimal
+from pathlib import Path
+
+import psycopg
+
+import python_package
+from typescript_package import HERE, harness
+
+import recover
+import recover_again
+from harness import check
+
+CONTRACT, DESK, MEMBER = "tool.library", "pmo.roquefort", "supplier.surplus"
+PEOPLE = ["ada", "bo", MEMBER]
+TOOLS = ["saw", "Saw", "007", "", "'); drop table concordat_records; --", '%s ? "é" \\', "a\0",
+         "a\uffff0"]
+DAYS = ["2021-01-01", "2024-01-01"]  # of versions 1 and 2
+SECRET = "crutches after surgery"
+
+
+def wait(holds, what):
+    deadline = time.monotonic() + 180
+    while not holds():
+        assert time.monotonic() < deadline, f"timed out: {what}"
+        time.sleep(0.02)
+
+
+@contextlib.contextmanager
+def postgresql():
+    """A server on a private socket. Yields the URL for a role that owns one database."""
+    programs = glob.glob("/usr/lib/postgresql/*/bin/initdb")
+    assert programs, "PostgreSQL is not installed; run deploy/setup"
+    # Not in TMPDIR: the server refuses to run as root, and nobody else may be able to enter that.
+    with tempfile.TemporaryDirectory(prefix="concordat-pg-", dir="/tmp") as folder:
+        options = {"cwd": folder, "stdout": subprocess.DEVNULL}
+        if os.geteuid() == 0:
+            shutil.chown(folder, "nobody")
+            options.update(user="nobody", group="nogroup", extra_groups=[])
+        subprocess.run([programs[0], "-Ddata", "-Uadmin", "-Atrust", "-Eutf8", "--no-sync"],
+                       check=True, **options)
+        tools = Path(programs[0]).parent
+        with subprocess.Popen([tools / "postgres", "-Ddata", "-F", "-h", "", "-k", folder,
+                               "--log_min_messages=panic"], **options) as server:
+            try:
+                wait(lambda: not subprocess.call([tools / "pg_isready", "-qh", folder]), "postgres")
+                with psycopg.connect(host=folder, user="admin", dbname="postgres",
+                                     autocommit=True) as db:
+                    db.execute("create role reports login")
+                    db.execute("create database ledger owner reports")
+                yield f"postgresql://reports@/ledger?host={folder}"
+            finally:
+                server.send_signal(signal.SIGINT)
+
+
+class Copy:
+    """One database, and the command that fills it."""
+
+    def __init__(self, target, profile):
+        self.target, self.process = target, None
+        self.server = "://" in target and psycopg.connect(target, autocommit=True,
+                                                          prepare_threshold=None)
+        self.name = "PostgreSQL" if self.server else "SQLite"
+        self.command = [sys.executable, "-m", "concordat", "mirror", target, "--profile", profile,
+                        "--contract", CONTRACT, "--deadline", "120"]
+
+    def run(self, *options, code=0):
+        done = subprocess.run([*self.command, *options], capture_output=True, text=True)
+        assert done.returncode == code, done
+        return done.stdout + done.stderr
+
+    def follow(self):
+        self.process = subprocess.Popen([*self.command, "--follow"])
+
+    def kill(self):
+        if self.process:
+            self.process.kill()
+            self.process.wait()
+
+    def reach(self, position):
+        def reached():
+            assert self.process.poll() is None, f"{self.name}: the mirror has ended"
+            return self.select("next_position from concordat_mirror")[0][0] > position
+        wait(reached, f"{self.name} at {position}")
+
+    def select(self, query):
+        def plain(value):
+            if isinstance(value, str) and self.server:
+                return value.replace("\uffff0", "\0").replace("\uffff1", "\uffff")
+            return value if value is None or isinstance(value, (int, bytes)) else str(value)
+        with (contextlib.nullcontext(self.server) if self.server
+              else contextlib.closing(sqlite3.connect(self.target, timeout=120))) as db:
+            return [tuple(map(plain, row)) for row in db.execute(f"select {query}")]
+
+
+def send(ledger, events):
+    from concordat import Event, Rejected
+    try:
+        return ledger.prepare_many([Event(CONTRACT, *event) for event in events]).send().outcomes
+    except Rejected as error:
+        return error.done.outcomes
+
+
+def lend(who="ada", tool="saw", fee="1 EUR", n=1, due=DAYS[0], **more):
+    return "lend", {"who": who, "tool": tool, "fee": fee, "n": n, "due": due, **more}
+
+
+def random_event(draw):
+    key = {"who": draw.choice(PEOPLE), "tool": draw.choice(TOOLS), "due": draw.choice(DAYS)}
+    n = draw.choice((0, *draw.sample(range(2**63 - 1), 5)))
+    loan = lend(**key, fee=f"{Decimal(draw.randrange(10**5)) / 100} EUR", n=n,
+                note=draw.choice((None, *TOOLS)))
+    return draw.choice((loan, loan, loan, ("renew", {**key, "n": n}), ("back", key)))
+
+
+def compare(ledger, copies, size, when):
+    """With the ledger's rows and statements, which do not come from a watch."""
+    orders = {(r["who"], r["select"], str(r["fee"].value), r["fee"].count, r["xmin"], r.get("note"),
+               r.get("shelf")) for r in ledger.rows(CONTRACT, "order")}
+    accounts = [("till", {}), ("credit", {"who": "ada", "year": 2026}),
+                *(("deposit", {"who": who}) for who in PEOPLE)]
+    postings = sorted((p.position, family, json.dumps(keys, separators=(",", ":")),
+                       str(p.amount.value)) for family, keys in accounts
+                      for p in ledger.statement(CONTRACT, family, *keys.values()))
+    [total] = ledger.rows(CONTRACT, "total")
+    for copy in copies:
+        rows = copy.select('who, "select", fee, fee_quanta, xmin_2, note, shelf '
+                           "from tool_library_order")
+        assert set(rows) == orders and len(rows) == len(orders), set(rows) ^ orders
+        assert copy.select("loans from tool_library_total") == [(total["loans"],)]
+        [(till,)] = copy.select("sum(quanta) from concordat_postings where family = 'till'")
+        assert int(till) == ledger.balance(CONTRACT, "till").count
+        assert copy.select("count(*) from concordat_records") == [(size,)]
+        check(sorted(copy.select("position, family, keys, amount from concordat_postings"))
+              == postings, f"{copy.name} {when}: {len(rows)} rows and {len(postings)} postings")
+
+
+def types(ledger, copies, draw):
+    title, parts = draw.randbytes(2000).hex(), [{"no": 2**63 - 1, "label": "é\0"}]
+    stamps = [f"2026-07-01T10:00:00.00000000{n}Z" for n in range(2)]
+    sent = send(ledger, [lend(tool="crane", fee="90071992547409.93 EUR"), *(
+        ("repair", {"who": "ada", "stamp": stamp, "tag": b"\0\xff", "span": "-1ns", "parts": parts,
+                    "title": title}) for stamp in stamps)])
+    for copy in copies:
+        assert json.loads(copy.run("--json"))["next_position"] == sent[-1].position + 1
+        rows = copy.select("* from tool_library_order_2 order by stamp")
+        assert [row[:-1] for row in rows] == [
+            (stamp, "2026-07-01", b"\0\xff", True, -1, '[{"no":9223372036854775807,'
+             '"label":"é\\u0000"}]', "1.25", 5, 7) for stamp in stamps], rows
+        assert copy.select("title from tool_library_manual") == [(title,)]
+        check(copy.select("name, fields from concordat_emits")
+              == [("repaired", '{"who":"ada"}')] * 2, f"{copy.name}: every type arrives exactly")
+    check(os.stat(copies[0].target).st_mode & 0o077 == 0, "the SQLite file is private")
+    return len(sent)
+
+
+def undeclared_event(bench):
+    """Another party's request for an event that does not exist must not stop a complete mirror."""
+    from concordat import KeyFile, Ledger, request, wire
+    with Ledger(bench.role(MEMBER), timeout=120) as ledger:
+        body = wire.Body(ledger_id=ledger.status().ledger_id, on_behalf=MEMBER,
+                         events=[{"contract": CONTRACT, "action": "lned"}])
+        envelope = request.seal(body, [KeyFile(MEMBER, f"parties/{MEMBER}.key")])
+        assert ledger.call("Ledger/Submit", {"envelope": envelope}).outcomes[0].clause == "0.1"
+
+
+def upgrade(bench):
+    text = Path(HERE, "mirror.rules").read_text("utf-8")
+    for old, new in (("1 effective 2020-01-01", "2 effective 2023-01-01 replaces 1"),
+                     ("string(60) }", "string(60), shelf?: int }\ntable unused { n: int }"),
+                     ("xmin: n }", "xmin: n, shelf: n }")):
+        text = text.replace(old, new)
+    Path("second.rules").write_text(text, "utf-8")
+    bench.run("contract", "deploy", "second.rules")
+
+
+def crashes(bench, ledger, copies, draw, rounds):
+    def crash(copy, position, delay):
+        copy.reach(position)
+        time.sleep(delay)
+        copy.kill()
+        copy.follow()
+    size = 0
+    for copy in copies:
+        copy.follow()
+    for round_ in range(rounds):
+        if round_ == rounds // 2:
+            upgrade(bench)
+        # The first node is the one that a new mirror reads from.
+        victim = draw.choice(bench.nodes) if round_ % 2 else bench.nodes[0]
+        sent = send(ledger, [random_event(draw) for _ in range(400)])
+        size += len(sent)
+        with ThreadPoolExecutor() as pool:
+            crashed = [pool.submit(crash, copy, draw.choice(sent).position, draw.random() / 50)
+                       for copy in copies]
+            bench.kill(victim)
+            for future in crashed:
+                future.result()
+        bench.start(victim)
+    sent = send(ledger, [lend(tool="kept", due=DAYS[1]), lend(tool="kept", n=2),
+                         lend(tool="lost", due=DAYS[1]),
+                         ("renew", {"who": "ada", "tool": "lost", "n": 2, "due": DAYS[0]})])
+    for copy in copies:
+        copy.reach(sent[-1].position)
+        assert copy.select("* from tool_library_unused") == []
+    return size + len(sent)
+
+
+def erasure(bench, ledger, copies):
+    def stored():
+        return any(SECRET.encode() in Path(name).read_bytes() for name in glob.glob("ledger.db*"))
+    first, last = (one.position for one in send(ledger, [lend(due=DAYS[1], memo=SECRET)] * 2))
+    query = f"party, args, erased from concordat_records where position >= {first}"
+    for copy in copies:
+        copy.reach(last)
+        assert [(party, json.loads(args)["memo"]) for party, args, _ in copy.select(query)] \
+            == [(DESK, SECRET)] * 2
+    assert stored()
+    bench.run("erase", str(last))
+    for copy in copies:
+        copy.reach(last + 1)
+        check(copy.select(query) == [(None, None, True)] * 2, f"{copy.name} follows an erasure")
+    wait(lambda: not stored(), "the erased text leaves the SQLite files")
+    entry = next(ledger.watch(from_position=first))
+    check(entry.erased and entry.effects and not (entry.party or entry.request_id or entry.args),
+          "and a watch no longer has the request")
+    return 2
+
+
+def takeover(ledger, copies):
+    from concordat.mirror import Mirror
+    for copy in copies:
+        Mirror(ledger, copy.target, CONTRACT).run()
+    send(ledger, [lend()])
+    check([copy.process.wait(180) for copy in copies] == [1, 1], "a second mirror ends the first")
+    return 1
+
+
+def partial_view(bench, complete):
+    intruder, own = (Copy(target, bench.role(MEMBER)) for target in (complete.target, "own.db"))
+    check("--partial" in own.run(code=1), "a profile that reads only a part is refused")
+    check("--partial" in intruder.run("--rebuild", code=1) and "--partial" in intruder.run(code=1)
+          and complete.select("state from concordat_mirror") == [("denied",)]
+          and "partial = False" in intruder.run("--partial", code=1),
+          "and cannot continue or replace a complete mirror")
+    check("partial view" in own.run("--partial")
+          and own.select("distinct who from partial_tool_library_order") == [(MEMBER,)]
+          and own.select("action from partial_concordat_records where party is not null or "
+                         "args is not null") == [("lned",)]
+          and not own.select("name from sqlite_master where name like 'tool%'"),
+          "with --partial it gets its own rows, under other table names")
+
+
+def recovery(bench, ledger, copies):
+    bench.wait_level()
+    bench.run("backup", "backup", "--config", bench.lab.path(bench.nodes[0], "node.yaml"))
+    send(ledger, [lend(tool="lost in the recovery")])
+    for copy in copies:
+        copy.run()
+    recover_again.burn(bench, "burnt")
+    epoch = recover.Epoch(bench, 2, os.path.abspath("backup"))
+    epoch.propose()
+    epoch.run()
+    for copy in copies:
+        check("--rebuild" in copy.run("--follow", code=1)
+              and copy.select("state from concordat_mirror") == [("replaced",)],
+              f"{copy.name} notices a recovery")
+        copy.run("--rebuild")
+
+
+def main(bench, args):
+    bench.build = os.path.abspath(bench.build)
+    site = os.environ["PYTHONPATH"] = os.path.join(bench.folder, "site")
+    shutil.unpack_archive(python_package.wheel(bench.build), site, "zip")
+    sys.path.insert(0, site)
+    from concordat import Ledger
+    harness.note(f"--seed {args.seed}")
+    draw = random.Random(args.seed)
+    bench.up(3)
+    bench.run("contract", "deploy", os.path.join(HERE, "mirror.rules"))
+    os.chdir(bench.lab.folder)
+    profile = bench.role(DESK)
+    with contextlib.ExitStack() as stack:
+        ledger = stack.enter_context(Ledger(profile, as_=DESK, timeout=120))
+        copies = [Copy("ledger.db", profile), Copy(stack.enter_context(postgresql()), profile)]
+        for copy in copies:
+            stack.callback(copy.kill)
+        undeclared_event(bench)
+        size = types(ledger, copies, draw) + crashes(bench, ledger, copies, draw, args.rounds)
+        compare(ledger, copies, size, "after the crashes")
+        size += erasure(bench, ledger, copies) + takeover(ledger, copies)
+        partial_view(bench, copies[0])
+        recovery(bench, ledger, copies)
+        compare(ledger, copies, size, "after a rebuild")
+
+
+if __name__ == "__main__":
+    harness.main(main, seed=1, rounds=4)
