@@ -130,8 +130,9 @@ static err take_seen(struct watcher *w, const struct ledger_records *found, uint
             judged = r;
         }
         w->sifted = w->sifted || !whole;
-        w->contracts_sifted |=
-            !whole && !bytes_equal(entry->contract, bytes_text(GOVERNANCE_CONTRACT));
+        /* Anybody can record a rejection of an undeclared event, which nobody reads whole. */
+        w->contracts_sifted |= !whole && entry->end == END_ACCEPTED &&
+                               !bytes_equal(entry->contract, bytes_text(GOVERNANCE_CONTRACT));
         bool wanted = false;
         TRY(complete_entry(w, r, whole, a, entry, &wanted, reterr));
         if (!wanted) {
