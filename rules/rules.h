@@ -101,7 +101,7 @@ void rules_amount_print(struct rules_measure measure, int64_t quanta, struct buf
 
 /* The language grows with the levels of the ledger (section 19). A text is compiled by the level
  * at which it was deployed, for ever: that decides what it may say, and the words of a refusal. */
-enum { RULES_LEVEL_FIRST = 1, RULES_LEVEL_LAST = 2 };
+enum { RULES_LEVEL_FIRST = 1, RULES_LEVEL_LAST = 3 };
 
 struct rules_env {
     const struct rules_registry *registry; /* must outlive every program */

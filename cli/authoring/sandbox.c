@@ -79,7 +79,7 @@ static void on_result(void *to, const struct rules_event *ev, const struct rules
 static void find_zone(struct sandbox *s)
 {
     s->zone_name = "UTC";
-    s->zone = (struct civil_zone){0, false};
+    s->zone = (struct civil_zone){0};
     for (size_t i = 0; i < s->program->token_count; i++) {
         const struct token *t = &s->program->tokens[i];
         if (t->kind == TOKEN_STRING && !t->silent && memchr(t->text.data, '/', t->text.size) &&

@@ -73,6 +73,15 @@ static bool doubled(int64_t s, struct civil_zone zone, int64_t *ret_hour_s)
     return (inside || closes) && s % QUARTER_S == 0;
 }
 
+/* A few zones repeat 30 minutes, two hours, or the hour from 02:45. Their files need offsets. */
+static bool repeats_one_hour(struct civil_zone zone, int64_t hour_s)
+{
+    int64_t utc;
+    return zone_instant(zone, hour_s - 1, &utc) == ZONE_ONCE &&
+           zone_instant(zone, hour_s, &utc) == ZONE_TWICE &&
+           zone_local(zone, utc + HOUR_S) == hour_s;
+}
+
 static struct night *find_night(struct clock_rows *c, int64_t hour_s, bool make)
 {
     for (size_t i = c->night_count; i-- > 0;) {
@@ -103,11 +112,12 @@ void clock_see(struct clock_rows *c, int64_t s, bool local, struct civil_zone zo
     int64_t quarter = s / QUARTER_S;
     make_room(c, quarter);
     c->bits[(quarter - c->begin) / 64] |= UINT64_C(1) << (quarter - c->begin) % 64;
-    if (local && zone.summer && doubled(s, zone, &hour_s)) {
+    if (local && doubled(s, zone, &hour_s)) {
         struct night *n = find_night(c, hour_s, true);
         /* Other hours between them: the rows are in no order that tells which hour came first. */
         bool apart = n->count > 0 && (before_s < hour_s || before_s > hour_s + HOUR_S);
-        n->unclear = n->unclear || apart || n->count == NIGHT_STAMPS_MAX;
+        n->unclear = n->unclear || apart || n->count == NIGHT_STAMPS_MAX ||
+                     !repeats_one_hour(zone, hour_s);
         if (!n->unclear) {
             n->stamps[n->count++] = (uint8_t)((s - hour_s) / QUARTER_S);
         }

@@ -41,7 +41,7 @@ err meter_options_check(const struct meter_options *o, struct errtext *reterr)
     }
     if (o->zone != NULL && !zone_find(o->zone, &zone)) {
         return err_fail(reterr, ERR_INVALID,
-                        "--zone %s: a European zone like Europe/Paris, UTC, or an offset like "
+                        "--zone %s: an IANA zone like Europe/Paris, UTC, or an offset like "
                         "+01:00",
                         o->zone);
     }

@@ -22,8 +22,10 @@ static void zone_check(struct deed *d)
     struct civil_zone from = {0};
     struct civil_zone to;
     const enum num_end known = civil_zone_parse(bytes_text(now), &from);
-    if (known != NUM_OK || civil_zone_parse(d->args[ARG_VALUE], &to) != NUM_OK) {
-        deed_reject(d, "24.2", "zone: one of these is expected: " CIVIL_ZONES);
+    const uint32_t level = level_of_language(&d->l->levels, d->l->apply.head.height);
+    if (known != NUM_OK || civil_zone_parse(d->args[ARG_VALUE], &to) != NUM_OK ||
+        civil_zone_level(d->args[ARG_VALUE]) > level) {
+        deed_reject(d, "24.2", "zone: one of these is expected: %s", civil_zones_text(level));
     } else if (bytes_equal(d->args[ARG_VALUE], bytes_text(last))) {
         deed_reject(d, "24.3", HAS_IT);
     } else if (abs(to.offset_s - from.offset_s) > ZONE_STEP_MAX_S) {

@@ -31,7 +31,7 @@ int32_t ledger_day(const struct ledger *l, uint64_t height, uint64_t now_ns);
 /* ---- for this folder ---- */
 
 enum {
-    ZONE_BYTES_MAX = 31,         /* "Europe/Amsterdam" */
+    ZONE_BYTES_MAX = 32,         /* "America/Argentina/ComodRivadavia" */
     ZONE_STEP_MAX_S = 12 * 3600, /* between the standard times of the old zone and the new one */
 };
 

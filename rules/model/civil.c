@@ -6,8 +6,8 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "rules/model/cities.h"
 #include "rules/model/digits.h"
+#include "rules/model/zones.h"
 
 enum {
     DAY_S = 86400,
@@ -274,21 +274,16 @@ size_t civil_day_print(int32_t day, char *text)
 
 /* ---- zones ---- */
 
-uint32_t civil_zone_level(struct bytes text)
-{
-    return city_named(text) == NULL ? 1 : city_named(text)->level;
-}
-
 enum num_end civil_zone_parse(struct bytes text, struct civil_zone *ret)
 {
     require(ret != NULL);
     if (bytes_equal(text, bytes_text("UTC"))) {
-        *ret = (struct civil_zone){0, false};
+        *ret = (struct civil_zone){0};
         return NUM_OK;
     }
-    const struct city *city = city_named(text);
-    if (city != NULL) {
-        *ret = (struct civil_zone){city->hours * HOUR_S, true};
+    const struct named_zone *named = zones_find(text);
+    if (named != NULL) {
+        *ret = named->zone;
         return NUM_OK;
     }
     struct scan s = {.text = text};
@@ -300,7 +295,7 @@ enum num_end civil_zone_parse(struct bytes text, struct civil_zone *ret)
     if (!scan_done(&s)) {
         return NUM_CIVIL;
     }
-    *ret = (struct civil_zone){west ? -offset : offset, false};
+    *ret = (struct civil_zone){.offset_s = west ? -offset : offset};
     return NUM_OK;
 }
 
@@ -321,19 +316,49 @@ static bool summer_at(int64_t seconds)
     return (seconds >= last_sunday(date.year, date.month)) == (date.month == 3);
 }
 
+/* Defined for every instant, also outside the years of the zone. */
+static int32_t offset_at(struct civil_zone zone, int64_t seconds)
+{
+    if (zone.history != 0) {
+        return zones_offset(zone.history, seconds);
+    }
+    const bool summer = zone.summer && seconds >= (int64_t)DAY_1997 * DAY_S &&
+                        seconds <= CIVIL_SECONDS_MAX && summer_at(seconds);
+    return zone.offset_s + (summer ? HOUR_S : 0);
+}
+
+static bool before_zone(struct civil_zone zone, int64_t local_s)
+{
+    return (zone.summer || zone.history != 0) && local_s < (int64_t)DAY_1997 * DAY_S;
+}
+
+int64_t zone_local(struct civil_zone zone, int64_t utc_s)
+{
+    return utc_s + offset_at(zone, utc_s);
+}
+
+enum zone_times zone_instant(struct civil_zone zone, int64_t local_s, int64_t *ret_utc_s)
+{
+    require(ret_utc_s != NULL);
+    /* No zone changes its offset twice within two days. */
+    const int64_t by_old = local_s - offset_at(zone, local_s - DAY_S);
+    const int64_t by_new = local_s - offset_at(zone, local_s + DAY_S);
+    const bool old_fits = by_old == by_new || zone_local(zone, by_old) == local_s;
+    const bool new_fits = by_old != by_new && zone_local(zone, by_new) == local_s;
+    *ret_utc_s = new_fits && !old_fits ? by_new : by_old;
+    return old_fits != new_fits ? ZONE_ONCE : old_fits ? ZONE_TWICE : ZONE_NEVER;
+}
+
 enum num_end civil_zone_offset(struct civil_zone zone, int64_t seconds, int32_t *ret)
 {
     require(seconds >= CIVIL_SECONDS_MIN);
     require(seconds <= CIVIL_SECONDS_MAX);
     require(ret != NULL);
-    if (!zone.summer) {
-        *ret = zone.offset_s;
-        return NUM_OK;
-    }
-    if (seconds + zone.offset_s < (int64_t)DAY_1997 * DAY_S) {
+    const int32_t offset = offset_at(zone, seconds);
+    if (before_zone(zone, seconds + offset)) {
         return NUM_CIVIL;
     }
-    *ret = zone.offset_s + (summer_at(seconds) ? HOUR_S : 0);
+    *ret = offset;
     return NUM_OK;
 }
 
@@ -367,16 +392,12 @@ enum num_end civil_time_day(struct civil_time t, struct civil_zone zone, int32_t
 enum num_end civil_day_midnight(int32_t day, struct civil_zone zone, struct civil_time *ret)
 {
     require(civil_day_valid(day));
-    if (zone.summer && day < DAY_1997) {
+    if (before_zone(zone, (int64_t)day * DAY_S)) {
         return NUM_CIVIL;
     }
-    int64_t standard = (int64_t)day * DAY_S - zone.offset_s;
-    /* 00:00 by summer time comes first if it exists; if the clock jumps over it, 00:00 by standard
-     * time is the instant of the jump. */
-    if (zone.summer && summer_at(standard - HOUR_S)) {
-        standard -= HOUR_S;
-    }
-    return civil_time_make(standard, ret);
+    int64_t first = 0; /* if the clock skips 00:00, this is the instant of the change */
+    (void)zone_instant(zone, (int64_t)day * DAY_S, &first);
+    return civil_time_make(first, ret);
 }
 
 enum num_end civil_time_split(struct civil_time t, struct civil_zone zone, struct civil_parts *ret)

@@ -3,7 +3,7 @@
  * Glossary. A *day* is the number of days since 1970-01-01 in the proleptic Gregorian calendar,
  * years 1 to 9999. A *time* is an instant: seconds since 1970-01-01T00:00:00Z, rounded down, and
  * nanoseconds (0 to 999,999,999); years 1 to 9999 UTC. A *duration* is an int64 of nanoseconds. A
- * *zone* is UTC, a fixed offset, or one of the zones that follow the EU rule: one hour ahead of
+ * *zone* is UTC, a fixed offset, or an IANA zone. Many follow the EU rule: one hour ahead of
  * standard time from the last Sunday of March 01:00 UTC to the last Sunday of October 01:00 UTC
  * (Directive 2000/84/EC; 97/44/EC for 1998 to 2001; the same dates applied in 1997), from the local
  * year 1997 on; earlier is NUM_CIVIL. Functions are pure; any thread; `ret` written on NUM_OK
@@ -37,6 +37,7 @@ struct civil_time {
 struct civil_zone {
     int32_t offset_s; /* standard time minus UTC */
     bool summer;      /* follows the EU rule */
+    uint16_t history; /* any other named zone (zones.h); else 0 */
 };
 
 /* ---- days ---- */
@@ -104,14 +105,10 @@ enum num_end civil_day_add_months(int32_t day, int64_t n, enum civil_missing mis
 
 /* ---- zones ---- */
 
-/* For people: at level 1, and from level 2 on. Refusals record these words. */
-#define CIVIL_ZONES_FIRST                                                                          \
-    "UTC, +hh:mm, -hh:mm, Europe/Paris, Amsterdam, Brussels, Berlin, Madrid, Rome"
-#define CIVIL_ZONES                                                                                \
-    "UTC, +hh:mm, -hh:mm, and those of the European summer time by their English names: "          \
-    "Europe/Paris, Europe/Vienna, Europe/Lisbon, ..."
+/* The zones of a feature level, for people. Rejections record these words. */
+const char *civil_zones_text(uint32_t level);
 
-/* `UTC`, `+hh:mm`, `-hh:mm`, `hh:mm` (as CEL) up to 23:59, and the zones under the EU rule, as
+/* `UTC`, `+hh:mm`, `-hh:mm`, `hh:mm` (as CEL) up to 23:59, and the IANA zones, as
  * `Europe/Paris`. CIVIL otherwise. */
 enum num_end civil_zone_parse(struct bytes text, struct civil_zone *ret) NUM_MUST_USE;
 
@@ -119,8 +116,17 @@ enum num_end civil_zone_parse(struct bytes text, struct civil_zone *ret) NUM_MUS
 uint32_t civil_zone_level(struct bytes text);
 
 /* Seconds that local time is ahead of UTC at the instant. CIVIL before the local year 1997 in a
- * zone with summer time. */
+ * named zone. */
 enum num_end civil_zone_offset(struct civil_zone zone, int64_t seconds, int32_t *ret) NUM_MUST_USE;
+
+enum zone_times { ZONE_ONCE, ZONE_TWICE, ZONE_NEVER };
+
+/* The instant of a local time (seconds since 1970 as that clock shows them). TWICE: the first one.
+ * NEVER: the clock skipped it; the instant is when it would have been shown without the change. */
+enum zone_times zone_instant(struct civil_zone zone, int64_t local_s, int64_t *ret_utc_s);
+
+/* What the clock of the zone shows at an instant. */
+int64_t zone_local(struct civil_zone zone, int64_t utc_s);
 
 /* The local day of an instant: `day(t, zone)`. CIVIL, RANGE. */
 enum num_end civil_time_day(struct civil_time t, struct civil_zone zone, int32_t *ret) NUM_MUST_USE;

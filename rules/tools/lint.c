@@ -314,8 +314,8 @@ static bool shape_of(struct walk *w, const struct node *n, struct claim *shape)
                       : several && strcmp(name, "max") == 0 ? CLAIM_MAX
                                                             : CLAIM_OTHER;
         shape->ref = n->ref.builtin;
-        shape->number =
-            (uint64_t)(uint32_t)n->zone.offset_s << 32 | n->choice << 1 | n->zone.summer;
+        shape->number = (uint64_t)(uint32_t)n->zone.offset_s << 32 |
+                        (uint32_t)n->zone.history << 16 | n->choice << 1 | n->zone.summer;
     } else if (n->kind == NODE_TERM) {
         const struct table *changes = n->ref.term->changes;
         shape->ref = n->ref.term;

@@ -218,7 +218,7 @@ static void check_zone(struct checker *k, struct node *n, const struct node *arg
     if (civil_zone_parse(name, &n->zone) != NUM_OK ||
         !compile_knows(k->c, civil_zone_level(name))) {
         compile_fail(k->c, arg->token, "\"%.*s\" is not a zone; these are: %s", BYTES_ARG(name),
-                     compile_knows(k->c, 2) ? CIVIL_ZONES : CIVIL_ZONES_FIRST);
+                     civil_zones_text(k->c->env->level));
     }
 }
 

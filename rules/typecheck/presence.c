@@ -59,7 +59,7 @@ static bool put_part(struct checker *k, const struct node *n, struct buf *out)
 static bool put_call(struct checker *k, const struct node *n, struct buf *out)
 {
     buf_printf(out, "%s%u(", builtin_name(n->ref.builtin), n->choice);
-    buf_printf(out, "%d,%d", n->zone.offset_s, n->zone.summer);
+    buf_printf(out, "%d,%d", n->zone.offset_s, 2 * n->zone.history + n->zone.summer);
     bool ok = put_items(k, n, out);
     buf_put_text(out, ")");
     return ok;

@@ -10,6 +10,7 @@ import pickle
 import subprocess
 import sys
 import tempfile
+import types
 import unittest
 import zipfile
 
@@ -212,6 +213,10 @@ class Alone(Case):
             self.assertEqual([dating.day_in_zone(t, 3600, True) for t in (ns - 1, ns)],
                              [day - 1, day])
         self.assertEqual(dating.midnight_ns(0, "-01:30"), 5400 * 10**9)
+        rule = types.SimpleNamespace(zone="America/New_York", utc_offset_s=-18000,
+                                     summer_time=False)
+        self.assertEqual(dating.day_by_rule(values.to_time_ns("2026-03-15T04:30:00Z", ""), rule),
+                         values.to_days("2026-03-15", ""))
 
     def test_profiles(self):
         text = json.dumps({**PROFILE, "cert": "c", "key": "k"}, indent=1)

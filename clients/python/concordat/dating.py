@@ -37,8 +37,23 @@ def midnight_ns(days: int, zone: str) -> int:
     if offset:
         ahead = timedelta(hours=int(offset[2]), minutes=int(offset[3]))
         return to_time_ns(start.replace(tzinfo=timezone(-ahead if offset[1] == "-" else ahead)), "")
+    return to_time_ns(start.replace(tzinfo=_named_zone(zone)), "")
+
+
+def day_by_rule(ns: int, rule: Message) -> int:
+    """The day of an instant in the zone of a SchemaLegalDate."""
+    if rule.summer_time or rule.zone == "UTC" or not rule.zone[:1].isalpha():
+        return day_in_zone(ns, rule.utc_offset_s, rule.summer_time)
     try:
-        return to_time_ns(start.replace(tzinfo=zoneinfo.ZoneInfo(zone)), "")
+        return to_days(datetime.fromtimestamp(ns // NS_PER_S, _named_zone(rule.zone)).date(), "")
+    except OverflowError:
+        raise BadArgument("", f"the time is out of range in {rule.zone}",
+                          "give one in the years 1997 to 9999") from None
+
+
+def _named_zone(zone: str) -> zoneinfo.ZoneInfo:
+    try:
+        return zoneinfo.ZoneInfo(zone)
     except zoneinfo.ZoneInfoNotFoundError:
         raise BadArgument("", f"this machine does not know the zone {zone}",
                           "install tzdata") from None
@@ -80,8 +95,7 @@ class Dating:
         try:
             if kind == "ARGUMENT":
                 return to_days(args.get(rule.argument), "")
-            return day_in_zone(to_time_ns(args.get(rule.argument), ""), rule.utc_offset_s,
-                               rule.summer_time)
+            return day_by_rule(to_time_ns(args.get(rule.argument), ""), rule)
         except BadArgument:
             return None  # encoding tells it, in its turn
 
@@ -112,7 +126,7 @@ class Dating:
         if not rule.zone or rule.zone == self._nodes.zone:
             return None
         self._now_ns = self._now_ns or self._nodes.ask("Operator/Status", {}).clock_ns
-        day = day_in_zone(self._now_ns, rule.utc_offset_s, rule.summer_time)
+        day = day_by_rule(self._now_ns, rule)
         begins, ends = (midnight_ns(d, self._nodes.zone) for d in (day, day + 1))
         return None if begins <= self._now_ns < ends else day
 

@@ -32,6 +32,14 @@ export { type ProvedRecord, verifyReceipt } from "./proof/receipt.js";
 export type { Account, Posting, Row, RowsOptions, StatementOptions } from "./reads.js";
 export { Request, type SendOptions } from "./request.js";
 export { type Signer, WebCryptoSigner } from "./signer.js";
-export { type DateLike, Duration, type DurationLike, Time, type TimeLike } from "./time.js";
+export {
+  type DateLike,
+  Duration,
+  type DurationLike,
+  offsetMs,
+  startOfDay,
+  Time,
+  type TimeLike,
+} from "./time.js";
 export type { BytesLike, IntLike, Key, Value } from "./values.js";
 export type { Entry, WatchOptions } from "./watch.js";

@@ -41,7 +41,7 @@ async function dayByClock(context: Context, dated: SchemaLegalDate): Promise<Day
   const zone = dated.zone && (await zoneOf(context));
   if (zone === dated.zone) return undefined;
   const now = new Time(new Date());
-  const day = dayOf(now.ns, dated.utcOffsetS, dated.summerTime);
+  const day = dayOf(now.ns, dated.zone);
   return day === dayIn(now, zone) ? undefined : day;
 }
 
@@ -69,7 +69,7 @@ export async function dayBySchema(
   const field = declared.arguments.find(({ name }) => name === dated.argument);
   try {
     const { kind, value } = checker.value(field?.type, args[dated.argument], "");
-    return kind === "time" ? dayOf(value, dated.utcOffsetS, dated.summerTime) : Number(value);
+    return kind === "time" ? dayOf(value, dated.zone) : Number(value);
   } catch {
     return undefined; // the check of all arguments will tell, in their order
   }

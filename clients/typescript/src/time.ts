@@ -145,23 +145,25 @@ export class Duration {
   }
 }
 
-/** The civil day of an instant in a zone of the ledger, whose summer time is the European one. */
-export function dayOf(ns: bigint, offsetSeconds: number, summerTime: boolean): number {
-  const ms = Number(floorDivide(ns, MILLISECOND));
-  const lastSunday = (month: string) => {
-    const last = new Date(`${new Date(ms).toISOString().slice(0, 4)}-${month}-31T01:00:00Z`);
-    return last.getTime() - last.getUTCDay() * DAY_MS;
-  };
-  const summer = summerTime && ms >= lastSunday("03") && ms < lastSunday("10");
-  return Math.floor((ms + (offsetSeconds + (summer ? 3600 : 0)) * 1000) / DAY_MS);
+const offsetFormats = new Map<string, Intl.DateTimeFormat>();
+
+function offsetName(timeZone: string, ms: number): string {
+  const format =
+    offsetFormats.get(timeZone) ??
+    new Intl.DateTimeFormat("en", { timeZone, timeZoneName: "longOffset" });
+  offsetFormats.set(timeZone, format);
+  return format.format(ms);
 }
 
-function offsetMs(zone: string, ms: number): number {
-  const name = /^[+-]/.test(zone)
-    ? zone
-    : new Intl.DateTimeFormat("en", { timeZone: zone, timeZoneName: "longOffset" }).format(ms);
-  const [, sign, hours = 0, minutes = 0] = /([+-])(\d\d):(\d\d)(?::\d\d)?$/.exec(name) ?? [];
+/** How far a zone is ahead of UTC at an instant, in milliseconds. */
+export function offsetMs(zone: string, ms: number): number {
+  const name = /^[+\d-]/.test(zone) ? zone : offsetName(zone, ms);
+  const [, sign, hours = 0, minutes = 0] = /([+-]?)(\d\d):(\d\d)(?::\d\d)?$/.exec(name) ?? [];
   return (sign === "-" ? -60_000 : 60_000) * (Number(hours) * 60 + Number(minutes));
+}
+
+export function dayOf(ns: bigint, zone: string): number {
+  return dayIn(new Date(Number(floorDivide(ns, MILLISECOND))), zone);
 }
 
 export function dayIn(time: Date, zone: string): number {
@@ -171,5 +173,7 @@ export function dayIn(time: Date, zone: string): number {
 /** When a day begins in a zone: "Europe/Paris", "UTC", "+05:30". */
 export function startOfDay(days: number, zone: string): Date {
   const midnight = days * DAY_MS;
-  return new Date(midnight - offsetMs(zone, midnight - offsetMs(zone, midnight)));
+  // Where the clocks change at midnight, 00:00 occurs twice or never.
+  const starts = [-DAY_MS, DAY_MS].map((side) => midnight - offsetMs(zone, midnight + side));
+  return new Date(Math.min(...starts.filter((ms) => dayIn(new Date(ms), zone) >= days)));
 }

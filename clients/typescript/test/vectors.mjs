@@ -62,13 +62,12 @@ test("amounts reckon exactly, and days begin as the zone says", () => {
   assert.ok(sum.equals("-0.7 EUR") && sum.compare("-10 EUR") === 1);
   assert.throws(() => sum < new c.Amount("1 EUR"), TypeError);
   assert.throws(() => sum.add("1 Wh"), c.BadUnit);
-  for (const [zone, offset, summer] of [
-    ["Europe/Paris", 3600, true],
-    ["-03:30", -12600, false],
-  ]) {
+  assert.equal(dayOf(new c.Time("2026-03-15T04:30:00Z").ns, "EST5EDT"), daysOf("2026-03-15"));
+  assert.deepEqual(startOfDay(0, "02:00"), new Date(-7_200_000));
+  for (const zone of ["Europe/Paris", "-03:30", "Atlantic/Azores", "America/Santiago", "UTC"]) {
     for (let day = daysOf("2026-01-01"); day <= daysOf("2026-12-31"); day++) {
       const { ns } = new c.Time(startOfDay(day, zone));
-      assert.deepEqual([dayOf(ns - 1n, offset, summer), dayOf(ns, offset, summer)], [day - 1, day]);
+      assert.deepEqual([dayOf(ns - 1n, zone), dayOf(ns, zone)], [day - 1, day]);
     }
   }
 });

@@ -1,4 +1,5 @@
 /** Days as "2026-07-01" and months as "2026-07", in the contract's zone. */
+import { dayOf } from "../my/calendar";
 import type { Community } from "./contract";
 
 const at = (day: string) => new Date(`${day}T00:00:00Z`);
@@ -22,18 +23,8 @@ export function daysOf(month: string): string[] {
   return days.filter((day) => day.startsWith(month));
 }
 
-export function todayIn({ zone }: Community): string {
-  const options = { timeZone: zone, year: "numeric", month: "2-digit", day: "2-digit" } as const;
-  const parts = new Intl.DateTimeFormat("en", options).formatToParts();
-  const part = (name: string) => parts.find(({ type }) => type === name)?.value;
-  return `${part("year")}-${part("month")}-${part("day")}`;
-}
-
-/** Summer time begins on the last Sunday of March, and ends on that of October. */
-export function quarterHoursOf({ summerTime }: Community, day: string): number {
-  const date = at(day);
-  if (!summerTime || date.getUTCDay() !== 0 || date.getUTCDate() < 25) return 96;
-  return { "03": 92, "10": 100 }[day.slice(5, 7)] ?? 96;
+export function todayIn(community: Community): string {
+  return dayOf(Date.now(), community);
 }
 
 /** The days 1, 2, 3 and 7 as "1–3, 7"; no line ends within a range. */

@@ -11,7 +11,6 @@ export interface Community {
   /** Signs the readings, and alone sees them all. */
   grid: string;
   zone: string;
-  summerTime: boolean;
 }
 
 const EVENTS = ["admit", "leave", "metering", "correct", "close"];
@@ -37,7 +36,6 @@ export async function communitiesOf(who: Visit): Promise<Community[]> {
         organiser: signerOf(schema, "close"),
         grid: signerOf(schema, "metering"),
         zone: dated?.zone || "UTC",
-        summerTime: dated?.summerTime ?? false,
       };
     })
     .filter(({ organiser, grid }) => [organiser, grid].includes(who.party));

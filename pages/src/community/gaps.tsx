@@ -1,8 +1,9 @@
 /** Which readings of a month are missing: a row a member, a square a day. */
 import type { Amount } from "concordat";
+import { quartersOf } from "../my/calendar";
 import * as format from "../shell/format";
 import { t } from "../shell/words";
-import { daysOf, quarterHoursOf, ranges, todayIn } from "./calendar";
+import { daysOf, ranges, todayIn } from "./calendar";
 import { type Community, type Member, takesPart } from "./contract";
 import { Person } from "./parts";
 
@@ -34,7 +35,7 @@ export function stripsOf(of: Community, month: string, members: Member[], daily:
       const days = all.map((day): Strip["days"][number] => {
         if (day >= today || !takesPart(member, day)) return { day, state: "away", missing: 0 };
         const has = Number(slots.get(`${member.meter} ${member.side} ${day}`) ?? 0);
-        const missing = Math.max(quarterHoursOf(of, day) - has, 0);
+        const missing = Math.max(quartersOf(day, of) - has, 0);
         return { day, state: missing === 0 ? "whole" : has > 0 ? "part" : "none", missing };
       });
       return { member, days, missing: days.reduce((sum, { missing }) => sum + missing, 0) };

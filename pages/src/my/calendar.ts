@@ -1,39 +1,26 @@
 /** Days and their quarter-hours in a contract's zone, whatever the browser's is. */
+import { offsetMs, startOfDay } from "concordat";
 
 export interface Zone {
   zone: string;
-  utcOffsetS: number;
-  /** The European one. */
-  summerTime: boolean;
 }
 
 export const QUARTER_MS = 900_000;
-const HOUR_MS = 3_600_000;
 const DAY_MS = 86_400_000;
 
 const iso = (ms: number) => new Date(ms).toISOString().slice(0, 10);
 
-function offsetMs(ms: number, { utcOffsetS, summerTime }: Zone): number {
-  const lastSunday = (month: number) => {
-    const last = new Date(Date.UTC(new Date(ms).getUTCFullYear(), month, 31, 1));
-    return last.getTime() - last.getUTCDay() * DAY_MS;
-  };
-  const summer = summerTime && ms >= lastSunday(2) && ms < lastSunday(9);
-  return utcOffsetS * 1000 + (summer ? HOUR_MS : 0);
-}
-
 export function dayOf(ms: number, zone: Zone): string {
-  return iso(ms + offsetMs(ms, zone));
+  return iso(ms + offsetMs(zone.zone, ms));
 }
 
 /** "13:45" */
 export function clockOf(ms: number, zone: Zone): string {
-  return new Date(ms + offsetMs(ms, zone)).toISOString().slice(11, 16);
+  return new Date(ms + offsetMs(zone.zone, ms)).toISOString().slice(11, 16);
 }
 
 export function startOf(day: string, zone: Zone): number {
-  const midnight = Date.parse(day);
-  return midnight - offsetMs(midnight - zone.utcOffsetS * 1000, zone);
+  return startOfDay(Date.parse(day) / DAY_MS, zone.zone).getTime();
 }
 
 /** A span is a year, a month or a day: "2026", "2026-07", "2026-07-01". */

@@ -70,7 +70,8 @@ async function meterOf({ ledger, party }: Visit, schema: SchemaReply): Promise<M
     .sort()
     .at(-1);
   if (last === undefined) return [];
-  return [{ schema, event: dated.name, zone: dated.legalDate, last, sides: sidesOf(own) }];
+  const zone = { zone: dated.legalDate.zone || "UTC" };
+  return [{ schema, event: dated.name, zone, last, sides: sidesOf(own) }];
 }
 
 function holdsMoney({ keys, measure }: SchemaFamily): boolean {

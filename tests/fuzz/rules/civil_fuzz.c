@@ -59,7 +59,7 @@ static void read_duration(struct bytes text)
 /* The input is a length, a zone of that length, and a text. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    struct civil_zone zone = {3600, true};
+    struct civil_zone zone = {3600, true, 0};
     size_t zone_size = size > 0 ? data[0] % 20 : 0;
     if (size == 0 || size - 1 < zone_size) {
         return 0;

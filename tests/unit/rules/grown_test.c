@@ -335,7 +335,8 @@ static void test_zones_agree_with_tzdata(void **state)
     }
     while (fgets(line, sizeof line, list) != NULL) {
         if (line[0] != '#' && sscanf(line, "%*s %*s %63s", name) == 1 &&
-            civil_zone_parse(bytes_text(name), &zone) == NUM_OK) {
+            civil_zone_parse(bytes_text(name), &zone) == NUM_OK &&
+            civil_zone_level(bytes_text(name)) <= 2) {
             assert_zone(name);
             known++;
         }

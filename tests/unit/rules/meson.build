@@ -4,14 +4,14 @@
 rules_leaf_dep = declare_dependency(
   sources: files(
     '../../../rules/eval/apportion.c', '../../../rules/model/civil.c', '../../../rules/eval/clear.c',
-    '../../../rules/model/cities.c', '../../../rules/model/digits.c', '../../../rules/model/num.c', '../../../rules/model/order.c',
+    '../../../rules/model/zones.c', '../../../rules/model/digits.c', '../../../rules/model/num.c', '../../../rules/model/order.c',
   ),
   include_directories: root_inc,
   dependencies: base_dep,
 )
 foreach path : [
   'eval/apportion', 'eval/clear',
-  'model/civil', 'model/num',
+  'model/civil', 'model/num', 'model/zones',
 ]
   name = path.split('/')[-1]
   test(

@@ -286,11 +286,29 @@ static void the_short_day_comes_out_whole(void **state)
     assert_int_equal(failures, 0);
 }
 
+static void other_continents_repeat_other_hours(void **state)
+{
+    const struct meter_options new_york = {.zone = "america/new_york", .meter = "c01"};
+    const struct meter_options lord_howe = {.zone = "Australia/Lord_Howe", .meter = "c01"};
+    const char *got = try_text("c01.csv",
+                               "start,Wh\n2025-11-02 01:00,1\n2025-11-02 01:30,2\n"
+                               "2025-11-02 01:00,3\n2025-11-02 01:30,4\n2025-11-02 02:00,5\n",
+                               &new_york);
+    assert_string_equal(got, "1762059600 c01 1000\n1762061400 c01 2000\n1762063200 c01 3000\n"
+                             "1762065000 c01 4000\n1762066800 c01 5000\n");
+    got = try_text("c01.csv",
+                   "start,Wh\n2025-04-06 01:30,1\n2025-04-06 01:45,2\n"
+                   "2025-04-06 01:30,3\n2025-04-06 01:45,4\n2025-04-06 02:00,5\n",
+                   &lord_howe);
+    assert_non_null(strstr(got, "save it with offsets"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_long_day_comes_out_whole),
         cmocka_unit_test(the_short_day_comes_out_whole),
+        cmocka_unit_test(other_continents_repeat_other_hours),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

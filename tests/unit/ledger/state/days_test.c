@@ -103,6 +103,20 @@ static void test_refuses_with_the_way_that_works(void **state)
     assert_string_equal(world_text(w, ledger_zone(w->ledger)), "+13:30");
 }
 
+static void test_level_3_accepts_every_zone(void **state)
+{
+    struct world *w = *state;
+    const char *longest = "America/Argentina/ComodRivadavia";
+    assert_change(w, longest, "24.2");
+    council_raise(w, 3);
+    assert_change(w, longest, "");
+    world_restart(w);
+    at(w, 26, 59);
+    assert_int_equal(today(w), 0);
+    at(w, 27, 0);
+    assert_int_equal(today(w), 1);
+}
+
 static void test_is_shown_with_the_settings(void **state)
 {
     struct world *w = *state;
@@ -205,6 +219,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_refuses_with_the_way_that_works, up, down),
+        cmocka_unit_test_setup_teardown(test_level_3_accepts_every_zone, up, down),
         cmocka_unit_test_setup_teardown(test_is_shown_with_the_settings, up, down),
         cmocka_unit_test_setup_teardown(test_no_day_comes_twice, up, down),
         cmocka_unit_test_setup_teardown(test_no_day_is_left_out, up, down),

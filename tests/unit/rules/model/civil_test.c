@@ -154,8 +154,8 @@ static void zones_are_those_of_the_language(void **state)
                 {"Europe/Rome", 3600, true}};
     static const char *const bad[] = {
         "",       "utc",     "Z",       "+5:30",       "+24:00",
-        "+00:60", "+0000",   "+01:00 ", "Europe/Wien", "Europe/Riga",
-        "Europe", "++01:00", "-+1:00",  "US/Central"};
+        "+00:60", "+0000",   "+01:00 ", "Europe/Wien", "europe/riga",
+        "Europe", "++01:00", "-+1:00",  "Factory"};
     struct civil_zone z = {0};
     for (size_t i = 0; i < sizeof good / sizeof good[0]; i++) {
         assert_int_equal(civil_zone_parse(bytes_text(good[i].text), &z), NUM_OK);
@@ -167,7 +167,7 @@ static void zones_are_those_of_the_language(void **state)
     }
 }
 
-static const struct civil_zone paris = {3600, true};
+static const struct civil_zone paris = {3600, true, 0};
 
 /* The last Sunday of a month, found by walking. */
 static int64_t change_of(int32_t year, int32_t month)
@@ -202,9 +202,10 @@ static void summer_time_begins_and_ends_by_the_rule_in_every_year(void **state)
 static void midnight_is_the_first_instant_of_its_day(void **state)
 {
     (void)state;
-    static const struct civil_zone zones[] = {{0, false},     {3600, true},    {0, true},
-                                              {7200, true},   {-3600, true}, /* 00:00 is skipped */
-                                              {19800, false}, {-86340, false}, {86340, false}};
+    static const struct civil_zone zones[] = {
+        {0, false, 0},     {3600, true, 0},    {0, true, 0},
+        {7200, true, 0},   {-3600, true, 0}, /* 00:00 is skipped */
+        {19800, false, 0}, {-86340, false, 0}, {86340, false, 0}};
     for (size_t i = 0; i < sizeof zones / sizeof zones[0]; i++) {
         int32_t from = zones[i].summer ? day_at(1997, 1, 1) : CIVIL_DAY_MIN + 1;
         for (int32_t day = from; day < CIVIL_DAY_MAX; day += day < 40000 ? 1 : 97) {
@@ -239,7 +240,7 @@ static void local_days_stop_at_1997_and_at_the_years(void **state)
     assert_int_equal(civil_time_day(start, paris, &r), NUM_CIVIL);
     assert_int_equal(civil_time_split(start, paris, &parts), NUM_CIVIL);
     assert_int_equal(civil_day_midnight(day_at(1996, 12, 31), paris, &t), NUM_CIVIL);
-    struct civil_zone east = {3600, false}, west = {-3600, false};
+    struct civil_zone east = {3600, false, 0}, west = {-3600, false, 0};
     struct civil_time last = {CIVIL_SECONDS_MAX, 999999999}, first = {CIVIL_SECONDS_MIN, 0};
     assert_int_equal(civil_time_day(last, paris, &r), NUM_RANGE);
     assert_int_equal(civil_time_day(last, east, &r), NUM_RANGE);
@@ -256,7 +257,7 @@ static void an_instant_splits_into_what_the_clocks_show(void **state)
     (void)state;
     struct civil_time t = {1234567890, 56789000}; /* 2009-02-13T23:31:30.056789Z */
     struct civil_parts p;
-    assert_int_equal(civil_time_split(t, (struct civil_zone){0, false}, &p), NUM_OK);
+    assert_int_equal(civil_time_split(t, (struct civil_zone){0, false, 0}, &p), NUM_OK);
     assert_int_equal(p.date.year, 2009);
     assert_int_equal(p.date.month, 2);
     assert_int_equal(p.date.day, 13);
@@ -270,7 +271,7 @@ static void an_instant_splits_into_what_the_clocks_show(void **state)
     assert_int_equal(p.date.day, 14);
     assert_int_equal(p.hour, 0);
     t = (struct civil_time){-1, 999999999}; /* one nanosecond before 1970 */
-    assert_int_equal(civil_time_split(t, (struct civil_zone){0, false}, &p), NUM_OK);
+    assert_int_equal(civil_time_split(t, (struct civil_zone){0, false, 0}, &p), NUM_OK);
     assert_int_equal(p.date.year, 1969);
     assert_int_equal(p.hour * 10000 + p.minute * 100 + p.second, 235959);
     assert_int_equal(p.milli, 999);
