@@ -559,9 +559,13 @@ err ledger_examine_with(struct kv *kv, const struct ledger_leave *leave,
                         struct ledger_sections *known, struct ledger_facts *ret,
                         struct errtext *reterr) ERR_MUST_USE;
 
-/* Makes a database that another node has sent this node's own: what the state digest does not cover
- * (traces, inputs, counters) is forgotten, durably; the applied index stays, which ledger_examine
- * told. No ledger is open on it. IO. */
+/* Checks that traces and inputs, which the state digest does not cover, are readable and belong to
+ * the first `size` records. ledger_explain verifies their content. CORRUPT, AGAIN, IO. */
+err ledger_examine_explanations(struct kv *kv, const struct ledger_leave *leave, uint64_t size,
+                                struct errtext *reterr) ERR_MUST_USE;
+
+/* Makes a database that another node has sent this node's own: durably deletes its tree heads, its
+ * counters, and any traces and inputs of erased requests. No ledger is open on it. CORRUPT, IO. */
 err ledger_adopt(struct kv *kv, struct errtext *reterr) ERR_MUST_USE;
 
 /* ---- contracts and governed tables: in memory, views live as long as the ledger -------------- */

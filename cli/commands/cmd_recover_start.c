@@ -214,8 +214,7 @@ static const struct option START_OPTIONS[] = {
     {"no-access-log", NULL, "do not copy the access logs of the sources to the new node", false},
     {"trust", NULL,
      "trust the balances and tables of SOURCE instead of replaying its\n"
-     "blocks, for very large ledgers; earlier decisions can then no longer\n"
-     "be explained",
+     "blocks, for very large ledgers",
      false},
     {NULL, NULL, NULL, false},
 };

@@ -1,5 +1,6 @@
 /* The trace of a decision that was recorded: read, or evaluated again from what the node kept
  * (ledger/tables/inputs.h), and in both cases checked against the hash in the record. */
+#include "base/contain.h"
 #include "base/require.h"
 #include "ledger/apply/apply.h"
 #include "ledger/query/origin.h"
@@ -17,8 +18,8 @@ static err not_kept(const struct telling *t, struct errtext *reterr)
 {
     return err_fail(reterr, ERR_NOT_FOUND,
                     "this node does not hold what record %llu read: ask the node of another "
-                    "institution (it keeps this of the blocks that it applied itself, up to %d "
-                    "bytes an event)",
+                    "institution (nodes keep up to %d bytes per event; one that joined under an "
+                    "older release rebuilds the rest with `concordatd --remake`)",
                     (unsigned long long)t->ret->record.record.position, INPUTS_BYTES_MAX);
 }
 
@@ -130,6 +131,19 @@ static err differs(const struct telling *t, struct errtext *reterr)
                     (unsigned long long)t->ret->record.record.position);
 }
 
+struct evaluation {
+    const struct telling *t;
+    const struct rules_store *store;
+    struct arena *arena;
+    struct rules_out *out;
+};
+
+static void evaluate(void *ctx)
+{
+    const struct evaluation *e = ctx;
+    rules_apply(e->t->ret->program, &e->t->event, e->store, e->arena, e->out);
+}
+
 static err again(struct telling *t, struct inputs_replay *replay, struct errtext *reterr)
 {
     const struct record *r = &t->ret->record.record;
@@ -142,9 +156,10 @@ static err again(struct telling *t, struct inputs_replay *replay, struct errtext
     replay->owner_ctx = &owners;
     replay->arena = &arena;
     inputs_store(replay, &store);
-    rules_apply(t->ret->program, &t->event, &store, &arena, &out);
+    /* Inputs from another node's snapshot may violate what the evaluator requires of a store. */
+    const bool finished = contain_failure(&(struct evaluation){t, &store, &arena, &out}, evaluate);
     err e = err_ok();
-    if (!inputs_replayed(replay) || !hash_is(t, out.trace, r->trace_hash) ||
+    if (!finished || !inputs_replayed(replay) || !hash_is(t, out.trace, r->trace_hash) ||
         !hash_is(t, out.outcome, r->outcome_hash) || !hash_is(t, out.effects, r->effects_hash)) {
         e = differs(t, reterr);
     } else if (!keep(t->arena, out.trace, &t->ret->trace_json) ||

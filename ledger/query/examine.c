@@ -265,14 +265,35 @@ err ledger_examine_with(struct kv *kv, const struct ledger_leave *leave,
     return err_ok();
 }
 
+err ledger_examine_explanations(struct kv *kv, const struct ledger_leave *leave, uint64_t size,
+                                struct errtext *reterr)
+{
+    struct reading r = {.kv = kv, .leave = leave, .reterr = reterr};
+    for (size_t family = FAMILY_TRACES; family <= FAMILY_INPUTS; family++) {
+        struct kv_iter *it = kv_iter_open(kv, &(struct kv_range){.family = family});
+        struct bytes key;
+        struct bytes value;
+        uint64_t next = 0;
+        err e = err_ok();
+        while (!failed(e) && kv_iter_next(it, &key, &value) && goes_on(&r, key.size + value.size)) {
+            struct cursor c = cursor_of(key);
+            const uint64_t position = cursor_u64(&c);
+            if (!cursor_done(&c) || position < next || position >= size) {
+                e = err_fail(reterr, ERR_CORRUPT, "a stored explanation belongs to no record");
+            }
+            next = position + 1;
+        }
+        TRY(reading_end(&r, it, e));
+    }
+    return err_ok();
+}
+
 err ledger_adopt(struct kv *kv, struct errtext *reterr)
 {
     static const uint8_t LAST[9] = {0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff};
+    TRY(erasures_forget_explanations(kv, reterr));
     struct kv_batch *b = kv_batch_new();
-    for (size_t family = FAMILY_LOCAL + 1; family < FAMILIES_COUNT; family++) {
-        /* their keys start with a position, so all of them are below */
-        kv_batch_delete_range(b, kv, family, bytes_of(LAST, 0), bytes_of(LAST, sizeof(LAST)));
-    }
+    kv_batch_delete_range(b, kv, FAMILY_HEADS, bytes_of(LAST, 0), bytes_of(LAST, sizeof(LAST)));
     kv_batch_delete(b, kv, FAMILY_LOCAL, bytes_text(VOID_BLOCKS_KEY));
     err e = kv_commit(kv, b, true, reterr);
     kv_batch_free(b);

@@ -272,6 +272,17 @@ static err explanations_forget(struct kv *kv, const struct ledger_erasure *erasu
     return e;
 }
 
+err erasures_forget_explanations(struct kv *kv, struct errtext *reterr)
+{
+    struct ledger_erasures all;
+    err e = erasures_since(kv, 0, &all, reterr);
+    for (size_t i = 0; !failed(e) && i < all.count; i++) {
+        e = explanations_forget(kv, &all.list[i], reterr);
+    }
+    free(all.list);
+    return e;
+}
+
 err erasures_write(struct ledger *l, struct errtext *reterr)
 {
     struct erasures *e = &l->erasures;

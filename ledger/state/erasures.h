@@ -53,6 +53,9 @@ struct ledger_erasures {
 err erasures_since(struct kv *kv, uint64_t height, struct ledger_erasures *ret,
                    struct errtext *reterr) ERR_MUST_USE;
 
+/* Deletes the traces and inputs of all erased requests, in case another node has kept them. */
+err erasures_forget_explanations(struct kv *kv, struct errtext *reterr) ERR_MUST_USE;
+
 /* Writes the files again that still hold what those have replaced; as kv_purge. */
 err erasures_purge(struct kv *kv, uint64_t height, struct errtext *reterr) ERR_MUST_USE;
 

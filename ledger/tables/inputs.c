@@ -247,7 +247,7 @@ static bool replay_seek(void *ctx, struct bytes prefix, struct bytes key, struct
     }
     *ret_key = key_again(r, prefix);
     *ret_row = cursor_sized(&r->answers, INPUTS_BYTES_MAX);
-    r->bad = r->bad || ret_key->size != key.size;
+    r->bad = r->bad || ret_key->size != key.size || bytes_compare(*ret_key, key) > 0;
     return sound(r);
 }
 

@@ -16,9 +16,8 @@
  * Evaluation is a function of program, event and answers, so the same program asks in the same
  * order and the keys need not be kept: of those that an answer holds, only what follows the asked
  * prefix is. A timer's own inputs stand here because its waiting entry is removed when it fires.
- * These values never travel between nodes, since evaluation trusts the form of stored rows; the
- * checksum guards against a damaged disk, and what is evaluated counts only if its hashes are those
- * of the record. Loop only. */
+ * These values travel with snapshots, outside the state digest. They are untrusted: an evaluation
+ * counts only if its hashes are those of the record. Loop only. */
 #ifndef LEDGER_INPUTS_H
 #define LEDGER_INPUTS_H
 

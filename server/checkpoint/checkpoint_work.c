@@ -105,6 +105,9 @@ static err examine(const struct checkpoint_paths *p, const char *state,
     TRY(kv_open(state, &options, &kv, reterr));
     const struct ledger_leave leave = {goes_on, p};
     err e = ledger_examine_with(kv, &leave, known, ret, reterr);
+    if (!failed(e) && known == NULL) { /* not a copy of the running state */
+        e = ledger_examine_explanations(kv, &leave, ret->head.position, reterr);
+    }
     kv_close(kv);
     return e;
 }

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/crc32c.h"
 #include "base/limits.h"
 #include "ledger/apply/simulate.h"
 #include "ledger/tables/families.h"
@@ -463,6 +464,55 @@ static void what_a_node_keeps_counts_only_by_its_hashes(void **state)
     assert_int_equal(explain_fails(w, 2), ERR_NOT_FOUND);
 }
 
+/* Replaces one byte, with a valid checksum, as the sender of a snapshot could. False: past the end. */
+static bool forge_inputs(struct world *w, uint8_t position, size_t index, uint8_t mask)
+{
+    const uint8_t key[8] = {[7] = position};
+    struct buf value;
+    buf_init_in(&value, &w->arena, INPUTS_BYTES_MAX);
+    assert_false(failed(kv_get(w->kv, FAMILY_INPUTS, bytes_of(key, 8), &value, NULL)));
+    value.size -= sizeof(uint32_t);
+    if (index >= value.size) {
+        return false;
+    }
+    value.data[index] ^= mask;
+    buf_put_u32(&value, crc32c(0, value.data, value.size));
+    struct kv_batch *b = kv_batch_new();
+    kv_batch_delete(b, w->kv, FAMILY_INPUTS, bytes_of(key, 8));
+    kv_batch_put(b, w->kv, FAMILY_INPUTS, bytes_of(key, 8), buf_bytes(&value));
+    assert_false(failed(kv_commit(w->kv, b, false, NULL)));
+    kv_batch_free(b);
+    return true;
+}
+
+static void forged_inputs_give_the_true_trace_or_an_error(void **state)
+{
+    struct world *w = *state;
+    const struct plan plans[] = {
+        bank(1, "open", "{\"who\":\"anna\"}"),
+        bank(2, "open", "{\"who\":\"ben\"}"),
+        bank(3, "pay", PAY("anna", "ben", "4")),
+        bank(4, "call", "{\"who\":\"anna\",\"n\":1,\"note\":\"first\"}"),
+        bank(5, "forget", "{\"who\":\"anna\",\"n\":1}"),
+    };
+    size_t refused = 0;
+    for (uint8_t position = 0; position < 5; position++) {
+        (void)world_do(w, &plans[position]);
+        const struct bytes trace = explain(w, position).trace_json;
+        for (size_t i = 0; forge_inputs(w, position, i / 2, i % 2 ? 0x80 : 1); i++) {
+            struct ledger_explanation x;
+            struct errtext why;
+            const err e = ledger_explain(w->ledger, position, &w->arena, &x, &why);
+            assert_true(failed(e) ? err_is(e, ERR_CORRUPT) : bytes_equal(x.trace_json, trace));
+            refused += failed(e);
+            (void)forge_inputs(w, position, i / 2, i % 2 ? 0x80 : 1);
+        }
+    }
+    assert_true(refused > 100);
+    assert_false(failed(ledger_examine_explanations(w->kv, NULL, 5, NULL)));
+    assert_true(err_is(ledger_examine_explanations(w->kv, NULL, 4, NULL), ERR_CORRUPT));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -476,6 +526,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_decision_is_told_on_the_state_as_it_was, up, down),
         cmocka_unit_test_setup_teardown(atomic_requests_are_told_too, up, down),
         cmocka_unit_test_setup_teardown(a_timer_is_told_with_its_own_time, up, down),
+        cmocka_unit_test_setup_teardown(forged_inputs_give_the_true_trace_or_an_error, up, down),
         cmocka_unit_test_setup_teardown(what_cannot_be_told, up, down),
         cmocka_unit_test_setup_teardown(what_a_node_keeps_counts_only_by_its_hashes, up, down),
     };

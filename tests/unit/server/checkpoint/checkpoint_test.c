@@ -391,8 +391,7 @@ static size_t own_keys(const char *state, size_t first)
     return count;
 }
 
-/* What an event read is evaluated again as it stands: it may not be another node's word. */
-static void what_is_the_senders_own_is_forgotten(void **state)
+static void explanations_survive_adoption(void **state)
 {
     (void)state;
     struct data d;
@@ -402,12 +401,13 @@ static void what_is_the_senders_own_is_forgotten(void **state)
     data_open(&d);
     struct manifest *m = take(&d, w);
     struct checkpoint_path at = checkpoint_dir(&d.paths, m->id.index, "state");
-    assert_true(own_keys(at.text, FAMILY_TRACES) > 0);
+    const size_t explanations = own_keys(at.text, FAMILY_TRACES);
+    assert_true(explanations > 0);
     facts_of(at.text, &before);
     assert_false(failed(work_adopt(at.text, NULL)));
     assert_false(failed(work_adopt(at.text, NULL))); /* a start after a crash does it again */
-    assert_int_equal(own_keys(at.text, FAMILY_TRACES), 0);
-    assert_int_equal(own_keys(at.text, FAMILY_LOCAL), 1);
+    assert_int_equal(own_keys(at.text, FAMILY_TRACES), explanations);
+    assert_int_equal(own_keys(at.text, FAMILY_LOCAL), explanations + 1);
     facts_of(at.text, &after);
     assert_int_equal(after.applied_index, before.applied_index);
     assert_memory_equal(after.state_digest, before.state_digest, 32);
@@ -558,7 +558,7 @@ int main(void)
         cmocka_unit_test(a_checkpoint_says_what_it_holds),
         cmocka_unit_test(sums_of_tables_are_taken_over),
         cmocka_unit_test(reading_through_can_be_given_up),
-        cmocka_unit_test(what_is_the_senders_own_is_forgotten),
+        cmocka_unit_test(explanations_survive_adoption),
         cmocka_unit_test(what_was_fetched_is_checked),
         cmocka_unit_test(a_lost_state_comes_from_the_newest_sound_checkpoint),
         cmocka_unit_test(a_fetched_copy_is_adopted_when_it_is_restored),
