@@ -12,6 +12,7 @@
 #include "audit/heads.h"
 #include "base/limits.h"
 #include "base/mem.h"
+#include "ledger/trust/attestations.h"
 #include "server/checkpoint/manifest.h"
 #include "server/heads/heads_store.h"
 #include "storage/logformat.h"
@@ -270,6 +271,7 @@ static void files_init(struct node_files *n)
     buf_init(&n->checkpoint, MANIFEST_BYTES_MAX);
     buf_init(&n->term, LOG_ROOT_FILE_BYTES);
     buf_init(&n->snapshot, LOG_SNAPSHOT_HEAD_BYTES + LOG_MANIFEST_BYTES_MAX + 4);
+    buf_init(&n->attestations, ATTESTATIONS_BYTES_MAX);
     buf_init(&n->marked, HEADS_MARK_BYTES_MAX);
 }
 
@@ -282,6 +284,7 @@ void node_files_close(struct node_files *n)
     buf_done(&n->checkpoint);
     buf_done(&n->term);
     buf_done(&n->snapshot);
+    buf_done(&n->attestations);
     buf_done(&n->marked);
     *n = (struct node_files){0};
 }
@@ -291,6 +294,7 @@ static err mark_read(struct opening *o)
 {
     struct buf *marked = &o->ret->marked;
     struct bytes note;
+    TRY(small_read(o, ATTESTATIONS_FILE, ATTESTATIONS_BYTES_MAX, &o->ret->attestations));
     TRY(small_read(o, "signed", HEADS_MARK_BYTES_MAX, marked));
     if (marked->size > 0) {
         TRY(heads_mark_decode(buf_bytes(marked), &note, o->reterr));

@@ -31,6 +31,7 @@ struct node_files {
     struct buf checkpoint;     /* its manifest; empty: there is none yet */
     uint64_t height;           /* of the checkpoint; 0: none */
     struct buf term, snapshot; /* small files of the log; snapshot may be empty */
+    struct buf attestations;   /* may be empty */
     struct buf marked;         /* data/signed; may be empty */
     uint64_t marked_size;      /* of the head in it: so many records are surely in the log */
 };

@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "base/limits.h"
 #include "ledger/state/stored.h"
+#include "ledger/trust/attestations.h"
 #include "proto/block.h"
 #include "proto/genesis.h"
 #include "server/checkpoint/purged.h"
@@ -88,6 +89,7 @@ static err small_files_put(struct copying *c, const struct taking *t, const stru
         {LAYOUT_GENESIS, t->genesis},
         {LAYOUT_GENESIS_SIG, t->signatures},
         {"checkpoint", buf_bytes(&n->checkpoint)},
+        {ATTESTATIONS_FILE, buf_bytes(&n->attestations)},
         {"signed", buf_bytes(&n->marked)},
         {"log/term", buf_bytes(&n->term)},
         {"log/snapshot", buf_bytes(&n->snapshot)},

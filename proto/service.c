@@ -406,6 +406,7 @@ static const struct shape_field FIELDS_erasure_reply[] = {
     F_INNER(erasure_reply, at, &SHAPE_at),
     F_VALUE(erasure_reply, text),
     F_VALUE(erasure_reply, signature),
+    F_VALUE(erasure_reply, certificate),
 };
 SHAPE(erasure_reply, concordat__v1__erasure_reply__descriptor);
 
@@ -587,8 +588,16 @@ SHAPE(institutions_reply, concordat__v1__institutions_reply__descriptor);
 
 static const struct shape_field FIELDS_charter_request[] = {
     F_VALUE(charter_request, known_height),
+    F_VALUE(charter_request, known_epoch),
 };
 SHAPE(charter_request, concordat__v1__charter_request__descriptor);
+
+static const struct shape_field FIELDS_key_change[] = {
+    F_VALUE(key_change, receipt),
+    F_FIXED(key_change, seal),
+    F_VALUE(key_change, effects),
+};
+SHAPE(key_change, concordat__v1__key_change__descriptor);
 
 static const struct shape_field FIELDS_charter_reply[] = {
     F_INNER(charter_reply, at, &SHAPE_at),
@@ -597,6 +606,8 @@ static const struct shape_field FIELDS_charter_reply[] = {
     F_VALUE(charter_reply, receipt),
     F_VALUE(charter_reply, more),
     F_LIST(charter_reply, authorities, authority_count, &SHAPE_authority_shown),
+    F_VALUE(charter_reply, recovery),
+    F_LIST(charter_reply, key_changes, key_change_count, &SHAPE_key_change),
 };
 SHAPE(charter_reply, concordat__v1__charter_reply__descriptor);
 

@@ -352,7 +352,7 @@ struct erasure_request {
 
 struct erasure_reply {
     struct at at;
-    struct bytes text, signature;
+    struct bytes text, signature, certificate;
 };
 
 struct heads_request {
@@ -511,6 +511,13 @@ struct institutions_reply {
 
 struct charter_request {
     uint64_t known_height;
+    uint32_t known_epoch;
+};
+
+struct key_change {
+    struct bytes receipt;
+    uint8_t seal[32];
+    struct bytes effects;
 };
 
 struct charter_reply {
@@ -520,6 +527,9 @@ struct charter_reply {
     bool more;
     struct authority_shown *authorities;
     size_t authority_count;
+    struct bytes recovery;
+    struct key_change *key_changes;
+    size_t key_change_count;
 };
 
 struct transfer_request {

@@ -13,6 +13,7 @@ server_lib = static_library(
     'checkpoint/repair.c', 'checkpoint/scrub.c',
     'config/check.c', 'config/config.c', 'config/fd_limit.c', 'config/genesis_files.c',
     'config/memory_limit.c',
+    'heads/attest.c',
     'heads/evidence.c', 'heads/heads.c', 'heads/heads_keep.c', 'heads/heads_note.c',
     'heads/heads_plan.c', 'heads/heads_store.c', 'heads/lies.c', 'heads/marks.c',
     'members/bootstrap.c', 'members/disks.c', 'members/handover.c', 'members/identity.c',

@@ -18,6 +18,7 @@
 #include "server/disk.h"
 #include "server/failure.h"
 #include "server/gossip.h"
+#include "server/heads/attest.h"
 #include "server/host.h"
 #include "server/members/handover.h"
 #include "server/members/levels.h"
@@ -68,6 +69,12 @@ static void on_tree_frame(struct node *n, uint64_t from, uint8_t type, struct by
         if (members_hears(n, from)) { /* who lost its disk may have lost its mark, too */
             heads_heard(n, from, bytes);
         }
+        break;
+    case FRAME_ATTESTATION_ASK:
+        attest_asked(n, from, bytes);
+        break;
+    case FRAME_ATTESTATION:
+        attest_received(n, from, bytes);
         break;
     case FRAME_EVIDENCE:
         lies_evidence(n, from, bytes);

@@ -5,9 +5,11 @@
 
 #include "ledger/state/institutions.h"
 #include "ledger/state/level.h"
+#include "ledger/state/recovery.h"
 #include "ledger/state/tree.h"
 #include "proto/service.h"
 #include "server/credentials.h"
+#include "server/heads/attest.h"
 #include "server/parts.h"
 #include "server/request/outcome.h"
 #include "server/request/submit.h"
@@ -236,6 +238,18 @@ static const char *why_not_now(const struct node *n, const char *path)
                : NULL;
 }
 
+/* Heights are comparable only within an epoch. */
+static void tell_charter(struct grpc_call *call, const struct node *n)
+{
+    const uint32_t epoch = ledger_epoch(n->ledger).number;
+    const uint64_t height = attest_charter_height(n);
+    char text[40];
+    if (epoch > 1 || height != 0) {
+        snprintf(text, sizeof text, "%u.%llu", epoch, (unsigned long long)height);
+        grpc_call_trailer(call, "concordat-charter", text);
+    }
+}
+
 /* So that a client learns of other authorities and nodes than those that it knows while it still
  * gets in. */
 static void tell_change(struct grpc_call *call, const char *of, uint64_t height)
@@ -277,6 +291,7 @@ enum grpc_status services_admit(struct grpc_call *call, struct errtext *reterr)
     if (why == NULL) {
         tell_change(call, "concordat-authorities", ledger_institutions_height(n->ledger));
         tell_change(call, "concordat-nodes", ledger_nodes_height(n->ledger));
+        tell_charter(call, n);
         return GRPC_OK;
     }
     refusal_mark(call, REASON_DENIED, RETRY_NEVER);

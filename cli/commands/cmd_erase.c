@@ -91,9 +91,9 @@ static void print_lines(const struct erasure_certificate *c)
         }
     }
     printf("%zu of %zu nodes have confirmed%s\n", confirmed_count(c), c->node_count,
-           confirmed_count(c) == c->node_count
-               ? ""
-               : "; the others are still at work, or do not answer: `concordat status`");
+           confirmed_count(c) == c->node_count ? ""
+                                               : "; the others are still at work, do not answer, "
+                                                 "or were removed first: `concordat status`");
 }
 
 static int tell(const struct given *g, const struct erasure_certificate *c)
@@ -110,7 +110,6 @@ struct gathering {
     struct policy *policy;
     struct buf note; /* the text, and the signatures that hold */
     struct erasure_certificate certificate;
-    bool has_signed[PROFILE_NODES_MAX];
 };
 
 static err gather_begin(struct gathering *x)
@@ -134,32 +133,58 @@ static err gather_begin(struct gathering *x)
     return policy_parse(policy->policy, &s->arena, &x->policy, &s->why);
 }
 
-/* False: it does not answer, is not done, or signs something else. */
-static bool gather_from(struct gathering *x, const char *node)
+static bool is_awaited(const struct erasure_certificate *c, struct bytes name)
+{
+    for (size_t i = 0; i < c->node_count; i++) {
+        if (bytes_equal(c->nodes[i].name, name)) {
+            return c->nodes[i].confirmed_s == 0;
+        }
+    }
+    return false;
+}
+
+/* Adds the note's valid signatures of nodes that have not confirmed yet. False: one is forged. */
+static bool gather_note(struct gathering *x, struct bytes wire)
+{
+    struct note note = {.signature_count = 0};
+    err e = wire.size == 0 ? err_ok() : note_parse(wire, &note, &x->s.why);
+    for (size_t i = 0; !failed(e) && i < note.signature_count; i++) {
+        const struct note_signature *line = &note.signatures[i];
+        const size_t before = x->note.size;
+        if (is_awaited(&x->certificate, line->name)) {
+            note_signature_print(line, &x->note);
+            e = erasure_check(x->policy, buf_bytes(&x->note), &x->certificate, &x->s.why);
+            x->note.size = is_awaited(&x->certificate, line->name) ? before : x->note.size;
+        }
+    }
+    return !failed(e);
+}
+
+static void gather_from(struct gathering *x, const char *node)
 {
     struct session *s = &x->s;
     const struct client_options o = {
         .profile = &s->profile, .node = node, .deadline_ns = NODE_DEADLINE_NS, .once = true};
-    const size_t before = x->note.size;
     struct client *client = NULL;
     struct erasure_reply *r = NULL;
     struct bytes answer;
     struct arena a;
+    struct buf own;
     arena_init(&a, LEDGER_QUERY_ARENA_MAX);
+    buf_init_in(&own, &a, NOTE_BYTES_MAX);
     err e = client_open(&o, &client, &s->why);
     e = failed(e) ? e : client_ask(client, METHOD_ERASURE, &s->request, &a, &answer, &s->why);
     e = failed(e) ? e : erasure_reply_decode(answer, &a, &r, &s->why);
-    if (!failed(e) && r->signature.size <= NOTE_BYTES_MAX - before) {
-        buf_put_bytes(&x->note, r->signature);
+    if (!failed(e) && r->signature.size > 0) {
+        buf_put_bytes(&own, r->text);
+        buf_put_u8(&own, '\n');
+        buf_put_bytes(&own, r->signature);
+    }
+    if (!failed(e) && !(gather_note(x, r->certificate) && gather_note(x, buf_bytes(&own)))) {
+        (void)complain(EXIT_DONE, "warning: node %s: %s", node, s->why.text);
     }
     client_free(client);
     arena_done(&a);
-    if (x->note.size > before &&
-        failed(erasure_check(x->policy, buf_bytes(&x->note), &x->certificate, &s->why))) {
-        (void)complain(EXIT_DONE, "warning: node %s: %s", node, s->why.text);
-        x->note.size = before;
-    }
-    return x->note.size > before;
 }
 
 static void gather(struct gathering *x, uint64_t seconds)
@@ -170,8 +195,8 @@ static void gather(struct gathering *x, uint64_t seconds)
     struct progress progress;
     progress_begin(&progress, "nodes", c->node_count, x->s.given->json || seconds == 0);
     for (;;) {
-        for (size_t i = 0; i < x->s.profile.node_count; i++) {
-            x->has_signed[i] = x->has_signed[i] || gather_from(x, x->s.profile.nodes[i].name);
+        for (size_t i = 0; i < x->s.profile.node_count && confirmed_count(c) < c->node_count; i++) {
+            gather_from(x, x->s.profile.nodes[i].name);
         }
         if (confirmed_count(c) == c->node_count || clock_monotonic_ns(&clock) >= until_ns) {
             break;

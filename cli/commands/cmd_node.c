@@ -202,7 +202,8 @@ const struct command NODE_UPDATE = {
     "Change a node's addresses or rotate its keys\n\n"
     "A new key is valid alongside the current one. Registering a third key revokes\n"
     "the older of the two. A new address is tested: the command warns if nothing\n"
-    "listens there, and a wrong peer address raises the alarm address-unreachable.",
+    "listens there, and a wrong peer address raises the alarm address-unreachable.\n"
+    "To revoke a stolen key at once, use `node replace`.",
     NODE_OPTIONS,
     "  concordat node update 2 --peer 10.0.0.12:7102\n"
     "  concordat node update 2 --certificate new/node.crt\n",

@@ -10,6 +10,7 @@
 #include "cli/common/proofs.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
+#include "clients/core/trust_refresh.h"
 #include "proto/chunks.h"
 #include "proto/envelope.h"
 #include "verify/run.h"
@@ -295,11 +296,33 @@ const struct command STATEMENT_VERIFY = {
 
 static const struct option FETCH_POLICY_OPTIONS[] = {
     {"at", "SIZE", "policy as of this tree size; default: current", false},
+    {"verified", NULL, "only the current keys, verified from the profile's ledger id", false},
     {"out", "FILE", "output file; default: standard output", false},
     LOCAL_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
+
+static int write_verified_policy(struct session *s)
+{
+    struct authorities known;
+    struct buf charter;
+    const struct learning_ask ask = {.profile = &s->profile,
+                                     .node = given_value(s->given, "node"),
+                                     .patient = true,
+                                     .charter = &charter};
+    buf_init_in(&charter, &s->arena, POLICY_BYTES_MAX);
+    authorities_read(s->profile.path, s->profile.ledger_id, &known);
+    (void)learning_run(&ask, &known);
+    authorities_done(&known);
+    const err e =
+        charter.size > 0
+            ? proofs_write(given_value(s->given, "out"), buf_bytes(&charter), &s->why)
+            : err_fail(&s->why, ERR_DENIED,
+                       "no node proves its keys to this profile; check `concordat status`, or omit "
+                       "--verified and compare the last line with the published one");
+    return failed(e) ? session_fail(s, e) : session_close(s, EXIT_DONE);
+}
 
 static int run_policy(const struct given *g)
 {
@@ -311,9 +334,15 @@ static int run_policy(const struct given *g)
     if (!given_number(g, "at", 0, INT64_MAX, &q.size)) {
         return EXIT_USAGE;
     }
+    if (q.has_size && given_has(g, "verified")) {
+        return complain(EXIT_USAGE, "--verified fetches the current keys; omit --at");
+    }
     int code = session_open(g, &s);
     if (code != EXIT_DONE) {
         return code;
+    }
+    if (given_has(g, "verified")) {
+        return write_verified_policy(&s);
     }
     get_policy_request_encode(&q, &s.request);
     err e = session_ask(&s, METHOD_GET_POLICY, &answer);
@@ -332,11 +361,13 @@ const struct command POLICY = {
     0,
     0,
     "Fetch the trust policy for verifying receipts\n\n"
-    "The policy lists the institutions and their keys. It is a trust anchor and\n"
-    "cannot itself be verified: compare its last line with the one that the\n"
-    "institutions publish.",
+    "The policy lists the institutions and their keys. It is a trust anchor: compare\n"
+    "its last line with the one that the institutions publish. From feature level 2,\n"
+    "--verified instead follows all key changes and recoveries from the genesis. That\n"
+    "policy verifies newly fetched receipts, also those of old records.",
     FETCH_POLICY_OPTIONS,
     "  concordat policy --out roquefort.policy\n"
+    "  concordat policy --verified --out current.policy\n"
     "  concordat policy --at 73894\n",
     run_policy};
 

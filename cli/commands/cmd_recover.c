@@ -13,6 +13,7 @@
 #include "base/hex.h"
 #include "base/mem.h"
 #include "cli/common/show.h"
+#include "cli/recovery/recovery_cas.h"
 #include "cli/recovery/recovery_file.h"
 #include "storage/dir.h"
 
@@ -260,6 +261,7 @@ static err propose(const struct plan *p, struct arena *a, struct recovery_file *
     r.epoch = (uint32_t)epoch;
     memcpy(r.base, p->best->head.block_hash, sizeof(r.base));
     TRY(recovery_nodes(given_value(p->given, "nodes"), a, &r, reterr));
+    TRY(recovery_cas_take(p->given, ledger, a, &r, reterr));
     TRY(recovery_file_write(path, ledger_id(ledger), on_behalf, &r, reterr));
     err e = recovery_file_read(path, a, ret, reterr);
     for (size_t i = 0; !failed(e) && (key = given_each(p->given, "key", i)) != NULL; i++) {
@@ -462,6 +464,9 @@ static const struct option PROPOSE_OPTIONS[] = {
     {"institution", "NAME", "proposing institution, which must also sign", false},
     {"out", "FILE", "output file for the recovery document", false},
     {"key", "FILE", "sign with this governance key", true},
+    {"ca", "INSTITUTION=FILE",
+     "replace the institution's CAs, if the source predates their\nrotation; needs feature level 3",
+     true},
     {"epoch", "N", "use a later epoch, if the next one already has a document", false},
     LOSS_OPTIONS,
     {NULL, NULL, NULL, false},

@@ -455,3 +455,24 @@ err genesis_spec_nodes(const char *path, struct arena *a, struct node_entry **re
     json_decref(root);
     return e;
 }
+
+err genesis_spec_node_pem(const char *path, size_t index, struct arena *a, const char **ret,
+                          struct errtext *reterr)
+{
+    struct spec s = {path, a, reterr};
+    struct bytes value = {NULL, 0};
+    struct buf file;
+    json_t *root = NULL;
+    TRY(file_read(path, &root, reterr));
+    const json_t *node = json_array_get(json_object_get(root, "nodes"), index);
+    const err e = take_text(&s, node, "certificate", &value);
+    json_decref(root);
+    TRY(e);
+    if (!bytes_has_prefix(value, bytes_text("-----BEGIN"))) {
+        buf_init_in(&file, a, KEYFILE_BYTES_MAX);
+        TRY(keyfile_read_public(resolve(&s, arena_text(a, value)), &file, reterr));
+        value = buf_bytes(&file);
+    }
+    *ret = arena_text(a, value);
+    return err_ok();
+}

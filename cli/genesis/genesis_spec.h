@@ -42,4 +42,8 @@ err genesis_spec_nodes(const char *path, struct arena *a, struct node_entry **re
 /* Compiles and tests the read policies, once the level is known to keep them. */
 err genesis_spec_check_policies(const struct genesis *g, struct errtext *reterr) ERR_MUST_USE;
 
+/* The PEM text of the certificate of one node of a description, in the arena. */
+err genesis_spec_node_pem(const char *path, size_t index, struct arena *a, const char **ret,
+                          struct errtext *reterr) ERR_MUST_USE;
+
 #endif

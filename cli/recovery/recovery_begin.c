@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "backup/recovery_attestations.h"
 #include "consensus/consensus.h"
 #include "ledger/state/stored.h"
 #include "proto/block.h"
@@ -179,6 +180,7 @@ static err data_put(struct begin *b, struct errtext *reterr)
     const struct checkpoint_paths p = {.files = &files, .data = b->data};
     TRY(scratch_join(b->data, b->place->scratch, "data", reterr));
     TRY(dir_make(b->data, reterr));
+    TRY(recovery_attestations_write(b->source, b->data, reterr));
     TRY(state_put(b, &p, reterr));
     TRY(checkpoint_put(b, &p, reterr));
     TRY(log_put(b, &p, reterr));

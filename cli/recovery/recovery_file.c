@@ -10,6 +10,7 @@
 #include "cli/genesis/genesis_spec.h"
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
+#include "crypto/sha256.h"
 
 enum { NOTE_BYTES = 1 << 16, NOTE_PATH_MAX = 4096, NOTE_LINE = 256 };
 
@@ -134,6 +135,38 @@ err recovery_file_sign(const struct recovery_file *f, const char *key, struct er
 
 /* ---- showing ---- */
 
+static void fingerprint(const struct recovery_ca *ca, char ret[2 * SHA256_SIZE + 1])
+{
+    uint8_t hash[SHA256_SIZE];
+    sha256(ca->certificate.data, ca->certificate.size, hash);
+    hex_encode(bytes_of(hash, sizeof hash), ret);
+}
+
+static json_t *cas_json(const struct recovery *r)
+{
+    char hex[2 * SHA256_SIZE + 1];
+    json_t *list = json_array();
+    for (size_t i = 0; i < r->ca_count; i++) {
+        fingerprint(&r->cas[i], hex);
+        json_array_append_new(list,
+                              json_pack("{s:o,s:s}", "institution",
+                                        show_text(r->cas[i].institution), "fingerprint", hex));
+    }
+    return list;
+}
+
+static void cas_print(const struct recovery *r)
+{
+    char hex[2 * SHA256_SIZE + 1];
+    if (r->ca_count > 0) {
+        puts("  These CAs replace all others of their institution:");
+    }
+    for (size_t i = 0; i < r->ca_count; i++) {
+        fingerprint(&r->cas[i], hex);
+        printf("    %.*s  SHA-256 %s\n", TEXT(r->cas[i].institution), hex);
+    }
+}
+
 json_t *recovery_file_json(const struct recovery_file *f)
 {
     const struct recovery *r = &f->recovery;
@@ -146,11 +179,11 @@ json_t *recovery_file_json(const struct recovery_file *f)
                              "client", show_text(n->client_address), "transport_key",
                              show_hex(n->transport_key), "head_key", show_hex(n->head_key)));
     }
-    return json_pack("{s:o,s:o,s:i,s:I,s:o,s:i,s:o}", "document", show_text(bytes_text(f->path)),
-                     "ledger_id", show_hex(bytes_of(f->envelope.body.ledger_id, 32)), "epoch",
-                     (int)r->epoch, "height", (json_int_t)r->height, "base",
-                     show_hex(bytes_of(r->base, sizeof r->base)), "signatures",
-                     (int)f->envelope.signature_count, "nodes", nodes);
+    return json_pack(
+        "{s:o,s:o,s:i,s:I,s:o,s:i,s:o,s:o}", "document", show_text(bytes_text(f->path)),
+        "ledger_id", show_hex(bytes_of(f->envelope.body.ledger_id, 32)), "epoch", (int)r->epoch,
+        "height", (json_int_t)r->height, "base", show_hex(bytes_of(r->base, sizeof r->base)),
+        "signatures", (int)f->envelope.signature_count, "nodes", nodes, "authorities", cas_json(r));
 }
 
 void recovery_file_tell(const struct recovery_file *f)
@@ -175,4 +208,5 @@ void recovery_file_tell(const struct recovery_file *f)
                TEXT(n->institution), TEXT(n->name), TEXT(n->peer_address), TEXT(n->client_address),
                key);
     }
+    cas_print(r);
 }

@@ -10,6 +10,7 @@
 #include "clients/core/client.h"
 #include "clients/core/json_bytes.h"
 #include "clients/core/node_table.h"
+#include "clients/core/revision.h"
 #include "clients/core/session_ask.h"
 #include "crypto/keyfile.h"
 
@@ -71,7 +72,9 @@ void addresses_take(struct profile *p)
     json_t *file = path_of(p, path) ? json_load_file(path, JSON_REJECT_DUPLICATES, NULL) : NULL;
     if (file != NULL && is_of(file, p)) {
         const size_t count = read_nodes(json_object_get(file, "nodes"), &p->arena, told);
-        p->nodes_height = (uint64_t)json_integer_value(json_object_get(file, "height"));
+        p->nodes_height =
+            revision_of((uint64_t)json_integer_value(json_object_get(file, "epoch")),
+                        (uint64_t)json_integer_value(json_object_get(file, "height")));
         if (count > 0) {
             memcpy(p->nodes, told, sizeof p->nodes);
             p->node_count = count;
@@ -121,7 +124,15 @@ static bool has_address(const struct profile *p, struct bytes address)
     return i < p->node_count;
 }
 
-/* First those that the profile has, under the names that it gives them; then the others of the
+/* Keeps the profile's INSTITUTION/NAME, unless another node has taken over the address. */
+static json_t *name_of(const struct profile_node *node, const struct node_entry_shown *row)
+{
+    const char *slash = strchr(node->name, '/');
+    const bool same = bytes_equal(row->name, bytes_text(slash == NULL ? node->name : slash + 1));
+    return same ? json_string(node->name) : show_text(row->name);
+}
+
+/* First those that the profile has; then the others of the
  * ledger; then what the ledger does not know, such as a node that is about to join. */
 static json_t *nodes_json(const struct profile *p, const struct nodes_reply *r)
 {
@@ -133,7 +144,7 @@ static json_t *nodes_json(const struct profile *p, const struct nodes_reply *r)
         const struct node_entry_shown *row = node_at(r, node->address);
         direct += row != NULL;
         if (row != NULL && row->wish != NODE_WISH_REMOVED) {
-            add_node(list, json_string(node->name), bytes_text(node->address));
+            add_node(list, name_of(node, row), bytes_text(node->address));
         } else if (row == NULL && !is_called(r, node->name)) {
             add_node(unknown, json_string(node->name), bytes_text(node->address));
         }
@@ -151,13 +162,14 @@ static json_t *nodes_json(const struct profile *p, const struct nodes_reply *r)
     return list;
 }
 
-static void write_file(const struct profile *p, const struct nodes_reply *r, uint64_t height)
+static void write_file(const struct profile *p, const struct nodes_reply *r, uint64_t revision)
 {
     char path[PATH_BYTES_MAX];
     struct errtext why;
-    json_t *file = json_pack("{s:o,s:I,s:o,s:o}", "ledger_id",
+    json_t *file = json_pack("{s:o,s:I,s:I,s:o,s:o}", "ledger_id",
                              show_hex(bytes_of(p->ledger_id, sizeof p->ledger_id)), "height",
-                             (json_int_t)height, "instead_of",
+                             (json_int_t)revision_height(revision), "epoch",
+                             (json_int_t)revision_epoch(revision), "instead_of",
                              addresses_of(p->written, p->written_count), "nodes", nodes_json(p, r));
     char *text = json_dumps(file, JSON_INDENT(1));
     if (text != NULL && path_of(p, path)) {

@@ -7,7 +7,7 @@
  * addresses the ledger knows goes ways of its own, such as a tunnel, and keeps them; and once
  * somebody has edited its nodes, they count until the ledger tells of the next change.
  *
- *   {"ledger_id": "64 hex digits", "height": 1234, "instead_of": ["127.0.0.1:7101"],
+ *   {"ledger_id": "64 hex digits", "epoch": 1, "height": 1234, "instead_of": ["127.0.0.1:7101"],
  *    "nodes": [{"name": "ville", "address": "127.0.0.1:7201"}]} */
 #ifndef CLIENTS_CORE_ADDRESSES_H
 #define CLIENTS_CORE_ADDRESSES_H

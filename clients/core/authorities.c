@@ -8,6 +8,7 @@
 
 #include "base/hex.h"
 #include "clients/core/json_bytes.h"
+#include "clients/core/revision.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
@@ -22,8 +23,14 @@ void authorities_init(struct authorities *a)
 
 void authorities_done(struct authorities *a)
 {
+    json_decref(a->key_changes);
     arena_done(&a->arena);
     *a = (struct authorities){.height = 0};
+}
+
+uint64_t authorities_revision(const struct authorities *a)
+{
+    return revision_of(a->epoch, a->height);
 }
 
 static bool path_of(const char *profile, char ret[PATH_BYTES_MAX])
@@ -76,6 +83,9 @@ static void take_file(const json_t *root, struct authorities *ret)
     if (charter != NULL && strlen(charter) <= POLICY_BYTES_MAX) {
         ret->charter = arena_copy(&ret->arena, bytes_text(charter));
     }
+    const json_int_t epoch = json_integer_value(json_object_get(root, "epoch"));
+    ret->epoch = epoch > 1 ? (uint32_t)epoch : 1;
+    ret->key_changes = json_incref(json_object_get(root, "key_changes"));
     ret->list = arena_new(&ret->arena, json_array_size(list) + 1, sizeof *ret->list);
     json_array_foreach(list, i, item)
     {
@@ -130,6 +140,8 @@ void authorities_write(const char *profile, const uint8_t ledger_id[32],
     if (a->charter.size > 0) {
         json_object_set_new(root, "charter", show_text(a->charter));
     }
+    json_object_set_new(root, "epoch", json_integer(a->epoch));
+    json_object_set(root, "key_changes", a->key_changes);
     char *text = json_dumps(root, JSON_INDENT(1));
     if (text != NULL && path_of(profile, path)) {
         err e = keyfile_write_public(path, bytes_text(text), &why);

@@ -9,7 +9,9 @@
  * on counting until the ledger ends it.
  *
  *   {"ledger_id": "64 hex digits", "height": 1234, "charter": "log ...", "authorities": [
- *      {"institution": "ville", "fingerprint": "SHA-256, in hex", "certificate": "DER, in hex"}]}
+ *      {"institution": "ville", "fingerprint": "SHA-256, in hex", "certificate": "DER, in hex"}],
+ *    "epoch": 1,
+ *    "key_changes": [{"height": 99, "action": "key_add", "institution": "ville", "key": "hex"}]}
  *
  * The charter says who takes part after that block (ledger/trust/charter.h): with it the next one
  * is checked. Without it these authorities were not proved. */
@@ -31,9 +33,11 @@ struct authority {
 struct authorities {
     uint64_t height;      /* of the block after which they count; 0: the ledger never told them */
     struct bytes charter; /* empty: they were not proved */
+    uint32_t epoch;       /* of the charter */
     struct authority *list;
     size_t count;
-    struct arena arena; /* holds them */
+    struct json_t *key_changes; /* of governance keys (recovery_link.h); owned; may be NULL */
+    struct arena arena;         /* holds them */
 };
 
 /* None, with room for some. */
@@ -49,6 +53,9 @@ void authorities_read(const char *profile, const uint8_t ledger_id[32], struct a
 /* Writes it. What cannot be written is learned again by the next command. */
 void authorities_write(const char *profile, const uint8_t ledger_id[32],
                        const struct authorities *a);
+
+/* Their epoch and height (revision.h). */
+uint64_t authorities_revision(const struct authorities *a);
 
 /* Whether the authority with these octets (DER) certifies: while the ledger has told none, each
  * does that the profile names. */

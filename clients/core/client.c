@@ -6,11 +6,11 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "clients/core/changes.h"
 #include "clients/core/home_node.h"
 #include "clients/core/login.h"
 #include "clients/core/trust.h"
 #include "clients/core/trust_refresh.h"
-#include "crypto/lines.h"
 #include "net/grpc_client.h"
 #include "proto/reason.h"
 #include "proto/service.h"
@@ -67,7 +67,8 @@ struct client {
     struct op ops[CLIENT_CALLS_MAX];
     size_t op_count;
     uint64_t deadline_ns, progress_ns, resent;
-    uint64_t silence_ns, busy, pumped_ns, authorities, nodes;
+    uint64_t silence_ns, busy, pumped_ns;
+    struct changes changes;
     uint64_t trusted_ns; /* when certificates and keys were last read */
     uint64_t learn_ns;   /* not before then it learns again whom to trust; 0: it never did */
     uint64_t pause_ns;   /* ... and how long it waits after that */
@@ -269,21 +270,9 @@ static void end_given_up(struct op *op)
     op_end(op, &r);
 }
 
-/* The last change of something, as an answer tells it in a trailer. */
-static void note_change(const struct grpc_result *r, const char *trailer, uint64_t *height)
-{
-    struct bytes value;
-    uint64_t told = 0;
-    if (r->from_server && !failed(grpc_client_trailer(r->call, trailer, &value)) &&
-        lines_decimal(value, &told) && told > *height) {
-        *height = told;
-    }
-}
-
 static void note_changes(struct client *c, const struct grpc_result *r)
 {
-    note_change(r, "concordat-authorities", &c->authorities);
-    note_change(r, "concordat-nodes", &c->nodes);
+    changes_note(&c->changes, r, c->profile->nodes_height);
 }
 
 /* Whether the client was turned away for a certificate that it has renewed since it connected. */
@@ -382,7 +371,6 @@ static void on_state(void *ctx, struct grpc_channel *channel, bool up, const cha
 static bool link_open(struct link *link, struct errtext *reterr)
 {
     struct client *c = link->client;
-    const char *slash = strchr(link->node->name, '/');
     uint64_t now = loop_now_ns(c->loop);
     if (link->channel != NULL) {
         return true;
@@ -391,10 +379,10 @@ static bool link_open(struct link *link, struct errtext *reterr)
         (void)err_fail(reterr, ERR_AGAIN, "%s", link->reason);
         return false;
     }
+    /* Any certified node is accepted: a successor may have taken over the address. */
     struct grpc_channel_options o = {.loop = c->loop,
                                      .address = link->node->address,
                                      .expect_node = true,
-                                     .name = slash == NULL ? link->node->name : slash + 1,
                                      .on_state = on_state,
                                      .ctx = link};
     link->not_before_ns = now + 200 * NS_PER_MS;
@@ -601,7 +589,7 @@ uint64_t client_busy(const struct client *c)
 
 uint64_t client_nodes(const struct client *c)
 {
-    return c->nodes;
+    return c->changes.nodes;
 }
 
 void client_trust(struct client *c)
@@ -620,7 +608,7 @@ const struct authorities *client_told(const struct client *c)
 static bool has_news(const struct client *c)
 {
     const struct authorities *told = &c->trust.told;
-    return c->trust.stranger || c->authorities > told->height ||
+    return c->trust.stranger || c->changes.charter > authorities_revision(told) ||
            (told->height > 0 && told->charter.size == 0);
 }
 
@@ -630,7 +618,7 @@ void client_learn(struct client *c, bool changed)
         .profile = c->profile,
         .node = c->only,
         .first = c->only == NULL ? c->at : 0,
-        .wanted = changed ? c->trust.told.height + 1 : c->authorities,
+        .wanted = changed ? authorities_revision(&c->trust.told) + 1 : c->changes.charter,
         .patient = changed,
     };
     if (c->trust.anybody ||

@@ -5,7 +5,7 @@ client_lib = static_library(
   files(
     'addresses.c', 'authorities.c', 'client.c', 'client_ask.c', 'contract_fetch.c', 'cosigners.c',
     'home_node.c', 'json_bytes.c', 'login.c', 'node_table.c', 'profile.c', 'request.c',
-    'session_ask.c', 'state_cache.c', 'trust.c', 'trust_refresh.c',
+    'session_ask.c', 'state_cache.c', 'trust.c', 'trust_refresh.c', 'changes.c', 'recovery_link.c',
   ),
   include_directories: root_inc,
   dependencies: client_deps,

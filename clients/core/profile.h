@@ -47,7 +47,7 @@ struct profile {
     uint8_t ledger_id[32];
     struct profile_node nodes[PROFILE_NODES_MAX]; /* as the ledger last told them (addresses.h) */
     size_t node_count;
-    uint64_t nodes_height;                          /* of that; 0: it never did */
+    uint64_t nodes_height;                          /* of that (revision.h); 0: it never did */
     struct profile_node written[PROFILE_NODES_MAX]; /* as they stand in the file */
     size_t written_count;
     const char *cas[PROFILE_CAS_MAX];

@@ -147,7 +147,8 @@ void trust_again(struct trust *t)
     struct authorities read;
     struct errtext why;
     authorities_read(t->profile->path, t->profile->ledger_id, &read);
-    if (read.height > t->told.height || (read.charter.size > 0 && t->told.charter.size == 0)) {
+    if (authorities_revision(&read) > authorities_revision(&t->told) ||
+        (read.charter.size > 0 && t->told.charter.size == 0)) {
         authorities_done(&t->told);
         t->told = read;
     } else {

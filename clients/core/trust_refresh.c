@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "clients/core/client.h"
+#include "clients/core/recovery_link.h"
 #include "crypto/sha256.h"
 #include "ledger/trust/charter.h"
 #include "proto/genesis.h"
@@ -17,9 +18,9 @@ enum { STEPS_MAX = 1024, LEARNING_ARENA = 64 << 20 };
 struct learning {
     const struct profile *profile;
     struct client *client;
-    struct arena arena; /* of its answers */
-    struct buf charter; /* the last one that was proved */
-    uint64_t height;
+    struct arena arena;               /* of its answers */
+    struct trust_anchor anchor;       /* the last charter that was proved */
+    struct genesis *genesis;          /* NULL until it is needed */
     const struct charter_reply *last; /* the present one; NULL: there is no later one than known */
     bool lied;                        /* why says what does not hold */
     bool too_late;                    /* it has no checkpoint that would convince */
@@ -41,7 +42,7 @@ static void on_result(void *ctx, const struct client_result *r)
 
 static err lie(struct learning *l, err e)
 {
-    l->lied = true;
+    l->lied = failed(e);
     return e;
 }
 
@@ -52,15 +53,17 @@ static err ask(struct learning *l, const char *path, struct buf *message, struct
     return e;
 }
 
-/* The first charter follows from the founding document, which the ledger's id is the hash of. */
-static err found(struct learning *l)
+/* The ledger id is the hash of the genesis. */
+static err fetch_genesis(struct learning *l)
 {
     const struct genesis_request q = {.local = true};
     struct genesis_reply *r = NULL;
-    struct genesis *g = NULL;
     struct buf message;
     struct bytes answer;
     uint8_t id[32];
+    if (l->genesis != NULL) {
+        return err_ok();
+    }
     buf_init(&message, 64);
     genesis_request_encode(&q, &message);
     TRY(ask(l, METHOD_GENESIS, &message, &answer));
@@ -69,15 +72,15 @@ static err found(struct learning *l)
     if (memcmp(id, l->profile->ledger_id, sizeof id) != 0) {
         return lie(l, err_fail(&l->why, ERR_DENIED, "its genesis is of another ledger"));
     }
-    TRY(genesis_decode(r->genesis, &l->arena, &g, &l->why));
-    return ledger_charter_founded(g, id, &l->charter, &l->why);
+    return genesis_decode(r->genesis, &l->arena, &l->genesis, &l->why);
 }
 
 /* The next charter; *ret_more: there are others behind it. */
 static err step(struct learning *l, bool *ret_more)
 {
-    const struct charter_request q = {.known_height = l->height};
-    const struct verify_charter known = {l->height, buf_bytes(&l->charter)};
+    const struct charter_request q = {.known_height = l->anchor.height,
+                                      .known_epoch = l->anchor.epoch};
+    const struct verify_charter known = {l->anchor.height, buf_bytes(&l->anchor.charter)};
     struct charter_reply *r = NULL;
     struct buf message;
     struct bytes answer;
@@ -89,14 +92,22 @@ static err step(struct learning *l, bool *ret_more)
     if (r->height == 0) {
         return err_ok();
     }
+    for (size_t i = 0; i < r->key_change_count; i++) {
+        TRY(lie(l, recovery_link_key_change(&l->anchor, &r->key_changes[i], &l->why)));
+    }
+    if (r->recovery.size > 0) {
+        *ret_more = true;
+        TRY(fetch_genesis(l));
+        return lie(l, recovery_link_follow(&l->anchor, l->genesis, r->recovery, &l->why));
+    }
     const struct verify_charter told = {r->height, r->charter};
     err e = verify_charter(&known, l->profile->ledger_id, &told, r->receipt, &l->why);
     if (failed(e)) {
         return lie(l, e);
     }
-    buf_clear(&l->charter);
-    buf_put_bytes(&l->charter, r->charter);
-    l->height = r->height;
+    buf_clear(&l->anchor.charter);
+    buf_put_bytes(&l->anchor.charter, r->charter);
+    l->anchor.height = r->height;
     l->last = r->more ? NULL : r;
     *ret_more = r->more;
     return err_ok();
@@ -119,10 +130,12 @@ static struct bytes certificate_of(const struct charter_reply *r, const uint8_t 
 static err take(struct learning *l, struct authorities *ret)
 {
     struct verify_authority named;
-    struct bytes rest = buf_bytes(&l->charter);
+    struct bytes rest = buf_bytes(&l->anchor.charter);
     authorities_init(ret);
-    ret->height = l->height;
+    ret->height = l->anchor.height;
     ret->charter = arena_copy(&ret->arena, rest);
+    ret->epoch = l->anchor.epoch;
+    ret->key_changes = json_incref(l->anchor.key_changes);
     ret->list = arena_new(&ret->arena, AUTHORITIES_MAX, sizeof *ret->list);
     while (verify_charter_authority(&rest, &named) && ret->count < AUTHORITIES_MAX) {
         const struct bytes der = certificate_of(l->last, named.hash);
@@ -148,10 +161,13 @@ static err learn(struct learning *l, struct authorities *known)
     struct authorities told = {.height = 0};
     bool more = true;
     if (known->charter.size > 0) {
-        l->height = known->height;
-        buf_put_bytes(&l->charter, known->charter);
+        l->anchor.epoch = known->epoch;
+        l->anchor.height = known->height;
+        buf_put_bytes(&l->anchor.charter, known->charter);
+        json_array_extend(l->anchor.key_changes, known->key_changes);
     } else {
-        TRY(found(l));
+        TRY(fetch_genesis(l));
+        TRY(ledger_charter_founded(l->genesis, l->profile->ledger_id, &l->anchor.charter, &l->why));
     }
     for (int i = 0; i < STEPS_MAX && more; i++) {
         TRY(step(l, &more));
@@ -174,7 +190,9 @@ static err learn(struct learning *l, struct authorities *known)
 static bool ask_node(const struct learning_ask *q, const struct profile_node *node,
                      struct authorities *known)
 {
-    struct learning l = {.profile = q->profile};
+    struct learning l = {
+        .profile = q->profile,
+        .anchor = {.ledger_id = q->profile->ledger_id, .epoch = 1, .key_changes = json_array()}};
     const struct client_options o = {.profile = q->profile,
                                      .node = node->name,
                                      .deadline_ns = q->patient ? PATIENCE_NS : SOON_NS,
@@ -182,7 +200,7 @@ static bool ask_node(const struct learning_ask *q, const struct profile_node *no
                                      .anybody = true,
                                      .observer = {go_on, on_result, &l}};
     arena_init(&l.arena, LEARNING_ARENA);
-    buf_init(&l.charter, POLICY_BYTES_MAX);
+    buf_init(&l.anchor.charter, POLICY_BYTES_MAX);
     err e = client_open(&o, &l.client, &l.why);
     e = failed(e) ? e : learn(&l, known);
     if (failed(e) && l.lied && q->profile->host.warn != NULL) {
@@ -190,8 +208,13 @@ static bool ask_node(const struct learning_ask *q, const struct profile_node *no
                         node->name, node->address);
         q->profile->host.warn(l.why.text);
     }
+    if (!failed(e) && q->charter != NULL) {
+        buf_clear(q->charter);
+        buf_put_bytes(q->charter, buf_bytes(&l.anchor.charter));
+    }
     client_free(l.client);
-    buf_done(&l.charter);
+    buf_done(&l.anchor.charter);
+    json_decref(l.anchor.key_changes);
     arena_done(&l.arena);
     return l.too_late;
 }
@@ -199,15 +222,15 @@ static bool ask_node(const struct learning_ask *q, const struct profile_node *no
 enum learning_end learning_run(const struct learning_ask *ask, struct authorities *known)
 {
     const struct profile *p = ask->profile;
-    const uint64_t before = known->charter.size > 0 ? known->height : 0;
+    const uint64_t before = known->charter.size > 0 ? authorities_revision(known) : 0;
     bool enough = false;
     bool too_late = false;
     for (size_t i = 0; i < p->node_count && !enough; i++) {
         const struct profile_node *node = &p->nodes[(ask->first + i) % p->node_count];
         if (ask->node == NULL || strcmp(ask->node, node->name) == 0) {
             too_late = ask_node(ask, node, known) || too_late;
-            enough = known->charter.size > 0 && known->height >= ask->wanted &&
-                     (known->height > before || ask->wanted > 0);
+            enough = known->charter.size > 0 && authorities_revision(known) >= ask->wanted &&
+                     (authorities_revision(known) > before || ask->wanted > 0);
         }
     }
     return enough ? LEARNING_DONE : too_late ? LEARNING_TOO_LATE : LEARNING_NOTHING;

@@ -5,19 +5,22 @@
  *     --> the certificates that it lists
  *
  * Every step is verified, so even a node with an unknown issuer is queried, for this purpose only.
- * One step suffices unless a majority of the keys has been rotated. */
+ * One step suffices unless a majority of the keys has been rotated. A recovery is a step of its own
+ * (recovery_link.h). */
 #ifndef CLIENTS_CORE_TRUST_REFRESH_H
 #define CLIENTS_CORE_TRUST_REFRESH_H
 
+#include "base/buf.h"
 #include "clients/core/authorities.h"
 #include "clients/core/profile.h"
 
 struct learning_ask {
     const struct profile *profile;
-    const char *node; /* only this one; NULL: any */
-    size_t first;     /* which of the profile's nodes is asked before the others */
-    uint64_t wanted;  /* the block of a change that is known of; 0: none is */
-    bool patient;     /* waits until a change that was just made is cosigned */
+    const char *node;    /* only this one; NULL: any */
+    size_t first;        /* which of the profile's nodes is asked before the others */
+    uint64_t wanted;     /* the revision of a change that is known of; 0: none is */
+    bool patient;        /* waits until a change that was just made is cosigned */
+    struct buf *charter; /* optional: receives the last charter of a complete chain */
 };
 
 enum learning_end {

@@ -23,8 +23,8 @@ static const struct action_form ACTIONS[] = {
     {"party_add", ACTION_PARTY_ADD, BY_OFFICER, LEVEL_1, govern_party_add, ARG(PARTY) | ARG(KEY),
      0},
     {"key_add", ACTION_KEY_ADD, BY_OFFICER, LEVEL_1, govern_key_add, ARG(PARTY) | ARG(KEY), 0},
-    {"key_revoke", ACTION_KEY_REVOKE, BY_OFFICER, LEVEL_1, govern_key_revoke,
-     ARG(PARTY) | ARG(KEY), 0},
+    {"key_revoke", ACTION_KEY_REVOKE, BY_OFFICER, LEVEL_1, govern_key_revoke, ARG(PARTY) | ARG(KEY),
+     0},
     {"certificate_revoke", ACTION_CERTIFICATE_REVOKE, BY_OFFICER, LEVEL_2,
      govern_certificate_revoke, ARG(CERTIFICATE), 0},
     {"authority_add", ACTION_AUTHORITY_ADD, BY_INSTITUTION, LEVEL_2, govern_authority_add,
@@ -61,7 +61,7 @@ static const struct action_form ACTIONS[] = {
      ARG(INSTITUTION) | ARG(KEY), 0},
     {"level_raise", ACTION_LEVEL_RAISE, BY_DECREE, LEVEL_1, raise, ARG(LEVEL), ARG(DRAFT)},
     {"recover", ACTION_RECOVER, BY_DECREE, LEVEL_1, govern_recover,
-     ARG(EPOCH) | ARG(HEIGHT) | ARG(BASE) | ARG(NODES), 0},
+     ARG(EPOCH) | ARG(HEIGHT) | ARG(BASE) | ARG(NODES), ARG(AUTHORITIES)},
     {"propose", ACTION_PROPOSE, BY_INSTITUTION, LEVEL_2, govern_propose,
      ARG(ACTION) | ARG(ARGS) | ARG(CLOSES), ARG(FROM) | ARG(NOTE) | ARG(TRIAL)},
     {"vote", ACTION_VOTE, BY_INSTITUTION, LEVEL_2, govern_vote, ARG(PROPOSAL) | ARG(VOTE), 0},
@@ -92,6 +92,7 @@ static const struct argument_form ARGUMENTS[ARGS_COUNT] = {
     [ARG_HEIGHT] = {"height", RULES_ARG_INT, 0},
     [ARG_BASE] = {"base", RULES_ARG_OCTETS, 32},
     [ARG_NODES] = {"nodes", RULES_ARG_OCTETS, 0},
+    [ARG_AUTHORITIES] = {"authorities", RULES_ARG_OCTETS, 0},
     [ARG_ACTION] = {"action", RULES_ARG_TEXT, 0},
     [ARG_ARGS] = {"args", RULES_ARG_OCTETS, 0},
     [ARG_CLOSES] = {"closes", RULES_ARG_INT, 0},
@@ -111,7 +112,7 @@ static const struct argument_form ARGUMENTS[ARGS_COUNT] = {
 
 uint64_t deed_action_arguments(const struct action_form *form, uint32_t level)
 {
-    const uint64_t later = level < LEVEL_3 ? ARG(POLICY) : 0;
+    const uint64_t later = level < LEVEL_3 ? ARG(AUTHORITIES) | ARG(POLICY) : 0;
     return (form->needed | form->optional) & ~later;
 }
 

@@ -69,6 +69,7 @@ enum govern_arg {
     ARG_HEIGHT,
     ARG_BASE,
     ARG_NODES,
+    ARG_AUTHORITIES,
     ARG_ACTION,
     ARG_ARGS,
     ARG_CLOSES,

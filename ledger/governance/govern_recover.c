@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/require.h"
+#include "crypto/sha256.h"
 #include "ledger/governance/govern_deed.h"
 #include "ledger/state/outcome.h"
 #include "ledger/state/recovery.h"
@@ -68,8 +69,51 @@ void govern_recover_check(struct deed *d)
         deed_reject(d, "8.3", "%zu nodes are named, and %d are needed", r.node_count, VOTERS_MIN);
     } else if (l->nodes.count + r.node_count > NODES_EVER_MAX) {
         deed_reject(d, "5.8", "the ledger has given out its %d node ids", NODES_EVER_MAX);
+    } else if (failed(recovery_cas_read(d->args[ARG_AUTHORITIES], &r, &d->why)) ||
+               failed(recovery_cas_check(l, &r, &d->why))) {
+        d->clause = "8.6";
     } else {
         nodes_check(d, &r);
+    }
+}
+
+static void ca_effect(struct deed *d, const char *name, const struct institution_row *row,
+                      const uint8_t hash[SHA256_SIZE])
+{
+    buf_printf(&d->effects, ",[\"%s\",\"12\",0,", name);
+    json_put_string(&d->effects, bytes_text(row->name));
+    buf_put_u8(&d->effects, ',');
+    json_put_hex(&d->effects, bytes_of(hash, SHA256_SIZE));
+    buf_put_u8(&d->effects, ']');
+}
+
+static bool is_listed(const struct recovery *r, struct bytes institution, struct bytes der)
+{
+    for (size_t i = 0; i < r->ca_count; i++) {
+        if (bytes_equal(r->cas[i].institution, institution) &&
+            bytes_equal(r->cas[i].certificate, der)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Revokes the institution's unlisted CAs first, to make room. */
+static void ca_replace(struct deed *d, const struct recovery *r, const struct recovery_ca *ca)
+{
+    struct institution_row *row = institutions_find(&d->l->institutions, ca->institution);
+    uint8_t hash[SHA256_SIZE];
+    for (size_t i = 0; i < row->count; i++) {
+        struct ledger_authority *old = &row->authorities[i];
+        if (old->ended_height == 0 && !is_listed(r, ca->institution, old->certificate)) {
+            ca_effect(d, "authority_end", row, old->hash);
+            authority_end(d->l, row, old);
+        }
+    }
+    sha256(ca->certificate.data, ca->certificate.size, hash);
+    if (authority_find(row, hash) == NULL) {
+        ca_effect(d, "authority_add", row, hash);
+        authority_add(d->l, row, ca->certificate);
     }
 }
 
@@ -82,6 +126,7 @@ void govern_recover(struct deed *d)
         return;
     }
     err e = recovery_nodes_read(d->args[ARG_NODES], &r, &d->why);
+    e = failed(e) ? e : recovery_cas_read(d->args[ARG_AUTHORITIES], &r, &d->why);
     require(!failed(e));
     buf_printf(&d->effects, "[[\"recover\",\"12\",0,%lld,%lld,", (long long)d->numbers[ARG_EPOCH],
                (long long)d->numbers[ARG_HEIGHT]);
@@ -92,6 +137,9 @@ void govern_recover(struct deed *d)
         node_take(d, &r.nodes[i]);
         govern_node_new(d, EPOCH_NODE_IDS * (uint64_t)d->numbers[ARG_EPOCH] + i + 1,
                         LEDGER_WISH_VOTER);
+    }
+    for (size_t i = 0; i < r.ca_count; i++) {
+        ca_replace(d, &r, &r.cas[i]);
     }
     buf_put_u8(&d->effects, ']');
     recovery_begin_epoch(d->l, (uint32_t)d->numbers[ARG_EPOCH]);

@@ -19,8 +19,9 @@
 struct body;
 
 enum {
-    EPOCH_LIMIT = 10000,       /* none above it is ever asked for by mistake */
-    EPOCH_NODE_IDS = 10000,    /* ids of epoch e: above e * this, in the order of the document */
+    EPOCH_LIMIT = 10000,    /* none above it is ever asked for by mistake */
+    EPOCH_NODE_IDS = 10000, /* ids of epoch e: above e * this, in the order of the document */
+    RECOVERY_CAS_MAX = INSTITUTIONS_MAX * CA_CERTS_MAX,
     RECOVERY_NODES_BYTES_MAX = /* the argument `nodes` */
     4 + VOTERS_MAX * (5 * 4 + 2 * NAME_BYTES_MAX + 2 * ADDRESS_BYTES_MAX + SPKI_BYTES_MAX + 32),
 };
@@ -43,6 +44,11 @@ struct recovery {
     uint8_t base[32]; /* its block hash */
     struct ledger_node nodes[VOTERS_MAX];
     size_t node_count;
+    /* From level 3: these replace all CAs of their institutions. */
+    struct recovery_ca {
+        struct bytes institution, certificate; /* DER */
+    } cas[RECOVERY_CAS_MAX];
+    size_t ca_count;
 };
 
 /* Appends the arguments of the action `recover`. */
@@ -55,6 +61,10 @@ bool recovery_asked(const struct body *body);
 err recovery_read(const struct body *body, struct recovery *ret,
                   struct errtext *reterr) ERR_MUST_USE;
 
+/* Whether the ledger can take the document's CAs. INVALID with the reason. */
+err recovery_cas_check(const struct ledger *l, const struct recovery *r,
+                       struct errtext *reterr) ERR_MUST_USE;
+
 /* Appends the block that this document is after the ledger's last one. */
 void recovery_block(const struct ledger *l, struct bytes document, struct buf *ret);
 
@@ -64,6 +74,9 @@ void recovery_block(const struct ledger *l, struct bytes document, struct buf *r
  * client address, transport key, 32 head key }. INVALID. */
 err recovery_nodes_read(struct bytes wire, struct recovery *ret,
                         struct errtext *reterr) ERR_MUST_USE;
+
+/* Of the argument `authorities`: any number of { sized institution, certificate }. INVALID. */
+err recovery_cas_read(struct bytes wire, struct recovery *ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* Reads the stored epoch. CORRUPT, IO. */
 err recovery_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;

@@ -3,9 +3,11 @@
 #include "base/require.h"
 #include "crypto/policy.h"
 #include "crypto/sha256.h"
+#include "ledger/state/level.h"
 #include "ledger/state/record.h"
 #include "ledger/state/state.h"
 #include "ledger/state/tree.h"
+#include "ledger/trust/chain.h"
 #include "ledger/trust/charter_text.h"
 
 /* ---- from the state ---- */
@@ -92,13 +94,14 @@ void charter_hash(struct ledger *l, uint8_t ret[32])
 /* ---- when it changed ---- */
 
 struct search {
+    const struct ledger *l;
     uint64_t after, until;
     struct ledger_charter_changes found;
 };
 
 static void see(struct search *s, uint64_t height)
 {
-    if (height <= s->after || height > s->until) {
+    if (height <= s->after || height > s->until || !level_at_least(s->l, height, LEVEL_2)) {
         return;
     }
     s->found.last = height > s->found.last ? height : s->found.last;
@@ -111,7 +114,8 @@ struct ledger_charter_changes ledger_charter_changes(const struct ledger *l, uin
     require(l != NULL);
     const struct head_keys *keys = l->nodes.head_keys;
     const struct institutions *t = &l->institutions;
-    struct search s = {.after = after, .until = until < l->head.height ? until : l->head.height};
+    struct search s = {
+        .l = l, .after = after, .until = until < l->head.height ? until : l->head.height};
     for (size_t i = 0; i < keys->count; i++) {
         see(&s, keys->list[i].from);
         see(&s, keys->list[i].until);
@@ -122,6 +126,11 @@ struct ledger_charter_changes ledger_charter_changes(const struct ledger *l, uin
         for (size_t k = 0; k < t->rows[i].count; k++) {
             see(&s, t->rows[i].authorities[k].added_height);
             see(&s, t->rows[i].authorities[k].ended_height);
+        }
+        const struct ledger_party party = chain_governance_keys(l, bytes_text(t->rows[i].name));
+        for (size_t k = 0; k < party.key_count; k++) {
+            see(&s, party.keys[k].added_height);
+            see(&s, party.keys[k].revoked_height);
         }
     }
     return s.found;

@@ -25,8 +25,8 @@ err ledger_charter(const struct ledger *l, uint64_t height, struct buf *ret,
 err ledger_charter_founded(const struct genesis *g, const uint8_t id[32], struct buf *ret,
                            struct errtext *reterr) ERR_MUST_USE;
 
-/* The blocks after one, up to and with another, that changed the charter: the first and the last of
- * them; 0: none did. */
+/* The first and last block in (after, until] that changed the charter or a governance key; 0: none.
+ * Blocks below level 2 are left out, because their records prove no charter. */
 struct ledger_charter_changes {
     uint64_t first, last;
 };

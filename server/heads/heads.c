@@ -12,6 +12,7 @@
 #include "ledger/state/tree.h"
 #include "server/failure.h"
 #include "server/gossip.h"
+#include "server/heads/attest.h"
 #include "server/host.h"
 #include "server/parts.h"
 
@@ -200,14 +201,6 @@ static void begin_signing(struct node *n, uint64_t size)
 
 /* ---- complete checkpoints ---- */
 
-static void put_lines_of(const struct heads_plan *p, uint64_t node, uint64_t size, struct buf *ret)
-{
-    const struct heads_said *said = heads_plan_said(p, node, size);
-    if (said != NULL && said->judgement == HEADS_EQUAL) {
-        buf_put(ret, said->lines, said->lines_size);
-    }
-}
-
 /* Whether the policy of that size agrees, which is what everybody else will judge by. */
 static err check_policy(struct node *n, uint64_t size, struct bytes note, struct errtext *reterr)
 {
@@ -262,11 +255,7 @@ static void complete(struct node *n, uint64_t size)
     }
     buf_init(&lines, NOTE_BYTES_MAX);
     buf_init(&stored.note, NOTE_BYTES_MAX);
-    for (size_t i = 0; i < h->plan.signer_count; i++) {
-        if (h->plan.signers[i].counts) {
-            put_lines_of(&h->plan, h->plan.signers[i].id, size, &lines);
-        }
-    }
+    heads_plan_lines(&h->plan, size, &lines);
     heads_note(&of, &head, buf_bytes(&lines), &stored.note);
     err e = check_policy(n, size, buf_bytes(&stored.note), &why);
     if (failed(e)) {
@@ -373,6 +362,7 @@ static void step(struct loop_task *task)
         complete(n, ripe);
         finish_waits(n);
     }
+    attest_heads_changed(n);
     track_cover(n);
     uint64_t size = h->mark.size != 0 ? 0 : heads_plan_sign(&h->plan, now, &again);
     if (size > 0) {
@@ -552,6 +542,7 @@ void heads_second(struct node *n)
     give_up_waits(n);
     lies_second(n);
     heads_keep_second(n);
+    attest_second(n);
     if (n->heads.plan.reached > n->heads.newest_size) {
         heads_wake(n);
     }
@@ -653,7 +644,8 @@ err heads_open(struct node *n, struct errtext *reterr)
     TRY(resume(n, reterr));
     TRY(load(n, reterr));
     TRY(check_mark(n, reterr));
-    TRY(pool_new(n->loop, 1, 2, &h->pool, reterr)); /* a mark, and a checkpoint to keep */
+    TRY(pool_new(n->loop, 1, 3, &h->pool, reterr)); /* files: signed, cosigned, attestations */
+    TRY(attest_open(n, reterr));
     struct ledger_head head = ledger_head(n->ledger);
     gossip_note(n, &head); /* the others may contradict it at once */
     heads_wake(n);
@@ -670,6 +662,7 @@ void heads_state_replaced(struct node *n)
         node_fail(n, "the stored checkpoints cannot be read: %s", why.text);
         return;
     }
+    attest_state_replaced(n);
     /* The new state has none yet, and this node need not wait for the next one. */
     if (h->store.count == 0 && newest.size > 0) {
         buf_init(&newest.note, NOTE_BYTES_MAX);
@@ -687,6 +680,7 @@ void heads_close(struct node *n)
         loop_timer_stop(n->loop, &h->timer);
     }
     pool_free(h->pool);
+    attest_close(n);
     heads_keep_done(&h->keeping);
     sign_key_free(h->key);
     buf_done(&h->newest);

@@ -63,6 +63,7 @@ struct heads {
     struct pool *pool;
     struct heads_writing writing;
     struct heads_keeping keeping;
+    struct attest *attest; /* owned (attest.h) */
     struct loop_task task;
     struct loop_timer timer;
     struct {

@@ -188,6 +188,16 @@ const struct heads_said *heads_plan_said(const struct heads_plan *p, uint64_t no
     return said != NULL && said->head.size == size ? said : NULL;
 }
 
+void heads_plan_lines(const struct heads_plan *p, uint64_t size, struct buf *ret)
+{
+    for (size_t i = 0; i < p->signer_count; i++) {
+        const struct heads_said *said = heads_plan_said(p, p->signers[i].id, size);
+        if (p->signers[i].counts && said != NULL && said->judgement == HEADS_EQUAL) {
+            buf_put(ret, said->lines, said->lines_size);
+        }
+    }
+}
+
 /* ---- signing ---- */
 
 /* The largest size that this signer has said, this node has reached and not signed; 0: none. */

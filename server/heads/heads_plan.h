@@ -23,7 +23,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "base/bytes.h"
+#include "base/buf.h"
 #include "base/limits.h"
 #include "crypto/merkle.h"
 
@@ -107,6 +107,9 @@ void heads_plan_forget(struct heads_plan *p, uint64_t node, uint64_t size);
 
 /* What a node has said of a size, or NULL; the view lasts until the next call that changes. */
 const struct heads_said *heads_plan_said(const struct heads_plan *p, uint64_t node, uint64_t size);
+
+/* Appends the signature lines of all valid signers that agree with this node at that size. */
+void heads_plan_lines(const struct heads_plan *p, uint64_t size, struct buf *ret);
 
 /* The size to sign now, or 0 and when to ask again (UINT64_MAX: after the next event). */
 uint64_t heads_plan_sign(const struct heads_plan *p, uint64_t now_ns, uint64_t *ret_again_ns);

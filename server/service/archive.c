@@ -7,6 +7,7 @@
 #include "ledger/state/settings.h"
 #include "ledger/state/tree.h"
 #include "proto/service.h"
+#include "server/heads/attest.h"
 #include "server/heads/heads.h"
 #include "server/parts.h"
 #include "server/service/query.h"
@@ -137,8 +138,13 @@ static err serve_heads(struct node *n, const void *request, struct arena *a, str
             break;
         }
         TRY(e);
-        r.heads[r.head_count++] = (struct signed_head){head.size, buf_bytes(&head.note)};
-        from = head.size + 1;
+        struct signed_head next = {head.size, buf_bytes(&head.note)};
+        const struct bytes link = attest_head_from(n, from); /* so that exports have the chain */
+        if (link.size > 0 && attestations_head_size(link) <= next.size) {
+            next = (struct signed_head){attestations_head_size(link), link};
+        }
+        r.heads[r.head_count++] = next;
+        from = next.size + 1;
     }
     query_at(n, &r.at);
     heads_reply_encode(&r, reply);

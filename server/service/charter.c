@@ -4,18 +4,19 @@
  *   the charter that the caller has --> the newest checkpoint that it accepts --> the last change
  *     below that --> its record's receipt
  *
- * Where so many keys were exchanged since that the newest one is none of theirs, an older one is
- * taken, and the caller asks again with the charter that it got. */
+ * If the caller's charter does not accept the newest tree head, the reply uses the link of the next
+ * change (ledger/trust/attestations.h), or the next recovery document, and the caller asks again. */
 #include <string.h>
 
+#include "base/cursor.h"
 #include "ledger/state/institutions.h"
 #include "ledger/state/tree.h"
+#include "ledger/trust/chain.h"
 #include "ledger/trust/charter.h"
+#include "server/heads/attest.h"
 #include "server/parts.h"
 #include "server/service/query.h"
 #include "server/service/receipts.h"
-
-enum { HEADS_TRIED_MAX = 16 }; /* some 0.3 ms each */
 
 static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_local,
                   struct errtext *reterr)
@@ -27,25 +28,29 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
     return err_ok();
 }
 
-/* The newest checkpoint, if it convinces, or one of the first of that size or more that do. size 0:
- * there is none. */
-static err find_head(struct node *n, const struct policy *p, uint64_t size,
-                     struct heads_stored *ret, struct errtext *reterr)
+/* A tree head that covers a change and that the charter of block `known` accepts; size 0: none. */
+static struct receipts_head find_head(const struct node *n, uint64_t known, uint64_t change,
+                                      struct arena *a)
 {
-    ret->size = n->heads.newest_size;
-    buf_put_bytes(&ret->note, buf_bytes(&n->heads.newest));
-    for (int i = 0; i < HEADS_TRIED_MAX; i++) {
-        if (heads_convinces(p, buf_bytes(&ret->note))) {
-            return err_ok();
-        }
-        err e = heads_store_find(n->kv, i == 0 ? size : ret->size + 1, ret, reterr);
-        if (failed(e)) {
-            ret->size = 0;
-            return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+    const struct bytes notes[] = {buf_bytes(&n->heads.newest),
+                                  attest_note(n, ATTESTATION_LINK, change)};
+    struct policy *policy = NULL;
+    struct errtext why;
+    struct buf charter;
+    uint64_t needed = 0;
+    buf_init_in(&charter, a, POLICY_BYTES_MAX);
+    const bool readable = change != 0 &&
+                          !failed(ledger_size_at(n->ledger, change, &needed, &why)) &&
+                          !failed(ledger_charter(n->ledger, known, &charter, &why)) &&
+                          !failed(heads_policy_read(buf_bytes(&charter), a, &policy, &why));
+    for (size_t i = 0; i < 2 && readable; i++) {
+        const uint64_t size = attestations_head_size(notes[i]);
+        if (size >= needed && size <= ledger_head(n->ledger).position &&
+            heads_convinces(policy, notes[i])) {
+            return (struct receipts_head){size, notes[i]};
         }
     }
-    ret->size = 0;
-    return err_ok();
+    return (struct receipts_head){.size = 0};
 }
 
 /* The last change after that block of which a tree of that size has the record. */
@@ -83,10 +88,9 @@ static void put_authorities(const struct node *n, struct arena *a, struct charte
 }
 
 /* Fills in the reply with what that checkpoint proves. */
-static err prove(struct node *n, const struct heads_stored *head, uint64_t known,
+static err prove(struct node *n, const struct receipts_head *head, uint64_t known,
                  struct charter_reply *r, struct arena *a, struct errtext *reterr)
 {
-    const struct receipts_head under = {head->size, buf_bytes(&head->note)};
     uint64_t position = 0;
     struct buf charter;
     struct buf receipt;
@@ -98,7 +102,7 @@ static err prove(struct node *n, const struct heads_stored *head, uint64_t known
     buf_init_in(&receipt, a, PROOF_BYTES_MAX);
     TRY(ledger_charter_record(n->ledger, r->height, &position, reterr));
     TRY(ledger_charter(n->ledger, r->height, &charter, reterr));
-    TRY(receipts_put(n, position, &under, a, &receipt, reterr));
+    TRY(receipts_put(n, position, head, a, &receipt, reterr));
     r->charter = buf_bytes(&charter);
     r->receipt = buf_bytes(&receipt);
     r->more = ledger_charter_changes(n->ledger, r->height, UINT64_MAX).last != 0;
@@ -108,49 +112,105 @@ static err prove(struct node *n, const struct heads_stored *head, uint64_t known
     return err_ok();
 }
 
+/* Proves the governance key changes up to a block that the tree head covers. */
+static err prove_key_changes(struct node *n, const struct receipts_head *head, uint64_t height,
+                             struct charter_reply *r, struct arena *a, struct errtext *reterr)
+{
+    struct buf positions;
+    buf_init_in(&positions, a, GRPC_MESSAGE_BYTES_MAX);
+    TRY(chain_key_changes(n->ledger, height, &positions, reterr));
+    r->key_changes = arena_new(a, positions.size / sizeof(uint64_t) + 1, sizeof *r->key_changes);
+    for (struct cursor c = cursor_of(buf_bytes(&positions)); cursor_left(&c) > 0;) {
+        const struct ledger_records_query query = {.from = cursor_u64(&c), .limit = 1};
+        struct key_change *change = &r->key_changes[r->key_change_count++];
+        struct ledger_records found;
+        struct buf receipt;
+        buf_init_in(&receipt, a, PROOF_BYTES_MAX);
+        TRY(receipts_put(n, query.from, head, a, &receipt, reterr));
+        TRY(ledger_query_records(n->ledger, &query, a, &found, reterr));
+        struct cursor seal = cursor_of(found.records[0].seal);
+        cursor_copy(&seal, change->seal, sizeof change->seal);
+        change->receipt = buf_bytes(&receipt);
+        change->effects = found.records[0].effects_json;
+    }
+    return err_ok();
+}
+
+/* Where the caller stands in this ledger's history. */
+struct standing {
+    uint64_t charter;  /* the block whose keys it trusts */
+    uint64_t change;   /* the next one in its epoch; 0: none */
+    uint64_t recovery; /* the block that ended its epoch; 0: none, or it cannot follow one */
+    bool lost;         /* that recovery has discarded the block that it knows */
+};
+
+static struct standing standing_of(const struct ledger *l, const struct charter_request *q)
+{
+    struct standing s = {.charter = q->known_height};
+    if (q->known_epoch != 0) {
+        const struct chain_epoch own = chain_epoch_after(l, q->known_epoch - 1);
+        s.recovery = chain_epoch_after(l, q->known_epoch).height;
+        s.lost = own.number != q->known_epoch || (s.recovery != 0 && s.charter >= s.recovery);
+        s.charter = own.height > s.charter ? own.height : s.charter;
+    }
+    const uint64_t until = s.recovery == 0 ? UINT64_MAX : s.recovery - 1;
+    s.change = s.lost ? 0 : ledger_charter_changes(l, q->known_height, until).first;
+    return s;
+}
+
+static err prove_recovery(struct node *n, const struct standing *s, struct charter_reply *r,
+                          struct arena *a, struct errtext *reterr)
+{
+    const struct receipts_head head = find_head(n, s->charter, s->lost ? 0 : s->charter, a);
+    r->height = s->recovery;
+    r->more = true;
+    TRY(chain_recovery_document(n->ledger, s->recovery, a, &r->recovery, reterr));
+    return head.size == 0 ? err_ok() : prove_key_changes(n, &head, s->charter, r, a, reterr);
+}
+
+static err refuse(const struct node *n, const struct standing *s, struct refusal *no,
+                  struct errtext *reterr)
+{
+    uint64_t size = 0;
+    TRY(ledger_size_at(n->ledger, s->change, &size, reterr));
+    if (n->heads.newest_size < size || n->heads.newest_size > ledger_head(n->ledger).position) {
+        *no = refusal_of(
+            REASON_NOT_COSIGNED,
+            "no signed tree head covers the newest charter yet, that of block %llu; retry",
+            (unsigned long long)s->change);
+    } else {
+        *no = refusal_of(REASON_NOT_FOUND,
+                         "this node has no later tree head that a majority of the keys in the "
+                         "charter of block %llu has signed; ask another node",
+                         (unsigned long long)s->charter);
+    }
+    return err_ok();
+}
+
 static err serve(struct node *n, const void *request, struct arena *a, struct buf *reply,
                  struct refusal *no, struct errtext *reterr)
 {
     const struct charter_request *q = request;
-    const uint64_t now = ledger_head(n->ledger).height;
-    const uint64_t first = ledger_charter_changes(n->ledger, q->known_height, now).first;
+    const struct standing s = standing_of(n->ledger, q);
+    const struct receipts_head head = find_head(n, s.charter, s.change, a);
     struct charter_reply r = {.height = 0};
-    struct heads_stored head = {.size = 0};
-    struct policy *policy = NULL;
-    struct buf known;
-    uint64_t size = 0;
+    if (head.size > 0) {
+        const err e = prove(n, &head, q->known_height, &r, a, reterr);
+        if (err_is(e, ERR_UNSUPPORTED) || err_is(e, ERR_NOT_FOUND)) {
+            return refuse(n, &s, no, reterr);
+        }
+        TRY(e);
+        if (!r.more && q->known_epoch != 0) {
+            TRY(prove_key_changes(n, &head, r.height, &r, a, reterr));
+        }
+    } else if (s.recovery != 0) {
+        TRY(prove_recovery(n, &s, &r, a, reterr));
+    } else if (s.change != 0) {
+        return refuse(n, &s, no, reterr);
+    }
     query_at(n, &r.at);
-    if (first == 0) {
-        charter_reply_encode(&r, reply);
-        return err_ok();
-    }
-    TRY(ledger_size_at(n->ledger, first, &size, reterr));
-    if (n->heads.newest_size < size) {
-        *no = refusal_of(
-            REASON_NOT_COSIGNED,
-            "no signed tree head covers the newest charter yet, that of block %llu; retry",
-            (unsigned long long)first);
-        return err_ok();
-    }
-    buf_init(&known, POLICY_BYTES_MAX);
-    buf_init(&head.note, NOTE_BYTES_MAX);
-    err e = ledger_charter(n->ledger, q->known_height, &known, reterr);
-    e = failed(e) ? e : heads_policy_read(buf_bytes(&known), a, &policy, reterr);
-    buf_done(&known);
-    e = failed(e) ? e : find_head(n, policy, size, &head, reterr);
-    e = failed(e) || head.size == 0 ? e : prove(n, &head, q->known_height, &r, a, reterr);
-    buf_done(&head.note);
-    if (!failed(e) && r.height != 0) {
-        charter_reply_encode(&r, reply);
-    } else if (!failed(e) || err_is(e, ERR_UNSUPPORTED) || err_is(e, ERR_NOT_FOUND)) {
-        *no = refusal_of(REASON_NOT_FOUND,
-                         "this node has no checkpoint that convinces who has the charter of block "
-                         "%llu: a majority of the keys in it was exchanged before another one "
-                         "was signed, or below level 2",
-                         (unsigned long long)q->known_height);
-        return err_ok();
-    }
-    return e;
+    charter_reply_encode(&r, reply);
+    return err_ok();
 }
 
 const struct query_kind CHARTER_KIND = {

@@ -9,7 +9,7 @@ foreach folder, parts : {
   'consensus': [['frame', 'driver'], [consensus_dep], files('../unit/consensus/lab.c')],
   'crypto': [['cert', 'identity', 'receipt', 'tilepath', 'statement'], [crypto_dep], []],
   'gateway': [['json', 'http1'], [gateway_dep], []],
-  'ledger': [['apply', 'folded', 'recovery'], [ledger_world_dep], []],
+  'ledger': [['apply', 'attestations', 'folded', 'recovery'], [ledger_world_dep], []],
   'meter': [['workbook', 'documents', 'table'], [meter_dep], []],
   'net': [['frame', 'http', 'session', 'wire'], [net_dep], files('../unit/net/echo.c')],
   'proto': [

@@ -109,16 +109,22 @@ def liar(bench):
 
 
 def too_late(bench):
-    """The last of three new machines has seen no checkpoint that two founders' keys signed."""
+    """Three new machines have lost the tree heads that two founders' keys signed."""
     for name in bench.nodes:
         last = members.replace_live(bench, name, "next").name
+    bench.run("policy", "--verified")
     known = forget(bench)
+    for name in bench.nodes:
+        bench.kill(name)
+    for name in bench.nodes:
+        os.remove(bench.lab.path(name, "data", "attestations"))
+    bench.start(last)
     said = bench.run("node", "list", "--node", last, "--deadline", "8", code=3).stderr
     check(said.count(f"{bench.lab.profile}.authorities") == 1 and "can prove" in said,
           f"a profile that no node can convince is told the remedy, once: {said.strip()}")
     with open(bench.lab.profile + ".authorities", "w", encoding="utf-8") as f:
         json.dump(known, f)
-    check(not bench.run("node", "list", "--node", last).stderr, "and gets in with it")
+    check(not bench.run("policy", "--local", "--node", last).stderr, "and gets in with it")
 
 
 def main(bench, args):

@@ -1,4 +1,4 @@
-/* Target: the nodes that a recovery document names. */
+/* Target: the nodes and CAs that a recovery document names. */
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
@@ -19,5 +19,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         require(memmem(again.data, again.size, data, size) != NULL);
         buf_done(&again);
     }
+    const err e = recovery_cas_read(bytes_of(data, size), &r, &why);
+    require(failed(e) || r.ca_count <= RECOVERY_CAS_MAX);
     return 0;
 }

@@ -40,14 +40,14 @@ foreach name, times : {
 endforeach
 
 # What a ledger proves, judged from outside.
-foreach name : ['charter', 'ledger']
+foreach name : ['chain', 'charter', 'ledger']
   test(
     'verify_' + name,
     executable(
       'verify_' + name + '_test',
       name + '_test.c',
       c_args: ['-Wno-missing-field-initializers'],
-      dependencies: [verify_dep, ledger_world_dep, cmocka_dep],
+      dependencies: [client_dep, verify_dep, ledger_world_dep, cmocka_dep],
     ),
     suite: 'unit',
   )

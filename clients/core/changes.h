@@ -1,0 +1,15 @@
+/* The latest changes that nodes have announced in response trailers. */
+#ifndef CLIENTS_CORE_CHANGES_H
+#define CLIENTS_CORE_CHANGES_H
+
+#include "net/grpc_client.h"
+
+/* Revisions (revision.h); 0: none. */
+struct changes {
+    uint64_t charter, nodes;
+};
+
+/* Older nodes do not state their epoch; for them, that of the revision `known` is assumed. */
+void changes_note(struct changes *c, const struct grpc_result *r, uint64_t known);
+
+#endif

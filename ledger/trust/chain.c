@@ -1,0 +1,135 @@
+#include "ledger/trust/chain.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/hex.h"
+#include "ledger/state/institutions.h"
+#include "ledger/state/recovery.h"
+#include "ledger/state/state.h"
+#include "ledger/state/stored.h"
+#include "ledger/state/tree.h"
+
+enum { LATEST_KEYS = 16 };
+
+/* Node rows are kept permanently, and the first node of each epoch has a known id. */
+static struct chain_epoch epoch_started_by(const struct ledger_node *node)
+{
+    const bool first = node->added_height > 0 && node->id > (uint64_t)2 * EPOCH_NODE_IDS &&
+                       node->id % EPOCH_NODE_IDS == 1;
+    return (struct chain_epoch){first ? (uint32_t)(node->id / EPOCH_NODE_IDS) : 0,
+                                node->added_height};
+}
+
+struct chain_epoch chain_epoch_after(const struct ledger *l, uint32_t number)
+{
+    size_t count = 0;
+    const struct ledger_node *nodes = ledger_nodes_ever(l, &count);
+    struct chain_epoch found = {.number = number == 0 ? 1 : 0};
+    for (size_t i = 0; i < count; i++) {
+        const struct chain_epoch epoch = epoch_started_by(&nodes[i]);
+        if (epoch.number > number && epoch.height <= ledger_epoch(l).height &&
+            (found.number == 0 || epoch.number < found.number)) {
+            found = epoch;
+        }
+    }
+    return found;
+}
+
+struct chain_epoch chain_epoch_at(const struct ledger *l, uint64_t height)
+{
+    struct chain_epoch found = {.number = 1};
+    struct chain_epoch next = chain_epoch_after(l, found.number);
+    while (next.number != 0 && next.height <= height) {
+        found = next;
+        next = chain_epoch_after(l, found.number);
+    }
+    return found;
+}
+
+err chain_recovery_document(const struct ledger *l, uint64_t height, struct arena *a,
+                            struct bytes *ret, struct errtext *reterr)
+{
+    struct block *block = NULL;
+    struct buf wire;
+    buf_init_in(&wire, a, STORED_BLOCK_BYTES_MAX);
+    TRY(stored_block(l->kv, height, &wire, reterr));
+    TRY(block_decode_stored(buf_bytes(&wire), a, &block, reterr));
+    if (!block->decree) {
+        return err_fail(reterr, ERR_CORRUPT, "block %llu is not a recovery block",
+                        (unsigned long long)height);
+    }
+    *ret = block->envelopes[0];
+    return err_ok();
+}
+
+struct ledger_party chain_governance_keys(const struct ledger *l, struct bytes institution)
+{
+    char name[sizeof "ledger." + NAME_BYTES_MAX];
+    struct ledger_party party;
+    (void)snprintf(name, sizeof name, "ledger.%.*s", (int)institution.size,
+                   (const char *)institution.data);
+    return ledger_party_find(l, bytes_text(name), &party) ? party : (struct ledger_party){0};
+}
+
+/* Appends the positions of the block's governance records that name the key: one adds it, and one
+ * may revoke it. */
+static err find_records(const struct ledger *l, const struct ledger_key *key, uint64_t height,
+                        struct buf *ret, struct errtext *reterr)
+{
+    char hex[2 * sizeof key->public_key + 1];
+    uint64_t position = 0;
+    uint64_t end = 0;
+    struct buf value;
+    err e = err_ok();
+    hex_encode(bytes_of(key->public_key, sizeof key->public_key), hex);
+    TRY(ledger_size_at(l, height - 1, &position, reterr));
+    TRY(ledger_size_at(l, height, &end, reterr));
+    buf_init(&value, ROW_BYTES_MAX);
+    for (int found = 0; position < end && found < 2 && !failed(e); position++) {
+        struct ledger_record r;
+        e = stored_record(l->kv, position, &value, &r, reterr);
+        if (!failed(e) && bytes_equal(r.record.contract, bytes_text(GOVERNANCE_CONTRACT)) &&
+            memmem(r.effects_json.data, r.effects_json.size, hex, sizeof hex - 1) != NULL) {
+            buf_put_u64(ret, position);
+            found++;
+        }
+    }
+    buf_done(&value);
+    return e;
+}
+
+static err party_changes(const struct ledger *l, struct ledger_party party, uint64_t height,
+                         struct buf *ret, struct errtext *reterr)
+{
+    while (party.key_count > 0 && party.keys[party.key_count - 1].added_height > height) {
+        party.key_count--;
+    }
+    for (size_t i = 0; i < party.key_count; i++) {
+        const struct ledger_key *key = &party.keys[i];
+        const bool revoked = key->revoked_height != 0 && key->revoked_height <= height;
+        if (revoked && key->added_height != 0 && i + LATEST_KEYS < party.key_count) {
+            continue;
+        }
+        if (key->added_height != 0) {
+            TRY(find_records(l, key, key->added_height, ret, reterr));
+        }
+        if (revoked && key->revoked_height != key->added_height) {
+            TRY(find_records(l, key, key->revoked_height, ret, reterr));
+        }
+    }
+    return err_ok();
+}
+
+err chain_key_changes(const struct ledger *l, uint64_t height, struct buf *ret,
+                      struct errtext *reterr)
+{
+    size_t count = 0;
+    const struct ledger_institution *all = ledger_institutions_ever(l, &count);
+    for (size_t i = 0; i < count; i++) {
+        if (all[i].left_height == 0 || all[i].left_height > height) {
+            TRY(party_changes(l, chain_governance_keys(l, all[i].name), height, ret, reterr));
+        }
+    }
+    return err_ok();
+}

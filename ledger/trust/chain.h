@@ -1,0 +1,33 @@
+/* What the chain of trust needs from the state besides charters: recovery documents, and the
+ * changes of the governance keys that sign them. Loop thread only. */
+#ifndef LEDGER_TRUST_CHAIN_H
+#define LEDGER_TRUST_CHAIN_H
+
+#include "ledger/ledger.h"
+
+struct chain_epoch {
+    uint32_t number; /* 0: there is none */
+    uint64_t height; /* of its recovery block; 0 in epoch 1 */
+};
+
+/* The epoch that a block belongs to. */
+struct chain_epoch chain_epoch_at(const struct ledger *l, uint64_t height);
+
+/* The first epoch with a greater number. Abandoned epochs leave gaps. */
+struct chain_epoch chain_epoch_after(const struct ledger *l, uint32_t number);
+
+/* The envelope of the recovery block at that height, in the arena. CORRUPT, IO. */
+err chain_recovery_document(const struct ledger *l, uint64_t height, struct arena *a,
+                            struct bytes *ret, struct errtext *reterr) ERR_MUST_USE;
+
+/* The governance keys that an institution has or had, oldest first. Valid until the next party is
+ * looked up. */
+struct ledger_party chain_governance_keys(const struct ledger *l, struct bytes institution);
+
+/* Appends the u64 positions of the records up to that block that added or revoked governance keys
+ * of current members. To bound the list, it covers each member's valid, first and latest keys.
+ * CORRUPT, IO. */
+err chain_key_changes(const struct ledger *l, uint64_t height, struct buf *ret,
+                      struct errtext *reterr) ERR_MUST_USE;
+
+#endif

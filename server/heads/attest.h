@@ -1,0 +1,45 @@
+/* Collects, stores and shares this node's attestations (ledger/trust/attestations.h).
+ *
+ *   tree head signatures, also late ones --+
+ *   own erasure confirmations -------------+--> verify --> data/attestations (worker)
+ *   ATTESTATION frames --------------------+
+ *
+ * Once a second the node asks its peers for what it lacks. Loop thread only. */
+#ifndef SERVER_HEADS_ATTEST_H
+#define SERVER_HEADS_ATTEST_H
+
+#include "ledger/state/erasures.h"
+#include "ledger/trust/attestations.h"
+
+struct node;
+
+/* A corrupt file is rebuilt from peers. UNSUPPORTED, IO. */
+err attest_open(struct node *n, struct errtext *reterr) ERR_MUST_USE;
+/* The worker must have stopped. */
+void attest_close(struct node *n);
+
+void attest_second(struct node *n);
+/* Tree head signatures may have arrived. */
+void attest_heads_changed(struct node *n);
+/* A snapshot was installed: searches its sender's tree heads, since older releases send no
+ * attestations. */
+void attest_state_replaced(struct node *n);
+
+/* Frames ATTESTATION_ASK and ATTESTATION. */
+void attest_asked(struct node *n, uint64_t from, struct bytes frame);
+void attest_received(struct node *n, uint64_t from, struct bytes frame);
+
+/* Puts this node's signature line into an empty buffer if the erased content has left its disk. The first time, the
+ * confirmation is also stored and sent to all peers. */
+void attest_confirm(struct node *n, const struct ledger_erasure *erasure, struct buf *ret);
+
+/* The stored note, or an empty one. Valid until the next event. */
+struct bytes attest_note(const struct node *n, enum attestation_kind kind, uint64_t key);
+
+/* The link with the smallest tree size from `size` on; likewise. */
+struct bytes attest_head_from(const struct node *n, uint64_t size);
+
+/* The height of the latest charter change that a signed tree head covers; 0: none. */
+uint64_t attest_charter_height(const struct node *n);
+
+#endif
