@@ -50,26 +50,30 @@ static err make_own_tls(const struct settings *s, struct tls_ctx **ret, struct e
     return make_tls(o, s->certificate, s->private_key, ret, reterr);
 }
 
-/* token: NULL for those who have none. */
-static err make_uplink(const struct gateway *g, struct bytes authority,
-                       const struct settings_token *token, struct upstream **ret,
-                       struct errtext *reterr)
+/* token: NULL for those who have none. An existing uplink gets the current certificates. */
+static err make_uplink(const struct gateway *g, const struct settings_token *token,
+                       struct upstream **ret, struct errtext *reterr)
 {
     const struct settings *s = g->settings;
-    const struct tls_ca ca = {authority, s->institution};
-    const struct tls_options tls = {.cas = &ca, .ca_count = 1, .alpn = grpc_alpn};
+    struct tls_options tls;
+    /* Any name: a successor of the node may have taken over its address. */
     struct grpc_channel_options o = {.loop = g->loop,
                                      .address = s->node_address,
                                      .expect_node = true,
                                      .institution = s->institution,
-                                     .name = s->node,
                                      .pool = g->pool};
+    TRY(node_trust_options(g->trust, &tls, reterr));
     if (token == NULL) {
         const err e = make_tls(tls, NULL, NULL, &o.tls, reterr);
         TRY(failed(e) ? err_wrapf(reterr, e, "%s", s->authority) : e);
-        *ret = upstream_new(&o, "without a certificate", UPLINK_CHANNELS_OF_NONE);
     } else {
         TRY(make_tls(tls, token->certificate, token->private_key, &o.tls, reterr));
+    }
+    if (*ret != NULL) {
+        upstream_set_tls(*ret, o.tls);
+    } else if (token == NULL) {
+        *ret = upstream_new(&o, "without a certificate", UPLINK_CHANNELS_OF_NONE);
+    } else {
         *ret = upstream_new(&o, token->certificate, UPLINK_CHANNELS_MAX);
     }
     tls_ctx_free(o.tls);
@@ -123,14 +127,30 @@ static err read_token(struct gateway *g, size_t index, struct errtext *reterr)
     return e;
 }
 
-static err make_uplinks(struct gateway *g, struct bytes authority, struct errtext *reterr)
+static err make_uplinks(struct gateway *g, struct errtext *reterr)
 {
-    TRY(make_uplink(g, authority, NULL, &g->strangers, reterr));
+    TRY(make_uplink(g, NULL, &g->strangers, reterr));
     for (size_t i = 0; i < g->settings->token_count; i++) {
         TRY(read_token(g, i, reterr));
-        TRY(make_uplink(g, authority, &g->settings->tokens[i], &g->tokens[i].uplink, reterr));
+        TRY(make_uplink(g, &g->settings->tokens[i], &g->tokens[i].uplink, reterr));
     }
     return err_ok();
+}
+
+/* A lost connection may mean that a CA was rotated or a certificate renewed. */
+static void on_refresh(struct loop_timer *timer)
+{
+    struct gateway *g = timer->ctx;
+    const bool proved = node_trust_poll(g->trust);
+    struct errtext why;
+    for (size_t i = 0; i <= g->settings->token_count; i++) {
+        const struct settings_token *token = i == 0 ? NULL : &g->settings->tokens[i - 1];
+        struct upstream **uplink = i == 0 ? &g->strangers : &g->tokens[i - 1].uplink;
+        if ((upstream_take_loss(*uplink) || proved) &&
+            failed(make_uplink(g, token, uplink, &why))) {
+            log_warn("keeping the previous certificates for the node: %s", why.text);
+        }
+    }
 }
 
 static void on_sweep(struct loop_timer *timer)
@@ -160,26 +180,21 @@ static err open_pages(struct gateway *g, struct errtext *reterr)
 
 err gateway_open(struct gateway *g, const struct settings *settings, struct errtext *reterr)
 {
-    struct buf authority;
     *g = (struct gateway){.settings = settings};
     rate_limit_init(
         &g->callers,
         (struct rate_limit_options){settings->person_calls_per_s, settings->person_streams},
         (struct rate_limit_options){settings->address_calls_per_s, settings->address_streams});
     loop_timer_init(&g->sweep, on_sweep, g);
+    loop_timer_init(&g->refresh, on_refresh, g);
     TRY(loop_new(&g->loop, reterr));
     TRY(pool_new(g->loop, 1, LISTENER_BACKLOG, &g->pool, reterr));
     if (settings->certificate != NULL) {
         TRY(make_own_tls(settings, &g->tls, reterr));
     }
     TRY(open_pages(g, reterr));
-    buf_init(&authority, KEYFILE_BYTES_MAX);
-    err e = keyfile_read_public(settings->authority, &authority, reterr);
-    if (!failed(e)) {
-        e = make_uplinks(g, buf_bytes(&authority), reterr);
-    }
-    buf_done(&authority);
-    return e;
+    g->trust = node_trust_new(g->loop, settings, &g->network);
+    return make_uplinks(g, reterr);
 }
 
 static void renew_certificate(struct gateway *g)
@@ -277,6 +292,7 @@ err gateway_run(struct gateway *g, struct errtext *reterr)
         g->signals[i] = loop_signal_new(g->loop, SIGNALS[i], on_signal, g);
     }
     loop_timer_start(g->loop, &g->sweep, CALLERS_SWEEP_NS, CALLERS_SWEEP_NS);
+    loop_timer_start(g->loop, &g->refresh, NS_PER_S, NS_PER_S);
     log_info("listening on %s://%.*s:%u for the node %s/%s at %s",
              g->tls != NULL ? "https" : "http", (int)(strrchr(s->listen, ':') - s->listen),
              s->listen, web_port(g->web), s->institution, s->node, s->node_address);
@@ -300,6 +316,7 @@ void gateway_close(struct gateway *g)
     }
     rate_limit_done(&g->callers);
     site_free(g->site);
+    node_trust_free(g->trust);
     network_done(&g->network);
     buf_done(&g->policy);
     buf_done(&g->public_profile);

@@ -14,6 +14,7 @@
 #include "crypto/sha256.h"
 #include "gateway/http/web.h"
 #include "gateway/network.h"
+#include "gateway/node_trust.h"
 #include "gateway/rate_limit.h"
 #include "gateway/settings.h"
 #include "gateway/site.h"
@@ -35,13 +36,14 @@ struct gateway {
     struct buf policy;         /* of the pages: a text */
     struct buf public_profile; /* empty: there is none */
     struct job_queue *desk;    /* NULL: there is none */
+    struct node_trust *trust;
     struct upstream *strangers;
     struct gateway_token tokens[SETTINGS_LIST_MAX];
     struct rate_limit callers;
     LIST_HEAD(, call) streams;
     size_t stream_count;
     size_t ahead_bytes; /* of all watches */
-    struct loop_timer sweep;
+    struct loop_timer sweep, refresh;
     struct loop_signal *signals[3];
     bool draining;
 };

@@ -36,12 +36,13 @@ endif
 
 gateway_deps = [
   gateway_json_dep, net_dep, storage_dep, version_dep, config_file_dep, llhttp_dep, dependency('zlib'),
+  client_dep,
 ]
 gateway_lib = static_library(
   'gateway',
   files(
     'call.c', 'gateway.c', 'job_profiles.c', 'job_queue.c', 'network.c', 'rate_limit.c',
-    'response.c', 'route.c', 'settings.c', 'site.c', 'upstream.c', 'watch.c',
+    'node_trust.c', 'response.c', 'route.c', 'settings.c', 'site.c', 'upstream.c', 'watch.c',
     'http/http1_parser.c', 'http/proxies.c', 'http/web.c', 'http/web_http1.c', 'http/web_http2.c',
     'jobs/arguments.c', 'jobs/process.c', 'jobs/table.c',
   ),

@@ -20,7 +20,8 @@ static const struct config_key KEYS[] = {
      "institution that runs the node, as named in the node's certificate"},
     {AT(node), TEXT, true, 0, "ville", "name of the node, as in its certificate"},
     {AT(authority), PATH, true, 0, "ca.crt",
-     "CA certificate (PEM) of the node's institution; during a CA rotation, both certificates"},
+     "CA certificate (PEM) of the node's institution; during a CA rotation, both certificates. "
+     "Reread on reconnecting. With `profile` and a token, new CAs are also learned from the node"},
     {AT(listen), ADDRESS, false, 0, "127.0.0.1:7180",
      "host:port for HTTP/1.1 and HTTP/2. A non-loopback host requires `certificate` or "
      "`trusted_proxies`"},

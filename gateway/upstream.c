@@ -29,6 +29,7 @@ struct upstream {
     struct lane unary, streams;
     struct loop_timer second;
     struct loop_task reap;
+    bool lost; /* upstream_take_loss */
     bool away; /* the log has said so */
 };
 
@@ -102,6 +103,7 @@ static void on_state(void *ctx, struct grpc_channel *grpc, bool up, const char *
         u->away = true;
     }
     ch->retired = true;
+    u->lost = true;
     ch->lane->losses++;
     loop_post(u->options.loop, &u->reap);
 }
@@ -186,6 +188,19 @@ void upstream_give_up(struct upstream_call *call)
         call->given_up = true;
         grpc_client_cancel(call->grpc);
     }
+}
+
+void upstream_set_tls(struct upstream *u, struct tls_ctx *tls)
+{
+    tls_ctx_free(u->options.tls);
+    u->options.tls = tls_ctx_ref(tls);
+}
+
+bool upstream_take_loss(struct upstream *u)
+{
+    const bool lost = u->lost;
+    u->lost = false;
+    return lost;
 }
 
 uint64_t upstream_losses(const struct upstream *u)

@@ -24,6 +24,12 @@ err upstream_call(struct upstream *u, const struct grpc_client_request *request,
 /* Before its on_end; no callback follows. Accepts NULL. */
 void upstream_give_up(struct upstream_call *call);
 
+/* Takes a reference, for new channels. */
+void upstream_set_tls(struct upstream *u, struct tls_ctx *tls);
+
+/* Whether a channel has failed since the last call. */
+bool upstream_take_loss(struct upstream *u);
+
 /* How often a channel for streams was lost: while this stays the same, so does the node. */
 uint64_t upstream_losses(const struct upstream *u);
 
