@@ -330,8 +330,9 @@ def as_people_write(ledger):
 def trust(bench):
     nodes = json.loads(pathlib.Path(bench.lab.profile).read_text())["nodes"]
     swapped = [{"name": nodes[1]["name"], "address": nodes[0]["address"]}]
-    for changes, kind, words in (({"nodes": swapped}, c.CertificateError, "not node energie"),
-                                 ({"origin": "other.example"}, c.CertificateError, '"origin"'),
+    with opened(bench, nodes=swapped) as ledger:
+        check(ledger.status(), "a certified node is accepted under another name")
+    for changes, kind, words in (({"origin": "other.example"}, c.CertificateError, '"origin"'),
                                  ({"ledger_id": "00" * 32}, c.ProfileError, "another ledger"),
                                  ({"nodes": nodes[:1], "ca": ["social/keys/ca.crt"]},
                                   c.CertificateError, '"ca"'),

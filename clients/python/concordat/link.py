@@ -4,6 +4,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import os
+import re
 import threading
 import time
 from collections.abc import Iterator
@@ -80,6 +81,7 @@ class Link:
         self.node, self.peer, self._trust = node, peer, trust
         self.closed = ""  # why
         self.changes = {"concordat-nodes": 0, "concordat-authorities": 0}  # heights, by trailers
+        self.epoch = 0  # of those heights; 0: the node has not stated it
         self.well_at = 0.0  # when it last said that it serves
         self._lock, self._login = threading.Lock(), threading.Lock()
         self._waiting: dict[object, float] = {}  # calls, since when
@@ -123,7 +125,11 @@ class Link:
     def _note(self, call: Any) -> None:
         for name, value in call.trailing_metadata() or ():
             if name in self.changes and value.isdecimal():
-                self.changes[name] = int(value)
+                self.changes[name] = max(int(value), self.changes[name])
+            elif name == "concordat-charter" and re.fullmatch(r"[0-9]+\.[0-9]+", value):
+                self.epoch, height = map(int, value.split("."))
+                known = self.changes["concordat-authorities"]
+                self.changes["concordat-authorities"] = max(height, known)
 
     @contextlib.contextmanager
     def _attempt(self) -> Iterator[None]:

@@ -87,13 +87,14 @@ class Slot:
 class Nodes:
     def __init__(self, trust: Trust, timeout: float) -> None:
         self.trust, self.profile, self.timeout = trust, trust.profile, timeout
-        self.known, self._height = self.profile.nodes, 0
+        self.known, self._revision = self.profile.nodes, (1, 0)
         self._written = [node.address for node in self.known]
         found = self.profile.recall("nodes")
         if found.get("instead_of") == self._written:
             with contextlib.suppress(ProfileError):
                 self.known = self.profile.read_nodes(found.get("nodes"))
-                self._height = found["height"]
+                if type(found.get("epoch")) is int:
+                    self._revision = found["epoch"], found["height"]
         self.first = self.known[0]  # where calls begin
         self.closed = threading.Event()
         self._lock = threading.Lock()
@@ -170,16 +171,22 @@ class Nodes:
         slot.not_before = time.monotonic() + RECONNECT_S
         raise slot.failure
 
+    def _announced(self, link: Link, trailer: str) -> tuple[int, int]:
+        """The epoch and height of the last change."""
+        height = link.changes[trailer]
+        return (link.epoch or self._revision[0], height) if height else (1, 0)
+
     def _keep_up(self, link: Link, deadline: float) -> None:
         """Answers tell when nodes or authorities have changed."""
-        if link.changes["concordat-nodes"] > self._height:
+        if self._announced(link, "concordat-nodes") > self._revision:
             with contextlib.suppress(Failure):
                 self._discover(link, deadline)
         told = self.trust.told
-        if link.changes["concordat-authorities"] > (told.height if told.charter else 0):
+        proved = told.revision if told.charter else (1, 0)
+        if self._announced(link, "concordat-authorities") > proved:
             with contextlib.suppress(TimeoutError):
                 self.trust.learn(link.node, min(deadline, time.monotonic() + CONNECT_S))
-        if link.peer.height < self.trust.told.height:
+        if link.peer.revision < self.trust.told.revision:
             link.close("the authorities have changed")
 
     def _discover(self, link: Link, deadline: float) -> Link:
@@ -189,15 +196,15 @@ class Nodes:
             text = f"node {link.node.name} keeps another ledger, {reply.ledger_id.hex()}"
             raise Failure(text, error=ProfileError(
                 f"{self.profile.name}: {text}", 'check "ledger_id" and "nodes" in the profile'))
-        height = link.changes["concordat-nodes"]
+        revision = self._announced(link, "concordat-nodes")
         with self._lock:
-            if height >= self._height:
+            if revision >= self._revision:
                 self.known = merge(self.known, reply.nodes)
                 self.first = self.first if self.first in self.known else self.known[0]
-            if height > self._height:
-                self._height = height
+            if revision > self._revision:
+                self._revision = revision
                 self.profile.remember("nodes", {
-                    "height": height, "instead_of": self._written,
+                    "epoch": revision[0], "height": revision[1], "instead_of": self._written,
                     "nodes": [{"name": n.name, "address": n.address} for n in self.known]})
         return link
 

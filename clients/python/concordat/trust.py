@@ -20,6 +20,7 @@ from .errors import CertificateError, ConcordatError
 from .files import read_file
 from .probe import Probe
 from .profile import Node, Profile
+from .recovery import KeyChange
 from .sessions import open_session
 from .signers import Signer
 from .wire import DecodeError
@@ -47,7 +48,7 @@ class Peer:
     roots: bytes
     own_key: bytes | None
     own_chain: bytes | None
-    height: int  # of the authorities by which it is trusted
+    revision: tuple[int, int]  # of the authorities by which it is trusted
     home: str  # the institution of an officer who is a guest at this node; else empty
 
 
@@ -105,10 +106,13 @@ class Trust:
         """The command, or another process, may have learned more."""
         found = self.profile.recall("authorities")
         with contextlib.suppress(KeyError, TypeError, ValueError), self._lock:
-            if (found["height"], "charter" in found) > (self.told.height, bool(self.told.charter)):
-                self.told = Told(found["height"], str(found.get("charter", "")), tuple(
-                    (a["institution"], bytes.fromhex(a["certificate"]))
-                    for a in found["authorities"]))
+            revision = found.get("epoch", 1), found["height"]
+            if (revision, "charter" in found) > (self.told.revision, bool(self.told.charter)):
+                self.told = Told(
+                    found["height"], str(found.get("charter", "")),
+                    tuple((a["institution"], bytes.fromhex(a["certificate"]))
+                          for a in found["authorities"]),
+                    revision[0], tuple(KeyChange(**c) for c in found.get("key_changes", ())))
 
     def _roots(self, institution: str | None) -> list[Any]:
         """Those that certify for an institution, or for any. Told ones take the profile's place."""
@@ -183,12 +187,12 @@ class Trust:
                                        f"{self.profile.cert} ({alert[1].lower()})", RENEW) from None
             raise
         identity = identity_of(certificate)
-        wanted = self.profile.origin, "node", node.name.rpartition("/")[2]
-        if not identity or identity.group(1, 3, 4) != wanted:
+        # Any name: a successor may have taken over the address.
+        if not identity or identity.group(1, 3) != (self.profile.origin, "node"):
             found = identity[0] if identity else "a stranger"
-            raise CertificateError(f"at {node.address} is {found}, not node {node.name} of "
+            raise CertificateError(f"at {node.address} is {found}, not a node of "
                                    f"{self.profile.origin}", CHECK_NODE)
-        height, roots = self.told.height, self._roots(identity[2])
+        revision, roots = self.told.revision, self._roots(identity[2])
         if not roots:
             raise CertificateError(f"no authority certifies for {identity[2]}", STRANGER)
         own_key, own_chain = self.own()
@@ -196,7 +200,7 @@ class Trust:
         own = own_chain and identity_of(x509.load_pem_x509_certificate(own_chain))
         home = own[2] if own and own[3] == "officer" and own[2] != identity[2] else ""
         return Peer(probe.target, names_of(certificate, identity[0]), key_of(certificate),
-                    as_pem(issuers or roots), own_key, own_chain, height, home)
+                    as_pem(issuers or roots), own_key, own_chain, revision, home)
 
     def learn(self, node: Node, deadline: float) -> bool:
         """Whether the node has proved later authorities. One that has not is asked ever less."""
@@ -219,12 +223,13 @@ class Trust:
         except (OSError, ValueError, DecodeError, ConcordatError):
             return False
         with self._lock:
-            if told is known or told.height < self.told.height:
+            if told is known or told.revision < self.told.revision:
                 return False
             self.told = told
             self._pauses.clear()
             self.profile.remember("authorities", {
-                "height": told.height, "charter": told.charter,
+                "height": told.height, "charter": told.charter, "epoch": told.epoch,
+                "key_changes": [change._asdict() for change in told.key_changes],
                 "authorities": [{"institution": name, "certificate": der.hex(),
                                  "fingerprint": hashlib.sha256(der).hexdigest()}
                                 for name, der in told.authorities]})

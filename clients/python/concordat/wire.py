@@ -43,6 +43,7 @@ METHODS = {
         f"/{file.package}.{service.name}/{m.name}", message_class(m.input_type[1:]),
         message_class(m.output_type[1:]), m.server_streaming)
     for file in FILES for service in file.service for m in service.method}
+Args = message_class("concordat.rules.v1.Args")
 Body = message_class("concordat.v1.Body")
 Envelope = message_class("concordat.v1.Envelope")
 

@@ -84,7 +84,7 @@ test("profiles and certificates", async () => {
   await fails(status("cert", foreign), c.CertificateError, /keygen client/);
   await fails(status("ca", { ca: ["other/ca.crt"] }), c.CertificateError, /"ca".*\.authorities/);
   const nodes = [{ ...profile.nodes[0], address: profile.nodes[1].address }];
-  await fails(status("name", { nodes }), c.CertificateError, /is not node/);
+  await status("name", { nodes }); // any certified node may answer at a known address
 });
 
 test("several signers, an external one, several events", async () => {

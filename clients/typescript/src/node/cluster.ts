@@ -10,6 +10,7 @@ import { type Address, Addresses } from "./addresses.js";
 import { Beside } from "./files.js";
 import { Connection, type Dial, parseAddress } from "./grpc.js";
 import { learn } from "./learning.js";
+import { GENESIS, isLater, latest } from "./revision.js";
 import {
   type Credentials,
   checkIssuer,
@@ -50,8 +51,8 @@ export class Cluster implements Nodes {
   readonly #trust: Trust;
   readonly #addresses: Addresses;
   readonly #byAddress = new Map<string, Link>();
-  /** The heights of the last changes, as trailers have told them. */
-  readonly #changed = { nodes: 0, authorities: 0 };
+  /** The last changes, as trailers have told them. */
+  readonly #changed = { nodes: GENESIS, charter: GENESIS };
   readonly #discovering = new Chore();
   readonly #learning = new Chore();
   #discovered = false;
@@ -93,10 +94,10 @@ export class Cluster implements Nodes {
   }
 
   async answered(link: Link): Promise<void> {
-    if (!this.#discovered || this.#changed.nodes > this.#addresses.height) {
+    if (!this.#discovered || isLater(this.#changed.nodes, this.#addresses.revision)) {
       await this.#discovering.run(() => this.#discover(link));
     }
-    if (this.#changed.authorities > Number(this.#trust.told?.charter.height ?? 0)) {
+    if (isLater(this.#changed.charter, this.#trust.told?.charter)) {
       const node = this.#addresses.nodes[this.links.indexOf(link)];
       if (node !== undefined)
         await this.#learning.run(() => this.#learn(node, new Limit(SILENCE_MS)));
@@ -105,11 +106,11 @@ export class Cluster implements Nodes {
 
   async #discover(link: Link): Promise<boolean> {
     const method = Operator.method.nodes;
-    const height = this.#changed.nodes;
+    const revision = this.#changed.nodes;
     const { nodes } = await new Limit(CONNECT_MS).during((limit) =>
       only<NodesReply>(link.call(method, create(method.input, { ever: true }), limit)),
     );
-    await this.#addresses.learn(nodes, height);
+    await this.#addresses.learn(nodes, revision);
     this.#relink();
     this.#discovered = true;
     return true;
@@ -162,20 +163,25 @@ export class Cluster implements Nodes {
       context: credentials.context,
       judge: (socket, leaf) => {
         if (!anybody) checkIssuer(socket, name, credentials);
-        this.#trust.checkName(leaf, name);
+        this.#trust.checkNode(leaf, name);
       },
       home: (leaf) => homeOfGuest(credentials, leaf),
       onTrailers: (trailer, channel) => {
-        for (const what of ["nodes", "authorities"] as const) {
-          this.#changed[what] = Math.max(
-            this.#changed[what],
-            Number(trailer(`concordat-${what}`)) || 0,
-          );
-        }
+        this.#noteChanges(trailer);
         if (trailer("concordat-reason") === "DENIED") this.#checkRenewed(credentials, channel);
       },
     };
     return Connection.open(dial, limit.signal);
+  }
+
+  #noteChanges(trailer: (name: string) => string | undefined): void {
+    const [stated, charter] = `${trailer("concordat-charter")}`.split(".");
+    const epoch = Number(stated) || this.#addresses.revision.epoch; // older nodes state none
+    const at = (height: unknown) => ({ epoch, height: Number(height) || 0 });
+    const changed = this.#changed;
+    changed.nodes = latest(changed.nodes, at(trailer("concordat-nodes")));
+    changed.charter = latest(changed.charter, at(trailer("concordat-authorities")));
+    changed.charter = latest(changed.charter, at(charter));
   }
 
   /** A connection outlives the certificate that it was made with. */

@@ -4,8 +4,15 @@ import { text } from "../bytes.js";
 import type { Caller } from "../caller.js";
 import { Archive } from "../gen/concordat/v1/archive_pb.js";
 import { Operator } from "../gen/concordat/v1/operator_pb.js";
-import { type Charter, firstCharter, proveCharter } from "../proof/charter.js";
+import {
+  type Charter,
+  firstCharter,
+  type Genesis,
+  proveCharter,
+  readGenesis,
+} from "../proof/charter.js";
 import { notProved } from "../proof/note.js";
+import { followRecovery, withKeyChange } from "../proof/recovery.js";
 import type { Authority, Told } from "./trust.js";
 
 const STEPS_MAX = 1024;
@@ -27,16 +34,25 @@ function authoritiesOf(charter: Charter, certificates: Uint8Array[]): Authority[
 
 /** The present authorities, if they are later ones than `known`. Throws unless they are proved. */
 export async function learn(node: Caller, ledgerId: string, known: Charter | undefined) {
-  let charter = known?.text
-    ? known
-    : await firstCharter(
-        (await node.call(Archive.method.genesis, { local: true })).genesis,
-        ledgerId,
-      );
+  let fetched: Promise<Genesis> | undefined;
+  const genesis = () => {
+    fetched ??= node
+      .call(Archive.method.genesis, { local: true })
+      .then((reply) => readGenesis(reply.genesis, ledgerId));
+    return fetched;
+  };
+  let charter = known?.text ? known : await firstCharter(await genesis());
   for (let step = 0; step < STEPS_MAX; step++) {
-    const reply = await node.call(Operator.method.charter, { knownHeight: charter.height });
+    const request = { knownHeight: charter.height, knownEpoch: charter.epoch };
+    const reply = await node.call(Operator.method.charter, request);
     if (reply.height === 0n) break;
-    const told = { height: reply.height, text: text(reply.charter) };
+    for (const proof of reply.keyChanges) charter = await withKeyChange(charter, proof, ledgerId);
+    if (reply.recovery.length > 0) {
+      charter = await followRecovery(charter, reply.recovery, await genesis());
+      continue;
+    }
+    const { epoch, keyChanges } = charter;
+    const told: Charter = { epoch, height: reply.height, text: text(reply.charter), keyChanges };
     await proveCharter(charter, told, text(reply.receipt), ledgerId);
     charter = told;
     if (!reply.more) {

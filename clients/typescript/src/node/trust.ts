@@ -10,6 +10,7 @@ import { isObject } from "../json.js";
 import type { Profile } from "../profile.js";
 import type { Charter } from "../proof/charter.js";
 import { type Beside, readPublic, readSecret } from "./files.js";
+import { isLater } from "./revision.js";
 
 export interface Authority {
   /** Whose nodes it certifies; undefined: anybody's. */
@@ -92,7 +93,7 @@ function readOwn({ cert, key, origin }: Profile): { cert?: string; key?: string 
 }
 
 function readTold(file: Beside): Told | undefined {
-  const { height, charter, authorities } = file.read();
+  const { epoch, height, charter, authorities, key_changes } = file.read();
   if (typeof height !== "number" || !Number.isInteger(height) || height < 1) return undefined;
   const readable = (Array.isArray(authorities) ? authorities : [])
     .filter(isObject)
@@ -105,7 +106,16 @@ function readTold(file: Beside): Told | undefined {
       }
     });
   const text = typeof charter === "string" ? charter : "";
-  return { charter: { height: BigInt(height), text }, authorities: readable };
+  const keyChanges = (Array.isArray(key_changes) ? key_changes : []).filter(isObject).map((c) => ({
+    height: Number(c.height),
+    action: `${c.action}`,
+    institution: `${c.institution}`,
+    key: `${c.key}`,
+  }));
+  return {
+    charter: { epoch: Number(epoch) || 1, height: BigInt(height), text, keyChanges },
+    authorities: readable,
+  };
 }
 
 /** What one connection is made with. */
@@ -130,7 +140,7 @@ export class Trust {
   /** What cannot be read stays as it was, unless the certificate of before has expired. */
   read(): Credentials {
     const filed = readTold(this.file);
-    if (filed && filed.charter.height > (this.told?.charter.height ?? 0n)) this.told = filed;
+    if (filed && isLater(filed.charter, this.told?.charter)) this.told = filed;
     try {
       const authorities =
         this.told?.authorities ??
@@ -155,6 +165,8 @@ export class Trust {
     await this.file.write({
       height: Number(told.charter.height),
       charter: told.charter.text,
+      epoch: told.charter.epoch,
+      key_changes: told.charter.keyChanges,
       authorities: told.authorities.map(({ institution, certificate }) => ({
         institution,
         fingerprint: certificate.fingerprint256.replaceAll(":", "").toLowerCase(),
@@ -163,16 +175,12 @@ export class Trust {
     });
   }
 
-  /** Throws CertificateError unless the other end says that it is that node of this ledger. */
-  checkName(leaf: X509Certificate, name: string): void {
+  /** Any node of this ledger is accepted: a successor may have taken over the address. */
+  checkNode(leaf: X509Certificate, name: string): void {
     const is = identityOf(leaf);
-    if (
-      is.origin !== this.profile.origin ||
-      is.kind !== "node" ||
-      is.name !== name.replace(/^.*\//, "")
-    ) {
+    if (is.origin !== this.profile.origin || is.kind !== "node") {
       throw new CertificateError(
-        `who answers is not node ${name} of ${this.profile.origin}, but ${leaf.subjectAltName}`,
+        `the server for ${name} is not a node of ${this.profile.origin}, but ${leaf.subjectAltName}`,
         'check "nodes", "origin" and "ca" in the profile',
       );
     }

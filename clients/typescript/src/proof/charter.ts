@@ -7,12 +7,33 @@ import { proveReceipt } from "./receipt.js";
 
 /** The policy of those who take part after a block (docs/reference/formats/receipts.md). */
 export interface Charter {
+  epoch: number;
   height: bigint;
   text: string;
+  /** Only if the text lists no CAs, as at the start of an epoch. */
+  members?: string[];
+  keyChanges: KeyChange[];
+}
+
+/** Of a governance key. The genesis adds its keys at height 0. */
+export interface KeyChange {
+  height: number;
+  action: string;
+  institution: string;
+  key: string;
+}
+
+export interface Genesis {
+  ledgerId: string;
+  origin: string;
+  institutions: string[];
+  governance: KeyChange[];
+  nodes: { id: bigint; institution: string; keys: Uint8Array[] }[];
 }
 
 /** What a charter needs of a genesis (docs/reference/formats/records.md). */
-function readGenesis(genesis: Uint8Array) {
+export async function readGenesis(genesis: Uint8Array, ledgerId: string): Promise<Genesis> {
+  if (hex(await sha256(genesis)) !== ledgerId) notProved("the genesis is another ledger's");
   const from = new Cursor(genesis);
   if (from.number(2) > 1) from.take(5); // level, draft
   const origin = text(from.sized());
@@ -21,10 +42,13 @@ function readGenesis(genesis: Uint8Array) {
   from.sized(); // zone
   from.take(37); // limits, head interval, public reading
   from.list(() => from.take(2)); // thresholds
+  const governance: KeyChange[] = [];
   const institutions = from.list(() => {
     const name = text(from.sized());
     from.list(() => from.sized()); // authorities
-    from.list(() => from.take(32)); // governance keys
+    for (const key of from.list(() => hex(from.take(32)))) {
+      governance.push({ height: 0, action: "key_add", institution: name, key });
+    }
     from.list(() => [from.sized(), from.take(32)]); // officers
     return name;
   });
@@ -34,14 +58,16 @@ function readGenesis(genesis: Uint8Array) {
     const keys = [from.take(32), from.take(32)];
     return { ...name, keys: keys.filter((key) => key.some((byte) => byte !== 0)) };
   });
-  return { origin, institutions, nodes };
+  return { ledgerId, origin, institutions, governance, nodes };
 }
 
-/** Enough of the first charter to check the next one. */
-export async function firstCharter(genesis: Uint8Array, ledgerId: string): Promise<Charter> {
-  if (hex(await sha256(genesis)) !== ledgerId)
-    notProved("the founding document is another ledger's");
-  const { origin, institutions, nodes } = readGenesis(genesis);
+/** For the first nodes of an epoch with `size` members: enough to check the next charter. */
+export async function charterText(
+  origin: string,
+  nodes: Genesis["nodes"],
+  size: number,
+): Promise<string> {
+  const institutions = [...new Set(nodes.map(({ institution }) => institution))];
   const lines = [];
   const witnesses = new Map(institutions.map((name) => [name, [] as string[]]));
   for (const { id, institution, keys } of nodes) {
@@ -55,8 +81,14 @@ export async function firstCharter(genesis: Uint8Array, ledgerId: string): Promi
     }
   }
   for (const [name, members] of witnesses) lines.push(`group ${name} any ${members.join(" ")}`);
-  lines.push(`group majority ${(institutions.length >> 1) + 1} ${institutions.join(" ")}`);
-  return { height: 0n, text: `${lines.join("\n")}\nquorum majority\n` };
+  const needed = (Math.max(size, institutions.length) >> 1) + 1;
+  lines.push(`group majority ${needed} ${institutions.join(" ")}`);
+  return `${lines.join("\n")}\nquorum majority\n`;
+}
+
+export async function firstCharter({ origin, nodes, institutions }: Genesis): Promise<Charter> {
+  const text = await charterText(origin, nodes, institutions.length);
+  return { epoch: 1, height: 0n, text, members: institutions, keyChanges: [] };
 }
 
 /** Throws NotProved unless the receipt shows `told` to whoever has `known`. */
