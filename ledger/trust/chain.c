@@ -23,11 +23,9 @@ static struct chain_epoch epoch_started_by(const struct ledger_node *node)
 
 struct chain_epoch chain_epoch_after(const struct ledger *l, uint32_t number)
 {
-    size_t count = 0;
-    const struct ledger_node *nodes = ledger_nodes_ever(l, &count);
     struct chain_epoch found = {.number = number == 0 ? 1 : 0};
-    for (size_t i = 0; i < count; i++) {
-        const struct chain_epoch epoch = epoch_started_by(&nodes[i]);
+    for (size_t i = 0; i < l->nodes.ever_count; i++) {
+        const struct chain_epoch epoch = epoch_started_by(&l->nodes.ever[i]);
         if (epoch.number > number && epoch.height <= ledger_epoch(l).height &&
             (found.number == 0 || epoch.number < found.number)) {
             found = epoch;
@@ -66,10 +64,12 @@ err chain_recovery_document(const struct ledger *l, uint64_t height, struct aren
 struct ledger_party chain_governance_keys(const struct ledger *l, struct bytes institution)
 {
     char name[sizeof "ledger." + NAME_BYTES_MAX];
-    struct ledger_party party;
     (void)snprintf(name, sizeof name, "ledger.%.*s", (int)institution.size,
                    (const char *)institution.data);
-    return ledger_party_find(l, bytes_text(name), &party) ? party : (struct ledger_party){0};
+    const struct party *party = parties_find(&l->parties, bytes_text(name));
+    return party == NULL
+               ? (struct ledger_party){.key_count = 0}
+               : (struct ledger_party){.keys = party->keys, .key_count = party->key_count};
 }
 
 /* Appends the positions of the block's governance records that name the key: one adds it, and one

@@ -20,8 +20,8 @@ struct chain_epoch chain_epoch_after(const struct ledger *l, uint32_t number);
 err chain_recovery_document(const struct ledger *l, uint64_t height, struct arena *a,
                             struct bytes *ret, struct errtext *reterr) ERR_MUST_USE;
 
-/* The governance keys that an institution has or had, oldest first. Valid until the next party is
- * looked up. */
+/* The governance keys that an institution has or had, oldest first, including those of the block
+ * being applied. Valid until the next party is looked up. */
 struct ledger_party chain_governance_keys(const struct ledger *l, struct bytes institution);
 
 /* Appends the u64 positions of the records up to that block that added or revoked governance keys

@@ -17,10 +17,8 @@ static size_t find_holders(const struct ledger *l, uint64_t height, struct holde
 {
     const struct bytes origin = ledger_origin(l);
     size_t found = 0;
-    size_t count = 0;
-    const struct ledger_node *rows = ledger_nodes_ever(l, &count);
-    for (size_t i = 0; i < count && found < NODES_MAX; i++) {
-        const struct ledger_node *row = &rows[i];
+    for (size_t i = 0; i < l->nodes.ever_count && found < NODES_MAX; i++) {
+        const struct ledger_node *row = &l->nodes.ever[i];
         const bool left = row->wish == LEDGER_WISH_REMOVED && row->changed_height < height;
         if (row->added_height < height && !left) {
             struct holder *h = &ret[found++];

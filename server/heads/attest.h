@@ -29,8 +29,8 @@ void attest_state_replaced(struct node *n);
 void attest_asked(struct node *n, uint64_t from, struct bytes frame);
 void attest_received(struct node *n, uint64_t from, struct bytes frame);
 
-/* Puts this node's signature line into an empty buffer if the erased content has left its disk. The first time, the
- * confirmation is also stored and sent to all peers. */
+/* Puts this node's signature line into an empty buffer if the erased content has left its disk.
+ * The first time, the confirmation is also stored and sent to all peers. */
 void attest_confirm(struct node *n, const struct ledger_erasure *erasure, struct buf *ret);
 
 /* The stored note, or an empty one. Valid until the next event. */

@@ -5,7 +5,7 @@
  *     below that --> its record's receipt
  *
  * If the caller's charter does not accept the newest tree head, the reply uses the link of the next
- * change (ledger/trust/attestations.h), or the next recovery document, and the caller asks again. */
+ * change (ledger/trust/attestations.h), or the next recovery document. The caller asks again. */
 #include <string.h>
 
 #include "base/cursor.h"

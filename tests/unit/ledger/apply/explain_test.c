@@ -464,7 +464,7 @@ static void what_a_node_keeps_counts_only_by_its_hashes(void **state)
     assert_int_equal(explain_fails(w, 2), ERR_NOT_FOUND);
 }
 
-/* Replaces one byte, with a valid checksum, as the sender of a snapshot could. False: past the end. */
+/* Replaces one byte, with a valid checksum, as a snapshot's sender could. False: past the end. */
 static bool forge_inputs(struct world *w, uint8_t position, size_t index, uint8_t mask)
 {
     const uint8_t key[8] = {[7] = position};
