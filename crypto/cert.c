@@ -284,6 +284,11 @@ void cert_hosts_of(const GENERAL_NAMES *names, struct cert_hosts *ret)
     }
 }
 
+struct identity_parties cert_read_parties(const struct cert *cert)
+{
+    return identity_parties_of_x509(cert->x509);
+}
+
 void cert_read_hosts(const struct cert *cert, struct cert_hosts *ret)
 {
     require(cert != NULL);

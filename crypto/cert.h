@@ -35,6 +35,8 @@ struct cert_spec {
     const char *const *addresses;      /* address_count; "127.0.0.1", "::1" */
     size_t dns_count, address_count;   /* at most CERT_ALT_NAMES_MAX together */
     int64_t not_before_s, not_after_s; /* Unix seconds */
+    const struct bytes *parties;       /* valid names as which it reads; not put into requests */
+    size_t party_count;
 };
 
 /* Where the holder of a certificate is reached: DNS names and addresses, as people write them. */
@@ -132,6 +134,9 @@ void cert_facts_of_x509(const struct x509_st *x509, struct cert_facts *ret, stru
 
 /* The hosts that the certificate names; what is neither a DNS name nor an address is left out. */
 void cert_read_hosts(const struct cert *cert, struct cert_hosts *ret);
+
+/* As identity_parties_of_x509. */
+struct identity_parties cert_read_parties(const struct cert *cert);
 
 /* Whether `cert` carries a signature by the key of `ca`, which is a CA: DENIED otherwise. Times,
  * purposes and revocation are not looked at. */

@@ -205,6 +205,13 @@ err cert_issue(const struct cert_spec *spec, struct cert_issuer issuer,
     TRY(cert_spec_names(spec, &names, reterr));
     X509 *x = begin(holder->pkey, spec->not_before_s, spec->not_after_s);
     cert_name_fill(X509_get_subject_name(x), spec->identity->institution, spec->identity->name);
+    for (size_t i = 0; i < spec->party_count; i++) {
+        char text[sizeof IDENTITY_PARTY_PREFIX + NAME_BYTES_MAX];
+        require(name_party_valid(spec->parties[i]));
+        snprintf(text, sizeof text, IDENTITY_PARTY_PREFIX "%.*s", (int)spec->parties[i].size,
+                 (const char *)spec->parties[i].data);
+        name_add(X509_get_subject_name(x), NID_userId, text);
+    }
     require(X509_set_issuer_name(x, X509_get_subject_name(issuer.ca->x509)) == 1);
     add_extension(x, issuer.ca->x509, NID_basic_constraints, "critical,CA:FALSE");
     add_extension(x, issuer.ca->x509, NID_key_usage, "critical,digitalSignature");

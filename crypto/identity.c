@@ -7,6 +7,7 @@
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 
+#include "base/mem.h"
 #include "base/name.h"
 #include "base/require.h"
 
@@ -153,4 +154,29 @@ err identity_of_x509(const struct x509_st *x509, struct identity *ret, struct er
     }
     GENERAL_NAMES_free(names);
     return e;
+}
+
+struct identity_parties identity_parties_of_x509(const struct x509_st *x509)
+{
+    const X509_NAME *subject = X509_get_subject_name(x509);
+    const struct bytes prefix = bytes_text(IDENTITY_PARTY_PREFIX);
+    struct bytes found[IDENTITY_PARTIES_MAX];
+    size_t count = 0;
+    for (int at = X509_NAME_get_index_by_NID(subject, NID_userId, -1);
+         at >= 0 && count < IDENTITY_PARTIES_MAX;
+         at = X509_NAME_get_index_by_NID(subject, NID_userId, at)) {
+        const ASN1_STRING *value = X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at));
+        const struct bytes text =
+            bytes_of(ASN1_STRING_get0_data(value), (size_t)ASN1_STRING_length(value));
+        if (bytes_has_prefix(text, prefix)) {
+            found[count] = bytes_of(text.data + prefix.size, text.size - prefix.size);
+            count += name_party_valid(found[count]) && !name_party_reserved(found[count]);
+        }
+    }
+    struct bytes *names = count == 0 ? NULL : mem_new(count, sizeof *names + NAME_BYTES_MAX);
+    for (size_t i = 0; i < count; i++) {
+        uint8_t *text = (uint8_t *)(names + count) + i * NAME_BYTES_MAX;
+        names[i] = bytes_of(memcpy(text, found[i].data, found[i].size), found[i].size);
+    }
+    return (struct identity_parties){names, count};
 }

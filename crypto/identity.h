@@ -41,4 +41,17 @@ bool identity_equal(const struct identity *a, const struct identity *b);
 err identity_of_x509(const struct x509_st *x509, struct identity *ret,
                      struct errtext *reterr) ERR_MUST_USE;
 
+/* A client certificate names each party as which it reads in a subject attribute UID=party:NAME
+ * (RFC 4519, section 2.39). The prefix keeps a corporate CA's login names from counting. */
+#define IDENTITY_PARTY_PREFIX "party:"
+enum { IDENTITY_PARTIES_MAX = 64 }; /* some 6 KiB of a handshake at most */
+
+struct identity_parties {
+    struct bytes *names; /* owned, one allocation with the texts; NULL if there are none */
+    size_t count;
+};
+
+/* The first IDENTITY_PARTIES_MAX valid names. The caller frees `names`. Any thread. */
+struct identity_parties identity_parties_of_x509(const struct x509_st *x509);
+
 #endif

@@ -111,6 +111,7 @@ void tls_free(struct tls *tls)
     OPENSSL_free(tls->leaf);
     OPENSSL_free(tls->spki);
     OPENSSL_free(tls->root);
+    free(tls->peer.parties.names);
     tls_ctx_free(tls->ctx);
     free(tls);
 }

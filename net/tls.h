@@ -32,6 +32,7 @@ struct tls_ca {
 struct tls_peer {
     bool has_identity;
     struct identity identity;
+    struct identity_parties parties;    /* owned by the tls */
     uint64_t not_before_s, not_after_s; /* Unix seconds */
     bool expiry_forgiven;               /* it, or its CA, was outside its validity on connecting */
     struct bytes leaf;                  /* DER; these three are owned by the tls */

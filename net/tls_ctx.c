@@ -345,6 +345,7 @@ static bool take_facts(struct tls *t, X509 *leaf, X509 *root)
     p->leaf = bytes_of(t->leaf, (size_t)leaf_size);
     p->spki = bytes_of(t->spki, (size_t)spki_size);
     p->root = bytes_of(t->root, (size_t)root_size);
+    p->parties = identity_parties_of_x509(leaf);
     p->not_before_s = seconds_of_time(X509_get0_notBefore(leaf));
     p->not_after_s = seconds_of_time(X509_get0_notAfter(leaf));
     return true;

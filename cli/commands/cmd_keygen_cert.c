@@ -69,6 +69,7 @@ static int run_issue(const struct given *g, enum identity_kind kind)
     struct errtext why;
     struct issuer by = {.ca = NULL};
     const char *hosts[OPTION_VALUES_MAX];
+    const char *parties[OPTION_VALUES_MAX];
     const struct keygen k = keygen_given(g);
     const bool request = given_has(g, "request");
     struct certificate_order m = {
@@ -77,6 +78,7 @@ static int run_issue(const struct given *g, enum identity_kind kind)
         .name = g->arguments[0],
         .dir = given_value(g, "dir"),
         .hosts = keygen_given_list(g, "host", hosts),
+        .parties = keygen_given_list(g, "party", parties),
         .days = CERTIFICATE_DAYS,
         .renew = given_has(g, "renew"),
         .request = request,
@@ -108,6 +110,9 @@ static int run_node(const struct given *g)
 
 static int run_client(const struct given *g)
 {
+    if (given_has(g, "party") && given_has(g, "request")) {
+        return complain(EXIT_USAGE, "--party is the CA's choice: give it to `keygen sign-request`");
+    }
     return run_issue(g, given_has(g, "officer") ? IDENTITY_OFFICER : IDENTITY_CLIENT);
 }
 
@@ -154,8 +159,15 @@ static const struct option CLIENT_OPTIONS[] = {
     {"institution-dir", "DIR", "directory created by `keygen institution`", false},
     {"dir", "DIR", "output directory; created if missing", false},
     {"officer", NULL, "issue an officer certificate", false},
+    {"party", "NAME",
+     "party of this institution as which the client reads; under strict\n"
+     "reads, a certificate without any reads only public data",
+     true},
     {"days", "N", "certificate validity in days; default: 825", false},
-    {"renew", NULL, "renew the certificate for the existing key", false},
+    {"renew", NULL,
+     "renew the certificate for the existing key; keeps the parties unless\n"
+     "--party or --request is given",
+     false},
     REQUEST_OPTIONS,
     {"force", NULL, "overwrite existing keys", false},
     {NULL, NULL, NULL, false},
@@ -168,7 +180,9 @@ const struct command KEYGEN_CLIENT = {
     1,
     "Generate a client's TLS key and certificate",
     CLIENT_OPTIONS,
-    "  concordat keygen client metering --institution-dir keys/energie --dir client\n",
+    "  concordat keygen client metering --institution-dir keys/energie --dir client\n"
+    "  concordat keygen client billing --institution-dir keys/ville --dir billing \\\n"
+    "      --party pmo.roquefort\n",
     run_client};
 
 /* ---- keygen sign-request ---- */
@@ -184,6 +198,9 @@ static void tell_signed(const struct given *g, const struct cert_request *reques
         printf("  for   %s\n  key   sha256 %s\n", uri, key);
         for (size_t i = 0; i < request->hosts.count; i++) {
             printf("  host  %s\n", request->hosts.list[i]);
+        }
+        for (size_t i = 0; given_each(g, "party", i) != NULL; i++) {
+            printf("  party %s\n", given_each(g, "party", i));
         }
     }
 }
@@ -206,11 +223,13 @@ static int run_sign_request(const struct given *g)
     struct cert_request request = {.holder = NULL};
     char path[KEYGEN_PATH_MAX];
     const char *hosts[OPTION_VALUES_MAX];
+    const char *parties[OPTION_VALUES_MAX];
     struct certificate_approval approval = {
         .node = given_value(g, "node"),
         .client = given_value(g, "client"),
         .officer = given_has(g, "officer"),
         .hosts = keygen_given_list(g, "host", hosts),
+        .parties = keygen_given_list(g, "party", parties),
         .days = CERTIFICATE_DAYS,
         .out = path,
     };
@@ -242,6 +261,7 @@ static const struct option SIGN_REQUEST_OPTIONS[] = {
     {"node", "NAME", "node name, if the request has none", false},
     {"client", "NAME", "client name, if the request has none", false},
     {"officer", NULL, "allow issuing an officer certificate", false},
+    {"party", "NAME", "party of this institution as which the client reads", true},
     {"host", "NAME", "DNS name or address to use instead of the requested ones", true},
     {"days", "N", "certificate validity in days; default: 825", false},
     {NULL, NULL, NULL, false},

@@ -1,9 +1,11 @@
 #include "cli/genesis/certificates.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
+#include "base/name.h"
 #include "cli/common/passphrase.h"
 #include "crypto/keyfile.h"
 #include "storage/dir.h"
@@ -62,6 +64,9 @@ struct wording {
     struct identity identity;
     struct cert_hosts hosts;
     const char *dns[CERT_ALT_NAMES_MAX], *addresses[CERT_ALT_NAMES_MAX];
+    char party_texts[IDENTITY_PARTIES_MAX][NAME_BYTES_MAX];
+    struct bytes parties[IDENTITY_PARTIES_MAX];
+    size_t party_count;
     struct cert_spec spec; /* views into the above */
 };
 
@@ -80,11 +85,40 @@ static err take_hosts(struct text_list hosts, struct cert_hosts *ret, struct err
     return err_ok();
 }
 
+static err check_parties(struct text_list parties, struct errtext *reterr)
+{
+    if (parties.count > IDENTITY_PARTIES_MAX) {
+        return err_fail(reterr, ERR_LIMIT, "--party: at most %d; issue another certificate",
+                        IDENTITY_PARTIES_MAX);
+    }
+    for (size_t i = 0; i < parties.count; i++) {
+        const struct bytes name = bytes_text(parties.items[i]);
+        if (!name_party_valid(name) || name_party_reserved(name)) {
+            return err_fail(reterr, ERR_INVALID,
+                            "--party: '%.64s' is not the name of a person or office; repeat the "
+                            "option for several",
+                            parties.items[i]);
+        }
+    }
+    return err_ok();
+}
+
+/* An empty list leaves them unchanged. */
+static void take_parties(struct text_list parties, struct wording *w)
+{
+    for (size_t i = 0; i < parties.count; i++) {
+        w->parties[i] = bytes_text(parties.items[i]);
+        w->party_count = i + 1;
+    }
+}
+
 /* Splits the hosts into DNS names and addresses, and sets the times. */
 static void wording_finish(struct wording *w, uint64_t days)
 {
     int64_t now = (int64_t)time(NULL);
     w->spec = (struct cert_spec){.identity = &w->identity,
+                                 .parties = w->parties,
+                                 .party_count = w->party_count,
                                  .dns_names = w->dns,
                                  .addresses = w->addresses,
                                  .not_before_s = now - KEYGEN_DAY_S,
@@ -140,8 +174,8 @@ static err holder_key(const struct certificate_order *m, struct cert_key **ret,
     return err_ok();
 }
 
-/* A renewed certificate names the hosts of the present one, unless others are given. */
-static err hosts_of_present(const struct certificate_order *m, struct cert_hosts *ret,
+/* A renewed certificate names the hosts and parties of the present one, unless others are given. */
+static err names_of_present(const struct certificate_order *m, struct wording *w,
                             struct errtext *reterr)
 {
     char path[KEYGEN_PATH_MAX];
@@ -150,7 +184,14 @@ static err hosts_of_present(const struct certificate_order *m, struct cert_hosts
     bool wanted = m->renew && m->hosts.count == 0;
     err e = wanted ? cert_read(path, &present, reterr) : err_ok();
     if (present != NULL) {
-        cert_read_hosts(present, ret);
+        const struct identity_parties parties = cert_read_parties(present);
+        for (size_t i = 0; i < parties.count; i++) {
+            const struct bytes name = parties.names[i];
+            w->parties[w->party_count++] =
+                bytes_of(memcpy(w->party_texts[i], name.data, name.size), name.size);
+        }
+        free(parties.names);
+        cert_read_hosts(present, &w->hosts);
         cert_free(present);
     }
     return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
@@ -163,7 +204,8 @@ static err issue(const struct certificate_order *m, const struct issuer *by, str
     struct wording w = {.hosts.count = 0};
     struct cert *cert = NULL;
     set_identity(&w, m->kind, by, m->name);
-    TRY(hosts_of_present(m, &w.hosts, reterr));
+    TRY(names_of_present(m, &w, reterr));
+    take_parties(m->parties, &w);
     TRY(take_hosts(m->hosts, &w.hosts, reterr));
     wording_finish(&w, m->days);
     if (m->request) {
@@ -187,6 +229,7 @@ err certificate_make(const struct certificate_order *m, const struct issuer *by,
 {
     char path[KEYGEN_PATH_MAX];
     struct cert_key *key = NULL;
+    TRY(check_parties(m->parties, reterr));
     TRY(dir_make(m->dir, reterr));
     TRY(holder_key(m, &key, reterr));
     err e = issue(m, by, key, reterr);
@@ -247,6 +290,8 @@ err certificate_sign_request(const struct certificate_approval *approval, const 
     struct cert *cert = NULL;
     TRY(settle_identity(approval, by, request, &w, reterr));
     TRY(take_hosts(approval->hosts, &w.hosts, reterr));
+    TRY(check_parties(approval->parties, reterr));
+    take_parties(approval->parties, &w);
     wording_finish(&w, approval->days);
     TRY(cert_issue(&w.spec, (struct cert_issuer){by->ca, by->key}, request->holder, &cert, reterr));
     err e = cert_write(cert, approval->out, reterr);

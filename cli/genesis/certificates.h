@@ -30,9 +30,9 @@ struct certificate_order {
     const struct keygen *keygen;
     enum identity_kind kind;
     const char *name, *dir;
-    struct text_list hosts;
+    struct text_list hosts, parties;
     uint64_t days;
-    bool renew;   /* keep the key, and the hosts unless others are given */
+    bool renew;   /* keep the key, and the hosts and parties unless others are given */
     bool request; /* write a CSR instead of a certificate */
 };
 
@@ -45,6 +45,7 @@ struct certificate_approval {
     const char *node, *client; /* the holder's name; both NULL: as requested */
     bool officer;
     struct text_list hosts; /* empty: as requested */
+    struct text_list parties;
     uint64_t days;
     const char *out;
 };
