@@ -431,6 +431,7 @@ struct ledger_explanation {
     struct bytes trace_json;
     struct bytes missing;   /* as in struct rules_out, if this node holds what the event read */
     bool recomputed;        /* evaluated again; false: the stored trace */
+    struct bytes args;      /* Args message; empty for a timer whose inputs were not kept */
     struct bytes on_behalf; /* empty for a timer */
     struct bytes signers[SIGNATURES_MAX];
     size_t signer_count;

@@ -34,6 +34,7 @@
 #include "server/resume.h"
 #include "server/service/decide.h"
 #include "server/service/health.h"
+#include "server/service/indexed.h"
 #include "server/service/query.h"
 #include "server/service/status.h"
 #include "server/service/watch.h"
@@ -237,6 +238,7 @@ static void each_second(struct loop_timer *timer)
     reads_sweep(n);
     watch_second(n);
     looks_second(n);
+    indexed_second(n);
     health_wake(n);
     health_second(n);
     members_second(n);
@@ -386,6 +388,7 @@ static void init_parts(struct node *n)
     outcome_init(n);
     reads_init(n);
     lane_init(n);
+    indexed_init(n);
     query_init(n);
     watch_init(n);
     decide_init(n);
@@ -524,6 +527,7 @@ void node_close(struct node *n)
     loop_free(n->loop);
     metrics_done(n);
     sights_done(&n->sights);
+    party_index_close(n);
     sessions_done(&n->sessions);
     free((void *)(uintptr_t)n->genesis.data);
     config_done(&n->config);

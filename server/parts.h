@@ -14,6 +14,7 @@
 #include "net/peer.h"
 #include "server/access/access_control.h"
 #include "server/access/access_log.h"
+#include "server/access/party_index.h"
 #include "server/access/sessions.h"
 #include "server/chain.h"
 #include "server/checkpoint/checkpoint.h"
@@ -158,6 +159,7 @@ struct node {
     } decisions;
 
     struct sights sights;
+    struct party_index index;
     struct sessions sessions;
     struct looks looks;
 

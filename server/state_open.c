@@ -12,6 +12,8 @@ err node_open_state(struct node *n, struct errtext *reterr)
     char path[4096];
     struct kv_options kv = {.layout = n->layout.founded};
     struct ledger_options options = {0};
+    sights_done(&n->sights);
+    party_index_close(n);
     snprintf(path, sizeof path, "%s/state", n->config.data);
     TRY(dir_make(path, reterr));
     ledger_kv_families(&kv);

@@ -261,7 +261,7 @@ static err explain(struct session *s, struct explain_request *q, struct chunks *
     }
     show_explained(r, s->given->json);
     if (r->sifted) {
-        session_note_sifted(SIFTED);
+        session_note_sifted("steps and effects that depend on others' data are left out");
     }
     return err_ok();
 }

@@ -3,6 +3,8 @@
 #include "base/contain.h"
 #include "base/require.h"
 #include "ledger/apply/apply.h"
+#include "ledger/apply/read_observer.h"
+#include "ledger/query/committed.h"
 #include "ledger/query/origin.h"
 #include "ledger/tables/read.h"
 
@@ -12,6 +14,7 @@ struct telling {
     struct ledger_explanation *ret;
     uint8_t salt[32];
     struct rules_event event; /* what was judged; views in the arena */
+    struct read_observer *observer; /* or NULL */
 };
 
 static err not_kept(const struct telling *t, struct errtext *reterr)
@@ -156,6 +159,10 @@ static err again(struct telling *t, struct inputs_replay *replay, struct errtext
     replay->owner_ctx = &owners;
     replay->arena = &arena;
     inputs_store(replay, &store);
+    if (t->observer != NULL) {
+        t->observer->store = store;
+        store = read_observer_store(t->observer);
+    }
     /* Inputs from another node's snapshot may violate what the evaluator requires of a store. */
     const bool finished = contain_failure(&(struct evaluation){t, &store, &arena, &out}, evaluate);
     err e = err_ok();
@@ -254,6 +261,36 @@ err ledger_explain(const struct ledger *l, uint64_t position, struct arena *a,
                         (unsigned long long)position, (unsigned long long)position);
     }
     TRY(tell(&t, reterr));
+    found.args = t.event.args;
     *ret = found;
     return err_ok();
+}
+
+static bool same_on_current_state(const struct telling *t)
+{
+    struct ledger_committed *committed = ledger_committed_new(t->l);
+    struct rules_out out;
+    struct arena arena;
+    t->observer->store = *ledger_committed_store(committed);
+    const struct rules_store store = read_observer_store(t->observer);
+    arena_init(&arena, RULES_APPLY_ARENA_MAX);
+    rules_apply(t->ret->program, &t->event, &store, &arena, &out);
+    const bool same = bytes_equal(out.trace, t->ret->trace_json);
+    arena_done(&arena);
+    ledger_committed_free(committed);
+    return same;
+}
+
+bool ledger_explain_reads(const struct ledger *l, const struct ledger_explanation *explanation,
+                          struct read_observer *observer, struct arena *a)
+{
+    require(explanation->program != NULL);
+    struct ledger_explanation copy = *explanation;
+    struct telling t = {.l = l, .arena = a, .ret = &copy, .observer = observer};
+    const bool timer = copy.record.record.kind == RECORD_TIMER;
+    copy.signer_count = 0;
+    if (!timer && failed(find_request(&t, NULL))) {
+        return false;
+    }
+    return copy.recomputed ? !failed(recompute(&t, NULL)) : !timer && same_on_current_state(&t);
 }

@@ -1,37 +1,24 @@
 #include "ledger/apply/read_observer.h"
 
-#include <string.h>
-
-#include "rules/access/owners.h"
-
-struct report {
-    const struct read_observer *observer;
-    struct bytes contract;
-};
-
-static void report_party(void *ctx, struct bytes party)
+static void report(const struct read_observer *o, enum ledger_read_kind kind, struct bytes key)
 {
-    const struct report *r = ctx;
-    r->observer->on_party(r->observer->ctx, r->contract, party);
+    o->on_read(o->ctx, &(struct ledger_read){.kind = kind, .key = key});
 }
 
-/* A key starts with its contract's name and a zero byte. `row` is NULL if none was read. */
-static void report(const struct read_observer *o, struct bytes key, const struct bytes *row)
+static void report_row(const struct read_observer *o, struct bytes key, struct bytes row)
 {
-    struct report r = {o, bytes_of(key.data, strnlen((const char *)key.data, key.size))};
-    const struct rules_program *owner = o->store.owner(o->store.ctx, r.contract);
-    if (owner != NULL) {
-        arena_reset(o->scratch);
-        rules_owners_of_stored(owner, key, row,
-                               &(struct rules_owners){report_party, &r, o->scratch});
-    }
+    o->on_read(o->ctx, &(struct ledger_read){LEDGER_READ_ROW, key, row});
 }
 
 static bool observe_get(void *ctx, struct bytes key, struct bytes *ret_row)
 {
     const struct read_observer *o = ctx;
     const bool found = o->store.get(o->store.ctx, key, ret_row);
-    report(o, key, found ? ret_row : NULL);
+    if (found) {
+        report_row(o, key, *ret_row);
+    } else {
+        report(o, LEDGER_READ_MISSING, key);
+    }
     return found;
 }
 
@@ -40,7 +27,11 @@ static bool observe_seek(void *ctx, struct bytes prefix, struct bytes key, struc
 {
     const struct read_observer *o = ctx;
     const bool found = o->store.seek_at_most(o->store.ctx, prefix, key, ret_key, ret_row);
-    report(o, found ? *ret_key : prefix, found ? ret_row : NULL);
+    if (found) {
+        report_row(o, *ret_key, *ret_row);
+    } else {
+        report(o, LEDGER_READ_RANGE, prefix);
+    }
     return found;
 }
 
@@ -53,7 +44,7 @@ struct scan {
 static bool observe_row(void *ctx, struct bytes key, struct bytes row)
 {
     const struct scan *scan = ctx;
-    report(scan->observer, key, &row);
+    report_row(scan->observer, key, row);
     return scan->on_row(scan->to, key, row);
 }
 
@@ -61,21 +52,21 @@ static void observe_scan(void *ctx, struct bytes prefix, void *to,
                          bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
     const struct read_observer *o = ctx;
-    report(o, prefix, NULL);
+    report(o, LEDGER_READ_RANGE, prefix);
     o->store.scan(o->store.ctx, prefix, &(struct scan){o, on_row, to}, observe_row);
 }
 
 static uint64_t observe_count(void *ctx, struct bytes prefix)
 {
     const struct read_observer *o = ctx;
-    report(o, prefix, NULL);
+    report(o, LEDGER_READ_COUNT, prefix);
     return o->store.count(o->store.ctx, prefix);
 }
 
 static int64_t observe_balance(void *ctx, struct bytes account)
 {
     const struct read_observer *o = ctx;
-    report(o, account, NULL);
+    report(o, LEDGER_READ_BALANCE, account);
     return o->store.balance(o->store.ctx, account);
 }
 

@@ -322,18 +322,21 @@ static bool run_retried(struct trial *t, struct ledger_refusal *refusal)
     return done;
 }
 
+static void report_read(void *ctx, const struct ledger_read *read)
+{
+    const struct trial *t = ctx;
+    t->query->on_read(t->query->ctx, t->ret->count, read);
+}
+
 /* Runs the request under a read observer. What due timers read is not the caller's doing. */
 static bool run_observed(struct trial *t, struct ledger_refusal *refusal)
 {
-    struct arena scratch;
-    arena_init(&scratch, RULES_APPLY_ARENA_MAX);
-    struct read_observer observer = {t->shadow->store, t->query->on_read, t->query->ctx, &scratch};
-    if (observer.on_party != NULL) {
+    struct read_observer observer = {t->shadow->store, report_read, t};
+    if (t->query->on_read != NULL) {
         t->shadow->store = read_observer_store(&observer);
     }
     const bool done = run_events(t, refusal) && run_retried(t, refusal);
     t->shadow->store = observer.store;
-    arena_done(&scratch);
     return done;
 }
 

@@ -2,6 +2,7 @@
 #ifndef LEDGER_APPLY_SIMULATE_H
 #define LEDGER_APPLY_SIMULATE_H
 
+#include "ledger/apply/read_observer.h"
 #include "ledger/ledger.h"
 
 struct ledger_simulation_query {
@@ -10,8 +11,9 @@ struct ledger_simulation_query {
     const struct bytes *signers; /* parties that are assumed to have signed, too */
     size_t signer_count;         /* none at all: on_behalf alone is assumed */
     uint64_t now_ns;             /* block time to assume */
-    /* Optional: called for each party whose rows or balances the request's events read. */
-    void (*on_read)(void *ctx, struct bytes contract, struct bytes party);
+    /* Optional: called for each row and balance that the request's events read, with the
+     * event's index in the result. */
+    void (*on_read)(void *ctx, size_t index, const struct ledger_read *read);
     void *ctx;
 };
 

@@ -147,6 +147,11 @@ err ledger_backtest_new(const struct ledger *l, const struct ledger_backtest_que
     return err_ok();
 }
 
+struct bytes ledger_backtest_contract(const struct ledger_backtest *p)
+{
+    return bytes_text(p->contract);
+}
+
 void ledger_backtest_free(struct ledger_backtest *p)
 {
     if (p == NULL) {

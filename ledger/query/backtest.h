@@ -30,6 +30,9 @@ struct ledger_backtest_query {
 err ledger_backtest_new(const struct ledger *l, const struct ledger_backtest_query *query,
                         struct ledger_backtest **ret, struct errtext *reterr) ERR_MUST_USE;
 
+/* The contract's name; lives as long as the backtest. */
+struct bytes ledger_backtest_contract(const struct ledger_backtest *p);
+
 /* Accepts NULL. */
 void ledger_backtest_free(struct ledger_backtest *p);
 

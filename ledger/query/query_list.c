@@ -192,6 +192,27 @@ static err rows_place(struct rows_scan *scan, const struct ledger_rows_query *qu
                             scan->reterr);
 }
 
+/* The caller frees the span's bounds, whatever the end. */
+static err span_of(struct rows_scan *scan, const struct ledger_rows_query *query,
+                   struct key_span *span)
+{
+    struct buf prefix;
+    struct buf key;
+    buf_init(&prefix, ROW_BYTES_MAX);
+    buf_init(&key, ROW_BYTES_MAX);
+    buf_init(&span->lower, ROW_BYTES_MAX);
+    buf_init(&span->upper, ROW_BYTES_MAX);
+    err e = rows_place(scan, query, &prefix);
+    if (!failed(e)) {
+        buf_put_bytes(&span->lower, buf_bytes(&prefix));
+        range_upper(buf_bytes(&prefix), &span->upper); /* not empty: a prefix holds names */
+        e = span_narrow(scan, buf_bytes(&prefix), query, span, &key);
+    }
+    buf_done(&key);
+    buf_done(&prefix);
+    return e;
+}
+
 err ledger_query_rows_begin(const struct ledger *l, const struct ledger_rows_query *query,
                             struct arena *a, struct ledger_rows *ret, struct errtext *reterr)
 {
@@ -199,26 +220,55 @@ err ledger_query_rows_begin(const struct ledger *l, const struct ledger_rows_que
     require(ret != NULL);
     struct rows_scan scan = {.l = l, .arena = a, .reterr = reterr};
     struct key_span span = {.narrowed = false};
-    struct buf prefix;
-    struct buf key;
-    buf_init(&prefix, ROW_BYTES_MAX);
-    buf_init(&key, ROW_BYTES_MAX);
-    buf_init(&span.lower, ROW_BYTES_MAX);
-    buf_init(&span.upper, ROW_BYTES_MAX);
-    err e = rows_place(&scan, query, &prefix);
-    if (!failed(e)) {
-        buf_put_bytes(&span.lower, buf_bytes(&prefix));
-        range_upper(buf_bytes(&prefix), &span.upper); /* not empty: a prefix holds names */
-        e = span_narrow(&scan, buf_bytes(&prefix), query, &span, &key);
-    }
+    err e = span_of(&scan, query, &span);
     if (!failed(e)) {
         e = rows_page(&scan, &span, query, ret);
     }
     buf_done(&span.upper);
     buf_done(&span.lower);
-    buf_done(&key);
-    buf_done(&prefix);
     return e;
+}
+
+err ledger_query_rows_range(const struct ledger *l, const struct ledger_rows_query *query,
+                            struct arena *a, struct kv_range *ret, struct errtext *reterr)
+{
+    struct rows_scan scan = {.l = l, .arena = a, .reterr = reterr};
+    struct key_span span = {.narrowed = false};
+    err e = span_of(&scan, query, &span);
+    *ret = (struct kv_range){.family = FAMILY_ROWS, .reverse = query->descending};
+    if (!failed(e) && (!keep(a, buf_bytes(&span.lower), &ret->lower) ||
+                       !keep(a, buf_bytes(&span.upper), &ret->upper))) {
+        e = no_room(reterr);
+    }
+    buf_done(&span.upper);
+    buf_done(&span.lower);
+    return e;
+}
+
+err ledger_query_rows_at(const struct ledger *l, const struct ledger_row_keys *keys,
+                         struct arena *a, struct ledger_rows *ret, struct errtext *reterr)
+{
+    const struct rows_scan scan = {.l = l, .arena = a, .reterr = reterr};
+    struct ledger_rows rows = {.json = arena_try(a, keys->limit, sizeof(struct bytes)),
+                               .stored = arena_try(a, keys->limit, 2 * sizeof(struct bytes))};
+    if (rows.json == NULL || rows.stored == NULL) {
+        return no_room(reterr);
+    }
+    for (size_t i = 0, bytes = 0; i < keys->count; i++) {
+        if (i == keys->limit || bytes >= RECORDS_ANSWER_BYTES_MAX) {
+            rows.token = keys->keys[i];
+            break;
+        }
+        struct ledger_rows one = {.stored = &rows.stored[2 * rows.stored_count]};
+        const err e = rows_one(&scan, keys->keys[i], &one);
+        if (!err_is(e, ERR_NOT_FOUND)) {
+            TRY(e);
+            bytes += one.stored[0].size + one.stored[1].size;
+            rows.stored_count++;
+        }
+    }
+    *ret = rows;
+    return err_ok();
 }
 
 err ledger_query_rows_more(const struct ledger *l, const struct ledger_rows_query *query,
@@ -254,12 +304,14 @@ static bool holds(struct bytes stored, struct bytes name)
     return stored.size > 0 && memmem(stored.data, stored.size, name.data, name.size) != NULL;
 }
 
-bool ledger_rows_seek(struct ledger_rows *rows, struct bytes party, struct bytes *ret_token)
+bool ledger_rows_seek(struct ledger_rows *rows, struct bytes party, struct bytes *ret_token,
+                      struct bytes *ret_row)
 {
     for (; rows->count < rows->stored_count; rows->count++) {
         const struct bytes *stored = &rows->stored[2 * rows->count];
         if (party.size == 0 || holds(stored[0], party) || holds(stored[1], party)) {
             *ret_token = stored[0];
+            *ret_row = stored[1];
             return true;
         }
     }

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/limits.h"
 #include "base/require.h"
 #include "rules/access/owners.h"
 #include "rules/model/json.h"
@@ -108,86 +109,90 @@ static void find_own(void *ctx, struct bytes party)
     f->found = f->found || f->who->owns(f->who->ctx, party);
 }
 
-bool rules_filter_owns_account(const struct rules_program *program, struct bytes key,
-                               const struct rules_reader *who)
+bool rules_filter_owns(const struct rules_program *program, const struct rules_item *item,
+                       const struct rules_reader *who)
 {
-    struct finding f = {.who = who};
-    struct arena a;
-    arena_init(&a, 1 << 20);
-    rules_owners_of_key(program, key, &(struct rules_owners){find_own, &f, &a});
-    arena_done(&a);
-    return f.found;
+    if (item->key.size > 0) {
+        struct finding f = {.who = who};
+        struct arena a;
+        arena_init(&a, RULES_APPLY_ARENA_MAX);
+        rules_owners_of_stored(program, item->key, item->stored.size > 0 ? &item->stored : NULL,
+                               &(struct rules_owners){find_own, &f, &a});
+        arena_done(&a);
+        return f.found;
+    }
+    if (item->keys == NULL) {
+        return false;
+    }
+    if (item->subject.kind == RULES_SUBJECT_ACCOUNT) {
+        const struct family *f = program_family(program, item->subject.name);
+        return f != NULL && keys_bear(f->keys, f->key_count, item->keys, who);
+    }
+    const struct table *t = program_table(program, item->subject.name);
+    return t != NULL && (keys_bear(t->row->fields, t->key_count, item->keys, who) ||
+                         (item->fields != NULL &&
+                          fields_bear(t->row->fields, t->row->field_count, item->fields, who)));
 }
 
-bool rules_filter_owns_row(const struct rules_program *program, size_t table, struct bytes json,
-                           const struct rules_reader *who)
+bool rules_filter_allows_subject(const struct rules_book *b, const struct rules_subject *subject,
+                                 const struct rules_reader *who)
 {
-    require(table < program->table_count);
-    const struct table *t = program->tables[table];
-    struct arena a;
-    struct raw row;
-    bool found = false;
-    arena_init(&a, SEEN_ARENA);
-    if (json_parse(json, &a, &row) == NULL && row.kind == RAW_RECORD) {
-        const struct raw *key = json_member(&row, "key");
-        const struct raw *fields = json_member(&row, "row");
-        found = (key != NULL && keys_bear(t->row->fields, t->key_count, key, who)) ||
-                (fields != NULL && fields_bear(t->row->fields, t->row->field_count, fields, who));
+    if (subject->kind == RULES_SUBJECT_ACCOUNT) {
+        const struct family *f = program_family(b->program, subject->name);
+        return f != NULL && rules_filter_allows_family(b, f->index, who);
     }
-    arena_done(&a);
-    return found;
+    const struct table *t =
+        subject->kind == RULES_SUBJECT_TABLE ? program_table(b->program, subject->name) : NULL;
+    return t != NULL && rules_filter_allows_table(b, t->index, who);
+}
+
+bool rules_filter_allows(const struct rules_book *b, const struct rules_item *item,
+                         const struct rules_reader *who)
+{
+    return rules_filter_owns(b->program, item, who) ||
+           rules_filter_allows_subject(b, &item->subject, who) ||
+           (b->policy != NULL && rules_policy_allows(b->policy, item, who->policy, NULL));
 }
 
 /* ---- effects ---- */
 
-struct effect {
-    const struct rules_book *book;
-    const struct rules_reader *who;
-    const struct raw *parts; /* ["transfer","2",17,"wallet",["c01"],...] */
-    size_t count;
+/* Where an effect names its items; 0: it has no such part. A schedule has none, so it belongs to
+ * the whole decision. */
+static const struct effect_form {
+    const char *kind;
+    enum rules_subject_kind subject;
+    size_t name, keys, fields;
+} FORMS[] = {
+    {"put", RULES_SUBJECT_TABLE, 2, 3, 4},        {"del", RULES_SUBJECT_TABLE, 2, 3, 0},
+    {"transfer", RULES_SUBJECT_ACCOUNT, 3, 4, 0}, {"transfer", RULES_SUBJECT_ACCOUNT, 5, 6, 0},
+    {"issue", RULES_SUBJECT_ACCOUNT, 3, 4, 0},    {"retire", RULES_SUBJECT_ACCOUNT, 3, 4, 0},
+    {"emit", RULES_SUBJECT_EMIT, 3, 0, 4},
 };
 
-static bool is_text(const struct effect *e, size_t part, const char *text)
-{
-    return part < e->count && e->parts[part].kind == RAW_TEXT &&
-           bytes_equal(e->parts[part].as.text, bytes_text(text));
-}
+enum { EFFECT_ITEMS_MAX = 2 };
 
-/* The family named by one part, with its keys in the next. */
-static bool sees_account(const struct effect *e, size_t part)
+static size_t effect_items(struct bytes json, struct arena *a,
+                           struct rules_item ret[EFFECT_ITEMS_MAX])
 {
-    if (part + 1 >= e->count || e->parts[part].kind != RAW_TEXT) {
-        return false;
+    struct raw raw;
+    size_t count = 0;
+    if (json_parse(json, a, &raw) != NULL || raw.kind != RAW_LIST) {
+        return 0;
     }
-    const struct family *f = program_family(e->book->program, e->parts[part].as.text);
-    return f != NULL && (rules_filter_allows_family(e->book, f->index, e->who) ||
-                         keys_bear(f->keys, f->key_count, &e->parts[part + 1], e->who));
-}
-
-/* ["put",line,table,[keys],{fields}] and ["del",line,table,[keys]] */
-static bool sees_row(const struct effect *e)
-{
-    if (e->count < 4 || e->parts[2].kind != RAW_TEXT) {
-        return false;
+    const struct raw *parts = raw.as.list.items;
+    for (size_t i = 0; i < sizeof FORMS / sizeof *FORMS && count < EFFECT_ITEMS_MAX; i++) {
+        const struct effect_form *form = &FORMS[i];
+        if (form->keys < raw.as.list.count && form->fields < raw.as.list.count &&
+            parts[0].kind == RAW_TEXT && bytes_equal(parts[0].as.text, bytes_text(form->kind)) &&
+            parts[form->name].kind == RAW_TEXT) {
+            ret[count++] = (struct rules_item){
+                .subject = {.kind = form->subject, .name = parts[form->name].as.text},
+                .keys = form->keys == 0 ? NULL : &parts[form->keys],
+                .fields = form->fields == 0 ? NULL : &parts[form->fields],
+            };
+        }
     }
-    const struct table *t = program_table(e->book->program, e->parts[2].as.text);
-    return t != NULL && (rules_filter_allows_table(e->book, t->index, e->who) ||
-                         keys_bear(t->row->fields, t->key_count, &e->parts[3], e->who) ||
-                         (e->count > 4 &&
-                          fields_bear(t->row->fields, t->row->field_count, &e->parts[4], e->who)));
-}
-
-/* Who holds one of two accounts sees a transfer, as the statement tells it. What is emitted or
- * scheduled belongs to the whole decision. */
-static bool sees_effect(const struct effect *e)
-{
-    if (is_text(e, 0, "transfer")) {
-        return sees_account(e, 3) || sees_account(e, 5);
-    }
-    if (is_text(e, 0, "issue") || is_text(e, 0, "retire")) {
-        return sees_account(e, 3);
-    }
-    return (is_text(e, 0, "put") || is_text(e, 0, "del")) && sees_row(e);
+    return count;
 }
 
 size_t rules_filter_effects(const struct rules_book *b, struct bytes effects,
@@ -196,16 +201,16 @@ size_t rules_filter_effects(const struct rules_book *b, struct bytes effects,
     struct bytes rest = effects.size > 0 ? bytes_of(effects.data + 1, effects.size - 1) : effects;
     size_t seen = 0;
     struct arena a;
-    struct raw raw;
+    struct rules_item items[EFFECT_ITEMS_MAX];
     arena_init(&a, SEEN_ARENA);
     buf_put_u8(ret, '[');
     for (struct bytes item = json_next_item(&rest); item.size > 0; item = json_next_item(&rest)) {
-        struct effect e = {.book = b, .who = who};
-        if (json_parse(item, &a, &raw) == NULL && raw.kind == RAW_LIST) {
-            e.parts = raw.as.list.items;
-            e.count = raw.as.list.count;
+        /* Either account's reader sees a transfer, as a statement shows it. */
+        size_t left = effect_items(item, &a, items);
+        while (left > 0 && !rules_filter_allows(b, &items[left - 1], who)) {
+            left--;
         }
-        if (sees_effect(&e)) {
+        if (left > 0) {
             buf_put_text(ret, seen++ == 0 ? "" : ",");
             buf_put_bytes(ret, item);
         }
@@ -214,6 +219,23 @@ size_t rules_filter_effects(const struct rules_book *b, struct bytes effects,
     buf_put_u8(ret, ']');
     arena_done(&a);
     return seen;
+}
+
+void rules_filter_each_item(struct bytes effects, void *ctx,
+                            void (*on_item)(void *ctx, const struct rules_item *item))
+{
+    struct bytes rest = effects.size > 0 ? bytes_of(effects.data + 1, effects.size - 1) : effects;
+    struct rules_item items[EFFECT_ITEMS_MAX];
+    struct arena a;
+    arena_init(&a, SEEN_ARENA);
+    for (struct bytes item = json_next_item(&rest); item.size > 0; item = json_next_item(&rest)) {
+        const size_t count = effect_items(item, &a, items);
+        for (size_t i = 0; i < count; i++) {
+            on_item(ctx, &items[i]);
+        }
+        arena_reset(&a);
+    }
+    arena_done(&a);
 }
 
 bool rules_filter_effect_names(struct bytes effects, size_t part, struct bytes text)

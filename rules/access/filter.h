@@ -1,9 +1,10 @@
 /* Filters a contract's data by a reader's permissions (rules/access/rights.h). The reader gets the
  * tables, account families and decisions that one of its parties may read in full, and of the rest
- * whatever refers to one of its parties. */
+ * whatever refers to one of its parties or is opened by the read policy. */
 #ifndef RULES_ACCESS_FILTER_H
 #define RULES_ACCESS_FILTER_H
 
+#include "rules/access/policy.h"
 #include "rules/access/rights.h"
 
 /* Who asks. */
@@ -11,28 +12,38 @@ struct rules_reader {
     bool (*owns)(const void *ctx, struct bytes party);    /* is that party one of theirs? */
     bool (*granted)(const void *ctx, struct bytes place); /* may they see that table or family? */
     const void *ctx;
+    const struct rules_policy_reader *policy; /* needed if the book has a policy */
 };
 
 /* A contract, and what its text says of it. */
 struct rules_book {
     const struct rules_program *program;
     const struct rules_rights *sight;
+    const struct rules_policy *policy; /* NULL: none */
 };
 
+/* The decision on one row, account, emitted event or argument: inferred readers, grants, policy. */
+bool rules_filter_allows(const struct rules_book *b, const struct rules_item *item,
+                         const struct rules_reader *who);
+
+/* Whether a row or account refers to a party of theirs. A stored key may lack its last components.
+ * `owns` is called for each party until it returns true. */
+bool rules_filter_owns(const struct rules_program *program, const struct rules_item *item,
+                       const struct rules_reader *who);
+
+/* Calls on_item for each row, account and emitted event in a list of effects. */
+void rules_filter_each_item(struct bytes effects, void *ctx,
+                            void (*on_item)(void *ctx, const struct rules_item *item));
+
+/* These four consider inferred readers and grants, not the policy. */
+bool rules_filter_allows_subject(const struct rules_book *b, const struct rules_subject *subject,
+                                 const struct rules_reader *who);
 bool rules_filter_allows_table(const struct rules_book *b, size_t table,
                                const struct rules_reader *who);
 bool rules_filter_allows_family(const struct rules_book *b, size_t family,
                                 const struct rules_reader *who);
 bool rules_filter_allows_event(const struct rules_book *b, size_t event,
                                const struct rules_reader *who);
-
-/* Whether an account bears a party of theirs; key: as stored. */
-bool rules_filter_owns_account(const struct rules_program *program, struct bytes key,
-                               const struct rules_reader *who);
-
-/* Whether a row does; json: {"key":["2026-07-01","c01"],"row":{"energy":"1.000 Wh"}} */
-bool rules_filter_owns_row(const struct rules_program *program, size_t table, struct bytes json,
-                           const struct rules_reader *who);
 
 /* Appends those of an event's effects that they see, as a list again; returns how many. What
  * the book says of a table or family counts, also for what an earlier version did. */

@@ -232,7 +232,7 @@ static void tell_entry(struct telling *t, const struct raw *e)
 static void tell_list(struct telling *t, const struct raw *list, enum phrase head,
                       void (*tell)(struct telling *t, const struct raw *e))
 {
-    if (list->as.list.count == 0) {
+    if (list->kind != RAW_LIST || list->as.list.count == 0) {
         return;
     }
     heading(t, head);
@@ -428,7 +428,8 @@ static err tell(struct telling *t, const struct raw *outcome, const struct raw *
                 const struct raw *trace, struct errtext *reterr)
 {
     if (outcome == NULL || outcome->kind != RAW_RECORD || effects == NULL ||
-        effects->kind != RAW_LIST || trace == NULL || trace->kind != RAW_LIST) {
+        (effects->kind != RAW_LIST && effects->kind != RAW_NONE) || trace == NULL ||
+        trace->kind != RAW_LIST) {
         return err_fail(reterr, ERR_INVALID, "this is no result of a contract");
     }
     if (!t->brief) {
@@ -440,7 +441,7 @@ static err tell(struct telling *t, const struct raw *outcome, const struct raw *
         tell_missing(t, trace);
     }
     tell_list(t, effects, PHRASE_CHANGED, tell_effect);
-    if (accepted ? effects->as.list.count == 0 : !t->brief) {
+    if (accepted ? effects->kind == RAW_LIST && effects->as.list.count == 0 : !t->brief) {
         put(t, t->brief ? "" : "\n");
         say(t, PHRASE_UNCHANGED);
         put(t, "\n");

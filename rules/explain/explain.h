@@ -16,7 +16,7 @@ bool rules_language_parse(struct bytes text, enum rules_language *ret);
 
 /* The three canonical parts of a result, as rules_apply gives them. */
 struct rules_decision {
-    struct bytes outcome, effects, trace;
+    struct bytes outcome, effects, trace; /* effects "null": all are withheld */
     struct bytes missing; /* as in struct rules_out; empty if it is not known */
     bool brief;           /* to be told without its head and without what was examined */
 };

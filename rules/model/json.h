@@ -4,14 +4,12 @@
 #define RULES_JSON_H
 
 #include "rules/model/input.h"
+#include "rules/model/json_split.h"
 
 /* Texts are copied into the arena. NULL, or the reason as static text. */
 const char *json_parse(struct bytes text, struct arena *arena, struct raw *ret);
 
 /* The member of an object, or NULL. */
 const struct raw *json_member(const struct raw *object, const char *name);
-
-/* Takes the next item off the front of a canonical list, whose bracket is taken. */
-struct bytes json_next_item(struct bytes *rest);
 
 #endif

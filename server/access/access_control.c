@@ -2,10 +2,10 @@
 
 #include <string.h>
 
+#include "base/name.h"
 #include "ledger/state/grants.h"
 #include "ledger/state/settings.h"
-#include "proto/service.h"
-#include "rules/access/owners_scan.h"
+#include "server/access/contract_view.h"
 #include "server/parts.h"
 
 static const char LEDGER[] = "ledger"; /* the contract by which institutions decide */
@@ -16,6 +16,7 @@ struct sight sight_of(struct grpc_call *call)
     if (!sessions_find(call, &s.pass)) {
         const struct identity *who = &grpc_call_peer(call)->identity;
         s.officer = who->kind == IDENTITY_OFFICER;
+        s.given = grpc_call_peer(call)->parties;
         memcpy(s.institution, who->institution, sizeof s.institution);
         memcpy(s.name, who->name, sizeof s.name);
     }
@@ -37,7 +38,7 @@ bool sight_ended(const struct sight *s, struct refusal *ret)
 }
 
 /* Books are open to institutions alone. */
-static bool is_open(const struct sight *s)
+bool sight_open(const struct sight *s)
 {
     return s->pass.kind == PASS_NONE && !ledger_closed_books(s->node->ledger);
 }
@@ -48,20 +49,34 @@ static bool is_home(const struct sight *s)
     return self != NULL && bytes_equal(self->institution, bytes_text(s->institution));
 }
 
-bool sight_all(const struct sight *s)
+bool sight_listed(const struct sight *s)
 {
-    return is_open(s) || (s->officer && is_home(s));
+    return s->pass.kind != PASS_NONE || ledger_strict_reads(s->node->ledger);
 }
 
-/* Whether the party is of the caller's institution, or that of its session of this kind. */
-static bool speaks_for(const struct sight *s, enum pass_kind kind, struct bytes party)
+bool sight_all(const struct sight *s)
+{
+    return sight_open(s) || (s->officer && !sight_listed(s) && is_home(s));
+}
+
+bool sight_registered(const struct sight *s, struct bytes party)
 {
     struct ledger_party found;
+    return s->pass.kind == PASS_NONE && ledger_party_find(s->node->ledger, party, &found) &&
+           bytes_equal(found.institution, bytes_text(s->institution));
+}
+
+/* Whether the caller's certificate stands for the party, or its session of this kind does. */
+static bool speaks_for(const struct sight *s, enum pass_kind kind, struct bytes party)
+{
     if (s->pass.kind != PASS_NONE) {
         return s->pass.kind == kind && bytes_equal(party, bytes_text(s->pass.party));
     }
-    return ledger_party_find(s->node->ledger, party, &found) &&
-           bytes_equal(found.institution, bytes_text(s->institution));
+    bool given = !sight_listed(s);
+    for (size_t i = 0; !given && i < s->given.count; i++) {
+        given = bytes_equal(party, s->given.names[i]);
+    }
+    return given && sight_registered(s, party);
 }
 
 bool sight_owns(const struct sight *s, struct bytes party)
@@ -69,47 +84,21 @@ bool sight_owns(const struct sight *s, struct bytes party)
     return speaks_for(s, PASS_PERSON, party);
 }
 
-/* ---- what the texts say ---- */
-
-static const struct rules_rights *text_sight(struct sights *s, const struct ledger_contract *c)
+size_t sight_parties(const struct sight *s, struct bytes ret[IDENTITY_PARTIES_MAX])
 {
-    for (size_t i = 0; i < SIGHTS_MAX; i++) {
-        struct known_sight *k = &s->known[i];
-        if (k->arena.size_max > 0 && memcmp(k->text_hash, c->text_hash, sizeof k->text_hash) == 0) {
-            return &k->sight;
+    size_t count = 0;
+    if (s->pass.kind == PASS_PERSON) {
+        ret[count++] = bytes_text(s->pass.party);
+    }
+    for (size_t i = 0; i < s->given.count; i++) {
+        if (sight_registered(s, s->given.names[i])) {
+            ret[count++] = s->given.names[i];
         }
     }
-    struct known_sight *k = &s->known[s->next++ % SIGHTS_MAX];
-    arena_done(&k->arena);
-    arena_init(&k->arena, RULES_SIGHT_ARENA_MAX);
-    memcpy(k->text_hash, c->text_hash, sizeof k->text_hash);
-    k->sight = rules_rights_of(c->program, &k->arena);
-    return &k->sight;
+    return count;
 }
 
-void sights_done(struct sights *s)
-{
-    for (size_t i = 0; i < SIGHTS_MAX; i++) {
-        arena_done(&s->known[i].arena);
-    }
-}
-
-/* One caller before one contract. */
-struct asking {
-    const struct sight *s;
-    struct ledger_contract contract;
-    struct rules_book book;
-    struct rules_reader who;
-};
-
-static bool owns(const void *ctx, struct bytes party)
-{
-    const struct asking *a = ctx;
-    return sight_owns(a->s, party);
-}
-
-/* Whether the institutions let a party of the caller's see that place. */
-static bool is_granted(const struct sight *s, struct bytes contract, struct bytes place)
+bool sight_granted(const struct sight *s, struct bytes contract, struct bytes place)
 {
     size_t count = 0;
     const struct ledger_grant *grants = ledger_grants(s->node->ledger, &count);
@@ -125,122 +114,6 @@ static bool is_granted(const struct sight *s, struct bytes contract, struct byte
     return false;
 }
 
-static bool granted(const void *ctx, struct bytes place)
-{
-    const struct asking *a = ctx;
-    return is_granted(a->s, a->contract.name, place);
-}
-
-/* False: there is no such contract. */
-static bool open_book(const struct sight *s, struct bytes contract, struct asking *ret)
-{
-    *ret = (struct asking){.s = s, .who = {owns, granted, ret}};
-    if (!ledger_contract_find(s->node->ledger, contract, 0, &ret->contract)) {
-        return false;
-    }
-    ret->book.program = ret->contract.program;
-    ret->book.sight = text_sight(&s->node->sights, &ret->contract);
-    return true;
-}
-
-/* ---- notes ---- */
-
-static struct trail *trail_of(const struct sight *s, enum look_kind kind, struct bytes contract)
-{
-    struct access_log_dedup_name name = {s->institution, s->officer ? "officer" : "client", s->name,
-                                         kind, contract};
-    if (s->pass.kind != PASS_NONE) {
-        name.role = s->pass.kind == PASS_AUDITOR ? "auditor" : "person";
-        name.name = s->pass.party;
-    }
-    return looks_trail(s->node, &name);
-}
-
-/* NULL: nothing is to be noted. A person whom the text does not name reads only her own file, also
- * where others stand in it. */
-static struct trail *trail_in(const struct asking *a, enum look_kind kind)
-{
-    bool others = a->s->pass.kind != PASS_PERSON;
-    for (size_t i = 0; !others && i < a->book.sight->viewer_count; i++) {
-        others = sight_owns(a->s, a->book.sight->viewers[i].party);
-    }
-    return others ? trail_of(a->s, kind, a->contract.name) : NULL;
-}
-
-struct noting {
-    const struct sight *s;
-    struct trail *trail;
-};
-
-static void note_party(void *ctx, struct bytes party)
-{
-    const struct noting *n = ctx;
-    const struct pass *own = &n->s->pass;
-    if (party.size > 0 && (own->kind == PASS_NONE || !bytes_equal(party, bytes_text(own->party)))) {
-        access_log_dedup_note(n->trail, party);
-    }
-}
-
-/* For a reader who is no party. */
-static void note_any(void *trail, struct bytes party)
-{
-    access_log_dedup_note(trail, party);
-}
-
-void sight_note_entries(const struct sight *s, enum look_kind kind,
-                        const struct watch_entry *entries, size_t count)
-{
-    struct noting n = {s, NULL};
-    const struct rules_owners each = {note_party, &n, NULL};
-    struct asking a = {.s = s};
-    if (is_open(s)) {
-        return;
-    }
-    for (size_t i = 0; i < count; i++) {
-        if (i == 0 || !bytes_equal(entries[i].contract, entries[i - 1].contract)) {
-            n.trail = open_book(s, entries[i].contract, &a) ? trail_in(&a, kind) : NULL;
-        }
-        if (n.trail != NULL) {
-            rules_owners_scan_effects(a.book.program, entries[i].effects, &each);
-        }
-    }
-}
-
-void sight_note_effects(const struct sight *s, enum look_kind kind, struct bytes contract,
-                        struct bytes effects)
-{
-    sight_note_entries(s, kind, &(struct watch_entry){.contract = contract, .effects = effects}, 1);
-}
-
-void sight_note_trace(const struct sight *s, enum look_kind kind, struct bytes contract,
-                      struct bytes trace)
-{
-    struct ledger_party party;
-    struct asking a;
-    if (is_open(s) || trace.size == 0 || !open_book(s, contract, &a)) {
-        return;
-    }
-    struct noting n = {s, trail_in(&a, kind)};
-    for (size_t from = 0, i = 0; n.trail != NULL && i <= trace.size; i++) {
-        if (i < trace.size && strchr("\"\\[], ", trace.data[i]) == NULL) {
-            continue;
-        }
-        const struct bytes word = bytes_of(trace.data + from, i - from);
-        if (word.size > 0 && ledger_party_find(s->node->ledger, word, &party)) {
-            note_party(&n, word);
-        }
-        from = i + 1;
-    }
-}
-
-void sight_note_dry_run(const struct sight *s, struct bytes contract, struct bytes party)
-{
-    struct noting n = {s, is_open(s) ? NULL : trail_of(s, LOOK_SIMULATION, contract)};
-    if (n.trail != NULL) {
-        note_party(&n, party);
-    }
-}
-
 /* ---- accounts ---- */
 
 static struct refusal of_others(const struct sight *s, const char *what)
@@ -249,22 +122,24 @@ static struct refusal of_others(const struct sight *s, const char *what)
         return refusal_of(REASON_OTHERS_DATA, "%s others; %s sees what %s", what, s->pass.party,
                           s->pass.kind == PASS_PERSON ? "concerns that party" : "was granted");
     }
+    if (sight_listed(s)) {
+        return refusal_of(REASON_OTHERS_DATA,
+                          "%s no party of this certificate; under strict reads it must name a "
+                          "party of %s (`concordat keygen client --party`)",
+                          what, s->institution);
+    }
     return refusal_of(REASON_OTHERS_DATA, "%s no party of %s; read access control is on", what,
                       s->institution);
 }
 
-static bool sees_family(const struct asking *a, struct bytes family)
+static bool sees_family(const struct contract_view *a, struct bytes family)
 {
-    const size_t count = rules_program_facts(a->book.program)->family_count;
-    size_t i = 0;
-    while (i < count && !bytes_equal(rules_program_family(a->book.program, i)->name, family)) {
-        i++;
-    }
-    return i < count && rules_filter_allows_family(&a->book, i, &a->who);
+    const struct rules_subject subject = {.kind = RULES_SUBJECT_ACCOUNT, .name = family};
+    return view_reach(a, &subject) == RULES_REACH_ALL;
 }
 
 /* Who sees a whole family is known by its name, without reading the keys. */
-static bool sees_account(const struct asking *a, struct bytes place, bool if_invalid)
+static bool sees_account(const struct contract_view *a, struct bytes place, bool if_invalid)
 {
     const uint8_t *bracket = place.size == 0 ? NULL : memchr(place.data, '[', place.size);
     struct errtext why;
@@ -274,43 +149,28 @@ static bool sees_account(const struct asking *a, struct bytes place, bool if_inv
         return true;
     }
     buf_init(&key, ROW_BYTES_MAX);
-    const bool sees = failed(rules_account_key(a->book.program, place, &key, &family, &why))
-                          ? if_invalid
-                          : rules_filter_owns_account(a->book.program, buf_bytes(&key), &a->who) ||
-                                rules_filter_allows_family(&a->book, family, &a->who);
+    bool sees = if_invalid;
+    if (!failed(rules_account_key(a->book.program, place, &key, &family, &why))) {
+        const struct rules_item item = {
+            .subject.kind = RULES_SUBJECT_ACCOUNT,
+            .subject.name = rules_program_family(a->book.program, family)->name,
+            .key = buf_bytes(&key),
+        };
+        sees = rules_filter_allows(&a->book, &item, &a->who);
+    }
     buf_done(&key);
     return sees;
-}
-
-static void note_account(const struct asking *a, struct bytes place, enum look_kind kind)
-{
-    struct noting n = {a->s, trail_in(a, kind)};
-    struct arena keys;
-    struct errtext why;
-    struct buf key;
-    size_t family = 0;
-    if (n.trail == NULL || access_log_dedup_repeats(n.trail, place)) {
-        return;
-    }
-    buf_init(&key, ROW_BYTES_MAX);
-    if (!failed(rules_account_key(a->book.program, place, &key, &family, &why))) {
-        arena_init(&keys, RULES_SIGHT_ARENA_MAX);
-        rules_owners_of_key(a->book.program, buf_bytes(&key),
-                            &(struct rules_owners){note_party, &n, &keys});
-        arena_done(&keys);
-    }
-    buf_done(&key);
 }
 
 void sight_account(const struct sight *s, const struct ledger_place *place, enum look_kind kind,
                    struct refusal *no)
 {
-    struct asking a;
-    if (is_open(s) || !open_book(s, place->contract, &a)) {
+    struct contract_view a;
+    if (sight_open(s) || !view_open(s, place->contract, &a)) {
         return;
     }
     if (sight_all(s) || sees_account(&a, place->place, true)) {
-        note_account(&a, place->place, kind);
+        sight_note_account(&a, kind, place->place);
     } else {
         *no = of_others(s, "this account concerns");
     }
@@ -319,8 +179,8 @@ void sight_account(const struct sight *s, const struct ledger_place *place, enum
 void sight_account_check(const struct sight *s, const struct ledger_place *place,
                          struct refusal *no)
 {
-    struct asking a;
-    if (!sight_all(s) && open_book(s, place->contract, &a) &&
+    struct contract_view a;
+    if (!sight_all(s) && view_open(s, place->contract, &a) &&
         !sees_account(&a, place->place, true)) {
         *no = of_others(s, "this account concerns");
     }
@@ -328,74 +188,62 @@ void sight_account_check(const struct sight *s, const struct ledger_place *place
 
 bool sight_account_readable(const struct sight *s, struct bytes contract, struct bytes account)
 {
-    struct asking a;
-    return sight_all(s) || (open_book(s, contract, &a) && sees_account(&a, account, false));
+    struct contract_view a;
+    return sight_all(s) || (view_open(s, contract, &a) && sees_account(&a, account, false));
 }
 
 bool sight_family(const struct sight *s, struct bytes contract, struct bytes family)
 {
-    struct asking a;
-    return sight_all(s) || (open_book(s, contract, &a) && sees_family(&a, family));
+    struct contract_view a;
+    return sight_all(s) || (view_open(s, contract, &a) && sees_family(&a, family));
 }
 
 /* ---- rows ---- */
 
-/* False: the query itself says what is wrong. */
-static bool open_table(const struct sight *s, const struct ledger_place *place, struct asking *ret,
-                       size_t *ret_table)
-{
-    struct errtext why;
-    struct buf prefix;
-    if (!open_book(s, place->contract, ret)) {
-        return false;
-    }
-    buf_init(&prefix, ROW_BYTES_MAX);
-    err e = rules_row_prefix(ret->book.program, place->place, &prefix, ret_table, &why);
-    buf_done(&prefix);
-    return !failed(e);
-}
-
 void sight_table(const struct sight *s, const struct ledger_place *place, bool *ret_whole,
                  struct refusal *no)
 {
-    struct asking a;
-    size_t table = 0;
-    *ret_whole = sight_all(s) || !open_table(s, place, &a, &table) ||
-                 rules_filter_allows_table(&a.book, table, &a.who);
-    if (!*ret_whole && (!a.book.sight->table_bears[table] || s->pass.kind == PASS_AUDITOR)) {
+    struct contract_view a;
+    struct rules_subject table;
+    *ret_whole = true;
+    if (sight_all(s) || !view_open_table(s, place, &a, &table)) {
+        return; /* The query reports what is wrong with the place. */
+    }
+    /* Without strict reads, a grant for a contract includes the tables that it uses. */
+    if (!ledger_strict_reads(s->node->ledger) && sight_granted(s, place->contract, table.name)) {
+        return;
+    }
+    const enum rules_reach reach = view_reach(&a, &table);
+    *ret_whole = reach == RULES_REACH_ALL;
+    if (reach == RULES_REACH_NONE) {
         *no = of_others(s, "this table concerns");
     }
 }
 
-bool sight_row(const struct sight *s, const struct ledger_place *place, struct bytes json)
+struct bytes sight_row_hint(const struct sight *s, const struct ledger_place *place)
 {
-    struct asking a;
-    size_t table = 0;
-    return open_table(s, place, &a, &table) &&
-           rules_filter_owns_row(a.book.program, table, json, &a.who);
+    struct contract_view a;
+    struct rules_subject table;
+    const bool only_own = s->pass.kind == PASS_PERSON && view_open_table(s, place, &a, &table) &&
+                          view_policy_reach(&a, &table) == RULES_REACH_NONE;
+    return bytes_text(only_own ? s->pass.party : "");
 }
 
-void sight_note_rows(const struct sight *s, const struct ledger_place *place,
-                     const struct bytes *rows, size_t count)
+bool sight_row(const struct sight *s, struct bytes key, struct bytes row)
 {
-    struct asking a;
-    size_t table = 0;
-    if (is_open(s) || !open_table(s, place, &a, &table) || !a.book.sight->table_bears[table]) {
-        return;
+    struct contract_view a;
+    struct rules_item item;
+    if (!view_open_key(s, key, &a, &item)) {
+        return false;
     }
-    struct noting n = {s, trail_in(&a, LOOK_ROWS)};
-    if (n.trail != NULL) {
-        const struct rules_owners each = s->pass.kind == PASS_NONE
-                                             ? (struct rules_owners){note_any, n.trail, NULL}
-                                             : (struct rules_owners){note_party, &n, NULL};
-        rules_owners_scan_rows(a.book.program, table, rows, count, &each);
-    }
+    item.stored = row;
+    return rules_filter_allows(&a.book, &item, &a.who);
 }
 
 /* ---- decisions ---- */
 
 /* What institutions decide concerns all of them; whom one of them registers, itself. */
-static bool is_common(struct bytes action)
+bool sight_public_action(struct bytes action)
 {
     static const char *const OWN[] = {"party_", "key_", "certificate_"};
     for (size_t i = 0; i < sizeof OWN / sizeof *OWN; i++) {
@@ -408,15 +256,15 @@ static bool is_common(struct bytes action)
 
 bool sight_decision(const struct sight *s, struct bytes contract, struct bytes action)
 {
-    struct asking a;
+    struct contract_view a;
     size_t i = 0;
     if (sight_all(s)) {
         return true;
     }
     if (bytes_equal(contract, bytes_text(LEDGER))) {
-        return is_common(action);
+        return sight_public_action(action);
     }
-    if (!open_book(s, contract, &a)) {
+    if (!view_open(s, contract, &a)) {
         return false;
     }
     const size_t count = rules_program_facts(a.book.program)->event_count;
@@ -424,21 +272,44 @@ bool sight_decision(const struct sight *s, struct bytes contract, struct bytes a
         i++;
     }
     return (i < count && rules_filter_allows_event(&a.book, i, &a.who)) ||
-           is_granted(s, contract, bytes_text(GRANT_WHOLE));
+           sight_granted(s, contract, bytes_text(GRANT_WHOLE));
 }
 
 bool sight_trace(const struct sight *s, struct bytes contract, struct bytes action)
 {
-    return is_open(s) ? is_home(s) : sight_decision(s, contract, action);
+    return sight_open(s) ? is_home(s) : sight_decision(s, contract, action);
+}
+
+bool sight_argument(const struct sight *s, const struct sight_event *event, struct bytes name,
+                    enum look_kind kind)
+{
+    const struct rules_item item = {.subject = {RULES_SUBJECT_ARGUMENT, event->action, name},
+                                    .stored = event->args};
+    struct contract_view a;
+    if (sight_owns(s, event->on_behalf) || sight_trace(s, event->contract, event->action)) {
+        return true;
+    }
+    if (!view_open(s, event->contract, &a) || !rules_filter_allows(&a.book, &item, &a.who)) {
+        return false;
+    }
+    sight_note_item(&a, kind, &item);
+    return true;
+}
+
+bool sight_backtest(const struct sight *s, struct bytes contract)
+{
+    struct contract_view a;
+    return !view_open(s, contract, &a) || !view_sensitive(&a) ||
+           sight_granted(s, contract, bytes_text(GRANT_WHOLE));
 }
 
 struct bytes sight_effects(const struct sight *s, struct bytes contract, struct bytes effects,
                            struct arena *arena)
 {
     struct bytes kept = bytes_of(NULL, 0);
-    struct asking a;
+    struct contract_view a;
     struct buf seen;
-    if (!open_book(s, contract, &a)) {
+    if (!view_open(s, contract, &a)) {
         return kept;
     }
     buf_init(&seen, effects.size + 2);
@@ -457,12 +328,14 @@ struct bytes sight_effects(const struct sight *s, struct bytes contract, struct 
 static struct bytes own_registration(const struct sight *s, const struct ledger_record *r)
 {
     const bool certificate = bytes_has_prefix(r->outcome.action, bytes_text("certificate_"));
-    const bool person = s->pass.kind == PASS_PERSON && !certificate;
-    const size_t part = certificate || person ? 3 : 4;
-    return (person || s->pass.kind == PASS_NONE) &&
-                   rules_filter_effect_names(r->effects_json, part, bytes_text(sight_name(s)))
-               ? r->effects_json
-               : bytes_of(NULL, 0);
+    struct bytes parties[IDENTITY_PARTIES_MAX];
+    bool own =
+        (s->officer || !sight_listed(s)) &&
+        rules_filter_effect_names(r->effects_json, certificate ? 3 : 4, bytes_text(s->institution));
+    for (size_t i = certificate ? 0 : sight_parties(s, parties); !own && i > 0; i--) {
+        own = rules_filter_effect_names(r->effects_json, 3, parties[i - 1]);
+    }
+    return own ? r->effects_json : bytes_of(NULL, 0);
 }
 
 bool sight_record(const struct sight *s, const struct ledger_record *r, struct arena *a,
@@ -479,9 +352,16 @@ bool sight_record(const struct sight *s, const struct ledger_record *r, struct a
     return seen.size > 0;
 }
 
-void sight_request(const struct sight *s, struct bytes on_behalf, struct refusal *no)
+static bool is_own_request(const struct sight *s, struct bytes on_behalf, bool governance)
 {
-    if (!sight_all(s) && !sight_owns(s, on_behalf)) {
+    return sight_all(s) || sight_owns(s, on_behalf) ||
+           (governance && name_party_reserved(on_behalf) && sight_registered(s, on_behalf));
+}
+
+void sight_request(const struct sight *s, struct bytes on_behalf, bool governance,
+                   struct refusal *no)
+{
+    if (!is_own_request(s, on_behalf, governance)) {
         *no = of_others(s, "this request was signed by");
     }
 }
@@ -500,7 +380,7 @@ static bool is_request_granted(const struct sight *s, struct bytes on_behalf, st
     bool all = !failed(ledger_query_request(s->node->ledger, &request, &a, &state, &why)) &&
                state.found == LEDGER_FOUND_ANSWER;
     for (size_t i = 0; all && i < state.answer.outcome_count; i++) {
-        all = is_granted(s, state.answer.outcomes[i].contract, bytes_text(GRANT_WHOLE));
+        all = sight_granted(s, state.answer.outcomes[i].contract, bytes_text(GRANT_WHOLE));
     }
     arena_done(&a);
     return all;
@@ -509,26 +389,22 @@ static bool is_request_granted(const struct sight *s, struct bytes on_behalf, st
 void sight_answer(const struct sight *s, struct bytes on_behalf, struct bytes request_id,
                   struct refusal *no)
 {
-    if (!sight_all(s) && !sight_owns(s, on_behalf) &&
-        !is_request_granted(s, on_behalf, request_id)) {
+    if (!is_own_request(s, on_behalf, true) && !is_request_granted(s, on_behalf, request_id)) {
         *no = of_others(s, "this request was signed by");
-    } else if (!is_open(s) && s->pass.kind != PASS_PERSON) {
-        struct noting n = {s, trail_of(s, LOOK_REQUEST, bytes_text(""))};
-        if (n.trail != NULL) {
-            note_party(&n, on_behalf);
-        }
+    } else if (s->pass.kind != PASS_PERSON && on_behalf.size > 0) {
+        sight_note_party(s, LOOK_REQUEST, on_behalf);
     }
 }
 
 bool sight_blocks(const struct sight *s)
 {
-    if (is_open(s)) {
+    if (sight_open(s)) {
         return s->officer || is_home(s);
     }
-    const bool sees = sight_all(s) || is_granted(s, bytes_text(LEDGER), bytes_text(GRANT_BLOCKS));
-    struct trail *trail = sees ? trail_of(s, LOOK_BLOCKS, bytes_text("")) : NULL;
-    if (trail != NULL) {
-        access_log_dedup_note(trail, bytes_text(""));
+    const bool sees =
+        sight_all(s) || sight_granted(s, bytes_text(LEDGER), bytes_text(GRANT_BLOCKS));
+    if (sees) {
+        sight_note_party(s, LOOK_BLOCKS, bytes_text(""));
     }
     return sees;
 }

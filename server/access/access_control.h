@@ -4,8 +4,12 @@
  *   on (closed books)   a client may read what concerns its institution's parties, according to
  *                       the latest contract version (rights.h); an officer may read everything
  *                       at the own institution's node, which stores it anyway
- *   with a session      in both modes, a person may read what concerns that one party, and an
+ *   strict reads        a certificate, also an officer's, reads only as the parties that it names
+ *   with a session      in all modes, a person may read what concerns that one party, and an
  *                       auditor what the institutions have granted (sessions.h)
+ *
+ * A contract's read policy adds readers. rules_filter_allows decides on every row, account, emitted
+ * event and argument, on the current state; no decision is kept beyond a block.
  *
  * Reads of a party's data are logged (access_log.h), unless access control is off for the caller.
  * Contract names, positions, counts and times are not restricted. Loop thread only. */
@@ -13,6 +17,8 @@
 #define SERVER_ACCESS_ACCESS_CONTROL_H
 
 #include "base/limits.h"
+#include "base/map.h"
+#include "crypto/identity.h"
 #include "ledger/ledger.h"
 #include "net/grpc.h"
 #include "rules/access/filter.h"
@@ -20,6 +26,8 @@
 #include "server/access/session_token.h"
 #include "server/refusal.h"
 
+struct ledger_committed;
+struct ledger_read;
 struct node;
 struct watch_entry;
 
@@ -28,7 +36,8 @@ struct sight {
     struct node *node;
     char institution[NAME_BYTES_MAX + 1], name[NAME_BYTES_MAX + 1]; /* "" in a session */
     bool officer;
-    struct pass pass; /* PASS_NONE: it is known by its certificate */
+    struct identity_parties given; /* by its certificate; valid as long as the call */
+    struct pass pass;              /* PASS_NONE: it is known by its certificate */
 };
 
 struct sight sight_of(struct grpc_call *call);
@@ -39,11 +48,26 @@ const char *sight_name(const struct sight *s);
 /* Whether its session has ended since the call was admitted; then *ret says so. */
 bool sight_ended(const struct sight *s, struct refusal *ret);
 
-/* Everything: the books are open, or it is an officer at home. */
+/* Whether access control is off for the caller. */
+bool sight_open(const struct sight *s);
+
+/* Everything: access control is off, or it is an officer at home and reads are not strict. */
 bool sight_all(const struct sight *s);
 
-/* Whether a party is registered under the caller's institution, or is the person who calls. */
+/* Whether the caller has a certificate of the institution that registered the party. */
+bool sight_registered(const struct sight *s, struct bytes party);
+
+/* Whether the caller reads as this party. */
 bool sight_owns(const struct sight *s, struct bytes party);
+
+/* The party of a person, or those that a certificate names and its institution has registered. */
+size_t sight_parties(const struct sight *s, struct bytes ret[IDENTITY_PARTIES_MAX]);
+
+/* Whether these are all as which it reads: in a session, or under strict reads. */
+bool sight_listed(const struct sight *s);
+
+/* Whether the institutions have granted a table, account family or GRANT_WHOLE to the caller. */
+bool sight_granted(const struct sight *s, struct bytes contract, struct bytes place);
 
 /* Refuses the balance and the postings of an account of others. What does not exist is left to the
  * query to say. What is not refused is noted. */
@@ -59,8 +83,10 @@ bool sight_account_readable(const struct sight *s, struct bytes contract, struct
 /* Refuses a table of which the caller sees no row; *ret_whole: it sees them all. */
 void sight_table(const struct sight *s, const struct ledger_place *place, bool *ret_whole,
                  struct refusal *no);
-/* Whether it sees one row, as told. */
-bool sight_row(const struct sight *s, const struct ledger_place *place, struct bytes json);
+/* A name that occurs in every row of the table that it sees; empty if there is none. */
+struct bytes sight_row_hint(const struct sight *s, const struct ledger_place *place);
+/* Whether it sees one stored row. */
+bool sight_row(const struct sight *s, struct bytes key, struct bytes row);
 
 /* Whether it sees all accounts of a family. */
 bool sight_family(const struct sight *s, struct bytes contract, struct bytes family);
@@ -72,6 +98,20 @@ bool sight_decision(const struct sight *s, struct bytes contract, struct bytes a
  * the institution of this node. */
 bool sight_trace(const struct sight *s, struct bytes contract, struct bytes action);
 
+/* Whether it sees one argument of an event, given as an Args message: as a reader of the trace, as
+ * the party on whose behalf it was sent, or by the policy. A yes by the policy is logged. */
+struct sight_event {
+    struct bytes contract, action, args, on_behalf;
+};
+bool sight_argument(const struct sight *s, const struct sight_event *event, struct bytes name,
+                    enum look_kind kind);
+
+/* Whether every caller sees the records of this governance action. */
+bool sight_public_action(struct bytes action);
+
+/* Whether it may backtest the contract. Proposed code can encode any row in the reported sums. */
+bool sight_backtest(const struct sight *s, struct bytes contract);
+
 /* Those effects of a decision that it sees, as a list in the arena; empty: none. */
 struct bytes sight_effects(const struct sight *s, struct bytes contract, struct bytes effects,
                            struct arena *a);
@@ -80,8 +120,9 @@ struct bytes sight_effects(const struct sight *s, struct bytes contract, struct 
 bool sight_record(const struct sight *s, const struct ledger_record *r, struct arena *a,
                   struct bytes *ret_effects);
 
-/* Refuses what parties of others have asked for. */
-void sight_request(const struct sight *s, struct bytes on_behalf, struct refusal *no);
+/* Refuses what parties of others have asked for. Governance is for the whole institution. */
+void sight_request(const struct sight *s, struct bytes on_behalf, bool governance,
+                   struct refusal *no);
 
 /* The same for the answer to a request, unless all contracts in it were granted; notes it. */
 void sight_answer(const struct sight *s, struct bytes on_behalf, struct bytes request_id,
@@ -93,6 +134,12 @@ bool sight_blocks(const struct sight *s);
 
 /* ---- notes of what was shown, for each party that it bears ---- */
 
+struct contract_view;
+void sight_note_item(const struct contract_view *v, enum look_kind kind,
+                     const struct rules_item *item);
+/* Of a read that concerns no contract; an empty party stands for everybody. */
+void sight_note_party(const struct sight *s, enum look_kind kind, struct bytes party);
+void sight_note_account(const struct contract_view *v, enum look_kind kind, struct bytes place);
 void sight_note_rows(const struct sight *s, const struct ledger_place *place,
                      const struct bytes *rows, size_t count);
 void sight_note_entries(const struct sight *s, enum look_kind kind,
@@ -104,22 +151,17 @@ void sight_note_effects(const struct sight *s, enum look_kind kind, struct bytes
 void sight_note_trace(const struct sight *s, enum look_kind kind, struct bytes contract,
                       struct bytes trace);
 
-/* Logs that the caller's dry run has read this party's data, whether or not any is shown. */
-void sight_note_dry_run(const struct sight *s, struct bytes contract, struct bytes party);
+/* Logs that the caller's dry run has read these data, whether or not any are shown. */
+void sight_note_dry_run(const struct sight *s, const struct ledger_read *read);
 
-/* ---- what the contracts' texts say, kept for the next call ---- */
-
-enum { SIGHTS_MAX = 32 };
+/* ---- the cache of contract_view.c ---- */
 
 struct sights {
-    struct known_sight {
-        uint8_t text_hash[32];
-        struct rules_rights sight;
-        struct arena arena; /* of it; empty: a free place */
-    } known[SIGHTS_MAX];
-    size_t next;
+    struct map contracts;           /* name to its rights and compiled policy; owned */
+    struct ledger_committed *state; /* owned; NULL before the first policy is used */
 };
 
+/* Empties it; also due when the ledger is reopened. */
 void sights_done(struct sights *s);
 
 #endif

@@ -114,6 +114,7 @@ static const struct config DEFAULTS = {
     .session_s = SESSION_S,
     .looks_days = LOOKS_DAYS,
     .looks_mib = LOOKS_MIB,
+    .index_mib = 16,
     .scrub_rate_mib = SCRUB_RATE_MIB,
     .checkpoint_bytes = CHECKPOINT_BYTES_DEFAULT,
     .log_tail_bytes = LOG_TAIL_BYTES_DEFAULT,

@@ -274,6 +274,11 @@ static void show_requests(struct view *v)
     }
     REASONS(REFUSED)
 #undef REFUSED
+    counter(v, "concordat_read_examined_total",
+            "Rows and records examined for filtered lists and for watches.",
+            (double)n->index.examined);
+    gauge(v, "concordat_index_records", "Records in the party index; 0 until a read needs it.",
+          (double)n->index.size);
     gauge(v, "concordat_requests_waiting", "Requests queued for a block.", (double)n->queue.count);
     gauge(v, "concordat_requests_unanswered", "Ledger requests in flight, including queued ones.",
           (double)n->inflight.count);

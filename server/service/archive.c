@@ -71,7 +71,14 @@ static err decode_blocks(struct bytes wire, struct arena *a, void **ret, bool *r
 static void permit_blocks(const struct sight *who, void *request, struct refusal *no)
 {
     (void)request;
-    if (!sight_blocks(who)) {
+    if (sight_blocks(who)) {
+        return;
+    }
+    if (ledger_strict_reads(who->node->ledger)) {
+        *no = refusal_of(REASON_OTHERS_DATA,
+                         "blocks hold personal data: under strict reads the institutions must "
+                         "grant them to your party (sight_grant, contract=ledger, place=blocks)");
+    } else {
         *no = refusal_of(REASON_OTHERS_DATA,
                          "blocks hold personal data: ask the node of your own institution%s with "
                          "an officer's certificate",

@@ -8,6 +8,7 @@
 
 struct trial {
     const struct trial_request *q;
+    const struct sight *who;
     struct bytes month;
     struct ledger_backtest *preview; /* owned; NULL: it has not begun */
 };
@@ -23,6 +24,14 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
     t->q = request;
     *ret = t;
     return err_ok();
+}
+
+/* The contract is known only once the text is compiled. */
+static void permit(const struct sight *who, void *request, struct refusal *no)
+{
+    struct trial *t = request;
+    (void)no;
+    t->who = who;
 }
 
 /* The text that the proposal would put into force; empty: it asks for something else. */
@@ -59,6 +68,11 @@ static err begin(struct node *n, struct trial *t, struct arena *a, struct errtex
     t->month = t->q->month.size > 0 ? t->q->month : found.list[0].trial;
     const struct ledger_backtest_query query = {text, t->month, t->q->loss};
     TRY(ledger_backtest_new(n->ledger, &query, &t->preview, reterr));
+    if (!sight_backtest(t->who, ledger_backtest_contract(t->preview))) {
+        return err_fail(reterr, ERR_DENIED,
+                        "the contract holds sensitive data: under strict reads a backtest needs a "
+                        "grant for all of it (sight_grant, place=*)");
+    }
     n->long_queries.trial = t;
     return err_ok();
 }
@@ -131,8 +145,7 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
 
 const struct query_kind TRIAL_KIND = {.path = METHOD_TRIAL,
                                       .decode = decode,
-                                      .permit =
-                                          query_everybody, /* groups under five are not told */
+                                      .permit = permit,
                                       .serve = serve,
                                       .piece = piece,
                                       .done = done};

@@ -13,6 +13,7 @@
 #include "proto/envelope.h"
 #include "proto/service.h"
 #include "rules/explain/explain.h"
+#include "server/access/inputs.h"
 #include "server/access/redact.h"
 #include "server/parts.h"
 #include "server/service/answers.h"
@@ -33,6 +34,7 @@ struct decide {
     enum rules_language language;
     const struct simulate_request *simulate; /* one of the two */
     const struct explain_request *explain;
+    struct inputs_probe *probes; /* of a dry run, by index in its result */
 };
 
 /* ---- what both answer with ---- */
@@ -191,8 +193,8 @@ static void permit_simulate(struct decide *d, struct refusal *no)
     } else if (q->body.size > 0 && failed(body_decode(q->body, &d->arena, &body, &why))) {
         return; /* as the ledger will say */
     }
-    if (body.event_count > 0 && is_governance(body.events[0].contract) &&
-        d->who.pass.kind != PASS_NONE) {
+    const bool governance = body.event_count > 0 && is_governance(body.events[0].contract);
+    if (governance && d->who.pass.kind != PASS_NONE) {
         *no = refusal_of(REASON_OTHERS_DATA, "actions of 'ledger' are tried by institutions");
         return;
     }
@@ -200,24 +202,39 @@ static void permit_simulate(struct decide *d, struct refusal *no)
         return;
     }
     if (body.event_count > 0) {
-        sight_request(&d->who, body.on_behalf, no);
+        sight_request(&d->who, body.on_behalf, governance, no);
     }
     for (size_t i = 0; i < q->signer_count && no->reason == REASON_NONE; i++) {
-        sight_request(&d->who, q->signers[i].party, no);
+        sight_request(&d->who, q->signers[i].party, governance, no);
     }
     /* A dry run believes a signature unchecked. */
     for (size_t i = 0; envelope != NULL && i < envelope->signature_count; i++) {
         const uint8_t *key_id = envelope->signatures[i].key_id;
-        sight_request(&d->who, ledger_key_party(d->node->ledger, key_id), no);
+        sight_request(&d->who, ledger_key_party(d->node->ledger, key_id), governance, no);
     }
     if (no->reason == REASON_NONE) {
         note_named(d, &body);
     }
 }
 
-static void log_read(void *who, struct bytes contract, struct bytes party)
+static void log_read(void *ctx, size_t index, const struct ledger_read *read)
 {
-    sight_note_dry_run(who, contract, party);
+    struct decide *d = ctx;
+    sight_note_dry_run(&d->who, read);
+    inputs_probe_add(&d->who, read, &d->probes[index]);
+}
+
+/* Clause, legal date and step count of a rejection would let a stranger test guesses unrecorded. */
+static bool probes_others(const struct decide *d, const struct ledger_simulation *s)
+{
+    for (size_t i = 0; i < s->count; i++) {
+        const struct ledger_outcome *o = &s->events[i].outcome;
+        if (o->end != LEDGER_ACCEPTED && d->probes[i].sensitive && !d->probes[i].related &&
+            !sight_decision(&d->who, o->contract, o->action)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static err run_simulate(struct decide *d, struct buf *reply, struct refusal *no)
@@ -236,8 +253,9 @@ static err run_simulate(struct decide *d, struct buf *reply, struct refusal *no)
         .signer_count = count,
         .now_ns = time_of(n, q),
         .on_read = log_read,
-        .ctx = &d->who,
+        .ctx = d,
     };
+    d->probes = arena_new(&d->arena, EVENTS_MAX + 2 * RULES_TIMERS_MAX, sizeof *d->probes);
     permit_simulate(d, no);
     if (no->reason != REASON_NONE) {
         return err_ok();
@@ -253,6 +271,12 @@ static err run_simulate(struct decide *d, struct buf *reply, struct refusal *no)
         *no = refusal_of(refused.reason, "%s", refused.text);
         return err_ok();
     }
+    if (probes_others(d, &s)) {
+        *no = refusal_of(REASON_OTHERS_DATA,
+                         "the request would be rejected, and the reason depends on data that you "
+                         "may not read or that do not exist; check the identifiers in it");
+        return err_ok();
+    }
     redact_simulation(&d->who, &s, &d->arena);
     answer_simulated(d, &s, reply);
     return err_ok();
@@ -262,14 +286,20 @@ static err run_simulate(struct decide *d, struct buf *reply, struct refusal *no)
 
 /* A trace shows what a request said, which records hide behind salted hashes: it is for those who
  * hold it anyway, such as the institutions whose parties signed it. */
-static bool may_see(const struct decide *d, const struct ledger_explanation *x)
+static bool has_signed(const struct decide *d, const struct ledger_explanation *x)
 {
     size_t i = 0;
     while (i < x->signer_count && !sight_owns(&d->who, x->signers[i])) {
         i++;
     }
-    return i < x->signer_count ||
-           sight_trace(&d->who, x->record.record.contract, x->record.outcome.action);
+    return i < x->signer_count;
+}
+
+static bool may_see(struct decide *d, const struct ledger_explanation *x)
+{
+    return has_signed(d, x) ||
+           sight_trace(&d->who, x->record.record.contract, x->record.outcome.action) ||
+           inputs_concern(&d->who, x, &d->arena);
 }
 
 static err find_position(struct decide *d, uint64_t *ret, struct refusal *no,
@@ -330,13 +360,18 @@ static void answer_explained(struct decide *d, const struct ledger_explanation *
         .recomputed = x->recomputed,
     };
     const struct bytes contract = x->record.record.contract;
-    if (d->who.pass.kind == PASS_NONE || sight_trace(&d->who, contract, x->record.outcome.action)) {
+    const bool signer = has_signed(d, x);
+    if ((signer && !sight_listed(&d->who)) ||
+        sight_trace(&d->who, contract, x->record.outcome.action)) {
         r.words = words_of(d, x->program, &all);
         sight_note_trace(&d->who, LOOK_EXPLANATION, contract, x->trace_json);
-    } else { /* A person has signed it, but the trace tells what others have. */
+    } else { /* It concerns the caller, but the whole trace shows what others have. */
         r.sifted = true;
         r.trace = bytes_of(NULL, 0);
         r.effects = sight_effects(&d->who, contract, r.effects, &d->arena);
+        all.effects = r.effects.size > 0 ? r.effects : bytes_text("null");
+        inputs_filter_decision(&d->who, x, signer, &d->arena, &all);
+        r.words = words_of(d, x->program, &all);
     }
     sight_note_effects(&d->who, LOOK_EXPLANATION, contract, r.effects);
     if (d->explain->chunks) {
@@ -363,9 +398,12 @@ static err run_explain(struct decide *d, struct buf *reply, struct refusal *no,
     TRY(e);
     if (!may_see(d, &x)) {
         *no = refusal_of(REASON_OTHERS_DATA,
-                         "record %llu is shown only to clients of the institutions whose parties "
-                         "signed the request, or by the node of one's own institution",
-                         (unsigned long long)position);
+                         "record %llu is shown only to %s",
+                         (unsigned long long)position,
+                         ledger_strict_reads(d->node->ledger)
+                             ? "the parties that signed it or that it concerns"
+                             : "clients of the institutions whose parties signed the request, or "
+                               "by the node of one's own institution");
         return err_ok();
     }
     answer_explained(d, &x, reply);

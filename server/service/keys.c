@@ -19,7 +19,7 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
 static void permit(const struct sight *who, void *request, struct refusal *no)
 {
     const struct keys_request *q = request;
-    if (!sight_all(who) && !sight_owns(who, q->party)) {
+    if (!sight_all(who) && !sight_owns(who, q->party) && !sight_registered(who, q->party)) {
         *no = refusal_of(REASON_OTHERS_DATA,
                          "keys are shown only to their party and its institution");
     }

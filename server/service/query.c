@@ -73,8 +73,8 @@ err query_or_refuse(err e, struct refusal *no, const struct errtext *why)
         *no = refusal_of(REASON_BAD_REQUEST, "%s", why->text);
         return err_ok();
     }
-    if (err_is(e, ERR_AGAIN)) {
-        *no = refusal_of(REASON_BUSY, "%s", why->text);
+    if (err_is(e, ERR_AGAIN) || err_is(e, ERR_DENIED)) {
+        *no = refusal_of(err_is(e, ERR_AGAIN) ? REASON_BUSY : REASON_OTHERS_DATA, "%s", why->text);
         return err_ok();
     }
     return e;

@@ -76,7 +76,7 @@ struct query_page query_page_of(struct bytes token, uint32_t page_size, size_t a
 /* The state that an answer speaks of. */
 void query_at(const struct node *n, struct at *ret);
 
-/* NOT_FOUND, INVALID, LIMIT and AGAIN are refusals; the rest is a broken database. */
+/* NOT_FOUND, INVALID, LIMIT, AGAIN and DENIED are refusals; the rest is a broken database. */
 err query_or_refuse(err e, struct refusal *no, const struct errtext *why) ERR_MUST_USE;
 
 /* The one answer to a request, in the arena; or the refusal: it is not recorded, or was void. An

@@ -3,6 +3,7 @@
  * sees: neither tokens nor the number of pages tell of the others. */
 #include "ledger/query/pages.h"
 #include "server/parts.h"
+#include "server/service/indexed.h"
 #include "server/service/query.h"
 
 enum {
@@ -15,6 +16,7 @@ struct rows_reading {
     struct ledger_rows_query query;
     struct ledger_rows rows; /* the page, or what is being sifted */
     struct rows_reply reply;
+    struct indexed_read indexed;
     bool begun, whole;
     struct arena sieve; /* of what is being sifted */
     struct buf from;    /* its first key */
@@ -48,7 +50,7 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
 static void permit(const struct sight *who, void *request, struct refusal *no)
 {
     struct rows_reading *r = request;
-    r->who = who;
+    r->who = r->indexed.who = who;
     sight_table(who, &r->query.place, &r->whole, no);
 }
 
@@ -59,7 +61,9 @@ static err sieve_fill(struct node *n, struct rows_reading *r, struct bytes from,
     buf_put_bytes(&r->from, from);
     arena_reset(&r->sieve);
     r->query.token = buf_bytes(&r->from);
-    return ledger_query_rows_begin(n->ledger, &r->query, &r->sieve, &r->rows, reterr);
+    TRY(indexed_rows(&r->indexed, &r->query, &r->sieve, &r->rows, reterr));
+    n->index.examined += r->rows.stored_count;
+    return err_ok();
 }
 
 static err sieve_begin(struct node *n, struct rows_reading *r, struct arena *a,
@@ -77,17 +81,22 @@ static err sieve_begin(struct node *n, struct rows_reading *r, struct arena *a,
 static err sift(struct node *n, struct rows_reading *r, struct arena *a, bool *ret_more,
                 struct errtext *reterr)
 {
-    const struct bytes name = bytes_text(r->who->pass.party); /* of a person: in all her rows */
+    const struct bytes name = sight_row_hint(r->who, &r->query.place);
     struct bytes key;
+    struct bytes row;
     bool left;
     for (size_t i = 0; i < PIECE_ROWS; i++) {
-        if (!ledger_rows_seek(&r->rows, name, &key)) {
+        if (!ledger_rows_seek(&r->rows, name, &key, &row)) {
             *ret_more = r->rows.token.size > 0;
             return *ret_more ? sieve_fill(n, r, r->rows.token, reterr) : err_ok();
         }
+        if (!sight_row(r->who, key, row)) {
+            r->rows.count++;
+            continue;
+        }
         const size_t at = r->rows.count;
         TRY(ledger_query_rows_more(n->ledger, &r->query, 1, &r->sieve, &r->rows, &left, reterr));
-        if (r->rows.count == at || !sight_row(r->who, &r->query.place, r->rows.json[at])) {
+        if (r->rows.count == at) {
             continue;
         }
         if (r->reply.row_count == r->limit || r->bytes >= RECORDS_ANSWER_BYTES_MAX) {

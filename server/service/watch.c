@@ -10,6 +10,7 @@
 #include "ledger/state/recovery.h"
 #include "proto/service.h"
 #include "server/parts.h"
+#include "server/service/indexed.h"
 #include "server/service/watch.h"
 #include "server/service/watch_entry.h"
 #include "server/service/watch_filter.h"
@@ -40,6 +41,7 @@ struct watcher {
     struct origin_cursor origins; /* released after each page */
     uint64_t offset; /* bytes of the next entry's effects that the caller has */
     struct sight who;
+    struct indexed_read indexed;
 };
 
 static void watcher_free(struct watcher *w)
@@ -293,12 +295,13 @@ static bool send_reply(struct watcher *w, struct grpc_call *call, const struct w
 static bool is_quiet(const struct watcher *w, const struct watch_reply *reply, uint64_t end)
 {
     return reply->entry_count == 0 && reply->next_position < end &&
-           (w->offset > 0 || (w->first_sent && reply->next_position - w->quiet_from < QUIET_MAX));
+           (w->offset > 0 || w->indexed.used ||
+            (w->first_sent && reply->next_position - w->quiet_from < QUIET_MAX));
 }
 
 static bool send_page(struct watcher *w, struct grpc_call *call, uint64_t end, struct arena *a)
 {
-    const struct node *n = w->who.node;
+    struct node *n = w->who.node;
     const struct watch_names *contracts = &w->filter.contracts;
     const struct ledger_records_query query = {
         w->from, n->lane.alone ? WATCH_BATCH_ALONE : WATCH_BATCH,
@@ -306,9 +309,10 @@ static bool send_page(struct watcher *w, struct grpc_call *call, uint64_t end, s
     struct watch_reply reply = {.size = ledger_head(n->ledger).position, .revision = READ_REVISION};
     struct ledger_records found;
     struct errtext why;
-    if (failed(ledger_query_records(n->ledger, &query, a, &found, &why))) {
+    if (failed(indexed_records(&w->indexed, &query, a, &found, &why))) {
         return end_broken(w, call, &why);
     }
+    n->index.examined += found.count;
     reply.next_position = found.next < end ? found.next : end;
     if (reply.next_position < w->from) {
         reply.next_position = w->from; /* it asked for what is not recorded here yet */
@@ -321,6 +325,9 @@ static bool send_page(struct watcher *w, struct grpc_call *call, uint64_t end, s
     if (is_quiet(w, &reply, end)) {
         w->from = reply.next_position;
         return true;
+    }
+    if (w->indexed.used && reply.next_position < end) { /* the next candidate may be hidden */
+        reply.next_position = reply.entries[reply.entry_count - 1].position + 1;
     }
     cut_chunk(w, &reply);
     const uint64_t next = reply.next_position;
@@ -443,6 +450,9 @@ static err watcher_read(struct watcher *w, struct bytes message, struct arena *a
         memcpy(w->digest, q->digest.data, sizeof w->digest);
     }
     TRY(watch_filter_init(&w->filter, q, ledger, reterr));
+    w->indexed = (struct indexed_read){.who = &w->who,
+                                       .contracts = w->filter.contracts.items,
+                                       .contract_count = w->filter.contracts.count};
     return watch_filter_check_names(&w->filter, ledger, a, reterr);
 }
 

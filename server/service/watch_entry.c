@@ -1,6 +1,9 @@
 #include "server/service/watch_entry.h"
 
+#include <string.h>
+
 #include "rules/host/named_effects.h"
+#include "rules/model/json_split.h"
 #include "server/parts.h"
 
 /* NULL: it is a governance action, or no version was in force. */
@@ -14,6 +17,27 @@ static const struct rules_program *program_of(const struct watch_entry *entry,
                : NULL;
 }
 
+/* The members of the arguments' JSON object that the read policy opens; empty if there are none. */
+static struct bytes readable_args(const struct sight *who, const struct sight_event *event,
+                                  struct bytes json, struct arena *a)
+{
+    struct bytes rest = bytes_of(json.data + 1, json.size - 2);
+    struct buf kept;
+    buf_init(&kept, json.size);
+    for (struct bytes m = json_next_item(&rest); m.size > 0; m = json_next_item(&rest)) {
+        const uint8_t *name = m.data + 1;
+        const uint8_t *quote = memchr(name, '"', m.size - 1);
+        if (sight_argument(who, event, bytes_of(name, (size_t)(quote - name)), LOOK_RECORDS)) {
+            buf_put_u8(&kept, kept.size == 0 ? '{' : ',');
+            buf_put_bytes(&kept, m);
+        }
+    }
+    buf_put_text(&kept, kept.size == 0 ? "" : "}");
+    const struct bytes copy = arena_copy(a, buf_bytes(&kept));
+    buf_done(&kept);
+    return copy;
+}
+
 void watch_entry_add_request(struct watch_entry *entry, const struct sight *who,
                              const struct origin *origin, struct arena *a)
 {
@@ -25,17 +49,20 @@ void watch_entry_add_request(struct watch_entry *entry, const struct sight *who,
     }
     entry->request_sifted =
         !sight_trace(who, entry->contract, entry->action) && !sight_owns(who, body->on_behalf);
-    if (entry->request_sifted) {
-        return;
+    if (!entry->request_sifted) {
+        entry->party = arena_copy(a, body->on_behalf);
+        entry->request_id = arena_copy(a, bytes_of(body->request_id, sizeof body->request_id));
+    } else if (entry->end != END_ACCEPTED) {
+        return; /* A policy opens nothing of an attempt. */
     }
-    entry->party = arena_copy(a, body->on_behalf);
-    entry->request_id = arena_copy(a, bytes_of(body->request_id, sizeof body->request_id));
+    const struct sight_event event = {entry->contract, entry->action,
+                                      body->events[entry->event_index].args, body->on_behalf};
     struct buf args;
     buf_init(&args, WATCH_ARGS_BYTES_MAX);
-    if (program != NULL &&
-        rules_args_to_json(program, entry->action, body->events[entry->event_index].args, &args) &&
+    if (program != NULL && rules_args_to_json(program, entry->action, event.args, &args) &&
         !args.overflow) {
-        entry->args = arena_copy(a, buf_bytes(&args));
+        entry->args = entry->request_sifted ? readable_args(who, &event, buf_bytes(&args), a)
+                                            : arena_copy(a, buf_bytes(&args));
     }
     buf_done(&args);
     sight_note_trace(who, LOOK_RECORDS, entry->contract, entry->party);

@@ -141,7 +141,7 @@ def explain(role, draw):
     right = ("trace" if role.decides(e.contract, ACTIONS[e.action][2]) else
              NO if e.signer not in role.own else "outcome" if role.kind == "person" else "trace")
     return told(role.ask("Contracts/Explain", position=e.position, local=True),
-                lambda r: "trace" if r.trace or r.words else "outcome"), right
+                lambda r: "trace" if r.trace or not r.sifted else "outcome"), right
 
 
 def outcome(role, draw):

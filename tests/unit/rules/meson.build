@@ -28,7 +28,7 @@ endforeach
 # ---- the language ----
 foreach path : [
   'grown', 'limits', 'versions',
-  'access/filter', 'access/policy', 'access/rights',
+  'access/filter', 'access/policy', 'access/rights', 'access/trace_filter',
   'eval/apply',
   'host/expr',
   'model/args', 'model/direct', 'model/program',

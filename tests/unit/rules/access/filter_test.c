@@ -2,6 +2,7 @@
 #include "helper.h"
 #include "rules/access/filter.h"
 #include "rules/access/owners_scan.h"
+#include "rules/access/subjects.h"
 
 static const char TEXT[] =
     "rules 1 contract t.t version 1 effective 2026-01-01 \"title\"\n"
@@ -52,10 +53,10 @@ static bool granted(const void *ctx, struct bytes place)
 static int up(void **state)
 {
     static struct asker a;
-    a = (struct asker){.law = law_compile(TEXT), .who = {owns, granted, &a}};
+    a = (struct asker){.law = law_compile(TEXT), .who = {owns, granted, &a, NULL}};
     arena_init(&a.arena, RULES_SIGHT_ARENA_MAX);
     a.sight = rules_rights_of(a.law.program, &a.arena);
-    a.book = (struct rules_book){a.law.program, &a.sight};
+    a.book = (struct rules_book){a.law.program, &a.sight, NULL};
     *state = &a;
     return 0;
 }
@@ -112,11 +113,9 @@ static void effects_are_shown_to_whom_they_bear(void **state)
 
 static bool row_bears(struct asker *a, const char *table, const char *json)
 {
-    size_t i = 0;
-    while (!bytes_equal(rules_program_table(a->law.program, i)->name, bytes_text(table))) {
-        i++;
-    }
-    return rules_filter_owns_row(a->law.program, i, bytes_text(json), &a->who);
+    struct rules_item item = {.subject.name = bytes_text(table)};
+    assert_true(rules_item_parse_row(bytes_text(json), &a->arena, &item));
+    return rules_filter_owns(a->law.program, &item, &a->who);
 }
 
 static void rows_are_shown_to_whom_they_bear(void **state)
@@ -147,8 +146,8 @@ static void accounts_are_shown_to_whom_they_bear(void **state)
         a->self = CASES[i].self;
         assert_false(failed(
             rules_account_key(a->law.program, bytes_text(CASES[i].place), &key, &family, &why)));
-        assert_int_equal(rules_filter_owns_account(a->law.program, buf_bytes(&key), &a->who),
-                         CASES[i].bears);
+        const struct rules_item item = {.key = buf_bytes(&key)};
+        assert_int_equal(rules_filter_owns(a->law.program, &item, &a->who), CASES[i].bears);
         buf_done(&key);
     }
 }

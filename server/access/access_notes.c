@@ -1,0 +1,281 @@
+/* Finds whose data a response shows, for the access log (declared in access_control.h). */
+#include <string.h>
+
+#include "ledger/apply/read_observer.h"
+#include "proto/service.h"
+#include "rules/access/owners_scan.h"
+#include "rules/access/subjects.h"
+#include "server/access/contract_view.h"
+#include "server/parts.h"
+
+static struct trail *trail_of(const struct sight *s, enum look_kind kind, struct bytes contract)
+{
+    struct access_log_dedup_name name = {s->institution, s->officer ? "officer" : "client", s->name,
+                                         kind, contract};
+    if (s->pass.kind != PASS_NONE) {
+        name.role = s->pass.kind == PASS_AUDITOR ? "auditor" : "person";
+        name.name = s->pass.party;
+    }
+    return looks_trail(s->node, &name);
+}
+
+/* A person whom the contract does not name infers only her own file, even if others occur in it. */
+static bool reads_others(const struct contract_view *v)
+{
+    bool others = v->s->pass.kind != PASS_PERSON;
+    for (size_t i = 0; !others && i < v->book.sight->viewer_count; i++) {
+        others = sight_owns(v->s, v->book.sight->viewers[i].party);
+    }
+    return others;
+}
+
+/* NULL: nothing is to be logged, except what the policy opens. */
+static struct trail *trail_in(const struct contract_view *v, enum look_kind kind)
+{
+    return reads_others(v) ? trail_of(v->s, kind, v->contract.name) : NULL;
+}
+
+struct noting {
+    const struct sight *s;
+    struct trail *trail;
+};
+
+static void note_party(void *ctx, struct bytes party)
+{
+    const struct noting *n = ctx;
+    const struct pass *own = &n->s->pass;
+    if (party.size > 0 && (own->kind == PASS_NONE || !bytes_equal(party, bytes_text(own->party)))) {
+        access_log_dedup_note(n->trail, party);
+    }
+}
+
+/* For a reader who is no party. */
+static void note_any(void *trail, struct bytes party)
+{
+    access_log_dedup_note(trail, party);
+}
+
+void sight_note_party(const struct sight *s, enum look_kind kind, struct bytes party)
+{
+    struct noting n = {s, sight_open(s) ? NULL : trail_of(s, kind, bytes_text(""))};
+    if (n.trail != NULL && party.size == 0) {
+        note_any(n.trail, party);
+    } else if (n.trail != NULL) {
+        note_party(&n, party);
+    }
+}
+
+/* ---- single items ---- */
+
+static bool note_and_go_on(const void *ctx, struct bytes party)
+{
+    struct noting n = *(const struct noting *)ctx;
+    note_party(&n, party);
+    return false;
+}
+
+/* The parties in an item and, if `lookups`, those that the policy finds from it. */
+static void note_owners(const struct contract_view *v, enum look_kind kind,
+                        const struct rules_item *item, bool lookups)
+{
+    struct noting n = {v->s, trail_of(v->s, kind, v->contract.name)};
+    if (n.trail == NULL) {
+        return;
+    }
+    (void)rules_filter_owns(v->book.program, item,
+                            &(struct rules_reader){.owns = note_and_go_on, .ctx = &n});
+    if (lookups && v->book.policy != NULL) {
+        rules_policy_parties(v->book.policy, item, &v->reader, &n, note_party);
+    }
+}
+
+struct own_search {
+    const struct sight *s;
+    bool found;
+};
+
+static void find_own(void *ctx, struct bytes party)
+{
+    struct own_search *search = ctx;
+    search->found = search->found || sight_owns(search->s, party);
+}
+
+static bool is_own_file(const struct contract_view *v, const struct rules_item *item)
+{
+    struct own_search search = {v->s, rules_filter_owns(v->book.program, item, &v->who)};
+    if (!search.found) {
+        rules_policy_parties(v->book.policy, item, &v->reader, &search, find_own);
+    }
+    return search.found;
+}
+
+void sight_note_item(const struct contract_view *v, enum look_kind kind,
+                     const struct rules_item *item)
+{
+    struct buf holder;
+    if (sight_open(v->s)) {
+        return;
+    }
+    buf_init(&holder, NAME_BYTES_MAX);
+    const bool by_policy = v->book.policy != NULL && v->reader.party_count > 0 &&
+                           rules_policy_allows(v->book.policy, item, &v->reader, &holder);
+    struct trail *trail = holder.size > 0 ? trail_of(v->s, kind, v->contract.name) : NULL;
+    if (trail != NULL) {
+        note_any(trail, buf_bytes(&holder));
+    }
+    if (reads_others(v) || (by_policy && holder.size == 0 && !is_own_file(v, item))) {
+        note_owners(v, kind, item, true);
+    }
+    buf_done(&holder);
+}
+
+/* Whether the policy may find parties that a scan of the JSON, which is much faster, does not.
+ * `name`: of a table; empty for effects. */
+static bool needs_items(const struct contract_view *v, struct bytes name)
+{
+    const struct rules_policy *policy = v->book.policy;
+    const bool scanned = reads_others(v);
+    for (size_t i = 0; policy != NULL && i < rules_policy_facts(policy)->route_count; i++) {
+        const struct rules_route *route = rules_policy_route(policy, i);
+        const bool unnamed =
+            route->kind == RULES_ROUTE_LOOKUP || route->representatives ||
+            (route->kind == RULES_ROUTE_FIELD && route->subject.kind == RULES_SUBJECT_EMIT);
+        if (route->subject.kind != RULES_SUBJECT_ARGUMENT && (unnamed || !scanned) &&
+            (name.size == 0 || bytes_equal(name, route->subject.name))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- responses ---- */
+
+void sight_note_account(const struct contract_view *v, enum look_kind kind, struct bytes place)
+{
+    struct trail *trail = v->book.policy == NULL ? trail_in(v, kind) : NULL;
+    struct errtext why;
+    struct buf key;
+    size_t family = 0;
+    if (v->book.policy == NULL && (trail == NULL || access_log_dedup_repeats(trail, place))) {
+        return;
+    }
+    buf_init(&key, ROW_BYTES_MAX);
+    if (!failed(rules_account_key(v->book.program, place, &key, &family, &why))) {
+        const struct rules_item item = {
+            .subject.kind = RULES_SUBJECT_ACCOUNT,
+            .subject.name = rules_program_family(v->book.program, family)->name,
+            .key = buf_bytes(&key),
+        };
+        sight_note_item(v, kind, &item);
+    }
+    buf_done(&key);
+}
+
+static void note_row_items(const struct contract_view *v, const struct rules_subject *table,
+                           const struct bytes *rows, size_t count)
+{
+    struct arena a;
+    struct rules_item item = {.subject = *table};
+    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
+    for (size_t i = 0; i < count; i++) {
+        if (rules_item_parse_row(rows[i], &a, &item)) {
+            sight_note_item(v, LOOK_ROWS, &item);
+        }
+        arena_reset(&a);
+    }
+    arena_done(&a);
+}
+
+void sight_note_rows(const struct sight *s, const struct ledger_place *place,
+                     const struct bytes *rows, size_t count)
+{
+    struct contract_view v;
+    struct rules_subject subject;
+    if (sight_open(s) || !view_open_table(s, place, &v, &subject)) {
+        return;
+    }
+    const size_t table = rules_declared_find(v.book.program, subject.name).index;
+    struct noting n = {s, v.book.sight->table_bears[table] ? trail_in(&v, LOOK_ROWS) : NULL};
+    if (n.trail != NULL) {
+        const struct rules_owners each = s->pass.kind == PASS_NONE
+                                             ? (struct rules_owners){note_any, n.trail, NULL}
+                                             : (struct rules_owners){note_party, &n, NULL};
+        rules_owners_scan_rows(v.book.program, table, rows, count, &each);
+    }
+    if (needs_items(&v, subject.name)) {
+        note_row_items(&v, &subject, rows, count);
+    }
+}
+
+struct effect_notes {
+    struct contract_view view;
+    enum look_kind kind;
+};
+
+static void note_effect_item(void *ctx, const struct rules_item *item)
+{
+    const struct effect_notes *notes = ctx;
+    sight_note_item(&notes->view, notes->kind, item);
+}
+
+void sight_note_entries(const struct sight *s, enum look_kind kind,
+                        const struct watch_entry *entries, size_t count)
+{
+    struct noting n = {s, NULL};
+    const struct rules_owners each = {note_party, &n, NULL};
+    struct effect_notes notes = {.kind = kind};
+    bool by_item = false;
+    if (sight_open(s)) {
+        return;
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (i == 0 || !bytes_equal(entries[i].contract, entries[i - 1].contract)) {
+            const bool known = view_open(s, entries[i].contract, &notes.view);
+            by_item = known && needs_items(&notes.view, bytes_text(""));
+            n.trail = known && !by_item ? trail_in(&notes.view, kind) : NULL;
+        }
+        if (by_item) {
+            rules_filter_each_item(entries[i].effects, &notes, note_effect_item);
+        } else if (n.trail != NULL) {
+            rules_owners_scan_effects(notes.view.book.program, entries[i].effects, &each);
+        }
+    }
+}
+
+void sight_note_effects(const struct sight *s, enum look_kind kind, struct bytes contract,
+                        struct bytes effects)
+{
+    sight_note_entries(s, kind, &(struct watch_entry){.contract = contract, .effects = effects}, 1);
+}
+
+void sight_note_trace(const struct sight *s, enum look_kind kind, struct bytes contract,
+                      struct bytes trace)
+{
+    struct ledger_party party;
+    struct contract_view a;
+    if (sight_open(s) || trace.size == 0 || !view_open(s, contract, &a)) {
+        return;
+    }
+    struct noting n = {s, trail_in(&a, kind)};
+    for (size_t from = 0, i = 0; n.trail != NULL && i <= trace.size; i++) {
+        if (i < trace.size && strchr("\"\\[], ", trace.data[i]) == NULL) {
+            continue;
+        }
+        const struct bytes word = bytes_of(trace.data + from, i - from);
+        if (word.size > 0 && ledger_party_find(s->node->ledger, word, &party)) {
+            note_party(&n, word);
+        }
+        from = i + 1;
+    }
+}
+
+void sight_note_dry_run(const struct sight *s, const struct ledger_read *read)
+{
+    struct contract_view v;
+    struct rules_item item;
+    if (!sight_open(s) && view_open_key(s, read->key, &v, &item)) {
+        item.stored = read->row;
+        note_owners(&v, LOOK_SIMULATION, &item,
+                    read->kind != LEDGER_READ_RANGE && read->kind != LEDGER_READ_COUNT);
+    }
+}

@@ -1,0 +1,29 @@
+/* Finds in the party index a superset of the rows or records that a caller may read.
+ *
+ *   own parties --mandate table--> holders --lookups of the policy, backwards--> identifiers
+ *
+ * Candidates contain one of these values. For records, so does whatever touches a subject that the
+ * caller reads whole or by a condition. The search is repeated for each page, on the current state
+ * and policy. Every candidate must still be authorized. Loop thread only. */
+#ifndef SERVER_ACCESS_CANDIDATES_H
+#define SERVER_ACCESS_CANDIDATES_H
+
+#include "server/access/access_control.h"
+#include "server/access/party_index.h"
+
+enum candidates_end {
+    CANDIDATES_FOUND,
+    CANDIDATES_NOT_YET, /* scan this page: the index is behind */
+    CANDIDATES_SCAN,    /* scan all pages: the index does not help this read */
+};
+
+/* The first keys within a range of the place's table. */
+enum candidates_end candidates_rows(const struct sight *who, const struct ledger_place *place,
+                                    const struct kv_range *range, struct index_matches *matches);
+
+/* The first positions from `from` on. They suffice for these contracts; none means all. */
+enum candidates_end candidates_records(const struct sight *who, const struct bytes *contracts,
+                                       size_t contract_count, uint64_t from,
+                                       struct index_matches *matches);
+
+#endif

@@ -1,0 +1,192 @@
+#include "server/access/contract_view.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/log.h"
+#include "base/mem.h"
+#include "ledger/query/committed.h"
+#include "ledger/state/read_policies.h"
+#include "ledger/state/settings.h"
+#include "rules/access/subjects.h"
+#include "server/parts.h"
+
+struct cached_rights {
+    uint64_t version, revision; /* of the contract, and of its policy */
+    struct rules_rights rights;
+    struct arena arena;          /* of the rights */
+    struct rules_policy *policy; /* owned; NULL: none, or it does not compile */
+};
+
+static void cached_free(struct cached_rights *cached)
+{
+    if (cached != NULL) {
+        arena_done(&cached->arena);
+        rules_policy_free(cached->policy);
+        free(cached);
+    }
+}
+
+void sights_done(struct sights *s)
+{
+    size_t at = 0;
+    struct bytes name;
+    void *cached = NULL;
+    while (map_next(&s->contracts, &at, &name, &cached)) {
+        cached_free(cached);
+    }
+    map_done(&s->contracts);
+    ledger_committed_free(s->state);
+    *s = (struct sights){.state = NULL};
+}
+
+/* If the policy cannot be read, the revision stays 0 and the next call retries. */
+static void load_policy(const struct ledger *l, const struct ledger_contract *c,
+                        struct cached_rights *cached)
+{
+    struct ledger_read_policy stored = {.revision = 0};
+    struct rules_diag diag;
+    struct errtext why;
+    struct arena a;
+    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
+    if (failed(ledger_read_policy(l, c->name, c->version, &a, &stored, &why))) {
+        log_error("cannot load the read policy of %.*s: %s", (int)c->name.size,
+                  (const char *)c->name.data, why.text);
+    } else if (stored.text.size > 0 &&
+               failed(rules_policy_compile(c->program, stored.text, &cached->policy, &diag))) {
+        log_warn("the read policy of %.*s adds no readers until it is replaced: line %u: %s",
+                 (int)c->name.size, (const char *)c->name.data, diag.line, diag.message);
+    }
+    cached->revision = stored.revision;
+    arena_done(&a);
+}
+
+static const struct cached_rights *rights_of(struct node *n, const struct ledger_contract *c)
+{
+    const uint64_t revision = ledger_read_policy_revision(n->ledger, c->name, c->version);
+    struct cached_rights *cached = map_get(&n->sights.contracts, c->name);
+    if (cached == NULL || cached->version != c->version) {
+        cached = mem_new(1, sizeof *cached);
+        cached->version = c->version;
+        arena_init(&cached->arena, RULES_SIGHT_ARENA_MAX);
+        cached->rights = rules_rights_of(c->program, &cached->arena);
+        cached_free(map_put(&n->sights.contracts, c->name, cached));
+    }
+    if (cached->revision != revision) {
+        rules_policy_free(cached->policy);
+        cached->policy = NULL;
+        load_policy(n->ledger, c, cached);
+    }
+    return cached;
+}
+
+static bool owns(const void *ctx, struct bytes party)
+{
+    const struct contract_view *v = ctx;
+    return sight_owns(v->s, party);
+}
+
+static bool granted(const void *ctx, struct bytes place)
+{
+    const struct contract_view *v = ctx;
+    return sight_granted(v->s, v->contract.name, place);
+}
+
+/* A clock that is behind the ledger must not prolong a mandate. */
+static void open_reader(struct contract_view *v)
+{
+    struct node *n = v->s->node;
+    const uint64_t wall_ns = clock_wall_ns(&n->clock);
+    const uint64_t block_ns = ledger_head(n->ledger).time_ns;
+    if (n->sights.state == NULL) {
+        n->sights.state = ledger_committed_new(n->ledger);
+    }
+    v->reader = (struct rules_policy_reader){
+        .store = ledger_committed_store(n->sights.state),
+        .now = rules_time_of_ns(wall_ns > block_ns ? wall_ns : block_ns),
+        .parties = v->parties,
+        .party_count = sight_parties(v->s, v->parties),
+        .owns = sight_listed(v->s) ? NULL : owns,
+        .ctx = v,
+    };
+}
+
+bool view_open(const struct sight *s, struct bytes contract, struct contract_view *ret)
+{
+    if (!ledger_contract_find(s->node->ledger, contract, 0, &ret->contract)) {
+        return false;
+    }
+    const struct cached_rights *cached = rights_of(s->node, &ret->contract);
+    ret->s = s;
+    ret->who = (struct rules_reader){owns, granted, ret, &ret->reader};
+    ret->book = (struct rules_book){ret->contract.program, &cached->rights, cached->policy};
+    if (cached->policy != NULL) {
+        open_reader(ret);
+    }
+    return true;
+}
+
+static struct bytes up_to_zero(struct bytes key, size_t from)
+{
+    return bytes_of(key.data + from, strnlen((const char *)key.data + from, key.size - from));
+}
+
+bool view_open_key(const struct sight *s, struct bytes key, struct contract_view *ret,
+                   struct rules_item *ret_item)
+{
+    const struct bytes contract = up_to_zero(key, 0);
+    if (contract.size == key.size || !view_open(s, contract, ret)) {
+        return false;
+    }
+    const struct bytes name = up_to_zero(key, contract.size + 1);
+    const struct rules_declared found = rules_declared_find(ret->book.program, name);
+    *ret_item = (struct rules_item){.subject = found.subject, .key = key};
+    return found.prefix.size > 0;
+}
+
+bool view_open_table(const struct sight *s, const struct ledger_place *place,
+                     struct contract_view *ret, struct rules_subject *ret_table)
+{
+    struct ledger_contract named;
+    struct rules_item item;
+    struct errtext why;
+    struct buf prefix;
+    size_t table = 0;
+    buf_init(&prefix, ROW_BYTES_MAX);
+    const bool valid =
+        ledger_contract_find(s->node->ledger, place->contract, 0, &named) &&
+        !failed(rules_row_prefix(named.program, place->place, &prefix, &table, &why)) &&
+        view_open_key(s, buf_bytes(&prefix), ret, &item);
+    buf_done(&prefix);
+    if (valid) {
+        *ret_table = item.subject;
+    }
+    return valid;
+}
+
+enum rules_reach view_policy_reach(const struct contract_view *v,
+                                   const struct rules_subject *subject)
+{
+    return v->book.policy == NULL ? RULES_REACH_NONE
+                                  : rules_policy_reach(v->book.policy, subject, &v->reader);
+}
+
+enum rules_reach view_reach(const struct contract_view *v, const struct rules_subject *subject)
+{
+    if (rules_filter_allows_subject(&v->book, subject, &v->who)) {
+        return RULES_REACH_ALL;
+    }
+    const enum rules_reach reach = view_policy_reach(v, subject);
+    if (reach != RULES_REACH_ALL && v->s->pass.kind == PASS_AUDITOR) {
+        return reach == RULES_REACH_SCAN ? reach : RULES_REACH_NONE; /* it reads as no party */
+    }
+    const size_t index = rules_declared_find(v->book.program, subject->name).index;
+    const bool bears = subject->kind == RULES_SUBJECT_TABLE && v->book.sight->table_bears[index];
+    return reach == RULES_REACH_NONE && bears ? RULES_REACH_INDEXED : reach;
+}
+
+bool view_sensitive(const struct contract_view *v)
+{
+    return v->book.policy != NULL && rules_policy_facts(v->book.policy)->sensitive &&
+           ledger_strict_reads(v->s->node->ledger);
+}

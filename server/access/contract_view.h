@@ -1,0 +1,40 @@
+/* One caller's view of one contract: the newest version with its inferred rights and read policy,
+ * which are cached per contract. For this folder only. Loop thread only. */
+#ifndef SERVER_ACCESS_CONTRACT_VIEW_H
+#define SERVER_ACCESS_CONTRACT_VIEW_H
+
+#include "server/access/access_control.h"
+
+/* Refers to itself, so it must not be copied. Valid until the next block. */
+struct contract_view {
+    const struct sight *s;
+    struct ledger_contract contract;
+    struct rules_book book;
+    struct rules_reader who;
+    struct rules_policy_reader reader; /* set if there is a policy */
+    struct bytes parties[IDENTITY_PARTIES_MAX];
+};
+
+/* False: there is no such contract. */
+bool view_open(const struct sight *s, struct bytes contract, struct contract_view *ret);
+
+/* Opens the contract that owns a stored key or key prefix, and describes the key as an item.
+ * False: it is an issuance account, or unknown. */
+bool view_open_key(const struct sight *s, struct bytes key, struct contract_view *ret,
+                   struct rules_item *ret_item);
+
+/* The same for the table of a place; the item has no key. False: the place is invalid. */
+bool view_open_table(const struct sight *s, const struct ledger_place *place,
+                     struct contract_view *ret, struct rules_subject *ret_table);
+
+/* How much the policy opens to the caller. */
+enum rules_reach view_policy_reach(const struct contract_view *v,
+                                   const struct rules_subject *subject);
+
+/* The same with inferred rights and grants. */
+enum rules_reach view_reach(const struct contract_view *v, const struct rules_subject *subject);
+
+/* Whether the policy marks data as sensitive, and strict reads protect them. */
+bool view_sensitive(const struct contract_view *v);
+
+#endif

@@ -1,0 +1,494 @@
+#include "server/access/party_index.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cursor.h"
+#include "base/log.h"
+#include "crypto/sha256.h"
+#include "ledger/query/origin.h"
+#include "ledger/state/contracts.h"
+#include "ledger/state/recovery.h"
+#include "ledger/tables/range.h"
+#include "rules/access/subjects.h"
+#include "rules/model/json_split.h"
+#include "server/parts.h"
+#include "storage/dir.h"
+
+enum {
+    FORMAT = 1,
+    STEP_RECORDS = 64,
+    STEP_BYTES = 64 << 10, /* of effects: about a millisecond */
+    CATCH_UP_STEPS = 4,    /* that a read takes itself rather than scan */
+    OPEN_FILES = 24,       /* within FILES_OTHERS */
+    RETRY_S = 60,
+    TERM_KEY_SIZE = 1 + 8,
+};
+
+static const char AT_KEY[] = "at";
+
+/* ---- terms ---- */
+
+uint64_t party_index_term(struct bytes scope, struct bytes text)
+{
+    uint8_t digest[SHA256_SIZE];
+    struct sha256 hash;
+    sha256_init(&hash);
+    sha256_add_u32(&hash, (uint32_t)scope.size);
+    sha256_add_bytes(&hash, scope);
+    sha256_add_bytes(&hash, text);
+    sha256_end(&hash, digest);
+    struct cursor c = cursor_of(bytes_of(digest, sizeof digest));
+    return cursor_u64(&c);
+}
+
+bool party_index_holds(struct bytes value)
+{
+    const uint8_t *text = value.data;
+    if (value.size == 0 || (text[0] != '-' && (text[0] < '0' || text[0] > '9'))) {
+        return true;
+    }
+    const bool dated = value.size >= 10 && text[4] == '-' && text[7] == '-' &&
+                       (value.size == 10 || text[10] == 'T');
+    return !dated && memchr(text, ' ', value.size) == NULL;
+}
+
+bool party_index_next_value(struct bytes *json, struct bytes *ret)
+{
+    for (size_t at = 0; at < json->size; at++) {
+        if (json->data[at] != '"') {
+            continue;
+        }
+        const size_t from = ++at;
+        while (at < json->size && json->data[at] != '"') {
+            at += json->data[at] == '\\' ? 2 : 1;
+        }
+        if (at + 1 == json->size || (at < json->size && json->data[at + 1] != ':')) {
+            *ret = bytes_of(json->data + from, at - from);
+            *json = bytes_of(json->data + at + 1, json->size - at - 1);
+            return true;
+        }
+    }
+    return false;
+}
+
+static void start_key(struct buf *key, uint8_t kind, uint64_t term)
+{
+    buf_clear(key);
+    buf_put_u8(key, kind);
+    buf_put_u64(key, term);
+}
+
+static struct bytes after(struct bytes text, size_t size)
+{
+    return bytes_of(text.data + size, text.size - size);
+}
+
+/* ---- opening ---- */
+
+static void path_of(const struct node *n, char ret[PATH_MAX])
+{
+    snprintf(ret, PATH_MAX, "%s/index", n->config.data);
+}
+
+void party_index_close(struct node *n)
+{
+    kv_close(n->index.kv);
+    n->index.kv = NULL;
+    n->index.size = 0;
+}
+
+/* The first failure since the start is retried at once. */
+static void discard(struct node *n, const struct errtext *why)
+{
+    char path[PATH_MAX];
+    struct errtext left;
+    path_of(n, path);
+    log_warn("the party index will be rebuilt, and reads scan meanwhile: %s", why->text);
+    party_index_close(n);
+    if (failed(dir_remove(path, &left))) {
+        log_warn("cannot remove the party index: %s", left.text);
+    }
+    n->index.retry_ns = loop_now_ns(n->loop) + (n->index.retry_ns == 0 ? 0 : RETRY_S * NS_PER_S);
+}
+
+/* AGAIN: the state is still being replayed up to where the index is. */
+static err load_size(struct node *n, struct arena *a, struct errtext *reterr)
+{
+    struct ledger_records found;
+    struct buf value;
+    buf_init_in(&value, a, 256);
+    const err e = kv_get(n->index.kv, 0, bytes_text(AT_KEY), &value, reterr);
+    if (failed(e)) {
+        return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+    }
+    struct cursor c = cursor_of(buf_bytes(&value));
+    const bool usable = cursor_u8(&c) == FORMAT && cursor_u32(&c) == ledger_epoch(n->ledger).number;
+    const uint64_t size = cursor_u64(&c);
+    const struct bytes digest = cursor_bytes(&c, SHA256_SIZE);
+    if (!usable || !cursor_done(&c) || size == 0) {
+        return err_fail(reterr, ERR_CONFLICT, "it has another format, or predates a recovery");
+    }
+    if (size > ledger_head(n->ledger).position) {
+        return (err){ERR_AGAIN};
+    }
+    const struct ledger_records_query last = {.from = size - 1, .limit = 1};
+    TRY(ledger_query_records(n->ledger, &last, a, &found, reterr));
+    if (found.count != 1 || memcmp(found.records[0].record.digest, digest.data, digest.size) != 0) {
+        return err_fail(reterr, ERR_CONFLICT, "it does not match the records");
+    }
+    n->index.size = size;
+    return err_ok();
+}
+
+static err open_index(struct node *n, struct arena *a, struct errtext *reterr)
+{
+    static const struct kv_family FAMILY = {.name = "terms", .wordy = true};
+    const size_t half = (size_t)n->config.index_mib << 19;
+    const struct kv_options options = {.families = &FAMILY,
+                                       .families_count = 1,
+                                       .write_buffer_bytes = half,
+                                       .block_cache_bytes = half,
+                                       .files_max = OPEN_FILES};
+    char path[PATH_MAX];
+    path_of(n, path);
+    TRY(dir_make(path, reterr));
+    TRY(kv_open(path, &options, &n->index.kv, reterr));
+    return load_size(n, a, reterr);
+}
+
+/* ---- adding records ---- */
+
+struct occurrence {
+    uint64_t term, position;
+};
+
+struct adding {
+    struct node *node;
+    struct kv_batch *batch;
+    struct origin_cursor origins;
+    struct buf occurrences; /* of struct occurrence */
+    struct buf key, value;  /* scratch */
+    const struct record *record;
+};
+
+static void add_term(struct adding *x, struct bytes scope, struct bytes text)
+{
+    const struct occurrence found = {party_index_term(scope, text), x->record->position};
+    buf_put(&x->occurrences, &found, sizeof found);
+}
+
+static void add_values(struct adding *x, struct bytes json)
+{
+    for (struct bytes value; party_index_next_value(&json, &value);) {
+        if (party_index_holds(value)) {
+            add_term(x, bytes_text(""), value);
+        }
+    }
+}
+
+/* `rest` is what follows the table's name in the effect: ,[keys],{fields}] or ,[keys]] */
+static err add_row(struct adding *x, struct bytes name, struct bytes rest, bool removed,
+                   struct errtext *reterr)
+{
+    struct kv *kv = x->node->index.kv;
+    struct ledger_contract contract;
+    struct bytes fields = after(rest, 1);
+    const struct bytes keys = json_next_item(&fields);
+    size_t table = 0;
+    if (keys.size < 2 ||
+        !ledger_contract_find(x->node->ledger, x->record->contract, 0, &contract)) {
+        return err_fail(reterr, ERR_CORRUPT, "a record writes a row of no contract");
+    }
+    buf_clear(&x->key);
+    buf_put_text(&x->key, "[\"");
+    buf_put_bytes(&x->key, name);
+    buf_put_text(&x->key, keys.size > 2 ? "\"," : "\"");
+    buf_put_bytes(&x->key, after(keys, 1));
+    buf_clear(&x->value);
+    TRY(rules_row_prefix(contract.program, buf_bytes(&x->key), &x->value, &table, reterr));
+    const struct bytes prefix = rules_declared_find(contract.program, name).prefix;
+    for (struct bytes value; party_index_next_value(&rest, &value);) {
+        if (!party_index_holds(value)) {
+            continue;
+        }
+        start_key(&x->key, 'r', party_index_term(prefix, value));
+        buf_put_bytes(&x->key, after(buf_bytes(&x->value), prefix.size));
+        if (removed) {
+            kv_batch_delete(x->batch, kv, 0, buf_bytes(&x->key));
+        } else {
+            kv_batch_put(x->batch, kv, 0, buf_bytes(&x->key), bytes_text(""));
+        }
+    }
+    return err_ok();
+}
+
+/* Its strings are the kind, a clause unless it writes a row, a name, and values. */
+static err add_effect(struct adding *x, struct bytes effect, struct errtext *reterr)
+{
+    struct bytes kind = bytes_text("");
+    struct bytes name;
+    (void)party_index_next_value(&effect, &kind);
+    const bool removed = bytes_equal(kind, bytes_text("del"));
+    const bool row = removed || bytes_equal(kind, bytes_text("put"));
+    if ((!row && !party_index_next_value(&effect, &name)) ||
+        !party_index_next_value(&effect, &name) || effect.size == 0) {
+        return err_fail(reterr, ERR_CORRUPT, "a recorded effect has no name");
+    }
+    add_term(x, x->record->contract, name);
+    if (bytes_equal(kind, bytes_text("transfer"))) {
+        effect = after(effect, 1);
+        add_values(x, json_next_item(&effect));
+        (void)party_index_next_value(&effect, &name);
+        add_term(x, x->record->contract, name);
+    }
+    add_values(x, effect);
+    return row ? add_row(x, name, effect, removed, reterr) : err_ok();
+}
+
+static err add_record(struct adding *x, const struct ledger_record *r, struct errtext *reterr)
+{
+    const struct bytes contract = r->record.contract;
+    const struct origin *origin = NULL;
+    x->record = &r->record;
+    TRY(origin_cursor_find(&x->origins, x->node->ledger, &r->record, &origin, reterr));
+    if (origin != NULL) {
+        add_term(x, bytes_text(""), origin->envelope->body.on_behalf);
+    }
+    if (bytes_equal(contract, bytes_text(GOVERNANCE_CONTRACT))) {
+        if (sight_public_action(r->outcome.action)) {
+            add_term(x, contract, bytes_text(PARTY_INDEX_PUBLIC));
+        } else {
+            add_values(x, r->effects_json);
+        }
+        return err_ok();
+    }
+    add_term(x, contract, bytes_text(""));
+    add_term(x, contract, r->outcome.action);
+    struct bytes rest = after(r->effects_json, r->effects_json.size > 0);
+    for (struct bytes e = json_next_item(&rest); e.size > 0; e = json_next_item(&rest)) {
+        TRY(add_effect(x, e, reterr));
+    }
+    return err_ok();
+}
+
+static int compare_occurrences(const void *left, const void *right)
+{
+    const struct occurrence *a = left;
+    const struct occurrence *b = right;
+    return a->term != b->term ? (a->term > b->term) - (a->term < b->term)
+                              : (a->position > b->position) - (a->position < b->position);
+}
+
+static void put_occurrences(struct adding *x)
+{
+    struct occurrence *all = (void *)x->occurrences.data;
+    const size_t count = x->occurrences.size / sizeof *all;
+    if (count > 0) {
+        qsort(all, count, sizeof *all, compare_occurrences);
+    }
+    buf_clear(&x->value);
+    for (size_t i = 0; i < count; i++) {
+        const bool last = i + 1 == count || all[i + 1].term != all[i].term;
+        if (last || all[i + 1].position != all[i].position) {
+            buf_put_u64(&x->value, all[i].position);
+        }
+        if (last) {
+            start_key(&x->key, 'p', all[i].term);
+            buf_put_u64(&x->key, all[i].position);
+            kv_batch_put(x->batch, x->node->index.kv, 0, buf_bytes(&x->key), buf_bytes(&x->value));
+            buf_clear(&x->value);
+        }
+    }
+}
+
+static err add_records(struct adding *x, struct arena *a, struct errtext *reterr)
+{
+    struct node *n = x->node;
+    const struct ledger_records_query query = {.from = n->index.size, .limit = STEP_RECORDS};
+    struct ledger_records found;
+    TRY(ledger_query_records(n->ledger, &query, a, &found, reterr));
+    for (size_t i = 0, bytes = 0; i < found.count && bytes < STEP_BYTES; i++) {
+        TRY(add_record(x, &found.records[i], reterr));
+        bytes += found.records[i].effects_json.size;
+    }
+    if (x->record == NULL || x->occurrences.overflow) {
+        return err_fail(reterr, ERR_CORRUPT, "record %llu cannot be indexed",
+                        (unsigned long long)query.from);
+    }
+    put_occurrences(x);
+    buf_put_u8(&x->value, FORMAT);
+    buf_put_u32(&x->value, ledger_epoch(n->ledger).number);
+    buf_put_u64(&x->value, x->record->position + 1);
+    buf_put(&x->value, x->record->digest, sizeof x->record->digest);
+    kv_batch_put(x->batch, n->index.kv, 0, bytes_text(AT_KEY), buf_bytes(&x->value));
+    TRY(kv_commit(n->index.kv, x->batch, false, reterr));
+    n->index.size = x->record->position + 1;
+    return err_ok();
+}
+
+static err add_batch(struct node *n, struct arena *a, struct errtext *reterr)
+{
+    struct adding x = {.node = n, .batch = kv_batch_new()};
+    buf_init(&x.occurrences, LEDGER_QUERY_ARENA_MAX);
+    buf_init(&x.key, ROW_BYTES_MAX);
+    buf_init(&x.value, ROW_BYTES_MAX);
+    const err e = add_records(&x, a, reterr);
+    buf_done(&x.value);
+    buf_done(&x.key);
+    buf_done(&x.occurrences);
+    origin_cursor_release(&x.origins);
+    kv_batch_free(x.batch);
+    return e;
+}
+
+static bool is_current(const struct node *n)
+{
+    return n->index.kv != NULL && n->index.size == ledger_head(n->ledger).position;
+}
+
+bool party_index_step(struct node *n)
+{
+    struct party_index *index = &n->index;
+    struct errtext why;
+    struct arena a;
+    if (!index->wanted || n->ledger == NULL || loop_now_ns(n->loop) < index->retry_ns ||
+        is_current(n) || (index->kv != NULL && kv_busy(index->kv))) {
+        return false;
+    }
+    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
+    const err e = index->kv == NULL ? open_index(n, &a, &why) : add_batch(n, &a, &why);
+    arena_done(&a);
+    if (err_is(e, ERR_AGAIN)) {
+        party_index_close(n);
+        index->retry_ns = loop_now_ns(n->loop) + 5 * NS_PER_S;
+    } else if (failed(e)) {
+        discard(n, &why);
+    }
+    return !failed(e);
+}
+
+bool party_index_ready(struct node *n)
+{
+    n->index.wanted = n->config.index_mib > 0;
+    const uint64_t behind = ledger_head(n->ledger).position - n->index.size;
+    size_t steps = behind <= (uint64_t)CATCH_UP_STEPS * STEP_RECORDS ? CATCH_UP_STEPS : 0;
+    while (steps > 0 && party_index_step(n)) {
+        steps--;
+    }
+    if (n->index.wanted && !is_current(n)) {
+        loop_post(n->loop, &n->index.task);
+    }
+    return is_current(n);
+}
+
+/* ---- searches ---- */
+
+enum merged { MERGED, MERGE_BEYOND, MERGE_NO_ROOM };
+
+static enum merged merge(struct index_matches *m, struct bytes key, bool reverse)
+{
+    size_t low = 0;
+    for (size_t high = m->count; low < high;) {
+        const size_t middle = low + (high - low) / 2;
+        const int order = bytes_compare(m->keys[middle], key);
+        if (order == 0) {
+            return MERGED;
+        }
+        if ((order < 0) != reverse) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    uint8_t *copy = low == m->limit ? NULL : arena_try(m->arena, key.size, 1);
+    if (copy == NULL) {
+        return low == m->limit ? MERGE_BEYOND : MERGE_NO_ROOM;
+    }
+    m->count += m->count < m->limit;
+    memmove(m->keys + low + 1, m->keys + low, (m->count - low - 1) * sizeof *m->keys);
+    m->keys[low] = bytes_of(memcpy(copy, key.data, key.size), key.size);
+    return MERGED;
+}
+
+static bool end_search(struct node *n, struct kv_iter *it, enum merged last)
+{
+    struct errtext why;
+    if (failed(kv_iter_close(it, &why))) {
+        discard(n, &why);
+        return false;
+    }
+    return last != MERGE_NO_ROOM;
+}
+
+/* A bound outside the table is none. */
+static struct kv_iter *open_rows(struct kv *kv, struct bytes table, uint64_t term,
+                                 const struct kv_range *rows)
+{
+    struct buf lower;
+    struct buf upper;
+    buf_init(&lower, ROW_BYTES_MAX);
+    buf_init(&upper, ROW_BYTES_MAX);
+    start_key(&lower, 'r', term);
+    if (bytes_has_prefix(rows->upper, table)) {
+        start_key(&upper, 'r', term);
+        buf_put_bytes(&upper, after(rows->upper, table.size));
+    } else {
+        range_upper(buf_bytes(&lower), &upper);
+    }
+    if (bytes_has_prefix(rows->lower, table)) {
+        buf_put_bytes(&lower, after(rows->lower, table.size));
+    }
+    const struct kv_range range = {0, buf_bytes(&lower), buf_bytes(&upper), rows->reverse, true};
+    struct kv_iter *it = kv_iter_open(kv, &range);
+    buf_done(&upper);
+    buf_done(&lower);
+    return it;
+}
+
+bool party_index_rows(struct node *n, struct bytes table, struct bytes value,
+                      const struct kv_range *range, struct index_matches *matches)
+{
+    struct kv_iter *it = open_rows(n->index.kv, table, party_index_term(table, value), range);
+    enum merged last = MERGED;
+    struct bytes key;
+    struct bytes empty;
+    struct buf row;
+    buf_init(&row, ROW_BYTES_MAX);
+    while (last == MERGED && kv_iter_next(it, &key, &empty)) {
+        buf_clear(&row);
+        buf_put_bytes(&row, table);
+        buf_put_bytes(&row, after(key, TERM_KEY_SIZE));
+        last = merge(matches, buf_bytes(&row), range->reverse);
+    }
+    buf_done(&row);
+    return end_search(n, it, last);
+}
+
+bool party_index_records(struct node *n, uint64_t term, uint64_t from,
+                         struct index_matches *matches)
+{
+    enum merged last = MERGED;
+    struct kv_prefix_room room;
+    struct bytes key;
+    struct bytes positions;
+    struct buf first;
+    buf_init(&first, TERM_KEY_SIZE + sizeof from);
+    start_key(&first, 'p', term);
+    buf_put_u64(&first, from);
+    struct kv_range range = kv_range_prefix(0, bytes_of(first.data, TERM_KEY_SIZE), &room);
+    range.lower = buf_bytes(&first);
+    range.fill_cache = true;
+    struct kv_iter *it = kv_iter_open(n->index.kv, &range);
+    while (last == MERGED && kv_iter_next(it, &key, &positions)) {
+        for (size_t at = 0; last == MERGED && at + 8 <= positions.size; at += 8) {
+            const struct bytes position = bytes_of(positions.data + at, 8);
+            if (bytes_compare(position, after(range.lower, TERM_KEY_SIZE)) >= 0) {
+                last = merge(matches, position, false);
+            }
+        }
+    }
+    buf_done(&first);
+    return end_search(n, it, last);
+}

@@ -1,0 +1,69 @@
+/* This node's index from party names and identifiers to the rows and records that contain them.
+ * It is derived from the records after they are applied, in a database of its own (data/index), so
+ * it is in no digest, snapshot or backup. It knows no policy and holds only what survives an
+ * erasure: effects, and on whose behalf a request was sent. The first read that needs it opens it;
+ * if it is missing, damaged or of another history, it is rebuilt. Reads scan meanwhile.
+ *
+ *   "at"                                    u8 format, u32 epoch, u64 records, 32 last digest
+ *   'p' u64 term, u64 last position         u64 positions of one batch, ascending
+ *   'r' u64 term of the table, components   empty; may remain after the row has changed
+ *
+ * Loop thread only. */
+#ifndef SERVER_ACCESS_PARTY_INDEX_H
+#define SERVER_ACCESS_PARTY_INDEX_H
+
+#include "base/arena.h"
+#include "net/loop.h"
+#include "storage/kv.h"
+
+struct node;
+
+struct party_index {
+    struct kv *kv;         /* owned; NULL: closed */
+    uint64_t size;         /* records covered */
+    uint64_t retry_ns;     /* loop time before which it stays closed */
+    uint64_t examined;     /* rows and records that reads have judged, with or without it */
+    bool wanted;           /* a read has asked for it */
+    struct loop_task task; /* calls party_index_step */
+};
+
+void party_index_close(struct node *n);
+
+/* Adds the next few records. False: there are none, or it cannot be written now. */
+bool party_index_step(struct node *n);
+
+/* Whether it covers all records, after adding a few. Only then may it be searched. */
+bool party_index_ready(struct node *n);
+
+/* ---- terms ---- */
+
+/* The term of a value has an empty scope. That of an event, table, account family or emitted event
+ * has its contract's name; with an empty text it stands for the whole contract. */
+uint64_t party_index_term(struct bytes scope, struct bytes text);
+
+/* Stands for the governance actions that everybody reads, in the scope of their contract. */
+#define PARTY_INDEX_PUBLIC "*"
+
+/* Whether the index holds such a value: amounts, dates and times are left out. */
+bool party_index_holds(struct bytes value);
+
+/* Takes the next string value off canonical JSON, with its escapes. False: there is none. */
+bool party_index_next_value(struct bytes *json, struct bytes *ret);
+
+/* ---- searches; false if the index has failed, or the arena is full ---- */
+
+/* The first matches in order, without duplicates. Each search merges its own into them. */
+struct index_matches {
+    struct bytes *keys; /* room for `limit`; stored row keys, or positions as u64 */
+    size_t count, limit;
+    struct arena *arena;
+};
+
+/* Rows of a table, given by its key prefix, that contain or once contained the value. */
+bool party_index_rows(struct node *n, struct bytes table, struct bytes value,
+                      const struct kv_range *range, struct index_matches *matches);
+
+bool party_index_records(struct node *n, uint64_t term, uint64_t from,
+                         struct index_matches *matches);
+
+#endif
