@@ -1,0 +1,44 @@
+"""CPU that a node spends on one person's care case as the number of other cases grows."""
+import argparse
+import glob
+import os
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import harness  # type: ignore[import]
+
+LOADS = 300
+
+
+def cpu_ns(pid: int) -> int:
+    return sum(int(Path(path).read_text(encoding="ascii").split()[0])
+               for path in glob.glob(f"/proc/{pid}/task/*/schedstat"))
+
+
+def measure(bench: Any, cases: int) -> Iterator[dict[str, object]]:
+    import district  # type: ignore[import]  # only this suite needs grpcio
+    town = district.District(bench, "--strict-reads")
+    town.open_care()
+    town.cases("mother", "kid.visser")
+    pid = bench.lab.pid("ville")
+    for first, last in ((0, cases), (cases, 10 * cases)):
+        town.cases("guardian", *(f"ward{i}" for i in range(first, last)))
+        for role, party in (("holder", "kid.visser"), ("representative", "mother")):
+            reader = town.person(party)
+            town.wait_indexed(reader)
+            rows, records = district.read_case(reader)
+            before = cpu_ns(pid)
+            for _ in range(LOADS):
+                district.read_case(reader)
+            yield {"figure": "CPU for a case", "what": f"{role}, {last} other cases",
+                   "rows": rows, "entries": records, "ns": (cpu_ns(pid) - before) // LOADS}
+
+
+def suite_cases(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, object]]:
+    bench = harness.Bench(args.build, os.path.join(outer.folder, "cases"))
+    bench.level = max(args.level, 3)
+    try:
+        yield from measure(bench, args.cases)
+    finally:
+        bench.down()
