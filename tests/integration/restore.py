@@ -109,11 +109,12 @@ def age_by_data(case):
 
 
 def damaged_state(case, size):
-    """The state and the snapshot share their table files."""
+    """The state shares its largest table file with the snapshot, unless it has compacted it."""
     bench = case.bench
-    table = max(glob.glob(os.path.join(case.data, "checkpoints", "0*", "state", "*.sst")),
-                key=os.path.getsize)
-    flip(table, 100)
+    tables = [max(glob.glob(os.path.join(case.data, folder, "*.sst")), key=os.path.getsize)
+              for folder in ("state", "checkpoints/0*/state")]
+    for table in {os.stat(path).st_ino: path for path in tables}.values():
+        flip(table, 100)
     said = bench.run("recover", "plan", case.data, code=(1, 2, 3)).stderr
     check("checksum" in said, f"the plan finds a flipped byte: {said.strip()}")
     source = plan(bench, sources=[case.data, case.path("early")], code=1)[1][case.data]
