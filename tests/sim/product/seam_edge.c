@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "backup/catalog.h"
+#include "base/contain.h"
 #include "base/log.h"
 #include "base/map.h"
 #include "base/mem.h"
@@ -114,6 +115,13 @@ void die(const char *fmt, ...)
     vsnprintf(text, sizeof text, fmt, ap);
     va_end(ap);
     end_of(text, m != NULL && m->disk_hurt);
+}
+
+/* Simulated nodes send no forged inputs, so every failed check is a violation. */
+bool contain_failure(void *ctx, void (*run)(void *ctx))
+{
+    run(ctx);
+    return true;
 }
 
 /* ---- storage/dir.h: directories that are made at start are durable at once ---- */

@@ -536,6 +536,10 @@ static void a_fetched_copy_is_adopted_when_it_is_restored(void **state)
     struct errtext why = {""};
     bool switched = false;
     uint64_t index = 0;
+    struct kv_batch *b = kv_batch_new();
+    kv_batch_put(b, w->kv, FAMILY_HEADS, bytes_text("12345678"), bytes_text("unverified"));
+    assert_false(failed(kv_commit(w->kv, b, false, &why)));
+    kv_batch_free(b);
     data_open(&d);
     struct manifest *m = take(&d, w);
     copy_to_staging(&d, m);
@@ -544,7 +548,7 @@ static void a_fetched_copy_is_adopted_when_it_is_restored(void **state)
     assert_true(switched);
     put(&d, "state/CURRENT", "damaged");
     assert_false(failed(work_restore(&d.paths, 0, m->id.index, &index, &why)));
-    assert_int_equal(own_keys(checkpoint_path(&d.paths, "state", NULL).text, FAMILY_TRACES), 0);
+    assert_int_equal(own_keys(checkpoint_path(&d.paths, "state", NULL).text, FAMILY_HEADS), 0);
     manifest_free(m);
     world_close(w);
     data_close(&d);
