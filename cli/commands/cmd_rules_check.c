@@ -116,7 +116,7 @@ static int run_check(const struct given *g)
 }
 
 #define SUMMARY                                                                                    \
-    "Compile a contract or read policy and print its static bounds\n\n"                            \
+    "Compile a contract or read policy and print bounds\n\n"                                       \
     "Prints JSON lines. `unguarded` lists rows that an event reads without checking\n"             \
     "that they exist, `may_fail` lists what can reject a timer, and `level` is the\n"              \
     "required feature level, if above 1."
