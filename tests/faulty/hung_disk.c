@@ -28,11 +28,11 @@ static bool is_listed(const char *path)
 static void wait_for_disk(int fd)
 {
     const struct timespec pause = {.tv_nsec = 50000000};
-    char link[64];
-    char path[PATH_MAX] = "";
-    (void)snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
-    if (readlink(link, path, sizeof path - 1) > 0) {
-        while (is_listed(path)) {
+    char name[64];
+    char target[PATH_MAX] = "";
+    (void)snprintf(name, sizeof name, "/proc/self/fd/%d", fd);
+    if (readlink(name, target, sizeof target - 1) > 0) {
+        while (is_listed(target)) {
             (void)nanosleep(&pause, NULL);
         }
     }
