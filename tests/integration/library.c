@@ -142,7 +142,7 @@ static void a_request_is_recorded_once(struct concordat_ledger *l)
         concordat_record_free(proved);
     }
     receipt[40] = receipt[40] == 'A' ? 'B' : 'A';
-    FAILS(concordat_verify_receipt(receipt, policy, &error), CONCORDAT_NOT_PROVED, "not proved");
+    FAILS(concordat_verify_receipt(receipt, policy, &error), CONCORDAT_NOT_PROVED, "verification");
     concordat_free(policy);
     concordat_free(receipt);
     concordat_done_free(again);
