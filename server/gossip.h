@@ -17,8 +17,8 @@ struct told {
     uint8_t digest[32];
     uint8_t role; /* enum consensus_role */
     bool draining;
-    bool disk_slow;        /* by its own judgement, against the others */
-    bool lost, hears_lost; /* server/members/tables.h */
+    bool disk_slow;            /* by its own judgement, against the others */
+    bool lost, hears_lost;     /* server/members/tables.h */
     bool stalled, log_stalled; /* server/monitor/progress.h */
     enum disk_level disk_level;
     uint64_t disk_free_bytes, sync_p99_us;
