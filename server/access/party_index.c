@@ -6,6 +6,7 @@
 
 #include "base/cursor.h"
 #include "base/log.h"
+#include "crypto/random.h"
 #include "crypto/sha256.h"
 #include "ledger/query/origin.h"
 #include "ledger/state/contracts.h"
@@ -18,11 +19,14 @@
 
 enum {
     FORMAT = 1,
-    STEP_RECORDS = 64,
+    STEP_RECORDS = 256,
     STEP_BYTES = 64 << 10, /* of effects: about a millisecond */
-    CATCH_UP_STEPS = 4,    /* that a read takes itself rather than scan */
+    CATCH_UP_STEPS = 2,    /* that a read takes itself rather than scan */
     OPEN_FILES = 24,       /* within FILES_OTHERS */
     RETRY_S = 60,
+    RECENT_TERMS = 1024,
+    RECENT_ROWS = 8192, /* the running totals of a large energy community */
+    RECENT_ROW_BYTES_MAX = 256,
     TERM_KEY_SIZE = 1 + 8,
 };
 
@@ -97,6 +101,7 @@ void party_index_close(struct node *n)
     kv_close(n->index.kv);
     n->index.kv = NULL;
     n->index.size = 0;
+    map_done(&n->index.recent_rows);
 }
 
 /* The first failure since the start is retried at once. */
@@ -153,6 +158,7 @@ static err open_index(struct node *n, struct arena *a, struct errtext *reterr)
                                        .files_max = OPEN_FILES};
     char path[PATH_MAX];
     path_of(n, path);
+    map_init(&n->index.recent_rows, random_u64(), random_u64());
     TRY(dir_make(path, reterr));
     TRY(kv_open(path, &options, &n->index.kv, reterr));
     return load_size(n, a, reterr);
@@ -164,6 +170,12 @@ struct occurrence {
     uint64_t term, position;
 };
 
+/* The texts are views of this step's records. */
+struct recent_term {
+    struct bytes scope, text;
+    struct occurrence last;
+};
+
 struct adding {
     struct node *node;
     struct kv_batch *batch;
@@ -171,12 +183,23 @@ struct adding {
     struct buf occurrences; /* of struct occurrence */
     struct buf key, value;  /* scratch */
     const struct record *record;
+    struct recent_term *recent; /* RECENT_TERMS, direct-mapped */
 };
 
 static void add_term(struct adding *x, struct bytes scope, struct bytes text)
 {
-    const struct occurrence found = {party_index_term(scope, text), x->record->position};
-    buf_put(&x->occurrences, &found, sizeof found);
+    size_t slot = scope.size;
+    for (size_t i = 0; i < text.size; i++) {
+        slot = (slot * 31 + text.data[i]) % RECENT_TERMS;
+    }
+    struct recent_term *r = &x->recent[slot % RECENT_TERMS];
+    if (r->last.term == 0 || !bytes_equal(r->text, text) || !bytes_equal(r->scope, scope)) {
+        *r = (struct recent_term){scope, text, {party_index_term(scope, text), UINT64_MAX}};
+    }
+    if (r->last.position != x->record->position) {
+        r->last.position = x->record->position;
+        buf_put(&x->occurrences, &r->last, sizeof r->last);
+    }
 }
 
 static void add_values(struct adding *x, struct bytes json)
@@ -186,6 +209,34 @@ static void add_values(struct adding *x, struct bytes json)
             add_term(x, bytes_text(""), value);
         }
     }
+}
+
+static bool has_values(struct bytes json)
+{
+    struct bytes value;
+    while (party_index_next_value(&json, &value)) {
+        if (party_index_holds(value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the keys of the row at this place are indexed already. Most writes only update a sum. */
+static bool is_recent_row(struct adding *x, struct bytes place, bool removed)
+{
+    struct map *recent = &x->node->index.recent_rows;
+    buf_clear(&x->value);
+    buf_put_bytes(&x->value, x->record->contract);
+    buf_put_bytes(&x->value, place);
+    if (removed || x->value.size > RECENT_ROW_BYTES_MAX) {
+        (void)map_remove(recent, buf_bytes(&x->value));
+        return false;
+    }
+    if (recent->count == RECENT_ROWS) {
+        map_done(recent);
+    }
+    return map_put(recent, buf_bytes(&x->value), recent) != NULL;
 }
 
 /* `rest` is what follows the table's name in the effect: ,[keys],{fields}] or ,[keys]] */
@@ -206,6 +257,9 @@ static err add_row(struct adding *x, struct bytes name, struct bytes rest, bool 
     buf_put_bytes(&x->key, name);
     buf_put_text(&x->key, keys.size > 2 ? "\"," : "\"");
     buf_put_bytes(&x->key, after(keys, 1));
+    if (is_recent_row(x, buf_bytes(&x->key), removed) && !has_values(fields)) {
+        return err_ok();
+    }
     buf_clear(&x->value);
     TRY(rules_row_prefix(contract.program, buf_bytes(&x->key), &x->value, &table, reterr));
     const struct bytes prefix = rules_declared_find(contract.program, name).prefix;
@@ -247,14 +301,26 @@ static err add_effect(struct adding *x, struct bytes effect, struct errtext *ret
     return row ? add_row(x, name, effect, removed, reterr) : err_ok();
 }
 
+static err add_signer(struct adding *x, struct errtext *reterr)
+{
+    struct party_index *index = &x->node->index;
+    if (memcmp(index->request_hash, x->record->request_hash, sizeof index->request_hash) != 0) {
+        const struct origin *origin = NULL;
+        TRY(origin_cursor_find(&x->origins, x->node->ledger, x->record, &origin, reterr));
+        index->signer_term = party_index_term(bytes_text(""), origin->envelope->body.on_behalf);
+        memcpy(index->request_hash, x->record->request_hash, sizeof index->request_hash);
+    }
+    const struct occurrence found = {index->signer_term, x->record->position};
+    buf_put(&x->occurrences, &found, sizeof found);
+    return err_ok();
+}
+
 static err add_record(struct adding *x, const struct ledger_record *r, struct errtext *reterr)
 {
     const struct bytes contract = r->record.contract;
-    const struct origin *origin = NULL;
     x->record = &r->record;
-    TRY(origin_cursor_find(&x->origins, x->node->ledger, &r->record, &origin, reterr));
-    if (origin != NULL) {
-        add_term(x, bytes_text(""), origin->envelope->body.on_behalf);
+    if (r->record.kind != RECORD_TIMER) {
+        TRY(add_signer(x, reterr));
     }
     if (bytes_equal(contract, bytes_text(GOVERNANCE_CONTRACT))) {
         if (sight_public_action(r->outcome.action)) {
@@ -306,13 +372,18 @@ static void put_occurrences(struct adding *x)
 static err add_records(struct adding *x, struct arena *a, struct errtext *reterr)
 {
     struct node *n = x->node;
-    const struct ledger_records_query query = {.from = n->index.size, .limit = STEP_RECORDS};
+    const uint32_t limit = n->index.step_records + 1;
+    const struct ledger_records_query query = {
+        .from = n->index.size, .limit = limit < STEP_RECORDS ? limit : STEP_RECORDS};
     struct ledger_records found;
     TRY(ledger_query_records(n->ledger, &query, a, &found, reterr));
-    for (size_t i = 0, bytes = 0; i < found.count && bytes < STEP_BYTES; i++) {
+    size_t bytes = 0;
+    uint32_t i = 0;
+    for (; i < found.count && bytes < STEP_BYTES; i++) {
         TRY(add_record(x, &found.records[i], reterr));
         bytes += found.records[i].effects_json.size;
     }
+    n->index.step_records = (uint32_t)((size_t)i * STEP_BYTES / (bytes + 1));
     if (x->record == NULL || x->occurrences.overflow) {
         return err_fail(reterr, ERR_CORRUPT, "record %llu cannot be indexed",
                         (unsigned long long)query.from);
@@ -331,6 +402,7 @@ static err add_records(struct adding *x, struct arena *a, struct errtext *reterr
 static err add_batch(struct node *n, struct arena *a, struct errtext *reterr)
 {
     struct adding x = {.node = n, .batch = kv_batch_new()};
+    x.recent = arena_new(a, RECENT_TERMS, sizeof *x.recent);
     buf_init(&x.occurrences, LEDGER_QUERY_ARENA_MAX);
     buf_init(&x.key, ROW_BYTES_MAX);
     buf_init(&x.value, ROW_BYTES_MAX);
@@ -353,8 +425,9 @@ bool party_index_step(struct node *n)
     struct party_index *index = &n->index;
     struct errtext why;
     struct arena a;
-    if (!index->wanted || n->ledger == NULL || loop_now_ns(n->loop) < index->retry_ns ||
-        is_current(n) || (index->kv != NULL && kv_busy(index->kv))) {
+    if (!index->wanted || n->ledger == NULL || n->disk_level != DISK_ROOM ||
+        loop_now_ns(n->loop) < index->retry_ns || is_current(n) ||
+        (index->kv != NULL && kv_busy(index->kv))) {
         return false;
     }
     arena_init(&a, LEDGER_QUERY_ARENA_MAX);

@@ -13,6 +13,7 @@
 #define SERVER_ACCESS_PARTY_INDEX_H
 
 #include "base/arena.h"
+#include "base/map.h"
 #include "net/loop.h"
 #include "storage/kv.h"
 
@@ -25,11 +26,17 @@ struct party_index {
     uint64_t examined;     /* rows and records that reads have judged, with or without it */
     bool wanted;           /* a read has asked for it */
     struct loop_task task; /* calls party_index_step */
+    uint32_t step_records; /* how many fill a step, judging by the last one */
+    /* The last request: one of thousands of events spans many steps, and its block is large. */
+    uint8_t request_hash[32];
+    uint64_t signer_term;
+    struct map recent_rows; /* set of rows whose keys were indexed lately */
 };
 
 void party_index_close(struct node *n);
 
-/* Adds the next few records. False: there are none, or it cannot be written now. */
+/* Adds the next few records. False: there are none, or it cannot be written now, as on a
+ * disk that is nearly full. */
 bool party_index_step(struct node *n);
 
 /* Whether it covers all records, after adding a few. Only then may it be searched. */

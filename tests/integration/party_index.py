@@ -11,10 +11,11 @@ from harness import check
 from persons_town import Reader
 
 FILES = "test.files"
-PEOPLE = ["keeper", "2026-01-01", *(f"p{i}" for i in range(10))]
-# Some look like values that the index leaves out, like a party, or need escapes.
-IDS = ["3 kg", "p1", "", 'a":"b', "c\\", "é\n],", *(f"id{i}" for i in range(30))]
-TABLES = ("deputy", "folder", "sheet", "remark", "stamp")
+PEOPLE = ["keeper", "2026-01-01", *(f"p{i}" for i in range(30))]
+# Some look like a party, or need escapes.
+IDS = ["p1", "", 'a":"b', "c\\", "é\n],", *(f"id{i}" for i in range(50))]
+FOLDERS = [*IDS[:5], *(f"id{i}f" for i in range(50))]
+TABLES = ("deputy", "folder", "sheet", "remark", "stamp", "pin")
 RULES = [
     "on table folder to this.owner and representatives",
     "on table sheet, stamp, account fees to folder[this.folder].owner and representatives",
@@ -33,7 +34,7 @@ SCANNING_RULES = [
 
 
 def change_policy(d, draw, turn):
-    rules = draw.sample(RULES, 4) + [SCANNING_RULES[turn % len(SCANNING_RULES)]]
+    rules = draw.sample(RULES, 5) + (draw.sample(SCANNING_RULES, 3) if turn % 2 else [])
     text = ('access 1 for version 1\nrepresentatives "x" from deputy: agent for holder '
             "if this.active\n" + "".join(f'allow "x" {rule}\n' for rule in rules))
     set_policy(d, text)
@@ -48,13 +49,13 @@ def change_rows(d, draw, count):
     """Returns the position of the last request."""
     makers = dict(no=lambda: draw.randrange(4), active=lambda: draw.random() < 0.6,
                   seal=lambda: draw.randbytes(4), guests=lambda: draw.sample(PEOPLE, 1),
-                  id=lambda: draw.choice(IDS), target=lambda: draw.choice(IDS))
-    events = dict(appoint="holder agent active", assign="id owner guests no", charge="id",
+                  id=lambda: draw.choice(IDS), target=lambda: draw.choice(FOLDERS))
+    events = dict(appoint="holder agent active", assign="target owner guests no", charge="target",
                   file="id target seal no", note="id no author", ring="id author",
                   drop="id target no", tidy="id")
     for _ in range(count // 20):
         body = d.body(draw.choice(PEOPLE), FILES, "")
-        for action in draw.choices(list(events), (1, 5, 2, 5, 5, 2, 1, 1), k=20):
+        for action in draw.choices(list(events), (2, 5, 2, 5, 5, 2, 1, 1), k=20):
             args = {name: makers.get(name, lambda: draw.choice(PEOPLE))()
                     for name in events[action].split()}
             body.events.extend(d.body("", FILES, action, args).events)
@@ -74,7 +75,8 @@ def rows(reader, **query):
 
 
 def compare(d, draw, what):
-    pairs = [[d.person(p, node) for node in ("ville", "energie")] for p in draw.sample(PEOPLE, 5)]
+    people = [draw.choice(("keeper", "2026-01-01", "p5")), *draw.sample(PEOPLE, 5)]
+    pairs = [[d.person(p, node) for node in ("ville", "energie")] for p in people]
     pairs.append([Reader(d, node, "desk/officer") for node in ("ville", "energie")])
     pairs.append([Reader(d, node).open("p0", True) for node in ("ville", "energie")])
     size = patiently(pairs[0][1], "Contracts/List").at.size
@@ -83,10 +85,10 @@ def compare(d, draw, what):
     for pair in pairs:
         for table in TABLES:
             query = dict(place=table, descending=draw.random() < 0.5,
-                         page_size=draw.choice((0, 0, 7)))
+                         page_size=draw.choice((0, 0, 0, 7 if table != "remark" else 70)))
             if table in ("folder", "sheet", "remark") and draw.random() < 0.4:
                 bound = draw.choice(("from_place", "through_place", "before_place"))
-                query[bound] = f"{table}[{draw.choice(IDS[6:])}]"
+                query[bound] = f"{table}[{draw.choice(IDS[5:])}]"
             indexed, scanned = (rows(reader, **query) for reader in pair)
             assert indexed == scanned, (query, indexed, scanned)
         query = dict(until_now=True, requests=draw.random() < 0.7,
@@ -128,7 +130,12 @@ def main(bench, args):
     d.certificate("ville", "desk", "--officer", "--party=p2", "--party=p3")
     erased = change_rows(d, draw, 300)
     d.do("p4", FILES, "note", *(dict(id="id7", no=no, author="p2") for no in range(4, 300)))
+    # The index leaves out values that look like amounts, so p5 has to scan.
+    d.do("p4", FILES, "assign", dict(target="3 kg", owner="p5", guests=[], no=9))
+    d.do("p4", FILES, "file", dict(id="heavy", target="3 kg", seal=bytes(4), no=1))
     check(not glob.glob(index), "a node has no index until a read needs it")
+    d.do("p4", FILES, "drop", dict(id="id7", target="none", no=4))
+    d.do("p4", FILES, "note", dict(id="id7", no=4, author="p2"))
     compare(d, draw, "no policy")
     for turn in range(args.rounds):
         change_policy(d, draw, turn)
@@ -153,4 +160,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=3, seed=1, rounds=5)
+    harness.main(main, level=3, seed=1, rounds=4)

@@ -138,7 +138,7 @@ export function Receipts({ held, before }: { held: Holdings; before: bigint | un
   );
 }
 
-/** The node's own words, which only who sees the whole decision is told. */
+/** The node's own words, if the reader may have the decision explained. */
 async function wordsOf(position: bigint): Promise<string> {
   try {
     return (await visit().ledger.explain(position, { language: language() })).words;
