@@ -167,6 +167,7 @@ type Type = [description: string, fits: (value: unknown) => boolean];
 
 const FLAG: Type = ["bool", (value) => typeof value === "boolean"];
 const TEXT: Type = ["a string", (value) => typeof value === "string"];
+const NUMBER: Type = ["a number", (value) => typeof value === "number"];
 const having =
   (...members: string[]) =>
   (value: unknown) =>
@@ -177,7 +178,7 @@ const isIterable = (value: unknown) =>
 /** The types of the API's parameters and options, by name. Others have a parser of their own. */
 const TYPES: Record<string, Type> = {
   ...{ atomic: FLAG, receipt: FLAG, follow: FLAG, descending: FLAG, newestFirst: FLAG },
-  requests: FLAG,
+  ...{ requests: FLAG, zone: TEXT, ms: NUMBER, days: NUMBER },
   checkpointEvery: [
     "a whole number from 1",
     (value) => Number.isInteger(value) && Number(value) >= 1,

@@ -1,6 +1,6 @@
 /** Dates, instants and durations, exact to the nanosecond. */
 import { isInt64 } from "./amount.js";
-import { BadArgument, shown } from "./errors.js";
+import { BadArgument, checkTypes, messageOf, shown } from "./errors.js";
 
 /** "2026-07-01". A Date is no date: its day depends on a zone. */
 export type DateLike = string;
@@ -157,7 +157,13 @@ function offsetName(timeZone: string, ms: number): string {
 
 /** How far a zone is ahead of UTC at an instant, in milliseconds. */
 export function offsetMs(zone: string, ms: number): number {
-  const name = /^[+\d-]/.test(zone) ? zone : offsetName(zone, ms);
+  checkTypes({ zone, ms });
+  let name = zone;
+  try {
+    if (!/^[+\d-]/.test(zone)) name = offsetName(zone, ms);
+  } catch (error) {
+    throw new BadArgument("", messageOf(error), 'give a valid time and a zone like "Europe/Paris"');
+  }
   const [, sign, hours = 0, minutes = 0] = /([+-]?)(\d\d):(\d\d)(?::\d\d)?$/.exec(name) ?? [];
   return (sign === "-" ? -60_000 : 60_000) * (Number(hours) * 60 + Number(minutes));
 }
@@ -172,6 +178,7 @@ export function dayIn(time: Date, zone: string): number {
 
 /** When a day begins in a zone: "Europe/Paris", "UTC", "+05:30". */
 export function startOfDay(days: number, zone: string): Date {
+  checkTypes({ days });
   const midnight = days * DAY_MS;
   // Where the clocks change at midnight, 00:00 occurs twice or never.
   const starts = [-DAY_MS, DAY_MS].map((side) => midnight - offsetMs(zone, midnight + side));

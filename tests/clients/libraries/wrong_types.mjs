@@ -46,6 +46,8 @@ const API = [
       Amount: [1n, 2, "EUR"],
       Time: [1n],
       Duration: [1n],
+      offsetMs: ["Europe/Paris", 0],
+      startOfDay: [0, "Europe/Paris"],
       KeyFile: [PARTY, KEY, undefined],
       verifyReceipt: [await ledger.receipt(position), await ledger.policy()],
       storageCheckpoint: [{ getItem() {}, setItem() {} }, "name"],
