@@ -67,7 +67,9 @@ class Operators:
     def replace(self, i):
         options = [f"--{key.replace('_', '-')}={value}"
                    for key, value in self.new_machine(i, f"{i}2").items()]
-        self.run("node", "replace", i, f"{i}2", *options)
+        until(lambda: self.run("node", "replace", i, f"{i}2", *options,
+                               code=(0, 1)).returncode == 0,
+              f"{i} is replaced")
         Path(i, "nodes.txt").write_text(self.run("node", "list", "--bootstrap").stdout)
         self.configure(i, bootstrap="nodes.txt")
         self.bench.start(i)

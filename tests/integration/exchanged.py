@@ -5,6 +5,7 @@ is named and not believed. Who comes too late for any proof is told why, and wha
 """
 import json
 import os
+import pathlib
 import subprocess
 import time
 
@@ -109,16 +110,20 @@ def liar(bench):
 
 
 def too_late(bench):
-    """Three new machines have lost the tree heads that two founders' keys signed."""
+    """The only running node has lost the tree heads that two founders' keys signed."""
     for name in bench.nodes:
         last = members.replace_live(bench, name, "next").name
+    bench.run("receipt", "get", "--position", str(bench.facts()["size"] - 1), "--node", last)
     bench.run("policy", "--verified")
     known = forget(bench)
+    bench.kill(last, 15)
     for name in bench.nodes:
         bench.kill(name)
-    for name in bench.nodes:
-        os.remove(bench.lab.path(name, "data", "attestations"))
+    pathlib.Path(bench.lab.path(last, "data", "attestations")).unlink(missing_ok=True)
+    starts = bench.log(last).count("serves clients")
     bench.start(last)
+    while bench.log(last).count("serves clients") == starts and bench.lab.pid(last):
+        time.sleep(0.1)
     said = bench.run("node", "list", "--node", last, "--deadline", "8", code=3).stderr
     check(said.count(f"{bench.lab.profile}.authorities") == 1 and "can prove" in said,
           f"a profile that no node can convince is told the remedy, once: {said.strip()}")
