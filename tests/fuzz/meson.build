@@ -20,7 +20,7 @@ foreach folder, parts : {
     [rules_dep, crypto_dep], [],
   ],
   'server': [['frames', 'heads', 'identity', 'bootstrap', 'manifest'], [server_dep], []],
-  'storage': [['segment', 'root'], [storage_dep], []],
+  'storage': [['segment', 'root', 'repair'], [storage_dep], files('../unit/storage/simdisk.c')],
 }
   foreach target : parts[0]
     name = folder + '_' + target
