@@ -578,11 +578,11 @@ struct ledger_contract {
     int32_t effective; /* civil day, days since 1970-01-01 */
     uint8_t text_hash[32], code_hash[32];
     uint64_t height; /* block that deployed it; 0: genesis */
-    const struct rules_program *program;
+    const struct rules_program *program; /* valid in this turn of the loop */
 };
 
 /* All versions of all contracts by name, then version. The array is in the arena, what it points to
- * is the ledger's. */
+ * is the ledger's. Programs are NULL: ledger_contract_find has them. */
 const struct ledger_contract *ledger_contracts(const struct ledger *l, struct arena *a,
                                                size_t *ret_count);
 
@@ -659,7 +659,8 @@ struct ledger_party {
     size_t key_count;
 };
 
-/* The party of that name, `ledger.X` and `ledger.X.NAME` included; false if there is none. */
+/* The party of that name, `ledger.X` and `ledger.X.NAME` included; false if there is none. Views
+ * of this and the next are valid in this turn of the loop, until a block is finished. */
 bool ledger_party_find(const struct ledger *l, struct bytes name, struct ledger_party *ret);
 
 /* The name of the party that has or had the key with this id; empty: none. */

@@ -3,7 +3,7 @@ ledger_lib = static_library(
   files(
     'apply/admit.c', 'apply/apply.c', 'apply/apply_stub.c', 'apply/decree.c', 'apply/explain.c',
     'apply/open.c', 'apply/read_observer.c', 'apply/rebuild.c', 'apply/simulate.c',
-    'apply/voidblock.c',
+    'apply/apply_timers.c', 'apply/voidblock.c',
     'governance/govern.c', 'governance/govern_contracts.c', 'governance/govern_erase_list.c',
     'governance/govern_erase.c', 'governance/govern_grants.c',
     'governance/govern_institutions.c', 'governance/govern_names.c', 'governance/govern_nodes.c',
@@ -16,7 +16,7 @@ ledger_lib = static_library(
     'state/contracts.c', 'state/days.c', 'state/dedup.c', 'state/erasures.c', 'state/grants.c',
     'state/headkeys.c', 'state/identity.c', 'state/institutions.c', 'state/level.c',
     'state/measures.c', 'state/names.c', 'state/nodes.c', 'state/outcome.c', 'state/parties.c',
-    'state/read_policies.c',
+    'state/capacity.c', 'state/read_policies.c', 'state/timer_queues.c',
     'state/record.c', 'state/recovery.c', 'state/revoked.c', 'state/settings.c', 'state/store.c',
     'state/stored.c', 'state/stub.c', 'state/tiles.c', 'state/timers.c', 'state/timers_list.c',
     'state/tree.c',

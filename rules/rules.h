@@ -235,6 +235,7 @@ struct rules_event {
     bool timer;                    /* fired by the ledger, not signed by anybody */
     bool timers_due;               /* more timers were due than may fire: rejected by 0.6 */
     uint64_t timers_waiting;       /* of this contract, the firing one not counted */
+    uint32_t timers_max;           /* how many may wait; 0: RULES_TIMERS_WAITING_MAX */
     const struct raw *parsed;      /* instead of args, inside this folder only; NULL elsewhere */
     const int32_t *in_force_since; /* for a test, instead of the effective day; NULL elsewhere */
 };

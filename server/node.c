@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/random.h"
+#include "ledger/state/capacity.h"
 #include "server/checkpoint/migration.h"
 #include "server/checkpoint/repair.h"
 #include "server/checkpoint/scrub.h"
@@ -246,6 +247,9 @@ static void each_second(struct loop_timer *timer)
     step_down_second(n);
     heads_second(n);
     marks_second(n);
+    if (n->ledger != NULL) {
+        ledger_caches_trim(n->ledger);
+    }
     loop_post(n->loop, &n->pump_task); /* a timer of a contract may be due */
 }
 

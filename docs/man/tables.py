@@ -79,7 +79,8 @@ def limit(name: str) -> int:
             return OPERATORS[type(node.op)](value(node.left), value(node.right))
         return limit(node.id) if isinstance(node, ast.Name) else int(ast.literal_eval(node))
 
-    match = re.search(rf"(?:\b{name} = |#define {name} )([^,\n]+)", source(LIMITS))
+    match = re.search(rf"(?:\b{name} = |#define {name} )([^,\n]+)",
+                      source(LIMITS) + source("ledger/state/capacity.h"))
     if match is None:
         raise SystemExit(f"{LIMITS} does not define {name}")
     return value(ast.parse(re.sub(r"U?INT64_C", "", match[1]), mode="eval").body)

@@ -113,8 +113,13 @@ err ledger_apply_begin(struct ledger *l, const struct ledger_input *input, struc
     arena_reset(&ap->requests_arena);
     ap->requests = (struct tree){.arena = &ap->requests_arena};
     ap->envelope = 0;
-    ap->timers_fired = 0;
-    ap->timers_due = false;
+    apply_timers_begin(l);
+    ap->timer_queues = ledger_level(l) >= LEVEL_3;
+    if (ap->timer_queues && !level_at_least(l, l->head.height, LEVEL_3)) {
+        /* Not in the block that raises the level: older releases apply that one too. */
+        timer_queues_build(l);
+        parties_index(&l->parties, l->batch);
+    }
     ap->noted_bytes = 0;
     ap->texts = 0;
     ap->day = ledger_day(l, block->height, block->time_ns);
@@ -163,7 +168,7 @@ void apply_timer(struct ledger *l, const struct timer *timer, struct recording *
 {
     struct apply *ap = &l->apply;
     ap->noted = bytes_of(NULL, 0);
-    timers_remove(&l->timers, timer);
+    timer_dequeue(l, timer);
     bool known = false;
     const struct rules_program *program =
         contracts_pick(&l->contracts, timer->contract, timer->legal, ap->head.height, &known);
@@ -175,6 +180,7 @@ void apply_timer(struct ledger *l, const struct timer *timer, struct recording *
         .args = timer->args,
         .timer = true,
         .timers_waiting = timers_waiting(&l->timers, timer->contract),
+        .timers_max = capacity_timers(l, ap->head.height),
     };
     memcpy(ev.hash, timer->hash, sizeof(ev.hash));
     *ret_what = (struct recording){
@@ -200,7 +206,7 @@ void apply_timer(struct ledger *l, const struct timer *timer, struct recording *
     struct effects_of of = {timer->contract, ap->head.position, timer->salt};
     effects_apply(l, &of, ret);
     if (ret->end != RULES_ACCEPTED && level_at_least(l, ap->head.height, LEVEL_2)) {
-        timers_refused_add(&l->timers, timer, ap->head.position);
+        timers_refused_add(&l->timers, timer, ap->head.position, ev.timers_max);
     }
 }
 
@@ -214,28 +220,15 @@ static void timer_fire(struct ledger *l, const struct timer *timer)
     l->apply.result.timers++;
 }
 
-bool apply_timer_due(struct ledger *l, struct timer *ret)
-{
-    struct apply *ap = &l->apply;
-    uint64_t at_ns = 0;
-    arena_reset(&ap->envelope_arena);
-    return timers_first(&l->timers, &ap->envelope_arena, ret) &&
-           rules_time_to_ns(ret->at, &at_ns) && at_ns <= ap->head.time_ns;
-}
-
 static void step_timer(struct ledger *l)
 {
-    struct apply *ap = &l->apply;
     struct timer timer;
-    bool due = apply_timer_due(l, &timer);
-    if (!due || ap->timers_fired == RULES_TIMERS_MAX) {
-        ap->timers_due = due;
-        ap->phase = APPLY_LOAD;
+    if (!apply_timer_due(l, &timer)) {
+        l->apply.phase = APPLY_LOAD;
         return;
     }
-    arena_reset(&ap->event_arena);
+    arena_reset(&l->apply.event_arena);
     timer_fire(l, &timer);
-    ap->timers_fired++;
 }
 
 /* ---- one event ---- */
@@ -295,7 +288,7 @@ void apply_evaluate(struct ledger *l, uint32_t index, struct rules_out *ret)
         .has_legal = true,
         .legal = legal_of(l, event),
         .args = event->args,
-        .timers_due = ap->timers_due,
+        .timers_due = apply_timers_delay(l, event->contract),
     };
     if (program == NULL || !civil_day_valid(ev.legal)) {
         refuse_event(l, &ev, event, known, ret);
@@ -303,6 +296,7 @@ void apply_evaluate(struct ledger *l, uint32_t index, struct rules_out *ret)
     }
     if (rules_program_facts(program)->schedules) {
         ev.timers_waiting = timers_waiting(&l->timers, event->contract);
+        ev.timers_max = capacity_timers(l, ap->head.height);
     }
     run_noted(l, program, &ev, ap->request.envelope->body.salt, ret);
 }
@@ -648,6 +642,7 @@ const struct ledger_result *ledger_apply_finish(struct ledger *l)
     rows_write(&l->rows, l->batch);
     rows_write(&l->timers, l->batch);
     rows_write(&l->proposals, l->batch);
+    parties_write(&l->parties, l->batch);
     accounts_write(&l->accounts, l->batch);
     record_run_put(&l->records, l->batch, l->kv);
     for (const struct tree_node *n = tree_first(&ap->requests); n != NULL; n = n->next) {
@@ -679,6 +674,7 @@ const struct ledger_result *ledger_apply_finish(struct ledger *l)
     ap->result.institutions_changed = institutions_publish(&l->institutions);
     ap->result.head = l->head;
     ap->phase = APPLY_IDLE;
+    ledger_caches_trim(l);
     return &ap->result;
 }
 

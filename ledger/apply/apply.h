@@ -13,7 +13,11 @@ void apply_evaluate(struct ledger *l, uint32_t index, struct rules_out *ret);
 /* Lays the effects of that event over the state. */
 void apply_effects(struct ledger *l, uint32_t index, const struct rules_out *out);
 
-/* The first timer due at the time of l->apply's block, or false; in its envelope arena. */
+/* apply_timers.c: starts a block's count of timers; whether those left delay a contract. */
+void apply_timers_begin(struct ledger *l);
+bool apply_timers_delay(const struct ledger *l, struct bytes contract);
+
+/* The next timer that l->apply's block has to fire, or false; in its envelope arena. */
 bool apply_timer_due(struct ledger *l, struct timer *ret);
 
 /* Fires it: removes it, evaluates, lays its effects over the state. */

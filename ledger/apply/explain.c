@@ -183,6 +183,7 @@ static void take_head(struct telling *t, const struct inputs_head *head)
 {
     t->event.timers_due = head->timers_due;
     t->event.timers_waiting = head->timers_waiting;
+    t->event.timers_max = capacity_timers(t->l, t->ret->record.record.height);
     if (!head->timer) {
         return;
     }

@@ -106,7 +106,11 @@ static err found_contracts(struct ledger *l, struct errtext *reterr)
 static err found(struct ledger *l, struct bytes genesis, struct errtext *reterr)
 {
     struct merkle_hash root;
+    if (l->genesis->level >= LEVEL_3) {
+        parties_index(&l->parties, l->batch);
+    }
     found_parties(l);
+    parties_write(&l->parties, l->batch);
     nodes_found(&l->nodes, l->genesis, l->batch);
     level_found(l);
     TRY(found_contracts(l, reterr));
@@ -158,15 +162,15 @@ static err load(struct ledger *l, struct errtext *reterr)
     TRY(head_load(l, reterr));
     TRY(check_whole(l, reterr));
     TRY(level_load(l, reterr));
-    TRY(revoked_load(l, reterr));
     TRY(recovery_load(l, reterr));
     TRY(void_blocks_load(l, reterr));
-    TRY(parties_load(&l->parties, reterr));
+    TRY(parties_load(&l->parties, level_at_least(l, l->head.height, LEVEL_3), reterr));
     TRY(measures_load(l, reterr));
     TRY(contracts_load(&l->contracts, reterr));
     TRY(read_policies_load(l, reterr));
     TRY(nodes_load(&l->nodes, reterr));
     TRY(institutions_load(l, reterr));
+    TRY(revoked_load(l, reterr));
     TRY(settings_load(l, reterr));
     TRY(grants_load(l, reterr));
     TRY(erasures_height(l->kv, &l->erasures.height, reterr));
@@ -278,6 +282,7 @@ void ledger_close(struct ledger *l)
     buf_done(&l->key);
     buf_done(&l->value);
     buf_done(&l->record);
+    timer_backlog_done(&l->apply.backlog);
     inputs_done(&l->inputs);
     arena_done(&l->apply.arena);
     arena_done(&l->apply.envelope_arena);

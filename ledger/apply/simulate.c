@@ -54,6 +54,7 @@ static struct ledger *shadow_open(const struct ledger *l, uint64_t now_ns)
     buf_init(&s->value, ROW_BYTES_MAX);
     buf_init(&s->record, RECORD_BYTES_MAX);
     s->apply = (struct apply){.head = l->head};
+    s->apply.timer_queues = level_at_least(l, l->head.height, LEVEL_3);
     s->apply.head.height++;
     s->apply.head.time_ns = now_ns;
     s->apply.day = ledger_day(l, next_height(l), now_ns);
@@ -69,6 +70,7 @@ static void shadow_close(struct ledger *s)
     accounts_done(&s->accounts);
     rows_done(&s->rows);
     rows_done(&s->timers);
+    timer_backlog_done(&s->apply.backlog);
     inputs_done(&s->inputs);
     buf_done(&s->key);
     buf_done(&s->value);
@@ -207,7 +209,7 @@ static bool make_room(struct trial *t, struct ledger_refusal *refusal)
 {
     const size_t events = t->shadow->apply.request.envelope->body.event_count;
     t->ret->events =
-        arena_try(t->arena, events + (size_t)2 * RULES_TIMERS_MAX, sizeof(*t->ret->events));
+        arena_try(t->arena, events + (size_t)3 * RULES_TIMERS_MAX, sizeof(*t->ret->events));
     return t->ret->events != NULL ||
            refuse(refusal, REASON_TOO_LARGE, "there is no room for an answer");
 }
@@ -257,13 +259,10 @@ static bool run_timers(struct trial *t, struct ledger_refusal *refusal)
 {
     struct ledger *s = t->shadow;
     struct timer timer;
-    for (uint32_t fired = 0; apply_timer_due(s, &timer); fired++) {
-        if (fired == RULES_TIMERS_MAX) {
-            s->apply.timers_due = true;
-            return true;
-        }
+    apply_timers_begin(s);
+    while (apply_timer_due(s, &timer)) {
         if (bytes_equal(timer.contract, bytes_text(GOVERNANCE_CONTRACT))) {
-            timers_remove(&s->timers, &timer); /* what it decides counts from the next block on */
+            timer_dequeue(s, &timer); /* what it decides counts from the next block on */
             s->apply.head.position++;
             continue;
         }

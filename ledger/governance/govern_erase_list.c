@@ -94,7 +94,7 @@ static void schedule(struct deed *d, uint64_t position, uint32_t ordinal)
     };
     memcpy(timer.salt, d->salt, sizeof(timer.salt));
     event_hash(head->digest, ordinal, timer.hash);
-    timers_add(&d->l->timers, &timer);
+    timer_enqueue(d->l, &timer);
     buf_done(&args);
 }
 

@@ -137,7 +137,7 @@ static void join_check(struct deed *d)
         return;
     } else if (deed_key_taken(d, key) || headkeys_taken(d->l->nodes.head_keys, key)) {
         deed_reject(d, "3.4", "the key is somebody's already");
-    } else if (!parties_room(&d->l->parties, name)) {
+    } else if (ledger_level(d->l) < LEVEL_3 && !parties_room(&d->l->parties, name)) {
         deed_reject(d, "2.3", "the ledger has %d parties already", PARTIES_MAX);
     } else {
         govern_heads_check(d, name, institutions_count(t) + 1);

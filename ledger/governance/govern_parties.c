@@ -46,6 +46,27 @@ static bool names_officer(const struct deed *d)
            name_party_valid(bytes_of(name.data + size, name.size - size));
 }
 
+static bool party_fits(struct deed *d, bool officer)
+{
+    const struct parties *parties = &d->l->parties;
+    const struct party_count own = parties_count(parties, bytes_text(d->institution));
+    if (parties_room(parties, bytes_text(d->institution))) {
+        return true;
+    }
+    if (ledger_level(d->l) < LEVEL_3) {
+        deed_reject(d, "2.3",
+                    "of the %d parties that a ledger holds %zu are there, and an institution adds "
+                    "no more than it leaves free",
+                    PARTIES_MAX, (size_t)parties->total);
+    } else if (!officer || own.officers >= LEVEL_3_OFFICERS_RESERVED) {
+        deed_reject(d, "2.3",
+                    "%s has %llu parties, its whole share of the ledger: register this one through "
+                    "another institution, or on another ledger",
+                    d->institution, (unsigned long long)own.parties);
+    }
+    return d->clause == NULL;
+}
+
 void govern_party_add(struct deed *d)
 {
     struct parties *parties = &d->l->parties;
@@ -71,14 +92,7 @@ void govern_party_add(struct deed *d)
                     owner);
         return;
     }
-    if (!parties_room(parties, bytes_text(d->institution))) {
-        deed_reject(d, "2.3",
-                    "of the %d parties that a ledger holds %zu are there, and an institution adds "
-                    "no more than it leaves free",
-                    PARTIES_MAX, parties->by_name.count);
-        return;
-    }
-    if (!key_available(d)) {
+    if (!party_fits(d, officer) || !key_available(d)) {
         return;
     }
     uint64_t height = d->l->apply.head.height;
@@ -116,7 +130,7 @@ static struct party *party_own(struct deed *d)
     return party;
 }
 
-/* Level 1 counts revoked keys, too. Together the parties of a ledger have no more keys than it
+/* Level 1 counts revoked keys, too. Below level 3 all parties have no more keys than the ledger
  * gives them; those of institutions, which are few, always find room. */
 static bool has_room(struct deed *d, const struct party *party)
 {
@@ -128,7 +142,8 @@ static bool has_room(struct deed *d, const struct party *party)
     } else if (party->key_count >= PARTY_KEYS_EVER_MAX) {
         deed_reject(d, "3.3", "the party has had %d keys: register another party",
                     PARTY_KEYS_EVER_MAX);
-    } else if (party->kind == PARTY_PLAIN && d->l->parties.by_key.count >= all) {
+    } else if (party->kind == PARTY_PLAIN && ledger_level(d->l) < LEVEL_3 &&
+               d->l->parties.cache->by_key.count >= all) {
         deed_reject(d, "3.3", "the ledger has given out its %zu keys of parties", all);
     }
     return d->clause == NULL;

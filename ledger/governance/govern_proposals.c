@@ -153,7 +153,7 @@ static void schedule(struct deed *d, struct ledger_proposal *p)
     timer.legal = d->l->apply.day;
     memcpy(timer.salt, d->salt, sizeof(timer.salt));
     event_hash(d->l->apply.head.digest, 0, timer.hash);
-    timers_add(&d->l->timers, &timer);
+    timer_enqueue(d->l, &timer);
     buf_done(&args);
 }
 
@@ -214,7 +214,7 @@ static void end(struct deed *d, struct ledger_proposal *p, enum ledger_proposal_
 {
     if (p->timer != PROPOSAL_NO_TIMER) {
         const struct timer timer = timer_of(p);
-        timers_remove(&d->l->timers, &timer);
+        timer_dequeue(d->l, &timer);
         p->timer = PROPOSAL_NO_TIMER;
     }
     p->state = state;

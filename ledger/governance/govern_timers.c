@@ -59,7 +59,7 @@ void govern_timer_retry(struct deed *d)
         return;
     }
     timers_refused_remove(&d->l->timers, timer.contract, (uint64_t)d->numbers[ARG_POSITION]);
-    timers_add(&d->l->timers, &timer);
+    timer_enqueue(d->l, &timer);
     effect_put(d, "timer_retry");
 }
 

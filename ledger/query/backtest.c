@@ -104,8 +104,8 @@ static err begin(struct ledger_backtest *p, const struct ledger *l, struct errte
         }
     }
     for (size_t i = 0; i < l->contracts.count && !known; i++) { /* the first version is first */
-        known = bytes_equal(l->contracts.list[i].name, facts->contract);
-        p->height = l->contracts.list[i].height;
+        known = bytes_equal(l->contracts.list[i].is.name, facts->contract);
+        p->height = l->contracts.list[i].is.height;
     }
     memcpy(p->contract, facts->contract.data, facts->contract.size);
     rules_program_predate(p->program, p->from);
@@ -291,6 +291,7 @@ static bool fire_timer(struct ledger_backtest *p, const struct ledger *l)
         .args = t->args,
         .timer = true,
         .timers_waiting = p->state.waiting,
+        .timers_max = capacity_timers(l, p->height),
     };
     t->refused = judge(p, l, &ev, false, &out) ? 0 : p->height;
     p->timers_fired++;
@@ -314,6 +315,7 @@ static err judge_event(struct ledger_backtest *p, const struct ledger *l, struct
         .args = event->args,
         .timers_due = p->timers_due,
         .timers_waiting = p->state.waiting,
+        .timers_max = capacity_timers(l, p->height),
     };
     const bool ours = bytes_equal(event->contract, bytes_text(p->contract));
     if (!ours && atomic) {

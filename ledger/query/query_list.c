@@ -400,8 +400,9 @@ const struct ledger_contract *ledger_contracts(const struct ledger *l, struct ar
     struct ledger_contract *list = arena_new(a, l->contracts.count + 1, sizeof(*list));
     size_t count = 0;
     for (size_t i = 0; i < l->contracts.count; i++) {
-        if (l->contracts.list[i].height <= l->head.height) {
-            list[count++] = l->contracts.list[i];
+        if (l->contracts.list[i].is.height <= l->head.height) {
+            list[count] = l->contracts.list[i].is;
+            list[count++].program = NULL;
         }
     }
     *ret_count = count;

@@ -6,8 +6,10 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/sha256.h"
+#include "ledger/state/state.h"
 #include "ledger/tables/families.h"
 #include "ledger/tables/range.h"
+#include "rules/host/compact.h"
 
 enum { CONTRACT_VALUE_VERSION = 1 };
 
@@ -19,25 +21,63 @@ void contracts_init(struct contracts *c, struct kv *kv, const struct measures *m
     *c = (struct contracts){.kv = kv, .measures = measures, .levels = levels};
 }
 
-/* A contract of a block of that height. */
-static err compile(const struct contracts *c, struct bytes text, uint64_t height,
-                   struct rules_program **ret, struct rules_diag *diag)
+/* For a contract of a block of that height. */
+static struct rules_env env_at(const struct contracts *c, uint64_t height)
 {
-    const struct rules_env env = {measures_registry(c->measures, height), sha256,
-                                  level_of_language(c->levels, height)};
-    return rules_compile(&env, text, ret, diag);
+    return (struct rules_env){measures_registry(c->measures, height), sha256,
+                              level_of_language(c->levels, height)};
 }
 
-static struct rules_program *program_of(const struct ledger_contract *contract)
+static void program_drop(struct contract_entry *entry)
 {
-    return (struct rules_program *)(uintptr_t)contract->program; /* ours to free */
+    rules_program_free((struct rules_program *)(uintptr_t)entry->is.program);
+    entry->is.program = NULL;
+}
+
+/* Accepts NULL. */
+static const struct ledger_contract *compiled(const struct contracts *c,
+                                              struct contract_entry *entry)
+{
+    if (entry == NULL) {
+        return NULL;
+    }
+    if (entry->is.program == NULL) {
+        const struct rules_env env = env_at(c, entry->is.height);
+        struct rules_program *program = NULL;
+        struct rules_diag diag;
+        const err e = rules_compile_compact(&env, entry->is.text, &program, &diag);
+        require(!failed(e)); /* it compiled when it was inserted */
+        entry->is.program = program;
+    }
+    entry->used = true;
+    return &entry->is;
+}
+
+static bool is_newest(const struct contracts *c, size_t i)
+{
+    return i + 1 == c->count || !bytes_equal(c->list[i].is.name, c->list[i + 1].is.name);
+}
+
+/* Newest versions stay: an unfiltered watch would compile them all again at once. */
+void contracts_trim(struct contracts *c)
+{
+    if (++c->trims % CONTRACTS_IDLE_TRIMS != 0) {
+        return;
+    }
+    for (size_t i = 0; i < c->count; i++) {
+        if (!c->list[i].used && !is_newest(c, i)) {
+            program_drop(&c->list[i]);
+        }
+        c->list[i].used = false;
+    }
 }
 
 void contracts_done(struct contracts *c)
 {
     require(c != NULL);
     for (size_t i = 0; i < c->count; i++) {
-        rules_program_free(program_of(&c->list[i]));
+        program_drop(&c->list[i]);
+        arena_done(&c->list[i].arena);
     }
     free(c->list);
     *c = (struct contracts){0};
@@ -59,7 +99,7 @@ static size_t lower_bound(const struct contracts *c, struct bytes name, uint64_t
     size_t last = c->count;
     while (first < last) {
         size_t middle = first + (last - first) / 2;
-        if (order(&c->list[middle], name, version) < 0) {
+        if (order(&c->list[middle].is, name, version) < 0) {
             first = middle + 1;
         } else {
             last = middle;
@@ -72,17 +112,17 @@ const struct ledger_contract *contracts_find(const struct contracts *c, struct b
                                              uint64_t version, uint64_t below)
 {
     require(c != NULL);
-    const struct ledger_contract *found = NULL;
+    struct contract_entry *found = NULL;
     for (size_t i = lower_bound(c, name, version); i < c->count; i++) {
-        const struct ledger_contract *at = &c->list[i];
+        const struct ledger_contract *at = &c->list[i].is;
         if (!bytes_equal(at->name, name) || (version != 0 && at->version != version)) {
             break;
         }
         if (at->height < below) {
-            found = at;
+            found = &c->list[i];
         }
     }
-    return found;
+    return compiled(c, found);
 }
 
 const struct rules_program *contracts_pick(const struct contracts *c, struct bytes name,
@@ -91,9 +131,9 @@ const struct rules_program *contracts_pick(const struct contracts *c, struct byt
     require(c != NULL);
     require(ret_known != NULL);
     *ret_known = false;
-    const struct ledger_contract *found = NULL;
+    struct contract_entry *found = NULL;
     for (size_t i = lower_bound(c, name, 0); i < c->count; i++) {
-        const struct ledger_contract *at = &c->list[i];
+        const struct ledger_contract *at = &c->list[i].is;
         if (!bytes_equal(at->name, name)) {
             break;
         }
@@ -102,38 +142,84 @@ const struct rules_program *contracts_pick(const struct contracts *c, struct byt
         }
         *ret_known = true;
         /* Ascending versions: of equal dates the later, higher version stays. */
-        if (at->effective <= day && (found == NULL || at->effective >= found->effective)) {
-            found = at;
+        if (at->effective <= day && (found == NULL || at->effective >= found->is.effective)) {
+            found = &c->list[i];
         }
     }
-    return found == NULL ? NULL : found->program;
+    return found == NULL ? NULL : compiled(c, found)->program;
 }
 
-/* Takes the program over. */
+const struct contract_entry *ledger_contract_entry(const struct ledger *l,
+                                                   const struct ledger_contract *contract)
+{
+    const size_t at = lower_bound(&l->contracts, contract->name, contract->version);
+    require(at < l->contracts.count);
+    return &l->contracts.list[at];
+}
+
+static bool uses(const struct contract_entry *entry, struct bytes owner)
+{
+    for (size_t i = 0; i < entry->uses.count; i++) {
+        if (bytes_equal(entry->uses.list[i], owner)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool contracts_use(const struct contracts *c, struct bytes user, struct bytes owner, uint64_t below)
+{
+    size_t i = lower_bound(c, user, 0);
+    for (; i < c->count && bytes_equal(c->list[i].is.name, user); i++) {
+        if (c->list[i].is.height < below && uses(&c->list[i], owner)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static struct contract_entry entry_of(const struct rules_program *program, uint64_t height)
+{
+    const struct rules_facts *facts = rules_program_facts(program);
+    struct contract_entry e = {.is = {.effective = facts->effective, .height = height}};
+    e.is.version = (uint64_t)facts->version;
+    e.replaces = (uint64_t)facts->replaces;
+    arena_init(&e.arena, RULES_COMPILE_ARENA_MAX);
+    e.events.list = arena_new(&e.arena, facts->event_count + 1, sizeof(struct bytes));
+    e.uses.list = arena_new(&e.arena, facts->table_count + 1, sizeof(struct bytes));
+    for (size_t i = 0; i < facts->event_count; i++) {
+        const struct bytes name = rules_program_event(program, i)->name;
+        e.events.list[e.events.count++] = arena_copy(&e.arena, name);
+    }
+    for (size_t i = 0; i < facts->table_count; i++) {
+        const struct bytes owner = rules_program_table(program, i)->owner;
+        if (!bytes_equal(owner, facts->contract) && !uses(&e, owner)) {
+            e.uses.list[e.uses.count++] = arena_copy(&e.arena, owner);
+        }
+    }
+    e.is.name = arena_copy(&e.arena, facts->contract);
+    e.is.title = arena_copy(&e.arena, facts->title);
+    e.is.text = arena_copy(&e.arena, facts->text);
+    memcpy(e.is.text_hash, facts->text_hash, sizeof(e.is.text_hash));
+    memcpy(e.is.code_hash, facts->code_hash, sizeof(e.is.code_hash));
+    return e;
+}
+
+/* Keeps the facts of the program, and frees it. */
 static const struct ledger_contract *insert(struct contracts *c, struct rules_program *program,
                                             uint64_t height)
 {
-    const struct rules_facts *facts = rules_program_facts(program);
-    struct ledger_contract contract = {
-        .name = facts->contract,
-        .version = (uint64_t)facts->version,
-        .title = facts->title,
-        .text = facts->text,
-        .effective = facts->effective,
-        .height = height,
-        .program = program,
-    };
-    memcpy(contract.text_hash, facts->text_hash, sizeof(contract.text_hash));
-    memcpy(contract.code_hash, facts->code_hash, sizeof(contract.code_hash));
+    const struct contract_entry entry = entry_of(program, height);
+    rules_program_free(program);
     if (c->count == c->capacity) {
         c->capacity = c->capacity * 2 + 16;
         c->list = mem_resize(c->list, c->capacity, sizeof(*c->list));
     }
-    size_t at = lower_bound(c, contract.name, contract.version);
+    size_t at = lower_bound(c, entry.is.name, entry.is.version);
     memmove(&c->list[at + 1], &c->list[at], (c->count - at) * sizeof(*c->list));
-    c->list[at] = contract;
+    c->list[at] = entry;
     c->count++;
-    return &c->list[at];
+    return &c->list[at].is;
 }
 
 /* Key: name 00 u64 version. Value: u8 version | u64 height | sized text. */
@@ -168,7 +254,8 @@ static err contract_read(struct contracts *c, struct bytes value, struct errtext
     }
     struct rules_program *program = NULL;
     struct rules_diag diag;
-    if (failed(compile(c, text, height, &program, &diag))) {
+    const struct rules_env env = env_at(c, height);
+    if (failed(rules_compile_compact(&env, text, &program, &diag))) {
         return err_fail(reterr, ERR_CORRUPT, "a stored contract does not compile: %u:%u: %s",
                         diag.line, diag.column, diag.message);
     }
@@ -219,9 +306,8 @@ static err uses_check(const struct contracts *c, const struct rules_program *pro
         TRY(rules_uses_check(program, other->program, reterr));
     }
     for (size_t i = 0; i < c->count; i++) {
-        bool newest = i + 1 == c->count || !bytes_equal(c->list[i].name, c->list[i + 1].name);
-        if (newest && !bytes_equal(c->list[i].name, facts->contract)) {
-            TRY(rules_uses_check(c->list[i].program, program, reterr));
+        if (is_newest(c, i) && uses(&c->list[i], facts->contract)) {
+            TRY(rules_uses_check(compiled(c, &c->list[i])->program, program, reterr));
         }
     }
     return err_ok();
@@ -274,13 +360,16 @@ enum deploy_end contracts_deploy(struct contracts *c, struct bytes text, uint64_
     require(c != NULL);
     require(ret != NULL);
     require(reterr != NULL);
-    if (c->count == CONTRACTS_MAX) {
-        (void)err_fail(reterr, ERR_LIMIT, "the ledger holds %d contract versions", CONTRACTS_MAX);
+    const bool raised = level_at(c->levels, height) >= LEVEL_3;
+    if (c->count == (raised ? (size_t)LEVEL_3_CONTRACTS_MAX : (size_t)CONTRACTS_MAX)) {
+        (void)err_fail(reterr, ERR_LIMIT, "the ledger holds %zu contract versions%s", c->count,
+                       raised ? ", which is its limit: deploy on another ledger" : "");
         return DEPLOY_LIMIT;
     }
     struct rules_program *program = NULL;
     struct rules_diag diag;
-    if (failed(compile(c, text, height, &program, &diag))) {
+    const struct rules_env env = env_at(c, height);
+    if (failed(rules_compile(&env, text, &program, &diag))) {
         (void)err_fail(reterr, ERR_INVALID, "%u:%u: %s", diag.line, diag.column, diag.message);
         return DEPLOY_TEXT;
     }

@@ -1,5 +1,6 @@
-/* Contracts by name, version and legal date, all compiled. A version counts from the block after
- * the one that deployed it. */
+/* Contracts by name, version and legal date. A version counts from the block after the one that
+ * deployed it. It is compiled when it is first looked up; superseded versions that are no longer
+ * used give their programs up again. */
 #ifndef LEDGER_CONTRACTS_H
 #define LEDGER_CONTRACTS_H
 
@@ -12,12 +13,32 @@
 /* The reserved contract of governance, whose actions are in ledger/state/govern.h. */
 #define GOVERNANCE_CONTRACT "ledger"
 
+/* Calls of contracts_trim, so blocks or seconds, for which an unused program is kept at least. */
+enum { CONTRACTS_IDLE_TRIMS = 4096 };
+
+struct contract_names {
+    struct bytes *list;
+    size_t count;
+};
+
+struct contract_entry {
+    struct ledger_contract is; /* its program is owned, or NULL */
+    struct contract_names events, uses;
+    uint64_t replaces;
+    struct arena arena; /* of all but the program */
+    bool used;          /* since the last sweep */
+};
+
+/* The facts of a version that ledger_contracts has listed, without compiling it. */
+const struct contract_entry *ledger_contract_entry(const struct ledger *l,
+                                                   const struct ledger_contract *contract);
+
 struct contracts {
     struct kv *kv;                   /* not owned, as the next two */
     const struct measures *measures; /* each is compiled with those before its block, */
     const struct levels *levels;     /* by the level that judges that block */
-    struct ledger_contract *list;    /* owned; by name, then version */
-    size_t count, capacity;
+    struct contract_entry *list;     /* owned; by name, then version */
+    size_t count, capacity, trims;
 };
 
 void contracts_init(struct contracts *c, struct kv *kv, const struct measures *measures,
@@ -29,6 +50,8 @@ void contracts_done(struct contracts *c);
 /* Reads and compiles the stored texts. CORRUPT, IO. */
 err contracts_load(struct contracts *c, struct errtext *reterr) ERR_MUST_USE;
 
+void contracts_trim(struct contracts *c);
+
 /* One version, or the highest if version is 0, deployed below that height; NULL if none. */
 const struct ledger_contract *contracts_find(const struct contracts *c, struct bytes name,
                                              uint64_t version, uint64_t below);
@@ -37,6 +60,10 @@ const struct ledger_contract *contracts_find(const struct contracts *c, struct b
  * *ret_known says whether the contract exists at all. */
 const struct rules_program *contracts_pick(const struct contracts *c, struct bytes name,
                                            int32_t day, uint64_t below, bool *ret_known);
+
+/* Whether any version of a contract, deployed below that height, uses a table of the owner. */
+bool contracts_use(const struct contracts *c, struct bytes user, struct bytes owner,
+                   uint64_t below);
 
 /* Why a text is not deployed: the number after "1." of the clause. Stable. */
 enum deploy_end {
@@ -50,7 +77,8 @@ enum deploy_end {
 };
 
 /* Checks a text as rules 8.2 demands; accepted, it is kept with that height and added to the batch.
- * Without a batch it is only checked. Otherwise reterr says why and nothing changes. */
+ * Without a batch it is only checked. Otherwise reterr says why and nothing changes.
+ * *ret has no program. */
 enum deploy_end contracts_deploy(struct contracts *c, struct bytes text, uint64_t height,
                                  struct kv_batch *batch, const struct ledger_contract **ret,
                                  struct errtext *reterr);

@@ -80,8 +80,7 @@ err level_load(struct ledger *l, struct errtext *reterr)
 
 /* ---- what is in force ---- */
 
-/* The last level that came into force up to that height. */
-static uint32_t level_at(const struct levels *levels, uint64_t height)
+uint32_t level_at(const struct levels *levels, uint64_t height)
 {
     uint32_t level = 1;
     for (size_t i = 0; i < levels->count && levels->list[i].height <= height; i++) {

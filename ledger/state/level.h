@@ -25,7 +25,7 @@
       "contracts have definitions and parameters")                                                 \
     X(3, "0.3.0", true,                                                                            \
       "read policies and strict reads; higher limits; validated public keys; erasure of several "  \
-      "requests by one decision")
+      "requests by one decision; all IANA time zones")
 
 enum {
 #define LEVEL_ENUM(number, release, draft, brings) LEVEL_##number = (number),
@@ -87,6 +87,9 @@ void level_found(struct ledger *l);
 
 /* Reads the stored levels. CORRUPT, IO. */
 err level_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
+
+/* The last level that came into force up to that height. */
+uint32_t level_at(const struct levels *levels, uint64_t height);
 
 /* Whether blocks of that height are judged by this level or a later one. */
 bool level_at_least(const struct ledger *l, uint64_t height, uint32_t level);

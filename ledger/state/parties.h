@@ -1,9 +1,15 @@
-/* Who may sign: parties and their keys, all in memory. A governance key of institution X signs as
+/* Who may sign: parties and their keys. A governance key of institution X signs as
  * party `ledger.X`, its officer NAME as `ledger.X.NAME`; other names belong for ever to the
  * institution that registered them first. A key belongs to one party for ever.
  *
  * Changes made by a block carry its height and count from the next one on, so the block being
- * applied and every reader of the last finished block see the tables as they were before it. */
+ * applied and every reader of the last finished block see the tables as they were before it.
+ *
+ * Below level 3 all parties are in memory. From then on they are read on demand, and a pointer is
+ * valid until parties_trim. FAMILY_META then has an index:
+ *
+ *   "key/", 32 key id          u8 version, party name
+ *   "parties/", institution    u8 version, u64 parties, u64 officers among them */
 #ifndef LEDGER_PARTIES_H
 #define LEDGER_PARTIES_H
 
@@ -24,13 +30,26 @@ struct party {
     char *name, *institution; /* owned */
     struct ledger_key *keys;  /* owned */
     size_t key_count;
+    size_t indexed_count; /* of its keys, the first ones */
+};
+
+enum { PARTIES_CACHED_MAX = 1 << 16 }; /* keys, with their parties: 30 MiB */
+
+struct party_count {
+    uint64_t parties, officers;
+    bool changed;
 };
 
 struct parties {
-    struct kv *kv;      /* not owned */
-    struct map by_name; /* to struct party, owned */
-    struct map by_key;  /* key id to struct party_key, owned */
-    struct map counts;  /* of an institution, to a uint64_t, owned */
+    struct kv *kv; /* not owned */
+    /* Owned. A pointer, because lookups fill it, also those of a dry run's copy of this struct. */
+    struct party_cache {
+        struct map by_name; /* to struct party, owned */
+        struct map by_key;  /* key id to struct party_key, owned */
+    } *cache;
+    struct map counts; /* of an institution, to struct party_count, owned */
+    uint64_t total;
+    bool indexed;
 };
 
 void parties_init(struct parties *p, struct kv *kv, const uint64_t map_seed[2]);
@@ -38,8 +57,22 @@ void parties_init(struct parties *p, struct kv *kv, const uint64_t map_seed[2]);
 /* Frees; accepts an all-zero struct. */
 void parties_done(struct parties *p);
 
-/* Reads the stored tables. CORRUPT, IO. */
-err parties_load(struct parties *p, struct errtext *reterr) ERR_MUST_USE;
+/* Reads all parties, or only their counts if the state has the index. CORRUPT, IO. */
+err parties_load(struct parties *p, bool indexed, struct errtext *reterr) ERR_MUST_USE;
+
+/* Adds the index of all parties to the batch, and maintains it from now on. */
+void parties_index(struct parties *p, struct kv_batch *batch);
+
+/* Adds the changed counts to the batch that is about to be committed. */
+void parties_write(struct parties *p, struct kv_batch *batch);
+
+/* Empties the cache if it is over PARTIES_CACHED_MAX. All changes must be committed. */
+void parties_trim(struct parties *p);
+
+struct party_count parties_count(const struct parties *p, struct bytes institution);
+
+/* How many parties an institution can reach in a ledger for `most`, by the rule of parties_room. */
+uint64_t parties_share(const struct parties *p, struct bytes institution, uint64_t most);
 
 /* The party of that name, whenever it was added, or NULL. */
 struct party *parties_find(const struct parties *p, struct bytes name);
@@ -49,7 +82,7 @@ struct party *parties_find_key(const struct parties *p, const uint8_t key_id[32]
                                const struct ledger_key **ret_key);
 
 /* Whether an institution may add a party: it has fewer than are still free. So one that adds
- * without end gets half of PARTIES_MAX, the next half of the rest, and another still finds room. */
+ * without end gets half of the limit, the next half of the rest, and another still finds room. */
 bool parties_room(const struct parties *p, struct bytes institution);
 
 /* Adds a party without keys; the name is new. */
@@ -69,7 +102,7 @@ void parties_add_key(struct parties *p, struct party *party, const uint8_t publi
 void parties_revoke_key(struct party *party, size_t index, uint64_t height);
 
 /* Adds the party's stored form to the batch. */
-void parties_put(const struct parties *p, struct kv_batch *batch, const struct party *party);
+void parties_put(const struct parties *p, struct kv_batch *batch, struct party *party);
 
 /* Whether the key counts in the block of that height. */
 static inline bool party_key_known(const struct ledger_key *key, uint64_t height)

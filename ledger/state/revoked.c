@@ -36,7 +36,17 @@ static err count_of(const struct ledger *l, struct bytes prefix, uint64_t *ret,
 err revoked_load(struct ledger *l, struct errtext *reterr)
 {
     require(l != NULL);
-    return count_of(l, bytes_text(REVOKED_PREFIX), &l->revoked, reterr);
+    for (size_t i = 0; i < l->institutions.count; i++) {
+        uint64_t count = 0;
+        struct buf key;
+        key_make(bytes_text(l->institutions.rows[i].name), NULL, &key);
+        const err e = count_of(l, buf_bytes(&key), &count, reterr);
+        buf_done(&key);
+        TRY(e);
+        l->revoked += count;
+        l->revoked_most = count > l->revoked_most ? count : l->revoked_most;
+    }
+    return err_ok();
 }
 
 uint64_t ledger_revoked_count(const struct ledger *l)
@@ -88,5 +98,6 @@ bool revoked_add(struct ledger *l, struct bytes institution, const uint8_t certi
     kv_batch_put(l->batch, l->kv, FAMILY_META, buf_bytes(&key), buf_bytes(&l->value));
     buf_done(&key);
     l->revoked++;
+    l->revoked_most = count >= l->revoked_most ? count + 1 : l->revoked_most;
     return true;
 }

@@ -4,6 +4,7 @@
 
 #include "crypto/sign.h"
 #include "ledger/ledger.h"
+#include "ledger/state/capacity.h"
 #include "ledger/state/contracts.h"
 #include "ledger/state/days.h"
 #include "ledger/state/erasures.h"
@@ -19,6 +20,7 @@
 #include "ledger/state/request.h"
 #include "ledger/state/settings.h"
 #include "ledger/state/tiles.h"
+#include "ledger/state/timer_queues.h"
 #include "ledger/state/timers_list.h"
 #include "ledger/tables/accounts.h"
 #include "ledger/tables/families.h"
@@ -62,6 +64,8 @@ struct apply {
     uint32_t envelope, event; /* being worked on */
     struct request request;
     struct apply_failure failure;
+    bool timer_queues;            /* the state has them */
+    struct timer_backlog backlog; /* with queues, once timers_due is set */
     uint32_t timers_fired;
     bool timers_due;    /* more than may fire before one entry */
     int32_t day;        /* civil day of the block in the ledger's zone */
@@ -83,6 +87,7 @@ struct ledger {
     struct ledger_head head;
     struct levels levels;
     uint64_t revoked; /* certificates, ever */
+    uint64_t revoked_most; /* of one institution */
     struct ledger_epoch epoch; /* number 0: the first one */
     uint64_t applied_index;
     struct ledger_void_blocks void_blocks;

@@ -10,6 +10,7 @@
 enum {
     STATE_VERSION = 5,        /* of the state as a whole: grows whenever one of its values does */
     STATE_VERSION_LEVELS = 6, /* above level 1: what knows no levels must not go on from it */
+    STATE_VERSION_INDEXED = 7, /* from the first block of level 3 on */
     VOID_VERSION = 1,
     HEAD_BYTES_MAX = 256,
 };
@@ -99,7 +100,7 @@ static void schedule_apply(struct ledger *l, const struct effects_of *of,
     };
     memcpy(timer.hash, schedule->hash, sizeof(timer.hash));
     memcpy(timer.salt, of->salt, sizeof(timer.salt));
-    timers_add(&l->timers, &timer);
+    timer_enqueue(l, &timer);
 }
 
 void effects_apply(struct ledger *l, const struct effects_of *of, const struct rules_out *out)
@@ -150,7 +151,8 @@ void head_put(struct ledger *l, const struct ledger_head *head, uint64_t raft_in
     require(l != NULL);
     require(head != NULL);
     buf_clear(&l->value);
-    buf_put_u8(&l->value, l->levels.count == 0 ? STATE_VERSION : STATE_VERSION_LEVELS);
+    const uint8_t plain = l->levels.count == 0 ? STATE_VERSION : STATE_VERSION_LEVELS;
+    buf_put_u8(&l->value, level_at_least(l, head->height, LEVEL_3) ? STATE_VERSION_INDEXED : plain);
     buf_put_u64(&l->value, head->height);
     buf_put_u64(&l->value, head->position);
     buf_put_u64(&l->value, head->time_ns);
@@ -189,9 +191,9 @@ err head_read(struct kv *kv, struct ledger_head *ret, uint64_t *ret_applied, str
     cursor_copy(&c, head.digest, sizeof(head.digest));
     head.log_bytes = cursor_u64(&c);
     cursor_copy(&c, head.root, sizeof(head.root));
-    if (version > STATE_VERSION_LEVELS) {
+    if (version > STATE_VERSION_INDEXED) {
         buf_done(&value);
-        return err_wrapf(reterr, err_version(reterr, version, STATE_VERSION_LEVELS), "the state");
+        return err_wrapf(reterr, err_version(reterr, version, STATE_VERSION_INDEXED), "the state");
     }
     if (version < STATE_VERSION && value.size > 0) {
         buf_done(&value);

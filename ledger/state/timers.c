@@ -3,10 +3,11 @@
 #include "base/cursor.h"
 #include "base/limits.h"
 #include "base/require.h"
+#include "ledger/tables/families.h"
+#include "ledger/tables/range.h"
 
 enum {
     TIMER_VERSION = 1,
-    TIMER_KEY_SIZE = 1 + 8 + 4 + 8 + 4,
     TIMER_VALUE_BYTES_MAX = RULES_JSON_BYTES_MAX + 1024, /* arguments, and what is beside them */
 };
 
@@ -24,6 +25,14 @@ static void key_of(const struct timer *t, struct buf *key)
     buf_init(key, TIMER_KEY_SIZE);
     key_put(t, key);
     require(!key->overflow);
+}
+
+void timer_key(const struct timer *timer, uint8_t ret[TIMER_KEY_SIZE])
+{
+    struct buf key;
+    key_of(timer, &key);
+    memcpy(ret, key.data, TIMER_KEY_SIZE);
+    buf_done(&key);
 }
 
 static void key_read(struct cursor *k, struct timer *t)
@@ -138,6 +147,35 @@ uint64_t timers_waiting(struct rows *timers, struct bytes contract)
     return count_get(timers, COUNT_WAITING, contract);
 }
 
+uint64_t timers_most_waiting(struct kv *kv, char ret_contract[NAME_BYTES_MAX + 1])
+{
+    static const uint8_t PREFIX = COUNT_WAITING;
+    struct kv_iter *it = range_open(kv, FAMILY_TIMERS, bytes_of(&PREFIX, 1), bytes_of(NULL, 0));
+    struct errtext why;
+    struct bytes key;
+    struct bytes row;
+    uint64_t most = 0;
+    while (kv_iter_next(it, &key, &row)) {
+        struct cursor c = cursor_of(row);
+        const uint64_t count = cursor_u64(&c);
+        if (count > most && key.size <= 1 + NAME_BYTES_MAX) {
+            most = count;
+            memcpy(ret_contract, key.data + 1, key.size - 1);
+            ret_contract[key.size - 1] = '\0';
+        }
+    }
+    return failed(kv_iter_close(it, &why)) ? 0 : most;
+}
+
+void timers_get(struct rows *timers, struct bytes key, struct arena *a, struct timer *ret)
+{
+    struct bytes row;
+    if (!rows_get(timers, key, &row)) {
+        die("state database: a queued timer is missing");
+    }
+    timer_load(key, row, a, ret);
+}
+
 void timers_add(struct rows *timers, const struct timer *timer)
 {
     require(timers != NULL);
@@ -194,18 +232,23 @@ struct due {
     bool above;
 };
 
-static bool due_row(void *to, struct bytes key, struct bytes row)
+bool timer_key_due(struct bytes key, uint64_t now_ns)
 {
-    struct due *due = to;
     struct timer t;
     uint64_t at_ns = 0;
     struct cursor k = cursor_of(key);
-    (void)row;
     key_read(&k, &t);
     if (!cursor_done(&k)) {
         die("state database: a stored timer does not decode");
     }
-    if (!rules_time_to_ns(t.at, &at_ns) || at_ns > due->now_ns) {
+    return rules_time_to_ns(t.at, &at_ns) && at_ns <= now_ns;
+}
+
+static bool due_row(void *to, struct bytes key, struct bytes row)
+{
+    struct due *due = to;
+    (void)row;
+    if (!timer_key_due(key, due->now_ns)) {
         return false;
     }
     due->above = due->left == 0;
@@ -243,13 +286,14 @@ static bool oldest_row(void *to, struct bytes key, struct bytes row)
     return false;
 }
 
-void timers_refused_add(struct rows *timers, const struct timer *timer, uint64_t refusal)
+void timers_refused_add(struct rows *timers, const struct timer *timer, uint64_t refusal,
+                        uint64_t most)
 {
     const struct bytes contract = timer->contract;
     struct buf key;
     struct buf value;
     refused_prefix(contract, &key);
-    if (count_get(timers, COUNT_REFUSED, contract) == TIMERS_REFUSED_MAX) {
+    if (count_get(timers, COUNT_REFUSED, contract) == most) {
         uint64_t oldest = 0;
         rows_scan(timers, buf_bytes(&key), &oldest, oldest_row);
         timers_refused_remove(timers, contract, oldest);

@@ -30,7 +30,19 @@ struct timer {
     struct bytes contract, event, args; /* views */
 };
 
-/* Adds a waiting timer. */
+enum { TIMER_KEY_SIZE = 1 + 8 + 4 + 8 + 4 };
+
+/* The key under which it waits, and whether the timer of such a key is due. */
+void timer_key(const struct timer *timer, uint8_t ret[TIMER_KEY_SIZE]);
+bool timer_key_due(struct bytes key, uint64_t now_ns);
+
+/* The timer that waits under a key, its texts copied into the arena. */
+void timers_get(struct rows *timers, struct bytes key, struct arena *a, struct timer *ret);
+
+/* How many wait for the contract with the most, as stored. For monitoring: ignores errors. */
+uint64_t timers_most_waiting(struct kv *kv, char ret_contract[NAME_BYTES_MAX + 1]);
+
+/* Adds a waiting timer. This and the next are for ledger/state/timer_queues.c. */
 void timers_add(struct rows *timers, const struct timer *timer);
 
 /* Takes away a timer that was got. */
@@ -45,9 +57,10 @@ bool timers_due_above(struct rows *timers, uint64_t now_ns, uint32_t count);
 /* How many wait for a contract. */
 uint64_t timers_waiting(struct rows *timers, struct bytes contract);
 
-/* Keeps a timer whose record at that position is a refusal. If its contract has TIMERS_REFUSED_MAX
+/* Keeps a timer whose record at that position is a refusal. If its contract has `most`
  * of them, the oldest goes. */
-void timers_refused_add(struct rows *timers, const struct timer *timer, uint64_t refusal);
+void timers_refused_add(struct rows *timers, const struct timer *timer, uint64_t refusal,
+                        uint64_t most);
 
 /* The one that is kept under that position, its texts copied into the arena; false: none. */
 bool timers_refused_find(struct rows *timers, struct bytes contract, uint64_t refusal,

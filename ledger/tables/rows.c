@@ -317,19 +317,22 @@ bool rows_seek_at_most(struct rows *r, struct bytes prefix, struct bytes key, st
 }
 
 /* rows_scan; whether the database has any key with the prefix. */
-static bool scan(struct rows *r, struct bytes prefix, void *to,
+static bool scan(struct rows *r, struct bytes prefix, struct bytes from, void *to,
                  bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
-    struct bytes start;
-    struct kv_iter *it = scan_hints_start(&r->hints, prefix, &start)
+    const bool whole = from.size == prefix.size;
+    struct bytes start = from;
+    struct kv_iter *it = !whole || scan_hints_start(&r->hints, prefix, &start)
                              ? range_open(r->kv, r->family, prefix, start)
                              : NULL;
-    const struct tree_node *node = tree_at_least(&r->overlay, prefix);
+    const struct tree_node *node = tree_at_least(&r->overlay, from);
     struct bytes key = {0};
     struct bytes row = {0};
     bool below = it != NULL && kv_iter_next(it, &key, &row);
     const bool stored = below;
-    scan_hints_record(&r->hints, prefix, stored ? key : bytes_of(NULL, 0));
+    if (whole) {
+        scan_hints_record(&r->hints, prefix, stored ? key : bytes_of(NULL, 0));
+    }
     bool more = true;
     while (more) {
         bool above = node != NULL && bytes_has_prefix(node->key, prefix);
@@ -361,7 +364,14 @@ void rows_scan(struct rows *r, struct bytes prefix, void *to,
 {
     require(r != NULL);
     require(on_row != NULL);
-    (void)scan(r, prefix, to, on_row);
+    (void)scan(r, prefix, prefix, to, on_row);
+}
+
+void rows_scan_from(struct rows *r, struct bytes prefix, struct bytes from, void *to,
+                    bool (*on_row)(void *to, struct bytes key, struct bytes row))
+{
+    require(bytes_has_prefix(from, prefix));
+    (void)scan(r, prefix, from, to, on_row);
 }
 
 static bool count_row(void *to, struct bytes key, struct bytes row)
@@ -380,7 +390,7 @@ uint64_t rows_count(struct rows *r, struct bytes prefix)
         return (uint64_t)*known;
     }
     uint64_t count = 0;
-    if (!scan(r, prefix, &count, count_row) && r->cached) {
+    if (!scan(r, prefix, prefix, &count, count_row) && r->cached) {
         buf_clear(&r->vacant);
         buf_put_bytes(&r->vacant, prefix);
     }

@@ -56,6 +56,10 @@ bool rows_seek_at_most(struct rows *r, struct bytes prefix, struct bytes key, st
 void rows_scan(struct rows *r, struct bytes prefix, void *to,
                bool (*on_row)(void *to, struct bytes key, struct bytes row));
 
+/* The same, beginning at a key with that prefix. */
+void rows_scan_from(struct rows *r, struct bytes prefix, struct bytes from, void *to,
+                    bool (*on_row)(void *to, struct bytes key, struct bytes row));
+
 uint64_t rows_count(struct rows *r, struct bytes prefix);
 
 /* Changes of the block, kept in the overlay. */

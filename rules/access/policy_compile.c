@@ -414,7 +414,7 @@ static struct rules_policy *compile_policy(struct compile *c, struct bytes contr
     }
     text = arena_copy(c->arena, text);
     c->text = arena_copy(c->arena, contract);
-    lex_run(c);
+    lex_without_tests(c);
     parse_contract(c);
     program->test_count = 0;
     check_program(c);

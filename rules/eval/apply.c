@@ -463,6 +463,7 @@ void rules_apply(const struct rules_program *program, const struct rules_event *
     m->event = program_event(program, event->name);
     m->now = (struct civil_time){event->now.seconds, event->now.nanos};
     m->timers_waiting = event->timers_waiting;
+    m->timers_max = event->timers_max;
     require(civil_time_valid(m->now));
     m->end = RULES_ACCEPTED;
     open_list(m, &m->trace);

@@ -81,6 +81,7 @@ struct machine {
     bool has_legal;
     int32_t legal;
     uint64_t timers_waiting;
+    uint32_t timers_max;
     int64_t spent;
     bool in_test; /* optional fields may be read; an absent one is a missing row */
     bool loose;   /* a tool's signer is no party name: bounds do not count it */

@@ -322,9 +322,9 @@ void exec_schedule(struct machine *m, const struct stmt *s)
     if (early) {
         machine_fault(m, RULES_FAULT_RANGE);
     }
-    if (m->timers_waiting + m->schedules.count >= RULES_TIMERS_WAITING_MAX) {
-        char *why =
-            arena_printf(m->arena, "timers is full (at most %d rows)", RULES_TIMERS_WAITING_MAX);
+    const uint32_t most = m->timers_max != 0 ? m->timers_max : RULES_TIMERS_WAITING_MAX;
+    if (m->timers_waiting + m->schedules.count >= most) {
+        char *why = arena_printf(m->arena, "timers is full (at most %u rows)", most);
         machine_reject(m, "0.5", m->line, bytes_text(why));
     }
     const struct timer_due due = {h, at, timer_legal(m, h, args, at)};

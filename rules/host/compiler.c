@@ -4,16 +4,20 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "rules/host/compact.h"
 #include "rules/model/canon.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
 #include "rules/syntax/parse.h"
 #include "rules/typecheck/check.h"
 
-static void compile_all(struct compile *c)
+static void compile_all(struct compile *c, bool compact)
 {
-    lex_run(c);
+    (compact ? lex_without_tests : lex_run)(c);
     parse_contract(c);
+    if (compact) {
+        c->program->test_count = 0;
+    }
     check_program(c);
     c->program->tokens = c->tokens;
     c->program->token_count = c->token_count;
@@ -23,8 +27,8 @@ static void compile_all(struct compile *c)
     canon_code_hash(c, f->code_hash);
 }
 
-err rules_compile(const struct rules_env *env, struct bytes text, struct rules_program **ret,
-                  struct rules_diag *reterr)
+static err compile(const struct rules_env *env, struct bytes text, bool compact,
+                   struct rules_program **ret, struct rules_diag *reterr)
 {
     require(env != NULL);
     require(env->registry != NULL);
@@ -47,11 +51,25 @@ err rules_compile(const struct rules_env *env, struct bytes text, struct rules_p
     }
     c->text = arena_copy(&p->arena, text);
     if (setjmp(c->fail) == 0) {
-        compile_all(c);
+        compile_all(c, compact);
         *ret = p;
         return err_ok();
     }
     err e = {c->code};
     rules_program_free(p);
     return e;
+}
+
+err rules_compile(const struct rules_env *env, struct bytes text, struct rules_program **ret,
+                  struct rules_diag *reterr)
+{
+    return compile(env, text, false, ret, reterr);
+}
+
+/* Memory is counted differently here, so only the full compiler may refuse a text. */
+err rules_compile_compact(const struct rules_env *env, struct bytes text,
+                          struct rules_program **ret, struct rules_diag *reterr)
+{
+    const err e = compile(env, text, true, ret, reterr);
+    return failed(e) ? rules_compile(env, text, ret, reterr) : e;
 }

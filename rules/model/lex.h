@@ -50,6 +50,9 @@ struct compile;
 /* Fills c->tokens, the last one being TOKEN_END; ends the compilation on a bad text. */
 void lex_run(struct compile *c);
 
+/* The same for a text that is known to compile, leaving each test without steps. */
+void lex_without_tests(struct compile *c);
+
 /* The token is this word or operator. */
 static inline bool token_is(const struct token *t, const char *text)
 {

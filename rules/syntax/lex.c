@@ -347,12 +347,66 @@ static void lex_one(struct lexer *x, struct token *t)
     }
 }
 
-void lex_run(struct compile *c)
+static struct lexer lexer_begin(struct compile *c)
 {
     require(c->tokens == NULL);
     check_text(c);
     struct lexer x = {.c = c, .text = c->text.data, .size = c->text.size, .line = 1, .column = 1};
     x.decoded = compile_new(c, c->text.size + 1, 1); /* no escape is shorter than what it means */
+    return x;
+}
+
+/* Reads the token at a position that is not blank into a zeroed one. False: it is TOKEN_END. */
+static bool lex_next(struct lexer *x, struct token *t)
+{
+    t->offset = (uint32_t)x->at;
+    t->line = x->line;
+    t->column = column(x);
+    if (x->at >= x->size) {
+        return false;
+    }
+    lex_one(x, t);
+    t->size = (uint32_t)x->at - t->offset;
+    return true;
+}
+
+/* Counts the tokens that are not steps of a test, and stores them unless `to` is NULL. */
+static size_t lex_outside_tests(struct lexer x, struct token *to)
+{
+    size_t count = 0;
+    int depth = 0;
+    bool after_keyword = false;
+    bool in_test = false;
+    for (bool more = true; more;) {
+        struct token t = {0};
+        skip_blank(&x);
+        more = lex_next(&x, &t);
+        depth -= token_is(&t, "}");
+        if (depth == 0) {
+            in_test = in_test ? !token_is(&t, "}") : after_keyword && t.kind == TOKEN_STRING;
+            after_keyword = token_is(&t, "test");
+        }
+        if (depth == 0 || !in_test || !more) {
+            if (to != NULL) {
+                to[count] = t;
+            }
+            count++;
+        }
+        depth += token_is(&t, "{");
+    }
+    return count;
+}
+
+void lex_without_tests(struct compile *c)
+{
+    const struct lexer x = lexer_begin(c);
+    c->tokens = compile_new(c, lex_outside_tests(x, NULL), sizeof *c->tokens);
+    c->token_count = lex_outside_tests(x, c->tokens);
+}
+
+void lex_run(struct compile *c)
+{
+    struct lexer x = lexer_begin(c);
     size_t capacity = 0;
     for (;;) {
         skip_blank(&x);
@@ -364,14 +418,8 @@ void lex_run(struct compile *c)
             }
             c->tokens = more;
         }
-        struct token *t = &c->tokens[c->token_count++];
-        t->offset = (uint32_t)x.at;
-        t->line = x.line;
-        t->column = column(&x);
-        if (x.at >= x.size) {
+        if (!lex_next(&x, &c->tokens[c->token_count++])) {
             return;
         }
-        lex_one(&x, t);
-        t->size = (uint32_t)x.at - t->offset;
     }
 }

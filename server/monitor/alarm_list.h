@@ -164,6 +164,10 @@
       "erased content is still on this node's disk an hour after the node learned of the erasure", \
       "bring the unreachable nodes back online, since a majority must agree on a snapshot; free "  \
       "disk space on NODE; check its log for the cause")                                           \
+    X(CAPACITY_LOW, "capacity-low", FIGURES,                                                       \
+      "the ledger has used 80 % of a capacity limit, such as parties per institution or timers "   \
+      "per contract; at the limit, further ones are rejected",                                     \
+      "act as the alarm says before the limit is reached (docs/reference/limits.md)")              \
     X(TIMER_REFUSED, "timer-refused", FIGURES,                                                     \
       "a contract's timer was rejected or faulted, so its work was not done; the ledger keeps it " \
       "until it is retried or abandoned",                                                          \

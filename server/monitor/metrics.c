@@ -11,6 +11,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "base/version.h"
+#include "ledger/state/capacity.h"
 #include "ledger/state/institutions.h"
 #include "proto/service.h"
 #include "server/monitor/clock_skew.h"
@@ -446,6 +447,30 @@ static void show_steps(struct view *v)
     }
 }
 
+static void capacity_samples(struct view *v, const char *name, const struct ledger_capacity *all,
+                             bool limits)
+{
+    for (const struct ledger_capacity *c = all; c < all + CAPACITY_KINDS; c++) {
+        const struct label resource = {"resource", bytes_text(c->name)};
+        if (c->limit > 0) {
+            prometheus_sample(v->out, name, &resource, 1, (double)(limits ? c->limit : c->used));
+        }
+    }
+}
+
+static void show_capacity(struct view *v)
+{
+    struct ledger_capacity all[CAPACITY_KINDS];
+    ledger_capacities(v->n->ledger, all);
+    prometheus_family(v->out, "concordat_capacity_used", "gauge",
+                      "Use of a limited resource, by the ledger or its fullest institution or "
+                      "contract.");
+    capacity_samples(v, "concordat_capacity_used", all, false);
+    prometheus_family(v->out, "concordat_capacity_limit", "gauge",
+                      "Limit of a resource at the ledger's feature level.");
+    capacity_samples(v, "concordat_capacity_limit", all, true);
+}
+
 void metrics_write(struct node *n, struct buf *out)
 {
     struct arena a;
@@ -456,6 +481,7 @@ void metrics_write(struct node *n, struct buf *out)
     logstore_stats(n->log, &v.log);
     show_identity(&v);
     show_ledger(&v);
+    show_capacity(&v);
     show_raft(&v);
     show_requests(&v);
     show_machine(&v);

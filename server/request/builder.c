@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/require.h"
+#include "ledger/state/timer_queues.h"
 #include "proto/block.h"
 #include "server/disk.h"
 #include "server/failure.h"
@@ -13,16 +14,37 @@
 #include "server/request/apply.h"
 #include "server/request/submit.h"
 
+/* The next request that no due timer delays. A party whose first request is delayed loses its
+ * turn, so its requests stay in order. */
+static struct inflight *next_ready(struct node *n, const struct timer_backlog *backlog,
+                                   size_t *skips_left)
+{
+    struct inflight *r = queue_peek(&n->queue);
+    while (r != NULL && backlog->count > 0 && !r->governance &&
+           timer_backlog_delays_request(n->ledger, backlog,
+                                        bytes_of(r->envelope, r->envelope_size))) {
+        if (*skips_left == 0) {
+            return NULL;
+        }
+        --*skips_left;
+        queue_skip(&n->queue);
+        r = queue_peek(&n->queue);
+    }
+    return r;
+}
+
 /* Takes requests from the queue while they fit one block. They are chained by queue_next. */
-static struct inflight *take_for_block(struct node *n, uint32_t *ret_count)
+static struct inflight *take_for_block(struct node *n, const struct timer_backlog *backlog,
+                                       uint32_t *ret_count)
 {
     struct inflight *first = NULL;
     struct inflight **end = &first;
     size_t bytes = BLOCK_HEADER_SIZE;
     struct ledger_cost sum = {0};
     uint32_t count = 0;
+    size_t skips_left = BLOCK_REQUESTS_WANTED;
     queue_begin(&n->queue);
-    for (struct inflight *r; (r = queue_peek(&n->queue)) != NULL; count++) {
+    for (struct inflight *r; (r = next_ready(n, backlog, &skips_left)) != NULL; count++) {
         size_t more = r->envelope_size + BLOCK_ENVELOPE_OVERHEAD;
         bool alone = r->decree || (first != NULL && first->decree);
         bool room = !alone && count < BLOCK_REQUESTS_WANTED && bytes + more <= BLOCK_BYTES_MAX &&
@@ -34,6 +56,7 @@ static struct inflight *take_for_block(struct node *n, uint32_t *ret_count)
         *end = queue_pop(&n->queue);
         end = &r->queue_next;
     }
+    queue_resume(&n->queue);
     *ret_count = count;
     return first;
 }
@@ -186,12 +209,15 @@ void builder_pump(struct loop_task *task)
         struct consensus_position at;
         uint64_t stamp = block_stamp(n, n->tail.block.time_ns);
         bool behind = ledger_timers_behind(n->ledger, stamp);
-        if ((behind && n->chain.count > 0) || (!behind && decree_holds(n, stamp))) {
-            return; /* Timers go first, in blocks of their own; a decree waits for all others. */
+        if ((behind && n->chain.count > 0) || decree_holds(n, stamp)) {
+            return; /* A backlog of timers goes block by block; a decree waits for all others. */
         }
-        const bool empty = behind || n->purge.marker_wanted;
+        struct timer_backlog backlog = {0};
+        const bool empty = n->purge.marker_wanted ||
+                           (behind && !ledger_timer_backlog(n->ledger, stamp, &backlog));
         n->purge.marker_wanted = false; /* who needs one asks until it has come */
-        struct inflight *first = empty ? NULL : take_for_block(n, &count);
+        struct inflight *first = empty ? NULL : take_for_block(n, &backlog, &count);
+        timer_backlog_done(&backlog);
         if (propose(n, stamp, first, count, &at) != CONSENSUS_OK) {
             queue_return(&n->queue, first);
             return; /* Role, transfer or window: each of them posts this task when it changes. */

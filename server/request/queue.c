@@ -136,6 +136,24 @@ struct inflight *queue_pop(struct block_queue *q)
     return r;
 }
 
+void queue_skip(struct block_queue *q)
+{
+    struct queue_party *p = q->turn_first;
+    require(p != NULL);
+    leave_turns(q, p);
+    p->next = q->skipped;
+    q->skipped = p;
+}
+
+void queue_resume(struct block_queue *q)
+{
+    while (q->skipped != NULL) {
+        struct queue_party *p = q->skipped;
+        q->skipped = p->next;
+        wait_turn(q, p);
+    }
+}
+
 static void unshift(struct inflight **first, struct inflight ***last, struct inflight *r)
 {
     r->queue_next = *first;

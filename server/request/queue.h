@@ -28,6 +28,7 @@ struct block_queue {
     struct map parties; /* by name, those that hold something; owned */
     struct inflight *govern_first, **govern_last;
     struct queue_party *turn_first, **turn_last;
+    struct queue_party *skipped; /* chained by next, the last one first */
     size_t count;      /* queued */
     uint32_t governed; /* governance requests taken since queue_begin */
 };
@@ -51,6 +52,11 @@ struct inflight *queue_peek(const struct block_queue *q);
 
 /* Takes that one out. */
 struct inflight *queue_pop(struct block_queue *q);
+
+/* Sets the party whose turn it is aside. Only peek and pop may be called until queue_resume puts
+ * all such parties back, behind the others. */
+void queue_skip(struct block_queue *q);
+void queue_resume(struct block_queue *q);
 
 /* Puts requests back that were popped and could not be proposed, chained by queue_next in the order
  * of popping: they are the first again. */

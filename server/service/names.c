@@ -128,8 +128,10 @@ static err make_scopes(const struct node *n, struct checking *c, struct arena *a
     }
     c->scopes = arena_new(a, count, sizeof *c->scopes);
     for (size_t i = 0; i < count; i++) {
-        if (i + 1 == count || !bytes_equal(all[i].name, all[i + 1].name)) {
-            c->scopes[c->scope_count++] = (struct scope){arena_copy(a, all[i].name), all[i].program,
+        struct ledger_contract newest;
+        if ((i + 1 == count || !bytes_equal(all[i].name, all[i + 1].name)) &&
+            ledger_contract_find(n->ledger, all[i].name, 0, &newest)) {
+            c->scopes[c->scope_count++] = (struct scope){arena_copy(a, all[i].name), newest.program,
                                                          bytes_equal(all[i].name, c->q->contract)};
         }
     }

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "ledger/query/pages.h"
+#include "ledger/state/contracts.h"
 #include "ledger/state/level.h"
 #include "ledger/state/measures.h"
 #include "ledger/state/read_policies.h"
@@ -243,13 +244,14 @@ struct query_page query_page_of(struct bytes token, uint32_t page_size, size_t a
     return p;
 }
 
-static void describe_contract(const struct ledger_contract *c, struct contract_info *ret)
+static void describe_contract(const struct ledger *l, const struct ledger_contract *c,
+                              struct contract_info *ret)
 {
     *ret = (struct contract_info){
         .name = c->name,
         .version = c->version,
         .effective_date = c->effective,
-        .replaces = (uint64_t)rules_program_facts(c->program)->replaces,
+        .replaces = ledger_contract_entry(l, c)->replaces,
         .title = c->title,
         .text_size = (uint32_t)c->text.size,
         .height = c->height,
@@ -271,7 +273,7 @@ static err serve_list_contracts(struct node *n, const void *request, struct aren
                                      .next_page_token = buf_bytes(&page.next)};
     r.contracts = arena_new(a, r.contract_count, sizeof *r.contracts);
     for (size_t i = 0; i < r.contract_count; i++) {
-        describe_contract(&all[page.from + i], &r.contracts[i]);
+        describe_contract(n->ledger, &all[page.from + i], &r.contracts[i]);
     }
     query_at(n, &r.at);
     list_contracts_reply_encode(&r, reply);
@@ -299,7 +301,7 @@ static err serve_get_contract(struct node *n, const void *request, struct arena 
     if (ledger_level(n->ledger) > 1) {
         r.measures = ledger_measures_text(n->ledger, c.height, a);
     }
-    describe_contract(&c, &r.contract);
+    describe_contract(n->ledger, &c, &r.contract);
     query_at(n, &r.at);
     get_contract_reply_encode(&r, reply);
     return err_ok();

@@ -47,20 +47,19 @@ static int32_t first_day(struct versions v)
 
 /* The version that is asked for; NULL: refused. */
 static const struct ledger_contract *pick(struct versions v, const struct schema_request *q,
-                                          int32_t today, struct arena *a, struct refusal *no)
+                                          int32_t today, struct refusal *no)
 {
     const int32_t first = first_day(v);
     const int32_t day = q->has_legal_date ? q->legal_date : today < first ? first : today;
-    const struct rules_program **programs = arena_new(a, v.count, sizeof(void *));
-    for (size_t i = 0; i < v.count; i++) {
-        programs[i] = v.at[i].program;
-    }
-    const struct rules_program *in_force = rules_pick(programs, v.count, day);
-    for (size_t i = 0; i < v.count; i++) {
-        const struct ledger_contract *c = v.at + i;
-        if (q->version == 0 ? c->program == in_force : c->version == q->version) {
-            return c;
+    const struct ledger_contract *found = NULL;
+    for (const struct ledger_contract *c = v.at; c < v.at + v.count; c++) {
+        const bool later = found == NULL || c->effective >= found->effective;
+        if (q->version == 0 ? c->effective <= day && later : c->version == q->version) {
+            found = c;
         }
+    }
+    if (found != NULL) {
+        return found;
     }
     char since[11];
     rules_day_print(first, since);
@@ -98,11 +97,12 @@ static void describe(const struct node *n, const struct schema_request *q, int32
                          (const char *)q->contract.data);
         return;
     }
-    const struct ledger_contract *c = pick(v, q, today, a, no);
-    if (c == NULL) {
+    const struct ledger_contract *c = pick(v, q, today, no);
+    struct ledger_contract compiled;
+    if (c == NULL || !ledger_contract_find(n->ledger, c->name, c->version, &compiled)) {
         return;
     }
-    if (failed(schema_of_program(c->program, a, ret, &why))) {
+    if (failed(schema_of_program(compiled.program, a, ret, &why))) {
         *no = refusal_of(REASON_TOO_LARGE, "%s", why.text);
         return;
     }

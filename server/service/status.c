@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "ledger/state/capacity.h"
 #include "ledger/state/days.h"
 #include "ledger/state/recovery.h"
 #include "ledger/state/settings.h"
@@ -323,6 +324,25 @@ static void alarm_timers(struct report *p)
     }
 }
 
+static void alarm_capacity(struct report *p)
+{
+    struct ledger_capacity all[CAPACITY_KINDS];
+    const char *text = "";
+    ledger_capacities(p->n->ledger, all);
+    for (const struct ledger_capacity *c = all; c < all + CAPACITY_KINDS; c++) {
+        if (capacity_low(c)) {
+            text = arena_printf(p->a, "%s%s%s uses %llu of %llu %s: %s", text,
+                                text[0] == '\0' ? "" : "; ",
+                                c->holder[0] == '\0' ? "the ledger" : c->holder,
+                                (unsigned long long)c->used, (unsigned long long)c->limit, c->name,
+                                c->remedy);
+        }
+    }
+    if (text[0] != '\0' && p->r->alarm_count < ALARMS_MAX) {
+        add_alarm(p, 0, ALARM_CAPACITY_LOW, text);
+    }
+}
+
 static void alarm_raised(struct report *p)
 {
     for (size_t i = 0; i < ALARMS_RAISED_MAX; i++) {
@@ -464,6 +484,7 @@ static void judge(struct report *p)
     alarm_heads(p);
     alarm_installing(p);
     alarm_timers(p);
+    alarm_capacity(p);
 }
 
 /* With the alarms that this node has by itself. */

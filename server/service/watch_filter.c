@@ -178,8 +178,9 @@ static bool any_action(const struct ledger *l, action_test *test, const void *ct
     }
     const struct ledger_contract *all = ledger_contracts(l, a, &count);
     for (size_t i = 0; i < count; i++) {
-        for (size_t k = 0; k < rules_program_facts(all[i].program)->event_count; k++) {
-            if (test(ctx, all[i].name, rules_program_event(all[i].program, k)->name)) {
+        const struct contract_names events = ledger_contract_entry(l, &all[i])->events;
+        for (size_t k = 0; k < events.count; k++) {
+            if (test(ctx, all[i].name, events.list[k])) {
                 return true;
             }
         }

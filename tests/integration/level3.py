@@ -1,10 +1,14 @@
 #!/usr/bin/python3
-"""A ledger of level 2 is raised: mistakes with keys, and the erasure of a list."""
+"""A ledger of level 2 is raised: mistakes with keys, capacity, timers, erasure of a list."""
 import base64
+import datetime
 import importlib
 import os
 import sys
+import time
+import urllib.request
 
+import decades
 import harness
 from cosigners import register
 from harness import check
@@ -45,6 +49,40 @@ def an_untested_successor_is_reported(bench):
           "a governance key that revokes itself gets a warning")
 
 
+def set_timers(bench, api, count):
+    event = api.Event("test.clock", "wake", {"name": "bill", "after": datetime.timedelta(hours=1)})
+    with api.Ledger(bench.lab.profile, as_="teller", timeout=120) as ledger:
+        for _ in range(count // 2000):
+            ledger.prepare_many([event] * 2000).send()
+
+
+def a_limit_is_announced(bench):
+    alarms = bench.wait_alarm("ville", "capacity-low")["alarms"]
+    check(any("test.clock uses 8004 of 10000 timers: raise" in a["text"] for a in alarms),
+          "an alarm names the contract and the remedy")
+    url = f"http://{bench.lab.node('ville')['metrics']}/metrics"
+    with urllib.request.urlopen(url, timeout=60) as page:
+        check(b'concordat_capacity_used{resource="timers"} 8004\n' in page.read(), "so do metrics")
+
+
+def payments_pass_a_backlog(bench, api, clock, timers):
+    with api.Ledger(bench.role("pmo.roquefort"), as_="pmo.roquefort", timeout=120) as payer, \
+            api.Ledger(bench.lab.profile, as_="teller", timeout=120) as teller:
+        def pay():
+            return payer.submit("transfer.roquefort", "pay", debtor="a", creditor="b",
+                                amount="0.01 EUR").outcomes[0].position
+
+        wake = teller.prepare("test.clock", "wake", name="late", after=datetime.timedelta(days=9))
+        last, fired, deadline = pay(), 0, time.monotonic() + 120
+        clock.go(1)
+        while fired == 0 and time.monotonic() < deadline:
+            previous, last = last, pay()
+            fired = last - previous - 1
+        check(0 < fired < timers, f"a payment passes after {fired} of {timers} due timers")
+        check(wake.send().outcomes[0].position == last + timers - fired + 1,
+              "their own contract waits for all of them, and is not rejected")
+
+
 def one_vote_erases_a_list(bench, positions):
     def key(name):
         return "--key", f"{name}={bench.lab.path(name, 'keys', 'governance.key')}"
@@ -63,7 +101,9 @@ def one_vote_erases_a_list(bench, positions):
 def test(bench, _args):
     sys.path.insert(0, python_package.wheel(bench.build))
     api = importlib.import_module("concordat")
-    bench.up(3)
+    clock = decades.Clock(bench.build, bench.folder)
+    bench.up(3, options=["--metrics"])
+    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     register(bench, "teller", "ville")
     bench.run("contract", "deploy", CLOCK)
     positions = [str(bench.json("submit", "test.clock", "wake", "--as", "teller", "--arg",
@@ -72,10 +112,14 @@ def test(bench, _args):
     commands_catch_key_mistakes(bench, api)
     check("needs feature level 3" in bench.run("erase", *positions, code=2).stderr,
           "level 2 erases one request at a time")
+    set_timers(bench, api, 8000)
+    a_limit_is_announced(bench)
     bench.raise_level("--draft")
     bench.wait_level()
     check("strict reads are off" in bench.run("status", code=(0, 1)).stdout, "status says so")
     one_vote_erases_a_list(bench, positions)
+    set_timers(bench, api, 4000)
+    payments_pass_a_backlog(bench, api, clock, 12004)
     an_untested_successor_is_reported(bench)
     check(bench.json("audit", profile=bench.officer())["ok"], "an audit replays all of it")
 

@@ -109,3 +109,13 @@ test(
   args: meson.project_source_root(),
   suite: 'unit',
 )
+test(
+  'rules_compact',
+  executable(
+    'rules_compact_test',
+    'host/compact_test.c',
+    c_args: ['-DSOURCE_ROOT="' + meson.project_source_root() + '"'],
+    dependencies: [rules_dep, crypto_dep, cmocka_dep],
+  ),
+  suite: 'unit',
+)

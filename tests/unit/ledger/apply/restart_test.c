@@ -266,13 +266,13 @@ static void a_state_of_another_format_is_left_alone(void **state)
     assert_int_equal(reopen(w, buf_bytes(&w->genesis), &why).code, ERR_UNSUPPORTED);
     assert_string_equal(why.text, "the state has format 4 and this release knows 5: start the "
                                   "release that wrote it");
-    value.data[0] += 3;
+    value.data[0] += 4;
     kv_batch_clear(batch);
     kv_batch_put(batch, w->kv, FAMILY_META, bytes_text("head"), buf_bytes(&value));
     assert_false(failed(kv_commit(w->kv, batch, false, &why)));
     assert_int_equal(reopen(w, buf_bytes(&w->genesis), &why).code, ERR_UNSUPPORTED);
-    assert_string_equal(why.text, "the state: written by a newer release (format 7, this one knows "
-                                  "6): start that release");
+    assert_string_equal(why.text, "the state: written by a newer release (format 8, this one knows "
+                                  "7): start that release");
     kv_batch_free(batch);
     buf_done(&value);
 }

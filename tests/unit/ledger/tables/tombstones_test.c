@@ -11,10 +11,10 @@
 #include <rocksdb/c.h>
 #include <unistd.h>
 
+#include "council.h"
 #include "ledger/tables/families.h"
 #include "ledger/tables/rows.h"
 #include "rules/rules.h"
-#include "world.h"
 
 enum { QUEUED = 1600 };
 
@@ -76,6 +76,12 @@ static void timers_that_are_due_together(void **state)
     schedule_ten(w, QUEUED);
     assert_in_range(tombstones_skipped(), 1, 2 * QUEUED);
     assert_string_equal(world_balance(w, "test.clock", "pot"), "16.00 EUR");
+}
+
+static void timers_in_queues(void **state)
+{
+    council_raise(*state, 3);
+    timers_that_are_due_together(state);
 }
 
 static void commit(struct world *w, struct rows *rows)
@@ -172,6 +178,7 @@ static void a_flushed_run_of_tombstones_is_compacted(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(timers_in_queues, up, down),
         cmocka_unit_test_setup_teardown(timers_that_are_due_together, up, down),
         cmocka_unit_test_setup_teardown(a_table_that_is_used_as_a_queue, up, down),
         cmocka_unit_test_setup_teardown(a_flushed_run_of_tombstones_is_compacted, up, down),

@@ -1,0 +1,12 @@
+/* Compiling a contract that stays in memory. */
+#ifndef RULES_HOST_COMPACT_H
+#define RULES_HOST_COMPACT_H
+
+#include "rules/rules.h"
+
+/* As rules_compile, for a text that rules_compile has accepted. The program decides the same and
+ * has the same text and hashes, but no tests, which take most of a contract's memory. */
+err rules_compile_compact(const struct rules_env *env, struct bytes text,
+                          struct rules_program **ret, struct rules_diag *reterr) ERR_MUST_USE;
+
+#endif

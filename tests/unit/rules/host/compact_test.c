@@ -1,0 +1,74 @@
+/* A deployed contract is kept without its tests, and is otherwise the same program. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "crypto/keyfile.h"
+#include "crypto/sha256.h"
+#include "rules/host/compact.h"
+#include "rules/model/program.h"
+
+/* Returns the bytes that the deployed program takes. */
+static size_t assert_compact(struct bytes text)
+{
+    const char *measures =
+        "measure EUR to 0.01\nmeasure Wh to 0.001\nmeasure g to 1\nmeasure pct to 0.0001\n";
+    struct rules_registry *registry = NULL;
+    struct rules_program *full = NULL;
+    struct rules_program *kept = NULL;
+    struct rules_diag diag;
+    assert_false(failed(rules_registry_parse(bytes_text(measures), &registry, NULL)));
+    const struct rules_env env = {registry, sha256, RULES_LEVEL_LAST};
+    assert_string_equal(failed(rules_compile(&env, text, &full, &diag)) ? diag.message : "", "");
+    assert_false(failed(rules_compile_compact(&env, text, &kept, &diag)));
+    assert_true(full->test_count > 0 && kept->test_count == 0);
+    assert_memory_equal(kept->facts.code_hash, full->facts.code_hash, RULES_HASH_SIZE);
+    assert_int_equal(kept->event_count, full->event_count);
+    for (size_t i = 0; i < full->event_count; i++) {
+        assert_memory_equal(&kept->events[i]->facts.bound, &full->events[i]->facts.bound,
+                            sizeof(struct rules_bound));
+        assert_int_equal(kept->events[i]->body->at[0]->line, full->events[i]->body->at[0]->line);
+    }
+    rules_program_free(full);
+    const size_t size = kept->arena.used;
+    rules_program_free(kept);
+    rules_registry_free(registry);
+    return size;
+}
+
+static void test_a_community_is_small(void **state)
+{
+    (void)state;
+    struct buf text;
+    buf_init(&text, 1 << 20);
+    assert_false(failed(keyfile_read_public(SOURCE_ROOT "/contracts/solar.rules", &text, NULL)));
+    assert_in_range(assert_compact(buf_bytes(&text)), 1, 2 << 20);
+    buf_done(&text);
+}
+
+static void test_code_may_follow_a_test(void **state)
+{
+    (void)state;
+    const struct bytes text =
+        bytes_text("rules 1 contract test.first version 1 effective 2026-01-01 \"test\"\n"
+                   "party teller = \"teller\"\n"
+                   "table notes [k: int] { v: string(9) }\n"
+                   "test \"{\" {\n  given notes[1] = { v: \"}\" }\n  then notes[1].v == \"}\"\n}\n"
+                   "on note() signed by teller dated day(now, \"UTC\") {\n"
+                   "  clause 1 \"test\"\n  set notes[1] = { v: \"test\" }\n}\n");
+    (void)assert_compact(text);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_community_is_small),
+        cmocka_unit_test(test_code_may_follow_a_test),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
