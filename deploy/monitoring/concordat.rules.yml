@@ -311,6 +311,13 @@ groups:
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}erasure-late: erased content is still on this node's disk an hour after the node learned of the erasure"
           remedy: "bring the unreachable nodes back online, since a majority must agree on a snapshot; free disk space on {{ $labels.node }}; check its log for the cause"
+      - alert: ConcordatCapacityLow
+        expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='capacity-low'}) == 1"
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}capacity-low: the ledger has used 80 % of a capacity limit, such as parties per institution or timers per contract; at the limit, further ones are rejected"
+          remedy: "act as the alarm says before the limit is reached (docs/reference/limits.md)"
       - alert: ConcordatTimerRefused
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='timer-refused'}) == 1"
         for: 0s

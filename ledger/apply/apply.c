@@ -118,6 +118,7 @@ err ledger_apply_begin(struct ledger *l, const struct ledger_input *input, struc
     if (ap->timer_queues && !level_at_least(l, l->head.height, LEVEL_3)) {
         /* Not in the block that raises the level: older releases apply that one too. */
         timer_queues_build(l);
+        grants_index(l);
         parties_index(&l->parties, l->batch);
     }
     ap->noted_bytes = 0;
@@ -643,6 +644,7 @@ const struct ledger_result *ledger_apply_finish(struct ledger *l)
     rows_write(&l->timers, l->batch);
     rows_write(&l->proposals, l->batch);
     parties_write(&l->parties, l->batch);
+    grants_write(&l->grants, l->batch);
     accounts_write(&l->accounts, l->batch);
     record_run_put(&l->records, l->batch, l->kv);
     for (const struct tree_node *n = tree_first(&ap->requests); n != NULL; n = n->next) {

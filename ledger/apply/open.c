@@ -218,6 +218,7 @@ static void prepare(struct ledger *l, struct kv *kv)
     erasures_init(&l->erasures, kv, seed);
     parties_init(&l->parties, kv, seed);
     read_policies_init(&l->read_policies, seed);
+    grants_init(&l->grants, kv, seed);
     nodes_init(&l->nodes, kv);
     l->tiles = tiles_new(kv);
     buf_init(&l->key, ROW_BYTES_MAX);

@@ -37,14 +37,13 @@ static void place_check(struct deed *d, const struct ledger_grant *grant)
 
 static void until_check(struct deed *d, struct ledger_grant *grant, int32_t today)
 {
-    const struct ledger_grant *old = grants_find(&d->l->grants, grant);
     if (civil_day_parse(d->args[ARG_UNTIL], &grant->until) != NUM_OK ||
         grant->until > today + GRANT_DAYS_MAX) {
         deed_reject(d, "27.4",
                     "args.until: the last day is expected, such as 2027-06-30, at most %d days "
                     "from now",
                     GRANT_DAYS_MAX);
-    } else if (grant->until < today && (old == NULL || old->until < today)) {
+    } else if (grant->until < today && !grant_in_force(d->l, grant, today)) {
         deed_reject(d, "27.4", "args.until: that day is over, and there is nothing to end");
     }
 }

@@ -35,6 +35,7 @@ void govern_name_assign(struct deed *d)
     name_put(l, name, row->name);
     if (party != NULL) {
         revoke_all(d, party);
+        grants_move(l, name, row->name);
         parties_move(&l->parties, party, row->name);
         parties_put(&l->parties, l->batch, party);
     }

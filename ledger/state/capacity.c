@@ -48,7 +48,7 @@ void ledger_capacities(const struct ledger *l, struct ledger_capacity ret[CAPACI
     ret[CAPACITY_CONTRACTS] =
         capacity("contract_versions", l->contracts.count,
                  raised ? LEVEL_3_CONTRACTS_MAX : CONTRACTS_MAX, raised ? NEW_LEDGER : RAISE);
-    ret[CAPACITY_GRANTS] = capacity("grants", l->grants.count, GRANTS_MAX, "end unused grants");
+    ret[CAPACITY_GRANTS] = capacity("grants", l->grants.count, raised ? 0 : GRANTS_MAX, RAISE);
     ret[CAPACITY_CERTIFICATES] = capacity("revoked_certificates", l->revoked_most, REVOKED_MAX,
                                           "rotate the CA instead of revoking certificates");
     ret[CAPACITY_MEASURES] = capacity("measures", l->genesis->measure_count + l->measures.count,

@@ -3,14 +3,16 @@
  * (server/access/access_control.h), so that no decision rests on it.
  *
  * Stored in FAMILY_META under "grant/", party, 00, contract, 00, place: u8 version, u64 height, u32
- * last day. Loop only. */
+ * last day. From level 3 on each also has an index entry, with the latest day first: "granted/",
+ * institution, 00, contract, 00, place, 00, u32 inverted last day, party. Loop only. */
 #ifndef LEDGER_STATE_GRANTS_H
 #define LEDGER_STATE_GRANTS_H
 
 #include "ledger/ledger.h"
+#include "ledger/tables/rows.h"
 
 enum {
-    GRANTS_MAX = 1024,
+    GRANTS_MAX = 1024,    /* below level 3; then there is no limit */
     GRANT_DAYS_MAX = 366, /* from today on: then it is decided again */
 };
 #define GRANT_WHOLE "*"       /* a place: the whole contract */
@@ -18,39 +20,54 @@ enum {
 
 /* ---- for everybody ---- */
 
+struct ledger_grant_query {
+    struct bytes holder;
+    bool institution;             /* the holder is one, and stands for all its parties */
+    struct bytes contract, place; /* a grant of GRANT_WHOLE counts for every place */
+};
+
+/* Whether such a grant counts at that time, as of the last finished block. Cached. */
+bool ledger_granted(const struct ledger *l, const struct ledger_grant_query *query,
+                    uint64_t now_ns);
+
+/* The same for any grant of a party. */
+bool ledger_party_has_grant(const struct ledger *l, struct bytes party, uint64_t now_ns);
+
+/* ---- for this folder ---- */
+
 struct ledger_grant {
     struct bytes party, contract, place; /* a table or family, or one of the above */
     int32_t until;                       /* civil day, the last one */
     uint64_t height;
 };
 
-/* Views last until the next finish. Those that have ended may be among them. */
-const struct ledger_grant *ledger_grants(const struct ledger *l, size_t *ret_count);
-
-/* Those of one party, in the arena. */
-const struct ledger_grant *ledger_party_grants(const struct ledger *l, struct bytes party,
-                                               struct arena *a, size_t *ret_count);
-
-/* Whether it counts at that time. */
-bool ledger_grant_counts(const struct ledger *l, const struct ledger_grant *grant, uint64_t now_ns);
-
-/* ---- for this folder ---- */
-
 struct grants {
-    struct ledger_grant *list; /* owned, with its texts */
-    size_t count;
+    struct rows rows;    /* of FAMILY_META: the changes of the block */
+    struct map *answers; /* owned cache: query to the last day, an owned int32_t */
+    size_t count;        /* from level 3 on it only shows whether there may be any */
+    bool changed;
 };
 
-/* Reads the stored ones. CORRUPT, IO. */
-err grants_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
-
-/* Frees; accepts an all-zero struct. */
+void grants_init(struct grants *g, struct kv *kv, const uint64_t map_seed[2]);
 void grants_done(struct grants *g);
 
-const struct ledger_grant *grants_find(const struct grants *g, const struct ledger_grant *like);
+/* Counts the stored ones, up to GRANTS_MAX. CORRUPT, IO. */
+err grants_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
 
-/* Into the batch, in the place of one that is like it; what has ended before `today` goes. A last
- * day before today ends it. False: there are GRANTS_MAX. */
+/* Indexes the grants of earlier levels, in the first block of level 3. */
+void grants_index(struct ledger *l);
+
+/* To be called before a party moves to another institution. */
+void grants_move(struct ledger *l, struct bytes party, const char *institution);
+
+/* Whether one of the same party, contract and place counts today, the block so far included. */
+bool grant_in_force(struct ledger *l, const struct ledger_grant *like, int32_t today);
+
+/* In the place of one that is like it; what has ended before `today` goes, from level 3 on only of
+ * the same party. A last day before today ends it. False: there are GRANTS_MAX. */
 bool grant_put(struct ledger *l, const struct ledger_grant *grant, int32_t today);
+
+/* Adds the changes to the batch that is about to be committed. */
+void grants_write(struct grants *g, struct kv_batch *batch);
 
 #endif

@@ -66,22 +66,16 @@ bool sight_registered(const struct sight *s, struct bytes party)
            bytes_equal(found.institution, bytes_text(s->institution));
 }
 
-/* Whether the caller's certificate stands for the party, or its session of this kind does. */
-static bool speaks_for(const struct sight *s, enum pass_kind kind, struct bytes party)
+bool sight_owns(const struct sight *s, struct bytes party)
 {
     if (s->pass.kind != PASS_NONE) {
-        return s->pass.kind == kind && bytes_equal(party, bytes_text(s->pass.party));
+        return s->pass.kind == PASS_PERSON && bytes_equal(party, bytes_text(s->pass.party));
     }
     bool given = !sight_listed(s);
     for (size_t i = 0; !given && i < s->given.count; i++) {
         given = bytes_equal(party, s->given.names[i]);
     }
     return given && sight_registered(s, party);
-}
-
-bool sight_owns(const struct sight *s, struct bytes party)
-{
-    return speaks_for(s, PASS_PERSON, party);
 }
 
 size_t sight_parties(const struct sight *s, struct bytes ret[IDENTITY_PARTIES_MAX])
@@ -100,14 +94,21 @@ size_t sight_parties(const struct sight *s, struct bytes ret[IDENTITY_PARTIES_MA
 
 bool sight_granted(const struct sight *s, struct bytes contract, struct bytes place)
 {
-    size_t count = 0;
-    const struct ledger_grant *grants = ledger_grants(s->node->ledger, &count);
-    for (size_t i = 0; i < count; i++) {
-        const struct ledger_grant *g = &grants[i];
-        if (bytes_equal(g->contract, contract) &&
-            (bytes_equal(g->place, place) || bytes_equal(g->place, bytes_text(GRANT_WHOLE))) &&
-            speaks_for(s, PASS_AUDITOR, g->party) &&
-            ledger_grant_counts(s->node->ledger, g, clock_wall_ns(&s->node->clock))) {
+    const struct ledger *l = s->node->ledger;
+    const uint64_t now_ns = clock_wall_ns(&s->node->clock);
+    struct ledger_grant_query q = {.contract = contract, .place = place};
+    if (s->pass.kind != PASS_NONE) {
+        q.holder = bytes_text(s->pass.party);
+        return s->pass.kind == PASS_AUDITOR && ledger_granted(l, &q, now_ns);
+    }
+    if (!sight_listed(s)) {
+        q.holder = bytes_text(s->institution);
+        q.institution = true;
+        return ledger_granted(l, &q, now_ns);
+    }
+    for (size_t i = 0; i < s->given.count; i++) {
+        q.holder = s->given.names[i];
+        if (ledger_granted(l, &q, now_ns) && sight_registered(s, q.holder)) {
             return true;
         }
     }

@@ -71,15 +71,7 @@ bool sessions_find(const struct grpc_call *call, struct pass *ret)
 
 static bool is_appointed(const struct node *n, struct bytes party)
 {
-    size_t count = 0;
-    const struct ledger_grant *grants = ledger_grants(n->ledger, &count);
-    for (size_t i = 0; i < count; i++) {
-        if (bytes_equal(grants[i].party, party) &&
-            ledger_grant_counts(n->ledger, &grants[i], clock_wall_ns(&n->clock))) {
-            return true;
-        }
-    }
-    return false;
+    return ledger_party_has_grant(n->ledger, party, clock_wall_ns(&n->clock));
 }
 
 /* Counted from the challenge, so that the same signature shown again gains no time. */
