@@ -33,7 +33,7 @@ class Load:
         count = 0
         while not self.stop:
             count += 1
-            meter = f"m{number:02d}.{count}"
+            meter = f"m{number:02d}.{count % 15}"  # a community holds 150 members
             begin = time.time()
             done = subprocess.run(
                 [self.bench.cli, "submit", CONTRACT, "admit", "--as", "pmo.roquefort", "--arg",

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The energy contracts at the sizes that they promise, which no example in a text can hold.
+"""The contracts at the sizes that they promise, which no example in a text can hold.
 
 usage: contracts_full.py CONCORDAT FOLDER_OF_CONTRACTS"""
 import datetime
@@ -12,9 +12,11 @@ Event = tuple[str, str, dict[str, Any]]  # name, signer, arguments
 
 
 def play(name: str, now: str, events: list[Event], until: str,
-         refused: int = 0) -> list[dict[str, Any]]:
-    """Results of events and timers, of which all but so many must be accepted."""
-    lines = [{"event": e, "by": [by], "now": now, "args": args} for e, by, args in events]
+         refused: int = 0, **times: str) -> list[dict[str, Any]]:
+    """Results of events and timers, of which all but so many must be accepted.
+    `times` replaces `now` for the events that it names."""
+    lines = [{"event": e, "by": [by], "now": times.get(e, now), "args": args}
+             for e, by, args in events]
     text = "".join(json.dumps(line) + "\n" for line in [*lines, {"tick": until}])
     done = subprocess.run([sys.argv[1], "rules", "run", f"{sys.argv[2]}/{name}.rules", "-"],
                           input=text, capture_output=True, text=True, check=True)
@@ -30,12 +32,13 @@ def certificates() -> None:
     grid, begin = "grid.operator", datetime.datetime(2026, 10, 24, 22)
     devices = [f"d{i}" for i in range(80)]
     events: list[Event] = [("register", grid, {"id": d, "fuel": "wind", "zone": "z", "owner": d})
-                           for d in devices]
+                           for d in [*devices, "refused"]]
     for slot in range(100):
         start = (begin + datetime.timedelta(minutes=15 * slot)).isoformat() + "Z"
         events += [("issue_made", grid, {"id": d, "start": start, "energy": "1 Wh", "shares": []})
                    for d in devices]
-    expiry = play("certificates", "2026-10-27T08:00:00Z", events, "2027-11-01T00:00:00Z")[-1]
+    expiry = play("certificates", "2026-10-27T08:00:00Z", events, "2027-11-01T00:00:00Z",
+                  refused=1)[-1]
     assert sum(effect[0] == "transfer" for effect in expiry["effects"]) == 8000
 
 
@@ -57,20 +60,53 @@ def solar() -> None:
     organiser = "pmo.roquefort"
     made = [{"meter": f"p{i:02}", "energy": "90 kWh"} for i in range(20)]
     used = [{"meter": f"c{i:03}", "energy": "10 kWh"} for i in range(170)]
-    events: list[Event] = [("admit", organiser, {"meter": r["meter"]}) for r in used]
+    events: list[Event] = [("admit", organiser, {"meter": r["meter"]}) for r in used[:151]]
+    events += [("leave", organiser, {"meter": r["meter"], "last_day": "2026-07-15"})
+               for r in used[:20]]
+    events += [("admit", organiser, {"meter": r["meter"], "since": "2026-07-16"})
+               for r in used[150:]]
     events += [("admit", organiser, {"meter": r["meter"], "price": "0.1 EUR/kWh"}) for r in made]
     events += [("metering", "enedis", {"start": f"2026-07-{day}T10:00:00Z", "made": made,
                                        "used": members})
                for day, members in ((10, used[:150]), (20, used[20:]))]
     events.append(("close", organiser, {"period": "2026-07-01"}))
-    close = play("solar", "2026-08-02T08:00:00Z", events, "2026-08-02T08:00:00Z")[-1]
+    close = play("solar", "2026-08-02T08:00:00Z", events, "2026-08-02T08:00:00Z", refused=1)[-1]
     numbers = [e[4]["no"] for e in close["effects"]
                if e[0] == "put" and e[2] == "document" and e[3][3] == "p07"]
     assert sorted(numbers) == list(range(1, 172)), "an invoice for each member, one for the surplus"
+
+
+def solar_turnover() -> None:
+    """Former members never fill a community: 100 new ones a month, for half a year."""
+    events: list[Event] = []
+    for n in range(600):
+        month = f"2026-{7 + n // 100:02}"
+        events += [("admit", "pmo.roquefort", {"meter": f"c{n}", "since": month + "-01"}),
+                   ("leave", "pmo.roquefort", {"meter": f"c{n}", "last_day": month + "-28"})]
+    play("solar", "2026-07-01T08:00:00Z", events, "2026-07-01T08:00:00Z")
+
+
+def vote() -> None:
+    """More voters than any list or scan can hold; 900 of them change their ballot."""
+    voters = [f"v{i:05}" for i in range(10500)]
+    opens, closes = "2026-07-02T08:00:00Z", "2026-07-02T18:00:00Z"
+    events: list[Event] = [("put", "clerk.council", {
+        "id": "m", "text": "00" * 32, "opens": opens, "closes": closes, "quorum": 10500,
+        "majority": "simple"})]
+    events += [("enrol" if at < 10000 else "freeze", "roll.council",
+                {"id": "m", "voters": [{"who": v} for v in voters[at:at + 500]]})
+               for at in range(0, len(voters), 500)]
+    events += [("cast", v, {"id": "m", "choice": "yes"}) for v in voters]
+    events += [("cast", v, {"id": "m", "choice": "no"}) for v in voters[-900:]]
+    count = play("vote", "2026-07-01T08:00:00Z", events, closes, cast=opens)[-1]
+    assert count["effects"][0][4] == {"id": "m", "yes": 9600, "no": 900, "blank": 0,
+                                      "voters": 10500}, count
 
 
 if __name__ == "__main__":
     certificates()
     market()
     solar()
-    print("contracts_full: certificates, market and solar hold what they promise")
+    solar_turnover()
+    vote()
+    print("contracts_full: certificates, market, solar and vote hold what they promise")
