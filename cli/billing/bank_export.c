@@ -137,7 +137,8 @@ static err try_order(struct bank_export *x, bool collects, const char *const *wh
     json_decref(args);
     TRY(e);
     arena_init(&a, RULES_APPLY_ARENA_MAX);
-    e = mirror_try(x->mirror, &b->law, &typed, &a, &out);
+    e = mirror_prefetch(x->mirror, &b->law, &typed);
+    e = failed(e) ? e : mirror_try(x->mirror, &b->law, &typed, &a, &out);
     if (!failed(e) && out.end != RULES_ACCEPTED) {
         e = err_fail(&b->session.why, ERR_DENIED, "%s would refuse the order by clause %s: %s%s",
                      b->law.name, arena_text(&a, out.clause), arena_text(&a, out.why),
@@ -277,6 +278,26 @@ static void check_address(struct bank_export *x, const struct match_order *o, bo
     }
 }
 
+/* Returns the number of events. */
+static size_t plan_parts(struct bank_export *x, const struct bank_tables_batch *batch,
+                         const struct match_order *orders, struct bank_tables_event *ret)
+{
+    size_t part = 0;
+    for (size_t i = 0; i < batch->count; part++) {
+        const char *name =
+            part == 0 ? batch->name
+                      : arena_printf(&x->tables->arena, BANK_PART_FORMAT, batch->name, part);
+        json_t *whom = json_array();
+        for (; i < batch->count && json_array_size(whom) < x->list_max; i++) {
+            check_address(x, &orders[i], batch->collects);
+            json_array_append_new(whom, json_string(orders[i].who));
+        }
+        ret[part] = (struct bank_tables_event){
+            .action = "bank_order", .args = order_arguments(x, name, batch->collects, whom)};
+    }
+    return part;
+}
+
 /* Appends the events that order what is due one way. */
 static err plan_way(struct bank_export *x, bool collects, struct bank_tables_event *events,
                     size_t *count)
@@ -289,20 +310,16 @@ static err plan_way(struct bank_export *x, bool collects, struct bank_tables_eve
                      : err_ok());
     }
     x->serial = 0;
-    for (size_t i = 0; i < x->owed_count; i += x->list_max) {
+    const size_t parts = BANK_BATCH_ORDERS_MAX / x->list_max;
+    const size_t most = x->list_max * (parts < BANK_PARTS_MAX ? parts : BANK_PARTS_MAX);
+    for (size_t i = 0; i < x->owed_count; i += most) {
         size_t rest = x->owed_count - i;
         struct bank_tables_batch batch = {.name = next_name(x, collects),
                                           .collects = collects,
                                           .due = x->options->due,
-                                          .count = rest < x->list_max ? rest : x->list_max};
-        json_t *whom = json_array();
-        for (size_t k = 0; k < batch.count; k++) {
-            check_address(x, &x->owed[i + k], collects);
-            json_array_append_new(whom, json_string(x->owed[i + k].who));
-        }
+                                          .count = rest < most ? rest : most};
         json_object_set_new(x->fresh, batch.name, json_true());
-        events[(*count)++] = (struct bank_tables_event){
-            .action = "bank_order", .args = order_arguments(x, batch.name, collects, whom)};
+        *count += plan_parts(x, &batch, x->owed + i, events + *count);
         if (x->options->dry) {
             json_array_append_new(x->report->batches, batch_json(x, &batch, x->owed + i));
         }
@@ -419,6 +436,7 @@ static err export_all(struct bank_export *x)
     const char *whom = bank_tables_argument(b, "bank_order", "whom");
     const char *most = whom == NULL ? NULL : strstr(whom, "max ");
     x->list_max = most == NULL ? 0 : strtoul(most + 4, NULL, 10);
+    x->list_max = x->list_max < BANK_PART_ORDERS_MAX ? x->list_max : BANK_PART_ORDERS_MAX;
     if (x->list_max == 0) {
         return err_fail(&b->session.why, ERR_INVALID,
                         "%s orders nothing from a bank: it has no bank_order as in "

@@ -140,14 +140,28 @@ static err take_item(struct bank_tables *b, void *ctx, const json_t *key, const 
     return err_ok();
 }
 
+/* Removes the suffix of a part from the name and returns its number; 0 if there is none. */
+static uint32_t cut_part(char *name)
+{
+    char *mark = strchr(name, '~');
+    if (mark == NULL || strspn(mark + 1, "0123456789") != 4 || mark[5] != '\0') {
+        return 0;
+    }
+    *mark = '\0';
+    return (uint32_t)strtoul(mark + 1, NULL, 10);
+}
+
 /* Both tables come in the order of the batches' names. Rows of a batch are never added or
- * removed, so their numbers stay. */
+ * removed, so their numbers stay, even if another part is recorded later. */
 static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     size_t *next = ctx;
     struct civil_time made;
+    const char *part = arena_text(&b->arena, text_in(json_array_get(key, 0)));
+    char *name = arena_text(&b->arena, bytes_text(part));
+    const uint32_t first_no = cut_part(name) * BANK_PART_ORDERS_MAX;
     struct bank_tables_batch one = {
-        .name = arena_text(&b->arena, text_in(json_array_get(key, 0))),
+        .name = name,
         .collects = bytes_equal(text_in(json_object_get(row, "way")), bytes_text("collect")),
         .first = *next};
     if (!rules_day_parse(text_in(json_object_get(row, "due")), &one.due) ||
@@ -155,12 +169,20 @@ static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const
         return misfit(b, "bank_batch");
     }
     one.made_s = made.seconds;
-    for (; *next < b->order_count && strcmp(b->orders[*next].batch, one.name) == 0; (*next)++) {
+    for (; *next < b->order_count && strcmp(b->orders[*next].batch, part) == 0; (*next)++) {
         struct match_order *o = &b->orders[*next];
-        o->no = (uint32_t)++one.count;
+        o->batch = name;
+        o->part = part;
+        o->no = first_no + (uint32_t)++one.count;
         o->id = arena_printf(&b->arena, "%s-%u", one.name, o->no);
         o->due = one.due;
         o->cents = one.collects ? o->cents : -o->cents;
+    }
+    struct bank_tables_batch *last = b->batch_count == 0 ? NULL : &b->batches[b->batch_count - 1];
+    if (last != NULL && strcmp(last->name, name) == 0 && last->collects == one.collects &&
+        last->due == one.due) {
+        last->count += one.count;
+        return err_ok();
     }
     b->batches = grown(b->batches, b->batch_count, sizeof one);
     b->batches[b->batch_count++] = one;

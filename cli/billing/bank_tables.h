@@ -23,6 +23,17 @@
 #define BANK_SIGNER_OPTION                                                                         \
     {"as", "PARTY", "signing party; default: the one that the contract names", false}
 
+/* One bank_order takes a bounded list, so the contract records a large batch in parts: NAME,
+ * NAME~0001 and so on. No SEPA identifier contains '~', so older releases refuse to write such a
+ * part as a file of its own, which the bank would execute a second time. */
+#define BANK_PART_FORMAT "%s~%04zu"
+enum {
+    BANK_PARTS_MAX = 10000,        /* four digits */
+    BANK_PART_ORDERS_MAX = 1000,   /* order numbers reserved for each part */
+    BANK_BATCH_ORDERS_MAX = 999999 /* banks take six digits in NbOfTxs */
+};
+
+/* One file, with all its parts. */
 struct bank_tables_batch {
     const char *name;
     bool collects;

@@ -10,7 +10,7 @@
 #include "base/map.h"
 #include "formats/meter/findings.h"
 
-enum { PEOPLE_MAX = 200000, PEOPLE_CELL_MAX = 400 };
+enum { PEOPLE_MAX = 1000000, PEOPLE_CELL_MAX = 400 };
 
 enum people_column {
     PEOPLE_PARTY, /* in small letters */

@@ -206,7 +206,7 @@ static err withdraw(struct bank_tables *b, int *ret_code)
         if (chosen[k]) {
             events[count++] = (struct bank_tables_event){
                 .action = "bank_withdraw",
-                .args = json_pack("{s:s,s:s}", "batch", batch->name, "who",
+                .args = json_pack("{s:s,s:s}", "batch", b->orders[batch->first + k].part, "who",
                                   b->orders[batch->first + k].who)};
         }
     }

@@ -108,7 +108,7 @@ static struct bank_tables_event event_of(struct bank_tables *b, const struct mat
     e.action = k->cents > 0 ? "bank_received" : "bank_paid";
     e.args = json_pack("{s:s,s:s,s:s,s:s,s:s*}", "ref", k->ref, "who", k->who, "amount",
                        bank_tables_amount(b, llabs(k->cents)), "booked", bank_tables_day(b, k->day),
-                       "batch", s->batch);
+                       "batch", s->part);
     return e;
 }
 

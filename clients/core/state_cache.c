@@ -27,6 +27,14 @@ struct page {
     uint64_t used; /* when, to find the one to give up */
 };
 
+/* Accounts for one Balances call; half its limit, to fit the message size of older nodes. */
+struct prefetch {
+    struct account accounts[BALANCES_MAX / 2];
+    struct bytes keys[BALANCES_MAX / 2];
+    size_t count;
+    struct tree seen;
+};
+
 struct mirror {
     struct session *session;
     const struct rules_program *program;
@@ -39,6 +47,7 @@ struct mirror {
     struct buf found_key, found_row; /* of seek */
     struct arena balance_arena;
     struct tree balances;
+    struct prefetch *prefetch; /* while set, balances are queued and read as 0 */
     err failure;
     bool sifted;
 };
@@ -252,11 +261,52 @@ static err ask_balance(struct mirror *m, struct bytes place, int64_t *ret)
     return err_ok();
 }
 
+/* Only a timeout is a failure; the single reads that follow report any refusal. */
+static void prefetch_flush(struct mirror *m)
+{
+    struct session *s = m->session;
+    struct prefetch *p = m->prefetch;
+    struct bytes answer;
+    struct balances_reply *r = NULL;
+    struct balances_request q = {
+        .accounts = p->accounts, .account_count = p->count, .partial = true};
+    if (p->count == 0) {
+        return;
+    }
+    buf_clear(&s->request);
+    balances_request_encode(&q, &s->request);
+    err e =
+        client_ask(s->client, METHOD_BALANCES, &s->request, &m->balance_arena, &answer, &s->why);
+    buf_clear(&s->request);
+    e = failed(e) ? e : balances_reply_decode(answer, &m->balance_arena, &r, &s->why);
+    for (size_t i = 0; !failed(e) && r->balance_count == p->count && i < p->count; i++) {
+        if (r->balances[i].has_quanta) {
+            int64_t *known = tree_add(&m->balances, p->keys[i], sizeof *known, true)->value;
+            *known = r->balances[i].quanta;
+        }
+    }
+    m->failure = err_is(e, ERR_TIMEOUT) ? e : m->failure;
+    p->count = 0;
+}
+
+static void prefetch_add(struct mirror *m, struct bytes account, struct bytes place)
+{
+    struct prefetch *p = m->prefetch;
+    p->keys[p->count] = arena_copy(&m->balance_arena, account);
+    p->accounts[p->count++] =
+        (struct account){.contract = rules_program_facts(m->program)->contract,
+                         .place = arena_copy(&m->balance_arena, place)};
+    if (p->count == sizeof p->keys / sizeof *p->keys) {
+        prefetch_flush(m);
+    }
+}
+
 /* What was issued in all matters only near the limit of 64 bits. */
 static int64_t balance(void *ctx, struct bytes account)
 {
     struct mirror *m = ctx;
-    int64_t *known = tree_get(&m->balances, account);
+    struct tree *cache = m->prefetch != NULL ? &m->prefetch->seen : &m->balances;
+    int64_t *known = tree_get(cache, account);
     struct buf place;
     size_t family;
     int64_t quanta = 0;
@@ -269,11 +319,15 @@ static int64_t balance(void *ctx, struct bytes account)
         struct buf json;
         buf_init(&json, KEY_MAX);
         const bool odd = rules_account_exact(m->program, family, account, buf_bytes(&place), &json);
-        m->failure = ask_balance(m, buf_bytes(odd ? &json : &place), &quanta);
+        if (m->prefetch != NULL) {
+            prefetch_add(m, account, buf_bytes(odd ? &json : &place));
+        } else {
+            m->failure = ask_balance(m, buf_bytes(odd ? &json : &place), &quanta);
+        }
         buf_done(&json);
     }
     buf_done(&place);
-    known = tree_add(&m->balances, account, sizeof *known, true)->value;
+    known = tree_add(cache, account, sizeof *known, true)->value;
     *known = quanta;
     return quanta;
 }
@@ -370,6 +424,24 @@ err mirror_try(struct mirror *m, const struct law *law, const struct law_event *
         ev.signer_count = facts->anyone ? 1 : facts->signer_count;
     }
     rules_apply(p, &ev, &m->store, a, ret);
+    return mirror_failure(m);
+}
+
+err mirror_prefetch(struct mirror *m, const struct law *law, const struct law_event *e)
+{
+    struct prefetch queue = {.seen = {.arena = &m->balance_arena}};
+    struct rules_out out;
+    struct arena scratch;
+    arena_reset(&m->balance_arena);
+    m->balances = (struct tree){.arena = &m->balance_arena};
+    arena_init(&scratch, RULES_APPLY_ARENA_MAX);
+    m->prefetch = &queue;
+    m->failure = mirror_try(m, law, e, &scratch, &out);
+    if (!failed(m->failure)) {
+        prefetch_flush(m);
+    }
+    m->prefetch = NULL;
+    arena_done(&scratch);
     return mirror_failure(m);
 }
 

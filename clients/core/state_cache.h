@@ -31,6 +31,11 @@ bool mirror_sifted(const struct mirror *m);
 err mirror_try(struct mirror *m, const struct law *law, const struct law_event *e, struct arena *a,
                struct rules_out *ret) ERR_MUST_USE;
 
+/* Replaces the cached balances by those that the event is likely to read, many in each call.
+ * Whatever this misses, mirror_try reads singly. */
+err mirror_prefetch(struct mirror *m, const struct law *law,
+                    const struct law_event *e) ERR_MUST_USE;
+
 /* As law_type_event, and finds a legal date that stands in a row. It stays unknown if the row is
  * not there, or not shown to this client. */
 err mirror_type_event(struct law *law, struct law_event *e, struct arena *a) ERR_MUST_USE;

@@ -151,6 +151,7 @@ static void carry_out(struct match *m, const struct line *l, struct match_order 
     struct match_step *s = step(m, l, o->who);
     if (o->state == MATCH_OPEN) {
         s->batch = o->batch;
+        s->part = o->part != NULL ? o->part : o->batch;
         o->state = MATCH_BOOKED;
         o->ref = l->ref;
     }

@@ -23,7 +23,8 @@ struct match_order {
     int64_t cents;      /* above zero: a direct debit */
     int32_t due;
     enum match_state state;
-    const char *ref; /* BOOKED: of the booking */
+    const char *ref;  /* BOOKED: of the booking */
+    const char *part; /* the contract's name for its part of the batch; NULL: as `batch` */
 };
 
 struct match_booking {
@@ -36,6 +37,7 @@ struct match_booking {
 struct match_step {
     struct match_booking booking;
     const char *batch; /* the order that it carries out; NULL: none */
+    const char *part;  /* with `batch`: the name that the contract has for it */
     const char *of;    /* the booking that it undoes; NULL: none */
     bool with_next;    /* both steps or none */
     const struct camt_payment *payment;

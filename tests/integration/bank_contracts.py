@@ -10,7 +10,7 @@ from typing import Any
 
 import harness
 import play_bank
-from bank import Desk, ordered
+from bank import Desk, ordered, read
 from decades import Clock
 from harness import check
 
@@ -107,7 +107,7 @@ def care(bench: Any) -> None:
 
 
 def tax(bench: Any, clock: Any) -> None:
-    """Debts are kept by bill, in more than one batch; accounts are the payers'."""
+    """Debts are kept by bill, more than one bank_order takes; accounts are the payers'."""
     desk = Desk(bench, "city.tax", "tax.collector", ["ann", "bob"])
     since = str(datetime.date.today() + datetime.timedelta(2))
     rate = ("kind=waste", f"since={since}", "part=10 pct", "free=0 EUR")
@@ -125,6 +125,14 @@ def tax(bench: Any, clock: Any) -> None:
     check(not desk.export()["batches"], "a bill is not collected before it is due")
     pay_in(desk, "ann", 3500, "Aanslag w-000")
     desk.day += datetime.timedelta(50)
+    desk.next_day()
+    [batch] = desk.export("--only", "collect")["batches"]
+    [again] = desk.export("--only", "collect", out="again")["batches"]
+    check(len(batch["orders"]) == 202 and read(batch["file"]) == read(again["file"]),
+          "one file has all debits, and is reproducible")
+    for whom, count in ((["W-202"], 1), ([], 201)):
+        done = bench.json("bank", "withdraw", desk.contract, batch["batch"], *whom)
+        check(done["withdrawn"] == count, f"{count} withdrawn by the name of the file")
     settle(desk, {name: 3000 for name in bills} | {"W-000": -500}, "bank_in")
     desk.bank.receive(desk.next_day(), 100, play_bank.iban("NL", 1), "afval")
     check("names nothing" in desk.book(desk.statement(), code=1)["left"][0]["why"],

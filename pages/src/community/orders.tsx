@@ -45,8 +45,13 @@ async function exportOf(of: Community, { options, people }: Asked): Promise<Expo
   );
   const shown = (job.report?.batches ?? [])
     .filter((batch) => batch.new)
-    .map(({ batch, way, due, orders }) => [batch, way, due, orders.map(({ who }) => who)]);
-  const signed = job.events.map(({ args }) => [args.batch, args.way, args.due, args.whom]);
+    .flatMap(({ batch, way, due, orders }) => orders.map(({ who }) => [batch, way, due, who]));
+  // A large batch is recorded in parts: NAME, NAME~0001 and so on.
+  const signed = job.events.flatMap(({ args }) => {
+    const batch = String(args.batch).replace(/~\d{4}$/, "");
+    const whom: unknown[] = Array.isArray(args.whom) && args.whom.length > 0 ? args.whom : [null];
+    return whom.map((who) => [batch, args.way, args.due, who]);
+  });
   insist(JSON.stringify(shown) === JSON.stringify(signed), "other orders than those shown");
   return job;
 }
