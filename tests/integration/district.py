@@ -15,10 +15,12 @@ from persons_town import Reader, Town, lab_client, public
 CARE, DOCUMENTS, MANDATES = "care.pgb", "documents.care", "registry.mandates"
 OFFICE, CITY, COURT = "zorgkantoor.midden", "gemeente.dam", "rechtbank.midden"
 KIND, RATE = "psychiatric nursing", "23.17 EUR/h"
+ZONE = zoneinfo.ZoneInfo("Europe/Amsterdam")
+AMOUNT = re.compile(r"[\d.]+ (EUR(/h|/kWh)?|Wh|pct)")
 
 
 def day(later=0):
-    today = datetime.datetime.now(zoneinfo.ZoneInfo("Europe/Amsterdam")).date()
+    today = datetime.datetime.now(ZONE).date()
     return today + datetime.timedelta(later)
 
 
@@ -29,16 +31,19 @@ def typed(value):
         return {"list": [typed(v) for v in value]}
     if isinstance(value, bytes):
         return {"octets": value.hex()}
+    if isinstance(value, datetime.datetime):
+        return {"time": value.isoformat()}
     if isinstance(value, datetime.date):
         return {"date": str(value)}
     if isinstance(value, str):
-        return {"amount" if re.fullmatch(r"[\d.]+ EUR(/h)?", value) else "text": value}
+        return {"amount" if AMOUNT.fullmatch(value) else "text": value}
     return {type(value).__name__: value}
 
 
 class District(Town):
-    def __init__(self, bench, *options):  # pylint: disable=super-init-not-called
-        bench.up(3, 3000, ["--metrics", *options])
+    def __init__(self, bench, *options, nodes=3, election_ms=3000):
+        # pylint: disable=super-init-not-called
+        bench.up(nodes, election_ms, ["--metrics", *options])
         self.bench, self.votes, self.keys = bench, 0, {}
         self.schema = books.Schema(bench.folder)
         self.profile = json.loads(self.read("profile.json"))
@@ -92,9 +97,10 @@ class District(Town):
         """All must be accepted; returns the last position."""
         first, *others = signers.split()
         for at in range(0, len(events), batch):
-            self.last = self.body(first, contract, action, *events[at:at + batch], legal=legal)
-            outcomes = self.send(self.last, *others)
-            assert all(o.end == 1 for o in outcomes), outcomes
+            body = self.body(first, contract, action, *events[at:at + batch], legal=legal)
+            self.last = body
+            outcomes = self.send(body, *others)
+            assert all(o.end == 1 for o in outcomes), [o for o in outcomes if o.end != 1][:3]
         return outcomes[-1].position
 
     def metric(self, name, node="ville"):

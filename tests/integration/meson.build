@@ -192,3 +192,14 @@ test(
   is_parallel: false,
   timeout: 600,
 )
+
+test(
+  'bench_city',
+  system_python,
+  args: [files('../../bench/run'), 'city', '--scale', '0.002', '--seconds', '2', '--rate', '20',
+    '--build', meson.project_build_root()],
+  suite: 'integration',
+  depends: [concordat, concordatd, ledger_clock],
+  is_parallel: false,
+  timeout: 1200,
+)

@@ -61,6 +61,7 @@ FULL_ONLY = [
     "chaos_5", "community_5", "community_7",  # CI runs them with three nodes
     "*_level1",                               # CI runs them at the default level
     "catchup", "years", "persons_cost",       # costs at size
+    "bench_city",                             # the benchmark, at a tiny scale
     "decades", "slow_disk", "idle",           # minutes of waiting
 ]
 

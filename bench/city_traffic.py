@@ -1,0 +1,119 @@
+"""Residents who pay and read their own data while the city benchmark runs.
+
+The load is an open loop. Latency counts from the time at which a call was due, so a stall
+delays every call scheduled during it and cannot hide in a lower rate.
+"""
+import copy
+import json
+import math
+import threading
+import time
+from collections import Counter
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+import city_model as model
+import district  # type: ignore[import]
+
+PAYMENTS, TAX = "payments.bench", "city.tax"
+PAYMENTS_PER_READ, CALLS_MAX = 10, 32
+
+
+def expect(what: str, found: object, wanted: object) -> None:
+    if found != wanted:
+        raise AssertionError(f"{what}: found {found}, expected {wanted}")
+
+
+def percentiles(seconds: list[float], prefix: str = "") -> dict[str, float]:
+    ranked = sorted(seconds)
+    return {f"{prefix}{name}_ms": round(1000 * ranked[math.ceil(share * len(ranked)) - 1], 2)
+            for name, share in (("p50", .5), ("p90", .9), ("p99", .99), ("max", 1)) if ranked}
+
+
+class Traffic:
+    def __init__(self, town: Any, size: model.Size, rate: int) -> None:
+        self.town, self.size, self.rate = town, size, rate
+        self.readers = [district.Reader(town, node) for node in town.bench.nodes]
+        self.sent = 0
+        self.billed = 0  # residents below this index must find their bill
+        self.wallets: Counter[str] = Counter()
+        self.payments: list[float] = []  # latencies of the last run
+        self.reads: list[float] = []
+        self.failure: Exception | None = None
+
+    def payment(self, n: int) -> tuple[str, str, int]:
+        """Payers take turns and are spread over the whole register."""
+        payers, step = self.size.payers, self.size.residents // self.size.payers
+        return (model.resident(n % payers * step), model.resident(7 * n % payers * step + 1),
+                1 + n % 997)
+
+    def pay(self, n: int) -> None:
+        debtor, creditor, cents = self.payment(n)
+        body = self.town.body(debtor, PAYMENTS, "pay", {
+            "debtor": debtor, "creditor": creditor, "amount": model.euros(cents)})
+        [outcome] = self.town.send(body)
+        expect(f"end of payment {n} ({outcome.text})", outcome.end, 1)
+
+    def read(self, n: int) -> None:
+        """A resident signs in and lists the tax bills. She must see hers and no other."""
+        i = n * 104729 % self.size.residents
+        billed = i < self.billed
+        reader = copy.copy(self.readers[n % len(self.readers)])
+        for retries in (2, 1, 0):  # advancing the clock ends challenges and sessions
+            try:
+                reader.session = None
+                reply = reader.open(model.resident(i)).start("Query/Rows", contract=TAX,
+                                                             place="bill")
+                break
+            except district.books.grpc.RpcError:
+                if not retries:
+                    raise
+                time.sleep(0.5)
+        found = [(row["key"], row["row"]["amount"])
+                 for row in (json.loads(r.json) for r in reply.rows)]
+        if found or billed:
+            expect(f"bills of {model.resident(i)}", found,
+                   [([model.bill(i)], model.euros(model.tax(i)))])
+
+    def timed(self, call: Callable[[int], None], n: int, due: float, into: list[float]) -> None:
+        try:
+            if not self.failure:
+                call(n)
+                into.append(time.monotonic() - due)
+        except Exception as failure:  # raised again by check(), in the main thread
+            self.failure = failure
+
+    def check(self) -> None:
+        if self.failure:
+            raise AssertionError(f"a resident's call failed: {self.failure}") from self.failure
+
+    def generate(self, stop: threading.Event, may_slow: bool) -> None:
+        due, first = time.monotonic(), self.sent
+        with ThreadPoolExecutor(CALLS_MAX) as payers, ThreadPoolExecutor(CALLS_MAX) as readers:
+            while not stop.wait(max(0, due - time.monotonic())):
+                if may_slow and self.sent - first - len(self.payments) >= CALLS_MAX:
+                    due = time.monotonic() + 1 / self.rate
+                    continue
+                debtor, creditor, cents = self.payment(self.sent)
+                self.wallets.update({debtor: -cents, creditor: cents})
+                payers.submit(self.timed, self.pay, self.sent, due, self.payments)
+                visit, rest = divmod(self.sent, PAYMENTS_PER_READ)
+                if rest == 0:
+                    readers.submit(self.timed, self.read, visit, due, self.reads)
+                self.sent += 1
+                due += 1 / self.rate
+
+    def during(self, work: Callable[[], None], may_slow: bool) -> None:
+        """Returns when the work is done and every call has been answered. With `may_slow` the rate
+        drops instead of a backlog building up, and the latencies mean nothing."""
+        self.payments, self.reads = [], []
+        stop = threading.Event()
+        thread = threading.Thread(target=self.generate, args=(stop, may_slow))
+        thread.start()
+        try:
+            work()
+        finally:
+            stop.set()
+            thread.join()
+        self.check()
