@@ -38,6 +38,7 @@ cli_lib = static_library(
     'commands/cmd_status.c', 'commands/cmd_submit.c', 'commands/cmd_timers.c',
     'commands/cmd_trial_balance.c', 'commands/cmd_upgrade.c', 'commands/cmd_vote.c',
     'commands/cmd_watch.c', 'commands/command_table.c',
+    'commands/cmd_party_export.c', 'commands/erase_party.c', 'commands/personal_data.c',
     'common/alias.c',
     'common/command.c', 'common/events.c', 'common/i18n.c', 'common/law.c', 'common/measures.c',
     'common/policy_file.c', 'common/policy_show.c', 'governance/deployment.c',

@@ -13,6 +13,7 @@
 #define METHOD_OPEN "/concordat.v1.Persons/Open"
 #define METHOD_LOOKS "/concordat.v1.Persons/Looks"
 #define METHOD_CHECK_NAMES "/concordat.v1.Persons/CheckNames"
+#define METHOD_CLASSIFY "/concordat.v1.Persons/Classify"
 #define METHOD_KEYS "/concordat.v1.Persons/Keys"
 #define METHOD_BALANCE "/concordat.v1.Query/Balance"
 #define METHOD_BALANCES "/concordat.v1.Query/Balances"

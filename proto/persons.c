@@ -79,6 +79,24 @@ static const struct shape_field FIELDS_check_names_reply[] = {
 };
 SHAPE(check_names_reply);
 
+static const struct shape_field FIELDS_record_ref[] = {
+    F_VALUE(record_ref, position),
+    F_EXACT(record_ref, request_hash),
+};
+SHAPE(record_ref);
+
+static const struct shape_field FIELDS_classify_request[] = {
+    F_VALUE(classify_request, party),
+    F_LIST(classify_request, records, record_count, &SHAPE_record_ref),
+    F_VALUE(classify_request, requests),
+};
+SHAPE(classify_request);
+
+static const struct shape_field FIELDS_classify_reply[] = {
+    F_ITEMS(classify_reply, relations, relation_count),
+};
+SHAPE(classify_reply);
+
 PERSONS_MESSAGES(SHAPE_CODEC)
 
 void open_request_text(const struct open_request *q, const uint8_t ledger_id[32], struct buf *ret)

@@ -75,6 +75,33 @@ struct check_names_reply {
     size_t taken_count;
 };
 
+enum { CLASSIFY_RECORDS_MAX = 128 }; /* each may cost the read of a block */
+
+enum relation {
+    RELATION_UNRELATED,
+    RELATION_OWN,
+    RELATION_JOINT,
+    RELATION_SHARED,
+    RELATION_ERASED
+};
+
+struct record_ref {
+    uint64_t position;
+    uint8_t request_hash[32];
+};
+
+struct classify_request {
+    struct bytes party;
+    struct record_ref *records;
+    size_t record_count;
+    bool requests;
+};
+
+struct classify_reply {
+    enum relation *relations;
+    size_t relation_count;
+};
+
 #define PERSONS_MESSAGES(X)                                                                        \
     X(challenge_reply)                                                                             \
     X(open_request)                                                                                \
@@ -83,6 +110,8 @@ struct check_names_reply {
     X(looks_reply)                                                                                 \
     X(check_names_request)                                                                         \
     X(check_names_reply)                                                                           \
+    X(classify_request)                                                                            \
+    X(classify_reply)                                                                              \
     X(keys_request)                                                                                \
     X(keys_reply)
 

@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "cli/commands/personal_data.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
 #include "clients/core/addresses.h"
@@ -117,18 +118,24 @@ static err learn_nodes(struct session *s)
     return err_ok();
 }
 
-static int ask_all(struct session *s, uint64_t deadline_s)
+bool access_log_collect(struct session *s, uint64_t deadline_s, json_t *nodes)
 {
     const char *only = given_value(s->given, "node");
-    json_t *nodes = json_array();
-    int code = EXIT_DONE;
+    bool complete = true;
     for (size_t i = 0; i < s->profile.node_count; i++) {
         const char *name = s->profile.nodes[i].name;
         if ((only == NULL || strcmp(only, name) == 0) &&
             failed(ask_node(s, name, deadline_s, nodes))) {
-            code = EXIT_UNKNOWN;
+            complete = false;
         }
     }
+    return complete;
+}
+
+static int ask_all(struct session *s, uint64_t deadline_s)
+{
+    json_t *nodes = json_array();
+    const int code = access_log_collect(s, deadline_s, nodes) ? EXIT_DONE : EXIT_UNKNOWN;
     if (s->given->json) {
         show_json(json_pack("{ss sO}", "party", s->profile.party, "nodes", nodes));
     }
@@ -139,6 +146,25 @@ static int ask_all(struct session *s, uint64_t deadline_s)
     return code;
 }
 
+int access_log_open(const struct given *g, struct session *ret)
+{
+    const int code = session_open(g, ret);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    if (ret->profile.party == NULL || ret->profile.auditor) {
+        return session_close(
+            ret, complain(EXIT_USAGE, "only the person concerned may read the access log: use a "
+                                      "person's profile (`concordat party profile`)"));
+    }
+    const err e = learn_nodes(ret);
+    if (failed(e)) {
+        return session_fail(ret, e);
+    }
+    (void)session_close(ret, EXIT_DONE);
+    return session_open(g, ret); /* with what was learnt */
+}
+
 static int run(const struct given *g)
 {
     struct session s;
@@ -146,21 +172,7 @@ static int run(const struct given *g)
     if (!given_number(g, "deadline", 1, 86400, &deadline_s)) {
         return EXIT_USAGE;
     }
-    int code = session_open(g, &s);
-    if (code != EXIT_DONE) {
-        return code;
-    }
-    if (s.profile.party == NULL || s.profile.auditor) {
-        return session_close(
-            &s, complain(EXIT_USAGE, "only the person concerned may read the access log: use a "
-                                     "person's profile (`concordat party profile`)"));
-    }
-    const err e = learn_nodes(&s);
-    if (failed(e)) {
-        return session_fail(&s, e);
-    }
-    (void)session_close(&s, EXIT_DONE);
-    code = session_open(g, &s); /* with what was learnt */
+    const int code = access_log_open(g, &s);
     return code != EXIT_DONE ? code : session_close(&s, ask_all(&s, deadline_s));
 }
 

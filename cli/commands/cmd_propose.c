@@ -81,7 +81,7 @@ static err put_dates(struct session *s, struct buf *args)
 /* ---- sending ---- */
 
 /* What the words of the command ask for: the action, and its arguments appended. INVALID with an
- * empty reason: it was said why. */
+ * empty reason: it was said why. No action: there is nothing to propose. */
 typedef err (*asking)(struct session *s, const char **ret_action, struct buf *args);
 
 static err propose(struct session *s, asking ask, int *ret_code)
@@ -93,7 +93,7 @@ static err propose(struct session *s, asking ask, int *ret_code)
     buf_init(&inner, BODY_BYTES_MAX);
     buf_init(&args, BODY_BYTES_MAX);
     err e = ask(s, &action, &inner);
-    if (!failed(e)) {
+    if (!failed(e) && action != NULL) {
         rules_args_put_text(&args, "action", bytes_text(action));
         rules_args_put_octets(&args, "args", buf_bytes(&inner));
         e = put_dates(s, &args);
@@ -104,7 +104,7 @@ static err propose(struct session *s, asking ask, int *ret_code)
             rules_args_put_text(&args, TEXTS[i], bytes_text(text));
         }
     }
-    if (!failed(e)) {
+    if (!failed(e) && action != NULL) {
         e = proposal_send(s, "propose", &args, 0, ret_code);
     }
     buf_done(&inner);
@@ -233,13 +233,12 @@ const struct command PROPOSE_NODE = {
 static const struct option ERASE_OPTIONS[] = {
     PROPOSE_OPTIONS, SESSION_OPTIONS, {NULL, NULL, NULL, false}};
 
-static err ask_erase(struct session *s, const char **ret_action, struct buf *args)
+static err erase_args(struct session *s, const struct erase_list *list, const char **ret_action,
+                      struct buf *args)
 {
-    struct erase_list list;
     uint32_t level = 0;
-    TRY(erase_positions(s->given, &list, &s->why));
-    if (list.count == 1) {
-        rules_args_put_int(args, "position", (int64_t)list.positions[0]);
+    if (list->count == 1) {
+        rules_args_put_int(args, "position", (int64_t)list->positions[0]);
         *ret_action = "erase";
         return err_ok();
     }
@@ -254,12 +253,19 @@ static err ask_erase(struct session *s, const char **ret_action, struct buf *arg
     }
     struct buf text;
     buf_init_in(&text, &s->arena, ARGS_BYTES_MAX);
-    for (size_t i = 0; i < list.count; i++) {
-        buf_printf(&text, "%s%llu", i == 0 ? "" : ",", (unsigned long long)list.positions[i]);
+    for (size_t i = 0; i < list->count; i++) {
+        buf_printf(&text, "%s%llu", i == 0 ? "" : ",", (unsigned long long)list->positions[i]);
     }
     rules_args_put_text(args, "positions", buf_bytes(&text));
     *ret_action = "erase_list";
     return err_ok();
+}
+
+static err ask_erase(struct session *s, const char **ret_action, struct buf *args)
+{
+    struct erase_list list;
+    TRY(erase_positions(s->given, &list, &s->why));
+    return erase_args(s, &list, ret_action, args);
 }
 
 static int run_erase(const struct given *g)
@@ -287,6 +293,47 @@ const struct command ERASE = {
     "  concordat erase 17 204 1742\n"
     "  concordat erase status 1742 --out erased-1742.txt\n",
     run_erase};
+
+static const struct option ERASE_PARTY_OPTIONS[] = {
+    {"dry-run", NULL, "print the report without proposing", false},
+    {"shared", NULL, "also erase requests that are shared with other people", false},
+    {"keep", "POSITION", "keep the request that the report lists at this position", true},
+    PROPOSE_OPTIONS,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static err ask_erase_party(struct session *s, const char **ret_action, struct buf *args)
+{
+    struct erase_list list;
+    TRY(erase_party_plan(s, &list));
+    return list.count == 0 || given_has(s->given, "dry-run")
+               ? err_ok()
+               : erase_args(s, &list, ret_action, args);
+}
+
+static int run_erase_party(const struct given *g)
+{
+    return run(g, ask_erase_party);
+}
+
+const struct command ERASE_PARTY = {
+    "erase party",
+    "NAME EXPORT",
+    2,
+    2,
+    "Propose to erase all requests by and about a person\n\n"
+    "EXPORT is the person's file from `concordat party export` or the web UI. A node\n"
+    "checks that each request in it concerns NAME. This needs an officer's\n"
+    "certificate of the institution that registered NAME, but no read permission.\n"
+    "Shared requests, and records that cannot be erased, are reported and kept.\n\n"
+    "One proposal takes 1,000 requests, or one below feature level 3. Repeat the\n"
+    "command after the vote: it proposes what is left. With --json, the first line\n"
+    "is the report and the second the proposal.",
+    ERASE_PARTY_OPTIONS,
+    "  concordat erase party lea.martin lea.martin.jsonl --dry-run\n"
+    "  concordat erase party lea.martin lea.martin.jsonl --note 'File 2026-118'\n",
+    run_erase_party};
 
 /* ---- any other action ---- */
 

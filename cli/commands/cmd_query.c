@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "cli/commands/personal_data.h"
 #include "cli/common/proofs.h"
 #include "cli/common/query_options.h"
 #include "cli/common/show.h"
@@ -234,7 +235,7 @@ static const struct option STATEMENT_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-static json_t *posting_json(const struct posting *p)
+json_t *posting_json(const struct posting *p)
 {
     return json_pack("{s:I,s:I,s:I,s:o,s:I,s:I,s:o,s:o,s:o,s:o,s:o*}", "number",
                      (json_int_t)p->number, "position", (json_int_t)p->position, "ordinal",

@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "base/hex.h"
+#include "cli/commands/personal_data.h"
 #include "cli/common/query_options.h"
 #include "cli/common/show.h"
 #include "proto/chunks.h"
@@ -40,8 +41,9 @@ struct watching {
     uint64_t last; /* of the digest, which goes on with it: the next position then; 0: none */
     uint8_t digest[32];
     struct chunks chunks;
-    bool sifted;      /* a reply was, and the notice is printed */
-    bool done, heard; /* heard: the node has answered, if only that there is nothing new */
+    json_t *collected; /* not NULL: entries go here instead of being printed */
+    bool sifted;       /* a reply was, and the notice is printed */
+    bool done, heard;  /* heard: the node has answered, if only that there is nothing new */
     enum client_end end;
     size_t turned_away; /* so often in a row; an officer's own node may yet take it */
     uint64_t last_ns;   /* when a node was last known to serve this watch */
@@ -62,21 +64,25 @@ static json_t *request_json(const struct watch_entry *w)
                      w->request_sifted, "erased", w->erased);
 }
 
+static json_t *entry_json(const struct watch_entry *w, const uint8_t digest[32])
+{
+    json_t *line = json_pack("{s:I,s:I,s:o,s:s,s:o,s:I,s:o,s:s,s:o,s:i,s:o,s:o,s:o}", "position",
+                             (json_int_t)w->position, "height", (json_int_t)w->height, "time",
+                             show_time_json(w->time_ns), "kind", kind_name(w->kind), "contract",
+                             show_text(w->contract), "version", (json_int_t)w->contract_version,
+                             "action", show_text(w->action), "end", show_end(w->end),
+                             "request_hash", show_hex(bytes_of(w->request_hash, 32)), "event_index",
+                             (int)w->event_index, "outcome", show_parsed(w->outcome), "effects",
+                             show_parsed(w->effects), "digest", show_hex(bytes_of(digest, 32)));
+    json_object_update_new(line, request_json(w));
+    return line;
+}
+
 static void print_entry(const struct watch_entry *w, const uint8_t digest[32], bool json)
 {
     char time[SHOW_TIME_SIZE];
     if (json) {
-        json_t *line =
-            json_pack("{s:I,s:I,s:o,s:s,s:o,s:I,s:o,s:s,s:o,s:i,s:o,s:o,s:o}", "position",
-                      (json_int_t)w->position, "height", (json_int_t)w->height, "time",
-                      show_time_json(w->time_ns), "kind", kind_name(w->kind), "contract",
-                      show_text(w->contract), "version", (json_int_t)w->contract_version, "action",
-                      show_text(w->action), "end", show_end(w->end), "request_hash",
-                      show_hex(bytes_of(w->request_hash, 32)), "event_index", (int)w->event_index,
-                      "outcome", show_parsed(w->outcome), "effects", show_parsed(w->effects),
-                      "digest", show_hex(bytes_of(digest, 32)));
-        json_object_update_new(line, request_json(w));
-        show_json_line(line);
+        show_json_line(entry_json(w, digest));
         return;
     }
     show_time(w->time_ns, time);
@@ -116,7 +122,11 @@ static void on_message(void *ctx, struct bytes message)
         if (!failed(w->e)) {
             memcpy(w->digest, record.digest, sizeof w->digest);
             w->last = record.position + 1;
-            print_entry(&r->entries[i], w->digest, w->s->given->json);
+            if (w->collected != NULL) {
+                json_array_append_new(w->collected, entry_json(&r->entries[i], w->digest));
+            } else {
+                print_entry(&r->entries[i], w->digest, w->s->given->json);
+            }
         }
     }
     if (r->entry_count > 0) {
@@ -173,6 +183,38 @@ static void follow_once(struct watching *w)
     }
     chunks_done(&w->chunks);
     w->last_ns = w->heard ? clock_system().monotonic_ns(NULL) : w->last_ns;
+}
+
+static err follow(struct watching *w, uint64_t deadline_ns)
+{
+    const struct clock clock = clock_system();
+    w->last_ns = clock_monotonic_ns(&clock);
+    for (;;) {
+        TRY(reading_find_node(&(struct reading){.s = w->s, .revision = w->revision}));
+        follow_once(w);
+        if (ferror(stdout) || (w->end == CLIENT_ANSWERED && !failed(w->e))) {
+            return err_ok();
+        }
+        /* A node that went away: go on at another one, from where it stopped. */
+        if (w->end != CLIENT_UNKNOWN || clock_monotonic_ns(&clock) - w->last_ns > deadline_ns) {
+            return w->e;
+        }
+        struct timespec pause = {.tv_nsec = 100 * 1000 * 1000};
+        nanosleep(&pause, NULL);
+    }
+}
+
+err watch_collect(struct session *s, json_t *records)
+{
+    struct watching w = {
+        .s = s, .revision = PERSONAL_REVISION, .collected = records, .sifted = true};
+    const err e = follow(&w, CLIENT_DEADLINE_NS);
+    buf_clear(&s->request);
+    if (!w.done) { /* The open stream refers to `w`. */
+        client_free(s->client);
+        s->client = NULL;
+    }
+    return e;
 }
 
 static bool list_given(const struct given *g, const char *option, struct bytes ret[WATCH_ITEMS_MAX],
@@ -237,7 +279,6 @@ static int run(const struct given *g)
     struct session s;
     struct filter filter;
     struct watching w = {.s = &s};
-    struct clock clock = clock_system();
     uint64_t deadline_s = CLIENT_DEADLINE_NS / NS_PER_S;
     if (!filter_given(g, &filter, &w) || !given_number(g, "from", 0, UINT64_MAX / 2, &w.next) ||
         !given_number(g, "deadline", 1, 86400, &deadline_s)) {
@@ -254,24 +295,8 @@ static int run(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
-    w.last_ns = clock_monotonic_ns(&clock);
-    for (;;) {
-        err e = reading_find_node(&(struct reading){.s = &s, .revision = w.revision});
-        if (failed(e)) {
-            return session_fail(&s, e);
-        }
-        follow_once(&w);
-        if (ferror(stdout) || (w.end == CLIENT_ANSWERED && !failed(w.e))) {
-            return session_close(&s, EXIT_DONE);
-        }
-        /* A node that went away: go on at another one, from where it stopped. */
-        if (w.end != CLIENT_UNKNOWN ||
-            clock_monotonic_ns(&clock) - w.last_ns > deadline_s * NS_PER_S) {
-            return session_fail(&s, w.e);
-        }
-        struct timespec pause = {.tv_nsec = 100 * 1000 * 1000};
-        nanosleep(&pause, NULL);
-    }
+    const err e = follow(&w, deadline_s * NS_PER_S);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
 }
 
 const struct command WATCH = {

@@ -2,7 +2,7 @@
 #ifndef CLI_COMMANDS_ERASE_H
 #define CLI_COMMANDS_ERASE_H
 
-#include "cli/common/command.h"
+#include "cli/common/session.h"
 #include "ledger/state/erasures.h"
 
 struct erase_list {
@@ -13,5 +13,9 @@ struct erase_list {
 /* The positions that the command line names. INVALID. */
 err erase_positions(const struct given *g, struct erase_list *ret,
                     struct errtext *reterr) ERR_MUST_USE;
+
+/* For `erase party`: checks the export against the ledger, prints the report, and returns the
+ * positions of one proposal, which may be none. */
+err erase_party_plan(struct session *s, struct erase_list *ret) ERR_MUST_USE;
 
 #endif

@@ -19,6 +19,9 @@ static const struct job JOBS[] = {
         {"member", JOB_PARTY, JOB_NEEDED},
         {"lang", JOB_WORD, JOB_NEEDED},
     }},
+    {"party-export", JOB_ANYBODY, "party export --json --no-access-log --out out/export.jsonl", {
+        {NULL, JOB_WORD, 0},
+    }},
     {"import-readings", JOB_MANAGERS, "import readings --json --unsigned out/requests.jsonl", {
         {"meter", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_MANY},
         {"contract", JOB_WORD, JOB_NEEDED},

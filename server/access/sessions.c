@@ -33,7 +33,7 @@ static const struct {
     {METHOD_INSTITUTIONS, true, true},     {METHOD_CHARTER, true, true},
     {METHOD_HEALTH_CHECK, true, true},     {METHOD_REFLECTION, true, true},
     {METHOD_REFLECTION_ALPHA, true, true}, {METHOD_KEYS, true, false},
-    {METHOD_CHECK_NAMES, true, false},
+    {METHOD_CHECK_NAMES, true, false},     {METHOD_CLASSIFY, true, false},
 };
 
 void sessions_done(struct sessions *s)

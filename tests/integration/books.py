@@ -31,7 +31,7 @@ OPEN = ("Archive/Erasure", "Contracts/Schema",
         "Operator/Nodes", "Operator/Institutions", "Operator/Charter", "Operator/Transfer",
         "Proposals/List", "Proposals/Trial",
         "Persons/Challenge", "Persons/Open", "Persons/Looks", "Persons/Keys",  # in persons.py
-        "Persons/CheckNames",  # likewise
+        "Persons/CheckNames", "Persons/Classify",  # likewise
         "Query/Timers")  # and timers.py this one
 
 

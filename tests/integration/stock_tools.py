@@ -254,6 +254,8 @@ def cases(tools, request, position, erased):
         "Ledger/Submit": request, "Ledger/GetOutcome": named,
         "Ledger/GetReceipt": {"position": position}, "Ledger/GetConsistency": {"oldSize": "1"},
         "Ledger/GetPolicy": {}, "Persons/Keys": {"party": PARTY},
+        "Persons/Classify": {"party": PARTY,
+                             "records": [{"position": position, "requestHash": b64(bytes(32))}]},
         "Persons/CheckNames": {"contract": CONTRACT, "action": "put_note", "names": ["enedis"]},
         "Ledger/Watch": {"untilNow": True, "ends": ["END_ACCEPTED", "END_FAULT"]},
         "Query/Balance": {"account": account}, "Query/Statement": {"account": account},

@@ -85,6 +85,7 @@ def attempts(d, claimed, request_id):
         *((c, request) for c in ("Ledger/GetOutcome", "Ledger/GetReceipt", "Contracts/Explain")),
         *((c, {"position": claimed}) for c in ("Ledger/GetReceipt", "Contracts/Explain")),
         ("Archive/Blocks", {"from_height": 1}),
+        ("Persons/Classify", {"party": KID}),
         ("Persons/CheckNames", {"contract": CARE, "action": "grant", "names": [KID]}),
         ("Proposals/Trial", {"number": 1, "month": str(day(-40))[:7]}),
         ("Contracts/Simulate", {"envelope": d.envelope(as_mother)}),
