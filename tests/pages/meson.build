@@ -7,6 +7,7 @@ foreach name : [
   'community',
   'entry',
   'outbox',
+  'policies',
 ]
   test(
     'pages_' + name,

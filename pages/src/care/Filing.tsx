@@ -7,7 +7,6 @@ import type { Told } from "../forms/told";
 import { href } from "../shell/area";
 import { Card } from "../shell/layout";
 import { sent } from "../shell/receipt";
-import { visit } from "../shell/visit";
 import { Told as Complaint, t } from "../shell/words";
 import type { Agreement, Budget, Claim } from "./books";
 import { CARE, DOCUMENTS, numbersOf, one, rows } from "./books";
@@ -32,11 +31,11 @@ function tellFiling(told: Told) {
   );
 }
 
-/** Agreement and budgets are closed to a representative, who types what the holder chooses. */
+/** Without a read policy, a representative types what the holder chooses. */
 async function filing(holder: string, agreementId: string | undefined) {
   const [agreements, budgets] = await Promise.all([
     agreementId ? rows<Agreement>(DOCUMENTS, "agreement", [agreementId]) : [],
-    holder === visit().party ? rows<Budget>(CARE, "budget") : [],
+    rows<Budget>(CARE, "budget"),
   ]);
   const agreement = agreements.find((it) => it.holder === holder);
   const choices = budgets

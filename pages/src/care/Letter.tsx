@@ -155,7 +155,7 @@ async function letterOf(standing: Standing, id: string) {
     caseOf(id),
     recallFiling(id),
     rows<Claim>(CARE, "claim"),
-    rows<Award>(CARE, "awarded", [visit().party]),
+    rows<Award>(CARE, "awarded"),
   ]);
   if (found === undefined && filing?.refusal) {
     return () => <TurnedAway standing={standing} filing={filing} />;

@@ -9,7 +9,8 @@ import type { Agreement, Attestation, Award, Budget, Claim, Funds, Paper } from 
 import { CARE, DOCUMENTS, fundsOf, MANDATES, one, rows, sum, waiting } from "./books";
 import { claimedBy, turnedAway } from "./filings";
 import { period } from "./hours";
-import { Asked, Go, StatusBadge } from "./parts";
+import { Asked, Go, type Screen, StatusBadge } from "./parts";
+import { RecoveryCard, recoveriesOf } from "./Recoveries";
 
 interface Paid {
   who: string;
@@ -21,8 +22,8 @@ interface Paid {
 async function ask() {
   const { party, ledger } = visit();
   // One of each contract first: calls that begin together would each fetch its schema.
-  const [awards, agreements, mandates] = await Promise.all([
-    rows<Award>(CARE, "awarded", [party]),
+  const [readable, agreements, mandates] = await Promise.all([
+    rows<Award>(CARE, "awarded"),
     rows<Agreement>(DOCUMENTS, "agreement"),
     rows<Attestation>(MANDATES, "attestation"),
   ]);
@@ -33,22 +34,35 @@ async function ask() {
     rows<{ who: string; amount: Amount; state: string }>(CARE, "bank_item"),
     ledger.balances(["deposit", "payable"].map((family) => [CARE, family, party])),
   ]);
+  const held = mandates.filter(({ agent }) => agent === party);
+  const people = [party, ...held.map(({ holder }) => holder)];
+  const awards = readable.filter(({ holder }) => people.includes(holder));
+  // The read policy opens a represented person's case while the mandate is in force.
+  const wards = [...new Set(awards.map(({ holder }) => holder))].filter((it) => it !== party);
+  const jobs = agreements.filter(({ caregiver }) => caregiver === party);
   const budgets = awards.map(async (award) => ({
     ...award,
     ...(await one<Budget>(CARE, "budget", [award.id])),
   }));
-  const own = claims.filter(({ holder, actor }) => holder === party || actor === party);
+  const own = claims.filter(
+    ({ holder = "", actor }) => holder === party || actor === party || wards.includes(holder),
+  );
   const approved = ({ id, no }: Paper) => agreements.some((it) => it.id === id && it.no >= no);
-  const hers = mandates.filter(({ agent, scope }) => agent === party && scope === "approve");
+  const hers = held.filter(({ scope }) => scope === "approve");
   const ordered = items.filter(({ who, state }) => who === party && state === "open");
   return {
     claims: own,
     filings: await turnedAway(own),
     budgets: await Promise.all(budgets),
     funds: await fundsOf(awards.map(({ id }) => id)),
-    agreements: agreements.filter(({ holder }) => holder === party),
-    isCaregiver: agreements.some(({ caregiver }) => caregiver === party),
-    papers: papers.filter((it) => it.issuer === party && it.type === "agreement" && !approved(it)),
+    agreements: agreements.filter(({ holder }) => people.includes(holder)),
+    isCaregiver: jobs.length > 0,
+    work: claims.filter(({ agreement }) => jobs.some(({ id }) => id === agreement)),
+    recoveries: await recoveriesOf(people),
+    wards,
+    papers: papers.filter(
+      (it) => people.includes(it.issuer) && it.type === "agreement" && !approved(it),
+    ),
     holders: [...new Set(hers.map(({ holder }) => holder))],
     paid: entries.filter(
       ({ who, amount, undone }) => who === party && amount.count < 0n && !undone,
@@ -116,7 +130,10 @@ function BudgetCard(props: { budget: Award & Budget; funds?: Funds; claims: Clai
   const its = claims.filter((claim) => claim.budget === budget.id);
   return (
     <Card title={t("care.budget", { id: budget.id, law: budget.law })}>
-      <p class="hint">{period(budget.from, budget.before)}</p>
+      <p class="hint">
+        {budget.holder !== visit().party && `${t("care.for", { holder: budget.holder })}, `}
+        {period(budget.from, budget.before)}
+      </p>
       {funds ? (
         <>
           <Figure label={t("care.budget.left")} value={format.amount(funds.left)} />
@@ -132,7 +149,7 @@ function BudgetCard(props: { budget: Award & Budget; funds?: Funds; claims: Clai
   );
 }
 
-function Claims({ claims, filings, holders }: Own) {
+function Claims({ claims, filings, holders, wards }: Own) {
   const lines = [
     ...filings.map((filing) => ({
       ...{ id: filing.id, from: filing.args.since, before: filing.args.before },
@@ -148,7 +165,9 @@ function Claims({ claims, filings, holders }: Own) {
     (a, b) => b.from.localeCompare(a.from) || b.id.localeCompare(a.id, "en", { numeric: true }),
   );
   if (lines.length === 0)
-    return <p>{t(holders.length > 0 ? "care.for.none" : "care.claims.none")}</p>;
+    return (
+      <p>{t(holders.some((it) => !wards.includes(it)) ? "care.for.none" : "care.claims.none")}</p>
+    );
   return (
     <Table
       caption={t("care.claims")}
@@ -164,9 +183,12 @@ function Claims({ claims, filings, holders }: Own) {
   );
 }
 
-function Agreements({ agreements, papers }: Own) {
+function AgreementList({ own, holder }: { own: Own; holder: string }) {
+  const agreements = own.agreements.filter((it) => it.holder === holder);
+  const papers = own.papers.filter(({ issuer }) => issuer === holder);
+  const complete = holder === visit().party || own.wards.includes(holder);
   return (
-    <Card title={t("care.agreements")}>
+    <>
       {agreements.map(({ id, caregiver, rate, from }) => (
         <p key={id}>
           {t("care.agreement", { id, caregiver, rate: format.amount(rate), day: format.day(from) })}
@@ -175,7 +197,15 @@ function Agreements({ agreements, papers }: Own) {
       {papers.map(({ id, no }) => (
         <p key={`${id}/${no}`}>{t("care.agreement.waits", { id })}</p>
       ))}
-      {agreements.length + papers.length === 0 && <p>{t("care.agreements.none")}</p>}
+      {complete && agreements.length + papers.length === 0 && <p>{t("care.agreements.none")}</p>}
+    </>
+  );
+}
+
+function Agreements(own: Own) {
+  return (
+    <Card title={t("care.agreements")}>
+      <AgreementList own={own} holder={visit().party} />
       <div class="buttons">
         <Go to={["register"]} text={t("event.documents.care.register")} />
       </div>
@@ -183,15 +213,44 @@ function Agreements({ agreements, papers }: Own) {
   );
 }
 
-function Represented({ holder, claims }: { holder: string; claims: Claim[] }) {
+function Represented({ own, holder }: { own: Own; holder: string }) {
   return (
     <Card title={t("care.for", { holder })}>
-      <Totals claims={claims.filter((claim) => claim.holder === holder)} labels="care.for" />
-      <p class="hint">{t("care.for.closed", { holder })}</p>
-      <div class="buttons">
-        <Go to={["file", holder]} text={t("care.file.for", { holder })} primary />
-        <Go to={["register", holder]} text={t("event.documents.care.register")} />
-      </div>
+      {!own.wards.includes(holder) && (
+        <>
+          <Totals claims={own.claims.filter((it) => it.holder === holder)} labels="care.for" />
+          <p class="hint">{t("care.for.closed", { holder })}</p>
+        </>
+      )}
+      <AgreementList own={own} holder={holder} />
+      {own.holders.includes(holder) && (
+        <div class="buttons">
+          <Go to={["file", holder]} text={t("care.file.for", { holder })} primary />
+          <Go to={["register", holder]} text={t("event.documents.care.register")} />
+        </div>
+      )}
+    </Card>
+  );
+}
+
+function Work({ work }: Own) {
+  return (
+    <Card title={t("care.work")}>
+      <Table
+        caption={t("care.work")}
+        rows={work.toSorted((a, b) => b.from.localeCompare(a.from))}
+        columns={[
+          { head: t("arg.holder"), cell: ({ holder, id }) => holder ?? id },
+          { head: t("care.period"), cell: ({ from, before }) => period(from, before) },
+          { head: t("care.stands"), cell: ({ status }) => <StatusBadge status={status} /> },
+          { head: t("care.claimed"), cell: (it) => format.amount(it.claimed), figures: true },
+          {
+            head: t("care.to_carer"),
+            cell: (it) => format.amount(it.paid.add(it.own)),
+            figures: true,
+          },
+        ]}
+      />
     </Card>
   );
 }
@@ -222,13 +281,25 @@ function Pay({ owed, ordered, paid }: Own) {
   );
 }
 
-function Shown(own: Own) {
-  const { claims, budgets, agreements, holders, deposit } = own;
+function Shown({ own, today }: { own: Own; today: string }) {
+  const { party } = visit();
+  const { claims, deposit } = own;
+  const budgets = own.budgets.filter(({ holder }) => holder === party);
+  const agreements = own.agreements.filter(({ holder }) => holder === party);
+  const holders = [...new Set([...own.holders, ...own.wards])];
   const isPaid = own.isCaregiver || own.paid.length > 0 || own.owed.add(own.ordered).count > 0n;
   const isHolder = budgets.length + agreements.length > 0 || (holders.length === 0 && !isPaid);
   return (
     <>
-      {budgets.map((budget) => (
+      {own.recoveries.map((it) => (
+        <RecoveryCard
+          key={it.ref}
+          recovery={it}
+          today={today}
+          mayAct={it.debtor === party || own.holders.includes(it.debtor)}
+        />
+      ))}
+      {own.budgets.map((budget) => (
         <BudgetCard
           key={budget.id}
           budget={budget}
@@ -239,7 +310,7 @@ function Shown(own: Own) {
       {isHolder && budgets.length === 0 && <p>{t("care.budget.none")}</p>}
       {deposit.count > 0n && <p>{t("care.deposit", { amount: format.amount(deposit) })}</p>}
       {holders.map((holder) => (
-        <Represented key={holder} holder={holder} claims={claims} />
+        <Represented key={holder} holder={holder} own={own} />
       ))}
       {(isHolder || holders.length > 0) && (
         <Card title={t("care.claims")}>
@@ -258,10 +329,11 @@ function Shown(own: Own) {
       )}
       {isHolder && <Agreements {...own} />}
       {isPaid && <Pay {...own} />}
+      {own.work.length > 0 && <Work {...own} />}
     </>
   );
 }
 
-export function Overview() {
-  return <Asked ask={ask}>{(own) => <Shown {...own} />}</Asked>;
+export function Overview({ standing }: Screen) {
+  return <Asked ask={ask}>{(own) => <Shown own={own} today={standing.today} />}</Asked>;
 }

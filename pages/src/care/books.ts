@@ -1,6 +1,7 @@
 /** The contracts of care, their rows, and who the visitor is to them. */
 import { Amount, type Key, Ledger, OthersData, Refused } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
+import { Query } from "concordat/proto/query";
 import { addDays, dateOf } from "../forms/days";
 import { gather } from "../shell/load";
 import { site } from "../shell/site";
@@ -209,9 +210,15 @@ export function lastDay({ schema }: Standing, term: string, from: string, law: s
   return addDays(day, [1, 0, 0, 0, 0, 0, 2][new Date(day).getUTCDay()] ?? 0);
 }
 
-/** An officer sees claims by the institutions' grant, which counts in a session of its own. */
+/** An officer reads claims by the read policy, or else by a grant, in a session of its own. */
 export async function asReviewer<T>(read: (ledger: Ledger) => Promise<T>): Promise<T> {
-  const { party, signer } = visit();
+  const { party, signer, ledger: own } = visit();
+  const { sifted } = await own.call(Query.method.rows, {
+    contract: CARE,
+    place: "claim",
+    keys: ["-"],
+  });
+  if (!sifted) return read(own);
   const ledger = await Ledger.open({ ...site().profile, auditor: party }, { signer });
   try {
     return await read(ledger);

@@ -16,6 +16,7 @@ import { Overview } from "./Overview";
 import { End, Give, Mandates, Register } from "./Papers";
 import { Book, Order, Payments, Recall, Received } from "./Paying";
 import type { Screen } from "./parts";
+import { Contest } from "./Recoveries";
 
 const TABS = { decide: Waiting, pay: Payments, fund: Funding, own: Overview, mandates: Mandates };
 
@@ -24,6 +25,7 @@ const SCREENS = new Map<string | undefined, ComponentType<Screen>>([
   ["file", NewClaim],
   ["again", Again],
   ["object", Objection],
+  ["contest", Contest],
   ["withdraw", Withdrawal],
   ["register", Register],
   ["give", Give],

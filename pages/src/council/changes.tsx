@@ -18,7 +18,16 @@ interface Part {
 
 type Two = Record<"before" | "after", number>;
 
+interface Statement {
+  kind: "allow" | "representatives" | "sensitive" | "define";
+  description: string;
+  data: string[];
+  readers: string[];
+}
+
 interface Difference {
+  /** Null: the contract is left without a policy. */
+  policy?: { statements?: Statement[]; error?: string } | null;
   parts?: Part[];
   voters?: Two;
   failures_survived?: Two;
@@ -95,6 +104,33 @@ function Clauses({ parts }: { parts: Part[] }) {
   );
 }
 
+function Readers({ policy }: Difference) {
+  if (policy === undefined) return null;
+  if (policy?.error) {
+    return <Notice tone="bad">{t("council.policy.invalid", { error: policy.error })}</Notice>;
+  }
+  const rules = policy?.statements?.filter(({ kind }) => kind === "allow") ?? [];
+  if (rules.length === 0) return <Notice tone="warn">{t("council.policy.none")}</Notice>;
+  return (
+    <>
+      <h3>{t("council.policy.adds")}</h3>
+      {rules.map(({ description, data, readers }, at) => (
+        <p key={at}>
+          {description}
+          <br />
+          <code>{`${data.join(", ")} → ${readers.join("; ")}`}</code>
+        </p>
+      ))}
+    </>
+  );
+}
+
+function Policy({ motion }: { motion: Motion }) {
+  return (
+    <Loaded load={useDifference(motion)}>{({ policy }) => <Readers policy={policy} />}</Loaded>
+  );
+}
+
 function Contract({ motion }: { motion: Motion }) {
   const load = useDifference(motion);
   const { contract, version, effective, replaces } = headingOf(motion) ?? {};
@@ -115,6 +151,7 @@ function Contract({ motion }: { motion: Motion }) {
           )
         }
       </Loaded>
+      <Readers policy={load.value?.policy} />
       <details>
         <summary>{t("council.text")}</summary>
         <button type="button" onClick={() => save(`${contract}-${version}.rules`, text)}>
@@ -183,6 +220,7 @@ function Octets({ digits }: { digits: string }) {
 function Arguments({ motion: { args, node, proposal } }: { motion: Motion }) {
   function shown(name: string, value: string) {
     if (name === "node" && node) return `${node.name} (${node.institution})`;
+    if (name === "positions") return value.replaceAll(",", ", ");
     if (/(^|_)key$|^certificate$/.test(name)) return <Octets digits={value} />;
     return proposal.action === "setting_change" ? named("council.value", value) : value;
   }
@@ -197,8 +235,9 @@ export function Changes({ motion }: { motion: Motion }) {
     <Card title={t("council.changes")}>
       {pending && action.startsWith("node_") && <Failures motion={motion} />}
       {action === "contract_deploy" ? <Contract motion={motion} /> : <Arguments motion={motion} />}
+      {action === "policy_set" && <Policy motion={motion} />}
       {motion.args.policy && (
-        <details open={action === "policy_set"}>
+        <details>
           <summary>{t("council.policy")}</summary>
           <pre>{motion.args.policy}</pre>
         </details>

@@ -3,12 +3,14 @@ import { Operator } from "concordat/proto/operator";
 import { type Look, type LooksReply, Persons } from "concordat/proto/persons";
 import { useEffect, useState } from "preact/hooks";
 import type { Area } from "../shell/area";
+import { Action } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Notice, Page, Table } from "../shell/layout";
 import { Loaded, useLoad, Waiting } from "../shell/load";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
+import { download, type NodeLog } from "./download";
 
 const PAGES_MAX = 1000;
 const ROWS_AT_ONCE = 50;
@@ -40,6 +42,11 @@ async function ask(node: Node): Promise<Answer> {
   } finally {
     ledger.close();
   }
+}
+
+async function logOf(node: Node): Promise<NodeLog> {
+  const answer = await ask(node).catch(() => "silent" as const);
+  return [node.name, typeof answer === "object" ? answer : undefined];
 }
 
 function readerOf({ reader }: Look): string {
@@ -117,6 +124,10 @@ function Looks({ nodes }: { nodes: Node[] }) {
             {t("looks.again")}
           </button>
         </div>
+      </Card>
+      <Card title={t("looks.export.title")}>
+        <p>{t("looks.export.help")}</p>
+        <Action label={t("looks.export")} run={() => download(nodes.map(logOf))} />
       </Card>
       <Card title={t("looks.nodes")}>
         <ul>

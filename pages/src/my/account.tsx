@@ -177,6 +177,23 @@ function BillParts({ line, month }: { line: Line; month: string }) {
   );
 }
 
+/** A payment's memo, for its signer and for readers whom the policy adds. */
+async function memoOf({ position }: Line): Promise<string> {
+  for await (const entry of visit().ledger.watch({ fromPosition: position, follow: false })) {
+    const memo = entry.position === position && entry.args?.memo;
+    return typeof memo === "string" ? memo : "";
+  }
+  return "";
+}
+
+function Memo({ line }: { line: Line }) {
+  return (
+    <Loaded load={useLoad(() => memoOf(line), [line])}>
+      {(memo) => memo && <Facts items={[[t("my.pay.memo"), memo]]} />}
+    </Loaded>
+  );
+}
+
 function LineCard({ line }: { line: Line }) {
   const month = billedBy(line);
   const clauses = new Map(line.postings.map((one) => [one.clause, clauseOf(line, one)]));
@@ -192,6 +209,7 @@ function LineCard({ line }: { line: Line }) {
           [t("my.balance_after"), format.amount(line.balance)],
         ]}
       />
+      {line.event?.arguments.some(({ name }) => name === "memo") && <Memo line={line} />}
       {month !== undefined && <BillParts line={line} month={month} />}
       <details>
         <summary>{t("my.clauses")}</summary>

@@ -1,0 +1,46 @@
+/**
+ * Saves the file of `concordat party export`. A gateway runs the command with a session that is
+ * valid only at its own node, so the page adds the access logs, in the command's format.
+ */
+import type { LooksReply } from "concordat/proto/persons";
+import { save } from "../shell/controls";
+import { desk } from "../shell/desk";
+import { visit } from "../shell/visit";
+import { Told, t } from "../shell/words";
+
+/** A node's name, and its log unless it is unavailable. */
+export type NodeLog = [string, LooksReply | undefined];
+
+const OMITTED = '{"type":"not_included","what":"access_log"';
+
+const iso = (ns: bigint): string => new Date(Number(ns / 1_000_000n)).toISOString();
+
+function lineOf([node, log]: NodeLog): object {
+  if (log === undefined) {
+    const text = `The access log of node ${node}. Retry later, or ask its institution.`;
+    return { type: "not_included", what: "access_log", text };
+  }
+  const looks = log.looks.map(({ timeNs, reader, kind, contract, everybody }) => {
+    return { time: iso(timeNs), reader, kind, contract, everybody };
+  });
+  const since = log.sinceNs > 0n ? iso(log.sinceNs) : null;
+  return {
+    type: "access_log",
+    node,
+    looks,
+    kept_days: log.keptDays,
+    since,
+    open_books: log.openBooks,
+  };
+}
+
+export async function download(pending: Promise<NodeLog>[]): Promise<void> {
+  const [work, logs] = await Promise.all([desk("party-export", {}), Promise.all(pending)]);
+  const [file] = work.files;
+  if (work.exit !== 0 || !file) throw new Told(t("looks.export.failed"), { cause: work.messages });
+  const added = logs.map((log) => JSON.stringify(lineOf(log)));
+  // Other lines stay text: JSON.parse would round 64-bit integers.
+  const lines = new TextDecoder().decode(file.content).split("\n");
+  const merged = lines.flatMap((line) => (line.startsWith(OMITTED) ? added : line));
+  save(`${visit().party}.jsonl`, merged.join("\n"));
+}
