@@ -136,7 +136,9 @@ def main(bench, args):
     bench.run("contract", "deploy", f"{harness.ROOT}/contracts/transfer.rules")
     bench.run("submit", PAY, "pay", "--as", "pmo.roquefort", "--arg=debtor=guardian",
               "--arg=creditor=mother", "--arg=amount=1 EUR")
+    d.mandates("guardian", *(f"pupil{i}" for i in range(130)))
     his = export(bench, person(d, "guardian", "guardian"), "other")
+    check(len(having(his, table="attestation")) == 131, "more records than one call classifies")
     shared = plan(bench, officer, "guardian", "other", "--dry-run")["shared"]
     check(having(his, action="pay")[0]["position"] in shared and
           [a["key"] for a in having(his, type="account", contract=PAY)] == [["guardian"]],

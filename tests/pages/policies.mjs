@@ -44,9 +44,9 @@ async function prepare(stage) {
   await send(OFFICE, CARE, "amend", { id: "B", amount: "6000 EUR" });
   const lines = [{ day: since, minutes: 480, rate: RATE, care: "nursing" }];
   const claim = { agreement_id: "A", budget_id: "B", no: 1, attempt: 1, since, lines };
-  await send("mother", CARE, "submit", { ...claim, before: day(-18), handed_over: day() });
+  await send("mother", CARE, "submit", { ...claim, before: day(-19), handed_over: day() });
   const dear = { ...lines[0], day: day(-15), rate: "30 EUR/h" };
-  const second = { no: 2, since: dear.day, before: day(-13), handed_over: day(), lines: [dear] };
+  const second = { no: 2, since: dear.day, before: day(-14), handed_over: day(), lines: [dear] };
   await send("mother", CARE, "submit", { ...claim, ...second });
   await send(OFFICE, "care.office", "appoint", { who: "reviewer.z", until: day(99) });
   await send(CITY, "care.office", "appoint", { who: "reviewer.g", until: day(99) });

@@ -287,17 +287,14 @@ function Shown({ own, today }: { own: Own; today: string }) {
   const budgets = own.budgets.filter(({ holder }) => holder === party);
   const agreements = own.agreements.filter(({ holder }) => holder === party);
   const holders = [...new Set([...own.holders, ...own.wards])];
+  const mayAct = (holder: string) => holder === party || own.holders.includes(holder);
+  const claimable = own.agreements.filter(({ holder }) => mayAct(holder));
   const isPaid = own.isCaregiver || own.paid.length > 0 || own.owed.add(own.ordered).count > 0n;
   const isHolder = budgets.length + agreements.length > 0 || (holders.length === 0 && !isPaid);
   return (
     <>
       {own.recoveries.map((it) => (
-        <RecoveryCard
-          key={it.ref}
-          recovery={it}
-          today={today}
-          mayAct={it.debtor === party || own.holders.includes(it.debtor)}
-        />
+        <RecoveryCard key={it.ref} recovery={it} today={today} mayAct={mayAct(it.debtor)} />
       ))}
       {own.budgets.map((budget) => (
         <BudgetCard
@@ -316,7 +313,7 @@ function Shown({ own, today }: { own: Own; today: string }) {
         <Card title={t("care.claims")}>
           <Claims {...own} />
           <div class="buttons">
-            {agreements.map(({ id, holder, caregiver }) => (
+            {claimable.map(({ id, holder, caregiver }) => (
               <Go
                 key={id}
                 to={["file", holder, id]}

@@ -178,8 +178,10 @@ function BillParts({ line, month }: { line: Line; month: string }) {
 }
 
 /** A payment's memo, for its signer and for readers whom the policy adds. */
-async function memoOf({ position }: Line): Promise<string> {
-  for await (const entry of visit().ledger.watch({ fromPosition: position, follow: false })) {
+async function memoOf({ position, account }: Line): Promise<string> {
+  const accounts = [[nameOf(account.schema), account.family, ...account.keys] as const];
+  const range = { accounts, fromPosition: position, follow: false };
+  for await (const entry of visit().ledger.watch(range)) {
     const memo = entry.position === position && entry.args?.memo;
     return typeof memo === "string" ? memo : "";
   }
