@@ -83,7 +83,7 @@ static void hide_place(struct flow *f, const struct place *p)
     }
 }
 
-static void bind(struct flow *f, const struct stmt *s, bool hidden)
+static void bind_slots(struct flow *f, const struct stmt *s, bool hidden)
 {
     if (s->kind == STMT_LET || s->kind == STMT_FOR || s->kind == STMT_APPORTION) {
         f->slots[s->slot] = hidden;
@@ -98,7 +98,7 @@ static void bind(struct flow *f, const struct stmt *s, bool hidden)
 
 static bool uses_secret(struct flow *f, const struct stmt *s)
 {
-    bind(f, s, false);
+    bind_slots(f, s, false);
     for (size_t i = 0; i < sizeof s->sides / sizeof *s->sides; i++) {
         const struct side *side = &s->sides[i];
         if (is_secret(f, side->list) || is_secret(f, side->quantity) || is_secret(f, side->price)) {
@@ -124,9 +124,9 @@ static void follow_block(struct flow *f, const struct block *block, bool under_s
         }
         do { /* A loop's next iteration reads what this one writes. */
             spread = f->spread;
-            bind(f, s, hidden);
+            bind_slots(f, s, hidden);
             follow_block(f, s->body, hidden);
-            bind(f, s, hidden);
+            bind_slots(f, s, hidden);
             follow_block(f, s->other, hidden);
         } while (s->kind != STMT_IF && spread != f->spread);
     }
@@ -181,7 +181,7 @@ bool rules_trace_filter(const struct rules_program *program, struct bytes event,
     if (declared != NULL && trace.size > 0) {
         struct bytes rest = bytes_of(trace.data + 1, trace.size - 1);
         follow_event(&f, declared, &arena);
-        complete = memchr(f.lines, true, f.line_count) == NULL;
+        complete = memchr(f.lines, 1, f.line_count) == NULL;
         for (struct bytes entry = json_next_item(&rest); entry.size > 0;
              entry = json_next_item(&rest)) {
             put_entry(&f, entry, &scratch, out);
