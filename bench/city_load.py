@@ -136,7 +136,8 @@ class City:
             "id": model.bill(i), "payer": model.resident(i), "kind": "land",
             "base_day": self.tax_day, "base": model.euros(model.tax_base(i))})
         self.traffic.billed = self.size.bills
-        self.bulk("bank.gateway", TAX, "pay", list(filter(model.pays_in_time, everyone)), lambda i: {
+        punctual = list(filter(model.pays_in_time, everyone))
+        self.bulk("bank.gateway", TAX, "pay", punctual, lambda i: {
             "ref": f"P{i}", "id": model.bill(i), "paid": model.euros(model.tax(i))})
 
     def wait_indexed(self) -> None:
