@@ -7,8 +7,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void reconcile(const struct camt *c)
 {
-    struct match_order orders[] = {{"DD1", "DD1-1", "c01", "c01", 1, 100, 20682, MATCH_OPEN, NULL},
-                                   {"DD1", "DD1-2", "c02", "c02", 2, 200, 20682, MATCH_OPEN, NULL}};
+    struct match_order orders[] = {
+        {"DD1", "DD1-1", "c01", "c01", 1, 100, 20682, MATCH_OPEN, NULL, NULL},
+        {"DD1", "DD1-2", "c02", "c02", 2, 200, 20682, MATCH_OPEN, NULL, NULL}};
     const struct sepa_holder holder = {.party = "c01", .iban = ANN, .mandate = "M-1"};
     struct match m = {.camt = c,
                       .orders = orders,

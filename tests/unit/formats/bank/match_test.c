@@ -36,9 +36,9 @@ static struct {
 static int begin(void **state)
 {
     const struct match_order orders[ORDERS] = {
-        {"CT1", "CT1-1", "p02", "p02", 1, -700, AUGUST_17, MATCH_OPEN, NULL},
-        {"DD1", "DD1-1", "c01", "c01", 1, 1000, AUGUST_17, MATCH_OPEN, NULL},
-        {"DD1", "DD1-2", "c02", "c02", 2, 2000, AUGUST_17, MATCH_OPEN, NULL}};
+        {"CT1", "CT1-1", "p02", "p02", 1, -700, AUGUST_17, MATCH_OPEN, NULL, NULL},
+        {"DD1", "DD1-1", "c01", "c01", 1, 1000, AUGUST_17, MATCH_OPEN, NULL, NULL},
+        {"DD1", "DD1-2", "c02", "c02", 2, 2000, AUGUST_17, MATCH_OPEN, NULL, NULL}};
     arena_done(&books.arena);
     memset(&books, 0, sizeof books);
     memcpy(books.orders, orders, sizeof orders);
