@@ -159,12 +159,17 @@ static err again(struct telling *t, struct inputs_replay *replay, struct errtext
     replay->owner_ctx = &owners;
     replay->arena = &arena;
     inputs_store(replay, &store);
+    struct evaluation evaluation = {t, &store, &arena, &out};
+    bool finished = true;
     if (t->observer != NULL) {
+        /* These inputs are already verified, and an observer must not be left by longjmp. */
         t->observer->store = store;
         store = read_observer_store(t->observer);
+        evaluate(&evaluation);
+    } else {
+        /* Inputs from another node's snapshot may violate what the evaluator requires. */
+        finished = contain_failure(&evaluation, evaluate);
     }
-    /* Inputs from another node's snapshot may violate what the evaluator requires of a store. */
-    const bool finished = contain_failure(&(struct evaluation){t, &store, &arena, &out}, evaluate);
     err e = err_ok();
     if (!finished || !inputs_replayed(replay) || !hash_is(t, out.trace, r->trace_hash) ||
         !hash_is(t, out.outcome, r->outcome_hash) || !hash_is(t, out.effects, r->effects_hash)) {
