@@ -71,15 +71,14 @@ err erasure_text_parse(struct bytes text, struct erasure_certificate *ret, struc
     return err_ok();
 }
 
-/* A node confirms with the key that it had at the decision, or with the one that it has. */
+/* A node confirms with any key that it had at the decision or later. */
 static err node_check(const struct policy *p, const struct note *note, uint64_t size,
                       struct erasure_node *node, struct errtext *reterr)
 {
     for (size_t i = 0; i < note->signature_count; i++) {
         const struct note_signature *s = &note->signatures[i];
         const struct note_key *key = policy_key(p, s->name, s->id, NULL);
-        if (key == NULL || !bytes_equal(s->name, node->name) ||
-            !(policy_key_counts(p, key, size) || policy_key_counts(p, key, INT64_MAX))) {
+        if (key == NULL || !bytes_equal(s->name, node->name) || policy_key_revoked(p, key, size)) {
             continue;
         }
         if (note_signed_by(note, key, &node->confirmed_s) != NOTE_SIGNED) {

@@ -340,16 +340,28 @@ err policy_parse(struct bytes text, struct arena *a, struct policy **ret, struct
 
 /* ---- checking ---- */
 
-bool policy_key_counts(const struct policy *p, const struct note_key *key, uint64_t size)
+static const struct validity *validity_of(const struct policy *p, const struct note_key *key)
 {
     for (size_t i = 0; i < p->validity_count; i++) {
         const struct validity *v = &p->validities[i];
         if (v->key.kind == key->kind && strcmp(v->key.name, key->name) == 0 &&
             memcmp(v->key.public, key->public, sizeof key->public) == 0) {
-            return v->from <= size && size < v->until;
+            return v;
         }
     }
-    return true;
+    return NULL;
+}
+
+bool policy_key_counts(const struct policy *p, const struct note_key *key, uint64_t size)
+{
+    const struct validity *v = validity_of(p, key);
+    return v == NULL || (v->from <= size && size < v->until);
+}
+
+bool policy_key_revoked(const struct policy *p, const struct note_key *key, uint64_t size)
+{
+    const struct validity *v = validity_of(p, key);
+    return v != NULL && size >= v->until;
 }
 
 const uint8_t *policy_ledger(const struct policy *p)

@@ -83,6 +83,9 @@ const struct note_key *policy_key(const struct policy *p, struct bytes name,
 /* Whether the key counts at a tree size. */
 bool policy_key_counts(const struct policy *p, const struct note_key *key, uint64_t size);
 
+/* Whether its validity had already ended at that size. */
+bool policy_key_revoked(const struct policy *p, const struct note_key *key, uint64_t size);
+
 /* Whether these keys, which came from policy_key, are a quorum; any that do not count at that size
  * are passed over, and so are keys of logs. DENIED: reterr says who is missing. */
 err policy_quorum(const struct policy *p, uint64_t size, const struct note_key *const keys[],

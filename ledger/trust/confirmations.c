@@ -60,7 +60,7 @@ static const struct note_signature *line_of(const struct note *note, const struc
     return NULL;
 }
 
-/* As in erasure_check, the key must have been valid at the decision or be valid now. */
+/* As in erasure_check, the key must have been valid at the decision or later. */
 static const struct note_signature *signature_of(const struct ledger *l, const struct holder *h,
                                                  uint64_t height, const struct note *note)
 {
@@ -68,7 +68,7 @@ static const struct note_signature *signature_of(const struct ledger *l, const s
     for (size_t i = 0; i < keys->count; i++) {
         const struct head_key *k = &keys->list[i];
         struct note_key key;
-        if (k->node == h->id && (k->until == 0 || (k->from < height && k->until >= height)) &&
+        if (k->node == h->id && (k->until == 0 || k->until >= height) &&
             !failed(note_key_make(NOTE_COSIGNATURE, h->name, k->key, &key, NULL)) &&
             note_signed_by(note, &key, NULL) == NOTE_SIGNED) {
             return line_of(note, &key);
