@@ -405,3 +405,20 @@ bool frame_request_is_read(struct bytes frame, struct frame_request_is *ret)
     *ret = f;
     return true;
 }
+
+bool frame_attestation_ask_read(struct bytes frame, struct frame_attestation_ask *ret)
+{
+    struct frame_attestation_ask ask = {.count = 0};
+    struct cursor c = cursor_of(frame);
+    const uint8_t version = cursor_u8(&c);
+    for (; cursor_left(&c) > 0 && ask.count < ATTESTATIONS_ASKED_MAX; ask.count++) {
+        ask.list[ask.count].kind = cursor_u8(&c);
+        ask.list[ask.count].key = cursor_u64(&c);
+        ask.list[ask.count].missing = cursor_u32(&c);
+    }
+    if (version != ATTESTATION_FRAME_VERSION || !cursor_done(&c)) {
+        return false;
+    }
+    *ret = ask;
+    return true;
+}

@@ -243,4 +243,16 @@ struct frame_request_is {
 };
 bool frame_request_is_read(struct bytes frame, struct frame_request_is *ret);
 
+enum { ATTESTATION_FRAME_VERSION = 1, ATTESTATIONS_ASKED_MAX = 32 };
+
+struct frame_attestation_ask {
+    struct {
+        uint64_t key;
+        uint32_t missing;
+        uint8_t kind;
+    } list[ATTESTATIONS_ASKED_MAX];
+    size_t count;
+};
+bool frame_attestation_ask_read(struct bytes frame, struct frame_attestation_ask *ret);
+
 #endif

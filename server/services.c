@@ -247,9 +247,10 @@ static void tell_charter(struct grpc_call *call, const struct node *n)
 {
     const uint32_t epoch = ledger_epoch(n->ledger).number;
     const uint64_t height = attest_charter_height(n);
-    char text[40];
+    char text[64];
     if (epoch > 1 || height != 0) {
-        snprintf(text, sizeof text, "%u.%llu", epoch, (unsigned long long)height);
+        snprintf(text, sizeof text, "%u.%llu.%zu", epoch, (unsigned long long)height,
+                 attest_revocations(n, height));
         grpc_call_trailer(call, "concordat-charter", text);
     }
 }

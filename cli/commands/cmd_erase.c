@@ -163,8 +163,11 @@ static bool gather_note(struct gathering *x, struct bytes wire)
 static void gather_from(struct gathering *x, const char *node)
 {
     struct session *s = &x->s;
-    const struct client_options o = {
-        .profile = &s->profile, .node = node, .deadline_ns = NODE_DEADLINE_NS, .once = true};
+    const struct client_options o = {.profile = &s->profile,
+                                     .node = node,
+                                     .deadline_ns = NODE_DEADLINE_NS,
+                                     .once = true,
+                                     .any_name = true};
     struct client *client = NULL;
     struct erasure_reply *r = NULL;
     struct bytes answer;

@@ -10,6 +10,7 @@
 #include "cli/commands/status.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
+#include "clients/core/addresses.h"
 #include "clients/core/client.h"
 
 enum { STATUS_WELL = 0, STATUS_DEGRADED = 1, STATUS_NO_QUORUM = 2, STATUS_ARENA = 16 << 20 };
@@ -283,6 +284,7 @@ err status_ask(const struct profile *p, const char *only, struct arena *a,
         struct client_options o = {.profile = p,
                                    .node = p->nodes[i].name,
                                    .once = true,
+                                   .any_name = only == NULL,
                                    .deadline_ns = STATUS_DEADLINE_NS};
         if (only != NULL && strcmp(only, p->nodes[i].name) != 0) {
             continue;
@@ -316,6 +318,7 @@ static int run(const struct given *g)
     if (failed(e)) {
         return complain_err(e, &why);
     }
+    addresses_find(&p, only);
     for (size_t i = 0; i < p.node_count && !known; i++) {
         known = strcmp(p.nodes[i].name, only) == 0;
     }

@@ -37,6 +37,7 @@ int session_open_with(const struct given *g, struct session_policy policy, struc
                                .deadline_ns = seconds * NS_PER_S,
                                .late = policy.allow_expired ? &ret->late : NULL,
                                .silence_ns = policy.silence_ns};
+    addresses_find(&ret->profile, o.node);
     e = client_open(&o, &ret->client, &ret->why);
     return failed(e) ? session_fail(ret, e) : EXIT_DONE;
 }

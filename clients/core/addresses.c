@@ -203,3 +203,28 @@ err addresses_ask(struct session *s, struct arena *a, struct profile_node ret[PR
     json_decref(list);
     return err_ok();
 }
+
+void addresses_find(struct profile *p, const char *name)
+{
+    struct profile_node nodes[PROFILE_NODES_MAX];
+    size_t count = 0;
+    bool known = name == NULL;
+    for (size_t i = 0; i < p->node_count && !known; i++) {
+        known = strcmp(p->nodes[i].name, name) == 0;
+    }
+    if (known) {
+        return;
+    }
+    struct session s = {.profile = *p}; /* a view */
+    const struct client_options o = {.profile = p, .once = true};
+    arena_init(&s.arena, SESSION_ARENA);
+    buf_init_in(&s.request, &s.arena, GRPC_MESSAGE_BYTES_MAX);
+    err e = client_open(&o, &s.client, &s.why);
+    e = failed(e) ? e : addresses_ask(&s, &p->arena, nodes, &count);
+    client_free(s.client);
+    arena_done(&s.arena);
+    if (!failed(e) && count > 0) {
+        memcpy(p->nodes, nodes, count * sizeof *nodes);
+        p->node_count = count;
+    }
+}

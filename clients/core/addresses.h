@@ -23,6 +23,9 @@ void addresses_take(struct profile *p);
  * command. What fails is tried again by that one. */
 void addresses_learn(struct session *s);
 
+/* Refreshes the profile's nodes if none has that name. Accepts NULL, and ignores failures. */
+void addresses_find(struct profile *p, const char *name);
+
 /* For a program that runs long: asks in any case, writes the file likewise, and gives the nodes to
  * go on with, whose texts are in the arena. None: those of the profile stay. */
 err addresses_ask(struct session *s, struct arena *a, struct profile_node ret[PROFILE_NODES_MAX],

@@ -28,6 +28,31 @@ void authorities_done(struct authorities *a)
     *a = (struct authorities){.height = 0};
 }
 
+void authorities_set_key_changes(struct authorities *a, json_t *changes)
+{
+    json_t *seen = json_object();
+    for (size_t i = 0; i < json_array_size(changes) && a->charter.size > 0; i++) {
+        char text[NAME_BYTES_MAX + 32];
+        const char *action = NULL;
+        const char *institution = NULL;
+        json_int_t height = 0;
+        if (json_unpack(json_array_get(changes, i), "{s:s,s:s,s:I}", "action", &action,
+                        "institution", &institution, "height", &height) != 0 ||
+            (strcmp(action, "key_revoke") != 0 && strcmp(action, "keys_restore") != 0)) {
+            continue;
+        }
+        (void)snprintf(text, sizeof text, "\n# authority %s ", institution);
+        if (memmem(a->charter.data, a->charter.size, text, strlen(text)) != NULL) {
+            (void)snprintf(text, sizeof text, "%lld %s", (long long)height, institution);
+            json_object_set_new(seen, text, json_null());
+        }
+    }
+    a->revocations = json_object_size(seen);
+    json_decref(seen);
+    json_decref(a->key_changes);
+    a->key_changes = json_incref(changes);
+}
+
 uint64_t authorities_revision(const struct authorities *a)
 {
     return revision_of(a->epoch, a->height);
@@ -85,7 +110,7 @@ static void take_file(const json_t *root, struct authorities *ret)
     }
     const json_int_t epoch = json_integer_value(json_object_get(root, "epoch"));
     ret->epoch = epoch > 1 ? (uint32_t)epoch : 1;
-    ret->key_changes = json_incref(json_object_get(root, "key_changes"));
+    authorities_set_key_changes(ret, json_object_get(root, "key_changes"));
     ret->list = arena_new(&ret->arena, json_array_size(list) + 1, sizeof *ret->list);
     json_array_foreach(list, i, item)
     {

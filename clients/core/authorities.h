@@ -37,6 +37,7 @@ struct authorities {
     struct authority *list;
     size_t count;
     struct json_t *key_changes; /* of governance keys (recovery_link.h); owned; may be NULL */
+    uint64_t revocations;       /* pairs of member and height among those that revoke a key */
     struct arena arena;         /* holds them */
 };
 
@@ -53,6 +54,9 @@ void authorities_read(const char *profile, const uint8_t ledger_id[32], struct a
 /* Writes it. What cannot be written is learned again by the next command. */
 void authorities_write(const char *profile, const uint8_t ledger_id[32],
                        const struct authorities *a);
+
+/* Takes a reference. The charter must be set. */
+void authorities_set_key_changes(struct authorities *a, struct json_t *changes);
 
 /* Their epoch and height (revision.h). */
 uint64_t authorities_revision(const struct authorities *a);

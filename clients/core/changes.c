@@ -22,8 +22,11 @@ void changes_note(struct changes *c, const struct grpc_result *r, uint64_t known
 {
     uint64_t epoch = revision_epoch(known);
     struct bytes number;
+    struct bytes rest;
     struct bytes height;
-    if (lines_split(trailer(r, "concordat-charter"), '.', &number, &height) &&
+    struct bytes count;
+    if (lines_split(trailer(r, "concordat-charter"), '.', &number, &rest) &&
+        lines_split(rest, '.', &height, &count) && lines_decimal(count, &c->revocations) &&
         lines_decimal(number, &epoch)) {
         advance(&c->charter, epoch, height);
     }

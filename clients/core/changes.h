@@ -4,9 +4,9 @@
 
 #include "net/grpc_client.h"
 
-/* Revisions (revision.h); 0: none. */
 struct changes {
-    uint64_t charter, nodes;
+    uint64_t charter, nodes; /* revisions (revision.h); 0: none */
+    uint64_t revocations;    /* as counted in authorities.h */
 };
 
 /* Older nodes do not state their epoch; for them, that of the revision `known` is assumed. */

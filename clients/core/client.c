@@ -50,6 +50,7 @@ struct op {
     struct link *link; /* SENT: where */
     struct grpc_client_call *sent;
     bool given_up; /* SENT: the deadline has passed, its end is on the way */
+    bool learned;  /* the client had refreshed its trust before the present attempt */
     unsigned attempts, busy;
     uint64_t started_ns, due_ns; /* started: 0 until the loop sees it; WAITING: when to send */
     char last[CLIENT_TEXT_MAX];  /* why the last attempt failed */
@@ -72,7 +73,7 @@ struct client {
     uint64_t trusted_ns; /* when certificates and keys were last read */
     uint64_t learn_ns;   /* not before then it learns again whom to trust; 0: it never did */
     uint64_t pause_ns;   /* ... and how long it waits after that */
-    bool once;
+    bool once, check_name;
     struct client_observer observer;
 };
 
@@ -98,6 +99,7 @@ err client_open(const struct client_options *options, struct client **ret, struc
     struct client *c = mem_new(1, sizeof *c);
     c->profile = options->profile;
     c->only = options->node;
+    c->check_name = options->node != NULL && !options->anybody && !options->any_name;
     c->once = options->once;
     c->observer = options->observer;
     c->silence_ns = options->silence_ns;
@@ -178,7 +180,7 @@ static bool is_last(const struct op *op)
 {
     const struct client *c = op->client;
     return c->once && op->attempts >= c->link_count &&
-           (!c->trust.stranger || c->trust.anybody || c->learn_ns != 0);
+           (op->learned || c->trust.anybody || (!c->trust.stranger && c->learn_ns == 0));
 }
 
 /* Tells the observer of op->last; false: it gives up. */
@@ -379,10 +381,13 @@ static bool link_open(struct link *link, struct errtext *reterr)
         (void)err_fail(reterr, ERR_AGAIN, "%s", link->reason);
         return false;
     }
-    /* Any certified node is accepted: a successor may have taken over the address. */
+    /* Unless one node was asked for, a successor may answer at its address. */
+    const char *slash = strchr(link->node->name, '/');
+    const char *name = slash == NULL ? link->node->name : slash + 1;
     struct grpc_channel_options o = {.loop = c->loop,
                                      .address = link->node->address,
                                      .expect_node = true,
+                                     .name = c->check_name ? name : NULL,
                                      .on_state = on_state,
                                      .ctx = link};
     link->not_before_ns = now + 200 * NS_PER_MS;
@@ -430,6 +435,7 @@ static void op_send(struct op *op)
     struct errtext why = {""};
     char text[CLIENT_TEXT_MAX];
     op->link = link;
+    op->learned = c->learn_ns != 0;
     op->setback = (struct client_setback){.reached = false};
     if (link->login.state == LOGIN_FAILED || link_open(link, &why)) {
         if (c->trust.key != NULL && !has_session(op)) {
@@ -609,6 +615,7 @@ static bool has_news(const struct client *c)
 {
     const struct authorities *told = &c->trust.told;
     return c->trust.stranger || c->changes.charter > authorities_revision(told) ||
+           c->changes.revocations > told->revocations ||
            (told->height > 0 && told->charter.size == 0);
 }
 
@@ -619,6 +626,7 @@ void client_learn(struct client *c, bool changed)
         .node = c->only,
         .first = c->only == NULL ? c->at : 0,
         .wanted = changed ? authorities_revision(&c->trust.told) + 1 : c->changes.charter,
+        .revocations = c->changes.revocations,
         .patient = changed,
     };
     if (c->trust.anybody ||

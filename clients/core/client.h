@@ -54,6 +54,7 @@ struct client_options {
     bool once;                     /* each node is asked at most once */
     uint64_t silence_ns;           /* then a node counts as hung; 0: by CLIENT_ATTEMPT_NS */
     bool anybody;                  /* any node is taken: what is asked for proves itself */
+    bool any_name;                 /* `node` only selects an address; a successor may answer */
     bool *late;                    /* clients/core/trust.h */
     struct client_observer observer;
 };

@@ -89,11 +89,11 @@ static err step(struct learning *l, bool *ret_more)
     charter_request_encode(&q, &message);
     TRY(ask(l, METHOD_CHARTER, &message, &answer));
     TRY(charter_reply_decode(answer, &l->arena, &r, &l->why));
-    if (r->height == 0) {
-        return err_ok();
-    }
     for (size_t i = 0; i < r->key_change_count; i++) {
         TRY(lie(l, recovery_link_key_change(&l->anchor, &r->key_changes[i], &l->why)));
+    }
+    if (r->height == 0) {
+        return err_ok();
     }
     if (r->recovery.size > 0) {
         *ret_more = true;
@@ -135,7 +135,7 @@ static err take(struct learning *l, struct authorities *ret)
     ret->height = l->anchor.height;
     ret->charter = arena_copy(&ret->arena, rest);
     ret->epoch = l->anchor.epoch;
-    ret->key_changes = json_incref(l->anchor.key_changes);
+    authorities_set_key_changes(ret, l->anchor.key_changes);
     ret->list = arena_new(&ret->arena, AUTHORITIES_MAX, sizeof *ret->list);
     while (verify_charter_authority(&rest, &named) && ret->count < AUTHORITIES_MAX) {
         const struct bytes der = certificate_of(l->last, named.hash);
@@ -173,6 +173,11 @@ static err learn(struct learning *l, struct authorities *known)
         TRY(step(l, &more));
     }
     if (l->last == NULL) {
+        if (known->charter.size > 0 && known->epoch == l->anchor.epoch &&
+            json_array_size(l->anchor.key_changes) > json_array_size(known->key_changes)) {
+            authorities_set_key_changes(known, l->anchor.key_changes);
+            authorities_write(l->profile->path, l->profile->ledger_id, known);
+        }
         return err_ok();
     }
     err e = take(l, &told);
@@ -230,6 +235,7 @@ enum learning_end learning_run(const struct learning_ask *ask, struct authoritie
         if (ask->node == NULL || strcmp(ask->node, node->name) == 0) {
             too_late = ask_node(ask, node, known) || too_late;
             enough = known->charter.size > 0 && authorities_revision(known) >= ask->wanted &&
+                     known->revocations >= ask->revocations &&
                      (authorities_revision(known) > before || ask->wanted > 0);
         }
     }

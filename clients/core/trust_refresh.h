@@ -16,11 +16,12 @@
 
 struct learning_ask {
     const struct profile *profile;
-    const char *node;    /* only this one; NULL: any */
-    size_t first;        /* which of the profile's nodes is asked before the others */
-    uint64_t wanted;     /* the revision of a change that is known of; 0: none is */
-    bool patient;        /* waits until a change that was just made is cosigned */
-    struct buf *charter; /* optional: receives the last charter of a complete chain */
+    const char *node;     /* only this one; NULL: any */
+    size_t first;         /* which of the profile's nodes is asked before the others */
+    uint64_t wanted;      /* the revision of a change that is known of; 0: none is */
+    uint64_t revocations; /* that a trusted node has announced */
+    bool patient;         /* waits until a change that was just made is cosigned */
+    struct buf *charter;  /* optional: receives the last charter of a complete chain */
 };
 
 enum learning_end {

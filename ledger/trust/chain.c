@@ -10,7 +10,7 @@
 #include "ledger/state/stored.h"
 #include "ledger/state/tree.h"
 
-enum { LATEST_KEYS = 16 };
+enum { LATEST_KEYS = 128 }; /* their revocations fit one reply for seven institutions */
 
 /* Node rows are kept permanently, and the first node of each epoch has a known id. */
 static struct chain_epoch epoch_started_by(const struct ledger_node *node)
@@ -99,26 +99,70 @@ static err find_records(const struct ledger *l, const struct ledger_key *key, ui
     return e;
 }
 
+/* A member's keys as of that block; none if it had left. */
+static struct ledger_party keys_at(const struct ledger *l, const struct ledger_institution *in,
+                                   uint64_t height)
+{
+    struct ledger_party party = chain_governance_keys(l, in->name);
+    const bool left = in->left_height != 0 && in->left_height <= height;
+    while (party.key_count > 0 && (left || party.keys[party.key_count - 1].added_height > height)) {
+        party.key_count--;
+    }
+    return party;
+}
+
+/* The block that revoked the key, if clients are sent that revocation; otherwise 0. */
+static uint64_t revocation_of(const struct ledger_party *party, size_t index, uint64_t height)
+{
+    const struct ledger_key *key = &party->keys[index];
+    size_t later = 0;
+    for (size_t i = 0; i < party->key_count; i++) {
+        const uint64_t other = party->keys[i].revoked_height;
+        later += other <= height &&
+                 (other > key->revoked_height || (other == key->revoked_height && i < index));
+    }
+    const bool sent = key->added_height == 0 || later < LATEST_KEYS;
+    return sent && key->revoked_height <= height ? key->revoked_height : 0;
+}
+
 static err party_changes(const struct ledger *l, struct ledger_party party, uint64_t height,
                          struct buf *ret, struct errtext *reterr)
 {
-    while (party.key_count > 0 && party.keys[party.key_count - 1].added_height > height) {
-        party.key_count--;
-    }
     for (size_t i = 0; i < party.key_count; i++) {
         const struct ledger_key *key = &party.keys[i];
-        const bool revoked = key->revoked_height != 0 && key->revoked_height <= height;
-        if (revoked && key->added_height != 0 && i + LATEST_KEYS < party.key_count) {
-            continue;
+        const bool valid = key->revoked_height == 0 || key->revoked_height > height;
+        const uint64_t revoked = revocation_of(&party, i, height);
+        bool restores = false; /* keys_restore names only the key that it adds */
+        for (size_t k = 0; k < i && !valid; k++) {
+            restores = restores || (party.keys[k].revoked_height == key->added_height &&
+                                    revocation_of(&party, k, height) != 0);
         }
-        if (key->added_height != 0) {
+        if (key->added_height != 0 && (valid || restores)) {
             TRY(find_records(l, key, key->added_height, ret, reterr));
         }
-        if (revoked && key->revoked_height != key->added_height) {
-            TRY(find_records(l, key, key->revoked_height, ret, reterr));
+        if (revoked != 0) {
+            TRY(find_records(l, key, revoked, ret, reterr));
         }
     }
     return err_ok();
+}
+
+size_t chain_revocations(const struct ledger *l, uint64_t height)
+{
+    size_t found = 0;
+    size_t count = 0;
+    const struct ledger_institution *all = ledger_institutions_ever(l, &count);
+    for (size_t i = 0; i < count; i++) {
+        const struct ledger_party party = keys_at(l, &all[i], height);
+        for (size_t k = 0; k < party.key_count; k++) {
+            size_t first = 0;
+            while (party.keys[first].revoked_height != party.keys[k].revoked_height) {
+                first++;
+            }
+            found += first == k && revocation_of(&party, k, height) != 0;
+        }
+    }
+    return found;
 }
 
 err chain_key_changes(const struct ledger *l, uint64_t height, struct buf *ret,
@@ -127,9 +171,7 @@ err chain_key_changes(const struct ledger *l, uint64_t height, struct buf *ret,
     size_t count = 0;
     const struct ledger_institution *all = ledger_institutions_ever(l, &count);
     for (size_t i = 0; i < count; i++) {
-        if (all[i].left_height == 0 || all[i].left_height > height) {
-            TRY(party_changes(l, chain_governance_keys(l, all[i].name), height, ret, reterr));
-        }
+        TRY(party_changes(l, keys_at(l, &all[i], height), height, ret, reterr));
     }
     return err_ok();
 }

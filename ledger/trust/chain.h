@@ -25,9 +25,12 @@ err chain_recovery_document(const struct ledger *l, uint64_t height, struct aren
 struct ledger_party chain_governance_keys(const struct ledger *l, struct bytes institution);
 
 /* Appends the u64 positions of the records up to that block that added or revoked governance keys
- * of current members. To bound the list, it covers each member's valid, first and latest keys.
- * CORRUPT, IO. */
+ * of current members. It covers each member's valid keys, the revocations of its genesis keys, and
+ * its latest 128 revocations. CORRUPT, IO. */
 err chain_key_changes(const struct ledger *l, uint64_t height, struct buf *ret,
                       struct errtext *reterr) ERR_MUST_USE;
+
+/* How many pairs of member and block those revocations have. */
+size_t chain_revocations(const struct ledger *l, uint64_t height);
 
 #endif

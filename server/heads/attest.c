@@ -7,14 +7,15 @@
 #include "base/cursor.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "ledger/trust/chain.h"
 #include "ledger/trust/confirmations.h"
 #include "server/checkpoint/checkpoint_work.h"
 #include "server/parts.h"
 #include "storage/smallfile.h"
 
 enum {
-    FRAME_VERSION = 1,
-    BATCH = 32, /* requested, and confirmed, per second: each takes up to 1 ms to verify */
+    FRAME_VERSION = ATTESTATION_FRAME_VERSION,
+    BATCH = ATTESTATIONS_ASKED_MAX, /* per second: each takes up to 1 ms to verify */
     ASK_BYTES_MAX = 1 + BATCH * (1 + 8 + 4),
     PEER_BUDGET = 4 * BATCH, /* notes per second from or to one peer */
     RECENT_LINKS = 8,        /* new signatures hardly complete older ones */
@@ -27,6 +28,8 @@ struct attest {
     struct attestations all;
     size_t ask_index;    /* where the next request starts */
     uint64_t signatures; /* changes with the tree head signatures in memory */
+    uint64_t revocations_height;
+    size_t revocations;
     bool warned_full;
     struct {
         uint64_t id, notes;
@@ -204,6 +207,16 @@ uint64_t attest_charter_height(const struct node *n)
     return 0;
 }
 
+size_t attest_revocations(const struct node *n, uint64_t height)
+{
+    struct attest *t = n->heads.attest;
+    if (t->revocations_height != height && height <= ledger_head(n->ledger).height) {
+        t->revocations_height = height;
+        t->revocations = chain_revocations(n->ledger, height);
+    }
+    return t->revocations;
+}
+
 /* ---- peers ---- */
 
 /* to: 0 for all peers. */
@@ -255,15 +268,14 @@ static void ask_peers(struct attest *t)
 void attest_asked(struct node *n, uint64_t from, struct bytes frame)
 {
     struct attest *t = n->heads.attest;
-    struct cursor c = cursor_of(frame);
-    if (cursor_u8(&c) != FRAME_VERSION || frame.size > ASK_BYTES_MAX) {
+    struct frame_attestation_ask ask;
+    if (!frame_attestation_ask_read(frame, &ask)) {
         return;
     }
-    while (cursor_ok(&c) && cursor_left(&c) > 0) {
-        const enum attestation_kind kind = cursor_u8(&c);
-        const struct attestation *at = attestations_find(&t->all, kind, cursor_u64(&c));
-        const uint32_t missing = cursor_u32(&c);
-        if (at != NULL && (missing & ~at->missing) != 0 && within_budget(t, from)) {
+    for (size_t i = 0; i < ask.count; i++) {
+        const struct attestation *at =
+            attestations_find(&t->all, ask.list[i].kind, ask.list[i].key);
+        if (at != NULL && (ask.list[i].missing & ~at->missing) != 0 && within_budget(t, from)) {
             send_note(n, from, at->note);
         }
     }

@@ -158,13 +158,11 @@ static struct standing standing_of(const struct ledger *l, const struct charter_
     return s;
 }
 
-static err prove_recovery(struct node *n, const struct standing *s, struct charter_reply *r,
-                          struct arena *a, struct errtext *reterr)
+/* For a caller that gets no later charter: the key changes up to its own. */
+static err prove_known_keys(struct node *n, const struct standing *s, struct charter_reply *r,
+                            struct arena *a, struct errtext *reterr)
 {
     const struct receipts_head head = find_head(n, s->charter, s->lost ? 0 : s->charter, a);
-    r->height = s->recovery;
-    r->more = true;
-    TRY(chain_recovery_document(n->ledger, s->recovery, a, &r->recovery, reterr));
     return head.size == 0 ? err_ok() : prove_key_changes(n, &head, s->charter, r, a, reterr);
 }
 
@@ -204,9 +202,14 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
             TRY(prove_key_changes(n, &head, r.height, &r, a, reterr));
         }
     } else if (s.recovery != 0) {
-        TRY(prove_recovery(n, &s, &r, a, reterr));
+        r.height = s.recovery;
+        r.more = true;
+        TRY(chain_recovery_document(n->ledger, s.recovery, a, &r.recovery, reterr));
+        TRY(prove_known_keys(n, &s, &r, a, reterr));
     } else if (s.change != 0) {
         return refuse(n, &s, no, reterr);
+    } else if (q->known_epoch != 0) {
+        TRY(prove_known_keys(n, &s, &r, a, reterr));
     }
     query_at(n, &r.at);
     charter_reply_encode(&r, reply);

@@ -209,7 +209,25 @@ def recoveries(ops, clients):
     history_is_kept(ops, "after two recoveries")
 
 
+def named_nodes(ops):
+    profile = json.loads(Path(first_day()).read_text())
+    ops.run("explain", KEPT, "--node", "energie2", profile="first-day.json")
+    profile["nodes"] = [{**profile["nodes"][1], "name": "ville2"}]
+    Path("swapped.json").write_text(json.dumps(profile))
+    refused = ops.run("status", "--node", "ville2", profile="swapped.json", code=3)
+    check("another node" in refused.stderr, "--node finds a new name, and accepts only that node")
+
+
 def revoked_keys(ops, clients):
+    for client in clients:
+        file = learned(f"{client}.json", "authorities")
+        Path(f"{client}.json.authorities").write_text(json.dumps({**file, "key_changes": []}))
+        if client == "cli":
+            ops.run(*PAY, profile="cli.json")
+        else:
+            assert not visit(ops.bench, client, f"{client}.json")
+        check(learned(f"{client}.json", "authorities")["key_changes"],
+              f"{client} has the latest charter and fetches the revocations that it lacks")
     ops.use_ca("keys")
     ops.propose(4, "oldest", key="governance.key.revoked")
     os.remove(f"{ops.bench.lab.profile}.authorities")
@@ -257,6 +275,7 @@ def main(bench, args):
         ops.rotate_cas("ca2")
         clients_follow(ops, clients, "with new nodes and CAs")
         history_is_kept(ops, "with new nodes")
+        named_nodes(ops)
         until(answers, "a running gateway follows its node's replacement and new CA")
         recoveries(ops, clients)
         until(answers, "and the recoveries")

@@ -8,7 +8,7 @@ from __future__ import annotations
 import functools
 import hashlib
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from .policy import COSIGNATURE, LOG, Group, Key, Policy, need, read_policy
 from .receipts import Cursor, prove
@@ -32,6 +32,13 @@ class Told:
     def revision(self) -> tuple[int, int]:
         """A recovery from a backup reuses heights, so the epoch is compared first."""
         return self.epoch, self.height
+
+    @functools.cached_property
+    def revocations(self) -> int:
+        """Nodes announce this count, which shows whether any were withheld."""
+        return len({(c.institution, c.height) for c in self.key_changes
+                    if c.action in ("key_revoke", "keys_restore")
+                    and f"\n# authority {c.institution} " in self.charter})
 
 
 @dataclass(frozen=True)
@@ -116,10 +123,10 @@ def learn(ask: Callable[[Method, Message], Message], ledger_id: bytes, known: To
     changes = list(known.key_changes)
     for _ in range(STEPS_MAX):
         reply = ask(step, step.request(known_height=height, known_epoch=epoch))
-        if reply.height == 0:
-            break
         for proof in reply.key_changes:
             changes += [c for c in proved_changes(proof, policy, ledger_id) if c not in changes]
+        if reply.height == 0:
+            break
         if reply.recovery:
             new = verify_recovery(reply.recovery, ledger_id, members,
                                   genesis().governance + changes)
@@ -140,4 +147,6 @@ def learn(ask: Callable[[Method, Message], Message], ledger_id: bytes, known: To
             return Told(height, reply.charter.decode(),
                         tuple((name, sent[digest]) for name, digest in policy.authorities),
                         epoch, tuple(changes))
+    if known.charter and epoch == known.epoch and len(changes) > len(known.key_changes):
+        return replace(known, key_changes=tuple(changes))
     return known

@@ -82,6 +82,7 @@ class Link:
         self.closed = ""  # why
         self.changes = {"concordat-nodes": 0, "concordat-authorities": 0}  # heights, by trailers
         self.epoch = 0  # of those heights; 0: the node has not stated it
+        self.revocations = 0  # of governance keys
         self.well_at = 0.0  # when it last said that it serves
         self._lock, self._login = threading.Lock(), threading.Lock()
         self._waiting: dict[object, float] = {}  # calls, since when
@@ -126,8 +127,8 @@ class Link:
         for name, value in call.trailing_metadata() or ():
             if name in self.changes and value.isdecimal():
                 self.changes[name] = max(int(value), self.changes[name])
-            elif name == "concordat-charter" and re.fullmatch(r"[0-9]+\.[0-9]+", value):
-                self.epoch, height = map(int, value.split("."))
+            elif name == "concordat-charter" and re.fullmatch(r"[0-9]+(\.[0-9]+){2}", value):
+                self.epoch, height, self.revocations = map(int, value.split("."))
                 known = self.changes["concordat-authorities"]
                 self.changes["concordat-authorities"] = max(height, known)
 

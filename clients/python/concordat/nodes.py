@@ -183,7 +183,8 @@ class Nodes:
                 self._discover(link, deadline)
         told = self.trust.told
         proved = told.revision if told.charter else (1, 0)
-        if self._announced(link, "concordat-authorities") > proved:
+        if (self._announced(link, "concordat-authorities") > proved
+                or link.revocations > told.revocations):
             with contextlib.suppress(TimeoutError):
                 self.trust.learn(link.node, min(deadline, time.monotonic() + CONNECT_S))
         if link.peer.revision < self.trust.told.revision:

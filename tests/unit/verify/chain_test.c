@@ -8,9 +8,12 @@
 
 #include "clients/core/json_bytes.h"
 #include "clients/core/recovery_link.h"
+#include "crypto/erasure.h"
+#include "crypto/policy.h"
 #include "ledger/state/recovery.h"
 #include "ledger/tables/families.h"
 #include "ledger/trust/attestations.h"
+#include "ledger/trust/chain.h"
 #include "ledger/trust/charter.h"
 #include "ledger/trust/confirmations.h"
 #include "rules/rules.h"
@@ -122,6 +125,53 @@ static void valid_confirmations_are_merged(void **state)
     attestations_done(&all);
 }
 
+static void a_confirmation_outlives_a_key_added_after_the_decision(void **state)
+{
+    struct world *w = *state;
+    struct attestations all = {0};
+    struct erasure_certificate certificate;
+    struct policy *policy = NULL;
+    const struct ledger_erasure erasure = erase_payment(w);
+    for (uint32_t i = 0; i < 3; i++) { /* the third key revokes the first */
+        uint8_t key[SIGN_PUBLIC_SIZE];
+        struct buf args;
+        buf_init_in(&args, &w->arena, ARGS_BYTES_MAX);
+        sign_key_public(w->keys[KEY_SPARE + i], key);
+        rules_args_put_int(&args, "node", 1);
+        rules_args_put_octets(&args, "next_head_key", bytes_of(key, sizeof key));
+        struct plan plan = governed("node_update", buf_bytes(&args), 2);
+        plan.serial = i + 1;
+        assert_int_equal(world_do(w, &plan).end, LEDGER_ACCEPTED);
+    }
+    struct sign_key *original = w->heads[0];
+    w->heads[0] = w->keys[KEY_SPARE];
+    attestations_offer(&all, w->ledger, confirmation(w, &erasure, 1));
+    w->heads[0] = original;
+    const struct bytes note = attestations_find(&all, ATTESTATION_ERASURE, 0)->note;
+    assert_false(failed(policy_parse(world_policy(w, w->head.position), &w->arena, &policy, NULL)));
+    assert_false(failed(erasure_check(policy, note, &certificate, NULL)));
+    assert_int_equal(certificate.nodes[0].confirmed_s, 1);
+    attestations_done(&all);
+}
+
+static void old_revocations_are_sent_without_their_additions(void **state)
+{
+    struct world *w = *state;
+    struct buf positions;
+    buf_init_in(&positions, &w->arena, 4096);
+    for (uint32_t i = 0; i < 40; i++) {
+        struct plan plan = governed(i % 2 == 0 ? "key_add" : "key_revoke",
+                                    world_args_key(w, "ledger.ville", KEY_SPARE + i / 2), 1);
+        plan.serial = i + 1;
+        assert_int_equal(world_do(w, &plan).end, LEDGER_ACCEPTED);
+    }
+    assert_false(failed(chain_key_changes(w->ledger, 40, &positions, NULL)));
+    assert_int_equal(positions.size, 20 * sizeof(uint64_t));
+    assert_int_equal(positions.data[7], 1);
+    assert_int_equal(chain_revocations(w->ledger, 40), 20);
+    assert_int_equal(chain_revocations(w->ledger, 3), 1);
+}
+
 static void a_snapshot_cannot_restore_an_erased_trace(void **state)
 {
     static const uint8_t KEY[8];
@@ -193,6 +243,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(a_link_needs_a_majority_and_every_byte, up, down),
         cmocka_unit_test_setup_teardown(valid_confirmations_are_merged, up, down),
+        cmocka_unit_test_setup_teardown(a_confirmation_outlives_a_key_added_after_the_decision, up,
+                                        down),
+        cmocka_unit_test_setup_teardown(old_revocations_are_sent_without_their_additions, up, down),
         cmocka_unit_test_setup_teardown(a_snapshot_cannot_restore_an_erased_trace, up, down),
         cmocka_unit_test_setup_teardown(a_recovery_needs_a_majority_of_valid_keys, up, down),
     };

@@ -6,6 +6,7 @@ import { type NodesReply, Operator } from "../gen/concordat/v1/operator_pb.js";
 import { Limit } from "../limit.js";
 import { type Channel, Link, Miss, only, type Person } from "../link.js";
 import type { Profile } from "../profile.js";
+import { countRevocations } from "../proof/recovery.js";
 import { type Address, Addresses } from "./addresses.js";
 import { Beside } from "./files.js";
 import { Connection, type Dial, parseAddress } from "./grpc.js";
@@ -52,7 +53,7 @@ export class Cluster implements Nodes {
   readonly #addresses: Addresses;
   readonly #byAddress = new Map<string, Link>();
   /** The last changes, as trailers have told them. */
-  readonly #changed = { nodes: GENESIS, charter: GENESIS };
+  readonly #changed = { nodes: GENESIS, charter: GENESIS, revocations: 0 };
   readonly #discovering = new Chore();
   readonly #learning = new Chore();
   #discovered = false;
@@ -97,7 +98,11 @@ export class Cluster implements Nodes {
     if (!this.#discovered || isLater(this.#changed.nodes, this.#addresses.revision)) {
       await this.#discovering.run(() => this.#discover(link));
     }
-    if (isLater(this.#changed.charter, this.#trust.told?.charter)) {
+    const known = this.#trust.told?.charter;
+    if (
+      isLater(this.#changed.charter, known) ||
+      this.#changed.revocations > countRevocations(known)
+    ) {
       const node = this.#addresses.nodes[this.links.indexOf(link)];
       if (node !== undefined)
         await this.#learning.run(() => this.#learn(node, new Limit(SILENCE_MS)));
@@ -120,7 +125,7 @@ export class Cluster implements Nodes {
     const caller = new Caller({ links: [this.#link(node, true)] }, Infinity);
     limit.reached().then(() => caller.close());
     try {
-      const told = await learn(caller, this.profile.ledger_id, this.#trust.told?.charter);
+      const told = await learn(caller, this.profile.ledger_id, this.#trust.told);
       if (told !== undefined) await this.#trust.adopt(told);
       return told !== undefined;
     } finally {
@@ -175,13 +180,14 @@ export class Cluster implements Nodes {
   }
 
   #noteChanges(trailer: (name: string) => string | undefined): void {
-    const [stated, charter] = `${trailer("concordat-charter")}`.split(".");
+    const [stated, charter, revocations] = `${trailer("concordat-charter")}`.split(".");
     const epoch = Number(stated) || this.#addresses.revision.epoch; // older nodes state none
     const at = (height: unknown) => ({ epoch, height: Number(height) || 0 });
     const changed = this.#changed;
     changed.nodes = latest(changed.nodes, at(trailer("concordat-nodes")));
     changed.charter = latest(changed.charter, at(trailer("concordat-authorities")));
     changed.charter = latest(changed.charter, at(charter));
+    changed.revocations = Number(revocations) || 0;
   }
 
   /** A connection outlives the certificate that it was made with. */

@@ -32,8 +32,9 @@ function authoritiesOf(charter: Charter, certificates: Uint8Array[]): Authority[
   );
 }
 
-/** The present authorities, if they are later ones than `known`. Throws unless they are proved. */
-export async function learn(node: Caller, ledgerId: string, known: Charter | undefined) {
+/** The present authorities, if anything is newer than `before`. Throws unless they are proved. */
+export async function learn(node: Caller, ledgerId: string, before: Told | undefined) {
+  const known = before?.charter;
   let fetched: Promise<Genesis> | undefined;
   const genesis = () => {
     fetched ??= node
@@ -45,8 +46,8 @@ export async function learn(node: Caller, ledgerId: string, known: Charter | und
   for (let step = 0; step < STEPS_MAX; step++) {
     const request = { knownHeight: charter.height, knownEpoch: charter.epoch };
     const reply = await node.call(Operator.method.charter, request);
-    if (reply.height === 0n) break;
     for (const proof of reply.keyChanges) charter = await withKeyChange(charter, proof, ledgerId);
+    if (reply.height === 0n) break;
     if (reply.recovery.length > 0) {
       charter = await followRecovery(charter, reply.recovery, await genesis());
       continue;
@@ -60,5 +61,11 @@ export async function learn(node: Caller, ledgerId: string, known: Charter | und
       return { charter, authorities: authoritiesOf(charter, certificates) } satisfies Told;
     }
   }
-  return undefined;
+  const { epoch, keyChanges } = charter;
+  return before &&
+    known?.text &&
+    epoch === known.epoch &&
+    keyChanges.length > known.keyChanges.length
+    ? { ...before, charter: { ...known, keyChanges } }
+    : undefined;
 }

@@ -44,6 +44,14 @@ export async function withKeyChange(
   return { ...known, keyChanges: [...known.keyChanges, ...added] };
 }
 
+/** Nodes announce this count, which shows whether any were withheld. */
+export function countRevocations(charter: Charter | undefined): number {
+  const revocations = charter?.keyChanges
+    .filter(({ action }) => action === "key_revoke" || action === "keys_restore")
+    .filter(({ institution }) => charter.text.includes(`\n# authority ${institution} `));
+  return new Set(revocations?.map(({ height, institution }) => `${height} ${institution}`)).size;
+}
+
 function revokes(change: KeyChange, added: KeyChange): boolean {
   return change.action === "keys_restore"
     ? change.institution === added.institution && change.height > added.height
