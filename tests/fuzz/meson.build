@@ -5,11 +5,12 @@ fuzz_longer = ['rules_text', 'rules_lines', 'rules_args', 'rules_pair']
 # folder: [targets, their dependencies, further sources]
 foreach folder, parts : {
   'bank': [['camt'], [bank_dep], []],
+  'client': [['recovery'], [client_dep, ledger_world_dep], []],
   'config': [['yaml'], [server_dep, gateway_dep], []],
   'consensus': [['frame', 'driver'], [consensus_dep], files('../unit/consensus/lab.c')],
   'crypto': [['cert', 'identity', 'receipt', 'tilepath', 'statement'], [crypto_dep], []],
   'gateway': [['json', 'http1'], [gateway_dep], []],
-  'ledger': [['apply', 'attestations', 'folded', 'recovery'], [ledger_world_dep], []],
+  'ledger': [['apply', 'attestations', 'folded', 'inputs', 'recovery'], [ledger_world_dep], []],
   'meter': [['workbook', 'documents', 'table'], [meter_dep], []],
   'net': [['frame', 'http', 'session', 'wire'], [net_dep], files('../unit/net/echo.c')],
   'proto': [

@@ -31,6 +31,10 @@ static void about_heads(struct bytes frame, size_t size)
     if (frame_head_read(frame, &note)) {
         require(note.size == size - 1);
     }
+    struct frame_attestation_ask ask;
+    if (frame_attestation_ask_read(frame, &ask)) {
+        require(size == 1 + 13 * ask.count);
+    }
     struct frame_evidence evidence;
     if (frame_evidence_read(frame, &evidence)) {
         require(evidence.notes[0].size + evidence.notes[1].size == size - 9);
