@@ -20,9 +20,9 @@ static struct inflight *next_ready(struct node *n, const struct timer_backlog *b
                                    size_t *skips_left)
 {
     struct inflight *r = queue_peek(&n->queue);
-    while (r != NULL && backlog->count > 0 && !r->governance &&
-           timer_backlog_delays_request(n->ledger, backlog,
-                                        bytes_of(r->envelope, r->envelope_size))) {
+    while (
+        r != NULL && backlog->count > 0 && !r->governance &&
+        timer_backlog_delays_request(n->ledger, backlog, bytes_of(r->envelope, r->envelope_size))) {
         if (*skips_left == 0) {
             return NULL;
         }
@@ -213,8 +213,8 @@ void builder_pump(struct loop_task *task)
             return; /* A backlog of timers goes block by block; a decree waits for all others. */
         }
         struct timer_backlog backlog = {0};
-        const bool empty = n->purge.marker_wanted ||
-                           (behind && !ledger_timer_backlog(n->ledger, stamp, &backlog));
+        const bool empty =
+            n->purge.marker_wanted || (behind && !ledger_timer_backlog(n->ledger, stamp, &backlog));
         n->purge.marker_wanted = false; /* who needs one asks until it has come */
         struct inflight *first = empty ? NULL : take_for_block(n, &backlog, &count);
         timer_backlog_done(&backlog);
