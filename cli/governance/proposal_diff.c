@@ -472,7 +472,7 @@ void proposal_diff_print(const struct proposal_diff *d, const struct reader *r)
         proposal_diff_print_parts(parts, r);
     } else if (json_is_array(parts)) {
         print_titles(parts, r);
-    } else if (json_object_get(d->json, "node") != NULL) {
+    } else if (json_object_get(d->json, "voters") != NULL) {
         printf("\n%s\n", TOLD(r, WORD_NODE_BEFORE, node_words(r, &d->before, false)));
         printf("%s\n", TOLD(r, WORD_NODE_AFTER, node_words(r, &d->after, d->next_key)));
         print_two(json_object_get(d->json, "voters"), r, WORD_VOTERS);
