@@ -5,6 +5,7 @@
 #include "ledger/state/state.h"
 #include "ledger/tables/range.h"
 #include "ledger/tables/read.h"
+#include "rules/host/lookup.h"
 
 /* ---- rows ---- */
 
@@ -16,10 +17,24 @@ struct rows_scan {
     struct errtext *reterr;
 };
 
+static err check_layout(const struct rows_scan *scan)
+{
+    const struct bytes name = rules_program_table(scan->program, scan->table)->owner;
+    struct ledger_contract owner;
+    if (bytes_equal(name, rules_program_facts(scan->program)->contract) ||
+        !ledger_contract_find(scan->l, name, 0, &owner) ||
+        rules_import_has_layout(scan->program, scan->table, owner.program)) {
+        return err_ok();
+    }
+    return err_fail(scan->reterr, ERR_INVALID, "this table belongs to %.*s; read it there",
+                    (int)name.size, (const char *)name.data);
+}
+
 static err row_keep(const struct rows_scan *scan, struct bytes key, struct bytes row,
                     struct bytes *ret)
 {
     struct buf json;
+    TRY(check_layout(scan));
     buf_init(&json, ROW_BYTES_MAX);
     buf_put_text(&json, "{\"key\":");
     err e = rules_key_print(scan->program, key, &json);

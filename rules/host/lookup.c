@@ -43,3 +43,15 @@ bool rules_declares_party(const struct rules_program *program, struct bytes part
     }
     return false;
 }
+
+bool rules_import_has_layout(const struct rules_program *program, size_t table,
+                             const struct rules_program *owner)
+{
+    const struct type *imported = program->tables[table]->row;
+    const struct table *stored = program_table(owner, program->tables[table]->name);
+    bool same = stored != NULL && imported->field_count <= stored->row->field_count;
+    for (uint32_t i = imported->key_count; same && i < imported->field_count; i++) {
+        same = bytes_equal(imported->fields[i].name, stored->row->fields[i].name);
+    }
+    return same;
+}

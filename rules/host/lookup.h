@@ -20,4 +20,9 @@ size_t rules_party_lookups(const struct rules_program *program, struct arena *a,
 /* Whether the contract's header declares that party. */
 bool rules_declares_party(const struct rules_program *program, struct bytes party);
 
+/* Whether a `uses` table lists the owner's first fields in their order. Only then can the importing
+ * program print the stored rows. */
+bool rules_import_has_layout(const struct rules_program *program, size_t table,
+                             const struct rules_program *owner);
+
 #endif

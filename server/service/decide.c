@@ -410,6 +410,15 @@ static err run_explain(struct decide *d, struct buf *reply, struct refusal *no,
     return err_ok();
 }
 
+/* Request ids can be guessed. A refusal must not reveal whether another party has used one. */
+static void hide_refusal(const struct decide *d, struct refusal *no)
+{
+    if (no->reason != REASON_NONE && no->reason != REASON_SESSION_ENDED && d->explain != NULL &&
+        !d->explain->has_position && sight_listed(&d->who)) {
+        sight_request(&d->who, d->explain->party, true, no);
+    }
+}
+
 /* ---- the queue ---- */
 
 static void decide_free(struct decide *d)
@@ -429,6 +438,7 @@ static void answer(struct decide *d, struct grpc_call *call)
     err e = sight_ended(&d->who, &no) ? err_ok()
             : d->simulate != NULL     ? run_simulate(d, &reply, &no)
                                       : run_explain(d, &reply, &no, &why);
+    hide_refusal(d, &no);
     if (failed(e)) {
         refusal_send_broken(call, &why);
     } else if (no.reason != REASON_NONE) {

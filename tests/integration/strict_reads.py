@@ -40,6 +40,11 @@ def family(d, claimed):
     check({("person/mother", kind) for kind in ("rows", "balance", "explanation")} <= seen,
           "reads through the mandate are in the holder's access log")
 
+    check(len(kid.ask("Query/Rows", contract=CARE, place="latest").rows) == 1 and
+          f"belongs to {DOCUMENTS}" in shown(kid, "Query/Rows", {"contract": CARE,
+                                                                 "place": "agreement"}),
+          "a table that is imported in part is not decoded with the wrong fields")
+
     early = d.body("mother", CARE, "submit", claim(KID, 25), legal=day(5))
     tried, = mother.ask("Contracts/Simulate", body=early.SerializeToString()).events
     words = mother.ask("Contracts/Explain", position=d.send(early)[0].position).words
@@ -165,6 +170,10 @@ def strangers(d, claimed, request_id):
             leaks = [s for s in SECRETS if s in text and
                      (s, call) != ("detention", "Proposals/List")]
             assert not leaks and (NO in text or not refused), (name, call, fields, leaks, text)
+        refusals = {shown(reader, "Contracts/Explain", {"party": "mother", **guess}) for guess in (
+            {"request_id": request_id}, {"request_id": request_id, "event_index": 7},
+            {"request_id": bytes(16)})}
+        assert len(refusals) == 1, f"a guessed request id is confirmed: {refusals}"
         check(reader.ask("Query/Rows", contract=REGISTERS, place="holiday").sifted is False,
               f"certificate '{name}' reads public data, and none of the case in {len(rows)} calls")
 
