@@ -41,6 +41,7 @@ cli_lib = static_library(
     'commands/cmd_party_export.c', 'commands/erase_party.c', 'commands/personal_data.c',
     'common/alias.c',
     'common/command.c', 'common/events.c', 'common/i18n.c', 'common/law.c', 'common/measures.c',
+    'common/fallback.c',
     'common/policy_file.c', 'common/policy_show.c', 'governance/deployment.c',
     'common/meter_options.c', 'common/passphrase.c', 'common/pipeline.c',
     'common/profile_options.c', 'common/proofs.c', 'common/query_options.c', 'common/session.c',

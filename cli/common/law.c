@@ -53,8 +53,7 @@ void law_print_diag(struct rules_diag *diag, const char *path)
     buf_done(&out);
 }
 
-/* Finds a release's version of a delivered contract: beside the file, or else as installed. */
-static bool find_released(const char *path, const char *release, char ret[PATH_MAX])
+bool law_find_released(const char *path, const char *release, char ret[PATH_MAX])
 {
     const char *slash = strrchr(path, '/');
     const char *name = slash == NULL ? path : slash + 1;
@@ -83,7 +82,7 @@ struct rules_program *law_text_compile(const struct rules_env *env, struct bytes
                  "theirs by `concordat upgrade raise`, or the text does without what is marked",
                  path, needed, env->level);
         char released[PATH_MAX];
-        if (find_released(path, "0.1", released)) {
+        if (law_find_released(path, "0.1", released)) {
             complain(EXIT_REFUSED, "the delivered contract of release 0.1 runs at level 1: %s",
                      released);
         }
@@ -208,7 +207,7 @@ static void hint_skipped_version(struct session *s, const char *path,
     char released[PATH_MAX];
     char name[PATH_MAX];
     struct law deployed;
-    if (next->replaces <= 1 || !find_released(path, "0.2", released)) {
+    if (next->replaces <= 1 || !law_find_released(path, "0.2", released)) {
         return;
     }
     (void)snprintf(name, sizeof name, "%.*s", (int)next->contract.size,

@@ -3,6 +3,8 @@
 #ifndef CLI_LAW_H
 #define CLI_LAW_H
 
+#include <limits.h>
+
 #include "cli/common/session.h"
 #include "clients/core/contract_fetch.h"
 #include "rules/rules.h"
@@ -55,6 +57,9 @@ int law_file_close(struct law_file *file, int code);
 /* Opens the same file if it compiles with the ledger's measures and level, and its examples pass:
  * worth sending. False: it was said why. */
 bool law_text_tested(struct session *s, struct law_file *ret);
+
+/* Finds a release's version of a delivered contract: beside the file, or else as installed. */
+bool law_find_released(const char *path, const char *release, char ret[PATH_MAX]);
 
 /* Prints a compile error with its source line on standard error. */
 void law_print_diag(struct rules_diag *diag, const char *path);

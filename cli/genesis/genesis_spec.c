@@ -5,6 +5,7 @@
 
 #include "base/limits.h"
 #include "base/require.h"
+#include "cli/common/fallback.h"
 #include "cli/common/law.h"
 #include "cli/common/policy_file.h"
 #include "cli/genesis/genesis_level.h"
@@ -274,7 +275,7 @@ static err check_contract(struct spec *s, const struct genesis *g, const char *p
 /* The read policy beside a contract, if there is one: NAME.access for NAME.rules. */
 static err take_policy(struct spec *s, const char *contract_path, struct bytes *ret)
 {
-    const char *path = policy_file_beside(resolve(s, contract_path), s->a);
+    const char *path = policy_file_beside(contract_path, s->a);
     return path != NULL ? policy_file_read(path, s->a, ret, s->reterr) : err_ok();
 }
 
@@ -327,6 +328,15 @@ static err take_contracts(struct spec *s, const json_t *root, struct genesis *g)
         }
         TRY(read_text_file(s, path, CONTRACT_BYTES_MAX, &g->contracts[i]));
         TRY(check_contract(s, g, path, g->contracts[i]));
+        path = resolve(s, path);
+        /* A genesis is sorted, so the mandate registry would always come too late. */
+        if (fallback_exists(g->contracts[i])) {
+            struct buf previous;
+            path = fallback_choose(path, s->a);
+            buf_init_in(&previous, s->a, CONTRACT_BYTES_MAX);
+            TRY(keyfile_read_public(path, &previous, s->reterr));
+            g->contracts[i] = buf_bytes(&previous);
+        }
         TRY(take_policy(s, path, &g->policies[i]));
     }
     return err_ok();

@@ -1,5 +1,6 @@
 #include "cli/governance/deployment.h"
 
+#include "cli/common/fallback.h"
 #include "cli/common/law.h"
 #include "cli/common/policy_file.h"
 #include "ledger/state/level.h"
@@ -34,8 +35,10 @@ err deployment_fetch_policy(struct session *s, struct bytes contract, uint64_t v
     return err_ok();
 }
 
-/* A missing owner is only a warning, so that a policy does not change the order of deployment. */
-static err check_imports(struct session *s, const struct rules_policy *policy, const char *path)
+/* A policy must not change the order of deployment. So a missing owner is only a warning, as is a
+ * mismatch unless the user has named the policy. */
+static err check_imports(struct session *s, const struct rules_policy *policy, const char *path,
+                         bool named)
 {
     const struct rules_policy_facts *facts = rules_policy_facts(policy);
     for (size_t i = 0; i < facts->import_count; i++) {
@@ -52,7 +55,12 @@ static err check_imports(struct session *s, const struct rules_policy *policy, c
         TRY(e);
         e = rules_policy_uses_check(policy, owner.programs[0], &s->why);
         law_done(&owner);
-        if (failed(e)) {
+        if (failed(e) && !named) {
+            complain(EXIT_DONE,
+                     "warning: %s does not match the deployed %s (%s); until it does, the rules "
+                     "that depend on it add no readers",
+                     path, name, s->why.text);
+        } else if (failed(e)) {
             complain(EXIT_REFUSED, "%s does not match the deployed %s: %s", path, name,
                      s->why.text);
             return already_printed(s);
@@ -62,7 +70,7 @@ static err check_imports(struct session *s, const struct rules_policy *policy, c
 }
 
 static err put_policy(struct session *s, const struct rules_program *program, const char *path,
-                      const struct status_reply *status, struct buf *args)
+                      bool named, const struct status_reply *status, struct buf *args)
 {
     struct bytes text = {0};
     if (status->level < LEVEL_3) {
@@ -77,7 +85,7 @@ static err put_policy(struct session *s, const struct rules_program *program, co
     if (policy == NULL) {
         return already_printed(s);
     }
-    const err e = check_imports(s, policy, path);
+    const err e = check_imports(s, policy, path, named);
     if (!failed(e) && !status->strict_reads) {
         policy_file_warn_sensitive(policy, status->closed_books,
                                    "run `concordat propose action setting_change --arg "
@@ -104,11 +112,10 @@ static void warn_dropped_policy(struct session *s, const struct rules_facts *nex
 }
 
 static err put_policy_beside(struct session *s, const struct rules_program *program,
-                             struct buf *args)
+                             const char *source, struct buf *args)
 {
     const char *chosen = given_value(s->given, "policy");
-    const char *path =
-        chosen != NULL ? chosen : policy_file_beside(s->given->arguments[0], &s->arena);
+    const char *path = chosen != NULL ? chosen : policy_file_beside(source, &s->arena);
     struct status_reply *status = NULL;
     if (path == NULL || given_has(s->given, "no-policy")) {
         warn_dropped_policy(s, rules_program_facts(program));
@@ -119,7 +126,28 @@ static err put_policy_beside(struct session *s, const struct rules_program *prog
         complain(EXIT_DONE, "the read policy %s was left out: it needs feature level 3", path);
         return err_ok();
     }
-    return put_policy(s, program, path, status, args);
+    return put_policy(s, program, path, chosen != NULL, status, args);
+}
+
+/* Other failures to load a contract recur when the request is sent. */
+static bool needs_fallback(struct session *s, const struct rules_program *program)
+{
+    const struct rules_facts *facts = rules_program_facts(program);
+    struct law law;
+    if (given_has(s->given, "policy") || !fallback_exists(facts->text)) {
+        return false;
+    }
+    err e = law_load(s, FALLBACK_UNLESS_DEPLOYED, &law);
+    bool unmet = err_is(e, ERR_DENIED);
+    if (!failed(e)) {
+        unmet = failed(rules_uses_check(program, law.programs[0], &s->why));
+        law_done(&law);
+    }
+    if (unmet && !failed(law_load(s, arena_text(&s->arena, facts->contract), &law))) {
+        unmet = rules_program_facts(law.programs[0])->version < facts->replaces;
+        law_done(&law);
+    }
+    return unmet;
 }
 
 err deployment_of_contract(struct session *s, const char **ret_action, struct buf *args)
@@ -136,9 +164,20 @@ err deployment_of_contract(struct session *s, const char **ret_action, struct bu
     if (!law_text_tested(s, &file)) {
         return already_printed(s);
     }
+    const char *source = s->given->arguments[0];
+    if (needs_fallback(s, file.program)) {
+        struct law_file previous;
+        source = fallback_choose(source, &s->arena);
+        if (law_file_beside(&file, source, false, &previous) != EXIT_DONE) {
+            law_file_close(&file, EXIT_REFUSED);
+            return already_printed(s);
+        }
+        rules_program_free(file.program);
+        file.program = previous.program;
+    }
     *ret_action = "contract_deploy";
     rules_args_put_text(args, "text", rules_program_facts(file.program)->text);
-    const err e = put_policy_beside(s, file.program, args);
+    const err e = put_policy_beside(s, file.program, source, args);
     law_file_close(&file, EXIT_DONE);
     return e;
 }
@@ -153,7 +192,7 @@ err deployment_of_policy(struct session *s, const char **ret_action, struct buf 
     *ret_action = "policy_set";
     rules_args_put_text(args, "contract", f->contract);
     rules_args_put_int(args, "version", f->version);
-    const err e = put_policy(s, deployed.programs[0], s->given->arguments[1], status, args);
+    const err e = put_policy(s, deployed.programs[0], s->given->arguments[1], true, status, args);
     law_done(&deployed);
     return e;
 }

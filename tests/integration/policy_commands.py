@@ -76,9 +76,12 @@ def own_contract(bench):
     for old, new, message in (("this.id", "this.no", "library.access:2:"),
                               ('then "ann"', 'then "bob"', "bob does not read fine[1]"),
                               ("version 1", uses + "registry.mandates", "does not match")):
-        write(bench, "library.access", POLICY.replace(old, new))
-        check(message in bench.run("contract", "deploy", rules, code=1).stderr,
+        path = write(bench, "library.access", POLICY.replace(old, new))
+        named = ("--policy", path) if "uses" in new else ()
+        check(message in bench.run("contract", "deploy", rules, *named, code=1).stderr,
               f"a faulty policy stops the deployment: {message}")
+    check("until it does" in bench.run("contract", "deploy", rules, "--dry-run").stderr,
+          "a policy that is only taken along does not force an upgrade of what it imports")
     write(bench, "library.access", POLICY.replace("version 1", uses + "town.later"))
     check("which is not deployed" in bench.run("contract", "deploy", rules, "--dry-run").stderr,
           "an import that is not deployed yet is a warning")

@@ -1,0 +1,17 @@
+/* Release 0.2 could deploy care-recovery.rules without the mandate registry. Its next version reads
+ * that registry, and the language has no optional imports. So that such scripts keep working, they
+ * get the source of release 0.2, which can be upgraded later. Edited copies are never replaced. */
+#ifndef CLI_COMMON_FALLBACK_H
+#define CLI_COMMON_FALLBACK_H
+
+#include "base/arena.h"
+
+#define FALLBACK_UNLESS_DEPLOYED "registry.mandates"
+
+/* Whether this is exactly the delivered source that has a fallback. */
+bool fallback_exists(struct bytes source);
+
+/* Returns the file to deploy instead and prints a notice; or `path` if that file is missing. */
+const char *fallback_choose(const char *path, struct arena *a);
+
+#endif
