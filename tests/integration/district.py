@@ -41,6 +41,8 @@ def typed(value):
 
 
 class District(Town):
+    cosigned = True  # wait until a request can have a receipt, which takes up to a second
+
     def __init__(self, bench, *options, nodes=3, election_ms=3000):
         # pylint: disable=super-init-not-called
         bench.up(nodes, election_ms, ["--metrics", *options])
@@ -91,7 +93,7 @@ class District(Town):
             b"".join(self.envelope(body, s) for s in (body.on_behalf, *cosigners)))
         merged.signatures.sort(key=lambda signature: signature.key_id)
         return patiently(self.clerk, "Ledger/Submit", envelope=merged.SerializeToString(),
-                         wait=1).outcomes
+                         wait=int(self.cosigned)).outcomes
 
     def do(self, signers, contract, action, *events, legal=None, batch=50):
         """All must be accepted; returns the last position."""
@@ -113,9 +115,9 @@ class District(Town):
         reader.ask("Ledger/Watch", until_now=True)
         wait_for(lambda: self.metric("index_records", reader.node) >= size, "a complete index")
 
-    def open_care(self):
+    def open_care(self, folder=f"{harness.ROOT}/contracts"):
         for name in ("mandates", "documents", "care-office", "care"):
-            self.bench.run("contract", "deploy", f"{harness.ROOT}/contracts/{name}.rules")
+            self.bench.run("contract", "deploy", f"{folder}/{name}.rules")
         self.register("ville", CITY, COURT, "kid.visser", "mother", "guardian")
         self.register("social", OFFICE, "agency")
         self.do(f"{CITY} {COURT}", MANDATES, "entitle",

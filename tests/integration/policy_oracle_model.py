@@ -1,0 +1,231 @@
+"""The delivered read policies a second time, by hand, over plain dictionaries. It shares no code
+with the node. After changing contracts/NAME.access, change the function of that name."""
+import collections
+from types import SimpleNamespace
+
+# One `to` of an `allow`. It has either party(this) or condition(this, who), or neither: everybody.
+Rule = collections.namedtuple("Rule", "name subjects party condition represents")
+
+
+class World:
+    """tables[contract][table][keys] is a row. Dates are ISO strings."""
+
+    def __init__(self):
+        self.tables = collections.defaultdict(lambda: collections.defaultdict(dict))
+        self.today = ""
+
+    def latest_row(self, contract, table, *keys):
+        rows = [row for key, row in self.tables[contract][table].items()
+                if key[:-1] == keys and key[-1] <= self.today]
+        return max(rows, key=lambda row: row.since, default=None)
+
+    def covers_today(self, row):
+        return getattr(row, "from") <= self.today <= row.until
+
+    def mandated(self, agent, holder):
+        tables = self.tables["mandates"]
+        own = tables["attestation"][tables["latest"][holder, agent].id, ]
+        root = tables["attestation"][getattr(own, "parent", own.id), ]
+        placed = self.latest_row("mandates", "placed", holder)
+        if placed and root.issuer == holder and getattr(root, "after", "") < placed.since:
+            return False
+        return all(a.state == "active" and self.covers_today(a)
+                   and not getattr(a, "suspended", False) for a in (own, root))
+
+    def guards(self, agent, holder):
+        tables = self.tables["mandates"]
+        return (holder, agent) in tables["latest"] and any(
+            (c.holder, c.guardian) == (holder, agent) and c.acts and self.covers_today(c)
+            for c in tables["custody"].values())
+
+    def serves(self, _this, who):
+        return self.tables["care-office"]["officer"][who, ].until >= self.today
+
+
+def to(party, represents=None):
+    return (party if callable(party) else lambda _: party), None, represents
+
+
+def anyone(condition):
+    return None, condition, None
+
+
+EVERYBODY = None, None, None
+
+
+def care_office(w, _t, _h):
+    yield "table cap holiday, emit cap_corrected", EVERYBODY
+    yield "table status doubt", to(lambda x: x.holder, w.mandated), anyone(w.serves)
+    yield "table excuse", anyone(w.serves)
+
+
+def care_recovery(w, t, _h):
+    yield "table penalty delay free overdrawn, account payable", to(lambda x: x.holder, w.mandated)
+    yield "emit no_penalty", to(lambda x: t["penalty"][x.ref, ].holder, w.mandated)
+    yield ("table recovery asked contested, account receivable, emit reminder reminder_withdrawn",
+           to(lambda x: x.debtor, w.mandated), anyone(w.serves))
+    yield "emit objected", to(lambda x: t["recovery"][x.ref, ].debtor, w.mandated), anyone(w.serves)
+    yield "table free overdrawn revision", anyone(w.serves)
+
+
+def care(w, t, h):
+    def involved(budget_id):
+        def holder(x):
+            return t["budget"][budget_id(x), ].holder
+
+        def funder(x, who):
+            award = t["awarded"].get((holder(x), budget_id(x)))
+            return who if award is None or award.funder == who else None
+        return (to(holder, w.mandated), to(lambda x: funder(x, h.office)),
+                to(lambda x: funder(x, h.city)), anyone(w.serves))
+
+    yield ("table budget awarded, account deposit arrears, argument grant",
+           to(lambda x: x.holder, w.mandated))
+    yield "account granted avail held spent", *involved(lambda x: x.budget)
+    yield ("table claim filing flagged filed line reason, emit decided overdue objected flagged "
+           "overpaid, argument propose confirm withdraw object",
+           *involved(lambda x: t["claim"][x.id, ].budget))
+    yield ("argument submit", to(lambda x: t["budget"][x.budget_id, ].holder, w.mandated),
+           anyone(w.serves))
+    yield "table monthly", to(lambda x: w.tables["documents"]["agreement"][x.agreement, ].holder,
+                              w.mandated)
+    yield "table budget monthly week", anyone(w.serves)
+    yield "table claim line, emit decided", to(lambda x: t["filing"][x.id, ].caregiver)
+    yield "account expense", to(h.office), to(h.city)
+
+
+def certificates(_w, t, h):
+    yield "table lot", EVERYBODY
+    yield "table made", to(lambda x: t["device"][x.device, ].owner)
+    yield "emit claimed_too_much", to(lambda x: x.consumer)
+    yield "emit withdrawn_range", to(lambda x: x.owner)
+    yield "account expired", to(h.grid)
+
+
+def documents(w, t, _h):
+    def issuer_of_agreement(x):
+        document = t["document"][x.id, x.no]
+        return document.issuer if document.type == "agreement" else None
+
+    yield "table issuer", EVERYBODY
+    yield "table agreement earlier", to(lambda x: x.holder, w.mandated)
+    yield "table document act", to(issuer_of_agreement, w.mandated)
+    yield "table act", to(lambda x: t["document"][x.id, x.no].issuer)
+    yield "emit changed expired", to(lambda x: x.issuer)
+
+
+def local(_w, _t, h):
+    yield "argument pay", to(lambda x: x.to_who)
+    yield "emit pay_out", to(lambda x: x.who), to(h.board), to(h.bank)
+    yield "table volume alarm redeemed, emit volume_alarm", to(h.board), to(h.audit)
+
+
+def mandates(w, t, _h):
+    yield "table issuer", EVERYBODY
+    yield ("table attestation suspension mandate latest custody placed consent",
+           to(lambda x: x.holder, w.guards))
+    yield ("table passed_on suspension, emit revoked ends_soon suspended in_doubt resumed",
+           to(lambda x: t["attestation"][x.id, ].holder, w.guards),
+           to(lambda x: t["attestation"][x.id, ].agent),
+           to(lambda x: t["attestation"][x.id, ].issuer))
+
+
+def market(_w, t, h):
+    yield "table slot", anyone(lambda _, who: not hasattr(t["member"][who, ], "left"))
+    yield "emit netted", to(lambda x: x.who)
+    yield "table bid offer withdrawal, account blocked pot position, emit netted", to(h.operator)
+
+
+def solar_bill(_w, t, h):
+    yield "table excise_rate", EVERYBODY
+    yield "emit reminded reminder_withdrawn", to(lambda x: x.who)
+    yield ("table premium_month", anyone(lambda x, who: (x.period, who) in t["premium_share"]),
+           to(h.state))
+    yield "account vat_due excise_due", to(h.tax_office)
+
+
+def solar_keys(w, t, _h):
+    yield "table key sheet", anyone(lambda _, who: any(
+        (side, who) in t["point"] or w.latest_row("solar-keys", "former", side, who)
+        for side in ("made", "used")))
+
+
+def solar_shares(_w, _t, _h):
+    yield "table substitutes_count", EVERYBODY
+    yield "emit month_of", to(lambda x: x.meter)
+
+
+def solar(w, t, h):
+    def takes_part(_, who):
+        presence = w.latest_row("solar", "presence", who)
+        admitted = (who,) in t["producer"] or (who,) in t["member"]
+        return admitted and (presence is None or presence.inside)
+
+    yield "table producer tariff closed", anyone(takes_part)
+    yield "emit reminded reminder_withdrawn", to(lambda x: x.who)
+    yield "table vat_paid, account vat_due", to(h.tax_office)
+
+
+def tax(_w, t, h):
+    notices = "reminder to_enforcement charges_reversed enforcement_withdrawn reminder_withdrawn"
+    yield "table rate", EVERYBODY
+    yield ("table instalment dunning decision payment receipt, account owed, "
+           f"emit relieved {notices}, argument assess supplement relieve waive",
+           to(lambda x: t["bill"][x.id, ].payer))
+    yield "table bank_entry bank_asked", to(lambda x: t["bill"][x.who, ].payer)
+    yield f"table payment dunning, emit {notices}", to(h.office), to(h.collector)
+    yield "account revenue", to(h.council)
+
+
+def transfer(_w, _t, _h):
+    yield "argument pay", to(lambda x: x.debtor), to(lambda x: x.creditor)
+
+
+def trigger(_w, t, h):
+    yield "table reading, emit gap stale", to(lambda x: t["sensor"][x.sensor, ].gateway)
+    yield "emit act", to(lambda x: x.contractor)
+    yield "table per_day, emit act held gap stale", to(h.city), to(h.deputy)
+
+
+def vote(_w, t, h):
+    def listed(roll):
+        return anyone(lambda x, who: (x.id, who) in t[roll])
+
+    def recounts(roll):
+        return anyone(lambda x, who: (x.id, who) in t[roll] and t["motion"][x.id, ].result)
+
+    yield "table holiday", EVERYBODY
+    yield ("table motion voter enrolled, emit counted annulled certified", listed("voter"),
+           listed("enrolled"), to(h.clerk), to(h.observer))
+    yield ("table ballot subtotal", to(h.clerk), to(h.observer),
+           recounts("voter"), recounts("enrolled"))
+
+
+def rules_of(world, stem, header):
+    """Rule "care 3.2" is the second reader of the third `allow` in care.access."""
+    policy = globals()[stem.replace("-", "_")]
+    rules = []
+    for i, (data, *readers) in enumerate(
+            policy(world, world.tables[stem], SimpleNamespace(**header)), 1):
+        subjects = {(kind, name) for kind, *names in map(str.split, data.split(","))
+                    for name in names}
+        rules += [Rule(f"{stem} {i}.{j}", subjects, *r) for j, r in enumerate(readers, 1)]
+    return rules
+
+
+def attempt(function, *arguments):
+    """A missing row or field adds no reader."""
+    try:
+        return function(*arguments)
+    except (KeyError, AttributeError):
+        return None
+
+
+def verdict(rule, this, role):
+    """The rule's name if it opens the item to the role, with a suffix if only by a mandate."""
+    if rule.condition:
+        return any(attempt(rule.condition, this, who) for who in role.named) and rule.name
+    if not rule.party or (party := attempt(rule.party, this)) in role.owned:
+        return rule.name
+    return (rule.represents and any(attempt(rule.represents, who, party) for who in role.named)
+            and rule.name + " by mandate")

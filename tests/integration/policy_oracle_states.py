@@ -1,0 +1,139 @@
+"""Random states for a delivered contract.
+
+Its own events reach most rows only after long histories. So the ledger first gets a generated
+version 1 with the same tables and accounts, whose events write whatever they are given. The
+delivered source follows as version 2 and governs all reads; an early legal date selects version 1.
+"""
+import datetime
+import re
+from pathlib import Path
+
+import harness
+
+LEGAL_DATE = datetime.date(2001, 1, 1)
+PEOPLE = [f"p{i}" for i in range(5)]
+# Includes a party's name, which as a string must open nothing, and what needs escapes.
+STRINGS = ["agreement", "p1", 'b"\\é', "3 kg"]
+EMITTED_PARTIES = "who debtor funder consumer owner issuer meter sensor contractor".split()
+
+
+def fields_of(text):
+    """Name, "?" or "", and type of each field in a declaration."""
+    return re.findall(r"(\w+)(\??): ((?:<[^>]*>|[^,])+)", text)
+
+
+def place(name, keys, prefix):
+    return name + (f"[{', '.join(prefix + key[0] for key in keys)}]" if keys else "")
+
+
+def declared(fields, prefix):
+    return [f"{prefix}{name}{optional}: {kind}" for name, optional, kind in fields]
+
+
+def event(name, arguments, *statements):
+    parties = re.findall(r"(a_\w+): party", " ".join(arguments))
+    return "\n".join([
+        f'on {name}({", ".join(arguments)}) signed by anyone as me dated date("{LEGAL_DATE}") {{',
+        'clause 1 "Anything goes"', f'require me in [{", ".join(["me", *parties])}] else "never"',
+        *statements, "}"])
+
+
+class Source:
+    """The declarations of contracts/STEM.rules, and its policy."""
+
+    def __init__(self, stem):
+        self.stem, self.path = stem, Path(harness.ROOT, "contracts", stem + ".rules")
+        text = self.path.read_text(encoding="utf-8").split('\ntest "')[0]
+        self.text = re.sub(r"version \d+ (effective \S+).*", r"version 2 \1 replaces 1", text,
+                           count=1)
+        policy = self.path.with_suffix(".access").read_text(encoding="utf-8")
+        self.policy = re.sub(r"for version \d+", "for version 2", policy, count=1)
+        flat = re.sub(r"\s*\n +| +", " ", re.sub(r"//.*", "", text))
+        self.flat = re.sub(r"(?m)^parameter (\w+): (\S+) .*",
+                           r"table \1 [since: date] { value: \2 }", flat)
+        self.name, = self.find(r"^contract (\S+)")
+        self.header = dict(self.find(r'^party (\w+) = "(.*?)"'))
+        self.tables = {name: (fields_of(keys), fields_of(fields)) for name, keys, fields in
+                       self.find(r"^table (\w+) ?(?:\[(.*?)\])?[^{]*\{(.*?)\}")}
+        self.accounts = {name: (fields_of(keys), measure) for name, keys, measure in
+                         self.find(r"^account (\w+) ?(?:\[(.*?)\])?: (\S+)")}
+
+    def find(self, pattern):
+        return re.findall(pattern, self.flat, re.M)
+
+    def party_fields(self, kind, name):
+        fields = sum(self.tables[name], []) if kind == "table" else self.accounts[name][0]
+        return [field for field, _, text in fields if re.match("party|list<party", text)]
+
+    def put(self, table):
+        keys, fields = self.tables[table]
+        row = place(table, keys, "a_")
+        required = ", ".join(f"{name}: a_{name}" for name, optional, _ in fields if not optional)
+        return (declared(keys + fields, "a_"), f"set {row} = {{ {required} }}",
+                *(f"if has(a_{name}) {{ set {row}.{name} = a_{name} }}"
+                  for name, optional, _ in fields if optional))
+
+    def post(self, family):
+        keys, measure = self.accounts[family]
+        alike = [name for name, (_, other) in self.accounts.items() if other == measure]
+        target = alike[alike.index(family) - 1]
+        target_keys, account = self.accounts[target][0], place(family, keys, "a_")
+        return (declared(keys, "a_") + declared(target_keys, "b_"),
+                f"issue 3 {measure} into {account}",
+                f"transfer 1 {measure} from {account} to {place(target, target_keys, 'b_')}")
+
+    def generator(self, events):
+        """Version 1. `events` keep their arguments, and post to an account so that they show."""
+        parts = ["rules 1", f"contract {self.name} version 1 effective {LEGAL_DATE}", '"States"',
+                 *self.find(r"^(?:measure|record|table|account) .*")]
+        for table, (keys, _) in self.tables.items():
+            if keys:
+                parts += [event("table_" + table, *self.put(table)),
+                          event("remove_" + table, declared(keys, "a_"),
+                                "remove " + place(table, keys, "a_"))]
+        parts += [event("account_" + family, *self.post(family)) for family in self.accounts]
+        for name, body in dict(self.find(r"emit (\w+) \{(.*?)\}")).items():
+            fields = [(field, "", "party" if field in EMITTED_PARTIES else "string(32)")
+                      for field in re.findall(r"(\w+):", body)
+                      if field in ("id", "ref", *EMITTED_PARTIES)]
+            values = ", ".join(f"{field}: a_{field}" for field, _, _ in fields)
+            parts.append(event("emit_" + name, declared(fields, "a_"),
+                               f"emit {name} {{ {values or 'filler: 1'} }}"))
+        for name in events:
+            family = next(f for f in self.accounts if self.party_fields("account", f))
+            arguments, *statements = self.post(family)
+            parts.append(event(name, self.find(rf"^on {name}\((.*?)\) signed") + arguments,
+                               *statements))
+        return "".join(part.replace("clause 1", f"clause {i}") + "\n"
+                       for i, part in enumerate(parts))
+
+
+class Values:
+    """Draws arguments from few values, so that lookups often find a row."""
+
+    def __init__(self, draw, schema, header, today):
+        self.draw, self.today = draw, today
+        self.records = {record.name: record.fields for record in schema.records}
+        self.parties = PEOPLE * 4 + list(header.values())
+
+    def fields(self, fields):
+        return {field.name: self.value(field.name, field.type) for field in fields
+                if not field.optional or self.draw.random() < 0.35}
+
+    def value(self, name, kind):
+        choice = self.draw.choice
+        days = {"a_from": (-3, -1, 0, 0, 1), "a_until": (-1, 0, 0, 1, 3, 9)}.get(name, (-1, 0, 1))
+        words = [*kind.words, *["active"] * 4 * ("active" in kind.words)]
+        return {
+            kind.BOOL: lambda: {"bool": choice((True, False))},
+            kind.INT: lambda: {"int": choice((1, 2))},
+            kind.STRING: lambda: {"text": choice(
+                words or [s for s in STRINGS if len(s.encode()) <= kind.max_bytes])},
+            kind.BYTES: lambda: {"octets": choice(("00", "ff")) * kind.max_bytes},
+            kind.DATE: lambda: {"date": str(self.today + datetime.timedelta(choice(days)))},
+            kind.TIMESTAMP: lambda: {"time": f"2026-07-0{choice((1, 2))}T00:00:00Z"},
+            kind.PARTY: lambda: {"text": choice(self.parties)},
+            kind.AMOUNT: lambda: {"amount": f"1 {kind.measure}"},
+            kind.LIST: lambda: {"list": [self.value(name, kind.item)]},
+            kind.RECORD: lambda: {"record": self.fields(self.records[kind.record])},
+        }[kind.kind]()
