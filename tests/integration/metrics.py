@@ -30,7 +30,8 @@ RULES = os.path.join(MONITORING, "concordat.rules.yml")
 DASHBOARD = os.path.join(MONITORING, "grafana-dashboard.json")
 TEXT_LIMIT = 200000  # of a scrape: three nodes, every method called
 LABELS = {"alarm", "code", "institution", "ledger", "le", "method", "node", "origin", "reason",
-          "service", "version"}
+          "service", "version",
+          "resource"}
 SLOW = "ConcordatDiskSlow"  # true on a busy machine
 
 
