@@ -9,10 +9,12 @@
 #include "cli/commands/erase.h"
 #include "cli/commands/status.h"
 #include "cli/common/law.h"
+#include "cli/common/show.h"
 #include "cli/governance/deployment.h"
 #include "cli/governance/govern.h"
 #include "cli/governance/node_change.h"
 #include "cli/governance/proposals.h"
+#include "cli/governance/template_upgrades.h"
 #include "crypto/cert.h"
 #include "crypto/public_key.h"
 #include "ledger/state/govern.h"
@@ -84,9 +86,23 @@ static err put_dates(struct session *s, struct buf *args)
  * empty reason: it was said why. No action: there is nothing to propose. */
 typedef err (*asking)(struct session *s, const char **ret_action, struct buf *args);
 
-static err propose(struct session *s, asking ask, int *ret_code)
+static err put_proposal(struct session *s, const char *action, struct bytes inner, struct buf *args)
 {
     static const char *const TEXTS[] = {"note", "trial"};
+    rules_args_put_text(args, "action", bytes_text(action));
+    rules_args_put_octets(args, "args", inner);
+    TRY(put_dates(s, args));
+    for (size_t i = 0; i < 2; i++) {
+        const char *text = given_value(s->given, TEXTS[i]);
+        if (text != NULL) {
+            rules_args_put_text(args, TEXTS[i], bytes_text(text));
+        }
+    }
+    return err_ok();
+}
+
+static err propose(struct session *s, asking ask, int *ret_code)
+{
     const char *action = NULL;
     struct buf inner;
     struct buf args;
@@ -94,15 +110,7 @@ static err propose(struct session *s, asking ask, int *ret_code)
     buf_init(&args, BODY_BYTES_MAX);
     err e = ask(s, &action, &inner);
     if (!failed(e) && action != NULL) {
-        rules_args_put_text(&args, "action", bytes_text(action));
-        rules_args_put_octets(&args, "args", buf_bytes(&inner));
-        e = put_dates(s, &args);
-    }
-    for (size_t i = 0; i < 2 && !failed(e); i++) {
-        const char *text = given_value(s->given, TEXTS[i]);
-        if (text != NULL) {
-            rules_args_put_text(&args, TEXTS[i], bytes_text(text));
-        }
+        e = put_proposal(s, action, buf_bytes(&inner), &args);
     }
     if (!failed(e) && action != NULL) {
         e = proposal_send(s, "propose", &args, 0, ret_code);
@@ -156,6 +164,100 @@ const struct command PROPOSE_CONTRACT = {
     "  concordat propose contract tariff.rules --closes 2026-12-15 --from 2027-01-01 \\\n"
     "      --note 'Prices of 2027, as discussed in November'\n",
     run_contract};
+
+/* ---- all contracts made from a template ---- */
+
+static const struct option UPGRADES_OPTIONS[] = {
+    {"effective", "DATE", "first day of the new versions; required", false},
+    {"settings", "FILE", "settings to change from that day; with a name, in that contract only",
+     false},
+    {"contract", "NAME", "upgrade only this contract", true},
+    {"replace-policy", NULL, "also replace read policies that are not the template's", false},
+    {"dry-run", NULL, "list what would be proposed; needs no key", false},
+    {"closes", "DATE", "end of voting; default: in two weeks", false},
+    {"note", "TEXT", "rationale shown to voters", false},
+    {"key", "INSTITUTION=FILE", "governance key; default: all governance keys in the profile",
+     true},
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static void print_upgrade(const struct given *g, const struct template_upgrade *u)
+{
+    static const char *const STATES[] = {[UPGRADE_READY] = "ready",
+                                         [UPGRADE_DEFERRED] = "deferred",
+                                         [UPGRADE_PENDING] = "pending",
+                                         [UPGRADE_CURRENT] = "current",
+                                         [UPGRADE_FAILED] = "failed"};
+    if (g->json) {
+        show_json_line(json_pack("{s:s,s:s,s:o}", "contract", u->contract, "state",
+                                 STATES[u->state], "detail", show_text(bytes_text(u->detail))));
+    } else {
+        printf("%-24s %-8s  %s\n", u->contract, STATES[u->state], u->detail);
+    }
+}
+
+static err propose_upgrades(struct session *s, struct template_input *in, struct signers *signers,
+                            int *ret_code)
+{
+    struct template_upgrade *plan = NULL;
+    const bool dry = given_has(s->given, "dry-run");
+    if (!dry) {
+        TRY(govern_signers(s->given, &s->profile, &s->profile.arena, signers, &s->why));
+    }
+    const char *institution = dry ? NULL : signers->list[0].party + strlen("ledger.");
+    TRY(template_upgrades_plan(s, in, institution, &plan));
+    if (plan == NULL) {
+        *ret_code = complain(EXIT_REFUSED, "found no contract that was made from template %s",
+                             s->given->arguments[0]);
+    }
+    for (const struct template_upgrade *u = plan; u != NULL; u = u->next) {
+        int code = u->state == UPGRADE_FAILED ? EXIT_REFUSED : EXIT_DONE;
+        print_upgrade(s->given, u);
+        if (u->state == UPGRADE_READY && !dry) {
+            struct buf args;
+            buf_init_in(&args, &in->arena, BODY_BYTES_MAX);
+            TRY(put_proposal(s, "contract_deploy", u->args, &args));
+            TRY(proposal_send_as(s, signers, "propose", &args, 0, &code));
+        }
+        *ret_code = code == EXIT_DONE ? *ret_code : code;
+    }
+    return err_ok();
+}
+
+static int run_upgrades(const struct given *g)
+{
+    struct session s;
+    struct template_input in;
+    struct signers signers = {.count = 0};
+    if (!given_has(g, "effective")) {
+        return complain(EXIT_USAGE, "give --effective DATE, the first day of the new versions");
+    }
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    err e = template_input_open(g, &s, &in, &s.why);
+    if (!failed(e)) {
+        e = propose_upgrades(&s, &in, &signers, &code);
+    }
+    signers_done(&signers);
+    template_input_close(&in);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+}
+
+const struct command PROPOSE_UPGRADES = {
+    "propose upgrades",
+    "TEMPLATE",
+    1,
+    1,
+    "Propose upgrades of all contracts from a template\n\n"
+    "Each contract keeps its settings and past values. An institution can have eight\n"
+    "open proposals, so repeat the command after the vote until all are current.",
+    UPGRADES_OPTIONS,
+    "  concordat propose upgrades solar --effective 2027-01-01 --dry-run\n"
+    "  concordat propose upgrades solar --effective 2027-01-01 --settings vat.yaml\n",
+    run_upgrades};
 
 /* ---- a read policy ---- */
 

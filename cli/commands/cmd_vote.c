@@ -277,13 +277,50 @@ static int run_about(const struct given *g, const char *action, const struct buf
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
 }
 
+static void put_vote(const struct given *g, uint64_t number, struct buf *args)
+{
+    rules_args_put_int(args, "proposal", (int64_t)number);
+    rules_args_put_text(args, "vote", bytes_text(g->arguments[g->argument_count - 1]));
+}
+
+/* One request each, so that a rejected vote does not affect the others. */
+static int send_votes(const struct given *g, const uint64_t *numbers, size_t count)
+{
+    struct session s;
+    struct signers signers = {.count = 0};
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    err e = govern_signers(g, &s.profile, &s.profile.arena, &signers, &s.why);
+    for (size_t i = 0; i < count && !failed(e); i++) {
+        struct buf args;
+        int outcome = EXIT_DONE;
+        arena_reset(&s.arena);
+        buf_init(&args, 256);
+        put_vote(g, numbers[i], &args);
+        e = proposal_send_as(&s, &signers, "vote", &args, numbers[i], &outcome);
+        buf_done(&args);
+        if (count > 1 && (failed(e) || outcome != EXIT_DONE)) {
+            complain(outcome, "proposal %s: %s", g->arguments[i],
+                     failed(e) ? "stopped here" : "the vote was rejected");
+        }
+        code = outcome == EXIT_DONE ? code : outcome;
+    }
+    signers_done(&signers);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+}
+
 static int run_vote(const struct given *g)
 {
     struct buf args;
-    uint64_t number;
-    const char *vote = g->arguments[1];
-    if (!read_number(g->arguments[0], &number)) {
-        return EXIT_USAGE;
+    uint64_t numbers[ARGUMENTS_MAX] = {0};
+    const size_t count = g->argument_count - 1;
+    const char *vote = g->arguments[count];
+    for (size_t i = 0; i < count; i++) {
+        if (!read_number(g->arguments[i], &numbers[i])) {
+            return EXIT_USAGE;
+        }
     }
     if (strcmp(vote, "yes") != 0 && strcmp(vote, "no") != 0 && strcmp(vote, "abstain") != 0) {
         return complain(EXIT_USAGE, "'%s': yes, no or abstain is expected", vote);
@@ -291,26 +328,32 @@ static int run_vote(const struct given *g)
     if (given_has(g, "ledger") && !given_has(g, "save")) {
         return complain(EXIT_USAGE, "--ledger goes with --save FILE: a vote is sent by a profile");
     }
+    if (!given_has(g, "save")) {
+        return send_votes(g, numbers, count);
+    }
+    if (count > 1) {
+        return complain(EXIT_USAGE, "--save takes one proposal; save each vote to its own file");
+    }
     buf_init(&args, 256);
-    rules_args_put_int(&args, "proposal", (int64_t)number);
-    rules_args_put_text(&args, "vote", bytes_text(vote));
-    int code = given_has(g, "save") ? run_save(g, &args) : run_about(g, "vote", &args, number);
+    put_vote(g, numbers[0], &args);
+    int code = run_save(g, &args);
     buf_done(&args);
     return code;
 }
 
 const struct command VOTE = {
     "vote",
-    "NUMBER yes|no|abstain",
+    "NUMBER... yes|no|abstain",
     2,
-    2,
-    "Vote on a proposal with a governance key\n\n"
+    ARGUMENTS_MAX,
+    "Vote on proposals with a governance key\n\n"
     "The proposal is approved by the vote that reaches the threshold. While it is\n"
     "open, an institution can vote again; its last vote counts. To sign offline, you\n"
     "need the key, the proposal number and the ledger ID; `proposal show` prints the\n"
     "command.",
     VOTE_OPTIONS,
     "  concordat vote 7 yes\n"
+    "  concordat vote 8 9 10 yes\n"
     "  concordat vote 7 no --key ville=governance.key\n"
     "  concordat vote 7 yes --ledger a5d60b33...4ebe5f \\\n"
     "      --key ville=governance.key --save vote.request\n",

@@ -3,6 +3,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "cli/common/passphrase.h"
 #include "clients/core/request.h"
@@ -17,19 +18,32 @@ static void warn(const char *text)
     complain(EXIT_DONE, "%s", text);
 }
 
-err profile_load(const struct given *g, struct profile *ret, struct errtext *reterr)
+static const char *choose_path(const struct given *g, char at_home[PATH_MAX])
 {
-    const struct profile_host host = {.read_key = read_key, .warn = warn};
-    char at_home[PATH_MAX];
     const char *path = given_value(g, "profile");
-    *ret = (struct profile){0};
     if (path == NULL) {
         path = getenv("CONCORDAT_PROFILE");
     }
     if (path == NULL && getenv("HOME") != NULL) {
-        snprintf(at_home, sizeof at_home, "%s/.config/concordat/profile.json", getenv("HOME"));
+        snprintf(at_home, PATH_MAX, "%s/.config/concordat/profile.json", getenv("HOME"));
         path = at_home;
     }
+    return path;
+}
+
+bool profile_available(const struct given *g)
+{
+    char at_home[PATH_MAX];
+    const char *path = choose_path(g, at_home);
+    return path != NULL && (path != at_home || access(path, F_OK) == 0);
+}
+
+err profile_load(const struct given *g, struct profile *ret, struct errtext *reterr)
+{
+    const struct profile_host host = {.read_key = read_key, .warn = warn};
+    char at_home[PATH_MAX];
+    const char *path = choose_path(g, at_home);
+    *ret = (struct profile){0};
     if (path == NULL) {
         return err_fail(reterr, ERR_NOT_FOUND, "no profile: give --profile FILE");
     }

@@ -11,6 +11,9 @@ struct signers;
  * *ret is empty; reterr says file, line and remedy. IO, NOT_FOUND, INVALID, LIMIT. */
 err profile_load(const struct given *g, struct profile *ret, struct errtext *reterr) ERR_MUST_USE;
 
+/* Whether a profile is named, or the default one exists. */
+bool profile_available(const struct given *g);
+
 /* Adds a party by its key file. LIMIT, and what reading the key may say. */
 err signers_add(struct signers *s, const char *party, const char *path,
                 struct errtext *reterr) ERR_MUST_USE;

@@ -10,6 +10,7 @@
 #include "cli/common/measures.h"
 #include "cli/common/policy_show.h"
 #include "cli/common/show.h"
+#include "cli/governance/provenance_show.h"
 #include "clients/core/node_table.h"
 #include "rules/rules.h"
 
@@ -312,6 +313,8 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
                           (json_int_t)number_after(heading, "version"), "replaces",
                           replaces == 0 ? json_null() : json_integer((json_int_t)replaces), "parts",
                           proposal_diff_of_texts(old, text), "policy", policy);
+    json_object_set_new(ret->json, "provenance",
+                        provenance_json(text, proposal_argument(p, "policy")));
     return err_ok();
 }
 
@@ -466,11 +469,13 @@ void proposal_diff_print(const struct proposal_diff *d, const struct reader *r)
 {
     const json_t *parts = json_object_get(d->json, "parts");
     const json_t *replaces = json_object_get(d->json, "replaces");
+    const json_t *provenance = json_object_get(d->json, "provenance");
+    const bool verified = provenance != NULL && provenance_print(provenance, r);
     if (json_is_integer(replaces)) {
         const json_int_t version = json_integer_value(replaces);
         printf("\n%s\n", TOLD(r, WORD_AGAINST, arena_printf(r->arena, "%lld", (long long)version)));
         proposal_diff_print_parts(parts, r);
-    } else if (json_is_array(parts)) {
+    } else if (json_is_array(parts) && !verified) {
         print_titles(parts, r);
     } else if (json_object_get(d->json, "voters") != NULL) {
         printf("\n%s\n", TOLD(r, WORD_NODE_BEFORE, node_words(r, &d->before, false)));

@@ -300,19 +300,25 @@ static err send_body(struct session *s, const struct event *event, const struct 
     return err_ok();
 }
 
-err proposal_send(struct session *s, const char *action, const struct buf *args, uint64_t number,
-                  int *ret_code)
+err proposal_send_as(struct session *s, const struct signers *signers, const char *action,
+                     const struct buf *args, uint64_t number, int *ret_code)
 {
-    struct signers signers = {.count = 0};
     const struct event event = {
         .contract = bytes_text("ledger"), .action = bytes_text(action), .args = buf_bytes(args)};
     if (args->size > ARGS_BYTES_MAX || args->overflow) {
         return err_fail(&s->why, ERR_LIMIT, "what is proposed is larger than %d bytes",
                         ARGS_BYTES_MAX);
     }
+    return send_body(s, &event, signers, number, ret_code);
+}
+
+err proposal_send(struct session *s, const char *action, const struct buf *args, uint64_t number,
+                  int *ret_code)
+{
+    struct signers signers = {.count = 0};
     err e = govern_signers(s->given, &s->profile, &s->profile.arena, &signers, &s->why);
     if (!failed(e)) {
-        e = send_body(s, &event, &signers, number, ret_code);
+        e = proposal_send_as(s, &signers, action, args, number, ret_code);
     }
     signers_done(&signers);
     return e;

@@ -36,4 +36,9 @@ void proposal_print(const struct proposal_shown *p, const struct reader *r);
 err proposal_send(struct session *s, const char *action, const struct buf *args, uint64_t number,
                   int *ret_code) ERR_MUST_USE;
 
+/* The same with keys that are loaded, so that a batch asks for each passphrase once. */
+struct signers;
+err proposal_send_as(struct session *s, const struct signers *signers, const char *action,
+                     const struct buf *args, uint64_t number, int *ret_code) ERR_MUST_USE;
+
 #endif

@@ -240,7 +240,8 @@ def limits() -> list[str]:
         These limits are compiled in; each is a maximum unless noted. `base/limits.h` gives their
         rationale and the internal limits. A ledger can set lower request limits
         (`concordat setting list`). See also the configurable
-        [connection, memory and rate limits](configuration.md), the [HTTP API](http-api.md) and the
+        [connection, memory and rate limits](configuration.md), the [HTTP API](http-api.md),
+        [settings files](contract-settings.md) and the
         [contract language's limits](language/tools-and-limits.md).""")]
     for title, rows in LIMITS.items():
         blocks += [f"## {title}", table(["Limit", "Value", "Constant"], [

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/limits.h"
 #include "base/require.h"
 #include "rules/eval/eval.h"
 #include "rules/model/canon.h"
@@ -17,6 +18,8 @@ struct testing {
     const struct rules_program *p;
     const struct test *test;
     const struct test_assertions *assertions;
+    test_observer *observer;
+    void *observer_ctx;
     struct memory state;
     struct rules_time now;
     uint64_t results;
@@ -205,7 +208,7 @@ static bool happen(struct testing *t, struct machine *m, const struct step *s)
     t->results++;
     rules_apply(t->p, &ev, &t->state.store, m->arena, &out);
     *t->steps -= out.spent;
-    return judge(t, s, &out);
+    return (t->observer == NULL || t->observer(t->observer_ctx, &ev, &out)) && judge(t, s, &out);
 }
 
 static bool fire(struct testing *t, const struct step *s, const struct memory_timer *timer)
@@ -232,6 +235,7 @@ static bool fire(struct testing *t, const struct step *s, const struct memory_ti
     } else {
         (void)fail_end(t, s, "a timer was", &out);
     }
+    ok = (t->observer == NULL || t->observer(t->observer_ctx, &ev, &out)) && ok;
     arena_done(&arena);
     return ok;
 }
@@ -295,6 +299,31 @@ void test_run_with(const struct rules_program *program, size_t index,
     memory_init(&t.state);
     for (size_t i = 0; i < test->count && ret->passed; i++) {
         ret->passed = run_step(&t, test->steps[i]);
+    }
+    memory_done(&t.state);
+}
+
+void test_replay(const struct rules_program *program, size_t index, test_observer *observer,
+                 void *ctx)
+{
+    require(index < program->test_count);
+    int64_t steps = RULES_TESTS_STEPS_MAX;
+    struct rules_test_result result = {.passed = true};
+    struct testing t = {.p = program,
+                        .test = program->tests[index],
+                        .observer = observer,
+                        .observer_ctx = ctx,
+                        .steps = &steps,
+                        .result = &result};
+    t.now.seconds = (int64_t)t.test->first * 86400 + 43200; /* noon UTC */
+    memory_init(&t.state);
+    for (size_t i = 0; i < t.test->count && result.passed; i++) {
+        const struct step *s = t.test->steps[i];
+        if (s->rejected.size > 0) {
+            result.passed = s->value == NULL || with_machine(&t, s, set_now);
+        } else if (s->kind != STEP_THEN) {
+            result.passed = run_step(&t, s);
+        }
     }
     memory_done(&t.state);
 }

@@ -16,4 +16,11 @@ void test_run_with(const struct rules_program *program, size_t index,
                    const struct test_assertions *assertions, int64_t *steps,
                    struct rules_test_result *ret);
 
+/* Receives each event or timer and its result; returns false to stop. */
+typedef bool test_observer(void *ctx, const struct rules_event *event, const struct rules_out *out);
+
+/* Runs a test as an example: without its `then` steps and the events that it expects to fail. */
+void test_replay(const struct rules_program *program, size_t index, test_observer *observer,
+                 void *ctx);
+
 #endif

@@ -22,11 +22,12 @@ foreach folder, parts : {
   ],
   'server': [['frames', 'heads', 'identity', 'bootstrap', 'manifest'], [server_dep], []],
   'storage': [['segment', 'root', 'repair'], [storage_dep], files('../unit/storage/simdisk.c')],
+  'template': [['settings'], [template_dep, rules_dep, crypto_dep], []],
 }
   foreach target : parts[0]
     name = folder + '_' + target
     seeds = []
-    if fuzz_longer.contains(name) or folder in ['bank', 'config', 'gateway', 'meter']
+    if fuzz_longer.contains(name) or folder in ['bank', 'config', 'gateway', 'meter', 'template']
       seeds = [files(folder / 'seeds.py'), target]
     elif name == 'rules_policy'
       seeds = [files('rules/seeds.py'), target]

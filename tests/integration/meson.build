@@ -50,6 +50,7 @@ foreach name, call : {
   'guide_care_ledger': [files('care_ledger.py'), []],
   'personal_data': [files('personal_data.py'), []],
   'personal_data_level2': [files('personal_data.py'), ['--level', '2']],
+  'templates': [files('templates.py'), []],
   'policy_commands': [files('policy_commands.py'), []],
   'catchup': [files('catchup.py'), ['--behind', '200000', '--rate', '2000', '--late-ms', '0']],
   'chaos_3': [files('chaos.py'), ['--nodes', '3', '--seconds', '60', '--seed', '12']],

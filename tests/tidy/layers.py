@@ -13,7 +13,7 @@ Report = Callable[[str, int, str], None]
 LAYERS = [
     ["base"],
     ["crypto", "rules", "storage"],
-    ["proto", "net", "formats/config", "formats/meter", "formats/bill"],
+    ["proto", "net", "formats/config", "formats/meter", "formats/bill", "formats/template"],
     ["ledger", "consensus", "verify", "formats/bank"],
     ["server", "audit", "clients/core"],
     ["backup", "clients/c"],

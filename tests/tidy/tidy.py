@@ -26,7 +26,7 @@ FOREIGN = {
     r"decaf/.*": ["crypto/sign_table.c"],
     r"protobuf-c/.*": ["proto/"],
     r".*\.pb-c\.h": ["proto/"],
-    r"yaml\.h": ["formats/config/"],
+    r"yaml\.h": ["formats/config/", "formats/template/settings.c"],
     r"llhttp\.h": ["gateway/http/http1_parser.c"],
     r"zlib\.h": ["gateway/site.c"],
     r"histedit\.h": ["cli/authoring/prompt.c"],

@@ -182,6 +182,7 @@ test(
 # Programs written against the released contracts still fit the delivered ones.
 test('contracts_clauses', python, args: files('contracts_clauses.py'), suite: 'vectors')
 test('contracts_policies', python, args: [files('contracts_policies.py'), concordat], suite: 'vectors', timeout: 120)
+test('contracts_templates', python, args: [files('contracts_templates.py'), concordat], suite: 'vectors', timeout: 300)
 test('contracts_schema', python, args: [files('contracts_schema.py'), concordat], suite: 'vectors', timeout: 120)
 
 # Ten kinds of faults as properties of every text, and that each finds its kind in the released ones.

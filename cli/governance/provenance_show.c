@@ -1,0 +1,80 @@
+#include "cli/governance/provenance_show.h"
+
+#include "formats/template/provenance.h"
+
+static const char *const STATUS[] = {[PROVENANCE_NONE] = "none",
+                                     [PROVENANCE_UNKNOWN] = "unknown",
+                                     [PROVENANCE_MODIFIED] = "modified",
+                                     [PROVENANCE_VERIFIED] = "verified"};
+
+json_t *provenance_settings_json(const struct template_settings *settings, struct arena *a)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < settings->count; i++) {
+        const struct template_setting *s = &settings->list[i];
+        json_array_append_new(list, json_pack("{s:s,s:s,s:s*}", "key", setting_key(s, a), "value",
+                                              setting_display(s, a), "comment", s->comment));
+    }
+    return list;
+}
+
+json_t *provenance_json(struct bytes contract, struct bytes policy)
+{
+    struct arena a;
+    struct provenance p;
+    arena_init(&a, TEMPLATE_ARENA_MAX);
+    template_provenance(contract, &a, &p);
+    json_t *j = json_pack("{s:s,s:b}", "status", STATUS[p.status], "has_tests", p.has_tests);
+    if (p.status == PROVENANCE_VERIFIED) {
+        const char *origin = bytes_equal(policy, p.rendered.source.policy) ? "template" : "custom";
+        json_object_update_new(
+            j,
+            json_pack("{s:s,s:I,s:s,s:o,s:s,s:s}", "template", p.template_name, "template_version",
+                      (json_int_t)p.template_version, "template_hash", p.template_hash, "settings",
+                      provenance_settings_json(&p.rendered.settings, &a), "merged_signers",
+                      p.rendered.merged_signers, "policy", policy.size == 0 ? "none" : origin));
+    }
+    arena_done(&a);
+    return j;
+}
+
+static const char *text_of(const json_t *object, const char *key)
+{
+    return json_string_value(json_object_get(object, key));
+}
+
+static void print_verified(const json_t *p, const struct reader *r)
+{
+    const json_t *settings = json_object_get(p, "settings");
+    const json_int_t version = json_integer_value(json_object_get(p, "template_version"));
+    printf("\n%s\n",
+           TOLD(r, WORD_TEMPLATE_VERIFIED, text_of(p, "template"),
+                reader_number(r, (uint64_t)version), reader_number(r, json_array_size(settings))));
+    for (size_t i = 0; i < json_array_size(settings); i++) {
+        const json_t *s = json_array_get(settings, i);
+        printf("  %s: %s\n", text_of(s, "key"), text_of(s, "value"));
+    }
+    if (text_of(p, "merged_signers")[0] != '\0') {
+        printf("%s\n", TOLD(r, WORD_TEMPLATE_SIGNERS, text_of(p, "merged_signers")));
+    }
+    if (strcmp(text_of(p, "policy"), "custom") == 0) {
+        printf("%s\n", words_text(r->language, WORD_TEMPLATE_POLICY));
+    }
+}
+
+bool provenance_print(const json_t *provenance, const struct reader *r)
+{
+    const char *status = text_of(provenance, "status");
+    if (strcmp(status, STATUS[PROVENANCE_VERIFIED]) == 0) {
+        print_verified(provenance, r);
+        return true;
+    }
+    if (strcmp(status, STATUS[PROVENANCE_MODIFIED]) == 0) {
+        printf("\n%s\n", words_text(r->language, WORD_TEMPLATE_MODIFIED));
+    } else if (strcmp(status, STATUS[PROVENANCE_UNKNOWN]) == 0) {
+        printf("\n%s\n", words_text(r->language, WORD_TEMPLATE_UNKNOWN));
+    } else if (!json_is_true(json_object_get(provenance, "has_tests"))) {
+        printf("\n%s\n", words_text(r->language, WORD_UNTESTED));
+    }
+    return false;
+}

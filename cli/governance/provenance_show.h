@@ -1,0 +1,19 @@
+/* The provenance of a proposed contract (docs/reference/contract-settings.md), for voters. */
+#ifndef CLI_GOVERNANCE_PROVENANCE_SHOW_H
+#define CLI_GOVERNANCE_PROVENANCE_SHOW_H
+
+#include <jansson.h>
+
+#include "cli/common/i18n.h"
+#include "formats/template/settings.h"
+
+/* A new object; the policy may be empty. */
+json_t *provenance_json(struct bytes contract, struct bytes policy);
+
+/* Prints that object. Returns whether the provenance is verified. */
+bool provenance_print(const json_t *provenance, const struct reader *r);
+
+/* A new array of {"key", "value"}, with "comment" where there is one. */
+json_t *provenance_settings_json(const struct template_settings *settings, struct arena *a);
+
+#endif

@@ -1,0 +1,28 @@
+/* Finds the deployed contracts that were made from a template, and renders their next versions. */
+#ifndef CLI_GOVERNANCE_TEMPLATE_UPGRADES_H
+#define CLI_GOVERNANCE_TEMPLATE_UPGRADES_H
+
+#include "cli/governance/templates.h"
+
+enum upgrade_state {
+    UPGRADE_READY,
+    UPGRADE_DEFERRED, /* ready, but the limit of open proposals is reached */
+    UPGRADE_PENDING,  /* a proposal for this contract is open */
+    UPGRADE_CURRENT,
+    UPGRADE_FAILED,
+};
+
+struct template_upgrade {
+    const char *contract;
+    enum upgrade_state state;
+    const char *detail;
+    struct bytes args; /* of contract_deploy, if ready */
+    struct template_upgrade *next;
+};
+
+/* Reads --contract and --replace-policy. `institution` will propose; NULL if it is not known. The
+ * list is in the input's arena, and may be empty. Resets the session's arena. */
+err template_upgrades_plan(struct session *s, struct template_input *in, const char *institution,
+                           struct template_upgrade **ret) ERR_MUST_USE;
+
+#endif

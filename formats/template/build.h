@@ -1,0 +1,20 @@
+/* Builds a checked contract from a template: its first version, or the next one. */
+#ifndef FORMATS_TEMPLATE_BUILD_H
+#define FORMATS_TEMPLATE_BUILD_H
+
+#include "formats/template/render.h"
+
+struct template_build {
+    struct template_output output;
+    struct contract_template compiled; /* close it, even after a failure */
+    bool unchanged; /* same template and values as before; also set if only the date is refused */
+};
+
+/* Renders and compiles. With a `previous` contract source, `settings` are changes that apply from
+ * their effective date: all other values, and all earlier ones, stay as in that source, even where
+ * the template's default has changed. INVALID or LIMIT. */
+err template_build(const struct contract_template *t, const struct template_settings *settings,
+                   struct bytes previous, const struct rules_env *env, struct template_build *ret,
+                   struct errtext *reterr) ERR_MUST_USE;
+
+#endif

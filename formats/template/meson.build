@@ -1,0 +1,18 @@
+template_dep = declare_dependency(
+  link_with: static_library(
+    'template',
+    files(
+      'build.c', 'header.c', 'provenance.c', 'render.c', 'review.c', 'settings.c', 'template.c',
+      'tokens.c', 'values.c',
+    ),
+    custom_target(
+      output: 'delivered.c',
+      depfile: 'delivered.d',
+      command: [
+        find_program('embed.py'), meson.project_source_root() / 'contracts', '@OUTPUT@', '@DEPFILE@',
+      ],
+    ),
+    c_args: '-Wno-overlength-strings',
+    dependencies: [rules_dep, crypto_dep, yaml_dep],
+  ),
+)

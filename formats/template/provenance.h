@@ -1,0 +1,25 @@
+/* Verifies where a contract comes from, by rendering its template again and comparing bytes. */
+#ifndef FORMATS_TEMPLATE_PROVENANCE_H
+#define FORMATS_TEMPLATE_PROVENANCE_H
+
+#include "formats/template/render.h"
+
+enum provenance_status {
+    PROVENANCE_NONE,     /* it names no template */
+    PROVENANCE_UNKNOWN,  /* it names one that this release does not deliver */
+    PROVENANCE_MODIFIED, /* it differs from what its header describes */
+    PROVENANCE_VERIFIED,
+};
+
+struct provenance {
+    enum provenance_status status;
+    bool has_tests;
+    /* Only if verified: */
+    const char *template_name, *template_hash;
+    int64_t template_version;
+    struct template_output rendered;
+};
+
+void template_provenance(struct bytes contract, struct arena *a, struct provenance *ret);
+
+#endif

@@ -1,0 +1,16 @@
+/* What a user should read before proposing a rendered contract. Both functions append lines. */
+#ifndef FORMATS_TEMPLATE_REVIEW_H
+#define FORMATS_TEMPLATE_REVIEW_H
+
+#include "formats/template/build.h"
+
+/* Sample values that remain, merged signatures, and measures that the ledger must add. */
+void template_warnings(const struct contract_template *t, const struct template_build *built,
+                       struct buf *out);
+
+/* The first events of the template's first test, run with the user's parties, currency and terms,
+ * and the resulting changes of balances. Nothing if the template has no test. */
+void template_example(const struct contract_template *t, const struct template_build *built,
+                      struct buf *out);
+
+#endif

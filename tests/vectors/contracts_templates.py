@@ -1,0 +1,245 @@
+#!/usr/bin/env python3
+"""`contract new` changes names and values, and nothing else.
+
+usage: contracts_templates.py CONCORDAT [SEED [EVENTS]]"""
+import hashlib
+import json
+import os
+import random
+import re
+import subprocess
+import sys
+import tempfile
+from datetime import datetime, timedelta
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+CLI = Path(sys.argv[1]).resolve()
+SEED = int(sys.argv[2]) if len(sys.argv) > 2 else 1
+EVENTS = int(sys.argv[3]) if len(sys.argv) > 3 else 300
+RNG = random.Random(SEED)
+AUSTRIA = (ROOT / "contracts/settings/solar-austria.yaml").read_text("utf-8")
+SMALL = """rules 1
+contract club version 1 effective 2026-01-01
+measure EUR to 0.01
+party desk = "desk"
+term fee: EUR = 5 EUR
+term days: int = 2 * 7
+term open: bool = true
+term note: string(200) = "Europe/Paris"
+term start: date = date("2026-01-01")
+uses item [id: int] { n: int } from other  // stays
+test "between declarations" { when ask(d: effective) by "desk" } on ask(d: date)
+    signed by desk dated day(now, "Europe/Paris") { emit answer { note: note, fee: fee[d] } }
+"""
+
+
+def run(*arguments, codes=(0,)):
+    done = subprocess.run([CLI, *arguments], capture_output=True, encoding="utf-8", check=False)
+    assert done.returncode in codes, (SEED, arguments, done.returncode, done.stderr)
+    return done
+
+
+def write(name, content):
+    Path(name).write_bytes(content.encode() if isinstance(content, str) else content)
+    return name
+
+
+def read(name):
+    return Path(name).read_text("utf-8")
+
+
+def new(template, settings, *more, out="out.rules", codes=(0,)):
+    text = json.dumps(settings) if isinstance(settings, dict) else settings
+    return run("contract", "new", template, "--settings", write("s.yaml", text), "--out", out,
+               "--offline", "--force", *more, codes=codes)
+
+
+def refused(cause, template, settings, *more):
+    message = new(template, settings, *more, out="no.rules", codes=(1, 2)).stderr
+    assert cause in message and not Path("no.rules").exists(), (cause, message)
+
+
+def results(contract, events):
+    lines = "".join(json.dumps(event) + "\n" for event in events)
+    out = run("rules", "run", contract, write("events.jsonl", lines)).stdout
+    return [{**json.loads(line), "digest": None} for line in out.splitlines()]
+
+
+def random_value(kind, parties, now):
+    if kind.startswith('"'):
+        return RNG.choice(re.findall(r'"(.*?)"', kind))
+    day = now.date() + timedelta(days=RNG.choice([-40, -1, 0, 0, 1, 40]))
+    return {"party": RNG.choice(parties), "int": RNG.randrange(4), "bool": RNG.random() < .5,
+            "date": str(RNG.choice([day, day.replace(day=1)])), "timestamp": f"{day}T10:00:00Z",
+            "string": RNG.choice("abc"), "list": [],
+            }.get(re.match(r"\w+", kind)[0], f"{RNG.randrange(50)} {kind}")
+
+
+def random_events(name, source, roles):
+    """A recorded scenario builds up state; then come its events again, and invented ones."""
+    path = ROOT / f"tests/vectors/contracts_events/{name}.events.jsonl"
+    events = [json.loads(line) for line in read(path).splitlines()] if path.exists() else []
+    recorded = [event for event in events if "event" in event]
+    last = max(["2026-08-01", *(event.get("now", event.get("tick", "")) for event in events)])
+    now = datetime.fromisoformat(last[:10]) + timedelta(days=1)
+    parties = [*roles.values(), "ann", "bob"]
+    declared = re.findall(r"(?ms)^on (\w+)\((.*?)\)\s+signed by (.*?)\s+(?:dated|\{)", source)
+    for _ in range(EVENTS):
+        now += timedelta(minutes=RNG.randrange(600))
+        action, fields, signers = RNG.choice(declared)
+        args = {field: random_value(kind.strip(), parties, now)
+                for field, optional, kind in re.findall(r"(\w+)(\??):\s+([^,]+)", fields)
+                if not optional or RNG.random() < .3}
+        by = [roles.get(role, RNG.choice(parties)) for role in signers.split(" and ")]
+        event = {"event": action, "args": args,
+                 "by": by if RNG.random() < .9 else [RNG.choice(parties)]}
+        if recorded and RNG.random() < .3:
+            event = RNG.choice(recorded)
+        events.append({**event, "now": f"{now.isoformat()}Z"})
+    return events
+
+
+def same_results(path):
+    source = read(path)
+    roles = dict(re.findall(r'(?m)^party (\w+) *= "(.*?)"', source))
+    # Length and order stay the same, because costs and tie-breaks depend on them.
+    names = {party: party[:-2] + str(RNG.randrange(10, 100)) for party in roles.values()}
+
+    def renamed(value):
+        return json.loads(re.sub(r"[\w.]+", lambda m: names.get(m[0], m[0]), json.dumps(value)))
+
+    settings = run("contract", "new", path.stem, "--print-settings").stdout
+    settings = re.sub(r"(?m)^(name|  \w+\.\w+): ", r"\1: our.", settings)
+    done = new(path.stem, re.sub(r"(?m)(?<=: )\S+$", lambda m: names.get(m[0], m[0]), settings))
+    assert "Example with" in done.stdout and "not accepted" not in done.stdout, done.stdout
+    text = read("out.rules")
+    for output in text, read("out.access"):
+        assert not re.search(r'(?m)^test "| from (registry|care|solar|documents)\.\w+$', output)
+    assert "access 1 for version 1\n" in read("out.access")
+    # Results contain the version and line numbers.
+    padding = "\n" * text[:text.index("rules 1\n")].count("\n")
+    first = re.sub(r"version \d+ (effective \S+)( replaces \d+)?", r"version 1 \1", source, count=1)
+    events = random_events(path.stem, source, roles)
+    expected = renamed(results(write("sample.rules", padding + first), events))
+    for want, got in zip(expected, results("out.rules", renamed(events)), strict=True):
+        assert want == got, (SEED, path.stem, want, got)
+    accepted = sum(result["outcome"]["end"] == "accepted" for result in expected)
+    assert 5 <= accepted < len(expected), (SEED, path.stem, accepted)
+
+
+def ask(contract, day="2026-06-01"):
+    event = {"event": "ask", "by": ["desk"], "now": "2030-01-01T23:30:00Z", "args": {"d": day}}
+    result, = results(contract, [event])
+    return {**result["effects"][0][-1], "legal": result["outcome"]["legal"]}
+
+
+def no_injection():
+    code = " term extra: int = 1"
+    slots = [("name", None, "a"), ("effective", None, "2026-01-01"), ("zone", None, "UTC"),
+             ("parties", "desk", "a"), ("uses", "other", "b"), ("measures", "EUR", "CHF"),
+             ("terms", "fee", "1 EUR"), ("terms", "days", "1"), ("terms", "open", "true"),
+             ("terms", "start", "2026-01-01")]
+    for section, key, good in slots:
+        for tail in "", code, f'"{code} //', f'"){code} //', f"\n{code}", " * 2", "//x":
+            settings = {"name": "a", section: {key: good + tail} if key else good + tail}
+            new("club.rules", settings, codes=(2,) if tail else (0,))
+    pieces = ['"', "\\", "'", "//", code, "}", " #", ": ", "%s", "é", '"""', "\\n", " ", ",", "~"]
+    for _ in range(15):
+        text = "".join(RNG.choices(pieces, k=RNG.randrange(1, 8)))
+        new("club.rules", {"name": "a", "title": text, "terms": {"note": text}})
+        assert ask("out.rules")["note"] == text, (SEED, text)
+        shown = json.loads(run("contract", "new", "out.rules", "--print-settings", "--json").stdout)
+        values = {setting["key"]: setting["value"] for setting in shown["settings"]}
+        assert values["title"] == text and "terms.extra" not in values, (SEED, text)
+
+
+def zone_and_currency():
+    new("club.rules", {"name": "a", "zone": "America/Lima"})
+    assert ask("out.rules") == {"note": "Europe/Paris", "fee": "5.00 EUR", "legal": "2030-01-01"}
+    done = new("solar", {"name": "a", "measures": {"EUR": "CHF"}, "terms": {"vat": "0 %"}})
+    assert "measure_add --arg 'line=measure CHF to 0.01'" in done.stderr, done.stderr
+    assert "parties.grid has the sample's" in done.stderr and "terms.vat" not in done.stderr
+    assert "terms.window_months has the sample's value: 14 (check before use)" in done.stderr
+    assert re.search(r"wallet\[bakery\] +-6.54 CHF", done.stdout), done.stdout  # 7.85 / 1.2
+
+
+def stable_output():
+    """Voters on other releases must render the same bytes."""
+    done = new(ROOT / "contracts/released/0.2/tax.rules",
+               {"name": "a", "zone": "UTC", "parties": {"controller": "tax.office"},
+                "terms": {"penalty": ["1 pct", "2 pct from 2027-01-01"]}})
+    assert re.search("without a second person, for: .*relieve", done.stderr), done.stderr
+    assert "remind (timer)" in done.stdout, done.stdout
+    digest = hashlib.sha256(read("out.rules").encode()).hexdigest()
+    assert digest.startswith("6275192b9603acc60ff8bc22288219e1"), digest
+
+
+def upgrades():
+    new("club.rules", {"name": "a"}, out="last.rules")
+    later = write("later.rules", SMALL.replace("= 5 EUR", "= 99 EUR"))
+    fees = [5]
+    for month in range(2, 8):
+        change = {"fee": f"{RNG.randrange(9)} EUR"} if month % 3 != 2 else {}
+        fees.append(int(change["fee"][0]) if change else fees[-1])
+        new(later, {"effective": f"2026-{month:02}-01", "terms": change},
+            "--replaces", "last.rules", out="last.rules")
+    assert "contract a version 7 effective 2026-07-01 replaces 6" in read("last.rules")
+    for month, fee in enumerate(fees, 1):
+        assert ask("last.rules", f"2026-{month:02}-01")["fee"] == f"{fee}.00 EUR", (SEED, month)
+    replaces = "--replaces", "last.rules"
+    refused("needs its first day", later, {"title": "x"}, *replaces)
+    refused("must be after 2026-07-01", later, {"effective": "2026-07-01"}, *replaces)
+    refused("before the effective date", later,
+            {"effective": "2027-01-01", "terms": {"fee": "50 EUR from 2026-03-01"}}, *replaces)
+    write("last.rules", read("last.rules") + "term more: int = 1\n")
+    refused("edited by hand", later, {"effective": "2027-01-01"}, *replaces)
+
+
+def saved_forms():
+    new("solar", read(ROOT / "contracts/settings/solar-france.yaml"))
+    new("solar", AUSTRIA)
+    clean = read("out.rules")
+    for form in (AUSTRIA.replace("\n", " \r\n").encode("utf-8-sig"), AUSTRIA.encode("utf-16"),
+                 "---\n" + AUSTRIA.replace("20 pct", "'20.0\u00a0%'") + "uses:"):
+        new("solar", form)
+        assert read("out.rules") == clean, form
+    many = ", ".join(f"1 EUR from {year}-01-01" for year in range(2000, 2129))
+    for cause, text in [
+            ("line 3: terms.fee: '1,5 EUR'", "terms:\n  fee: 1,5 EUR"),
+            ("with a point", "terms: {fee: 1,5 EUR}"), ("like '5 EUR'", "terms: {fee: 1}"),
+            ("ambiguous", "terms: {fee: 1.250 EUR}"), ("term fee", "terms: {fee: 1 kWh}"),
+            ("has fee, days", "terms: {fees: 1 EUR}"), ("indent it", "terms:\nfee: 1 EUR"),
+            ("indent with spaces", "terms:\n\tfee: 1 EUR"), ("already set on line 1", "name: b"),
+            ("YYYY-MM-DD", "effective: 01.02.2026"), ("second document", "---\nzone: UTC"),
+            ("no value on 2026-01-01", "terms: {fee: 1 EUR from 2027-01-01}"),
+            ("UTF-8", "title: Mühle"), ("nested", "title: " + "[" * 500),
+            ("65536 bytes", "#" * 65536), ("256 bytes", "title: " + "a" * 257),
+            ("128 values", f"terms: {{fee: [{many}]}}"),
+            ("256 settings", "terms:" + "".join(f"\n  t{i}: 1" for i in range(256)))]:
+        refused(cause, "club.rules", f"name: a\n{text}\n".encode("latin-1"))
+    refused("name: is required", "club.rules", "zone: UTC")
+    refused("between declarations", write("bad.rules", SMALL.replace('by "desk"', 'by "x"')),
+            "name: a")
+    run("contract", "new", "solar", "--offline", "--settings", "s.yaml", "--out", "out.rules",
+        codes=(2,))
+    assert read("out.rules") == clean
+
+
+def main():
+    write("club.rules", SMALL)
+    no_injection()
+    zone_and_currency()
+    stable_output()
+    upgrades()
+    saved_forms()
+    paths = sorted((ROOT / "contracts").glob("*.rules"))
+    for path in paths:
+        same_results(path)
+    print(f"contracts_templates: {len(paths)} templates pass with seed {SEED}")
+
+
+if __name__ == "__main__":
+    with tempfile.TemporaryDirectory() as folder:
+        os.chdir(folder)
+        main()
