@@ -98,6 +98,19 @@ static bool is_chain(struct bytes pem)
                                  sizeof END - 1) != NULL;
 }
 
+/* A migration or a repair replays blocks on an older state. The CAs that clients are checked
+ * against must not go back with it: that would refuse current ones and accept revoked ones. */
+static bool is_replaying(const struct node *n)
+{
+    return ledger_institutions_height(n->ledger) < n->authorities_height;
+}
+
+/* Whether the state is known to be older than the ledger, as on a node that is joining. */
+static bool is_behind(const struct node *n)
+{
+    return is_replaying(n) || ledger_head(n->ledger).height < n->members.bootstrap.height;
+}
+
 /* Whether no authority in force has issued this node's certificate, so that no client takes it. In
  * a chain the authority has issued another one. */
 static bool is_orphan(const struct node *n, const struct cert *cert, struct bytes pem)
@@ -105,7 +118,7 @@ static bool is_orphan(const struct node *n, const struct cert *cert, struct byte
     struct bytes cas[CA_CERTS_MAX];
     const struct ledger_institution *own = institution_of(n, bytes_text(n->config.institution));
     size_t count = own == NULL ? 0 : readable(own, cas);
-    bool orphan = ledger_institutions_height(n->ledger) > 0 && !is_chain(pem);
+    bool orphan = ledger_institutions_height(n->ledger) > 0 && !is_chain(pem) && !is_behind(n);
     for (size_t i = 0; orphan && i < count; i++) {
         struct cert *ca = NULL;
         orphan = failed(cert_from_der(cas[i], &ca, NULL)) || failed(cert_signed_by(cert, ca, NULL));
@@ -271,6 +284,7 @@ err credentials_listen(struct node *n, struct errtext *reterr)
         e = grpc_server_listen(n->grpc, n->config.listen_client, tls, &n->client_port, reterr);
         n->authorities_height = ledger_institutions_height(n->ledger);
         n->authorities_level = ledger_level(n->ledger);
+        n->authorities_outdated = is_behind(n);
     }
     tls_ctx_free(tls);
     pair_done(&p);
@@ -289,6 +303,7 @@ err credentials_reload(struct node *n, struct errtext *reterr)
     }
     if (!failed(e)) {
         grpc_server_set_tls(n->grpc, n->client_port, tls);
+        n->authorities_outdated = is_behind(n);
         n->certificate_not_after_s = p.facts.not_after_s;
     }
     tls_ctx_free(tls);
@@ -301,7 +316,12 @@ void credentials_follow(struct node *n)
     struct errtext why;
     uint64_t height = ledger_institutions_height(n->ledger);
     const uint32_t level = ledger_level(n->ledger);
-    if (height == n->authorities_height && level == n->authorities_level) {
+    if (is_replaying(n)) {
+        n->authorities_outdated = true;
+        return;
+    }
+    const bool caught_up = n->authorities_outdated && !is_behind(n);
+    if (height == n->authorities_height && level == n->authorities_level && !caught_up) {
         return;
     }
     err e = credentials_reload(n, &why);
@@ -385,7 +405,8 @@ const char *credentials_ended(const struct node *n, const struct tls_peer *peer)
     if (!peer->has_identity) {
         return NULL;
     }
-    if (ledger_institutions_height(n->ledger) > 0 && !authority_counts(n, peer)) {
+    if (ledger_institutions_height(n->ledger) > 0 && !is_replaying(n) &&
+        !authority_counts(n, peer)) {
         return "the authority that issued the certificate has ended; ask for a new one";
     }
     if (ledger_revoked_count(n->ledger) == 0) {

@@ -81,6 +81,7 @@ struct node {
     int64_t certificate_not_after_s;
     uint64_t authorities_height; /* of the ledger's last change of them that this node follows */
     uint32_t authorities_level;  /* ... and the ledger's level then */
+    bool authorities_outdated;   /* read while catching up, and to be read again afterwards */
     bool authorities_refused;    /* it has said that it cannot follow them */
     uint64_t authority_ends_of; /* which change the next is from: its height + 1; 0: not read yet */
     int64_t authority_ends_s[INSTITUTIONS_MAX]; /* then, Unix time; in the ledger's order */
