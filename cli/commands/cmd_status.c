@@ -298,6 +298,7 @@ err status_ask(const struct profile *p, const char *only, struct arena *a,
         }
         if (!failed(e) && better(r, best)) {
             best = r;
+            addresses_learn_from(p, c);
         }
         client_free(c);
     }

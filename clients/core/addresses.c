@@ -180,14 +180,26 @@ static void write_file(const struct profile *p, const struct nodes_reply *r, uin
     json_decref(file);
 }
 
+void addresses_learn_from(const struct profile *p, struct client *client)
+{
+    const uint64_t height = client_nodes(client);
+    if (height <= p->nodes_height || client_calls(client) > 0) {
+        return;
+    }
+    struct nodes_reply *r = NULL;
+    struct session s = {.client = client};
+    arena_init(&s.arena, SESSION_ARENA);
+    buf_init(&s.request, 64);
+    if (!failed(node_table_ask(&s, true, &r))) {
+        write_file(p, r, height);
+    }
+    buf_done(&s.request);
+    arena_done(&s.arena);
+}
+
 void addresses_learn(struct session *s)
 {
-    struct nodes_reply *r = NULL;
-    const uint64_t height = client_nodes(s->client);
-    if (height > s->profile.nodes_height && client_calls(s->client) == 0 &&
-        !failed(node_table_ask(s, true, &r))) {
-        write_file(&s->profile, r, height);
-    }
+    addresses_learn_from(&s->profile, s->client);
 }
 
 err addresses_ask(struct session *s, struct arena *a, struct profile_node ret[PROFILE_NODES_MAX],

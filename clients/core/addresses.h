@@ -14,6 +14,7 @@
 
 #include "clients/core/profile.h"
 
+struct client;
 struct session;
 
 /* Puts the addresses that the ledger told in the place of those that were just read. */
@@ -22,6 +23,9 @@ void addresses_take(struct profile *p);
 /* Asks for the node table if an answer said that it has changed, and writes the file for the next
  * command. What fails is tried again by that one. */
 void addresses_learn(struct session *s);
+
+/* The same for a client without a session. */
+void addresses_learn_from(const struct profile *p, struct client *client);
 
 /* Refreshes the profile's nodes if none has that name. Accepts NULL, and ignores failures. */
 void addresses_find(struct profile *p, const char *name);
