@@ -4,6 +4,7 @@ import json
 import shutil
 import subprocess
 import time
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -27,6 +28,11 @@ def eventually(attempt):
             if time.monotonic() > deadline:
                 raise
             time.sleep(0.3)
+
+
+def parallel(function, items, jobs=None):
+    with ThreadPoolExecutor(jobs) as pool:
+        return list(pool.map(function, items))
 
 
 def new_addresses():
@@ -99,7 +105,7 @@ class Consortium:
         words = [str(word) for word in (*words, *(["--profile", profile] if profile else []))]
         done = subprocess.run([program or self.cli, *words], cwd=self.folder, capture_output=True,
                               text=True, stdin=subprocess.DEVNULL, timeout=3 * PATIENCE_S)
-        report = f"{' '.join(words)}: exit {done.returncode}\n{done.stdout[:1500]}{done.stderr}"
+        report = f"{' '.join(words)}: exit {done.returncode}\n{done.stdout[-1500:]}{done.stderr}"
         with open(self.folder / "commands.log", "a", encoding="utf-8") as log:
             log.write(f"$ {time.strftime('%T')} {report}\n")
         assert done.returncode in codes, report
@@ -172,7 +178,9 @@ class Consortium:
             assert sorted(n["name"] for n in status["nodes"] if n["connected"]) == sorted(
                 i.node.name for i in self.institutions), status["nodes"]
             return status
-        return [eventually(lambda: look(operator)) for operator in self.institutions][0]
+        status = eventually(lambda: look(self.institutions[0]))
+        parallel(lambda operator: eventually(lambda: look(operator)), self.institutions[1:])
+        return status
 
     def close(self):
         for process in self.processes:

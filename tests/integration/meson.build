@@ -107,6 +107,7 @@ foreach name, call : {
   'persons': [files('persons.py'), []],
   'persons_cost': [files('persons_cost.py'), []],
   'powerloss': [files('powerloss.py'), []],
+  'procedures': [files('procedures.py'), ['--seed', '87']], # a seed with every kind of procedure
   'process': [files('process.py'), []],
   'proposals': [files('proposals.py'), []],
   'python_library': [files('python_library.py'), []],
