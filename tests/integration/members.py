@@ -33,7 +33,7 @@ class Load:
         count = 0
         while not self.stop:
             count += 1
-            meter = f"m{number:02d}.{count % 15}"  # a community holds 150 members
+            meter = f"m{number:02d}.{count % 9}"  # 16 clients stay below the 150 members allowed
             begin = time.time()
             done = subprocess.run(
                 [self.bench.cli, "submit", CONTRACT, "admit", "--as", "pmo.roquefort", "--arg",
