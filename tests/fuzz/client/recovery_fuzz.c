@@ -6,7 +6,7 @@
 #include "clients/core/recovery_link.h"
 #include "ledger/trust/charter.h"
 #include "rules/rules.h"
-#include "world.h"
+#include "tests/unit/ledger/world.h"
 
 static struct world world;
 

@@ -5,7 +5,7 @@
 #include "base/crc32c.h"
 #include "base/require.h"
 #include "ledger/tables/families.h"
-#include "world.h"
+#include "tests/unit/ledger/world.h"
 
 static const struct action ACTIONS[] = {
     {"test.bank", "open", "{\"who\":\"anna\"}"},
