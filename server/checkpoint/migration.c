@@ -322,6 +322,9 @@ err layout_prepare(struct node *n, const struct logstore_recovered *r, struct er
     struct errtext why;
     bool switched = false;
     TRY(migration_recover(&p, reterr));
+    if (migration_is_behind(&p)) {
+        return err_ok(); /* It may lack this node's current key. The running node completes it. */
+    }
     if (failed(migration_switch(&p, r->first, r->last, &switched, &why))) {
         log_warn("the state stays in its older layout for now: %s", why.text);
         return migration_recover(&p, reterr);

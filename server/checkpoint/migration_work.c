@@ -234,3 +234,17 @@ err migration_recover(const struct checkpoint_paths *p, struct errtext *reterr)
     }
     return tree_remove(p->files, before.text, reterr);
 }
+
+bool migration_is_behind(const struct checkpoint_paths *p)
+{
+    const struct checkpoint_path state = checkpoint_path(p, "state", NULL);
+    const struct checkpoint_path made = made_of(p);
+    struct errtext why;
+    uint64_t made_height = 0;
+    uint64_t height = 0;
+    uint64_t applied = 0;
+    bool there = false;
+    return !failed(tree_exists(p->files, made.text, &there, &why)) && there &&
+           !failed(read_stands(made.text, &made_height, &applied, &why)) &&
+           !failed(read_stands(state.text, &height, &applied, &why)) && made_height < height;
+}

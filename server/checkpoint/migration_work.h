@@ -37,4 +37,7 @@ err migration_recover(const struct checkpoint_paths *p, struct errtext *reterr) 
 /* Removes what was made, of any degree. */
 err migration_give_up(const struct checkpoint_paths *p, struct errtext *reterr) ERR_MUST_USE;
 
+/* Whether a finished migration lacks blocks that the state has. Both must be closed. */
+bool migration_is_behind(const struct checkpoint_paths *p);
+
 #endif

@@ -231,6 +231,29 @@ static void it_goes_on_after_each_kill(void **state)
 
 /* ---- the switch ---- */
 
+static void an_outdated_result_is_recognized(void **state)
+{
+    struct place p;
+    struct world w;
+    struct errtext why;
+    char dir[64];
+    place_open(&p, dir);
+    assert_false(migration_is_behind(&p.paths));
+    world_open(&w, CONTRACTS, 1);
+    ledger_close(w.ledger);
+    kv_close(w.kv);
+    w.ledger = NULL;
+    w.kv = NULL;
+    const struct checkpoint_path made = checkpoint_path(&p.paths, "state.made", NULL);
+    assert_false(failed(tree_clone(&p.ops, w.dir, made.text, &why)));
+    world_close(&w);
+    assert_true(migration_is_behind(&p.paths));
+    assert_false(failed(migration_give_up(&p.paths, &why)));
+    assert_true(make_for(&p, 0));
+    assert_false(migration_is_behind(&p.paths));
+    assert_false(failed(dir_remove(dir, NULL)));
+}
+
 static void a_switch_survives_a_fault_at_every_step(void **state)
 {
     struct place p;
@@ -380,6 +403,7 @@ int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(it_goes_on_after_each_kill),
+        cmocka_unit_test(an_outdated_result_is_recognized),
         cmocka_unit_test(a_switch_survives_a_fault_at_every_step),
         cmocka_unit_test(a_log_that_does_not_follow_is_waited_for),
         cmocka_unit_test(heads_that_were_signed_meanwhile_stay),
