@@ -132,7 +132,7 @@ static struct cert *issue(const struct identity *id, struct cert_issuer issuer,
 {
     static const char *const dns[] = {"localhost", "node1.ville.example"};
     static const char *const addresses[] = {"127.0.0.1", "::1"};
-    struct cert_spec spec = {id, dns, addresses, 2, 2, 1000000000, 2000000000};
+    struct cert_spec spec = {id, dns, addresses, 2, 2, 1000000000, 2000000000, NULL, 0};
     struct cert *cert = NULL;
     struct errtext why = {""};
     if (failed(cert_issue(&spec, issuer, holder, &cert, &why))) {
@@ -236,7 +236,7 @@ static void bad_wishes_are_refused(void **state)
     struct identity nobody = id, twofold = id;
     nobody.name[0] = '\0';
     snprintf(twofold.name, sizeof twofold.name, "a/node/b");
-    struct cert_spec good = {&id, NULL, NULL, 0, 0, 1, 2};
+    struct cert_spec good = {&id, NULL, NULL, 0, 0, 1, 2, NULL, 0};
     struct cert_spec bad[] = {good, good, good, good, good, good};
     bad[0].dns_names = bad_dns, bad[0].dns_count = 1;
     bad[1].addresses = bad_address, bad[1].address_count = 1;
