@@ -23,7 +23,7 @@
       "leave, end certificates and exchange their keys, officers and authorities; books can be "   \
       "closed, persons read by their keys, requests can be erased; refused timers are kept; "      \
       "contracts have definitions and parameters")                                                 \
-    X(3, "0.3.0", true,                                                                            \
+    X(3, "0.3.0", false,                                                                           \
       "read policies and strict reads; higher limits; validated public keys; erasure of several "  \
       "requests by one decision; all IANA time zones")
 
