@@ -1,7 +1,7 @@
 # genesis/connectivity.c reads a node's configuration (server/).
 cli_deps = [client_dep, audit_dep, backup_dep, bank_dep, bill_dep, meter_dep, verify_dep, proto_dep, net_dep, rules_dep, jansson_dep, server_dep]
 subdir('common')
-cli_deps += [declare_dependency(sources: cli_catalog), template_dep]
+cli_deps += [declare_dependency(sources: cli_catalog), template_dep, list_dep]
 cli_args = [
   '-DCONCORDAT_CONTRACTS="@0@"'.format(get_option('prefix') / share_dir / 'contracts'),
 ]
@@ -51,6 +51,8 @@ cli_lib = static_library(
     'genesis/genesis_file.c', 'genesis/genesis_level.c', 'genesis/genesis_show.c',
     'genesis/genesis_sign.c', 'genesis/genesis_spec.c',
     'governance/address_check.c',
+    'commands/cmd_community_new.c', 'common/person_profile.c', 'import/list_import.c',
+    'import/list_submit.c',
     'commands/cmd_contract_new.c', 'governance/provenance_show.c',
     'governance/template_upgrades.c', 'governance/templates.c',
     'governance/backtest.c', 'governance/govern.c', 'governance/node_change.c',

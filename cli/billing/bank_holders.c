@@ -60,7 +60,8 @@ static void take_person(struct findings *f, const struct person *p, struct sepa_
     take(f, p, PEOPLE_BIC, sepa_bic, h->bic);
     take(f, p, PEOPLE_CREDITOR, sepa_creditor, h->creditor);
     take(f, p, PEOPLE_MANDATE, sepa_mandate, h->mandate);
-    sepa_text(p->cells[PEOPLE_NAME], h->name, sizeof h->name);
+    const bool has_holder = p->cells[PEOPLE_HOLDER][0] != '\0';
+    sepa_text(p->cells[has_holder ? PEOPLE_HOLDER : PEOPLE_NAME], h->name, sizeof h->name);
     if (h->name[0] == '\0') {
         fault(f, p, PEOPLE_NAME, "an IBAN needs its holder's name, in Latin letters");
     }
@@ -84,10 +85,10 @@ bool holders_tell(struct findings *f)
     return good;
 }
 
-bool holders_read(const char *path, struct holders *ret)
+bool holders_read(const char *path, const char *contract, struct holders *ret)
 {
     struct findings f = {0};
-    people_read(path, &ret->people, &f);
+    people_read(path, contract, &ret->people, &f);
     ret->list = mem_new(ret->people.count + 1, sizeof *ret->list);
     if (f.fault_count == 0 && !ret->people.has[PEOPLE_IBAN]) {
         find_fault(&f, &(struct place){.file = path}, bytes_of(NULL, 0), "no column 'iban'");
@@ -96,6 +97,14 @@ bool holders_read(const char *path, struct holders *ret)
         take_person(&f, &ret->people.list[i], &ret->list[i]);
     }
     return holders_tell(&f);
+}
+
+void holders_bind_roles(struct holders *h, const struct rules_program *program)
+{
+    people_bind_roles(&h->people, program);
+    for (size_t i = 0; i < h->people.count; i++) {
+        h->list[i].party = h->people.list[i].cells[PEOPLE_PARTY];
+    }
 }
 
 const struct sepa_holder *holders_find(const struct holders *h, const char *party)

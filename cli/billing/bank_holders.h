@@ -11,7 +11,10 @@ struct holders {
 };
 
 /* False: all faults were told. The caller frees *ret either way. */
-bool holders_read(const char *path, struct holders *ret);
+bool holders_read(const char *path, const char *contract, struct holders *ret);
+
+/* See people_bind_roles. */
+void holders_bind_roles(struct holders *h, const struct rules_program *program);
 
 /* NULL: not in the list, or without an IBAN. */
 const struct sepa_holder *holders_find(const struct holders *h, const char *party);

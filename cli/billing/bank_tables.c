@@ -570,7 +570,7 @@ int bank_tables_open(const struct given *g, struct bank_tables *ret)
         return complain(EXIT_USAGE, "%s needs --people FILE, the list with names and IBANs",
                         g->command->name);
     }
-    int code = people == NULL || holders_read(people, &ret->holders)
+    int code = people == NULL || holders_read(people, g->arguments[0], &ret->holders)
                    ? session_open(g, &ret->session)
                    : EXIT_USAGE;
     if (code != EXIT_DONE) {
@@ -579,6 +579,9 @@ int bank_tables_open(const struct given *g, struct bank_tables *ret)
     }
     arena_init(&ret->arena, BOOKS_ARENA);
     err e = law_load(&ret->session, g->arguments[0], &ret->law);
+    if (!failed(e)) {
+        holders_bind_roles(&ret->holders, ret->law.programs[0]);
+    }
     e = failed(e) ? e : fit(ret);
     e = failed(e) || people == NULL ? e : find_own(ret);
     return failed(e) ? bank_tables_close(ret, e, EXIT_DONE) : EXIT_DONE;

@@ -5,17 +5,17 @@
 
 #include "base/mem.h"
 #include "cli/billing/people_parts.h"
-#include "formats/meter/file.h"
-#include "formats/meter/layout.h"
-#include "formats/meter/moment.h"
-#include "rules/model/civil.h"
+#include "formats/list/members.h"
+#include "formats/list/values.h"
+#include "rules/host/lookup.h"
 
 #define PEOPLE_ARENA ((size_t)2 << 30)
 
 /* Folded (formats/meter/words.h). Of each column the English ones, then the others. */
 static const char *const HEADINGS[PEOPLE_COLUMNS][2] = {
     [PEOPLE_PARTY] = {"party|member|who", "partie|membre|partei|mitglied|partij|lid"},
-    [PEOPLE_NAME] = {"name|account holder", "nom|titulaire|kontoinhaber|naam|rekeninghouder"},
+    [PEOPLE_NAME] = {"name", "nom|naam"},
+    [PEOPLE_HOLDER] = {"account holder", "titulaire|kontoinhaber|rekeninghouder"},
     [PEOPLE_ADDRESS] = {"address|address 1|address1|address line 1",
                         "adresse|adresse 1|anschrift|adres|adres 1|adresregel 1"},
     [PEOPLE_STREET] = {"street|street name",
@@ -44,11 +44,13 @@ static const char *const HEADINGS[PEOPLE_COLUMNS][2] = {
 struct reading {
     struct people *people;
     struct findings *findings;
-    const char *path;
-    struct table table;
+    const char *contract;
+    struct list list;
+    struct member_columns members;
+    enum meter_dates dates;
     uint32_t columns[PEOPLE_COLUMNS];
     struct people_parts parts;
-    bool headed, foreign;
+    bool numbered, foreign;
 };
 
 static uint32_t find_column(struct reading *r, const struct row *row, enum people_column c)
@@ -85,6 +87,8 @@ static void report_unused(struct reading *r, const struct row *row, const struct
         for (enum people_part p = 0; p < PEOPLE_PARTS; p++) {
             used |= r->parts.columns[p] == i;
         }
+        const struct member_columns *m = &r->members;
+        used |= r->numbered && (i == m->meter || i == m->price || i == m->side || i == m->since);
         if (!used) {
             find_notice(r->findings, at, bytes_of(NULL, 0),
                         "the column '%s' is not used on bills or in bank files", clean);
@@ -92,61 +96,86 @@ static void report_unused(struct reading *r, const struct row *row, const struct
     }
 }
 
-static void take_heading(struct reading *r, const struct row *row, const struct place *at)
+static size_t score_header(void *ctx, const struct row *row)
 {
+    struct reading *r = ctx;
     size_t found = 0;
     r->foreign = false;
     for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
         r->columns[c] = find_column(r, row, c);
+    }
+    r->members = member_columns_find(row);
+    r->numbered = r->columns[PEOPLE_PARTY] == NO_COLUMN;
+    if (r->numbered) {
+        r->columns[PEOPLE_PARTY] = r->members.number;
+    }
+    for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
         r->people->has[c] = r->columns[c] != NO_COLUMN;
         found += r->people->has[c];
     }
     found += people_parts_find(row, r->columns, &r->parts);
-    r->headed = r->people->has[PEOPLE_PARTY] && found > 1;
-    if (r->headed) {
-        check_single(r, row, at);
-        report_unused(r, row, at);
-    }
+    return r->people->has[PEOPLE_PARTY] ? found : 0;
 }
 
-static const char *cell_text(struct reading *r, const struct row *row, enum people_column c,
-                             const struct place *at)
+static const char *cell_text(struct reading *r, const struct row *row, enum people_column c)
 {
-    struct arena *a = &r->people->arena;
-    struct bytes text = table_formula_text(row_text(row, r->columns[c]));
-    struct moment m;
+    struct bytes text = list_text(row, r->columns[c]);
+    char day[CIVIL_DATE_TEXT_MAX];
     if (text.size > PEOPLE_CELL_MAX) {
-        find_fault(r->findings, at, text, "a cell has at most %d bytes", PEOPLE_CELL_MAX);
+        find_fault(r->findings, LIST_AT(&r->list, row), text, "a cell has at most %d bytes",
+                   PEOPLE_CELL_MAX);
         return "";
     }
-    if (c == PEOPLE_SIGNED && text.size > 0 && row->cells[r->columns[c]].number &&
-        moment_parse(&row->cells[r->columns[c]], METER_DATES_ASK, r->table.date1904, &m) &&
-        m.date && m.s >= 0 && civil_day_valid(m.s / 86400)) {
-        char *day = arena_new(a, 1, CIVIL_DATE_TEXT_MAX);
-        civil_day_print((int32_t)(m.s / 86400), day);
-        return day;
+    if (c == PEOPLE_SIGNED && text.size > 0 &&
+        list_date(&r->list, &row->cells[r->columns[c]], r->dates, day)) {
+        text = bytes_text(day);
     }
-    char *copy = arena_text(a, text);
+    char *copy = arena_text(&r->people->arena, text);
     for (char *letter = copy; c == PEOPLE_PARTY && *letter != '\0'; letter++) {
         *letter = (char)tolower((unsigned char)*letter);
     }
     return copy;
 }
 
-static bool take_row(void *ctx, const struct row *row)
+/* A member has a row for each meter. Each may repeat her details or leave them out. */
+static void merge(struct findings *f, struct person *first, const struct person *again)
 {
-    struct reading *r = ctx;
-    struct people *p = r->people;
-    struct person one = {.at = {.file = r->path, .line = row->line}};
-    bool blank = true;
-    if (!r->headed) {
-        take_heading(r, row, &one.at);
-        return true;
-    }
     for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
-        one.cells[c] = cell_text(r, row, c, &one.at);
+        if (first->cells[c][0] == '\0') {
+            first->cells[c] = again->cells[c];
+        } else if (again->cells[c][0] != '\0' && strcmp(first->cells[c], again->cells[c]) != 0) {
+            find_fault(f, &again->at, bytes_text(again->cells[c]),
+                       "an earlier row of this member has a different value");
+        }
     }
-    people_parts_join(&r->parts, row, &p->arena, &one, r->findings);
+}
+
+static void add_person(struct reading *r, const struct person *one)
+{
+    struct people *p = r->people;
+    const struct bytes party = bytes_text(one->cells[PEOPLE_PARTY]);
+    struct person *first = map_get(&p->by_party, party);
+    if (first == NULL) {
+        p->list[p->count] = *one;
+        p->has_roles |= one->is_role;
+        (void)map_put(&p->by_party, party, &p->list[p->count++]);
+    } else if (r->numbered) {
+        merge(r->findings, first, one);
+    } else {
+        find_fault(r->findings, &one->at, party, "this party is in the list twice");
+    }
+}
+
+static void take_row(struct reading *r, const struct row *row)
+{
+    struct arena *a = &r->people->arena;
+    struct person one = {.at = *LIST_AT(&r->list, row)};
+    struct member_name name;
+    bool blank = true;
+    for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
+        one.cells[c] = cell_text(r, row, c);
+    }
+    people_parts_join(&r->parts, row, a, &one, r->findings);
     for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
         blank = blank && one.cells[c][0] == '\0';
     }
@@ -155,59 +184,61 @@ static bool take_row(void *ctx, const struct row *row)
             find_fault(r->findings, &one.at, bytes_text(one.cells[PEOPLE_NAME]),
                        "this row names no party");
         }
-        return true;
-    }
-    if (p->count == PEOPLE_MAX) {
-        find_fault(r->findings, &one.at, bytes_of(NULL, 0), "more than %d people", PEOPLE_MAX);
-        return false;
-    }
-    if (p->count % 1024 == 0) {
-        p->list = mem_resize(p->list, p->count + 1024, sizeof *p->list);
-    }
-    p->list[p->count++] = one;
-    return true;
-}
-
-/* Whether 04/11/2025 is in November is told by the other rows, or by the headings' language. */
-static void settle_days(struct people *p, bool foreign)
-{
-    bool shown[3] = {false};
-    for (size_t i = 0; i < p->count; i++) {
-        shown[moment_order(bytes_text(p->list[i].cells[PEOPLE_SIGNED]))] = true;
-    }
-    bool known =
-        shown[METER_DATES_DMY] != shown[METER_DATES_MDY] || (foreign && !shown[METER_DATES_MDY]);
-    enum meter_dates order = shown[METER_DATES_MDY] ? METER_DATES_MDY : METER_DATES_DMY;
-    for (size_t i = 0; i < p->count; i++) {
-        struct cell cell = {.text = bytes_text(p->list[i].cells[PEOPLE_SIGNED])};
-        struct moment m;
-        if ((known || !moment_doubtful(cell.text)) && moment_parse(&cell, order, false, &m) &&
-            m.date && !m.absolute && m.s >= 0 && civil_day_valid(m.s / 86400)) {
-            char *day = arena_new(&p->arena, 1, CIVIL_DATE_TEXT_MAX);
-            civil_day_print((int32_t)(m.s / 86400), day);
-            p->list[i].cells[PEOPLE_SIGNED] = day;
-        }
+    } else if (!r->numbered) {
+        add_person(r, &one);
+    } else if (member_name_read(&r->list, row, r->members.number, r->contract, &name)) {
+        one.cells[PEOPLE_PARTY] = arena_text(a, bytes_text(name.text));
+        one.is_role = name.is_role;
+        add_person(r, &one);
     }
 }
 
-void people_read(const char *path, struct people *ret, struct findings *f)
+static void take_rows(struct reading *r)
 {
-    struct reading r = {.people = ret, .findings = f, .path = path};
-    size_t faults = f->fault_count;
+    const struct list *l = &r->list;
+    struct list_notation notation = {0};
+    (void)score_header(r, &l->header);
+    check_single(r, &l->header, LIST_AT(l, &l->header));
+    report_unused(r, &l->header, LIST_AT(l, &l->header));
+    if (l->count > PEOPLE_MAX) {
+        find_fault(r->findings, LIST_AT(l, &l->rows[PEOPLE_MAX]), bytes_of(NULL, 0),
+                   "more than %d people", PEOPLE_MAX);
+        return;
+    }
+    list_notation_infer(l, r->columns[PEOPLE_SIGNED], r->foreign, &notation);
+    r->dates = notation.dates;
+    r->people->list = mem_new(l->count + 1, sizeof *r->people->list);
+    for (size_t i = 0; i < l->count; i++) {
+        take_row(r, &l->rows[i]);
+    }
+}
+
+void people_read(const char *path, const char *contract, struct people *ret, struct findings *f)
+{
+    struct reading r = {.people = ret, .findings = f, .contract = contract};
     *ret = (struct people){0};
     arena_init(&ret->arena, PEOPLE_ARENA);
     map_init(&ret->by_party, 0, 0);
-    file_rows(path, &r.table, f, take_row, &r);
-    if (!r.headed && f->fault_count == faults) {
+    const bool readable = list_read(path, f, &r.list);
+    if (readable && list_find_header(&r.list, score_header, &r)) {
+        take_rows(&r);
+    } else if (readable) {
         find_fault(f, &(struct place){.file = path}, bytes_of(NULL, 0),
                    "no row has the headings of a list of people, as: party,name,iban");
     }
-    settle_days(ret, r.foreign);
-    for (size_t i = 0; i < ret->count; i++) {
-        struct person *one = &ret->list[i];
-        struct bytes party = bytes_text(one->cells[PEOPLE_PARTY]);
-        if (map_put(&ret->by_party, party, one) != NULL) {
-            find_fault(f, &one->at, party, "this party is in the list twice");
+    list_done(&r.list);
+}
+
+void people_bind_roles(struct people *p, const struct rules_program *program)
+{
+    for (size_t i = 0; i < p->count && p->has_roles; i++) {
+        struct person *one = &p->list[i];
+        const struct bytes role = bytes_text(one->cells[PEOPLE_PARTY]);
+        const struct bytes party = rules_party_in_role(program, role);
+        if (one->is_role && party.size > 0 && map_get(&p->by_party, party) == NULL) {
+            (void)map_remove(&p->by_party, role);
+            one->cells[PEOPLE_PARTY] = arena_text(&p->arena, party);
+            (void)map_put(&p->by_party, bytes_text(one->cells[PEOPLE_PARTY]), one);
         }
     }
 }

@@ -29,24 +29,33 @@ enum people_column {
     PEOPLE_MANDATE,
     PEOPLE_SIGNED, /* the mandate's day: YYYY-MM-DD if the cell leaves no doubt, else as it is */
     PEOPLE_CREDITOR,
+    PEOPLE_HOLDER, /* of the bank account, if the list names one */
     PEOPLE_COLUMNS,
 };
 
 struct person {
     const char *cells[PEOPLE_COLUMNS]; /* "": blank, or no such column */
     struct place at;                   /* of the row */
+    bool is_role;                      /* the party is named by its role; see people_bind_roles */
 };
 
 struct people {
     struct person *list; /* owned; in the order of the file */
     size_t count;
     bool has[PEOPLE_COLUMNS]; /* the file has this column */
+    bool has_roles;
     struct map by_party;
     struct arena arena;
 };
 
-/* Reads a list; what is wrong with it goes to the findings. The caller frees *ret either way. */
-void people_read(const char *path, struct people *ret, struct findings *f);
+/* Reads a list; what is wrong with it goes to the findings. The caller frees *ret either way.
+ * A member list (formats/list/members.h) needs its contract, which may otherwise be NULL. */
+void people_read(const char *path, const char *contract, struct people *ret, struct findings *f);
+
+struct rules_program;
+
+/* Replaces roles such as "organiser" by the parties that have them in the contract. */
+void people_bind_roles(struct people *p, const struct rules_program *program);
 
 /* NULL: not in the list. */
 const struct person *people_find(const struct people *p, const char *party);

@@ -29,7 +29,6 @@ static const char *const HEADINGS[PEOPLE_PARTS] = {
 
 /* A house number beside the street, but elsewhere the number of a member or of the row. */
 static const char BARE_NUMBER[] = "number|no|n|nr|num|numero|nummer";
-static const char HOLDER[] = "account holder|titulaire|kontoinhaber|rekeninghouder";
 static const char FRENCH[] = "rue|voie|code postal|ville|commune|numero|numero de rue";
 static const char NUMBER_FIRST[] = "fr france lu luxembourg mc monaco gb uk ie ireland";
 
@@ -57,7 +56,6 @@ size_t people_parts_find(const struct row *heading, const uint32_t columns[PEOPL
             ret->columns[PART_NUMBER] = street - 1;
         }
     }
-    ret->name_is_holder = is_headed(heading, columns[PEOPLE_NAME], HOLDER);
     ret->french = row_find(heading, FRENCH) != NO_COLUMN;
     return count;
 }
@@ -139,7 +137,10 @@ void people_parts_join(const struct people_parts *parts, const struct row *row, 
         }
         part[p] = text.size == 0 ? "" : arena_text(a, text);
     }
-    const char *name = full_name(a, to->cells[PEOPLE_NAME], parts->name_is_holder, part, &unused);
+    const bool only_holder = to->cells[PEOPLE_NAME][0] == '\0' && part[PART_LAST_NAME][0] == '\0' &&
+                             part[PART_COMPANY][0] == '\0';
+    const char *name = full_name(a, to->cells[only_holder ? PEOPLE_HOLDER : PEOPLE_NAME],
+                                 only_holder, part, &unused);
     name = name[0] == '\0' ? part[PART_COMPANY] : name;
     if (unused[0] == '\0' && strcmp(name, part[PART_COMPANY]) != 0) {
         unused = part[PART_COMPANY];

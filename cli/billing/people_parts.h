@@ -21,7 +21,6 @@ enum people_part {
 
 struct people_parts {
     uint32_t columns[PEOPLE_PARTS]; /* NO_COLUMN: the list has none */
-    bool name_is_holder;            /* the name column is an account holder's, so it is complete */
     bool number_guessed;            /* its heading is only "No." */
     bool french;                    /* the address headings are */
 };

@@ -9,6 +9,7 @@
 #include "cli/billing/bill_json.h"
 #include "cli/billing/people.h"
 #include "cli/common/i18n.h"
+#include "cli/common/law.h"
 #include "cli/common/meter_options.h"
 #include "cli/common/show.h"
 #include "formats/meter/words.h"
@@ -76,7 +77,7 @@ static bool read_people(struct billing *b, const char *path)
     struct findings findings = {0};
     enum rules_language language;
     struct buf told;
-    people_read(path, &b->people, &findings);
+    people_read(path, b->given->arguments[0], &b->people, &findings);
     for (size_t i = 0; i < b->people.count; i++) {
         const char *cell = b->people.list[i].cells[PEOPLE_LANGUAGE];
         if (cell[0] != '\0' && !take_language(cell, &language)) {
@@ -313,6 +314,15 @@ static int present(struct billing *b)
     return (remarks & 1U << BILL_WRONG) != 0 ? EXIT_REFUSED : EXIT_DONE;
 }
 
+static err bind_roles(struct session *s, struct people *people)
+{
+    struct law law;
+    TRY(law_load(s, s->given->arguments[0], &law));
+    people_bind_roles(people, law.programs[0]);
+    law_done(&law);
+    return err_ok();
+}
+
 static int make_bills(struct billing *b)
 {
     const struct given *g = b->given;
@@ -329,7 +339,8 @@ static int make_bills(struct billing *b)
     if (code != EXIT_DONE) {
         return code;
     }
-    const err e = bill_fetch(&s, g->arguments[0], m);
+    err e = bill_fetch(&s, g->arguments[0], m);
+    e = failed(e) || !b->people.has_roles ? e : bind_roles(&s, &b->people);
     if (failed(e)) {
         return session_fail(&s, e);
     }

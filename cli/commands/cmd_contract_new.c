@@ -5,14 +5,11 @@
 #include <unistd.h>
 
 #include "base/limits.h"
-#include "base/utf8.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/governance/provenance_show.h"
 #include "cli/governance/templates.h"
 #include "crypto/keyfile.h"
-#include "formats/template/review.h"
-#include "ledger/state/level.h"
 
 static const struct option OPTIONS[] = {
     {"print-settings", NULL, "print every setting with its comment and default", false},
@@ -60,22 +57,8 @@ static void report(const struct given *g, struct template_input *in,
 {
     const char *path = given_value(g, "out");
     const json_int_t version = rules_program_facts(built->compiled.program)->version;
-    json_t *warnings = json_array();
-    struct buf text;
-    buf_init_in(&text, &in->arena, CONTRACT_BYTES_MAX);
-    template_warnings(&in->from, built, &text);
-    if (policy_path != NULL && in->env.level < LEVEL_3) {
-        buf_put_text(&text, "the read policy will be left out: it needs feature level 3\n");
-    }
-    char *rest = arena_text(&in->arena, buf_bytes(&text));
-    for (const char *line = strsep(&rest, "\n"); rest != NULL; line = strsep(&rest, "\n")) {
-        complain(EXIT_DONE, "warning: %s", line);
-        json_array_append_new(warnings, json_string(line));
-    }
-    buf_clear(&text);
-    template_example(&in->from, built, &text);
-    char *example = arena_text(&in->arena, buf_bytes(&text));
-    example[utf8_make_plain(example, text.size)] = '\0';
+    json_t *warnings = template_report_warnings(in, built);
+    const char *example = template_example_text(in, built);
     if (g->json) {
         show_json_line(json_pack("{s:s,s:I,s:o,s:o?,s:O,s:o}", "contract",
                                  built->output.source.name, "version", version, "file",

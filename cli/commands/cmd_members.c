@@ -1,20 +1,28 @@
-/* concordat import members: a list of members and producers into a contract. */
+/* concordat import members, import list: the rows of a list as events of a contract. */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
-#include <string.h>
+#include <stdlib.h>
 
-#include "cli/common/profile_options.h"
+#include "cli/billing/people.h"
+#include "cli/common/meter_options.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
 #include "cli/import/member_list.h"
-#include "clients/core/request.h"
-#include "crypto/random.h"
+#include "formats/list/member_points.h"
+
+enum { PREVIEW_ROWS = 10 };
 
 static const struct option OPTIONS[] = {
-    {"contract", "NAME", "contract that admits the members", false},
-    {"as", "PARTY", "signing party; default: the one that the contract names", false},
-    {"event", "NAME", "admission event, if several match the columns of the list", false},
+    {"contract", "NAME", "contract that receives the events", false},
+    {"event", "NAME", "event of each row; for members, default: the one that fits", false},
+    {"as", "PARTY", "signing party; default: the one that the contract names", true},
+    {"column", "NAME=HEADING", "read this argument from the column with that heading", true},
+    {"arg", "NAME=VALUE", "use this value in every row", true},
+    {"dates", "dmy|mdy", "order of day and month in dates such as 04/11/2025", false},
+    {"decimal", "point|comma", "decimal separator, for ambiguous numbers such as 1.250", false},
+    {"split", NULL, "send several events if the rows exceed a list argument's size", false},
+    {"batch", "LABEL", "record rows again that were imported under another label", false},
     {"check", NULL, "show what would be done without submitting", false},
     {"same-person", "NAME",
      "confirm that a name in use elsewhere in the ledger is the same\n"
@@ -26,137 +34,143 @@ static const struct option OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-struct counts {
-    size_t admitted, refused;
-};
-
-/* Who signs; without a key, requests are kept for --unsigned. */
-struct sender {
-    const char *party;
-    struct signers signers;
-    struct unsigned_requests unsent;
-};
-
-static err send_request(struct member_list *m, struct sender *by, struct event *events,
-                        uint32_t count, struct counts *ret)
+/* Checks a member list for its later uses too, and appends the name behind each pseudonym. */
+static void check_member_list(struct list_import *m, json_t *names)
 {
-    struct session *s = m->session;
-    struct buf wire;
-    struct bytes answer;
-    struct submit_reply *r;
-    struct body body = {.events = events, .event_count = count, .on_behalf = bytes_text(by->party)};
-    memcpy(body.ledger_id, s->profile.ledger_id, sizeof body.ledger_id);
-    random_bytes(body.request_id, sizeof body.request_id);
-    random_bytes(body.salt, sizeof body.salt);
-    if (by->signers.count == 0) {
-        return unsigned_add(&by->unsent, m->law, &body);
+    struct points_list points;
+    struct people people = {0};
+    if (member_points_read(m->path, m->law->name, &points, &m->findings)) {
+        people_read(m->path, m->law->name, &people, &m->findings);
+        people_bind_roles(&people, m->law->programs[0]);
     }
-    buf_init(&wire, GRPC_MESSAGE_BYTES_MAX);
-    request_sign(&body, &by->signers, &wire);
-    struct submit_request q = {.envelope = buf_bytes(&wire)};
-    submit_request_encode(&q, &s->request);
-    buf_done(&wire);
-    TRY(session_ask(s, METHOD_SUBMIT, &answer));
-    TRY(submit_reply_decode(answer, &s->arena, &r, &s->why));
-    for (size_t i = 0; i < r->outcome_count; i++) {
-        bool accepted = r->outcomes[i].end == END_ACCEPTED;
-        ret->admitted += accepted;
-        ret->refused += !accepted;
-        if (!accepted) {
-            show_outcome_line(&r->outcomes[i]);
-        }
+    for (size_t i = 0; i < people.count; i++) {
+        const char *const *cells = people.list[i].cells;
+        json_array_append_new(names, json_pack("{ss so}", "party", cells[PEOPLE_PARTY], "name",
+                                               show_text(bytes_text(cells[PEOPLE_NAME]))));
     }
+    people_done(&people);
+    points_done(&points);
+}
+
+static err import(struct list_import *m, json_t *names, int *ret_code)
+{
+    const struct given *g = m->session->given;
+    *ret_code = EXIT_USAGE;
+    if (m->by_state && m->findings.fault_count == 0) {
+        check_member_list(m, names);
+    }
+    if (m->by_state) {
+        TRY(member_list_compare(m));
+    }
+    if (m->findings.fault_count > 0) {
+        return err_ok();
+    }
+    if (!m->by_state) {
+        TRY(list_import_find_recorded(m));
+    }
+    /* A node checks names only for a signer that the contract names. */
+    if (m->admits && !m->facts->anyone) {
+        TRY(member_list_check_names(m));
+    }
+    *ret_code = EXIT_REFUSED;
+    if (json_array_size(m->taken) > 0) {
+        return err_ok();
+    }
+    if (!given_has(g, "check") || given_has(g, "unsigned")) {
+        TRY(list_import_submit(m));
+    } else if (!m->by_state) {
+        TRY(list_import_simulate(m));
+    }
+    *ret_code = m->rejected > 0 ? EXIT_REFUSED : EXIT_DONE;
     return err_ok();
 }
 
-/* What is there already is left alone: the same list read again changes nothing. */
-static err send_all(struct member_list *m, struct sender *by, struct counts *ret)
+static void report_members(const struct list_import *m, json_t *names, bool check)
 {
-    struct event *events = arena_new(&m->arena, EVENTS_MAX, sizeof *events);
-    for (size_t i = 0; i < m->row_count;) {
-        struct request_fill fill = {0};
-        uint32_t count = 0;
-        for (; i < m->row_count && count < EVENTS_MAX; i++) {
-            struct member_list_row *row = &m->rows[i];
-            if (!row->there && !request_fill_add(&fill, &row->event, &row->bound)) {
-                break;
-            }
-            if (!row->there) {
-                events[count++] = row->event;
-            }
-        }
-        if (count > 0) {
-            TRY(send_request(m, by, events, count, ret));
-        }
-    }
-    return err_ok();
-}
-
-static err find_signer(struct member_list *m, struct sender *ret)
-{
-    struct session *s = m->session;
-    const char *as = given_value(s->given, "as");
-    const struct rules_event_facts *e = rules_program_event_find(m->law->programs[0], m->event);
-    if (as == NULL && (e == NULL || e->signer_count != 1)) {
-        return err_fail(&s->why, ERR_INVALID, "no signer: give --as PARTY");
-    }
-    ret->party = as == NULL ? arena_text(&m->arena, e->signers[0]) : as;
-    return given_has(s->given, "unsigned")
-               ? err_ok()
-               : signers_add_party(&ret->signers, &s->profile, ret->party, &s->why);
-}
-
-static void report(const struct member_list *m, const struct counts *c, bool check)
-{
-    size_t new = m->row_count - m->there;
     if (m->session->given->json) {
-        show_json_line(json_pack("{s:I,s:I,s:I,s:I,s:O}", "members", (json_int_t)m->row_count,
-                                 "there", (json_int_t)m->there, "admitted", (json_int_t)c->admitted,
-                                 "rejected", (json_int_t)c->refused, "taken", m->taken));
+        show_json_line(json_pack("{sI sI sI sI sO sO}", "members", (json_int_t)m->row_count,
+                                 "there", (json_int_t)m->there, "admitted", (json_int_t)m->accepted,
+                                 "rejected", (json_int_t)m->rejected, "taken", m->taken, "people",
+                                 names));
     } else if (check) {
-        printf("%zu would be admitted, %zu are there already\n", new, m->there);
+        printf("%zu would be admitted, %zu are there already\n",
+               m->row_count - m->there - m->rejected, m->there);
     } else {
-        printf("%zu admitted, %zu refused, %zu were there already\n", c->admitted, c->refused,
+        printf("%zu admitted, %zu refused, %zu were there already\n", m->accepted, m->rejected,
                m->there);
     }
+}
+
+static void report_list(const struct list_import *m, bool check)
+{
+    if (m->session->given->json) {
+        show_json_line(json_pack("{sI sI sI sI sO sO*}", "events", (json_int_t)m->row_count,
+                                 "skipped", (json_int_t)m->there, "accepted",
+                                 (json_int_t)m->accepted, "rejected", (json_int_t)m->rejected,
+                                 "taken", m->taken, "preview", check ? m->events : NULL));
+        return;
+    }
+    show_plain_output();
+    for (size_t i = 0; check && i < m->row_count && i < PREVIEW_ROWS; i++) {
+        char *args = json_dumps(m->rows[i].args, 0);
+        printf("line %llu: %s\n", (unsigned long long)m->rows[i].at.line, args);
+        free(args);
+    }
+    printf("%zu %s, %zu rejected, %zu already recorded\n", m->row_count - m->there - m->rejected,
+           check ? "to submit" : "accepted", m->rejected, m->there);
 }
 
 static int run(const struct given *g)
 {
     struct session s;
     struct law law = {0};
-    struct member_list m = {0};
-    struct sender by = {0};
-    struct counts counts = {0};
-    bool keeps = given_has(g, "unsigned");
-    bool check = keeps || given_has(g, "check");
+    struct list_import m = {0};
+    const bool members = g->command == &IMPORT_MEMBERS;
+    const bool check = given_has(g, "unsigned") || given_has(g, "check");
     if (!given_has(g, "contract")) {
-        return complain(EXIT_USAGE, "import members needs --contract NAME");
+        return complain(EXIT_USAGE, "%s needs --contract NAME", g->command->name);
     }
     int code = session_open(g, &s);
     if (code != EXIT_DONE) {
         return code;
     }
+    json_t *names = json_array();
     err e = law_load(&s, given_value(g, "contract"), &law);
-    e = failed(e) ? e : member_list_read(&m, &s, &law, g->arguments[0]);
-    e = failed(e) || m.faults > 0 ? e : member_list_check_names(&m);
-    const bool stopped = json_array_size(m.taken) > 0;
-    bool good = !failed(e) && m.faults == 0 && !stopped;
-    if (good && (keeps || !check) && m.there < m.row_count) {
-        e = find_signer(&m, &by);
-        e = failed(e) ? e : send_all(&m, &by, &counts);
+    e = failed(e) ? e : list_import_read(&law, members, &m);
+    e = failed(e) ? e : import(&m, names, &code);
+    (void)findings_report(&m.findings);
+    if (!failed(e) && code != EXIT_USAGE && (g->json || json_array_size(m.taken) == 0)) {
+        if (members) {
+            report_members(&m, names, check);
+        } else {
+            report_list(&m, check);
+        }
     }
-    e = failed(e) || !good ? e : unsigned_write(&by.unsent, &s);
-    if ((good || (stopped && g->json)) && !failed(e)) {
-        report(&m, &counts, check);
-    }
-    code = m.faults > 0 ? EXIT_USAGE : stopped || counts.refused > 0 ? EXIT_REFUSED : EXIT_DONE;
-    signers_done(&by.signers);
-    unsigned_done(&by.unsent);
-    member_list_done(&m);
+    json_decref(names);
+    list_import_done(&m);
     law_done(&law);
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
 }
+
+const struct command IMPORT_LIST = {
+    "import list",
+    "FILE",
+    1,
+    1,
+    "Submit one event for each row of a list\n\n"
+    "FILE is CSV or a workbook of at most 100,000 rows. Its header names arguments of\n"
+    "--event; other columns are not sent. If a list argument has no column, the rows\n"
+    "are its items, grouped by the other arguments.\n\n"
+    "All values are checked first (exit code 2), then events are submitted in order.\n"
+    "Run it again after a rejection (exit code 1) or an interruption: accepted events\n"
+    "are skipped. A changed row or group is a new event. Request IDs are hashes of\n"
+    "the arguments and --batch, and remain after an erasure.",
+    OPTIONS,
+    "  concordat import list roll.csv --contract city.tax --event assess --check \\\n"
+    "      --column 'base=Taxable value' --arg kind=land\n"
+    "  concordat import list voters.xlsx --contract city.vote --event enrol \\\n"
+    "      --arg id=budget --split\n",
+    run};
 
 const struct command IMPORT_MEMBERS = {
     "import members",
@@ -164,9 +178,11 @@ const struct command IMPORT_MEMBERS = {
     1,
     1,
     "Import community members and producers from a list\n\n"
-    "FILE is CSV or a workbook. Its header names arguments of the admission event,\n"
-    "such as `meter,price`. Existing members are skipped. All rows are validated and\n"
-    "all errors reported before anything is submitted.\n\n"
+    "FILE is CSV or a workbook with one row per meter. With a column `Member number`,\n"
+    "member 17 becomes the party CONTRACT.m17, and the same file serves as --points\n"
+    "and --people. Otherwise the header names arguments of the admission event, such\n"
+    "as `meter,price`. Other columns are not sent. Existing members are skipped. All\n"
+    "rows are validated before anything is submitted.\n\n"
     "Party names are global. If a name belongs to another contract or to a registered\n"
     "party, nothing is submitted (exit code 1) until --same-person confirms it.",
     OPTIONS,

@@ -2,17 +2,23 @@
  * form, and pages/src/entry/code.ts reads it. */
 #include "cli/commands/commands.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/name.h"
+#include "cli/billing/people.h"
+#include "cli/common/meter_options.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
+#include "formats/bill/csv.h"
 #include "proto/persons.h"
 
 enum {
@@ -180,13 +186,7 @@ static void show(struct session *s, const struct invitation *v)
 static int invite(struct session *s, struct invitation *v)
 {
     struct submit_reply *r = NULL;
-    uint32_t level = 0;
-    err e = session_level(s, &level);
-    if (!failed(e) && level < 2) {
-        return complain(EXIT_REFUSED, "a person signs in from level 2 of the ledger on; see "
-                                      "`concordat upgrade --help`");
-    }
-    e = failed(e) ? e : ask_keys(s, v);
+    err e = ask_keys(s, v);
     if (failed(e)) {
         return complain_err(e, &s->why);
     }
@@ -212,22 +212,39 @@ static int invite(struct session *s, struct invitation *v)
     return request_code(r);
 }
 
-static int run(const struct given *g)
+/* On failure the session is not open. */
+static int open_as_officer(const struct given *g, struct session *s)
 {
-    struct invitation v = {.party = g->arguments[0], .lost = given_has(g, "lost")};
     const char *url = given_value(g, "url");
-    struct session s;
+    uint32_t level = 0;
     if (given_value(g, "as") == NULL) {
-        return complain(EXIT_USAGE, "party invite needs --as OFFICER");
-    }
-    if (!name_party_valid(bytes_text(v.party)) || name_party_reserved(bytes_text(v.party))) {
-        return complain(EXIT_USAGE, "'%s' is no name of a person or an office, as lea.martin is",
-                        v.party);
+        return complain(EXIT_USAGE, "%s needs --as OFFICER", g->command->name);
     }
     if (url != NULL && strncmp(url, "https://", 8) != 0 && strncmp(url, "http://", 7) != 0) {
         return complain(EXIT_USAGE, "--url %s: it begins with https://", url);
     }
-    int code = session_open(g, &s);
+    const int code = session_open(g, s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    const err e = session_level(s, &level);
+    if (!failed(e) && level < 2) {
+        return session_close(s, complain(EXIT_REFUSED,
+                                         "a person signs in from level 2 of the ledger on; see "
+                                         "`concordat upgrade --help`"));
+    }
+    return failed(e) ? session_fail(s, e) : EXIT_DONE;
+}
+
+static int run(const struct given *g)
+{
+    struct invitation v = {.party = g->arguments[0], .lost = given_has(g, "lost")};
+    struct session s;
+    if (!name_party_valid(bytes_text(v.party)) || name_party_reserved(bytes_text(v.party))) {
+        return complain(EXIT_USAGE, "'%s' is no name of a person or an office, as lea.martin is",
+                        v.party);
+    }
+    int code = open_as_officer(g, &s);
     if (code != EXIT_DONE) {
         return code;
     }
@@ -252,3 +269,154 @@ const struct command PARTY_INVITE = {
     "  concordat party invite lea.martin --as ville.anna\n"
     "  concordat party invite lea.martin --as ville.anna --lost\n",
     run};
+
+/* ---- a list ---- */
+
+static const char CODES_HEADER[] = "\xef\xbb\xbf"
+                                   "party,name,code,address\r\n";
+
+static const struct option LIST_OPTIONS[] = {
+    {"as", "OFFICER", "signer: an officer or institution in the profile", false},
+    {"contract", "NAME", "contract of a list with member numbers", false},
+    {"out", "FILE", "append the codes to this CSV file, created with mode 0600", false},
+    {"check", NULL, "count the invitations without creating them", false},
+    {"url", "URL", "URL of the web UI; default: the gateway of the officer's institution", false},
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+struct mailing {
+    struct session session;
+    const char *officer;
+    int fd; /* -1 with --check */
+    size_t invited, skipped, rejected;
+};
+
+static err append(struct mailing *m, struct bytes text)
+{
+    if (write(m->fd, text.data, text.size) != (ssize_t)text.size || fsync(m->fd) != 0) {
+        return err_fail(&m->session.why, ERR_IO, "cannot write to --out: %s", strerror(errno));
+    }
+    return err_ok();
+}
+
+static err open_codes(struct mailing *m, const char *path)
+{
+    char start[sizeof CODES_HEADER] = "";
+    m->fd = open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+    if (m->fd < 0) {
+        return err_fail(&m->session.why, ERR_IO, "%s: %s", path, strerror(errno));
+    }
+    if (pread(m->fd, start, sizeof start - 1, 0) == 0) {
+        return append(m, bytes_text(CODES_HEADER));
+    }
+    return strcmp(start, CODES_HEADER) == 0
+               ? err_ok()
+               : err_fail(&m->session.why, ERR_INVALID,
+                          "%s has other content; choose another --out", path);
+}
+
+static err save_code(struct mailing *m, const struct invitation *v, const char *name)
+{
+    struct arena *a = &m->session.arena;
+    const char *address = address_of(&m->session, v);
+    struct buf line;
+    buf_init_in(&line, a, ARGS_BYTES_MAX);
+    buf_printf(&line, "%s,", v->party);
+    csv_put_text(a, name, &line);
+    buf_printf(&line, ",%s,", v->code);
+    csv_put_text(a, address == NULL ? "" : address, &line);
+    buf_put_text(&line, "\r\n");
+    return append(m, buf_bytes(&line));
+}
+
+static err invite_person(struct mailing *m, const struct person *p)
+{
+    struct session *s = &m->session;
+    struct invitation v = {.party = p->cells[PEOPLE_PARTY], .officer = m->officer};
+    struct submit_reply *r = NULL;
+    arena_reset(&s->arena);
+    TRY(ask_keys(s, &v));
+    if (v.known || m->fd < 0) {
+        ++*(v.known ? &m->skipped : &m->invited);
+        return err_ok();
+    }
+    make_code(&s->profile, &v);
+    err e = enter(s, &v, &r);
+    if (!failed(e) && request_code(r) == EXIT_DONE) {
+        m->invited++;
+        e = save_code(m, &v, p->cells[PEOPLE_NAME]);
+    } else if (!failed(e)) {
+        m->rejected++;
+        complain(EXIT_REFUSED, "%s:%llu: %s: %s", p->at.file, (unsigned long long)p->at.line,
+                 v.party, r->outcome_count == 0 ? "" : arena_text(&s->arena, r->outcomes[0].text));
+    }
+    mem_wipe(v.code, sizeof v.code);
+    return failed(e) ? err_wrapf(&s->why, e, "%s got no code; use `party invite` for this person",
+                                 v.party)
+                     : e;
+}
+
+static int invite_all(const struct given *g, const struct people *people)
+{
+    struct mailing m = {.fd = -1};
+    const bool check = given_has(g, "check");
+    const int code = open_as_officer(g, &m.session);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    m.officer = govern_party(&m.session.profile, given_value(g, "as"));
+    err e = check ? err_ok() : open_codes(&m, given_value(g, "out"));
+    for (size_t i = 0; i < people->count && !failed(e); i++) {
+        e = people->list[i].is_role ? e : invite_person(&m, &people->list[i]);
+    }
+    if (m.fd >= 0) {
+        (void)close(m.fd);
+    }
+    if (failed(e)) {
+        return session_fail(&m.session, e);
+    }
+    if (g->json) {
+        show_json_line(json_pack("{sI sI sI}", "invited", (json_int_t)m.invited, "skipped",
+                                 (json_int_t)m.skipped, "rejected", (json_int_t)m.rejected));
+    } else {
+        printf("%zu %s, %zu rejected, %zu already registered\n", m.invited,
+               check ? "to invite" : "invited", m.rejected, m.skipped);
+    }
+    return session_close(&m.session, m.rejected > 0 ? EXIT_REFUSED : EXIT_DONE);
+}
+
+static int run_list(const struct given *g)
+{
+    struct findings findings = {0};
+    struct people people;
+    if (!given_has(g, "out") && !given_has(g, "check")) {
+        return complain(EXIT_USAGE,
+                        "import invitations needs --out FILE for the codes, or --check");
+    }
+    people_read(g->arguments[0], given_value(g, "contract"), &people, &findings);
+    for (size_t i = 0; i < people.count; i++) {
+        const struct bytes party = bytes_text(people.list[i].cells[PEOPLE_PARTY]);
+        if (!name_party_valid(party) || name_party_reserved(party)) {
+            find_fault(&findings, &people.list[i].at, party,
+                       "expected a party name such as lea.martin");
+        }
+    }
+    const int code = findings_report(&findings) ? invite_all(g, &people) : EXIT_USAGE;
+    people_done(&people);
+    return code;
+}
+
+const struct command IMPORT_INVITATIONS = {
+    "import invitations",
+    "FILE",
+    1,
+    1,
+    "Create invitation codes for a list of people\n\n"
+    "FILE is a member list, or any list with a column `party`. Each person is invited\n"
+    "as by `party invite`. Registered parties are skipped, so the command can be\n"
+    "repeated. Unused codes are passwords: delete the file after delivering them.",
+    LIST_OPTIONS,
+    "  concordat import invitations members.csv --contract solar.sonnental \\\n"
+    "      --as ville.anna --out codes.csv\n",
+    run_list};

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "formats/list/member_points.h"
 
 enum { TOLD_MAX = 1 << 20 };
 
@@ -28,8 +29,24 @@ void meter_say(const struct buf *told)
     }
 }
 
-static bool read_points(const char *path, struct points_list *ret)
+bool findings_report(struct findings *f)
 {
+    struct buf text;
+    const bool good = f->fault_count == 0;
+    buf_init(&text, TOLD_MAX);
+    findings_print(f, "concordat: ", &text);
+    meter_say(&text);
+    buf_done(&text);
+    findings_done(f);
+    return good;
+}
+
+static bool read_points(const char *path, const char *contract, struct points_list *ret)
+{
+    struct findings findings = {0};
+    if (member_points_read(path, contract, ret, &findings)) {
+        return findings_report(&findings);
+    }
     struct buf told;
     buf_init(&told, TOLD_MAX);
     size_t faults = points_read(path, ret, "concordat: ", &told);
@@ -75,7 +92,7 @@ bool meter_given_read(const struct given *g, struct meter_given *ret)
         return false;
     }
     const char *points = given_value(g, "points");
-    if (points != NULL && !read_points(points, &ret->points)) {
+    if (points != NULL && !read_points(points, given_value(g, "contract"), &ret->points)) {
         meter_given_done(ret);
         return false;
     }

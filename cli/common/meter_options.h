@@ -3,6 +3,7 @@
 #define CLI_COMMON_METER_OPTIONS_H
 
 #include "cli/common/command.h"
+#include "formats/meter/findings.h"
 #include "formats/meter/meter.h"
 #include "formats/meter/points.h"
 
@@ -45,6 +46,9 @@ bool meter_given_read(const struct given *g, struct meter_given *ret);
 
 /* Findings for people, on standard error. */
 void meter_say(const struct buf *told);
+
+/* Prints findings on standard error and frees them. False if there was an error. */
+bool findings_report(struct findings *f);
 
 /* Accepts an all-zero struct. */
 void meter_given_done(struct meter_given *m);

@@ -4,11 +4,14 @@
 #include <unistd.h>
 
 #include "base/limits.h"
+#include "base/utf8.h"
 #include "cli/common/law.h"
 #include "cli/common/measures.h"
 #include "cli/common/policy_file.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
+#include "formats/template/review.h"
+#include "ledger/state/level.h"
 
 err template_file_read(const char *path, struct arena *a, struct bytes *ret, struct errtext *reterr)
 {
@@ -61,10 +64,8 @@ static err find_source(const char *name, struct arena *a, struct template_source
     return policy == NULL ? err_ok() : policy_file_read(policy, a, &ret->policy, reterr);
 }
 
-static err read_settings(const struct given *g, struct template_input *in, struct errtext *reterr)
+static err read_settings(const char *path, struct template_input *in, struct errtext *reterr)
 {
-    const char *path = given_value(g, "settings");
-    const char *effective = given_value(g, "effective");
     if (path != NULL) {
         struct bytes yaml = {0};
         TRY(template_file_read(path, &in->arena, &yaml, reterr));
@@ -73,22 +74,19 @@ static err read_settings(const struct given *g, struct template_input *in, struc
             return err_wrapf(reterr, e, "%s", path);
         }
     }
-    if (effective == NULL) {
-        return err_ok();
-    }
-    return template_settings_put(&in->settings,
-                                 setting_of(SETTING_EFFECTIVE, "", effective, &in->arena), reterr);
+    return err_ok();
 }
 
-err template_input_open(const struct given *g, struct session *s, struct template_input *ret,
-                        struct errtext *reterr)
+err template_input_open_named(const struct given *g, struct session *s, const char *name,
+                              const char *settings, struct template_input *ret,
+                              struct errtext *reterr)
 {
     struct template_source source = {0};
     uint32_t level = RULES_LEVEL_LAST;
     *ret = (struct template_input){.default_registry = rules_registry_default()};
     arena_init(&ret->arena, TEMPLATE_ARENA_MAX);
-    TRY(find_source(g->arguments[0], &ret->arena, &source, reterr));
-    TRY(read_settings(g, ret, reterr));
+    TRY(find_source(name, &ret->arena, &source, reterr));
+    TRY(read_settings(settings, ret, reterr));
     if (s != NULL) {
         TRY(session_level(s, &level));
     }
@@ -99,7 +97,19 @@ err template_input_open(const struct given *g, struct session *s, struct templat
                                   RULES_LEVEL_LAST};
     err e = template_open(&source, &own, &ret->arena, &ret->from, reterr);
     e = failed(e) ? e : template_test(&ret->from, reterr);
-    return failed(e) ? err_wrapf(reterr, e, "template %s", g->arguments[0]) : e;
+    return failed(e) ? err_wrapf(reterr, e, "template %s", name) : e;
+}
+
+err template_input_open(const struct given *g, struct session *s, struct template_input *ret,
+                        struct errtext *reterr)
+{
+    const char *effective = given_value(g, "effective");
+    TRY(template_input_open_named(g, s, g->arguments[0], given_value(g, "settings"), ret, reterr));
+    if (effective == NULL) {
+        return err_ok();
+    }
+    return template_settings_put(&ret->settings,
+                                 setting_of(SETTING_EFFECTIVE, "", effective, &ret->arena), reterr);
 }
 
 void template_input_close(struct template_input *in)
@@ -108,4 +118,31 @@ void template_input_close(struct template_input *in)
     rules_registry_free(in->registry);
     rules_registry_free(in->default_registry);
     arena_done(&in->arena);
+}
+
+json_t *template_report_warnings(struct template_input *in, const struct template_build *built)
+{
+    json_t *warnings = json_array();
+    struct buf text;
+    buf_init_in(&text, &in->arena, CONTRACT_BYTES_MAX);
+    template_warnings(&in->from, built, &text);
+    if (built->output.source.policy.size > 0 && in->env.level < LEVEL_3) {
+        buf_put_text(&text, "the read policy will be left out: it needs feature level 3\n");
+    }
+    char *rest = arena_text(&in->arena, buf_bytes(&text));
+    for (const char *line = strsep(&rest, "\n"); rest != NULL; line = strsep(&rest, "\n")) {
+        complain(EXIT_DONE, "warning: %s", line);
+        json_array_append_new(warnings, json_string(line));
+    }
+    return warnings;
+}
+
+const char *template_example_text(struct template_input *in, const struct template_build *built)
+{
+    struct buf text;
+    buf_init_in(&text, &in->arena, CONTRACT_BYTES_MAX);
+    template_example(&in->from, built, &text);
+    char *example = arena_text(&in->arena, buf_bytes(&text));
+    example[utf8_make_plain(example, text.size)] = '\0';
+    return example;
 }

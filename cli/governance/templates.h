@@ -2,6 +2,8 @@
 #ifndef CLI_GOVERNANCE_TEMPLATES_H
 #define CLI_GOVERNANCE_TEMPLATES_H
 
+#include <jansson.h>
+
 #include "cli/common/session.h"
 #include "formats/template/build.h"
 
@@ -19,10 +21,21 @@ struct template_input {
 err template_input_open(const struct given *g, struct session *s, struct template_input *ret,
                         struct errtext *reterr) ERR_MUST_USE;
 
+/* The same for a template and a settings file (or NULL) that the caller names. */
+err template_input_open_named(const struct given *g, struct session *s, const char *name,
+                              const char *settings, struct template_input *ret,
+                              struct errtext *reterr) ERR_MUST_USE;
+
 void template_input_close(struct template_input *in);
 
 /* Reads a file that is not empty and no larger than a contract. */
 err template_file_read(const char *path, struct arena *a, struct bytes *ret,
                        struct errtext *reterr) ERR_MUST_USE;
+
+/* Prints the warnings about a rendered contract, and returns them as a new array. */
+json_t *template_report_warnings(struct template_input *in, const struct template_build *built);
+
+/* Its worked example, safe to print. */
+const char *template_example_text(struct template_input *in, const struct template_build *built);
 
 #endif

@@ -24,7 +24,7 @@ static bool is_confirmed(const struct given *g, const char *name)
 }
 
 /* UNSUPPORTED: no node that answers has the call. */
-static err ask(struct member_list *m, struct batch *b, struct bytes *ret)
+static err ask(struct list_import *m, struct batch *b, struct bytes *ret)
 {
     struct session *s = m->session;
     const struct check_names_request q = {bytes_text(m->law->name), m->event, b->names, b->count};
@@ -39,7 +39,7 @@ static err ask(struct member_list *m, struct batch *b, struct bytes *ret)
     return err_fail(&s->why, ERR_UNSUPPORTED, "the nodes run an older release");
 }
 
-static err check_batch(struct member_list *m, struct batch *b)
+static err check_batch(struct list_import *m, struct batch *b)
 {
     struct check_names_reply *r = NULL;
     struct bytes answer = {NULL, 0};
@@ -52,19 +52,37 @@ static err check_batch(struct member_list *m, struct batch *b)
             complain(EXIT_REFUSED,
                      "%s:%llu: the name %s is already in use outside %s; choose another name, or "
                      "confirm with --same-person %s",
-                     m->file, (unsigned long long)b->lines[i], name, m->law->name, name);
+                     m->path, (unsigned long long)b->lines[i], name, m->law->name, name);
         }
     }
     b->count = 0;
     return err_ok();
 }
 
-static err check_all(struct member_list *m)
+/* Each party of a row to be sent, with its first line. */
+static json_t *new_parties(const struct list_import *m)
+{
+    json_t *parties = json_object();
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        for (size_t i = 0; i < m->argument_count && !row->there; i++) {
+            const struct intake_other *a = &m->arguments[i];
+            const char *name = json_string_value(
+                json_object_getn(row->args, (const char *)a->name.data, a->name.size));
+            if (name != NULL && bytes_equal(a->type, bytes_text("party")) &&
+                json_object_get(parties, name) == NULL) {
+                json_object_set_new(parties, name, json_integer((json_int_t)row->at.line));
+            }
+        }
+    }
+    return parties;
+}
+
+static err check_all(struct list_import *m, json_t *parties)
 {
     struct batch b = {.count = 0};
     const char *name;
     json_t *line;
-    json_object_foreach(m->parties, name, line)
+    json_object_foreach(parties, name, line)
     {
         if (!is_confirmed(m->session->given, name)) {
             b.lines[b.count] = (uint64_t)json_integer_value(line);
@@ -77,9 +95,11 @@ static err check_all(struct member_list *m)
     return b.count == 0 ? err_ok() : check_batch(m, &b);
 }
 
-err member_list_check_names(struct member_list *m)
+err member_list_check_names(struct list_import *m)
 {
-    err e = check_all(m);
+    json_t *parties = new_parties(m);
+    err e = check_all(m, parties);
+    json_decref(parties);
     if (err_is(e, ERR_UNSUPPORTED)) {
         complain(EXIT_DONE,
                  "warning: %s and cannot check whether these names are in use elsewhere; make "

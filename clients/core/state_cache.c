@@ -48,6 +48,7 @@ struct mirror {
     struct arena balance_arena;
     struct tree balances;
     struct prefetch *prefetch; /* while set, balances are queued and read as 0 */
+    const char *signer;
     err failure;
     bool sifted;
 };
@@ -366,6 +367,11 @@ struct mirror *mirror_new(struct session *s, const struct rules_program *program
     return m;
 }
 
+void mirror_set_signer(struct mirror *m, const char *party)
+{
+    m->signer = party;
+}
+
 void mirror_forget(struct mirror *m)
 {
     for (size_t i = 0; i < MIRROR_PAGES; i++) {
@@ -408,7 +414,7 @@ err mirror_try(struct mirror *m, const struct law *law, const struct law_event *
 {
     uint64_t now_ns = clock_system().wall_ns(NULL);
     int32_t day = 0;
-    struct bytes anyone = bytes_text("anyone");
+    struct bytes anyone = bytes_text(m->signer == NULL ? "anyone" : m->signer);
     rules_day_in_zone(rules_time_of_ns(now_ns), "UTC", &day);
     const struct rules_program *p = rules_pick((const struct rules_program *const *)law->programs,
                                                law->count, e->has_legal ? e->legal : day);

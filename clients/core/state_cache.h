@@ -15,6 +15,9 @@ struct mirror;
 /* The program and the session outlive it. The caller frees it. */
 struct mirror *mirror_new(struct session *s, const struct rules_program *program);
 
+/* The party that signs events which anyone may sign; it outlives the mirror. Accepts NULL. */
+void mirror_set_signer(struct mirror *m, const char *party);
+
 /* Accepts NULL. */
 void mirror_free(struct mirror *m);
 

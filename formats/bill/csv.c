@@ -2,9 +2,9 @@
 
 #include "rules/model/civil.h"
 
-static void put_text(const struct voice *v, const char *given, struct buf *out)
+void csv_put_text(struct arena *a, const char *given, struct buf *out)
 {
-    const char *text = voice_plain(v->arena, given);
+    const char *text = voice_plain(a, given);
     const bool quoted = text[strcspn(text, "\",;\n")] != '\0';
     const char first = text[strspn(text, " \n")];
     buf_put_text(out, quoted ? "\"" : "");
@@ -37,13 +37,13 @@ void csv_put(const struct voice *v, const struct sheet *s, struct buf *out)
     const char *between = v->language == RULES_ENGLISH ? "," : ";";
     buf_put_text(out, "\xef\xbb\xbf");
     for (size_t i = 0; i < s->column_count; i++) {
-        put_text(v, sheet_heading(v, &s->columns[i]), out);
+        csv_put_text(v->arena, sheet_heading(v, &s->columns[i]), out);
         buf_put_text(out, i + 1 < s->column_count ? between : "\r\n");
     }
     for (const struct sheet_row *row = s->first; row != NULL; row = row->next) {
         for (size_t i = 0; i < s->column_count; i++) {
             if (row->cells[i].number == BILL_UNKNOWN) {
-                put_text(v, row->cells[i].text, out);
+                csv_put_text(v->arena, row->cells[i].text, out);
             } else {
                 put_number(v, s->columns[i].type, row->cells[i].number, out);
             }

@@ -9,4 +9,7 @@
 /* A text that a spreadsheet would take for a formula gets an apostrophe before it. */
 void csv_put(const struct voice *v, const struct sheet *s, struct buf *out);
 
+/* One cell, which no spreadsheet evaluates as a formula. */
+void csv_put_text(struct arena *a, const char *given, struct buf *out);
+
 #endif

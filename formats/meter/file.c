@@ -186,20 +186,31 @@ void file_read(const char *path, struct take *take)
 
 /* ---- other tables ---- */
 
-/* Of ; tab and comma, the one that stands most often in the first line with any. */
+/* The separator that occurs in the most lines, outside quotes. A tie goes to the one that is less
+ * likely within a cell. */
 static char most_often(struct bytes begin)
 {
-    static const char SIGNS[] = ";\t,";
-    size_t counts[3] = {0};
-    for (size_t i = 0; i < begin.size; i++) {
-        const char *sign = begin.data[i] == 0 ? NULL : strchr(SIGNS, begin.data[i]);
-        counts[sign == NULL ? 0 : sign - SIGNS] += sign != NULL;
-        if (begin.data[i] == '\n' && counts[0] + counts[1] + counts[2] > 0) {
-            break;
+    static const char SIGNS[] = "\t;,|";
+    size_t most = 0;
+    char best = ';';
+    for (const char *sign = SIGNS; *sign != '\0'; sign++) {
+        size_t lines = 0;
+        bool seen = false;
+        bool quoted = false;
+        for (size_t i = 0; i < begin.size; i++) {
+            const char c = (char)begin.data[i];
+            quoted ^= c == '"';
+            if (!quoted) {
+                lines += c == *sign && !seen;
+                seen = c == *sign || (seen && c != '\n' && c != '\r');
+            }
+        }
+        if (lines > most) {
+            most = lines;
+            best = *sign;
         }
     }
-    size_t best = counts[1] > counts[0] ? 1 : 0;
-    return SIGNS[counts[2] > counts[best] ? 2 : best];
+    return best;
 }
 
 void file_rows(const char *path, struct table *t, struct findings *f, table_on_row *on_row,

@@ -9,7 +9,7 @@
 void file_read(const char *path, struct take *take);
 
 /* Gives the rows of any other table: the first sheet of a workbook, or text, whose separator is the
- * sign that stands most often in its first line. *t is set before the first row is given. */
+ * sign that occurs in the most lines. *t is set before the first row is given. */
 void file_rows(const char *path, struct table *t, struct findings *f, table_on_row *on_row,
                void *ctx);
 

@@ -55,3 +55,13 @@ bool rules_import_has_layout(const struct rules_program *program, size_t table,
     }
     return same;
 }
+
+struct bytes rules_party_in_role(const struct rules_program *program, struct bytes role)
+{
+    for (size_t i = 0; i < program->party_count; i++) {
+        if (bytes_equal(program->parties[i]->name, role)) {
+            return program->parties[i]->text;
+        }
+    }
+    return bytes_of(NULL, 0);
+}

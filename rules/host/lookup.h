@@ -25,4 +25,7 @@ bool rules_declares_party(const struct rules_program *program, struct bytes part
 bool rules_import_has_layout(const struct rules_program *program, size_t table,
                              const struct rules_program *owner);
 
+/* The party that the header declares under that name; empty if none. */
+struct bytes rules_party_in_role(const struct rules_program *program, struct bytes role);
+
 #endif

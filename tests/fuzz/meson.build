@@ -12,6 +12,7 @@ foreach folder, parts : {
   'gateway': [['json', 'http1'], [gateway_dep], []],
   'ledger': [['apply', 'attestations', 'folded', 'inputs', 'recovery'], [ledger_world_dep], []],
   'meter': [['workbook', 'documents', 'table'], [meter_dep], []],
+  'list': [['events'], [list_dep, crypto_dep], []],
   'net': [['frame', 'http', 'session', 'wire'], [net_dep], files('../unit/net/echo.c')],
   'proto': [
     ['envelope', 'block', 'record', 'genesis', 'service', 'chunks'], [proto_dep, protobuf_c_dep], [],
@@ -27,7 +28,7 @@ foreach folder, parts : {
   foreach target : parts[0]
     name = folder + '_' + target
     seeds = []
-    if fuzz_longer.contains(name) or folder in ['bank', 'config', 'gateway', 'meter', 'template']
+    if fuzz_longer.contains(name) or folder in ['bank', 'config', 'gateway', 'list', 'meter', 'template']
       seeds = [files(folder / 'seeds.py'), target]
     elif name == 'rules_policy'
       seeds = [files('rules/seeds.py'), target]

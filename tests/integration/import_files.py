@@ -299,7 +299,7 @@ def lists(bench, files):
     said = read("meter,price\np02,\np03,9\nc 4,\nc05,\n", code=2)
     check(all(f"members.csv:{line}: " in said for line in (2, 3, 4)) and ":5:" not in said,
           "every wrong row is told, and nothing is sent")
-    check("admit(meter: party" in read("meter,colour\nc01,red\n", code=2),
+    check("admit(meter: party" in read("thing,colour\nc01,red\n", code=2),
           "columns are explained")
     deploy(bench, "solar-keys", "test.join", files.month)
     tomorrow = datetime.date.today() + datetime.timedelta(days=3)

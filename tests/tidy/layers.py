@@ -14,7 +14,7 @@ LAYERS = [
     ["base"],
     ["crypto", "rules", "storage"],
     ["proto", "net", "formats/config", "formats/meter", "formats/bill", "formats/template"],
-    ["ledger", "consensus", "verify", "formats/bank"],
+    ["ledger", "consensus", "verify", "formats/bank", "formats/list"],
     ["server", "audit", "clients/core"],
     ["backup", "clients/c"],
     ["cli", "gateway"],

@@ -22,7 +22,7 @@ static void check_all(const struct example *list, size_t count, enum people_colu
         struct people people;
         snprintf(text, sizeof text, "party;%s\nm1;%s\n", e->headings, e->cells);
         char *path = try_file("people.csv", text);
-        people_read(path, &people, &f);
+        people_read(path, NULL, &people, &f);
         try_remove(path);
         assert_int_equal(f.fault_count, 0);
         assert_string_equal(people.list[0].cells[column], e->expected);
@@ -47,6 +47,7 @@ static void names_are_joined(void **state)
         {"Name;Vorname;Nachname", "Dr. Ida Berg;Ida;Berg", "Dr. Ida Berg", 0},
         {"Firma;Vorname;Name", "Sonnen eG;;", "Sonnen eG", 0},
         {"Firma;Vorname;Name", "Sonnen eG;Ida;Berg", "Ida Berg", 1},
+        {"Name;Kontoinhaber", "Ida Berg;Otto Tal", "Ida Berg", 0},
         {"Vorname;Kontoinhaber", "Ida;Otto Tal", "Otto Tal", 1},
         {"Rufname;Name", "Ida;Berg", "Berg", 1},
     };

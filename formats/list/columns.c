@@ -1,0 +1,184 @@
+#include "formats/list/columns.h"
+
+/* The value of "NAME=VALUE", or NULL for another name. */
+static const char *pair_value(const char *pair, struct bytes name)
+{
+    return bytes_has_prefix(bytes_text(pair), name) && pair[name.size] == '=' ? pair + name.size + 1
+                                                                              : NULL;
+}
+
+static const char *option_for(const char *const *pairs, struct bytes name)
+{
+    const char *value = NULL;
+    for (; pairs != NULL && *pairs != NULL; pairs++) {
+        value = pair_value(*pairs, name) != NULL ? pair_value(*pairs, name) : value;
+    }
+    return value;
+}
+
+static bool is_mapped(const struct list_mapping *m, uint32_t column)
+{
+    for (size_t i = 0; i < m->count; i++) {
+        if (m->fields[i].column == column) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_open(const struct list_field *f)
+{
+    return f->column == NO_COLUMN && f->constant == NULL && f->heading == NULL;
+}
+
+static bool is_missing(const struct list_field *f)
+{
+    return f->column == NO_COLUMN && f->constant == NULL &&
+           (!f->field.optional || f->heading != NULL);
+}
+
+static void assign(struct list_field *f, uint32_t column)
+{
+    *(f->column == NO_COLUMN ? &f->column : &f->duplicate) = column;
+}
+
+/* Finds a field's column by its name, or by the heading that the user chose. */
+static struct list_field field_of(const struct row *header, struct list_argument field,
+                                  bool in_item, const struct list_options *o)
+{
+    char name[HEADING_MAX];
+    struct list_field f = {.field = field,
+                           .in_item = in_item,
+                           .column = NO_COLUMN,
+                           .duplicate = NO_COLUMN,
+                           .heading = option_for(o->columns, field.name),
+                           .constant = option_for(o->constants, field.name),
+                           .notation = o->notation};
+    words_fold(f.heading != NULL ? bytes_text(f.heading) : field.name, name);
+    for (uint32_t i = 0; i < header->count && f.constant == NULL; i++) {
+        const struct bytes text = list_text(header, i);
+        if (list_text_is(text, name)) {
+            const uint8_t *open = memchr(text.data, '(', text.size);
+            open = open != NULL ? open : memchr(text.data, '[', text.size);
+            if (open != NULL) {
+                char label[HEADING_MAX];
+                words_fold(bytes_of(text.data, (size_t)(open - text.data)), label);
+                f.notation.unit = list_heading_unit(text, label);
+            }
+            assign(&f, i);
+        }
+    }
+    return f;
+}
+
+/* Tries translations of common names, and headings with a unit. */
+static void match_loosely(const struct row *header, struct list_mapping *m, struct list_field *f)
+{
+    static const char *const SYNONYMS[] = {HEADINGS_PRICE, HEADINGS_SIDE, HEADINGS_SINCE,
+                                           "amount|betrag|montant|bedrag"};
+    char folded[HEADING_MAX];
+    const char *names = words_fold(f->field.name, folded);
+    for (size_t i = 0; i < sizeof SYNONYMS / sizeof *SYNONYMS; i++) {
+        names = list_text_is(f->field.name, SYNONYMS[i]) ? SYNONYMS[i] : names;
+    }
+    for (uint32_t i = 0; i < header->count; i++) {
+        const struct bytes text = list_text(header, i);
+        const struct bytes unit = list_heading_unit(text, names);
+        if (!is_mapped(m, i) &&
+            (list_text_is(text, names) || (unit.size > 0 && f->field.kind == CELL_AMOUNT))) {
+            f->notation.unit = unit;
+            assign(f, i);
+        }
+    }
+}
+
+/* Beside a member's number or party name, the column "meter" holds personal data. */
+static void match_party(const struct row *header, struct list_mapping *m)
+{
+    const struct member_columns *c = &m->members;
+    uint32_t column = c->number != NO_COLUMN ? c->number : c->party;
+    column = column != NO_COLUMN ? column : row_find(header, "meter");
+    for (size_t i = 0; i < m->count && column != NO_COLUMN && !is_mapped(m, column); i++) {
+        struct list_field *f = &m->fields[i];
+        const bool on_meter = f->column != NO_COLUMN && f->column == c->meter && f->heading == NULL;
+        if (f->field.kind == CELL_PARTY && !f->field.optional && (is_open(f) || on_meter)) {
+            f->column = column;
+            f->duplicate = column == c->number ? c->party : NO_COLUMN;
+        }
+    }
+    for (size_t i = 0; i < m->count && c->number != NO_COLUMN; i++) {
+        m->numbered |= m->fields[i].column == c->number && m->fields[i].field.kind == CELL_PARTY;
+    }
+}
+
+static void add_field(struct list_mapping *m, struct list_field f)
+{
+    if (m->count < LIST_FIELDS_MAX) {
+        m->fields[m->count++] = f;
+    }
+}
+
+void list_map(const struct row *header, const struct list_schema *schema,
+              const struct list_options *options, struct list_mapping *ret)
+{
+    *ret = (struct list_mapping){.members = member_columns_find(header)};
+    for (uint32_t i = 0; i < schema->event->arg_count; i++) {
+        const struct list_field f = field_of(header, schema->arguments[i], false, options);
+        if (f.field.kind == CELL_LIST && ret->items == NULL &&
+            (f.heading != NULL ? !f.field.records : is_missing(&f))) {
+            ret->items = &schema->arguments[i];
+            for (uint32_t k = 0; k < f.field.item_count; k++) {
+                add_field(ret, field_of(header, f.field.items[k], true, options));
+            }
+        } else {
+            add_field(ret, f);
+        }
+    }
+    match_party(header, ret);
+    for (size_t i = 0; i < ret->count; i++) {
+        struct list_field *f = &ret->fields[i];
+        if (is_open(f)) {
+            match_loosely(header, ret, f);
+        }
+        ret->matched += f->column != NO_COLUMN;
+        ret->missing += is_missing(f);
+    }
+}
+
+static void check_options(const struct list *l, const char *const *pairs,
+                          const struct list_mapping *m)
+{
+    for (; pairs != NULL && *pairs != NULL; pairs++) {
+        bool known = false;
+        for (size_t i = 0; i < m->count; i++) {
+            known |= pair_value(*pairs, m->fields[i].field.name) != NULL;
+        }
+        if (!known) {
+            find_fault(l->findings, NULL, bytes_text(*pairs),
+                       "--column and --arg start with an argument of the event and '='");
+        }
+    }
+}
+
+void list_mapping_report(const struct list *l, const struct list_options *options,
+                         const struct list_mapping *m)
+{
+    check_options(l, options->columns, m);
+    check_options(l, options->constants, m);
+    for (const struct list_field *f = m->fields; f < m->fields + m->count; f++) {
+        if (is_missing(f)) {
+            find_fault(l->findings, NULL, f->field.name,
+                       "these arguments have no column; add one, or give --column NAME=HEADING or "
+                       "--arg NAME=VALUE");
+        } else if (f->duplicate != NO_COLUMN) {
+            find_fault(l->findings, LIST_AT(l, &l->header), list_text(&l->header, f->duplicate),
+                       "another column means the same; rename the one that is not meant");
+        }
+    }
+    for (uint32_t i = 0; i < l->header.count; i++) {
+        if (!is_mapped(m, i) && list_text(&l->header, i).size > 0) {
+            find_notice(l->findings, NULL, list_text(&l->header, i),
+                        "these columns are not sent to the ledger");
+        }
+    }
+}

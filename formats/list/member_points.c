@@ -1,0 +1,114 @@
+#include "formats/list/member_points.h"
+
+#include <sys/stat.h>
+
+#include "base/map.h"
+#include "base/mem.h"
+#include "formats/list/members.h"
+#include "formats/list/values.h"
+#include "formats/meter/number.h"
+
+struct meters {
+    struct list list;
+    struct member_columns columns;
+    struct map seen; /* the first row of each meter and of each member, by direction */
+};
+
+static enum meter_side side_of(const struct meters *m, const struct row *row)
+{
+    const struct bytes text = list_text(row, m->columns.side);
+    if (text.size == 0) {
+        return number_blank(list_text(row, m->columns.price)) ? METER_CONSUMES : METER_PRODUCES;
+    }
+    const enum meter_side side = member_side(text);
+    if (side == METER_ASK) {
+        find_fault(m->list.findings, LIST_AT(&m->list, row), text,
+                   "consumption or production is expected");
+    }
+    return side;
+}
+
+static void check_repeated(struct meters *m, struct row *row, const struct meter_known *k)
+{
+    struct list *l = &m->list;
+    char id[HEADING_MAX];
+    const char *meter =
+        arena_printf(&l->arena, "%d/%s", (int)k->side, words_fold(bytes_text(k->id), id));
+    const char *member = arena_printf(&l->arena, "%d:%s", (int)k->side, k->point);
+    const struct row *earlier = map_put(&m->seen, bytes_text(member), row);
+    const struct bytes price = list_text(row, m->columns.price);
+    if (map_put(&m->seen, bytes_text(meter), row) != NULL) {
+        find_fault(l->findings, LIST_AT(l, row), bytes_text(k->id),
+                   "this meter is there twice for the same direction");
+    } else if (earlier != NULL && !bytes_equal(list_text(earlier, m->columns.price), price)) {
+        find_fault(l->findings, LIST_AT(l, row), price,
+                   "an earlier row of this member has a different value");
+    } else if (earlier != NULL) {
+        find_notice(l->findings, LIST_AT(l, row), bytes_text(k->id),
+                    "a member's second meter in one direction counts as a replacement; if both "
+                    "are in use, number the rows separately, as 17a and 17b");
+    }
+}
+
+/* Meter numbers are often typed in groups. */
+static char *without_spaces(struct bytes text)
+{
+    char *id = mem_new(text.size + 1, 1);
+    for (size_t i = 0, size = 0; i < text.size; i++) {
+        if (text.data[i] != ' ') {
+            id[size++] = (char)text.data[i];
+        }
+    }
+    return id;
+}
+
+static void add_meter(struct meters *m, struct row *row, const char *contract,
+                      struct points_list *to)
+{
+    const struct list *l = &m->list;
+    const struct bytes id = list_text(row, m->columns.meter);
+    struct member_name name;
+    if (number_blank(id) || !member_name_read(l, row, m->columns.number, contract, &name) ||
+        !list_check_digits(l, row, id)) {
+        return;
+    }
+    if (name.is_role) {
+        find_fault(l->findings, LIST_AT(l, row), id, "a meter needs a row with a member number");
+        return;
+    }
+    to->known[to->count] = (struct meter_known){
+        .id = without_spaces(id), .side = side_of(m, row), .point = mem_text(name.text)};
+    check_repeated(m, row, &to->known[to->count++]);
+}
+
+static size_t score_header(void *ctx, const struct row *row)
+{
+    const struct member_columns c = member_columns_find(row);
+    return c.number != NO_COLUMN && c.meter != NO_COLUMN && c.party == NO_COLUMN;
+}
+
+bool member_points_read(const char *path, const char *contract, struct points_list *ret,
+                        struct findings *f)
+{
+    struct findings unused = {0};
+    struct meters m = {0};
+    struct stat file;
+    *ret = (struct points_list){0};
+    /* A pipe could not be read again as another kind of list. */
+    const bool found = stat(path, &file) == 0 && S_ISREG(file.st_mode) &&
+                       list_read(path, &unused, &m.list) &&
+                       list_find_header(&m.list, score_header, NULL);
+    if (found) {
+        m.list.findings = f;
+        m.columns = member_columns_find(&m.list.header);
+        map_init(&m.seen, 0, 0);
+        ret->known = mem_new(m.list.count + 1, sizeof *ret->known);
+        for (size_t i = 0; i < m.list.count; i++) {
+            add_meter(&m, &m.list.rows[i], contract, ret);
+        }
+        map_done(&m.seen);
+    }
+    list_done(&m.list);
+    findings_done(&unused);
+    return found;
+}

@@ -1,0 +1,104 @@
+#include "formats/list/members.h"
+
+#include <ctype.h>
+#include <stdio.h>
+
+#include "formats/list/values.h"
+
+/* Too short for a surname, a meter number or an IBAN. */
+enum { NUMBER_BYTES_MAX = 12, NUMBER_LETTERS_MAX = 3 };
+
+struct member_columns member_columns_find(const struct row *header)
+{
+    struct member_columns c = {
+        .number = row_find(header, "member number|member no|member nr|member id|membership number|"
+                                   "mitgliedsnummer|mitgliedsnr|mitglieds nr|mitglied nr|mitgl nr|"
+                                   "mitgliedernummer|numero d adherent|n d adherent|n adherent|"
+                                   "numero de membre|n de membre|lidnummer|lidnr"),
+        .party =
+            row_find(header, "party|member|who|point|partie|membre|partei|mitglied|partij|lid"),
+        .meter = row_find(header, "meter|meter id|meter number|metering point|zahlpunkt|zaehlpunkt|"
+                                  "zahlpunktnummer|zahlpunktbezeichnung|prm|pdl|compteur|ean|"
+                                  "ean code|cups|pod|cpe"),
+        .price = row_find(header, HEADINGS_PRICE),
+        .side = row_find(header, HEADINGS_SIDE),
+        .since = row_find(header, HEADINGS_SINCE),
+    };
+    for (uint32_t i = 0; i < header->count && c.price == NO_COLUMN; i++) {
+        if (list_heading_unit(list_text(header, i), HEADINGS_PRICE).size > 0) {
+            c.price = i;
+        }
+    }
+    return c;
+}
+
+/* Leading zeros are dropped, because spreadsheets drop them too. */
+static bool normalize_number(struct bytes text, char ret[NUMBER_BYTES_MAX + 1])
+{
+    size_t size = 0;
+    size_t letters = 0;
+    size_t digits = 0;
+    if (text.size > NUMBER_BYTES_MAX) {
+        return false;
+    }
+    for (size_t i = 0; i < text.size; i++) {
+        const int c = tolower(text.data[i]);
+        if (!isalnum(c) && c != '-' && c != '/') {
+            return false;
+        }
+        letters += isalpha(c) != 0;
+        digits += isdigit(c) != 0;
+        const bool leads = size == 0 || !isdigit((unsigned char)ret[size - 1]);
+        if (c != '0' || !leads || i + 1 == text.size || !isdigit(text.data[i + 1])) {
+            ret[size++] = (char)(c == '/' ? '_' : c);
+        }
+    }
+    ret[size] = '\0';
+    return digits > 0 && letters <= NUMBER_LETTERS_MAX;
+}
+
+bool member_name_read(const struct list *l, const struct row *row, uint32_t column,
+                      const char *contract, struct member_name *ret)
+{
+    static const char *const ROLES[][2] = {
+        {"organiser", "organiser|organizer|community|gemeinschaft|pmo|communaute|gemeenschap"},
+        {"supplier", "supplier|abnehmer|lieferant|acheteur|fournisseur|leverancier"},
+        {"tax_office", "tax office|finanzamt|impots|belastingdienst"},
+    };
+    const struct bytes text = list_text(row, column);
+    char number[NUMBER_BYTES_MAX + 1] = "";
+    *ret = (struct member_name){0};
+    for (size_t i = 0; i < sizeof ROLES / sizeof *ROLES; i++) {
+        if (list_text_is(text, ROLES[i][1])) {
+            (void)snprintf(ret->text, sizeof ret->text, "%s", ROLES[i][0]);
+            ret->is_role = true;
+            return true;
+        }
+    }
+    if (!normalize_number(text, number)) {
+        find_fault(l->findings, LIST_AT(l, row), text,
+                   "expected a member number such as 17 or 17a, or 'organiser' or 'supplier'");
+        return false;
+    }
+    if (contract == NULL) {
+        find_fault(l->findings, LIST_AT(l, row), text, "member numbers need --contract NAME");
+        return false;
+    }
+    if (snprintf(ret->text, sizeof ret->text, "%s.m%s", contract, number) > NAME_BYTES_MAX) {
+        find_fault(l->findings, LIST_AT(l, row), text,
+                   "this member number is too long for the contract's name");
+        return false;
+    }
+    return true;
+}
+
+enum meter_side member_side(struct bytes text)
+{
+    char folded[HEADING_MAX];
+    if (list_text_is(text, "used|consumer|verbraucher|consommateur")) {
+        return METER_CONSUMES;
+    }
+    return list_text_is(text, "made|producer|erzeuger|producteur")
+               ? METER_PRODUCES
+               : words_side(words_fold(text, folded));
+}

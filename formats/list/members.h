@@ -1,0 +1,38 @@
+/* A community's member list: one row per meter, with a member number and personal data.
+ *
+ * A member's party is CONTRACT.mNUMBER. Contract names are unique and a number has no dot, so two
+ * communities cannot generate the same name, and no mapping has to be stored. */
+#ifndef FORMATS_LIST_MEMBERS_H
+#define FORMATS_LIST_MEMBERS_H
+
+#include "base/limits.h"
+#include "formats/list/list.h"
+
+/* Folded headings. */
+#define HEADINGS_PRICE "price|preis|prix|prijs"
+#define HEADINGS_SIDE "side|direction|richtung|energierichtung|sens|richting"
+#define HEADINGS_SINCE_DAY_FIRST                                                                   \
+    "seit|mitglied seit|beitritt|beitrittsdatum|eintritt|depuis|"                                  \
+    "date d entree|date d adhesion|sinds|lid sinds|ingangsdatum"
+#define HEADINGS_SINCE "since|joined|member since|" HEADINGS_SINCE_DAY_FIRST
+
+/* NO_COLUMN where the header has none. */
+struct member_columns {
+    uint32_t number, party, meter, price, side, since;
+};
+
+struct member_columns member_columns_find(const struct row *header);
+
+struct member_name {
+    char text[NAME_BYTES_MAX + 1];
+    bool is_role; /* text is a role of the contract's header, such as "organiser" */
+};
+
+/* Reads the member number in a column. False after an error, such as a NULL contract. */
+bool member_name_read(const struct list *l, const struct row *row, uint32_t column,
+                      const char *contract, struct member_name *ret);
+
+/* The direction that a cell names, or METER_ASK. */
+enum meter_side member_side(struct bytes text);
+
+#endif

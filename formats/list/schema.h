@@ -1,0 +1,43 @@
+/* What a list reader needs to know about an event's arguments. */
+#ifndef FORMATS_LIST_SCHEMA_H
+#define FORMATS_LIST_SCHEMA_H
+
+#include "rules/rules.h"
+
+enum list_kind {
+    CELL_OTHER, /* passed on as text */
+    CELL_BOOL,
+    CELL_INT,
+    CELL_STRING,
+    CELL_DATE,
+    CELL_PARTY,
+    CELL_AMOUNT,
+    CELL_RECORD,
+    CELL_LIST,
+};
+
+struct list_argument {
+    struct bytes name;
+    bool optional;
+    enum list_kind kind;
+    struct bytes unit;         /* of an amount */
+    const struct bytes *words; /* all values of a string, if they are fixed */
+    uint32_t word_count;
+    /* Of a list: the fields of its records, or else one plain item with the list's name. */
+    const struct list_argument *items;
+    uint32_t item_count, list_max;
+    bool records;
+    int32_t by; /* the field that must ascend, or -1 */
+};
+
+struct list_schema {
+    const char *contract;
+    const struct rules_event_facts *event;
+    const struct list_argument *arguments; /* event->arg_count */
+};
+
+/* The event must exist. The result refers to the program and the arena. */
+struct list_schema list_schema_of(const struct rules_program *program, struct bytes event,
+                                  struct arena *a);
+
+#endif

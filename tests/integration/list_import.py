@@ -1,0 +1,117 @@
+#!/usr/bin/env python3
+"""Lists become events of any contract, once each, with the signer's key alone."""
+import json
+from pathlib import Path
+
+import harness
+from harness import check
+from policy_commands import write
+from templates import new
+
+OFFICE = "pmo.roquefort"
+CLUB = f'''rules 1
+contract club version 1 effective 2026-01-01
+"A club"
+measure EUR to 0.01
+party office = "{OFFICE}"
+party auditor = "enedis"
+record Voter {{ who: party }}
+table roll [id: string(8), who: party] {{ inside: bool }}
+table funded [who: party] {{ amount: EUR }}
+account cash: EUR
+on donate(amount: EUR) signed by office dated day(now, "UTC") {{
+  clause 1 "Nothing in the state identifies a donation"
+  issue amount into cash
+}}
+on spend(amount: EUR) signed by office and auditor dated day(now, "UTC") {{
+  clause 2 "Two sign"
+  retire amount from cash
+}}
+on enrol(id: string(8), voters: list<Voter by who, max 2>) signed by office dated day(now, "UTC") {{
+  clause 3 "Enrolling"
+  for v in voters {{ set roll[id, v.who] = {{ inside: true }} }}
+}}
+on fund(who: party, amount: EUR) signed by anyone as funder dated day(now, "UTC") {{
+  clause 4 "The signer matters"
+  require funder == office else "not the office"
+  set funded[who] = {{ amount: amount }}
+}}
+'''
+
+
+def importer(bench, contract, event, command="list", profile=None):
+    def run(text, *options, code=0):
+        done = bench.run("import", command, write(bench, "list.csv", text), "--contract", contract,
+                         "--event", event, "--json", *options, code=code,
+                         profile=profile or bench.role(OFFICE))
+        return {**json.loads(done.stdout or "{}"), "stderr": done.stderr}
+    return run
+
+
+def counts(report):
+    return report["accepted"], report["rejected"], report["skipped"]
+
+
+def tax_roll(bench):
+    path = Path(new(bench, "tax", "town.tax", effective="2026-01-01",
+                    parties={"office": OFFICE, "council": OFFICE}))
+    # The test cannot wait a day for its rate to apply.
+    path.write_text(path.read_text("utf-8").replace("since > today()", "since < today()"), "utf-8")
+    bench.run("contract", "deploy", str(path))
+    assess = importer(bench, "town.tax", "assess")
+    day = "01.02.2026"
+    roll = "Roll, 2026\nID;Payer;Owner;Value (€)\nA1;Ann;A. Roy;250.000\nA2;bob;B. Roy;1.200,50\n"
+    check("kind, base_day, base" in assess(roll, code=2)["stderr"], "missing columns are named")
+    options = "--column", "base=Value (€)", "--arg", "kind=Land", "--arg", f"base_day={day}"
+    preview = assess(roll, *options, "--check", code=1)
+    check([row["args"]["base"] for row in preview["preview"]] == ["250000 EUR", "1200.5 EUR"]
+          and "list.csv:3: clause 2: no rate" in preview["stderr"], "a preview predicts rejections")
+    check(counts(assess(roll, *options, code=1)) == (0, 2, 0), "which then happen")
+    importer(bench, "town.tax", "set_rate")(f"kind;since;part;free\nland;{day};0,5 %;0\n")
+    check(counts(assess(roll, *options)) == (2, 0, 0), "rejected rows are retried")
+    bills = bench.lines("rows", "town.tax", "bill", profile=bench.role(OFFICE))
+    check([b["row"]["amount"] for b in bills] == ["1250.00 EUR", "6.00 EUR"], "the taxes are right")
+    check(counts(assess(roll, *options)) == (0, 0, 2), "accepted ones are skipped")
+
+
+def repetitions(bench):
+    donate = importer(bench, "club", "donate")
+    check("list.csv:3" in donate("amount\n5\nfive\n", code=2)["stderr"], "a bad value stops all")
+    check(counts(donate("amount\n5\n5\n7\n")) == (3, 0, 0), "equal rows are separate events")
+    edited = "Betrag;Notiz\n7,00 €;a\n1;b\n5;c\n5;d\n"
+    donate(edited, "--unsigned", f"{bench.folder}/requests")
+    request = json.loads(Path(bench.folder, "requests").read_text("utf-8"))
+    check(request["events"][0]["args"] == {"amount": "1.00 EUR"}, "--unsigned has the new row")
+    check(counts(donate(edited)) == (1, 0, 3), "order and notation do not make a row new")
+    check(counts(donate("amount\n7\n", "--batch", "May")) == (1, 0, 0), "another batch does")
+    spend = importer(bench, "club", "spend", profile=bench.lab.profile)
+    check("enedis must sign" in spend("amount\n2\n", "--as", OFFICE, code=2)["stderr"],
+          "a missing signer is named")
+    for first, second in ((OFFICE, "enedis"), ("enedis", OFFICE)):
+        spend("amount\n2\n", "--as", first, "--as", second)
+    check("23.00 EUR" in bench.run("balance", "club/cash", profile=bench.role(OFFICE)).stdout,
+          "everything counted once")
+
+
+def other_events(bench):
+    enrol = importer(bench, "club", "enrol")
+    voters = "id,who\na,zoe\nb,zoe\na,ann\na,bob\n"
+    check("--split" in enrol(voters, code=2)["stderr"], "a group is not split unasked")
+    check(counts(enrol(voters, "--split")) == (3, 0, 0)
+          and len(bench.lines("rows", "club", "roll", profile=bench.role(OFFICE))) == 4,
+          "rows become the items of a list argument")
+    fund = importer(bench, "club", "fund", "members")
+    check(fund("who,amount\neve,1\n", "--as", OFFICE)["admitted"] == 1,
+          "an event that anyone may sign is evaluated for its signer")
+    check("donate" in importer(bench, "club", "give")("a\n", code=2)["stderr"], "events are listed")
+
+
+def main(bench, _args):
+    bench.up(3, election_ms=3000, options=["--strict-reads"])
+    bench.run("contract", "deploy", write(bench, "club.rules", CLUB))
+    for part in (repetitions, other_events, tax_roll):
+        part(bench)
+
+
+if __name__ == "__main__":
+    harness.main(main)

@@ -1,0 +1,180 @@
+#!/usr/bin/env python3
+"""A manager sets up her community and bills a month in six commands, with her key alone and under
+strict reads. With --data real, the readings are a real community's October."""
+import csv
+import datetime
+import json
+import os
+import pty
+import re
+import subprocess
+from decimal import Decimal
+from pathlib import Path
+from zoneinfo import ZoneInfo
+
+import harness
+import play_bank
+from harness import check
+from policy_commands import key
+
+ZONE = ZoneInfo("Europe/Vienna")
+NOON = int(datetime.datetime(2022, 10, 4, 12, tzinfo=ZONE).timestamp())
+# Member 1 has a meter in each direction.
+SMALL = {NOON + 900 * i: {"c01": "1000", "c02": "2000", "c03": "1500", "p01": "3000"}
+         for i in range(16)}
+
+
+def real_october():
+    with open(harness.real_readings(), encoding="utf-8") as f:
+        return {int(row["ts"]): {m: wh for m, wh in row.items() if len(m) == 3}
+                for row in csv.DictReader(f)
+                if datetime.datetime.fromtimestamp(int(row["ts"]), ZONE).month == 10}
+
+
+def meter_id(meter):
+    return f"AT0030000000000000000000000900{int(meter[0] == 'p')}{meter[1:]}"
+
+
+class Community:
+    def __init__(self, bench, name, readings):
+        self.bench, self.name, self.readings = bench, name, readings
+        self.home = Path(bench.folder, name)
+        self.contract, self.manager = f"solar.{name}", f"{name}.office"
+        self.list = self.home / "members.csv"
+        self.commands = 0
+
+    def run(self, *words, code=0):
+        self.commands += 1
+        return self.bench.run(*map(str, words), profile=f"{self.home}/profile.json", code=code)
+
+    def approve(self, institution):
+        self.bench.run("party", "add", self.manager, "--as", f"{institution}.officer",
+                       "--key", f"{self.home}/{self.manager}.key.pub")
+        number = str(self.bench.json("propose", "contract", f"{self.home}/{self.name}.rules",
+                                     *key(self.bench, institution))["proposal"]["number"])
+        origin = self.bench.json("proposal", "show", number)["difference"]["provenance"]
+        check((origin["status"], origin["policy"]) == ("verified", "template"),
+              "voters can verify the contract and its read policy")
+        self.bench.run("vote", number, "yes", *key(self.bench, "energie"))
+
+    def fill_in(self):
+        header, organiser, supplier = self.list.read_text("utf-8").splitlines()
+        address = "Feldweg 1;4020;Linz;AT;ATU12345675;123;Kleinunternehmer"
+        rows = [header, f"{supplier};Strom AG;{address}",
+                f"{organiser};Verein;{address};{play_bank.iban('FR', 99)};;;DE98ZZZ09999999999"]
+        for meter in next(iter(self.readings.values())):
+            first = min((t for t, row in self.readings.items() if row[meter]), default=1669849200)
+            n = int(meter[1:]) + (50 if meter[0] == "p" and meter != "p01" else 0)
+            rows.append(f"{n:03};Huber {n};{address};{play_bank.iban('FR', n)};M-{n};15.09.2022;;"
+                        f"{meter_id(meter)};{'0,12' if meter[0] == 'p' else ''};"
+                        f"{datetime.datetime.fromtimestamp(first, ZONE):%d.%m.%Y}")
+        self.list.write_text("\r\n".join(rows), "utf-8")
+        (self.home / "october.csv").write_text("ts_utc,meter,wh\n" + "".join(
+            f"{datetime.datetime.fromtimestamp(t, ZONE).isoformat()},{meter_id(m)},{wh}\n"
+            for t, row in self.readings.items() for m, wh in row.items() if wh))
+
+    def settle(self, vat):
+        self.fill_in()
+        done = self.run("import", "members", self.list, "--contract", self.contract)
+        check("not used" not in done.stderr, "every column of the blank list is understood")
+        self.run("import", "readings", self.home / "october.csv", "--contract", self.contract,
+                 "--points", self.list, "--as", self.manager)
+        self.run("submit", self.contract, "close", "--as", self.manager, "--arg=period=2022-10-01")
+        bills = self.run("bill", self.contract, "2022-10", "--people", self.list, "--strict",
+                         "--out", self.home, "--json").stdout
+        self.run("bank", "export", self.contract, "--people", self.list, "--only", "collect",
+                 "--due", datetime.date.today() + datetime.timedelta(30), "--out", self.home)
+        self.check_results([json.loads(line) for line in bills.splitlines()], vat)
+
+    def check_results(self, bills, vat):
+        lines = [line for bill in bills if bill["party"].startswith(self.contract)
+                 for invoice in bill["bought"] for line in invoice["lines"]]
+        check({float(line["vat_pct"]) for line in lines} == {vat}, f"bills charge {vat}% VAT")
+        shared = sum(min(sum(Decimal(wh or 0) for m, wh in row.items() if m[0] == side)
+                         for side in "cp") for row in self.readings.values())
+        billed = sum(line["mwh"] for line in lines if line["kind"] == "local")
+        check(billed == shared * 1000, f"they add up to the {shared} Wh that could be shared")
+        page = (self.home / f"2022-10-{self.contract}.m2.html").read_text("utf-8")
+        debits = "".join(path.read_text() for path in self.home.glob("*.xml"))
+        check(all(name in text for name in ("Huber 2", "Verein") for text in (page, debits))
+              and play_bank.iban("FR", 2) in debits, "bill and debit file name both sides")
+
+
+def first_community(bench, readings):
+    c = Community(bench, "sonnental", readings)
+    bench.run("party", "profile", c.manager, "--dir", str(c.home))
+    c.run("community", "new", c.name, "--dir", c.home, "--country", "AT", "--title",
+          "EEG Sonnental: Süd", "--effective", "2022-10-01", "--vat", "19", "--fee", "0,01")
+    c.approve("ville")
+    c.settle(19)
+    check(c.commands == 6, "the manager ran six commands")
+    history = c.run("watch", "--contract", c.contract, "--json").stdout
+    check(f"{c.contract}.m2" in history and not re.search("Huber|Feldweg|AT00300|FR[0-9]", history),
+          "the ledger has pseudonyms only")
+    return c
+
+
+def second_community(bench):
+    """Set up on a terminal, with one wrong answer."""
+    c = Community(bench, "beauval", SMALL)
+    command = ["community", "new", c.name, "--dir", str(c.home)]
+    keyboard, terminal = pty.openpty()
+    os.write(keyboard, b"fr\nBeauval\n2022-10-04\n2022-10-01\n\n10\n\n\n\n")
+    done = subprocess.run([bench.cli, *command, "--profile", bench.role("enedis")], stdin=terminal,
+                          capture_output=True, text=True, timeout=120, check=False)
+    os.close(keyboard)
+    os.close(terminal)
+    check(done.returncode == 0 and "first of a month" in done.stderr, "it asks until it is right")
+    c.list.write_bytes(c.list.read_bytes().replace(b"PMO", b"pmo"))
+    kept = {path: path.read_bytes() for path in (c.list, c.home / f"{c.manager}.key")}
+    check("--vat" in c.run(*command, "--json", "--vat", "1 pct; term x", code=2).stderr,
+          "a wrong option is named")
+    again = c.run(*command, "--json", "--vat", "5,5 %").stdout
+    check("Europe/Paris" in again and all(p.read_bytes() == old for p, old in kept.items()),
+          "a second run keeps the key, the list and the other settings")
+    c.approve("social")
+    c.settle(5.5)
+    return c
+
+
+def separation(bench, first, second):
+    home, member = f"{bench.folder}/home", f"{first.contract}.m2"
+    bench.run("party", "profile", member, "--dir", home)
+    bench.run("keygen", "party", member, "--out", f"{home}/{member}.key")
+    bench.run("party", "add", member, "--key", f"{home}/{member}.key.pub", "--as", "ville.officer")
+    for folder, own, other in ((home, first, second), (first.home, first, second),
+                               (second.home, second, first)):
+        for table in ("reading", "document", "producer"):
+            seen = [bench.lines("rows", c.contract, table, code=(0, 1),
+                                profile=f"{folder}/profile.json") for c in (own, other)]
+            check([any("key" in row for row in rows) for rows in seen] == [True, False],
+                  f"{Path(folder).name} reads {table} in {own.name} only")
+    again = json.loads(first.run("import", "members", first.list, "--contract", first.contract,
+                                 "--json").stdout)
+    check(again["there"] == 4 and {"party": member, "name": "Huber 2"} in again["people"],
+          "importing the list again changes nothing")
+
+
+def invitations(bench, c):
+    codes = c.home / "codes.csv"
+    c.list.write_text(c.list.read_text("utf-8").replace("Huber 3", "=1+1"), "utf-8")
+    command = ["import", "invitations", str(c.list), "--contract", c.contract,
+               "--as", "ville.officer", "--out"]
+    bench.run(*command, str(c.list), code=2)
+    counts = [bench.json(*command, str(codes), *more)["invited"] for more in (["--check"], [], [])]
+    rows = list(csv.DictReader(codes.read_text("utf-8-sig").splitlines()))
+    check(counts == [2, 2, 0] and [row["name"] for row in rows] == ["Huber 1", "'=1+1"]
+          and codes.stat().st_mode & 0o077 == 0, "members without a key are invited, once")
+
+
+def main(bench, args):
+    readings = real_october() if args.data == "real" else SMALL
+    bench.up(3, election_ms=3000, options=["--strict-reads"])
+    first = first_community(bench, readings)
+    if args.data != "real":
+        separation(bench, first, second_community(bench))
+        invitations(bench, first)
+
+
+if __name__ == "__main__":
+    harness.main(main, data="generated")

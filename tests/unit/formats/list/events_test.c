@@ -1,0 +1,97 @@
+/* Lists as people save them give the right arguments, or an error that names the cause. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "tests/unit/formats/list/sample.h"
+#include "tests/unit/formats/meter/try.h"
+
+/* Expects the first error to contain `expected`, or else the last event's values to equal it. */
+static void check(const char *text, bool refused, const char *expected)
+{
+    struct findings f = {0};
+    char values[256] = "";
+    char *path = try_file("list.csv", text);
+    json_t *events = sample_events(path, bytes_text("admit"), &(struct list_options){0}, &f);
+    json_t *args = json_object_get(json_array_get(events, json_array_size(events) - 1), "args");
+    for (void *i = json_object_iter(args); i != NULL; i = json_object_iter_next(args, i)) {
+        const json_t *value = json_object_iter_value(i);
+        char *json = json_dumps(value, JSON_ENCODE_ANY);
+        (void)snprintf(values + strlen(values), sizeof values - strlen(values), "%s|",
+                       json_is_string(value) ? json_string_value(value) : json);
+        free(json);
+    }
+    const char *got = f.fault_count > 0 ? f.faults[0].text : values;
+    if (refused ? strstr(got, expected) == NULL : strcmp(got, expected) != 0) {
+        fail_msg("%.200s gives: %s", text, got);
+    }
+    try_remove(path);
+    json_decref(events);
+    findings_done(&f);
+}
+
+static void values_are_converted(void **state)
+{
+    static const char *const CASES[][2] = {
+        {"Members, 2026\n\nmeter;since;E-Mail\nC1;23.10.2026;a@b\n", "c1|2026-10-23|"},
+        {"meter,since\na,10/23/2026\nb,04/11/2026\n", "b|2026-04-11|"},
+        {"meter;Depuis\na;04/11/2026\n", "a|2026-11-04|"},
+        {"meter;Preis in €/MWh\na;120\n", "a|120 EUR/MWh|"},
+        {"meter;amount\na;€ 1.200,50\nb;-1.250\nmeter;amount\nSumme;3\n", "b|-1250 EUR|"},
+        {"meter;rate;n;paid;kind;ref\na;5,50 %;1 000;ja;LAND;007\n",
+         "a|5.5 pct|1000|true|Land|007|"},
+        {"meter;price;amount\na;-;0,00\n", "a|0 EUR|"},
+        {"Meter;Member no.;Price\nAT1;007A;0,05\n;organiser\n;8\n", "hill.m7a|0.05 EUR/kWh|"},
+        {"meter;party\n09900000000001;ann\n", "ann|"},
+        {"meter;name\n09900000000001;Ann\n", "09900000000001|"},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        check(CASES[i][0], false, CASES[i][1]);
+    }
+}
+
+static void doubts_are_errors(void **state)
+{
+    static const char *const CASES[][2] = {
+        {"meter;since\na;04/11/2026\n", "--dates"},
+        {"meter;amount\na;1.250\n", "--decimal"},
+        {"meter,price\na,0,12\n", "more cells"},
+        {"meter;price;Price\na;1;2\n", "another column"},
+        {"Mitgliedsnummer;Mitglied\n1;Huber\n", "another column"},
+        {"No;meter;IBAN\n1;09900000000001;x\n", "would be recorded"},
+        {"member number;PRM\nHuber1;1\n", "expected a member number"},
+        {"member number;PRM\n1;9,9E+12\n", "rounded"},
+        {"member number;PRM\n1;5\n2;5\n", "twice"},
+        {"member number;PRM;price\n1;5;0,1\n1;6;0,2\n", "different value"},
+        {"member number;PRM;direction\n1;5;Erzeugung\n", "needs a price"},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        check(CASES[i][0], true, CASES[i][1]);
+    }
+}
+
+static void a_long_list_is_refused(void **state)
+{
+    struct buf text;
+    buf_init(&text, (size_t)4 * LIST_EVENTS_MAX);
+    buf_put_text(&text, "meter\n");
+    for (size_t i = 0; i <= LIST_EVENTS_MAX; i++) {
+        buf_put_text(&text, "a\n");
+    }
+    buf_put_u8(&text, 0);
+    check((const char *)text.data, true, "too large");
+    buf_done(&text);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(values_are_converted),
+        cmocka_unit_test(doubts_are_errors),
+        cmocka_unit_test(a_long_list_is_refused),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
