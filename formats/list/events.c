@@ -193,7 +193,12 @@ json_t *list_events(struct list *l, const struct list_schema *schema,
     c.personal = named > c.mapping.matched;
     const size_t count = l->findings->fault_count == 0 ? l->count : 0;
     for (size_t i = 0; i < c.mapping.count && count > 0; i++) {
-        complete_notation(l, &c.mapping.fields[i]);
+        struct list_field *f = &c.mapping.fields[i];
+        complete_notation(l, f);
+        if (c.personal && f->column == NO_COLUMN && f->constant == NULL) {
+            find_notice(l->findings, NULL, f->field.name,
+                        "no column was found for these optional values, so they stay empty");
+        }
     }
     for (size_t i = 0; i < count; i++) {
         convert_row(&c, &l->rows[i]);

@@ -17,6 +17,9 @@ struct meters {
 static enum meter_side side_of(const struct meters *m, const struct row *row)
 {
     const struct bytes text = list_text(row, m->columns.side);
+    if (text.size == 0 && m->columns.price == NO_COLUMN) {
+        return METER_ASK;
+    }
     if (text.size == 0) {
         return number_blank(list_text(row, m->columns.price)) ? METER_CONSUMES : METER_PRODUCES;
     }
@@ -50,6 +53,18 @@ static void check_repeated(struct meters *m, struct row *row, const struct meter
     }
 }
 
+/* A contract has one first day for both directions of a party. */
+static void check_first_day(struct meters *m, struct row *row, const char *party)
+{
+    const struct row *earlier = map_put(&m->seen, bytes_text(party), row);
+    const struct bytes day = list_text(row, m->columns.since);
+    if (earlier != NULL && !bytes_equal(list_text(earlier, m->columns.since), day)) {
+        find_notice(m->list.findings, LIST_AT(&m->list, row), day,
+                    "a member's meters share one first day; for a meter that joins later, use a "
+                    "number of its own, such as 17b");
+    }
+}
+
 /* Meter numbers are often typed in groups. */
 static char *without_spaces(struct bytes text)
 {
@@ -78,13 +93,16 @@ static void add_meter(struct meters *m, struct row *row, const char *contract,
     }
     to->known[to->count] = (struct meter_known){
         .id = without_spaces(id), .side = side_of(m, row), .point = mem_text(name.text)};
+    check_first_day(m, row, to->known[to->count].point);
     check_repeated(m, row, &to->known[to->count++]);
 }
 
 static size_t score_header(void *ctx, const struct row *row)
 {
     const struct member_columns c = member_columns_find(row);
-    return c.number != NO_COLUMN && c.meter != NO_COLUMN && c.party == NO_COLUMN;
+    /* A plain meter mapping has party names in its second column, under any heading. */
+    const bool mapping = c.meter == 0 && c.number == 1 && row->count == 2U + (c.side != NO_COLUMN);
+    return !mapping && c.number != NO_COLUMN && c.meter != NO_COLUMN && c.party == NO_COLUMN;
 }
 
 bool member_points_read(const char *path, const char *contract, struct points_list *ret,

@@ -9,7 +9,7 @@
 #include "formats/list/list.h"
 
 /* Folded headings. */
-#define HEADINGS_PRICE "price|preis|prix|prijs"
+#define HEADINGS_PRICE "price|preis|prix|prijs|einspeisepreis|einspeisetarif|prix de vente"
 #define HEADINGS_SIDE "side|direction|richtung|energierichtung|sens|richting"
 #define HEADINGS_SINCE_DAY_FIRST                                                                   \
     "seit|mitglied seit|beitritt|beitrittsdatum|eintritt|depuis|"                                  \

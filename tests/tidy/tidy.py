@@ -30,7 +30,7 @@ FOREIGN = {
     r"llhttp\.h": ["gateway/http/http1_parser.c"],
     r"zlib\.h": ["gateway/site.c"],
     r"histedit\.h": ["cli/authoring/prompt.c"],
-    r"jansson\.h": ["cli/", "clients/", "backup/", "gateway/", "tests/"],
+    r"jansson\.h": ["cli/", "clients/", "backup/", "gateway/", "formats/list/", "tests/"],
     r"expat\.h": ["formats/meter/", "tests/"],
     r"zip\.h": ["formats/meter/", "formats/bill/xlsx.c", "tests/"],
     r"cmocka\.h": ["tests/"],
