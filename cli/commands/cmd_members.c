@@ -68,8 +68,7 @@ static err import(struct list_import *m, json_t *names, int *ret_code)
     if (!m->by_state) {
         TRY(list_import_find_recorded(m));
     }
-    /* A node checks names only for a signer that the contract names. */
-    if (m->admits && !m->facts->anyone) {
+    if (m->admits) {
         TRY(member_list_check_names(m));
     }
     *ret_code = EXIT_REFUSED;

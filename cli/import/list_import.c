@@ -42,9 +42,10 @@ static size_t score_header(void *ctx, const struct row *row)
     for (size_t i = 0; i < s->count; i++) {
         struct list_mapping mapping;
         list_map(row, &s->candidates[i], &s->options, &mapping);
-        if ((mapping.missing == 0 || s->incomplete) && mapping.matched >= best) {
-            s->best = mapping.matched > best ? &s->candidates[i] : NULL;
-            best = mapping.matched;
+        const size_t score = (2 * mapping.matched) - mapping.aliased;
+        if ((mapping.missing == 0 || s->incomplete) && score >= best) {
+            s->best = score > best ? &s->candidates[i] : NULL;
+            best = score;
         }
     }
     return best;

@@ -106,6 +106,10 @@ err member_list_check_names(struct list_import *m)
                  "sure that they are unique in the ledger",
                  m->session->why.text);
         e = err_ok();
+    } else if (err_is(e, ERR_DENIED) && m->facts->anyone) {
+        complain(EXIT_DONE, "warning: this profile cannot check whether these names are in use "
+                            "elsewhere; make sure that they are the right people");
+        e = err_ok();
     } else if (err_is(e, ERR_DENIED)) {
         e = err_wrapf(&m->session->why, e,
                       "this profile cannot check whether the names are in use elsewhere; use the "

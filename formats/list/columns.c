@@ -102,6 +102,7 @@ static void match_party(const struct row *header, struct list_mapping *m)
         struct list_field *f = &m->fields[i];
         const bool on_meter = f->column != NO_COLUMN && f->column == c->meter && f->heading == NULL;
         if (f->field.kind == CELL_PARTY && !f->field.optional && (is_open(f) || on_meter)) {
+            m->aliased = !on_meter;
             f->column = column;
             f->duplicate = column == c->number ? c->party : NO_COLUMN;
         }

@@ -31,6 +31,7 @@ struct list_mapping {
     const struct list_argument *items; /* the list argument that the rows fill, or NULL */
     struct member_columns members;
     bool numbered;  /* a party comes from members.number */
+    bool aliased;   /* a party's column has a general heading such as "member" */
     size_t matched; /* fields with a column */
     size_t missing; /* required fields without a value */
 };
