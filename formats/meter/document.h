@@ -31,5 +31,6 @@ bool document_whole(struct bytes text, int64_t *ret);
 extern const struct document_format FORMAT_SDAT;
 extern const struct document_format FORMAT_GREEN_BUTTON;
 extern const struct document_format FORMAT_MSCONS;
+extern const struct document_format FORMAT_EDA_RECORD;
 
 #endif

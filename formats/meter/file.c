@@ -2,12 +2,13 @@
 
 #include <stdio.h>
 
+#include "base/mem.h"
 #include "formats/meter/document.h"
 #include "formats/meter/tabular.h"
 #include "formats/meter/workbook.h"
 
 static const struct document_format *const DOCUMENTS[] = {&FORMAT_SDAT, &FORMAT_GREEN_BUTTON,
-                                                          &FORMAT_MSCONS};
+                                                          &FORMAT_MSCONS, &FORMAT_EDA_RECORD};
 static const char *const ENCODINGS[] = {"UTF-8", "UTF-16", "UTF-16", "Windows-1252"};
 enum { BEGIN_BYTES = 4096 };
 
@@ -38,18 +39,55 @@ static void tell_table(const struct table *t, const struct layout *l, const char
     }
 }
 
+/* See meter_layout_at. Called before the options change the layout. */
+static void note_layout(const struct layout *l, struct take *take)
+{
+    char text[MAPPING_TEXT_MAX];
+    enum column_kind stamped = l->plain ? COLUMN_TIME : l->stamped;
+    if (l->value_count == 0 || take->layout_count == MAPPING_LAYOUTS_MAX) {
+        return;
+    }
+    for (size_t i = 0; i < l->time_count; i++) {
+        stamped = l->time_kinds[i] < stamped ? l->time_kinds[i] : stamped;
+    }
+    const struct value_column *v = &l->values[0];
+    const bool named = v->meter != NULL || l->meter != NO_COLUMN || l->meter_id != NULL;
+    snprintf(text, sizeof text, "%s; %s; %s; %s", l->format,
+             l->unit != NO_COLUMN ? "unit column"
+             : v->unit != NULL    ? v->unit->name
+                                  : "no unit",
+             stamped == COLUMN_START ? "start"
+             : stamped == COLUMN_END ? "end"
+                                     : "start or end",
+             named ? "meter ID" : "no meter ID");
+    for (size_t i = 0; i < take->layout_count; i++) {
+        if (strcmp(take->layouts[i], text) == 0) {
+            return;
+        }
+    }
+    take->layouts[take->layout_count++] = mem_text(text);
+}
+
+static void propose(const struct table *t, struct take *take)
+{
+    if (take->proposal == NULL) {
+        take->proposal = mapping_propose(t, take);
+    }
+}
+
 /* False: no format knows it; plain: also tables in nobody's. */
 static bool read_table(const struct table *t, const char *path, bool plain, struct take *take,
                        uint64_t *near_line)
 {
     struct layout l;
     char facts[TABULAR_FACTS_MAX] = "";
-    bool known = tabular_recognise(t, path, take, &l) && (plain || !l.plain);
+    bool known = tabular_recognise(t, path, take, &l) && (plain || !l.plain || l.mapped);
     if (known && !plain && l.refusal != NULL) { /* beside a sheet that has readings */
         struct place at = {.file = t->source->name, .sheet = t->sheet};
         find_notice(take->findings, &at, bytes_of(NULL, 0), "this sheet is left out: %s",
                     l.refusal);
     } else if (known) {
+        note_layout(&l, take);
         tabular_read(t, &l, take, facts);
         if (facts[0] != '\0') {
             tell_table(t, &l, facts, take);
@@ -73,6 +111,9 @@ static void read_text(struct source *s, const char *path, struct bytes begin, st
             return;
         }
         at.line = near_line > 0 ? near_line : at.line;
+    }
+    for (const char *sign = said ? said_one : ";\t,"; *sign != '\0'; sign++) {
+        propose(&(struct table){.source = s, .separator = *sign}, take);
     }
     find_fault(take->findings, &at, bytes_of(NULL, 0), "%s", HOW_TO_SAVE);
 }
@@ -133,6 +174,10 @@ static void read_workbook(struct source *s, const char *path, struct take *take)
         }
     }
     if (w != NULL && known == 0) {
+        for (size_t i = 0; i < workbook_sheets(w); i++) {
+            const struct table t = workbook_sheet(w, i);
+            propose(&t, take);
+        }
         at.sheet = NULL;
         find_fault(take->findings, &at, bytes_of(NULL, 0), "no sheet has readings: %s",
                    HOW_TO_SAVE);

@@ -7,8 +7,9 @@
 
 enum { HAS_METERS = 1, HAS_SIDES = 2, HAS_CODES = 4, HAS_ALL = 7, IS_LOG = 8 };
 
-/* What a metercode is: the meter's total, its part by a participation factor, or neither. */
-enum amount { AMOUNT_OTHER, AMOUNT_TOTAL, AMOUNT_FACTOR };
+/* What a metercode is: the meter's total, its part by a participation factor, the allocation
+ * (what the community covered, or left over), or none of these. */
+enum amount { AMOUNT_OTHER, AMOUNT_TOTAL, AMOUNT_FACTOR, AMOUNT_COVERED, AMOUNT_SURPLUS };
 
 static bool begins(const char *text, const char *with)
 {
@@ -23,8 +24,13 @@ static enum amount amount_of(struct bytes code)
         begins(folded, "gesamte gemeinschaftliche erzeugung")) {
         return AMOUNT_TOTAL;
     }
-    bool part = begins(folded, "anteil") || begins(folded, "eigendeckung") ||
-                strstr(folded, "uberschuss") != NULL;
+    if (begins(folded, "eigendeckung")) {
+        return strstr(folded, "erneuerb") == NULL ? AMOUNT_COVERED : AMOUNT_OTHER;
+    }
+    if (strstr(folded, "uberschuss") != NULL) {
+        return AMOUNT_SURPLUS;
+    }
+    bool part = begins(folded, "anteil");
     return !part && words_have(folded, "teilnahmefaktor") ? AMOUNT_FACTOR : AMOUNT_OTHER;
 }
 
@@ -71,6 +77,20 @@ static struct value_column *total_of(struct layout *l, const struct value_column
     return NULL;
 }
 
+/* A meter has one group of columns for each period of its membership: they pair up in order. */
+static void attach_allocation(struct layout *l, const struct value_column *part)
+{
+    const enum meter_side side = part->state == AMOUNT_COVERED ? METER_CONSUMES : METER_PRODUCES;
+    for (size_t i = 0; i < l->value_count; i++) {
+        struct value_column *v = &l->values[i];
+        if ((v->state == AMOUNT_TOTAL || v->state == AMOUNT_FACTOR) && v->side == side &&
+            v->allocation == NO_COLUMN && strcmp(v->meter, part->meter) == 0) {
+            v->allocation = part->column;
+            return;
+        }
+    }
+}
+
 /* Keeps the columns that count; the others are parts of them, sums or qualities. */
 static void keep_totals(struct layout *l)
 {
@@ -88,6 +108,13 @@ static void keep_totals(struct layout *l)
                 total->instead = v->column;
                 v->state = AMOUNT_OTHER;
             }
+        }
+    }
+    for (size_t i = 0; i < l->value_count; i++) {
+        struct value_column *v = &l->values[i];
+        if (v->state == AMOUNT_COVERED || v->state == AMOUNT_SURPLUS) {
+            attach_allocation(l, v);
+            v->state = AMOUNT_OTHER;
         }
     }
     for (size_t i = 0; i < l->value_count; i++) {

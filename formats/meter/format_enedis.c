@@ -1,4 +1,4 @@
-/* Enedis, France's grid operator: load curves as mean power, in three forms. */
+/* Enedis, France's grid operator: load curves as mean power, in four forms. */
 #include <string.h>
 
 #include "formats/meter/layout.h"
@@ -67,6 +67,34 @@ bool enedis_curve_heading(struct layout *l, const struct row *row)
     return true;
 }
 
+/* ---- R63: a row for each step; its "Date de" columns are the range of the export ---- */
+
+bool enedis_r63_heading(struct layout *l, const struct row *row)
+{
+    l->date = l->time = row_find(row, "horodate");
+    if (l->date == NO_COLUMN) {
+        return false;
+    }
+    const uint32_t value = row_find(row, "valeur");
+    l->meter = row_find(row, "identifiant prm");
+    l->side = row_find(row, "grandeur metier");
+    l->unit = row_find(row, "unite");
+    l->duration = row_find(row, "pas");
+    if (value == NO_COLUMN || l->meter == NO_COLUMN || l->side == NO_COLUMN ||
+        l->unit == NO_COLUMN || l->duration == NO_COLUMN) {
+        return false;
+    }
+    l->quantity = row_find(row, "grandeur physique");
+    l->active_code = "pa";
+    l->quality = row_find(row, "nature");
+    l->format = "Enedis R63";
+    l->zone = "Europe/Paris";
+    l->stamped = COLUMN_END;
+    l->french = true;
+    (void)layout_value(l, value, bytes_of(NULL, 0), METER_ASK, unit_read(bytes_text("W")));
+    return true;
+}
+
 /* ---- the file of a household's account: debut;fin;kW ---- */
 
 bool enedis_history_heading(struct layout *l, const struct row *row)
@@ -120,7 +148,9 @@ static void take_label(struct layout *l, const struct row *row, uint32_t label)
     if (strcmp(folded, "type de comptage") == 0) {
         words_fold(value, folded);
         l->meter_side = words_side(folded);
-        l->state = words_have(folded, "moyenne") ? HEADING_FOLLOWS : VALUES_FOLLOW;
+        const bool curve = words_have(folded, "moyenne") || words_have(folded, "courbe") ||
+                           (words_have(folded, "horaire") && !words_have(folded, "maximale"));
+        l->state = curve ? HEADING_FOLLOWS : VALUES_FOLLOW;
     }
 }
 

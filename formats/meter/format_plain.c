@@ -6,7 +6,8 @@
 
 #include "formats/meter/layout.h"
 #include "formats/meter/moment.h"
-#include "formats/meter/take.h"
+#include "formats/meter/quantity.h"
+#include "formats/meter/tabular.h"
 
 enum { ID_DIGITS_MIN = 6, ID_SIZE_MIN = 8 };
 
@@ -29,7 +30,7 @@ static bool ends_word(struct bytes heading, size_t at)
             unit_read(bytes_of(heading.data + at + 1, end - at - 1)) != NULL);
 }
 
-static bool is_id(struct bytes word)
+bool plain_is_id(struct bytes word)
 {
     size_t digits = 0;
     for (size_t i = 0; i < word.size; i++) {
@@ -80,7 +81,7 @@ static struct bytes find_id(const struct take *take, struct bytes heading, char 
         size_t begin = i;
         i = word_end(take, heading, begin);
         struct bytes word = bytes_of(heading.data + begin, i - begin);
-        if (id.size == 0 && (is_id(word) || is_known(take, word))) {
+        if (id.size == 0 && (plain_is_id(word) || is_known(take, word))) {
             id = word;
         } else if (size + word.size + 1 < HEADING_MAX) {
             memcpy(rest + size, word.data, word.size);
@@ -125,7 +126,45 @@ static void take_time(struct layout *l, uint32_t column, enum column_kind kind)
     }
 }
 
-static void take_heading(struct layout *l, uint32_t column, struct bytes text)
+bool plain_names_meter(const struct take *take, struct bytes heading)
+{
+    char rest[HEADING_MAX];
+    return find_id(take, heading, rest).size > 0;
+}
+
+static bool is_metering_point(struct bytes text)
+{
+    return text.size == METERING_POINT_SIZE && text.data[0] >= 'A' && text.data[1] >= 'A' &&
+           plain_is_id(text);
+}
+
+/* "Shop - AT00... (1200000001) - Verbrauch [kWh]": a free label, the meter, then the quantity. */
+static bool take_labelled(struct layout *l, uint32_t column, struct bytes heading)
+{
+    char folded[HEADING_MAX];
+    bool many;
+    for (size_t begin = 0, end; begin < heading.size; begin = end + 1) {
+        end = word_end(NULL, heading, begin);
+        const struct bytes id = bytes_of(heading.data + begin, end - begin);
+        if (!is_metering_point(id)) {
+            continue;
+        }
+        const struct bytes rest = bytes_of(heading.data + end, heading.size - end);
+        const char *words = words_fold(rest, folded);
+        words += strspn(words, "0123456789 "); /* the number of the device */
+        const struct unit *unit = words_unit(rest, &many);
+        if (unit == NULL || words_side(words) == METER_ASK || !only_known_words(words) ||
+            quantity_of_label(bytes_of(heading.data, begin)) != QUANTITY_TOTAL ||
+            (l->take != NULL && take_is_left_out(l->take, heading))) {
+            return false;
+        }
+        (void)layout_value(l, column, id, words_side(words), unit);
+        return true;
+    }
+    return false;
+}
+
+void plain_column(struct layout *l, uint32_t column, struct bytes text)
 {
     char clean[HEADING_MAX];
     char rest[HEADING_MAX];
@@ -143,6 +182,9 @@ static void take_heading(struct layout *l, uint32_t column, struct bytes text)
     kind = kind == COLUMN_SIDE && unit != NULL ? COLUMN_VALUE : kind;
     if (id.size > 0 && only_known_words(folded)) {
         (void)layout_value(l, column, id, words_side(folded), unit);
+        return;
+    }
+    if (id.size > 0 && take_labelled(l, column, heading)) {
         return;
     }
     switch (id.size > 0 || many ? COLUMN_OTHER : kind) {
@@ -245,10 +287,29 @@ static void find_name(struct layout *l)
     }
 }
 
+static void take_hints(struct title_hints *h, const struct row *row)
+{
+    bool only_unit = true;
+    h->unit = NULL;
+    for (uint32_t i = 0; i < row->count; i++) {
+        const struct bytes text = row->cells[i].text;
+        if (is_metering_point(text)) {
+            h->several_meters |= h->meter[0] != '\0' && !bytes_equal(text, bytes_text(h->meter));
+            memcpy(h->meter, text.data, text.size);
+        }
+        if (text.size > 0) {
+            const struct unit *unit = unit_read(text);
+            only_unit = only_unit && unit != NULL && (h->unit == NULL || h->unit == unit);
+            h->unit = only_unit ? unit : NULL;
+        }
+    }
+}
+
 /* "Zählpunkt: AT00..." or "Zählpunkt;AT00..." above the heading, if it is the only one there. */
-static void take_title(struct layout *l, const struct row *row)
+void plain_title(struct layout *l, const struct row *row)
 {
     bool labelled = false;
+    take_hints(&l->hints, row);
     for (uint32_t i = 0; i < row->count; i++) {
         char clean[HEADING_MAX];
         char rest[HEADING_MAX];
@@ -262,26 +323,9 @@ static void take_title(struct layout *l, const struct row *row)
     }
 }
 
-bool plain_heading(struct layout *l, const struct row *row)
+void plain_finish(struct layout *l, const struct row *row)
 {
     size_t wide = 0;
-    uint64_t near = l->near_line;
-    struct layout empty = layout_new(l->path, l->sheet);
-    empty.meter_id = l->meter_id; /* of a title */
-    empty.take = l->take;
-    empty.state = l->state;
-    l->meter_id = NULL;
-    meter_layout_done(l); /* what an earlier row seemed to say */
-    *l = empty;
-    for (uint32_t i = 0; i < row->count; i++) {
-        take_heading(l, i, row->cells[i].text);
-    }
-    if (l->time_count == 0 || l->value_count == 0) {
-        near = l->time_count > 0 && row->count > 1 && near == 0 ? row->line : near;
-        l->near_line = near;
-        take_title(l, row);
-        return false;
-    }
     for (size_t i = 0; i < l->value_count; i++) {
         wide += l->values[i].meter != NULL;
     }
@@ -295,15 +339,63 @@ bool plain_heading(struct layout *l, const struct row *row)
     }
     if (wide == 0 && l->meter == NO_COLUMN && l->meter_id == NULL) {
         find_name(l);
+        if (l->meter_id == NULL && l->hints.meter[0] != '\0' && !l->hints.several_meters) {
+            layout_meter(l, bytes_text(l->hints.meter));
+        }
+    }
+    if (l->value_count == 1 && l->values[0].unit == NULL && l->unit == NO_COLUMN && !l->own) {
+        l->values[0].unit = l->hints.unit;
     }
     l->format = l->own     ? "ts, points"
                 : wide > 0 ? "plain table, a column a meter"
                            : "plain table, a row a reading";
     l->plain = true;
-    l->refusal = twice_timed(l, row)
-                     ? "two columns have the same heading for the time, so there are two tables "
-                       "side by side: put each into a file or a sheet of its own"
-                     : NULL;
+}
+
+/* The width of the left half, if the right half repeats its headings; else 0. */
+static uint32_t find_twin(const struct row *row)
+{
+    uint32_t first = 0;
+    const uint32_t width = (uint32_t)tabular_width(row);
+    while (first < width && row->cells[first].text.size == 0) {
+        first++;
+    }
+    const uint32_t shift = (width - first + 1) / 2; /* an empty column may separate them */
+    for (uint32_t i = first; i < first + shift; i++) {
+        if (!bytes_equal(row_text(row, i), row_text(row, i + shift))) {
+            return 0;
+        }
+    }
+    return shift;
+}
+
+const char TWO_TABLES[] = "two columns have the same heading for the time, so there are two tables "
+                          "side by side: put each into a file or a sheet of its own";
+
+bool plain_heading(struct layout *l, const struct row *row)
+{
+    uint64_t near = l->near_line;
+    struct layout empty = layout_new(l->path, l->sheet);
+    empty.meter_id = l->meter_id; /* of a title */
+    empty.take = l->take;
+    empty.state = l->state;
+    empty.hints = l->hints;
+    l->meter_id = NULL;
+    meter_layout_done(l); /* what an earlier row seemed to say */
+    *l = empty;
+    l->twin_shift = find_twin(row);
+    const size_t count = l->twin_shift > 0 ? tabular_width(row) - l->twin_shift : row->count;
+    for (uint32_t i = 0; i < count; i++) {
+        plain_column(l, i, row->cells[i].text);
+    }
+    if (l->time_count == 0 || l->value_count == 0) {
+        near = l->time_count > 0 && row->count > 1 && near == 0 ? row->line : near;
+        l->near_line = near;
+        plain_title(l, row);
+        return false;
+    }
+    plain_finish(l, row);
+    l->refusal = twice_timed(l, row) ? TWO_TABLES : NULL;
     return l->value_count > 0;
 }
 

@@ -7,10 +7,20 @@
 #include "rules/model/civil.h"
 
 table_heading *const TABLE_FORMATS[] = {
-    eda_heading,          enedis_curve_heading, enedis_history_heading,
-    enedis_sheet_heading, spain_heading,        edc_heading,
-    netz_noe_heading,     fluvius_heading,      edistribuzione_heading,
-    eredes_heading,       plain_heading,        NULL,
+    mapped_heading,
+    enedis_r63_heading,
+    eda_heading,
+    enedis_curve_heading,
+    enedis_history_heading,
+    enedis_sheet_heading,
+    spain_heading,
+    edc_heading,
+    netz_noe_heading,
+    fluvius_heading,
+    edistribuzione_heading,
+    eredes_heading,
+    plain_heading,
+    NULL,
 };
 
 struct layout layout_new(const char *path, const char *sheet)
@@ -30,6 +40,8 @@ struct layout layout_new(const char *path, const char *sheet)
         .side = NO_COLUMN,
         .unit = NO_COLUMN,
         .quality = NO_COLUMN,
+        .duration = NO_COLUMN,
+        .quantity = NO_COLUMN,
     };
 }
 
@@ -67,6 +79,7 @@ struct value_column *layout_value(struct layout *l, uint32_t column, struct byte
                                .unit = unit,
                                .instead = NO_COLUMN,
                                .quality = NO_COLUMN,
+                               .allocation = NO_COLUMN,
                                .minute = -1};
     return v;
 }

@@ -17,6 +17,7 @@ struct value_column {
     const struct unit *unit; /* NULL: not said */
     uint32_t instead;        /* where this column has a value, it counts */
     uint32_t quality;
+    uint32_t allocation; /* see take_allocation */
     int32_t minute; /* of the day, in tables with a row a day; else -1 */
     bool negated;   /* written below zero */
     uint32_t state; /* of the format while it looks at the rows above the heading */
@@ -28,6 +29,15 @@ struct other_column {
     char *heading; /* owned */
     bool told;     /* it is known why: no fault whatever it has */
     bool numbers;  /* seen */
+};
+
+enum { METERING_POINT_SIZE = 33 }; /* in Austria, Germany and Switzerland */
+
+/* What stands above a plain table without a label. */
+struct title_hints {
+    char meter[METERING_POINT_SIZE + 1];
+    bool several_meters;
+    const struct unit *unit; /* alone in the last row */
 };
 
 struct take;
@@ -52,6 +62,13 @@ struct layout {
     uint32_t end_date, end_time;
     uint32_t summer; /* 1: the time is summer time, 0: winter time */
     uint32_t meter, side, unit, quality;
+    uint32_t duration; /* of the row's step: PT30M */
+    uint32_t quantity; /* only rows with active_code in this column are read */
+    const char *active_code;
+    uint32_t twin_shift; /* not 0: the headings repeat this many columns to the right */
+    struct title_hints hints;
+    bool mapped;          /* by meter_options.columns */
+    uint64_t mapped_line; /* of the heading, if all columns are mapped by number */
     char *meter_id;    /* owned; of the whole table */
     bool id_from_name; /* of the file */
     enum meter_side meter_side;
@@ -81,6 +98,7 @@ bool eda_heading(struct layout *l, const struct row *row);
 bool enedis_curve_heading(struct layout *l, const struct row *row);
 bool enedis_history_heading(struct layout *l, const struct row *row);
 bool enedis_sheet_heading(struct layout *l, const struct row *row);
+bool enedis_r63_heading(struct layout *l, const struct row *row);
 bool spain_heading(struct layout *l, const struct row *row);
 bool edc_heading(struct layout *l, const struct row *row);
 bool netz_noe_heading(struct layout *l, const struct row *row);
@@ -88,6 +106,20 @@ bool fluvius_heading(struct layout *l, const struct row *row);
 bool edistribuzione_heading(struct layout *l, const struct row *row);
 bool eredes_heading(struct layout *l, const struct row *row);
 bool plain_heading(struct layout *l, const struct row *row);
+
+/* mapped_heading may be called only if mapped_prepare has set l->mapped. */
+void mapped_prepare(struct layout *l, const struct table *t);
+bool mapped_heading(struct layout *l, const struct row *row);
+
+/* The steps of plain_heading: a row above the heading, one heading, and the complete row. */
+void plain_title(struct layout *l, const struct row *row);
+void plain_column(struct layout *l, uint32_t column, struct bytes text);
+void plain_finish(struct layout *l, const struct row *row);
+
+bool plain_is_id(struct bytes word);
+bool plain_names_meter(const struct take *take, struct bytes heading);
+
+extern const char TWO_TABLES[];
 
 /* Of a plain table: which columns have the date and the time, by its first row of readings. */
 void plain_first(struct layout *l, const struct row *row);

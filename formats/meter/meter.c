@@ -25,6 +25,9 @@ struct meter {
     size_t slot_count, slot_next;
     struct record ahead; /* the first record of the next one */
     bool has_ahead;
+    struct record *allocations; /* owned; the latest of each point */
+    struct record next_allocation;
+    bool has_next_allocation;
     /* Parts of longer steps that belong to later slots. */
     struct record *parts; /* owned */
     size_t part_count;
@@ -47,6 +50,19 @@ err meter_options_check(const struct meter_options *o, struct errtext *reterr)
     }
     if (o->step_s != 0 && o->step_s != 900 && o->step_s != 1800 && o->step_s != 3600) {
         return err_fail(reterr, ERR_INVALID, "--step: 15, 30 or 60 minutes");
+    }
+    size_t first = 0;
+    while (first < MAPPING_FIELDS && o->columns[first] == NULL) {
+        first++;
+    }
+    if (first > MAPPING_END && first < MAPPING_FIELDS) {
+        return err_fail(reterr, ERR_INVALID,
+                        "no time column is mapped; give --column time=HEADING");
+    }
+    if (o->columns[MAPPING_ALLOCATION] != NULL &&
+        (o->columns[MAPPING_CONSUMPTION] == NULL || o->columns[MAPPING_DIRECTION] != NULL)) {
+        return err_fail(reterr, ERR_INVALID,
+                        "an allocation column needs a consumption column and no direction column");
     }
     return err_ok();
 }
@@ -221,6 +237,29 @@ static bool next_slot(struct meter *m)
     return true;
 }
 
+/* ---- the grid operator's allocation ---- */
+
+static int compare_points(const void *a, const void *b)
+{
+    return ((const struct record *)a)->point - ((const struct record *)b)->point;
+}
+
+/* An allocation counts only with the reading of its own file, which a later one may replace. */
+static void load_allocations(struct meter *m)
+{
+    while (m->has_next_allocation && m->next_allocation.quarter <= m->slot[0].quarter) {
+        struct record a = m->next_allocation;
+        a.point = m->rank[a.point];
+        const struct record *r = bsearch(&a, m->slot, m->slot_count, sizeof a, compare_points);
+        const bool split = m->options.split_steps && m->check.points[a.point].longer;
+        if (r != NULL && r->file == a.file && !split) {
+            a.mwh = m->points[a.point].produces ? r->mwh - a.mwh : a.mwh;
+            m->allocations[a.point] = a;
+        }
+        m->has_next_allocation = sorter_next(m->take.allocations, &m->next_allocation);
+    }
+}
+
 /* ---- opening ---- */
 
 static void tell_remarks(struct meter *m)
@@ -303,7 +342,9 @@ err meter_open(const char *const *files, size_t count, const struct meter_option
     }
     order_points(m);
     m->slot = mem_new(2 * m->point_count + 1, sizeof *m->slot);
+    m->allocations = mem_new(m->point_count + 1, sizeof *m->allocations);
     err e = sorter_finish(m->take.sorter, reterr);
+    e = failed(e) ? e : sorter_finish(m->take.allocations, reterr);
     if (failed(e)) {
         meter_free(m);
         return e;
@@ -327,6 +368,7 @@ void meter_free(struct meter *m)
     free(m->rank);
     free(m->slot);
     free(m->parts);
+    free(m->allocations);
     free(m);
 }
 
@@ -384,6 +426,16 @@ const char *meter_left_out(const struct meter *m)
     return m->take.left_out;
 }
 
+const struct mapping_proposal *meter_proposal(const struct meter *m)
+{
+    return m->take.proposal;
+}
+
+const char *meter_layout_at(const struct meter *m, size_t index)
+{
+    return index < m->take.layout_count ? m->take.layouts[index] : NULL;
+}
+
 int64_t meter_step_s(const struct meter *m)
 {
     return (int64_t)m->check.step * METER_QUARTER_S;
@@ -392,6 +444,8 @@ int64_t meter_step_s(const struct meter *m)
 void meter_rewind(struct meter *m)
 {
     sorter_rewind(m->take.sorter);
+    sorter_rewind(m->take.allocations);
+    m->has_next_allocation = sorter_next(m->take.allocations, &m->next_allocation);
     m->slot_count = m->slot_next = m->part_count = 0;
     m->has_ahead = false;
 }
@@ -403,10 +457,15 @@ bool meter_next(struct meter *m, struct meter_reading *ret)
         meter_rewind(m);
         return false;
     }
+    load_allocations(m);
     const struct record *r = &m->slot[m->slot_next++];
+    const struct record *a = &m->allocations[r->point];
+    const bool allocated = a->quarter == r->quarter && a->mwh >= 0;
     *ret = (struct meter_reading){.start_s = (int64_t)r->quarter * METER_QUARTER_S,
                                   .point = r->point,
                                   .mwh = r->mwh,
-                                  .estimated = r->estimated};
+                                  .estimated = r->estimated,
+                                  .has_allocation = allocated,
+                                  .allocated_mwh = allocated ? a->mwh : 0};
     return true;
 }

@@ -19,6 +19,7 @@
 
 #include "base/buf.h"
 #include "base/err.h"
+#include "formats/meter/mapping.h"
 
 enum {
     METER_POINTS_MAX = 4096, /* of one call */
@@ -55,6 +56,7 @@ struct meter_options {
     uint64_t now_s;                  /* nothing ends later */
     const struct meter_known *known; /* outlive the meter */
     size_t known_count;
+    const char *columns[MAPPING_FIELDS]; /* headings, or numbers from 1; NULL: not mapped */
 };
 
 /* Checks the texts of options: INVALID with the remedy. */
@@ -75,6 +77,9 @@ struct meter_reading {
     uint32_t point; /* index; points are in order of their names' octets */
     int64_t mwh;
     bool estimated; /* the file marks it as a substitute for a reading */
+    /* The grid operator's allocation: the part of mwh that came from, or went to, the community. */
+    bool has_allocation;
+    int64_t allocated_mwh;
 };
 
 struct meter;
@@ -103,6 +108,13 @@ uint64_t meter_reading_count(const struct meter *m);
 /* Rows of wide tables without any reading, and the headings of columns that are not read. */
 uint64_t meter_blank_rows(const struct meter *m);
 const char *meter_left_out(const struct meter *m);
+
+/* A column mapping for the first table that no format knows, or NULL. */
+const struct mapping_proposal *meter_proposal(const struct meter *m);
+
+/* Describes each kind of table that was read, and the questions that it leaves open; NULL after the
+ * last. Mapping files store these texts, so they must not change. */
+const char *meter_layout_at(const struct meter *m, size_t index);
 
 /* The shortest distance of two slots of one point, in seconds; 0: there are no two. */
 int64_t meter_step_s(const struct meter *m);

@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <strings.h>
 
 #include "base/mem.h"
 #include "base/require.h"
@@ -76,6 +75,12 @@ bool tabular_recognise(const struct table *t, const char *path, const struct tak
     for (table_heading *const *f = TABLE_FORMATS; *f != NULL && !found; f++) {
         struct looking k = {.heading = *f, .layout = ret};
         ret->take = take;
+        if (*f == mapped_heading) {
+            mapped_prepare(ret, t);
+            if (!ret->mapped) {
+                continue;
+            }
+        }
         table_each(t, &quiet, look, &k);
         found = k.found;
         if (!found) {
@@ -232,8 +237,8 @@ bool tabular_is_other_heading(const struct tabular *s, const struct row *row)
 /* Whether a format reads a column. */
 static bool is_used(const struct layout *l, uint32_t column)
 {
-    const uint32_t columns[] = {l->date,  l->time, l->end_date, l->end_time, l->summer,
-                                l->meter, l->side, l->unit,     l->quality};
+    const uint32_t columns[] = {l->date, l->time, l->end_date, l->end_time, l->summer,  l->meter,
+                                l->side, l->unit, l->quality,  l->duration, l->quantity};
     for (size_t i = 0; i < sizeof columns / sizeof *columns; i++) {
         if (columns[i] == column) {
             return true;
@@ -241,7 +246,8 @@ static bool is_used(const struct layout *l, uint32_t column)
     }
     for (size_t i = 0; i < l->value_count; i++) {
         const struct value_column *v = &l->values[i];
-        if (v->column == column || v->instead == column || v->quality == column) {
+        if (v->column == column || v->instead == column || v->quality == column ||
+            v->allocation == column) {
             return true;
         }
     }
@@ -369,12 +375,7 @@ static void settle_units(struct tabular *s)
 
 bool tabular_is_left_out(const struct tabular *s, const char *heading)
 {
-    const struct meter_options *o = s->take->options;
-    size_t i = 0;
-    while (i < o->left_out_count && strcasecmp(o->left_out[i], heading) != 0) {
-        i++;
-    }
-    return i < o->left_out_count;
+    return take_is_left_out(s->take, bytes_text(heading));
 }
 
 static void settle_others(struct tabular *s)

@@ -150,6 +150,16 @@ static bool has_production(const struct layout *l)
 bool tabular_screen_row(struct tabular *s, const struct row *row, struct findings *f)
 {
     uint32_t doubtful = NO_COLUMN;
+    const struct layout *l = s->layout;
+    const struct bytes code = row_text(row, l->quantity);
+    char folded[HEADING_MAX];
+    if (code.size > 0 && l->quantity < s->label_count &&
+        strcmp(words_fold(code, folded), l->active_code) != 0) {
+        const struct place at = tabular_place(s, row, l->quantity);
+        find_notice(f, &at, code, "this row is left out: by its column '%s' it is %s",
+                    s->labels[l->quantity].heading, WHAT[QUANTITY_FOREIGN]);
+        return false;
+    }
     for (uint32_t i = 0; i < row->count && i < s->label_count; i++) {
         const struct label_column *c = &s->labels[i];
         if (c->ignored || is_harmless(s, row->cells[i].text)) {

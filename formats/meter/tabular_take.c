@@ -14,7 +14,10 @@ static enum meter_side side_of(const struct tabular *s, const struct row *row,
         return v->side;
     }
     if (by_row) {
-        return words_side(words_fold(row_text(row, s->layout->side), folded));
+        words_fold(row_text(row, s->layout->side), folded);
+        return strcmp(folded, "cons") == 0   ? METER_CONSUMES
+               : strcmp(folded, "prod") == 0 ? METER_PRODUCES
+                                             : words_side(folded);
     }
     return s->layout->meter_side;
 }
@@ -177,6 +180,28 @@ static void note_step(struct tabular *s, const struct row *row, int64_t step_s)
     }
 }
 
+/* An unreadable allocation does not invalidate the reading. */
+static void read_allocation(struct tabular *s, const struct row *row, uint32_t column,
+                            const struct unit *unit, uint32_t point, const struct slot_time *slot)
+{
+    struct decimal d;
+    int64_t mwh;
+    bool rounded = false;
+    if (column >= row->count || number_blank(row->cells[column].text)) {
+        return;
+    }
+    const struct cell *cell = &row->cells[column];
+    const int64_t factor = unit->power ? unit->mwh / (3600 / slot->step_s) : unit->mwh;
+    if ((cell->number ? decimal_parse(cell->text, &d) : number_parse(cell->text, s->decimal, &d)) &&
+        decimal_to_mwh(d, factor, &mwh, &rounded) && (!d.negative || mwh == 0)) {
+        take_allocation(s->take, point, slot->start_s, mwh);
+    } else {
+        const struct place at = tabular_place(s, row, column);
+        find_notice(s->take->findings, &at, cell->text,
+                    "this allocation is not an amount of energy and is not compared");
+    }
+}
+
 static void take_value(struct tabular *s, struct series *series, const struct row *row,
                        size_t index, enum slot_end end, const struct slot_time *slot)
 {
@@ -208,6 +233,7 @@ static void take_value(struct tabular *s, struct series *series, const struct ro
     }
     note_step(s, row, slot->step_s);
     take_reading(s->take, point, slot->start_s, slot->step_s, mwh, is_estimated(s, row, v), &at);
+    read_allocation(s, row, v->allocation, unit, point, slot);
 }
 
 /* ---- rows ---- */
@@ -217,7 +243,7 @@ static bool whole_row(struct tabular *s, const struct row *row)
 {
     struct place at = tabular_place(s, row, 0);
     at.column = 0;
-    if (s->table->sheet == NULL && row->count < s->layout->columns) {
+    if (s->table->sheet == NULL && row->count + s->layout->twin_shift < s->layout->columns) {
         find_fault(s->take->findings, &at, bytes_of(NULL, 0),
                    "fewer cells than the heading has: the row is cut off");
         return false;
@@ -241,6 +267,31 @@ static struct bytes first_text(const struct row *row)
         i++;
     }
     return row_text(row, i);
+}
+
+/* A second table on the right may be ignored only while its rows cover whole days. */
+static bool twin_has_sums(struct tabular *s, const struct row *row)
+{
+    enum { SHORT_DAY_S = 22 * 3600 };
+    const struct layout *l = s->layout;
+    const uint32_t from = l->time + l->twin_shift;
+    const uint32_t until = l->end_time == NO_COLUMN ? NO_COLUMN : l->end_time + l->twin_shift;
+    const struct place at = tabular_place(s, row, from);
+    struct moment start;
+    struct moment end;
+    if (tabular_width(row) <= l->times[0] + l->twin_shift) {
+        return true;
+    }
+    if (from < row->count && until < row->count &&
+        moment_parse(&row->cells[from], s->dates, s->table->date1904, &start) &&
+        moment_parse(&row->cells[until], s->dates, s->table->date1904, &end) && start.date &&
+        end.s - start.s >= SHORT_DAY_S) {
+        find_notice(s->take->findings, &at, bytes_of(NULL, 0),
+                    "the second table has daily totals and is not read");
+        return true;
+    }
+    find_fault(s->take->findings, &at, bytes_of(NULL, 0), "%s: %s", l->format, TWO_TABLES);
+    return false;
 }
 
 static bool take_row(void *ctx, const struct row *row)
@@ -267,6 +318,9 @@ static bool take_row(void *ctx, const struct row *row)
     }
     if (!tabular_screen_row(s, row, s->take->findings)) {
         return true;
+    }
+    if (l->twin_shift > 0 && !twin_has_sums(s, row)) {
+        return false;
     }
     struct series *series = tabular_series(s, row);
     if (series == NULL || !whole_row(s, row)) {

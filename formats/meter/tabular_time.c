@@ -355,6 +355,17 @@ static bool clock_changed(const struct tabular *s, int64_t start_s, int64_t end_
     return usual_step(end - begin) || (twice && usual_step(end - begin + HOUR_S));
 }
 
+/* An ISO 8601 duration; below 0: it is no step of readings. */
+static int64_t duration_of(struct bytes text)
+{
+    char folded[HEADING_MAX];
+    words_fold(text, folded);
+    return strcmp(folded, "pt15m") == 0       ? METER_QUARTER_S
+           : strcmp(folded, "pt30m") == 0     ? 1800
+           : words_have("pt60m pt1h", folded) ? HOUR_S
+                                              : -1;
+}
+
 /* The length that the row itself says, by its end; 0: it does not, or the clock changed; below 0:
  * it is no step of readings. */
 static int64_t said_step(const struct tabular *s, const struct row *row, const struct moment *start)
@@ -362,6 +373,9 @@ static int64_t said_step(const struct tabular *s, const struct row *row, const s
     const struct layout *l = s->layout;
     struct moment date;
     struct moment time;
+    if (row_text(row, l->duration).size > 0) {
+        return duration_of(row_text(row, l->duration));
+    }
     if (l->end_time >= row->count ||
         !moment_parse(&row->cells[l->end_time], s->dates, s->table->date1904, &time)) {
         return 0;
@@ -412,6 +426,11 @@ enum slot_end tabular_slot(struct tabular *s, struct series *series, const struc
     int64_t shown_s = m.s;
     int64_t said = said_step(s, row, &m);
     enum slot_end end = SLOT_GOOD;
+    if (said < 0 && l->duration != NO_COLUMN) {
+        return bad_time(
+            s, row, l->duration,
+            "intervals of 15, 30 or 60 minutes are expected; ask the grid operator for those");
+    }
     if (said < 0) {
         return bad_time(s, row, l->end_time,
                         "from its start to this end is no step of 15, 30 or 60 minutes: are these "

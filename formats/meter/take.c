@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #include "base/mem.h"
 #include "base/require.h"
@@ -35,6 +36,7 @@ void take_init(struct take *t, const struct meter_options *o, struct findings *f
 {
     char key[ID_MAX + 1];
     *t = (struct take){.options = o, .findings = f, .sorter = sorter_new()};
+    t->allocations = sorter_new();
     t->made_s = mem_new(METER_FILES_MAX, sizeof *t->made_s);
     /* The ids are the user's own files: nobody else can choose them to collide. */
     map_init(&t->by_id, 1, 2);
@@ -59,6 +61,11 @@ void take_done(struct take *t)
     map_done(&t->by_id);
     map_done(&t->known);
     sorter_free(t->sorter);
+    sorter_free(t->allocations);
+    free(t->proposal);
+    for (size_t i = 0; i < t->layout_count; i++) {
+        free(t->layouts[i]);
+    }
     *t = (struct take){0};
 }
 
@@ -256,9 +263,32 @@ void take_reading(struct take *t, uint32_t point, int64_t start_s, int64_t step_
     }
 }
 
+void take_allocation(struct take *t, uint32_t point, int64_t start_s, int64_t mwh)
+{
+    require(point < t->point_count);
+    if (t->wanted == NULL && start_s >= TAKE_FIRST_S && start_s % METER_QUARTER_S == 0) {
+        sorter_put(t->allocations, (struct record){.quarter = (uint32_t)(start_s / METER_QUARTER_S),
+                                                   .point = (uint16_t)point,
+                                                   .file = t->file & 0x7fffU,
+                                                   .mwh = mwh});
+    }
+}
+
 void take_remark(struct take *t, enum take_remark remark)
 {
     t->remarks[remark]++;
+}
+
+bool take_is_left_out(const struct take *t, struct bytes heading)
+{
+    for (size_t i = 0; i < t->options->left_out_count; i++) {
+        const char *name = t->options->left_out[i];
+        if (strlen(name) == heading.size &&
+            strncasecmp(name, (const char *)heading.data, heading.size) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void take_left_out(struct take *t, struct bytes heading)

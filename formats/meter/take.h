@@ -32,6 +32,10 @@ struct take {
     const struct meter_options *options;
     struct findings *findings;
     struct sorter *sorter;
+    struct sorter *allocations;
+    struct mapping_proposal *proposal;  /* owned; see meter_proposal */
+    char *layouts[MAPPING_LAYOUTS_MAX]; /* owned; see meter_layout_at */
+    size_t layout_count;
     struct take_entry *points; /* owned */
     size_t point_count;
     struct map by_id; /* letter of the side and id in capitals: number of the point + 1 */
@@ -72,7 +76,14 @@ bool take_own_id(struct bytes id);
 void take_reading(struct take *t, uint32_t point, int64_t start_s, int64_t step_s, int64_t mwh,
                   bool estimated, const struct place *at);
 
+/* The grid operator's allocation for a reading of the same file. For a consumer, mwh is what the
+ * community covered; for a producer, the surplus that the community did not use. */
+void take_allocation(struct take *t, uint32_t point, int64_t start_s, int64_t mwh);
+
 void take_remark(struct take *t, enum take_remark remark);
+
+/* Whether --leave-out names this heading. */
+bool take_is_left_out(const struct take *t, struct bytes heading);
 
 /* A column that is not read; where there are many, "..." stands for the last ones. */
 void take_left_out(struct take *t, struct bytes heading);

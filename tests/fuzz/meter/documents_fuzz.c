@@ -12,7 +12,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     const struct document_format *const FORMATS[] = {&FORMAT_SDAT, &FORMAT_GREEN_BUTTON,
-                                                     &FORMAT_MSCONS};
+                                                     &FORMAT_MSCONS, &FORMAT_EDA_RECORD};
     struct meter_options options = {.now_s = UINT64_C(1800000000)};
     struct source s = {.name = "f", .fd = memfd_create("f", MFD_CLOEXEC)};
     struct findings f = {0};

@@ -49,8 +49,24 @@ Datum\tvon\tbis\tVerbrauch (kWh)
 30.03.2025\t01:45\t03:00\t0,1
 30.03.2025\t03:00\t03:15\t1.250,5
 """
-SEEDS = {"documents": [SDAT, GREEN_BUTTON, MSCONS],
-         "table": ["\0" + WIDE, "\0" + LONG, "\0" + DAYS, "\0" + MSCONS],
+EDA_RECORD = """<ConsumptionRecord><MeteringPoint>AT1</MeteringPoint>""" + "".join(
+    f"""<EnergyData MeterCode="1-1:{code}" UOM="KWH"><EP><DTF>2025-11-04T10:00:00+01:00</DTF>
+<DTT>2025-11-04T10:15:00+01:00</DTT><MM>L2</MM><BQ>0.2</BQ></EP></EnergyData>"""
+    for code in ("1.9.0 G.01T", "2.9.0 G.03", "2.9.0 P.01")) + "</ConsumptionRecord>"
+R63 = """Identifiant PRM;Grandeur physique;Grandeur metier;Unite;Horodate;Valeur;Pas
+09900000000007;PA;CONS;W;2025-11-04 10:30:00;400;PT30M
+"""
+TWINS = """AT0099990000000000000000000000071
+kWh
+from;to;import;from;to;import
+04.11.2025 00:00;04.11.2025 00:15;0,5;04.11.2025 00:00;05.11.2025 00:00;9
+"""
+UNKNOWN = """Licznik;Dzien;Od;Do;Ile;Jm
+c01;2025-11-04;10:00;10:15;0,5;kWh
+c01;2025-11-04;10:15;10:30;0,25;kWh
+"""
+SEEDS = {"documents": [SDAT, GREEN_BUTTON, MSCONS, EDA_RECORD],
+         "table": ["\0" + t for t in (WIDE, LONG, DAYS, MSCONS, EDA_RECORD, R63, TWINS, UNKNOWN)],
          "workbook": ["\0" + SHEET, "\1" + SHARED, "\2" + BOOK]}
 
 

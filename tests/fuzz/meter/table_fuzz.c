@@ -3,6 +3,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -19,6 +20,7 @@ static void look(struct meter *m)
     while (meter_next(m, &r)) {
         require(r.start_s % METER_QUARTER_S == 0);
         require(r.mwh >= 0);
+        require(r.allocated_mwh >= 0);
         require(r.point < meter_point_count(m));
         require(r.start_s > before.start_s || r.point > before.point);
         before = r;
@@ -49,6 +51,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     require(write(fd, data + 1, size - 1) == (ssize_t)size - 1);
     snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
     const char *const paths[] = {path};
+    struct meter *first = NULL;
+    if (!failed(meter_open(paths, 1, &o, &first, &why)) && meter_proposal(first) != NULL) {
+        memcpy(o.columns, meter_proposal(first)->columns, sizeof o.columns);
+    }
     if (!failed(meter_open(paths, 1, &o, &m, &why))) {
         buf_init(&told, 1 << 20);
         meter_tell(m, "", &told);
@@ -58,6 +64,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         }
         meter_free(m);
     }
+    meter_free(first);
     close(fd);
     return 0;
 }
