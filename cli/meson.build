@@ -59,6 +59,7 @@ cli_lib = static_library(
     'governance/proposal_diff.c', 'governance/proposals.c',
     'import/classify.c', 'import/import.c', 'import/member_list.c', 'import/member_names.c',
     'import/plan.c', 'import/roster.c', 'import/settled.c', 'import/slots.c', 'import/summary.c',
+    'import/allocation.c', 'import/mapping_file.c',
     'recovery/archive.c', 'recovery/recovery_begin.c', 'recovery/recovery_cas.c',
     'recovery/recovery_file.c',
     'recovery/replaying.c',

@@ -11,6 +11,7 @@
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/import/import.h"
+#include "cli/import/mapping_file.h"
 #include "rules/model/civil.h"
 
 static const struct option OPTIONS[] = {
@@ -23,6 +24,16 @@ static const struct option OPTIONS[] = {
     {"leave-out", "METER", "ignore this meter or column", true},
     {"arg", "NAME=VALUE", "additional argument of the contract's event", true},
     METER_OPTIONS,
+    {"column", "FIELD=HEADING",
+     "map a column by heading or number; fields: date, time, end, meter,\n"
+     "direction, unit, value, consumption, production, allocation",
+     true},
+    {"mapping", "FILE", "use saved columns and answers", false},
+    {"save-mapping", "FILE",
+     "save columns and answers; with --print or --check, accept the\n"
+     "proposed columns",
+     false},
+    {"ignore-allocation", NULL, "do not compare the grid operator's allocation", false},
     {"event", "NAME",
      "event to submit; this and the next five options default to what the\n"
      "contract declares",
@@ -44,23 +55,6 @@ static bool only_checks(const struct given *g)
     return given_has(g, "check") || given_has(g, "unsigned");
 }
 
-/* Says all findings; false: there are faults, or the files could not be read. */
-static bool open_meter(const struct given *g, const struct meter_options *o, struct meter **ret)
-{
-    struct errtext why;
-    struct buf told;
-    err e = meter_open(g->arguments, g->argument_count, o, ret, &why);
-    if (failed(e)) {
-        complain_err(e, &why);
-        return false;
-    }
-    buf_init(&told, PLAN_TOLD_MAX);
-    meter_tell(*ret, "concordat: ", &told);
-    meter_say(&told);
-    buf_done(&told);
-    return meter_faults(*ret) == 0;
-}
-
 /* ---- --print ---- */
 
 static void print_readings(struct meter *m)
@@ -75,14 +69,15 @@ static void print_readings(struct meter *m)
     }
 }
 
-static int run_print(const struct given *g)
+static int run_print(struct mapping_file *mapping)
 {
+    const struct given *g = &mapping->given;
     struct meter_given given;
     struct meter *m = NULL;
     if (!meter_given_read(g, &given)) {
         return EXIT_USAGE;
     }
-    bool good = open_meter(g, &given.options, &m);
+    bool good = mapping_file_read_meter(mapping, &given.options, &m);
     if (good) {
         struct buf sums;
         buf_init(&sums, PLAN_TOLD_MAX);
@@ -135,6 +130,9 @@ static void report_json(const struct import *im, double seconds)
     json_object_set_new(all, "stopped", json_boolean(im->plan->fault_count > 0));
     json_object_set_new(all, "missing", missing);
     json_object_set_new(all, "members", summary_json(&im->summary));
+    if (im->allocation.members != NULL) {
+        json_object_set_new(all, "allocation", allocation_json(&im->allocation, im->plan));
+    }
     show_json_line(all);
 }
 
@@ -267,7 +265,8 @@ static const char *party_of(const struct import *im)
 }
 
 /* Everything before the first request. *ret_good: nothing speaks against sending. */
-static err prepare(struct import *im, struct meter_given *given, bool *ret_good)
+static err prepare(struct import *im, struct meter_given *given, struct mapping_file *mapping,
+                   bool *ret_good)
 {
     struct plan *p = im->plan;
     const struct given *g = im->session->given;
@@ -278,7 +277,7 @@ static err prepare(struct import *im, struct meter_given *given, bool *ret_good)
     o->usual_zone = p->zone;
     o->known = p->known;
     o->known_count = p->known_count;
-    if (!open_meter(g, o, &im->meter)) {
+    if (!mapping_file_read_meter(mapping, o, &im->meter)) {
         return err_ok();
     }
     TRY(plan_points(p, im->meter));
@@ -313,7 +312,8 @@ static void count_settled(struct import *im)
     }
 }
 
-static int import_all(struct import *im, struct meter_given *given, err *ret)
+static int import_all(struct import *im, struct meter_given *given, struct mapping_file *mapping,
+                      err *ret)
 {
     struct session *s = im->session;
     const struct given *g = s->given;
@@ -324,7 +324,7 @@ static int import_all(struct import *im, struct meter_given *given, err *ret)
                ? err_ok()
                : signers_add_party(&im->signers, &s->profile, given_value(g, "as"), &s->why);
     *ret = failed(*ret) ? *ret : law_load(s, given_value(g, "contract"), im->law);
-    *ret = failed(*ret) ? *ret : prepare(im, given, &good);
+    *ret = failed(*ret) ? *ret : prepare(im, given, mapping, &good);
     if (failed(*ret)) {
         return EXIT_DONE;
     }
@@ -351,20 +351,19 @@ static int import_all(struct import *im, struct meter_given *given, err *ret)
     if (!good) {
         return im->plan->rejected && !im->plan->untyped ? EXIT_REFUSED : EXIT_USAGE;
     }
-    return taken ? EXIT_DONE : EXIT_REFUSED;
+    const bool disagrees = given_has(g, "check") && im->allocation.differing > 0;
+    return taken && !disagrees ? EXIT_DONE : EXIT_REFUSED;
 }
 
-static int run(const struct given *g)
+static int run_import(struct mapping_file *mapping)
 {
+    const struct given *g = &mapping->given;
     struct session s;
     struct law law = {0};
     struct plan plan = {.session = NULL};
     struct meter_given given;
     struct import im = {.session = &s, .law = &law, .plan = &plan};
     err e;
-    if (given_has(g, "print")) {
-        return run_print(g);
-    }
     if (!given_has(g, "contract") || (!given_has(g, "as") && !only_checks(g))) {
         return complain(EXIT_USAGE, "import readings needs --contract NAME and --as PARTY; to see "
                                     "only what the files say: --print");
@@ -382,13 +381,25 @@ static int run(const struct given *g)
         meter_given_done(&given);
         return code;
     }
-    code = import_all(&im, &given, &e);
+    code = import_all(&im, &given, mapping, &e);
     import_done(&im);
     meter_free(im.meter);
     plan_done(&plan);
     law_done(&law);
     meter_given_done(&given);
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+}
+
+static int run(const struct given *g)
+{
+    struct mapping_file *mapping;
+    struct errtext why;
+    const int code = failed(mapping_file_open(g, &mapping, &why))
+                         ? complain(EXIT_USAGE, "%s", why.text)
+                     : given_has(g, "print") ? run_print(mapping)
+                                             : run_import(mapping);
+    mapping_file_free(mapping);
+    return code;
 }
 
 const struct command IMPORT_READINGS = {
@@ -405,6 +416,7 @@ const struct command IMPORT_READINGS = {
     "corrections. To resume after an interruption, run the same command again.",
     OPTIONS,
     "  concordat import readings november.xlsx --print\n"
+    "  concordat import readings portal.csv --print --unit kWh --save-mapping portal.yaml\n"
     "  concordat import readings november.xlsx --contract solar.roquefort --check\n"
     "  concordat import readings november/*.csv --contract solar.roquefort --as enedis \\\n"
     "      --points meters.csv\n"

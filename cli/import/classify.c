@@ -298,6 +298,7 @@ static err judge_event(struct judging *j, const struct slot_event *e)
         return err_ok();
     }
     TRY(import_merge(im, e, &c));
+    allocation_add(&im->allocation, &im->slots, c.values, c.count);
     if (!c.settled) {
         unit.state = is_whole(im, e) ? UNIT_NEW : UNIT_WAITS;
     } else if (c.unknown) {
@@ -376,6 +377,7 @@ err import_judge(struct import *im)
                     "out",
                     (unsigned long long)im->slots.outside, im->law->name);
     }
+    allocation_finish(&im->allocation, im->plan);
     tell_faults(j);
     free(j);
     return r;

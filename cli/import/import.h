@@ -17,6 +17,7 @@
 #define CLI_IMPORT_H
 
 #include "cli/common/unsigned.h"
+#include "cli/import/allocation.h"
 #include "cli/import/settled.h"
 #include "cli/import/slots.h"
 #include "cli/import/summary.h"
@@ -83,6 +84,7 @@ struct import {
     const char *unsigned_as; /* not NULL: this party's requests are kept, and not sent */
     struct unsigned_requests unsent;
     struct summary summary;
+    struct allocation allocation;
     struct unit *units; /* owned */
     size_t unit_count, unit_room;
     struct mirror *mirror;

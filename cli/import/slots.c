@@ -19,6 +19,7 @@ void slots_init(struct slots *s, const struct plan *plan, struct meter *m)
     s->point_of = mem_new(meter_point_count(m) + 1, sizeof *s->point_of);
     s->mwh = mem_new(plan->point_count + 1, sizeof *s->mwh);
     s->estimated = mem_new(plan->point_count + 1, sizeof *s->estimated);
+    s->allocated_mwh = mem_new(plan->point_count + 1, sizeof *s->allocated_mwh);
     s->values = mem_new(plan->point_count + 1, sizeof *s->values);
     for (size_t i = 0; i < meter_point_count(m); i++) {
         s->point_of[i] = SLOT_NO_POINT;
@@ -34,6 +35,7 @@ void slots_done(struct slots *s)
     free(s->point_of);
     free(s->mwh);
     free(s->estimated);
+    free(s->allocated_mwh);
     free(s->values);
     *s = (struct slots){.plan = NULL};
 }
@@ -60,6 +62,7 @@ static bool gather(struct slots *s)
             bool counts = roster_counts(&p->inlet->roster, p->member, s->day);
             s->mwh[point] = counts ? s->ahead.mwh : -1;
             s->estimated[point] = s->ahead.estimated;
+            s->allocated_mwh[point] = s->ahead.has_allocation ? s->ahead.allocated_mwh : -1;
             s->outside += !counts;
         }
         s->has_ahead = meter_next(s->meter, &s->ahead);

@@ -30,6 +30,7 @@ struct slots {
     uint32_t *point_of;        /* owned; of each point of the files, its number in the plan */
     int64_t *mwh;              /* owned; of each point of the plan; below 0: no reading */
     bool *estimated;           /* owned; the same */
+    int64_t *allocated_mwh;    /* owned; the same, by the grid operator; below 0: none */
     struct slot_value *values; /* owned; of the slot */
     size_t count;
     int64_t start_s;

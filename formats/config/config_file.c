@@ -243,6 +243,9 @@ static err load_document(const struct config_value *root, bool first, void *targ
         return config_value_refuse(root, "a second document is not read; remove the line");
     }
     if (root->node->type != YAML_MAPPING_NODE) {
+        if (s->program == NULL) {
+            return FAIL_AT(root, "%s", "expected 'key: value' lines");
+        }
         return FAIL_AT(root, "expected 'key: value' lines; see `%s --example-config`", s->program);
     }
     for (const yaml_node_pair_t *pair = root->node->data.mapping.pairs.start;

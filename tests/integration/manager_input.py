@@ -99,6 +99,34 @@ def readings(town):
     check(json.loads(town.readings(heading).stdout)["readings"] == 12, "admitted names are meters")
 
 
+def allocation(town):
+    """1 kWh is shared between consumers of 1 and 2 kWh."""
+    days = [town.month + datetime.timedelta(n) for n in (3, 4)]
+
+    def run(first, second, surplus, *more, **how):
+        path = town.write("eda.csv", (
+            "MeteringpointID;ida.berg;ida.berg;hill.c02;hill.c02;hill.p01;hill.p01\n"
+            f"Energy direction{';CONSUMPTION' * 4}{';GENERATION' * 2}\n"
+            f"Metercode{';Gesamtverbrauch;Eigendeckung' * 2};Restüberschuss;"
+            "Gesamte gemeinschaftliche Erzeugung\n"
+            f"{days[0]} 23:45;1;0.333;2;0.667;0;1\n"
+            f"{days[1]} 00:00;1;{first};2;{second};{surplus};1\n"))
+        done = town.run("import", "readings", path, "--contract", HILL, "--json", *more, **how)
+        return json.loads(done.stdout).get("allocation"), done.stderr
+
+    check(run(0.333, "", 0, "--check")[0]["agrees"], "rounding and blanks are no difference")
+    found, said = run(0.5, 0.5, 0, "--check", code=1)
+    check([(m["member"], m["operator_wh"], m["contract_wh"], m["days"]) for m in found["members"]]
+          == [("hill.c02", 1167, 1333, [str(days[1])]), ("ida.berg", 833, 667, [str(days[1])])],
+          "members differ although the totals agree")
+    check(f"0.833 kWh, the contract 0.667 kWh; they differ on {days[1]}" in said, "both figures")
+    found, _ = run(0.333, 0.667, 0.4, "--check", code=1)
+    check([m["operator_wh"] for m in found["members"]] == [1600], "a surplus is not allocated")
+    check(run(0.5, 0.5, 0, "--check", "--ignore-allocation")[0] is None, "it can be skipped")
+    check(not run(0.5, 0.5, 0, "--as", "enedis", profile=town.grid)[0]["agrees"],
+          "an import only warns")
+
+
 def bank_files(town):
     town.run("submit", HILL, "close", "--as", OFFICE, "--arg", f"period={town.month}")
     people = town.write("people.csv", (
@@ -187,7 +215,7 @@ def main(bench, args):
     del args
     bench.up(3, election_ms=3000)
     town = Town(bench)
-    for part in (readings, bank_files, names, legal_dates, thousands):
+    for part in (readings, bank_files, allocation, names, legal_dates, thousands):
         part(town)
 
 

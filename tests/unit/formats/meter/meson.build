@@ -12,3 +12,10 @@ test(
   suite: 'unit',
   timeout: 180,
 )
+test(
+  'meter_layouts',
+  find_program('python3'),
+  args: [files('layouts_test.py'), concordat],
+  suite: 'unit',
+  timeout: 180,
+)
