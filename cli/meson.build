@@ -18,7 +18,7 @@ cli_lib = static_library(
     'authoring/sandbox.c', 'authoring/sandbox_save.c', 'authoring/sandbox_show.c',
     'authoring/schema_show.c', 'authoring/stubs.c', 'authoring/stubs_python.c',
     'authoring/stubs_typescript.c', 'authoring/version_diff.c',
-    'billing/bank_due.c', 'billing/bank_export.c', 'billing/bank_holders.c',
+    'billing/bank_due.c', 'billing/bank_export.c', 'billing/bank_holders.c', 'billing/bank_mapping.c',
     'billing/bank_tables.c', 'billing/bill_fetch.c', 'billing/bill_files.c', 'billing/bill_json.c',
     'billing/bill_lines.c', 'billing/bill_source.c', 'billing/bill_wallets.c', 'billing/people.c',
     'billing/people_parts.c',

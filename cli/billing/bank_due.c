@@ -98,3 +98,33 @@ err bank_warn_early(struct bank_tables *b, const struct match_order *debits, siz
     report(b, list, count, day);
     return err_ok();
 }
+
+err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfers, size_t count)
+{
+    int64_t balance = 0;
+    int64_t ordered = 0;
+    if (bank_tables_argument(b, "bank_received", "amount") == NULL) {
+        return err_ok(); /* the account is funded outside the contract */
+    }
+    const err e = bank_tables_read_bookings(b);
+    if (failed(e)) {
+        return err_is(e, ERR_DENIED) ? err_ok() : e; /* another party may book the statements */
+    }
+    for (size_t i = 0; i < b->booking_count; i++) {
+        balance += b->bookings[i].cents;
+    }
+    for (size_t i = 0; i < b->order_count; i++) {
+        ordered -=
+            b->orders[i].state == MATCH_OPEN && b->orders[i].cents < 0 ? b->orders[i].cents : 0;
+    }
+    for (size_t i = 0; i < count; i++) {
+        ordered += transfers[i].cents;
+    }
+    if (ordered > balance) {
+        complain(EXIT_DONE,
+                 "warning: transfers of %s exceed the %s received and not yet paid out; check the "
+                 "account's balance before you upload them",
+                 bank_tables_amount(b, ordered), bank_tables_amount(b, balance));
+    }
+    return err_ok();
+}

@@ -1,4 +1,4 @@
-/* Direct debits that would be collected before their invoices are due. */
+/* Warnings about orders that come too early. */
 #ifndef CLI_BILLING_BANK_DUE_H
 #define CLI_BILLING_BANK_DUE_H
 
@@ -8,5 +8,9 @@
  * `payer` and the fields `due` and `gross`. TIMEOUT. */
 err bank_warn_early(struct bank_tables *b, const struct match_order *debits, size_t count,
                     int32_t day) ERR_MUST_USE;
+
+/* Warns if these transfers and the open ones exceed the balance of all bookings. TIMEOUT. */
+err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfers,
+                        size_t count) ERR_MUST_USE;
 
 #endif

@@ -307,7 +307,7 @@ static err plan_way(struct bank_export *x, bool collects, struct bank_tables_eve
         TRY(check_creditor(x, collects));
         TRY(check_day(x, collects));
         TRY(collects ? bank_warn_early(x->tables, x->owed, x->owed_count, x->options->due)
-                     : err_ok());
+                     : bank_warn_uncovered(x->tables, x->owed, x->owed_count));
     }
     x->serial = 0;
     const size_t parts = BANK_BATCH_ORDERS_MAX / x->list_max;

@@ -461,16 +461,28 @@ static bool same_signer(struct bank_tables *b, const char *action, const char *o
     return bytes_equal(session_text(signer_of(b, action)), session_text(signer_of(b, other)));
 }
 
-/* One event, or two that stand and fall together. */
+/* One event, or several that stand and fall together. */
 static err pack(struct bank_tables *b, struct parcel *p, struct bank_tables_event *events,
                 size_t count)
 {
-    struct law_event typed[2];
+    struct law_event *typed = arena_new(&b->arena, count, sizeof *typed);
+    struct event *ready = arena_new(&b->arena, count, sizeof *ready);
+    struct request_fill alone = {0};
     for (size_t i = 0; i < count; i++) {
         err e = bank_tables_type(b, events[i].action, events[i].args, &typed[i]);
+        ready[i] = (struct event){.contract = bytes_text(b->law.name),
+                                  .action = typed[i].action,
+                                  .args = typed[i].args,
+                                  .has_legal_date = typed[i].has_legal,
+                                  .legal_date = typed[i].has_legal ? typed[i].legal : 0};
+        if (!failed(e) && !request_fill_add(&alone, &ready[i], &typed[i].bound)) {
+            e = err_fail(&b->session.why, ERR_INVALID,
+                         "too many shares for one request of this contract");
+        }
         if (err_is(e, ERR_INVALID)) {
-            events[0].refusal = arena_printf(&b->arena, "%s", b->session.why.text);
-            events[count - 1].refusal = events[0].refusal;
+            for (size_t k = 0; k < count; k++) {
+                events[k].refusal = arena_printf(&b->arena, "%s", b->session.why.text);
+            }
             return err_ok();
         }
         TRY(e);
@@ -481,16 +493,11 @@ static err pack(struct bank_tables *b, struct parcel *p, struct bank_tables_even
     }
     p->atomic = count > 1;
     for (size_t i = 0; i < count; i++) {
-        struct event one = {.contract = bytes_text(b->law.name),
-                            .action = typed[i].action,
-                            .args = typed[i].args,
-                            .has_legal_date = typed[i].has_legal,
-                            .legal_date = typed[i].has_legal ? typed[i].legal : 0};
-        if (!request_fill_add(&p->fill, &one, &typed[i].bound)) {
+        if (!request_fill_add(&p->fill, &ready[i], &typed[i].bound)) {
             TRY(send_parcel(b, p));
-            (void)request_fill_add(&p->fill, &one, &typed[i].bound);
+            (void)request_fill_add(&p->fill, &ready[i], &typed[i].bound);
         }
-        p->events[p->fill.events - 1] = one;
+        p->events[p->fill.events - 1] = ready[i];
         p->of[p->fill.events - 1] = &events[i];
     }
     return err_ok();
@@ -504,7 +511,10 @@ err bank_tables_send(struct bank_tables *b, struct bank_tables_event *events, si
     size_t done = 0;
     progress_begin(&progress, "events", count, b->session.given->json);
     while (done < count && !failed(e)) {
-        size_t together = events[done].with_next ? 2 : 1;
+        size_t together = 1;
+        while (events[done + together - 1].with_next) {
+            together++;
+        }
         e = pack(b, p, &events[done], together);
         done += together;
         progress_show(&progress, done - p->fill.events, "");

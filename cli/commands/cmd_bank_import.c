@@ -4,14 +4,24 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "cli/billing/bank_tables.h"
+#include "cli/billing/bank_mapping.h"
 #include "cli/common/show.h"
+#include "formats/bank/csv.h"
 
 static const struct option OPTIONS[] = {
     BANK_PEOPLE_OPTIONS,
     {"fees", "WHO", "party that pays the bank's fees", false},
-    {"assign", "REF=WHO", "assign or reassign a payment to a party, a bill or a batch", true},
-    {"skip", "REF", "skip a payment that is not the contract's; 'fees' skips all fees", true},
+    {"assign", "REF=WHO", "assign or reassign a payment to a party, bill, order or batch", true},
+    {"split", "REF=WHO:AMOUNT", "one share of a payment; the shares must add up to it", true},
+    {"distinct", "REF", "book a possible duplicate as a separate payment", true},
+    {"skip", "REF", "skip a duplicate or unrelated payment; 'fees' skips all fees", true},
+    {"column", "FIELD=HEADING",
+     "a table's column, by heading or number; fields include\ndate, amount, credit, debit, name, "
+     "iban and text",
+     true},
+    {"dates", "dmy|mdy", "order of day and month in a table's dates with slashes", false},
+    {"mapping", "FILE", "read the columns and the date order from this file", false},
+    {"save-mapping", "FILE", "confirm the columns and save them for --mapping", false},
     {"dry-run", NULL, "show what would be booked without recording it", false},
     UNSIGNED_OPTION,
     BANK_SIGNER_OPTION,
@@ -23,6 +33,8 @@ static const struct option OPTIONS[] = {
 struct importing {
     struct bank_tables books;
     struct camt camt;
+    struct columns columns;
+    const struct camt_statement *last; /* the latest, preferably with balances */
     struct match match;
     struct bank_tables_event *events; /* one for each step */
     bool dry;
@@ -33,6 +45,47 @@ struct importing {
 
 /* ---- what people have decided ---- */
 
+static struct match_word *word_for(struct match *m, const char *ref)
+{
+    size_t at = 0;
+    while (at < m->word_count && strcmp(m->words[at].ref, ref) != 0) {
+        at++;
+    }
+    m->word_count += at == m->word_count;
+    m->words[at].ref = ref;
+    return &m->words[at];
+}
+
+static err take_share(struct importing *u, const char *text)
+{
+    struct bank_tables *b = &u->books;
+    const char *equals = strrchr(text, '=');
+    const char *colon = equals == NULL ? NULL : strrchr(equals, ':');
+    int64_t cents = 0;
+    if (colon == NULL || !csv_cents(bytes_text(colon + 1), &cents) || cents <= 0) {
+        return err_fail(&b->session.why, ERR_INVALID,
+                        "--split %s: expected REF=WHO:AMOUNT, with a positive amount such as 12.50",
+                        text);
+    }
+    const char *ref = arena_text(&b->arena, bytes_of(text, (size_t)(equals - text)));
+    const char *who = arena_text(&b->arena, bytes_of(equals + 1, (size_t)(colon - equals - 1)));
+    struct match_word *w = word_for(&u->match, ref);
+    if (w->shares == NULL) {
+        w->shares = arena_new(&b->arena, MATCH_SHARES_MAX, sizeof *w->shares);
+    }
+    for (size_t i = 0; i < w->share_count; i++) {
+        if (strcmp(w->shares[i].who, who) == 0) {
+            return err_fail(&b->session.why, ERR_INVALID, "'%s' is given twice", who);
+        }
+    }
+    if (w->share_count == MATCH_SHARES_MAX) {
+        return err_fail(&b->session.why, ERR_INVALID,
+                        "--split %s: a payment can have up to %d shares", ref, MATCH_SHARES_MAX);
+    }
+    w->shares[w->share_count++] = (struct match_share){who, cents};
+    return err_ok();
+}
+
 static err take_words(struct importing *u)
 {
     struct bank_tables *b = &u->books;
@@ -40,6 +93,9 @@ static err take_words(struct importing *u)
     struct match *m = &u->match;
     const char *text;
     m->words = arena_new(&b->arena, g->value_count + 1, sizeof *m->words);
+    for (size_t i = 0; (text = given_each(g, "split", i)) != NULL; i++) {
+        TRY(take_share(u, text));
+    }
     for (size_t i = 0; (text = given_each(g, "assign", i)) != NULL; i++) {
         const char *equals = strrchr(text, '=');
         if (equals == NULL || equals == text || equals[1] == '\0') {
@@ -48,6 +104,9 @@ static err take_words(struct importing *u)
         m->words[m->word_count++] = (struct match_word){
             .ref = arena_text(&b->arena, bytes_of(text, (size_t)(equals - text))),
             .to = equals + 1};
+    }
+    for (size_t i = 0; (text = given_each(g, "distinct", i)) != NULL; i++) {
+        word_for(m, text)->distinct = true;
     }
     for (size_t i = 0; (text = given_each(g, "skip", i)) != NULL; i++) {
         if (strcmp(text, "fees") == 0) {
@@ -60,9 +119,12 @@ static err take_words(struct importing *u)
 }
 
 /* A contract may take money for any name, so a mistyped one is stopped here. */
-static err check_known(struct bank_tables *b, const char *who)
+static err check_known(struct bank_tables *b, const char *who, bool or_order)
 {
-    bool known = who == NULL || bank_tables_batch(b, who) != NULL;
+    bool known = who == NULL || (or_order && bank_tables_batch(b, who) != NULL);
+    for (size_t i = 0; i < b->order_count && or_order && !known; i++) {
+        known = strcmp(b->orders[i].id, who) == 0;
+    }
     for (size_t i = 0; i < b->known_count && !known; i++) {
         known = strcmp(b->known[i], who) == 0;
     }
@@ -77,7 +139,10 @@ static err check_words(struct importing *u)
     const struct match *m = &u->match;
     for (size_t at = 0; at < m->word_count; at++) {
         const struct match_word *w = &m->words[at];
-        TRY(check_known(&u->books, w->to));
+        TRY(check_known(&u->books, w->to, true));
+        for (size_t i = 0; i < w->share_count; i++) {
+            TRY(check_known(&u->books, w->shares[i].who, false));
+        }
         if (!w->used) {
             return err_fail(&u->books.session.why, ERR_INVALID,
                             "no payment of these statements has the reference '%s'; nothing was "
@@ -90,7 +155,7 @@ static err check_words(struct importing *u)
             }
         }
     }
-    return check_known(&u->books, m->fees);
+    return check_known(&u->books, m->fees, false);
 }
 
 /* ---- booking ---- */
@@ -133,6 +198,8 @@ static err book(struct importing *u)
     m->fees = given_value(b->session.given, "fees");
     match_run(m);
     TRY(check_words(u));
+    TRY(bank_mapping_confirm(
+        b, &u->columns, m->step_count > 0 && (!u->dry || given_has(b->session.given, "unsigned"))));
     u->events = arena_new(&b->arena, m->step_count + 1, sizeof *u->events);
     if (!given_has(b->session.given, "unsigned") && (u->dry || m->step_count == 0)) {
         return err_ok();
@@ -152,8 +219,8 @@ static json_t *booking_json(struct bank_tables *b, const struct match_booking *k
                      "amount", bank_tables_amount(b, k->cents), "who", k->who);
 }
 
-static void tell_left(struct importing *u, const struct match_booking *k,
-                      const struct camt_payment *p, const char *why)
+static json_t *tell_left(struct importing *u, const struct match_booking *k,
+                         const struct camt_payment *p, const char *why)
 {
     json_t *j = booking_json(&u->books, k);
     json_object_set_new(j, "name", show_text(bytes_text(p->name)));
@@ -161,15 +228,16 @@ static void tell_left(struct importing *u, const struct match_booking *k,
     json_object_set_new(j, "text", show_text(bytes_text(p->text)));
     json_object_set_new(j, "why", show_text(bytes_text(why)));
     json_array_append_new(u->left, j);
+    return j;
 }
 
 static void tell_step(struct importing *u, const struct match_step *s)
 {
-    const char *what = s->with_next           ? "undone"
-                       : s->of != NULL        ? "returned"
-                       : s->batch != NULL     ? s->booking.cents > 0 ? "collected" : "paid"
-                       : s->booking.cents > 0 ? "received"
-                                              : "charged";
+    const char *what = s->with_next && s->of != NULL ? "undone"
+                       : s->of != NULL               ? "returned"
+                       : s->batch != NULL            ? s->booking.cents > 0 ? "collected" : "paid"
+                       : s->booking.cents > 0        ? "received"
+                                                     : "charged";
     json_t *j = booking_json(&u->books, &s->booking);
     json_object_set_new(j, "what", json_string(what));
     if (s->batch != NULL) {
@@ -181,14 +249,10 @@ static void tell_step(struct importing *u, const struct match_step *s)
     json_array_append_new(u->booked, j);
 }
 
-/* An opening balance is dated the day before, or the first day: that day counts if it has an
- * entry. */
 static bool is_covered(const struct camt *c, int32_t day)
 {
     for (size_t at = 0; at < c->statement_count; at++) {
-        const struct camt_statement *s = &c->statements[at];
-        bool first = s->count > 0 && c->entries[s->first].day == day;
-        if (first || (day > s->opening_day && day <= s->closing_day)) {
+        if (camt_covers(c, &c->statements[at], day)) {
             return true;
         }
     }
@@ -199,7 +263,7 @@ static void count_booking(struct importing *u, const struct match_booking *k)
 {
     const struct camt *c = &u->camt;
     bool explained = match_explains(&u->match, k->ref);
-    if (explained || k->day <= c->statements[c->statement_count - 1].closing_day) {
+    if (explained || k->day <= u->last->closing_day) {
         u->ledger_balance += k->cents;
     }
     if (explained || is_covered(c, k->day)) {
@@ -214,13 +278,18 @@ static json_t *make_report(struct importing *u)
 {
     struct bank_tables *b = &u->books;
     const struct match *m = &u->match;
-    const struct camt_statement *last = &u->camt.statements[u->camt.statement_count - 1];
+    const struct camt_statement *last = u->last;
+    bool partial = true; /* notifications have no totals to compare */
     size_t pending = 0;
     for (size_t i = 0; i < u->camt.statement_count; i++) {
         pending += u->camt.statements[i].pending;
+        partial &= u->camt.statements[i].partial;
     }
     for (size_t i = 0; i < m->left_count; i++) {
-        tell_left(u, &m->left[i].booking, m->left[i].payment, m->left[i].why);
+        json_t *j = tell_left(u, &m->left[i].booking, m->left[i].payment, m->left[i].why);
+        if (m->left[i].duplicate_of != NULL) {
+            json_object_set_new(j, "duplicate_of", json_string(m->left[i].duplicate_of));
+        }
     }
     for (size_t i = 0; i < m->step_count; i++) {
         if (u->events[i].refusal != NULL) {
@@ -237,22 +306,24 @@ static json_t *make_report(struct importing *u)
     }
     /* If all that was ever booked is the balance, other statements of these days had the rest. */
     int64_t bank = m->in_cents + m->out_cents;
-    bool whole = u->ledger_balance + m->skipped_cents == last->closing;
-    bool equal =
-        json_array_size(u->left) == 0 && (u->ledger_cents + m->skipped_cents == bank || whole);
+    bool whole = last->has_balances && u->ledger_balance + m->skipped_cents == last->closing;
+    bool equal = json_array_size(u->left) == 0 &&
+                 (u->ledger_cents + m->skipped_cents == bank || whole || partial);
     if (equal) {
         json_array_clear(u->strays);
     }
     return json_pack(
-        "{s:b,s:I,s:I,s:I,s:O,s:O,s:O,s:{s:s,s:s,s:s,s:s,s:s},s:{s:s,s:s},s:s,s:b}", "dry_run",
-        u->dry, "statements", (json_int_t)u->camt.statement_count, "there", (json_int_t)m->there,
-        "pending", (json_int_t)pending, "booked", u->booked, "left", u->left, "ledger_only",
-        u->strays, "bank", "in", bank_tables_amount(b, m->in_cents), "out",
+        "{s:b,s:I,s:I,s:I,s:O,s:O,s:O,s:{s:s,s:s,s:s,s:s?,s:s?},s:{s:s,s:s},s:s,s:b,s:o*}",
+        "dry_run", u->dry, "statements", (json_int_t)u->camt.statement_count, "there",
+        (json_int_t)m->there, "pending", (json_int_t)pending, "booked", u->booked, "left", u->left,
+        "ledger_only", u->strays, "bank", "in", bank_tables_amount(b, m->in_cents), "out",
         bank_tables_amount(b, -m->out_cents), "net", bank_tables_amount(b, bank), "balance",
-        bank_tables_amount(b, last->closing), "day", bank_tables_day(b, last->closing_day),
+        last->has_balances ? bank_tables_amount(b, last->closing) : NULL, "day",
+        last->has_balances || last->count > 0 ? bank_tables_day(b, last->closing_day) : NULL,
         "ledger", "net", bank_tables_amount(b, u->ledger_cents), "balance",
         bank_tables_amount(b, u->ledger_balance), "skipped",
-        bank_tables_amount(b, m->skipped_cents), "equal", equal);
+        bank_tables_amount(b, m->skipped_cents), "equal", equal, "mapping",
+        bank_mapping_json(b, &u->columns));
 }
 
 /* ---- for people ---- */
@@ -319,10 +390,17 @@ static bool read_statements(struct importing *u)
     const struct given *g = u->books.session.given;
     struct findings findings = {0};
     camt_init(&u->camt, u->books.own->iban, &findings);
+    u->camt.columns = &u->columns;
     for (size_t i = 1; i < g->argument_count; i++) {
         camt_read(&u->camt, g->arguments[i]);
     }
     camt_finish(&u->camt);
+    for (size_t i = 0; i < u->camt.statement_count; i++) {
+        const struct camt_statement *s = &u->camt.statements[i];
+        if (i == 0 || s->has_balances || s->closing_day > u->last->closing_day) {
+            u->last = s;
+        }
+    }
     u->camt.findings = NULL;
     return holders_tell(&findings);
 }
@@ -334,8 +412,10 @@ static int run(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
-    code = read_statements(&u) ? EXIT_DONE : complain(EXIT_USAGE, "nothing was booked");
-    err e = code == EXIT_DONE ? book(&u) : err_ok();
+    err e = bank_mapping_load(&u.books, &u.columns);
+    code =
+        failed(e) || read_statements(&u) ? EXIT_DONE : complain(EXIT_USAGE, "nothing was booked");
+    e = code == EXIT_DONE && !failed(e) ? book(&u) : e;
     if (code == EXIT_DONE && !failed(e)) {
         u.booked = json_array();
         u.left = json_array();
@@ -351,6 +431,8 @@ static int run(const struct given *g)
         json_decref(u.booked);
         json_decref(u.left);
         json_decref(u.strays);
+    } else if (g->json && u.columns.heading_count > 0) {
+        show_json_line(json_pack("{s:o}", "mapping", bank_mapping_json(&u.books, &u.columns)));
     }
     match_done(&u.match);
     camt_done(&u.camt);
@@ -363,11 +445,16 @@ const struct command BANK_IMPORT = {
     2,
     ARGUMENTS_MAX,
     "Import bank statements and reconcile payments\n\n"
-    "A STATEMENT is a camt.053 file or a ZIP archive of such files. Entries that are\n"
-    "already booked are skipped. Unmatched entries are listed with a remedy. Exits\n"
-    "with 1 if the bank's totals differ from the ledger's.",
+    "A STATEMENT is camt.052, camt.053, camt.054, a ZIP archive of those, MT940, CSV\n"
+    "or .xlsx. Entries that are already booked, from any format, are skipped.\n"
+    "Unmatched entries and possible duplicates are listed with a remedy. Exits with 1\n"
+    "if the bank's totals differ from the ledger's.",
     OPTIONS,
     "  concordat bank import solar.roquefort august.xml --people people.csv --fees pmo.roquefort\n"
     "  concordat bank import solar.roquefort august.xml --people people.csv \\\n"
-    "      --assign 2026081700042=c07 --skip 2026082000007\n",
+    "      --assign 2026081700042=c07 --skip 2026082000007\n"
+    "  concordat bank import solar.roquefort august.csv --people people.csv \\\n"
+    "      --column text=Details --save-mapping bank.yaml --dry-run\n"
+    "  concordat bank import solar.roquefort august.sta --people people.csv \\\n"
+    "      --split 2026081700042=c07:12.50 --split 2026081700042=c08:30\n",
     run};

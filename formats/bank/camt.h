@@ -1,8 +1,8 @@
-/* Statements of one bank account: ISO 20022 camt.053, versions .02 and later, alone or in a ZIP
- * archive. Nothing here knows a ledger.
+/* Statements of one bank account, in the model of ISO 20022: camt.052, .053 and .054 (alone or in a
+ * ZIP archive), MT940 and tables. Nothing here knows a ledger.
  *
  * Glossary
- *   statement  an opening balance, entries, a closing balance; they add up, or it is a fault
+ *   statement  entries, mostly between two balances; they add up, or it is a fault
  *   entry      what the bank booked at once
  *   payment    what an entry is made of: its details, or the entry itself; they add up to it
  *
@@ -21,6 +21,8 @@ enum {
     CAMT_TEXT_SIZE = 284,
 };
 
+enum camt_format { CAMT_053, CAMT_052, CAMT_054, CAMT_MT940, CAMT_TABLE };
+
 struct camt_payment {
     int64_t cents;
     int64_t instructed; /* what was ordered, without a sign; 0: not said */
@@ -30,13 +32,15 @@ struct camt_payment {
     char text[CAMT_TEXT_SIZE], reason[SEPA_ID_SIZE]; /* reason: of a return, "AM04" */
     bool returned, fee;
     bool ordered; /* the bank says that it is a batch, or that the account's holder ordered it */
+    bool untyped; /* the file does not distinguish transfers from direct debits */
 };
 
 struct camt_entry {
-    /* Both are the same in every statement that has the entry, and neither has a '#'. */
+    /* Both are the same whenever the entry is read in one format, and neither has a '#'. */
     char ref[CAMT_REF_SIZE];   /* the bank's; the spare one if that tells no entry from another */
     char spare[CAMT_REF_SIZE]; /* day, amount, check digits of the other side, count */
     int32_t day;
+    bool value_dated; /* another format may give its booking date instead */
     int64_t cents;
     size_t first, count; /* payments; at least one */
     char bank_ref[CAMT_BANK_REF_SIZE];
@@ -47,13 +51,19 @@ struct camt_statement {
     char id[CAMT_BANK_REF_SIZE];
     int64_t opening, closing;
     int32_t opening_day, closing_day;
-    size_t first, count; /* entries */
-    size_t pending;      /* entries that are not booked yet; left out */
+    size_t first, count;              /* entries */
+    size_t pending;                   /* entries that are not booked yet; left out */
+    char message[CAMT_BANK_REF_SIZE]; /* id and time of the document */
+    enum camt_format format;
+    bool has_balances;
+    bool partial;                          /* a notification: its days may have other entries */
+    const struct camt_statement *previous; /* the one that it continues within a day, or NULL */
 };
 
 struct camt {
     const char *iban; /* of the account */
     struct findings *findings;
+    struct columns *columns;           /* for tables; NULL: found by their headings */
     struct camt_statement *statements; /* the three arrays are owned */
     struct camt_entry *entries;
     struct camt_payment *payments;
@@ -68,8 +78,12 @@ void camt_init(struct camt *c, const char *iban, struct findings *f);
 /* Adds the account's statements in a file. A file without any is a fault. */
 void camt_read(struct camt *c, const char *path);
 
-/* After the last file: puts statements in order of time, and remarks where one is missing. */
+/* After the last file: puts statements in order of time, gives the entries their references, and
+ * remarks where a statement is missing. */
 void camt_finish(struct camt *c);
+
+/* Whether the day is in the period of a statement that lists all entries. */
+bool camt_covers(const struct camt *c, const struct camt_statement *s, int32_t day);
 
 /* Accepts an all-zero struct. */
 void camt_done(struct camt *c);

@@ -4,11 +4,11 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "formats/bank/statement.h"
 #include "formats/meter/decimal.h"
 #include "rules/model/civil.h"
 
-enum { NAME_CHARS_MAX = 31, GROWTH = 1024 };
-#define CENTS_MAX INT64_C(9999999999999)
+enum { NAME_CHARS_MAX = 31 };
 #define NOTHING bytes_of(NULL, 0)
 
 /* An amount as it is read: its parts come one by one. */
@@ -47,6 +47,7 @@ struct camt_xml {
     struct xml *xml;
     const char *name, *kind;
     char path[(XML_DEPTH_MAX + 1) * (NAME_CHARS_MAX + 1)];
+    char message[CAMT_BANK_REF_SIZE];
     bool euros; /* the present element names no other currency */
     bool own, opened, closed, sound;
     struct camt_statement statement;
@@ -82,43 +83,6 @@ static bool says(struct bytes text, const char *word)
     return bytes_equal(text, bytes_text(word));
 }
 
-static struct bytes trimmed(struct bytes text)
-{
-    while (text.size > 0 && text.data[0] <= ' ') {
-        text = bytes_of(text.data + 1, text.size - 1);
-    }
-    while (text.size > 0 && text.data[text.size - 1] <= ' ') {
-        text.size--;
-    }
-    return text;
-}
-
-/* Adds as many whole characters as fit, after a blank if there is a text already. */
-static void append(char *to, size_t size, struct bytes text)
-{
-    size_t used = strlen(to);
-    if (used > 0 && used + 1 < size && text.size > 0) {
-        to[used++] = ' ';
-    }
-    size_t count = text.size < size - 1 - used ? text.size : size - 1 - used;
-    while (count > 0 && count < text.size && (text.data[count] & 0xc0) == 0x80) {
-        count--;
-    }
-    for (size_t i = 0; i < count; i++) {
-        to[used++] = (char)(text.data[i] < ' ' ? ' ' : text.data[i]);
-    }
-    to[used] = '\0';
-}
-
-static void keep(char *to, size_t size, struct bytes text)
-{
-    to[0] = '\0';
-    if (!says(text, "NOTPROVIDED") && !says(text, "NONREF")) {
-        append(to, size, text);
-    }
-}
-#define KEEP(array, text) keep((array), sizeof(array), (text))
-
 static void keep_iban(char to[SEPA_ID_SIZE], struct bytes text)
 {
     char typed[2 * SEPA_ID_SIZE];
@@ -132,7 +96,7 @@ static bool read_cents(const struct camt_xml *r, struct bytes text, struct amoun
     bool rounded = false;
     ret->there = r->euros && decimal_parse(text, &d) && !d.negative &&
                  decimal_to_mwh(d, 100, &ret->cents, &rounded) && !rounded &&
-                 ret->cents <= CENTS_MAX;
+                 ret->cents <= STATEMENT_CENTS_MAX;
     ret->cents = ret->there ? ret->cents : 0;
     return ret->there;
 }
@@ -157,27 +121,17 @@ static bool read_day(struct camt_xml *r, struct bytes text, int32_t *ret)
     return true;
 }
 
-static bool has_room(struct camt_xml *r, size_t count)
+static void stop_unless(struct camt_xml *r, bool added)
 {
-    if (count >= CAMT_ITEMS_MAX) {
-        fault(r, NOTHING, "too many entries for one call; give fewer statements at once");
+    if (!added) {
+        r->sound = false;
         xml_stop(r->xml);
     }
-    return count < CAMT_ITEMS_MAX;
-}
-
-static void *grown(void *array, size_t count, size_t size)
-{
-    return count % GROWTH == 0 ? mem_resize(array, count + GROWTH, size) : array;
 }
 
 static void add_payment(struct camt_xml *r, const struct camt_payment *p)
 {
-    struct camt *c = r->camt;
-    if (has_room(r, c->payment_count)) {
-        c->payments = grown(c->payments, c->payment_count, sizeof *c->payments);
-        c->payments[c->payment_count++] = *p;
-    }
+    stop_unless(r, statement_add_payment(r->camt, &r->statement.at, p));
 }
 
 /* ---- entries ---- */
@@ -201,7 +155,7 @@ static void take_charge(struct camt_xml *r, const char *path, struct bytes text,
 {
     struct amount a;
     if ((is(path, "Chrgs/Amt") || is(path, "Chrgs/Rcrd/Amt")) && read_cents(r, text, &a) &&
-        *sum <= CENTS_MAX) {
+        *sum <= STATEMENT_CENTS_MAX) {
         *sum += a.cents;
     }
 }
@@ -242,7 +196,7 @@ static void take_detail(struct camt_xml *r, const char *path, struct bytes text)
     } else if (is(path, "AmtDtls/InstdAmt/Amt")) {
         (void)read_cents(r, text, &d->instructed);
     } else if (is(path, "RmtInf/Ustrd") || is(path, "RmtInf/Strd/CdtrRefInf/Ref")) {
-        append(p->text, sizeof p->text, text);
+        statement_append(p->text, sizeof p->text, text);
     } else if (is(path, "AddtlTxInf") && p->text[0] == '\0') {
         KEEP(p->text, text);
     } else if (is(path, "RtrInf/Rsn/Cd") || is(path, "RtrInf/Rsn/Prtry")) {
@@ -283,10 +237,11 @@ static void take_entry(struct camt_xml *r, const char *path, struct bytes text)
 {
     struct entry *e = &r->entry;
     if (is(path, "Sts") || is(path, "Sts/Cd") || is(path, "Sts/Prtry")) {
-        append(e->status, sizeof e->status, text);
+        statement_append(e->status, sizeof e->status, text);
     } else if (is(path, "BookgDt/Dt") || is(path, "BookgDt/DtTm") ||
                (!e->dated && (is(path, "ValDt/Dt") || is(path, "ValDt/DtTm")))) {
         e->dated = read_day(r, text, &e->entry.day);
+        e->entry.value_dated = path[0] == 'V' && r->statement.format != CAMT_053;
     } else if (is(path, "AcctSvcrRef")) {
         KEEP(e->entry.bank_ref, text);
     } else if (is(path, "RvslInd")) {
@@ -353,14 +308,13 @@ static void end_entry(struct camt_xml *r)
         (!is(e->status, "BOOK") || !e->amount.there || e->amount.sign == 0 || !e->dated)) {
         fault(r, NOTHING, "this entry lacks its amount, direction, status or day");
     }
-    if (pending || !r->sound || e->entry.cents == 0 || !has_room(r, c->entry_count)) {
+    if (pending || !r->sound || e->entry.cents == 0) {
         c->payment_count = e->entry.first;
         return;
     }
     settle_payments(r);
     if (r->sound) {
-        c->entries = grown(c->entries, c->entry_count, sizeof *c->entries);
-        c->entries[c->entry_count++] = e->entry;
+        stop_unless(r, statement_add_entry(c, &r->statement.at, &e->entry));
     }
 }
 
@@ -399,29 +353,13 @@ static void end_balance(struct camt_xml *r)
 
 static void end_statement(struct camt_xml *r)
 {
-    struct camt *c = r->camt;
     struct camt_statement *s = &r->statement;
-    int64_t sum = s->opening;
-    char texts[3][SEPA_AMOUNT_SIZE];
-    s->count = c->entry_count - s->first;
-    for (size_t i = s->first; i < c->entry_count; i++) {
-        sum += c->entries[i].cents;
+    s->has_balances = r->sound && r->opened && r->closed;
+    s->partial = !s->has_balances;
+    if (r->sound && !s->has_balances && s->format == CAMT_053) {
+        statement_lacks_balance(r->camt, s, r->opened);
     }
-    if (r->sound && (!r->opened || !r->closed)) {
-        find_fault(c->findings, &s->at, bytes_text(s->id),
-                   "this statement has no %s balance, so it cannot be checked for completeness",
-                   r->opened ? "closing" : "opening");
-    } else if (r->sound && sum != s->closing) {
-        find_fault(c->findings, &s->at, bytes_text(s->id),
-                   "this statement opens with %s and its entries lead to %s, but it closes with "
-                   "%s; fetch it from the bank again, without a filter",
-                   sepa_amount(s->opening, texts[0]), sepa_amount(sum, texts[1]),
-                   sepa_amount(s->closing, texts[2]));
-    }
-    if (has_room(r, c->statement_count)) {
-        c->statements = grown(c->statements, c->statement_count, sizeof *c->statements);
-        c->statements[c->statement_count++] = *s;
-    }
+    stop_unless(r, statement_add(r->camt, *s));
 }
 
 static void take_statement(struct camt_xml *r, const char *path, struct bytes text)
@@ -459,9 +397,8 @@ static const char *kind_of(const char *message)
 {
     static const char *const KINDS[][2] = {
         {"BkToCstmrStmt", NULL},
-        {"BkToCstmrAcctRpt", "a report of the day (camt.052), which is not final; ask the bank for "
-                             "the statement, camt.053"},
-        {"BkToCstmrDbtCdtNtfctn", "a notice (camt.054); ask the bank for the statement, camt.053"},
+        {"BkToCstmrAcctRpt", NULL},
+        {"BkToCstmrDbtCdtNtfctn", NULL},
         {"CstmrPmtStsRpt", "a status report (pain.002); withdraw the orders that it refuses"},
         {"CstmrDrctDbtInitn", "an order (pain.008), which goes to the bank"},
         {"CstmrCdtTrfInitn", "an order (pain.001), which goes to the bank"},
@@ -474,12 +411,20 @@ static const char *kind_of(const char *message)
     return "XML, but no statement; ask the bank for camt.053";
 }
 
-/* Below Stmt, wherever a bank's envelope has put that; NULL: not there. */
-static const char *in_statement(const char *path)
+/* Below Stmt, Rpt or Ntfctn, wherever a bank's envelope has put that; NULL: not there. */
+static const char *in_statement(const char *path, enum camt_format *ret)
 {
-    static const char STATEMENT[] = "/BkToCstmrStmt/Stmt";
-    const char *at = strstr(path, STATEMENT);
-    return at == NULL ? NULL : at + sizeof STATEMENT - 1;
+    static const char *const ROOTS[] = {[CAMT_053] = "/BkToCstmrStmt/Stmt",
+                                        [CAMT_052] = "/BkToCstmrAcctRpt/Rpt",
+                                        [CAMT_054] = "/BkToCstmrDbtCdtNtfctn/Ntfctn"};
+    for (size_t i = 0; i < sizeof ROOTS / sizeof *ROOTS; i++) {
+        const char *at = strstr(path, ROOTS[i]);
+        if (at != NULL) {
+            *ret = (enum camt_format)i;
+            return at + strlen(ROOTS[i]);
+        }
+    }
+    return NULL;
 }
 
 static void on_begin(struct xml *x, const char *name, const char **attributes)
@@ -492,14 +437,17 @@ static void on_begin(struct xml *x, const char *name, const char **attributes)
     if (r->kind != NULL && (x->depth == 2 || kind_of(name) == NULL)) {
         r->kind = kind_of(name);
     }
-    const char *path = in_statement(r->path);
+    enum camt_format format = CAMT_053;
+    const char *path = in_statement(r->path, &format);
     if (path == NULL) {
         return;
     }
     if (is(path, "")) {
         xml_find_place(x);
         r->statement = (struct camt_statement){.at = {.file = r->name, .line = x->line},
-                                               .first = r->camt->entry_count};
+                                               .first = r->camt->entry_count,
+                                               .format = format};
+        KEEP(r->statement.message, bytes_text(r->message));
         r->own = r->opened = r->closed = false;
         r->sound = true;
     } else if (is(path, "/Bal")) {
@@ -516,9 +464,12 @@ static void on_begin(struct xml *x, const char *name, const char **attributes)
 static void on_end(struct xml *x, const char *name, struct bytes text)
 {
     struct camt_xml *r = x->ctx;
-    const char *path = in_statement(r->path);
+    enum camt_format format = CAMT_053;
+    const char *path = in_statement(r->path, &format);
     if (path != NULL) {
-        take_statement(r, path, trimmed(text));
+        take_statement(r, path, statement_trim(text));
+    } else if (is(name, "MsgId") || is(name, "CreDtTm")) {
+        statement_append(r->message, sizeof r->message, statement_trim(text));
     }
     *strrchr(r->path, '/') = '\0';
 }

@@ -6,55 +6,19 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "formats/bank/match_payer.h"
+#include "formats/bank/match_steps.h"
 
 enum {
-    GROWTH = 256,
-    REUSE_DAYS = 20,      /* the same reference and amount within them may be the same entry */
-    LATE_DAYS = 10,       /* a batch is carried out so long after its day at most */
-    CORRECTIONS_MAX = 99, /* of one payment; its reference has room for two digits */
+    VALUE_DAYS = 5, /* between a value date and the booking date */
+    LATE_DAYS = 10, /* a batch is carried out so long after its day at most */
 };
 #define MATCH_ARENA ((size_t)2 << 30)
-
-/* All bookings of one entry. */
-struct group {
-    int64_t cents;
-    int32_t day;
-};
-
-/* A payment that is being looked at. */
-struct line {
-    const struct camt_payment *payment;
-    const char *ref;
-    int64_t cents;
-    int32_t day;
-    bool whole; /* all of its entry is booked */
-    const char
-        *doubt; /* a reference of the bank that is booked with this amount some days before */
-};
 
 /* ---- what is known ---- */
 
 static struct bytes entry_ref(const char *ref)
 {
     return bytes_of(ref, strcspn(ref, "#"));
-}
-
-static const char *ref_with(struct match *m, const char *ref, const char *mark, uint32_t no)
-{
-    return arena_printf(&m->arena, "%s%s%s%.0u", ref, strchr(ref, '#') == NULL ? "#" : "", mark,
-                        no);
-}
-
-static struct match_booking *booking(const struct match *m, const char *ref)
-{
-    return ref == NULL ? NULL : map_get(&m->by_ref, bytes_text(ref));
-}
-
-static void remember(struct match *m, const struct match_booking *b)
-{
-    struct match_booking *copy = arena_new(&m->arena, 1, sizeof *copy);
-    *copy = *b;
-    map_put(&m->by_ref, bytes_text(b->ref), copy);
 }
 
 static void index_books(struct match *m)
@@ -67,15 +31,7 @@ static void index_books(struct match *m)
         }
     }
     for (size_t i = 0; i < m->booking_count; i++) {
-        const struct match_booking *b = &m->bookings[i];
-        struct group *g = map_get(&m->groups, entry_ref(b->ref));
-        if (g == NULL) {
-            g = arena_new(&m->arena, 1, sizeof *g);
-            g->day = b->day;
-            map_put(&m->groups, entry_ref(b->ref), g);
-        }
-        g->cents += b->cents;
-        remember(m, b);
+        match_remember(m, &m->bookings[i]);
     }
     match_payer_index(m);
 }
@@ -107,7 +63,7 @@ static const struct match_word *word_on(const struct match *m, const char *ref)
 {
     const struct match_word *found = NULL;
     for (size_t i = 0; i < m->word_count; i++) {
-        if (strcmp(m->words[i].ref, ref) == 0) {
+        if (strcmp(m->words[i].alias != NULL ? m->words[i].alias : m->words[i].ref, ref) == 0) {
             m->words[i].used = true;
             found = &m->words[i];
         }
@@ -117,38 +73,17 @@ static const struct match_word *word_on(const struct match *m, const char *ref)
 
 /* ---- results ---- */
 
-static struct match_step *step(struct match *m, const struct line *l, const char *who)
-{
-    if (m->step_count % GROWTH == 0) {
-        m->steps = mem_resize(m->steps, m->step_count + GROWTH, sizeof *m->steps);
-    }
-    struct match_step *s = &m->steps[m->step_count++];
-    *s = (struct match_step){.booking = {l->ref, who, l->cents, l->day, false},
-                             .payment = l->payment};
-    remember(m, &s->booking);
-    return s;
-}
-
-static void leave_with(struct match *m, const struct line *l, const char *why)
-{
-    if (m->left_count % GROWTH == 0) {
-        m->left = mem_resize(m->left, m->left_count + GROWTH, sizeof *m->left);
-    }
-    m->left[m->left_count++] =
-        (struct match_left){{l->ref, NULL, l->cents, l->day, false}, l->payment, why};
-}
-
 static void leave(struct match *m, const struct line *l, const char *why)
 {
-    leave_with(m, l,
-               arena_printf(&m->arena, "%s; --assign '%s=WHO' books it, --skip '%s' does not", why,
-                            l->ref, l->ref));
+    match_leave(m, l,
+                arena_printf(&m->arena, "%s; --assign '%s=WHO' books it, --skip '%s' does not", why,
+                             l->ref, l->ref));
 }
 
 /* An order that was withdrawn and carried out all the same is money like any other. */
 static void carry_out(struct match *m, const struct line *l, struct match_order *o)
 {
-    struct match_step *s = step(m, l, o->who);
+    struct match_step *s = match_book(m, l, o->who);
     if (o->state == MATCH_OPEN) {
         s->batch = o->batch;
         s->part = o->part != NULL ? o->part : o->batch;
@@ -157,14 +92,99 @@ static void carry_out(struct match *m, const struct line *l, struct match_order 
     }
 }
 
-static struct match_step *undo(struct match *m, struct line l, struct match_booking *b)
+/* False if the payment neither was split nor is to be. */
+static bool take_split(struct match *m, const struct line *l, const struct match_word *w)
 {
-    l.cents = -b->cents;
-    b->undone = true;
-    struct match_step *s = step(m, &l, b->who);
-    s->of = b->ref;
-    booking(m, l.ref)->undone = true;
-    return s;
+    if (w != NULL && w->share_count > 0) {
+        match_split(m, l, w->shares, w->share_count);
+    } else if (match_booked(m, match_ref(m, l->ref, "s", 1)) == NULL) {
+        return false;
+    } else if (w != NULL && w->to != NULL) {
+        match_split(m, l, &(struct match_share){w->to, llabs(l->cents)}, 1);
+    } else {
+        m->there++;
+    }
+    return true;
+}
+
+/* ---- duplicates ---- */
+
+/* The payment is money of another movement, and counts once in the bank's totals. */
+static void count_once(struct match *m, const struct line *l, struct movement *same)
+{
+    if (same->entry != NULL) {
+        *(l->movement->entry->cents > 0 ? &m->in_cents : &m->out_cents) -= l->cents;
+    }
+    same->explained = true;
+    m->there++;
+}
+
+static void ask_duplicate(struct match *m, const struct line *l, const char *of, const char *why)
+{
+    match_leave(
+        m, l,
+        arena_printf(&m->arena,
+                     "%s; --skip '%s' if it is the same payment, --distinct '%s' if it is another",
+                     why, l->ref, l->ref))
+        ->duplicate_of = of;
+}
+
+/* The movement in which another statement showed this order on the same day, or NULL. One format
+ * may list the orders of a batch and another only their total. */
+static struct movement *shown_before(const struct match *m, const struct line *l,
+                                     const struct match_order *o)
+{
+    struct movement *v = o->state == MATCH_BOOKED ? duplicates_find(m, o->ref) : NULL;
+    return v != NULL && !l->distinct && v->day == l->day && v->cents != l->movement->cents &&
+                   duplicates_possible(v, l->movement)
+               ? v
+               : NULL;
+}
+
+/* late: it may have been entered by hand, days after the bank booked it. */
+static bool may_repeat(const struct match *m, const struct line *l, const struct match_booking *b,
+                       bool late)
+{
+    const struct movement *own = l->movement;
+    const struct movement *v = duplicates_find(m, b->ref);
+    const bool shifted = own->entry->value_dated || camt_covers(m->camt, own->statement, b->day);
+    const bool near = abs(b->day - l->day) <= VALUE_DAYS;
+    if (v->entry == NULL) {
+        return (near && shifted) || (b->day >= l->day && b->day <= l->day + (late ? LATE_DAYS : 0));
+    }
+    return (v->statement->format != own->statement->format ||
+            v->entry->value_dated != own->entry->value_dated) &&
+           duplicates_possible(v, own) &&
+           (b->day == l->day || (near && (shifted || v->entry->value_dated)));
+}
+
+/* The same money under a reference that the payment's statement does not have. Each booking is
+ * the twin of one payment of a statement at most. */
+static const char *claim_twin(struct match *m, const struct line *l, const char *who, bool late)
+{
+    const size_t steps = m->camt->statement_count > 1 ? m->step_count : 0;
+    for (size_t at = 0; at < m->booking_count + steps && who != NULL && !l->distinct; at++) {
+        const struct match_booking *b =
+            at < m->booking_count ? &m->bookings[at] : &m->steps[at - m->booking_count].booking;
+        const size_t key[] = {at, l->movement->statement->first};
+        if (b->cents == l->cents && !b->undone && strcmp(b->who, who) == 0 &&
+            may_repeat(m, l, b, late) && map_put(&m->twins, bytes_of(key, sizeof key), m) == NULL) {
+            return b->ref;
+        }
+    }
+    return NULL;
+}
+
+static void book_unless_twin(struct match *m, const struct line *l, const char *who, bool late)
+{
+    const char *twin = claim_twin(m, l, who, late);
+    if (twin == NULL) {
+        match_book(m, l, who);
+    } else {
+        ask_duplicate(
+            m, l, twin,
+            arena_printf(&m->arena, "the same amount of %s is booked already, as %s", who, twin));
+    }
 }
 
 /* ---- fees and returns ---- */
@@ -172,7 +192,7 @@ static struct match_step *undo(struct match *m, struct line l, struct match_book
 static void take_fee(struct match *m, const struct line *l)
 {
     if (m->fees != NULL) {
-        step(m, l, m->fees);
+        book_unless_twin(m, l, m->fees, false);
     } else if (m->skips_fees) {
         m->skipped_cents += l->cents;
     } else {
@@ -184,18 +204,19 @@ static void take_fee(struct match *m, const struct line *l)
 static void take_rest(struct match *m, struct line l, int64_t returned)
 {
     l.cents -= returned;
-    l.ref = ref_with(m, l.ref, "f", 0);
+    l.ref = match_ref(m, l.ref, "f", 0);
     if (l.cents == 0) {
         return;
     }
     const struct match_word *w = word_on(m, l.ref);
-    if (booking(m, l.ref) != NULL) {
+    if (take_split(m, &l, w) || match_booked(m, l.ref) != NULL) {
         return;
     }
-    if (w != NULL && w->to == NULL) {
+    l.distinct = true; /* its return is not a duplicate */
+    if (w != NULL && w->to == NULL && !w->distinct) {
         m->skipped_cents += l.cents;
-    } else if (w != NULL) {
-        step(m, &l, w->to);
+    } else if (w != NULL && w->to != NULL) {
+        match_book(m, &l, w->to);
     } else {
         take_fee(m, &l);
     }
@@ -203,13 +224,13 @@ static void take_rest(struct match *m, struct line l, int64_t returned)
 
 static void take_return(struct match *m, const struct line *l, const struct match_order *o)
 {
-    struct match_booking *b = booking(m, o->ref);
+    struct match_booking *b = match_booked(m, o->ref);
     if (o->state == MATCH_OPEN) {
-        leave_with(m, l,
-                   arena_printf(&m->arena,
-                                "it returns the order %s, which no statement has shown yet; "
-                                "import the one that has it, too",
-                                o->id));
+        match_leave(m, l,
+                    arena_printf(&m->arena,
+                                 "it returns the order %s, which no statement has shown yet; "
+                                 "import the one that has it, too",
+                                 o->id));
     } else if (b == NULL || b->undone) {
         leave(m, l,
               arena_printf(&m->arena, "it returns the order %s of %s, which is %s", o->id, o->who,
@@ -220,7 +241,7 @@ static void take_return(struct match *m, const struct line *l, const struct matc
                            o->id, o->who));
     } else {
         int64_t returned = -b->cents;
-        undo(m, *l, b);
+        match_undo(m, *l, b);
         take_rest(m, *l, returned);
     }
 }
@@ -234,7 +255,7 @@ static struct match_order *find_returned(const struct match *m, const struct lin
         struct match_order *o = &m->orders[at];
         bool fits = (o->cents > 0) != (l->cents > 0) &&
                     (o->cents == -l->cents || llabs(o->cents) == l->payment->instructed);
-        const struct match_booking *b = fits ? booking(m, o->ref) : NULL;
+        const struct match_booking *b = fits ? match_booked(m, o->ref) : NULL;
         if (b == NULL || b->undone ||
             !(who != NULL ? strcmp(who, o->who) == 0 : match_payer_holds(m, l->payment, o))) {
             continue;
@@ -276,6 +297,8 @@ static void take_order(struct match *m, const struct line *l, struct match_order
         leave(m, l,
               arena_printf(&m->arena, "the order %s of %s was over %s", o->id, o->who,
                            sepa_amount(o->cents, amount)));
+    } else if (shown_before(m, l, o) != NULL) {
+        count_once(m, l, shown_before(m, l, o));
     } else if (o->state == MATCH_BOOKED) {
         leave(m, l,
               arena_printf(&m->arena,
@@ -309,29 +332,32 @@ static void take_batch(struct match *m, const struct line *l, struct batch b, bo
     char amount[SEPA_AMOUNT_SIZE];
     const char *name = b.first->batch;
     if (l->cents != b.standing && l->cents != b.all) {
-        leave_with(m, l,
-                   arena_printf(&m->arena,
-                                "the batch %s was over %s; withdraw what the bank refused of it "
-                                "(bank withdraw), and import again",
-                                name, sepa_amount(b.standing, amount)));
+        match_leave(m, l,
+                    arena_printf(&m->arena,
+                                 "the batch %s was over %s; withdraw what the bank refused of it "
+                                 "(bank withdraw), and import again",
+                                 name, sepa_amount(b.standing, amount)));
         return;
     }
     for (const struct match_order *o = b.first; o < b.end && !again; o++) {
-        if (o->state == MATCH_BOOKED && !bytes_equal(entry_ref(o->ref), entry_ref(l->ref))) {
-            leave_with(m, l,
-                       arena_printf(&m->arena,
-                                    "the batch %s is booked already, as %s; if its file was sent "
-                                    "twice, --assign '%s=%s' books it again",
-                                    name, o->ref, l->ref, name));
+        if (o->state == MATCH_BOOKED && !bytes_equal(entry_ref(o->ref), entry_ref(l->ref)) &&
+            shown_before(m, l, o) == NULL) {
+            match_leave(m, l,
+                        arena_printf(&m->arena,
+                                     "the batch %s is booked already, as %s; if its file was sent "
+                                     "twice, --assign '%s=%s' books it again",
+                                     name, o->ref, l->ref, name));
             return;
         }
     }
     for (struct match_order *o = b.first; o < b.end; o++) {
         struct line one = *l;
-        one.ref = ref_with(m, l->ref, strchr(l->ref, '#') == NULL ? "" : ".", o->no);
+        one.ref = match_ref(m, l->ref, strchr(l->ref, '#') == NULL ? "" : ".", o->no);
         one.cents = o->cents;
-        if (booking(m, one.ref) != NULL) {
+        if (match_booked(m, one.ref) != NULL) {
             m->there++;
+        } else if (!again && shown_before(m, l, o) != NULL) {
+            count_once(m, &one, shown_before(m, l, o));
         } else if (o->state != MATCH_WITHDRAWN || l->cents != b.standing) {
             carry_out(m, &one, o);
         }
@@ -358,33 +384,21 @@ static struct match_order *find_batch(const struct match *m, const struct line *
 
 /* ---- payments ---- */
 
-/* The same money under a reference that the statements do not have: entered by hand, perhaps. */
-static const struct match_booking *find_twin(const struct match *m, const struct line *l,
-                                             const char *who)
-{
-    for (size_t at = 0; at < m->booking_count; at++) {
-        const struct match_booking *b = &m->bookings[at];
-        if (b->cents == l->cents && b->day >= l->day && b->day <= l->day + LATE_DAYS &&
-            !b->undone && strcmp(b->who, who) == 0 && !match_explains(m, b->ref)) {
-            return b;
-        }
-    }
-    return NULL;
-}
-
 static void take_receipt(struct match *m, const struct line *l)
 {
     const char *why = NULL;
     const char *who = match_payer(m, l->payment, &why);
-    const struct match_booking *twin = who == NULL ? NULL : find_twin(m, l, who);
+    const struct match_order *o = who != NULL && l->payment->untyped ? find_open(m, l, who) : NULL;
     if (who == NULL) {
         leave(m, l, why);
-    } else if (twin != NULL) {
-        leave(m, l,
-              arena_printf(&m->arena, "the same amount of %s is booked already, as %s", who,
-                           twin->ref));
+    } else if (o != NULL && l->day >= o->due && l->day <= o->due + LATE_DAYS) {
+        match_leave(m, l,
+                    arena_printf(&m->arena,
+                                 "the file does not say whether this is the direct debit %s or a "
+                                 "transfer by %s; give --assign '%s=...' with one of the two",
+                                 o->id, who, l->ref));
     } else {
-        step(m, l, who);
+        book_unless_twin(m, l, who, true);
     }
 }
 
@@ -409,10 +423,10 @@ static void take_unnamed(struct match *m, const struct line *l)
     } else if (like != NULL && p->ordered && !named && p->batch[0] == '\0') {
         take_batch(m, l, batch_at(m, like), false);
     } else if (like != NULL) {
-        leave_with(m, l,
-                   arena_printf(&m->arena,
-                                "it has the sum of the batch %s; if it is that: --assign '%s=%s'",
-                                like->batch, l->ref, like->batch));
+        match_leave(m, l,
+                    arena_printf(&m->arena,
+                                 "it has the sum of the batch %s; if it is that: --assign '%s=%s'",
+                                 like->batch, l->ref, like->batch));
     } else if (l->cents > 0 && !ordered) {
         take_receipt(m, l);
     } else {
@@ -426,51 +440,34 @@ static void take_word(struct match *m, const struct line *l, const char *to)
     const struct camt_payment *p = l->payment;
     struct match_order *back = p->returned ? find_returned(m, l, to) : NULL;
     struct match_order *open = l->cents < 0 || p->ordered ? find_open(m, l, to) : NULL;
+    struct match_order *named = map_get(&m->by_id, bytes_text(to));
     if (batch != NULL) {
         take_batch(m, l, batch_at(m, batch), true);
+    } else if (named != NULL) {
+        take_order(m, l, named);
     } else if (back != NULL) {
         take_return(m, l, back);
     } else if (open != NULL && !p->returned) {
         carry_out(m, l, open);
     } else {
-        step(m, l, to);
-    }
-}
-
-/* A payment that is booked goes to another party. */
-static void correct(struct match *m, struct line l, const char *to)
-{
-    const char *ref = l.ref;
-    struct match_booking *b = booking(m, ref);
-    uint32_t no = 1;
-    for (; booking(m, ref_with(m, ref, "r", no)) != NULL; no++) {
-        b = booking(m, ref_with(m, ref, "r", no));
-    }
-    if (strcmp(b->who, to) == 0) {
-        m->there++;
-    } else if (b->undone || no > CORRECTIONS_MAX) {
-        leave_with(m, &l, "it is a return, or was returned: that cannot go to another party");
-    } else {
-        l.ref = ref_with(m, ref, "u", no);
-        undo(m, l, b)->with_next = true;
-        l.ref = ref_with(m, ref, "r", no);
-        step(m, &l, to);
+        match_book(m, l, to);
     }
 }
 
 static void take_booked(struct match *m, const struct line *l, const struct match_word *w)
 {
-    const struct match_booking *b = booking(m, l->ref);
+    const struct match_booking *b = match_booked(m, l->ref);
     if (b != NULL && b->cents == l->cents && w != NULL && w->to != NULL &&
-        map_get(&m->by_batch, bytes_text(w->to)) == NULL) {
-        correct(m, *l, w->to);
+        map_get(&m->by_batch, bytes_text(w->to)) == NULL &&
+        map_get(&m->by_id, bytes_text(w->to)) == NULL) {
+        match_correct(m, *l, w->to);
     } else if (b != NULL && b->undone && l->cents < b->cents) {
         m->there++;
         take_rest(m, *l, b->cents);
     } else if (b == NULL || l->whole || b->cents == l->cents) {
         m->there++;
     } else {
-        leave_with(m, l, "this reference is booked with another amount; compare with the bank");
+        match_leave(m, l, "this reference is booked with another amount; compare with the bank");
     }
 }
 
@@ -478,18 +475,17 @@ static void take_booked(struct match *m, const struct line *l, const struct matc
 static void take_skipped(struct match *m, const struct line *l)
 {
     const char *why;
-    const char *who = match_payer(m, l->payment, &why);
-    const struct match_booking *twin = who == NULL ? NULL : find_twin(m, l, who);
-    const char *ref = twin != NULL ? twin->ref : l->doubt;
-    if (ref == NULL) {
+    const bool fee = l->payment->fee;
+    const char *twin = claim_twin(m, l, fee ? m->fees : match_payer(m, l->payment, &why), !fee);
+    struct movement *same = twin != NULL ? duplicates_find(m, twin) : l->movement->doubt;
+    if (same == NULL) {
         m->skipped_cents += l->cents;
-        return;
+    } else {
+        count_once(m, l, same);
     }
-    map_put(&m->seen, entry_ref(ref), m);
-    m->there++;
 }
 
-static void take_line(struct match *m, const struct line *l)
+static void take_line(struct match *m, struct line *l)
 {
     const struct camt_payment *p = l->payment;
     const struct match_word *w = word_on(m, l->ref);
@@ -497,14 +493,23 @@ static void take_line(struct match *m, const struct line *l)
     struct match_order *o =
         find_named(&m->by_id, p->end_to_end, p->returned || p->ordered ? p->text : "");
     o = o == NULL && p->returned ? find_returned(m, l, NULL) : o;
-    if (l->whole || booking(m, l->ref) != NULL) {
+    const struct movement *doubt = l->movement->doubt;
+    l->distinct = w != NULL && w->distinct;
+    w = l->distinct && w->to == NULL && w->share_count == 0 ? NULL : w;
+    if (take_split(m, l, w)) {
+        return;
+    }
+    if (l->whole || match_booked(m, l->ref) != NULL) {
         take_booked(m, l, w);
     } else if (w != NULL && w->to == NULL) {
         take_skipped(m, l);
     } else if (w != NULL) {
         take_word(m, l, w->to);
-    } else if (l->doubt != NULL && (o == NULL || o->state != MATCH_OPEN)) {
-        leave(m, l, "the bank's reference and this amount are booked on another day");
+    } else if (doubt != NULL && !l->distinct && (o == NULL || o->state != MATCH_OPEN)) {
+        ask_duplicate(m, l, doubt->ref,
+                      doubt->day != l->day
+                          ? "the bank's reference and this amount are booked on another day"
+                          : arena_printf(&m->arena, "%s has the same day and amount", doubt->ref));
     } else if (o != NULL && !(p->fee && l->cents < 0 && llabs(l->cents) < llabs(o->cents))) {
         take_order(m, l, o);
     } else if (p->fee && l->cents < 0) {
@@ -518,42 +523,20 @@ static void take_line(struct match *m, const struct line *l)
 
 /* ---- entries ---- */
 
-/* Some banks use a reference again; then the spare one counts. NULL: another statement had it. */
-static const char *choose_ref(struct match *m, const struct camt_entry *e, const char **ret_doubt)
+static size_t add_lines(struct match *m, const struct movement *v, struct line *lines)
 {
-    const struct group *g = map_get(&m->groups, bytes_text(e->ref));
-    const struct camt_entry *first = map_get(&m->seen, bytes_text(e->ref));
-    bool near = g != NULL && g->cents == e->cents && abs(g->day - e->day) <= REUSE_DAYS;
-    /* Who enters a payment by hand does so after the bank's day. */
-    bool booked = g != NULL && (g->day == e->day || (near && g->day > e->day));
-    bool taken = (g != NULL && !booked) ||
-                 (first != NULL && (first->day != e->day || first->cents != e->cents));
-    bool spared = !booked && first == NULL &&
-                  (map_get(&m->groups, bytes_text(e->spare)) != NULL ||
-                   map_get(&m->seen, bytes_text(e->spare)) != NULL);
-    const char *ref = taken || spared ? e->spare : e->ref;
-    *ret_doubt = near && !booked && first == NULL ? e->ref : NULL;
-    return map_put(&m->seen, bytes_text(ref), (void *)(uintptr_t)e) == NULL ? ref : NULL;
-}
-
-static size_t add_lines(struct match *m, const struct camt_entry *e, struct line *lines)
-{
-    const char *doubt;
-    const char *ref = choose_ref(m, e, &doubt);
+    const struct camt_entry *e = v->entry;
+    const char *ref = v->ref;
     size_t count = 0;
-    if (ref == NULL) {
-        return 0;
-    }
-    const struct group *g = map_get(&m->groups, bytes_text(ref));
     *(e->cents > 0 ? &m->in_cents : &m->out_cents) += e->cents;
     for (uint32_t i = 0; i < e->count; i++) {
         const struct camt_payment *p = &m->camt->payments[e->first + i];
         lines[count] = (struct line){.payment = p,
-                                     .ref = e->count == 1 ? ref : ref_with(m, ref, "", i + 1),
+                                     .ref = e->count == 1 ? ref : match_ref(m, ref, "", i + 1),
                                      .cents = p->cents,
                                      .day = e->day,
-                                     .whole = g != NULL && g->cents == e->cents,
-                                     .doubt = doubt};
+                                     .whole = v->booked && v->cents == e->cents,
+                                     .movement = v};
         count += p->cents != 0;
     }
     return count;
@@ -568,8 +551,8 @@ static bool is_return(const struct match *m, const struct line *l)
 void match_run(struct match *m)
 {
     const struct camt *c = m->camt;
-    struct map *const maps[] = {&m->by_id, &m->by_batch, &m->by_ref,  &m->groups,
-                                &m->seen,  &m->by_name,  &m->by_party};
+    struct map *const maps[] = {&m->by_id, &m->by_batch, &m->by_ref,  &m->movements,
+                                &m->twins, &m->by_name,  &m->by_party};
     struct line *lines = mem_new(c->payment_count + 1, sizeof *lines);
     size_t count = 0;
     arena_init(&m->arena, MATCH_ARENA);
@@ -577,11 +560,8 @@ void match_run(struct match *m)
         map_init(maps[i], 0, 0);
     }
     index_books(m);
-    for (size_t i = 0; i < c->statement_count; i++) {
-        const struct camt_statement *s = &c->statements[i];
-        for (size_t k = s->first; k < s->first + s->count; k++) {
-            count += add_lines(m, &c->entries[k], lines + count);
-        }
+    for (struct movement **v = duplicates_merge(m); *v != NULL; v++) {
+        count += add_lines(m, *v, lines + count);
     }
     require(count <= c->payment_count);
     /* Returns come last: a bank may show one before the batch that it is of. */
@@ -597,13 +577,14 @@ void match_run(struct match *m)
 
 bool match_explains(const struct match *m, const char *ref)
 {
-    return map_get(&m->seen, entry_ref(ref)) != NULL;
+    const struct movement *v = duplicates_find(m, ref);
+    return v != NULL && v->explained;
 }
 
 void match_done(struct match *m)
 {
-    struct map *const maps[] = {&m->by_id, &m->by_batch, &m->by_ref,  &m->groups,
-                                &m->seen,  &m->by_name,  &m->by_party};
+    struct map *const maps[] = {&m->by_id, &m->by_batch, &m->by_ref,  &m->movements,
+                                &m->twins, &m->by_name,  &m->by_party};
     for (size_t i = 0; i < sizeof maps / sizeof *maps; i++) {
         map_done(maps[i]);
     }

@@ -2,8 +2,9 @@
  * already. It reads and writes nothing; the caller carries out the steps, in their order.
  *
  * An entry is booked under its reference, its payments under REF#1, REF#2, the fee in a return
- * under REF#f, a correction under REF#u1 (undone) and REF#r1 (booked again). So the same entry
- * gives the same references whenever it is read, and what is there makes no step.
+ * under REF#f, a correction under REF#u1 (undone) and REF#r1 (booked again), a share of a split
+ * under REF#s1 (undone: REF#v1). So the same entry gives the same references whenever it is read,
+ * and what is there makes no step.
  *
  * What is in doubt makes no step either: it is left, with the remedy. */
 #ifndef FORMATS_BANK_MATCH_H
@@ -46,14 +47,27 @@ struct match_step {
 struct match_left {
     struct match_booking booking; /* who: NULL */
     const struct camt_payment *payment;
-    const char *why; /* and the remedy */
+    const char *why;          /* and the remedy */
+    const char *duplicate_of; /* the reference that it may repeat, or NULL */
+};
+
+enum { MATCH_SHARES_MAX = 20 }; /* of one split, which is one request */
+
+struct match_share {
+    const char *who;
+    int64_t cents; /* above zero */
 };
 
 /* What a person has decided about a reference. */
 struct match_word {
     const char *ref;
-    const char *to; /* a party or a batch; NULL: it is not the contract's money */
-    bool used;      /* set: the statements have this reference */
+    /* With none of these three, it is skipped. */
+    const char *to; /* a party, an order or a batch */
+    struct match_share *shares;
+    bool distinct; /* it is not a duplicate */
+    size_t share_count;
+    const char *alias; /* set: the reference that the payment has in another format */
+    bool used;         /* set: the statements have this reference */
 };
 
 struct match {
@@ -79,7 +93,7 @@ struct match {
 
     /* Private. */
     struct arena arena;
-    struct map by_id, by_batch, by_ref, groups, seen, by_name, by_party;
+    struct map by_id, by_batch, by_ref, movements, twins, by_name, by_party;
 };
 
 /* Finds the steps. */

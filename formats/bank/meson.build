@@ -1,8 +1,11 @@
-# meter/ lends the readers of XML and ZIP, rules/ the calendar.
+# meter/ lends the readers of XML, ZIP and tables, rules/ the calendar.
 bank_deps = [meter_dep, crypto_dep]
 bank_lib = static_library(
   'bank',
-  files('camt.c', 'camt_xml.c', 'match.c', 'match_payer.c', 'pain.c', 'sepa.c'),
+  files(
+    'camt.c', 'camt_xml.c', 'columns.c', 'csv.c', 'duplicates.c', 'match.c', 'match_payer.c',
+    'match_steps.c', 'mt940.c', 'pain.c', 'sepa.c', 'statement.c',
+  ),
   include_directories: root_inc,
   dependencies: bank_deps,
 )

@@ -4,7 +4,7 @@
 fuzz_longer = ['rules_text', 'rules_lines', 'rules_args', 'rules_pair']
 # folder: [targets, their dependencies, further sources]
 foreach folder, parts : {
-  'bank': [['camt'], [bank_dep], []],
+  'bank': [['camt', 'mt940', 'csv'], [bank_dep], []],
   'client': [['recovery'], [client_dep, ledger_world_dep], []],
   'config': [['yaml'], [server_dep, gateway_dep], []],
   'consensus': [['frame', 'driver'], [consensus_dep], files('../unit/consensus/lab.c')],
@@ -39,7 +39,8 @@ foreach folder, parts : {
       args: [
         executable(
           name + '_fuzz',
-          [files(folder / target + '_fuzz.c'), parts[2]],
+          # The bank's parsers share one entry point and differ in their seeds.
+          [files(folder / (folder == 'bank' ? 'camt' : target) + '_fuzz.c'), parts[2]],
           include_directories: root_inc,
           c_args: ['-fsanitize=fuzzer', '-Wno-missing-field-initializers'],
           link_args: '-fsanitize=fuzzer',

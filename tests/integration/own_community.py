@@ -13,6 +13,7 @@ from pathlib import Path
 from zoneinfo import ZoneInfo
 
 import harness
+import own_statements
 import play_bank
 from harness import check
 from policy_commands import key
@@ -173,6 +174,7 @@ def main(bench, args):
     first = first_community(bench, readings)
     if args.data != "real":
         separation(bench, first, second_community(bench))
+        own_statements.run(first)
         invitations(bench, first)
 
 

@@ -26,7 +26,7 @@ static void reconcile(const struct camt *c)
     for (size_t i = 0; i < m.left_count; i++) {
         cents += m.left[i].booking.cents;
     }
-    require(m.there == 0);
+    require(m.there == 0 || c->statement_count > 1);
     require(cents == m.in_cents + m.out_cents);
     match_done(&m);
 }

@@ -155,11 +155,11 @@ static void what_cannot_be_trusted_is_refused(void **state)
         {FILE_OF(IN("5"), ENTRY(IN("5"), "32", "", "")), "'2026-08-32': a day is expected"},
         {"<Document><BkToCstmrStmt>" STATEMENT(IN("0"), ""), "damaged"},
         {"<!DOCTYPE d [<!ENTITY e 'x'>]>" FIVE(""), "entities"},
-        {TAG(Document, TAG(BkToCstmrAcctRpt, "")), "camt.052"},
+        {TAG(Document, TAG(BkToCstmrAcctRpt, "")), "there is no statement"},
         {TAG(Document, TAG(CstmrDrctDbtInitn, "")), "an order (pain.008)"},
         {TAG(html, ""), "XML, but no statement"},
-        {":20:STARTUMS\n:25:1/2\n", "instead of CSV, MT940"},
-        {"", "no XML"},
+        {":20:STARTUMS\n:25:1/2\n", "another account"},
+        {"", "not camt or MT940"},
         {"PK\3\4", "a ZIP archive that cannot be read"},
     };
     run(EXAMPLES, sizeof EXAMPLES / sizeof *EXAMPLES, true, false);
@@ -178,12 +178,92 @@ static void several_statements_are_remarked(void **state)
     run(EXAMPLES, sizeof EXAMPLES / sizeof *EXAMPLES, false, false);
 }
 
+static void mt940_dialects_are_read(void **state)
+{
+#define CREDIT ":61:2608170817CR5,NTRFNONREF//REF00001\n"
+#define OF_ACCOUNT(account)                                                                        \
+    ":20:S\n:25:" account "\n:60M:D260801EUR2,5\n" CREDIT ":62M:C260831EUR2,50"
+    static const struct example EXAMPLES[] = {
+        {MT940("5,", CREDIT ":86:July\r\nc01\r\n"), "REF00001 500 July c01;"},
+        {MT940("5,", CREDIT ":86:at 12\n:20:05\n"), "REF00001 500 at 12 :20:05;"},
+        {MT940("5,",
+               CREDIT ":86:166?00GUTSCHRIFT?20EREF+B-1?21SVWZ+Strom Juli und Juni c0?2\n21?31" ANN
+                      "?32M\xfcller\n"),
+         "REF00001 500 B-1 " ANN " M\xc3\xbcller Strom Juli und Juni c01;"},
+        {MT940("5,", CREDIT ":86:/EREF/B-1//CNTP/" BOB "/ABNANL2A/Bob///RE\nMI/USTD//c02/\n"),
+         "REF00001 500 B-1 " BOB " Bob c02;"},
+        {MT940("5,", CREDIT ":86:166?20EREF+X?21c0  \n1\n"), "REF00001 500 X c01;"},
+        {MT940("5,", CREDIT ":86:192?20KREF+DD1\n"), "REF00001 500 DD1;"},
+        {MT940("0,", CREDIT ":61:260818RC4,NRTI//REF00002\n:61:260818D1,00NCHG//REF00003\n"),
+         "REF00002 -400 returned;REF00003 -100 fee;"},
+        {MT940("5,", ":61:2701021231C5,NTRF\n"), "261231C500-"},
+        {MT940("5,", ":61:2512310102C5,NTRF\n"), "260102C500-"},
+        {MT940("5,", ":61:260230C5,NTRF\n"), "260228C500-"},
+        {"{1:F01}{2:O940}{4:\n" MT940("5,", CREDIT) "}", "REF00001 500;"},
+        {OF_ACCOUNT("20041/0500013M026EUR") "\n:86:a note", "REF00001 500;"},
+    };
+    static const struct example FAULTS[] = {
+        {OF_ACCOUNT("20042/0500013M026"), "another account"},
+        {MT940("6,", CREDIT), "lead to 5.00, but it closes with 6.00"},
+        {MT940("5,", ":61:260817C5,001NTRF\n"), ":61: is missing or invalid"},
+        {MT940("5,", ":61:261317C5,NTRF\n"), ":61: is missing or invalid"},
+        {":20:S\n:25:" OWN "\n:60F:C260801EUR0,\n" CREDIT, "no closing balance"},
+        {":20:S\n:25:" OWN "\n" CREDIT, "no opening balance"},
+        {":20:S\n:25:" OWN "\n:60F:C260801CHF0,\n", "not in euros"},
+    };
+    char text[10000];
+    snprintf(text, sizeof text, MT940("5,", CREDIT ":86:%09000d\n"), 0);
+    run(EXAMPLES, sizeof EXAMPLES / sizeof *EXAMPLES, false, false);
+    run(FAULTS, sizeof FAULTS / sizeof *FAULTS, true, false);
+    run(&(struct example){text, "longer than 4096 bytes"}, 1, true, false);
+}
+
+static void tables_are_read_or_the_ambiguity_is_named(void **state)
+{
+    static const char *const SAME[] = {
+        CSV("17.08.26;-1.250,00;;a"),
+        CSV("17.08.26;-1\u00a0250,00;;a"),
+        "Konto, Giro\nSaldo;5,00\n\n" CSV("17.08.2026;1250,00-;;a\n;;;\n"),
+        "Text,Amount (EUR),Date\r\na,\"(1,250.00)\",8/17/2026\r\n",
+        "Date;Libell\xe9;D\xe9"
+        "bit euros;Cr\xe9"
+        "dit euros\n17/08/2026;a;1 250,00 \x80;",
+        "Datum\tAf Bij\tBedrag (EUR)\tMededelingen\n20260817\tAf\t1250\ta",
+        "date|amount|text|status\n2026-08-17T00:30:00+02:00|-1250|a|\n2026-08-18|7|b|Pending",
+    };
+    static const struct example NOTICES[] = {
+        {CSV("17.08.26;5;;a\nSumme;5"), "'Summe': this row is not a payment"},
+        {"date;amount;balance\n17.08.26;5;5\n18.08.26;5;20", "rows may be missing"},
+    };
+    static const struct example FAULTS[] = {
+        {CSV("03/08/2026;5"), "--dates dmy"},
+        {CSV("17.08.26;1.250"), "'1.250': an amount"},
+        {CSV("17.08.26;5 CHF"), "an amount in euros"},
+        {CSV("17.08.26;"), "exactly one amount"},
+        {CSV("32.08.26;5;;total"), "a day is expected"},
+        {CSV(";5"), "a day is expected"},
+        {"date,amount\n2026-08-17,5,50", "more cells than the header"},
+        {"date;amount;x\n2026-08-17;5;S", "--column direction=3"},
+        {"date;amount;amount\n2026-08-17;5;6", "--column amount=NUMBER"},
+        {"date;amount;currency\n2026-08-17;5;USD", "not in euros"},
+        {"date;amount;own iban\n2026-08-17;5;" ANN, "another account"},
+        {"when;sum\n2026-08-17;5", "--column date=HEADING"},
+    };
+    for (size_t i = 0; i < sizeof SAME / sizeof *SAME; i++) {
+        run(&(struct example){SAME[i], "260817D125000-00ca97-1 -125000 a;"}, 1, false, true);
+    }
+    run(NOTICES, sizeof NOTICES / sizeof *NOTICES, false, false);
+    run(FAULTS, sizeof FAULTS / sizeof *FAULTS, true, false);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(files_are_read_however_they_are_saved),
                                        cmocka_unit_test(payments_add_up_to_their_entry),
                                        cmocka_unit_test(references_tell_entries_apart),
                                        cmocka_unit_test(what_cannot_be_trusted_is_refused),
+                                       cmocka_unit_test(mt940_dialects_are_read),
+                                       cmocka_unit_test(tables_are_read_or_the_ambiguity_is_named),
                                        cmocka_unit_test(several_statements_are_remarked)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -67,7 +67,7 @@ static void keep_step(const struct match_step *s, struct buf *out)
                s->of == NULL ? "" : " undoes ", s->of == NULL ? "" : s->of);
 }
 
-/* The steps, then why the rest is left. */
+/* The steps, then why the rest is left. A form feed separates files. */
 static const char *import_once(const char *xml)
 {
     struct findings f = {0};
@@ -87,7 +87,11 @@ static const char *import_once(const char *xml)
                       .holders_pay = true,
                       .fees = books.fees};
     camt_init(&c, OWN, &f);
-    read_bytes(&c, xml, strlen(xml));
+    for (const char *at = xml; *at != '\0'; at += *at != '\0') {
+        read_bytes(&c, at, strcspn(at, "\f"));
+        at += strcspn(at, "\f");
+    }
+    books.word.alias = NULL;
     camt_finish(&c);
     assert_int_equal(f.fault_count, 0);
     match_run(&m);
@@ -266,8 +270,7 @@ static void references_that_are_missing_or_used_again(void **state)
     import(FILE_OF(IN("6"), ANNS("6", "31", "USED0001")), "260831C600-89-1 c01 600;");
     import(FILE_OF(IN("6"), ANNS("6", "06", "USED0001")),
            "left 260806C600-89-1: the bank's reference and this amount are booked on another day");
-    import(FILE_OF(IN("6"), ANNS("6", "04", "")),
-           "left 260804C600-89-1: the same amount of c01 is booked already, as USED0001");
+    import(FILE_OF(IN("6"), ANNS("6", "04", "")), "");
     import(FILE_OF(IN("9"), ANNS("9", "04", "USED0001")),
            "left USED0001: this reference is booked with another amount");
     import(FILE_OF(IN("2"), ANNS("1", "10", "DAILY001") ANNS("1", "11", "DAILY001")),
@@ -284,10 +287,123 @@ static void what_was_entered_by_hand_counts_once(void **state)
            "left CREDIT02: the same amount of c01 is booked already, as typed");
 }
 
+static int64_t total(const char *who)
+{
+    int64_t cents = 0;
+    for (size_t i = 0; i < books.count; i++) {
+        cents += strcmp(books.bookings[i].who, who) == 0 ? books.bookings[i].cents : 0;
+    }
+    return cents;
+}
+
+/* Every pair of files, in one import and in two. Only a notification may cause a question. */
+static void count_once(const char *const *files, size_t count, int64_t c01, int64_t c02)
+{
+    for (size_t i = 0; i < 2 * count * count; i++) {
+        const char *first = files[i / 2 / count];
+        const char *second = files[i / 2 % count];
+        begin(NULL);
+        if (i % 2 == 0) {
+            (void)import_once(first);
+        } else {
+            second = arena_printf(&books.arena, "%s\f%s", first, second);
+        }
+        const char *told = import_once(second);
+        (void)import_once(first);
+        if (total("c01") != c01 || total("c02") != c02 ||
+            (strstr(told, "left ") != NULL && strstr(second, "Ntfctn") == NULL)) {
+            fail_msg("pair %zu: %s", i, told);
+        }
+    }
+}
+
+static void entries_count_once_in_any_two_formats(void **state)
+{
+#define THREE(a, b, c)                                                                             \
+    ANNS("5", "17", a) ENTRY(IN("5"), "17", b, ONE(TEXT("c02"))) ANNS("5", "17", c)
+#define LINE(ref, text) ":61:2608170817C5,NTRFNONREF" ref "\n:86:" text "\n"
+    static const char *const TRANSFERS[] = {
+        FILE_OF(IN("15"), THREE("CREDIT01", "CREDIT02", "CREDIT03")),
+        FILE_OF(IN("15"), THREE("", "", "")),
+        TAG(Document,
+            TAG(BkToCstmrAcctRpt, TAG(Rpt, ACCOUNT(OWN) BALANCE("PRCD", IN("0"), "17")
+                                               BALANCE("CLBD", IN("15"), "17") THREE("", "", "")))),
+        NOTICE("1", THREE("CREDIT01", "CREDIT02", "CREDIT03")),
+        NOTICE("2", THREE("", "", "")),
+        MT940("15,", LINE("", "c01") LINE("", "c01") LINE("", "c02")),
+        MT940("15,", LINE("//90000001", "c02") LINE("//90000002", "c01") LINE("//90000003", "c01")),
+        CSV("17.08.26;5;;c02\n17.08.26;5;" ANN "\n17.08.26;5;" ANN),
+    };
+    static const char *const BATCHES[] = {
+        DEBITS,
+        MT940("30,", ":61:260817C30,NDDTNONREF\n:86:192?20KREF+DD1\n"),
+        NOTICE("1", ENTRY(IN("10"), "17", "SINGLE01", ONE(ID("DD1-1")))
+                        ENTRY(IN("20"), "17", "SINGLE02", ONE(ID("DD1-2")))),
+        CSV("17.08.26;10;;EREF+DD1-1\n17.08.26;20;;EREF+DD1-2"),
+        CSV("17.08.26;30;;Sammler DD1"),
+    };
+    count_once(TRANSFERS, sizeof TRANSFERS / sizeof *TRANSFERS, 1000, 500);
+    count_once(BATCHES, sizeof BATCHES / sizeof *BATCHES, 1000, 2000);
+}
+
+static void equal_payments_of_one_day_all_count(void **state)
+{
+#define PAGE(from, to)                                                                             \
+    DOCUMENT(TAG(Stmt, ACCOUNT(OWN) BALANCE("OPBD", IN(from), "17") BALANCE("CLBD", IN(to), "17")  \
+                           ANNS("5", "17", "")))
+    import(PAGE("0", "5"), "260817C500-89-1 c01 500;");
+    import(PAGE("5", "10"), "left 260817C500-89-2: 260817C500-89-1 has the same day");
+    import(PAGE("5", "10") "\f" PAGE("0", "5") "\f" PAGE("5", "10"), "260817C500-89-2 c01 500;");
+    import(PAGE("5", "10"), "");
+    import(CSV("17.08.26;5;" ANN "\n17.08.26;5;" ANN "\n17.08.26;5;" ANN),
+           "260817C500-89e3b0-3 c01 500;");
+    import(NOTICE("1", ENTRY(IN("5"), "17", "CREDIT08", ONE(TEXT("c03")))), "CREDIT08 c03 500;");
+    import(NOTICE("2", ANNS("5", "17", "CREDIT09")), "left CREDIT09: 260817C500-89-1 has the same");
+    books.word = (struct match_word){.ref = "CREDIT09", .distinct = true};
+    import(NOTICE("2", ANNS("5", "17", "CREDIT09")), "CREDIT09 c01 500;");
+}
+
+static void undecidable_entries_are_not_booked(void **state)
+{
+    say("CREDIT01", "c03");
+    import(ALONE(IN("5"), "17", "CREDIT01", ""), "CREDIT01 c03 500;");
+    import(CSV("17.08.26;5;;a"), "");
+    import(CSV("17.08.26;5;;a\n17.08.26;5;;b"), "left 260817C500-00ca97-1: CREDIT01 has the same");
+    import(CSV("17.08.26;5;" ANN), "left 260817C500-89e3b0-1: CREDIT01 has the same");
+    import(MT940("5,", ":61:260819C5,NTRF//VALUE001\n:86:c03\n"), "left VALUE001: the same amount");
+    import(CSV("17.08.26;10;" ANN), "left 260817C1000-89e3b0-1: the file does not say");
+    say("260817C1000-89e3b0-1", "DD1-1");
+    import(CSV("17.08.26;10;" ANN), "260817C1000-89e3b0-1 c01 1000 DD1;");
+}
+
+static void a_payment_is_split_and_joined_again(void **state)
+{
+    struct match_share shares[] = {{"c01", 400}, {"c02", 500}};
+    const struct match_word split = {.ref = "CREDIT01", .shares = shares, .share_count = 2};
+    const char *xml = FROM(DEBTOR(ANN));
+    books.word = split;
+    import(xml, "left CREDIT01: the shares add up to 9.00, but the payment is 10.00");
+    import(xml, "CREDIT01 c01 1000;");
+    shares[1].cents = 600;
+    books.word = split;
+    import(xml, "CREDIT01#u1 c01 -1000 undoes CREDIT01;CREDIT01#s1 c01 400;CREDIT01#s2 c02 600;");
+    import(CSV("17.08.26;10;" ANN), "");
+    say("CREDIT01", "c03");
+    import(xml, "CREDIT01#v1 c01 -400 undoes CREDIT01#s1;CREDIT01#v2 c02 -600 undoes "
+                "CREDIT01#s2;CREDIT01#s3 c03 1000;");
+    begin(state);
+    books.word = split;
+    import(FROM(ID("DD1-1")), "left CREDIT01: an order");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup(a_batch_is_found_however_it_is_shown, begin),
+        cmocka_unit_test_setup(entries_count_once_in_any_two_formats, begin),
+        cmocka_unit_test_setup(equal_payments_of_one_day_all_count, begin),
+        cmocka_unit_test_setup(undecidable_entries_are_not_booked, begin),
+        cmocka_unit_test_setup(a_payment_is_split_and_joined_again, begin),
         cmocka_unit_test_setup(a_sum_alone_is_no_proof, begin),
         cmocka_unit_test_setup(a_smaller_batch_waits_for_the_withdrawal, begin),
         cmocka_unit_test_setup(an_interrupted_batch_goes_on, begin),

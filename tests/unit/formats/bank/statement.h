@@ -39,6 +39,14 @@
 #define TEXT(text) TAG(RmtInf, TAG(Ustrd, text))
 #define RETURNED TAG(RtrInf, TAG(Rsn, TAG(Cd, "AM04")))
 
+#define NOTICE(id, entries)                                                                        \
+    TAG(Document,                                                                                  \
+        TAG(BkToCstmrDbtCdtNtfctn, TAG(GrpHdr, TAG(MsgId, id)) TAG(Ntfctn, ACCOUNT(OWN) entries)))
+#define MT940(closing, entries)                                                                    \
+    ":20:S\r\n:25:" OWN "\r\n:28C:1\r\n:60F:C260801EUR0,\r\n" entries ":62F:C260831EUR" closing    \
+    "\r\n-"
+#define CSV(rows) "Buchungstag;Betrag;IBAN;Verwendungszweck\n" rows
+
 static inline void read_bytes(struct camt *c, const void *data, size_t size)
 {
     char path[64];

@@ -1,0 +1,37 @@
+/* The results of formats/bank/match.h: booking, undoing, splitting or leaving one payment. */
+#ifndef FORMATS_BANK_MATCH_STEPS_H
+#define FORMATS_BANK_MATCH_STEPS_H
+
+#include "formats/bank/duplicates.h"
+
+/* A payment that is being matched. */
+struct line {
+    const struct camt_payment *payment;
+    const struct movement *movement;
+    const char *ref;
+    int64_t cents;
+    int32_t day;
+    bool whole;    /* all of its entry is booked */
+    bool distinct; /* the user says that it is not a duplicate */
+};
+
+/* REF#<mark><no>, in m's arena; 0 is not printed. */
+const char *match_ref(struct match *m, const char *ref, const char *mark, uint32_t no);
+
+/* A booking of the ledger or of an earlier step, or NULL. */
+struct match_booking *match_booked(const struct match *m, const char *ref);
+void match_remember(struct match *m, const struct match_booking *b);
+
+/* The results are valid until the next one is added. */
+struct match_step *match_book(struct match *m, const struct line *l, const char *who);
+struct match_step *match_undo(struct match *m, struct line l, struct match_booking *b);
+struct match_left *match_leave(struct match *m, const struct line *l, const char *why);
+
+/* Assigns a booked payment to another party. */
+void match_correct(struct match *m, struct line l, const char *to);
+
+/* Books a payment as these shares. What is booked of it otherwise is undone, atomically. */
+void match_split(struct match *m, const struct line *l, const struct match_share *shares,
+                 size_t count);
+
+#endif
