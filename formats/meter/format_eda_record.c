@@ -3,9 +3,9 @@
 #include <stdio.h>
 
 #include "formats/meter/document.h"
-#include "formats/meter/moment.h"
 #include "formats/meter/texts.h"
 #include "formats/meter/words.h"
+#include "rules/model/civil.h"
 
 enum { TEXT_MAX = 80 };
 
@@ -74,11 +74,8 @@ static void keep(char to[TEXT_MAX], struct bytes text)
 
 static int64_t instant_of(struct bytes text)
 {
-    const struct cell cell = {.text = text};
-    struct moment m;
-    return text.size > 0 && moment_parse(&cell, METER_DATES_DMY, false, &m) && m.date && m.absolute
-               ? m.s
-               : 0;
+    struct civil_time time;
+    return civil_time_parse(text, &time) == NUM_OK ? time.seconds : 0;
 }
 
 static void begin_series(struct xml *x, const char **attributes)

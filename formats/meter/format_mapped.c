@@ -108,7 +108,7 @@ static void add_other_columns(struct layout *l, const struct row *row, const uin
             const size_t times = l->time_count;
             plain_column(l, i, row->cells[i].text);
             l->time_count = times;
-        } else if (field == MAPPING_FIELDS) {
+        } else if (field == MAPPING_FIELDS && i != l->quality) {
             layout_other(l, i, row->cells[i].text, true);
         }
     }
@@ -137,6 +137,7 @@ bool mapped_heading(struct layout *l, const struct row *row)
     l->meter = at[MAPPING_METER];
     l->side = at[MAPPING_DIRECTION];
     l->unit = at[MAPPING_UNIT];
+    l->quality = row_find(row, "status");
     add_value(l, row, at[MAPPING_VALUE], METER_ASK, NO_COLUMN);
     add_value(l, row, at[MAPPING_CONSUMPTION], METER_CONSUMES, at[MAPPING_ALLOCATION]);
     add_value(l, row, at[MAPPING_PRODUCTION], METER_PRODUCES, NO_COLUMN);

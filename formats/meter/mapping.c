@@ -26,6 +26,7 @@ struct survey {
     struct mapping_proposal *proposal;
     struct sample samples[MAPPING_COLUMNS_MAX];
     size_t rows, data_rows;
+    bool seen_data;
 };
 
 uint32_t mapping_number(const char *text)
@@ -98,7 +99,9 @@ static bool survey_row(void *ctx, const struct row *row)
     s->data_rows =
         dated && found[MAPPING_TIME] > 0 && found[MAPPING_VALUE] > 0 ? s->data_rows + 1 : 0;
     s->proposal->heading_count = count;
-    if (!dated && filled > 1 && filled > found[MAPPING_UNIT]) {
+    s->seen_data = s->seen_data || s->data_rows > 0;
+    const bool subtotal = s->seen_data && found[MAPPING_VALUE] > 0;
+    if (!dated && !subtotal && filled > 1 && filled > found[MAPPING_UNIT]) {
         keep_headings(s->proposal, row);
     }
     return s->data_rows < 2 && ++s->rows < HEAD_ROWS_MAX;

@@ -303,6 +303,10 @@ static bool see_row(void *ctx, const struct row *row)
     bool whole = false;
     for (size_t i = 0; i < l->value_count; i++) {
         const struct value_column *v = &l->values[i];
+        if (v->allocation < row->count && !row->cells[v->allocation].number &&
+            row->cells[v->allocation].text.size > 0) {
+            number_see(&s->allocation_signs, row->cells[v->allocation].text);
+        }
         if (v->column < row->count && row->cells[v->column].text.size > 0) {
             see_value(s, &row->cells[v->column]);
             if (v->minute >= 0) {
@@ -340,6 +344,9 @@ static void settle_numbers(struct tabular *s)
         s->dry = true;
     }
     s->decimal = sign == NUMBER_COMMA ? ',' : '.';
+    /* Whole readings do not show the sign that their allocations use. */
+    const uint64_t *seen = s->allocation_signs.decimal;
+    s->allocation_decimal = seen[1] > seen[0] ? ',' : s->decimal;
 }
 
 static void settle_units(struct tabular *s)

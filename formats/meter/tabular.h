@@ -36,7 +36,7 @@ struct tabular {
     size_t label_count;
     struct map harmless; /* labels that name no other quantity */
     /* Seen. */
-    struct signs signs;
+    struct signs signs, allocation_signs;
     struct series *series; /* owned; SERIES_MAX */
     size_t series_count;
     struct map by_key;
@@ -52,7 +52,7 @@ struct tabular {
     const char *zone_name;
     enum meter_dates dates;
     bool ends;
-    char decimal;
+    char decimal, allocation_decimal;
     bool dry;           /* something is not known: nothing is taken, faults are still found */
     uint32_t steps;     /* seen: 1 quarter-hours, 2 halves, 4 hours */
     uint64_t step_line; /* where the step changed first */

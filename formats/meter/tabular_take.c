@@ -192,7 +192,8 @@ static void read_allocation(struct tabular *s, const struct row *row, uint32_t c
     }
     const struct cell *cell = &row->cells[column];
     const int64_t factor = unit->power ? unit->mwh / (3600 / slot->step_s) : unit->mwh;
-    if ((cell->number ? decimal_parse(cell->text, &d) : number_parse(cell->text, s->decimal, &d)) &&
+    if ((cell->number ? decimal_parse(cell->text, &d)
+                      : number_parse(cell->text, s->allocation_decimal, &d)) &&
         decimal_to_mwh(d, factor, &mwh, &rounded) && (!d.negative || mwh == 0)) {
         take_allocation(s->take, point, slot->start_s, mwh);
     } else {

@@ -17,6 +17,10 @@ const char *words_fold(struct bytes text, char ret[HEADING_MAX])
     for (size_t i = 0; i < text.size && size < HEADING_MAX - 1; i++) {
         uint8_t c = text.data[i];
         char plain = ' ';
+        if (c == 0xcc) { /* a combining accent, as macOS writes them */
+            i++;
+            continue;
+        }
         if (c >= 'A' && c <= 'Z') {
             plain = (char)(c + 32);
         } else if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9')) {

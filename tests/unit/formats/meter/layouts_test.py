@@ -71,6 +71,7 @@ class Layouts(Case):
                 "04/11/2025 10:00;04/11/2025 10:15;2\n04/11/2025 10:15;04/11/2025 10:30;1\n"
                 "04/11/2025 10:30;04/11/2025 10:45;NA\n")
         self.reads(text, usual("p" + PRM))
+        self.reads(text.replace("é", "e\u0301"), usual("p" + PRM))
         self.refuses(text.replace("Production horaire", "Puissance maximale"), "no load curve")
 
     def test_free_label(self):
@@ -138,6 +139,10 @@ class Mappings(Case):
         text = UNKNOWN.replace("A-", "A+")
         self.refuses(text, "occurs twice", ANSWERS + " --column time=Czas --column value=A+")
         self.reads(text, usual("c01"), ANSWERS + " --column time=2 --column value=3")
+
+    def test_a_subtotal_is_no_heading(self):
+        self.reads(UNKNOWN.replace("\n2;", "\nTotal;;0,5;0\n2;"), usual("c01"),
+                   ANSWERS + " --column time=2 --column value=3")
 
     def test_mistakes(self):
         self.refuses(UNKNOWN, "FIELD=HEADING", "--column when=Czas")

@@ -1,4 +1,6 @@
-foreach name : ['decimal', 'documents', 'meter', 'nights', 'quantity', 'source', 'workbook']
+foreach name : [
+  'allocation', 'decimal', 'documents', 'meter', 'nights', 'quantity', 'source', 'workbook',
+]
   test(
     'meter_' + name,
     executable('meter_' + name + '_test', name + '_test.c', dependencies: [meter_dep, cmocka_dep]),
