@@ -256,7 +256,7 @@ static bool take_offset(struct scan *s, struct moment *m)
 static bool take_span(struct scan *s, struct moment *m, bool iso)
 {
     size_t before = s->at;
-    struct moment end;
+    struct moment end = {.date = m->date};
     int64_t end_s;
     blanks(s);
     if (iso && s->at == before) {
