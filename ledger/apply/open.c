@@ -81,13 +81,24 @@ static void found_parties(struct ledger *l)
     }
 }
 
+/* A genesis sorts its contracts by text. From level 3, one that uses a table of a later contract is
+ * retried after the others. */
 static err found_contracts(struct ledger *l, struct errtext *reterr)
 {
-    for (uint32_t i = 0; i < l->genesis->contract_count; i++) {
+    const uint32_t count = l->genesis->contract_count;
+    bool deployed[GENESIS_CONTRACTS_MAX] = {0};
+    uint32_t deferred = 0; /* since the last success */
+    for (uint32_t i = 0, left = count; left > 0; i = (i + 1) % count) {
+        if (deployed[i]) {
+            continue;
+        }
         const struct ledger_contract *contract = NULL;
         struct errtext why = {{0}};
         enum deploy_end end =
             contracts_deploy(&l->contracts, l->genesis->contracts[i], 0, l->batch, &contract, &why);
+        if (end == DEPLOY_USES && level_at_least(l, 0, LEVEL_3) && ++deferred < left) {
+            continue;
+        }
         if (end != DEPLOY_OK) {
             return err_fail(reterr, ERR_INVALID, "genesis: contracts[%u]: %s", i, why.text);
         }
@@ -99,6 +110,9 @@ static err found_contracts(struct ledger *l, struct errtext *reterr)
         if (policy.size > 0) {
             (void)read_policy_put(l, contract, policy);
         }
+        deployed[i] = true;
+        deferred = 0;
+        left--;
     }
     return err_ok();
 }

@@ -23,11 +23,17 @@ def founding(bench):
     path, out = Path(bench.lab.path("other.json")), Path(bench.folder, "other.genesis")
     path.write_text(json.dumps({**spec, "contracts": [MANDATES, OFFICE, RECOVERY]}),
                     encoding="utf-8")
-    for level in ("2",), ("3", "--draft"):
+    for level in "2", "3":
         done = bench.run("genesis", "create", "--from", str(path), "--out", str(out), "--level",
-                         *level)
-        check(NOTICE in done.stderr, f"a genesis of level {level[0]} can have care-recovery")
+                         level)
+        check(NOTICE in done.stderr, f"a genesis of level {level} can have care-recovery")
         out.unlink()
+    care = [f"{CONTRACTS}/care.rules", f"{CONTRACTS}/documents.rules", OFFICE]
+    for contracts, code in (care, 2), ([*care, MANDATES], 0):
+        path.write_text(json.dumps({**spec, "contracts": contracts, "level": 3}), encoding="utf-8")
+        done = bench.run("genesis", "create", "--from", str(path), "--out", str(out), code=code)
+        check(("'registry.mandates' is not on the ledger" in done.stderr) == (code != 0),
+              "at level 3, a genesis needs the contracts that its contracts use, in any order")
 
 
 def main(bench, _args):
@@ -47,7 +53,7 @@ def main(bench, _args):
     check("'registry.mandates' is not on the ledger" in done.stdout + done.stderr,
           "an edited copy is not replaced")
 
-    bench.raise_level("--draft")
+    bench.raise_level()
     bench.run("contract", "deploy", OFFICE)
     check(NOTICE in bench.run("contract", "deploy", RECOVERY).stderr
           and bench.run("contract", "get", "care.recovery").stdout
