@@ -147,7 +147,16 @@ def write_contract(path, first_day):
     text = text.replace(found.group(0), f"version 1 effective {effective}", 1)
     with open(path, "w", encoding="utf-8") as f:
         f.write(text)
+    write_policy(path, 1)
     return effective
+
+
+def write_policy(contract, version):
+    """The delivered read policy, beside that version of the contract."""
+    with open(os.path.join(ROOT, "contracts", "solar.access"), encoding="utf-8") as f:
+        text = re.sub(r"for version \d+", f"for version {version}", f.read(), count=1)
+    with open(contract.removesuffix(".rules") + ".access", "w", encoding="utf-8") as f:
+        f.write(text)
 
 
 # ---- the steps ----
@@ -178,7 +187,8 @@ class Demo:
         say(f"built in {os.path.relpath(self.args.build)}")
 
     def found(self):
-        run(LAB, "up", "--nodes", "3", "--gateways", "--dir", self.lab, "--build", self.args.build)
+        run(LAB, "up", "--nodes", "3", "--strict-reads", "--gateways", "--dir", self.lab,
+            "--build", self.args.build)
 
     def readings(self):
         paths = self.args.data
@@ -297,6 +307,7 @@ class Demo:
         text = re.sub(r"(term member_fee: .*)", rf"\1, 0.00400 EUR/kWh from {start}", text)
         with open(path, "w", encoding="utf-8") as f:
             f.write(text)
+        write_policy(path, 2)
         self.concordat("propose", "contract", path, "--note", "A lower fee for members",
                        "--key", f"ville={self.lab}/ville/keys/governance.key",
                        *(["--trial", closed[-1]] if closed else []))

@@ -89,9 +89,12 @@ static err write_keys(const struct found_keys *keys, struct arena *a, struct err
 static err write_certificates(const struct found_keys *keys, const struct founder *f,
                               struct arena *a, struct errtext *reterr)
 {
+    /* The profile holds these parties' keys, so its certificate reads as them. */
+    struct text_list readers = keys->parties;
+    readers.count = readers.count < IDENTITY_PARTIES_MAX ? readers.count : IDENTITY_PARTIES_MAX;
     struct certificate_order orders[] = {
         {.kind = IDENTITY_NODE, .name = f->institution, .dir = "node", .hosts = keys->hosts},
-        {.kind = IDENTITY_CLIENT, .name = "people", .dir = "client"},
+        {.kind = IDENTITY_CLIENT, .name = "people", .dir = "client", .parties = readers},
         {.kind = IDENTITY_OFFICER, .name = "officer", .dir = "officer-tls"},
         {.kind = IDENTITY_CLIENT, .name = "backup", .dir = "node"},
     };
