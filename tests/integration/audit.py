@@ -231,4 +231,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, data="generated", days=3, shot="")
+    harness.main(main, strict_reads=False, data="generated", days=3, shot="")

@@ -283,4 +283,4 @@ def main(bench: Any, _args: object) -> None:
 
 
 if __name__ == "__main__":
-    harness.main(main)
+    harness.main(main, strict_reads=False)

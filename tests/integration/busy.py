@@ -149,4 +149,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, days=28)
+    harness.main(main, strict_reads=False, days=28)

@@ -201,4 +201,4 @@ if __name__ == "__main__":
         """Real nodes and clients under a seeded schedule of faults; see the head of the file."""
         run(bench, args, REASON)
 
-    harness.main(main, nodes=3, seconds=60, seed=0, clients=16, rate=200.0)
+    harness.main(main, strict_reads=False, nodes=3, seconds=60, seed=0, clients=16, rate=200.0)

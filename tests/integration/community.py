@@ -281,4 +281,5 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, nodes=3, faults=False, data="generated", days=7, dump="", same_as="")
+    harness.main(main, strict_reads=False, nodes=3, faults=False, data="generated", days=7,
+                 dump="", same_as="")

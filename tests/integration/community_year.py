@@ -390,4 +390,4 @@ def main(bench: harness.Bench, args: argparse.Namespace) -> None:
 
 
 if __name__ == "__main__":
-    harness.main(main, year=False, data="generated")
+    harness.main(main, strict_reads=False, year=False, data="generated")

@@ -231,4 +231,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, rounds=1, seed=1)
+    harness.main(main, strict_reads=False, rounds=1, seed=1)

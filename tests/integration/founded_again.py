@@ -196,4 +196,4 @@ def test(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(test, raised=False)
+    harness.main(test, strict_reads=False, raised=False)

@@ -93,11 +93,14 @@ class Bench:
         self.cli = lab_module.binary(build, "concordat")
         self.expected = None  # words in a log that the test itself has caused
         self.level = lab_module.default_level(self.cli)  # at which ledgers are founded
+        self.strict_reads = False
 
     def up(self, nodes=3, election_ms=1000, options=(), apart=True, **keys):
         options = [*options, "--level", str(self.level), *(["--apart"] if apart else [])]
         if self.level > lab_module.default_level(self.cli):
             options.append("--draft")
+        if self.strict_reads and self.level >= 3:
+            options.append("--strict-reads")
         command = [os.path.join(ROOT, "deploy", "lab"), "up", "--nodes", str(nodes), "--build",
                    self.build, "--dir", self.lab.folder, "--election-ms", str(election_ms), *options,
                    *[f"--set={key}={value}" for key, value in keys.items()]]
@@ -289,7 +292,8 @@ def contract_for(folder, effective="2022-10-01", zone="Europe/Berlin", level=Non
     return path
 
 
-def main(test, **defaults):
+def main(test, strict_reads=True, **defaults):
+    """A test that reads as an officer or as a whole institution turns strict_reads off."""
     parser = argparse.ArgumentParser(description=test.__doc__)
     parser.add_argument("--build", default=os.environ.get("CONCORDAT_BUILD",
                                                           os.path.join(ROOT, "build")))
@@ -309,6 +313,7 @@ def main(test, **defaults):
     try:
         bench = Bench(args.build, folder)
         args.level = bench.level = args.level or bench.level
+        bench.strict_reads = strict_reads
         test(bench, args)
         code = 0
     except Skip as skip:

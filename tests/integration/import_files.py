@@ -508,4 +508,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main)
+    harness.main(main, strict_reads=False)

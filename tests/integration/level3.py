@@ -114,7 +114,7 @@ def test(bench, _args):
           "level 2 erases one request at a time")
     set_timers(bench, api, 8000)
     a_limit_is_announced(bench)
-    bench.raise_level("--draft")
+    bench.raise_level()
     bench.wait_level()
     check("strict reads are off" in bench.run("status", code=(0, 1)).stdout, "status says so")
     one_vote_erases_a_list(bench, positions)

@@ -227,4 +227,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, compiler="cc", payments=30, pause=False, seed=1)
+    harness.main(main, strict_reads=False, compiler="cc", payments=30, pause=False, seed=1)

@@ -295,4 +295,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, sizes="5,3", all=False)
+    harness.main(main, strict_reads=False, sizes="5,3", all=False)

@@ -260,4 +260,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, only="")
+    harness.main(main, strict_reads=False, only="")

@@ -160,4 +160,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=3, seed=1, rounds=4)
+    harness.main(main, seed=1, rounds=4)

@@ -102,4 +102,4 @@ def test(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(test)
+    harness.main(test, strict_reads=False)

@@ -158,4 +158,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=3)
+    harness.main(main)

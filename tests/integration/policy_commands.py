@@ -116,7 +116,7 @@ def founding(bench):
 def main(bench, _options):
     bench.up()
     below_level_3(bench)
-    bench.raise_level("--draft")
+    bench.raise_level()
     vote_for_deployed_contract(bench)
     own_contract(bench)
     founding(bench)

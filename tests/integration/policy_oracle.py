@@ -324,4 +324,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=3, seed=1, reads=3000, rounds=6, counts=False)
+    harness.main(main, strict_reads=False, seed=1, reads=3000, rounds=6, counts=False)

@@ -90,7 +90,7 @@ def main(bench, _args):
     bench.build, bench.cli = new, new_cli
     for node in bench.nodes:
         upgrade.run_as(bench, node, new)
-    bench.raise_level("--draft")
+    bench.raise_level()
     bench.run("contract", "policy", CARE, f"{RELEASED}/care.access")
     after = read_all(old_cli, roles, commands)
     for job, lines in before.items():

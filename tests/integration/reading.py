@@ -381,4 +381,4 @@ def main(bench: harness.Bench, args: Any) -> None:
 
 
 if __name__ == "__main__":
-    harness.main(main, reads=400, seed=1)
+    harness.main(main, strict_reads=False, reads=400, seed=1)

@@ -84,7 +84,7 @@ def main(bench, args):
         load = pool.submit(run_load, bench, old, stop)
         try:
             replace_all(bench, old, new)
-            bench.raise_level("--draft")
+            bench.raise_level()
         finally:
             stop.set()
             acknowledged = load.result()

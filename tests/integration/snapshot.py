@@ -290,4 +290,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, kills=0, seconds=0, records=0, seed=1)
+    harness.main(main, strict_reads=False, kills=0, seconds=0, records=0, seed=1)

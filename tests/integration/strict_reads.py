@@ -265,4 +265,4 @@ def main(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=3)
+    harness.main(main)

@@ -134,4 +134,4 @@ def main(bench: harness.Bench, _args: Any) -> None:
 
 
 if __name__ == "__main__":
-    harness.main(main)
+    harness.main(main, strict_reads=False)

@@ -122,7 +122,7 @@ def main(bench, _options):
     bench.up()
     community(bench)
     warnings(bench)
-    bench.raise_level("--draft")
+    bench.raise_level()
     batches(bench)
 
 

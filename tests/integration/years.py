@@ -142,4 +142,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, rows=10000000, months=180)
+    harness.main(main, strict_reads=False, rows=10000000, months=180)

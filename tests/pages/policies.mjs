@@ -130,4 +130,4 @@ async function test(stage) {
   stage.ok("the council sees the rules of a proposed policy");
 }
 
-await play(test, { lab: ["--level", "3", "--draft", "--strict-reads"] });
+await play(test);
