@@ -3,12 +3,7 @@
 #define CLI_COMMANDS_ERASE_H
 
 #include "cli/common/session.h"
-#include "ledger/state/erasures.h"
-
-struct erase_list {
-    uint64_t positions[ERASURES_A_LIST_MAX]; /* ascending, each once */
-    size_t count;
-};
+#include "ledger/governance/govern_erase_list.h"
 
 /* The positions that the command line names. INVALID. */
 err erase_positions(const struct given *g, struct erase_list *ret,

@@ -1,6 +1,8 @@
 /* One decision erases a list of requests (level 3). Erasing rewrites a block, so the decision
  * only schedules one timer per request, due at once. This bounds the work of each block, and gives
  * each request a record with the effect or the rejection of a single `erase`. */
+#include "ledger/governance/govern_erase_list.h"
+
 #include <string.h>
 
 #include "base/require.h"
@@ -9,12 +11,7 @@
 #include "ledger/state/timers.h"
 #include "rules/model/num.h"
 
-struct list {
-    uint64_t positions[ERASURES_A_LIST_MAX];
-    size_t count;
-};
-
-static bool list_parse(struct bytes text, struct list *ret)
+bool govern_erase_list_parse(struct bytes text, struct erase_list *ret)
 {
     for (size_t at = 0; at <= text.size;) {
         const uint8_t *comma = memchr(text.data + at, ',', text.size - at);
@@ -58,7 +55,7 @@ static bool request_find(struct deed *d, uint64_t position, struct ledger_erasur
 }
 
 /* Leaves the first position of each request that is not erased yet. */
-static void list_resolve(struct deed *d, struct list *list)
+static void list_resolve(struct deed *d, struct erase_list *list)
 {
     size_t kept = 0;
     for (size_t i = 0; i < list->count; i++) {
@@ -102,8 +99,8 @@ static void schedule(struct deed *d, uint64_t position, uint32_t ordinal)
 void govern_erase_list(struct deed *d)
 {
     static_assert(64 + (20 * ERASURES_A_LIST_MAX) < EFFECTS_BYTES_MAX - 4096, "the list fits");
-    struct list *list = arena_new(&d->l->apply.event_arena, 1, sizeof(*list));
-    if (!list_parse(d->args[ARG_POSITIONS], list)) {
+    struct erase_list *list = arena_new(&d->l->apply.event_arena, 1, sizeof(*list));
+    if (!govern_erase_list_parse(d->args[ARG_POSITIONS], list)) {
         deed_reject(d, "32.1",
                     "args.positions: 1 to %d ascending positions are expected, as 17,204,1742",
                     ERASURES_A_LIST_MAX);

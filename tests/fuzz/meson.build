@@ -10,7 +10,9 @@ foreach folder, parts : {
   'consensus': [['frame', 'driver'], [consensus_dep], files('../unit/consensus/lab.c')],
   'crypto': [['cert', 'identity', 'receipt', 'tilepath', 'statement'], [crypto_dep], []],
   'gateway': [['json', 'http1'], [gateway_dep], []],
-  'ledger': [['apply', 'attestations', 'folded', 'inputs', 'recovery'], [ledger_world_dep], []],
+  'ledger': [
+    ['apply', 'attestations', 'erase_list', 'folded', 'inputs', 'recovery'], [ledger_world_dep], [],
+  ],
   'meter': [['workbook', 'documents', 'table'], [meter_dep], []],
   'list': [['events'], [list_dep, crypto_dep], []],
   'net': [['frame', 'http', 'session', 'wire'], [net_dep], files('../unit/net/echo.c')],
