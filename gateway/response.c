@@ -56,7 +56,7 @@ struct verdict {
 struct head {
     struct h2_field fields[WEB_FIELDS_MAX];
     size_t count;
-    bool kept; /* by caches, which ask each time whether it still holds */
+    bool kept;      /* by caches, which ask each time whether it still holds */
     bool immutable; /* any cache may keep it without asking */
 };
 

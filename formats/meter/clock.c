@@ -116,8 +116,8 @@ void clock_see(struct clock_rows *c, int64_t s, bool local, struct civil_zone zo
         struct night *n = find_night(c, hour_s, true);
         /* Other hours between them: the rows are in no order that tells which hour came first. */
         bool apart = n->count > 0 && (before_s < hour_s || before_s > hour_s + HOUR_S);
-        n->unclear = n->unclear || apart || n->count == NIGHT_STAMPS_MAX ||
-                     !repeats_one_hour(zone, hour_s);
+        n->unclear =
+            n->unclear || apart || n->count == NIGHT_STAMPS_MAX || !repeats_one_hour(zone, hour_s);
         if (!n->unclear) {
             n->stamps[n->count++] = (uint8_t)((s - hour_s) / QUARTER_S);
         }

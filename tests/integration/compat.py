@@ -255,6 +255,9 @@ def main(bench, args):
         height, digest = bench.wait_level()
         check({"height": height, "digest": digest} == {k: said["head"][k] for k in (
             "height", "digest")}, f"three nodes start at the recorded head, height {height}")
+        deadline = time.time() + 60  # they follow the head, and are applied only after an election
+        while bench.facts()["void_blocks"] < said["void_blocks"] and time.time() < deadline:
+            time.sleep(0.1)
         check(bench.facts()["void_blocks"] == said["void_blocks"],
               "what is no block in their logs is void again")
         same_answers(bench, said)

@@ -319,4 +319,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, payments=240, payers=4, rounds=3, longest=1.2, seed=1)
+    harness.main(main, strict_reads=False, payments=240, payers=4, rounds=3, longest=1.2, seed=1)

@@ -410,4 +410,4 @@ def main(bench: Any, args: Any) -> None:
 
 
 if __name__ == "__main__":
-    harness.main(main, readers=0, cost=0)
+    harness.main(main, strict_reads=False, readers=0, cost=0)

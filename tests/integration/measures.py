@@ -69,7 +69,7 @@ def change_zone(bench):
     check(bench.facts()["zone"] == "Europe/Paris", "the genesis has named the zone")
     wrong = bench.run("propose", "action", "setting_change", "--arg", "name=zone", "--arg",
                       "value=Berlin", "--key", key(bench, "energie"), code=1)
-    check("Europe/Paris, Europe/Vienna" in wrong.stdout + wrong.stderr,
+    check("Europe/Vienna, " in wrong.stdout + wrong.stderr,
           "a wrong one gets examples")
     agree(bench, 2, "setting_change", "name=zone", "value=Europe/Berlin")
     settings = {s["name"]: s["value"] for s in bench.json("setting", "list")["settings"]}

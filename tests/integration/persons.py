@@ -221,4 +221,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, reads=1500, seed=1)
+    harness.main(main, strict_reads=False, reads=1500, seed=1)

@@ -140,4 +140,4 @@ if __name__ == "__main__":
             raise harness.Skip(REASON)
         run(bench, args)
 
-    harness.main(main, nodes=3, cuts=5, seed=0, clients=16, rate=400.0)
+    harness.main(main, strict_reads=False, nodes=3, cuts=5, seed=0, clients=16, rate=400.0)

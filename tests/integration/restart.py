@@ -237,4 +237,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False, days=0, times=1)  # times: so many times as wide are the bounds
+    harness.main(main, strict_reads=False, days=0, times=1)  # times: a factor for the bounds

@@ -472,4 +472,8 @@ async function way(given) {
   await signedByTwo(stage, office, "holder.a");
 }
 
-await play(way, { options: { full: { type: "boolean" } }, lab: ["--zone", ZONE] });
+await play(way, {
+  options: { full: { type: "boolean" } },
+  lab: ["--zone", ZONE],
+  strictReads: false,
+});

@@ -43,7 +43,7 @@ export class Lab {
     if (existsSync(this.path("lab.json"))) return this.#resume();
     const quick = ["--election-ms", "500", "--head-interval-ms", "100"];
     const site = join(PAGES, "served");
-    const common = ["--build", BUILD, "--apart", "--strict-reads", "--gateways", "--pages", site];
+    const common = ["--build", BUILD, "--apart", "--gateways", "--pages", site];
     await this.#lab("up", ...common, ...quick, ...options);
     writeFileSync(this.path("served"), read(join(PAGES, "built")));
   }

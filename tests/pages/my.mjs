@@ -405,4 +405,7 @@ async function test(stage) {
   await otherContracts(stage, ledger);
 }
 
-await play(test, { options: { year: { type: "boolean" }, "limit-ms": { type: "string" } } });
+await play(test, {
+  options: { year: { type: "boolean" }, "limit-ms": { type: "string" } },
+  strictReads: false,
+});

@@ -9,5 +9,5 @@ await play(
     const parts = { council, operator };
     for (const name of only === undefined ? Object.keys(parts) : [only]) await parts[name](stage);
   },
-  { options: { only: { type: "string" } } },
+  { options: { only: { type: "string" } }, strictReads: false },
 );

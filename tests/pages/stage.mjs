@@ -164,13 +164,16 @@ class Stage extends Lab {
   }
 }
 
-/** Runs a test. `options`: its own, for parseArgs; `lab`: more for `deploy/lab up`. */
-export async function play(test, { options = {}, lab = [] } = {}) {
+/**
+ * Runs a test. `options`: its own, for parseArgs; `lab`: more for `deploy/lab up`.
+ * A test that checks the pages against what an officer reads turns `strictReads` off.
+ */
+export async function play(test, { options = {}, lab = [], strictReads = true } = {}) {
   const common = { lab: { type: "string" }, shots: { type: "string" } };
   const stage = new Stage(parseArgs({ options: { ...common, ...options } }).values);
   let code = 0;
   try {
-    await stage.up(lab);
+    await stage.up(strictReads ? ["--strict-reads", ...lab] : lab);
     await test(stage);
     stage.check();
   } catch (error) {

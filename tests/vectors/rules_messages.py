@@ -443,9 +443,11 @@ def main():
     said = [re.sub(r"^x\.rules:\d+:\d+: ", "", m) for m in said + [m for _, m in compiled]]
     refused = [re.sub(r"^0\.1 [^:]*: ", "", m) for _, m in judged]
     count = 0
+    # A ledger never records the messages of read policies; unit/rules/access tests those.
+    sources = [path for path in glob.glob(args.root + "/rules/**/*.c", recursive=True)
+               if "/rules/access/" not in path]
     for functions, files, texts in (
-            (("compile_fail", "compile_fail_at"),
-             glob.glob(args.root + "/rules/**/*.c", recursive=True), said),
+            (("compile_fail", "compile_fail_at"), sources, said),
             (("refuse",), [args.root + "/rules/model/input.c"], refused)):
         for where, expression in messages(args.root, functions, files):
             count += 1

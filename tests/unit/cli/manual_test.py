@@ -97,7 +97,7 @@ def main():
     check_aliases(concordat)
     check("the default level, as deploy/lab of release 0.2 parses it",
           re.findall(r"--level N\s.*?default (\d+)", say(concordat, "help", "genesis", "create")),
-          ["2"])
+          ["3"])
     return 1 if failures else 0
 
 

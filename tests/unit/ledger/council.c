@@ -189,12 +189,13 @@ struct bytes council_args(struct world *w, struct buf *args)
 struct plan council_majority(const char *action, struct bytes args)
 {
     static uint32_t serial;
+    serial++;
     return (struct plan){.actions = {{"ledger", action, NULL, args}},
                          .signers = {KEY_GOVERN_ENERGIE, KEY_GOVERN_SOCIAL},
                          .signer_count = 2,
                          .on_behalf = "ledger.energie",
                          .id = 0xc0,
-                         .serial = ++serial};
+                         .serial = serial};
 }
 
 const char *council_decide(struct world *w, const char *action, struct bytes args)

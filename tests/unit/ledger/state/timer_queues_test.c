@@ -68,8 +68,9 @@ static int down(void **state)
 static struct bytes wake(int contract, unsigned seconds, bool atomic)
 {
     static uint32_t serial;
+    serial++;
     struct plan plan = {
-        .signers = {KEY_TELLER}, .on_behalf = "teller", .serial = ++serial, .atomic = atomic};
+        .signers = {KEY_TELLER}, .on_behalf = "teller", .serial = serial, .atomic = atomic};
     const char *json = arena_printf(&w.arena, "{\"after\":\"%us\"}", seconds);
     for (size_t i = 0; i < BATCH; i++) {
         plan.actions[i] = (struct action){NAMES[contract], "wake", json};

@@ -76,7 +76,7 @@ static void expect_compile(struct bytes text, const char *message)
     struct rules_policy *policy = NULL;
     struct rules_diag diag;
     const bool refused = failed(rules_policy_compile(contract.program, text, &policy, &diag));
-    if (refused != (message != NULL) || (refused && strstr(diag.message, message) == NULL)) {
+    if (message == NULL ? refused : !refused || strstr(diag.message, message) == NULL) {
         fail_msg("expected '%s', got '%s'", message != NULL ? message : "", diag.message);
     }
     rules_policy_free(policy);
