@@ -7,8 +7,6 @@
 #include "cli/common/meter_options.h"
 #include "rules/rules.h"
 
-enum { TOLD_MAX = 1 << 20 };
-
 static void fault(struct findings *f, const struct person *p, enum people_column c, const char *why)
 {
     const char *cell = p->cells[c][0] == '\0' ? p->cells[PEOPLE_PARTY] : p->cells[c];
@@ -73,18 +71,6 @@ static void take_person(struct findings *f, const struct person *p, struct sepa_
     }
 }
 
-bool holders_tell(struct findings *f)
-{
-    struct buf told;
-    bool good = f->fault_count == 0;
-    buf_init(&told, TOLD_MAX);
-    findings_print(f, "concordat: ", &told);
-    meter_say(&told);
-    buf_done(&told);
-    findings_done(f);
-    return good;
-}
-
 bool holders_read(const char *path, const char *contract, struct holders *ret)
 {
     struct findings f = {0};
@@ -96,7 +82,7 @@ bool holders_read(const char *path, const char *contract, struct holders *ret)
     for (size_t i = 0; i < ret->people.count; i++) {
         take_person(&f, &ret->people.list[i], &ret->list[i]);
     }
-    return holders_tell(&f);
+    return findings_report(&f);
 }
 
 void holders_bind_roles(struct holders *h, const struct rules_program *program)

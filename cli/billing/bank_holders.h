@@ -22,7 +22,4 @@ const struct sepa_holder *holders_find(const struct holders *h, const char *part
 /* Accepts an all-zero struct. */
 void holders_done(struct holders *h);
 
-/* Tells findings on standard error and frees them; false: there was a fault. */
-bool holders_tell(struct findings *f);
-
 #endif

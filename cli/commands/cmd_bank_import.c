@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "cli/billing/bank_mapping.h"
+#include "cli/common/meter_options.h"
 #include "cli/common/show.h"
 #include "formats/bank/csv.h"
 
@@ -274,6 +275,21 @@ static void count_booking(struct importing *u, const struct match_booking *k)
     }
 }
 
+/* `balanced`: the ledger has the bank's closing balance, so no payment is missing. */
+static json_t *report_assumed(const struct match *m, bool balanced)
+{
+    struct findings findings = {0};
+    json_t *refs = json_array();
+    for (size_t i = 0; i < m->assumed_count && !balanced; i++) {
+        json_array_append_new(refs, json_string(m->assumed[i]));
+        find_notice(&findings, NULL, bytes_text(m->assumed[i]),
+                    "counted once; if the file is filtered or covers part of a day, these may be "
+                    "further payments: import the whole day at once");
+    }
+    (void)findings_report(&findings);
+    return refs;
+}
+
 static json_t *make_report(struct importing *u)
 {
     struct bank_tables *b = &u->books;
@@ -313,7 +329,7 @@ static json_t *make_report(struct importing *u)
         json_array_clear(u->strays);
     }
     return json_pack(
-        "{s:b,s:I,s:I,s:I,s:O,s:O,s:O,s:{s:s,s:s,s:s,s:s?,s:s?},s:{s:s,s:s},s:s,s:b,s:o*}",
+        "{s:b,s:I,s:I,s:I,s:O,s:O,s:O,s:{s:s,s:s,s:s,s:s?,s:s?},s:{s:s,s:s},s:s,s:b,s:o*,s:o}",
         "dry_run", u->dry, "statements", (json_int_t)u->camt.statement_count, "there",
         (json_int_t)m->there, "pending", (json_int_t)pending, "booked", u->booked, "left", u->left,
         "ledger_only", u->strays, "bank", "in", bank_tables_amount(b, m->in_cents), "out",
@@ -323,7 +339,7 @@ static json_t *make_report(struct importing *u)
         "ledger", "net", bank_tables_amount(b, u->ledger_cents), "balance",
         bank_tables_amount(b, u->ledger_balance), "skipped",
         bank_tables_amount(b, m->skipped_cents), "equal", equal, "mapping",
-        bank_mapping_json(b, &u->columns));
+        bank_mapping_json(b, &u->columns), "assumed_duplicates", report_assumed(m, whole));
 }
 
 /* ---- for people ---- */
@@ -402,7 +418,7 @@ static bool read_statements(struct importing *u)
         }
     }
     u->camt.findings = NULL;
-    return holders_tell(&findings);
+    return findings_report(&findings);
 }
 
 static int run(const struct given *g)

@@ -65,7 +65,8 @@ static void fingerprint(const struct camt_statement *s, const struct camt_paymen
         snprintf(text, sizeof text, "%s%s", p->name, p->text);
     }
     for (const char *at = text; *at != '\0'; at++) {
-        if (isalnum((unsigned char)*at)) {
+        /* Accented letters are omitted, also if the accent is a combining character. */
+        if (isalnum((unsigned char)*at) && (unsigned char)at[1] != 0xcc) {
             text[size++] = (char)tolower((unsigned char)*at);
         }
     }

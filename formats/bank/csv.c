@@ -14,8 +14,10 @@ enum { DAY_S = 86400 };
 
 static const char CREDITS[] = "c cr crdt credit h haben eingang gutschrift bij in";
 static const char DEBITS[] = "d dr dbit debit s soll ausgang belastung af out";
-static const char PENDING[] = "pending pdng vorgemerkt offen attente venir behandeling declined "
-                              "reverted failed cancelled rejected abgelehnt refuse geweigerd";
+static const char PENDING[] =
+    "pending pdng vorgemerkt offen attente venir behandeling declined "
+    "reverted failed cancelled rejected abgelehnt refuse geweigerd "
+    "canceled denied ausstehend storniert annule annulee refusee geannuleerd";
 static const char BALANCES[] =
     "anfangssaldo endsaldo kontostand saldo solde balance beginsaldo eindsaldo";
 
@@ -29,9 +31,10 @@ struct reader {
     uint64_t first_line; /* of the entries; 0: no header was found */
     bool headerless;
     struct signs signs;
-    bool orders[3];    /* by enum meter_dates: some date shows it */
-    bool has_negative; /* some amount has a sign */
-    bool has_own;      /* some row is of the account */
+    bool orders[3];      /* by enum meter_dates: some date shows it */
+    bool has_negative;   /* some amount has a sign */
+    bool debit_signs[2]; /* some debit is written without, or with, a minus sign */
+    bool has_own;        /* some row is of the account */
     /* By the balance column, if the oldest or the newest row comes first. */
     int64_t sum, opening, closing;
     bool not_ascending, not_descending;
@@ -258,6 +261,18 @@ static bool is_remark(const struct reader *r, const struct row *row, bool dated)
                          has_digit(cell_of(r, row, BANK_DEBIT).text));
 }
 
+/* Banks write debits with or without a minus sign. In a file with both, one marks reversals. */
+static int64_t as_debit(struct reader *r, const struct place *at, int64_t cents)
+{
+    if (cents != 0 && r->debit_signs[cents > 0]) {
+        find_fault(r->camt->findings, at, bytes_of(NULL, 0),
+                   "debits appear with and without a minus sign; enter reversals as credits");
+    } else if (cents != 0) {
+        r->debit_signs[cents < 0] = true;
+    }
+    return cents > 0 ? -cents : cents;
+}
+
 /* Amounts without signs must not all be read as credits when an unmapped column has the sign. */
 static void apply_direction(struct reader *r, const struct row *row, const struct place *at,
                             int64_t *cents)
@@ -268,7 +283,7 @@ static void apply_direction(struct reader *r, const struct row *row, const struc
         const struct bytes text =
             column > row->count ? bytes_text("") : row->cells[column - 1].text;
         if (is_one_of(text, DEBITS) || bytes_equal(text, bytes_text("-"))) {
-            *cents = *cents > 0 ? -*cents : *cents;
+            *cents = c->at[BANK_DEBIT] > 0 && *cents < 0 ? *cents : as_debit(r, at, *cents);
         } else if (*cents < 0 ||
                    !(is_one_of(text, CREDITS) || bytes_equal(text, bytes_text("+")))) {
             find_fault(r->camt->findings, at, text,
@@ -301,9 +316,10 @@ static int64_t read_amount(struct reader *r, const struct row *row, const struct
         }
         filled += cell.text.size > 0;
         nonzero += cents != 0;
-        sum += f == BANK_DEBIT && cents > 0 ? -cents : cents;
+        sum += f == BANK_DEBIT ? as_debit(r, at, cents) : cents;
     }
-    if (filled == 0 || nonzero > 1) {
+    const bool one_sided = (r->columns->at[BANK_CREDIT] == 0) != (r->columns->at[BANK_DEBIT] == 0);
+    if (filled == 0 || nonzero > 1 || (nonzero == 0 && one_sided)) {
         find_fault(r->camt->findings, at, bytes_of(NULL, 0),
                    "this row must have exactly one amount; check the columns for amount, credit "
                    "and debit");

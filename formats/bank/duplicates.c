@@ -27,9 +27,18 @@ struct search {
     enum start start;
 };
 
+static struct bytes key_of(const char *ref)
+{
+    size_t size = strcspn(ref, "#");
+    while (size > 0 && ref[size - 1] == '@') {
+        size--;
+    }
+    return bytes_of(ref, size);
+}
+
 struct movement *duplicates_find(const struct match *m, const char *ref)
 {
-    return map_get(&m->movements, bytes_of(ref, strcspn(ref, "#")));
+    return map_get(&m->movements, key_of(ref));
 }
 
 /* ---- by reference ---- */
@@ -39,8 +48,9 @@ static struct movement *add(struct search *s, const char *ref, int32_t day, cons
     struct movement *v = &s->all[s->count++];
     *v = (struct movement){.ref = arena_text(&s->match->arena, bytes_of(ref, strcspn(ref, "#"))),
                            .day = day,
+                           .value_dated = ref[key_of(ref).size] == '@',
                            .who = who};
-    map_put(&s->match->movements, bytes_text(v->ref), v);
+    map_put(&s->match->movements, key_of(v->ref), v);
     return v;
 }
 
@@ -119,6 +129,7 @@ static struct movement *identify(struct search *s, const struct camt_entry *e)
         return spare;
     }
     const char *ref = duplicates_find(m, e->ref) == NULL ? e->ref : unused_spare(m, e);
+    ref = e->value_dated ? arena_printf(&m->arena, "%s@", ref) : ref;
     struct movement *fresh = add(s, ref, e->day, payer_of(m, e));
     fresh->cents = e->cents;
     fresh->doubt = near ? v : NULL;
@@ -137,6 +148,8 @@ static void absorb(struct search *s, struct movement *to, const struct movement 
 {
     const struct camt *c = s->match->camt;
     struct listing *last = from->listings;
+    to->repeated |= to->booked || to->entry != NULL;
+    to->certain |= from->certain;
     if (to->entry == NULL) {
         s->listed[s->listed_count++] = to;
         to->statement = from->statement;
@@ -170,7 +183,14 @@ static void add_statement(struct search *s, const struct camt_statement *stateme
         seen.from_start =
             !statement->partial && (e->day > s->first->opening_day || s->start == START_OF_DAY);
         seen.whole_day = seen.from_start && (final || e->day < statement->closing_day);
-        absorb(s, identify(s, e), &seen);
+        struct movement *v = identify(s, e);
+        const bool by_bank_ref = (v->booked || v->entry != NULL) && strcmp(e->ref, e->spare) != 0 &&
+                                 duplicates_find(s->match, e->ref) == v;
+        /* A day's second statement may date its opening balance the day before. */
+        seen.certain =
+            by_bank_ref || (statement->has_balances &&
+                            (e->day > s->first->opening_day + 1 || s->start == START_OF_DAY));
+        absorb(s, v, &seen);
     }
 }
 
@@ -221,6 +241,11 @@ static bool payers_differ(const struct match *m, const struct movement *a, const
     return x[0] != '\0' && y[0] != '\0' && strcmp(x, y) != 0;
 }
 
+static void redirect(struct match *m, struct match_word *w, const struct movement *to)
+{
+    w->alias = arena_printf(&m->arena, "%s%s", to->ref, w->ref + strcspn(w->ref, "#"));
+}
+
 /* The user's decisions on the duplicate then apply to the movement that remains. */
 static void merge(struct search *s, struct movement *fresh, struct movement *known)
 {
@@ -228,7 +253,7 @@ static void merge(struct search *s, struct movement *fresh, struct movement *kno
     for (size_t i = 0; i < m->word_count; i++) {
         struct match_word *w = &m->words[i];
         if (duplicates_find(m, w->ref) == fresh) {
-            w->alias = arena_printf(&m->arena, "%s%s", known->ref, w->ref + strlen(fresh->ref));
+            redirect(m, w, known);
         }
     }
     absorb(s, known, fresh);
@@ -377,6 +402,37 @@ static void pair_all(struct search *s)
     free(sorted);
 }
 
+/* ---- by value date ---- */
+
+static bool may_be_shifted(const struct match *m, const struct movement *v,
+                           const struct movement *known)
+{
+    if (known->cents != v->cents || known->day == v->day || abs(known->day - v->day) > VALUE_DAYS ||
+        payers_differ(m, v, known)) {
+        return false;
+    }
+    return known->entry == NULL
+               ? known->value_dated || v->value_dated
+               : known->value_dated != v->value_dated && duplicates_possible(v, known);
+}
+
+/* Among the bookings, and the payments that the user assigns or splits in this import. */
+static void find_shifted(struct search *s, struct movement *v)
+{
+    for (size_t i = 0; !v->booked && v->doubt == NULL && s->all[i].booked; i++) {
+        v->shifted = may_be_shifted(s->match, v, &s->all[i]);
+        v->doubt = v->shifted ? &s->all[i] : NULL;
+    }
+    for (size_t i = 0; !v->booked && v->doubt == NULL && i < s->match->word_count; i++) {
+        const struct match_word *w = &s->match->words[i];
+        if (w->alias != NULL && (w->to != NULL || w->share_count > 0)) {
+            struct movement *known = duplicates_find(s->match, w->alias);
+            v->shifted = may_be_shifted(s->match, v, known);
+            v->doubt = v->shifted ? known : NULL;
+        }
+    }
+}
+
 struct movement **duplicates_merge(struct match *m)
 {
     const size_t most = m->booking_count + m->camt->entry_count + 1;
@@ -388,9 +444,16 @@ struct movement **duplicates_merge(struct match *m)
     for (size_t i = 0; i < m->camt->statement_count; i++) {
         add_statement(&s, &m->camt->statements[i]);
     }
+    for (size_t i = 0; i < m->word_count; i++) {
+        const struct movement *v = duplicates_find(m, m->words[i].ref);
+        if (v != NULL) {
+            redirect(m, &m->words[i], v);
+        }
+    }
     pair_all(&s);
     for (size_t i = 0; i < s.listed_count; i++) {
         if (s.listed[i]->entry != NULL) {
+            find_shifted(&s, s.listed[i]);
             s.listed[kept++] = s.listed[i];
         }
     }

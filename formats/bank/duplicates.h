@@ -2,11 +2,16 @@
  *
  * References differ between formats, or are missing. So two entries of one day and amount are also
  * the same if no statement lists both, and one lists that day from its start. Otherwise they are
- * possible duplicates, and the user decides. */
+ * possible duplicates, and the user decides.
+ *
+ * The reference of a movement that is booked on its value date ends in '@', so that later imports
+ * look for it on nearby days too. The mark is not part of its identity. */
 #ifndef FORMATS_BANK_DUPLICATES_H
 #define FORMATS_BANK_DUPLICATES_H
 
 #include "formats/bank/match.h"
+
+enum { VALUE_DAYS = 5 }; /* between a value date and the booking date */
 
 /* One movement of the bank account, however many statements show it. */
 struct movement {
@@ -14,8 +19,11 @@ struct movement {
     const char *who; /* NULL: unknown, or several */
     int64_t cents;   /* if booked: the sum of its bookings */
     int32_t day;
-    bool booked;
-    bool explained;                         /* the statements show its money */
+    bool booked, value_dated;
+    bool repeated;  /* it was known when a statement listed it */
+    bool certain;   /* the bank's reference or balances show that it hides no second payment */
+    bool shifted;   /* `doubt` is due to a value date */
+    bool explained; /* the statements show its money */
     bool from_start, whole_day;             /* how much of its day a statement lists */
     const struct camt_entry *entry;         /* the most detailed one; NULL: only in the ledger */
     const struct camt_statement *statement; /* the first that lists it */

@@ -9,7 +9,6 @@
 #include "formats/bank/match_steps.h"
 
 enum {
-    VALUE_DAYS = 5, /* between a value date and the booking date */
     LATE_DAYS = 10, /* a batch is carried out so long after its day at most */
 };
 #define MATCH_ARENA ((size_t)2 << 30)
@@ -485,6 +484,20 @@ static void take_skipped(struct match *m, const struct line *l)
     }
 }
 
+static const char *doubt_reason(struct match *m, const struct line *l)
+{
+    const struct movement *doubt = l->movement->doubt;
+    if (l->movement->shifted) {
+        return arena_printf(
+            &m->arena,
+            "the same amount is booked as %s, a few days apart, and one date may be a value date",
+            doubt->ref);
+    }
+    return doubt->day != l->day
+               ? "the bank's reference and this amount are booked on another day"
+               : arena_printf(&m->arena, "%s has the same day and amount", doubt->ref);
+}
+
 static void take_line(struct match *m, struct line *l)
 {
     const struct camt_payment *p = l->payment;
@@ -506,10 +519,7 @@ static void take_line(struct match *m, struct line *l)
     } else if (w != NULL) {
         take_word(m, l, w->to);
     } else if (doubt != NULL && !l->distinct && (o == NULL || o->state != MATCH_OPEN)) {
-        ask_duplicate(m, l, doubt->ref,
-                      doubt->day != l->day
-                          ? "the bank's reference and this amount are booked on another day"
-                          : arena_printf(&m->arena, "%s has the same day and amount", doubt->ref));
+        ask_duplicate(m, l, doubt->ref, doubt_reason(m, l));
     } else if (o != NULL && !(p->fee && l->cents < 0 && llabs(l->cents) < llabs(o->cents))) {
         take_order(m, l, o);
     } else if (p->fee && l->cents < 0) {
@@ -560,8 +570,12 @@ void match_run(struct match *m)
         map_init(maps[i], 0, 0);
     }
     index_books(m);
+    m->assumed = (const char **)arena_new(&m->arena, c->entry_count + 1, sizeof *m->assumed);
     for (struct movement **v = duplicates_merge(m); *v != NULL; v++) {
         count += add_lines(m, *v, lines + count);
+        if ((*v)->repeated && !(*v)->certain) {
+            m->assumed[m->assumed_count++] = (*v)->ref;
+        }
     }
     require(count <= c->payment_count);
     /* Returns come last: a bank may show one before the batch that it is of. */

@@ -86,7 +86,8 @@ struct match {
     /* Results; owned. */
     struct match_step *steps;
     struct match_left *left;
-    size_t step_count, left_count;
+    const char **assumed; /* references that count once, but may stand for two equal payments */
+    size_t step_count, left_count, assumed_count;
     size_t there;                /* payments that were booked before */
     int64_t in_cents, out_cents; /* of all entries, each once */
     int64_t skipped_cents;

@@ -41,6 +41,10 @@ def run(c):
     table.write_text("Tag;Betrag;Wofür: #\n" + rows[0], "cp1252")
     check(booked(table, "--column=date=1", "--column=text=Wofür: #", "--save-mapping", mapping)
           == [(two, "5.00 EUR")], "the morning's table books the first payment")
+    again = command("import", table, "--mapping", mapping)
+    check("may be further payments" in again.stderr
+          and len(json.loads(again.stdout)["assumed_duplicates"]) == 1,
+          "a filtered table may show the second payment, and the import says so")
     for wrong in ("nobody:9", f"{two}:9.000", f"{two}:-9", two):
         command("import", camt, f"--split={shared}={wrong}", code=2)
     split = [f"--split={shared}={two}:2,50", f"--split={shared}={three}:6.50"]
@@ -51,6 +55,7 @@ def run(c):
         report = book(*files, "--mapping", mapping)
         check((report["booked"], report["there"], report["bank"]["in"], report["ledger"]["balance"])
               == ([], 3, "19.00 EUR", "19.00 EUR"), "other formats add nothing")
+        check(bool(report["assumed_duplicates"]) == (files == [table]), "balances prove it")
     check(not warns(), "the transfers are now covered")
 
     later = bank.receive(day, 500, "", two)

@@ -256,6 +256,38 @@ static void tables_are_read_or_the_ambiguity_is_named(void **state)
     run(FAULTS, sizeof FAULTS / sizeof *FAULTS, true, false);
 }
 
+static void accents_do_not_change_a_reference(void **state)
+{
+    static const struct example EXAMPLES[] = {
+        {CSV("17.08.26;5;;\u00e9a\u0219"), "260817C500-00ca97-1"},
+        {CSV("17.08.26;5;;e\u0301as\u0326"), "260817C500-00ca97-1"},
+    };
+    run(EXAMPLES, sizeof EXAMPLES / sizeof *EXAMPLES, false, false);
+}
+
+static void debits_of_both_signs_are_refused(void **state)
+{
+    static const struct example FAULTS[] = {
+        {"date;debit;credit\n17.08.26;5;\n18.08.26;-5;", "with and without a minus sign"},
+        {"date;amount;direction\n17.08.26;-5;D\n18.08.26;5;D", "with and without a minus sign"},
+    };
+    run(FAULTS, sizeof FAULTS / sizeof *FAULTS, true, false);
+}
+
+static void an_unknown_debit_column_is_not_dropped(void **state)
+{
+    run(&(struct example){"date;credit;withdrawn\n17.08.26;0,00;5,00", "exactly one amount"}, 1,
+        true, false);
+}
+
+static void cancelled_rows_are_not_payments(void **state)
+{
+    run(&(struct example){"date;amount;text;status\n17.08.26;5;a\n17.08.26;6;;Storniert\n"
+                          "17.08.26;7;;Annul\u00e9\n17.08.26;8;;Canceled",
+                          "260817C500-00ca97-1 500 a;"},
+        1, false, true);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(files_are_read_however_they_are_saved),
@@ -263,6 +295,10 @@ int main(void)
                                        cmocka_unit_test(references_tell_entries_apart),
                                        cmocka_unit_test(what_cannot_be_trusted_is_refused),
                                        cmocka_unit_test(mt940_dialects_are_read),
+                                       cmocka_unit_test(accents_do_not_change_a_reference),
+                                       cmocka_unit_test(debits_of_both_signs_are_refused),
+                                       cmocka_unit_test(an_unknown_debit_column_is_not_dropped),
+                                       cmocka_unit_test(cancelled_rows_are_not_payments),
                                        cmocka_unit_test(tables_are_read_or_the_ambiguity_is_named),
                                        cmocka_unit_test(several_statements_are_remarked)};
     return cmocka_run_group_tests(tests, NULL, NULL);

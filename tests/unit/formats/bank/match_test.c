@@ -370,10 +370,50 @@ static void undecidable_entries_are_not_booked(void **state)
     import(CSV("17.08.26;5;;a"), "");
     import(CSV("17.08.26;5;;a\n17.08.26;5;;b"), "left 260817C500-00ca97-1: CREDIT01 has the same");
     import(CSV("17.08.26;5;" ANN), "left 260817C500-89e3b0-1: CREDIT01 has the same");
-    import(MT940("5,", ":61:260819C5,NTRF//VALUE001\n:86:c03\n"), "left VALUE001: the same amount");
+    import(MT940("5,", ":61:260819C5,NTRF//VALUE001\n:86:c03\n"),
+           "left VALUE001@: the same amount");
     import(CSV("17.08.26;10;" ANN), "left 260817C1000-89e3b0-1: the file does not say");
     say("260817C1000-89e3b0-1", "DD1-1");
     import(CSV("17.08.26;10;" ANN), "260817C1000-89e3b0-1 c01 1000 DD1;");
+}
+
+#define BY_VALUE "Valutadatum;Betrag;IBAN\n14.08.26;5;" ANN
+
+static void a_later_booking_date_is_a_possible_duplicate(void **state)
+{
+    static const char *const FIRST[] = {BY_VALUE,
+                                        MT940("5,", ":61:260814C5,NTRF//VALUE001\n:86:c01\n")};
+    for (size_t i = 0; i < sizeof FIRST / sizeof *FIRST; i++) {
+        begin(state);
+        (void)import_once(FIRST[i]);
+        import(FIRST[i], "");
+        import(PAGE("0", "5"), "left 260817C500-89-1: the same amount is booked");
+        import(CSV("17.08.26;5"), "left 260817C500-00e3b0-1: the same amount is booked");
+        import(NOTICE("1", ENTRY(IN("5"), "16", "CREDIT02", ONE(TEXT("c02")))),
+               "CREDIT02 c02 500;");
+        import(CSV("20.08.26;5;" ANN), "260820C500-89e3b0-1 c01 500;");
+        books.word = (struct match_word){.ref = "260817C500-89-1", .distinct = true};
+        import(PAGE("0", "5"), "260817C500-89-1 c01 500;");
+    }
+    begin(state);
+    import(FILE_OF(IN("5"), ANNS("5", "14", "CREDIT01")), "CREDIT01 c01 500;");
+    import(PAGE("5", "10"), "260817C500-89-1 c01 500;");
+}
+
+static void a_split_or_reassigned_payment_is_found_under_its_value_date(void **state)
+{
+    struct match_share shares[] = {{"c01", 200}, {"c02", 300}};
+    const char *xml = FILE_OF(IN("5"), ANNS("5", "17", "CREDIT01"));
+    books.word = (struct match_word){.ref = "CREDIT01", .shares = shares, .share_count = 2};
+    import(arena_printf(&books.arena, "%s\f%s", xml, BY_VALUE),
+           "CREDIT01#s1 c01 200;CREDIT01#s2 c02 300;left 260814C500-89e3b0-1@");
+    import(BY_VALUE, "left 260814C500-89e3b0-1@: the same amount is booked");
+    begin(state);
+    import(BY_VALUE, "260814C500-89e3b0-1@ c01 500;");
+    say("260814C500-89e3b0-1", "c02");
+    (void)import_once(BY_VALUE);
+    assert_int_equal(total("c02"), 500);
+    import(xml, "left CREDIT01: the same amount is booked");
 }
 
 static void a_payment_is_split_and_joined_again(void **state)
@@ -404,6 +444,8 @@ int main(void)
         cmocka_unit_test_setup(equal_payments_of_one_day_all_count, begin),
         cmocka_unit_test_setup(undecidable_entries_are_not_booked, begin),
         cmocka_unit_test_setup(a_payment_is_split_and_joined_again, begin),
+        cmocka_unit_test_setup(a_later_booking_date_is_a_possible_duplicate, begin),
+        cmocka_unit_test_setup(a_split_or_reassigned_payment_is_found_under_its_value_date, begin),
         cmocka_unit_test_setup(a_sum_alone_is_no_proof, begin),
         cmocka_unit_test_setup(a_smaller_batch_waits_for_the_withdrawal, begin),
         cmocka_unit_test_setup(an_interrupted_batch_goes_on, begin),
