@@ -162,8 +162,8 @@ const struct command IMPORT_LIST = {
     "are its items, grouped by the other arguments.\n\n"
     "All values are checked first (exit code 2), then events are submitted in order.\n"
     "Run it again after a rejection (exit code 1) or an interruption: accepted events\n"
-    "are skipped. A changed row or group is a new event. Request IDs are hashes of\n"
-    "the arguments and --batch, and remain after an erasure.",
+    "are skipped. A changed row or group is a new event. Request IDs hash the row\n"
+    "and survive erasure; a random, secret --batch prevents guessing.",
     OPTIONS,
     "  concordat import list roll.csv --contract city.tax --event assess --check \\\n"
     "      --column 'base=Taxable value' --arg kind=land\n"

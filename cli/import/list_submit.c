@@ -40,7 +40,9 @@ static void request_id(const struct import_row *row, uint8_t ret[REQUEST_ID_SIZE
     buf_done(&text);
 }
 
-/* Equal rows are separate events: each is identified by the hash of the previous one. */
+/* Equal rows are separate events: each is identified by the hash of the previous one. The only
+ * secret is --batch: with one derived from the signer's key, a rotated or second key would record
+ * every row again, and --unsigned has no key. */
 static void identify_rows(struct list_import *m)
 {
     const char *batch = given_value(m->session->given, "batch");
@@ -95,6 +97,12 @@ err list_import_find_recorded(struct list_import *m)
     for (size_t i = 0; i < m->row_count; i++) {
         TRY(find_row(m->session, owner, &m->rows[i]));
         m->there += m->rows[i].there;
+    }
+    const struct given *g = m->session->given;
+    if (m->there == 0 && given_has(g, "check") && !given_has(g, "batch")) {
+        find_notice(&m->findings, NULL, bytes_of(NULL, 0),
+                    "erased values can be guessed from request IDs; for personal data, give the "
+                    "same random, secret --batch in every run");
     }
     return err_ok();
 }

@@ -48,9 +48,18 @@ static void check_field(const struct conversion *c, const struct row *row,
                        "this meter number would be recorded; add a column 'Member number'");
         }
     }
+    if (!f->field.optional || f->constant != NULL || !list_text_is(f->field.name, "price")) {
+        return;
+    }
     const enum meter_side side = member_side(list_text(row, m->side));
-    if (c->personal && side != METER_ASK && f->field.optional && f->constant == NULL &&
-        list_text_is(f->field.name, "price") && number_blank(text) == (side == METER_PRODUCES)) {
+    const bool implied = side == METER_ASK && c->mapping.numbered && m->meter != NO_COLUMN;
+    if (implied && number_blank(text)) {
+        find_notice(l->findings, NULL, list_text(row, m->number),
+                    "consumers, because their rows have no price; a producer needs one, even 0");
+    } else if (implied) {
+        find_notice(l->findings, NULL, list_text(row, m->number),
+                    "producers, because their rows have a price");
+    } else if (c->personal && side != METER_ASK && number_blank(text) == (side == METER_PRODUCES)) {
         find_fault(l->findings, LIST_AT(l, row), list_text(row, m->side),
                    "a producer needs a price, and a consumer must have none");
     }

@@ -66,6 +66,7 @@ def tax_roll(bench):
     preview = assess(roll, *options, "--check", code=1)
     check([row["args"]["base"] for row in preview["preview"]] == ["250000 EUR", "1200.5 EUR"]
           and "list.csv:3: clause 2: no rate" in preview["stderr"], "a preview predicts rejections")
+    check("secret --batch" in preview["stderr"], "and warns that request IDs survive erasure")
     check(counts(assess(roll, *options, code=1)) == (0, 2, 0), "which then happen")
     importer(bench, "town.tax", "set_rate")(f"kind;since;part;free\nland;{day};0,5 %;0\n")
     check(counts(assess(roll, *options)) == (2, 0, 0), "rejected rows are retried")

@@ -73,6 +73,22 @@ static void doubts_are_errors(void **state)
     }
 }
 
+static void directions_implied_by_prices_are_reported(void **state)
+{
+    struct findings f = {0};
+    struct buf text;
+    char *path = try_file("list.csv", "member number;PRM;price\n1;5;\n2;6;0,1\n3;7;-\n");
+    json_decref(sample_events(path, bytes_text("admit"), &(struct list_options){0}, &f));
+    buf_init(&text, 4096);
+    findings_print(&f, "", &text);
+    buf_put_u8(&text, 0);
+    assert_non_null(strstr((const char *)text.data, "'1, 3': consumers"));
+    assert_non_null(strstr((const char *)text.data, "'2': producers"));
+    buf_done(&text);
+    try_remove(path);
+    findings_done(&f);
+}
+
 static void a_long_list_is_refused(void **state)
 {
     struct buf text;
@@ -91,6 +107,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(values_are_converted),
         cmocka_unit_test(doubts_are_errors),
+        cmocka_unit_test(directions_implied_by_prices_are_reported),
         cmocka_unit_test(a_long_list_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
