@@ -175,7 +175,9 @@ static err open_pages(struct gateway *g, struct errtext *reterr)
         }
         network_put_public(&g->network, jobs, &g->public_profile);
     }
-    return g->settings->pages == NULL ? err_ok() : site_read(g->settings->pages, &g->site, reterr);
+    return g->settings->pages == NULL
+               ? err_ok()
+               : site_read(g->settings->pages, g->settings->presentations, &g->site, reterr);
 }
 
 err gateway_open(struct gateway *g, const struct settings *settings, struct errtext *reterr)
@@ -220,7 +222,7 @@ static void renew_pages(struct gateway *g)
     if (g->site == NULL) {
         return;
     }
-    if (failed(site_read(g->settings->pages, &fresh, &why))) {
+    if (failed(site_read(g->settings->pages, g->settings->presentations, &fresh, &why))) {
         log_error("the pages stay as they are: %s", why.text);
     } else {
         site_free(g->site);

@@ -43,6 +43,7 @@ gateway_lib = static_library(
   files(
     'call.c', 'gateway.c', 'job_profiles.c', 'job_queue.c', 'network.c', 'rate_limit.c',
     'node_trust.c', 'response.c', 'route.c', 'settings.c', 'site.c', 'upstream.c', 'watch.c',
+    'presentations.c',
     'http/http1_parser.c', 'http/proxies.c', 'http/web.c', 'http/web_http1.c', 'http/web_http2.c',
     'jobs/arguments.c', 'jobs/process.c', 'jobs/table.c',
   ),

@@ -42,6 +42,8 @@ static const struct config_key KEYS[] = {
      "modes as a key) uses that client certificate; if left out, none"},
     {AT(pages), INSTALLED, false, 0, INSTALLED_PAGES,
      "directory of the web UI, or `none`; if left out, the installed web UI, if present"},
+    {AT(presentations), PATH, false, 0, "presentations",
+     "directory with `*.ui.json` files for your own contracts; if left out, none"},
     {AT(profile), PATH, false, 0, "profile.json",
      "client profile that lists the nodes' gateways (its certificate and keys are not read); if "
      "left out, the web UI finds no ledger and the job runner is disabled"},

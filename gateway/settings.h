@@ -29,6 +29,7 @@ struct settings {
     size_t token_count;
     const char *pages, *profile;  /* NULL: none */
     const char *desk, *registrar; /* likewise */
+    const char *presentations;    /* likewise */
     const char *managers[SETTINGS_LIST_MAX];
     size_t manager_count;
     uint32_t person_calls_per_s, person_streams;

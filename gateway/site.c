@@ -14,6 +14,7 @@
 #include "crypto/sha256.h"
 #include "gateway/http/limits.h"
 #include "gateway/http/web.h"
+#include "gateway/presentations.h"
 
 struct site {
     struct map files; /* owns them; by their paths, from the slash on */
@@ -75,22 +76,47 @@ static void add_gzip(struct site_file *f)
     free(out);
 }
 
-static err add_file(struct site *site, const char *path, const char *name, struct errtext *reterr)
+static struct site_file *new_file(struct site *site, const char *name)
 {
     struct site_file *f = mem_new(1, sizeof *f);
     buf_init(&f->identity.content, SITE_FILE_BYTES_MAX);
     buf_init(&f->gzip.content, SITE_FILE_BYTES_MAX);
     map_put(&site->files, bytes_text(name), f);
-    TRY(keyfile_read_public(path, &f->identity.content, reterr));
+    f->type = type_of(name);
+    return f;
+}
+
+static err finish_file(struct site *site, struct site_file *f, const char *path,
+                       struct errtext *reterr)
+{
     set_tag(&f->identity);
     add_gzip(f);
-    f->type = type_of(name);
     site->size += f->identity.content.size;
     if (site->size > SITE_BYTES_MAX || site->files.count > SITE_FILES_MAX) {
         return err_fail(reterr, ERR_LIMIT, "%s: the pages are over %d MiB, or over %d files", path,
                         SITE_BYTES_MAX >> 20, SITE_FILES_MAX);
     }
     return err_ok();
+}
+
+static err add_file(struct site *site, const char *path, const char *name, struct errtext *reterr)
+{
+    struct site_file *f = new_file(site, name);
+    TRY(keyfile_read_public(path, &f->identity.content, reterr));
+    return finish_file(site, f, path, reterr);
+}
+
+/* A custom site may have a file of that name, and keeps it. */
+static err add_presentations(struct site *site, const char *folder, const char *local,
+                             struct errtext *reterr)
+{
+    static const char NAME[] = "/presentations.json";
+    if (site_find(site, bytes_text(NAME)) != NULL) {
+        return err_ok();
+    }
+    struct site_file *f = new_file(site, NAME);
+    TRY(presentations_join(folder, local, &f->identity.content, reterr));
+    return finish_file(site, f, NAME, reterr);
 }
 
 static err add_all(struct site *site, FTS *walk, size_t root_size, struct errtext *reterr)
@@ -107,7 +133,8 @@ static err add_all(struct site *site, FTS *walk, size_t root_size, struct errtex
     return err_ok();
 }
 
-err site_read(const char *folder, struct site **ret, struct errtext *reterr)
+err site_read(const char *folder, const char *presentations, struct site **ret,
+              struct errtext *reterr)
 {
     char *const roots[] = {realpath(folder, NULL), NULL};
     FTS *walk = roots[0] == NULL ? NULL : fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, NULL);
@@ -125,6 +152,7 @@ err site_read(const char *folder, struct site **ret, struct errtext *reterr)
         e = err_fail(reterr, ERR_NOT_FOUND,
                      "%s has no index.html; name the folder `site` that pages/build makes", folder);
     }
+    e = failed(e) ? e : add_presentations(site, folder, presentations, reterr);
     if (failed(e)) {
         site_free(site);
         return err_wrapf(reterr, e, "pages");

@@ -20,8 +20,10 @@ struct site_file {
 };
 
 /* Reads the regular files below a folder, but for links and what begins with a dot. IO; NOT_FOUND:
- * there is no index.html; LIMIT. */
-err site_read(const char *folder, struct site **ret, struct errtext *reterr) ERR_MUST_USE;
+ * there is no index.html; LIMIT; INVALID. Adds /presentations.json from the presentation files in
+ * the folder and in `presentations`, which may be NULL. */
+err site_read(const char *folder, const char *presentations, struct site **ret,
+              struct errtext *reterr) ERR_MUST_USE;
 
 /* Accepts NULL. */
 void site_free(struct site *site);

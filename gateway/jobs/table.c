@@ -37,11 +37,14 @@ static const struct job JOBS[] = {
         {"plausible", JOB_FLAG, 0},
         {"without", JOB_TEXT, JOB_MANY},
         {"leave-out", JOB_TEXT, JOB_MANY},
+        {"column", JOB_TEXT, JOB_MANY},
     }},
     {"import-members", JOB_MANAGERS, "import members --json --unsigned out/requests.jsonl", {
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
         {"contract", JOB_WORD, JOB_NEEDED},
         {"same-person", JOB_TEXT, JOB_MANY},
+        {"dates", JOB_WORD, 0},
+        {"decimal", JOB_WORD, 0},
     }},
     {"bills", JOB_MANAGERS, "bill --json --out out --html out/all.html", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
@@ -65,6 +68,20 @@ static const struct job JOBS[] = {
         {"fees", JOB_WORD, 0},
         {"assign", JOB_TEXT, JOB_MANY},
         {"skip", JOB_TEXT, JOB_MANY},
+        {"split", JOB_TEXT, JOB_MANY},
+        {"distinct", JOB_TEXT, JOB_MANY},
+        {"column", JOB_TEXT, JOB_MANY},
+        {"dates", JOB_WORD, 0},
+    }},
+    {"community-new", JOB_MANAGERS, "community new --json --no-key --dir out", {
+        {"name", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"effective", JOB_WORD, JOB_NEEDED},
+        {"title", JOB_TEXT, 0},
+        {"country", JOB_WORD, 0},
+        {"zone", JOB_TEXT, 0},
+        {"vat", JOB_WORD, 0},
+        {"fee", JOB_WORD, 0},
+        {"surplus-price", JOB_WORD, 0},
     }},
 };
 /* clang-format on */

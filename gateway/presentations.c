@@ -1,0 +1,138 @@
+#include "gateway/presentations.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fnmatch.h>
+#include <jansson.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "crypto/keyfile.h"
+#include "gateway/http/limits.h"
+
+#define SUFFIX ".ui.json"
+
+static int is_presentation(const struct dirent *entry)
+{
+    return fnmatch("*" SUFFIX, entry->d_name, FNM_PERIOD) == 0;
+}
+
+static bool is_name_list(const json_t *list)
+{
+    size_t i = 0;
+    while (json_is_string(json_array_get(list, i))) {
+        i++;
+    }
+    return i > 0 && i == json_array_size(list);
+}
+
+static bool is_translation(json_t *texts)
+{
+    void *at = json_object_iter(texts);
+    while (at != NULL && json_is_string(json_object_iter_value(at))) {
+        at = json_object_iter_next(texts, at);
+    }
+    return at == NULL && json_is_object(texts);
+}
+
+static err check_texts(const char *name, json_t *section, struct errtext *reterr)
+{
+    if (section != NULL && !json_is_object(section)) {
+        return err_fail(reterr, ERR_INVALID, "%s: expected an object", name);
+    }
+    for (void *at = json_object_iter(section); at != NULL;
+         at = json_object_iter_next(section, at)) {
+        if (!is_translation(json_object_iter_value(at))) {
+            return err_fail(reterr, ERR_INVALID,
+                            "%s: '%s': expected texts by language, as in {\"de\": \"Text\"}", name,
+                            json_object_iter_key(at));
+        }
+    }
+    return err_ok();
+}
+
+static err check(json_t *file, struct errtext *reterr)
+{
+    json_t *events = NULL;
+    json_t *contracts = NULL;
+    json_t *labels = NULL;
+    json_t *phrases = NULL;
+    json_error_t error;
+    if (json_unpack_ex(file, &error, JSON_STRICT, "{s{s?o s?o} s?o s?o}", "match", "events",
+                       &events, "contracts", &contracts, "labels", &labels, "phrases",
+                       &phrases) != 0) {
+        return err_fail(reterr, ERR_INVALID, "%s; the keys are match, labels and phrases",
+                        error.text);
+    }
+    if ((events != NULL && contracts != NULL) ||
+        !is_name_list(events != NULL ? events : contracts)) {
+        return err_fail(reterr, ERR_INVALID, "match: expected a list of events or of contracts");
+    }
+    TRY(check_texts("labels", labels, reterr));
+    return check_texts("phrases", phrases, reterr);
+}
+
+static err add_text(struct bytes text, const char *name, bool local, struct buf *out,
+                    struct errtext *reterr)
+{
+    if (bytes_has_prefix(text, bytes_text("\xef\xbb\xbf"))) {
+        text = bytes_of(text.data + 3, text.size - 3);
+    }
+    json_error_t error;
+    json_t *file = json_loadb((const char *)text.data, text.size, JSON_REJECT_DUPLICATES, &error);
+    const err e = file == NULL
+                      ? err_fail(reterr, ERR_INVALID, "line %d: %s", error.line, error.text)
+                      : check(file, reterr);
+    if (!failed(e)) {
+        json_object_set_new(file, "name", json_stringn(name, strlen(name) - strlen(SUFFIX)));
+        json_object_set_new(file, "local", json_boolean(local));
+        char *compact = json_dumps(file, JSON_COMPACT);
+        buf_put_text(out, out->data[out->size - 1] == '[' ? "" : ",");
+        buf_put_text(out, compact);
+        free(compact);
+    }
+    json_decref(file);
+    return e;
+}
+
+static err add_file(const char *folder, const char *name, bool local, struct buf *out,
+                    struct errtext *reterr)
+{
+    char path[PATH_MAX];
+    struct buf text;
+    (void)snprintf(path, sizeof path, "%s/%s", folder, name);
+    buf_init(&text, SITE_FILE_BYTES_MAX);
+    err e = keyfile_read_public(path, &text, reterr);
+    if (!failed(e)) {
+        e = add_text(buf_bytes(&text), name, local, out, reterr);
+        e = failed(e) ? err_wrapf(reterr, e, "%s", path) : e;
+    }
+    buf_done(&text);
+    return e;
+}
+
+static err add_folder(const char *folder, bool local, struct buf *out, struct errtext *reterr)
+{
+    struct dirent **entries = NULL;
+    const int count = scandir(folder, &entries, is_presentation, alphasort);
+    err e = count < 0 ? err_fail(reterr, ERR_IO, "%s: %s", folder, strerror(errno)) : err_ok();
+    for (int i = 0; i < count; i++) {
+        e = failed(e) ? e : add_file(folder, entries[i]->d_name, local, out, reterr);
+        free(entries[i]);
+    }
+    free((void *)entries);
+    return e;
+}
+
+err presentations_join(const char *delivered, const char *local, struct buf *out,
+                       struct errtext *reterr)
+{
+    buf_put_u8(out, '[');
+    TRY(add_folder(delivered, false, out, reterr));
+    TRY(local == NULL ? err_ok() : add_folder(local, true, out, reterr));
+    buf_put_u8(out, ']');
+    return out->overflow ? err_fail(reterr, ERR_LIMIT, "the presentation files exceed %d MiB",
+                                    SITE_FILE_BYTES_MAX >> 20)
+                         : err_ok();
+}
