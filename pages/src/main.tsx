@@ -12,6 +12,7 @@ import { forms } from "./forms";
 import { looks } from "./looks";
 import { my } from "./my";
 import { operator } from "./operator";
+import { setup } from "./setup";
 import { App } from "./shell/app";
 
 const AREAS = [
@@ -25,6 +26,7 @@ const AREAS = [
   looks,
   keys,
   check,
+  setup,
   join,
 ];
 

@@ -10,8 +10,14 @@ import { join } from "node:path";
 import { anyEvent, complains, receipt, row, signedByTwo, within } from "./forms.mjs";
 import { play } from "./stage.mjs";
 
-const [CARE, MANDATES] = ["care.pgb", "registry.mandates"];
-const [DOCUMENTS, REGISTERS] = ["documents.care", "care.office"];
+const [CARE, MANDATES] = ["zorg.budget", "zorg.machtigingen"];
+const [DOCUMENTS, REGISTERS] = ["zorg.documenten", "zorg.kantoor"];
+const RENAMED = {
+  "care.pgb": CARE,
+  "registry.mandates": MANDATES,
+  "documents.care": DOCUMENTS,
+  "care.office": REGISTERS,
+};
 const [OFFICE, CITY, PAYER] = ["zorgkantoor.midden", "gemeente.dam", "betaalkantoor"];
 const COURT = "rechtbank.midden";
 const OFFICERS = { "officer.z1": OFFICE, "officer.g1": CITY };
@@ -67,7 +73,7 @@ async function shows(page, amounts) {
   for (const [key, digits] of Object.entries(amounts)) {
     const money = new Intl.NumberFormat(page.lang, { style: "currency", currency: "EUR" });
     const label = key.includes(" ") ? key : page.t(key);
-    const code = key.startsWith("care.code.") ? `(${key.slice(-3)})` : "";
+    const code = key.startsWith("care:code.") ? `(${key.slice(-3)})` : "";
     const literal = `${label} ${code} ${money.format(digits)}`.replace(/[.()]/g, "\\$&");
     await page.sees(new RegExp(`^\\s*${literal.replace(/\s+/g, "\\s*")}`));
   }
@@ -93,8 +99,11 @@ async function deploy() {
     const whole = readFileSync(join(stage.root, `contracts/${name}.rules`), "utf8");
     const [text] = whole.split('\ntest "'); // its own tests are dated
     const early = `${text.replace("effective 2026-01-01", "effective 2019-01-01")}\n`;
-    await stage.run("contract", "deploy", stage.scratch(`${name}.rules`, early));
+    const own = early.replace(/\w+\.\w+/g, (word) => RENAMED[word] ?? word);
+    await stage.run("contract", "deploy", stage.scratch(`${name}.rules`, own));
   }
+  // The pages must pick the register that the care contract uses.
+  await stage.run("contract", "deploy", join(stage.root, "contracts/mandates.rules"));
   // Only to check the results: no party may read the accounts `held` and `spent`.
   ledger = await stage.ledger(OFFICE, await stage.officer());
 }
@@ -144,8 +153,8 @@ async function grantSight(party) {
 /** `audit`: this is the first time that these screens are seen. */
 async function agreement(holder, office, who, rate, audit) {
   const paper = stage.scratch(`agreement-${who}.txt`, `The agreement with carer.${who}\n`);
-  await holder.press("event.documents.care.register");
-  await holder.enter("arg.documents.care.id", `AG-${who}`);
+  await holder.press("documents:event.register");
+  await holder.enter("documents:arg.id", `AG-${who}`);
   await holder.enter("arg.since", typed(50));
   await holder.upload("care.paper", paper);
   if (audit) await stage.audit(holder, "care-register");
@@ -160,7 +169,7 @@ async function agreement(holder, office, who, rate, audit) {
   await office.press("care.agree");
   await office.enter("arg.caregiver", `carer.${who}`);
   await office.choose("arg.kind", "informal");
-  await office.enter("arg.documents.care.rate", rate);
+  await office.enter("documents:arg.rate", rate);
   await office.enter("forms.row", "personal_care");
   await office.press(who === "b" ? "forms.yes" : "forms.no");
   if (audit) await stage.audit(office, "care-agree");
@@ -169,17 +178,17 @@ async function agreement(holder, office, who, rate, audit) {
 }
 
 async function grant(office) {
-  await office.press("event.care.pgb.grant");
-  await office.enter("arg.care.pgb.grant.id", "A");
+  await office.press("care:event.grant");
+  await office.enter("care:arg.grant.id", "A");
   await office.enter("arg.holder", "holder.a");
-  await office.choose("arg.care.pgb.law", "Wlz");
+  await office.choose("care:arg.law", "Wlz");
   await office.enter("arg.since", typed(100));
   await office.enter("care.field.last_day", typed(-100));
   await office.enter("arg.amount", "30.000,-");
   await office.press("forms.yes");
   const policies = { short: "full", late: "reject", hours: "cut" };
   for (const [name, word] of Object.entries(policies)) {
-    await office.choose(`arg.care.pgb.${name}`, word);
+    await office.choose(`care:arg.${name}`, word);
   }
   await send(office, "grant");
 }
@@ -188,7 +197,7 @@ async function grant(office) {
 async function enterClaim(page, [since, last], lines, more = {}) {
   await page.enter("arg.since", typed(since));
   await page.enter("care.field.last_day", typed(last));
-  await page.enter("arg.care.pgb.handed_over", typed(0));
+  await page.enter("care:arg.handed_over", typed(0));
   for (const [index, [back, hours]] of lines.entries()) {
     if (index > 0) await page.press("forms.add");
     const fields = { "arg.day": typed(back), "care.field.hours": hours, ...(index === 0 && more) };
@@ -224,8 +233,8 @@ async function approved(page) {
 }
 
 async function cut(page, payer) {
-  await payer.press("event.care.pgb.bank_received");
-  await payer.enter("arg.care.pgb.ref", "own-1");
+  await payer.press("care:event.bank_received");
+  await payer.enter("care:arg.ref", "own-1");
   await payer.enter("arg.who", "holder.b");
   await payer.enter("arg.amount", "5");
   await send(payer, "bank_received");
@@ -242,7 +251,7 @@ async function cut(page, payer) {
   const { decided } = await first(CARE, "claim", ["AG-b/1/1"]);
   await page.sees("care.can.object", { day: termEnd(page, decided, 6) });
   await shows(page, { "care.claimed": "456.06", "care.paid": "447.30", "care.own": "5.00" });
-  await shows(page, { "care.unpaid": "3.76", "care.code.R10": "8.76" });
+  await shows(page, { "care.unpaid": "3.76", "care:code.R10": "8.76" });
   await page.press("care.days");
   await stage.audit(page, "care-letter");
   await balances({ "spent B": "447.30", "deposit holder.b": "0.00", "payable carer.b": "452.30" });
@@ -253,25 +262,25 @@ async function cut(page, payer) {
 async function cured(parent, holder) {
   await parent.sees("care.for.none");
   await parent.press("care.file.for");
-  await parent.enter("arg.care.pgb.agreement_id", "AG-d");
-  await parent.enter("arg.care.pgb.budget_id", "D");
-  const more = { "arg.care.pgb.rate": "21", "arg.care.pgb.care": "personal_care" };
+  await parent.enter("care:arg.agreement_id", "AG-d");
+  await parent.enter("care:arg.budget_id", "D");
+  const more = { "care:arg.rate": "21", "care:arg.care": "personal_care" };
   const lines = [36, 29].map((back) => [back, "10"]);
   await again([parent], () => enterClaim(parent, [40, 20], lines, more));
   await parent.sees("forms.would_fail");
   await sign(parent, "submit", "rejected");
   await parent.press("care.read");
   await parent.sees("care.can.again", { day: termEnd(parent, day(20), 6) });
-  await shows(parent, { "care.code.R17": "420.00" });
+  await shows(parent, { "care:code.R17": "420.00" });
   await stage.audit(parent, "care-turned-away");
   await balances({ "avail D": "30000.00", "payable carer.d": "0.00" });
 
   await holder.press("care.tab.mandates");
   await holder.sees("care.mandate.ended");
-  await holder.press("event.registry.mandates.attest");
-  await holder.enter("arg.registry.mandates.agent", "parent.d");
+  await holder.press("mandates:event.attest");
+  await holder.enter("mandates:arg.agent", "parent.d");
   await holder.enter("arg.since", typed(20));
-  await holder.enter("arg.registry.mandates.until", typed(-100));
+  await holder.enter("mandates:arg.until", typed(-100));
   await stage.audit(holder, "care-give");
   await send(holder, "attest");
   await holder.press("shell.back");
@@ -304,12 +313,12 @@ async function cured(parent, holder) {
 
 async function objected(page) {
   await page.press("care.file.of");
-  await again([page], () => enterClaim(page, [4, 1], [[3, "4"]], { "arg.care.pgb.rate": "25" }));
+  await again([page], () => enterClaim(page, [4, 1], [[3, "4"]], { "care:arg.rate": "25" }));
   await sign(page, "submit");
   await page.press("care.read");
   await page.sees("care.said.rejected");
-  await shows(page, { "care.code.R09": "100.00", "care.paid": "0.00" });
-  await page.press("event.care.pgb.object");
+  await shows(page, { "care:code.R09": "100.00", "care.paid": "0.00" });
+  await page.press("care:event.object");
   await sign(page, "object");
   await page.go("#/care");
   await shows(page, { "care.budget.held": "90.00" });
@@ -332,7 +341,7 @@ async function decide(proposer, confirmer, hours, pay) {
   await confirmer.sees("care.decide.second");
   if (hours) await stage.audit(confirmer, "care-waiting");
   await confirmer.press("care.confirm");
-  await shows(confirmer, { "arg.care.pgb.pay": pay });
+  await shows(confirmer, { "care:arg.pay": pay });
   await sign(confirmer, "confirm");
   if (hours) await stage.audit(confirmer, "care-confirmed");
   await confirmer.press("shell.back");
@@ -357,7 +366,7 @@ async function decided(a, b) {
 }
 
 async function dismissed(b, proposer, confirmer) {
-  await b.press("event.care.pgb.object");
+  await b.press("care:event.object");
   await sign(b, "object");
   await proposer.reload();
   await decide(proposer, confirmer, undefined, "0.00");
@@ -372,7 +381,7 @@ async function paid(payer) {
   const owed = { "carer.a ": "1243.13", "carer.b ": "452.30", "carer.d ": "420.00" };
   await payer.press("shell.back");
   await shows(payer, { ...owed, "care.total": "2115.43" });
-  await payer.press("event.care.pgb.bank_order");
+  await payer.press("care:event.bank_order");
   await send(payer, "bank_order");
   await balances({ under_way: "2115.43", "payable carer.a": "0.00" });
   for (const [who, amount] of Object.entries(owed)) {
@@ -380,7 +389,7 @@ async function paid(payer) {
     await payer.sees("care.pay.due.none");
     if (who === "carer.a ") await stage.audit(payer, "care-pay");
     await payer.press("care.pay.book");
-    await payer.enter("arg.care.pgb.ref", `bank-${who}`);
+    await payer.enter("care:arg.ref", `bank-${who}`);
     await send(payer, "bank_paid");
     const entry = await first(CARE, "bank_entry", [`bank-${who.trim()}`]);
     assert.deepEqual([entry.who, `${entry.amount}`], [who.trim(), `-${amount} EUR`]);
@@ -396,7 +405,7 @@ async function paid(payer) {
 
 async function amended(holder, office) {
   await office.press("shell.back");
-  await office.press("event.care.pgb.amend");
+  await office.press("care:event.amend");
   await office.enter("arg.amount", "6 000");
   await stage.audit(office, "care-amend");
   await send(office, "amend");
@@ -421,10 +430,10 @@ async function byways(holder, payer) {
   await enterClaim(holder, [45, 41], [[43, "2"]]);
   await sign(holder, "submit");
   await holder.press("care.read");
-  await holder.sees("care.cure.R19");
+  await holder.sees("care:cure.R19");
   await shows(holder, { "care.waiting": "45.00" });
   await stage.audit(holder, "care-held");
-  await holder.press("event.care.pgb.withdraw");
+  await holder.press("care:event.withdraw");
   await sign(holder, "withdraw");
   await holder.press("shell.back");
   await holder.press("care.again");
@@ -434,7 +443,7 @@ async function byways(holder, payer) {
   assert.equal((await first(CARE, "claim", ["AG-a/3/2"])).status, "approved");
 
   await payer.press("shell.back");
-  await payer.press("event.care.pgb.bank_order");
+  await payer.press("care:event.bank_order");
   await send(payer, "bank_order");
   await payer.press("shell.back");
   await payer.press("care.pay.recall");

@@ -121,7 +121,7 @@ async function admit(stage, page, data) {
   await page.press("community.go.members");
   await page.press("community.list");
   await page.upload("community.list.file", stage.scratch("bad.csv", "meter;price\np01;7 EUR/kWh\n"));
-  await page.sees(/bad\.csv:2: clause 1: price outside the statutes/);
+  await page.sees(/bad\.csv:2: clause 1\s: prix hors des limites des statuts/);
   await stage.run("import", "members", data.members, "--contract", TWIN, "--same-person", "*");
   await page.upload("community.list.file", data.members);
   await page.sees("community.taken");

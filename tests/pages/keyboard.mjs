@@ -1,6 +1,7 @@
-// What a person does with a page, by keyboard alone. A target is a Locator, or a key of words.tsv.
+// What a person does with a page, by keyboard alone. A target is a Locator, a key of words.tsv,
+// or TEMPLATE:KEY for a label of a presentation file.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ROOT } from "./lab.mjs";
@@ -11,6 +12,12 @@ const [HEADING, ...ROWS] = readFileSync(join(ROOT, "pages/words.tsv"), "utf8")
   .filter((line) => line !== "" && !line.startsWith("#"))
   .map((line) => line.split("\t"));
 const WORDS = new Map(ROWS.map((row) => [row[0], row]));
+for (const file of readdirSync(join(ROOT, "contracts")).filter((name) => name.endsWith(".ui.json"))) {
+  const { labels } = JSON.parse(readFileSync(join(ROOT, "contracts", file), "utf8"));
+  for (const [key, texts] of Object.entries(labels)) {
+    WORDS.set(`${file.split(".")[0]}:${key}`, HEADING.map((language) => texts[language]));
+  }
+}
 
 /** Any blank matches any other, and a placeholder without a value matches anything. */
 function pattern(text) {

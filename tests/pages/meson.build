@@ -7,6 +7,7 @@ foreach name : [
   'community',
   'entry',
   'outbox',
+  'own_community',
   'policies',
 ]
   test(
@@ -17,4 +18,7 @@ foreach name : [
     depends: [concordat, concordatd, concordat_gateway, concordat_verify],
     timeout: 1200,
   )
+endforeach
+foreach name : ['messages', 'presentations']
+  test('pages_' + name, find_program(name + '.py'), suite: 'unit', timeout: 120)
 endforeach

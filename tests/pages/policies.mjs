@@ -77,10 +77,10 @@ async function test(stage) {
     await page.sees(/5\.804,00/);
     await page.sees("A/1/1");
     await stage.audit(page, "policies-parent");
-    await object(page, "event.care.recovery.object");
+    await object(page, "care-recovery:event.object");
     await go("#/care/claim/A%2F2%2F1");
     await page.locator("[data-code]").first().waitFor();
-    await object(page, "event.care.pgb.object");
+    await object(page, "care:event.object");
   });
   stage.ok("a parent who filed nothing sees budget, claim and reasons, and objects twice");
 

@@ -1,19 +1,13 @@
 /** For office and city: agreements that wait for approval, and budgets. */
+
+import { labelOf, titleOf } from "../forms/labels";
 import { href } from "../shell/area";
 import * as format from "../shell/format";
 import { Card, Table } from "../shell/layout";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import {
-  type Agreement,
-  type Award,
-  CARE,
-  DOCUMENTS,
-  fundsOf,
-  one,
-  type Paper,
-  rows,
-} from "./books";
+import { type Agreement, type Award, fundsOf, one, type Paper, rows } from "./books";
+import { CARE, DOCUMENTS } from "./contracts";
 import { hoursCodec, lastDayCodec } from "./hours";
 import { Asked, Doing, Go, type Screen } from "./parts";
 
@@ -34,7 +28,7 @@ function Unapproved({ papers }: { papers: Paper[] }) {
       caption={t("care.agreements.waiting")}
       rows={papers}
       columns={[
-        { head: t("arg.documents.care.id"), cell: ({ id }) => id },
+        { head: labelOf({ contract: DOCUMENTS, event: "" }, "id"), cell: ({ id }) => id },
         { head: t("arg.holder"), cell: ({ issuer }) => issuer },
         { head: t("arg.since"), cell: ({ from }) => format.day(from) },
         { head: t("care.next"), cell: link },
@@ -59,14 +53,14 @@ function Budgets({ own, funds }: Awaited<ReturnType<typeof ownBudgets>>) {
   });
   if (own.length === 0) return <p>{t("care.budgets.none")}</p>;
   const link = ({ id }: Award) => (
-    <a href={href("care", "amend", id)}>{t("event.care.pgb.amend")}</a>
+    <a href={href("care", "amend", id)}>{titleOf({ contract: CARE, event: "amend" })}</a>
   );
   return (
     <Table
       caption={t("care.budgets")}
       rows={own}
       columns={[
-        { head: t("arg.care.pgb.budget_id"), cell: ({ id }) => id },
+        { head: labelOf({ contract: CARE, event: "" }, "budget_id"), cell: ({ id }) => id },
         { head: t("arg.holder"), cell: ({ holder }) => holder },
         column("granted"),
         column("left"),
@@ -87,7 +81,7 @@ export function Funding({ standing }: Screen) {
       <Card title={t("care.budgets")}>
         <Asked ask={ownBudgets}>{(all) => <Budgets {...all} />}</Asked>
         <div class="buttons">
-          <Go to={["grant"]} text={t("event.care.pgb.grant")} primary />
+          <Go to={["grant"]} text={titleOf({ contract: CARE, event: "grant" })} primary />
         </div>
       </Card>
     </>

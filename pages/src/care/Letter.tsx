@@ -1,6 +1,7 @@
 /** A decision as a letter: what was decided, why, what you can do, and until when. */
 import type { Ledger } from "concordat";
 import { addDays } from "../forms/days";
+import { titleOf } from "../forms/labels";
 import { go } from "../shell/area";
 import { Action } from "../shell/controls";
 import * as format from "../shell/format";
@@ -9,7 +10,8 @@ import { Receipt } from "../shell/receipt";
 import { visit } from "../shell/visit";
 import { Told, t } from "../shell/words";
 import type { Award, Claim, Line, Reason, Standing } from "./books";
-import { CARE, isOpen, lastDay, rows } from "./books";
+import { isOpen, lastDay, rows } from "./books";
+import { CARE } from "./contracts";
 import { claimedBy, type Filing, follows, forgetFiling, recallFiling } from "./filings";
 import { hours, period } from "./hours";
 import { Amounts, Asked, Code, codeOf, Go, Reasons, type Screen, StatusBadge } from "./parts";
@@ -115,9 +117,11 @@ function Remedies(props: { standing: Standing; claim: Claim; filing?: Filing; la
       {mayAgain && <Again id={id} until={again} today={standing.today} />}
       {mayObject && <p>{t(objection, { day: format.day(until) })}</p>}
       <div class="buttons">
-        {mayObject && <Go to={["object", id]} text={t("event.care.pgb.object")} />}
+        {mayObject && (
+          <Go to={["object", id]} text={titleOf({ contract: CARE, event: "object" })} />
+        )}
         {status === "held" && claim.paid.add(claim.own).count === 0n && (
-          <Go to={["withdraw", id]} text={t("event.care.pgb.withdraw")} />
+          <Go to={["withdraw", id]} text={titleOf({ contract: CARE, event: "withdraw" })} />
         )}
       </div>
     </>

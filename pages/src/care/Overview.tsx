@@ -1,12 +1,14 @@
 /** A holder's, a representative's and a caregiver's first screen. */
 import type { Amount } from "concordat";
+import { titleOf } from "../forms/labels";
 import { href } from "../shell/area";
 import * as format from "../shell/format";
 import { Badge, Card, Facts, Figure, Table } from "../shell/layout";
 import { visit } from "../shell/visit";
 import { t, type Word } from "../shell/words";
 import type { Agreement, Attestation, Award, Budget, Claim, Funds, Paper } from "./books";
-import { CARE, DOCUMENTS, fundsOf, MANDATES, one, rows, sum, waiting } from "./books";
+import { fundsOf, one, rows, sum, waiting } from "./books";
+import { CARE, DOCUMENTS, MANDATES } from "./contracts";
 import { claimedBy, turnedAway } from "./filings";
 import { period } from "./hours";
 import { Asked, Go, type Screen, StatusBadge } from "./parts";
@@ -207,7 +209,7 @@ function Agreements(own: Own) {
     <Card title={t("care.agreements")}>
       <AgreementList own={own} holder={visit().party} />
       <div class="buttons">
-        <Go to={["register"]} text={t("event.documents.care.register")} />
+        <Go to={["register"]} text={titleOf({ contract: DOCUMENTS, event: "register" })} />
       </div>
     </Card>
   );
@@ -226,7 +228,10 @@ function Represented({ own, holder }: { own: Own; holder: string }) {
       {own.holders.includes(holder) && (
         <div class="buttons">
           <Go to={["file", holder]} text={t("care.file.for", { holder })} primary />
-          <Go to={["register", holder]} text={t("event.documents.care.register")} />
+          <Go
+            to={["register", holder]}
+            text={titleOf({ contract: DOCUMENTS, event: "register" })}
+          />
         </div>
       )}
     </Card>

@@ -2,7 +2,7 @@
 import { hex } from "../forms/codecs";
 import type { Values } from "../forms/draft";
 import type { FormProps } from "../forms/Form";
-import { choiceOf } from "../forms/labels";
+import { choiceOf, titleOf } from "../forms/labels";
 import type { Told } from "../forms/told";
 import { trial } from "../forms/trial";
 import { Files, save } from "../shell/controls";
@@ -10,7 +10,8 @@ import * as format from "../shell/format";
 import { Badge, Card, type Tone } from "../shell/layout";
 import { visit } from "../shell/visit";
 import { Told as Complaint, t, type Word } from "../shell/words";
-import { type Attestation, DOCUMENTS, MANDATES, one, type Paper, rows } from "./books";
+import { type Attestation, one, type Paper, rows } from "./books";
+import { DOCUMENTS, MANDATES } from "./contracts";
 import { Asked, Doing, Go, type Screen, tell } from "./parts";
 
 const DOMAIN = "concordat/document/v1\n";
@@ -101,13 +102,13 @@ function terms({ type, scope, from, until, limit, effective }: Attestation) {
     const days = { from: format.day(from), day: format.day(effective) };
     return (
       <p>
-        {choiceOf("type", type)}. {t("care.mandate.ended_on", days)}
+        {choiceOf(MANDATES, "type", type)}. {t("care.mandate.ended_on", days)}
       </p>
     );
   }
   return (
     <p>
-      {choiceOf("type", type)}.{" "}
+      {choiceOf(MANDATES, "type", type)}.{" "}
       {t(`care.mandate.${scope}`, { from: format.day(from), until: format.day(until) })}{" "}
       {limit && t("care.mandate.limit", { amount: format.amount(limit) })}
     </p>
@@ -183,7 +184,7 @@ export function Mandates({ standing }: Screen) {
             <List mandates={given} other="agent" />
             {given.length === 0 && <p>{t("care.mandates.none")}</p>}
             <div class="buttons">
-              <Go to={["give"]} text={t("event.registry.mandates.attest")} primary />
+              <Go to={["give"]} text={titleOf({ contract: MANDATES, event: "attest" })} primary />
             </div>
           </Card>
         </>

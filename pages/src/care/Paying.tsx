@@ -1,5 +1,6 @@
 /** For the payer: who is owed what, ordering it from the bank, and booking what the bank did. */
 import type { Amount, Json } from "concordat";
+import { titleOf } from "../forms/labels";
 import { href } from "../shell/area";
 import * as format from "../shell/format";
 import { Card, Table } from "../shell/layout";
@@ -8,7 +9,8 @@ import { site } from "../shell/site";
 import { keep } from "../shell/store";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import { CARE, one, rows, sum } from "./books";
+import { one, rows, sum } from "./books";
+import { CARE } from "./contracts";
 import { Asked, Doing, Go, type Screen } from "./parts";
 
 const ORDER_MAX = 200;
@@ -86,9 +88,13 @@ export function Payments() {
               {list.length > 0 ? <Due list={list} /> : <p>{t("care.pay.due.none")}</p>}
               <div class="buttons">
                 {list.length > 0 && (
-                  <Go to={["order"]} text={t("event.care.pgb.bank_order")} primary />
+                  <Go
+                    to={["order"]}
+                    text={titleOf({ contract: CARE, event: "bank_order" })}
+                    primary
+                  />
                 )}
-                <Go to={["received"]} text={t("event.care.pgb.bank_received")} />
+                <Go to={["received"]} text={titleOf({ contract: CARE, event: "bank_received" })} />
               </div>
             </Card>
             <Card title={t("care.pay.ordered")}>

@@ -1,13 +1,12 @@
 /** Recoveries against the visitor or somebody she represents, and objecting to one. */
 import type { Amount } from "concordat";
+import { titleOf } from "../forms/labels";
 import * as format from "../shell/format";
 import { Card, Facts } from "../shell/layout";
-import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { rows } from "./books";
+import { RECOVERY } from "./contracts";
 import { Doing, Go, type Screen, StatusBadge } from "./parts";
-
-const RECOVERY = "care.recovery";
 
 interface Recovery {
   ref: string;
@@ -19,8 +18,7 @@ interface Recovery {
 }
 
 export async function recoveriesOf(debtors: string[]): Promise<Recovery[]> {
-  const schemas = await visit().schemas();
-  if (!schemas.some(({ contract }) => contract?.name === RECOVERY)) return [];
+  if (RECOVERY === "") return [];
   const all = await rows<Recovery>(RECOVERY, "recovery");
   return all.filter(({ debtor, status }) => debtors.includes(debtor) && status === "decided");
 }
@@ -38,7 +36,9 @@ export function RecoveryCard(props: { recovery: Recovery; today: string; mayAct:
               day: format.day(until),
             })}
           </p>
-          {props.mayAct && <Go to={["contest", ref]} text={t("event.care.recovery.object")} />}
+          {props.mayAct && (
+            <Go to={["contest", ref]} text={titleOf({ contract: RECOVERY, event: "object" })} />
+          )}
         </>
       )}
     </Card>

@@ -7,11 +7,7 @@ import { gather } from "../shell/load";
 import { site } from "../shell/site";
 import { type Visit, visit } from "../shell/visit";
 import { Told, t } from "../shell/words";
-
-export const CARE = "care.pgb";
-export const MANDATES = "registry.mandates";
-export const DOCUMENTS = "documents.care";
-export const OFFICE = "care.office";
+import { CARE, type Scheme } from "./contracts";
 
 export const ZERO = new Amount("0.00 EUR");
 export const sum = (amounts: Amount[]): Amount => amounts.reduce((a, b) => a.add(b), ZERO);
@@ -176,26 +172,24 @@ export interface Standing {
   isOffice: boolean;
 }
 
-/** Undefined on a ledger without care. */
-export async function standingOf(visitor: Visit): Promise<Standing | undefined> {
+export async function standingOf(visitor: Visit, scheme: Scheme): Promise<Standing> {
   const { party, ledger } = visitor;
   const schemas = await visitor.schemas();
   const of = (name: string) => schemas.find(({ contract }) => contract?.name === name);
-  if (of(CARE) === undefined) return undefined;
   const signs = (contract: string, event: string) =>
     !!of(contract)?.events.some((it) => it.name === event && it.signers?.parties.includes(party));
   const [schema, [officer]] = await Promise.all([
-    ledger.schema(CARE),
-    rows<{ of: string; until: string }>(OFFICE, "officer", [party], ledger),
+    ledger.schema(scheme.care),
+    rows<{ of: string; until: string }>(scheme.office, "officer", [party], ledger),
   ]);
   const today = dateOf(schema.today);
   return {
     today,
     schema,
     officerOf: officer && officer.until >= today ? officer.of : undefined,
-    isPayer: signs(CARE, "bank_order"),
-    isFunder: signs(OFFICE, "set_cap"),
-    isOffice: signs(DOCUMENTS, "agree"),
+    isPayer: signs(scheme.care, "bank_order"),
+    isFunder: signs(scheme.office, "set_cap"),
+    isOffice: signs(scheme.documents, "agree"),
   };
 }
 

@@ -1,13 +1,16 @@
 /** Personal care budgets: for holders, representatives and caregivers, and for who decide and pay. */
 import "./care.css";
 import type { ComponentType } from "preact";
+import { useState } from "preact/hooks";
 import { Nowhere } from "../shell/app";
-import { type Area, href } from "../shell/area";
+import { type Area, go, href } from "../shell/area";
+import { Choice } from "../shell/controls";
 import { Page, Tabs } from "../shell/layout";
 import { gather, Loaded, useLoad } from "../shell/load";
 import { type Visit, visit } from "../shell/visit";
 import { t } from "../shell/words";
-import { CARE, DOCUMENTS, MANDATES, type Standing, standingOf } from "./books";
+import { type Standing, standingOf } from "./books";
+import { CARE, type Scheme, schemesOf, showScheme } from "./contracts";
 import { Confirm, Propose, Waiting } from "./Deciding";
 import { Again, NewClaim, Objection, Withdrawal } from "./Filing";
 import { Agree, Amend, Funding, Grant } from "./Funding";
@@ -67,28 +70,59 @@ function Screens({ standing, path: [name, ...path] }: Screen) {
   );
 }
 
+/** 2: she has a role or a budget in it. 1: she has a mandate or an agreement. */
+async function involvement(visitor: Visit, scheme: Scheme, standing: Standing): Promise<number> {
+  if (standing.officerOf || standing.isPayer || standing.isFunder) return 2;
+  const hasRows = async (contract: string, table: string, ...keys: string[]) =>
+    (await gather(visitor.ledger.rows(contract, table, keys, { pageSize: 1 }), 1)).length > 0;
+  const [budget, ...others] = await Promise.all([
+    hasRows(scheme.care, "awarded", visitor.party),
+    hasRows(scheme.mandates, "latest"),
+    hasRows(scheme.documents, "agreement"),
+  ]);
+  return budget ? 2 : Number(others.includes(true));
+}
+
+/** The scheme that concerns her most comes first. */
+async function rankedSchemes(visitor: Visit) {
+  const all = (await schemesOf(visitor)).map(async (scheme) => {
+    const standing = await standingOf(visitor, scheme);
+    return { scheme, standing, rank: await involvement(visitor, scheme, standing) };
+  });
+  return (await Promise.all(all)).sort((a, b) => b.rank - a.rank);
+}
+
 function View({ path }: { path: string[] }) {
-  const load = useLoad(() => standingOf(visit()), []);
+  const load = useLoad(() => rankedSchemes(visit()), []);
+  const item = `care/${visit().party}`;
+  const [chosen, setChosen] = useState(sessionStorage.getItem(item));
+  function choose(name: string): void {
+    sessionStorage.setItem(item, name);
+    setChosen(name);
+    go("care");
+  }
   return (
     <Loaded load={load}>
-      {(standing) =>
-        standing ? <Screens key={path.join("/")} standing={standing} path={path} /> : <Nowhere />
-      }
+      {(all) => {
+        const shown = all.find(({ scheme }) => scheme.care === chosen) ?? all[0];
+        if (shown === undefined) return <Nowhere />;
+        showScheme(shown.scheme);
+        const names = all.map(({ scheme }) => [scheme.care, scheme.care] as const);
+        return (
+          <>
+            {all.length > 1 && (
+              <Choice label={t("check.contract")} options={names} value={CARE} onValue={choose} />
+            )}
+            <Screens key={[CARE, ...path].join("/")} standing={shown.standing} path={path} />
+          </>
+        );
+      }}
     </Loaded>
   );
 }
 
 async function concerns(visitor: Visit): Promise<boolean> {
-  const standing = await standingOf(visitor);
-  if (standing === undefined) return false;
-  if (standing.officerOf || standing.isPayer || standing.isFunder) return true;
-  const { ledger, party } = visitor;
-  const lists = [
-    ledger.rows(CARE, "awarded", [party], { pageSize: 1 }),
-    ledger.rows(MANDATES, "latest", [], { pageSize: 1 }),
-    ledger.rows(DOCUMENTS, "agreement", [], { pageSize: 1 }),
-  ];
-  return (await Promise.all(lists.map((list) => gather(list, 1)))).flat().length > 0;
+  return (await rankedSchemes(visitor)).some(({ rank }) => rank > 0);
 }
 
 export const care: Area = { name: "care", title: "care.title", for: "party", concerns, View };

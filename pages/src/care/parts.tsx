@@ -10,8 +10,10 @@ import { BackLink } from "../shell/back";
 import * as format from "../shell/format";
 import { Badge, Card, Facts, Page, type Tone } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
-import { isWord, t, type Word } from "../shell/words";
+import { contractLabel, phraseOf } from "../shell/presentation";
+import { t, type Word } from "../shell/words";
 import { type Decision, isOpen, type Reason, type Standing, type Status, waiting } from "./books";
+import { CARE } from "./contracts";
 
 export interface Screen {
   standing: Standing;
@@ -108,20 +110,20 @@ export function Amounts({ decision }: { decision: Decision }) {
 /** R01 to R22, and the few refusals that the contract names by a word. */
 export function codeOf(text: string): string | undefined {
   const [code] = text.split(" ");
-  return isWord(`care.code.${code}`) ? code : undefined;
+  return contractLabel(CARE, `code.${code}`) ? code : undefined;
 }
 
 export function Code(props: { code: string; cost?: string; cure?: boolean }) {
-  const [why, cure] = [`care.code.${props.code}`, `care.cure.${props.code}`];
+  const [why, cure] = ["code", "cure"].map((kind) => contractLabel(CARE, `${kind}.${props.code}`));
   return (
     <div class="code" data-code={props.code}>
       <p>
         <span>
-          {isWord(why) && t(why)} {/^R\d/.test(props.code) && <small>({props.code})</small>}
+          {why} {/^R\d/.test(props.code) && <small>({props.code})</small>}
         </span>
         <strong>{props.cost}</strong>
       </p>
-      {props.cure && isWord(cure) && <p class="cure">{t(cure)}</p>}
+      {props.cure && cure && <p class="cure">{cure}</p>}
     </div>
   );
 }
@@ -147,7 +149,7 @@ export function tell(told: Told): ComponentChildren {
     return (
       <>
         <Code code={code} cure />
-        <p class="hint">{t("forms.why", { text: told.text })}</p>
+        <p class="hint">{t("forms.why", { text: phraseOf(told.contract, told.text) })}</p>
       </>
     );
   }

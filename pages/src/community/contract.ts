@@ -6,6 +6,7 @@ import { type Visit, visit } from "../shell/visit";
 
 export interface Community {
   name: string;
+  title: string;
   /** Signs everything but readings. */
   organiser: string;
   /** Signs the readings, and alone sees them all. */
@@ -33,6 +34,7 @@ export async function communitiesOf(who: Visit): Promise<Community[]> {
       const dated = schema.events.find(({ name }) => name === "metering")?.legalDate;
       return {
         name: schema.contract?.name ?? "",
+        title: schema.contract?.title ?? "",
         organiser: signerOf(schema, "close"),
         grid: signerOf(schema, "metering"),
         zone: dated?.zone || "UTC",

@@ -5,6 +5,8 @@ import { type Area, go, href } from "../shell/area";
 import { Choice } from "../shell/controls";
 import { Card, Page, Tabs } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { loadMessages } from "../shell/messages";
+import { phraseOf } from "../shell/presentation";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { isMonth } from "./calendar";
@@ -54,7 +56,9 @@ function Screens({ all, path }: { all: Community[]; path: string[] }) {
           onValue={(other) => go("community", other)}
         />
       ) : (
-        <p class="lead">{of.name}</p>
+        <p class="lead">
+          {phraseOf(of.name, of.title)} ({of.name})
+        </p>
       )}
       <Tabs
         tabs={tabs.map((one) => ({
@@ -75,10 +79,10 @@ function Screens({ all, path }: { all: Community[]; path: string[] }) {
 }
 
 function View({ path }: { path: string[] }) {
-  const load = useLoad(() => communitiesOf(visit()), []);
+  const load = useLoad(() => Promise.all([communitiesOf(visit()), loadMessages()]), []);
   return (
     <Page title={t("community.title")}>
-      <Loaded load={load}>{(all) => <Screens all={all} path={path} />}</Loaded>
+      <Loaded load={load}>{([all]) => <Screens all={all} path={path} />}</Loaded>
     </Page>
   );
 }

@@ -3,6 +3,7 @@ import { desk, type Order, type Work } from "../shell/desk";
 import { Told, t } from "../shell/words";
 import type { Community } from "./contract";
 import { type Actor, acting } from "./keys";
+import type { Mapping } from "./mapping";
 
 /** Arguments are as JSON has them: an amount is "12.50 EUR". */
 export interface Event<Args> {
@@ -23,6 +24,8 @@ export interface Job<Report, Args> {
   exit: number;
   /** The command's --json; none if it could not read the files. */
   report: Report | undefined;
+  /** Of a table in no known layout. */
+  mapping?: Mapping;
   messages: string[];
   files: Work["files"];
   requests: Unsigned<Args>[];
@@ -66,9 +69,11 @@ export async function runJob<Report, Args>(
   for (const { contract, action } of events) {
     insist(contract === job.of.name && job.actions.includes(action), `${contract} ${action}`);
   }
+  const { mapping, ...report } = JSON.parse(work.output.trim() || "{}");
   return {
     exit: work.exit,
-    report: work.output.trim() === "" ? undefined : JSON.parse(work.output),
+    report: Object.keys(report).length === 0 ? undefined : report,
+    mapping,
     messages: messagesOf(work),
     files: work.files.filter(({ name }) => name !== REQUESTS),
     requests,

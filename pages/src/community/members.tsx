@@ -2,12 +2,13 @@
 import { Amount } from "concordat";
 import { useState } from "preact/hooks";
 import { Form } from "../forms/Form";
-import { Files, Form as Questions } from "../shell/controls";
+import { Action, Files, Form as Questions, save } from "../shell/controls";
+import { desk } from "../shell/desk";
 import * as format from "../shell/format";
 import { Card, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
-import { t } from "../shell/words";
+import { language, Told, t } from "../shell/words";
 import { addDays, todayIn } from "./calendar";
 import {
   balancesOf,
@@ -20,7 +21,8 @@ import {
 } from "./contract";
 import { filesOf, runJob } from "./job";
 import { AdmitOne, SamePerson } from "./names";
-import { Fold, Said, shortDay } from "./parts";
+import { adoptMemberList, Fold, Said, shortDay, withName } from "./parts";
+import { Ambiguities } from "./questions";
 import { Recording } from "./recording";
 
 type Tariff = { meter: string; since: string; price: Amount };
@@ -73,7 +75,7 @@ function List({ of, members }: { of: Community; members: Listed[] }) {
         caption={t("community.members")}
         rows={members}
         columns={[
-          { head: t("community.member"), cell: (one) => one.meter },
+          { head: t("community.member"), cell: (one) => withName(one.meter) },
           { head: t("community.does"), cell: (one) => t(`community.${one.side}`) },
           { head: t("community.presence"), cell: (one) => presenceOf(one, today) },
           { head: t("community.price"), cell: (one) => priceOf(one, today) || undefined },
@@ -90,7 +92,7 @@ function List({ of, members }: { of: Community; members: Listed[] }) {
 }
 
 type Admission = { meter: string; price?: string; since?: string };
-type Report = { there: number; taken?: string[] };
+type Report = { there: number; taken?: string[]; people?: { party: string; name: string }[] };
 
 function Taken({ names, onConfirmed }: { names: string[]; onConfirmed(names: string[]): void }) {
   const [ticked, setTicked] = useState<string[]>([]);
@@ -108,61 +110,96 @@ function Taken({ names, onConfirmed }: { names: string[]; onConfirmed(names: str
 function Admissions({ of, file, onDone }: { of: Community; file: File; onDone(): void }) {
   const job = { name: "import-members", actions: ["admit"], of, as: visit() };
   const [same, setSame] = useState<string[]>([]);
-  const order = { files: filesOf("list", [file]), options: { "same-person": same.join("\n") } };
-  const load = useLoad(() => runJob<Report, Admission>(job, order), [file, same]);
+  const [answers, setAnswers] = useState<Record<string, string>>({});
+  const load = useLoad(async () => {
+    const options = { ...answers, "same-person": same.join("\n") };
+    const done = await runJob<Report, Admission>(job, { files: filesOf("list", [file]), options });
+    if (done.report?.people?.length) adoptMemberList(of.name, file, done.report.people);
+    return done;
+  }, [file, same, answers]);
   const side = ({ price }: Admission) => t(price ? "community.made" : "community.used");
   return (
-    <Loaded load={load} waiting={t("community.reading")}>
-      {({ report, messages, events, requests }) => {
-        if (!report) return <Said tone="bad" title={t("community.faults")} lines={messages} />;
-        if (report.taken?.length) {
-          return <Taken names={report.taken} onConfirmed={(more) => setSame([...same, ...more])} />;
-        }
-        return (
-          <>
-            {messages.length > 0 && (
-              <Said tone="warn" title={t("community.warnings")} lines={messages} />
-            )}
-            <Notice tone="info" live="status">
-              <p>{t("community.list.says", { fresh: events.length, there: report.there })}</p>
-            </Notice>
-            {events.length > 0 && (
-              <>
-                <Table
-                  caption={t("community.list.table")}
-                  rows={events.map(({ args }) => args)}
-                  columns={[
-                    { head: t("community.member"), cell: (one) => one.meter },
-                    { head: t("community.does"), cell: side },
-                    {
-                      head: t("community.price"),
-                      cell: ({ price }) => price && perKwh(new Amount(price)),
-                    },
-                    {
-                      head: t("community.first_day"),
-                      cell: ({ since }) => since && shortDay(since),
-                    },
-                  ]}
-                />
-                <Recording
-                  as={job.as}
-                  requests={requests}
-                  label={t("community.list.admit")}
-                  onDone={onDone}
-                />
-              </>
-            )}
-          </>
-        );
-      }}
-    </Loaded>
+    <>
+      <Ambiguities
+        options={["dates", "decimal"]}
+        messages={load.value?.messages}
+        value={answers}
+        onValue={setAnswers}
+      />
+      <Loaded load={load} waiting={t("community.reading")}>
+        {({ report, messages, events, requests }) => {
+          if (!report) return <Said tone="bad" title={t("community.faults")} lines={messages} />;
+          if (report.taken?.length) {
+            return (
+              <Taken names={report.taken} onConfirmed={(more) => setSame([...same, ...more])} />
+            );
+          }
+          return (
+            <>
+              {messages.length > 0 && (
+                <Said tone="warn" title={t("community.warnings")} lines={messages} />
+              )}
+              <Notice tone="info" live="status">
+                <p>{t("community.list.says", { fresh: events.length, there: report.there })}</p>
+              </Notice>
+              {events.length > 0 && (
+                <>
+                  <Table
+                    caption={t("community.list.table")}
+                    rows={events.map(({ args }) => args)}
+                    columns={[
+                      { head: t("community.member"), cell: (one) => withName(one.meter) },
+                      { head: t("community.does"), cell: side },
+                      {
+                        head: t("community.price"),
+                        cell: ({ price }) => price && perKwh(new Amount(price)),
+                      },
+                      {
+                        head: t("community.first_day"),
+                        cell: ({ since }) => since && shortDay(since),
+                      },
+                    ]}
+                  />
+                  <Recording
+                    as={job.as}
+                    requests={requests}
+                    label={t("community.list.admit")}
+                    onDone={onDone}
+                  />
+                </>
+              )}
+            </>
+          );
+        }}
+      </Loaded>
+    </>
   );
+}
+
+/** The set-up command writes it, with headings in its country's language. */
+async function saveBlankList({ zone }: Community): Promise<void> {
+  const country = { de: "AT", fr: "FR", en: "", nl: "" }[language()];
+  const options = {
+    name: "blank",
+    effective: "2026-01-01",
+    zone,
+    vat: "0",
+    ...(country && { country }),
+  };
+  const { files, messages } = await desk("community-new", { options });
+  const list = files.find(({ name }) => name.endsWith(".csv"));
+  if (list === undefined) throw new Told(t("problem.other"), { cause: messages });
+  save(list.name, list.content);
 }
 
 function FromList({ of, onDone }: { of: Community; onDone(): void }) {
   const [file, setFile] = useState<File>();
   return (
     <>
+      <p>{t("community.list.help")}</p>
+      <div class="buttons">
+        <Action label={t("community.list.blank")} run={() => saveBlankList(of)} />
+      </div>
       <Files
         label={t("community.list.file")}
         hint={t("community.list.hint")}

@@ -7,11 +7,11 @@ import * as format from "../shell/format";
 import { Card, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
-import { Told, t, type Word } from "../shell/words";
+import { Told, t } from "../shell/words";
 import { addDays, todayIn } from "./calendar";
 import type { Community } from "./contract";
 import { filesOf, insist, type Job, runJob } from "./job";
-import { Fold, money, Person, Said } from "./parts";
+import { Fold, Message, money, Person, Said } from "./parts";
 import { Recording } from "./recording";
 
 interface Batch {
@@ -31,12 +31,6 @@ interface Report {
 
 type Export = Job<Report, { batch: string; way: string; due: string; whom: string[] }>;
 type Asked = { options: Record<string, string>; people: File };
-
-const HINDRANCES: Record<string, Word> = {
-  "no IBAN in the list": "community.why.iban",
-  "no mandate in the list": "community.why.mandate",
-  "it is the contract's own account": "community.why.own",
-};
 
 async function exportOf(of: Community, { options, people }: Asked): Promise<Export> {
   const job: Export = await runJob(
@@ -148,10 +142,6 @@ function Earlier({ of, batch, job }: { of: Community; batch: Batch; job: Export 
 }
 
 function Left({ left }: { left: Report["left"] }) {
-  const why = (text: string) => {
-    const known = HINDRANCES[text];
-    return known ? t(known) : <span lang="en">{text}</span>;
-  };
   return (
     <>
       <h3>{t("community.not_ordered")}</h3>
@@ -161,7 +151,7 @@ function Left({ left }: { left: Report["left"] }) {
         columns={[
           { head: t("community.member"), cell: (one) => one.who },
           { head: t("community.what"), cell: (one) => t(`community.way.${one.way}`) },
-          { head: t("community.why"), cell: (one) => why(one.why) },
+          { head: t("community.why"), cell: (one) => <Message line={one.why} /> },
           { head: t("community.amount"), cell: (one) => money(one.amount), figures: true },
         ]}
       />

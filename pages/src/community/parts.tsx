@@ -5,6 +5,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { Files } from "../shell/controls";
 import * as format from "../shell/format";
 import { Notice, type Tone } from "../shell/layout";
+import { translate } from "../shell/messages";
 import { t } from "../shell/words";
 
 /** A task that is folded away. Closing it drops all but its draft. */
@@ -18,7 +19,7 @@ export function Fold({ title, children }: { title: string; children: ComponentCh
   );
 }
 
-/** The command's own lines, which are English, under a sentence in the reader's language. */
+/** The command's messages, under a sentence that sums them up. */
 export function Said(props: { tone: Tone; title: string; lines: string[] }) {
   return (
     <Notice tone={props.tone} live={props.tone === "bad" ? "alert" : "status"}>
@@ -28,12 +29,19 @@ export function Said(props: { tone: Tone; title: string; lines: string[] }) {
   );
 }
 
+export function Message({ line }: { line: string }) {
+  const text = translate(line);
+  return <span lang={text === line ? "en" : undefined}>{text}</span>;
+}
+
 export function Lines({ lines }: { lines: string[] }) {
   if (lines.length === 0) return null;
   return (
-    <ul class="community-lines" lang="en">
+    <ul class="community-lines">
       {lines.map((line, index) => (
-        <li key={index}>{line}</li>
+        <li key={index}>
+          <Message line={line} />
+        </li>
       ))}
     </ul>
   );
@@ -41,7 +49,25 @@ export function Lines({ lines }: { lines: string[] }) {
 
 /** Lists that the manager has chosen in this visit, so that she is asked once. */
 const lists = new Map<string, File>();
-addEventListener("visit", () => lists.clear());
+const names = new Map<string, string>();
+addEventListener("visit", () => {
+  lists.clear();
+  names.clear();
+});
+
+/** A member list also serves as the list of meters and of people. */
+export function adoptMemberList(
+  contract: string,
+  file: File,
+  people: { party: string; name: string }[],
+): void {
+  for (const role of ["points", "people"]) lists.set(`${contract} ${role}`, file);
+  for (const { party, name } of people) names.set(party, name);
+}
+
+export function withName(party: string): string {
+  return names.get(party) ? `${names.get(party)} (${party})` : party;
+}
 
 export function useList(name: string): [File | undefined, (file: File | undefined) => void] {
   const [, setChanges] = useState(0);

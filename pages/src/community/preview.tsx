@@ -1,11 +1,11 @@
 /** What `concordat import readings --check` shows, and whether the requests are what it shows. */
 import { Amount } from "concordat";
 import * as format from "../shell/format";
-import { Badge, Table } from "../shell/layout";
+import { Badge, Notice, Table } from "../shell/layout";
 import { t, type Word } from "../shell/words";
 import type { Community } from "./contract";
 import { insist, type Job } from "./job";
-import { kwh, Said } from "./parts";
+import { kwh, Said, shortDay, withName } from "./parts";
 
 interface Line {
   month: string;
@@ -40,6 +40,19 @@ export interface Report {
   reasons: Reason[];
   not_sent: Reason[];
   waiting: Reason[];
+  allocation?: Allocation | null;
+}
+
+/** The grid operator's own shares, where they differ from the contract's. */
+interface Allocation {
+  agrees: boolean;
+  members: {
+    member: string;
+    produces: boolean;
+    operator_wh: number;
+    contract_wh: number;
+    days: string[];
+  }[];
 }
 
 type Readings = { meter: string; energy: string }[];
@@ -94,7 +107,7 @@ function Month({ month, lines }: { month: string; lines: Line[] }) {
         caption={t("community.preview.table", { month: format.month(month) })}
         rows={lines}
         columns={[
-          { head: t("community.member"), cell: (line) => line.member },
+          { head: t("community.member"), cell: (line) => withName(line.member) },
           {
             head: t("community.does"),
             cell: (line) => t(line.produces ? "community.made" : "community.used"),
@@ -147,7 +160,7 @@ function Changes({ of, report }: { of: Community; report: Report }) {
             caption={t("community.differ.sums")}
             rows={report.members.filter((line) => line.differ > 0)}
             columns={[
-              { head: t("community.member"), cell: (line) => line.member },
+              { head: t("community.member"), cell: (line) => withName(line.member) },
               { head: t("community.month"), cell: (line) => format.month(line.month) },
               { head: t("community.readings"), cell: (line) => line.differ, figures: true },
               { head: before, cell: (line) => kwh(line.before_mwh), figures: true },
@@ -156,6 +169,37 @@ function Changes({ of, report }: { of: Community; report: Report }) {
           />
         </>
       )}
+    </>
+  );
+}
+
+function Comparison({ agrees, members }: Allocation) {
+  if (agrees) return <Notice tone="good">{t("community.allocation.agrees")}</Notice>;
+  const energy = (wh: number) => kwh(Math.round(wh * 1000));
+  const days = (all: string[]) =>
+    all.slice(0, 3).map(shortDay).join(", ") + (all.length > 3 ? `, … (${all.length})` : "");
+  return (
+    <>
+      <h3>{t("community.allocation")}</h3>
+      <Notice tone="warn">{t("community.allocation.differs")}</Notice>
+      <Table
+        caption={t("community.allocation")}
+        rows={members}
+        columns={[
+          { head: t("community.member"), cell: (one) => withName(one.member) },
+          {
+            head: t("community.does"),
+            cell: (one) => t(one.produces ? "community.made" : "community.used"),
+          },
+          { head: t("community.allocation.days"), cell: (one) => days(one.days) },
+          {
+            head: t("community.allocation.operator"),
+            cell: (one) => energy(one.operator_wh),
+            figures: true,
+          },
+          { head: t("check.contract"), cell: (one) => energy(one.contract_wh), figures: true },
+        ]}
+      />
     </>
   );
 }
@@ -171,6 +215,7 @@ export function Preview({ of, report }: { of: Community; report: Report }) {
         <Month key={month} month={month} lines={lines.filter((line) => line.month === month)} />
       ))}
       {report.differ > 0 && <Changes of={of} report={report} />}
+      {report.allocation && <Comparison {...report.allocation} />}
       {left.length > 0 && <Said tone="warn" title={t("community.left")} lines={left.map(told)} />}
     </>
   );

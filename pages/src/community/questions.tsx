@@ -60,6 +60,35 @@ function word(key: string, otherwise: string, values = {}): string {
   return isWord(key) ? t(key, values) : otherwise;
 }
 
+/** The question and its answer, in words. */
+export function describeAnswer([option, value]: [string, string]): [string, string] {
+  return [word(`community.ask.${option}`, option), word(`community.ask.${option}.${value}`, value)];
+}
+
+/** Asks for those of a job's options that its messages name. */
+export function Ambiguities(props: {
+  options: string[];
+  messages: string[] | undefined;
+  value: Record<string, string>;
+  onValue(value: Record<string, string>): void;
+}) {
+  const { messages = [], value } = props;
+  const isAsked = (option: string) =>
+    option in value || messages.some((line) => line.includes(`--${option} `));
+  return (
+    <>
+      {props.options.filter(isAsked).map((option) => (
+        <Ask
+          key={option}
+          question={{ option }}
+          value={value[option] ?? ""}
+          onValue={(answer) => props.onValue({ ...value, [option]: answer })}
+        />
+      ))}
+    </>
+  );
+}
+
 export function Ask(props: { question: Question; value: string; onValue(value: string): void }) {
   const { question, ...answer } = props;
   const { option, about } = question;

@@ -10,6 +10,7 @@ import { t } from "../shell/words";
 import type { Community } from "./contract";
 import { filesOf, runJob } from "./job";
 import { type Actor, As } from "./keys";
+import { Columns, useMapping } from "./mapping";
 import { Fold, Lines, ListField, Said, useList } from "./parts";
 import { checkReadings, Preview, type ReadingsJob } from "./preview";
 import { type Answers, Ask, idOf, optionsOf, type Question, questionsOf } from "./questions";
@@ -22,10 +23,13 @@ function isFaulty({ exit, report }: ReadingsJob): boolean {
 }
 
 function askedIn(job: ReadingsJob): Question[] {
-  return isFaulty(job) ? questionsOf(job.messages, job.report?.missing ?? []) : [];
+  return isFaulty(job) && job.mapping?.confirmed !== false
+    ? questionsOf(job.messages, job.report?.missing ?? [])
+    : [];
 }
 
-function ToRecord({ of, as, job }: { of: Community; as: Actor; job: ReadingsJob }) {
+function ToRecord(props: { of: Community; as: Actor; job: ReadingsJob; onDone(): void }) {
+  const { of, as, job } = props;
   const [done, setDone] = useState(false);
   const fresh = job.events.filter(({ action }) => action === "metering").length;
   const corrections = job.events.length - fresh;
@@ -51,7 +55,10 @@ function ToRecord({ of, as, job }: { of: Community; as: Actor; job: ReadingsJob 
         as={as}
         requests={job.requests}
         label={t(fresh > 0 ? "community.record" : "community.record.corrections")}
-        onDone={() => setDone(true)}
+        onDone={() => {
+          setDone(true);
+          props.onDone();
+        }}
       />
       {done && (
         <p>
@@ -72,20 +79,26 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
   const answers = draft.edits as Answers;
   const [given, setGiven] = useState<Answers>({});
   const isChecked = questions.map(idOf).every((id) => answers[id] === given[id]);
+  const columns = useMapping("readings", of.name);
+  const options = { ...columns.options, ...optionsOf(questions, given) };
   const load = useLoad(async () => {
     const job: ReadingsJob = await runJob(
       { name: "import-readings", actions: ["metering", "correct"], of, as },
       {
-        options: optionsOf(questions, given),
+        options,
         files: [...filesOf("meter", files), ...filesOf("points", [points])],
       },
     );
     checkReadings(job);
+    await columns.offer(job);
+    const fresh = askedIn(job).filter(
+      ({ option }) => option in columns.options || !columns.confirmed?.answers?.[option],
+    );
     setQuestions((before) => [
-      ...new Map([...before, ...askedIn(job)].map((one) => [idOf(one), one])).values(),
+      ...new Map([...before, ...fresh].map((one) => [idOf(one), one])).values(),
     ]);
     return job;
-  }, [given, points]);
+  }, [given, points, columns.confirmed]);
   const faulty = load.value !== undefined && isFaulty(load.value);
   const messages = load.value?.messages ?? [];
   const asks = load.value && askedIn(load.value).some((question) => !given[idOf(question)]);
@@ -93,8 +106,10 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
     const asked = questions.map(idOf);
     setGiven(Object.fromEntries(Object.entries(answers).filter(([id]) => asked.includes(id))));
   }
+  if (columns.isOpen) return <Columns state={columns} />;
   return (
     <>
+      <Columns state={columns} />
       {faulty && !asks && <Said tone="bad" title={t("community.faults")} lines={messages} />}
       {asks && (
         <Notice tone="warn" live="status">
@@ -135,7 +150,15 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
             {!faulty && !job.report && (
               <Said tone="bad" title={t("community.faults")} lines={job.messages} />
             )}
-            {!faulty && job.report && isChecked && <ToRecord key={job} of={of} as={as} job={job} />}
+            {!faulty && job.report && isChecked && (
+              <ToRecord
+                key={job}
+                of={of}
+                as={as}
+                job={job}
+                onDone={() => columns.saveAnswers(options)}
+              />
+            )}
           </>
         )}
       </Loaded>

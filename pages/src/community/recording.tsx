@@ -1,18 +1,11 @@
 /** Signs and submits a job's requests in their order. Pressed again, it goes on where it stopped. */
-import {
-  type Done,
-  Expired,
-  type Outcome,
-  OutcomeUnknown,
-  Rejected,
-  type Request,
-  ReusedId,
-} from "concordat";
+import { type Done, Expired, OutcomeUnknown, Rejected, type Request, ReusedId } from "concordat";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { isStale, nextExpiry } from "../outbox/clock";
 import { Action } from "../shell/controls";
 import * as format from "../shell/format";
 import { Notice } from "../shell/layout";
+import { rejectionText } from "../shell/problem";
 import { Receipt } from "../shell/receipt";
 import { Told, t } from "../shell/words";
 import type { Unsigned } from "./job";
@@ -42,9 +35,7 @@ async function answerOf({ ledger }: Actor, request: Request): Promise<Done> {
 function Ended({ as, answers }: { as: Actor; answers: Done[] }) {
   const outcomes = answers.flatMap((done) => done.outcomes);
   const refused = outcomes.filter(({ end }) => end !== "accepted");
-  const reason = ({ clause, text, kind }: Outcome) =>
-    t("problem.rejected", { clause, text: text || kind });
-  const reasons = refused.map(reason);
+  const reasons = refused.map(rejectionText);
   const count = format.number(outcomes.length - refused.length);
   return (
     <>

@@ -1,15 +1,18 @@
 /** The bank's statements: what would be booked, what wants a decision, and whether the sums agree. */
 import { Amount } from "concordat";
-import { useState } from "preact/hooks";
-import { Choice, Files, Form } from "../shell/controls";
+import { useLayoutEffect, useState } from "preact/hooks";
+import { Files, Form } from "../shell/controls";
 import { namesOf, useDraft } from "../shell/drafts";
 import { Card, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { type Community, membersOf, metersOf, rowsOf } from "./contract";
+import { Decide, type Decisions, optionsOf, type Unmatched } from "./decisions";
 import { filesOf, insist, type Job, runJob } from "./job";
-import { money, Said, shortDay } from "./parts";
+import { Columns, useMapping } from "./mapping";
+import { money, Said, shortDay, withName } from "./parts";
+import { Ambiguities } from "./questions";
 import { Recording } from "./recording";
 
 interface Entry {
@@ -22,12 +25,11 @@ interface Entry {
 type Booked = Entry & {
   what: "collected" | "paid" | "received" | "charged" | "returned" | "undone";
 };
-type Left = Entry & { name: string; iban: string; text: string; why: string };
 
 interface Report {
   there: number;
   booked: Booked[];
-  left: Left[];
+  left: Unmatched[];
   ledger_only: Entry[];
   bank: { net: string };
   ledger: { net: string };
@@ -36,19 +38,8 @@ interface Report {
 }
 
 type Booking = Job<Report, { ref: string; who?: string; amount?: string; booked: string }>;
-/** By an entry's reference: a party, a batch or SKIP. */
-type Decisions = Record<string, string>;
 
-const SKIP = " ";
 const ACTIONS = ["bank_received", "bank_paid", "bank_returned"];
-
-function optionsOf(decisions: Decisions): Record<string, string> {
-  const all = Object.entries(decisions).filter(([, to]) => to !== "");
-  return {
-    assign: all.flatMap(([ref, to]) => (to === SKIP ? [] : `${ref}=${to}`)).join("\n"),
-    skip: all.flatMap(([ref, to]) => (to === SKIP ? ref : [])).join("\n"),
-  };
-}
 
 function checkBookings({ report, events }: Booking): void {
   const booked = report?.booked ?? [];
@@ -65,14 +56,14 @@ function checkBookings({ report, events }: Booking): void {
 }
 
 /** Whom money can be booked for: members, whoever was billed, and batches. */
-async function candidatesOf(of: Community): Promise<string[]> {
+async function candidatesOf(of: Community) {
   const [members, charged, batches] = await Promise.all([
     membersOf(of),
     rowsOf<{ who: string }>(of, "charged"),
     rowsOf<{ batch: string }>(of, "bank_batch"),
   ]);
   const parties = [...metersOf(members), ...charged.map(({ who }) => who), of.organiser];
-  return [...new Set(parties), ...batches.map(({ batch }) => batch)];
+  return { parties: [...new Set(parties)], batches: batches.map(({ batch }) => batch) };
 }
 
 function Entries({ title, rows }: { title: string; rows: (Entry & Partial<Booked>)[] }) {
@@ -84,7 +75,7 @@ function Entries({ title, rows }: { title: string; rows: (Entry & Partial<Booked
         caption={title}
         rows={rows}
         columns={[
-          { head: t("community.member"), cell: (one) => one.who },
+          { head: t("community.member"), cell: (one) => withName(one.who ?? "") },
           { head: t("community.day"), cell: (one) => shortDay(one.day) },
           {
             head: t("community.what"),
@@ -113,52 +104,69 @@ function Sums({ report }: { report: Report }) {
 type Props = { of: Community; people: File; onDone(): void };
 
 function Check({ of, people, files, onDone }: Props & { files: File[] }) {
-  const [open, setOpen] = useState<Left[]>([]);
+  const [open, setOpen] = useState<Unmatched[]>([]);
   const draft = useDraft<Decisions>(["statements", of.name, namesOf(files)]);
   const decisions = draft.edits as Decisions;
   const [given, setGiven] = useState<Decisions>({});
   const isChecked = open.every(({ ref }) => decisions[ref] === given[ref]);
-  const candidates = useLoad(() => candidatesOf(of), [of.name]).value ?? [];
+  const candidates = useLoad(() => candidatesOf(of), [of.name]).value ?? {
+    parties: [],
+    batches: [],
+  };
+  const columns = useMapping("statements", of.name);
+  const [answers, setAnswers] = useState<Record<string, string>>({});
+  const options = { ...columns.options, ...answers, fees: of.organiser };
+  // Other columns or dates give the entries other references.
+  useLayoutEffect(() => {
+    if (open.length === 0) return;
+    setOpen([]);
+    setGiven({});
+  }, [answers, columns.confirmed]);
   const load = useLoad(async () => {
     const job: Booking = await runJob(
       { name: "bank-import", actions: ACTIONS, of, as: visit() },
       {
-        options: { ...optionsOf(given), fees: of.organiser },
+        options: { ...options, ...optionsOf(given) },
         files: [...filesOf("statement", files), ...filesOf("people", [people])],
       },
     );
     checkBookings(job);
-    const all = (before: Left[]) => [...before, ...(job.report?.left ?? [])];
+    await columns.offer(job);
+    if (job.mapping?.confirmed === false) return job;
+    const settled = (one: Unmatched) => ({ ...one, isSettled: job.report !== undefined });
+    const all = (before: Unmatched[]) => [...before.map(settled), ...(job.report?.left ?? [])];
     setOpen((before) => [...new Map(all(before).map((one) => [one.ref, one])).values()]);
     return job;
-  }, [given, people]);
+  }, [given, people, answers, columns.confirmed]);
   async function again(): Promise<void> {
     const asked = Object.entries(decisions).filter(([ref]) => open.some((one) => one.ref === ref));
     setGiven(Object.fromEntries(asked));
   }
-  const choices = [
-    ["", t("community.decide.later")],
-    [SKIP, t("community.decide.skip")],
-    ...candidates.map((name) => [name, t("community.decide.for", { name })] as const),
-  ] as const;
+  function done(): void {
+    void columns.saveAnswers(options);
+    onDone();
+  }
+  if (columns.isOpen) return <Columns state={columns} />;
   return (
     <>
+      <Columns state={columns} />
+      <Ambiguities
+        options={["dates"]}
+        messages={load.value?.messages}
+        value={answers}
+        onValue={setAnswers}
+      />
       {open.length > 0 && (
         <Form label={t("community.check_again")} run={again}>
           <h3>{t("community.decide")}</h3>
-          {open.map(({ ref, day, amount, name, iban, text, why }) => (
-            <div key={ref}>
-              <Choice
-                label={`${shortDay(day)}, ${money(amount)}`}
-                hint={[name, iban, text, ref].filter(Boolean).join(" · ")}
-                options={choices}
-                value={decisions[ref] ?? ""}
-                onValue={(to) => draft.edit({ [ref]: to })}
-              />
-              <p class="hint community-why" lang="en">
-                {why.replace(/; --assign .* does not$/, "")}
-              </p>
-            </div>
+          {open.map((entry) => (
+            <Decide
+              key={entry.ref}
+              entry={entry}
+              {...candidates}
+              value={decisions[entry.ref] ?? ""}
+              onValue={(to) => draft.edit({ [entry.ref]: to })}
+            />
           ))}
         </Form>
       )}
@@ -166,6 +174,9 @@ function Check({ of, people, files, onDone }: Props & { files: File[] }) {
         {({ report, messages, requests }) =>
           report ? (
             <>
+              {messages.length > 0 && (
+                <Said tone="warn" title={t("community.warnings")} lines={messages} />
+              )}
               <Entries title={t("community.to_book")} rows={report.booked} />
               <Entries title={t("community.ledger_only")} rows={report.ledger_only} />
               <Sums report={report} />
@@ -174,7 +185,7 @@ function Check({ of, people, files, onDone }: Props & { files: File[] }) {
                   as={visit()}
                   requests={requests}
                   label={t("community.book")}
-                  onDone={onDone}
+                  onDone={done}
                 />
               )}
             </>

@@ -1,13 +1,16 @@
 /** What a proposal changes. The difference is the command's (cli/governance/proposal_diff.h). */
 import { Operator } from "concordat/proto/operator";
+import type { ComponentChildren } from "preact";
 import { save } from "../shell/controls";
 import { desk } from "../shell/desk";
 import * as format from "../shell/format";
 import { Badge, Card, Facts, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { phraseOf } from "../shell/presentation";
 import { visit } from "../shell/visit";
 import { isWord, Told, t } from "../shell/words";
 import { headingOf, hex, type Motion, named } from "./motion";
+import { type Origin, Provenance } from "./provenance";
 
 interface Part {
   part: string;
@@ -29,6 +32,7 @@ interface Difference {
   /** Null: the contract is left without a policy. */
   policy?: { statements?: Statement[]; error?: string } | null;
   parts?: Part[];
+  provenance?: Origin;
   voters?: Two;
   failures_survived?: Two;
 }
@@ -46,7 +50,7 @@ function useDifference({ proposal: { number } }: Motion) {
 function titleOf({ part }: Part): string {
   const [, kind, name = "", title = ""] = /^(\w+)\s+([^\s([{:"]*)\s*(?:"(.*)")?/.exec(part) ?? [];
   const key = `council.part.${kind}`;
-  return isWord(key) ? t(key, { name, title }) : part;
+  return isWord(key) ? t(key, { name, title: phraseOf(undefined, title) }) : part;
 }
 
 /** The line, with what it has not in common with the other one at its ends marked. */
@@ -131,15 +135,30 @@ function Policy({ motion }: { motion: Motion }) {
   );
 }
 
+function Folded(props: { when: boolean; title: string; children: ComponentChildren }) {
+  if (!props.when) return <>{props.children}</>;
+  return (
+    <details>
+      <summary>{props.title}</summary>
+      {props.children}
+    </details>
+  );
+}
+
 function Contract({ motion }: { motion: Motion }) {
   const load = useDifference(motion);
   const { contract, version, effective, replaces } = headingOf(motion) ?? {};
   const text = motion.args.text ?? "";
+  const origin = load.value?.provenance;
+  const isVerified = origin?.status === "verified";
   return (
     <>
+      <Provenance origin={origin} />
       <p>
         {effective && t("council.effective", { day: format.day(effective) })}{" "}
-        {replaces ? t("council.against", { version: replaces }) : t("council.clauses")}
+        {replaces
+          ? t("council.against", { version: replaces })
+          : isVerified || t("council.clauses")}
       </p>
       <Loaded load={load}>
         {({ parts = [] }) =>
@@ -147,11 +166,15 @@ function Contract({ motion }: { motion: Motion }) {
             // The heading has just been told in words.
             parts.map((part, at) => isHeading(part) || <Changed key={at} part={part} />)
           ) : (
-            <Clauses parts={parts} />
+            <Folded when={isVerified} title={t("council.origin.clauses")}>
+              <Clauses parts={parts} />
+            </Folded>
           )
         }
       </Loaded>
-      <Readers policy={load.value?.policy} />
+      <Folded when={isVerified && origin.policy === "template"} title={t("council.origin.readers")}>
+        <Readers policy={load.value?.policy} />
+      </Folded>
       <details>
         <summary>{t("council.text")}</summary>
         <button type="button" onClick={() => save(`${contract}-${version}.rules`, text)}>

@@ -81,7 +81,7 @@ function ByFile() {
   );
 }
 
-function ByToken() {
+export function ByToken() {
   const [token, setToken] = useState("");
   const [abroad, setAbroad] = useState(false);
   async function run(): Promise<void> {

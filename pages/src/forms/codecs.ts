@@ -104,16 +104,16 @@ function amountCodec(measure: SchemaMeasure): Codec {
   };
 }
 
-export function choiceCodec(name: string, options: readonly Option[]): Codec {
+export function choiceCodec(contract: string, name: string, options: readonly Option[]): Codec {
   const choices = options.map((one): [string, string] =>
-    typeof one === "string" ? [one, choiceOf(name, one)] : [one.value, one.label],
+    typeof one === "string" ? [one, choiceOf(contract, name, one)] : [one.value, one.label],
   );
   const show = (value: unknown) => choices.find(([text]) => text === value)?.[1] ?? `${value}`;
   return { read: (text) => text, write: String, show, choices };
 }
 
 export function codecOf(schema: SchemaReply, name: string, type: SchemaType): Codec {
-  if (type.words.length > 0) return choiceCodec(name, type.words);
+  if (type.words.length > 0) return choiceCodec(schema.contract?.name ?? "", name, type.words);
   const measure = schema.measures.find((one) => one.name === type.measure);
   if (measure) return amountCodec(measure);
   switch (type.kind) {

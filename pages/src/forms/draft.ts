@@ -52,7 +52,8 @@ export function shapeOf(
   }
   const options = how.options?.[path];
   const codec =
-    how.codecs?.[path] ?? (options ? choiceCodec(name, options) : codecOf(schema, name, type));
+    how.codecs?.[path] ??
+    (options ? choiceCodec(how.contract, name, options) : codecOf(schema, name, type));
   return { ...named, is: "leaf", codec, kind: type.kind, label: codec.label ?? named.label };
 }
 

@@ -9,6 +9,7 @@ import { type Area, href } from "../shell/area";
 import { BackLink } from "../shell/back";
 import { Card, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { phraseOf } from "../shell/presentation";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { Form } from "./Form";
@@ -23,12 +24,12 @@ function Events({ schema }: { schema: SchemaReply }) {
   const { name: contract = "", title } = schema.contract ?? {};
   return (
     <Card title={contract}>
-      <p class="hint">{title}</p>
+      <p class="hint">{phraseOf(contract, title)}</p>
       <ul class="events">
         {schema.events.filter(maySign).map(({ name: event, title }) => (
           <li key={event}>
             <a href={href("forms", contract, event)}>{titleOf({ contract, event })}</a>
-            <p class="hint">{title}</p>
+            <p class="hint">{phraseOf(contract, title)}</p>
           </li>
         ))}
       </ul>
@@ -60,7 +61,7 @@ function View({ path: [contract, event = ""] }: { path: string[] }) {
           <Page
             key={`${contract}/${event}`}
             title={titleOf({ contract, event })}
-            lead={declared.title}
+            lead={phraseOf(contract, declared.title)}
           >
             <Card>
               <Form contract={contract} event={event} />

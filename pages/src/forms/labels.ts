@@ -1,4 +1,6 @@
-/** What a contract's names are called: by words.tsv where it has a row, else made readable. */
+/** What a contract's names are called: by its presentation file, else by words.tsv, else as is. */
+
+import { contractLabel } from "../shell/presentation";
 import { isWord, t } from "../shell/words";
 
 export interface Where {
@@ -6,7 +8,12 @@ export interface Where {
   event: string;
 }
 
-function first(keys: string[]): string | undefined {
+function first(contract: string, keys: string[]): string | undefined {
+  return keys.map((key) => contractLabel(contract, key)).find(Boolean);
+}
+
+/** words.tsv has common argument names and the ledger's own actions. */
+function common(...keys: string[]): string | undefined {
   const key = keys.find(isWord);
   return key && t(key);
 }
@@ -15,23 +22,27 @@ export function readable(name: string): string {
   return name.replace(/_/g, " ").replace(/^./, (letter) => letter.toUpperCase());
 }
 
-function keysOf({ contract, event }: Where, name: string): string[] {
-  return [`arg.${contract}.${event}.${name}`, `arg.${contract}.${name}`, `arg.${name}`];
-}
+const keysOf = (event: string, name: string) => [`arg.${event}.${name}`, `arg.${name}`];
 
-export function labelOf(where: Where, name: string): string {
-  return first(keysOf(where, name)) ?? readable(name);
+export function labelOf({ contract, event }: Where, name: string): string {
+  const own = first(contract, keysOf(event, name));
+  return own ?? common(...keysOf(`${contract}.${event}`, name)) ?? readable(name);
 }
 
 /** That of the label in use: the hint of a more general one may speak of something else. */
-export function hintOf(where: Where, name: string): string | undefined {
-  return first([`${keysOf(where, name).find(isWord)}.hint`]);
+export function hintOf({ contract, event }: Where, name: string): string | undefined {
+  const key = keysOf(event, name).find((one) => contractLabel(contract, one));
+  return contractLabel(contract, `${key ?? `arg.${name}`}.hint`);
 }
 
-export function choiceOf(name: string, word: string): string {
-  return first([`choice.${name}.${word}`, `choice.${word}`]) ?? readable(word);
+export function choiceOf(contract: string, name: string, word: string): string {
+  return first(contract, [`choice.${name}.${word}`, `choice.${word}`]) ?? readable(word);
 }
 
 export function titleOf({ contract, event }: Where): string {
-  return first([`event.${contract}.${event}`]) ?? readable(event);
+  return (
+    contractLabel(contract, `event.${event}`) ??
+    common(`event.${contract}.${event}`) ??
+    readable(event)
+  );
 }

@@ -1,6 +1,7 @@
 /** What a dry run or the ledger said of an event, in words. */
 import type { Explanation, Json, Outcome } from "concordat";
 import type { SchemaEvent } from "concordat/proto/contracts";
+import { phraseOf } from "../shell/presentation";
 import { t } from "../shell/words";
 import type { Values } from "./draft";
 
@@ -30,12 +31,12 @@ export function written(told: Told, table: string): { keys: Json[]; row: Record<
     .map(([, , , keys, row]) => ({ keys: keys as Json[], row: row as Record<string, Json> }));
 }
 
-/** The contract's own words, which nobody has translated. */
 export function Why({ told, declared }: { told: Told; declared: SchemaEvent }) {
-  const { clause, text, kind, end } = told;
+  const { contract, clause, kind, end } = told;
+  const text = phraseOf(contract, told.text);
   if (end === "accepted") return null;
   if (end === "fault") return <p>{t("forms.fault", { clause, kind })}</p>;
-  const title = declared.clauses.find(({ number }) => number === clause)?.title;
+  const title = phraseOf(contract, declared.clauses.find(({ number }) => number === clause)?.title);
   return (
     <>
       {text && <p>{t("forms.why", { text })}</p>}

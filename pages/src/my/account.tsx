@@ -4,6 +4,7 @@ import { href } from "../shell/area";
 import * as format from "../shell/format";
 import { Badge, Card, Facts, Figure, Table, Tabs } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { contractTitle } from "../shell/presentation";
 import { Proved, Receipt } from "../shell/receipt";
 import { visit } from "../shell/visit";
 import { language, t } from "../shell/words";
@@ -215,7 +216,7 @@ function LineCard({ line }: { line: Line }) {
       {month !== undefined && <BillParts line={line} month={month} />}
       <details>
         <summary>{t("my.clauses")}</summary>
-        <p>{line.account.schema.contract?.title}</p>
+        <p>{contractTitle(line.account.schema)}</p>
         {[...clauses].map(([number, title]) => (
           <p key={number}>
             <b>{t("my.clause", { number })}</b> {title}

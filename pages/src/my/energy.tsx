@@ -6,6 +6,7 @@ import * as format from "../shell/format";
 import { Card, Figure, Notice, Tabs } from "../shell/layout";
 import { type Load, Loaded, useLoad, Waiting } from "../shell/load";
 import { Plot, type Series } from "../shell/plot";
+import { contractTitle } from "../shell/presentation";
 import { Problem } from "../shell/problem";
 import { t } from "../shell/words";
 import { clockOf, partsOf, QUARTER_MS, quartersOf, startOf, step } from "./calendar";
@@ -362,7 +363,7 @@ export function Energy({ meters, span: asked }: { meters: Meter[]; span: string 
       </div>
       {meters.map((meter) => (
         <div key={meter.schema}>
-          {meters.length > 1 && <h3>{meter.schema.contract?.title}</h3>}
+          {meters.length > 1 && <h3>{contractTitle(meter.schema)}</h3>}
           {kindOf(span) === "day" ? (
             <Day meter={meter} day={span} />
           ) : (

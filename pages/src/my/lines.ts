@@ -3,6 +3,7 @@ import { type Amount, NotProved, type Posting, type StatementOptions } from "con
 import { Contracts, type SchemaEvent, type SchemaReply } from "concordat/proto/contracts";
 import * as format from "../shell/format";
 import { gather } from "../shell/load";
+import { phraseOf } from "../shell/presentation";
 import { type Proof, prove } from "../shell/receipt";
 import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
@@ -93,8 +94,9 @@ export function billedBy({ event, proof }: Line): string | undefined {
   return bills && dated ? proof?.record.legalDate?.slice(0, 7) : undefined;
 }
 
-export function clauseOf({ event }: Line, { clause }: Posting): string | undefined {
-  return event?.clauses.find(({ number }) => number === clause)?.title;
+export function clauseOf({ event, account }: Line, { clause }: Posting): string | undefined {
+  const title = event?.clauses.find(({ number }) => number === clause)?.title;
+  return title && phraseOf(account.schema.contract?.name, title);
 }
 
 /** In the reader's language for the events that the pages know, else in the contract's words. */

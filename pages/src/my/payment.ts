@@ -9,6 +9,7 @@ import {
 } from "concordat/proto/contracts";
 import * as format from "../shell/format";
 import { gather } from "../shell/load";
+import { rejectionText } from "../shell/problem";
 import type { Visit } from "../shell/visit";
 import { isWord, Told, t } from "../shell/words";
 import { hasTable, isParty, nameOf } from "./shapes";
@@ -85,9 +86,10 @@ export function typedParty(typed: string): string {
 }
 
 /** By the code with which the contract's reason begins; clause 0.4 is the ledger's own. */
-export function refusalOf({ clause, text, kind }: Outcome, payee: string): string {
+export function refusalOf(outcome: Outcome, payee: string): string {
+  const { clause, text } = outcome;
   const code = clause === "0.4" ? "FUNDS" : /^[A-Z_]{4,}/.exec(text)?.[0];
   const whose = code === "NOT_A_MEMBER" && !text.includes("receiver") ? ".own" : "";
   const word = `my.refused.${code?.toLowerCase()}${whose}`;
-  return isWord(word) ? t(word, { payee }) : t("problem.rejected", { clause, text: text || kind });
+  return isWord(word) ? t(word, { payee }) : rejectionText(outcome);
 }

@@ -6,6 +6,7 @@ import { type Area, admits, currentPath, href } from "./area";
 import { purgeDrafts } from "./drafts";
 import { Page } from "./layout";
 import { Loaded, useLoad, Waiting } from "./load";
+import { loadPresentations } from "./presentation";
 import { Problem } from "./problem";
 import { loadSite, type Site } from "./site";
 import { currentVisit, resume, signOut, type Visit } from "./visit";
@@ -19,7 +20,7 @@ interface Parts {
 
 async function start(): Promise<Site> {
   if (!isSecureContext) throw new Told(t("shell.insecure"));
-  const site = await loadSite();
+  const [site] = await Promise.all([loadSite(), loadPresentations()]);
   await resume();
   purgeDrafts();
   addEventListener("visit", purgeDrafts);

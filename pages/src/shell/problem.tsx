@@ -3,6 +3,7 @@ import {
   NotFound,
   NotProved,
   OthersData,
+  type Outcome,
   OutcomeUnknown,
   Refused,
   Rejected,
@@ -10,15 +11,24 @@ import {
 } from "concordat";
 import type { ComponentChildren } from "preact";
 import { Notice } from "./layout";
+import { phraseOf } from "./presentation";
 import { isKeyRefused } from "./visit";
 import { Told, t } from "./words";
+
+export function rejectionText({
+  contract,
+  clause = "",
+  text,
+  kind = "",
+}: Partial<Outcome>): string {
+  return t("problem.rejected", { clause, text: phraseOf(contract, text) || kind });
+}
 
 export function problemText(error: unknown): string {
   if (error instanceof Told) return error.message;
   if (error instanceof Rejected) {
     const outcome = error.done.outcomes.find(({ end }) => end !== "accepted");
-    const text = outcome?.text || outcome?.kind || "";
-    return t("problem.rejected", { clause: outcome?.clause ?? "", text });
+    return rejectionText(outcome ?? {});
   }
   if (error instanceof OutcomeUnknown) return t(error.request ? "outbox.unknown" : "problem.away");
   if (error instanceof Unavailable) return t("problem.away");
@@ -26,6 +36,7 @@ export function problemText(error: unknown): string {
   if (error instanceof NotFound) return t("problem.not_found");
   if (error instanceof NotProved) return t("problem.not_proved");
   if (isKeyRefused(error)) return t("problem.key");
+  if (error instanceof Refused && error.what.includes("`managers`")) return t("problem.managers");
   if (error instanceof Refused && error.reason === "DENIED") return t("problem.denied");
   if (error instanceof Refused && error.reason === "TOO_LARGE") return t("problem.too_large");
   return t("problem.other");

@@ -10,10 +10,14 @@ export interface Site {
 
 let loaded: Site | undefined;
 
+export async function fetchJson<T>(name: string): Promise<T> {
+  const response = await fetch(name);
+  if (!response.ok) throw new Error(`${name}: HTTP ${response.status}`);
+  return response.json();
+}
+
 export async function loadSite(): Promise<Site> {
-  const response = await fetch("profile.json");
-  if (!response.ok) throw new Error(`profile.json: HTTP ${response.status}`);
-  const { desk = [], ...profile }: Profile & { desk?: string[] } = await response.json();
+  const { desk = [], ...profile } = await fetchJson<Profile & { desk?: string[] }>("profile.json");
   // The reader may know this gateway by another name than the profile does.
   const gateway = new URL(".", location.href).href.replace(/\/$/, "");
   const nodes = profile.nodes.map((node, index) => (index === 0 ? { ...node, gateway } : node));

@@ -10,6 +10,7 @@ import {
 import { Contracts, type SchemaReply } from "concordat/proto/contracts";
 import { Operator } from "concordat/proto/operator";
 import { askOnce, NoGateway } from "./once";
+import { matchPresentations } from "./presentation";
 import { site } from "./site";
 import { forget, keep, recall } from "./store";
 
@@ -86,7 +87,9 @@ export class Visit {
   async #askSchemas(): Promise<SchemaReply[]> {
     const { contracts } = await this.ledger.call(Contracts.method.list, {});
     const names = [...new Set(contracts.map(({ name }) => name))];
-    return Promise.all(names.map((name) => this.ledger.schema(name)));
+    const schemas = await Promise.all(names.map((name) => this.ledger.schema(name)));
+    schemas.forEach(matchPresentations);
+    return schemas;
   }
 
   close(): void {

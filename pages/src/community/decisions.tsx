@@ -1,0 +1,122 @@
+/** What the manager decides about a bank entry that was not matched. */
+import { Choice, Field } from "../shell/controls";
+import * as format from "../shell/format";
+import { Told, t } from "../shell/words";
+import { Message, money, shortDay, withName } from "./parts";
+
+export interface Unmatched {
+  ref: string;
+  day: string;
+  amount: string;
+  name: string;
+  iban: string;
+  text: string;
+  why: string;
+  duplicate_of?: string | null;
+  /** By a decision, so `why` no longer applies. */
+  isSettled?: boolean;
+}
+
+/** A party, a batch, SKIP, DISTINCT, or SPLIT with a line "PARTY AMOUNT" for each share. */
+type Decision = string;
+/** By an entry's reference. */
+export type Decisions = Record<string, Decision>;
+type Share = { who: string; amount: string };
+
+const [SKIP, DISTINCT, SPLIT] = [" ", " distinct", " split"];
+
+function sharesOf(decision: Decision): Share[] {
+  return [...decision.matchAll(/\n(\S*) (.*)/g)].map(([, who = "", amount = ""]) => ({
+    who,
+    amount,
+  }));
+}
+
+function splitOptions(ref: string, decision: Decision): string[] {
+  return sharesOf(decision)
+    .filter(({ who, amount }) => who || amount)
+    .map(({ who, amount }) => {
+      if (!who || !amount) throw new Told(t("community.split.incomplete"));
+      return `${ref}=${who}:${format.typedNumber(amount, 2)}`;
+    });
+}
+
+/** Throws Told. */
+export function optionsOf(decisions: Decisions): Record<string, string> {
+  const all = Object.entries(decisions);
+  const refs = (decision: Decision) => all.flatMap(([ref, to]) => (to === decision ? ref : []));
+  return {
+    assign: all.flatMap(([ref, to]) => (/^\S/.test(to) ? `${ref}=${to}` : [])).join("\n"),
+    split: all.flatMap(([ref, to]) => splitOptions(ref, to)).join("\n"),
+    skip: refs(SKIP).join("\n"),
+    distinct: refs(DISTINCT).join("\n"),
+  };
+}
+
+interface Props {
+  parties: string[];
+  value: Decision;
+  onValue(decision: Decision): void;
+}
+
+/** There is always an empty row for one more share. */
+function Shares({ parties, value, onValue }: Props) {
+  const shares = sharesOf(value);
+  while (shares.length < 2 || shares.at(-1)?.who) shares.push({ who: "", amount: "" });
+  function edit(index: number, change: Partial<Share>): void {
+    const edited = shares.map((share, at) => (at === index ? { ...share, ...change } : share));
+    onValue([SPLIT, ...edited.map(({ who, amount }) => `${who} ${amount}`)].join("\n"));
+  }
+  const names = parties.map((party) => [party, withName(party)] as const);
+  return (
+    <>
+      {shares.map((share, index) => (
+        <div key={index} class="community-pairs">
+          <Choice
+            label={t("community.split.who", { number: index + 1 })}
+            options={[["", t("community.choose")], ...names]}
+            value={share.who}
+            onValue={(who) => edit(index, { who })}
+          />
+          <Field
+            label={t("community.split.amount", { number: index + 1 })}
+            inputMode="decimal"
+            value={share.amount}
+            onValue={(amount) => edit(index, { amount })}
+          />
+        </div>
+      ))}
+    </>
+  );
+}
+
+export function Decide(props: Props & { entry: Unmatched; batches: string[] }) {
+  const { ref, day, amount, name, iban, text, why, duplicate_of: twin } = props.entry;
+  const [choice = ""] = props.value.split("\n");
+  // The reason may name an order as the answer.
+  const suggested = /whether this is the direct debit (\S+)/.exec(why)?.slice(1) ?? [];
+  const choices = [
+    ["", t("community.decide.later")],
+    [SKIP, t(twin ? "community.decide.same" : "community.decide.skip")],
+    ...(twin || choice === DISTINCT ? [[DISTINCT, t("community.decide.distinct")] as const] : []),
+    [SPLIT, t("community.decide.split")],
+    ...[...new Set([...suggested, ...props.parties, ...props.batches])].map(
+      (one) => [one, t("community.decide.for", { name: withName(one) })] as const,
+    ),
+  ] as const;
+  return (
+    <div>
+      <Choice
+        label={`${shortDay(day)}, ${money(amount)}`}
+        hint={[name, iban, text, ref].filter(Boolean).join(" · ")}
+        options={choices}
+        value={choice}
+        onValue={props.onValue}
+      />
+      <p class="hint community-why">
+        {!props.entry.isSettled && <Message line={why.replace(/; --assign .* does not$/, "")} />}
+      </p>
+      {choice === SPLIT && <Shares {...props} />}
+    </div>
+  );
+}

@@ -1,0 +1,35 @@
+/** Setting up an energy community: #/setup for its manager, her link for the institution. */
+import { ByToken } from "../entry";
+import type { Area } from "../shell/area";
+import { Card, Page } from "../shell/layout";
+import { currentVisit } from "../shell/visit";
+import { t } from "../shell/words";
+import { Institution } from "./institution";
+import { Manager } from "./manager";
+
+function Screen({ path }: { path: string[] }) {
+  if (path.length === 0) return <Manager />;
+  if (currentVisit()?.party === "") return <Institution path={path} />;
+  return (
+    <Card>
+      <p>{t("setup.staff")}</p>
+      <ByToken />
+    </Card>
+  );
+}
+
+function View({ path }: { path: string[] }) {
+  return (
+    <Page title={t("setup.area")}>
+      <Screen path={path} />
+    </Page>
+  );
+}
+
+export const setup: Area = {
+  name: "setup",
+  title: "setup.area",
+  for: "anybody",
+  aside: true,
+  View,
+};

@@ -1,0 +1,66 @@
+/** The form for a new community's settings. */
+import { useState } from "preact/hooks";
+import { Choice, Field, Form } from "../shell/controls";
+import * as format from "../shell/format";
+import { problemText } from "../shell/problem";
+import { Told, t } from "../shell/words";
+import type { Options } from "./application";
+
+type Name = keyof Options;
+
+function readNumber(typed: string, decimals: number, most: number): string {
+  const value = Number(format.typedNumber(typed.replace(/[%€]\s*$/, ""), decimals));
+  if (value < 0 || value >= most) throw new Told(t("setup.range", { most }));
+  return `${value}`;
+}
+
+function matching(text: string, pattern: RegExp, name: "name" | "title" | "effective"): string {
+  if (!pattern.test(text)) throw new Told(t(`setup.${name}.bad`));
+  return text;
+}
+
+const READERS: Record<Name, (typed: string) => string> = {
+  name: (typed) => matching(typed.toLowerCase(), /^[a-z][a-z0-9_]{0,31}$/, "name"),
+  title: (typed) => matching(typed, /^[^"\\\p{Cc}]{1,80}$/u, "title"),
+  effective: (typed) => matching(typed, /^20\d\d-\d\d-01$/, "effective"),
+  zone: (typed) => typed,
+  vat: (typed) => readNumber(typed, 2, 100),
+  fee: (typed) => readNumber(typed, 5, 1),
+  "surplus-price": (typed) => readNumber(typed, 5, 1),
+};
+
+export function SettingsForm(props: { first?: Options; onDone(options: Options): Promise<void> }) {
+  const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
+  const [typed, setTyped] = useState<Partial<Options>>(props.first ?? { zone: timeZone });
+  const [errors, setErrors] = useState<Partial<Options>>({});
+  async function submit(): Promise<void> {
+    const [options, found] = [{} as Options, {} as Partial<Options>];
+    for (const name of Object.keys(READERS) as Name[]) {
+      try {
+        options[name] = READERS[name](typed[name]?.trim() ?? "");
+      } catch (error) {
+        found[name] = problemText(error);
+      }
+    }
+    setErrors(found);
+    if (Object.keys(found).length === 0) await props.onDone(options);
+  }
+  const field = (name: Name) => ({
+    label: t(`setup.${name}`),
+    error: errors[name],
+    value: typed[name] ?? "",
+    onValue: (value: string) => setTyped({ ...typed, [name]: value }),
+  });
+  const zones = [...new Set([...Intl.supportedValuesOf("timeZone"), timeZone])];
+  return (
+    <Form label={t("setup.create")} run={submit}>
+      <Field {...field("title")} />
+      <Field {...field("name")} hint={t("setup.name.hint")} autocapitalize="none" />
+      <Field {...field("effective")} hint={t("setup.effective.hint")} type="date" />
+      <Choice {...field("zone")} options={zones.map((zone) => [zone, zone])} />
+      <Field {...field("vat")} inputMode="decimal" />
+      <Field {...field("fee")} hint={t("setup.fee.hint")} inputMode="decimal" />
+      <Field {...field("surplus-price")} hint={t("setup.surplus-price.hint")} inputMode="decimal" />
+    </Form>
+  );
+}

@@ -1,0 +1,73 @@
+/** Translations of contracts, from their presentation files (docs/reference/presentation.md). */
+import type { SchemaReply } from "concordat/proto/contracts";
+import { fetchJson } from "./site";
+import { type Language, language } from "./words";
+
+type Texts = Record<string, Partial<Record<Language, string>>>;
+
+interface Presentation {
+  name: string;
+  /** Added by the gateway's operator. */
+  local: boolean;
+  match: { events?: string[]; contracts?: string[] };
+  labels?: Texts;
+  phrases?: Texts;
+}
+
+/** In order of precedence. */
+let files: Presentation[] = [];
+const byContract = new Map<string, Presentation[]>();
+
+export async function loadPresentations(): Promise<void> {
+  const precision = ({ match }: Presentation) => match.events?.length ?? Number.MAX_SAFE_INTEGER;
+  files = await fetchJson<Presentation[]>("presentations.json");
+  files.sort((a, b) => +b.local - +a.local || precision(b) - precision(a));
+}
+
+/** Finds a contract's files. Until then it has no translations. */
+export function matchPresentations({ contract, events }: SchemaReply): void {
+  const name = contract?.name ?? "";
+  const declared = new Set(
+    events.flatMap((event) => [
+      event.name,
+      ...event.arguments.map((arg) => `${event.name}.${arg.name}`),
+    ]),
+  );
+  const matches = ({ match }: Presentation) =>
+    match.events?.every((event) => declared.has(event)) ?? match.contracts?.includes(name);
+  byContract.set(name, files.filter(matches));
+}
+
+/** Whether it has the events of this delivered template, under whatever name. */
+export function isKindOf(template: string, contract: string): boolean {
+  return !!byContract.get(contract)?.some(({ name, local }) => name === template && !local);
+}
+
+function lookUp(among: Presentation[], section: "labels" | "phrases", key: string) {
+  const inLanguage = (tag: Language) =>
+    among.map((one) => one[section]?.[key]?.[tag]).find(Boolean);
+  return inLanguage(language()) ?? inLanguage("en");
+}
+
+export function contractLabel(contract: string, key: string): string | undefined {
+  return lookUp(byContract.get(contract) ?? [], "labels", key);
+}
+
+/** For a contract that is not deployed yet. */
+export function templateLabel(template: string, key: string): string | undefined {
+  return lookUp(
+    files.filter(({ name }) => name === template),
+    "labels",
+    key,
+  );
+}
+
+/** A title or reason from a contract's source; unchanged if it has no translation. */
+export function phraseOf(contract: string | undefined, text = ""): string {
+  const among = contract === undefined ? files : (byContract.get(contract) ?? []);
+  return lookUp(among, "phrases", text) ?? text;
+}
+
+export function contractTitle({ contract }: SchemaReply): string {
+  return phraseOf(contract?.name, contract?.title);
+}

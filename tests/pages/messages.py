@@ -1,0 +1,57 @@
+#!/usr/bin/env python3
+"""Checks pages/messages against the C sources: every finding about a user's file is translated,
+and every translated message still exists."""
+import re
+import sys
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+FOLDERS = ["cli", "formats", "base", "rules"]
+STRING = r'"(?:[^"\\\n]|\\.)*"'
+TOKEN = re.compile(rf"/\*.*?\*/|'(?:[^'\\]|\\.)+'|(?:{STRING}\s*)+|\w+|\S", re.S)
+
+
+def text_of(token):
+    joined = "".join(part[1:-1] for part in re.findall(STRING, token))
+    joined = joined.removeprefix("concordat: ").removesuffix("\\n")
+    return re.sub(r"""\\(["'\\])""", r"\1", joined)
+
+
+def literals(path):
+    """Each string literal, with the innermost call around it and its place among the arguments."""
+    calls, before = [["", 0]], ""
+    for token in TOKEN.findall(path.read_text()):
+        if token == "(":
+            calls.append([before, 0])
+        elif token == ")" and len(calls) > 1:
+            calls.pop()
+        elif token == ",":
+            calls[-1][1] += 1
+        elif token.startswith('"'):
+            yield text_of(token), *calls[-1]
+        before = token
+
+
+def main():
+    rows = {line.split("\t")[0]: path.name for path in (ROOT / "pages/messages").glob("*.tsv")
+            for line in path.read_text().split("# Composed at run time")[0].splitlines()[1:]
+            if line and not line.startswith("#")}
+    known = "\n".join(rows)
+    texts, problems = [], []
+    for path in sorted(path for folder in FOLDERS for path in (ROOT / folder).rglob("*.[ch]")):
+        for text, call, index in literals(path):
+            texts.append(text)
+            is_finding = call in ("find_fault", "find_notice") and index == 3
+            if is_finding and re.search(r"\b[a-z]+ [a-z]+", text) and text not in known:
+                problems.append(f"{path.relative_to(ROOT)}: not translated: {text}")
+    source = "\n".join(texts)
+    for text, name in rows.items():
+        # A row may join several literals, with %s where one ends.
+        if not all(part.strip(" ,;:") in source for part in re.split(r"%[-.*\dlz]*[a-z%]", text)):
+            problems.append(f"pages/messages/{name}: not in the sources: {text}")
+    print("\n".join(problems) or f"ok: {len(rows)} messages")
+    return bool(problems)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,326 @@
+// A manager sets up her community and reaches bills, a debit file and booked payments: in German,
+// under strict reads and with her key alone. --data FILE takes October 2022 from a table with the
+// columns ts (Unix seconds), cNN and pNN (Wh).
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { appendFileSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { PATIENCE_MS } from "./lab.mjs";
+import { play } from "./stage.mjs";
+
+const [NAME, ZONE] = ["sonnental", "Europe/Vienna"];
+const [CONTRACT, MANAGER] = [`solar.${NAME}`, `${NAME}.office`];
+const GERMAN = { lang: "de", zone: ZONE };
+const ENGLISH =
+  /(?<=^|\s)(the|is|are|not|no|of|and|with|for|this|by|to|has|or|column|warning|--\w+)(?=[\s:,])/i;
+const read = (path) => readFileSync(path, "utf8");
+const DAYS = new Intl.DateTimeFormat("de", { timeZone: ZONE, dateStyle: "medium" });
+const dayOf = (seconds) => DAYS.format(seconds * 1000);
+const timeOf = (seconds) => new Date(seconds * 1000).toISOString().replace(".000", "");
+const numberOf = (meter) => Number(meter.slice(1)) + (meter[0] === "p" ? 50 : 0);
+const partyOf = (meter) => `${CONTRACT}.m${numberOf(meter)}`;
+const pointOf = (meter) => `AT003${`${numberOf(meter)}`.padStart(28, "0")}`;
+const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
+
+function iban(number) {
+  const account = `${number}`.padStart(16, "0");
+  return `AT${`${98n - (BigInt(`${account}102900`) % 97n)}`.padStart(2, "0")}${account}`;
+}
+
+/** A list of [start, {meter: Wh}]. */
+function october(path) {
+  if (path === undefined) {
+    const wh = { c01: "1000", c02: "2000", c03: "1000", p01: "3000" };
+    return Array.from({ length: 16 }, (_, at) => [1664877600 + 900 * at, wh]);
+  }
+  const [head, ...rows] = read(path)
+    .trim()
+    .split("\n")
+    .map((line) => line.split(","));
+  const cells = (row) =>
+    head.map((name, at) => [name, row[at]]).filter(([name, wh]) => name.length === 3 && wh);
+  return rows
+    .filter(([ts]) => dayOf(ts).endsWith("10.2022"))
+    .map((row) => [row[0], Object.fromEntries(cells(row))]);
+}
+
+async function german(stage, page, name) {
+  assert.deepEqual(
+    await page.locator("main [lang=en]").filter({ visible: true }).allInnerTexts(),
+    [],
+  );
+  const lines = (await page.locator("main").innerText()).split("\n");
+  assert.deepEqual(
+    lines.filter((line) => ENGLISH.test(line)),
+    [],
+  );
+  if (name) await stage.audit(page, name);
+}
+
+async function apply(stage, page) {
+  await page.press("setup.area");
+  const typed = {
+    title: "EEG Sonnental/Süd <b>",
+    name: "Sonnen Tal",
+    effective: "2022-10-04",
+    vat: "19 %",
+    fee: "1,5",
+    "surplus-price": "0,075",
+  };
+  for (const [name, text] of Object.entries(typed)) await page.enter(`setup.${name}`, text);
+  await page.press("setup.create");
+  for (const error of ["name.bad", "effective.bad", "range"]) await page.sees(`setup.${error}`);
+  await german(stage, page, "setup-settings");
+  const fixed = { name: "Sonnental", effective: "2022-10-01", fee: "0,01" };
+  for (const [name, text] of Object.entries(fixed)) await page.enter(`setup.${name}`, text);
+  await page.press("setup.create");
+  await page.press("setup.finish");
+  await page.sees("setup.wait.key");
+  await german(stage, page, "setup-waiting");
+  await page.reload();
+  const link = await page.locator(".command code").textContent();
+  return { at: new URL(link).hash, code: await page.locator("dd").last().textContent() };
+}
+
+async function approve(stage, manager, { at, code }) {
+  const page = await stage.visit({ ...GERMAN, at });
+  await page.enter("entry.token", stage.token);
+  await page.press("entry.token.go");
+  await page.sees("setup.register.help", { code });
+  await german(stage, page, "setup-review");
+  await page.upload("setup.officer.key", stage.path("ville/keys/officer-officer.key"));
+  await page.press("event.ledger.party_add");
+  await page.upload("council.vote.key", stage.path("ville/keys/governance.key"));
+  await page.press("event.ledger.propose");
+  await page.press(page.getByRole("link", { name: page.t("council.proposal", { number: "" }) }));
+  await page.sees("council.origin.verified", { template: "solar" });
+  for (const text of ["EEG Sonnental/Süd <b>", ZONE, "19 %", "0,075", "council.origin.policy"])
+    await page.sees(text);
+  await german(stage, page, "setup-provenance");
+  const number = page.url().split("/").at(-1);
+  await page.go(at.replace(/ed25519.*/, `ed25519:${"A".repeat(43)}=`));
+  await page.sees("setup.taken");
+  await page.context().close();
+
+  await manager.press("setup.finish");
+  await manager.sees("setup.wait.vote");
+  await stage.run(
+    "vote",
+    number,
+    "yes",
+    "--key",
+    `energie=${stage.path("energie/keys/governance.key")}`,
+  );
+  await manager.press("setup.finish");
+  await manager.waitForURL(/keys/);
+  await german(stage, manager);
+  stage.ok("the application becomes a registered key and a contract with verified provenance");
+}
+
+async function admit(stage, page, slots) {
+  await page.press("keys.later");
+  await page.press("community.go.members");
+  await page.press("community.list");
+  const [head, own, buyer] = read((await page.saved("community.list.blank")).path).split("\r\n");
+  const address = "Feldweg 1;4020;Linz;AT;ATU12345675;123;Kleinunternehmer";
+  const rows = Object.keys(slots.at(-1)[1]).map((meter) => {
+    const [n, [first]] = [numberOf(meter), slots.find(([, wh]) => meter in wh)];
+    const price = meter[0] === "p" ? "0,12" : "";
+    return `${n};Huber ${n};${address};${iban(n)};M-${n};15.09.2022;;${pointOf(meter)};${price};${dayOf(first)}`;
+  });
+  const list = [
+    head,
+    `${own};Verein;${address};${iban(99)};;;DE98ZZZ09999999999`,
+    `${buyer};Strom AG;${address}`,
+    ...rows,
+  ].join("\r\n");
+  const mistakes = [
+    [";04.10.2022", ";31.02.2022", "ungültiges Datum"],
+    [";0,12;", ";0,1234567;", "Nachkommastellen"],
+    [";0,12;", ";7;", "Preis außerhalb der Statuten"],
+    [";0,12;", ";billig;", "ein Preis in"],
+  ];
+  for (const [right, wrong, message] of mistakes) {
+    await page.upload(
+      "community.list.file",
+      stage.scratch("Entwurf.csv", list.replace(right, wrong)),
+    );
+    await page.sees(message);
+    await german(stage, page);
+  }
+  await page.upload("community.list.file", stage.scratch("Mitglieder.csv", list));
+  await page.press("community.list.admit");
+  await page.sees("community.recorded", { count: rows.length, all: rows.length });
+  await german(stage, page, "setup-members");
+  stage.ok("one list admits the members, and its mistakes are explained in German");
+}
+
+/** In no known layout. By its last column, the grid operator allocated nothing to c02. */
+function meterFile(stage, name, slots) {
+  const rows = slots.flatMap(([start, all]) =>
+    Object.entries(all).map(([meter, wh]) =>
+      [
+        timeOf(start),
+        pointOf(meter),
+        meter[0] === "c" ? [wh, ""] : ["", wh],
+        meter === "c02" ? 0 : "",
+      ].join(),
+    ),
+  );
+  return stage.scratch(name, ["Wann,Wo,Rein,Raus,Davon", ...rows].join("\n"));
+}
+
+async function importReadings(stage, page, slots) {
+  await page.press("community.tab.import");
+  await page.upload("community.files", meterFile(stage, "Anfang.csv", slots.slice(0, -8)));
+  const columns = {
+    time: "Wann",
+    meter: "Wo",
+    value: "",
+    consumption: "Rein",
+    production: "Raus",
+    allocation: "Davon",
+  };
+  for (const [field, heading] of Object.entries(columns))
+    await page.choose(`community.column.${field}`, heading);
+  await german(stage, page, "setup-mapping");
+  await page.press("community.mapping.confirm");
+  await page.choose("community.ask.unit", "Wh");
+  if (stage.options.data === undefined) await page.choose("community.ask.stamped", "start");
+  await page.press("community.taken_for");
+  await german(stage, page);
+  await page.press("community.check_again");
+  await page
+    .getByRole("table", { name: page.t("community.allocation") })
+    .getByText(partyOf("c02"))
+    .waitFor();
+  await page.press("community.record");
+  await page.sees("community.recorded");
+  await page.sees("0,000 kWh laut Netzbetreiber");
+  await german(stage, page, "setup-readings");
+
+  await page.upload("community.files", meterFile(stage, "Rest.csv", slots.slice(4)));
+  await page.press("community.record");
+  await page.sees("community.recorded", { count: 8, all: 8 });
+  stage.ok("columns and answers are confirmed once, and the operator's allocation is compared");
+}
+
+async function bill(stage, page, slots) {
+  await page.press("community.to_month");
+  await page.press("community.close");
+  await page.press("forms.sign");
+  await page.press("community.bills.make");
+  const lines = read((await page.saved("community.bills.csv")).path)
+    .trim()
+    .split("\r\n")
+    .map((line) => line.split(";"));
+  await german(stage, page);
+  const side = (all, letter) =>
+    sum(Object.entries(all).map(([meter, wh]) => (meter[0] === letter ? +wh : 0)));
+  const shared = sum(slots.map(([, all]) => Math.min(side(all, "c"), side(all, "p")))) / 1000;
+  const local = lines.filter((line) => line.includes("Lokale Energie"));
+  const billed = sum(
+    local.map((line) => +line[lines[0].indexOf("Energie (kWh)")].replace(",", ".")),
+  );
+  assert.equal(billed.toFixed(6), shared.toFixed(6));
+  assert.match(read((await page.saved("community.bills.all")).path), /Huber 2.*19\s%/s);
+
+  await page.press("community.tab.bank");
+  await page.press("community.orders.look");
+  await page.sees(/erst am .* fällig/);
+  await german(stage, page);
+  await page.field("community.due").fill(timeOf(Date.now() / 1000 + 30 * 86_400).slice(0, 10));
+  await page.press("community.orders.look");
+  await page.press("community.order");
+  const debits = read((await page.saved("community.save.file")).path);
+  for (const text of ["pain.008", "Huber 2", iban(2), iban(99)])
+    assert.ok(debits.includes(text), text);
+  // 24 kWh at 0.12 + 0.01 EUR, with 19 % VAT.
+  if (stage.options.data === undefined) assert.match(debits, /"EUR">3\.71</);
+  await german(stage, page);
+  stage.ok(`bills for ${shared.toFixed(3)} kWh and the debit file carry her list and her VAT`);
+}
+
+async function book(stage, page) {
+  const statement = (row) =>
+    stage.scratch("Umsätze.csv", `Buchungstag;Betrag;Name;IBAN;Verwendungszweck\n${row}\n`);
+  await page.upload("community.statement", statement(`15.11.2022;15,00;Oma;${iban(77)};für beide`));
+  await page.press("community.mapping.confirm");
+  await page.choose(
+    page.getByRole("combobox", { name: /15,00/ }),
+    page.t("community.decide.split"),
+  );
+  const share = (what, number) => page.getByLabel(page.t(`community.split.${what}`, { number }));
+  for (const [number, amount] of [
+    [1, "10,50"],
+    [2, "4"],
+  ]) {
+    await page.choose(share("who", number), partyOf(`c0${number}`));
+    await page.enter(share("amount", number), amount);
+  }
+  await page.press("community.check_again");
+  await page.sees(/14[.,]50/);
+  await german(stage, page);
+  await page.enter(share("amount", 2), "4,50");
+  await page.press("community.check_again");
+  await page.press("community.book");
+  await page.sees("community.recorded", { count: 2, all: 2 });
+  assert.equal(await page.getByText(/14[.,]50/).count(), 0);
+  await german(stage, page, "setup-split");
+  await page.upload("community.statement", statement(`16.11.2022;2,00;Huber 3;${iban(3)};Strom`));
+  await page.press("community.book");
+  await page.sees("community.recorded", { count: 1, all: 1 });
+  const mt940 = [
+    ":20:1",
+    `:25:${iban(99)}`,
+    ":28C:1",
+    ":60F:C221115EUR15,00",
+    ":61:2211161116C2,00NTRFNONREF",
+    `:86:166?20Strom?31${iban(3)}?32Huber 3`,
+    ":62F:C221116EUR17,00",
+    "-",
+  ];
+  await page.upload("community.statement", stage.scratch("Auszug.sta", mt940.join("\r\n")));
+  await page.sees("community.booked.there", { count: 1 });
+  await german(stage, page);
+  stage.ok(
+    "a payment is split, the bank's columns are confirmed once, and MT940 adds no duplicate",
+  );
+}
+
+async function ownPresentation(stage, page) {
+  await page.go("#/forms");
+  await page.sees("solar:event.close");
+  await german(stage, page);
+  const write = (text) => {
+    const file = { match: { contracts: [CONTRACT] }, labels: { "event.close": text } };
+    return stage.scratch("presentations/own.ui.json", `\ufeff${JSON.stringify(file)}`);
+  };
+  const config = stage.path("ville/gateway/gateway.yaml");
+  appendFileSync(config, `presentations: ${dirname(write("Abschluss"))}\n`);
+  await stage.kill("ville/gateway");
+  const refused = spawnSync(join(stage.build, "gateway/concordat-gateway"), ["--config", config], {
+    timeout: PATIENCE_MS,
+  });
+  assert.match(
+    `${refused.stderr}`,
+    /own\.ui\.json: labels: 'event.close': expected texts by language/,
+  );
+  write({ de: "Unser <i>Abschluss</i>" });
+  await stage.start("ville/gateway");
+  await page.reload();
+  for (const text of ["Unser <i>Abschluss</i>", "solar:event.pay_vat", "bank:event.bank_order"])
+    await page.sees(text);
+  stage.ok("the contract has its template's translations, and a local file overrides them");
+}
+
+await play(
+  async (stage) => {
+    const slots = october(stage.options.data);
+    const page = await stage.visit(GERMAN);
+    await approve(stage, page, await apply(stage, page));
+    for (const step of [admit, importReadings, bill, book, ownPresentation])
+      await step(stage, page, slots);
+  },
+  { options: { data: { type: "string" } }, lab: ["--strict-reads", "--manager", MANAGER] },
+);

@@ -1,0 +1,41 @@
+#!/usr/bin/env python3
+"""Each delivered contract, current or released, matches its own presentation file and no other
+template's. The current ones have all events, arguments and reasons in every language."""
+import json
+import re
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+FILES = {path.name.split(".")[0]: json.loads(path.read_text())
+         for path in ROOT.glob("contracts/*.ui.json")}
+HEAD, *ROWS = [line.split("\t") for line in (ROOT / "pages/words.tsv").read_text().splitlines()]
+LANGUAGES = set(HEAD[1:])
+
+
+def check(path):
+    source = re.sub(r"//.*", "", path.read_text().split("\ntest ")[0])
+    events = {name: re.findall(r"(\w+)\??:", args) for name, args, signer
+              in re.findall(r"^on (\w+)\((.*?)\)\s+(?:signed )?by (\w+)", source, re.M | re.S)
+              if signer != "clock"}
+    declared = {*events, *(f"{name}.{arg}" for name, args in events.items() for arg in args)}
+    matched = {name for name, file in FILES.items() if declared >= set(file["match"]["events"])}
+    assert matched - {"bank"} == {path.stem}, (path, matched)
+    if path.parent.name != "contracts":
+        return
+    known = {key for name in matched for part in ("labels", "phrases") for key in FILES[name][part]}
+    known |= {row[0] for row in ROWS}
+    wanted = {f"event.{name}" for name in events}
+    wanted |= {f"arg.{arg}" for name, args in events.items() for arg in args
+               if f"arg.{name}.{arg}" not in known}
+    wanted |= set(re.findall(r'(?:^|else\s+|reject\s+)"([^"]+)"', source, re.M))
+    assert wanted <= known, f"{path.stem}.ui.json lacks {sorted(wanted - known)}"
+
+
+for contract in ROOT.glob("contracts/**/*.rules"):
+    check(contract)
+for file in FILES.values():
+    for key, texts in file["labels"].items():
+        assert set(texts) == LANGUAGES, key
+    for key, texts in file["phrases"].items():
+        assert set(texts) == LANGUAGES - {"en"}, key
+print(f"ok: {len(FILES)} presentation files")
