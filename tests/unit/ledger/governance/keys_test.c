@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include <cmocka.h>
+#include <sodium.h>
 
 #include "council.h"
 #include "crypto/public_key.h"
@@ -80,6 +81,60 @@ static void test_only_points_of_prime_order_are_valid(void **state)
         add_torsion(key);
         assert_true(public_key_valid(key));
     }
+}
+
+/* The same definition in another library's arithmetic: 8 * P / 8 is encoded as P. */
+static bool valid_by_libsodium(const uint8_t key[32])
+{
+    uint8_t point[32];
+    uint8_t next[32];
+    uint8_t eighth[32];
+    assert_int_equal(crypto_core_ed25519_scalar_invert(eighth, (uint8_t[32]){8}), 0);
+    memcpy(point, key, sizeof point);
+    for (int i = 0; i < 3; i++) {
+        if (crypto_core_ed25519_add(next, point, point) != 0) {
+            return false;
+        }
+        memcpy(point, next, sizeof point);
+    }
+    return crypto_scalarmult_ed25519_noclamp(next, eighth, point) == 0 &&
+           memcmp(next, key, sizeof next) == 0;
+}
+
+static bool compare_with_either_sign(uint8_t key[32])
+{
+    for (int i = 0; i < 2; i++) {
+        key[31] ^= 0x80;
+        assert_int_equal(public_key_valid(key), valid_by_libsodium(key));
+    }
+    return public_key_valid(key);
+}
+
+static void test_two_libraries_agree_on_valid_keys(void **state)
+{
+    static const char ORDER_8[] =
+        "26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05";
+    uint8_t torsion[32];
+    uint8_t key[32] = {1};
+    size_t valid = 0;
+    (void)state;
+    world_open(&w, NULL, 0);
+    assert_int_equal(sodium_hex2bin(torsion, 32, ORDER_8, 64, NULL, NULL, NULL), 0);
+    for (int i = 0; i < 8; i++) {
+        assert_int_equal(crypto_core_ed25519_add(key, key, torsion), 0);
+        assert_false(compare_with_either_sign(key));
+    }
+    for (uint8_t low = 0; low < 32; low++) { /* around 0 and p, with all non-canonical ones */
+        (void)compare_with_either_sign((uint8_t[32]){low});
+        memset(key, 0xff, sizeof key);
+        key[0] -= low;
+        (void)compare_with_either_sign(key);
+    }
+    for (int i = 0; i < 1600; i++) { /* half are points, and an eighth of those are valid */
+        (void)crypto_hash_sha256(key, key, sizeof key);
+        valid += compare_with_either_sign(key);
+    }
+    assert_in_range(valid, 60, 140);
 }
 
 static void test_invalid_keys(void **state)
@@ -176,6 +231,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(test_only_points_of_prime_order_are_valid, down),
+        cmocka_unit_test_teardown(test_two_libraries_agree_on_valid_keys, down),
         cmocka_unit_test_teardown(test_invalid_keys, down),
         cmocka_unit_test_teardown(test_a_majority_revokes_keys_of_a_former_member, down),
         cmocka_unit_test_teardown(test_a_header_party_reserves_names, down),
