@@ -58,7 +58,8 @@ static bool is_newest(const struct contracts *c, size_t i)
     return i + 1 == c->count || !bytes_equal(c->list[i].is.name, c->list[i + 1].is.name);
 }
 
-/* Newest versions stay: an unfiltered watch would compile them all again at once. */
+/* Newest versions stay: their compiled read policies refer to them, and an unfiltered watch would
+ * compile them all again at once. */
 void contracts_trim(struct contracts *c)
 {
     if (++c->trims % CONTRACTS_IDLE_TRIMS != 0) {

@@ -23,9 +23,9 @@ enum {
 
 struct rules_policy;
 
-/* Compiles a policy for one contract version. The result does not refer to `program` or `text`,
- * but the program's registry must outlive it. It costs as much as compiling the contract, so cache
- * it. INVALID or LIMIT, with a position in `text`. */
+/* Compiles a policy for one contract version. The result shares the declarations of `program`,
+ * so after that is freed, the policy can only be freed too. It does not refer to `text`.
+ * INVALID or LIMIT, with a position in `text`. */
 err rules_policy_compile(const struct rules_program *program, struct bytes text,
                          struct rules_policy **ret, struct rules_diag *reterr) ERR_MUST_USE;
 

@@ -385,17 +385,15 @@ static void list_imports(struct compile *c, struct rules_policy *policy)
 }
 
 /* Switches the compilation to the policy's source, and returns the index of its first token. */
-static uint32_t append_tokens(struct compile *c, struct bytes text)
+static uint32_t append_tokens(struct compile *c, const struct rules_program *contract,
+                              struct bytes text, struct arena *scratch)
 {
-    const struct token *contract = c->tokens;
-    const size_t first = c->token_count;
+    const size_t first = contract->token_count;
     c->text = text;
-    c->tokens = NULL;
-    c->token_count = 0;
     lex_run(c);
-    struct token *all = compile_new(c, first + c->token_count, sizeof *all);
+    struct token *all = arena_room(scratch, first + c->token_count, sizeof *all);
     for (size_t i = 0; i < first; i++) {
-        all[i] = contract[i];
+        all[i] = contract->tokens[i];
         all[i].offset = 0; /* an error inside a contract's definition points at the first line */
     }
     memcpy(all + first, c->tokens, c->token_count * sizeof *all);
@@ -404,8 +402,21 @@ static uint32_t append_tokens(struct compile *c, struct bytes text)
     return (uint32_t)first;
 }
 
-static struct rules_policy *compile_policy(struct compile *c, struct bytes contract,
-                                           struct bytes text)
+/* The checker marks the tables that an expression walks, and changes no other declaration. The
+ * contract's own marks decide events, so a policy must never reach them. */
+static void copy_tables(struct compile *c)
+{
+    struct pointers copies = {0};
+    for (size_t i = 0; i < c->program->table_count; i++) {
+        struct table *copy = compile_new(c, 1, sizeof *copy);
+        *copy = *c->program->tables[i];
+        compile_push(c, &copies, copy);
+    }
+    c->program->tables = (struct table **)copies.at;
+}
+
+static struct rules_policy *compile_policy(struct compile *c, const struct rules_program *contract,
+                                           struct bytes text, struct arena *scratch)
 {
     struct rules_program *program = c->program;
     if (text.size > RULES_POLICY_BYTES_MAX) {
@@ -413,20 +424,17 @@ static struct rules_policy *compile_policy(struct compile *c, struct bytes contr
         compile_fail_at(c, 0, "a read policy has at most %d bytes", RULES_POLICY_BYTES_MAX);
     }
     text = arena_copy(c->arena, text);
-    c->text = arena_copy(c->arena, contract);
-    lex_without_tests(c);
-    parse_contract(c);
-    program->test_count = 0;
-    check_program(c);
+    copy_tables(c);
     program->env.level = RULES_LEVEL_LAST; /* also for a contract deployed at an earlier level */
 
     struct rules_policy *policy = compile_new(c, 1, sizeof *policy);
     policy->program = program;
     policy->first_import = program->table_count;
     policy->slot_count = POLICY_SLOT_READER + 1;
-    struct policy_parser p = {.x = {.c = c, .p = program, .at = append_tokens(c, text)},
+    const uint32_t first_token = append_tokens(c, contract, text, scratch);
+    struct policy_parser p = {.x = {.c = c, .p = program, .at = first_token},
                               .pc = {.k = {.c = c, .p = program}, .policy = policy}};
-    p.pc.k.slots = compile_new(c, RULES_SLOTS_MAX, sizeof *p.pc.k.slots);
+    p.pc.k.slots = arena_new(scratch, RULES_SLOTS_MAX, sizeof *p.pc.k.slots);
     const size_t first_definition = program->definition_count;
     parse_policy_header(&p.x);
     parse_policy_declarations(&p.x);
@@ -449,8 +457,12 @@ err rules_policy_compile(const struct rules_program *program, struct bytes text,
     require(program != NULL);
     require(reterr != NULL);
     struct rules_program *copy = mem_new(1, sizeof *copy);
+    *copy = *program;
+    copy->tokens = NULL;
+    copy->token_count = copy->test_count = copy->facts.test_count = 0;
     arena_init(&copy->arena, RULES_COMPILE_ARENA_MAX);
-    copy->env = program->env;
+    struct arena *scratch = arena_new(&copy->arena, 1, sizeof *scratch);
+    arena_init(scratch, (size_t)3 * RULES_COMPILE_ARENA_MAX); /* the tokens of both, and slots */
     memset(reterr, 0, sizeof *reterr);
     struct compile *c = arena_new(&copy->arena, 1, sizeof *c); /* it changes after setjmp */
     c->env = &copy->env;
@@ -458,10 +470,12 @@ err rules_policy_compile(const struct rules_program *program, struct bytes text,
     c->program = copy;
     c->diag = reterr;
     if (setjmp(c->fail) == 0) {
-        *ret = compile_policy(c, program->facts.text, text);
+        *ret = compile_policy(c, program, text, scratch);
+        arena_done(scratch);
         return err_ok();
     }
     const err e = {c->code};
+    arena_done(scratch);
     rules_program_free(copy);
     return e;
 }

@@ -11,6 +11,7 @@
 #include "rules/access/subjects.h"
 #include "server/parts.h"
 
+/* Only for the newest version of a contract, whose program stays in memory for the policy. */
 struct cached_rights {
     uint64_t version, revision; /* of the contract, and of its policy */
     struct rules_rights rights;

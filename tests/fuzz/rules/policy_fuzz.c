@@ -20,12 +20,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct rules_diag diag;
     const bool compiled =
         program != NULL && !failed(rules_policy_compile(program, text, &policy, &diag));
-    rules_program_free(program);
     int64_t steps = RULES_TESTS_STEPS_MAX / 10;
     for (size_t i = 0; compiled && i < rules_policy_facts(policy)->test_count; i++) {
         struct rules_test_result result;
         rules_policy_test_run(policy, i, &steps, &result);
     }
     rules_policy_free(policy);
+    rules_program_free(program);
     return 0;
 }

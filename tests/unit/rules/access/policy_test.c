@@ -1,6 +1,7 @@
 /* The read policy language: errors, limits, routes and decisions. */
 #include "helper.h"
 #include "rules/model/json.h"
+#include "rules/model/program.h"
 #include "rules/tools/memory.h"
 #include "rules/tools/policy_tests.h"
 
@@ -313,10 +314,29 @@ static void embedded_tests_fail_with_a_reason(void **unused)
     }
 }
 
+static void a_policy_leaves_its_contract_unchanged(void **unused)
+{
+    struct law own = law_compile("rules 1 contract t.t version 1 effective 2026-01-01\n"
+                                 "table staff [no: int] max 2 { who: party }\n");
+    const struct bytes text =
+        bytes_text(HEADER "define few(): bool = size(staff) < 2\n"
+                          "allow \"a\" on table staff to this.who if few()\n");
+    struct rules_policy *policy = NULL;
+    struct rules_diag diag;
+    if (failed(rules_policy_compile(own.program, text, &policy, &diag))) {
+        fail_msg("%s", diag.message);
+    }
+    assert_false(own.program->tables[0]->walked);
+    assert_int_equal(own.program->definition_count, 0);
+    law_done(&own);
+    rules_policy_free(policy);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(errors_name_their_cause),
+        cmocka_unit_test(a_policy_leaves_its_contract_unchanged),
         cmocka_unit_test(limits_are_exact),
         cmocka_unit_test(routes_and_reach_follow_the_reader_expression),
         cmocka_unit_test(a_rule_that_fails_adds_nobody),
