@@ -168,6 +168,14 @@ void deed_reject(struct deed *d, const char *clause, const char *fmt, ...)
     va_end(args);
 }
 
+void deed_advise(struct deed *d, const char *remedy)
+{
+    if (ledger_level(d->l) >= LEVEL_3) {
+        const size_t size = strlen(d->why.text);
+        (void)snprintf(d->why.text + size, sizeof(d->why.text) - size, "; %s", remedy);
+    }
+}
+
 /* ---- arguments ---- */
 
 enum rules_arg_kind govern_arg_kind(struct bytes name)

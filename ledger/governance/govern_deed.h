@@ -36,6 +36,9 @@ bool deed_arguments(struct deed *d, struct bytes args);
 void deed_reject(struct deed *d, const char *clause, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
 
+/* Adds a remedy to the rejection, from level 3 on: earlier messages are frozen. */
+void deed_advise(struct deed *d, const char *remedy);
+
 /* Reads an action that institutions decide together, and its arguments; false: rejected. */
 bool deed_take(struct deed *d, struct bytes action, struct bytes args);
 

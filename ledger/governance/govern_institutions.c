@@ -133,6 +133,8 @@ static void join_check(struct deed *d)
     } else if (institutions_count(t) >= INSTITUTIONS_MAX || t->count >= INSTITUTIONS_EVER_MAX) {
         deed_reject(d, "11.3", "a ledger has at most %d institutions, and %d ever",
                     INSTITUTIONS_MAX, INSTITUTIONS_EVER_MAX);
+        deed_advise(d,
+                    t->count < INSTITUTIONS_EVER_MAX ? "remove one first" : "found another ledger");
     } else if (!is_authority(d) || !deed_key_valid(d, key)) {
         return;
     } else if (deed_key_taken(d, key) || headkeys_taken(d->l->nodes.head_keys, key)) {

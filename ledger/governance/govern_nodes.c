@@ -144,6 +144,7 @@ static void new_check(struct deed *d, struct bytes institution, const struct nod
     }
     if (n->count == NODES_EVER_MAX) {
         deed_reject(d, "5.8", "the ledger has given out its %d node ids", NODES_EVER_MAX);
+        deed_advise(d, "move an existing node with `concordat node update`");
     }
 }
 

@@ -249,6 +249,7 @@ void govern_certificate_revoke(struct deed *d)
     if (!revoked_add(d->l, institution, d->args[ARG_CERTIFICATE].data)) {
         deed_reject(d, "9.1", "it is revoked already, or %s has revoked %d", d->institution,
                     REVOKED_MAX);
+        deed_advise(d, "at that limit, rotate the CA instead");
         return;
     }
     buf_put_text(&d->effects, "[[\"certificate_revoke\",\"13\",0,");

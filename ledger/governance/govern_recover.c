@@ -69,6 +69,7 @@ void govern_recover_check(struct deed *d)
         deed_reject(d, "8.3", "%zu nodes are named, and %d are needed", r.node_count, VOTERS_MIN);
     } else if (l->nodes.count + r.node_count > NODES_EVER_MAX) {
         deed_reject(d, "5.8", "the ledger has given out its %d node ids", NODES_EVER_MAX);
+        deed_advise(d, "recover with fewer nodes, or found another ledger");
     } else if (failed(recovery_cas_read(d->args[ARG_AUTHORITIES], &r, &d->why)) ||
                failed(recovery_cas_check(l, &r, &d->why))) {
         d->clause = "8.6";

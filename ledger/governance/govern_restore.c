@@ -33,6 +33,7 @@ void govern_keys_restore(struct deed *d)
     }
     if (party->key_count == PARTY_KEYS_EVER_MAX) {
         deed_reject(d, "3.3", "the party has had %d keys", PARTY_KEYS_EVER_MAX);
+        deed_advise(d, "admit the institution again under another name");
         return;
     }
     if (d->trial) {

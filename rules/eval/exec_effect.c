@@ -324,7 +324,10 @@ void exec_schedule(struct machine *m, const struct stmt *s)
     }
     const uint32_t most = m->timers_max != 0 ? m->timers_max : RULES_TIMERS_WAITING_MAX;
     if (m->timers_waiting + m->schedules.count >= most) {
-        char *why = arena_printf(m->arena, "timers is full (at most %u rows)", most);
+        const char *remedy = most > RULES_TIMERS_WAITING_MAX /* the first message is frozen */
+                                 ? "; wait until some have fired, or use another contract"
+                                 : "";
+        char *why = arena_printf(m->arena, "timers is full (at most %u rows)%s", most, remedy);
         machine_reject(m, "0.5", m->line, bytes_text(why));
     }
     const struct timer_due due = {h, at, timer_legal(m, h, args, at)};

@@ -187,7 +187,22 @@ static void test_timers(void **state)
     assert_false(
         failed(ledger_explain(w.ledger, w.head.position - 1, &w.arena, &explanation, &why)));
     assert_true(explanation.recomputed);
-    assert_string_equal(wake_beside(LEVEL_3_TIMERS_MAX), "timers is full (at most 4000000 rows)");
+    assert_string_equal(wake_beside(LEVEL_3_TIMERS_MAX),
+                        "timers is full (at most 4000000 rows); wait until some have fired, or use "
+                        "another contract");
+}
+
+static void test_remedies_begin_at_level_3(void **state)
+{
+    (void)state;
+    struct buf args;
+    buf_init(&args, ARGS_BYTES_MAX);
+    rules_args_put_octets(&args, "certificate", bytes_of((uint8_t[32]){1}, 32));
+    const struct bytes certificate = council_args(&w, &args);
+    assert_string_equal(decide("certificate_revoke", certificate), "");
+    assert_null(strchr(decide("certificate_revoke", certificate), ';'));
+    council_raise(&w, 3);
+    assert_non_null(strstr(decide("certificate_revoke", certificate), "rotate the CA"));
 }
 
 static void test_contract_versions(void **state)
@@ -241,6 +256,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_a_full_ledger_is_raised, up, down),
         cmocka_unit_test_setup_teardown(test_the_cache_is_bounded, up, down),
+        cmocka_unit_test_setup_teardown(test_remedies_begin_at_level_3, up, down),
         cmocka_unit_test_setup_teardown(test_officers_have_room, up, down),
         cmocka_unit_test_setup_teardown(test_timers, up, down),
         cmocka_unit_test_setup_teardown(test_contract_versions, up, down),
