@@ -21,7 +21,7 @@ ledger_lib = static_library(
     'state/stored.c', 'state/stub.c', 'state/tiles.c', 'state/timers.c', 'state/timers_list.c',
     'state/tree.c',
     'tables/accounts.c', 'tables/accounts_load.c', 'tables/families.c', 'tables/inputs.c',
-    'tables/postings.c', 'tables/postings_fold.c', 'tables/range.c', 'tables/read.c',
+    'tables/postings.c', 'tables/postings_fold.c', 'tables/range.c', 'tables/read_ahead.c', 'tables/read.c',
     'tables/records_fold.c', 'tables/rows.c', 'tables/scan_hints.c',
     'trust/attestations.c', 'trust/chain.c', 'trust/confirmations.c', 'state/recovery_document.c',
     'trust/charter.c', 'trust/charter_text.c', 'trust/policy.c', 'trust/signer.c',

@@ -227,6 +227,7 @@ static void prepare(struct ledger *l, struct kv *kv)
     rows_init(&l->rows, kv, FAMILY_ROWS, seed);
     rows_init(&l->timers, kv, FAMILY_TIMERS, seed);
     l->timers.cached = false;
+    l->rows.ahead.enabled = l->timers.ahead.enabled = true;
     rows_init(&l->proposals, kv, FAMILY_META, seed);
     l->proposals.cached = false;
     erasures_init(&l->erasures, kv, seed);

@@ -46,6 +46,7 @@ void rows_init(struct rows *r, struct kv *kv, size_t family, const uint64_t map_
     require(kv != NULL);
     *r = (struct rows){.kv = kv, .family = family, .cached = true};
     map_init(&r->cache, map_seed[0], map_seed[1]);
+    read_ahead_init(&r->ahead, kv, family);
     arena_init(&r->arena, OVERLAY_BYTES_MAX);
     arena_init(&r->counts_arena, ROW_COUNTS_BYTES_MAX);
     r->overlay.arena = r->sought.arena = &r->arena;
@@ -73,6 +74,7 @@ void rows_done(struct rows *r)
 {
     require(r != NULL);
     cache_clear(r);
+    read_ahead_done(&r->ahead);
     arena_done(&r->arena);
     arena_done(&r->counts_arena);
     free(r->undo);
@@ -119,6 +121,11 @@ static bool committed_get(struct rows *r, struct bytes key, struct bytes *ret_ro
     if (cached != NULL) {
         *ret_row = bytes_of(cached->data, cached->size);
         return cached->present;
+    }
+    const struct bytes *ahead = NULL;
+    if (read_ahead_get(&r->ahead, key, &ahead)) {
+        *ret_row = ahead != NULL ? *ahead : bytes_of(NULL, 0);
+        return ahead != NULL;
     }
     struct errtext why;
     buf_clear(&r->got);
@@ -321,14 +328,12 @@ static bool scan(struct rows *r, struct bytes prefix, struct bytes from, void *t
                  bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
     const bool whole = from.size == prefix.size;
-    struct bytes start = from;
-    struct kv_iter *it = !whole || scan_hints_start(&r->hints, prefix, &start)
-                             ? range_open(r->kv, r->family, prefix, start)
-                             : NULL;
+    struct ahead_scan it = {.source = &r->ahead, .prefix = prefix, .from = from};
+    const bool any = !whole || scan_hints_start(&r->hints, prefix, &it.from);
     const struct tree_node *node = tree_at_least(&r->overlay, from);
     struct bytes key = {0};
     struct bytes row = {0};
-    bool below = it != NULL && kv_iter_next(it, &key, &row);
+    bool below = any && ahead_scan_next(&it, &key, &row);
     const bool stored = below;
     if (whole) {
         scan_hints_record(&r->hints, prefix, stored ? key : bytes_of(NULL, 0));
@@ -342,20 +347,18 @@ static bool scan(struct rows *r, struct bytes prefix, struct bytes from, void *t
         int order = !above ? 1 : !below ? -1 : bytes_compare(node->key, key);
         if (order > 0) {
             more = on_row(to, key, row);
-            below = kv_iter_next(it, &key, &row);
+            below = more && ahead_scan_next(&it, &key, &row);
             continue;
         }
         if (node->live) {
             more = on_row(to, node->key, ((struct row_change *)node->value)->row);
         }
         if (order == 0) {
-            below = kv_iter_next(it, &key, &row);
+            below = more && ahead_scan_next(&it, &key, &row);
         }
         node = node->next;
     }
-    if (it != NULL) {
-        range_close(it);
-    }
+    ahead_scan_close(&it);
     return stored;
 }
 
@@ -531,6 +534,7 @@ void rows_write(struct rows *r, struct kv_batch *batch)
         }
     }
     scan_hints_commit(&r->hints, &r->overlay);
+    read_ahead_clear(&r->ahead);
     arena_reset(&r->arena);
     r->overlay = r->sought = (struct tree){.arena = &r->arena};
     r->shortcuts = NULL;

@@ -15,6 +15,7 @@
 #include "base/buf.h"
 #include "base/map.h"
 #include "base/tree.h"
+#include "ledger/tables/read_ahead.h"
 #include "ledger/tables/scan_hints.h"
 #include "storage/kv.h"
 
@@ -31,6 +32,7 @@ struct rows {
     struct tree sought;           /* in its arena too: key to struct row_sought */
     struct buf vacant;            /* a prefix of no key in the database, this block; or empty */
     struct scan_hints hints;
+    struct read_ahead ahead;
     struct arena counts_arena;
     struct tree counts; /* first-key prefix to number of rows, overlay included */
     struct rows_undo *undo;

@@ -153,6 +153,8 @@ static void rows_answer_like_a_model(void **state)
     struct rows r;
     const uint64_t seed[2] = {3, 4};
     rows_init(&r, kv, FAMILY_ROWS, seed);
+    r.ahead.enabled = *state != NULL;
+    r.cached = !r.ahead.enabled; /* else the cache would answer in place of the windows */
     struct kv_batch *batch = kv_batch_new();
     struct model model = {0};
     struct model before = {0};
@@ -200,6 +202,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(rows_answer_like_a_model),
+        cmocka_unit_test_prestate(rows_answer_like_a_model, &(bool){true}),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "council.h"
+#include "ledger/state/state.h"
 #include "ledger/tables/families.h"
 #include "ledger/tables/rows.h"
 #include "rules/rules.h"
@@ -141,6 +142,25 @@ static void a_table_that_is_used_as_a_queue(void **state)
     rows_done(&rows);
 }
 
+static void neighbouring_scans_share_a_seek(void **state)
+{
+    struct world *w = *state;
+    struct rows *rows = &w->ledger->rows;
+    for (uint32_t i = 0; i < QUEUED; i++) {
+        set_row(rows, i << 8, true);
+    }
+    commit(w, rows);
+    rocksdb_perfcontext_t *counters = rocksdb_perfcontext_create();
+    rocksdb_perfcontext_reset(counters);
+    for (uint32_t i = 0; i < QUEUED; i++) {
+        const uint32_t key = htobe32(i << 8);
+        assert_int_equal(rows_count(rows, bytes_of(&key, 3)), 1);
+    }
+    assert_in_range(rocksdb_perfcontext_metric(counters, rocksdb_seek_on_memtable_count), 1,
+                    QUEUED / 32);
+    rocksdb_perfcontext_destroy(counters);
+}
+
 static uint64_t tombstones_in(struct kv *kv, size_t family)
 {
     struct errtext why;
@@ -181,6 +201,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(timers_in_queues, up, down),
         cmocka_unit_test_setup_teardown(timers_that_are_due_together, up, down),
         cmocka_unit_test_setup_teardown(a_table_that_is_used_as_a_queue, up, down),
+        cmocka_unit_test_setup_teardown(neighbouring_scans_share_a_seek, up, down),
         cmocka_unit_test_setup_teardown(a_flushed_run_of_tombstones_is_compacted, up, down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
