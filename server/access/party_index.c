@@ -6,6 +6,7 @@
 
 #include "base/cursor.h"
 #include "base/log.h"
+#include "base/tree.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
 #include "ledger/query/origin.h"
@@ -22,8 +23,10 @@ enum {
     STEP_RECORDS = 256,
     STEP_BYTES = 64 << 10, /* of effects: about a millisecond */
     CATCH_UP_STEPS = 2,    /* that a read takes itself rather than scan */
+    PACE_RECORDS = 64,     /* fewer are left to the next read, or to the background */
     OPEN_FILES = 24,       /* within FILES_OTHERS */
     RETRY_S = 60,
+    IN_USE_S = 10, /* after a read, for which the index keeps pace with writes */
     RECENT_TERMS = 1024,
     RECENT_ROWS = 8192, /* the running totals of a large energy community */
     RECENT_ROW_BYTES_MAX = 256,
@@ -181,6 +184,7 @@ struct adding {
     struct kv_batch *batch;
     struct origin_cursor origins;
     struct buf occurrences; /* of struct occurrence */
+    struct tree entries;    /* of rows; those that are not live are deleted */
     struct buf key, value;  /* scratch */
     const struct record *record;
     struct recent_term *recent; /* RECENT_TERMS, direct-mapped */
@@ -239,11 +243,32 @@ static bool is_recent_row(struct adding *x, struct bytes place, bool removed)
     return map_put(recent, buf_bytes(&x->value), recent) != NULL;
 }
 
+/* Sorted and without repetitions, they cost RocksDB less. */
+static void put_row_entries(struct adding *x)
+{
+    for (const struct tree_node *e = tree_first(&x->entries); e != NULL; e = e->next) {
+        if (e->live) {
+            kv_batch_put(x->batch, x->node->index.kv, 0, e->key, bytes_text(""));
+        } else {
+            kv_batch_delete(x->batch, x->node->index.kv, 0, e->key);
+        }
+    }
+}
+
+static void note_row_entry(struct adding *x, struct bytes key, bool present)
+{
+    struct tree_node *entry = tree_find(&x->entries, key);
+    if (entry == NULL) {
+        (void)tree_add(&x->entries, key, 1, present);
+    } else {
+        tree_set_live(&x->entries, entry, present);
+    }
+}
+
 /* `rest` is what follows the table's name in the effect: ,[keys],{fields}] or ,[keys]] */
 static err add_row(struct adding *x, struct bytes name, struct bytes rest, bool removed,
                    struct errtext *reterr)
 {
-    struct kv *kv = x->node->index.kv;
     struct ledger_contract contract;
     struct bytes fields = after(rest, 1);
     const struct bytes keys = json_next_item(&fields);
@@ -269,11 +294,7 @@ static err add_row(struct adding *x, struct bytes name, struct bytes rest, bool 
         }
         start_key(&x->key, 'r', party_index_term(prefix, value));
         buf_put_bytes(&x->key, after(buf_bytes(&x->value), prefix.size));
-        if (removed) {
-            kv_batch_delete(x->batch, kv, 0, buf_bytes(&x->key));
-        } else {
-            kv_batch_put(x->batch, kv, 0, buf_bytes(&x->key), bytes_text(""));
-        }
+        note_row_entry(x, buf_bytes(&x->key), !removed);
     }
     return err_ok();
 }
@@ -389,6 +410,7 @@ static err add_records(struct adding *x, struct arena *a, struct errtext *reterr
                         (unsigned long long)query.from);
     }
     put_occurrences(x);
+    put_row_entries(x);
     buf_put_u8(&x->value, FORMAT);
     buf_put_u32(&x->value, ledger_epoch(n->ledger).number);
     buf_put_u64(&x->value, x->record->position + 1);
@@ -401,12 +423,15 @@ static err add_records(struct adding *x, struct arena *a, struct errtext *reterr
 
 static err add_batch(struct node *n, struct arena *a, struct errtext *reterr)
 {
-    struct adding x = {.node = n, .batch = kv_batch_new()};
+    struct arena entries;
+    struct adding x = {.node = n, .batch = kv_batch_new(), .entries = {.arena = &entries}};
+    arena_init(&entries, SIZE_MAX / 2); /* bounded by the step, as the batch is */
     x.recent = arena_new(a, RECENT_TERMS, sizeof *x.recent);
     buf_init(&x.occurrences, LEDGER_QUERY_ARENA_MAX);
     buf_init(&x.key, ROW_BYTES_MAX);
     buf_init(&x.value, ROW_BYTES_MAX);
     const err e = add_records(&x, a, reterr);
+    arena_done(&entries);
     buf_done(&x.value);
     buf_done(&x.key);
     buf_done(&x.occurrences);
@@ -442,8 +467,29 @@ bool party_index_step(struct node *n)
     return !failed(e);
 }
 
+void party_index_applied(struct node *n, uint64_t records)
+{
+    const bool in_use = n->index.wanted && loop_now_ns(n->loop) < n->index.in_use_until_ns;
+    n->index.owed = in_use ? 2 * records : 0;
+}
+
+bool party_index_keep_pace(struct node *n)
+{
+    struct party_index *index = &n->index;
+    const uint64_t before = index->size;
+    if (index->owed == 0 || ledger_head(n->ledger).position - before < PACE_RECORDS ||
+        !party_index_step(n)) {
+        index->owed = 0;
+        return false;
+    }
+    const uint64_t added = index->size - before;
+    index->owed -= added < index->owed ? added : index->owed;
+    return true;
+}
+
 bool party_index_ready(struct node *n)
 {
+    n->index.in_use_until_ns = loop_now_ns(n->loop) + IN_USE_S * NS_PER_S;
     n->index.wanted = n->config.index_mib > 0;
     const uint64_t behind = ledger_head(n->ledger).position - n->index.size;
     size_t steps = behind <= (uint64_t)CATCH_UP_STEPS * STEP_RECORDS ? CATCH_UP_STEPS : 0;

@@ -27,6 +27,8 @@ struct party_index {
     bool wanted;           /* a read has asked for it */
     struct loop_task task; /* calls party_index_step */
     uint32_t step_records; /* how many fill a step, judging by the last one */
+    uint64_t in_use_until_ns;
+    uint64_t owed; /* records to add before the next block */
     /* The last request: one of thousands of events spans many steps, and its block is large. */
     uint8_t request_hash[32];
     uint64_t signer_term;
@@ -38,6 +40,12 @@ void party_index_close(struct node *n);
 /* Adds the next few records. False: there are none, or it cannot be written now, as on a
  * disk that is nearly full. */
 bool party_index_step(struct node *n);
+
+/* In the background alone the index would fall behind sustained writes, and every read would scan.
+ * So while reads use it, each applied block is followed by up to twice its number of records. Call
+ * party_index_keep_pace before the next block, until it returns false. */
+void party_index_applied(struct node *n, uint64_t records);
+bool party_index_keep_pace(struct node *n);
 
 /* Whether it covers all records, after adding a few. Only then may it be searched. */
 bool party_index_ready(struct node *n);

@@ -196,6 +196,7 @@ static void finish_block(struct node *n)
     submit_settle(n, r);
     reads_reached(n);
     lane_written(n);
+    party_index_applied(n, r->head.position - r->position_first);
     watch_wake(n);
     heads_wake(n);
     if (r->nodes_changed) {
@@ -310,7 +311,7 @@ static void apply_task(struct loop_task *task)
             if (!apply_some(n, until_ns)) {
                 return;
             }
-        } else if (!pull_next(n)) {
+        } else if (!party_index_keep_pace(n) && !pull_next(n)) {
             return;
         }
         if (clock_monotonic_ns(&n->clock) >= until_ns) {
