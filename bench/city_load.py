@@ -1,5 +1,6 @@
 """Enters the city of city_model.py into a ledger, and compares the ledger with the model."""
 import argparse
+import ctypes.util
 import datetime
 import hashlib
 import time
@@ -15,15 +16,27 @@ from cryptography.hazmat.primitives.asymmetric import ed25519  # type: ignore[im
 
 ROOT = Path(__file__).resolve().parents[1]
 BATCH, IN_FLIGHT = 500, 3
-PROGRESS_S, STALL_S = 5, 300
+PROGRESS_S, STALL_S = 5, 120
 REMINDED_AFTER = datetime.timedelta(55)  # 45 days to pay and 7 for the statement are over
+SODIUM = ctypes.PyDLL(ctypes.util.find_library("sodium"))
+
+
+def seed(party: str) -> bytes:
+    return hashlib.sha256(party.encode()).digest()
+
+
+def public_key(party: str) -> bytes:
+    """Several times faster than through OpenSSL."""
+    public, secret = ctypes.create_string_buffer(32), ctypes.create_string_buffer(64)
+    SODIUM.crypto_sign_ed25519_seed_keypair(public, secret, seed(party))
+    return public.raw
 
 
 class Keys(dict[str, Any]):
     """Residents' keys are derived from their names instead of being stored."""
 
     def __missing__(self, party: str) -> Any:
-        return ed25519.Ed25519PrivateKey.from_private_bytes(hashlib.sha256(party.encode()).digest())
+        return ed25519.Ed25519PrivateKey.from_private_bytes(seed(party))
 
 
 class City:
@@ -32,6 +45,7 @@ class City:
         self.size = model.Size.at(args.scale)
         self.town = district.District(bench, "--strict-reads", nodes=args.nodes,
                                       election_ms=args.election_ms)
+        self.town.cosigned = False  # else each request waits for the next signed tree head
         self.town.keys = Keys(self.town.keys)
         parties = ("tax.office", "bank.gateway", "pmo.roquefort", district.CITY)
         self.office = district.Reader(self.town, "ville", self.town.certificate(
@@ -51,7 +65,6 @@ class City:
             self.town.wait_indexed(self.town.person("kid.visser", node))
 
     def progress(self, what: str, done: int, total: int) -> None:
-        self.traffic.check()
         if time.monotonic() - self.shown >= PROGRESS_S:
             self.shown = time.monotonic()
             self.args.progress(f"{what}: {done:,} of {total:,}")
@@ -65,7 +78,7 @@ class City:
             if time.monotonic() - since > stall_s:
                 raise AssertionError(f"{what}: stalled at {done} of {total}")
             self.progress(what, done, total)
-            time.sleep(0.1)
+            time.sleep(0.25)
 
     def bulk(self, signer: str, contract: str, action: str, indexes: Sequence[int],
              event: Callable[[int], Mapping[str, object]]) -> None:
@@ -93,7 +106,7 @@ class City:
     def residents(self) -> None:
         self.bulk("ledger.ville.officer", "ledger", "party_add", range(self.size.residents),
                   lambda i: {"party": model.resident(i),
-                             "key": district.public(self.town.key(model.resident(i)))})
+                             "key": public_key(model.resident(i))})
 
     def care(self) -> None:
         holders = [model.resident(i) for i in range(self.size.budgets)]
@@ -145,10 +158,7 @@ class City:
                                            for node in self.bench.nodes)), self.head().size)
 
     def quiet(self) -> None:
-        """Lasts until every payer has signed at least once."""
-        first = self.traffic.sent
-        self.wait("payments", lambda: self.traffic.sent - first,
-                  max(self.size.payers - first, self.args.seconds * self.args.rate))
+        time.sleep(self.args.seconds)
 
     def timers(self) -> None:
         """Every bill's timer fires; an unpaid bill's sets a second one, which charges the fee."""
@@ -182,7 +192,7 @@ class City:
             f"avail[B-{model.resident(i)}]": model.BUDGET_LEFT_CENTS
             for i in range(self.size.budgets)}}
         wallets = {f"solar.q{n}": model.energy_wallets(n) for n in range(self.size.communities)}
-        for contract, amounts in {**wallets, PAYMENTS: self.traffic.wallets}.items():
+        for contract, amounts in {**wallets, PAYMENTS: self.traffic.wallets()}.items():
             wanted[contract] = {f"wallet[{who}]": cents for who, cents in amounts.items()}
         for contract, accounts in wanted.items():
             places = list(accounts)

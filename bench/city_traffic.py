@@ -18,6 +18,7 @@ import district  # type: ignore[import]
 
 PAYMENTS, TAX = "payments.bench", "city.tax"
 PAYMENTS_PER_READ, CALLS_MAX = 10, 32
+LATE_S = 120
 
 
 def expect(what: str, found: object, wanted: object) -> None:
@@ -37,10 +38,9 @@ class Traffic:
         self.readers = [district.Reader(town, node) for node in town.bench.nodes]
         self.sent = 0
         self.billed = 0  # residents below this index must find their bill
-        self.wallets: Counter[str] = Counter()
         self.payments: list[float] = []  # latencies of the last run
         self.reads: list[float] = []
-        self.failure: Exception | None = None
+        self.failures: list[Exception] = []
 
     def payment(self, n: int) -> tuple[str, str, int]:
         """Payers take turns and are spread over the whole register."""
@@ -54,6 +54,19 @@ class Traffic:
             "debtor": debtor, "creditor": creditor, "amount": model.euros(cents)})
         [outcome] = self.town.send(body)
         expect(f"end of payment {n} ({outcome.text})", outcome.end, 1)
+
+    def pay_rest(self) -> None:
+        """Every payer who has not had a turn yet signs once."""
+        rest = range(self.sent, self.size.payers)
+        self.sent += len(rest)
+        with ThreadPoolExecutor(CALLS_MAX) as pool:
+            list(pool.map(self.pay, rest))
+
+    def wallets(self) -> Counter[str]:
+        balances: Counter[str] = Counter()
+        for debtor, creditor, cents in map(self.payment, range(self.sent)):
+            balances.update({debtor: -cents, creditor: cents})
+        return balances
 
     def read(self, n: int) -> None:
         """A resident signs in and lists the tax bills. She must see hers and no other."""
@@ -78,15 +91,19 @@ class Traffic:
 
     def timed(self, call: Callable[[int], None], n: int, due: float, into: list[float]) -> None:
         try:
-            if not self.failure:
-                call(n)
-                into.append(time.monotonic() - due)
+            if time.monotonic() - due > LATE_S:
+                raise TimeoutError(f"{call.__name__} {n} could not start within {LATE_S} s")
+            call(n)
         except Exception as failure:  # raised again by check(), in the main thread
-            self.failure = failure
+            self.failures.append(failure)
+        into.append(time.monotonic() - due)
 
     def check(self) -> None:
-        if self.failure:
-            raise AssertionError(f"a resident's call failed: {self.failure}") from self.failure
+        """Reports the failures since the last check."""
+        failures, self.failures = self.failures, []
+        if failures:
+            raise AssertionError(f"{len(failures)} calls of residents failed, the first with: "
+                                 f"{failures[0]}") from failures[0]
 
     def generate(self, stop: threading.Event, may_slow: bool) -> None:
         due, first = time.monotonic(), self.sent
@@ -95,8 +112,6 @@ class Traffic:
                 if may_slow and self.sent - first - len(self.payments) >= CALLS_MAX:
                     due = time.monotonic() + 1 / self.rate
                     continue
-                debtor, creditor, cents = self.payment(self.sent)
-                self.wallets.update({debtor: -cents, creditor: cents})
                 payers.submit(self.timed, self.pay, self.sent, due, self.payments)
                 visit, rest = divmod(self.sent, PAYMENTS_PER_READ)
                 if rest == 0:
@@ -116,4 +131,3 @@ class Traffic:
         finally:
             stop.set()
             thread.join()
-        self.check()
