@@ -11,7 +11,9 @@
 #include "base/require.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
+#include "ledger/state/level.h"
 #include "rules/rules.h"
+#include "storage/dir.h"
 #include "tests/unit/ledger/world.h"
 
 enum { JSON_MAX_BYTES = 160, ACCOUNTS_LEAST = 2 };
@@ -127,6 +129,22 @@ static void run(struct stages *s)
     }
 }
 
+/* The test ledger has the first storage layout at every level, unlike a node. */
+static void use_last_layout(struct world *w)
+{
+    struct kv_options options = {.layout = KV_LAYOUT_LAST};
+    const struct ledger_options defaults = {.map_seed = {1, 2}};
+    struct errtext why;
+    ledger_close(w->ledger);
+    kv_close(w->kv);
+    ledger_kv_families(&options);
+    if (failed(dir_remove(w->dir, &why)) || failed(dir_make(w->dir, &why)) ||
+        failed(kv_open(w->dir, &options, &w->kv, &why)) ||
+        failed(ledger_open(w->kv, buf_bytes(&w->genesis), &defaults, &w->ledger, &why))) {
+        die("%s", why.text);
+    }
+}
+
 static uint32_t number(const char *text, uint32_t least)
 {
     unsigned long value = strtoul(text, NULL, 10);
@@ -137,17 +155,23 @@ int main(int argc, char **argv)
 {
     static struct stages s;
     static const char *const CONTRACTS[] = {"contracts/transfer.rules"};
-    s.blocks = argc == 4 ? number(argv[1], 1) : 0;
-    s.events = argc == 4 ? number(argv[2], 1) : 0;
-    s.accounts = argc == 4 ? number(argv[3], ACCOUNTS_LEAST) : 0;
-    if (s.blocks == 0 || s.events == 0 || s.events > EVENTS_MAX || s.accounts == 0) {
+    const bool complete = argc == 4 || argc == 5;
+    const uint32_t level = argc == 5 ? number(argv[4], 1) : LEVEL_3;
+    s.blocks = complete ? number(argv[1], 1) : 0;
+    s.events = complete ? number(argv[2], 1) : 0;
+    s.accounts = complete ? number(argv[3], ACCOUNTS_LEAST) : 0;
+    if (s.blocks == 0 || s.events == 0 || s.events > EVENTS_MAX || s.accounts == 0 || level == 0 ||
+        level > LEVEL_3) {
         fprintf(stderr,
-                "usage: stages BLOCKS EVENTS ACCOUNTS   (EVENTS at most %d)\n"
+                "usage: stages BLOCKS EVENTS ACCOUNTS [LEVEL]   (EVENTS at most %d)\n"
                 "example: stages 100 1000 100000\n",
                 EVENTS_MAX);
         return 2;
     }
-    world_open(&s.world, CONTRACTS, 1);
+    world_open_at(&s.world, level, CONTRACTS, 1);
+    if (level >= LEVEL_2) {
+        use_last_layout(&s.world);
+    }
     struct rules_diag diag;
     s.registry = rules_registry_default();
     struct rules_env env = {s.registry, sha256, RULES_LEVEL_LAST};

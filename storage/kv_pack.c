@@ -18,6 +18,7 @@ enum {
     SIZE_SIZE = 4,
     PRESSED_BYTES_MIN = 256,     /* of values: fewer gain nothing */
     PRESSED_BYTES_MAX = 1 << 20, /* a millisecond; longer values stay as they are */
+    BATCH_BYTES_MAX = 48 << 10,
     LZ4_HASTE = 8,  /* most octets are hashes: half the time of 1, for packs a tenth longer */
     ZSTD_LEVEL = 1, /* of a community's year 3 saves 0.4 % more and takes a third longer */
 };
@@ -105,12 +106,19 @@ static size_t press(struct pack *p, uint8_t form)
     return ZSTD_isError(size) ? 0 : size;
 }
 
+/* A full pack of short records is mostly hashes. Zstandard would save less than a tenth over LZ4,
+ * and take a fifth of the time of applying them. */
+static bool is_batch(const struct pack *p)
+{
+    return p->folded && p->count == KV_PACK_VALUES && p->values.size <= BATCH_BYTES_MAX;
+}
+
 struct bytes pack_seal(struct pack *p, uint32_t layout)
 {
     require(p != NULL);
     require(p->count > 0);
     const struct buf *v = &p->values;
-    const uint8_t form = layout == KV_LAYOUT_FIRST ? FORM_LZ4 : FORM_ZSTD;
+    const uint8_t form = layout == KV_LAYOUT_FIRST || is_batch(p) ? FORM_LZ4 : FORM_ZSTD;
     size_t size = 0;
     if (v->size >= PRESSED_BYTES_MIN && v->size <= PRESSED_BYTES_MAX) {
         size = press(p, form);
