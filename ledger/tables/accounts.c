@@ -301,6 +301,9 @@ int64_t accounts_balance(struct accounts *a, struct bytes key)
     if (held != NULL) {
         return held->balance;
     }
+    if (a->whole && a->below == NULL) {
+        return 0; /* it does not exist, and would only take the room of those that do */
+    }
     if (a->cache_bytes < a->cache_max + ACCOUNTS_BLOCK_BYTES_MAX) {
         return account_fetch(a, key)->balance;
     }
