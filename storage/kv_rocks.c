@@ -230,7 +230,9 @@ static rocksdb_options_t *options_of_family(const struct kv *kv, const struct kv
     }
     if (family->gathers) {
         int later = (int)(o->turn % TURNS) * NEW_TABLES_APART;
-        rocksdb_options_set_level0_file_num_compaction_trigger(x, NEW_TABLES_GATHERED + later);
+        const bool few_files = o->files_max != 0 && o->files_max < NEW_TABLES_GATHERED;
+        rocksdb_options_set_level0_file_num_compaction_trigger(
+            x, few_files ? (int)o->files_max / 2 : NEW_TABLES_GATHERED + later);
     }
     set_compression(x, family, kv->layout);
     rocksdb_block_based_options_destroy(table);

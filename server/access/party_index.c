@@ -152,7 +152,7 @@ static err load_size(struct node *n, struct arena *a, struct errtext *reterr)
 
 static err open_index(struct node *n, struct arena *a, struct errtext *reterr)
 {
-    static const struct kv_family FAMILY = {.name = "terms", .wordy = true};
+    static const struct kv_family FAMILY = {.name = "terms", .wordy = true, .gathers = true};
     const size_t half = (size_t)n->config.index_mib << 19;
     const struct kv_options options = {.families = &FAMILY,
                                        .families_count = 1,
