@@ -1,5 +1,6 @@
 """Enters the city of city_model.py into a ledger, and compares the ledger with the model."""
 import argparse
+import copy
 import ctypes.util
 import datetime
 import hashlib
@@ -50,7 +51,10 @@ class City:
         parties = ("tax.office", "bank.gateway", "pmo.roquefort", district.CITY)
         self.office = district.Reader(self.town, "ville", self.town.certificate(
             "ville", "office", *(f"--party={party}" for party in parties)))
-        self.traffic = Traffic(self.town, self.size, args.rate)
+        self.via = {node: copy.copy(self.town) for node in bench.nodes}
+        for node, town in self.via.items():
+            town.clerk = town.certified(node, "ville", "client")
+        self.traffic = Traffic(self.via[bench.leader()], self.size, args.rate)
         self.shown = time.monotonic()
         self.tax_day = district.day(2)
         self.late = sum(not model.pays_in_time(i) for i in range(self.size.bills))
@@ -82,9 +86,13 @@ class City:
 
     def bulk(self, signer: str, contract: str, action: str, indexes: Sequence[int],
              event: Callable[[int], Mapping[str, object]]) -> None:
-        """One signature per batch; the next batches are built while the nodes apply one."""
+        """One signature per batch; the next batches are built while the nodes apply one.
+        The nodes receive them in turn, so that none falls behind on a shared machine."""
+        towns = list(self.via.values())
+
         def send(at: int) -> int:
-            self.town.do(signer, contract, action, *map(event, indexes[at:at + BATCH]), batch=BATCH)
+            town = towns[at // BATCH % len(towns)]
+            town.do(signer, contract, action, *map(event, indexes[at:at + BATCH]), batch=BATCH)
             return at
 
         pool = ThreadPoolExecutor(IN_FLIGHT)
