@@ -171,6 +171,18 @@ static err check_whole(const struct ledger *l, struct errtext *reterr)
     return err_ok();
 }
 
+/* Otherwise the first trial balance or unfiltered watch would compile hundreds of contracts in one
+ * turn of the event loop, which takes longer than an election timeout. */
+static void compile_used_contracts(const struct ledger *l)
+{
+    struct bytes name; /* contract 00 family */
+    void *family = NULL;
+    for (size_t at = 0; map_next(&l->accounts.families, &at, &name, &family);) {
+        name.size = strnlen((const char *)name.data, name.size);
+        (void)contracts_find(&l->contracts, name, 0, next_height(l));
+    }
+}
+
 static err load(struct ledger *l, struct errtext *reterr)
 {
     TRY(head_load(l, reterr));
@@ -190,7 +202,9 @@ static err load(struct ledger *l, struct errtext *reterr)
     TRY(erasures_height(l->kv, &l->erasures.height, reterr));
     TRY(days_load(l, reterr));
     TRY(tiles_load(l->tiles, &l->head, reterr));
-    return accounts_load(&l->accounts, reterr);
+    TRY(accounts_load(&l->accounts, reterr));
+    compile_used_contracts(l);
+    return err_ok();
 }
 
 static err open_state(struct ledger *l, struct bytes genesis, struct errtext *reterr)

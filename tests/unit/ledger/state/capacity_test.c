@@ -251,12 +251,25 @@ static void test_superseded_programs_are_dropped(void **state)
     assert_int_equal(rules_program_facts(found.program)->version, 1);
 }
 
+static void test_used_contracts_are_compiled_at_the_start(void **state)
+{
+    (void)state;
+    assert_string_equal(wake_beside(1), "");
+    world_restart(&w);
+    assert_null(w.ledger->contracts.list[0].is.program);
+    w.time_ns += UINT64_C(1000000000000);
+    assert_int_equal(world_apply(&w, NULL, 0)->timers, 1); /* which creates an account */
+    world_restart(&w);
+    assert_non_null(w.ledger->contracts.list[0].is.program);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_a_full_ledger_is_raised, up, down),
         cmocka_unit_test_setup_teardown(test_the_cache_is_bounded, up, down),
         cmocka_unit_test_setup_teardown(test_remedies_begin_at_level_3, up, down),
+        cmocka_unit_test_setup_teardown(test_used_contracts_are_compiled_at_the_start, up, down),
         cmocka_unit_test_setup_teardown(test_officers_have_room, up, down),
         cmocka_unit_test_setup_teardown(test_timers, up, down),
         cmocka_unit_test_setup_teardown(test_contract_versions, up, down),
