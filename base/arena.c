@@ -4,7 +4,10 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
+#include "base/arena_trim.h"
 #include "base/mem.h"
 #include "base/require.h"
 
@@ -67,6 +70,17 @@ void arena_reset(struct arena *a)
         largest->at = 0;
     }
     a->used = 0;
+}
+
+void arena_trim(struct arena *a)
+{
+    const size_t page = (size_t)sysconf(_SC_PAGESIZE);
+    for (struct arena_chunk *c = a->chunks; c != NULL; c = c->next) {
+        const size_t from = c->at + (page - (uintptr_t)(c->data + c->at) % page) % page;
+        if (from + page <= c->capacity) {
+            (void)madvise(c->data + from, (c->capacity - from) / page * page, MADV_DONTNEED);
+        }
+    }
 }
 
 /* Chunks double in size so that a large arena needs few of them. */

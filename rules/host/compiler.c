@@ -1,6 +1,7 @@
 /* The compiler driver: runs the lexer, the parser and the type checker. */
 #include <string.h>
 
+#include "base/arena_trim.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
@@ -71,5 +72,9 @@ err rules_compile_compact(const struct rules_env *env, struct bytes text,
                           struct rules_program **ret, struct rules_diag *reterr)
 {
     const err e = compile(env, text, true, ret, reterr);
-    return failed(e) ? rules_compile(env, text, ret, reterr) : e;
+    if (failed(e)) {
+        return rules_compile(env, text, ret, reterr);
+    }
+    arena_trim(&(*ret)->arena);
+    return e;
 }
