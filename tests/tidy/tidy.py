@@ -23,7 +23,7 @@ FOREIGN = {
     r"ev\.h": ["net/"],
     r"nghttp2/.*": ["net/", "tests/unit/net/"],
     r"openssl/.*": ["crypto/", "net/", "tests/unit/net/", "tests/unit/crypto/"],
-    r"decaf/.*": ["crypto/sign_table.c"],
+    r"decaf/.*": ["crypto/sign_table.c", "crypto/public_key.c"],
     r"protobuf-c/.*": ["proto/"],
     r".*\.pb-c\.h": ["proto/"],
     r"yaml\.h": ["formats/config/", "formats/template/settings.c"],
