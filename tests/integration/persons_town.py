@@ -92,7 +92,8 @@ class Town:
         for name, institution in HOME.items():
             if name != "pmo.roquefort":
                 books.party(bench, name, institution)
-        bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
+        bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"),
+                  "--no-policy")  # the inferred permissions; policy_oracle.py covers policies
         bench.run("contract", "deploy", os.path.join(harness.HERE, "persons.rules"))
         for name in NODES:
             bench.run("keygen", "client", "chief", "--officer", "--institution-dir",
