@@ -186,7 +186,7 @@ async function importReadings(stage, page, slots) {
   await german(stage, page, "setup-mapping");
   await page.press("community.mapping.confirm");
   await page.choose("community.ask.unit", "Wh");
-  if (stage.options.data === undefined) await page.choose("community.ask.stamped", "start");
+  await page.choose("community.ask.stamped", "start");
   await page.press("community.taken_for");
   await german(stage, page);
   await page.press("community.check_again");
@@ -322,5 +322,5 @@ await play(
     for (const step of [admit, importReadings, bill, book, ownPresentation])
       await step(stage, page, slots);
   },
-  { options: { data: { type: "string" } }, lab: ["--strict-reads", "--manager", MANAGER] },
+  { options: { data: { type: "string" } }, lab: ["--manager", MANAGER] },
 );
