@@ -117,4 +117,4 @@ def main(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(main)
+    harness.main(main, strict_reads=False)

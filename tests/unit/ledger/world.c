@@ -231,13 +231,13 @@ void world_crash(struct world *w)
     require(!failed(flushed));
     require(mkdtemp(copy) != NULL);
     char command[256];
-    (void)snprintf(command, sizeof(command), "rm -rf %s/* && cp -a %s/. %s/ 2>/dev/null", copy,
+    (void)snprintf(command, sizeof(command),
+                   "a=%s b=%s; rm -rf $b/* && (cp -a $a/. $b/ && diff -rq $a $b) >/dev/null 2>&1",
                    w->dir, copy);
-    /* The database removes files that it no longer needs while they are being copied: again
-     * then. */
+    /* A compaction may add and remove files while they are being copied: retry then. */
     int tries = 0;
     while (system(command) != 0) {
-        require(++tries < 20);
+        require(++tries < 200);
     }
     (void)snprintf(command, sizeof(command), "rm -f %s/LOCK", copy);
     require(system(command) == 0);
