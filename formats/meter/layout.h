@@ -18,9 +18,9 @@ struct value_column {
     uint32_t instead;        /* where this column has a value, it counts */
     uint32_t quality;
     uint32_t allocation; /* see take_allocation */
-    int32_t minute; /* of the day, in tables with a row a day; else -1 */
-    bool negated;   /* written below zero */
-    uint32_t state; /* of the format while it looks at the rows above the heading */
+    int32_t minute;      /* of the day, in tables with a row a day; else -1 */
+    bool negated;        /* written below zero */
+    uint32_t state;      /* of the format while it looks at the rows above the heading */
 };
 
 /* A column that is not read. With numbers in it, it may be a misspelt meter. */
@@ -69,8 +69,8 @@ struct layout {
     struct title_hints hints;
     bool mapped;          /* by meter_options.columns */
     uint64_t mapped_line; /* of the heading, if all columns are mapped by number */
-    char *meter_id;    /* owned; of the whole table */
-    bool id_from_name; /* of the file */
+    char *meter_id;       /* owned; of the whole table */
+    bool id_from_name;    /* of the file */
     enum meter_side meter_side;
     struct value_column *values; /* owned */
     size_t value_count;
