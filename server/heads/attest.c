@@ -7,7 +7,9 @@
 #include "base/cursor.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "ledger/state/tree.h"
 #include "ledger/trust/chain.h"
+#include "ledger/trust/charter.h"
 #include "ledger/trust/confirmations.h"
 #include "server/checkpoint/checkpoint_work.h"
 #include "server/parts.h"
@@ -205,6 +207,14 @@ uint64_t attest_charter_height(const struct node *n)
         }
     }
     return 0;
+}
+
+uint64_t attest_charter_size(const struct node *n)
+{
+    const uint64_t height = ledger_charter_changes(n->ledger, 0, UINT64_MAX).last;
+    struct errtext why;
+    uint64_t size = 0;
+    return height == 0 || failed(ledger_size_at(n->ledger, height, &size, &why)) ? 0 : size;
 }
 
 size_t attest_revocations(const struct node *n, uint64_t height)

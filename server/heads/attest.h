@@ -42,6 +42,9 @@ struct bytes attest_head_from(const struct node *n, uint64_t size);
 /* The height of the latest charter change that a signed tree head covers; 0: none. */
 uint64_t attest_charter_height(const struct node *n);
 
+/* The tree size after the latest change of the charter, cosigned or not; 0: none. */
+uint64_t attest_charter_size(const struct node *n);
+
 /* chain_revocations, cached for the last height. */
 size_t attest_revocations(const struct node *n, uint64_t height);
 

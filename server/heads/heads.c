@@ -84,6 +84,7 @@ static void read_table(struct node *n)
     }
     heads_plan_signers(&h->plan, rows, signers, (uint32_t)institutions);
     free(rows);
+    h->plan.charter_size = attest_charter_size(n);
 }
 
 /* ---- notes ---- */
