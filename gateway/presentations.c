@@ -58,16 +58,21 @@ static err check(json_t *file, struct errtext *reterr)
     json_t *contracts = NULL;
     json_t *labels = NULL;
     json_t *phrases = NULL;
+    json_t *view = NULL;
     json_error_t error;
-    if (json_unpack_ex(file, &error, JSON_STRICT, "{s{s?o s?o} s?o s?o}", "match", "events",
-                       &events, "contracts", &contracts, "labels", &labels, "phrases",
-                       &phrases) != 0) {
-        return err_fail(reterr, ERR_INVALID, "%s; the keys are match, labels and phrases",
+    if (json_unpack_ex(file, &error, JSON_STRICT, "{s{s?o s?o} s?o s?o s?o}", "match", "events",
+                       &events, "contracts", &contracts, "labels", &labels, "phrases", &phrases,
+                       "view", &view) != 0) {
+        return err_fail(reterr, ERR_INVALID, "%s; the keys are match, labels, phrases and view",
                         error.text);
     }
     if ((events != NULL && contracts != NULL) ||
         !is_name_list(events != NULL ? events : contracts)) {
         return err_fail(reterr, ERR_INVALID, "match: expected a list of events or of contracts");
+    }
+    /* The web UI checks the sections, because that needs the contract's schema. */
+    if (view != NULL && !json_is_array(view)) {
+        return err_fail(reterr, ERR_INVALID, "view: expected a list of sections");
     }
     TRY(check_texts("labels", labels, reterr));
     return check_texts("phrases", phrases, reterr);
