@@ -8,10 +8,12 @@ at a terminal they stay up until you press Enter. Everything it starts it stops,
 --keep.
 """
 import argparse
+import ast
 import csv
 import datetime
 import json
 import os
+import pathlib
 import re
 import shutil
 import signal
@@ -391,8 +393,17 @@ class Demo:
         say("everything that was started is stopped and removed")
 
 
+def list_stories() -> str:
+    lines = ["", "other uses, as deploy/demo STORY [--help]:"]
+    for path in sorted(pathlib.Path(ROOT, "deploy", "stories").glob("[a-z]*.py")):
+        summary = ast.get_docstring(ast.parse(path.read_bytes())) or ""
+        lines.append(f"  {path.stem:10} " + summary.partition("\n")[0])
+    return "\n".join(lines)
+
+
 def main():
-    parser = argparse.ArgumentParser(prog="deploy/demo", description=__doc__, epilog=EPILOG,
+    parser = argparse.ArgumentParser(prog="deploy/demo", description=__doc__,
+                                     epilog=EPILOG + list_stories(),
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--data", metavar="FILE", nargs="+",
                         help="your readings instead of generated ones")

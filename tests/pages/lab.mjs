@@ -39,13 +39,27 @@ export class Lab {
     this.#folder = resolve(folder ?? join(tmpdir(), "lab"));
   }
 
-  async up(options) {
+  /** With `story`, the lab is that of `deploy/demo STORY`. */
+  async up(options, story) {
     if (existsSync(this.path("lab.json"))) return this.#resume();
     const quick = ["--election-ms", "500", "--head-interval-ms", "100"];
     const site = join(PAGES, "served");
     const common = ["--build", BUILD, "--apart", "--gateways", "--pages", site];
-    await this.#lab("up", ...common, ...quick, ...options);
+    if (story === undefined) await this.#lab("up", ...common, ...quick, ...options);
+    else await this.#runStory(story, ["--pages", site, ...quick, ...options]);
     writeFileSync(this.path("served"), read(join(PAGES, "built")));
+  }
+
+  #runStory(name, options) {
+    const program = join(ROOT, "deploy/stories", `${name}.py`);
+    const args = ["--json", "--no-build", "--build", BUILD, "--dir", this.#folder];
+    args.push(...options.map((option) => `--lab-option=${option}`));
+    return execute("/usr/bin/python3", [program, ...args], { env: { TMPDIR: dirname(tmpdir()) } });
+  }
+
+  /** What `deploy/demo STORY --json` printed. */
+  get story() {
+    return JSON.parse(read(this.path("story.json")));
   }
 
   /** A lab that was kept: whatever does not run is started, and gateways get a new site. */

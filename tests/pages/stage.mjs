@@ -166,14 +166,15 @@ class Stage extends Lab {
 
 /**
  * Runs a test. `options`: its own, for parseArgs; `lab`: more for `deploy/lab up`.
+ * `story` starts from `deploy/demo STORY` instead of an empty ledger.
  * A test that checks the pages against what an officer reads turns `strictReads` off.
  */
-export async function play(test, { options = {}, lab = [], strictReads = true } = {}) {
+export async function play(test, { options = {}, lab = [], strictReads = true, story } = {}) {
   const common = { lab: { type: "string" }, shots: { type: "string" } };
   const stage = new Stage(parseArgs({ options: { ...common, ...options } }).values);
   let code = 0;
   try {
-    await stage.up(strictReads ? ["--strict-reads", ...lab] : lab);
+    await stage.up(strictReads ? ["--strict-reads", ...lab] : lab, story);
     await test(stage);
     stage.check();
   } catch (error) {

@@ -1,0 +1,213 @@
+"""What every `deploy/demo STORY` shares: a strict lab, rendered contracts and one key per role.
+
+A story is a program NAME.py in this directory that ends with `main(set_up, __doc__)`. Its settings
+and lists are in the directory NAME. Browser tests start from the same program, with --json.
+"""
+import argparse
+import contextlib
+import datetime
+import json
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import zoneinfo
+from collections.abc import Callable, Sequence
+from pathlib import Path
+from typing import Any
+
+ROOT = Path(__file__).resolve().parents[2]
+PROGRAMS = ("cli/concordat", "server/concordatd", "gateway/concordat-gateway")
+GATEWAY_START_SECONDS = 60
+
+
+class Failure(Exception):
+    """An error for the user; the program exits with code 1."""
+
+
+def execute(*command: str | Path) -> str:
+    words = [str(word) for word in command]
+    done = subprocess.run(words, capture_output=True, text=True, stdin=subprocess.DEVNULL)
+    if done.returncode != 0:
+        raise Failure(f"`{' '.join(words)}` exited with code {done.returncode}:\n"
+                      f"{done.stdout[-4000:]}{done.stderr}")
+    return done.stdout
+
+
+class Story:
+    """A lab of three institutions: ville, energie and social."""
+
+    def __init__(self, files: Path, folder: Path, build: Path, lab_options: list[str]) -> None:
+        self.files = files
+        self.folder = folder
+        self.build = build
+        self.roles: dict[str, dict[str, str]] = {}
+        self.facts: dict[str, Any] = {}  # added to the output of --json
+        self._lab_options = lab_options
+        self._zone = "UTC"
+
+    def step(self, text: str) -> None:
+        print(f"== {text}", file=sys.stderr, flush=True)
+
+    def today(self) -> datetime.date:
+        return datetime.datetime.now(zoneinfo.ZoneInfo(self._zone)).date()
+
+    def write(self, name: str, text: str) -> Path:
+        path = self.folder / name
+        path.write_text(text, encoding="utf-8")
+        return path
+
+    def lab(self, *arguments: str | Path) -> str:
+        return execute(ROOT / "deploy/lab", *arguments, "--dir", self.folder)
+
+    def profile(self) -> Any:
+        return json.loads((self.folder / "profile.json").read_text(encoding="utf-8"))
+
+    def url(self, institution: str = "ville") -> str:
+        return next(str(node["gateway"]) for node in self.profile()["nodes"]
+                    if node["name"] == institution)
+
+    def found(self, zone: str, managers: Sequence[str] = (), options: Sequence[str] = ()) -> None:
+        """Managers may upload files to a gateway. `options` go to `deploy/lab up`."""
+        self.step("Start a ledger of three institutions, with strict reads")
+        self._zone = zone
+        self.lab("up", "--build", self.build, "--zone", zone, "--apart", "--strict-reads",
+                 "--gateways", "--gateway-host", "localhost", *self._lab_options, *options,
+                 *(f"--manager={party}" for party in managers))
+
+    def configure_gateway(self, institution: str = "ville", **settings: object) -> None:
+        """Sets top-level, one-line keys of gateway.yaml and restarts the gateway."""
+        name = f"{institution}/gateway"
+        config, log = self.folder / name / "gateway.yaml", self.folder / name / "log.txt"
+        lines = [line for line in config.read_text(encoding="utf-8").splitlines()
+                 if line.partition(":")[0] not in settings]
+        lines += [f"{key}: {json.dumps(value, default=str, ensure_ascii=False)}"
+                  for key, value in settings.items()]
+        config.write_text("\n".join(lines) + "\n", encoding="utf-8")
+        self.lab("stop", name)
+        log.write_bytes(b"")
+        self.lab("start", name)
+        deadline = time.monotonic() + GATEWAY_START_SECONDS
+        while b"listening on" not in log.read_bytes():
+            if time.monotonic() > deadline:
+                raise Failure(f"{name} did not start:\n{log.read_text(encoding='utf-8')}")
+            time.sleep(0.05)
+
+    def run(self, *arguments: str | Path, party: str | None = None) -> str:
+        """Runs `concordat` with the party's own profile, or the lab's, which has every key."""
+        home = self.folder / f"as-{party}" if party else self.folder
+        return execute(self.build / PROGRAMS[0], *arguments, "--profile", home / "profile.json")
+
+    def query(self, *arguments: str | Path, party: str | None = None) -> Any:
+        return json.loads(self.run(*arguments, "--json", party=party))
+
+    def register(self, *parties: str, institution: str = "ville") -> None:
+        """Gives each party a key, parties/PARTY.key, and a profile, as-PARTY/profile.json."""
+        profile = self.profile()
+        for party in parties:
+            key, home = self.folder / "parties" / f"{party}.key", self.folder / f"as-{party}"
+            self.run("keygen", "party", party, "--out", key)
+            self.run("party", "add", party, "--key", f"{key}.pub", "--as", f"{institution}.officer")
+            self.run("party", "profile", party, "--dir", home)
+            shutil.copy(key, home)
+            profile["parties"][party] = f"parties/{party}.key"
+        self.write("profile.json", json.dumps(profile, indent=2))
+
+    def deploy(self, template: str, settings: str | Path | None = None) -> Path:
+        """Renders a delivered contract with a settings file, by default STORY/TEMPLATE.yaml."""
+        source = self.files / (settings or f"{template}.yaml")
+        self.step(f"Deploy the template {template} with the settings in {source}")
+        rendered = self.folder / f"{source.stem}.rules"
+        self.run("contract", "new", ROOT / "contracts" / f"{template}.rules",
+                 "--settings", source, "--out", rendered)
+        self.run("contract", "deploy", rendered)
+        return rendered
+
+    def submit(self, signers: str | Sequence[str], contract: str, event: str, /,
+               **arguments: object) -> Any:
+        """Submits one event, which must be accepted. A single signer uses its own profile."""
+        names = [signers] if isinstance(signers, str) else signers
+        path = self.write("arguments.json", json.dumps(arguments, default=str))
+        return self.query("submit", contract, event, "--args", path,
+                          *(f"--as={name}" for name in names),
+                          party=names[0] if len(names) == 1 else None)
+
+    def invite(self, role: str, party: str, institution: str = "ville") -> None:
+        """Lists a role whose address holds an invitation. The party need not be registered."""
+        letter = self.query("party", "invite", party, "--as", f"{institution}.officer")
+        self.roles[role] = {"party": party, "address": letter["address"], "code": letter["code"]}
+
+    def link(self, role: str, page: str, institution: str = "ville") -> None:
+        """Lists a role that needs no account, with a page such as "#/check"."""
+        self.roles[role] = {"address": f"{self.url(institution)}/{page}"}
+
+
+def parse_arguments(name: str, description: str | None) -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog=f"deploy/demo {name}", description=description,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--keep", action="store_true", help="leave the nodes running")
+    parser.add_argument("--json", action="store_true",
+                        help="print the roles and their addresses as JSON; implies --keep")
+    parser.add_argument("--dir", type=Path, help="the lab's directory; default: a temporary one")
+    parser.add_argument("--build", type=Path, default=ROOT / "build", help="build directory")
+    parser.add_argument("--no-build", action="store_true", help="use the programs as they are")
+    parser.add_argument("--lab-option", action="append", default=[], metavar="OPTION",
+                        help="for `deploy/lab up`, as in --lab-option=--metrics (repeatable)")
+    args = parser.parse_args()
+    if args.dir and args.dir.exists() and (not args.dir.is_dir() or any(args.dir.iterdir())):
+        parser.error(f"{args.dir} exists and is not an empty directory")
+    return args
+
+
+def build_programs(story: Story) -> None:
+    story.step("Build")
+    if not (story.build / "build.ninja").exists():
+        execute("meson", "setup", "--buildtype=debugoptimized", story.build, ROOT)
+    execute("ninja", "-C", story.build, *PROGRAMS)
+
+
+def report(story: Story, args: argparse.Namespace) -> None:
+    result = json.dumps({"dir": story.folder, "roles": story.roles, **story.facts}, indent=2,
+                        default=str)
+    story.write("story.json", result)
+    if args.json:
+        print(result)
+        return
+    print("\nOpen each address in a separate browser profile. An invitation works once.\n")
+    width = max(map(len, story.roles), default=0)
+    for role, entry in story.roles.items():
+        print(f"  {role:{width}}  {entry['address']}")
+    if args.keep:
+        print(f"\nStop and remove the ledger with: deploy/lab down --dir {story.folder}")
+    elif sys.stdin.isatty() and sys.stdout.isatty():
+        with contextlib.suppress(EOFError, KeyboardInterrupt):
+            input("\nPress Enter to stop and remove the ledger. ")
+    else:
+        print("\nNot a terminal, so the ledger stops now; --keep leaves it running.")
+
+
+def main(set_up: Callable[[Story], None], description: str | None) -> None:
+    files = Path(sys.argv[0]).resolve().with_suffix("")
+    args = parse_arguments(files.name, description)
+    folder = (args.dir or Path(tempfile.mkdtemp(prefix="concordat-demo-"))).resolve()
+    story = Story(files, folder, args.build.resolve(), args.lab_option)
+    for number in (signal.SIGHUP, signal.SIGTERM):  # closing the terminal stops the nodes
+        signal.signal(number, signal.default_int_handler)
+    keep = False
+    try:
+        if not args.no_build:
+            build_programs(story)
+        set_up(story)
+        report(story, args)
+        keep = args.keep or args.json
+    except Failure as failure:
+        sys.exit(f"demo: {failure}")
+    except KeyboardInterrupt:
+        sys.exit("demo: interrupted")
+    finally:
+        if not keep and (folder / "lab.json").exists():
+            story.lab("down")
+        elif not keep and not args.dir:
+            folder.rmdir()
