@@ -105,7 +105,7 @@ async function checkElsewhere(stage, page, [receipt, policy]) {
   await stage.audit(page, "check");
   const verify = `${stage.build}/verify/concordat-verify`;
   execFileSync(verify, ["receipt", receipt.path, "--policy", policy.path]);
-  for (const name of ["index.html", "pages.js", "pages.css", "icon.svg"]) {
+  for (const name of ["index.html", "pages.js", "qr-reader.js", "pages.css", "icon.svg"]) {
     const copy = async (node) => (await fetch(`${stage.url(node)}/${name}`)).text();
     const built = readFileSync(`${PAGES}/served/${name}`, "utf8");
     assert.ok((await copy("ville")) === built && (await copy("energie")) === built, name);

@@ -1,0 +1,42 @@
+/** Finds a QR code in a picture. Nothing leaves the browser. */
+import { Told, t } from "../shell/words";
+
+/** Longest sides to try, in pixels: photos read best when small, scans of a page when large. */
+const SIDES = [1280, 2560, 640, 4096];
+
+async function decode(picture: CanvasImageSource, width: number, height: number, side: number) {
+  const address = new URL("qr-reader.js", document.baseURI).href;
+  const { jsQR }: typeof import("./reader") = await import(address);
+  const scale = Math.min(2, side / Math.max(width, height));
+  const canvas = document.createElement("canvas");
+  canvas.width = Math.ceil(width * scale);
+  canvas.height = Math.ceil(height * scale);
+  const context = canvas.getContext("2d", { willReadFrequently: true });
+  if (context === null) return undefined;
+  context.fillStyle = "#fff"; // transparent pixels would read as black
+  context.fillRect(0, 0, canvas.width, canvas.height);
+  context.drawImage(picture, 0, 0, canvas.width, canvas.height);
+  const { data } = context.getImageData(0, 0, canvas.width, canvas.height);
+  return jsQR(data, canvas.width, canvas.height)?.data || undefined;
+}
+
+export async function decodeFrame(video: HTMLVideoElement): Promise<string | undefined> {
+  const { videoWidth, videoHeight } = video;
+  const side = Math.min(1280, Math.max(videoWidth, videoHeight));
+  return side > 0 ? decode(video, videoWidth, videoHeight, side) : undefined;
+}
+
+export async function decodeFile(file: File): Promise<string> {
+  const picture = await createImageBitmap(file).catch(() => {
+    throw new Told(t("qr.no_image", { name: file.name }));
+  });
+  try {
+    for (const side of SIDES) {
+      const text = await decode(picture, picture.width, picture.height, side);
+      if (text !== undefined) return text;
+    }
+  } finally {
+    picture.close();
+  }
+  throw new Told(t("qr.not_found", { name: file.name }));
+}
