@@ -28,6 +28,8 @@ def check(path):
     wanted |= {f"arg.{arg}" for name, args in events.items() for arg in args
                if f"arg.{name}.{arg}" not in known}
     wanted |= set(re.findall(r'(?:^|else\s+|reject\s+)"([^"]+)"', source, re.M))
+    if path.stem.startswith("solar") or path.stem in ("certificates", "local", "transfer"):
+        wanted |= set(re.findall(r'clause [\d.]+\s+"([^"]+)"', source))
     assert wanted <= known, f"{path.stem}.ui.json lacks {sorted(wanted - known)}"
 
 
