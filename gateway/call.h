@@ -26,7 +26,7 @@ struct call {
     const struct settings_token *token; /* that it bears, or NULL */
     struct job_queue_task *task;
     char *session;        /* owned; NULL: none */
-    char *party;          /* owned: who opens a session with this call */
+    char *party;          /* owned: who opens a session, or is checked as a manager */
     uint64_t deadline_ns; /* 0: none */
     struct upstream_call *upstream;
     struct watch *watch; /* owned; of Ledger.Watch */

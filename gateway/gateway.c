@@ -10,6 +10,7 @@
 #include "gateway/http/limits.h"
 #include "gateway/job_queue.h"
 #include "gateway/jobs/process.h"
+#include "gateway/managers.h"
 #include "gateway/route.h"
 #include "net/grpc.h"
 
@@ -187,6 +188,7 @@ err gateway_open(struct gateway *g, const struct settings *settings, struct errt
         &g->callers,
         (struct rate_limit_options){settings->person_calls_per_s, settings->person_streams},
         (struct rate_limit_options){settings->address_calls_per_s, settings->address_streams});
+    managers_init(g);
     loop_timer_init(&g->sweep, on_sweep, g);
     loop_timer_init(&g->refresh, on_refresh, g);
     TRY(loop_new(&g->loop, reterr));
@@ -316,6 +318,7 @@ void gateway_close(struct gateway *g)
     for (size_t i = 0; i < sizeof g->signals / sizeof *g->signals; i++) {
         loop_signal_free(g->signals[i]);
     }
+    managers_done(g);
     rate_limit_done(&g->callers);
     site_free(g->site);
     node_trust_free(g->trust);

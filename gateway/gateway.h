@@ -40,6 +40,7 @@ struct gateway {
     struct upstream *strangers;
     struct gateway_token tokens[SETTINGS_LIST_MAX];
     struct rate_limit callers;
+    struct map managers; /* party > owned uint64_t: when its check expires */
     LIST_HEAD(, call) streams;
     size_t stream_count;
     size_t ahead_bytes; /* of all watches */

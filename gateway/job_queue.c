@@ -7,6 +7,7 @@
 #include "gateway/http/limits.h"
 #include "gateway/job_profiles.h"
 #include "gateway/jobs/process.h"
+#include "gateway/managers.h"
 #include "gateway/response.h"
 #include "proto/methods.h"
 
@@ -42,15 +43,6 @@ bool job_queue_offers(const struct job_queue *d, const struct job *job)
            (job->callers != JOB_REGISTRAR || d->rights.registrar != NULL);
 }
 
-static bool is_manager(const struct settings *s, const char *party)
-{
-    size_t i = 0;
-    while (i < s->manager_count && strcmp(s->managers[i], party) != 0) {
-        i++;
-    }
-    return i < s->manager_count;
-}
-
 /* NULL if she may, else why not. */
 static const char *objection(const struct job_queue *d, const struct job *job,
                              struct rate_limit_session who)
@@ -66,8 +58,9 @@ static const char *objection(const struct job_queue *d, const struct job *job,
         return "is not for institutions and officers; use the command";
     }
     return (job->callers == JOB_MANAGERS || job_takes(job, JOB_FILE)) &&
-                   !is_manager(d->gateway->settings, who.party)
-               ? "is for the parties in this gateway's `managers`; ask its operator"
+                   !managers_include(d->gateway, who.party)
+               ? "is for the parties in this gateway's `managers`, and for this institution's "
+                 "signers of a contract after GET /manager/CONTRACT"
                : NULL;
 }
 

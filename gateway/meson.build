@@ -42,6 +42,7 @@ gateway_lib = static_library(
   'gateway',
   files(
     'call.c', 'gateway.c', 'job_profiles.c', 'job_queue.c', 'network.c', 'rate_limit.c',
+    'managers.c',
     'node_trust.c', 'response.c', 'route.c', 'settings.c', 'site.c', 'upstream.c', 'watch.c',
     'presentations.c',
     'http/http1_parser.c', 'http/proxies.c', 'http/web.c', 'http/web_http1.c', 'http/web_http2.c',

@@ -6,6 +6,7 @@
 #include "gateway/http/limits.h"
 #include "gateway/job_queue.h"
 #include "gateway/json/json.h"
+#include "gateway/managers.h"
 #include "gateway/openapi.h"
 #include "gateway/response.h"
 #include "gateway/watch.h"
@@ -328,6 +329,14 @@ static bool serve_tree(struct call *c, struct bytes path)
     return true;
 }
 
+static void serve_manager(struct call *c, struct bytes path)
+{
+    const size_t prefix = strlen("/manager/");
+    if (take_deadline(c) && take_session(c) && admit_reader(c)) {
+        managers_check(c, bytes_of(path.data + prefix, path.size - prefix));
+    }
+}
+
 /* False: no page has that path. */
 static bool serve_page(struct call *c, struct bytes path)
 {
@@ -421,6 +430,8 @@ static void serve(struct call *c)
     c->method = descriptor_find_method(path);
     if (web_method(c->exchange) == WEB_OPTIONS) {
         serve_options(c);
+    } else if (bytes_has_prefix(path, bytes_text("/manager/"))) {
+        serve_manager(c, path);
     } else if (c->method == NULL && (serve_tree(c, path) || serve_page(c, path))) {
         return;
     } else if (c->method == NULL || c->method->client_streams) {

@@ -337,6 +337,22 @@ def endings(town: Town, stand_in: StandIn) -> None:
               "without a registrar no keys are added")
 
 
+def signers(town: Town, stand_in: StandIn) -> None:
+    order = {"options": {"contract": PAY},
+             "files": [{"name": "a.csv", "role": "meter", "content": "AAAA" * (2 << 20)}]}
+    for node, party, expected in (("ville", "pmo.roquefort", True), ("ville", "lea", False),
+                                  ("energie", "pmo.roquefort", False)):
+        with Gateway(town.bench, node, profile=town.bench.lab.profile, desk=stand_in.path,
+                     pages="none") as gateway:
+            session = Caller(town, gateway).open(party).headers()
+            assert gateway.ask("GET", f"/manager/{PAY}").status == 401
+            assert gateway.ask("GET", "/manager/unknown", session).status == 404
+            answer = gateway.ask("GET", f"/manager/{PAY}", session).json()
+            status = post(gateway, "import-readings", session, order if expected else {}).status
+            check((answer, status) == ({"manager": expected}, 200 if expected else 403),
+                  f"without `managers`, {party} uploads at {node}: {expected}")
+
+
 def documented(gateway: Gateway) -> None:
     with open(os.path.join(harness.ROOT, "docs", "reference", "job-api.md"), encoding="utf-8") as f:
         named = set(re.findall(r"`([a-z-]+)`", f.read().partition("## Jobs")[2]))
@@ -362,6 +378,7 @@ def main(bench: Any, _: Any) -> None:
         uploads(town, gateway, stand_in)
         crowd(town, gateway, stand_in)
         documented(gateway)
+    signers(town, stand_in)
     endings(town, stand_in)
 
 

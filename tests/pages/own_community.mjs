@@ -322,5 +322,5 @@ await play(
     for (const step of [admit, importReadings, bill, book, ownPresentation])
       await step(stage, page, slots);
   },
-  { options: { data: { type: "string" } }, lab: ["--manager", MANAGER] },
+  { options: { data: { type: "string" } } },
 );

@@ -174,7 +174,6 @@ function Steps({ of }: { of: Rendered }) {
                 </a>
               )}
             </p>
-            <p>{t("setup.managers", { manager: of.manager })}</p>
           </Notice>
         );
       }}

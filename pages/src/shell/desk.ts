@@ -2,7 +2,7 @@
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import { type Ledger, Refused, Unavailable } from "concordat";
 import { site } from "./site";
-import { visit } from "./visit";
+import { currentVisit, visit } from "./visit";
 import { Told, t } from "./words";
 
 export interface Order {
@@ -19,13 +19,28 @@ export interface Work {
 
 const EXIT_UNKNOWN = 3;
 
-async function post(ledger: Ledger, node: string, job: string, body: string, fresh = false) {
+interface Call {
+  job: string;
+  body: string;
+  /** A contract that names the caller as a signer, which makes her a manager. */
+  managed: string | undefined;
+}
+
+async function managedBy(party: string): Promise<string | undefined> {
+  const schemas = party ? await visit().schemas() : [];
+  return schemas.find(({ events }) => events.some(({ signers }) => signers?.parties.includes(party)))?.contract?.name;
+}
+
+async function post(ledger: Ledger, node: string, call: Call, fresh = false) {
+  const { job, body, managed } = call;
   const gateway = site().profile.nodes.find(({ name }) => name === node)?.gateway;
   const away = (why: unknown) => new Unavailable(`${node}: ${why}`, "try again");
   const credentials = await ledger.headers(node, { fresh }).catch((error) => {
     // A node that has just come back may not have heard of a new key yet.
     throw error instanceof Refused && error.reason === "UNKNOWN_KEY" ? away(error.what) : error;
   });
+  // If this fails, the job's own response says why.
+  if (managed) await fetch(`${gateway}/manager/${managed}`, { headers: credentials }).catch(String);
   const headers = { "content-type": "application/json", ...credentials };
   const response = await fetch(`${gateway}/desk/${job}`, { method: "POST", headers, body }).catch(
     (error) => Promise.reject(away(error)),
@@ -34,7 +49,7 @@ async function post(ledger: Ledger, node: string, job: string, body: string, fre
   if (response.ok && answer.exit === EXIT_UNKNOWN) throw away(answer.messages);
   if (response.ok && answer.exit !== undefined) return answer;
   const { reason, message = `HTTP ${response.status}` } = answer;
-  if (reason === "SESSION_ENDED" && !fresh) return post(ledger, node, job, body, true);
+  if (reason === "SESSION_ENDED" && !fresh) return post(ledger, node, call, true);
   if (response.status === 404) throw new Told(t("problem.no_desk"), { cause: message });
   if (response.status === 413) throw new Refused("TOO_LARGE", message, "send less");
   if (response.status === 429 || response.status >= 500 || !reason) throw away(message);
@@ -53,12 +68,14 @@ export async function desk(
     return { role, name: file.name, content };
   });
   const body = JSON.stringify({ options, files: await Promise.all(encoded) });
+  const isOwn = ledger === currentVisit()?.ledger;
+  const managed = isOwn ? await managedBy(visit().party) : options.contract;
   const until = performance.now() + 30_000;
   for (;;) {
     const errors: unknown[] = [];
     for (const node of nodes) {
       try {
-        const work = await post(ledger, node, job, body);
+        const work = await post(ledger, node, { job, body, managed });
         const made: { name: string; content: string }[] = work.files ?? [];
         return { ...work, files: made.map((f) => ({ ...f, content: base64Decode(f.content) })) };
       } catch (error) {
