@@ -27,7 +27,7 @@ def deploy(bench: Any) -> None:
         with open(path, encoding="utf-8") as f:
             if "table bank_entry" in f.read():
                 name = os.path.basename(path).removesuffix(".rules")
-                check(name in (*TEXTS, "solar"), f"{name} is tried with a bank")
+                check(name in (*TEXTS, "solar", "community"), f"{name} is tried with a bank")
     for name in TEXTS:
         bench.run("contract", "deploy", os.path.join(folder, name + ".rules"))
     with open(bench.lab.profile, encoding="utf-8") as f:

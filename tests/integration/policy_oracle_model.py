@@ -102,6 +102,15 @@ def certificates(_w, t, h):
     yield "account expired", to(h.grid)
 
 
+def community(_w, t, h):
+    yield "table energy_price member_fee monthly_fee surplus_price closed series", EVERYBODY
+    yield "table reading curve daily", to(lambda x: t["point"][x.side, x.meter].owner)
+    yield ("table monthly tariff stay", to(lambda x: t["point"]["used", x.meter].owner),
+           to(lambda x: t["point"]["made", x.meter].owner))
+    yield "emit reminded reminder_withdrawn", to(lambda x: x.who)
+    yield "table vat_paid, account vat_due", to(h.tax_office)
+
+
 def documents(w, t, _h):
     def issuer_of_agreement(x):
         document = t["document"][x.id, x.no]

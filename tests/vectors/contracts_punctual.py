@@ -219,6 +219,18 @@ def random_debts(run: Run, due: date) -> dict[Payer, int]:
     return debts
 
 
+def community(run: Run) -> None:
+    office, period = "pmo.roquefort", "2026-07-01"
+    debts = random_debts(run, ENERGY_DUE)
+    for p, debt in debts.items():
+        p.lines += [event("admit", office, START, owner=p.name, meter=p.name),
+                    event("charge", office, START, who=p.name, period=period, text="Entry",
+                          amount=f"{debt // 100}.{debt % 100:02} EUR", vat_rate="0 pct"),
+                    event("close_part", office, START, 11, period=period, months=1, who=p.name)]
+    run.play(office, *(event("remind", office, day, period=period) for day in REMINDER_DAYS))
+    energy_reminders(run, "wallet", debts)
+
+
 def solar_bill(run: Run) -> None:
     office, july, debts = "pmo.bourg", "2026-07-01", random_debts(run, ENERGY_DUE)
     for p, debt in debts.items():
@@ -262,7 +274,7 @@ def no_due_date(signer: str, owed_on: str, admit: Line | None, run: Run) -> None
 
 PROPERTIES: list[tuple[str, Callable[[Run], None]]] = [
     ("tax", tax), ("tax", tax_returned), ("solar", solar), ("solar-bill", solar_bill),
-    ("care-recovery", recovery),
+    ("care-recovery", recovery), ("community", community),
     ("care", partial(no_due_date, "betaalkantoor", "arrears", None)),
     ("trigger", partial(no_due_date, "gemeente.dam", "payable", None)),
     ("market", partial(no_due_date, "market.quartier", "debt",

@@ -197,6 +197,8 @@ def upgrades():
 
 
 def saved_forms():
+    for path in sorted(ROOT.glob("contracts/settings/community-*.yaml")):
+        new("community", read(path))
     new("solar", read(ROOT / "contracts/settings/solar-france.yaml"))
     new("solar", AUSTRIA)
     clean = read("out.rules")

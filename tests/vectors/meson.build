@@ -118,6 +118,7 @@ foreach name : [
   'care-office',
   'care-recovery',
   'certificates',
+  'community',
   'documents',
   'local',
   'mandates',
