@@ -178,12 +178,11 @@ def solar(w, t, h):
 def tax(_w, t, h):
     notices = "reminder to_enforcement charges_reversed enforcement_withdrawn reminder_withdrawn"
     yield "table rate", EVERYBODY
-    yield ("table instalment dunning decision payment receipt, account owed, "
+    yield ("table instalment dunning decision payment receipt assessment objection, account owed, "
            f"emit relieved {notices}, argument assess supplement relieve waive",
            to(lambda x: t["bill"][x.id, ].payer))
     yield "table bank_entry bank_asked", to(lambda x: t["bill"][x.who, ].payer)
     yield f"table payment dunning, emit {notices}", to(h.office), to(h.collector)
-    yield "account revenue", to(h.council)
 
 
 def transfer(_w, _t, _h):
