@@ -71,3 +71,21 @@ test(
   env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
   timeout: 1200,
 )
+
+test(
+  'bridge',
+  find_program('/usr/bin/python3', 'python3'),
+  args: files('bridge.py'),
+  suite: 'integration',
+  depends: [concordat, concordatd],
+  env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
+  timeout: 1200,
+)
+
+test(
+  'bridge_input',
+  find_program('/usr/bin/python3', 'python3'),
+  args: [files('bridge_input.py'), meson.project_build_root()],
+  suite: 'vectors',
+  timeout: 0,
+)

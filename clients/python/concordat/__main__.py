@@ -1,9 +1,13 @@
-"""python3 -m concordat mirror: the command line of concordat.mirror."""
+"""python3 -m concordat: the command lines of the mirror and the bridge."""
 import argparse
 import json
+import logging
 import signal
 import sys
 
+from .bridge import Bridge
+from .bridge_config import read_config
+from .bridge_retry import log
 from .errors import BadArgument, ConcordatError, ProfileError, Unavailable
 from .ledger import Ledger
 from .mirror import Mirror
@@ -18,11 +22,30 @@ examples:
   python3 -m concordat mirror --contract transfer.roquefort
   python3 -m concordat mirror postgresql://reports@db/ledger --follow
 """
+BRIDGE_SUMMARY = "Submit MQTT messages as events, and send emitted events to webhooks"
+BRIDGE_EPILOG = """\
+It waits out outages, and resumes after a crash. See docs/reference/bridge.md.
+
+exit codes: 0 checked, 1 failed, 2 wrong usage or configuration, 3 no node answers (--check)
+
+examples:
+  python3 -m concordat bridge bridge.yaml --check
+  python3 -m concordat bridge bridge.yaml --verbose
+"""
 
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python3 -m concordat")
-    add = parser.add_subparsers(dest="command", required=True).add_parser(
+    commands = parser.add_subparsers(dest="command", required=True)
+    add = commands.add_parser(
+        "bridge", help=BRIDGE_SUMMARY, description=BRIDGE_SUMMARY, epilog=BRIDGE_EPILOG,
+        allow_abbrev=False, formatter_class=argparse.RawDescriptionHelpFormatter).add_argument
+    add("config", help="the configuration file, in YAML")
+    add("--check", action="store_true", help="validate it against the contract, and exit")
+    add("--verbose", action="store_true", help="also log accepted and duplicate messages")
+    add("--deadline", metavar="SECONDS", type=float, default=30,
+        help="how long to wait for a node before reporting an outage; default: 30")
+    add = commands.add_parser(
         "mirror", help=SUMMARY, description=SUMMARY, epilog=EPILOG, allow_abbrev=False,
         formatter_class=argparse.RawDescriptionHelpFormatter).add_argument
     add("database", nargs="?", default="ledger.db",
@@ -38,11 +61,22 @@ def parse_arguments() -> argparse.Namespace:
     return parser.parse_args()
 
 
-def report(message: object) -> None:
-    print(f"concordat mirror: {message}", file=sys.stderr)
+def report(message: object, command: str = "mirror") -> None:
+    print(f"concordat {command}: {message}", file=sys.stderr)
 
 
-def run(args: argparse.Namespace) -> None:
+def run_bridge(args: argparse.Namespace) -> None:
+    logging.basicConfig(format="%(asctime)s %(levelname)s %(message)s")
+    log.setLevel(logging.DEBUG if args.verbose else logging.INFO)
+    bridge = Bridge(read_config(args.config), args.deadline)
+    if args.check:
+        bridge.check()
+        print(f"{args.config} is valid")
+    else:
+        bridge.run()
+
+
+def run_mirror(args: argparse.Namespace) -> None:
     with Ledger(args.profile, timeout=args.deadline) as ledger:
         mirror = Mirror(ledger, args.database, args.contract, partial=args.partial)
         if args.partial:
@@ -60,10 +94,11 @@ def run(args: argparse.Namespace) -> None:
 
 def main() -> int:
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # it is safe to end at any moment
+    args = parse_arguments()
     try:
-        run(parse_arguments())
+        (run_bridge if args.command == "bridge" else run_mirror)(args)
     except ConcordatError as error:
-        report(error)
+        report(error, args.command)
         if isinstance(error, Unavailable):
             return 3
         return 2 if isinstance(error, (BadArgument, ProfileError)) else 1
