@@ -42,6 +42,7 @@ cli_lib = static_library(
     'common/alias.c',
     'common/command.c', 'common/events.c', 'common/i18n.c', 'common/law.c', 'common/measures.c',
     'common/fallback.c',
+    'billing/counterparties.c', 'commands/cmd_directory.c',
     'common/policy_file.c', 'common/policy_show.c', 'governance/deployment.c',
     'common/meter_options.c', 'common/passphrase.c', 'common/pipeline.c',
     'common/profile_options.c', 'common/proofs.c', 'common/query_options.c', 'common/session.c',

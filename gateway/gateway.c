@@ -6,6 +6,7 @@
 #include <jansson.h>
 
 #include "crypto/keyfile.h"
+#include "gateway/branding.h"
 #include "gateway/call.h"
 #include "gateway/http/limits.h"
 #include "gateway/job_queue.h"
@@ -174,7 +175,7 @@ static err open_pages(struct gateway *g, struct errtext *reterr)
                 json_array_append_new(jobs, json_string(job_table_at(i)->name));
             }
         }
-        network_put_public(&g->network, jobs, &g->public_profile);
+        network_put_public(&g->network, jobs, branding_json(g->settings), &g->public_profile);
     }
     return g->settings->pages == NULL
                ? err_ok()
@@ -197,6 +198,7 @@ err gateway_open(struct gateway *g, const struct settings *settings, struct errt
         TRY(make_own_tls(settings, &g->tls, reterr));
     }
     TRY(open_pages(g, reterr));
+    TRY(g->site == NULL ? err_ok() : branding_open(settings, g->site, reterr));
     g->trust = node_trust_new(g->loop, settings, &g->network);
     return make_uplinks(g, reterr);
 }
@@ -224,7 +226,9 @@ static void renew_pages(struct gateway *g)
     if (g->site == NULL) {
         return;
     }
-    if (failed(site_read(g->settings->pages, g->settings->presentations, &fresh, &why))) {
+    if (failed(site_read(g->settings->pages, g->settings->presentations, &fresh, &why)) ||
+        failed(branding_open(g->settings, fresh, &why))) {
+        site_free(fresh);
         log_error("the pages stay as they are: %s", why.text);
     } else {
         site_free(g->site);

@@ -40,6 +40,7 @@ struct job_queue {
 bool job_queue_offers(const struct job_queue *d, const struct job *job)
 {
     return d != NULL && job != NULL &&
+           (!job_needs_directory(job) || d->gateway->settings->directory != NULL) &&
            (job->callers != JOB_REGISTRAR || d->rights.registrar != NULL);
 }
 
@@ -259,7 +260,9 @@ void job_queue_start(struct call *c, const struct job *job)
     t->desk = d;
     t->call = c;
     t->party = who.party != NULL ? mem_text(who.party) : NULL;
-    t->work.order = (struct job_arguments){job, d->rights.program, t->party, d->rights.officer, -1};
+    t->work.order =
+        (struct job_arguments){job, d->rights.program, t->party, d->rights.officer, -1, NULL};
+    t->work.directory = g->settings->directory;
     if (job->callers == JOB_REGISTRAR) {
         t->work.registrar = d->rights.registrar;
     } else if (c->session != NULL) {
@@ -291,6 +294,7 @@ err job_queue_new(struct gateway *g, struct job_queue **ret, struct errtext *ret
                               "`registrar` and `managers` need the job runner: give `profile` and "
                               "`desk`");
     }
+    TRY(s->directory == NULL ? err_ok() : directory_open(s->directory, reterr));
     struct job_queue *d = mem_new(1, sizeof *d);
     d->gateway = g;
     TAILQ_INIT(&d->tasks);

@@ -32,6 +32,10 @@ struct settings {
     const char *presentations;    /* likewise */
     const char *managers[SETTINGS_LIST_MAX];
     size_t manager_count;
+    const char *directory; /* NULL: none, as for the following */
+    const char *institution_name, *institution_logo, *institution_address, *institution_phone;
+    const char *institution_email, *institution_iban, *institution_privacy;
+    const char *institution_accessibility;
     uint32_t person_calls_per_s, person_streams;
     uint32_t address_calls_per_s, address_streams, address_connections;
     uint32_t connections_max, streams_max;

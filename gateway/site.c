@@ -99,8 +99,11 @@ static err finish_file(struct site *site, struct site_file *f, const char *path,
     return err_ok();
 }
 
-static err add_file(struct site *site, const char *path, const char *name, struct errtext *reterr)
+err site_add(struct site *site, const char *path, const char *name, struct errtext *reterr)
 {
+    if (site_find(site, bytes_text(name)) != NULL) {
+        return err_fail(reterr, ERR_EXISTS, "the pages already have a file %s", name);
+    }
     struct site_file *f = new_file(site, name);
     TRY(keyfile_read_public(path, &f->identity.content, reterr));
     return finish_file(site, f, path, reterr);
@@ -127,7 +130,7 @@ static err add_all(struct site *site, FTS *walk, size_t root_size, struct errtex
         } else if (at->fts_info == FTS_DNR || at->fts_info == FTS_ERR || at->fts_info == FTS_NS) {
             return err_fail(reterr, ERR_IO, "%s: %s", at->fts_path, strerror(at->fts_errno));
         } else if (at->fts_level > 0 && at->fts_info == FTS_F) {
-            TRY(add_file(site, at->fts_path, at->fts_path + root_size, reterr));
+            TRY(site_add(site, at->fts_path, at->fts_path + root_size, reterr));
         }
     }
     return err_ok();

@@ -25,6 +25,10 @@ struct site_file {
 err site_read(const char *folder, const char *presentations, struct site **ret,
               struct errtext *reterr) ERR_MUST_USE;
 
+/* Serves one more file under `name`, from the slash on. EXISTS, NOT_FOUND, LIMIT, IO. */
+err site_add(struct site *site, const char *path, const char *name,
+             struct errtext *reterr) ERR_MUST_USE;
+
 /* Accepts NULL. */
 void site_free(struct site *site);
 

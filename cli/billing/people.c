@@ -29,6 +29,8 @@ static const char *const HEADINGS[PEOPLE_COLUMNS][2] = {
     [PEOPLE_REGISTER] = {"register", "siren|siret|handelsregister|firmenbuch|zvr|kvk|kvk nummer"},
     [PEOPLE_LANGUAGE] = {"language|lang", "langue|sprache|taal"},
     [PEOPLE_NOTE] = {"note", "mention|hinweis|vermelding"},
+    [PEOPLE_VISIBLE] = {"visible to",
+                        "visible par|visible pour|sichtbar fur|sichtbar fuer|zichtbaar voor"},
     [PEOPLE_IBAN] = {"iban", "rekeningnummer"},
     [PEOPLE_BIC] = {"bic|swift", "code bic"},
     [PEOPLE_MANDATE] = {"mandate|mandate id|mandate reference",

@@ -24,6 +24,7 @@ enum people_column {
     PEOPLE_REGISTER,
     PEOPLE_LANGUAGE,
     PEOPLE_NOTE,
+    PEOPLE_VISIBLE, /* who else may see the name in the web UI */
     PEOPLE_IBAN,
     PEOPLE_BIC,
     PEOPLE_MANDATE,

@@ -33,6 +33,8 @@ const struct command *const COMMANDS[] = {
     &PARTY_INVITE,
     &PARTY_PROFILE,
     &PARTY_EXPORT,
+    &DIRECTORY_CHECK,
+    &DIRECTORY_NAMES,
     &KEY_ADD,
     &KEY_REVOKE,
     &CLIENT_REVOKE,

@@ -22,7 +22,7 @@ extern const struct command IMPORT_LIST, IMPORT_INVITATIONS;
 extern const struct command PROPOSE_CONTRACT, PROPOSE_NODE, PROPOSE_ACTION, PROPOSALS,
     PROPOSAL_SHOW, VOTE, WITHDRAW;
 extern const struct command PARTY_ADD, PARTY_PROFILE, KEY_ADD, KEY_REVOKE, CLIENT_REVOKE, LOOKS;
-extern const struct command PARTY_INVITE;
+extern const struct command PARTY_INVITE, DIRECTORY_CHECK, DIRECTORY_NAMES;
 extern const struct command AUTHORITY_ADD, AUTHORITY_END, AUTHORITY_LIST;
 extern const struct command INSTITUTION_ADD, INSTITUTION_REMOVE, INSTITUTION_LIST;
 extern const struct command SETTING_LIST;

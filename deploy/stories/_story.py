@@ -134,6 +134,13 @@ class Story:
                           *(f"--as={name}" for name in names),
                           party=names[0] if len(names) == 1 else None)
 
+    def store_list(self, contract: str, owner: str, path: Path, institution: str = "ville") -> None:
+        """Puts a people list into the gateway's directory, as if its owner had uploaded it."""
+        self.run("directory", "check", path, "--contract", contract, "--owner", owner)
+        folder = self.folder / institution / "gateway/directory" / contract
+        folder.mkdir(parents=True, exist_ok=True)
+        shutil.copy(path, folder / f"{owner}.csv")
+
     def invite(self, role: str, party: str, institution: str = "ville") -> None:
         """Lists a role whose address holds an invitation. The party need not be registered."""
         letter = self.query("party", "invite", party, "--as", f"{institution}.officer")

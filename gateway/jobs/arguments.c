@@ -16,6 +16,9 @@ enum { VALUES_MAX = DESK_FILES_MAX + 1000 };
 static_assert(2 * VALUES_MAX * (VALUE_BYTES_MAX + 256) < (int)JOB_ARGUMENTS_ARENA_BYTES,
               "each value is kept, and once more as a word");
 
+/* What a JOB_OWNER becomes on the command line. */
+static const struct job_input OWNERS_LIST = {"people", JOB_FILE, 0};
+
 struct value {
     const struct job_input *input;
     const char *text;
@@ -84,6 +87,7 @@ static const char *expected(enum job_kind kind, struct bytes text)
     const bool line = text.size > 0 && text.size <= VALUE_BYTES_MAX && is_line(text);
     switch (kind) {
     case JOB_WORD:
+    case JOB_OWNER:
         return line && isalnum(text.data[0]) && is_made_of(text, 0, "._:+-=,")
                    ? NULL
                    : "give letters, digits and ._:+-=, and begin with a letter or digit";
@@ -104,6 +108,7 @@ static const char *expected(enum job_kind kind, struct bytes text)
                    ? NULL
                    : "rename the file: at most 200 bytes, no slash, no dot or hyphen at first";
     case JOB_PARTY:
+    case JOB_LISTS:
         break;
     }
     return "the session identifies the caller";
@@ -131,7 +136,7 @@ static err find_input(struct reading *r, struct bytes name, bool file, const str
     char known[400] = "it has none";
     size_t size = 0;
     for (const struct job_input *in = r->order->job->inputs; in->name != NULL; in++) {
-        if (in->kind == JOB_PARTY || (in->kind == JOB_FILE) != file) {
+        if (in->kind == JOB_PARTY || in->kind == JOB_LISTS || (in->kind == JOB_FILE) != file) {
             continue;
         }
         if (bytes_equal(name, bytes_text(in->name))) {
@@ -245,6 +250,13 @@ static err take_file(struct reading *r)
     if (u->name == NULL || u->role == NULL || !u->has_content) {
         return json_scan_fail(&r->scan, "give all three", "a file has name, role and content");
     }
+    if ((u->role->flags & JOB_STORES) != 0 && r->order->directory != NULL) {
+        if (u->content.size > DIRECTORY_LIST_BYTES_MAX) {
+            return err_fail(r->reterr, ERR_LIMIT, "a stored list has at most %d MiB",
+                            DIRECTORY_LIST_BYTES_MAX >> 20);
+        }
+        buf_put(&r->order->directory->upload, u->content.data, u->content.size);
+    }
     const err e =
         job_arguments_write_file(r->order->folder, u->name, buf_bytes(&u->content), r->reterr);
     if (err_is(e, ERR_EXISTS)) {
@@ -275,6 +287,48 @@ static err take_part(struct reading *r, struct bytes name)
     return take_mark(r, ']', "a comma or a closing bracket");
 }
 
+/* ---- stored lists ---- */
+
+static const char *value_of(const struct reading *r, const char *name)
+{
+    for (size_t i = 0; i < r->count; i++) {
+        if (strcmp(r->values[i].input->name, name) == 0) {
+            return r->values[i].text;
+        }
+    }
+    return NULL;
+}
+
+static err attach_list(struct reading *r, const struct job_input *in, const char *owner)
+{
+    const struct job_arguments *o = r->order;
+    const char *into = (in->flags & JOB_RETURNED) != 0 ? "out" : DIRECTORY_COPIES;
+    const err e = directory_copy(o->directory, owner, o->folder, into, r->reterr);
+    if (failed(e)) {
+        return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+    }
+    return add_value(r, in, arena_printf(r->arena, "%s/%s.csv", into, owner));
+}
+
+static err attach_lists(struct reading *r)
+{
+    const struct job_arguments *o = r->order;
+    o->directory->contract = value_of(r, "contract");
+    for (const struct job_input *in = o->job->inputs; in->name != NULL; in++) {
+        const char *given = value_of(r, in->name);
+        if (in->kind == JOB_LISTS) {
+            TRY(directory_copy_all(o->directory, o->folder, r->reterr));
+            TRY(add_value(r, in, DIRECTORY_COPIES));
+        } else if (in->kind == JOB_OWNER && given != NULL) {
+            TRY(attach_list(r, &OWNERS_LIST, given));
+        } else if ((in->flags & JOB_STORED) != 0 && given == NULL && o->party != NULL) {
+            TRY(attach_list(r, in, o->party));
+            r->seen[in - o->job->inputs] = value_of(r, in->name) != NULL;
+        }
+    }
+    return err_ok();
+}
+
 static err take_all(struct reading *r)
 {
     const struct job_arguments *o = r->order;
@@ -282,6 +336,7 @@ static err take_all(struct reading *r)
     if (json_scan_peek(&r->scan) != JSON_TOKEN_END) {
         return json_scan_unexpected(&r->scan, "the end", "send one object");
     }
+    TRY(o->directory == NULL ? err_ok() : attach_lists(r));
     for (const struct job_input *in = o->job->inputs; in->name != NULL; in++) {
         if (in->kind == JOB_PARTY && o->party != NULL) {
             TRY(add_value(r, in, o->party));
@@ -300,6 +355,7 @@ static err take_all(struct reading *r)
 
 static char **put_values(const struct reading *r, const struct job_input *in, char **at)
 {
+    in = in->kind == JOB_OWNER ? &OWNERS_LIST : in;
     for (const struct value *v = r->values; v < r->values + r->count; v++) {
         if (v->input != in) {
             continue;

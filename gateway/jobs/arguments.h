@@ -6,14 +6,16 @@
 
 #include "base/arena.h"
 #include "base/err.h"
+#include "gateway/jobs/directory.h"
 #include "gateway/jobs/table.h"
 
 struct job_arguments {
     const struct job *job;
     const char *program;
-    const char *party;   /* of the session; NULL: a token asks */
-    const char *officer; /* who signs a registrar's job */
-    int folder;          /* open: where the files go, under their own names */
+    const char *party;               /* of the session; NULL: a token asks */
+    const char *officer;             /* who signs a registrar's job */
+    int folder;                      /* open: where the files go, under their own names */
+    struct directory_use *directory; /* gets the contract and the upload; may be NULL */
 };
 
 enum { JOB_ARGUMENTS_ARENA_BYTES = 16 << 20 };

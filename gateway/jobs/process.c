@@ -184,12 +184,17 @@ static err too_much(struct errtext *reterr)
                     DESK_ANSWER_BYTES_MAX >> 20, DESK_FILES_MAX);
 }
 
-static err put_file(const char *path, bool text, struct buf *ret, struct errtext *reterr)
+enum file_form { AS_BASE64, AS_TEXT, AS_REDACTED_TEXT };
+
+static err put_file(const char *path, enum file_form form, struct buf *ret, struct errtext *reterr)
 {
     struct buf content;
     buf_init(&content, DESK_ANSWER_BYTES_MAX);
     err e = keyfile_read_public(path, &content, reterr);
-    if (!failed(e) && text) {
+    if (form == AS_REDACTED_TEXT) {
+        directory_redact(&content);
+    }
+    if (!failed(e) && form != AS_BASE64) {
         json_put_quoted(ret, buf_bytes(&content));
     } else if (!failed(e)) {
         buf_put_text(ret, "\"");
@@ -225,19 +230,21 @@ static err put_files(FTS *walk, size_t root_size, struct buf *ret, struct errtex
         buf_put_text(ret, count > 1 ? ",{\"name\":" : "{\"name\":");
         json_put_quoted(ret, bytes_text(at->fts_path + root_size + 1));
         buf_put_text(ret, ",\"content\":");
-        TRY(put_file(at->fts_path, false, ret, reterr));
+        TRY(put_file(at->fts_path, AS_BASE64, ret, reterr));
         buf_put_text(ret, "}");
     }
     return err_ok();
 }
 
-static err put_answer(struct place *p, int code, struct buf *ret, struct errtext *reterr)
+static err put_answer(const struct job *job, struct place *p, int code, struct buf *ret,
+                      struct errtext *reterr)
 {
     char *const roots[] = {arena_printf(&p->arena, "%s/work/out", p->path), NULL};
     buf_printf(ret, "{\"exit\":%d,\"output\":", code);
-    TRY(put_file(inside(p, "output"), true, ret, reterr));
+    TRY(put_file(inside(p, "output"), AS_TEXT, ret, reterr));
     buf_put_text(ret, ",\"messages\":");
-    TRY(put_file(inside(p, "messages"), true, ret, reterr));
+    TRY(put_file(inside(p, "messages"), job_takes(job, JOB_OWNER) ? AS_REDACTED_TEXT : AS_TEXT, ret,
+                 reterr));
     buf_put_text(ret, ",\"files\":[");
     FTS *walk = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, by_name);
     if (walk == NULL) {
@@ -260,7 +267,10 @@ static err work_in(struct job_process *w, struct place *p, struct buf *ret, stru
     TRY(job_arguments_read(&w->order, buf_bytes(&w->body), &p->arena, &argv, reterr));
     buf_done(&w->body);
     TRY(atomic_load(&w->unwanted) ? (err){ERR_AGAIN} : run(w, p, argv, &code, reterr));
-    return put_answer(p, code, ret, reterr);
+    if (code == 0 && w->order.directory->upload.size > 0) {
+        TRY(directory_store(w->order.directory, w->order.party, reterr));
+    }
+    return put_answer(w->order.job, p, code, ret, reterr);
 }
 
 static void remove_folder(const char *path)
@@ -280,7 +290,12 @@ err job_process_run(struct job_process *w, struct buf *ret, struct errtext *rete
         return err_fail(reterr, ERR_IO, "no folder can be made in $TMPDIR: %s", strerror(errno));
     }
     arena_init(&p.arena, JOB_ARGUMENTS_ARENA_BYTES);
+    struct directory_use directory = {.root = w->directory};
+    buf_init(&directory.upload, DIRECTORY_LIST_BYTES_MAX);
+    w->order.directory = &directory;
     const err e = work_in(w, &p, ret, reterr);
+    w->order.directory = NULL;
+    buf_done(&directory.upload);
     arena_done(&p.arena);
     if (p.work >= 0) {
         close(p.work);

@@ -20,6 +20,7 @@ struct job_process {
     const char *registrar;      /* the file of a profile, or NULL: ... */
     const char *profile;        /* ... this text */
     const char *session;        /* that it names, or NULL */
+    const char *directory;      /* of stored lists, or NULL */
     atomic_bool unwanted;       /* any thread: the command is ended */
 };
 

@@ -10,6 +10,24 @@ static const struct job JOBS[] = {
         {"party", JOB_PARTY, JOB_ARGUMENT | JOB_NEEDED},
         {"key", JOB_KEY, JOB_NEEDED},
     }},
+    {"directory-names", JOB_ANYBODY, "directory names --json", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"lists", JOB_LISTS, 0},
+        {"reader", JOB_PARTY, 0},
+    }},
+    {"directory-check", JOB_MANAGERS, "directory check --json", {
+        {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_STORED},
+        {"contract", JOB_WORD, 0},
+    }},
+    {"directory-store", JOB_MANAGERS, "directory check --json", {
+        {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_STORES},
+        {"contract", JOB_WORD, JOB_NEEDED},
+        {"owner", JOB_PARTY, JOB_NEEDED},
+    }},
+    {"directory-get", JOB_MANAGERS, "directory check", {
+        {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_STORED | JOB_RETURNED},
+        {"contract", JOB_WORD, JOB_NEEDED},
+    }},
     {"proposal", JOB_ANYBODY, "proposal show --json --no-trial", {
         {"number", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
     }},
@@ -17,6 +35,7 @@ static const struct job JOBS[] = {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"member", JOB_PARTY, JOB_NEEDED},
+        {"list-of", JOB_OWNER, 0},
         {"lang", JOB_WORD, JOB_NEEDED},
     }},
     {"party-export", JOB_ANYBODY, "party export --json --no-access-log --out out/export.jsonl", {
@@ -49,13 +68,13 @@ static const struct job JOBS[] = {
     {"bills", JOB_MANAGERS, "bill --json --out out --html out/all.html", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
-        {"people", JOB_FILE, 0},
+        {"people", JOB_FILE, JOB_STORED},
         {"lang", JOB_WORD, 0},
         {"strict", JOB_FLAG, 0},
     }},
     {"bank-export", JOB_MANAGERS, "bank export --json --out out --unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
-        {"people", JOB_FILE, JOB_NEEDED},
+        {"people", JOB_FILE, JOB_NEEDED | JOB_STORED},
         {"due", JOB_WORD, JOB_NEEDED},
         {"only", JOB_WORD, 0},
         {"edition", JOB_WORD, 0},
@@ -64,7 +83,7 @@ static const struct job JOBS[] = {
     {"bank-import", JOB_MANAGERS, "bank import --json --unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"statement", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_MANY},
-        {"people", JOB_FILE, JOB_NEEDED},
+        {"people", JOB_FILE, JOB_NEEDED | JOB_STORED},
         {"fees", JOB_WORD, 0},
         {"assign", JOB_TEXT, JOB_MANY},
         {"skip", JOB_TEXT, JOB_MANY},
@@ -98,6 +117,15 @@ const struct job *job_table_find(struct bytes name)
         i++;
     }
     return job_table_at(i);
+}
+
+bool job_needs_directory(const struct job *job)
+{
+    const struct job_input *in = job->inputs;
+    while (in->name != NULL && (in->flags & (JOB_STORES | JOB_RETURNED)) == 0) {
+        in++;
+    }
+    return in->name != NULL || job_takes(job, JOB_LISTS);
 }
 
 bool job_takes(const struct job *job, enum job_kind kind)

@@ -19,12 +19,19 @@ enum job_kind {
     JOB_FLAG,  /* "true" or "false" */
     JOB_FILE,  /* the files of this role; such a job is never anybody's */
     JOB_PARTY, /* the session's, and no part of the request */
+    JOB_OWNER, /* a party: its stored list, if any, becomes --people. Only for a command that
+                  prints no more of the list than the caller's own documents contain */
+    JOB_LISTS, /* a folder with all stored lists of the contract; no part of the request */
 };
 
 enum {
     JOB_NEEDED = 1,
     JOB_ARGUMENT = 2, /* behind "--", in the order of the row; else --NAME=VALUE */
     JOB_MANY = 4,     /* files, or a value in each line */
+    /* For a JOB_FILE, in a job with an input "contract" (gateway/jobs/directory.h): */
+    JOB_STORED = 8,    /* without an upload, the caller's stored list */
+    JOB_RETURNED = 16, /* that list is also part of the response */
+    JOB_STORES = 32,   /* becomes the caller's stored list if the command succeeds */
 };
 
 enum { JOB_INPUTS_MAX = 24 };
@@ -47,6 +54,8 @@ const struct job *job_table_at(size_t index);
 
 /* NULL: there is none. */
 const struct job *job_table_find(struct bytes name);
+
+bool job_needs_directory(const struct job *job);
 
 bool job_takes(const struct job *job, enum job_kind kind);
 

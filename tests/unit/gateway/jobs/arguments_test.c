@@ -39,7 +39,8 @@ static err read_order(struct bytes body, struct errtext *ret)
              getenv("TMPDIR") ? getenv("TMPDIR") : "/tmp");
     assert_non_null(mkdtemp(folder));
     snprintf(path, sizeof path, "%s/a.csv", folder);
-    const struct job_arguments o = {&JOB, "c", "lea", NULL, open(folder, O_RDONLY | O_DIRECTORY)};
+    const struct job_arguments o = {&JOB, "c", "lea", NULL, open(folder, O_RDONLY | O_DIRECTORY),
+                                    NULL};
     arena_init(&a, JOB_ARGUMENTS_ARENA_BYTES);
     buf_init(&said, sizeof ret->text - 1);
     const err e = job_arguments_read(&o, body, &a, &argv, ret);
@@ -149,12 +150,85 @@ static void rows_of_the_table(void **state)
     }
 }
 
+/* The --people option that a request gets, or "". */
+static const char *people_option(const char *root, const char *party, const char *body,
+                                 struct arena *a)
+{
+    static const struct job LISTED = {"listed",
+                                      JOB_MANAGERS,
+                                      "bill",
+                                      {{"people", JOB_FILE, JOB_STORED},
+                                       {"list-of", JOB_OWNER, 0},
+                                       {"contract", JOB_WORD, JOB_ARGUMENT}}};
+    char *folder = arena_printf(a, "%s/job-XXXXXX", root);
+    struct directory_use use = {.root = root};
+    struct errtext why;
+    char **argv = NULL;
+    assert_non_null(mkdtemp(folder));
+    const struct job_arguments o = {.job = &LISTED,
+                                    .program = "c",
+                                    .party = party,
+                                    .folder = open(folder, O_RDONLY | O_DIRECTORY),
+                                    .directory = &use};
+    assert_false(failed(job_arguments_read(&o, bytes_text(body), a, &argv, &why)));
+    const char *file = strcmp(argv[2], "--") == 0 ? "" : argv[2] + strlen("--people=");
+    assert_true(file[0] == '\0' || faccessat(o.folder, file, R_OK, 0) == 0);
+    close(o.folder);
+    return file;
+}
+
+static void stored_lists(void **state)
+{
+    static const char *const CASES[][3] = {
+        {"office", OPTION("contract", "sun"), ".lists/office.csv"},
+        {"office", OPTION("contract", "wind"), ""},
+        {"office", "{}", ""},
+        {"other", OPTION("contract", "sun"), ""},
+        {NULL, OPTION("contract", "sun"), ""},
+        {"office",
+         "{\"options\":{\"contract\":\"sun\"},\"files\":[" FILE_OF("a.csv", "people") "]}",
+         "a.csv"},
+        {"lea", "{\"options\":{\"contract\":\"sun\",\"list-of\":\"office\"}}", ".lists/office.csv"},
+        {"lea", "{\"options\":{\"contract\":\"sun\",\"list-of\":\"nobody\"}}", ""},
+    };
+    const char *temporary = getenv("TMPDIR");
+    struct errtext why;
+    struct arena a;
+    (void)state;
+    arena_init(&a, JOB_ARGUMENTS_ARENA_BYTES);
+    char *root = arena_printf(&a, "%s/lists-XXXXXX", temporary != NULL ? temporary : "/tmp");
+    assert_non_null(mkdtemp(root));
+    struct directory_use use = {.root = root, .contract = "sun"};
+    buf_init_in(&use.upload, &a, DIRECTORY_LIST_BYTES_MAX);
+    buf_put_text(&use.upload, "party,name\n");
+    assert_false(failed(directory_store(&use, "office", &why)));
+    assert_true(err_is(directory_store(&use, "../office", &why), ERR_INVALID));
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        assert_string_equal(people_option(root, CASES[i][0], CASES[i][1], &a), CASES[i][2]);
+    }
+    assert_false(failed(dir_remove(root, NULL)));
+    arena_done(&a);
+}
+
+static void findings_are_redacted(void **state)
+{
+    struct buf messages;
+    (void)state;
+    buf_init(&messages, 200);
+    buf_put_text(&messages, "concordat: .lists/a.csv:3: 'Ann'\nkept\n.lists/a.csv:4: 'Bob'");
+    directory_redact(&messages);
+    assert_true(bytes_equal(buf_bytes(&messages), bytes_text("kept\n")));
+    buf_done(&messages);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(words),
         cmocka_unit_test(refusals),
         cmocka_unit_test(most_files),
+        cmocka_unit_test(stored_lists),
+        cmocka_unit_test(findings_are_redacted),
         cmocka_unit_test(rows_of_the_table),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
