@@ -4,11 +4,14 @@ import { render } from "preact";
 import { care } from "./care";
 import { check } from "./check";
 import { community } from "./community";
+import { cosign } from "./cosign";
 import { council } from "./council";
+import { directory } from "./directory";
 import { Entry, join } from "./entry";
 import { guardVisits } from "./entry/guard";
 import { keys } from "./entry/keys";
 import { forms } from "./forms";
+import { invitations } from "./invitations";
 import { looks } from "./looks";
 import { my } from "./my";
 import { operator } from "./operator";
@@ -25,6 +28,9 @@ const AREAS = [
   forms,
   looks,
   keys,
+  directory,
+  invitations,
+  cosign,
   check,
   setup,
   join,

@@ -139,13 +139,13 @@ export async function signedByTwo(stage, page, party) {
   await page.go(`#/forms/${CONTRACT}/erase_sheet`);
   await page.enter("arg.who", party);
   await page.press("forms.check");
-  await page.press("forms.sign");
-  await page.sees("forms.key.missing", { party: "betaalkantoor" });
-  await page.upload("forms.key", await stage.party("betaalkantoor"));
-  await page.sees("forms.key.open");
+  await page.press("cosign.sign");
+  const at = new URL(await page.control("cosign.status").getAttribute("href")).hash;
   await stage.audit(page, "forms-two");
-  await page.press("forms.sign");
-  await receipt(page);
+  const payer = await stage.signIn("betaalkantoor", { at });
+  await payer.press("forms.sign");
+  await receipt(payer);
+  await payer.close();
   assert.deepEqual(await sheets(await stage.ledger()), []);
-  stage.ok("an event of two parties takes the other's key file");
+  stage.ok("an event of two parties is signed by each in her own browser");
 }

@@ -6,6 +6,7 @@ foreach name : [
   'my',
   'community',
   'entry',
+  'signin',
   'outbox',
   'own_community',
   'policies',

@@ -11,7 +11,7 @@ import { withKeyboard } from "./keyboard.mjs";
 import { Lab, PATIENCE_MS } from "./lab.mjs";
 
 const DESKTOP = { width: 1280, height: 800 };
-const PHONE = { width: 360, height: 740 };
+export const PHONE = { width: 360, height: 740 };
 const LOCALES = { en: "en-GB", fr: "fr-FR", nl: "nl-NL", de: "de-DE" };
 const RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
 const FLAGS = ["--disable-gpu", "--disable-quic", "--no-proxy-server"];
@@ -100,8 +100,9 @@ class Stage extends Lab {
   }
 
   /** A page in a browser of its own; `prepare` runs at the gateway's origin before it loads. */
-  async visit({ lang = "en", at = "", node = "ville", zone = "Europe/Paris" } = {}, prepare) {
-    const options = { locale: LOCALES[lang], timezoneId: zone, viewport: DESKTOP };
+  async visit(how = {}, prepare) {
+    const { lang = "en", at = "", node = "ville", zone = "Europe/Paris", viewport = DESKTOP } = how;
+    const options = { locale: LOCALES[lang], timezoneId: zone, viewport };
     const context = await (await this.#launch()).newContext(options);
     context.setDefaultTimeout(PATIENCE_MS);
     await this.#watch(context);
@@ -136,12 +137,13 @@ class Stage extends Lab {
   /** axe-core comes in by the debugger, so the page's own policy stays as it is. */
   async audit(page, name) {
     if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe.source);
-    await this.#shoot(page, `${name}-${page.lang}-desktop`);
+    const viewport = page.viewportSize();
+    if (viewport.width > PHONE.width) await this.#shoot(page, `${name}-${page.lang}-desktop`);
     const found = await page.evaluate(violations, RULES);
     await page.setViewportSize(PHONE);
     const wide = await page.evaluate(tooWide);
     await this.#shoot(page, `${name}-${page.lang}-phone`);
-    await page.setViewportSize(DESKTOP);
+    await page.setViewportSize(viewport);
     assert.ok(found.length === 0, `${name}: axe-core finds\n${found.join("\n")}`);
     assert.ok(wide.length === 0, `${name} scrolls sideways on a phone:\n${wide.join("\n")}`);
     this.check();

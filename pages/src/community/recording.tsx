@@ -1,6 +1,7 @@
 /** Signs and submits a job's requests in their order. Pressed again, it goes on where it stopped. */
 import { type Done, Expired, OutcomeUnknown, Rejected, type Request, ReusedId } from "concordat";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { confirmPresence } from "../entry/passkey";
 import { isStale, nextExpiry } from "../outbox/clock";
 import { Action } from "../shell/controls";
 import * as format from "../shell/format";
@@ -76,6 +77,7 @@ export function Recording(props: {
     return () => removeEventListener("beforeunload", warn);
   }, [answered === undefined || ended]);
   async function record(): Promise<void> {
+    await confirmPresence();
     setAnswered(run.answers.length);
     for (const request of requests.slice(run.answers.length)) {
       const began = Date.now();

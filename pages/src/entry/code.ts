@@ -2,6 +2,7 @@
 import { WebCryptoSigner } from "concordat";
 import { site } from "../shell/site";
 import { Told, t } from "../shell/words";
+import { isBrowserKey } from "./browser";
 import { keysOfPkcs8 } from "./keyfile";
 
 /** A code of the institution ends when it is used; the second key on paper stays. */
@@ -25,10 +26,13 @@ async function checkOf(kind: Kind, secret: string): Promise<string> {
   return symbolsOf(hash.subarray(0, CHECK_SYMBOLS));
 }
 
-async function signerOf(party: string, secret: string): Promise<WebCryptoSigner> {
-  const seed = await hashLines("concordat/code/v1", site().profile.ledger_id, party, secret);
+export async function deriveSigner(domain: string, party: string, ...secret: string[]) {
+  const seed = await hashLines(domain, site().profile.ledger_id, party, ...secret);
   return WebCryptoSigner.from(party, await keysOfPkcs8(Uint8Array.of(...PKCS8, ...seed)));
 }
+
+const signerOf = (party: string, secret: string) =>
+  deriveSigner("concordat/code/v1", party, secret);
 
 /** As people type it, or the whole address that ends with it. Throws Told. */
 export async function readCode(party: string, typed: string) {
@@ -50,9 +54,15 @@ export async function readCode(party: string, typed: string) {
   throw new Told(t("entry.code.typo"));
 }
 
-/** A new second key, in groups of five. */
-export async function paperCode(party: string) {
+/** In groups of five. */
+export async function newCode(
+  kind: Kind,
+  party: string,
+): Promise<{ code: string; signer: WebCryptoSigner }> {
   const secret = symbolsOf(crypto.getRandomValues(new Uint8Array(SECRET_SYMBOLS)));
-  const code = (secret + (await checkOf("paper", secret))).replace(/.{5}(?=.)/g, "$&-");
-  return { code, signer: await signerOf(party, secret) };
+  const code = (secret + (await checkOf(kind, secret))).replace(/.{5}(?=.)/g, "$&-");
+  const signer = await signerOf(party, secret);
+  return isBrowserKey(signer.publicText) ? newCode(kind, party) : { code, signer };
 }
+
+export const paperCode = (party: string) => newCode("paper", party);

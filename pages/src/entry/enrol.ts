@@ -4,12 +4,15 @@
  * ledger first, so that it can go on after an interruption at any point.
  */
 import { Ledger, Refused, WebCryptoSigner } from "concordat";
+import { knownName } from "../shell/names";
 import { site } from "../shell/site";
 import { forget, keep, recall, recallAll } from "../shell/store";
 import { isKeyRefused, OWN, signIn, signOut, visit } from "../shell/visit";
 import { Told, t } from "../shell/words";
+import { generateBrowserKey } from "./browser";
 import { type Kind, paperCode, readCode } from "./code";
-import { setKey } from "./registry";
+import { confirmPresence, createPasskey } from "./passkey";
+import { makeRoom, setKey } from "./registry";
 
 export interface Own {
   party: string;
@@ -77,8 +80,31 @@ async function ownKeyOf(party: string): Promise<Own | undefined> {
   return undefined;
 }
 
-/** Gives the kind of the code, or nothing if this browser had used it before. */
-export async function signUp(party: string, typed: string): Promise<Kind | undefined> {
+/** `replaced`: a paper code revoked the oldest browser key; `direct`: it could register none. */
+export type Admission = Kind | "replaced" | "direct";
+
+/** If no key can be registered, the paper code's own key signs in. */
+async function restore(
+  begun: Own,
+  signer: WebCryptoSigner,
+  paper: WebCryptoSigner,
+): Promise<Admission> {
+  try {
+    const isNew = (await standing(signer)) === "unknown";
+    const replaced =
+      isNew && (await signedBy(paper, (ledger) => makeRoom(ledger, paper.party, paper.publicText)));
+    await goOn(begun);
+    return replaced ? "replaced" : "paper";
+  } catch (error) {
+    if (!(error instanceof Told)) throw error;
+    await Promise.all([forget(OWN + signer.publicText), notePaper(paper)]);
+    await signIn({ signer: paper });
+    return "direct";
+  }
+}
+
+/** Gives nothing if this browser had used the code before. */
+export async function signUp(party: string, typed: string): Promise<Admission | undefined> {
   const { kind, signer: admitting } = await readCode(party, typed);
   const state = await standing(admitting);
   if (state === "unknown") throw new Told(t("entry.code.unknown"));
@@ -89,25 +115,48 @@ export async function signUp(party: string, typed: string): Promise<Kind | undef
     await goOn(own).catch((error) => Promise.reject(isKeyRefused(error) ? used : error));
     return own.code?.kind;
   }
-  const signer = await (own
-    ? WebCryptoSigner.from(party, own.keys)
-    : WebCryptoSigner.generate(party));
+  const signer = await (own ? WebCryptoSigner.from(party, own.keys) : generateBrowserKey(party));
   const begun: Own = { party, keys: signer.keys, code: { kind, keys: admitting.keys } };
   await keep(OWN + signer.publicText, begun);
   void navigator.storage?.persist(); // else a browser that lacks room may drop the key
+  if (kind === "paper") return restore(begun, signer, admitting);
   await goOn(begun);
   return kind;
+}
+
+/** The public key with which the visitor is signed in. */
+export function keyInUse(): string {
+  const { identity } = visit();
+  return "signer" in identity ? identity.signer.publicText : "";
+}
+
+/** Registers a new passkey, which replaces the key stored in this browser. */
+export async function addPasskey(): Promise<void> {
+  const { ledger, party } = visit();
+  const old = keyInUse();
+  await confirmPresence();
+  const identity = await createPasskey(party, knownName(party));
+  await setKey(ledger, party, identity.signer.publicText, true);
+  const wasStored = await recall<Own>(OWN + old);
+  await signIn(identity);
+  if (!wasStored) return;
+  await forget(OWN + old);
+  // Its only copy is gone, so failing to revoke it merely leaves an unused entry in the list.
+  await signedBy(identity.signer, (own) => setKey(own, party, old, false)).catch(() => undefined);
 }
 
 /** Registers a new second key, and ends those that this browser knows of. */
 export async function makePaper() {
   const { ledger, party } = visit();
-  const before = await paperKeys(party);
+  await confirmPresence();
+  const known = await paperKeys(party);
+  // Revoking the key in use would end the visit before the new code is shown.
+  const before = known.filter((key) => key !== keyInUse());
   const { code, signer } = await paperCode(party);
   await notePaper(signer);
   const position = await setKey(ledger, party, signer.publicText, true);
   for (const key of before) await setKey(ledger, party, key, false);
-  await keep(`paper/${party}`, [signer.publicText]);
+  await keep(`paper/${party}`, [...known.filter((key) => key === keyInUse()), signer.publicText]);
   return { code, position };
 }
 

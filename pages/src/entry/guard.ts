@@ -1,7 +1,13 @@
 /** Ends a visit whose key or token has ended, also on a page that asks for nothing. */
 import { Refused } from "concordat";
-import { recall } from "../shell/store";
-import { currentVisit, isKeyRefused, resume, signOut, type Visit } from "../shell/visit";
+import {
+  currentVisit,
+  isKeyRefused,
+  resume,
+  signOut,
+  storedVisitor,
+  type Visit,
+} from "../shell/visit";
 import { Told, t } from "../shell/words";
 
 const EVERY_MS = 5000;
@@ -10,8 +16,8 @@ let asking: Visit | undefined;
 
 async function ask(visit: Visit): Promise<void> {
   const end = (why?: unknown) => (visit === currentVisit() ? signOut(why) : undefined);
-  const kept = visit.signer && (await recall<{ party: string }>("visitor"));
-  if (visit.signer && !kept) return end(); // signed out in another tab
+  const kept = visit.signer && (await storedVisitor());
+  if (visit.signer && !kept) return end(); // signed out in another tab, or expired
   if (kept && kept.party !== visit.party) return resume(); // and somebody else has signed in
   await (visit.signer ? visit.ledger.call("Health/Check") : visit.checkToken()).catch((error) => {
     if (isKeyRefused(error)) return end(error);

@@ -3,20 +3,22 @@ import "./entry.css";
 import { Refused, WebCryptoSigner } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { type Area, href } from "../shell/area";
+import { type Area, currentPath, href } from "../shell/area";
 import { Action, Field, Form } from "../shell/controls";
 import { Card, Notice, Page } from "../shell/layout";
 import { useLoad } from "../shell/load";
 import { problemText } from "../shell/problem";
 import { isKeyRefused, signIn, whyEnded } from "../shell/visit";
 import { Told, t } from "../shell/words";
-import { goOn, type Own, ownKeys, signUp } from "./enrol";
+import { isSupported } from "./browser";
+import { type Admission, goOn, type Own, ownKeys, signUp } from "./enrol";
 import { KeyFileField } from "./KeyFileField";
+import { offersPasskeys, signInWithPasskey } from "./passkey";
 
 const VERBATIM = { autocorrect: "off", spellcheck: false, required: true } as const;
 
 /** Names on a ledger are in small letters. */
-function partyOf(typed: string): string {
+export function partyOf(typed: string): string {
   const party = typed.trim().toLowerCase();
   if (!/^[a-z0-9_:][a-z0-9._:-]{0,63}$/.test(party)) throw new Told(t("entry.name.bad"));
   return party;
@@ -29,18 +31,52 @@ function NameField(props: { value: string; onValue(value: string): void; hint?: 
   );
 }
 
+function addressAfter(admission: Admission | undefined): string {
+  if (admission === "once") return href("keys", "welcome");
+  if (admission !== "replaced" && currentPath()[0] === "sign") return location.hash;
+  const isUneventful = admission === undefined || (admission === "paper" && !offersPasskeys());
+  return isUneventful ? href() : href("keys", "restored", admission);
+}
+
+function ByPasskey() {
+  if (!offersPasskeys()) return null;
+  return (
+    <Card title={t("passkey.returning")}>
+      <div class="buttons">
+        <Action kind="primary" label={t("passkey.sign_in")} run={signInWithPasskey} />
+      </div>
+    </Card>
+  );
+}
+
+function Welcome({ children }: { children: ComponentChildren }) {
+  const supported = useLoad(isSupported, []);
+  return (
+    <div class="narrow">
+      <Page title={t("entry.title")} lead={t("entry.lead")}>
+        {supported.value === false && (
+          <Notice tone="bad" live="alert">
+            {t("entry.old")}
+          </Notice>
+        )}
+        {children}
+      </Page>
+    </div>
+  );
+}
+
 function ByCode(props: { party?: string; code?: string }) {
   const [party, setParty] = useState(props.party ?? "");
   const [code, setCode] = useState(props.code ?? "");
   async function run(): Promise<void> {
     const kind = await signUp(partyOf(party), code);
     // The way back does not lead to the code.
-    location.replace(kind === "once" ? href("keys", "welcome") : href());
+    location.replace(addressAfter(kind));
   }
   return (
     <Card title={t("entry.code.title")}>
       <p class="lead">{t("entry.code.help")}</p>
-      <Form label={t("entry.code.go")} run={run}>
+      <Form name="sign-in" label={t("entry.code.go")} run={run}>
         <NameField value={party} onValue={setParty} hint={t("entry.name.hint")} />
         <Field
           {...VERBATIM}
@@ -141,36 +177,36 @@ export function Entry() {
   const ended = whyEnded();
   const kept = useLoad(ownKeys, [ended]).value ?? [];
   return (
-    <div class="narrow">
-      <Page title={t("entry.title")} lead={t("entry.lead")}>
-        {ended !== undefined && (
-          <Notice tone="warn" live="alert">
-            {isKeyRefused(ended) ? t("entry.ended") : problemText(ended)}
-          </Notice>
-        )}
-        {kept.map((own) => (
-          <Kept key={own.party} own={own} />
-        ))}
-        <ByCode key="code" />
-        <Fold key="file" title={t("entry.file.title")}>
-          <ByFile />
-        </Fold>
-        <Fold key="token" title={t("entry.token.title")}>
-          <ByToken />
-        </Fold>
-      </Page>
-    </div>
+    <Welcome>
+      {ended !== undefined && (
+        <Notice tone="warn" live="alert">
+          {isKeyRefused(ended) ? t("entry.ended") : problemText(ended)}
+        </Notice>
+      )}
+      {kept.map((own) => (
+        <Kept key={own.party} own={own} />
+      ))}
+      <ByPasskey key="passkey" />
+      <ByCode key="code" />
+      <Fold key="file" title={t("entry.file.title")}>
+        <ByFile />
+      </Fold>
+      <Fold key="token" title={t("entry.token.title")}>
+        <ByToken />
+      </Fold>
+    </Welcome>
   );
 }
 
 /** Opening the address uses nothing up, since programs that check mail open addresses, too. */
 function Join({ path: [party, code] }: { path: string[] }) {
   return (
-    <div class="narrow">
-      <Page title={t("entry.title")} lead={t("entry.lead")}>
-        <ByCode key={code} party={party} code={code} />
-      </Page>
-    </div>
+    <Welcome>
+      <ByCode key={code} party={party} code={code} />
+      <p>
+        <a href={href()}>{t("entry.signed_up")}</a>
+      </p>
+    </Welcome>
   );
 }
 

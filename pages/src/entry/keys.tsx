@@ -10,10 +10,17 @@ import { Receipt } from "../shell/receipt";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import { endOwnKey, makePaper, ownKeys, paperKeys } from "./enrol";
+import { isBrowserKey } from "./browser";
+import { addPasskey, endOwnKey, keyInUse, makePaper, ownKeys, paperKeys } from "./enrol";
+import { confirmPresence, offersPasskeys } from "./passkey";
 import { type HeldKey, heldKeys, KEYS_MAX, setKey } from "./registry";
 
-type Known = HeldKey & { kind: "browser" | "file" | "paper" | "other" };
+type Known = HeldKey & { kind: "browser" | "file" | "passkey" | "paper" | "elsewhere" | "other" };
+
+function usesPasskey(): boolean {
+  const { identity } = visit();
+  return "signer" in identity && identity.passkey !== undefined;
+}
 
 async function knownKeys(): Promise<Known[]> {
   const { ledger, party, identity } = visit();
@@ -23,7 +30,9 @@ async function knownKeys(): Promise<Known[]> {
   const own = await Promise.all((await ownKeys()).map(({ keys }) => raw(keys.publicKey)));
   const papers = await paperKeys(party);
   function kindOf({ text }: HeldKey): Known["kind"] {
-    if (text !== present?.publicText) return papers.includes(text) ? "paper" : "other";
+    if (papers.includes(text)) return "paper";
+    if (text !== present?.publicText) return isBrowserKey(text) ? "elsewhere" : "other";
+    if (usesPasskey()) return "passkey";
     return own.includes(`${present.publicKey}`) ? "browser" : "file";
   }
   return (await heldKeys(ledger, party)).keys.map((key) => ({ ...key, kind: kindOf(key) }));
@@ -68,23 +77,72 @@ function Sheet({ code, position }: { code: string; position: bigint | undefined 
   );
 }
 
+function Passkey() {
+  if (usesPasskey()) {
+    return (
+      <Notice tone="good" live="status">
+        {t("passkey.created")}
+      </Notice>
+    );
+  }
+  if (!offersPasskeys()) return null;
+  return (
+    <Card title={t("passkey.title")}>
+      <p>{t("passkey.why")}</p>
+      <div class="buttons">
+        <Action kind="primary" label={t("passkey.create")} run={addPasskey} />
+      </div>
+    </Card>
+  );
+}
+
+/** Safari deletes a site's storage after seven days of use without a visit, unless it persists. */
+function EvictionWarning() {
+  const persists = useLoad(async () => navigator.storage?.persisted(), []).value;
+  return persists || usesPasskey() ? null : <Notice tone="warn">{t("keys.evictable")}</Notice>;
+}
+
+function Restored({ how }: { how: string | undefined }) {
+  return (
+    <>
+      {(how === "replaced" || how === "direct") && (
+        <Notice tone="info">
+          {t(`keys.restored.${how}`)} <a href={href("keys")}>{t("keys.title")}</a>
+        </Notice>
+      )}
+      {how !== "direct" && <Passkey />}
+      <div class="buttons">
+        <a class="button" href={href()}>
+          {t("shell.home")}
+        </a>
+      </div>
+    </>
+  );
+}
+
 function Paper({ keys, welcome }: { keys: Known[]; welcome: boolean }) {
   const [made, setMade] = useState<Awaited<ReturnType<typeof makePaper>>>();
   if (made) return <Sheet {...made} />;
-  const count = keys.filter(({ kind }) => kind === "other").length;
+  const count = keys.filter(({ kind }) => kind === "other" || kind === "elsewhere").length;
+  const isNextStep = !welcome || usesPasskey() || !offersPasskeys();
   return (
     <>
-      {welcome && count > 0 && (
+      {welcome && !usesPasskey() && count > 0 && (
         <Notice tone="warn">
           {t("keys.others", { count })} <a href={href("keys")}>{t("keys.title")}</a>
         </Notice>
       )}
+      {welcome && <Passkey />}
       <Card title={welcome ? t("keys.paper") : undefined}>
         <p>{t("keys.paper.why")}</p>
-        {keys.some(({ kind }) => kind === "paper") && <p>{t("keys.paper.replaces")}</p>}
+        {welcome && <EvictionWarning />}
+        {keys.some(({ kind, text }) => kind === "paper" && text !== keyInUse()) && (
+          <p>{t("keys.paper.replaces")}</p>
+        )}
         <div class="buttons">
           <Action
-            kind="primary"
+            kind={isNextStep ? "primary" : undefined}
+            name="paper-code"
             label={t("keys.paper.make")}
             run={async () => setMade(await makePaper())}
           />
@@ -99,9 +157,10 @@ function Paper({ keys, welcome }: { keys: Known[]; welcome: boolean }) {
 
 function End({ one, keys }: { one: Known; keys: Known[] }) {
   const [ended, setEnded] = useState<{ position: bigint | undefined }>();
-  const present = one.kind === "browser" || one.kind === "file";
+  const present = one.text === keyInUse();
   async function run(): Promise<void> {
     const { ledger, party } = visit();
+    await confirmPresence();
     if (!present) return setEnded({ position: await setKey(ledger, party, one.text, false) });
     await endOwnKey(one.text);
     location.replace(href());
@@ -157,6 +216,7 @@ function List({ keys }: { keys: Known[] }) {
         <a class="button primary" href={href("keys", "paper")}>
           {t("keys.paper.new")}
         </a>
+        {offersPasskeys() && <Action label={t("passkey.create")} run={addPasskey} />}
       </div>
     </>
   );
@@ -165,6 +225,7 @@ function List({ keys }: { keys: Known[] }) {
 const SCREENS = {
   "": ["keys.title", "keys.lead"],
   welcome: ["keys.welcome", "keys.welcome.lead"],
+  restored: ["keys.welcome"],
   paper: ["keys.paper"],
   end: ["keys.end.title"],
   remove: ["keys.remove"],
@@ -176,6 +237,7 @@ function Keys({ path: [screen = "", text] }: { path: string[] }) {
   const [title, lead] = SCREENS[screen as keyof typeof SCREENS];
   function show(keys: Known[]) {
     if (screen === "") return <List keys={keys} />;
+    if (screen === "restored") return <Restored how={text} />;
     if (screen === "welcome" || screen === "paper") {
       return <Paper keys={keys} welcome={screen === "welcome"} />;
     }

@@ -5,6 +5,7 @@ import { Persons } from "concordat/proto/persons";
 import { desk } from "../shell/desk";
 import { site } from "../shell/site";
 import { Told, t } from "../shell/words";
+import { isBrowserKey } from "./browser";
 
 export const KEYS_MAX = 16;
 
@@ -24,6 +25,20 @@ export async function heldKeys(ledger: Ledger, party: string) {
     }),
   );
   return { institution, keys: held, has: (key: string) => held.some(({ text }) => text === key) };
+}
+
+/** An invitation needs two free places: one for its code, one for the browser. */
+export const SPARE_KEYS = 2;
+
+/** Revokes the oldest browser key if one more key would take a spare place. True if it did. */
+export async function makeRoom(ledger: Ledger, party: string, inUse: string): Promise<boolean> {
+  const { keys } = await heldKeys(ledger, party);
+  const [oldest] = keys
+    .filter(({ text, added }) => added && text !== inUse && isBrowserKey(text))
+    .sort((a, b) => Number(a.added) - Number(b.added));
+  if (keys.length < KEYS_MAX - SPARE_KEYS || oldest === undefined) return false;
+  await setKey(ledger, party, oldest.text, false);
+  return true;
 }
 
 /** Makes a key count or not, unless that is so already. Gives the position of a new record. */

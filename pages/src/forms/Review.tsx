@@ -1,19 +1,19 @@
 /** The last two steps of a form: reading over and signing, and what came of it. */
-import type { Done, Signer } from "concordat";
+import type { Done } from "concordat";
 import { SchemaType_Kind as Kind, type SchemaEvent } from "concordat/proto/contracts";
 import type { ComponentChildren } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { SignAndPassOn } from "../cosign/HandOver";
 import { Confirm, useConfirmation } from "../outbox/Confirm";
 import { subjectOf } from "../outbox/subject";
 import { useBackToForm } from "../shell/back";
-import type { DraftVersion } from "../shell/drafts";
+import { type DraftVersion, discardVersion } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Facts, Notice, type Tone } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { Receipt } from "../shell/receipt";
 import { visit } from "../shell/visit";
-import { Told as Complaint, language, t } from "../shell/words";
-import { Cosigners } from "./Cosigners";
+import { language, t } from "../shell/words";
 import type { Shape } from "./draft";
 import { Summary } from "./Fields";
 import { Account, type Told, toldOf, Why } from "./told";
@@ -80,18 +80,18 @@ function intentOf({ act, fields, name, draft }: ReviewProps) {
 export function Review(props: ReviewProps) {
   const { act, onBack, onDone } = props;
   const top = useRef<HTMLParagraphElement>(null);
-  const keys = useRef(new Map<string, Signer>()).current;
   const others = props.declared.signers?.parties.filter((one) => one !== act.signer.party) ?? [];
   const tried = useLoad(() => trial(act), [act]);
   const confirmation = useConfirmation({
     ...intentOf(props),
-    validate() {
-      const absent = others.find((party) => !keys.has(party));
-      if (absent) throw new Complaint(t("forms.key.missing", { party: absent }));
-    },
-    sign: (notAfter) => prepare(act, [...keys.values()], notAfter),
+    sign: (notAfter) => prepare(act, [], notAfter),
     onDone,
   });
+  const [isPassedOn, setPassedOn] = useState(false);
+  function passedOn(): void {
+    discardVersion(props.draft);
+    setPassedOn(true);
+  }
   const { result, isUnderWay } = confirmation;
   useBackToForm(result?.is === "recorded" ? undefined : onBack);
   useEffect(() => {
@@ -107,7 +107,7 @@ export function Review(props: ReviewProps) {
   return (
     <div class="review">
       <p ref={top} tabIndex={-1}>
-        <strong>{t(isUnderWay ? "forms.signed" : "forms.review")}</strong>
+        <strong>{t(isUnderWay || isPassedOn ? "forms.signed" : "forms.review")}</strong>
       </p>
       <Summary fields={props.fields} values={act.args} />
       <Loaded load={tried} waiting={t("forms.trying")}>
@@ -115,10 +115,15 @@ export function Review(props: ReviewProps) {
           <>
             <Facts items={[[t("forms.legal"), format.day(legalDate)]]} />
             <Forecast {...props} told={told} />
-            <Cosigners parties={others} keys={keys} />
-            <Confirm of={confirmation} label={props.action ?? t("forms.sign")}>
-              {back}
-            </Confirm>
+            {others.length > 0 ? (
+              <SignAndPassOn sign={(notAfter) => prepare(act, [], notAfter)} onSigned={passedOn}>
+                {back}
+              </SignAndPassOn>
+            ) : (
+              <Confirm of={confirmation} label={props.action ?? t("forms.sign")}>
+                {back}
+              </Confirm>
+            )}
           </>
         )}
       </Loaded>

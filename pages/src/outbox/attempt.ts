@@ -1,6 +1,9 @@
 /** One confirmation: check for duplicates, sign with an expiry, store, send. */
+import { fromBinary } from "@bufbuild/protobuf";
 import { base64Encode } from "@bufbuild/protobuf/wire";
 import type { Request, Time } from "concordat";
+import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
+import { confirmPresence } from "../entry/passkey";
 import type { DraftVersion } from "../shell/drafts";
 import { forget, keep } from "../shell/store";
 import { visit } from "../shell/visit";
@@ -51,10 +54,10 @@ export class Attempt {
   /** Returns the duplicates, and sends nothing, if there are others than those `shown`. */
   async run(shown: Duplicate[], onSigned: () => void): Promise<Result | Duplicate[]> {
     const { intent, item } = this;
-    const pressed = Date.now();
     let request: Request;
     try {
-      await this.#stored;
+      await Promise.all([confirmPresence(), this.#stored]);
+      const pressed = Date.now();
       const [notAfter, remote = [], fingerprint] = await Promise.all([
         nextExpiry(visit().ledger),
         intent.findDuplicates?.(),
@@ -69,7 +72,9 @@ export class Attempt {
         if (all.some((one) => !shown.some(({ id }) => id === one.id))) return all;
         if (this.#ended || isStale(pressed)) return { is: "unsent" };
         item.fingerprint = fingerprint;
-        item.signed = { bytes: request.bytes, notAfter: notAfter.ns };
+        // The expiry of a co-signed request was set by its first signer.
+        const body = fromBinary(BodySchema, fromBinary(EnvelopeSchema, request.bytes).body);
+        item.signed = { bytes: request.bytes, notAfter: body.notAfterNs };
         onSigned();
         this.#writing = keep(item.name, item);
         await this.#writing;

@@ -5,6 +5,7 @@ import type { Body } from "concordat/proto/ledger";
 import { ArgsSchema } from "concordat/proto/rules";
 import { labelOf, titleOf, type Where } from "../forms/labels";
 import * as format from "../shell/format";
+import { knownName } from "../shell/names";
 import { isWord, t } from "../shell/words";
 
 export interface Subject extends Where {
@@ -37,13 +38,13 @@ export function describe(subject: Subject): { title: string; facts: [string, str
   function show({ name, text, isAmount }: Subject["facts"][number]): string {
     const ballot = `council.${text}`;
     if (name === "vote" && isWord(ballot)) return t(ballot);
-    return isAmount ? format.amount(new Amount(text)) : text;
+    return isAmount ? format.amount(new Amount(text)) : knownName(text, subject.contract);
   }
   const sum = subject.facts.find(({ isAmount }) => isAmount);
   const [payee, payer] = subject.facts.filter(({ isAmount }) => !isAmount).reverse();
   if (sum && payee && isPayment(subject)) {
-    const title = t("outbox.payment", { amount: show(sum), payee: payee.text });
-    return { title, facts: payer ? [[t("my.pay.payer"), payer.text]] : [] };
+    const title = t("outbox.payment", { amount: show(sum), payee: show(payee) });
+    return { title, facts: payer ? [[t("my.pay.payer"), show(payer)]] : [] };
   }
   if (sum && subject.event === "redeem") {
     return { title: t("my.redeem.in", { unit: show(sum) }), facts: [] };

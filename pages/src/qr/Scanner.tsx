@@ -60,7 +60,8 @@ export function Scanner({ onText, focus }: { onText(text: string): void; focus?:
   const [error, setError] = useState<unknown>();
   const form = useRef<HTMLFormElement>(null);
   useEffect(() => {
-    if (focus && matchMedia("(pointer: fine)").matches) form.current?.querySelector("input")?.focus();
+    if (focus && matchMedia("(pointer: fine)").matches)
+      form.current?.querySelector("input")?.focus();
   }, []);
   function stop(failure?: unknown): void {
     setFilming(false);
@@ -89,7 +90,10 @@ export function Scanner({ onText, focus }: { onText(text: string): void; focus?:
       </div>
       {filming && <Camera onText={found} onError={stop} />}
       {error !== undefined && <Problem error={error} />}
-      <Files label={t("qr.file")} onFiles={([file]) => file && decodeFile(file).then(found, stop)} />
+      <Files
+        label={t("qr.file")}
+        onFiles={([file]) => file && decodeFile(file).then(found, stop)}
+      />
       <form ref={form} onSubmit={submit}>
         <Field
           label={t("qr.typed")}

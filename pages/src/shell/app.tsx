@@ -4,11 +4,13 @@ import { useEffect, useErrorBoundary, useState } from "preact/hooks";
 import { Outbox } from "../outbox/Outbox";
 import { type Area, admits, currentPath, href } from "./area";
 import { purgeDrafts } from "./drafts";
+import { Brand, Contact, LegalLinks } from "./institution";
 import { Page } from "./layout";
 import { Loaded, useLoad, Waiting } from "./load";
+import { Name } from "./names";
 import { loadPresentations } from "./presentation";
 import { Problem } from "./problem";
-import { loadSite, type Site } from "./site";
+import { institution, loadSite, type Site } from "./site";
 import { currentVisit, resume, signOut, type Visit } from "./visit";
 import { chooseLanguage, language, languageNames, Told, t } from "./words";
 
@@ -90,9 +92,7 @@ function Header({ onLanguage }: { onLanguage(): void }) {
       <button type="button" class="skip" onClick={() => document.querySelector("h1")?.focus()}>
         {t("shell.skip")}
       </button>
-      <a class="brand" href={href()}>
-        <img src="icon.svg" alt="" width="28" height="28" /> Concordat
-      </a>
+      <Brand />
       <select aria-label={t("shell.language")} value={language()} onChange={choose}>
         {languageNames().map(([tag, name]) => (
           <option key={tag} value={tag} lang={tag}>
@@ -102,8 +102,8 @@ function Header({ onLanguage }: { onLanguage(): void }) {
       </select>
       {visit && (
         <p class="who">
-          <span>{visit.party || t("shell.staff")}</span>
-          <button type="button" onClick={leave}>
+          <span>{visit.party ? <Name party={visit.party} /> : t("shell.staff")}</span>
+          <button type="button" data-action="sign-out" onClick={leave}>
             {t("shell.sign_out")}
           </button>
         </p>
@@ -127,6 +127,7 @@ export function App({ areas, Entry }: Parts) {
   const first = visit && (menu[0] ?? offered[0]);
   const area = name === undefined ? first : areas.find((one) => one.name === name);
   const { nodes = [], origin = "" } = started.value?.profile ?? {};
+  const host = institution().name ?? nodes[0]?.institution ?? "";
   document.documentElement.lang = language();
   return (
     <>
@@ -151,8 +152,10 @@ export function App({ areas, Entry }: Parts) {
       <footer>
         <p class="links">
           <Links areas={offered.filter((one) => one.aside)} current={area} />
+          <LegalLinks />
         </p>
-        {origin && <p>{t("shell.served", { institution: nodes[0]?.institution ?? "", origin })}</p>}
+        <Contact />
+        {origin && <p>{t("shell.served", { institution: host, origin })}</p>}
       </footer>
     </>
   );

@@ -32,11 +32,23 @@ export function useAction(run: Run) {
 }
 
 /** A button that is busy stays enabled: a disabled one would lose the focus. */
-export function Action(props: { label: string; run: Run; kind?: "primary" | "danger" }) {
+export function Action(props: {
+  label: string;
+  run: Run;
+  kind?: "primary" | "danger";
+  /** A stable name for scripts, in `data-action`. */
+  name?: string;
+}) {
   const { busy, start, note } = useAction(props.run);
   return (
     <>
-      <button type="button" class={props.kind} aria-disabled={busy} onClick={start}>
+      <button
+        type="button"
+        class={props.kind}
+        data-action={props.name}
+        aria-disabled={busy}
+        onClick={start}
+      >
         {props.label}
       </button>
       {note}
@@ -47,6 +59,8 @@ export function Action(props: { label: string; run: Run; kind?: "primary" | "dan
 export function Form(props: {
   label: string;
   run: Run;
+  /** As in Action. */
+  name?: string;
   /** Further buttons. */
   beside?: ComponentChildren;
   children?: ComponentChildren;
@@ -60,7 +74,7 @@ export function Form(props: {
     <form onSubmit={submit}>
       {props.children}
       <div class="buttons">
-        <button type="submit" class="primary" aria-disabled={busy}>
+        <button type="submit" class="primary" data-action={props.name} aria-disabled={busy}>
           {props.label}
         </button>
         {props.beside}

@@ -2,6 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { currentPath } from "./area";
+import { institution } from "./site";
 import { t } from "./words";
 
 type Children = { children?: ComponentChildren };
@@ -13,7 +14,7 @@ let firstPage = true;
 export function Page(props: { title: string; lead?: string } & Children) {
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
-    document.title = `${props.title} · Concordat`;
+    document.title = `${props.title} · ${institution().name ?? "Concordat"}`;
   }, [props.title]);
   useEffect(() => {
     const inside = document.activeElement?.closest("main");

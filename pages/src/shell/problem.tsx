@@ -26,6 +26,7 @@ export function rejectionText({
 
 export function problemText(error: unknown): string {
   if (error instanceof Told) return error.message;
+  if (error instanceof DOMException && error.name === "NotSupportedError") return t("entry.old");
   if (error instanceof Rejected) {
     const outcome = error.done.outcomes.find(({ end }) => end !== "accepted");
     return rejectionText(outcome ?? {});

@@ -15,7 +15,32 @@ import { site } from "./site";
 import { forget, keep, recall } from "./store";
 
 /** A party by its key, or staff by a token; `abroad`: other institutions' gateways may see it. */
-export type Identity = { signer: WebCryptoSigner } | { token: string; abroad: boolean };
+export type Identity = KeyIdentity | { token: string; abroad: boolean };
+
+interface KeyIdentity {
+  signer: WebCryptoSigner;
+  /** The id of the credential from which the key was derived. */
+  passkey?: ArrayBuffer;
+}
+
+/** The store's record of who is signed in. */
+export interface Visitor {
+  party: string;
+  keys: CryptoKeyPair;
+  passkey?: ArrayBuffer;
+  /** Of a sign-in by passkey, in milliseconds. */
+  expires?: number;
+}
+
+/** A working day at a till. */
+const PASSKEY_VISIT_MS = 12 * 3_600_000;
+
+export async function storedVisitor(): Promise<Visitor | undefined> {
+  const visitor = await recall<Visitor>("visitor");
+  if (Date.now() < (visitor?.expires ?? Infinity)) return visitor;
+  await forget("visitor");
+  return undefined;
+}
 
 /** Before its public half, the name in the store of a key that this browser has made. */
 export const OWN = "own/";
@@ -29,7 +54,7 @@ function profileOf(identity: Identity): Profile {
 }
 
 function optionsOf(identity: Identity): { signer: Signer } | { token: string } {
-  return "signer" in identity ? identity : { token: identity.token };
+  return "signer" in identity ? { signer: identity.signer } : { token: identity.token };
 }
 
 export class Visit {
@@ -132,7 +157,9 @@ export async function signIn(identity: Identity): Promise<void> {
     sessionStorage.setItem("token", JSON.stringify(identity));
   } else {
     sessionStorage.removeItem("token");
-    await keep("visitor", { party: identity.signer.party, keys: identity.signer.keys });
+    const { signer, passkey } = identity;
+    const expires = passkey && Date.now() + PASSKEY_VISIT_MS;
+    await keep("visitor", { party: signer.party, keys: signer.keys, passkey, expires });
   }
   become(next);
 }
@@ -141,6 +168,9 @@ export async function signIn(identity: Identity): Promise<void> {
 export async function signOut(why?: unknown): Promise<void> {
   const identity = current?.identity;
   if (identity && "signer" in identity) {
+    // Another tab may have replaced this key by a passkey, and revoked it.
+    const isReplaced = isKeyRefused(why) && !identity.passkey && (await storedVisitor())?.passkey;
+    if (isReplaced) return resume();
     await forget("visitor");
     const revoked = why instanceof Refused && why.reason === "KEY_REVOKED";
     if (revoked) await forget(OWN + identity.signer.publicText);
@@ -153,8 +183,10 @@ export async function signOut(why?: unknown): Promise<void> {
 export async function resume(): Promise<void> {
   const token = sessionStorage.getItem("token");
   if (token) return become(await Visit.open(JSON.parse(token)));
-  const kept = await recall<{ party: string; keys: CryptoKeyPair }>("visitor");
-  if (kept) become(await Visit.open({ signer: await WebCryptoSigner.from(kept.party, kept.keys) }));
+  const kept = await storedVisitor();
+  if (kept === undefined) return;
+  const signer = await WebCryptoSigner.from(kept.party, kept.keys);
+  become(await Visit.open({ signer, passkey: kept.passkey }));
 }
 
 export function isKeyRefused(error: unknown): boolean {

@@ -1,0 +1,130 @@
+/** #/invitations: letters for new users, and for those who lost their phone. */
+import { useState } from "preact/hooks";
+import { contractsSignedBy } from "../directory";
+import { hasStoredList } from "../directory/list";
+import { partyOf } from "../entry";
+import { type Area, href } from "../shell/area";
+import { Choice, Field, Files, Form } from "../shell/controls";
+import { Card, Notice, Page, Tabs } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { site } from "../shell/site";
+import { visit } from "../shell/visit";
+import { Told, t } from "../shell/words";
+import { Issuing } from "./Issuing";
+import { csv, keysOf, type Mailing, readList } from "./issue";
+
+type Step = { onMailing(mailing: Mailing): void };
+
+const ADDRESS = ["name", "street", "postcode", "city"] as const;
+
+/** Codes exist only in memory, so a mailing outlives a look at another page. */
+let unfinished: Mailing | undefined;
+addEventListener("visit", () => {
+  unfinished = undefined;
+});
+
+function OnePerson({ isLost, onMailing }: Step & { isLost: boolean }) {
+  const [typed, setTyped] = useState({ party: "", name: "", street: "", postcode: "", city: "" });
+  const bind = (field: keyof typeof typed) => ({
+    value: typed[field],
+    onValue: (value: string) => setTyped((before) => ({ ...before, [field]: value })),
+    autocomplete: "off",
+  });
+  async function run(): Promise<void> {
+    const party = partyOf(typed.party);
+    const keys = await keysOf(party);
+    if (isLost && !keys) throw new Told(t("invite.unknown", { party }));
+    const rows = [
+      ["party", ...ADDRESS],
+      [party, ...ADDRESS.map((field) => typed[field])],
+    ];
+    const ordinary = keys ? "extra" : "new";
+    onMailing({
+      mode: isLost ? "lost" : ordinary,
+      invitations: [{ party, name: typed.name.trim() }],
+      people: new File([csv(rows)], "recipient.csv"),
+    });
+  }
+  // Only a token can list another party's keys.
+  if (isLost && visit().signer) return <Notice tone="info">{t("invite.staff_only")}</Notice>;
+  return (
+    <Form label={t("forms.check")} run={run}>
+      <Field label={t("entry.name")} hint={t("invite.party.hint")} required {...bind("party")} />
+      {ADDRESS.map((field) => (
+        <Field key={field} label={t(`invite.${field}`)} maxLength={100} {...bind(field)} />
+      ))}
+    </Form>
+  );
+}
+
+function List({ contracts, onMailing }: Step & { contracts: string[] }) {
+  const isManager = visit().signer !== undefined;
+  const [contract, setContract] = useState((isManager && contracts[0]) || "");
+  const [people, setPeople] = useState<File>();
+  async function run(): Promise<void> {
+    if (!people && !(await hasStoredList(contract))) throw new Told(t("invite.no_list"));
+    onMailing(await readList({ people, contract }));
+  }
+  return (
+    <Form label={t("forms.check")} run={run}>
+      <Choice
+        label={t("invite.contract")}
+        hint={t(isManager ? "invite.contract.stored" : "invite.contract.hint")}
+        options={[["", t("forms.none")], ...contracts.map((name) => [name, name] as const)]}
+        value={contract}
+        onValue={setContract}
+      />
+      <Files
+        label={t("directory.file")}
+        hint={t("directory.file.hint")}
+        onFiles={([file]) => setPeople(file)}
+      />
+    </Form>
+  );
+}
+
+async function contractNames(): Promise<string[]> {
+  const schemas = await (visit().signer ? contractsSignedBy(visit()) : visit().schemas());
+  return schemas.map(({ contract }) => contract?.name ?? "");
+}
+
+function Invitations({ path: [tab = "one"] }: { path: string[] }) {
+  const [mailing, setMailing] = useState(unfinished);
+  const contracts = useLoad(contractNames, []);
+  function onMailing(next?: Mailing): void {
+    unfinished = next;
+    setMailing(next);
+  }
+  const tabs = (["one", "list", "lost"] as const).map((name) => ({
+    href: href("invitations", name),
+    label: t(`invite.tab.${name}`),
+    current: name === tab,
+  }));
+  const form =
+    tab === "list" ? (
+      <Loaded load={contracts}>
+        {(names) => <List contracts={names} onMailing={onMailing} />}
+      </Loaded>
+    ) : (
+      <OnePerson isLost={tab === "lost"} onMailing={onMailing} />
+    );
+  return (
+    <div class="narrow">
+      <Page title={t("invite.title")} lead={t("invite.lead")}>
+        {!mailing && <Tabs tabs={tabs} />}
+        <Card>{mailing ? <Issuing mailing={mailing} onClose={() => onMailing()} /> : form}</Card>
+      </Page>
+    </div>
+  );
+}
+
+export const invitations: Area = {
+  name: "invitations",
+  title: "invite.title",
+  for: "both",
+  aside: true,
+  concerns: async (visitor) =>
+    site().desk.includes("invitation-letters") &&
+    (!visitor.signer || (await contractsSignedBy(visitor)).length > 0),
+  View: Invitations,
+};

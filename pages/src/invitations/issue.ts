@@ -1,0 +1,128 @@
+/** Registers invitation codes with an officer's key, as `concordat party invite` does. */
+import { base64Decode } from "@bufbuild/protobuf/wire";
+import { NotFound, OthersData, Refused, Rejected, type Request, type Signer } from "concordat";
+import { translatedMessages } from "../directory/list";
+import { newCode } from "../entry/code";
+import { heldKeys, KEYS_MAX, SPARE_KEYS } from "../entry/registry";
+import { nextExpiry } from "../outbox/clock";
+import { href } from "../shell/area";
+import { desk, type Order } from "../shell/desk";
+import { atThisGateway, type Person } from "../shell/names";
+import { institution, site } from "../shell/site";
+import { isKeyRefused, visit } from "../shell/visit";
+import { language, Told, t } from "../shell/words";
+
+export interface Invitation extends Person {
+  code?: string;
+  /** Kept while its outcome is unknown, so that a retry registers the same code. */
+  request?: Request;
+  /** `taken`: the party exists already, or belongs to another institution. */
+  state?: "invited" | "taken";
+}
+
+export interface Mailing {
+  /** `new` skips registered parties, `extra` adds a key, `lost` also revokes all others. */
+  mode: "new" | "extra" | "lost";
+  invitations: Invitation[];
+  /** The postal addresses; without a file, the visitor's stored list for the contract. */
+  people?: File;
+  contract?: string;
+}
+
+const NAME_TAKEN_CLAUSES = ["2.1", "2.4"];
+
+/** Undefined for a free name, and for a party whose keys the visitor may not list. */
+export async function keysOf(party: string): Promise<string[] | undefined> {
+  try {
+    return (await heldKeys(visit().ledger, party)).keys.map(({ text }) => text);
+  } catch (error) {
+    if (error instanceof NotFound || error instanceof OthersData) return undefined;
+    throw error;
+  }
+}
+
+async function prepare(officer: Signer, action: string, party: string, key: string) {
+  const { ledger } = visit();
+  const args = { party, key: base64Decode(key.replace("ed25519:", "")) };
+  const options = { as: officer.party, signers: [officer], notAfter: await nextExpiry(ledger) };
+  return ledger.prepare("ledger", action, args, options);
+}
+
+async function register(one: Invitation, mode: Mailing["mode"], officer: Signer) {
+  const { party } = one;
+  if (one.request === undefined) {
+    const keys = await keysOf(party);
+    if (keys && mode === "new") return "taken";
+    if (keys && mode === "extra" && keys.length + SPARE_KEYS > KEYS_MAX) {
+      throw new Told(t("invite.full"));
+    }
+    for (const key of (mode === "lost" && keys) || []) {
+      await (await prepare(officer, "key_revoke", party, key)).send();
+    }
+    // Whoever has the phone may have added a key meanwhile.
+    if (mode === "lost" && keys?.length) return register(one, mode, officer);
+    const { code, signer } = await newCode("once", party);
+    one.code = code;
+    one.request = await prepare(officer, keys ? "key_add" : "party_add", party, signer.publicText);
+  }
+  await one.request.send();
+  return "invited";
+}
+
+/** Sets the invitation's state. After an error it can be called again. */
+export async function issue(one: Invitation, mode: Mailing["mode"], officer: Signer) {
+  try {
+    one.state = await register(one, mode, officer);
+  } catch (cause) {
+    if (cause instanceof Refused || cause instanceof Rejected) one.request = undefined;
+    if (isKeyRefused(cause) || (cause instanceof Refused && cause.reason === "NOT_A_SIGNER")) {
+      throw new Told(t("invite.wrong_key"), { cause });
+    }
+    const clause = cause instanceof Rejected ? cause.done.outcomes[0]?.clause : undefined;
+    if (!NAME_TAKEN_CLAUSES.includes(clause ?? "")) throw cause;
+    one.state = "taken";
+  }
+}
+
+export function csv(rows: string[][]): string {
+  const quoted = (cell: string) => `"${cell.replaceAll('"', '""')}"`;
+  return `\ufeff${rows.map((row) => `${row.map(quoted).join(",")}\r\n`).join("")}`;
+}
+
+export const invited = ({ invitations }: Mailing) =>
+  invitations.filter(({ state }) => state === "invited");
+
+/** In the format of `concordat import invitations`. */
+export function codesOf(mailing: Mailing): string {
+  const rows = invited(mailing).map(({ party, name, code = "" }) => [
+    party,
+    name.replace(/^[=+\-@\t]/, "'$&"), // not a formula in a spreadsheet
+    code,
+    `${site().publicUrl}/${href("join", party, code)}`,
+  ]);
+  return csv([["party", "name", "code", "address"], ...rows]);
+}
+
+async function run(job: string, order: Order, role: string, source: Partial<Mailing>) {
+  const { people, contract } = source;
+  const options = { ...order.options, ...(contract ? { contract } : {}) };
+  const files = [...(order.files ?? []), ...(people ? [{ role, file: people }] : [])];
+  const work = await desk(job, { options, files }, atThisGateway());
+  if (work.exit === 0) return work;
+  throw new Told(t("directory.refused", { why: (await translatedMessages(work)).join(" · ") }));
+}
+
+export async function readList(source: Pick<Mailing, "people" | "contract">): Promise<Mailing> {
+  const { output } = await run("directory-check", {}, "list", source);
+  const { people }: { people: (Person & { role: boolean })[] } = JSON.parse(output);
+  return { ...source, mode: "new", invitations: people.filter(({ role }) => !role) };
+}
+
+/** PDF files with one letter per page. */
+export async function lettersOf(mailing: Mailing) {
+  const { name = site().profile.nodes[0]?.institution, address = "" } = institution();
+  const from = [name, ...address.split(/\n|, /)].filter(Boolean).join("\n");
+  const files = [{ role: "codes", file: new File([codesOf(mailing)], "invitation-codes.csv") }];
+  const order = { options: { from, lang: language() }, files };
+  return (await run("invitation-letters", order, "people", mailing)).files;
+}

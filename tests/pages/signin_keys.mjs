@@ -1,0 +1,166 @@
+// Passkeys and paper codes outlast cleared storage; `--visits N` clears it N times for each.
+import assert from "node:assert/strict";
+import { generateKeyPairSync } from "node:crypto";
+import { comeBack, evict, openInvitation, step } from "./journey.mjs";
+
+const invite = (stage, party) => stage.json("party", "invite", party, "--as", "ville.officer");
+
+async function keysOf(stage, party) {
+  const { keys } = await (await stage.ledger()).call("Persons/Keys", { party });
+  return keys.map(({ publicKey }) => Buffer.from(publicKey).toString("base64"));
+}
+
+/** Adds keys that are not marked as a browser's, until the party has `count`. */
+async function fillUp(stage, party, count) {
+  for (let held = (await keysOf(stage, party)).length; held < count; ) {
+    const { publicKey } = generateKeyPairSync("ed25519");
+    const raw = publicKey.export({ format: "der", type: "spki" }).subarray(-32);
+    if (raw[0] === 0) continue;
+    const key = `ed25519:${raw.toString("base64")}`;
+    await stage.run("key", "add", party, "--key", key, "--as", "ville.officer");
+    held++;
+  }
+}
+
+async function makePaper(page) {
+  await page.press("keys.paper.make");
+  return page.locator("[data-code]").innerText();
+}
+
+async function byPaper(page, party, paper) {
+  await evict(page, `#/join/${party}/${paper}`);
+  await page.press("entry.code.go");
+  await page.waitForURL(/restored/);
+}
+
+async function signUp(stage, party) {
+  const page = await openInvitation(stage, await invite(stage, party), { lang: "nl" });
+  await step(stage, page, "signin-letter");
+  await page.press("entry.code.go");
+  await page.sees("keys.evictable");
+  await step(stage, page, "signin-welcome");
+  const [browser] = await keysOf(stage, party);
+  await page.press("passkey.create");
+  await page.sees("passkey.created");
+  await step(stage, page, "signin-passkey");
+  await stage.until("the stored key is revoked", async () => {
+    return !(await keysOf(stage, party)).includes(browser);
+  });
+  const paper = await makePaper(page);
+  await page.locator("[data-receipt]").waitFor();
+  await step(stage, page, "signin-paper");
+  await page.press("shell.sign_out");
+  await page.authenticator.verify(false);
+  await page.press("passkey.sign_in");
+  await page.sees("passkey.cancelled");
+  assert.equal(await page.control("entry.kept.go").count(), 0);
+  await step(stage, page, "signin-entry");
+  await page.authenticator.verify(true);
+  stage.ok("a passkey replaces the stored key; after signing out, only its user gets back in");
+  return { page, paper };
+}
+
+async function confirming(stage, { contract, giftOf }, page, party) {
+  const office = await stage.ledger("dorp.kantoor");
+  await office.submit(contract, "assign", { holder: party, carer: "p2", note: "" });
+  await page.go(`#/forms/${contract}/give`);
+  await page.reload();
+  await page.enter("arg.amount", "12,50");
+  await page.press("forms.check");
+  await page.authenticator.verify(false);
+  await page.press("forms.sign");
+  await page.sees("passkey.cancelled");
+  assert.equal(await giftOf(party), undefined);
+  await page.authenticator.verify(true);
+  await page.press("forms.sign");
+  await page.sees("forms.accepted");
+  assert.equal(await giftOf(party), "12.50 EUR");
+  stage.ok("no money moves without the passkey, also after a reload");
+}
+
+async function lasting(stage, village) {
+  const party = village.fresh("anouk");
+  const visits = Number(stage.options.visits);
+  const { page, paper } = await signUp(stage, party);
+  for (let visit = 0; visit < visits; visit++) await comeBack(page);
+  assert.equal((await keysOf(stage, party)).length, 2);
+  await confirming(stage, village, page, party);
+
+  await fillUp(stage, party, 12);
+  const others = await keysOf(stage, party);
+  const browsers = [];
+  for (let visit = 0; visit < visits; visit++) {
+    await byPaper(page, party, paper);
+    const held = await keysOf(stage, party);
+    browsers.push(held.find((key) => ![...others, ...browsers].includes(key)));
+    assert.deepEqual(held.sort(), [...others, ...browsers.slice(-2)].sort());
+  }
+  await page.sees("keys.restored.replaced");
+  await step(stage, page, "signin-restored");
+  await comeBack(page);
+  await page.evaluate(() => {
+    const { now } = Date;
+    Date.now = () => now() + 13 * 3_600_000;
+    document.dispatchEvent(new Event("visibilitychange"));
+  });
+  await page.reach("passkey.sign_in");
+  await page.close();
+  stage.ok(`passkey and paper code each work after ${visits} evictions; only browser keys make way`);
+}
+
+async function withoutPrf(stage, party) {
+  const page = await openInvitation(stage, await invite(stage, party), { hasPrf: false });
+  await page.press("entry.code.go");
+  await page.press("passkey.create");
+  await page.sees("passkey.unsupported");
+  const [browser] = await keysOf(stage, party);
+  const paper = await makePaper(page);
+  await stage.run("key", "revoke", party, "--key", `ed25519:${browser}`, "--as", "ville.officer");
+  await fillUp(stage, party, 16);
+  const before = await keysOf(stage, party);
+  await byPaper(page, party, paper);
+  await page.sees("keys.restored.direct");
+  assert.deepEqual(await keysOf(stage, party), before);
+  await page.close();
+  stage.ok("without PRF the stored key stays; the paper code also works with 16 unknown keys");
+}
+
+/** `stage.signIn` stores a key as release 0.2 did. */
+async function storedEarlier(stage, party) {
+  const page = await stage.signIn(party, { at: "#/keys" });
+  await page.sees("keys.kind.file");
+  await page.evaluate(async () => {
+    const result = (request) =>
+      new Promise((resolve) => request.addEventListener("success", () => resolve(request.result)));
+    const database = await result(indexedDB.open("concordat"));
+    const store = () => database.transaction("kept", "readwrite").objectStore("kept");
+    const own = await result(store().get("visitor"));
+    const raw = new Uint8Array(await crypto.subtle.exportKey("raw", own.keys.publicKey));
+    await result(store().put(own, `own/ed25519:${btoa(String.fromCharCode(...raw))}`));
+  });
+  await page.press("shell.sign_out");
+  await page.press("entry.kept.go");
+  await page.press("keys.title");
+  await page.sees("keys.kind.browser");
+  await page.close();
+  stage.ok("a key in the storage format of release 0.2 signs in");
+}
+
+async function oldBrowser(stage) {
+  const withoutEd25519 = () => {
+    const error = new DOMException("Algorithm: Unrecognized name", "NotSupportedError");
+    SubtleCrypto.prototype.generateKey = () => Promise.reject(error);
+  };
+  const page = await stage.visit({ lang: "de" }, (blank) => blank.addInitScript(withoutEd25519));
+  await page.sees("entry.old");
+  await step(stage, page, "signin-old");
+  await page.close();
+  stage.ok("a browser without Ed25519 is told which versions work");
+}
+
+export async function keys(stage, village) {
+  await lasting(stage, village);
+  await withoutPrf(stage, village.fresh("bram"));
+  await storedEarlier(stage, "p1");
+  await oldBrowser(stage);
+}
