@@ -55,7 +55,7 @@ def run_bridge(story: Story, running: contextlib.ExitStack) -> None:
 
 
 def set_up(story: Story) -> None:
-    story.found("Europe/Paris", managers=[CITY])
+    story.found("Europe/Paris")
     story.register(CITY, DEPUTY, GATEWAY, CONTRACTOR)
     story.deploy("trigger")
     story.store_list(CONTRACT, CITY, story.files / "people.csv")
