@@ -1,7 +1,7 @@
 # genesis/connectivity.c reads a node's configuration (server/).
 cli_deps = [client_dep, audit_dep, backup_dep, bank_dep, bill_dep, meter_dep, verify_dep, proto_dep, net_dep, rules_dep, jansson_dep, server_dep]
 subdir('common')
-cli_deps += [declare_dependency(sources: cli_catalog), template_dep, list_dep]
+cli_deps += [declare_dependency(sources: cli_catalog), template_dep, list_dep, invoice_dep]
 cli_args = [
   '-DCONCORDAT_CONTRACTS="@0@"'.format(get_option('prefix') / share_dir / 'contracts'),
 ]
@@ -61,6 +61,9 @@ cli_lib = static_library(
     'import/classify.c', 'import/import.c', 'import/member_list.c', 'import/member_names.c',
     'import/plan.c', 'import/roster.c', 'import/settled.c', 'import/slots.c', 'import/summary.c',
     'import/allocation.c', 'import/mapping_file.c',
+    'billing/contacts.c', 'commands/cmd_letters.c', 'common/document_output.c',
+    'billing/invoice_checks.c', 'billing/invoice_files.c',
+    'letters/invitation.c', 'letters/letters.c',
     'recovery/archive.c', 'recovery/recovery_begin.c', 'recovery/recovery_cas.c',
     'recovery/recovery_file.c',
     'recovery/replaying.c',
@@ -79,6 +82,7 @@ concordat = executable(
   'main.c',
   c_args: cli_args,
   link_with: cli_lib,
+  link_depends: pdf_module,  # loaded at run time
   dependencies: cli_deps,
   install: true,
 )

@@ -220,6 +220,56 @@ static void on_asked(void *ctx, struct source_row *row)
     }
 }
 
+static void on_batch(void *ctx, struct source_row *row)
+{
+    if (strcmp(field_text(row, "way"), "collect") == 0) {
+        int32_t *due = arena_new(&row->source->month->arena, 1, sizeof *due);
+        *due = field_day(row, "due");
+        (void)map_put(ctx, bytes_text(field_text(row, "batch")), due);
+    }
+}
+
+static void on_order(void *ctx, struct source_row *row)
+{
+    struct bill_month *m = row->source->month;
+    struct bill_member *one = bill_member_find(m, field_text(row, "who"));
+    const int32_t *due = map_get(ctx, bytes_text(field_text(row, "batch")));
+    if (one == NULL || due == NULL || strcmp(field_text(row, "state"), "open") != 0) {
+        return;
+    }
+    struct bill_debit **at = &one->debits;
+    while (*at != NULL && (*at)->due <= *due) {
+        at = &(*at)->next;
+    }
+    struct bill_debit *debit = arena_new(&m->arena, 1, sizeof *debit);
+    *debit = (struct bill_debit){*due, field_money(row, "amount"), *at};
+    *at = debit;
+}
+
+/* The dates of open direct debits. A household cannot read batches, and its bill is still whole. */
+static err read_debits(struct bill_source *s)
+{
+    const bool sifted = s->sifted;
+    bool any = false;
+    struct map dates;
+    for (size_t i = 0; i < s->month->member_count; i++) {
+        any = any || s->month->members[i]->asked > 0;
+    }
+    if (!any) {
+        return err_ok();
+    }
+    map_init(&dates, 0, 0);
+    err e = source_read(
+        s, &(struct source_rows){s->newest, "bank_batch", NULL, true, on_batch, &dates});
+    if (!failed(e) && dates.count > 0) {
+        e = source_read(
+            s, &(struct source_rows){s->newest, "bank_item", NULL, true, on_order, &dates});
+    }
+    map_done(&dates);
+    s->sifted = sifted;
+    return e;
+}
+
 /* ---- all of it ---- */
 
 static err read_month(struct fetch *f)
@@ -242,6 +292,7 @@ static err read_month(struct fetch *f)
     TRY(f->books->read(s));
     TRY(read_energy(s));
     TRY(source_read(s, &(struct source_rows){s->newest, "bank_asked", NULL, true, on_asked, m}));
+    TRY(read_debits(s));
     TRY(read_members(f, named));
     if (s->sifted && !named) {
         session_note_sifted("bills and figures of other members may be missing; the organiser's "

@@ -1,11 +1,8 @@
 #include "cli/billing/bill_files.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
+#include "cli/common/document_output.h"
 #include "formats/bill/csv.h"
 #include "formats/bill/html.h"
 #include "formats/bill/xlsx.h"
@@ -27,35 +24,9 @@ bool bill_files_asked(const struct given *g)
            given_value(g, "xlsx") != NULL || given_value(g, "csv") != NULL;
 }
 
-static bool is_same_file(const char *one, const char *other)
-{
-    struct stat a;
-    struct stat b;
-    return other != NULL && stat(one, &a) == 0 && stat(other, &b) == 0 && S_ISREG(a.st_mode) &&
-           a.st_dev == b.st_dev && a.st_ino == b.st_ino;
-}
-
 static err write_content(struct writing *w, const char *path)
 {
-    if (w->content.overflow) {
-        return err_fail(w->why, ERR_LIMIT, "%s would be too large: name fewer members", path);
-    }
-    if (is_same_file(path, given_value(w->given, "people"))) {
-        return err_fail(w->why, ERR_INVALID, "%s is the list of people: name another file", path);
-    }
-    const int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    FILE *file = fd < 0 ? NULL : fdopen(fd, "w");
-    int fault = file == NULL ? errno : 0;
-    if (file != NULL) {
-        fault = fwrite(w->content.data, 1, w->content.size, file) == w->content.size ? 0 : errno;
-        fault = fclose(file) == 0 ? fault : errno;
-    } else if (fd >= 0) {
-        // cppcheck-suppress doubleFree ; a failed fdopen leaves fd open
-        close(fd);
-    }
-    buf_clear(&w->content);
-    return fault == 0 ? err_ok()
-                      : err_fail(w->why, ERR_IO, "cannot write %s: %s", path, strerror(fault));
+    return output_save(path, &w->content, given_value(w->given, "people"), w->why);
 }
 
 static struct markup markup_for(struct writing *w, const struct bill_member *one)
@@ -125,9 +96,7 @@ static err write_folder(struct writing *w, const char *folder, struct arena *nam
     civil_day_print(m->period, day);
     const bool slash = folder[0] != '\0' && folder[strlen(folder) - 1] == '/';
     const char *stem = arena_printf(names, "%s%s%.7s", folder, slash ? "" : "/", day);
-    if (mkdir(folder, 0700) != 0 && errno != EEXIST) {
-        return err_fail(w->why, ERR_IO, "cannot make %s: %s", folder, strerror(errno));
-    }
+    TRY(output_make_folder(folder, w->why));
     for (size_t i = 0; i < m->member_count; i++) {
         if (m->members[i]->wanted) {
             TRY(write_page(w, m->members[i], path_in(names, stem, m->members[i]->party)));

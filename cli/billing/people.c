@@ -31,6 +31,8 @@ static const char *const HEADINGS[PEOPLE_COLUMNS][2] = {
     [PEOPLE_NOTE] = {"note", "mention|hinweis|vermelding"},
     [PEOPLE_VISIBLE] = {"visible to",
                         "visible par|visible pour|sichtbar fur|sichtbar fuer|zichtbaar voor"},
+    [PEOPLE_EMAIL] = {"email|e mail|mail|email address|e mail address",
+                      "courriel|adresse e mail|adresse mail|e mail adresse|e mailadres|emailadres"},
     [PEOPLE_IBAN] = {"iban", "rekeningnummer"},
     [PEOPLE_BIC] = {"bic|swift", "code bic"},
     [PEOPLE_MANDATE] = {"mandate|mandate id|mandate reference",
@@ -69,7 +71,7 @@ static void check_single(struct reading *r, const struct row *row, const struct 
     for (uint32_t i = 0; i < row->count; i++) {
         struct row one = {.cells = &row->cells[i], .count = 1};
         for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
-            if (find_column(r, &one, c) == 0 && r->columns[c] != i) {
+            if (c != PEOPLE_EMAIL && find_column(r, &one, c) == 0 && r->columns[c] != i) {
                 find_fault(r->findings, at, row->cells[i].text,
                            "another column means the same; rename the one that is not meant");
             }

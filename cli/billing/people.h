@@ -25,6 +25,7 @@ enum people_column {
     PEOPLE_LANGUAGE,
     PEOPLE_NOTE,
     PEOPLE_VISIBLE, /* who else may see the name in the web UI */
+    PEOPLE_EMAIL,
     PEOPLE_IBAN,
     PEOPLE_BIC,
     PEOPLE_MANDATE,

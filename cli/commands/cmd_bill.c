@@ -7,24 +7,30 @@
 #include "cli/billing/bill_fetch.h"
 #include "cli/billing/bill_files.h"
 #include "cli/billing/bill_json.h"
-#include "cli/billing/people.h"
+#include "cli/billing/contacts.h"
+#include "cli/billing/invoice_checks.h"
+#include "cli/billing/invoice_files.h"
 #include "cli/common/i18n.h"
 #include "cli/common/law.h"
 #include "cli/common/meter_options.h"
 #include "cli/common/show.h"
-#include "formats/meter/words.h"
 #include "rules/model/civil.h"
 
-enum { TOLD_MAX = 1 << 20, TEXTS_MAX = 1 << 30, NAMED_MAX = 5 };
+enum { TEXTS_MAX = 1 << 30, NAMED_MAX = 5 };
 
 static const struct option OPTIONS[] = {
     {"member", "PARTY", "only this member's bill; default: all that the profile may read", true},
     {"people", "FILE", "people list with names, addresses and VAT numbers (CSV or .xlsx)", false},
     {"lang", "LANGUAGE", "language if the list gives none: en, fr, nl or de; default: LANG", false},
-    {"out", "DIR", "write one HTML file per member and both tables to this directory", false},
+    {"out", "DIR", "write each bill and the tables to this directory", false},
     {"html", "FILE", "write all bills to one printable HTML file", false},
     {"xlsx", "FILE", "write a workbook for accounting", false},
     {"csv", "FILE", "write the line items of all documents", false},
+    {"pdf", "FILE", "write all invoices to one PDF file for printing", false},
+    {"mail", "DIR", "write one e-mail (.eml) per invoice to this directory", false},
+    {"xml", "DIR", "write the EN 16931 e-invoices to this directory", false},
+    {"journal", "FILE", "write a double-entry journal (CSV)", false},
+    {"account", "NAME=NUMBER", "number of a journal account, such as sales=4000", true},
     {"strict", NULL,
      "write nothing and exit with 1 unless the bills are final and have\n"
      "all legally required details",
@@ -53,45 +59,12 @@ static bool take_month(const char *text, int32_t *ret)
            civil_day_parse(bytes_text(day), ret) == NUM_OK;
 }
 
-/* "fr", "fr-BE", "Français". */
-static bool take_language(const char *cell, enum rules_language *ret)
-{
-    static const char *const NAMES[RULES_LANGUAGES] = {
-        [RULES_ENGLISH] = "en english anglais engels englisch",
-        [RULES_FRENCH] = "fr french francais frans franzosisch",
-        [RULES_DUTCH] = "nl dutch neerlandais nederlands niederlandisch",
-        [RULES_GERMAN] = "de german allemand duits deutsch"};
-    char folded[HEADING_MAX];
-    folded[strcspn(words_fold(bytes_text(cell), folded), " ")] = '\0';
-    for (int l = 0; l < RULES_LANGUAGES && folded[0] != '\0'; l++) {
-        if (words_have(NAMES[l], folded)) {
-            *ret = (enum rules_language)l;
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool read_people(struct billing *b, const char *path)
 {
     struct findings findings = {0};
-    enum rules_language language;
-    struct buf told;
     people_read(path, b->given->arguments[0], &b->people, &findings);
-    for (size_t i = 0; i < b->people.count; i++) {
-        const char *cell = b->people.list[i].cells[PEOPLE_LANGUAGE];
-        if (cell[0] != '\0' && !take_language(cell, &language)) {
-            find_fault(&findings, &b->people.list[i].at, bytes_text(cell),
-                       "a bill's language is en, fr, nl or de");
-        }
-    }
-    const bool good = findings.fault_count == 0;
-    buf_init(&told, TOLD_MAX);
-    findings_print(&findings, "concordat: ", &told);
-    meter_say(&told);
-    buf_done(&told);
-    findings_done(&findings);
-    return good;
+    contacts_check(&b->people, &findings);
+    return findings_report(&findings);
 }
 
 static const char *joined(struct arena *a, const char *first, const char *sign, const char *second)
@@ -110,8 +83,10 @@ static void take_person(struct arena *a, const struct person *from, struct bill_
                                .vat = c[PEOPLE_VAT],
                                .registration = c[PEOPLE_REGISTER],
                                .iban = c[PEOPLE_IBAN],
-                               .note = c[PEOPLE_NOTE]};
-    to->has_language = take_language(c[PEOPLE_LANGUAGE], &to->language);
+                               .note = c[PEOPLE_NOTE],
+                               .mandate = c[PEOPLE_MANDATE],
+                               .creditor = c[PEOPLE_CREDITOR]};
+    to->has_language = contacts_language(c[PEOPLE_LANGUAGE], &to->language);
 }
 
 /* ---- what the manager is told ---- */
@@ -188,18 +163,6 @@ static bool lacks(const struct bill_member *one, enum bill_mention mention)
 /* Returns whether anything is missing. */
 static bool tell_missing(struct billing *b)
 {
-    static const char *const REMEDIES[BILL_MENTIONS] = {
-        [BILL_NUMBER] = "the version that billed this month kept none",
-        [BILL_PRICES] = "the version that billed this month kept none",
-        [BILL_SELLER_NAME] = "column 'name'",
-        [BILL_SELLER_ADDRESS] = "column 'address' or 'street'",
-        [BILL_SELLER_VAT] = "column 'vat'",
-        [BILL_SELLER_REGISTRATION] = "column 'register'",
-        [BILL_EXEMPTION] = "column 'note'",
-        [BILL_BUYER_NAME] = "column 'name'",
-        [BILL_BUYER_ADDRESS] = "column 'address' or 'street'",
-        [BILL_BUYER_VAT] = "column 'vat'"};
-    const struct voice english = {RULES_ENGLISH, &b->texts};
     const bool listed = given_value(b->given, "people") != NULL;
     bool any = false;
     for (uint32_t k = 0; k < BILL_MENTIONS; k++) {
@@ -212,8 +175,7 @@ static bool tell_missing(struct billing *b)
         }
         any = any || roll.count > 0;
         if (roll.count > 0 && (listed || mention < BILL_SELLER_NAME)) {
-            complain(EXIT_DONE, "missing for a lawful invoice: %s (%s): %s",
-                     voice_mention(&english, mention), REMEDIES[k], roll_text(&b->texts, &roll));
+            invoice_checks_print_missing(mention, roll_text(&b->texts, &roll));
         }
     }
     if (any && !listed) {
@@ -296,6 +258,9 @@ static int present(struct billing *b)
     const uint32_t not_final = 1U << BILL_WRONG | 1U << BILL_OPEN | 1U << BILL_CHANGED |
                                1U << BILL_REPRICED | 1U << BILL_UNBILLED;
     struct errtext why;
+    if (invoice_files_refuse(b->given)) {
+        return EXIT_USAGE;
+    }
     const uint32_t remarks = tell_notices(b);
     const bool missing = tell_missing(b);
     if (given_has(b->given, "strict") && (missing || (remarks & not_final) != 0)) {

@@ -11,11 +11,13 @@
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/name.h"
-#include "cli/billing/people.h"
+#include "cli/billing/contacts.h"
+#include "cli/common/i18n.h"
 #include "cli/common/meter_options.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
+#include "cli/letters/invitation.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
 #include "formats/bill/csv.h"
@@ -38,6 +40,9 @@ static const struct option OPTIONS[] = {
      false},
     {"lost", NULL, "revoke all of the party's existing keys and invitation codes", false},
     {"url", "URL", "URL of the web UI; default: the gateway of the officer's institution", false},
+    {"people", "FILE", "people list with the party's address, for the letter", false},
+    {"contract", "NAME", "contract of a list with member numbers", false},
+    LETTER_OPTIONS,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -212,6 +217,67 @@ static int invite(struct session *s, struct invitation *v)
     return request_code(r);
 }
 
+static bool wants_letters(const struct given *g)
+{
+    return given_has(g, "pdf") || given_has(g, "html");
+}
+
+/* Before any code exists, so that a wrong path wastes none. The caller frees l->output. */
+static err open_letters(struct session *s, const char *list, const char *codes,
+                        struct invitation_letters *l)
+{
+    const struct given *g = s->given;
+    const struct output_paths paths = {
+        .pdf = given_value(g, "pdf"), .html = given_value(g, "html"), .inputs = {list, codes}};
+    l->given = g;
+    if (!reader_language(given_value(g, "lang"), &l->language)) {
+        return err_fail(&s->why, ERR_INVALID, "--lang is en, fr, nl or de");
+    }
+    return output_open(&paths, &l->output, &s->why);
+}
+
+static err write_letter(struct session *s, struct invitation_letters *l, const struct invitation *v)
+{
+    const char *institution = v->officer + strlen("ledger.");
+    const struct invitation_code code = {v->party, v->code, address_of(s, v), NULL};
+    l->sender = arena_text(&s->arena, bytes_of(institution, strcspn(institution, ".")));
+    return wants_letters(s->given) ? invitation_write(l, &code) : err_ok();
+}
+
+static err finish_letters(const struct invitation_letters *l)
+{
+    TRY(output_finish(l->output));
+    if (!l->given->json) {
+        output_print(l->output);
+    }
+    return err_ok();
+}
+
+static int invite_with_letter(struct session *s, struct invitation *v)
+{
+    const char *list = given_value(s->given, "people");
+    struct findings findings = {0};
+    struct people people = {0};
+    struct invitation_letters letters = {.people = &people};
+    if (list != NULL) {
+        people_read(list, given_value(s->given, "contract"), &people, &findings);
+        contacts_check(&people, &findings);
+    }
+    int code = findings_report(&findings) ? EXIT_DONE : EXIT_USAGE;
+    if (code == EXIT_DONE && list != NULL && people_find(&people, v->party) == NULL) {
+        code = complain(EXIT_USAGE, "%s has no row for %s; check the name", list, v->party);
+    }
+    err e = open_letters(s, list, NULL, &letters);
+    code = code == EXIT_DONE && !failed(e) ? invite(s, v) : code;
+    if (code == EXIT_DONE && !failed(e)) {
+        e = write_letter(s, &letters, v);
+        e = failed(e) ? e : finish_letters(&letters);
+    }
+    output_free(letters.output);
+    people_done(&people);
+    return failed(e) ? complain_err(e, &s->why) : code;
+}
+
 /* On failure the session is not open. */
 static int open_as_officer(const struct given *g, struct session *s)
 {
@@ -249,7 +315,7 @@ static int run(const struct given *g)
         return code;
     }
     v.officer = govern_party(&s.profile, given_value(g, "as"));
-    code = invite(&s, &v);
+    code = invite_with_letter(&s, &v);
     mem_wipe(v.code, sizeof v.code);
     return session_close(&s, code);
 }
@@ -264,9 +330,10 @@ const struct command PARTY_INVITE = {
     "an additional key. The code represents that key, which is revoked once a browser\n"
     "signs up with it. It is printed once and not stored. Requires feature level 2.\n\n"
     "Warning: an unused code is equivalent to a password. Deliver it in person or by\n"
-    "letter.",
+    "letter: --pdf writes one with a QR code.",
     OPTIONS,
     "  concordat party invite lea.martin --as ville.anna\n"
+    "  concordat party invite lea.martin --as ville.anna --pdf lea.pdf --lang fr\n"
     "  concordat party invite lea.martin --as ville.anna --lost\n",
     run};
 
@@ -281,6 +348,7 @@ static const struct option LIST_OPTIONS[] = {
     {"out", "FILE", "append the codes to this CSV file, created with mode 0600", false},
     {"check", NULL, "count the invitations without creating them", false},
     {"url", "URL", "URL of the web UI; default: the gateway of the officer's institution", false},
+    LETTER_OPTIONS,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -288,6 +356,7 @@ static const struct option LIST_OPTIONS[] = {
 struct mailing {
     struct session session;
     const char *officer;
+    struct invitation_letters letters;
     int fd; /* -1 with --check */
     size_t invited, skipped, rejected;
 };
@@ -351,15 +420,18 @@ static err invite_person(struct mailing *m, const struct person *p)
         complain(EXIT_REFUSED, "%s:%llu: %s: %s", p->at.file, (unsigned long long)p->at.line,
                  v.party, r->outcome_count == 0 ? "" : arena_text(&s->arena, r->outcomes[0].text));
     }
+    if (failed(e)) {
+        e = err_wrapf(&s->why, e, "%s got no code; use `party invite` for this person", v.party);
+    } else if (request_code(r) == EXIT_DONE) {
+        e = write_letter(s, &m->letters, &v);
+    }
     mem_wipe(v.code, sizeof v.code);
-    return failed(e) ? err_wrapf(&s->why, e, "%s got no code; use `party invite` for this person",
-                                 v.party)
-                     : e;
+    return e;
 }
 
 static int invite_all(const struct given *g, const struct people *people)
 {
-    struct mailing m = {.fd = -1};
+    struct mailing m = {.letters = {.people = people}, .fd = -1};
     const bool check = given_has(g, "check");
     const int code = open_as_officer(g, &m.session);
     if (code != EXIT_DONE) {
@@ -367,8 +439,16 @@ static int invite_all(const struct given *g, const struct people *people)
     }
     m.officer = govern_party(&m.session.profile, given_value(g, "as"));
     err e = check ? err_ok() : open_codes(&m, given_value(g, "out"));
+    e = failed(e) ? e
+                  : open_letters(&m.session, g->arguments[0], given_value(g, "out"), &m.letters);
     for (size_t i = 0; i < people->count && !failed(e); i++) {
         e = people->list[i].is_role ? e : invite_person(&m, &people->list[i]);
+    }
+    e = failed(e) ? e : finish_letters(&m.letters);
+    output_free(m.letters.output);
+    if (failed(e) && m.invited > 0 && wants_letters(g) && !check) {
+        complain(EXIT_DONE, "the letters are incomplete; `letters invitation %s` writes them again",
+                 given_value(g, "out"));
     }
     if (m.fd >= 0) {
         (void)close(m.fd);
@@ -402,6 +482,9 @@ static int run_list(const struct given *g)
                        "expected a party name such as lea.martin");
         }
     }
+    if (wants_letters(g)) {
+        contacts_check(&people, &findings);
+    }
     const int code = findings_report(&findings) ? invite_all(g, &people) : EXIT_USAGE;
     people_done(&people);
     return code;
@@ -415,8 +498,9 @@ const struct command IMPORT_INVITATIONS = {
     "Create invitation codes for a list of people\n\n"
     "FILE is a member list, or any list with a column `party`. Each person is invited\n"
     "as by `party invite`. Registered parties are skipped, so the command can be\n"
-    "repeated. Unused codes are passwords: delete the file after delivering them.",
+    "repeated. --pdf writes a letter with a QR code for each new code. Unused codes\n"
+    "are passwords: delete the files after delivering them.",
     LIST_OPTIONS,
     "  concordat import invitations members.csv --contract solar.sonnental \\\n"
-    "      --as ville.anna --out codes.csv\n",
+    "      --as ville.anna --out codes.csv --pdf letters.pdf\n",
     run_list};

@@ -87,6 +87,7 @@ const struct command *const COMMANDS[] = {
     &STATEMENT,
     &TRIAL_BALANCE,
     &BILL,
+    &LETTERS,
     &TIMERS_RETRY,
     &TIMERS_ABANDON,
     &TIMERS,

@@ -33,7 +33,7 @@ extern const struct command BANK_EXPORT, BANK_IMPORT, BANK_WITHDRAW;
 extern const struct command RECEIPT_GET, RECEIPT_VERIFY, RECEIPT_SHOW, POLICY, STATEMENT_VERIFY;
 extern const struct command CONSISTENCY_GET, CONSISTENCY_VERIFY;
 extern const struct command BALANCE, ROWS, STATEMENT, TRIAL_BALANCE, OUTCOME, WATCH, STATUS;
-extern const struct command BALANCES, BILL;
+extern const struct command BALANCES, BILL, LETTERS;
 extern const struct command AUDIT, EXPORT, UPGRADE_STATUS, UPGRADE_RAISE;
 extern const struct command RECOVER_PLAN, RECOVER_PROPOSE, RECOVER_SIGN, RECOVER_START;
 extern const struct command BACKUP, BACKUP_VERIFY, BACKUP_LIST, BACKUP_DECRYPT;

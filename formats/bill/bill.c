@@ -49,7 +49,8 @@ struct bill_member *bill_member(struct bill_month *m, const char *party)
     if (member == NULL) {
         member = arena_new(&m->arena, 1, sizeof *member);
         member->party = arena_text(&m->arena, bytes_text(party));
-        member->person = (struct bill_person){"", "", "", "", "", "", "", false, RULES_ENGLISH};
+        member->person =
+            (struct bill_person){"", "", "", "", "", "", "", false, RULES_ENGLISH, "", ""};
         (void)map_put(&m->by_party, bytes_text(party), member);
         m->members = grown(m->members, m->member_count, sizeof(struct bill_member *));
         m->members[m->member_count++] = member;

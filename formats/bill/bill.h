@@ -35,6 +35,7 @@ struct bill_person {
     const char *note; /* for the documents that it issues */
     bool has_language;
     enum rules_language language;
+    const char *mandate, *creditor; /* for SEPA direct debits; may be NULL */
 };
 
 struct bill_clause {
@@ -179,6 +180,13 @@ struct bill_notice {
     int64_t first, second; /* as said there */
 };
 
+/* A direct debit that is ordered but not booked yet. */
+struct bill_debit {
+    int32_t due;
+    int64_t amount;
+    struct bill_debit *next;
+};
+
 struct bill_member {
     const char *party;
     struct bill_person person;
@@ -187,7 +195,8 @@ struct bill_member {
     struct bill_energy energy[BILL_SIDES];
     struct bill_account accounts[BILL_ACCOUNTS_MAX];
     size_t account_count;
-    int64_t asked; /* direct debits under way */
+    int64_t asked;             /* direct debits under way */
+    struct bill_debit *debits; /* those whose date the reader may see */
     /* ---- by bill_compose ---- */
     const struct bill_document **bought, **sold; /* by revision and seller; by number */
     size_t bought_count, sold_count;

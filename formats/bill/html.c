@@ -131,6 +131,26 @@ static void put_figures(const struct markup *k, const struct bill_member *one)
     buf_put_text(k->out, "</div>\n");
 }
 
+static void put_identifier(const struct markup *k, enum bill_word label, const char *id)
+{
+    if (id != NULL && id[0] != '\0') {
+        PUT(k, " @.", SAID(&k->voice, SAY_PAIR, voice_word(&k->voice, label), id));
+    }
+}
+
+static void put_pre_notification(const struct markup *k, const struct bill_member *one,
+                                 const struct bill_member *office)
+{
+    const struct voice *v = &k->voice;
+    PUT(k, "<p>@", SAID(v, SAY_COLLECTED, voice_money(v, one->asked)));
+    for (const struct bill_debit *d = one->debits; d != NULL; d = d->next) {
+        PUT(k, " @", SAID(v, SAY_DEBIT_ON, voice_money(v, d->amount), voice_day(v, d->due)));
+    }
+    put_identifier(k, SAY_MANDATE, one->person.mandate);
+    put_identifier(k, SAY_CREDITOR_ID, office == NULL ? NULL : office->person.creditor);
+    buf_put_text(k->out, "</p>\n");
+}
+
 static void put_head(const struct markup *k, const struct bill_month *m,
                      const struct bill_member *one)
 {
@@ -148,7 +168,7 @@ static void put_head(const struct markup *k, const struct bill_month *m,
         SAID(v, SAY_AS_OF, voice_day(v, m->today)));
     put_figures(k, one);
     if (one->asked > 0) {
-        PUT(k, "<p>@</p>\n", SAID(v, SAY_COLLECTED, voice_money(v, one->asked)));
+        put_pre_notification(k, one, office);
     }
     if (to_transfer > 0 && office != NULL && office != one && office->person.iban[0] != '\0') {
         PUT(k, "<p>@</p>\n",

@@ -3,9 +3,6 @@
 #include "base/require.h"
 
 #define COUNT(array) (sizeof(array) / sizeof *(array))
-#define ROW(v, sheet, ...)                                                                         \
-    add_row(v, sheet, (const struct sheet_cell[]){__VA_ARGS__},                                    \
-            COUNT(((const struct sheet_cell[]){__VA_ARGS__})))
 
 static const struct sheet_column MEMBERS[] = {
     {SAY_MONTH, SHEET_DATE},       {SAY_PARTY, SHEET_TEXT},         {SAY_NAME, SHEET_TEXT},
@@ -62,19 +59,9 @@ unsigned sheet_decimals(enum sheet_type type)
 
 /* ---- cells ---- */
 
-static struct sheet_cell text(const char *words)
-{
-    return (struct sheet_cell){words, BILL_UNKNOWN};
-}
-
-static struct sheet_cell number(int64_t count)
-{
-    return (struct sheet_cell){"", count};
-}
-
 static struct sheet_cell number_if(bool known, int64_t count)
 {
-    return number(known ? count : BILL_UNKNOWN);
+    return sheet_number(known ? count : BILL_UNKNOWN);
 }
 
 static struct sheet_cell date(int32_t day)
@@ -84,11 +71,11 @@ static struct sheet_cell date(int32_t day)
 
 static struct sheet_cell clause(const struct bill_clause *c)
 {
-    return text(c == NULL ? "" : c->number);
+    return sheet_text(c == NULL ? "" : c->number);
 }
 
-static void add_row(const struct voice *v, struct sheet *s, const struct sheet_cell *cells,
-                    size_t count)
+void sheet_add_row(const struct voice *v, struct sheet *s, const struct sheet_cell *cells,
+                   size_t count)
 {
     require(count == s->column_count);
     struct sheet_row *row = arena_new(v->arena, 1, sizeof *row + count * sizeof *cells);
@@ -110,15 +97,15 @@ static void add_member(const struct voice *v, const struct bill_month *m,
         remarks = arena_printf(v->arena, "%s%s%s", remarks, i == 0 ? "" : " ",
                                voice_notice(v, &one->notices[i]));
     }
-    ROW(v, s, date(m->period), text(one->party), text(one->person.name),
-        number_if(used->sum.read, used->sum.energy),
-        number_if(used->sum.read || used->shared != 0, used->shared),
-        number_if(made->sum.read, made->sum.energy),
-        number_if(made->sum.read || made->shared != 0, made->shared),
-        number_if(one->bought_count > 0, one->bought_gross),
-        number_if(one->sold_count > 0, one->sold_net),
-        number_if(one->sold_count > 0, one->sold_tax), date(m->today),
-        number(bill_credit(one) - bill_owed(one)), text(remarks));
+    SHEET_ROW(v, s, date(m->period), sheet_text(one->party), sheet_text(one->person.name),
+              number_if(used->sum.read, used->sum.energy),
+              number_if(used->sum.read || used->shared != 0, used->shared),
+              number_if(made->sum.read, made->sum.energy),
+              number_if(made->sum.read || made->shared != 0, made->shared),
+              number_if(one->bought_count > 0, one->bought_gross),
+              number_if(one->sold_count > 0, one->sold_net),
+              number_if(one->sold_count > 0, one->sold_tax), date(m->today),
+              sheet_number(bill_credit(one) - bill_owed(one)), sheet_text(remarks));
 }
 
 static void add_line(const struct voice *v, const struct bill_month *m,
@@ -127,14 +114,15 @@ static void add_line(const struct voice *v, const struct bill_month *m,
     const int64_t sign = index < d->line_count ? 1 : -1;
     const struct bill_line *l = sign > 0 ? &d->lines[index] : &d->undone[index - d->line_count];
     const char *what = voice_line(v, m, l);
-    ROW(v, s, date(m->period), text(d->seller->party),
-        number_if(d->issue.number != 0, d->issue.number), text(voice_title(v, d)),
-        date(d->issue.issued), text(d->seller->person.name), text(d->payer->party),
-        text(d->payer->person.name), text(sign > 0 ? what : SAID(v, SAY_UNDONE, what)),
-        number(l->energy == BILL_UNKNOWN ? BILL_UNKNOWN : sign * l->energy), number(l->price),
-        number(sign * l->net), number_if(!l->reverse, l->rate), number(sign * l->tax),
-        number(sign * (l->net + l->tax)), clause(l->clause),
-        text(l->reverse ? voice_word(v, SAY_REVERSE) : ""));
+    SHEET_ROW(v, s, date(m->period), sheet_text(d->seller->party),
+              number_if(d->issue.number != 0, d->issue.number), sheet_text(voice_title(v, d)),
+              date(d->issue.issued), sheet_text(d->seller->person.name),
+              sheet_text(d->payer->party), sheet_text(d->payer->person.name),
+              sheet_text(sign > 0 ? what : SAID(v, SAY_UNDONE, what)),
+              sheet_number(l->energy == BILL_UNKNOWN ? BILL_UNKNOWN : sign * l->energy),
+              sheet_number(l->price), sheet_number(sign * l->net), number_if(!l->reverse, l->rate),
+              sheet_number(sign * l->tax), sheet_number(sign * (l->net + l->tax)),
+              clause(l->clause), sheet_text(l->reverse ? voice_word(v, SAY_REVERSE) : ""));
 }
 
 static void add_document(const struct voice *v, const struct bill_month *m,
@@ -147,11 +135,12 @@ static void add_document(const struct voice *v, const struct bill_month *m,
             v->arena, "%s. %s",
             SAID(v, SAY_PAIR, voice_word(v, SAY_EARLIER), voice_money(v, is->earlier)), remarks);
     }
-    ROW(v, &all[SHEET_DOCUMENTS], date(m->period), text(d->seller->party),
-        number_if(is->number != 0, is->number), text(voice_title(v, d)), date(is->issued),
-        date(is->due), number_if(is->cites != 0, is->cites), text(d->seller->person.name),
-        text(d->seller->person.vat), text(d->payer->party), text(d->payer->person.name),
-        number(d->net), number(d->tax), number(d->net + d->tax), text(remarks));
+    SHEET_ROW(v, &all[SHEET_DOCUMENTS], date(m->period), sheet_text(d->seller->party),
+              number_if(is->number != 0, is->number), sheet_text(voice_title(v, d)),
+              date(is->issued), date(is->due), number_if(is->cites != 0, is->cites),
+              sheet_text(d->seller->person.name), sheet_text(d->seller->person.vat),
+              sheet_text(d->payer->party), sheet_text(d->payer->person.name), sheet_number(d->net),
+              sheet_number(d->tax), sheet_number(d->net + d->tax), sheet_text(remarks));
     for (size_t i = 0; i < d->line_count + d->undone_count; i++) {
         add_line(v, m, d, i, &all[SHEET_LINES]);
     }
@@ -164,10 +153,12 @@ static void add_days(const struct voice *v, const struct bill_month *m,
         const struct bill_day *used = &one->energy[BILL_USED].days[i];
         const struct bill_day *made = &one->energy[BILL_MADE].days[i];
         if (used->read || made->read) {
-            ROW(v, s, text(one->party), text(one->person.name), date(m->period + i),
-                number_if(used->read, used->energy), number_if(used->read, used->local),
-                number_if(made->read, made->energy), number_if(made->read, made->local),
-                number(used->substitutes + made->substitutes), number(used->gaps + made->gaps));
+            SHEET_ROW(v, s, sheet_text(one->party), sheet_text(one->person.name),
+                      date(m->period + i), number_if(used->read, used->energy),
+                      number_if(used->read, used->local), number_if(made->read, made->energy),
+                      number_if(made->read, made->local),
+                      sheet_number(used->substitutes + made->substitutes),
+                      sheet_number(used->gaps + made->gaps));
         }
     }
 }
@@ -178,14 +169,16 @@ static void add_account(const struct voice *v, const struct bill_month *m,
 {
     int64_t balance = a->opening;
     if (balance != 0) {
-        ROW(v, s, text(a->name), text(one->person.name), date(m->period),
-            text(voice_word(v, SAY_OPENING)), number(balance), number(balance), text(""), text(""));
+        SHEET_ROW(v, s, sheet_text(a->name), sheet_text(one->person.name), date(m->period),
+                  sheet_text(voice_word(v, SAY_OPENING)), sheet_number(balance),
+                  sheet_number(balance), sheet_text(""), sheet_text(""));
     }
     for (const struct bill_move *move = a->moves; move != NULL; move = move->next) {
         balance += move->amount;
-        ROW(v, s, text(a->name), text(one->person.name), date(move->day),
-            text(voice_move(v, m, move)), number(move->amount), number(balance),
-            clause(move->clause), number((int64_t)move->position));
+        SHEET_ROW(v, s, sheet_text(a->name), sheet_text(one->person.name), date(move->day),
+                  sheet_text(voice_move(v, m, move)), sheet_number(move->amount),
+                  sheet_number(balance), clause(move->clause),
+                  sheet_number((int64_t)move->position));
     }
 }
 

@@ -39,6 +39,24 @@ struct sheet {
     struct sheet_row *first, *last;
 };
 
+/* NULL gives an empty cell. */
+static inline struct sheet_cell sheet_text(const char *text)
+{
+    return (struct sheet_cell){text == NULL ? "" : text, BILL_UNKNOWN};
+}
+
+static inline struct sheet_cell sheet_number(int64_t number)
+{
+    return (struct sheet_cell){"", number};
+}
+
+/* Appends a row in the arena, with one cell per column. Texts are not copied. */
+void sheet_add_row(const struct voice *v, struct sheet *s, const struct sheet_cell *cells,
+                   size_t count);
+#define SHEET_ROW(v, s, ...)                                                                       \
+    sheet_add_row(v, s, (const struct sheet_cell[]){__VA_ARGS__},                                  \
+                  sizeof((const struct sheet_cell[]){__VA_ARGS__}) / sizeof(struct sheet_cell))
+
 enum { SHEET_MEMBERS, SHEET_DOCUMENTS, SHEET_LINES, SHEET_DAYS, SHEET_ACCOUNTS, SHEETS };
 
 /* Of the wanted members, and of the documents that one of them pays or issues; in the arena. */

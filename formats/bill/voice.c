@@ -38,9 +38,14 @@ const char *voice_word(const struct voice *v, enum bill_word w)
 
 const char *voice_words(const struct voice *v, enum bill_word w, const char *const *with)
 {
+    return voice_fill(v, voice_word(v, w), with);
+}
+
+const char *voice_fill(const struct voice *v, const char *pattern, const char *const *with)
+{
     struct buf text;
     buf_init(&text, TEXT_MAX);
-    for (const char *c = voice_word(v, w); *c != '\0'; c++) {
+    for (const char *c = pattern; *c != '\0'; c++) {
         if (*c == '{') {
             buf_put_text(&text, with[c[1] - '1']);
             c += 2;

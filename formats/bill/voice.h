@@ -18,6 +18,9 @@ const char *voice_word(const struct voice *v, enum bill_word w);
 const char *voice_words(const struct voice *v, enum bill_word w, const char *const *with);
 #define SAID(v, w, ...) voice_words(v, w, (const char *const[]){__VA_ARGS__, NULL})
 
+/* Like voice_words, for a text from another catalog. */
+const char *voice_fill(const struct voice *v, const char *pattern, const char *const *with);
+
 /* "fr". */
 const char *voice_tag(const struct voice *v);
 

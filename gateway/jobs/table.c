@@ -72,6 +72,22 @@ static const struct job JOBS[] = {
         {"lang", JOB_WORD, 0},
         {"strict", JOB_FLAG, 0},
     }},
+    {"letters", JOB_MANAGERS, "letters --json --pdf out/letters.pdf", {
+        {"kind", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"selection", JOB_WORD, JOB_ARGUMENT},
+        {"people", JOB_FILE, JOB_STORED},
+        {"to", JOB_TEXT, JOB_MANY},
+        {"lang", JOB_WORD, 0},
+        {"date", JOB_WORD, 0},
+    }},
+    {"invitation-letters", JOB_MANAGERS, "letters invitation --json --pdf out/letters.pdf", {
+        {"codes", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
+        {"contract", JOB_WORD, JOB_ARGUMENT},
+        {"people", JOB_FILE, JOB_STORED},
+        {"from", JOB_TEXT, JOB_MANY},
+        {"lang", JOB_WORD, 0},
+    }},
     {"bank-export", JOB_MANAGERS, "bank export --json --out out --unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"people", JOB_FILE, JOB_NEEDED | JOB_STORED},

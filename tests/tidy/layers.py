@@ -15,8 +15,8 @@ LAYERS = [
     ["crypto", "rules", "storage"],
     ["proto", "net", "formats/config", "formats/meter", "formats/bill", "formats/template"],
     ["ledger", "consensus", "verify", "formats/bank", "formats/list"],
-    ["server", "audit", "clients/core"],
-    ["backup", "clients/c"],
+    ["server", "audit", "clients/core", "formats/document"],
+    ["backup", "clients/c", "formats/invoice"],
     ["cli", "gateway"],
 ]
 
@@ -26,7 +26,7 @@ SUBFOLDERS = {
     "ledger": [".", "tables", "state", "query", "trust", "governance", "apply"],
     "server": ["members", "checkpoint", "heads", "access", "service", "request"],
     "cli": ["common", "governance", "genesis", "recovery", "authoring", "import", "billing",
-            "commands", "."],
+            "letters", "commands", "."],
     "gateway": ["json", "http", "jobs", "."],
 }
 

@@ -28,6 +28,19 @@ test(
   suite: 'unit',
   timeout: 300,
 )
+# The module is found relative to the program, so the test copies both into one tree.
+test(
+  'cli_documents',
+  find_program('/usr/bin/python3', 'python3'),
+  args: [
+    files('documents_test.py'),
+    concordat,
+    executable('invoice_driver', 'billing/invoice_driver.c', dependencies: cli_dep),
+    pdf_module,
+  ],
+  suite: 'unit',
+  timeout: 300,
+)
 test(
   'cli_readings',
   find_program('python3'),

@@ -103,8 +103,8 @@ static void texts_of_users_stay_text(void **state)
         r.moves[0].cause = BILL_OTHER;
         r.moves[0].clause = &CLAUSE;
         for (size_t i = 0; i < r.month.member_count; i++) {
-            r.month.members[i]->person =
-                (struct bill_person){TEXT, TEXT, TEXT, TEXT, TEXT, TEXT, TEXT, false, 0};
+            r.month.members[i]->person = (struct bill_person){TEXT, TEXT,  TEXT, TEXT, TEXT, TEXT,
+                                                              TEXT, false, 0,    TEXT, TEXT};
         }
         bill_compose(&r.month);
         const char *pages[] = {page(&r, a), page(&r, bill_member(&r.month, TEXT))};

@@ -1,0 +1,183 @@
+/* concordat letters: form letters as PDF, HTML or e-mail. */
+#include "cli/commands/commands.h"
+
+#include <stdio.h>
+#include <time.h>
+
+#include "cli/billing/bill_source.h"
+#include "cli/billing/contacts.h"
+#include "cli/common/i18n.h"
+#include "cli/common/meter_options.h"
+#include "cli/common/show.h"
+#include "cli/letters/invitation.h"
+#include "cli/letters/letters.h"
+#include "rules/host/lookup.h"
+
+enum { LETTER_BYTES_MAX = 1 << 30 };
+
+static const struct letter_kind INVITATION = {"invitation", NULL, NULL};
+
+static const struct letter_kind *const KINDS[] = {
+    &INVITATION,
+    NULL,
+};
+
+static const struct option OPTIONS[] = {
+    {"people", "FILE", "people list with the sender and the recipients (CSV or .xlsx)", false},
+    {"to", "PARTY", "only letters to this party", true},
+    {"date", "DATE", "date of the letters (YYYY-MM-DD); default: today", false},
+    {"out", "DIR", "write one PDF file per letter to this directory", false},
+    {"mail", "DIR", "write one e-mail (.eml) per letter to this directory", false},
+    LETTER_OPTIONS,
+    LOCAL_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static void print_summary(const struct given *g, struct letters *l)
+{
+    const size_t count = output_count(l->output);
+    if (l->unaddressed > 0) {
+        complain(EXIT_DONE, "letters that lack an address: %zu; the people list has none for %s",
+                 l->unaddressed, l->first_unaddressed);
+    }
+    if (g->json) {
+        show_json_line(json_pack("{sI sI sO}", "letters", (json_int_t)count, "total_cents",
+                                 (json_int_t)l->total_cents, "files", output_files(l->output)));
+        return;
+    }
+    output_print(l->output);
+    printf("%zu letter%s", count, count == 1 ? "" : "s");
+    if (l->total_cents != 0) {
+        printf(", %s EUR", voice_digits(&l->arena, l->total_cents, 2, 2));
+    }
+    const bool preview = count > 0 && json_array_size(output_files(l->output)) == 0;
+    printf("%s\n", preview ? "; write them with --pdf FILE" : "");
+}
+
+static err open_output(const struct given *g, struct letters *l)
+{
+    const struct output_paths paths = {.folder = given_value(g, "out"),
+                                       .pdf = given_value(g, "pdf"),
+                                       .html = given_value(g, "html"),
+                                       .mail = given_value(g, "mail"),
+                                       .inputs = {given_value(g, "people"), g->arguments[1]}};
+    return output_open(&paths, &l->output, &l->session.why);
+}
+
+static int write_invitations(const struct given *g, struct letters *l)
+{
+    struct findings findings = {0};
+    if (given_has(g, "mail")) {
+        return complain(EXIT_USAGE, "an invitation code is a password: print it with --pdf");
+    }
+    err e = open_output(g, l);
+    const struct invitation_letters letters = {.given = g,
+                                               .people = &l->people,
+                                               .language = l->voice.language,
+                                               .date = l->date,
+                                               .output = l->output};
+    e = failed(e) ? e : invitation_write_file(&letters, g->arguments[1], &findings);
+    if (!findings_report(&findings)) {
+        return EXIT_USAGE;
+    }
+    e = failed(e) ? e : output_finish(l->output);
+    return failed(e) ? complain_err(e, &l->session.why) : EXIT_DONE;
+}
+
+static err write_kind(const struct letter_kind *kind, struct letters *l)
+{
+    const struct given *g = l->session.given;
+    const struct rules_program *program = l->law.programs[0];
+    const struct bytes sender = rules_party_in_role(program, bytes_text(kind->sender));
+    const struct civil_time now = {.seconds = time(NULL)};
+    if (sender.size == 0) {
+        return err_fail(&l->session.why, ERR_INVALID,
+                        "%s has no party '%s' to send %s letters: name another contract",
+                        l->contract, kind->sender, kind->name);
+    }
+    if (!given_has(g, "date") && civil_time_day(now, source_zone(program), &l->date) != NUM_OK) {
+        return err_fail(&l->session.why, ERR_INVALID, "the clock is out of range: use --date");
+    }
+    snprintf(l->sender, sizeof l->sender, "%.*s", (int)sender.size, (const char *)sender.data);
+    people_bind_roles(&l->people, program);
+    TRY(open_output(g, l));
+    TRY(kind->write(l));
+    return output_finish(l->output);
+}
+
+static int write_from_ledger(const struct given *g, const struct letter_kind *kind,
+                             struct letters *l)
+{
+    if (given_has(g, "from")) {
+        return complain(EXIT_USAGE, "--from is for invitations: put the sender in --people");
+    }
+    const int code = session_open(g, &l->session);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    err e = law_load(&l->session, l->contract, &l->law);
+    if (!failed(e)) {
+        e = write_kind(kind, l);
+        law_done(&l->law);
+    }
+    return failed(e) ? session_fail(&l->session, e) : session_close(&l->session, EXIT_DONE);
+}
+
+static int write_letters(const struct given *g, struct letters *l)
+{
+    const struct letter_kind *const *kind = KINDS;
+    const char *known = "";
+    struct findings findings = {0};
+    for (; *kind != NULL && strcmp((*kind)->name, g->arguments[0]) != 0; kind++) {
+        known = arena_printf(&l->arena, "%s%s%s", known, kind == KINDS ? "" : ", ", (*kind)->name);
+    }
+    if (*kind == NULL) {
+        return complain(EXIT_USAGE, "unknown kind of letter '%s'; choose from: %s", g->arguments[0],
+                        known);
+    }
+    l->contract = *kind == &INVITATION ? l->selection : g->arguments[1];
+    if (given_has(g, "people")) {
+        people_read(given_value(g, "people"), l->contract, &l->people, &findings);
+        contacts_check(&l->people, &findings);
+    }
+    if (!findings_report(&findings)) {
+        return EXIT_USAGE;
+    }
+    return *kind == &INVITATION ? write_invitations(g, l) : write_from_ledger(g, *kind, l);
+}
+
+static int run(const struct given *g)
+{
+    struct letters l = {.selection = g->argument_count > 2 ? g->arguments[2] : NULL};
+    const char *date = given_value(g, "date");
+    if (!reader_language(given_value(g, "lang"), &l.voice.language)) {
+        return complain(EXIT_USAGE, "--lang is en, fr, nl or de");
+    }
+    if (date != NULL && civil_day_parse(bytes_text(date), &l.date) != NUM_OK) {
+        return complain(EXIT_USAGE, "--date %s: expected a date such as 2026-07-01", date);
+    }
+    arena_init(&l.arena, LETTER_BYTES_MAX);
+    l.voice.arena = &l.arena;
+    const int code = write_letters(g, &l);
+    if (code == EXIT_DONE) {
+        print_summary(g, &l);
+    }
+    output_free(l.output);
+    people_done(&l.people);
+    arena_done(&l.arena);
+    return code;
+}
+
+const struct command LETTERS = {
+    "letters",
+    "KIND SOURCE [SELECTION]",
+    2,
+    3,
+    "Write form letters as PDF, HTML or e-mail\n\n"
+    "Names and addresses come from --people. Without an output option, only counts the\n"
+    "letters. After every 1,000 letters, --pdf continues in a new file (NAME-2.pdf).\n\n"
+    "  invitation CODES [CONTRACT]  from the file that `import invitations` wrote",
+    OPTIONS,
+    "  concordat letters invitation codes.csv --people people.csv --pdf letters.pdf\n",
+    run};

@@ -1,0 +1,48 @@
+#include "cli/letters/letters.h"
+
+#include "cli/billing/contacts.h"
+#include "cli/common/document_output.h"
+
+bool letters_selected(const struct given *g, const char *party)
+{
+    size_t i = 0;
+    for (const char *to; (to = given_each(g, "to", i)) != NULL; i++) {
+        if (strcmp(to, party) == 0) {
+            return true;
+        }
+    }
+    return i == 0;
+}
+
+bool letters_wanted(const struct letters *l, const char *party)
+{
+    return letters_selected(l->session.given, party);
+}
+
+static bool has_address(const struct contact *c)
+{
+    return c->street[0] != '\0' || c->city[0] != '\0';
+}
+
+struct document *letters_begin(struct letters *l, const char *party)
+{
+    struct document *d = &l->document;
+    const struct contact sender = contacts_find(&l->people, l->sender, &l->arena);
+    const struct contact recipient = contacts_find(&l->people, party, &l->arena);
+    document_init(d, &l->voice, &sender, &recipient);
+    document_fact(d, voice_word(&d->voice, SAY_DATE), voice_date(&d->voice, l->date));
+    return d;
+}
+
+err letters_end(struct letters *l, const char *name)
+{
+    struct document *d = &l->document;
+    const struct contact *lacking = has_address(&d->sender) ? &d->recipient : &d->sender;
+    if (!has_address(lacking) && l->unaddressed++ == 0) {
+        snprintf(l->first_unaddressed, sizeof l->first_unaddressed, "%s", lacking->party);
+    }
+    document_text(d, STYLE_SMALL, d->sender.note);
+    const err e = output_add(l->output, d, output_stem(&l->arena, name));
+    arena_reset(&l->arena);
+    return e;
+}

@@ -1,0 +1,123 @@
+/* A business letter on A4, independent of its file format.
+ *
+ *   document_init > document_fact, document_text, document_table, ... > html.h, pdf.h, mail.h
+ *
+ *   sender's name                 sender's address
+ *   recipient (envelope window)   facts
+ *   title
+ *   blocks, over as many pages as they need
+ *   sender's legal details        page number
+ *
+ * Every text is plain UTF-8, never markup; a line feed starts a new line. Texts are copied into the
+ * arena without control characters, and NULL counts as "". */
+#ifndef FORMATS_DOCUMENT_DOCUMENT_H
+#define FORMATS_DOCUMENT_DOCUMENT_H
+
+#include "formats/bill/voice.h"
+#include "formats/document/contact.h"
+#include "formats/document/document_catalog.h"
+
+enum { DOCUMENT_COLUMNS_MAX = 8 }; /* more do not fit across a page */
+
+/* The rows of words.tsv. */
+enum phrase { PHRASE_ROWS(CATALOG_ENUM) PHRASE_COUNT };
+
+enum document_style {
+    STYLE_NORMAL,
+    STYLE_STRONG, /* in a table: a total */
+    STYLE_SMALL,
+    STYLE_HEADING, /* in a table: the header, repeated on every page */
+    STYLE_NOTICE,  /* a warning */
+    STYLE_CODE,    /* something to be typed: large and monospaced */
+};
+
+struct document_row {
+    struct document_row *next;
+    enum document_style style;
+    size_t count;
+    const char *cells[DOCUMENT_COLUMNS_MAX];
+};
+
+struct document_rows {
+    struct document_row *first, *last;
+};
+
+/* `size` rows of `size` modules; 1 is dark. Size 0: no code. */
+struct document_qr {
+    int size;
+    const uint8_t *modules;
+};
+
+enum { DOCUMENT_QR_MARGIN = 4 }; /* the quiet zone of ISO/IEC 18004, in modules */
+
+/* The number of consecutive dark modules from this one to the right. */
+static inline int document_qr_run(const struct document_qr *qr, int x, int y)
+{
+    int run = 0;
+    while (x + run < qr->size && qr->modules[y * qr->size + x + run] != 0) {
+        run++;
+    }
+    return run;
+}
+
+enum document_block_kind { DOCUMENT_TEXT, DOCUMENT_TABLE, DOCUMENT_PANEL, DOCUMENT_FIGURES };
+
+struct document_block {
+    struct document_block *next;
+    enum document_block_kind kind;
+    struct document_rows rows;
+    const char *columns;   /* of a table */
+    struct document_qr qr; /* of a panel */
+    const char *caption;   /* of the QR code */
+};
+
+struct document {
+    struct voice voice; /* for voice_money, voice_date and the like */
+    const char *language, *title;
+    struct contact sender, recipient;
+    const char *letterhead, *return_address, *window, *footer; /* derived from the contacts */
+    bool window_right;                                         /* as in French envelopes */
+    struct document_rows facts;
+    struct document_block *first, *last;
+    struct bytes factur_x;     /* XML to embed in the PDF, or empty */
+    const char *factur_x_date; /* YYYYMMDD */
+};
+
+/* Uses the recipient's language if she has one, else the voice's. Everything is allocated in the
+ * voice's arena. */
+void document_init(struct document *d, const struct voice *v, const struct contact *sender,
+                   const struct contact *recipient);
+
+/* Also the subject of an e-mail. */
+void document_title(struct document *d, const char *title);
+
+/* A line beside the address, such as a date or number. An empty value adds nothing. */
+void document_fact(struct document *d, const char *label, const char *value);
+
+/* A paragraph or heading. An empty text adds nothing. */
+void document_text(struct document *d, enum document_style style, const char *text);
+
+/* Starts a table. `columns` has one letter per column: 'l' for text, 'r' for numbers. In a row with
+ * fewer cells, the first cell spans the missing columns. A cell's further lines are small print. */
+void document_table(struct document *d, const char *columns);
+
+/* Starts a shaded box that stays on one page. Each row is a sentence, or a label and a value.
+ * `qr` is shown beside them as a QR code, unless it is NULL or too long for one. */
+void document_panel(struct document *d, const char *qr, const char *caption);
+
+/* Starts up to four key figures, side by side. Each row is a label and a value. */
+void document_figures(struct document *d);
+
+/* Adds a row to the table, panel or figures started last. */
+void document_row(struct document *d, enum document_style style, const char *const *cells,
+                  size_t count);
+#define DOCUMENT_ROW(d, style, ...)                                                                \
+    document_row(d, style, (const char *const[]){__VA_ARGS__},                                     \
+                 sizeof((const char *const[]){__VA_ARGS__}) / sizeof(const char *))
+
+/* A phrase in the document's language; PHRASE_WITH puts the Nth text in place of each {N}. */
+const char *document_phrase(const struct document *d, enum phrase p);
+const char *document_phrase_with(const struct document *d, enum phrase p, const char *const *with);
+#define PHRASE_WITH(d, p, ...) document_phrase_with(d, p, (const char *const[]){__VA_ARGS__, NULL})
+
+#endif

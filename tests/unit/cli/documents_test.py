@@ -1,0 +1,312 @@
+#!/usr/bin/python3
+"""documents_test.py CONCORDAT INVOICE_DRIVER MODULE [DIR]: invoices and letters, read back with
+Poppler, ZBar and Python's parsers. DIR keeps the files, for the official validators."""
+import csv
+import email
+import email.header
+import email.policy
+import html
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from collections import Counter
+from datetime import date
+from decimal import Decimal
+from pathlib import Path
+from xml.etree import ElementTree
+
+import openpyxl
+
+CONCORDAT, DRIVER, MODULE = (Path(path).resolve() for path in sys.argv[1:4])
+IBAN, MEMBER_IBAN, CREDITOR = "AT611904300234573201", "DE89370400440532013000", "DE98ZZZ09999999999"
+OFFICE = dict(party="office", name="Energiegemeinschaft Grüntal", street="Hauptplatz 1",
+              postcode="8010", city="Graz", country="Österreich", vat="ATU 1234 5678", iban=IBAN,
+              creditor=CREDITOR, email="buero@gruental.example", register="ZVR 123456789",
+              note="Mitgliedsbeiträge unterliegen nicht der Umsatzsteuer.")
+NAMES = ['<b>A &amp; "B"</b> ]]>', "Eve\r\nBcc: x@example.org", "=1+1", "@SUM(A1) {1} %s (\\",
+         "Ελένη Иванова Łukasz Nguyễn", "王小明 김민준", "=?UTF-8?B?eA==?=", "Müller-" * 30 + "X"]
+CODE = "ABCDE-FGHJK-MNPQR-STVWX-YZ012-34567"
+
+
+def person(party, name, **more):
+    return dict(party=party, name=name, street="Feldweg 27", postcode="8020", city="Graz",
+                email=f"{party}@example.org") | more
+
+
+PEOPLE = [OFFICE, person("ann", "Anna Huber", iban=MEMBER_IBAN, mandate="M-017", language="de"),
+          person("bob", "Bob Baker"), person("lea", "Léa Martin", language="fr", email="a@b.fr, c"),
+          person("roof", "Jan de Vries", iban=MEMBER_IBAN, language="nl"),
+          person("farm", "Hill Farm Ltd", vat="DE123456789", country="DE", iban=MEMBER_IBAN),
+          *(person(f"odd{i}", name) for i, name in enumerate(NAMES))]
+
+
+def day(text):
+    return (date.fromisoformat(text) - date(1970, 1, 1)).days
+
+
+def energy(kwh, vat=20, **more):
+    return dict(energy=kwh * 10**6, price=12000, net=kwh * 12, rate=vat * 10**4) | more
+
+
+def charge(cents, vat=20, **more):
+    return dict(item=4, net=cents, rate=vat * 10**4) | more
+
+
+def invoice(number, party, tax, *lines, **more):
+    return dict(number=f"G-2026-{number}", party=party, lines=lines, tax=tax,
+                net=sum(line["net"] for line in lines), first=day("2026-07-01"),
+                last=day("2026-07-31"), issued=day("2026-08-02"), due=day("2026-08-16")) | more
+
+
+USUAL = [energy(84, meter="AT0080000802000000000000000123456", total=212_400_000),
+         energy(84, item=2, price=1000, net=84), charge(200, 0, item=3)]
+INVOICES = [
+    invoice(1, "ann", 218, *USUAL, carried=300),
+    invoice(2, "bob", 218, *USUAL, carried=-100),
+    # VAT on the difference would be -0.02; the invoice had 0.05, and 0.02 is right.
+    invoice(3, "lea", -3, energy(1), energy(-2, billed_before=True), corrects="G-2026-0",
+            keeps_credit=True),
+    invoice(4, "bob", 24, energy(20), energy(-10, billed_before=True), corrects="G-2026-2",
+            settled_with="G-2026-8"),
+    invoice(5, "roof", 0, energy(500, 0, meter="871687120000000011", total=900_000_000),
+            energy(100, 0, meter="871687120000000028", total=150_000_000), self_billed=True),
+    invoice(6, "farm", 0, energy(900, 0, reverse=True), self_billed=True),
+    invoice(7, "farm", -156, energy(800, 13), energy(-900, 13, billed_before=True),
+            self_billed=True, corrects="G-2026-6"),
+    invoice(8, "bob", 1780, *(charge(100, text=f"Item {i}.") for i in range(90)), charge(-100)),
+    *(invoice(10 + i, f"odd{i}", 20, charge(100, text=name)) for i, name in enumerate(NAMES))]
+PAYMENTS = [dict(party="bob", reference="B1", day=day("2026-07-20"), cents=700),
+            dict(party="tax", reference="B2", day=day("2026-07-15"), cents=-50, is_vat=True)]
+
+
+def run(*argv, code=0, **env):
+    done = subprocess.run(argv, capture_output=True, encoding="utf-8", check=False,
+                          env=os.environ | {"LC_ALL": "C.UTF-8"} | env)
+    assert done.returncode == code, done
+    return done
+
+
+def write_list(path, rows):
+    with open(path, "w", encoding="utf-8", newline="") as file:
+        writer = csv.DictWriter(file, list({key: 0 for row in rows for key in row}))
+        writer.writeheader()
+        writer.writerows(rows)
+    return path
+
+
+def read_list(path):
+    with open(path, encoding="utf-8-sig", newline="") as file:
+        return list(csv.DictReader(file))
+
+
+def bill(invoices, *options, people=PEOPLE, **more):
+    Path("invoices.json").write_text(json.dumps(invoices), "utf-8")
+    return run("bin/driver", "bill", "invoices.json", "2026-07", "--people",
+               write_list("people.csv", people), *options, **more)
+
+
+def file_of(number, extension="pdf", folder="out"):
+    [path] = Path(folder).glob(f"*-G-2026-{number}.{extension}")
+    return path
+
+
+def pages(path):
+    text = run("pdftotext", "-raw", path, "-").stdout
+    return [" ".join(page.split()) for page in text.split("\f")[:-1]]
+
+
+def qr_code(path):
+    run("pdftoppm", "-gray", "-r", "150", "-singlefile", path, "page")
+    return run("zbarimg", "-q", "--nodbus", "--raw", "--oneshot", "-Sbinary", "page.pgm").stdout
+
+
+def values(number, path):
+    tree = ElementTree.parse(file_of(number, "xml", "xml"))
+    return [node.text for node in tree.iterfind(".//{*}" + path.replace("/", "/{*}"))]
+
+
+def message(number, policy=email.policy.strict):
+    return email.message_from_bytes(file_of(number, "eml", "mail").read_bytes(), policy=policy)
+
+
+class Documents(unittest.TestCase):
+    def has(self, text, *parts):
+        for part in parts:
+            self.assertIn(part, text)
+
+
+class Invoices(Documents):
+    @classmethod
+    def setUpClass(cls):
+        cls.done = bill(INVOICES + PAYMENTS, "--out", "out", "--xml", "xml", "--mail", "mail",
+                        "--pdf", "all.pdf", "--strict", "--account", "sales=4000")
+
+    def test_debit_is_announced_for_a_business_day(self):
+        [page] = pages(file_of(1))
+        for text in page, " ".join(message(1).get_body().get_content().split()):
+            self.has(text, "Rechnung G-2026-1", "12,10 € am 17. August 2026", "M-017", CREDITOR)
+            self.assertNotIn(MEMBER_IBAN, text.replace(" ", ""))
+        self.assertEqual(values(1, "DirectDebitMandateID"), ["M-017"])
+
+    def test_qr_code_includes_the_earlier_debt(self):
+        self.assertEqual(len(pages(file_of(2))), 1)
+        self.assertEqual(qr_code(file_of(2)).split("\n"), [
+            "BCD", "002", "1", "SCT", "", OFFICE["name"], IBAN, "EUR16.10", "", "", "bob G-2026-2"])
+
+    def test_other_settlements(self):
+        self.has(pages(file_of(3))[0], "Avoir G-2026-3", "G-2026-0", "0,15 € est reporté")
+        self.has(pages(file_of(4))[0], "Debit note", "together with document G-2026-8")
+        self.has(pages(file_of(5))[0], "uitgereikt door afnemer", "72,00 aan u over", "Geen btw")
+        self.has(pages(file_of(6))[0], "Self-billing", "Reverse charge", "DE123456789")
+        self.has(pages(file_of(7))[0], "Please transfer €13.56")
+
+    def test_e_invoices(self):
+        fields = ["ExchangedDocument/TypeCode", "SellerTradeParty/ID", "GrandTotalAmount",
+                  "DuePayableAmount", "SpecifiedTradeSettlementPaymentMeans/TypeCode",
+                  "ApplicableHeaderTradeSettlement/ApplicableTradeTax/CategoryCode"]
+        for number, expected in enumerate([
+                "380 office 15.10 12.10 59 S E", "380 office 15.10 15.10 58 S E",
+                "381 office 0.15 0.15 97 S", "383 office 1.44 1.44 97 S",
+                "389 roof 72.00 72.00 58 O", "389 farm 108.00 108.00 58 AE",
+                "261 farm 13.56 13.56 58 S", "380 office 106.80 106.80 58 S"], 1):
+            self.assertEqual([v for f in fields for v in values(number, f)], expected.split())
+            *nets, total = map(Decimal, values(number, "LineTotalAmount"))
+            factors = zip(values(number, "BilledQuantity"), values(number, "ChargeAmount"))
+            self.assertEqual([Decimal(a) * abs(Decimal(b)) for a, b in factors], nets)
+            self.assertEqual(sum(nets), total)
+        self.assertEqual(values(1, "CountryID"), ["AT", "AT"])
+        self.assertEqual(values(5, "SpecifiedTaxRegistration"), [])
+
+    def test_archive_format(self):
+        run("pdfdetach", "-saveall", file_of(1))
+        self.assertEqual(Path("factur-x.xml").read_bytes(), file_of(1, "xml", "xml").read_bytes())
+        self.has(file_of(14).read_bytes(), b"<pdfaid:part>3<", b"/GTS_PDFA1", b"/AFRelationship",
+                 b"/CIDToGIDMap /Identity", b">EN 16931<")
+        self.assertNotIn(b"factur-x", Path("all.pdf").read_bytes())
+
+    def test_a_copy_is_identical(self):
+        bill(INVOICES[1:2], "--out", "copy", "--member", "bob", TZ="Asia/Tokyo")
+        self.assertEqual(file_of(2, folder="copy").read_bytes(), file_of(2).read_bytes())
+        self.assertEqual(len(os.listdir("copy")), 2)
+
+    def test_long_table(self):
+        all_pages = pages(file_of(8))
+        self.assertEqual(re.findall(r"Item (\d+)", "".join(all_pages)), list(map(str, range(90))))
+        self.has(all_pages[1], "Description", "Bob Baker", "ATU 1234 5678")
+        self.has(all_pages[1].replace(" ", ""), f"2/{len(all_pages)}")
+
+    def test_names_stay_text(self):
+        book = openpyxl.load_workbook("out/2026-07.xlsx")
+        cells = [cell for sheet in book for row in sheet.iter_rows() for cell in row]
+        self.assertNotIn("f", {cell.data_type for cell in cells})
+        for number, given in enumerate(NAMES, 10):
+            name = given.replace("\r\n", " ")
+            self.has("".join(pages(file_of(number))).replace(" ", ""), name.replace(" ", ""))
+            self.has(file_of(number, "html").read_text("utf-8"), html.escape(name))
+            self.assertEqual(values(number, "BuyerTradeParty/Name"), [name])
+            self.assertIn(name, [cell.value for cell in cells])
+            address = f"odd{number - 10}@example.org"
+            self.assertEqual([to.addr_spec for to in message(number)["To"].addresses], [address])
+            self.assertEqual(message(number).keys(), message(2).keys())
+            words = email.header.decode_header(message(number, email.policy.compat32)["To"])
+            self.assertEqual(words[0][0].decode(), name)
+        for row in read_list("out/2026-07.csv") + read_list("out/2026-07-journal.csv"):
+            self.assertFalse([cell for cell in row.values() if cell.startswith(("=", "@"))])
+
+    def test_mail(self):
+        [attachment] = message(2).iter_attachments()
+        self.assertEqual(attachment.get_content(), file_of(2).read_bytes())
+        self.assertEqual(attachment.get_filename(), file_of(2).name)
+        self.assertEqual(message(2)["From"], f"{OFFICE['name']} <{OFFICE['email']}>")
+        self.assertEqual(message(2)["Subject"], "Invoice G-2026-2")
+        self.assertEqual(list(Path("mail").glob("*lea*")), [file_of(3, folder="mail")])
+        [warning] = self.done.stderr.splitlines()
+        self.has(warning, "without a valid e-mail address: 1, the first for lea")
+        for path in [*Path("mail").iterdir(), *Path("out").iterdir()]:
+            self.assertEqual(path.stat().st_mode & 0o077, 0)
+
+    def test_journal_balances(self):
+        rows = read_list("out/2026-07-journal.csv")
+        entries, accounts = Counter(), Counter()
+        for row in rows:
+            cents = (Decimal(row["Debit (EUR)"]) - Decimal(row["Credit (EUR)"])) * 100
+            entries[row["Entry"]] += cents
+            accounts[row["Account"]] += cents
+        self.assertEqual(list(entries.values()), [0] * len(INVOICES + PAYMENTS))
+        self.assertEqual([row["Date"] for row in rows], sorted(row["Date"] for row in rows))
+        self.assertEqual(dict(accounts), {
+            "bank": 650, "vat-paid": 50, "4000": -2124, "fees": -568, "charges": -9700,
+            "output-vat": -2397, "purchases": 16800, "input-vat": -156, "members": -2555})
+
+    def test_draft(self):
+        draft = INVOICES[1] | dict(draft=True, number=None, carried=0)
+        bill([draft], "--pdf", "draft.pdf", "--journal", "draft.csv")
+        self.has(pages("draft.pdf")[0], "Draft: Invoice", "do not pay")
+        self.assertNotIn("transfer", pages("draft.pdf")[0])
+        self.assertNotIn(b"factur-x", Path("draft.pdf").read_bytes())
+        self.assertEqual(read_list("draft.csv"), [])
+        self.has(bill([draft], "--mail", "none", code=1).stderr, "drafts cannot be sent")
+
+    def test_refusals(self):
+        for change, problem in [(dict(vat=""), "seller's VAT number"), (dict(note=""), "no VAT"),
+                                (dict(iban=IBAN[:-1] + "2"), "IBAN"), (dict(city=""), "address"),
+                                (dict(creditor=""), "creditor"), (dict(country="Oz."), "country")]:
+            done = bill(INVOICES[:1], "--xml", "none", people=[OFFICE | change, PEOPLE[1]], code=1)
+            self.has(done.stderr, problem, ": office\n", "nothing is written")
+        self.has(bill([INVOICES[0] | dict(tax=219)], "--xml", "none", code=1).stderr, "ann: An")
+        self.has(bill([], "--out", "none", "--account", "sale=1", code=2).stderr, "sales")
+        self.assertFalse(Path("none").exists())
+        for option in "--pdf", "--html", "--journal":
+            self.has(bill(INVOICES[:1], option, "people.csv", code=2).stderr, "list of people")
+
+
+class Invitations(Documents):
+    def write(self, parties, *options, link=None, **more):
+        codes = write_list("codes.csv", [
+            dict(party=party, code=CODE, address=f"https://a.example/#/join/{link or party}/{CODE}")
+            for party in parties])
+        return run(CONCORDAT, "letters", "invitation", codes, *options, **more)
+
+    def test_four_languages(self):
+        self.write(["ann", "bob", "lea", "roof"], "--people", write_list("list.csv", PEOPLE),
+                   "--from", "Town <&> Hall", "--from", "1 Main St", "--pdf", "four.pdf")
+        titles = ["Ihr Online-Zugang", "Your online access", "Votre accès", "Uw online toegang"]
+        for page, title, who in zip(pages("four.pdf"), titles, PEOPLE[1:5], strict=True):
+            self.has(page, title, f"{who['name']} Feldweg 27 8020 Graz", CODE, "1 Main St")
+        self.assertEqual(qr_code("four.pdf"), f"https://a.example/#/join/ann/{CODE}")
+        metadata = ElementTree.fromstring(run("pdfinfo", "-meta", "four.pdf").stdout)
+        self.assertIn("Town <&> Hall", list(metadata.itertext()))
+
+    def test_volumes(self):
+        codes = write_list("many.csv", [dict(party=f"p{i}", code=CODE) for i in range(1001)])
+        done = run(CONCORDAT, "letters", "invitation", codes, "--pdf", "many.pdf", "--json")
+        self.assertEqual(json.loads(done.stdout)["files"], ["many.pdf", "many-2.pdf"])
+        self.assertRegex(run("pdfinfo", "many.pdf").stdout, r"Pages: +1000\n")
+        self.has(pages("many-2.pdf")[0], "p1000")
+
+    def test_mistakes(self):
+        done = self.write(["ann", "bob"], "--pdf", "no.pdf", link="ann", code=2)
+        self.has(done.stderr, "codes.csv:3", "do not belong together")
+        self.assertFalse(Path("no.pdf").exists())
+        self.write(["../up"], "--out", "each")
+        self.assertEqual(os.listdir("each"), ["%2E.%2Fup.pdf"])
+        self.has(self.write(["ann"], "--from", "\U000d0000", "--pdf", "font.pdf").stderr,
+                 "no installed font has: 1, the first for ann")
+
+    def test_other_commands_do_not_load_the_renderer(self):
+        self.assertNotRegex(run("ldd", CONCORDAT).stdout, "pango|cairo|qpdf|fontconfig")
+
+
+if __name__ == "__main__":
+    with tempfile.TemporaryDirectory() as temporary:
+        os.chdir(sys.argv[4] if len(sys.argv) > 4 else temporary)
+        os.makedirs("bin")
+        os.makedirs("formats/document")
+        shutil.copy(DRIVER, "bin/driver")
+        shutil.copy(MODULE, "formats/document")
+        unittest.main(argv=sys.argv[:1])
