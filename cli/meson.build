@@ -54,6 +54,8 @@ cli_lib = static_library(
     'governance/address_check.c',
     'commands/cmd_community_new.c', 'common/person_profile.c', 'import/list_import.c',
     'import/list_submit.c',
+    'billing/seller.c', 'billing/seller_bills.c', 'commands/cmd_community_close.c',
+    'import/operator_shares.c',
     'commands/cmd_contract_new.c', 'governance/provenance_show.c',
     'governance/template_upgrades.c', 'governance/templates.c',
     'governance/backtest.c', 'governance/govern.c', 'governance/node_change.c',

@@ -15,10 +15,11 @@ struct search {
     size_t payer_key;
 };
 
-/* The position of `payer` among the keys of a table of invoices; false for other tables. */
+/* The position of `payer` or `who` among the keys of a table of invoices; false for others. */
 static bool find_payer_key(const char *signature, size_t *ret)
 {
     const char *payer = strstr(signature, "payer: party");
+    payer = payer != NULL ? payer : strstr(signature, "who: party");
     const char *fields = strchr(signature, '{');
     if (payer == NULL || fields == NULL || payer > fields || strstr(fields, "due: date") == NULL ||
         strstr(fields, "gross: ") == NULL) {
@@ -99,7 +100,8 @@ err bank_warn_early(struct bank_tables *b, const struct match_order *debits, siz
     return err_ok();
 }
 
-err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfers, size_t count)
+err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfers, size_t count,
+                        json_t **ret)
 {
     int64_t balance = 0;
     int64_t ordered = 0;
@@ -125,6 +127,8 @@ err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfe
                  "warning: transfers of %s exceed the %s received and not yet paid out; check the "
                  "account's balance before you upload them",
                  bank_tables_amount(b, ordered), bank_tables_amount(b, balance));
+        *ret = json_pack("{ss ss}", "transfers", bank_tables_amount(b, ordered), "received",
+                         bank_tables_amount(b, balance));
     }
     return err_ok();
 }

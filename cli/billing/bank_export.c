@@ -306,8 +306,9 @@ static err plan_way(struct bank_export *x, bool collects, struct bank_tables_eve
     if (x->owed_count > 0) {
         TRY(check_creditor(x, collects));
         TRY(check_day(x, collects));
-        TRY(collects ? bank_warn_early(x->tables, x->owed, x->owed_count, x->options->due)
-                     : bank_warn_uncovered(x->tables, x->owed, x->owed_count));
+        TRY(collects
+                ? bank_warn_early(x->tables, x->owed, x->owed_count, x->options->due)
+                : bank_warn_uncovered(x->tables, x->owed, x->owed_count, &x->report->uncovered));
     }
     x->serial = 0;
     const size_t parts = BANK_BATCH_ORDERS_MAX / x->list_max;
@@ -475,4 +476,5 @@ void bank_export_report_done(struct bank_export_report *report)
     json_decref(report->batches);
     json_decref(report->left);
     json_decref(report->open);
+    json_decref(report->uncovered);
 }

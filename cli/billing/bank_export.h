@@ -19,10 +19,11 @@ struct bank_export_options {
 };
 
 struct bank_export_report {
-    json_t *batches; /* written, or planned by a dry run */
-    json_t *left;    /* due but not ordered, with the reason */
-    json_t *open;    /* ordered earlier and on no statement yet */
-    bool refused;    /* the ledger did not accept an order */
+    json_t *batches;   /* written, or planned by a dry run */
+    json_t *left;      /* due but not ordered, with the reason */
+    json_t *open;      /* ordered earlier and on no statement yet */
+    json_t *uncovered; /* NULL unless the transfers exceed the money received */
+    bool refused;      /* the ledger did not accept an order */
 };
 
 /* The caller frees *ret, also on failure. The error message is in tables->session.why. */

@@ -71,6 +71,17 @@ static void take_person(struct findings *f, const struct person *p, struct sepa_
     }
 }
 
+void holders_check(const struct people *people, struct findings *f)
+{
+    char unused[SEPA_ID_SIZE];
+    for (size_t i = 0; i < people->count; i++) {
+        take(f, &people->list[i], PEOPLE_IBAN, sepa_iban, unused);
+        take(f, &people->list[i], PEOPLE_BIC, sepa_bic, unused);
+        take(f, &people->list[i], PEOPLE_CREDITOR, sepa_creditor, unused);
+        take(f, &people->list[i], PEOPLE_MANDATE, sepa_mandate, unused);
+    }
+}
+
 bool holders_read(const char *path, const char *contract, struct holders *ret)
 {
     struct findings f = {0};

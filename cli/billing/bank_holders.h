@@ -13,6 +13,9 @@ struct holders {
 /* False: all faults were told. The caller frees *ret either way. */
 bool holders_read(const char *path, const char *contract, struct holders *ret);
 
+/* Reports each IBAN, BIC, creditor identifier and mandate reference that is given but invalid. */
+void holders_check(const struct people *people, struct findings *f);
+
 /* See people_bind_roles. */
 void holders_bind_roles(struct holders *h, const struct rules_program *program);
 

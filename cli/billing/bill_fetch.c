@@ -5,8 +5,6 @@
 #include "cli/billing/bill_tables.h"
 #include "proto/service.h"
 
-enum { SLOT_S = 900 };
-
 static const struct bill_tables *const BOOKS[] = {&BOOKS_WALLETS, &BOOKS_LINES};
 
 struct fetch {
@@ -32,24 +30,13 @@ static void on_supply(void *ctx, struct source_row *row)
                                           field_quantity(row, "energy")});
 }
 
-/* 96, but on the days on which the clocks change. */
-static int64_t slots_of(const struct bill_source *s, int32_t day)
-{
-    struct civil_time begin;
-    struct civil_time end;
-    return civil_day_valid(day + 1) && civil_day_midnight(day, s->zone, &begin) == NUM_OK &&
-                   civil_day_midnight(day + 1, s->zone, &end) == NUM_OK
-               ? (end.seconds - begin.seconds) / SLOT_S
-               : 86400 / SLOT_S;
-}
-
 static void on_daily(void *ctx, struct source_row *row)
 {
     struct bill_month *m = ctx;
     const int32_t day = field_day(row, "day");
     const bool made = strcmp(field_text(row, "side"), "made") == 0;
     const int64_t slots = field_int(row, "slots");
-    const int64_t gaps = slots_of(row->source, day) - slots;
+    const int64_t gaps = source_day_slots(row->source, day) - slots;
     if (day >= m->period && day < m->period + m->day_count && slots > 0) {
         struct bill_member *one = bill_member(m, field_text(row, "meter"));
         one->energy[made ? BILL_MADE : BILL_USED].days[day - m->period] =
@@ -303,24 +290,21 @@ static err read_month(struct fetch *f)
     return err_ok();
 }
 
-err bill_fetch(struct session *s, const char *contract, struct bill_month *m)
+err bill_fetch(struct law *law, struct bill_month *m)
 {
     char period[CIVIL_DATE_TEXT_MAX];
-    struct fetch f = {.source = {.session = s, .month = m, .period = period}};
-    struct law law;
+    struct fetch f = {.source = {.session = law->session, .month = m, .period = period}};
     civil_day_print(m->period, period);
-    m->contract = arena_text(&m->arena, bytes_text(contract));
-    TRY(law_load(s, contract, &law));
+    m->contract = arena_text(&m->arena, bytes_text(law->name));
     map_init(&f.causes, 0, 0);
     map_init(&f.source.clauses, 0, 0);
-    f.source.newest = law.programs[0];
+    f.source.newest = law->programs[0];
     f.source.zone = source_zone(f.source.newest);
-    err e = law_in_force(&law, m->period, &f.source.in_force);
+    err e = law_in_force(law, m->period, &f.source.in_force);
     if (!failed(e)) {
         e = read_month(&f);
     }
     map_done(&f.causes);
     map_done(&f.source.clauses);
-    law_done(&law);
     return e;
 }

@@ -3,12 +3,12 @@
 #ifndef CLI_BILLING_BILL_FETCH_H
 #define CLI_BILLING_BILL_FETCH_H
 
-#include "cli/common/session.h"
+#include "cli/common/law.h"
 #include "formats/bill/bill.h"
 
 /* Adds to a month that bill_init has begun. Members that are `wanted` already are the only ones
  * that get a bill; if none is, all of the month whose account the reader sees become so. INVALID:
  * the contract keeps no bills; AGAIN: it billed meanwhile; DENIED, TIMEOUT. */
-err bill_fetch(struct session *s, const char *contract, struct bill_month *m) ERR_MUST_USE;
+err bill_fetch(struct law *law, struct bill_month *m) ERR_MUST_USE;
 
 #endif

@@ -4,6 +4,8 @@
 #include "proto/service.h"
 #include "rules/model/span.h"
 
+enum { SLOT_S = 900 };
+
 #define TEXT(b) (int)(b).size, (const char *)(b).data
 
 /* ---- fields ---- */
@@ -145,6 +147,11 @@ static err take_row(struct bill_source *s, const struct source_rows *rows, const
     return err_ok();
 }
 
+err source_take_row(struct bill_source *s, const struct source_rows *rows, struct bytes json)
+{
+    return take_row(s, rows, program_table(rows->program, bytes_text(rows->table)), json);
+}
+
 err source_read(struct bill_source *s, const struct source_rows *rows)
 {
     struct session *session = s->session;
@@ -222,6 +229,16 @@ struct civil_zone source_zone(const struct rules_program *p)
         }
     }
     return zone;
+}
+
+int64_t source_day_slots(const struct bill_source *s, int32_t day)
+{
+    struct civil_time begin;
+    struct civil_time end;
+    return civil_day_valid(day + 1) && civil_day_midnight(day, s->zone, &begin) == NUM_OK &&
+                   civil_day_midnight(day + 1, s->zone, &end) == NUM_OK
+               ? (end.seconds - begin.seconds) / SLOT_S
+               : 86400 / SLOT_S;
 }
 
 /* Where in the text a token stands. */

@@ -41,6 +41,10 @@ struct source_rows {
 /* INVALID: no such table, or a row is not as needed. DENIED, TIMEOUT. */
 err source_read(struct bill_source *s, const struct source_rows *rows) ERR_MUST_USE;
 
+/* The same for one row of an existing table, given as {"key":[...],"row":{...}}. */
+err source_take_row(struct bill_source *s, const struct source_rows *rows,
+                    struct bytes json) ERR_MUST_USE;
+
 /* Whether a failure says that the reader may not see what was asked for. */
 bool source_hidden(const struct bill_source *s, err e);
 
@@ -72,6 +76,9 @@ const char *source_party(struct bill_source *s, const char *name);
 
 /* The first zone that the text names; UTC if none. */
 struct civil_zone source_zone(const struct rules_program *p);
+
+/* The quarter-hours of a day: 96, unless the clocks change. */
+int64_t source_day_slots(const struct bill_source *s, int32_t day);
 
 /* The clause of that number, and the first that sets a row of the table (with `word` among its
  * keys, unless that is NULL); NULL if there is none. */

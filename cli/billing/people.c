@@ -92,7 +92,8 @@ static void report_unused(struct reading *r, const struct row *row, const struct
             used |= r->parts.columns[p] == i;
         }
         const struct member_columns *m = &r->members;
-        used |= r->numbered && (i == m->meter || i == m->price || i == m->side || i == m->since);
+        used |= r->numbered && (i == m->meter || i == m->price || i == m->side || i == m->since ||
+                                i == m->vat_rate);
         if (!used) {
             find_notice(r->findings, at, bytes_of(NULL, 0),
                         "the column '%s' is not used on bills or in bank files", clean);

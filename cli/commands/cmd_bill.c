@@ -10,6 +10,7 @@
 #include "cli/billing/contacts.h"
 #include "cli/billing/invoice_checks.h"
 #include "cli/billing/invoice_files.h"
+#include "cli/billing/seller_bills.h"
 #include "cli/common/i18n.h"
 #include "cli/common/law.h"
 #include "cli/common/meter_options.h"
@@ -31,6 +32,7 @@ static const struct option OPTIONS[] = {
     {"xml", "DIR", "write the EN 16931 e-invoices to this directory", false},
     {"journal", "FILE", "write a double-entry journal (CSV)", false},
     {"account", "NAME=NUMBER", "number of a journal account, such as sales=4000", true},
+    {"draft", NULL, "add the documents that `community close` would issue now", false},
     {"strict", NULL,
      "write nothing and exit with 1 unless the bills are final and have\n"
      "all legally required details",
@@ -42,6 +44,7 @@ static const struct option OPTIONS[] = {
 
 struct billing {
     const struct given *given;
+    struct seller_period period;
     struct bill_month month;
     struct people people;
     struct arena texts;
@@ -49,15 +52,6 @@ struct billing {
 };
 
 /* ---- what was given ---- */
-
-/* "2026-07", or its first day. */
-static bool take_month(const char *text, int32_t *ret)
-{
-    char day[CIVIL_DATE_TEXT_MAX];
-    snprintf(day, sizeof day, "%.7s-01", text);
-    return (strlen(text) == 7 || strcmp(text, day) == 0) &&
-           civil_day_parse(bytes_text(day), ret) == NUM_OK;
-}
 
 static bool read_people(struct billing *b, const char *path)
 {
@@ -279,37 +273,37 @@ static int present(struct billing *b)
     return (remarks & 1U << BILL_WRONG) != 0 ? EXIT_REFUSED : EXIT_DONE;
 }
 
-static err bind_roles(struct session *s, struct people *people)
+static int bill_as_seller(struct billing *b, struct law *law, err *ret)
 {
-    struct law law;
-    TRY(law_load(s, s->given->arguments[0], &law));
-    people_bind_roles(people, law.programs[0]);
-    law_done(&law);
-    return err_ok();
+    struct seller seller;
+    *ret = seller_open(law, b->period, &seller);
+    *ret = failed(*ret) ? *ret : seller_read(&seller);
+    if (!failed(*ret) && seller.partial && !given_has(b->given, "member")) {
+        session_note_sifted(
+            "bills of other members are missing; the organiser's profile reads all");
+    }
+    const int code =
+        failed(*ret) ? EXIT_DONE : seller_bills_show(b->given, &seller, &b->people, b->language);
+    seller_done(&seller);
+    return code;
 }
 
-static int make_bills(struct billing *b)
+static int bill_month(struct billing *b, struct law *law, err *ret)
 {
     const struct given *g = b->given;
     struct bill_month *m = &b->month;
     const char *list = given_value(g, "people");
-    struct session s;
-    if (list != NULL && !read_people(b, list)) {
-        return EXIT_USAGE;
+    if (b->period.months != 1 || given_has(g, "draft")) {
+        return complain(EXIT_USAGE, "quarters, years and --draft need a contract from the template "
+                                    "`community`; a month is written 2026-07");
     }
     for (size_t i = 0; given_each(g, "member", i) != NULL; i++) {
         bill_member(m, given_each(g, "member", i))->wanted = true;
     }
-    int code = session_open(g, &s);
-    if (code != EXIT_DONE) {
-        return code;
+    *ret = bill_fetch(law, m);
+    if (failed(*ret)) {
+        return EXIT_DONE;
     }
-    err e = bill_fetch(&s, g->arguments[0], m);
-    e = failed(e) || !b->people.has_roles ? e : bind_roles(&s, &b->people);
-    if (failed(e)) {
-        return session_fail(&s, e);
-    }
-    session_close(&s, EXIT_DONE);
     for (size_t i = 0; list != NULL && i < m->member_count; i++) {
         const struct person *person = people_find(&b->people, m->members[i]->party);
         if (person != NULL) {
@@ -317,21 +311,43 @@ static int make_bills(struct billing *b)
         }
     }
     bill_compose(m);
-    code = choose(b);
+    const int code = choose(b);
     return code == EXIT_DONE ? present(b) : code;
+}
+
+static int make_bills(struct billing *b)
+{
+    const struct given *g = b->given;
+    struct law law = {0};
+    struct session s;
+    if (given_has(g, "people") && !read_people(b, given_value(g, "people"))) {
+        return EXIT_USAGE;
+    }
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    err e = law_load(&s, g->arguments[0], &law);
+    if (!failed(e)) {
+        people_bind_roles(&b->people, law.programs[0]);
+        code = seller_is(&law) ? bill_as_seller(b, &law, &e) : bill_month(b, &law, &e);
+    }
+    law_done(&law);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
 }
 
 static int run_bill(const struct given *g)
 {
     struct billing b = {.given = g};
-    int32_t period = 0;
-    if (!take_month(g->arguments[1], &period)) {
-        return complain(EXIT_USAGE, "a month is written 2026-07, not '%s'", g->arguments[1]);
+    if (!seller_period_parse(g->arguments[1], &b.period)) {
+        return complain(EXIT_USAGE,
+                        "a month is written 2026-07, not '%s'; a quarter 2026-Q3, a year 2026",
+                        g->arguments[1]);
     }
     if (!reader_language(given_value(g, "lang"), &b.language)) {
         return complain(EXIT_USAGE, "--lang is en, fr, nl or de");
     }
-    bill_init(&b.month, period);
+    bill_init(&b.month, b.period.first);
     arena_init(&b.texts, TEXTS_MAX);
     const int code = make_bills(&b);
     arena_done(&b.texts);
@@ -342,18 +358,18 @@ static int run_bill(const struct given *g)
 
 const struct command BILL = {
     "bill",
-    "CONTRACT MONTH",
+    "CONTRACT PERIOD",
     2,
     2,
-    "Produce an energy community's bills for a month\n\n"
-    "A bill shows energy by day, each seller's invoices and credit notes with an\n"
-    "explanation of each line, payments and the amount due. Amounts come from the\n"
-    "ledger, names from --people. Without an output option, prints one line (or JSON\n"
-    "object) per member. Reports missing invoice details and whether the month is not\n"
-    "yet billed or was corrected since. Exits with 1 if a ledger amount does not\n"
-    "match the quantities behind it.",
+    "Produce an energy community's bills\n\n"
+    "PERIOD is a month (2026-07); for the template `community`, also a quarter\n"
+    "(2026-Q3) or a year. Amounts come from the ledger, names from --people. Without\n"
+    "an output option, prints one line (or JSON object) per member. Reports missing\n"
+    "invoice details and whether the period is not yet billed or was corrected since.\n"
+    "Exits with 1 if a ledger amount does not match the quantities behind it.",
     OPTIONS,
     "  concordat bill solar.roquefort 2026-07\n"
+    "  concordat bill solar.sonnental 2026-Q3 --people members.csv --draft --pdf draft.pdf\n"
     "  concordat bill solar.roquefort 2026-07 --people people.csv --lang fr --out bills --strict\n"
     "  concordat bill energy.bill 2026-07 --member c01 --html c01.html\n",
     run_bill};

@@ -19,13 +19,23 @@
 enum { COMMUNITY_NAME_MAX = 32 }; /* leaves room for a member number in a party name */
 
 static const struct option OPTIONS[] = {
+    {"seller", "community|producers",
+     "who invoices the members: the community (the default, template\n"
+     "community) or each producer (template solar)",
+     false},
     {"country", "AT|FR", "defaults for time zone, VAT and the member list's language", false},
     {"title", "TEXT", "full name of the community", false},
     {"effective", "DATE", "first day of the first month to bill, as YYYY-MM-01", false},
     {"zone", "ZONE", "time zone, such as Europe/Vienna", false},
     {"vat", "PERCENT", "VAT rate", false},
+    {"price", "PRICE", "what members pay the community in EUR per shared kWh", false},
     {"fee", "PRICE", "the community's fee in EUR per shared kWh", false},
-    {"surplus-price", "PRICE", "what the supplier pays in EUR per surplus kWh", false},
+    {"monthly-fee", "AMOUNT", "the community's fee in EUR per member and month", false},
+    {"surplus-price", "PRICE", "what the supplier pays in EUR per surplus kWh; 0: nothing", false},
+    {"shares", "ledger|operator",
+     "bill the shares that the ledger computes (the default), or the grid\n"
+     "operator's allocation",
+     false},
     {"manager", "PARTY", "the manager's party name; default: NAME.office", false},
     {"grid", "PARTY", "who signs the readings; default: the manager", false},
     {"settings", "FILE", "settings to start from; default: those of an earlier run", false},
@@ -36,17 +46,22 @@ static const struct option OPTIONS[] = {
 };
 
 static const struct country {
-    const char *code, *zone, *vat, *list;
+    const char *code, *zone, *vat;
+    const char *invoice_prefix, *credit_prefix;
+    const char *header, *vat_heading, *rows; /* of the member list */
 } COUNTRIES[] = {
-    {"", NULL, NULL,
+    {"", NULL, NULL, "INV-", "SB-",
      "Member number;Name;Street;Postcode;City;Country;VAT number;Register;Note;IBAN;Mandate;"
-     "Mandate date;Creditor ID;Meter;Price (EUR/kWh);Since\r\norganiser\r\nsupplier\r\n"},
-    {"AT", "Europe/Vienna", "20",
+     "Mandate date;Creditor ID;Meter;Price (EUR/kWh);Since",
+     ";VAT rate", "organiser\r\nsupplier\r\n"},
+    {"AT", "Europe/Vienna", "20", "RE-", "GS-",
      "Mitgliedsnummer;Name;Straße;PLZ;Ort;Land;UID;ZVR;Hinweis;IBAN;Mandatsreferenz;Mandatsdatum;"
-     "Gläubiger-ID;Zählpunkt;Preis (EUR/kWh);Beitritt\r\nGemeinschaft\r\nAbnehmer\r\n"},
-    {"FR", "Europe/Paris", "20",
+     "Gläubiger-ID;Zählpunkt;Preis (EUR/kWh);Beitritt",
+     ";Steuersatz", "Gemeinschaft\r\nAbnehmer\r\n"},
+    {"FR", "Europe/Paris", "20", "FA-", "AF-",
      "Numéro d'adhérent;Nom;Rue;Code postal;Ville;Pays;TVA;SIREN;Mention;IBAN;RUM;Date du mandat;"
-     "ICS;PRM;Prix (EUR/kWh);Date d'entrée\r\nPMO\r\nAcheteur\r\n"},
+     "ICS;PRM;Prix (EUR/kWh);Date d'entrée",
+     ";Taux de TVA", "PMO\r\nAcheteur\r\n"},
 };
 
 struct question {
@@ -64,6 +79,7 @@ struct setup {
     const struct country *country;
     struct prompt prompt;
     bool interactive;
+    bool sells; /* the community is the seller */
     struct template_input input;
     struct template_build built;
     struct errtext why;
@@ -146,6 +162,12 @@ static err resolve(struct setup *s, const struct question *q)
 {
     const char *value = q->option == NULL ? NULL : given_value(s->given, q->option);
     const char *saved = template_settings_text(&s->input.settings, q->kind, q->name);
+    if (q->kind == SETTING_TERM &&
+        template_settings_text(&s->input.from.defaults, q->kind, q->name) == NULL) {
+        return value == NULL
+                   ? err_ok()
+                   : err_fail(&s->why, ERR_INVALID, "--%s needs --seller community", q->option);
+    }
     const bool asks = value == NULL && s->interactive && q->prompt != NULL;
     for (;;) {
         if (asks) {
@@ -192,12 +214,20 @@ static err resolve_all(struct setup *s)
         {"effective", SETTING_EFFECTIVE, "", NULL, "First day (YYYY-MM-01)", NULL},
         {"zone", SETTING_ZONE, "", s->country->zone, "Time zone", NULL},
         {"vat", SETTING_TERM, "vat", s->country->vat, "VAT in percent", "pct"},
+        {"price", SETTING_TERM, "energy_price",
+         template_settings_text(sample, SETTING_TERM, "energy_price"),
+         "Members' price in EUR per shared kWh", "EUR/kWh"},
         {"fee", SETTING_TERM, "member_fee",
          template_settings_text(sample, SETTING_TERM, "member_fee"), "Fee in EUR per shared kWh",
          "EUR/kWh"},
+        {"monthly-fee", SETTING_TERM, "monthly_fee", "0", "Fee in EUR per member and month", "EUR"},
         {"surplus-price", SETTING_TERM, "surplus_price",
          template_settings_text(sample, SETTING_TERM, "surplus_price"),
          "Price in EUR per surplus kWh", "EUR/kWh"},
+        {"shares", SETTING_TERM, "shares", "ledger",
+         "Bill the shares of the ledger, or of the grid operator (ledger, operator)", NULL},
+        {NULL, SETTING_TERM, "invoice_prefix", s->country->invoice_prefix, NULL, NULL},
+        {NULL, SETTING_TERM, "credit_prefix", s->country->credit_prefix, NULL, NULL},
         {NULL, SETTING_PARTY, "supplier", TEXT(s, "%s.supplier", s->name), NULL, NULL},
         {NULL, SETTING_PARTY, "tax_office", TEXT(s, "%s.tax", s->name), NULL, NULL},
     };
@@ -265,10 +295,10 @@ static err write_files(struct setup *s)
     TRY(keyfile_write_public(path_of(s, s->name, "yaml"), buf_bytes(&yaml), &s->why));
     TRY(keyfile_write_public(path_of(s, s->name, "access"), source->policy, &s->why));
     TRY(keyfile_write_public(path_of(s, s->name, "rules"), source->text, &s->why));
-    return access(list, F_OK) == 0
-               ? err_ok()
-               : keyfile_write_secret(list, bytes_text(TEXT(s, "\xef\xbb\xbf%s", s->country->list)),
-                                      &s->why);
+    const char *blank = TEXT(s, "\xef\xbb\xbf%s%s\r\n%s", s->country->header,
+                             s->sells ? s->country->vat_heading : "", s->country->rows);
+    return access(list, F_OK) == 0 ? err_ok()
+                                   : keyfile_write_secret(list, bytes_text(blank), &s->why);
 }
 
 static json_t *path_json(struct setup *s, const char *stem, const char *extension)
@@ -293,7 +323,12 @@ static void print_next_steps(struct setup *s)
     printf("  concordat import members %s --contract %s\n\nEach month:\n", list, contract);
     printf("  concordat import readings FILE... --contract %s --points %s --as %s\n", contract,
            list, template_settings_text(&s->input.settings, SETTING_PARTY, "grid"));
-    printf("  concordat submit %s close --as %s --arg period=YYYY-MM-01\n", contract, s->manager);
+    if (s->sells) {
+        printf("  concordat community close %s YYYY-MM\n", contract);
+    } else {
+        printf("  concordat submit %s close --as %s --arg period=YYYY-MM-01\n", contract,
+               s->manager);
+    }
     printf("  concordat bill %s YYYY-MM --people %s --out bills\n", contract, list);
     printf("  concordat bank export %s --people %s --due DATE --out bank\n", contract, list);
 }
@@ -326,6 +361,34 @@ static void report(struct setup *s)
     json_decref(warnings);
 }
 
+static err open_template(struct setup *s, const char *settings)
+{
+    template_input_close(&s->input);
+    return template_input_open_named(s->given, NULL, s->sells ? "community" : "solar", settings,
+                                     &s->input, &s->why);
+}
+
+/* Settings with a fee but no price for members are those of the solar template. */
+static err choose_template(struct setup *s, const char *settings)
+{
+    const struct template_settings *saved = &s->input.settings;
+    const char *seller = given_value(s->given, "seller");
+    s->sells = true;
+    TRY(open_template(s, settings));
+    if (seller == NULL && s->interactive && settings == NULL) {
+        TRY(ask(s, "Who invoices the members (community, producers)", "community", &seller));
+    }
+    if (seller != NULL && strcasecmp(seller, "community") != 0 &&
+        strcasecmp(seller, "producers") != 0) {
+        return err_fail(&s->why, ERR_INVALID, "--seller: expected community or producers");
+    }
+    s->sells = seller != NULL
+                   ? strcasecmp(seller, "community") == 0
+                   : template_settings_text(saved, SETTING_TERM, "energy_price") != NULL ||
+                         template_settings_text(saved, SETTING_TERM, "member_fee") == NULL;
+    return s->sells ? err_ok() : open_template(s, settings);
+}
+
 static int run(const struct given *g)
 {
     struct setup s = {.given = g, .name = g->arguments[0], .dir = given_value(g, "dir")};
@@ -341,7 +404,7 @@ static int run(const struct given *g)
     settings = settings == NULL && access(saved, F_OK) == 0 ? saved : settings;
     prompt_init(&s.prompt, stdin, "stdin");
     s.interactive = s.prompt.terminal && !g->json;
-    err e = template_input_open_named(g, NULL, "solar", settings, &s.input, &s.why);
+    err e = choose_template(&s, settings);
     e = failed(e) ? e : resolve_all(&s);
     e = failed(e) ? e : write_files(&s);
     if (!failed(e)) {
@@ -368,5 +431,5 @@ const struct command COMMUNITY_NEW = {
     OPTIONS,
     "  concordat community new sonnental\n"
     "  concordat community new beauval --country FR --title 'Soleil de Beauval' \\\n"
-    "      --effective 2027-01-01 --vat 20 --fee 0.008 --surplus-price 0.05\n",
+    "      --effective 2027-01-01 --vat 20 --price 0.14 --fee 0 --monthly-fee 1\n",
     run};

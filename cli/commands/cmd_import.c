@@ -12,6 +12,7 @@
 #include "cli/common/show.h"
 #include "cli/import/import.h"
 #include "cli/import/mapping_file.h"
+#include "cli/import/operator_shares.h"
 #include "rules/model/civil.h"
 
 static const struct option OPTIONS[] = {
@@ -32,6 +33,10 @@ static const struct option OPTIONS[] = {
     {"save-mapping", "FILE",
      "save columns and answers; with --print or --check, accept the\n"
      "proposed columns",
+     false},
+    {"shares", "ledger|operator",
+     "bill the shares that the ledger computes, or the grid operator's\n"
+     "allocation; default: the contract's setting",
      false},
     {"ignore-allocation", NULL, "do not compare the grid operator's allocation", false},
     {"event", "NAME",
@@ -77,7 +82,8 @@ static int run_print(struct mapping_file *mapping)
     if (!meter_given_read(g, &given)) {
         return EXIT_USAGE;
     }
-    bool good = mapping_file_read_meter(mapping, &given.options, &m);
+    bool good = meter_given_members(g, false, &given) &&
+                mapping_file_read_meter(mapping, &given.options, &m);
     if (good) {
         struct buf sums;
         buf_init(&sums, PLAN_TOLD_MAX);
@@ -128,6 +134,7 @@ static void report_json(const struct import *im, double seconds)
     json_object_set_new(all, "not_sent", reasons_json(&im->kept));
     json_object_set_new(all, "waiting", reasons_json(&im->waits));
     json_object_set_new(all, "stopped", json_boolean(im->plan->fault_count > 0));
+    json_object_set_new(all, "shares", json_string(im->by_operator ? "operator" : "ledger"));
     json_object_set_new(all, "missing", missing);
     json_object_set_new(all, "members", summary_json(&im->summary));
     if (im->allocation.members != NULL) {
@@ -273,6 +280,9 @@ static err prepare(struct import *im, struct meter_given *given, struct mapping_
     struct meter_options *o = &given->options;
     *ret_good = false;
     TRY(plan_open(im->session, im->law, p));
+    if (!meter_given_members(g, list_import_names_meters(im->law), given)) {
+        return err_ok();
+    }
     plan_know(p, &given->points);
     o->usual_zone = p->zone;
     o->known = p->known;
@@ -282,11 +292,13 @@ static err prepare(struct import *im, struct meter_given *given, struct mapping_
     }
     TRY(plan_points(p, im->meter));
     check_signer(p);
+    im->mirror = mirror_new(im->session, im->law->programs[0]);
+    TRY(operator_shares_choose(im));
     size_t faults = p->fault_count;
     TRY(slots_arguments(p, &p->arena, &im->arguments));
     if (p->fault_count == faults) { /* else no event could be made at all */
         faults = p->fault_count;
-        TRY(import_judge(im));
+        TRY(im->by_operator ? operator_shares_plan(im) : import_judge(im));
         if (p->fault_count == faults) { /* every event has its unit */
             TRY(import_recall(im, party_of(im)));
         }
@@ -330,7 +342,9 @@ static int import_all(struct import *im, struct meter_given *given, struct mappi
     }
     count_settled(im);
     im->counts.requests = im->counts.planned;
-    if (good && given_has(g, "unsigned")) {
+    if (good && im->by_operator && (given_has(g, "unsigned") || !given_has(g, "check"))) {
+        *ret = operator_shares_send(im);
+    } else if (good && given_has(g, "unsigned")) {
         im->counts.requests = 0;
         im->unsigned_as = party_of(im);
         *ret = im->unsigned_as[0] == '\0'
@@ -342,12 +356,14 @@ static int import_all(struct import *im, struct meter_given *given, struct mappi
         *ret = import_send(im);
     }
     double seconds = (double)(clock_monotonic_ns(&clock) - began) / 1e9;
-    if (im->unit_count > 0 && g->json) {
+    const bool any = im->unit_count > 0 || (im->by_operator && im->counts.slots > 0);
+    if (any && g->json) {
         report_json(im, seconds);
-    } else if (im->unit_count > 0 && good) {
+    } else if (any && good) {
         report_text(im, seconds);
     }
-    bool taken = im->refused.count == 0 && im->counts.kept == 0 && im->counts.waiting == 0;
+    bool taken = im->refused.count == 0 && im->counts.kept == 0 && im->counts.waiting == 0 &&
+                 im->counts.rejected == 0;
     if (!good) {
         return im->plan->rejected && !im->plan->untyped ? EXIT_REFUSED : EXIT_USAGE;
     }

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "cli/billing/people.h"
+#include "cli/billing/bank_holders.h"
 #include "cli/common/meter_options.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
@@ -35,18 +35,26 @@ static const struct option OPTIONS[] = {
 };
 
 /* Checks a member list for its later uses too, and appends the name behind each pseudonym. */
-static void check_member_list(struct list_import *m, json_t *names)
+static void check_member_list(struct list_import *m, const json_t *pseudonyms)
 {
+    json_t *names = json_object_get(pseudonyms, "people");
+    json_t *meters = json_object_get(pseudonyms, "meters");
     struct points_list points;
     struct people people = {0};
-    if (member_points_read(m->path, m->law->name, &points, &m->findings)) {
+    if (member_points_read(m->path, m->law->name, list_import_names_meters(m->law), &points,
+                           &m->findings)) {
         people_read(m->path, m->law->name, &people, &m->findings);
         people_bind_roles(&people, m->law->programs[0]);
+        holders_check(&people, &m->findings);
     }
     for (size_t i = 0; i < people.count; i++) {
         const char *const *cells = people.list[i].cells;
         json_array_append_new(names, json_pack("{ss so}", "party", cells[PEOPLE_PARTY], "name",
                                                show_text(bytes_text(cells[PEOPLE_NAME]))));
+    }
+    for (size_t i = 0; i < points.count; i++) {
+        json_array_append_new(meters, json_pack("{ss so}", "party", points.known[i].point, "meter",
+                                                show_text(bytes_text(points.known[i].id))));
     }
     people_done(&people);
     points_done(&points);
@@ -87,10 +95,11 @@ static err import(struct list_import *m, json_t *names, int *ret_code)
 static void report_members(const struct list_import *m, json_t *names, bool check)
 {
     if (m->session->given->json) {
-        show_json_line(json_pack("{sI sI sI sI sO sO}", "members", (json_int_t)m->row_count,
+        show_json_line(json_pack("{sI sI sI sI sO sO sO}", "members", (json_int_t)m->row_count,
                                  "there", (json_int_t)m->there, "admitted", (json_int_t)m->accepted,
                                  "rejected", (json_int_t)m->rejected, "taken", m->taken, "people",
-                                 names));
+                                 json_object_get(names, "people"), "meters",
+                                 json_object_get(names, "meters")));
     } else if (check) {
         printf("%zu would be admitted, %zu are there already\n",
                m->row_count - m->there - m->rejected, m->there);
@@ -133,7 +142,7 @@ static int run(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
-    json_t *names = json_array();
+    json_t *names = json_pack("{s[] s[]}", "people", "meters");
     err e = law_load(&s, given_value(g, "contract"), &law);
     e = failed(e) ? e : list_import_read(&law, members, &m);
     e = failed(e) ? e : import(&m, names, &code);

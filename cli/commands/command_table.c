@@ -23,6 +23,7 @@ const struct command *const COMMANDS[] = {
     &CONTRACT_TEST,
     &CONTRACT_NEW,
     &COMMUNITY_NEW,
+    &COMMUNITY_CLOSE,
     &CONTRACT_DEPLOY,
     &CONTRACT_POLICY,
     &CONTRACT_LIST,

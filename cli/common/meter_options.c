@@ -44,8 +44,9 @@ bool findings_report(struct findings *f)
 static bool read_points(const char *path, const char *contract, struct points_list *ret)
 {
     struct findings findings = {0};
-    if (member_points_read(path, contract, ret, &findings)) {
-        return findings_report(&findings);
+    if (member_points_read(path, contract, true, ret, &findings)) {
+        findings_done(&findings); /* meter_given_members reports them */
+        return true;
     }
     struct buf told;
     buf_init(&told, TOLD_MAX);
@@ -53,6 +54,21 @@ static bool read_points(const char *path, const char *contract, struct points_li
     meter_say(&told);
     buf_done(&told);
     return faults == 0;
+}
+
+bool meter_given_members(const struct given *g, bool per_meter, struct meter_given *m)
+{
+    const char *path = given_value(g, "points");
+    struct findings findings = {0};
+    struct points_list points = {0};
+    if (path != NULL &&
+        member_points_read(path, given_value(g, "contract"), per_meter, &points, &findings)) {
+        points_done(&m->points);
+        m->points = points;
+        m->options.known = points.known;
+        m->options.known_count = points.count;
+    }
+    return findings_report(&findings);
 }
 
 bool meter_given_read(const struct given *g, struct meter_given *ret)

@@ -44,6 +44,10 @@ struct meter_given {
  * owned. */
 bool meter_given_read(const struct given *g, struct meter_given *ret);
 
+/* Completes it once the contract is known: if --points is a member list, names its meters as
+ * member_points_read does. False: an error was printed. */
+bool meter_given_members(const struct given *g, bool per_meter, struct meter_given *m);
+
 /* Findings for people, on standard error. */
 void meter_say(const struct buf *told);
 

@@ -28,11 +28,12 @@ static bool has_table(const struct rules_program *program, const char *name)
     return false;
 }
 
-/* Recognises contracts made from the solar template, which shares in proportion to the readings. */
+/* Recognises the solar and community templates, which share in proportion to the readings. */
 static bool shares_pro_rata(const struct plan *p)
 {
     const struct rules_program *program = p->law->programs[0];
-    return p->inlet_count == 2 && has_table(program, "interval") && has_table(program, "supply") &&
+    return p->inlet_count == 2 && has_table(program, "interval") &&
+           (has_table(program, "supply") || has_table(program, "allocated")) &&
            !has_table(program, "key");
 }
 
@@ -128,7 +129,10 @@ void allocation_finish(struct allocation *a, struct plan *p)
                         m->by_operator / 1e6, m->by_contract / 1e6, days_text(m, &p->arena));
         }
     }
-    if (a->differing > 0) {
+    if (a->differing > 0 && has_table(p->law->programs[0], "allocated")) {
+        plan_notice(p, "the grid operator's allocation differs from the contract's; check the "
+                       "members and their first days, or bill its figures with --shares operator");
+    } else if (a->differing > 0) {
         plan_notice(p,
                     "the grid operator's allocation differs from the contract's, which bills use; "
                     "check the members and their first days, or give --ignore-allocation");

@@ -353,6 +353,16 @@ static void tell_faults(struct judging *j)
     }
 }
 
+void import_note_outside(struct import *im)
+{
+    if (im->slots.outside > 0) {
+        plan_notice(im->plan,
+                    "%llu readings are from before or after their member's time in %s and are left "
+                    "out",
+                    (unsigned long long)im->slots.outside, im->law->name);
+    }
+}
+
 err import_judge(struct import *im)
 {
     struct judging *j = mem_new(1, sizeof *j);
@@ -361,7 +371,6 @@ err import_judge(struct import *im)
     j->im = im;
     arena_init(&im->arena, IMPORT_ARENA);
     summary_init(&im->summary, im->plan, im->meter);
-    im->mirror = mirror_new(im->session, im->law->programs[0]);
     import_begin(im);
     while (!failed(r) && slots_next(&im->slots)) {
         im->counts.slots++;
@@ -371,12 +380,7 @@ err import_judge(struct import *im)
             r = judge_event(j, &e);
         }
     }
-    if (im->slots.outside > 0) {
-        plan_notice(im->plan,
-                    "%llu readings are from before or after their member's time in %s and are left "
-                    "out",
-                    (unsigned long long)im->slots.outside, im->law->name);
-    }
+    import_note_outside(im);
     allocation_finish(&im->allocation, im->plan);
     tell_faults(j);
     free(j);

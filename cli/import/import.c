@@ -454,6 +454,7 @@ void import_done(struct import *im)
     slots_done(&im->slots);
     settled_free(im->settled);
     mirror_free(im->mirror);
+    list_import_done(&im->days);
     allocation_done(&im->allocation);
     summary_done(&im->summary);
     signers_done(&im->signers);

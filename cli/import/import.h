@@ -18,6 +18,7 @@
 
 #include "cli/common/unsigned.h"
 #include "cli/import/allocation.h"
+#include "cli/import/list_import.h"
 #include "cli/import/settled.h"
 #include "cli/import/slots.h"
 #include "cli/import/summary.h"
@@ -85,6 +86,8 @@ struct import {
     struct unsigned_requests unsent;
     struct summary summary;
     struct allocation allocation;
+    bool by_operator;        /* see operator_shares.h; there are no units then */
+    struct list_import days; /* its events */
     struct unit *units; /* owned */
     size_t unit_count, unit_room;
     struct mirror *mirror;
@@ -131,6 +134,9 @@ void import_done(struct import *im);
 /* Begins a pass over the files; import_next_event gives im->ahead, the event of im->next_unit. */
 void import_begin(struct import *im);
 bool import_next_event(struct import *im);
+
+/* After a pass: reports readings from outside a membership. */
+void import_note_outside(struct import *im);
 
 /* Types an event; views in the arena. INVALID with the path. */
 err import_type(struct import *im, const struct slot_event *e, struct arena *a,

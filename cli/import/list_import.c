@@ -114,11 +114,15 @@ static err type_row(struct list_import *m, struct import_row *row)
 {
     struct arena scratch;
     char *json = json_dumps(row->args, JSON_COMPACT);
-    row->typed = (struct law_event){.action = m->event, .json = session_text(json)};
+    row->typed.action = m->event;
+    row->typed.json = session_text(json);
     arena_init(&scratch, SESSION_ARENA);
     const err e = mirror_type_event(m->law, &row->typed, &scratch);
-    if (!failed(e)) {
+    if (!failed(e) && m->path != NULL) {
         law_warn_thousands(&row->typed, m->path, row->at.line);
+    }
+    if (!failed(e)) {
+        m->args_size += row->typed.args.size;
         row->typed.args = arena_copy(&m->arena, row->typed.args);
     }
     row->typed.json = bytes_of(NULL, 0);
@@ -129,7 +133,6 @@ static err type_row(struct list_import *m, struct import_row *row)
 
 static err type_rows(struct list_import *m)
 {
-    size_t total = 0;
     m->rows = arena_new(&m->arena, json_array_size(m->events) + 1, sizeof *m->rows);
     for (size_t i = 0; i < json_array_size(m->events); i++) {
         const json_t *event = json_array_get(m->events, i);
@@ -144,8 +147,7 @@ static err type_rows(struct list_import *m)
         }
         TRY(e);
         m->rows[m->row_count++] = row;
-        total += row.typed.args.size;
-        if (total > ARGS_TOTAL_MAX) {
+        if (m->args_size > ARGS_TOTAL_MAX) {
             find_fault(&m->findings, &row.at, bytes_of(NULL, 0),
                        "the list is too large; split it before this row");
             break;
@@ -167,7 +169,8 @@ static err convert(struct list_import *m, bool members, struct search *s)
     m->admits = admits(m, m->event);
     m->by_state = members && m->admits;
     /* Released versions of `import members` read 1.250 as 1.25. */
-    s->options.notation.never_grouped = m->by_state && !given_has(m->session->given, "decimal");
+    s->options.notation.never_grouped = m->by_state && !given_has(m->session->given, "decimal") &&
+                                        !list_schema_names_meters(m->facts);
     m->events = list_events(&s->list, s->best, &s->options);
     return m->findings.fault_count > 0 ? err_ok() : type_rows(m);
 }
@@ -191,6 +194,45 @@ err list_import_read(struct law *law, bool members, struct list_import *ret)
     const err e = convert(ret, members, &s);
     list_done(&s.list);
     return e;
+}
+
+void list_import_begin(struct law *law, const char *event, struct list_import *ret)
+{
+    *ret =
+        (struct list_import){.session = law->session,
+                             .law = law,
+                             .event = bytes_text(event),
+                             .facts = rules_program_event_find(law->programs[0], bytes_text(event)),
+                             .by_state = true};
+    arena_init(&ret->arena, IMPORT_ARENA);
+}
+
+err list_import_add(struct list_import *m, const char *label, int32_t legal_day, json_t *args)
+{
+    struct import_row row = {.at = {.file = arena_text(&m->arena, bytes_text(label))},
+                             .args = args,
+                             .typed = {.has_legal = true, .legal = legal_day}};
+    const err e = type_row(m, &row);
+    json_decref(args);
+    row.args = NULL;
+    TRY(e);
+    if (m->args_size > ARGS_TOTAL_MAX) {
+        return err_fail(&m->session->why, ERR_LIMIT,
+                        "too much data for one import; split it before %s", label);
+    }
+    if ((m->row_count & (m->row_count - 1)) == 0) {
+        struct import_row *rows = arena_new(&m->arena, (2 * m->row_count) + 1, sizeof row);
+        m->rows = m->row_count == 0 ? rows : memcpy(rows, m->rows, m->row_count * sizeof row);
+    }
+    m->rows[m->row_count++] = row;
+    return err_ok();
+}
+
+bool list_import_names_meters(const struct law *law)
+{
+    const struct rules_event_facts *admit =
+        rules_program_event_find(law->programs[0], bytes_text("admit"));
+    return admit != NULL && list_schema_names_meters(admit);
 }
 
 void list_import_reject(struct list_import *m, const struct import_row *row, struct bytes clause,

@@ -26,7 +26,7 @@ struct list_import {
     struct law *law;
     struct arena arena;
     struct findings findings; /* with any error, nothing may be sent */
-    const char *path;
+    const char *path;         /* NULL after list_import_begin */
     struct bytes event;
     const struct rules_event_facts *facts;
     const struct intake_other *arguments;
@@ -35,13 +35,27 @@ struct list_import {
     bool by_state;  /* rows are compared with the contract's state */
     json_t *events; /* owned; holds the rows' args */
     struct import_row *rows;
-    size_t row_count, there, accepted, rejected;
+    size_t args_size, row_count, there, accepted, rejected;
     json_t *taken; /* owned; see member_list_check_names */
 };
 
 /* Reads the command's file, chooses the event and type-checks every row. `members`: without
  * --event, the admission that fits the columns best is chosen. Free *ret either way. */
 err list_import_read(struct law *law, bool members, struct list_import *ret) ERR_MUST_USE;
+
+/* Starts an import whose events are computed instead of read. The event must exist, and repeating
+ * it must be harmless. */
+void list_import_begin(struct law *law, const char *event, struct list_import *ret);
+
+/* Adds such an event, and takes the reference to args. A rejection names the label. */
+err list_import_add(struct list_import *m, const char *label, int32_t legal_day,
+                    json_t *args) ERR_MUST_USE;
+
+/* How many requests list_import_submit needs for them. */
+size_t list_import_request_count(struct list_import *m);
+
+/* Whether the contract names each meter apart from its owner; see list_schema_names_meters. */
+bool list_import_names_meters(const struct law *law);
 
 /* Reports why the contract rejects a row. */
 void list_import_reject(struct list_import *m, const struct import_row *row, struct bytes clause,

@@ -137,6 +137,18 @@ static err next_request(struct list_import *m, size_t *next, uint32_t most, stru
     return body->event_count == 0 ? err_ok() : find_owner(m, &body->on_behalf);
 }
 
+size_t list_import_request_count(struct list_import *m)
+{
+    struct request request;
+    size_t next = 0;
+    size_t count = 0;
+    while (!failed(next_request(m, &next, SIMULATE_DETAILS_MAX, &request)) &&
+           request.body.event_count > 0) {
+        count++;
+    }
+    return count;
+}
+
 static bool check_outcome(struct list_import *m, const struct import_row *row,
                           const struct event_outcome *o)
 {
@@ -255,6 +267,10 @@ static err submit_all(struct list_import *m, struct signers *signers, struct uns
             TRY(load_signers(m, request.body.on_behalf, signers));
         }
         const err e = submit(m, &request, signers);
+        if (failed(e) && m->path == NULL) {
+            return err_wrapf(&m->session->why, e, "stopped at %s; it is safe to run again",
+                             request.rows[0]->at.file);
+        }
         if (failed(e)) {
             return err_wrapf(&m->session->why, e, "stopped at line %llu; it is safe to run again",
                              (unsigned long long)request.rows[0]->at.line);

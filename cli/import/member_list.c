@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "clients/core/state_cache.h"
+#include "formats/list/schema.h"
 #include "formats/meter/take.h"
 
 /* Whether a field would only get the time of now instead of that of the first admission. */
@@ -151,8 +152,9 @@ static err compare_row(struct list_import *m, struct mirror *mirror, struct impo
     struct rules_out out;
     TRY(mirror_try(mirror, m->law, &row->typed, a, &out));
     const bool accepted = out.end == RULES_ACCEPTED;
-    row->there =
-        accepted ? changes_nothing(m, store, &out, row->args) : is_there(m, store, row->args);
+    /* An owner's row says nothing about this meter, and such a contract accepts a repetition. */
+    row->there = accepted ? changes_nothing(m, store, &out, row->args)
+                          : !list_schema_names_meters(m->facts) && is_there(m, store, row->args);
     m->there += row->there;
     if (!row->there && !accepted) {
         list_import_reject(m, row, out.clause, out.why);

@@ -75,7 +75,7 @@ static struct list_field field_of(const struct row *header, struct list_argument
 static void match_loosely(const struct row *header, struct list_mapping *m, struct list_field *f)
 {
     static const char *const SYNONYMS[] = {HEADINGS_PRICE, HEADINGS_SIDE, HEADINGS_SINCE,
-                                           "amount|betrag|montant|bedrag"};
+                                           HEADINGS_VAT_RATE, "amount|betrag|montant|bedrag"};
     char folded[HEADING_MAX];
     const char *names = words_fold(f->field.name, folded);
     for (size_t i = 0; i < sizeof SYNONYMS / sizeof *SYNONYMS; i++) {
@@ -136,6 +136,12 @@ void list_map(const struct row *header, const struct list_schema *schema,
         }
     }
     match_party(header, ret);
+    struct list_field *meter = &ret->fields[1];
+    if (ret->numbered && list_schema_names_meters(schema->event) && meter->heading == NULL &&
+        meter->constant == NULL) {
+        meter->column = ret->members.meter;
+        meter->pseudonym = true;
+    }
     for (size_t i = 0; i < ret->count; i++) {
         struct list_field *f = &ret->fields[i];
         if (is_open(f)) {

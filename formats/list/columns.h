@@ -19,6 +19,7 @@ struct list_options {
 struct list_field {
     struct list_argument field;
     bool in_item;
+    bool pseudonym;             /* its column has meter numbers, which stay off the ledger */
     uint32_t column, duplicate; /* NO_COLUMN: none */
     const char *heading;        /* chosen by the user, or NULL */
     const char *constant;       /* or NULL */

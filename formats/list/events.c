@@ -152,10 +152,15 @@ static void convert_row(struct conversion *c, const struct row *row)
     json_t *args = json_object();
     json_t *item = json_object();
     for (const struct list_field *f = m->fields; f < m->fields + m->count; f++) {
-        check_field(c, row, f);
+        struct member_name name = member;
+        if (f->pseudonym) {
+            member_name_add_meter(c->list, row, &m->members, &name);
+        } else {
+            check_field(c, row, f);
+        }
         const bool numbered =
             m->numbered && f->column == m->members.number && f->field.kind == CELL_PARTY;
-        json_t *value = numbered ? json_string(member.text) : field_value(c, row, f);
+        json_t *value = numbered || f->pseudonym ? json_string(name.text) : field_value(c, row, f);
         if (value != NULL) {
             json_object_setn_new(f->in_item ? item : args, (const char *)f->field.name.data,
                                  f->field.name.size, value);

@@ -11,6 +11,7 @@
 struct meters {
     struct list list;
     struct member_columns columns;
+    bool per_meter;
     struct map seen; /* the first row of each meter and of each member, by direction */
 };
 
@@ -40,7 +41,7 @@ static void check_repeated(struct meters *m, struct row *row, const struct meter
     const char *member = arena_printf(&l->arena, "%d:%s", (int)k->side, k->point);
     const struct row *earlier = map_put(&m->seen, bytes_text(member), row);
     const struct bytes price = list_text(row, m->columns.price);
-    if (map_put(&m->seen, bytes_text(meter), row) != NULL) {
+    if (map_put(&m->seen, bytes_text(meter), row) != NULL || (m->per_meter && earlier != NULL)) {
         find_fault(l->findings, LIST_AT(l, row), bytes_text(k->id),
                    "this meter is there twice for the same direction");
     } else if (earlier != NULL && !bytes_equal(list_text(earlier, m->columns.price), price)) {
@@ -91,6 +92,9 @@ static void add_meter(struct meters *m, struct row *row, const char *contract,
         find_fault(l->findings, LIST_AT(l, row), id, "a meter needs a row with a member number");
         return;
     }
+    if (m->per_meter) {
+        member_name_add_meter(l, row, &m->columns, &name);
+    }
     to->known[to->count] = (struct meter_known){
         .id = without_spaces(id), .side = side_of(m, row), .point = mem_text(name.text)};
     check_first_day(m, row, to->known[to->count].point);
@@ -105,11 +109,11 @@ static size_t score_header(void *ctx, const struct row *row)
     return !mapping && c.number != NO_COLUMN && c.meter != NO_COLUMN && c.party == NO_COLUMN;
 }
 
-bool member_points_read(const char *path, const char *contract, struct points_list *ret,
-                        struct findings *f)
+bool member_points_read(const char *path, const char *contract, bool per_meter,
+                        struct points_list *ret, struct findings *f)
 {
     struct findings unused = {0};
-    struct meters m = {0};
+    struct meters m = {.per_meter = per_meter};
     struct stat file;
     *ret = (struct points_list){0};
     /* A pipe could not be read again as another kind of list. */

@@ -6,8 +6,8 @@
 #include "formats/meter/points.h"
 
 /* Reads the meters of a member list. False, without findings, if the file is not one.
- * The caller frees *ret either way. */
-bool member_points_read(const char *path, const char *contract, struct points_list *ret,
-                        struct findings *f);
+ * per_meter: each has a name of its own instead of its owner's. The caller frees *ret either way. */
+bool member_points_read(const char *path, const char *contract, bool per_meter,
+                        struct points_list *ret, struct findings *f);
 
 #endif

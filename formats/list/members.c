@@ -3,7 +3,9 @@
 #include <ctype.h>
 #include <stdio.h>
 
+#include "crypto/sha256.h"
 #include "formats/list/values.h"
+#include "formats/meter/number.h"
 
 /* Too short for a surname, a meter number or an IBAN. */
 enum { NUMBER_BYTES_MAX = 12, NUMBER_LETTERS_MAX = 3 };
@@ -23,6 +25,7 @@ struct member_columns member_columns_find(const struct row *header)
         .price = row_find(header, HEADINGS_PRICE),
         .side = row_find(header, HEADINGS_SIDE),
         .since = row_find(header, HEADINGS_SINCE),
+        .vat_rate = row_find(header, HEADINGS_VAT_RATE),
     };
     for (uint32_t i = 0; i < header->count && c.price == NO_COLUMN; i++) {
         if (list_heading_unit(list_text(header, i), HEADINGS_PRICE).size > 0) {
@@ -90,6 +93,34 @@ bool member_name_read(const struct list *l, const struct row *row, uint32_t colu
         return false;
     }
     return true;
+}
+
+/* Recorded names depend on this hash. It ignores case, separators and leading zeros. */
+void member_name_add_meter(const struct list *l, const struct row *row,
+                           const struct member_columns *columns, struct member_name *name)
+{
+    const struct bytes id = list_text(row, columns->meter);
+    const size_t size = strlen(name->text);
+    uint8_t digest[SHA256_SIZE];
+    struct sha256 hash;
+    bool begun = false;
+    sha256_init(&hash);
+    sha256_add(&hash, name->text, size);
+    sha256_add(&hash, number_blank(list_text(row, columns->price)) ? "<" : ">", 1);
+    for (size_t i = 0; i < id.size; i++) {
+        const uint8_t c = (uint8_t)tolower(id.data[i]);
+        if (isalnum(c) && (begun || c != '0')) {
+            sha256_add(&hash, &c, 1);
+            begun = true;
+        }
+    }
+    sha256_end(&hash, digest);
+    const int added = snprintf(name->text + size, sizeof name->text - size, ".%02x%02x%02x",
+                               digest[0], digest[1], digest[2]);
+    if (size + (size_t)added > NAME_BYTES_MAX) {
+        find_fault(l->findings, LIST_AT(l, row), list_text(row, columns->number),
+                   "this member number is too long for the contract's name");
+    }
 }
 
 enum meter_side member_side(struct bytes text)

@@ -15,10 +15,11 @@
     "seit|mitglied seit|beitritt|beitrittsdatum|eintritt|depuis|"                                  \
     "date d entree|date d adhesion|sinds|lid sinds|ingangsdatum"
 #define HEADINGS_SINCE "since|joined|member since|" HEADINGS_SINCE_DAY_FIRST
+#define HEADINGS_VAT_RATE "vat rate|steuersatz|ust satz|mwst satz|taux de tva|taux tva|btw tarief"
 
 /* NO_COLUMN where the header has none. */
 struct member_columns {
-    uint32_t number, party, meter, price, side, since;
+    uint32_t number, party, meter, price, side, since, vat_rate;
 };
 
 struct member_columns member_columns_find(const struct row *header);
@@ -31,6 +32,11 @@ struct member_name {
 /* Reads the member number in a column. False after an error, such as a NULL contract. */
 bool member_name_read(const struct list *l, const struct row *row, uint32_t column,
                       const char *contract, struct member_name *ret);
+
+/* Extends a member's name to that of her meter: CONTRACT.m17.3fa9c1. The suffix is a short hash of
+ * name, direction and meter number, so it does not depend on the order of the rows. */
+void member_name_add_meter(const struct list *l, const struct row *row,
+                           const struct member_columns *columns, struct member_name *name);
 
 /* The direction that a cell names, or METER_ASK. */
 enum meter_side member_side(struct bytes text);

@@ -52,3 +52,9 @@ struct list_schema list_schema_of(const struct rules_program *program, struct by
     return (struct list_schema){arena_text(a, program->facts.contract),
                                 rules_program_event_find(program, event), arguments};
 }
+
+bool list_schema_names_meters(const struct rules_event_facts *event)
+{
+    return bytes_has_prefix(event->signature,
+                            bytes_text("admit(owner: party, meter: party, price?"));
+}

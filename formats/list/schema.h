@@ -40,4 +40,7 @@ struct list_schema {
 struct list_schema list_schema_of(const struct rules_program *program, struct bytes event,
                                   struct arena *a);
 
+/* Whether the event admits a meter apart from its owner, as in contracts/community.rules. */
+bool list_schema_names_meters(const struct rules_event_facts *event);
+
 #endif

@@ -37,6 +37,7 @@ static const struct job JOBS[] = {
         {"member", JOB_PARTY, JOB_NEEDED},
         {"list-of", JOB_OWNER, 0},
         {"lang", JOB_WORD, JOB_NEEDED},
+        {"draft", JOB_FLAG, 0},
     }},
     {"party-export", JOB_ANYBODY, "party export --json --no-access-log --out out/export.jsonl", {
         {NULL, JOB_WORD, 0},
@@ -53,6 +54,7 @@ static const struct job JOBS[] = {
         {"steps", JOB_WORD, 0},
         {"zone", JOB_TEXT, 0},
         {"meter-id", JOB_TEXT, 0},
+        {"shares", JOB_WORD, 0},
         {"plausible", JOB_FLAG, 0},
         {"without", JOB_TEXT, JOB_MANY},
         {"leave-out", JOB_TEXT, JOB_MANY},
@@ -71,6 +73,7 @@ static const struct job JOBS[] = {
         {"people", JOB_FILE, JOB_STORED},
         {"lang", JOB_WORD, 0},
         {"strict", JOB_FLAG, 0},
+        {"draft", JOB_FLAG, 0},
     }},
     {"letters", JOB_MANAGERS, "letters --json --pdf out/letters.pdf", {
         {"kind", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
@@ -117,6 +120,14 @@ static const struct job JOBS[] = {
         {"vat", JOB_WORD, 0},
         {"fee", JOB_WORD, 0},
         {"surplus-price", JOB_WORD, 0},
+        {"seller", JOB_WORD, 0},
+        {"price", JOB_WORD, 0},
+        {"monthly-fee", JOB_WORD, 0},
+        {"shares", JOB_WORD, 0},
+    }},
+    {"community-close", JOB_MANAGERS, "community close --json --unsigned out/requests.jsonl", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
     }},
 };
 /* clang-format on */

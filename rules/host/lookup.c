@@ -65,3 +65,16 @@ struct bytes rules_party_in_role(const struct rules_program *program, struct byt
     }
     return bytes_of(NULL, 0);
 }
+
+struct bytes rules_term_text(const struct rules_program *program, struct bytes name, int32_t day)
+{
+    struct bytes text = bytes_text("");
+    for (size_t i = 0; i < program->term_count; i++) {
+        const struct term *t = program->terms[i];
+        const bool wanted = bytes_equal(t->name, name) && type_is_text(t->type);
+        for (size_t k = 0; wanted && k < t->count && t->values[k].from <= day; k++) {
+            text = t->values[k].value.as.text;
+        }
+    }
+    return text;
+}

@@ -28,4 +28,7 @@ bool rules_import_has_layout(const struct rules_program *program, size_t table,
 /* The party that the header declares under that name; empty if none. */
 struct bytes rules_party_in_role(const struct rules_program *program, struct bytes role);
 
+/* The value of a string term on a day; empty if there is none. */
+struct bytes rules_term_text(const struct rules_program *program, struct bytes name, int32_t day);
+
 #endif

@@ -52,6 +52,8 @@ foreach name, call : {
   'personal_data_level2': [files('personal_data.py'), ['--level', '2']],
   'own_community': [files('own_community.py'), []],
   'real_community_setup': [files('own_community.py'), ['--data', 'real']],
+  'seller': [files('seller.py'), []],
+  'real_community_seller': [files('seller.py'), ['--data', 'real']],
   'list_import': [files('list_import.py'), []],
   'templates': [files('templates.py'), []],
   'policy_commands': [files('policy_commands.py'), []],

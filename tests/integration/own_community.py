@@ -105,7 +105,8 @@ def first_community(bench, readings):
     c = Community(bench, "sonnental", readings)
     bench.run("party", "profile", c.manager, "--dir", str(c.home))
     c.run("community", "new", c.name, "--dir", c.home, "--country", "AT", "--title",
-          "EEG Sonnental: Süd", "--effective", "2022-10-01", "--vat", "19", "--fee", "0,01")
+          "EEG Sonnental: Süd", "--effective", "2022-10-01", "--vat", "19", "--fee", "0,01",
+          "--seller", "producers")
     c.approve("ville")
     c.settle(19)
     check(c.commands == 6, "the manager ran six commands")
@@ -120,7 +121,7 @@ def second_community(bench):
     c = Community(bench, "beauval", SMALL)
     command = ["community", "new", c.name, "--dir", str(c.home)]
     keyboard, terminal = pty.openpty()
-    os.write(keyboard, b"fr\nBeauval\n2022-10-04\n2022-10-01\n\n10\n\n\n\n")
+    os.write(keyboard, b"producers\nfr\nBeauval\n2022-10-04\n2022-10-01\n\n10\n\n\n\n")
     done = subprocess.run([bench.cli, *command, "--profile", bench.role("enedis")], stdin=terminal,
                           capture_output=True, text=True, timeout=120, check=False)
     os.close(keyboard)

@@ -47,7 +47,7 @@ static inline json_t *sample_events(const char *path, struct bytes event,
     json_t *events = readable && list_find_header(&list, sample_score, &schema)
                          ? list_events(&list, &schema, options)
                          : NULL;
-    (void)member_points_read(path, "hill", &points, f);
+    (void)member_points_read(path, "hill", false, &points, f);
     points_done(&points);
     list_done(&list);
     return events;
