@@ -133,7 +133,7 @@ def mandates(w, t, _h):
     yield "table issuer", EVERYBODY
     yield ("table attestation suspension mandate latest custody placed consent",
            to(lambda x: x.holder, w.guards))
-    yield ("table passed_on suspension, emit revoked ends_soon suspended in_doubt resumed",
+    yield ("table passed_on suspension card, emit revoked ends_soon suspended in_doubt resumed",
            to(lambda x: t["attestation"][x.id, ].holder, w.guards),
            to(lambda x: t["attestation"][x.id, ].agent),
            to(lambda x: t["attestation"][x.id, ].issuer))
