@@ -27,6 +27,7 @@ cli_lib = static_library(
     'commands/cmd_bank_export.c', 'commands/cmd_bank_import.c', 'commands/cmd_bill.c',
     'commands/cmd_completion.c', 'commands/cmd_contract.c', 'commands/cmd_contract_schema.c',
     'commands/cmd_contract_show.c', 'commands/cmd_decide.c', 'commands/cmd_erase.c',
+    'commands/cmd_certify.c',
     'commands/cmd_found.c', 'commands/cmd_found_check.c', 'commands/cmd_genesis.c',
     'commands/cmd_import.c', 'commands/cmd_institution.c', 'commands/cmd_keygen.c',
     'commands/cmd_keygen_cert.c', 'commands/cmd_members.c', 'commands/cmd_node.c',

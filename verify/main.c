@@ -10,8 +10,9 @@ static const char HELP[] =
     "usage: concordat-verify receipt FILE --policy POLICY [--request FILE] [--key ed25519:...]\n"
     "                        [--outcome FILE] [--effects FILE] [--trace FILE] [--salt HEX]\n"
     "       concordat-verify statement FILE --policy POLICY [--from WHEN] [--to WHEN]\n"
+    "       concordat-verify document FILE --policy POLICY [--certificate FILE]\n"
     "       concordat-verify consistency FILE --old CHECKPOINT --policy POLICY\n\n"
-    "Verify a ledger's receipts and statements offline\n\n"
+    "Verify a ledger's receipts, statements and certified documents offline\n\n"
     "Reports what was signed, by which institutions, and when. The result is\n"
     "trustworthy only if the policy is authentic.\n\n"
     "options:\n"
@@ -26,11 +27,14 @@ static const char HELP[] =
     "  --from, --to      limit a statement by position or day (UTC); it must be\n"
     "                    complete in that range\n"
     "  --old CHECKPOINT  the older signed tree head, or a receipt that contains it\n"
+    "  --certificate FILE\n"
+    "                    the document's certificate; default: FILE.certificate\n"
     "  --json            print one JSON object\n"
     "  --help, --version\n\n"
     "exit code: 0 verified, 1 not verified, 2 usage error or missing file\n\n"
     "examples:\n"
     "  concordat-verify receipt bill.receipt --policy roquefort.policy --request bill.request\n"
+    "  concordat-verify document permit.pdf --policy roquefort.policy\n"
     "  concordat-verify statement june.statement --policy roquefort.policy --from 2026-06-01 \\\n"
     "      --to 2026-07-01\n";
 
@@ -51,6 +55,7 @@ enum {
     O_FROM,
     O_TO,
     O_OLD,
+    O_CERTIFICATE,
     O_KEY,
     O_UNSEALED,
     O_JSON,
@@ -68,6 +73,7 @@ static const struct option OPTIONS[] = {
     {"from", required_argument, NULL, O_FROM},
     {"to", required_argument, NULL, O_TO},
     {"old", required_argument, NULL, O_OLD},
+    {"certificate", required_argument, NULL, O_CERTIFICATE},
     {"key", required_argument, NULL, O_KEY},
     {"unsealed", no_argument, NULL, O_UNSEALED},
     {"json", no_argument, NULL, O_JSON},
@@ -84,6 +90,8 @@ static int read_options(int argc, char **argv, struct verify_ask *ask)
     for (int o = 0; (o = getopt_long(argc, argv, "", OPTIONS, NULL)) != -1;) {
         if (o >= O_POLICY && o <= O_OLD) {
             *texts[o] = optarg;
+        } else if (o == O_CERTIFICATE) {
+            ask->certificate = optarg;
         } else if (o == O_KEY && ask->key_count < VERIFY_KEYS_MAX) {
             ask->keys[ask->key_count++] = optarg;
         } else if (o == O_UNSEALED) {
@@ -111,7 +119,7 @@ int main(int argc, char **argv)
         return code;
     }
     if (argc - optind != 2) {
-        return usage("say what to check (receipt, statement, consistency) and one FILE");
+        return usage("say what to check (receipt, statement, document, consistency) and one FILE");
     }
     const char *what = argv[optind];
     ask.file = argv[optind + 1];
@@ -120,6 +128,9 @@ int main(int argc, char **argv)
     }
     if (strcmp(what, "receipt") == 0) {
         return verify_run_receipt(&ask);
+    }
+    if (strcmp(what, "document") == 0) {
+        return verify_run_document(&ask);
     }
     if (strcmp(what, "statement") == 0) {
         return verify_run_statement(&ask);

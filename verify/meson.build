@@ -1,7 +1,7 @@
 # The checks, for the command line and for tests.
 verify_lib = static_library(
   'verify',
-  files('charter.c', 'report.c', 'run.c', 'statement.c', 'verify.c'),
+  files('certificate.c', 'charter.c', 'report.c', 'run.c', 'statement.c', 'verify.c'),
   include_directories: root_inc,
   dependencies: [base_dep, crypto_dep, proto_dep],
 )
@@ -25,7 +25,7 @@ concordat_verify = executable(
     '../crypto/lines.c', '../crypto/merkle.c', '../crypto/note.c', '../crypto/openssl.c',
     '../crypto/policy.c', '../crypto/proof.c', '../crypto/random.c', '../crypto/secret.c',
     '../crypto/sha256.c', '../crypto/sha256_blocks.c', '../crypto/sign.c', '../crypto/statement.c',
-    '../proto/envelope.c',
+    '../proto/envelope.c', 'certificate.c',
     '../proto/record.c', '../proto/wire.c', 'main.c', 'report.c', 'run.c', 'statement.c', 'verify.c',
   ),
   link_with: version_lib,

@@ -8,6 +8,7 @@
 #include "base/hex.h"
 #include "base/require.h"
 #include "crypto/proof.h"
+#include "verify/certificate.h"
 #include "verify/report.h"
 
 enum { RUN_ARENA_MAX = 8 << 20 }; /* a request with 4,096 events, or a receipt */
@@ -156,7 +157,7 @@ static const char *kind_name(enum record_kind kind)
     return "?";
 }
 
-static void say_day(struct run *r, int32_t day)
+static void say_day(struct run *r, const char *label, const char *key, int32_t day)
 {
     struct tm tm;
     char text[24] = "";
@@ -164,7 +165,7 @@ static void say_day(struct run *r, int32_t day)
     if (gmtime_r(&s, &tm) != NULL) {
         (void)strftime(text, sizeof text, "%Y-%m-%d", &tm);
     }
-    report_text(&r->report, "legal date", "legal_date", bytes_text(text));
+    report_text(&r->report, label, key, bytes_text(text));
 }
 
 static void say_record(struct run *r, const struct record *c)
@@ -184,7 +185,7 @@ static void say_record(struct run *r, const struct record *c)
     report_number(o, "version", "contract_version", (int64_t)c->contract_version);
     report_hex(o, "text hash", "text_hash", c->text_hash);
     if (c->has_legal_date) {
-        say_day(r, c->legal_date);
+        say_day(r, "legal date", "legal_date", c->legal_date);
     }
     report_hex(o, "outcome hash", "outcome_hash", c->outcome_hash);
     report_hex(o, "effects hash", "effects_hash", c->effects_hash);
@@ -294,6 +295,61 @@ int verify_run_show(const struct verify_ask *ask)
     say_ledger(&r, &c);
     report_number(&r.report, "tree size", "size", (int64_t)c.size);
     say_record(&r, &record);
+    return run_end(&r);
+}
+
+/* ---- document ---- */
+
+static void say_document(struct run *r, const struct certificate_entry *e,
+                         const struct verify_receipt *receipt)
+{
+    struct report *o = &r->report;
+    report_text(o, "issuer", "issuer", e->issuer);
+    report_text(o, "contract", "contract", e->contract);
+    report_text(o, "type", "type", e->type);
+    report_text(o, "reference", "id", e->id);
+    report_number(o, "version", "version", e->version);
+    say_time(r, "registered", "time", receipt->record.time_ns);
+    say_day(r, "valid from", "from", e->since);
+    if (e->has_until) {
+        say_day(r, "expires", "expires", e->until);
+    }
+    say_head(r, &receipt->head);
+    report_fact(o, "status_checked", false);
+    report_line(o, "The file is unchanged since its registration. Whether it is still valid, or");
+    report_line(o, "was revoked or superseded, only the web UI's #/check/document can show.");
+}
+
+int verify_run_document(const struct verify_ask *ask)
+{
+    char beside[FILENAME_MAX];
+    struct verify_ask of_certificate = *ask;
+    struct run r;
+    struct certificate c;
+    struct certificate_entry entry;
+    struct verify_receipt receipt;
+    uint8_t seal[SHA256_SIZE];
+    (void)snprintf(beside, sizeof beside, "%s.certificate", ask->file);
+    of_certificate.file = ask->certificate != NULL ? ask->certificate : beside;
+    const int code = run_open(&of_certificate, CERTIFICATE_BYTES_MAX, &r);
+    if (code >= 0) {
+        return code;
+    }
+    err e = certificate_parse(buf_bytes(&r.file), &r.arena, &c, &entry, &r.why);
+    e = failed(e) ? e : certificate_verify(&r.trust, &c, &r.arena, &receipt, &r.why);
+    if (failed(e)) {
+        (void)err_wrapf(&r.why, e, "%s", of_certificate.file);
+        return run_fail(&r, VERIFY_NOT_PROVED);
+    }
+    if (failed(certificate_seal(c.salt, ask->file, seal, &r.why))) {
+        return run_fail(&r, VERIFY_USAGE);
+    }
+    if (!bytes_equal(entry.seal, bytes_of(seal, sizeof seal))) {
+        (void)err_fail(&r.why, ERR_DENIED, "%s was altered, or the certificate is another file's",
+                       ask->file);
+        return run_fail(&r, VERIFY_NOT_PROVED);
+    }
+    say_document(&r, &entry, &receipt);
     return run_end(&r);
 }
 

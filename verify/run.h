@@ -24,12 +24,14 @@ struct verify_ask {
     size_t key_count;
     const char *from, *to; /* of a statement: a position, or a day in UTC */
     const char *old;       /* of a consistency proof: the older checkpoint or receipt */
+    const char *certificate; /* of a document; default: FILE.certificate */
 };
 
 int verify_run_receipt(const struct verify_ask *ask);
 /* Shows what a receipt claims, without policy, and says that nothing was checked. */
 int verify_run_show(const struct verify_ask *ask);
 
+int verify_run_document(const struct verify_ask *ask);
 int verify_run_statement(const struct verify_ask *ask);
 int verify_run_consistency(const struct verify_ask *ask);
 

@@ -98,6 +98,7 @@ const struct command *const COMMANDS[] = {
     &RECEIPT_GET,
     &RECEIPT_VERIFY,
     &RECEIPT_SHOW,
+    &CERTIFY,
     &POLICY,
     &CONSISTENCY_GET,
     &CONSISTENCY_VERIFY,
