@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "gateway/http/limits.h"
 #include "gateway/job_queue.h"
+#include "gateway/public_queue.h"
 #include "gateway/response.h"
 #include "gateway/watch.h"
 #include "proto/persons.h"
@@ -28,6 +29,7 @@ void call_free(struct call *c)
     upstream_give_up(c->upstream);
     watch_free(c->watch);
     job_queue_leave(c->task);
+    public_queue_leave(c->public_task);
     loop_timer_stop(c->gateway->loop, &c->beat);
     if (c->caller != NULL) {
         rate_limit_leave(c->caller, c->form != CALL_UNARY);

@@ -31,6 +31,7 @@ struct call {
     struct upstream_call *upstream;
     struct watch *watch; /* owned; of Ledger.Watch */
     struct loop_timer beat;
+    struct public_task *public_task;
     bool auditor; /* the kind of session that it opens */
     bool counted, responded, ended;
 };

@@ -12,6 +12,7 @@
 #include "gateway/job_queue.h"
 #include "gateway/jobs/process.h"
 #include "gateway/managers.h"
+#include "gateway/public_queue.h"
 #include "gateway/route.h"
 #include "net/grpc.h"
 
@@ -168,8 +169,11 @@ static err open_pages(struct gateway *g, struct errtext *reterr)
     TRY(network_read(g->settings, &g->network, reterr));
     network_put_policy(&g->network, &g->policy);
     TRY(job_queue_new(g, &g->desk, reterr));
+    TRY(issuer_open(&g->issuer, g->settings, &g->network, reterr));
+    TRY(public_queue_new(g, &g->public_queue, reterr));
     if (g->network.profile != NULL) {
         json_t *jobs = json_array();
+        public_table_list(g, jobs);
         for (size_t i = 0; job_table_at(i) != NULL; i++) {
             if (job_queue_offers(g->desk, job_table_at(i))) {
                 json_array_append_new(jobs, json_string(job_table_at(i)->name));
@@ -314,6 +318,8 @@ err gateway_run(struct gateway *g, struct errtext *reterr)
 void gateway_close(struct gateway *g)
 {
     web_free(g->web);
+    public_queue_free(g->public_queue);
+    issuer_close(&g->issuer);
     job_queue_free(g->desk);
     upstream_free(g->strangers);
     for (size_t i = 0; i < SETTINGS_LIST_MAX; i++) {

@@ -13,6 +13,7 @@
 
 #include "crypto/sha256.h"
 #include "gateway/http/web.h"
+#include "gateway/issuer.h"
 #include "gateway/network.h"
 #include "gateway/node_trust.h"
 #include "gateway/rate_limit.h"
@@ -43,7 +44,9 @@ struct gateway {
     struct map managers; /* party > owned uint64_t: when its check expires */
     LIST_HEAD(, call) streams;
     size_t stream_count;
-    size_t ahead_bytes; /* of all watches */
+    struct issuer issuer;
+    struct public_queue *public_queue; /* NULL: there are no public jobs */
+    size_t ahead_bytes;                /* of all watches */
     struct loop_timer sweep, refresh;
     struct loop_signal *signals[3];
     bool draining;

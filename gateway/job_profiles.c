@@ -132,6 +132,15 @@ char *job_profiles_of_person(const struct job_profiles *r, const char *party)
     return end_profile(profile);
 }
 
+char *job_profiles_of_public(const struct job_profiles *r)
+{
+    const char *party = r->settings->public_party;
+    json_t *profile = begin_profile(r);
+    json_object_set_new(profile, "person", json_string(party));
+    json_object_set_new(profile, "parties", json_pack("{ss}", party, "party.key"));
+    return end_profile(profile);
+}
+
 char *job_profiles_of_token(const struct job_profiles *r, const struct settings_token *token)
 {
     json_t *profile = begin_profile(r);

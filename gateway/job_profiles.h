@@ -27,6 +27,9 @@ void job_profiles_close(struct job_profiles *r);
 /* With the session in the file `session` beside it, at this gateway's node alone. */
 char *job_profiles_of_person(const struct job_profiles *r, const char *party);
 
+/* For `public_party`, with its key in the file `party.key` beside it. */
+char *job_profiles_of_public(const struct job_profiles *r);
+
 char *job_profiles_of_token(const struct job_profiles *r, const struct settings_token *token);
 
 #endif

@@ -41,6 +41,7 @@ gateway_deps = [
 gateway_lib = static_library(
   'gateway',
   files(
+    'credential.c', 'issuer.c', 'public_queue.c', 'public_table.c',
     'call.c', 'gateway.c', 'job_profiles.c', 'job_queue.c', 'network.c', 'rate_limit.c',
     'managers.c',
     'node_trust.c', 'response.c', 'route.c', 'settings.c', 'site.c', 'upstream.c', 'watch.c',

@@ -8,6 +8,7 @@
 #include "gateway/json/json.h"
 #include "gateway/managers.h"
 #include "gateway/openapi.h"
+#include "gateway/public_queue.h"
 #include "gateway/response.h"
 #include "gateway/watch.h"
 #include "proto/persons.h"
@@ -345,7 +346,9 @@ static bool serve_page(struct call *c, struct bytes path)
     const bool health = bytes_equal(path, bytes_text("/health"));
     const bool profile = bytes_equal(path, bytes_text("/profile.json"));
     const bool openapi = bytes_equal(path, bytes_text("/openapi.json"));
-    if (!health && !profile && !openapi && file == NULL) {
+    const bool issuer =
+        g->issuer.metadata != NULL && bytes_equal(path, bytes_text(ISSUER_METADATA_PATH));
+    if (!health && !profile && !openapi && !issuer && file == NULL) {
         return false;
     }
     if (!admit_reader(c)) {
@@ -353,6 +356,8 @@ static bool serve_page(struct call *c, struct bytes path)
     }
     if (health) {
         call_start_health(c);
+    } else if (issuer) {
+        response_page(c, bytes_text(g->issuer.metadata));
     } else if (openapi) {
         response_page(c, openapi_json);
     } else if (!profile) {
@@ -388,13 +393,40 @@ static bool is_upload(void *ctx, const struct web_exchange *x)
                g->desk, job, web_header(x, WEB_SESSION, &session) ? &session : NULL, token != NULL);
 }
 
+static const struct public_job *find_public_job(const struct gateway *g,
+                                                const struct web_exchange *x)
+{
+    const struct bytes desk = bytes_text("/desk/");
+    const struct bytes target = web_target(x);
+    return bytes_has_prefix(target, desk)
+               ? public_table_find(g, bytes_of(target.data + desk.size, target.size - desk.size))
+               : NULL;
+}
+
+static size_t body_max(void *ctx, const struct web_exchange *x)
+{
+    const struct public_job *job = find_public_job(ctx, x);
+    return job != NULL ? job->body_bytes_max : WEB_BODY_BYTES_MAX;
+}
+
+static void serve_public(struct call *c, const struct public_job *job, enum web_trouble trouble)
+{
+    if (trouble == WEB_LONG_BODY) {
+        response_refuse(c, 413, REASON_TOO_LARGE, "%s takes a body of at most %zu bytes", job->name,
+                        job->body_bytes_max);
+    } else if (take_deadline(c)) {
+        public_queue_start(c, job);
+    }
+}
+
 /* Who may not ask at all hears that, rather than that the body is too long. */
 static void serve_desk(struct call *c, const struct job *job, enum web_trouble trouble)
 {
     struct bytes header;
     c->allow = "POST";
     (void)web_header(c->exchange, WEB_CONTENT_TYPE, &header);
-    if (!job_queue_offers(c->gateway->desk, job)) {
+    const struct public_job *public_job = find_public_job(c->gateway, c->exchange);
+    if (public_job == NULL && !job_queue_offers(c->gateway->desk, job)) {
         response_refuse(c, 404, REASON_MALFORMED,
                         "this gateway offers no such job; /profile.json names those that it does");
     } else if (web_method(c->exchange) != WEB_POST) {
@@ -402,6 +434,8 @@ static void serve_desk(struct call *c, const struct job *job, enum web_trouble t
     } else if (!web_text_is(web_text_take(&header, ';'), "application/json")) {
         response_refuse(c, 415, REASON_MALFORMED,
                         "content-type: give application/json (curl: --json)");
+    } else if (public_job != NULL) {
+        serve_public(c, public_job, trouble);
     } else if (!take_deadline(c) || !take_session(c) || !admit(c) || !job_queue_admit(c, job)) {
         return;
     } else if (trouble == WEB_LONG_BODY && job_takes(job, JOB_FILE)) {
@@ -470,4 +504,4 @@ static void on_done(void *user)
     call_free(user);
 }
 
-const struct web_events route_events = {is_upload, on_request, on_drained, on_done};
+const struct web_events route_events = {is_upload, body_max, on_request, on_drained, on_done};

@@ -8,7 +8,7 @@
 #include "net/address.h"
 
 enum { TEXT = CONFIG_TEXT, PATH = CONFIG_PATH, NUMBER = CONFIG_U32, LEVEL = CONFIG_LEVEL };
-enum { ADDRESS = CONFIG_CUSTOM, INSTALLED, ORIGINS, PROXIES, TOKENS, PARTIES };
+enum { ADDRESS = CONFIG_CUSTOM, INSTALLED, ORIGINS, PROXIES, TOKENS, CONTRACTS, PARTIES };
 
 /* A row: name, kind, required, maximum of a number, value, description. The value is the default
  * of a NUMBER, an ADDRESS and, if the file exists, an INSTALLED path; otherwise an example. */
@@ -87,6 +87,18 @@ static const struct config_key KEYS[] = {
     {AT(connections_max), NUMBER, false, 65536, "4096",
      "maximum connections in total; each uses one file descriptor"},
     {AT(streams_max), NUMBER, false, 65536, "2048", "maximum open streams in total"},
+    {AT(public_party), TEXT, false, 0, "ville.checker",
+     "party as which jobs without a session run; if left out, there are no public jobs"},
+    {AT(public_party_key), PATH, false, 0, "checker.key",
+     "unencrypted key of `public_party`; if left out, none"},
+    {AT(public_jobs_per_s), NUMBER, false, 1000000, "4",
+     "rate limit per address in public jobs per second; a burst may be twice as large"},
+    {AT(check_mandates), CONTRACTS, false, 0, "[registry.mandates]",
+     "contracts whose mandate cards anybody may check; if left out, none"},
+    {AT(check_documents), CONTRACTS, false, 0, "[documents.care]",
+     "contracts whose certified documents anybody may check; if left out, none"},
+    {AT(credential_key), PATH, false, 0, "credential.key",
+     "P-256 key (PEM) that signs the answers to those checks; if left out, none"},
     {AT(request_s), NUMBER, false, 3600, "30", "timeout in seconds for receiving a request"},
     {AT(stall_s), NUMBER, false, 3600, "120",
      "seconds after which a client that has stopped reading is disconnected"},
@@ -127,6 +139,13 @@ static err take_item(const struct config_value *v, const struct config_key *k, v
                                    &s->tokens[s->token_count++]);
     }
     TRY(config_value_text(v, &text));
+    if (k->kind == CONTRACTS) {
+        struct settings_contracts *contracts = (void *)((char *)target + k->offset);
+        contracts->names[contracts->count++] = text;
+        return text[strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789._")] == '\0'
+                   ? err_ok()
+                   : config_value_refuse(v, "write a contract's name, or a list of names");
+    }
     if (k->kind == PROXIES) {
         return proxies_add(&s->trusted_proxies, text)
                    ? err_ok()

@@ -17,6 +17,11 @@ struct settings_token {
     const char *token_file, *certificate, *private_key;
 };
 
+struct settings_contracts {
+    const char *names[SETTINGS_LIST_MAX];
+    size_t count;
+};
+
 struct settings {
     struct arena arena; /* holds all texts */
     const char *node_address, *institution, *node, *authority;
@@ -39,6 +44,9 @@ struct settings {
     uint32_t person_calls_per_s, person_streams;
     uint32_t address_calls_per_s, address_streams, address_connections;
     uint32_t connections_max, streams_max;
+    const char *public_party, *public_party_key, *credential_key; /* NULL: none */
+    struct settings_contracts check_mandates, check_documents;
+    uint32_t public_jobs_per_s;
     uint32_t request_s, stall_s;
     enum log_level log_level;
 };

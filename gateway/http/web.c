@@ -173,11 +173,6 @@ static void hand_in(struct web_exchange *x, enum web_trouble trouble)
     }
 }
 
-static size_t body_max(const struct web_exchange *x)
-{
-    return x->upload ? DESK_BODY_BYTES_MAX : WEB_BODY_BYTES_MAX;
-}
-
 void web_exchange_head(struct web_exchange *x, bool cut)
 {
     struct bytes text;
@@ -185,11 +180,14 @@ void web_exchange_head(struct web_exchange *x, bool cut)
     const struct web_options *o = x->client->options;
     x->has_head = true;
     x->upload = !cut && o->events->is_upload(o->ctx, x);
-    buf_init(&x->body, body_max(x));
+    x->body_max = x->upload ? DESK_BODY_BYTES_MAX
+                  : cut     ? WEB_BODY_BYTES_MAX
+                            : o->events->body_max(o->ctx, x);
+    buf_init(&x->body, x->body_max);
     if (cut) {
         hand_in(x, WEB_LONG_HEAD);
     } else if (web_header(x, WEB_CONTENT_LENGTH, &text) && web_text_number(text, &size) &&
-               size > body_max(x)) {
+               size > x->body_max) {
         hand_in(x, WEB_LONG_BODY);
     }
 }
@@ -199,7 +197,7 @@ void web_exchange_data(struct web_exchange *x, struct bytes data)
     struct web *web = x->client->web;
     const size_t more = beyond_own(x->body_size + data.size) - beyond_own(x->body_size);
     size_t *shared = x->upload ? &web->uploads : &web->shared_in;
-    if (x->body_size + data.size > body_max(x)) {
+    if (x->body_size + data.size > x->body_max) {
         hand_in(x, WEB_LONG_BODY);
     } else if (*shared + more > (x->upload ? DESK_BODIES_BYTES_MAX : WEB_SHARED_IN_BYTES)) {
         hand_in(x, WEB_NO_MEMORY);
@@ -224,7 +222,7 @@ struct bytes web_body(const struct web_exchange *x)
 void web_take_body(struct web_exchange *x, struct buf *ret)
 {
     *ret = x->body;
-    buf_init(&x->body, body_max(x));
+    buf_init(&x->body, x->body_max);
 }
 
 enum web_method web_method(const struct web_exchange *x)

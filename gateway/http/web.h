@@ -48,6 +48,8 @@ enum web_trouble { WEB_WHOLE, WEB_LONG_HEAD, WEB_LONG_BODY, WEB_NO_MEMORY, WEB_T
 struct web_events {
     /* With the head alone: whether the body may be as long as the desk takes it. */
     bool (*is_upload)(void *ctx, const struct web_exchange *x);
+    /* Likewise: the longest body that it may have otherwise. */
+    size_t (*body_max)(void *ctx, const struct web_exchange *x);
     /* Returns what the other events get. */
     void *(*on_request)(void *ctx, struct web_exchange *x, enum web_trouble trouble);
     /* All that was written has gone on, and the answer is not ended. */

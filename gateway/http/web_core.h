@@ -28,6 +28,7 @@ struct web_exchange {
     STAILQ_HEAD(, web_chunk) out;
     size_t queued;
     uint64_t begun_ns, moved_ns;
+    size_t body_max;
     bool has_head, complete; /* of the request */
     bool upload;             /* its body counts apart from all others */
     bool responded, ended;

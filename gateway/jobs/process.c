@@ -65,6 +65,9 @@ static err furnish(const struct job_process *w, struct place *p, struct errtext 
         return err_ok();
     }
     TRY(job_arguments_write_file(p->folder, "profile.json", bytes_text(w->profile), reterr));
+    if (w->party_key.size > 0) {
+        return job_arguments_write_file(p->folder, "party.key", w->party_key, reterr);
+    }
     return w->session == NULL
                ? err_ok()
                : job_arguments_write_file(p->folder, "session", bytes_text(w->session), reterr);

@@ -21,6 +21,7 @@ struct job_process {
     const char *profile;        /* ... this text */
     const char *session;        /* that it names, or NULL */
     const char *directory;      /* of stored lists, or NULL */
+    struct bytes party_key;     /* that it names instead (PEM), or empty */
     atomic_bool unwanted;       /* any thread: the command is ended */
 };
 

@@ -9,7 +9,7 @@ foreach folder, parts : {
   'config': [['yaml'], [server_dep, gateway_dep], []],
   'consensus': [['frame', 'driver'], [consensus_dep], files('../unit/consensus/lab.c')],
   'crypto': [['cert', 'identity', 'receipt', 'tilepath', 'statement'], [crypto_dep], []],
-  'gateway': [['json', 'http1'], [gateway_dep], []],
+  'gateway': [['json', 'http1', 'credential'], [gateway_dep], []],
   'ledger': [
     ['apply', 'attestations', 'erase_list', 'folded', 'inputs', 'recovery'], [ledger_world_dep], [],
   ],
@@ -26,11 +26,12 @@ foreach folder, parts : {
   'server': [['frames', 'heads', 'identity', 'bootstrap', 'manifest'], [server_dep], []],
   'storage': [['segment', 'root', 'repair'], [storage_dep], files('../unit/storage/simdisk.c')],
   'template': [['settings'], [template_dep, rules_dep, crypto_dep], []],
+  'verify': [['certificate'], [verify_dep], []],
 }
   foreach target : parts[0]
     name = folder + '_' + target
     seeds = []
-    if fuzz_longer.contains(name) or folder in ['bank', 'config', 'gateway', 'list', 'meter', 'template']
+    if fuzz_longer.contains(name) or folder in ['bank', 'config', 'gateway', 'list', 'meter', 'template', 'verify']
       seeds = [files(folder / 'seeds.py'), target]
     elif name == 'rules_policy'
       seeds = [files('rules/seeds.py'), target]

@@ -12,6 +12,7 @@ ledger_clock = shared_library('clock', 'clock.c')
 # long; the others repeat it with more nodes, days, kills, or measure times.
 sanitized = [
   'bad_input', 'bank', 'bills', 'chaos_3', 'clients', 'community_3', 'decide', 'disk_faults', 'disk_space',
+  'public_checks',
   'desk', 'gateway', 'governance', 'import_files', 'members', 'reading', 'scrub', 'snapshot', 'status', 'void_blocks',
 ]
 
@@ -87,6 +88,7 @@ foreach name, call : {
   'deploy_order': [files('deploy_order.py'), []],
   'desk': [files('desk.py'), []],
   'gateway': [files('gateway.py'), []],
+  'public_checks': [files('public_checks.py'), []],
   'governance': [files('governance.py'), []],
   'guide_backup_restore': [files('operator_guides.py'), ['--page', 'operate/backup-restore']],
   'guide_disaster_recovery': [files('operator_guides.py'), ['--page', 'operate/disaster-recovery']],

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""seeds.py json|http1 FOLDER: writes a first corpus into FOLDER, and a dictionary beside it."""
+"""seeds.py json|http1|credential FOLDER: writes a first corpus into FOLDER, and a dictionary beside it."""
 import glob
 import os
 import re
@@ -32,9 +32,21 @@ def json(folder: str) -> list[str]:
     return [f'"{word}":' for word in sorted(words)] + VALUES
 
 
+def credential(folder: str) -> list[str]:
+    texts = ['{"options":{"contract":"a.b","secret":"%s"}}' % ("0f" * 16),
+             '{"options":{"contract":"a.b","seal":"%s"}}' % ("0f" * 32),
+             '{"accepted":false,"events":[{"why":"not valid"}]}',
+             '{"accepted":true,"events":[{"effects":'
+             '[["put",1,"answer",["a"],{"expires":7,"represented":["x"]}]]}]}']
+    for number, text in enumerate(texts):
+        with open(os.path.join(folder, str(number)), "w", encoding="utf-8") as seed:
+            seed.write(text)
+    return ['"exp":', *VALUES]
+
+
 def main() -> None:
     folder = sys.argv[2]
-    entries = {"json": json, "http1": http1}[sys.argv[1]](folder)
+    entries = {"json": json, "http1": http1, "credential": credential}[sys.argv[1]](folder)
     with open(folder + ".dict", "w", encoding="utf-8") as f:
         f.writelines('"' + re.sub(r'(["\\])', r"\\\1", entry) + '"\n' for entry in entries)
 

@@ -9,3 +9,10 @@ foreach name : ['hash', 'hmac', 'identity', 'cert', 'merkle', 'note', 'receipt',
     suite: 'unit',
   )
 endforeach
+test(
+  'crypto_jws',
+  find_program('/usr/bin/python3', 'python3'),
+  args: [files('jws_test.py'), executable('jws_probe', 'jws_probe.c', dependencies: crypto_dep)],
+  suite: 'unit',
+  timeout: 120,
+)

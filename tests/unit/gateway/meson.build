@@ -31,6 +31,11 @@ test(
   suite: 'unit',
 )
 test(
+  'gateway_credential',
+  executable('gateway_credential_test', 'credential_test.c', dependencies: [gateway_dep, cmocka_dep]),
+  suite: 'unit',
+)
+test(
   'gateway_order',
   executable('gateway_order_test', 'jobs/arguments_test.c', dependencies: [gateway_dep, cmocka_dep]),
   suite: 'unit',
