@@ -1,12 +1,15 @@
 /** The pages: which areas there are, in the order of the menu. */
 import "./style.css";
 import { render } from "preact";
+import { card } from "./card";
+import { identify } from "./card/identify";
 import { care } from "./care";
 import { check } from "./check";
 import { community } from "./community";
 import { cosign } from "./cosign";
 import { council } from "./council";
 import { directory } from "./directory";
+import { documents } from "./documents";
 import { Entry, join } from "./entry";
 import { guardVisits } from "./entry/guard";
 import { keys } from "./entry/keys";
@@ -23,6 +26,9 @@ const AREAS = [
   community,
   my,
   care,
+  documents,
+  card,
+  identify,
   council,
   operator,
   forms,

@@ -2,6 +2,7 @@
 foreach name : [
   'care',
   'check',
+  'documents',
   'staff',
   'my',
   'community',

@@ -1,62 +1,30 @@
-/** Checks a receipt that was saved, without signing in. */
-import { useState } from "preact/hooks";
-import type { Area } from "../shell/area";
-import { Files } from "../shell/controls";
-import { Card, Facts, Page } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
-import { Proved, prove } from "../shell/receipt";
-import { currentVisit } from "../shell/visit";
-import { Told, t, type Word } from "../shell/words";
+/** The checks that need no account: mandate cards, certified documents and receipts. */
+import { type Area, href } from "../shell/area";
+import { Page, Tabs } from "../shell/layout";
+import { t } from "../shell/words";
+import { CardCheck } from "./CardCheck";
+import { DocumentCheck } from "./DocumentCheck";
+import { DOCUMENT, isOffered, MANDATE } from "./quorum";
+import { ReceiptCheck } from "./ReceiptCheck";
 
-/** A slip with the files is no reason to doubt the institutions. */
-async function textOf(file: File, mark: RegExp, other: Word): Promise<string> {
-  const text = await file.text();
-  if (!mark.test(text)) throw new Told(t(other, { name: file.name }));
-  if (text.includes("\r\n")) throw new Told(t("check.edited", { name: file.name }));
-  return text;
-}
+const RECEIPT = { name: "receipt", View: ReceiptCheck } as const;
+const ONLINE = [
+  { name: "card", View: CardCheck, kind: MANDATE },
+  { name: "document", View: DocumentCheck, kind: DOCUMENT },
+] as const;
 
-function Verdict({ receipt, policy }: { receipt: File; policy: File | undefined }) {
-  const load = useLoad(async () => {
-    const text = await textOf(receipt, /^c2sp\.org\/tlog-proof/, "check.no_receipt");
-    const list = policy
-      ? await textOf(policy, /^log /m, "check.no_policy")
-      : await currentVisit()?.ledger.policy();
-    return prove(text, list ?? "");
-  }, [receipt, policy]);
+function Check({ path: [wanted] }: { path: string[] }) {
+  const offered = [...ONLINE.filter(({ kind }) => isOffered(kind)), RECEIPT];
+  const shown = offered.find(({ name }) => name === wanted) ?? offered[0] ?? RECEIPT;
+  const tabs = offered.map(({ name }) => ({
+    href: href("check", name),
+    label: t(`check.${name}`),
+    current: name === shown.name,
+  }));
   return (
-    <Loaded load={load}>
-      {(proof) => (
-        <>
-          <Proved proof={proof} />
-          <Facts
-            items={[
-              [t("check.contract"), proof.record.contract],
-              [t("receipt.seal"), <code key="seal">{proof.seal}</code>],
-            ]}
-          />
-          <p class="hint">{t("check.seal")}</p>
-        </>
-      )}
-    </Loaded>
-  );
-}
-
-function Check() {
-  const [receipt, setReceipt] = useState<File>();
-  const [policy, setPolicy] = useState<File>();
-  const signedIn = currentVisit() !== undefined;
-  return (
-    <Page title={t("check.title")} lead={t("check.help")}>
-      <Card>
-        <Files label={t("receipt.title")} onFiles={([file]) => setReceipt(file)} />
-        <Files
-          label={t("check.policy")}
-          hint={t(signedIn ? "check.policy.own" : "check.policy.needed")}
-          onFiles={([file]) => setPolicy(file)}
-        />
-        {receipt && (policy || signedIn) && <Verdict receipt={receipt} policy={policy} />}
-      </Card>
+    <Page title={t(`check.${shown.name}.title`)} lead={t(`check.${shown.name}.help`)}>
+      {tabs.length > 1 && <Tabs tabs={tabs} />}
+      <shown.View />
     </Page>
   );
 }

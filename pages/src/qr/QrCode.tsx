@@ -5,6 +5,8 @@ import { encode } from "uqr";
 
 /** The quiet zone of ISO/IEC 18004, in modules. */
 const BORDER = 4;
+/** Per module, in a saved picture. */
+const PIXELS = 10;
 
 function outline(text: string): { size: number; path: string } {
   const { size, data } = encode(text, { ecc: "M", border: BORDER });
@@ -22,4 +24,18 @@ export function QrCode({ text, label }: { text: string; label: string }) {
       <path d={path} fill="#000" shape-rendering="crispEdges" />
     </svg>
   );
+}
+
+/** The same code as a PNG file. */
+export async function qrPicture(text: string): Promise<Uint8Array> {
+  const { size, path } = outline(text);
+  const canvas = new OffscreenCanvas(size * PIXELS, size * PIXELS);
+  const context = canvas.getContext("2d");
+  if (context === null) throw new Error("this browser cannot draw");
+  context.scale(PIXELS, PIXELS);
+  context.fillStyle = "#fff";
+  context.fillRect(0, 0, size, size);
+  context.fillStyle = "#000";
+  context.fill(new Path2D(path));
+  return new Uint8Array(await (await canvas.convertToBlob()).arrayBuffer());
 }

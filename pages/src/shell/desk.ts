@@ -28,7 +28,9 @@ interface Call {
 
 async function managedBy(party: string): Promise<string | undefined> {
   const schemas = party ? await visit().schemas() : [];
-  return schemas.find(({ events }) => events.some(({ signers }) => signers?.parties.includes(party)))?.contract?.name;
+  return schemas.find(({ events }) =>
+    events.some(({ signers }) => signers?.parties.includes(party)),
+  )?.contract?.name;
 }
 
 async function post(ledger: Ledger, node: string, call: Call, fresh = false) {

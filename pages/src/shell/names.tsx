@@ -126,7 +126,7 @@ export function Name({ contract, party }: { contract?: string; party: string }) 
 }
 
 /** Namesakes are told apart by their party names. */
-function optionsOf(people: Person[]): [string, string][] {
+export function optionsOf(people: Person[]): [string, string][] {
   return people.map(({ party, name }, index) => {
     const isShared = [people[index - 1]?.name, people[index + 1]?.name].includes(name);
     return [party, isShared ? `${name} (${party})` : name];

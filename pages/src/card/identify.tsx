@@ -1,0 +1,158 @@
+/** An office checks an identity document and prints a slip. Only salted digests are sent. */
+import { useRef, useState } from "preact/hooks";
+import { contractsWith, type Deployed, rows } from "../check/contracts";
+import { digestOf, makeDisclosure } from "../check/token";
+import { typedDay } from "../forms/days";
+import { Send } from "../outbox/Send";
+import type { Area } from "../shell/area";
+import { Choice, Field } from "../shell/controls";
+import { Card, Notice, Page } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { type Person as Listed, optionsOf } from "../shell/names";
+import { visit } from "../shell/visit";
+import { Told, t } from "../shell/words";
+import { type Slip, writeSlip } from "./formats";
+import { loadPeople } from "./mandates";
+import { Person } from "./People";
+import { Sheet } from "./Sheet";
+
+/** Two such names still fit into a QR code that a phone can read. */
+const NAME_LENGTH_MAX = 100;
+/** No party has this name. */
+const UNLISTED = "?";
+
+async function appointments(): Promise<Deployed[]> {
+  const found = [];
+  for (const one of await contractsWith("make_card")) {
+    const keys = ["identify", visit().party];
+    const [row] = await rows<{ until: string }>(one.contract, "appointed", keys);
+    if (row && one.today <= row.until) found.push(one);
+  }
+  return found;
+}
+
+function slipOf(party: string, typedName: string, born: string, today: string): Slip {
+  const name = typedName.normalize().replace(/\s+/g, " ").trim();
+  if (!party || !name) throw new Told(t("identify.missing"));
+  if (name.length > NAME_LENGTH_MAX) throw new Told(t("identify.long", { count: NAME_LENGTH_MAX }));
+  const birthdate = born.trim() === "" ? undefined : typedDay(born);
+  if (birthdate && birthdate > today) throw new Told(t("identify.future"));
+  const disclosures = [makeDisclosure("name", name)];
+  if (birthdate) disclosures.push(makeDisclosure("birthdate", birthdate));
+  return { party, name, birthdate, disclosures };
+}
+
+function Entry(props: { registers: Deployed[]; people: Listed[]; onSlip(slip: Slip): void }) {
+  const { registers, people } = props;
+  const [contract, setContract] = useState(registers[0]?.contract ?? "");
+  const [chosen, setChosen] = useState(people.length > 0 ? "" : UNLISTED);
+  const [typed, setTyped] = useState("");
+  const [name, setName] = useState("");
+  const [born, setBorn] = useState("");
+  const slip = useRef<Slip | undefined>(undefined);
+  const person = chosen === UNLISTED ? typed.trim() : chosen;
+  const read = () => slipOf(person, name, born, registers[0]?.today ?? "");
+  function choose(party: string): void {
+    setChosen(party);
+    setName(people.find((one) => one.party === party)?.name ?? "");
+  }
+  async function args() {
+    slip.current = read();
+    return { person, digests: (await Promise.all(slip.current.disclosures.map(digestOf))).sort() };
+  }
+  const others = optionsOf(people.filter(({ party }) => party !== visit().party));
+  return (
+    <Card>
+      {registers.length > 1 && (
+        <Choice
+          label={t("check.contract")}
+          value={contract}
+          onValue={setContract}
+          options={registers.map((one) => [one.contract, one.contract])}
+        />
+      )}
+      {people.length > 0 && (
+        <Choice
+          label={t("identify.person")}
+          value={chosen}
+          onValue={choose}
+          options={[["", t("directory.choose")], ...others, [UNLISTED, t("identify.unlisted")]]}
+        />
+      )}
+      {chosen === UNLISTED && (
+        <Field label={t("identify.party")} value={typed} onValue={setTyped} />
+      )}
+      <Field
+        label={t("identify.name")}
+        value={name}
+        onValue={setName}
+        autocomplete="off"
+        spellcheck={false}
+      />
+      <Field
+        label={t("forms.optional", { label: t("identify.born") })}
+        hint={t("identify.born.hint")}
+        value={born}
+        onValue={setBorn}
+        autocomplete="off"
+      />
+      <p class="hint">{t("identify.again")}</p>
+      <Send
+        contract={contract}
+        event="identify"
+        label={t("identify.send")}
+        validate={read}
+        args={args}
+        onAccepted={() => slip.current && props.onSlip(slip.current)}
+      />
+    </Card>
+  );
+}
+
+function Printout({ slip, onNext }: { slip: Slip; onNext(): void }) {
+  return (
+    <Page title={t("identify.slip")}>
+      <div class="on-screen">
+        <Notice tone="warn" live="status" focus>
+          {t("identify.print_now")}
+        </Notice>
+      </div>
+      <Sheet text={writeSlip(slip)} title={t("identify.slip")}>
+        <Person {...slip} />
+        <p>{t("identify.slip.help")}</p>
+      </Sheet>
+      <div class="buttons">
+        <button type="button" onClick={onNext}>
+          {t("identify.next")}
+        </button>
+      </div>
+    </Page>
+  );
+}
+
+function Identify() {
+  const [slip, setSlip] = useState<Slip>();
+  const load = useLoad(() => Promise.all([appointments(), loadPeople()]), []);
+  if (slip) return <Printout slip={slip} onNext={() => setSlip(undefined)} />;
+  return (
+    <Page title={t("identify.title")} lead={t("identify.lead")}>
+      <Loaded load={load}>
+        {([registers, people]) =>
+          registers.length > 0 ? (
+            <Entry registers={registers} people={people} onSlip={setSlip} />
+          ) : (
+            <Notice tone="info">{t("identify.not_appointed")}</Notice>
+          )
+        }
+      </Loaded>
+    </Page>
+  );
+}
+
+export const identify: Area = {
+  name: "identify",
+  title: "identify.title",
+  for: "party",
+  concerns: async () => (await appointments()).length > 0,
+  View: Identify,
+};

@@ -1,0 +1,94 @@
+/** The receptionist's check. Gateways get the card's secret, never its names. */
+import { Amount } from "concordat";
+import { useState } from "preact/hooks";
+import { type CardText, disclose, type Pair, readCard, readSlip } from "../card/formats";
+import { factsOf } from "../card/People";
+import { hex } from "../forms/codecs";
+import { Scanner } from "../qr/Scanner";
+import * as format from "../shell/format";
+import { Card, Facts } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { templateLabel } from "../shell/presentation";
+import { t } from "../shell/words";
+import { type Confirmed, checkedContracts, MANDATE, poll, type Tally } from "./quorum";
+import { sha256 } from "./token";
+import { Confirmations, Undecided, Verdict } from "./Verdict";
+
+/** A card does not name its contract, so each one that this gateway checks is asked. */
+async function judge({ secret, disclosures }: CardText): Promise<{ tally: Tally; pair?: Pair }> {
+  const question = { ...MANDATE, options: { secret: hex(secret) }, sub: hex(await sha256(secret)) };
+  let isUndecided = false;
+  for (const contract of await checkedContracts(MANDATE)) {
+    const tally = await poll({ ...question, contract });
+    const pair = tally.is === "confirmed" && (await disclose(tally.claims, disclosures));
+    if (pair) return { tally, pair };
+    isUndecided ||= tally.is === "undecided";
+  }
+  return { tally: { is: isUndecided ? "undecided" : "denied" } };
+}
+
+function Valid({ card, tally, pair }: { card: CardText; tally: Confirmed; pair: Pair }) {
+  const { type, scope, until, limit } = tally.claims;
+  const items = factsOf(pair).concat([
+    [t("card.capacity"), templateLabel("mandates", `choice.type.${type}`) ?? `${type}`],
+    [t("card.scope"), t(scope === "approve" ? "card.scope.approve" : "card.scope.view")],
+    [t("card.until"), format.day(`${until}`)],
+  ]);
+  if (limit) items.push([t("card.limit"), format.amount(new Amount(`${limit}`))]);
+  return (
+    <>
+      <Verdict tone="good" title={t("check.valid")}>
+        {t("check.card.compare")}
+      </Verdict>
+      <Facts items={items} />
+      <Confirmations of={tally} disclosures={card.disclosures} />
+    </>
+  );
+}
+
+function Result({ card }: { card: CardText }) {
+  const [round, setRound] = useState(0);
+  const load = useLoad(() => judge(card), [round]);
+  return (
+    <Loaded load={load} waiting={t("check.asking")}>
+      {({ tally, pair }) => {
+        if (tally.is === "undecided") return <Undecided again={() => setRound(round + 1)} />;
+        return tally.is === "confirmed" && pair ? (
+          <Valid card={card} tally={tally} pair={pair} />
+        ) : (
+          <Verdict tone="bad" title={t("check.invalid")}>
+            {t("check.card.invalid")}
+          </Verdict>
+        );
+      }}
+    </Loaded>
+  );
+}
+
+export function CardCheck() {
+  const [text, setText] = useState<string>();
+  if (text === undefined) {
+    return (
+      <Card>
+        <Scanner onText={setText} focus />
+      </Card>
+    );
+  }
+  const card = readCard(text);
+  return (
+    <Card>
+      {card ? (
+        <Result card={card} />
+      ) : (
+        <Verdict tone="bad" title={t("check.card.other")}>
+          {t(readSlip(text) ? "check.card.slip" : "check.card.other.help")}
+        </Verdict>
+      )}
+      <div class="buttons">
+        <button type="button" class="primary" onClick={() => setText(undefined)}>
+          {t("check.card.next")}
+        </button>
+      </div>
+    </Card>
+  );
+}
