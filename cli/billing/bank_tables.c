@@ -332,9 +332,12 @@ err bank_tables_read_known(struct bank_tables *b)
     if (strcmp(b->who_type, "party") == 0) {
         add_parties(b, &s);
     }
+    /* Other text keys of a tax contract, such as the taxed object, are not bills. */
+    const bool only_bills =
+        strcmp(b->who_type, "party") != 0 && has_table(b, "bill") && has_table(b, "taxed");
     for (size_t i = 0; i < rules_program_facts(p)->table_count && !failed(e); i++) {
         const struct rules_table_facts *t = rules_program_table(p, i);
-        if (find_names(b, t, &s)) {
+        if ((!only_bills || bytes_equal(t->name, bytes_text("bill"))) && find_names(b, t, &s)) {
             e = bank_tables_each_row(b, arena_text(&b->arena, t->name), take_names, &s);
             e = err_is(e, ERR_DENIED) ? err_ok() : e; /* closed to who keeps the money */
         }

@@ -19,6 +19,8 @@ static const struct letter_kind INVITATION = {"invitation", NULL, NULL};
 
 static const struct letter_kind *const KINDS[] = {
     &INVITATION,
+    &LETTER_TAX_NOTICE,
+    &LETTER_TAX_REMINDER,
     NULL,
 };
 
@@ -177,7 +179,10 @@ const struct command LETTERS = {
     "Write form letters as PDF, HTML or e-mail\n\n"
     "Names and addresses come from --people. Without an output option, only counts the\n"
     "letters. After every 1,000 letters, --pdf continues in a new file (NAME-2.pdf).\n\n"
+    "  tax-notice CONTRACT [WHICH]  a YEAR, bill:NUMBER, or those issued since a DATE\n"
+    "  tax-reminder CONTRACT [WHICH]  the same, for reminders that are still unpaid\n"
     "  invitation CODES [CONTRACT]  from the file that `import invitations` wrote",
     OPTIONS,
+    "  concordat letters tax-notice city.tax 2027 --people people.csv --pdf notices.pdf\n"
     "  concordat letters invitation codes.csv --people people.csv --pdf letters.pdf\n",
     run};

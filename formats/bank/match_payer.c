@@ -37,7 +37,11 @@ static void add_name(struct match *m, const char *name, const char *who)
 void match_payer_index(struct match *m)
 {
     for (size_t i = 0; i < m->known_count; i++) {
+        char reference[SEPA_ID_SIZE];
         add_name(m, m->known[i], m->known[i]);
+        if (sepa_reference(m->known[i], reference)) {
+            add_name(m, reference, m->known[i]);
+        }
     }
     for (size_t i = 0; i < m->holder_count; i++) {
         const struct sepa_holder *h = &m->holders[i];
@@ -78,6 +82,34 @@ static bool has_account(const struct match *m, const char *who, const char *iban
     return m->holders_pay && h != NULL && iban[0] != '\0' && strcmp(h->iban, iban) == 0;
 }
 
+static bool starts_reference(const char *text)
+{
+    return strncasecmp(text, "RF", 2) == 0 && strspn(text + 2, "0123456789") >= 2;
+}
+
+/* The longest known creditor reference at the start of a text, which may have it in groups.
+ * Sets *ret_end only if there is one. */
+static const struct named *find_reference(const struct match *m, const char *text,
+                                          const char **ret_end)
+{
+    const struct named *found = NULL;
+    char compact[SEPA_ID_SIZE];
+    size_t size = 0;
+    for (; (isalnum((uint8_t)*text) || *text == ' ') && size < sizeof compact; text++) {
+        if (*text == ' ') {
+            continue;
+        }
+        compact[size++] = (char)tolower((uint8_t)*text);
+        const struct named *n =
+            isalnum((uint8_t)text[1]) ? NULL : map_get(&m->by_name, bytes_of(compact, size));
+        if (n != NULL) {
+            found = n;
+            *ret_end = text + 1;
+        }
+    }
+    return found;
+}
+
 static struct named named_in_text(const struct match *m, const struct camt_payment *p)
 {
     struct named found = {0};
@@ -89,6 +121,12 @@ static struct named named_in_text(const struct match *m, const struct camt_payme
             word.size--;
         }
         const struct named *n = map_get(&m->by_name, small(word, folded));
+        if (n == NULL && starts_reference((const char *)word.data)) {
+            n = find_reference(m, (const char *)word.data, &at);
+            if (n == NULL && !m->holders_pay) {
+                break; /* it is mistyped, and its groups may be the number of another bill */
+            }
+        }
         bool alone = word.data == (const uint8_t *)p->text && *at == '\0';
         if (n != NULL && (alone || is_telling(word) || has_account(m, n->who, p->iban))) {
             found.several |= n->several || (found.who != NULL && strcmp(found.who, n->who) != 0);

@@ -53,7 +53,7 @@ static bool has_head(const char *id)
 }
 
 /* ISO 7064 MOD 97-10 over what begins at body, then country and check digits. */
-static bool checks(const char *id, size_t body)
+static int remainder_of(const char *id, size_t body)
 {
     size_t size = strlen(id);
     int rest = 0;
@@ -61,7 +61,26 @@ static bool checks(const char *id, size_t body)
         char c = id[i % size];
         rest = (c <= '9' ? rest * 10 + (c - '0') : rest * 100 + (c - 'A' + 10)) % 97;
     }
-    return rest == 1;
+    return rest;
+}
+
+static bool checks(const char *id, size_t body)
+{
+    return remainder_of(id, body) == 1;
+}
+
+bool sepa_reference(const char *id, char ret[SEPA_ID_SIZE])
+{
+    char body[SEPA_ID_SIZE];
+    sepa_compact(id, body);
+    if (body[0] == '\0' || strlen(body) > 21) {
+        return false;
+    }
+    (void)snprintf(ret, SEPA_ID_SIZE, "RF00%.21s", body);
+    const int digits = 98 - remainder_of(ret, 4);
+    ret[2] = DIGITS[digits / 10];
+    ret[3] = DIGITS[digits % 10];
+    return true;
 }
 
 const char *sepa_iban(const char *text, char ret[SEPA_ID_SIZE])

@@ -34,6 +34,10 @@ const char *sepa_bic(const char *text, char ret[SEPA_ID_SIZE]);
 const char *sepa_creditor(const char *text, char ret[SEPA_ID_SIZE]);
 const char *sepa_mandate(const char *text, char ret[SEPA_ID_SIZE]);
 
+/* The ISO 11649 creditor reference, "RF18539007547034", of an identifier's letters and digits.
+ * False: it has none, or more than 21. */
+bool sepa_reference(const char *id, char ret[SEPA_ID_SIZE]);
+
 /* Whether a valid IBAN is of the European Economic Area. Elsewhere banks want an address. */
 bool sepa_in_eea(const char *iban);
 

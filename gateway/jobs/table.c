@@ -78,11 +78,18 @@ static const struct job JOBS[] = {
     {"letters", JOB_MANAGERS, "letters --json --pdf out/letters.pdf", {
         {"kind", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
-        {"selection", JOB_WORD, JOB_ARGUMENT},
+        {"selection", JOB_TEXT, JOB_ARGUMENT},
         {"people", JOB_FILE, JOB_STORED},
         {"to", JOB_TEXT, JOB_MANY},
         {"lang", JOB_WORD, 0},
         {"date", JOB_WORD, 0},
+    }},
+    {"tax-notice", JOB_ANYBODY, "letters tax-notice --json --out out", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"selection", JOB_TEXT, JOB_ARGUMENT | JOB_NEEDED},
+        {"to", JOB_PARTY, JOB_NEEDED},
+        {"list-of", JOB_OWNER, 0},
+        {"lang", JOB_WORD, JOB_NEEDED},
     }},
     {"invitation-letters", JOB_MANAGERS, "letters invitation --json --pdf out/letters.pdf", {
         {"codes", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},

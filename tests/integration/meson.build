@@ -39,6 +39,7 @@ foreach name, call : {
   'bank': [files('bank.py'), []],
   'bank_contracts': [files('bank_contracts.py'), []],
   'bank_dates': [files('bank_dates.py'), []],
+  'tax_year': [files('tax_year.py'), []],
   'bills': [files('bills.py'), []],
   'books': [files('books.py'), ['--gateway']],
   'bad_input': [files('bad_input.py'), []],
@@ -206,6 +207,15 @@ test(
   depends: [concordat, concordatd],
   is_parallel: false,
   timeout: 600,
+)
+
+test(
+  'bench_tax',
+  system_python,
+  args: [files('../../bench/run'), 'tax', '--rolls', '250', '--build', meson.project_build_root()],
+  suite: 'integration',
+  depends: [concordat, concordatd],
+  timeout: 1200,
 )
 
 test(

@@ -101,10 +101,21 @@ static void days_off_move_on(void **state)
     }
 }
 
+static void creditor_references_have_check_digits(void **state)
+{
+    char reference[SEPA_ID_SIZE];
+    assert_true(sepa_reference("5390-0754/7034", reference));
+    assert_string_equal(reference, "RF18539007547034");
+    assert_true(sepa_reference("123456789012345678901", reference));
+    assert_false(sepa_reference("1234567890123456789012", reference));
+    assert_false(sepa_reference("--", reference));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(numbers_are_read_or_refused),
                                        cmocka_unit_test(texts_come_into_the_character_set),
+                                       cmocka_unit_test(creditor_references_have_check_digits),
                                        cmocka_unit_test(days_off_move_on)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,194 @@
+/* Tax notices and reminders. */
+#include "cli/letters/tax_roll.h"
+#include "formats/bank/sepa.h"
+
+static const char *kind_of(const struct document *d, const struct tax_bill *b)
+{
+    return strcmp(b->kind, "land") == 0    ? document_phrase(d, PHRASE_TAX_LAND)
+           : strcmp(b->kind, "waste") == 0 ? document_phrase(d, PHRASE_TAX_WASTE)
+           : strcmp(b->kind, "stay") == 0  ? document_phrase(d, PHRASE_TAX_STAY)
+                                           : b->kind;
+}
+
+static struct document *begin(struct letters *l, const struct tax_bill *b, enum phrase title)
+{
+    struct document *d = letters_begin(l, b->payer);
+    const char *year = voice_digits(d->voice.arena, b->year, 0, 0);
+    document_title(d, PHRASE_WITH(d, title, kind_of(d, b), year));
+    document_fact(d, document_phrase(d, PHRASE_TAX_NUMBER), b->id);
+    if (b->issued != BILL_NO_DAY && b->issued != l->date) {
+        document_fact(d, document_phrase(d, PHRASE_TAX_ISSUED), voice_date(&d->voice, b->issued));
+    }
+    document_fact(d, document_phrase(d, PHRASE_TAX_OBJECT), b->object);
+    return d;
+}
+
+/* Leaves out a zero, unless it is a total. */
+static void put_amount(struct document *d, enum document_style style, enum phrase label,
+                       int64_t cents)
+{
+    if (cents != 0 || style == STYLE_STRONG) {
+        DOCUMENT_ROW(d, style, document_phrase(d, label), voice_money(&d->voice, cents));
+    }
+}
+
+static void put_changes(struct document *d, const struct tax_bill *b)
+{
+    const int64_t paid = b->amount - b->relieved + b->fees + b->penalties - b->open;
+    put_amount(d, STYLE_NORMAL, PHRASE_TAX_AMOUNT, b->amount);
+    put_amount(d, STYLE_NORMAL, PHRASE_TAX_RELIEF, -b->relieved);
+    put_amount(d, STYLE_NORMAL, PHRASE_TAX_FEES, b->fees);
+    put_amount(d, STYLE_NORMAL, PHRASE_TAX_PENALTIES, b->penalties);
+    put_amount(d, STYLE_NORMAL, PHRASE_TAX_PAID, -paid);
+    put_amount(d, STYLE_NORMAL, PHRASE_TAX_DEBITED, -b->being_debited);
+}
+
+/* What is unpaid up to this instalment, as in the contract's clause 20; NULL: of the whole bill. */
+static int64_t due_through(const struct tax_bill *b, const struct tax_instalment *last)
+{
+    int64_t cents = b->open - b->being_debited;
+    for (const struct tax_instalment *i = last == NULL ? NULL : last->next; i != NULL;
+         i = i->next) {
+        cents -= i->amount;
+    }
+    return cents > 0 ? cents : 0;
+}
+
+static const char *in_fours(struct arena *a, const char *text)
+{
+    const char *groups = "";
+    for (size_t i = 0; i < strlen(text); i += 4) {
+        groups = arena_printf(a, "%s%s%.4s", groups, i == 0 ? "" : " ", text + i);
+    }
+    return groups;
+}
+
+static void put_payment(struct document *d, const struct tax_bill *b, struct payment p, bool debit)
+{
+    char reference[SEPA_ID_SIZE];
+    p.reference = sepa_reference(b->id, reference) ? in_fours(d->voice.arena, reference) : b->id;
+    if (debit) {
+        p.due = sepa_business_day(p.due);
+        payment_put_debit(d, &p);
+    } else {
+        payment_put_transfer(d, &p);
+    }
+}
+
+static void put_calculation(struct document *d, const struct tax_bill *b)
+{
+    const struct voice *v = &d->voice;
+    if (b->supplements != NULL) {
+        document_text(d, STYLE_NORMAL,
+                      PHRASE_WITH(d, PHRASE_TAX_SUPPLEMENT, b->supplements, b->reason));
+    }
+    document_table(d, "lr");
+    if (b->base_day != BILL_NO_DAY) {
+        DOCUMENT_ROW(d, STYLE_NORMAL, PHRASE_WITH(d, PHRASE_TAX_BASE, voice_date(v, b->base_day)),
+                     voice_money(v, b->base));
+        put_amount(d, STYLE_NORMAL, PHRASE_TAX_ALLOWANCE, -b->allowance);
+        DOCUMENT_ROW(d, STYLE_NORMAL, document_phrase(d, PHRASE_TAX_RATE),
+                     arena_printf(v->arena, "× %s", voice_rate(v, b->rate)));
+    }
+    put_changes(d, b);
+    put_amount(d, STYLE_STRONG, PHRASE_TAX_OPEN, b->open - b->being_debited);
+}
+
+static void put_schedule(struct document *d, const struct tax_bill *b)
+{
+    int64_t earlier = 0;
+    document_table(d, "lr");
+    DOCUMENT_ROW(d, STYLE_HEADING, document_phrase(d, PHRASE_TAX_INSTALMENT),
+                 document_phrase(d, PHRASE_TAX_OPEN));
+    for (const struct tax_instalment *i = b->instalments; i != NULL; i = i->next) {
+        const int64_t cents = due_through(b, i) - earlier;
+        if (cents > 0) {
+            DOCUMENT_ROW(d, STYLE_NORMAL, voice_day(&d->voice, i->due),
+                         voice_money(&d->voice, cents));
+        }
+        earlier += cents;
+    }
+}
+
+static void put_next_payment(struct document *d, const struct tax_bill *b, int32_t today)
+{
+    const struct tax_instalment *i = b->instalments;
+    while (i != NULL && (due_through(b, i) == 0 || (i->next != NULL && i->next->due < today))) {
+        i = i->next;
+    }
+    if (i == NULL) {
+        return;
+    }
+    const bool overdue = i->due < today;
+    put_payment(d, b,
+                (struct payment){.cents = due_through(b, i), .due = overdue ? BILL_NO_DAY : i->due},
+                !overdue && payment_has_mandate(d));
+    if (b->instalments->next != NULL) {
+        put_schedule(d, b);
+    }
+}
+
+static void put_objection(struct document *d, const struct tax_bill *b, int32_t today)
+{
+    const struct voice *v = &d->voice;
+    const char *text = NULL;
+    if (b->answered != BILL_NO_DAY) {
+        text = PHRASE_WITH(d, b->upheld ? PHRASE_TAX_UPHELD : PHRASE_TAX_REJECTED,
+                           voice_day(v, b->objected), voice_day(v, b->answered), b->answer);
+    } else if (b->objected != BILL_NO_DAY) {
+        text = PHRASE_WITH(d, PHRASE_TAX_OBJECTED, voice_day(v, b->objected));
+    } else if (b->object_by >= today) {
+        text = PHRASE_WITH(d, PHRASE_TAX_MAY_OBJECT, voice_day(v, b->object_by));
+    }
+    document_text(d, STYLE_NORMAL, text);
+}
+
+static err write_notice(struct letters *l, const struct tax_bill *b)
+{
+    struct document *d = begin(l, b, PHRASE_TAX_NOTICE);
+    put_calculation(d, b);
+    put_next_payment(d, b, l->date);
+    put_objection(d, b, l->date);
+    l->total_cents += due_through(b, NULL);
+    return letters_end(l, arena_printf(d->voice.arena, "notice-%s", b->id));
+}
+
+static err write_reminder(struct letters *l, const struct tax_bill *b)
+{
+    struct payment p = {.due = BILL_NO_DAY};
+    int32_t missed = BILL_NO_DAY;
+    for (const struct tax_instalment *i = b->instalments; i != NULL; i = i->next) {
+        if (i->pay_by != BILL_NO_DAY && due_through(b, i) > 0) {
+            p.cents = due_through(b, i);
+            p.due = p.due == BILL_NO_DAY && i->pay_by >= l->date ? i->pay_by : p.due;
+            missed = i->due;
+        }
+    }
+    if (p.cents == 0) {
+        return err_ok();
+    }
+    struct document *d = begin(l, b, PHRASE_TAX_REMINDER);
+    document_text(d, STYLE_NORMAL, PHRASE_WITH(d, PHRASE_TAX_MISSED, voice_day(&d->voice, missed)));
+    document_table(d, "lr");
+    put_changes(d, b);
+    put_amount(d, STYLE_NORMAL, PHRASE_TAX_LATER, p.cents - due_through(b, NULL));
+    put_amount(d, STYLE_STRONG, PHRASE_TAX_OPEN, p.cents);
+    put_payment(d, b, p, false);
+    document_text(d, STYLE_NORMAL, document_phrase(d, PHRASE_TAX_CONSEQUENCES));
+    put_objection(d, b, l->date);
+    l->total_cents += p.cents;
+    return letters_end(l, arena_printf(d->voice.arena, "reminder-%s", b->id));
+}
+
+static err write_notices(struct letters *l)
+{
+    return tax_roll_each(l, false, write_notice);
+}
+
+static err write_reminders(struct letters *l)
+{
+    return tax_roll_each(l, true, write_reminder);
+}
+
+const struct letter_kind LETTER_TAX_NOTICE = {"tax-notice", "office", write_notices};
+const struct letter_kind LETTER_TAX_REMINDER = {"tax-reminder", "office", write_reminders};

@@ -1,0 +1,269 @@
+#include "cli/letters/tax_roll.h"
+
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "cli/billing/bill_source.h"
+#include "proto/service.h"
+
+#define ROLL_BYTES_MAX ((size_t)8 << 30) /* over 1 KiB for each timer that a contract can have */
+#define DIGITS "0123456789"
+#define PLAIN_KEY DIGITS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_.:+-"
+#define BILL_PREFIX "bill:"
+
+enum part { PRINCIPAL, COSTS, PENALTY, PARTS };
+enum { BILLS_PER_READ = BALANCES_MAX / PARTS };
+
+struct roll {
+    struct letters *letters;
+    struct bill_month memory; /* only its arena is used */
+    const char *id;           /* the selection; NULL, 0 and BILL_NO_DAY select all */
+    int64_t year;
+    int32_t since;
+    struct tax_bill *first, **end;
+    struct map by_id;
+};
+
+static err parse_selection(struct roll *r)
+{
+    const char *text = r->letters->selection;
+    if (text == NULL || civil_day_parse(bytes_text(text), &r->since) == NUM_OK) {
+        return err_ok();
+    }
+    if (strlen(text) == 4 && strspn(text, DIGITS) == 4 && text[0] != '0') {
+        r->year = strtol(text, NULL, 10);
+    } else if (bytes_has_prefix(bytes_text(text), bytes_text(BILL_PREFIX))) {
+        r->id = text + strlen(BILL_PREFIX);
+    } else {
+        return err_fail(&r->letters->session.why, ERR_INVALID,
+                        "cannot select '%s': give a year, a date (YYYY-MM-DD) or bill:NUMBER",
+                        text);
+    }
+    return err_ok();
+}
+
+static const char *text_of(struct roll *r, struct source_row *row, const char *name)
+{
+    return arena_text(&r->memory.arena, bytes_text(field_text(row, name)));
+}
+
+static int64_t money_or_zero(struct source_row *row, const char *name)
+{
+    return field_has(row, name) ? field_money(row, name) : 0;
+}
+
+static void take_bill(void *ctx, struct source_row *row)
+{
+    struct roll *r = ctx;
+    if ((r->id != NULL && strcmp(r->id, field_text(row, "id")) != 0) ||
+        (r->year != 0 && r->year != field_int(row, "year")) ||
+        !letters_wanted(r->letters, field_text(row, "payer"))) {
+        return;
+    }
+    struct tax_bill *b = arena_new(&r->memory.arena, 1, sizeof *b);
+    *b = (struct tax_bill){.id = text_of(r, row, "id"),
+                           .payer = text_of(r, row, "payer"),
+                           .kind = text_of(r, row, "kind"),
+                           .year = field_int(row, "year"),
+                           .amount = field_money(row, "amount"),
+                           .relieved = money_or_zero(row, "relieved"),
+                           .fees = money_or_zero(row, "costs_paid"),
+                           .penalties = money_or_zero(row, "penalty_paid")};
+    b->issued = b->object_by = b->base_day = b->objected = b->answered = BILL_NO_DAY;
+    map_put(&r->by_id, bytes_text(b->id), b);
+    *r->end = b;
+    r->end = &b->next;
+}
+
+static struct tax_bill *bill_of(const struct roll *r, struct source_row *row, const char *key)
+{
+    return map_get(&r->by_id, bytes_text(field_text(row, key)));
+}
+
+static void take_assessment(void *ctx, struct source_row *row)
+{
+    struct tax_bill *b = bill_of(ctx, row, "id");
+    if (b == NULL) {
+        return;
+    }
+    b->issued = field_day(row, "issued");
+    b->object_by = field_day(row, "object_by");
+    if (field_has(row, "of")) {
+        b->supplements = text_of(ctx, row, "of");
+        b->reason = text_of(ctx, row, "reason");
+        return;
+    }
+    b->base_day = field_day(row, "base_day");
+    b->base = field_money(row, "base");
+    b->allowance = field_money(row, "free");
+    b->rate = field_rate(row, "part");
+    b->object = text_of(ctx, row, "object");
+}
+
+static void take_instalment(void *ctx, struct source_row *row)
+{
+    struct roll *r = ctx;
+    struct tax_bill *b = bill_of(r, row, "id");
+    if (b == NULL) {
+        return;
+    }
+    struct tax_instalment **end = &b->instalments;
+    while (*end != NULL) {
+        end = &(*end)->next;
+    }
+    *end = arena_new(&r->memory.arena, 1, sizeof **end);
+    **end = (struct tax_instalment){.no = field_int(row, "no"),
+                                    .amount = field_money(row, "amount"),
+                                    .due = field_day(row, "due"),
+                                    .pay_by = BILL_NO_DAY};
+}
+
+static void take_dunning(void *ctx, struct source_row *row)
+{
+    struct tax_bill *b = bill_of(ctx, row, "id");
+    for (struct tax_instalment *i = b == NULL ? NULL : b->instalments; i != NULL; i = i->next) {
+        if (i->no == field_int(row, "no")) {
+            i->pay_by = field_day(row, "pay_by");
+        }
+    }
+}
+
+static void take_objection(void *ctx, struct source_row *row)
+{
+    struct tax_bill *b = bill_of(ctx, row, "id");
+    if (b == NULL) {
+        return;
+    }
+    b->objected = field_day(row, "filed");
+    if (field_has(row, "answered")) {
+        b->answered = field_day(row, "answered");
+        b->answer = text_of(ctx, row, "answer");
+        b->upheld = strcmp(field_text(row, "state"), "upheld") == 0;
+    }
+}
+
+static void take_debit(void *ctx, struct source_row *row)
+{
+    struct tax_bill *b = bill_of(ctx, row, "who");
+    if (b != NULL) {
+        b->being_debited = field_money(row, "amount");
+    }
+}
+
+static err read_tables(struct roll *r)
+{
+    static const struct source_rows TABLES[] = {
+        {.table = "bill", .on_row = take_bill},
+        {.table = "assessment", .on_row = take_assessment},
+        {.table = "instalment", .on_row = take_instalment},
+        {.table = "dunning", .on_row = take_dunning},
+        {.table = "objection", .on_row = take_objection},
+        {.table = "bank_asked", .on_row = take_debit, .optional = true},
+    };
+    struct letters *l = r->letters;
+    struct bill_source source = {.session = &l->session, .month = &r->memory};
+    const struct rules_program *program = l->law.programs[0];
+    if (!source_has(program, "assessment", "object_by")) {
+        return err_fail(&l->session.why, ERR_INVALID,
+                        "%s is not made from the template tax, version 3 or later", l->contract);
+    }
+    const bool seeks = r->id != NULL && r->id[0] != '\0' && r->id[strspn(r->id, PLAIN_KEY)] == '\0';
+    for (size_t i = 0; i < sizeof TABLES / sizeof *TABLES && (i == 0 || r->first != NULL); i++) {
+        struct source_rows rows = TABLES[i];
+        rows.program = program;
+        rows.prefix = seeks ? r->id : NULL;
+        rows.ctx = r;
+        TRY(source_read(&source, &rows));
+    }
+    if (r->id != NULL && r->first == NULL) {
+        return err_fail(&l->session.why, ERR_NOT_FOUND,
+                        "%s has no bill '%s' that this profile may read", l->contract, r->id);
+    }
+    return err_ok();
+}
+
+static bool is_selected(const struct roll *r, const struct tax_bill *b, bool reminded)
+{
+    if (!reminded) {
+        return b->issued >= r->since;
+    }
+    /* A reminder's date is not stored, but its term ends one month later, less a day. */
+    int32_t month_later = BILL_NO_DAY;
+    if (r->since != BILL_NO_DAY &&
+        civil_day_add_months(r->since, 1, CIVIL_MISSING_DOWN, &month_later) != NUM_OK) {
+        return false;
+    }
+    for (const struct tax_instalment *i = b->instalments; i != NULL; i = i->next) {
+        if (i->pay_by != BILL_NO_DAY && i->pay_by + 1 >= month_later) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static err read_debts(struct letters *l, struct tax_bill **bills, size_t count)
+{
+    static const char *const NAMES[PARTS] = {"principal", "costs", "penalty"};
+    struct session *s = &l->session;
+    struct account accounts[BALANCES_MAX];
+    struct bytes keys[BALANCES_MAX][2];
+    struct balances_request q = {.accounts = accounts, .account_count = count * PARTS};
+    for (size_t i = 0; i < q.account_count; i++) {
+        keys[i][0] = bytes_text(bills[i / PARTS]->id);
+        keys[i][1] = bytes_text(NAMES[i % PARTS]);
+        accounts[i] = (struct account){bytes_text(l->contract), bytes_text("owed"), keys[i], 2};
+    }
+    struct bytes answer;
+    struct balances_reply *reply;
+    balances_request_encode(&q, &s->request);
+    TRY(session_ask(s, METHOD_BALANCES, &answer));
+    TRY(balances_reply_decode(answer, &s->arena, &reply, &s->why));
+    for (size_t i = 0; i < q.account_count; i++) {
+        struct tax_bill *b = bills[i / PARTS];
+        if (i >= reply->balance_count || num_abs(reply->balances[i].quanta) >= BILL_NUMBER_MAX) {
+            return err_fail(&s->why, ERR_INVALID, "the debt of bill '%s' is missing or too large",
+                            b->id);
+        }
+        const int64_t debt = -reply->balances[i].quanta;
+        b->open += debt;
+        b->fees += i % PARTS == COSTS ? debt : 0;
+        b->penalties += i % PARTS == PENALTY ? debt : 0;
+    }
+    return err_ok();
+}
+
+static err write_all(struct roll *r, bool reminded,
+                     err (*write)(struct letters *l, const struct tax_bill *b))
+{
+    TRY(parse_selection(r));
+    TRY(read_tables(r));
+    for (struct tax_bill *b = r->first; b != NULL;) {
+        struct tax_bill *batch[BILLS_PER_READ];
+        size_t count = 0;
+        for (; b != NULL && count < BILLS_PER_READ; b = b->next) {
+            if (is_selected(r, b, reminded)) {
+                batch[count++] = b;
+            }
+        }
+        if (count > 0) {
+            TRY(read_debts(r->letters, batch, count));
+        }
+        for (size_t i = 0; i < count; i++) {
+            TRY(write(r->letters, batch[i]));
+        }
+    }
+    return err_ok();
+}
+
+err tax_roll_each(struct letters *l, bool reminded,
+                  err (*write)(struct letters *l, const struct tax_bill *b))
+{
+    struct roll r = {.letters = l, .since = BILL_NO_DAY};
+    r.end = &r.first;
+    arena_init(&r.memory.arena, ROLL_BYTES_MAX);
+    map_init(&r.by_id, 0, 0);
+    const err e = write_all(&r, reminded, write);
+    map_done(&r.by_id);
+    arena_done(&r.memory.arena);
+    return e;
+}

@@ -1,0 +1,39 @@
+/* The bills of a contract made from the template `tax`, as far as the profile may read them.
+ * Units are those of formats/bill/bill.h. */
+#ifndef CLI_LETTERS_TAX_ROLL_H
+#define CLI_LETTERS_TAX_ROLL_H
+
+#include "cli/letters/letters.h"
+
+struct tax_instalment {
+    struct tax_instalment *next;
+    int64_t no, amount;
+    int32_t due;
+    int32_t pay_by; /* the last day without a penalty; BILL_NO_DAY unless it was reminded */
+};
+
+/* Days and texts that the ledger does not have are BILL_NO_DAY and NULL. */
+struct tax_bill {
+    struct tax_bill *next;
+    const char *id, *payer, *kind;
+    int64_t year, amount, relieved;
+    int64_t fees, penalties; /* charged, whether paid or not */
+    int64_t open;            /* with fees and penalties */
+    int64_t being_debited;
+    struct tax_instalment *instalments;
+    int32_t issued, object_by, base_day;
+    int64_t base, allowance, rate; /* only with base_day */
+    const char *object;
+    const char *supplements, *reason;
+    int32_t objected, answered;
+    bool upheld;
+    const char *answer;
+};
+
+/* Calls `write` for each bill of l->selection, ordered by number: all, "YEAR", "bill:NUMBER", or
+ * a "DATE" since which it was issued. With `reminded`, only for bills that have a reminder, and
+ * DATE is compared with the reminder's. INVALID, NOT_FOUND, DENIED, TIMEOUT. */
+err tax_roll_each(struct letters *l, bool reminded,
+                  err (*write)(struct letters *l, const struct tax_bill *b)) ERR_MUST_USE;
+
+#endif

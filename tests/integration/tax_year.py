@@ -1,0 +1,133 @@
+#!/usr/bin/python3
+"""A tax year of the demo's city, by the commands of the guide and with the office's key alone."""
+import datetime
+import os
+import re
+import shutil
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+import harness
+import play_bank
+from decades import Clock
+from harness import check
+
+sys.path.insert(0, f"{harness.ROOT}/deploy/stories")
+from _story import Story  # noqa: E402
+
+TAX, OFFICE, LEA = "taxes.annecy", "annecy.fisc", "annecy.c1001"
+YEAR = datetime.date.today().year + 1
+GUIDE = Path(harness.ROOT, "docs/how-to/use/taxes.md").read_text("utf-8").replace("\\\n", "")
+
+
+class City:
+    def __init__(self, bench):
+        self.bench, self.clock = bench, Clock(bench.build, bench.folder)
+        self.set_clock("04-14")
+        bench.up(3, election_ms=3000)
+        files = Path(harness.ROOT, "deploy/stories/tax")
+        self.story = Story(files, Path(bench.lab.folder), Path(bench.build).resolve(), [])
+        self.story.register(OFFICE, LEA, "annecy.conseil", "annecy.controle")
+        self.story.deploy("tax")
+        self.work = Path(shutil.copytree(files, f"{bench.folder}/office"))
+        self.bank = play_bank.Bank(play_bank.iban("FR", 1))
+
+    def set_clock(self, day):
+        noon = datetime.datetime.fromisoformat(f"{YEAR}-{day}T12:00+00:00")
+        self.clock.go((noon.timestamp() - time.time()) / 86400)
+
+    def go(self, day):
+        self.set_clock(day)
+        deadline = time.time() + 120  # the ledger's time follows the clocks by a heartbeat
+        while self.bench.json("submit", TAX, "bank_withdraw", "--as", OFFICE, "--arg=batch=none",
+                              "--arg=who=none", code=1)["time"] < f"{YEAR}-{day}":
+            assert time.time() < deadline, f"the ledger does not reach {day}"
+
+    def run(self, words, code=0, party=OFFICE):
+        done = subprocess.run(
+            f"{os.path.abspath(self.bench.cli)} {words}", shell=True, cwd=self.work, text=True,
+            capture_output=True,
+            env=os.environ | {"CONCORDAT_PROFILE": self.bench.lab.path(f"as-{party}/profile.json")})
+        assert done.returncode == code, (words, done)
+        return done.stdout + done.stderr
+
+    def guide(self, start, code=0):
+        command = re.search(f"^    concordat ({start}.*)", GUIDE, re.M)[1]
+        return self.run(command.replace("2027", str(YEAR)), code)
+
+    def pages(self, name):
+        text = subprocess.check_output(["pdftotext", "-layout", self.work / name, "-"], text=True)
+        return [" ".join(page.replace("−", "-").split()) for page in text.split("\f")[:-1]]
+
+    def letters(self, kind, selection, party=OFFICE):
+        (self.work / "some.pdf").unlink(missing_ok=True)
+        self.run(f"letters {kind} {TAX} {selection} --people people.csv --lang fr --pdf some.pdf",
+                 party=party)
+        return self.pages("some.pdf") if (self.work / "some.pdf").exists() else []
+
+
+def says(page, *phrases):
+    for phrase in phrases:
+        assert phrase in page, f"'{phrase}' is not in: {page}"
+    harness.note("; ".join(phrases))
+
+
+def spring(city):
+    city.story.submit(["annecy.conseil", OFFICE], TAX, "set_rate", kind="land",
+                      since=f"{YEAR}-01-01", part="31 pct", free="200 EUR")
+    city.guide("import list")
+    city.guide("letters tax-notice")
+    lea, omar, _, _ = city.pages("notices.pdf")
+    says(lea, "Léa Martin", "2 200,00", "Abattement -200,00", "31 %", "À payer 620,00", "juin")
+    says(omar, "À payer 996,81", "RUM-1002")
+    check(city.letters("tax-notice", YEAR, LEA) == [lea], "a taxpayer prints only her own notice")
+    says(city.run(f"letters tax-notice {TAX} bill:TF-1002 --pdf x.pdf", 2, LEA), "no bill")
+    says(city.run(f"letters tax-notice {TAX} TF-1002 --pdf x.pdf", 2), "bill:NUMBER")
+    return re.search(r"RF\d\d ?TF10 ?01", lea)[0].replace(" ", "")
+
+
+def corrections(city):
+    story, both = city.story, [OFFICE, "annecy.controle"]
+    city.go("05-04")
+    story.submit(LEA, TAX, "spread", id="TF-1001", parts=[{"no": n} for n in (1, 2, 3)])
+    story.submit(LEA, TAX, "object", id="TF-1001", grounds="Surface")
+    story.submit(both, TAX, "relieve", id="TF-1001", amount="20 EUR", reason="<b>Cave",
+                 upholds=True)
+    says(*city.letters("tax-notice", "bill:TF-1001"), "À payer 600,00", f"29 mai {YEAR} 186,67",
+         f"29 juillet {YEAR} 206,66", f"dégrèvement le 4 mai {YEAR} : <b>Cave")
+    story.submit(both, TAX, "supplement", id="TF10", of="TF-1002", amount="40 EUR", reason="Abri")
+    [supplement] = city.letters("tax-notice", f"{YEAR}-05-04")
+    says(supplement, "complète l’avis TF-1002", "À payer 40,00")
+
+
+def summer(city, reference):
+    city.guide("bank export")
+    [order] = city.work.glob("bank/*.xml")
+    check([debit.cents for debit in city.bank.take(str(order))] == [99681, 48980, 7905],
+          "one file debits what is due from those with a mandate")
+    city.go("06-04")
+    day, account = datetime.date(YEAR, 5, 28), play_bank.iban("FR", 9)
+    city.bank.receive(day, 10000, account, f"taxe {reference[:4].lower()} tf10 01 merci")
+    city.bank.receive(day, 1111, account, f"{reference[:4]} TF10 02")
+    city.bank.write(str(city.work / "statement.xml"))
+    says(city.guide("bank import", code=1), "names nothing")  # neither TF10 nor TF-1002
+    city.go("06-06")
+    city.guide("letters tax-reminder")
+    [reminder] = city.pages("reminders.pdf")
+    says(reminder, "Léa Martin", "Frais de relance 7,50", "Déjà payé -100,00",
+         "Échéances suivantes -413,33", "À payer 94,17")
+    check(not city.letters("tax-reminder", f"{YEAR}-06-07"), "a later run does not repeat it")
+    says(*city.letters("tax-notice", "bill:TF-1002"), "Déjà payé -996,81", "À payer 0,00")
+
+
+def main(bench, _args):
+    city = City(bench)
+    reference = spring(city)
+    corrections(city)
+    summer(city, reference)
+
+
+if __name__ == "__main__":
+    harness.main(main)
