@@ -85,14 +85,15 @@ class Community:
         with open(self.path("people.csv"), "w", encoding="cp1252", newline="") as f:
             out = csv.writer(f, delimiter=";")
             out.writerow(["Membre", "Nom", "Rue", "Code postal", "Ville", "N° TVA", "SIREN",
-                          "Langue", "IBAN", "Mention"])
+                          "Langue", "IBAN", "Mention", "RUM", "ICS"])
             for party in [*self.members, *self.producers, OFFICE, SUPPLIER]:
                 sells = party.startswith("p")
                 out.writerow([party.upper(), ODD_NAME if party == "c02" else f"Société {party}",
                               "1 rue de l'Église", "12250", "Roquefort",
                               "FR00000000000" * (sells or party == SUPPLIER), "000000000" * sells,
                               {"c02": "Deutsch", "c03": "nl"}.get(party, ""),
-                              "FR00 0000" * (party == OFFICE), "Sans escompte" * sells])
+                              "FR00 0000" * (party == OFFICE), "Sans escompte" * sells,
+                              "M-" + party, "FR72ZZZ123456" * (party == OFFICE)])
         return f.name
 
     def deploy(self, shipped: str, name: str, version: int = 1, words: Any = ()) -> None:
@@ -294,6 +295,11 @@ def solar(town: Community, profiles: Json) -> None:
           [m["cents"] for m in moves if m["cause"] == "received"] == [50], "a payment counts")
     check(bills["c03"]["being_collected_cents"] == first["c03"]["owed_cents"], "a debit is named")
     check_files(town, SOLAR, bills)
+    text = Page(os.path.join(town.path(SOLAR), town.month + "-c03.html")).text
+    check(all(part in text for part in ("op 5 januari 2099", "M-c03", "FR72ZZZ123456")),
+          "the bill is a SEPA pre-notification")
+    check("--html" in town.run(SOLAR, "--pdf", town.path("all.pdf"), code=2).stderr,
+          "an unsupported format is refused")
     check_sight(town, SOLAR, bills, profiles)
     check_print(town, os.path.join(town.path(SOLAR), town.month + "-c01.html"))
     town.enter(SOLAR, "correct_price", OFFICE,

@@ -157,16 +157,31 @@ def separation(bench, first, second):
           "importing the list again changes nothing")
 
 
+def pdf_pages(path):
+    return subprocess.check_output(["pdftotext", path, "-"], encoding="utf-8").split("\f")[:-1]
+
+
 def invitations(bench, c):
     codes = c.home / "codes.csv"
     c.list.write_text(c.list.read_text("utf-8").replace("Huber 3", "=1+1"), "utf-8")
     command = ["import", "invitations", str(c.list), "--contract", c.contract,
-               "--as", "ville.officer", "--out"]
+               "--as", "ville.officer", "--pdf", str(c.home / "letters.pdf"), "--out"]
     bench.run(*command, str(c.list), code=2)
     counts = [bench.json(*command, str(codes), *more)["invited"] for more in (["--check"], [], [])]
     rows = list(csv.DictReader(codes.read_text("utf-8-sig").splitlines()))
     check(counts == [2, 2, 0] and [row["name"] for row in rows] == ["Huber 1", "'=1+1"]
           and codes.stat().st_mode & 0o077 == 0, "members without a key are invited, once")
+    pages = pdf_pages(c.home / "letters.pdf")
+    check(len(pages) == 2 and all(row["code"] in page and row["name"].lstrip("'") in page
+                                  for row, page in zip(rows, pages)),
+          "each gets a letter, which a repeated run does not erase")
+    command = ["party", "invite", rows[0]["party"], "--as", "ville.officer", "--lang", "nl",
+               "--people", str(c.list), "--contract", c.contract, "--pdf"]
+    bench.run(*command, str(c.home / "missing" / "one.pdf"), code=(1, 2))
+    again = bench.json(*command, str(c.home / "one.pdf"))
+    [page] = pdf_pages(c.home / "one.pdf")
+    check(again["code"] in page and "Beste Huber 1" in page and again["other_keys"] == 1,
+          "one person gets a letter, and a wrong path creates no code")
 
 
 def main(bench, args):
