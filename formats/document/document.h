@@ -50,16 +50,6 @@ struct document_qr {
 
 enum { DOCUMENT_QR_MARGIN = 4 }; /* the quiet zone of ISO/IEC 18004, in modules */
 
-/* The number of consecutive dark modules from this one to the right. */
-static inline int document_qr_run(const struct document_qr *qr, int x, int y)
-{
-    int run = 0;
-    while (x + run < qr->size && qr->modules[y * qr->size + x + run] != 0) {
-        run++;
-    }
-    return run;
-}
-
 enum document_block_kind { DOCUMENT_TEXT, DOCUMENT_TABLE, DOCUMENT_PANEL, DOCUMENT_FIGURES };
 
 struct document_block {

@@ -89,6 +89,16 @@ static void put_table(const struct markup *k, const struct document_block *b)
     buf_put_text(k->out, "</table></div>\n");
 }
 
+/* The number of consecutive dark modules from this one to the right. */
+static int dark_run(const struct document_qr *qr, int x, int y)
+{
+    int run = 0;
+    while (x + run < qr->size && qr->modules[y * qr->size + x + run] != 0) {
+        run++;
+    }
+    return run;
+}
+
 static void put_qr(const struct markup *k, const struct document_block *b)
 {
     const int size = b->qr.size + 2 * DOCUMENT_QR_MARGIN;
@@ -98,7 +108,7 @@ static void put_qr(const struct markup *k, const struct document_block *b)
                size, size);
     for (int y = 0; y < b->qr.size; y++) {
         for (int x = 0; x < b->qr.size; x++) {
-            const int run = document_qr_run(&b->qr, x, y);
+            const int run = dark_run(&b->qr, x, y);
             if (run > 0) {
                 buf_printf(k->out, "M%d %dh%dv1h-%dz", x + DOCUMENT_QR_MARGIN,
                            y + DOCUMENT_QR_MARGIN, run, run);

@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/require.h"
+
 #define MODULE "concordat-pdf.so"
 
 #ifdef PDF_SANITIZED
@@ -42,12 +44,14 @@ static const char *find_module(char path[PATH_MAX])
 err pdf_load(const struct pdf_writer **ret, struct errtext *reterr)
 {
     char path[PATH_MAX];
-    void *module = dlopen(find_module(path), RTLD_LAZY | RTLD_LOCAL);
-    const struct pdf_writer *writer = module == NULL ? NULL : dlsym(module, "PDF_WRITER");
-    if (writer == NULL) {
+    void *module = dlopen(find_module(path), RTLD_LAZY | RTLD_LOCAL | RTLD_NODELETE);
+    if (module == NULL) {
         return err_fail(reterr, ERR_IO, "cannot load the PDF module: %s; reinstall concordat",
                         dlerror());
     }
+    const struct pdf_writer *writer = dlsym(module, "PDF_WRITER");
+    (void)dlclose(module);
+    require(writer != NULL);
     *ret = writer;
     return err_ok();
 }

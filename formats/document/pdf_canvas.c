@@ -1,6 +1,9 @@
 #include "formats/document/pdf_canvas.h"
 
+#include "base/require.h"
+
 enum { WHITE = 0xffffff };
+enum { QR_PIXELS = 4 }; /* per module, for viewers that smooth every image */
 
 /* A line of text on its baseline, a QR code, or else a box. */
 struct mark {
@@ -144,38 +147,46 @@ void canvas_qr(struct canvas *c, const struct document_qr *qr, struct canvas_col
     add_mark(c, &(struct mark){.at = at, .x = column.x, .width = column.width, .qr = qr});
 }
 
-/* One path, so that viewers leave no seams between modules. */
-static void trace_qr(cairo_t *cairo, const struct mark *m)
+/* A stencil halves the time per letter, compared with one rectangle per run of modules. */
+static void paint_qr(cairo_t *cairo, const struct mark *m)
 {
+    const int size = m->qr->size * QR_PIXELS;
     const double unit = m->width / (m->qr->size + 2 * DOCUMENT_QR_MARGIN);
-    for (int y = 0; y < m->qr->size; y++) {
-        for (int x = 0; x < m->qr->size; x++) {
-            const int run = document_qr_run(m->qr, x, y);
-            if (run > 0) {
-                cairo_rectangle(cairo, m->x + (x + DOCUMENT_QR_MARGIN) * unit,
-                                m->at.y + (y + DOCUMENT_QR_MARGIN) * unit, run * unit, unit);
-                x += run;
-            }
+    cairo_surface_t *image = cairo_image_surface_create(CAIRO_FORMAT_A1, size, size);
+    uint32_t *row = (void *)cairo_image_surface_get_data(image);
+    require(row != NULL);
+    for (int y = 0; y < size; y++, row += cairo_image_surface_get_stride(image) / 4) {
+        for (int x = 0; x < size; x++) {
+            const uint32_t dark = m->qr->modules[y / QR_PIXELS * m->qr->size + x / QR_PIXELS];
+            row[x / 32] |= dark << (G_BYTE_ORDER == G_BIG_ENDIAN ? 31 - x % 32 : x % 32);
         }
     }
+    cairo_surface_mark_dirty(image);
+    cairo_pattern_t *stencil = cairo_pattern_create_for_surface(image);
+    cairo_pattern_set_filter(stencil, CAIRO_FILTER_NEAREST); /* PDF/A forbids interpolation */
+    cairo_save(cairo);
+    cairo_translate(cairo, m->x + DOCUMENT_QR_MARGIN * unit, m->at.y + DOCUMENT_QR_MARGIN * unit);
+    cairo_scale(cairo, unit / QR_PIXELS, unit / QR_PIXELS);
+    cairo_mask(cairo, stencil);
+    cairo_restore(cairo);
+    cairo_pattern_destroy(stencil);
+    cairo_surface_destroy(image);
 }
 
 static void paint_mark(cairo_t *cairo, const struct mark *m)
 {
     cairo_new_path(cairo);
+    cairo_set_source_rgb(cairo, channel(m->colour, 0) / 65535.0, channel(m->colour, 1) / 65535.0,
+                         channel(m->colour, 2) / 65535.0);
     if (m->line != NULL) {
         cairo_move_to(cairo, m->x, m->at.y);
         pango_cairo_show_layout_line(cairo, m->line);
-        return;
-    }
-    if (m->qr != NULL) {
-        trace_qr(cairo, m);
+    } else if (m->qr != NULL) {
+        paint_qr(cairo, m);
     } else {
         cairo_rectangle(cairo, m->x, m->at.y, m->width, m->height);
+        cairo_fill(cairo);
     }
-    cairo_set_source_rgb(cairo, channel(m->colour, 0) / 65535.0, channel(m->colour, 1) / 65535.0,
-                         channel(m->colour, 2) / 65535.0);
-    cairo_fill(cairo);
 }
 
 static int by_page(const void *a, const void *b)

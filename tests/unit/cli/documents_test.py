@@ -279,6 +279,7 @@ class Invitations(Documents):
         for page, title, who in zip(pages("four.pdf"), titles, PEOPLE[1:5], strict=True):
             self.has(page, title, f"{who['name']} Feldweg 27 8020 Graz", CODE, "1 Main St")
         self.assertEqual(qr_code("four.pdf"), f"https://a.example/#/join/ann/{CODE}")
+        self.assertNotIn(b"/Interpolate true", Path("four.pdf").read_bytes())
         metadata = ElementTree.fromstring(run("pdfinfo", "-meta", "four.pdf").stdout)
         self.assertIn("Town <&> Hall", list(metadata.itertext()))
 
