@@ -100,7 +100,9 @@ static const struct {
     {"documents", ""},
     {"local", ""},
     {"mandates", ""},
-    {"market", ""},
+    {"market",
+     "metering(start) number= zone=Europe/Paris\n"
+     "  made: {meter, energy} max 1 of producer/0 kept in reading[START, METER].energy\n"},
     {"solar-bill", ""},
     {"solar-keys", ""},
     {"tax", ""},
