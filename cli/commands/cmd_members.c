@@ -112,10 +112,11 @@ static void report_members(const struct list_import *m, json_t *names, bool chec
 static void report_list(const struct list_import *m, bool check)
 {
     if (m->session->given->json) {
-        show_json_line(json_pack("{sI sI sI sI sO sO*}", "events", (json_int_t)m->row_count,
+        show_json_line(json_pack("{sI sI sI sI sO sO* sO*}", "events", (json_int_t)m->row_count,
                                  "skipped", (json_int_t)m->there, "accepted",
                                  (json_int_t)m->accepted, "rejected", (json_int_t)m->rejected,
-                                 "taken", m->taken, "preview", check ? m->events : NULL));
+                                 "taken", m->taken, "preview", check ? m->events : NULL, "mapping",
+                                 m->mapping));
         return;
     }
     show_plain_output();
@@ -153,6 +154,8 @@ static int run(const struct given *g)
         } else {
             report_list(&m, check);
         }
+    } else if (!failed(e) && g->json && m.mapping != NULL) {
+        show_json_line(json_pack("{sO}", "mapping", m.mapping));
     }
     json_decref(names);
     list_import_done(&m);

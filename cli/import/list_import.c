@@ -156,10 +156,56 @@ static err type_rows(struct list_import *m)
     return err_ok();
 }
 
+/* Without a recognized header, the first of the widest rows is taken for it. */
+static const struct row *likely_header(const struct list *l)
+{
+    const struct row *header = &l->header;
+    size_t widest = 0;
+    for (size_t i = 0; l->header.count == 0 && i < l->count && i <= LIST_TITLE_ROWS_MAX; i++) {
+        size_t width = 0;
+        for (uint32_t k = 0; k < l->rows[i].count; k++) {
+            width += list_text(&l->rows[i], k).size > 0;
+        }
+        header = width > widest ? &l->rows[i] : header;
+        widest = width > widest ? width : widest;
+    }
+    return header;
+}
+
+static json_t *heading_json(struct list_import *m, const struct row *header, uint32_t column)
+{
+    json_t *text = column < header->count
+                       ? json_string(arena_text(&m->arena, list_text(header, column)))
+                       : NULL;
+    return text != NULL ? text : json_string("");
+}
+
+static json_t *mapping_json(struct list_import *m, const struct search *s)
+{
+    const struct row *header = likely_header(&s->list);
+    struct list_mapping mapping;
+    json_t *headings = json_array();
+    json_t *columns = json_object();
+    list_map(header, &s->candidates[0], &s->options, &mapping);
+    for (uint32_t i = 0; i < header->count; i++) {
+        json_array_append_new(headings, heading_json(m, header, i));
+    }
+    for (const struct list_field *f = mapping.fields; f < mapping.fields + mapping.count; f++) {
+        if (f->constant == NULL) {
+            json_object_set_new(columns, arena_text(&m->arena, f->field.name),
+                                heading_json(m, header, f->column));
+        }
+    }
+    return json_pack("{so so}", "headings", headings, "columns", columns);
+}
+
 static err convert(struct list_import *m, bool members, struct search *s)
 {
     if (list_read(m->path, &m->findings, &s->list)) {
         TRY(find_event(m, members, s));
+        if (!members && given_has(m->session->given, "unsigned")) {
+            m->mapping = mapping_json(m, s);
+        }
     }
     if (m->facts == NULL) {
         return err_ok();
@@ -251,6 +297,7 @@ void list_import_done(struct list_import *m)
 {
     json_decref(m->events);
     json_decref(m->taken);
+    json_decref(m->mapping);
     findings_done(&m->findings);
     arena_done(&m->arena);
     *m = (struct list_import){0};

@@ -36,7 +36,8 @@ struct list_import {
     json_t *events; /* owned; holds the rows' args */
     struct import_row *rows;
     size_t args_size, row_count, there, accepted, rejected;
-    json_t *taken; /* owned; see member_list_check_names */
+    json_t *taken;   /* owned; see member_list_check_names */
+    json_t *mapping; /* owned; the headings and each argument's column, or NULL */
 };
 
 /* Reads the command's file, chooses the event and type-checks every row. `members`: without

@@ -67,6 +67,22 @@ static const struct job JOBS[] = {
         {"dates", JOB_WORD, 0},
         {"decimal", JOB_WORD, 0},
     }},
+    {"import-list", JOB_MANAGERS, "import list --json --split --unsigned out/requests.jsonl", {
+        {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
+        {"contract", JOB_WORD, JOB_NEEDED},
+        {"event", JOB_WORD, JOB_NEEDED},
+        {"column", JOB_TEXT, JOB_MANY},
+        {"arg", JOB_TEXT, JOB_MANY},
+        {"same-person", JOB_TEXT, JOB_MANY},
+        {"dates", JOB_WORD, 0},
+        {"decimal", JOB_WORD, 0},
+    }},
+    {"contract-upgrade", JOB_MANAGERS, "contract new --json --out out/next.rules", {
+        {"template", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"replaces", JOB_FILE, JOB_NEEDED},
+        {"settings", JOB_FILE, JOB_NEEDED},
+        {"effective", JOB_WORD, JOB_NEEDED},
+    }},
     {"bills", JOB_MANAGERS, "bill --json --out out --html out/all.html", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},

@@ -4,6 +4,7 @@ import { render } from "preact";
 import { card } from "./card";
 import { identify } from "./card/identify";
 import { care } from "./care";
+import { cases } from "./cases";
 import { check } from "./check";
 import { community } from "./community";
 import { cosign } from "./cosign";
@@ -24,6 +25,7 @@ import { App } from "./shell/app";
 const AREAS = [
   // one a line
   community,
+  cases,
   my,
   care,
   documents,

@@ -189,8 +189,21 @@ function Due(props: { of: Community; asked: Asked; job: Export; report: Report }
   );
 }
 
-export function Ordering({ of, people }: { of: Community; people: File }) {
-  const first = { due: addDays(todayIn(of), 7), only: "collect", text: "", edition: "2019" };
+export function Ordering({
+  of,
+  people,
+  paysOnly,
+}: {
+  of: Community;
+  people: File;
+  paysOnly?: boolean;
+}) {
+  const first = {
+    due: addDays(todayIn(of), 7),
+    only: paysOnly ? "pay" : "collect",
+    text: "",
+    edition: "2019",
+  };
   const draft = useDraft<typeof first>(["orders", of.name]);
   const options = useMemo(() => ({ ...first, ...draft.edits }), [draft.edits]);
   const [shown, setShown] = useState<{ asked: Asked; job: Export }>();
@@ -207,15 +220,17 @@ export function Ordering({ of, people }: { of: Community; people: File }) {
     <Card title={t("community.orders")}>
       <Form label={t("community.orders.look")} run={look}>
         <Restored draft={draft} />
-        <Choice
-          label={t("community.what")}
-          options={[
-            ["collect", t("community.way.collect")],
-            ["pay", t("community.way.pay")],
-            ["", t("community.way.both")],
-          ]}
-          {...field("only")}
-        />
+        {!paysOnly && (
+          <Choice
+            label={t("community.what")}
+            options={[
+              ["collect", t("community.way.collect")],
+              ["pay", t("community.way.pay")],
+              ["", t("community.way.both")],
+            ]}
+            {...field("only")}
+          />
+        )}
         <Field
           type="date"
           required

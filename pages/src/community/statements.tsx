@@ -56,7 +56,11 @@ function checkBookings({ report, events }: Booking): void {
 }
 
 /** Whom money can be booked for: members, whoever was billed, and batches. */
-async function candidatesOf(of: Community) {
+async function candidatesOf(of: Community, payers: Props["payers"]) {
+  if (payers) {
+    const batches = await rowsOf<{ batch: string }>(of, "bank_batch");
+    return { parties: await payers(), batches: batches.map(({ batch }) => batch) };
+  }
   const [members, charged, batches] = await Promise.all([
     membersOf(of),
     rowsOf<{ who: string }>(of, "charged"),
@@ -101,21 +105,22 @@ function Sums({ report }: { report: Report }) {
   );
 }
 
-type Props = { of: Community; people: File; onDone(): void };
+/** `payers` is for other contracts than a community's, which do not book the bank's fees. */
+type Props = { of: Community; people: File; payers?(): Promise<string[]>; onDone(): void };
 
-function Check({ of, people, files, onDone }: Props & { files: File[] }) {
+function Check({ of, people, files, payers, onDone }: Props & { files: File[] }) {
   const [open, setOpen] = useState<Unmatched[]>([]);
   const draft = useDraft<Decisions>(["statements", of.name, namesOf(files)]);
   const decisions = draft.edits as Decisions;
   const [given, setGiven] = useState<Decisions>({});
   const isChecked = open.every(({ ref }) => decisions[ref] === given[ref]);
-  const candidates = useLoad(() => candidatesOf(of), [of.name]).value ?? {
+  const candidates = useLoad(() => candidatesOf(of, payers), [of.name]).value ?? {
     parties: [],
     batches: [],
   };
   const columns = useMapping("statements", of.name);
   const [answers, setAnswers] = useState<Record<string, string>>({});
-  const options = { ...columns.options, ...answers, fees: of.organiser };
+  const options = { ...columns.options, ...answers, fees: payers ? "" : of.organiser };
   // Other columns or dates give the entries other references.
   useLayoutEffect(() => {
     if (open.length === 0) return;
@@ -205,7 +210,9 @@ export function Statements(props: Props) {
       <Files
         multiple
         label={t("community.statement")}
-        hint={t("community.statement.hint", { party: props.of.organiser })}
+        hint={
+          props.payers ? undefined : t("community.statement.hint", { party: props.of.organiser })
+        }
         onFiles={setFiles}
       />
       {files.length > 0 && <Check key={files} {...props} files={files} />}

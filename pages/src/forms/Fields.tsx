@@ -1,9 +1,10 @@
 /** The fields of a shape, and its values to be read over. */
 import type { ComponentChildren } from "preact";
 import { useId, useLayoutEffect, useRef } from "preact/hooks";
-import { Choice, Field } from "../shell/controls";
+import { Choice, Field, Files, TextArea } from "../shell/controls";
 import { Facts, Table } from "../shell/layout";
 import { t } from "../shell/words";
+import { hex } from "./codecs";
 import { type Draft, draftOf, type Faults, type Shape, type Values } from "./draft";
 
 interface Props<S = Shape> {
@@ -61,6 +62,15 @@ function Leaf(props: Props<Shape & { is: "leaf" }>) {
     onValue: (text: string) => props.onDraft(text, at),
   };
   if (choices) return <Choice {...common} options={[["", "–"], ...choices]} />;
+  if (shape.codec.multiline) return <TextArea {...common} />;
+  if (shape.codec.file) {
+    const hash = async ([file]: File[]) => {
+      common.onValue("");
+      const bytes = await (file as File).arrayBuffer();
+      common.onValue(hex(new Uint8Array(await crypto.subtle.digest("SHA-256", bytes))));
+    };
+    return <Files {...common} hint={shape.hint} onFiles={hash} />;
+  }
   // A phone's keyboard for figures has no minus, so it serves only while nothing is wrong.
   const inputMode = common.error || common.value.startsWith("-") ? undefined : keyboard;
   return <Field {...common} inputMode={inputMode} autocomplete="off" autocapitalize="off" />;

@@ -26,7 +26,19 @@ import { Members } from "./Fields";
 import { Review, type Telling } from "./Review";
 import type { Act } from "./trial";
 
+/** Fields that differ from the event's arguments, and the events that they make. */
+interface Plan {
+  typed: Shape[];
+  /** In the review. */
+  shown: Shape[];
+  /** May throw Told. */
+  expand(typed: Values): Promise<Values[]>;
+  /** The result of `expand`, if nothing is typed. */
+  batch?: Values[];
+}
+
 export interface FormProps extends Tailoring, Telling {
+  plan?: Plan;
   /** Filled in beforehand, and may be changed. */
   given?: Values;
   /** These get no field. */
@@ -56,8 +68,10 @@ type Known = FormProps & { schema: SchemaReply; declared: SchemaEvent; signer: S
 const LEGAL = "legal date"; // no argument can have this name
 
 function shapesOf(props: Known, askLegal: boolean): { all: Shape[]; typed: Whole } {
-  const all = props.declared.arguments.map((field) => shapeOf(props.schema, props, field));
-  const fields = all.filter(
+  const all =
+    props.plan?.shown ??
+    props.declared.arguments.map((field) => shapeOf(props.schema, props, field));
+  const fields = (props.plan?.typed ?? all).filter(
     ({ name }) => props.fixed?.[name] === undefined && !props.without?.includes(name),
   );
   const label = t("forms.legal");
@@ -123,8 +137,8 @@ function Steps(props: Known) {
   const [askLegal, setAskLegal] = useState(false);
   const { all, typed } = shapesOf(props, askLegal);
   const isFixed = typed.fields.length === 0 && !props.complete;
-  const actOf = (args: Values, legalDate = props.legalDate): Act => {
-    return { contract, event, signer, legalDate, args };
+  const actOf = (args: Values, legalDate = props.legalDate, batch = props.plan?.batch): Act => {
+    return { contract, event, signer, legalDate, batch, args: { ...batch?.[0], ...args } };
   };
   const { saved, draft, setDraft } = useFields(props, typed);
   const [faults, setFaults] = useState<Faults>(new Map());
@@ -138,7 +152,8 @@ function Steps(props: Known) {
     setFaults(found);
     if (found.size > 0) return;
     const args = { ...props.fixed, ...values };
-    setAct(actOf((await props.complete?.(args)) ?? args, legal as string | undefined));
+    const batch = await props.plan?.expand(args);
+    setAct(actOf((await props.complete?.(args)) ?? args, legal as string | undefined, batch));
   }
   function onDraft(next: Draft, at: string): void {
     setDraft(next);

@@ -11,6 +11,7 @@ import { type DraftVersion, discardVersion } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Facts, Notice, type Tone } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { firstFailure } from "../shell/problem";
 import { Receipt } from "../shell/receipt";
 import { visit } from "../shell/visit";
 import { language, t } from "../shell/words";
@@ -99,8 +100,9 @@ export function Review(props: ReviewProps) {
   }, []);
   useEffect(() => void props.takeBack(tried.error), [tried.error]);
   if (result?.is === "recorded") return <Outcome {...props} done={result.done} />;
+  const wouldFail = (tried.value?.told?.end ?? "accepted") !== "accepted";
   const back = onBack && (
-    <button type="button" onClick={onBack}>
+    <button type="button" class={wouldFail ? "primary" : undefined} onClick={onBack}>
       {t("forms.change")}
     </button>
   );
@@ -110,6 +112,7 @@ export function Review(props: ReviewProps) {
         <strong>{t(isUnderWay || isPassedOn ? "forms.signed" : "forms.review")}</strong>
       </p>
       <Summary fields={props.fields} values={act.args} />
+      {act.batch?.[1] && <p>{t("forms.batch", { count: act.batch.length })}</p>}
       <Loaded load={tried} waiting={t("forms.trying")}>
         {({ legalDate = props.today, told }) => (
           <>
@@ -120,7 +123,11 @@ export function Review(props: ReviewProps) {
                 {back}
               </SignAndPassOn>
             ) : (
-              <Confirm of={confirmation} label={props.action ?? t("forms.sign")}>
+              <Confirm
+                secondary={wouldFail}
+                of={confirmation}
+                label={props.action ?? t("forms.sign")}
+              >
                 {back}
               </Confirm>
             )}
@@ -134,7 +141,7 @@ export function Review(props: ReviewProps) {
 
 function Outcome(props: Common & { done: Done }) {
   const { done, act } = props;
-  const [outcome] = done.outcomes;
+  const outcome = firstFailure(done.outcomes) ?? done.outcomes[0];
   // The outcome stands also where no node tells more of it.
   const more = useLoad(() => visit().ledger.explain(done.position, { language: language() }), []);
   return (

@@ -7,8 +7,9 @@ import {
   type SchemaType,
 } from "concordat/proto/contracts";
 import * as format from "../shell/format";
+import { contractLabel } from "../shell/presentation";
 import { Told, t } from "../shell/words";
-import { typedDay, typedDuration, typedTime, writtenDuration } from "./days";
+import { typedDay, typedDuration, typedTime, writtenDuration, writtenTime } from "./days";
 import { choiceOf } from "./labels";
 
 export interface Codec {
@@ -25,6 +26,9 @@ export interface Codec {
   /** [text, label]: it is chosen, not typed. */
   choices?: [string, string][];
   radio?: boolean;
+  multiline?: boolean;
+  /** A file is chosen, and the text is its SHA-256. */
+  file?: boolean;
 }
 
 export type Option = string | { value: string; label: string };
@@ -61,12 +65,41 @@ function readBytes(type: SchemaType, text: string): string {
   return digits;
 }
 
-function readAmount(measure: SchemaMeasure, text: string): Amount {
+const SINGLE_LINE_BYTES_MAX = 200;
+
+export const unitSymbol = (unit: string): string => unit.replace("EUR", "€").replace("pct", "%");
+
+function displayUnit({ contract, measures }: SchemaReply, measure: string) {
+  const wanted = contractLabel(contract?.name ?? "", `unit.${measure}`);
+  return measures.find(({ name }) => name === measure)?.units.find(({ name }) => name === wanted);
+}
+
+/** In the unit of the presentation file, if that is a power of ten of its own. */
+export function inDisplayUnit(schema: SchemaReply, value: Amount): Amount {
+  const unit = displayUnit(schema, value.unit);
+  if (unit?.denominator !== 1n || !/^10*$/.test(`${unit.numerator}`)) return value;
+  const decimals = value.decimals + `${unit.numerator}`.length - 1;
+  return decimals > 9 ? value : new Amount(value.count, decimals, unit.name);
+}
+
+/** Without trailing zeros, except for the cents of money and prices. */
+function trimmed({ count, decimals, unit }: Amount): Amount {
+  const isShortest = decimals <= (/^[A-Z]{3}\b/.test(unit) ? 2 : 0) || count % 10n !== 0n;
+  return isShortest
+    ? new Amount(count, decimals, unit)
+    : trimmed(new Amount(count / 10n, decimals - 1, unit));
+}
+
+export function showAmount(schema: SchemaReply, value: Amount): string {
+  return format.amount(trimmed(inDisplayUnit(schema, value)));
+}
+
+function readAmount(measure: SchemaMeasure, usual: string, text: string): Amount {
   const signs = text.replace(/€|euros?/i, "EUR").replace("%", "pct");
   const [, front = "", figure = "", back = ""] = /^([a-z]*)(.*?)([a-z/]*)$/i.exec(signs) ?? [];
   // Case tells mWh from MWh, so only a currency may be written in any. "€ 20" will do for a rate.
   const said = (front + back).replace(/^eur/i, "EUR");
-  const named = said === "" || measure.name.startsWith(`${said}/`) ? measure.name : said;
+  const named = said === "" || usual.startsWith(`${said}/`) ? usual : said;
   const unit = measure.units.find(({ name }) => name === named);
   if (unit === undefined) {
     format.typedNumber(figure.replace(/[.,]/g, ""), 0);
@@ -87,19 +120,20 @@ function readAmount(measure: SchemaMeasure, text: string): Amount {
   return new Amount(over / under, measure.decimals, measure.name);
 }
 
-function amountCodec(measure: SchemaMeasure): Codec {
+function amountCodec(schema: SchemaReply, measure: SchemaMeasure): Codec {
+  const usual = displayUnit(schema, measure.name)?.name ?? measure.name;
   const amountOf = (value: unknown) => (value instanceof Amount ? value : new Amount(`${value}`));
   function write(value: unknown): string {
-    const [digits = "", unit] = `${value}`.split(" ");
+    const [digits = "", unit] = `${trimmed(inDisplayUnit(schema, amountOf(value)))}`.split(" ");
     const plain = digits.replace(/\.\d{3}$/, "$&0"); // or it would be asked whether it is a thousand
     const text = plain.replace(".", format.number(0.5).charAt(1));
-    return unit === measure.name ? text : `${text} ${unit}`;
+    return unit === usual ? text : `${text} ${unit}`;
   }
   return {
-    read: (text) => readAmount(measure, text),
+    read: (text) => readAmount(measure, usual, text),
     write,
-    show: (value) => format.amount(amountOf(value)),
-    hint: t("forms.in_unit", { unit: measure.name.replace("EUR", "€").replace("pct", "%") }),
+    show: (value) => showAmount(schema, amountOf(value)),
+    hint: t("forms.in_unit", { unit: unitSymbol(usual) }),
     keyboard: "decimal",
   };
 }
@@ -115,7 +149,7 @@ export function choiceCodec(contract: string, name: string, options: readonly Op
 export function codecOf(schema: SchemaReply, name: string, type: SchemaType): Codec {
   if (type.words.length > 0) return choiceCodec(schema.contract?.name ?? "", name, type.words);
   const measure = schema.measures.find((one) => one.name === type.measure);
-  if (measure) return amountCodec(measure);
+  if (measure) return amountCodec(schema, measure);
   switch (type.kind) {
     case Kind.BOOL:
       return {
@@ -143,7 +177,7 @@ export function codecOf(schema: SchemaReply, name: string, type: SchemaType): Co
     case Kind.TIMESTAMP:
       return {
         read: typedTime,
-        write: (value) => `${new Time(value as Date)}`,
+        write: (value) => writtenTime(new Time(value as Date)),
         show: (value) =>
           format.time(new Time(value as Date), { dateStyle: "long", timeStyle: "long" }),
         hint: t("forms.time.hint"),
@@ -155,6 +189,10 @@ export function codecOf(schema: SchemaReply, name: string, type: SchemaType): Co
         hint: t("forms.duration.hint"),
       };
     default:
-      return { read: (text) => readText(type, text), write: String };
+      return {
+        read: (text) => readText(type, text),
+        write: String,
+        multiline: type.maxBytes > SINGLE_LINE_BYTES_MAX,
+      };
   }
 }

@@ -70,6 +70,14 @@ export function typedTime(typed: string): Time {
   throw new Told(t("forms.which", { one: `${typed} ${one}`, other: `${typed} ${other}` }));
 }
 
+/** On the reader's clock, where typedTime() reads that back exactly. */
+export function writtenTime(time: Time): string {
+  const offsets = [-DAY_MS, DAY_MS].map((ms) => new Date(time.getTime() + ms).getTimezoneOffset());
+  if (offsets[0] !== offsets[1] || time.ns % 60_000_000_000n !== 0n) return `${time}`;
+  const clock = time.toTimeString().slice(0, 5);
+  return `${time.getDate()}.${time.getMonth() + 1}.${time.getFullYear()} ${clock}`;
+}
+
 function zoneOf(minutes: number): string {
   const face = new Date(Math.abs(minutes) * 60_000).toISOString().slice(11, 16);
   return `${minutes < 0 ? "-" : "+"}${face}`;

@@ -1,35 +1,47 @@
 /** Every event that the visitor may sign, in any contract. */
-import {
-  type SchemaEvent,
-  type SchemaReply,
-  SchemaSigners_Kind as Signed,
-} from "concordat/proto/contracts";
+import type { SchemaEvent, SchemaReply } from "concordat/proto/contracts";
+import { headerParties } from "../cases/functions";
 import { Nowhere } from "../shell/app";
 import { type Area, href } from "../shell/area";
 import { BackLink } from "../shell/back";
 import { Card, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
-import { phraseOf } from "../shell/presentation";
+import { contractLabel, isKindOf, phraseOf, viewFileOf } from "../shell/presentation";
 import { visit } from "../shell/visit";
-import { t } from "../shell/words";
+import { language, t } from "../shell/words";
 import { Form } from "./Form";
-import { titleOf } from "./labels";
+import { maySign, titleOf } from "./labels";
 
-function maySign({ signers }: SchemaEvent): boolean {
-  if (signers?.kind === Signed.ANYONE) return true;
-  return signers?.kind === Signed.PARTIES && signers.parties.includes(visit().party);
+/** Templates whose events for residents have hand-written screens. */
+const WITH_SCREENS = ["care", "care-office", "care-recovery", "documents", "local", "mandates"];
+
+/** A resident acts from a contract's own pages, which offer only what applies to her. */
+async function listedEvents(schema: SchemaReply): Promise<SchemaEvent[]> {
+  const contract = schema.contract?.name ?? "";
+  const events = schema.events.filter(maySign);
+  const hasPages = viewFileOf(contract) || WITH_SCREENS.some((kind) => isKindOf(kind, contract));
+  if (!hasPages || events.length === 0) return events;
+  return Object.values(await headerParties(schema)).includes(visit().party) ? events : [];
 }
 
-function Events({ schema }: { schema: SchemaReply }) {
+/** A clause's title, unless the event is translated and the title is not. */
+function descriptionOf(contract: string, { name, title }: SchemaEvent): string | undefined {
+  const text = phraseOf(contract, title);
+  const isForeign =
+    text === title && language() !== "en" && contractLabel(contract, `event.${name}`);
+  return isForeign ? undefined : text;
+}
+
+function Events({ schema, events }: { schema: SchemaReply; events: SchemaEvent[] }) {
   const { name: contract = "", title } = schema.contract ?? {};
   return (
     <Card title={contract}>
       <p class="hint">{phraseOf(contract, title)}</p>
       <ul class="events">
-        {schema.events.filter(maySign).map(({ name: event, title }) => (
-          <li key={event}>
-            <a href={href("forms", contract, event)}>{titleOf({ contract, event })}</a>
-            <p class="hint">{phraseOf(contract, title)}</p>
+        {events.map((one) => (
+          <li key={one.name}>
+            <a href={href("forms", contract, one.name)}>{titleOf({ contract, event: one.name })}</a>
+            <p class="hint">{descriptionOf(contract, one)}</p>
           </li>
         ))}
       </ul>
@@ -38,13 +50,20 @@ function Events({ schema }: { schema: SchemaReply }) {
 }
 
 function All({ schemas }: { schemas: SchemaReply[] }) {
-  const open = schemas.filter(({ events }) => events.some(maySign));
+  const load = useLoad(async () => {
+    const all = schemas.map(async (schema) => ({ schema, events: await listedEvents(schema) }));
+    return (await Promise.all(all)).filter(({ events }) => events.length > 0);
+  }, [schemas]);
   return (
-    <Page title={t("forms.title")} lead={t(open.length > 0 ? "forms.lead" : "forms.empty")}>
-      {open.map((schema) => (
-        <Events key={schema.contract?.name} schema={schema} />
-      ))}
-    </Page>
+    <Loaded load={load}>
+      {(open) => (
+        <Page title={t("forms.title")} lead={t(open.length > 0 ? "forms.lead" : "forms.elsewhere")}>
+          {open.map((one) => (
+            <Events key={one.schema} {...one} />
+          ))}
+        </Page>
+      )}
+    </Loaded>
   );
 }
 
@@ -61,7 +80,7 @@ function View({ path: [contract, event = ""] }: { path: string[] }) {
           <Page
             key={`${contract}/${event}`}
             title={titleOf({ contract, event })}
-            lead={phraseOf(contract, declared.title)}
+            lead={descriptionOf(contract, declared)}
           >
             <Card>
               <Form contract={contract} event={event} />

@@ -1,6 +1,8 @@
 /** What a contract's names are called: by its presentation file, else by words.tsv, else as is. */
 
+import { type SchemaEvent, SchemaSigners_Kind as Signed } from "concordat/proto/contracts";
 import { contractLabel } from "../shell/presentation";
+import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
 
 export interface Where {
@@ -8,7 +10,7 @@ export interface Where {
   event: string;
 }
 
-function first(contract: string, keys: string[]): string | undefined {
+export function firstLabel(contract: string, keys: string[]): string | undefined {
   return keys.map((key) => contractLabel(contract, key)).find(Boolean);
 }
 
@@ -25,7 +27,7 @@ export function readable(name: string): string {
 const keysOf = (event: string, name: string) => [`arg.${event}.${name}`, `arg.${name}`];
 
 export function labelOf({ contract, event }: Where, name: string): string {
-  const own = first(contract, keysOf(event, name));
+  const own = firstLabel(contract, keysOf(event, name));
   return own ?? common(...keysOf(`${contract}.${event}`, name)) ?? readable(name);
 }
 
@@ -36,7 +38,7 @@ export function hintOf({ contract, event }: Where, name: string): string | undef
 }
 
 export function choiceOf(contract: string, name: string, word: string): string {
-  return first(contract, [`choice.${name}.${word}`, `choice.${word}`]) ?? readable(word);
+  return firstLabel(contract, [`choice.${name}.${word}`, `choice.${word}`]) ?? readable(word);
 }
 
 export function titleOf({ contract, event }: Where): string {
@@ -45,4 +47,13 @@ export function titleOf({ contract, event }: Where): string {
     common(`event.${contract}.${event}`) ??
     readable(event)
   );
+}
+
+export function postingTitle(contract: string, clause: string): string | undefined {
+  return contractLabel(contract, `posting.${clause}`);
+}
+
+export function maySign({ signers }: SchemaEvent): boolean {
+  if (signers?.kind === Signed.ANYONE) return true;
+  return signers?.kind === Signed.PARTIES && signers.parties.includes(visit().party);
 }

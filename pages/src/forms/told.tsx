@@ -2,6 +2,7 @@
 import type { Explanation, Json, Outcome } from "concordat";
 import type { SchemaEvent } from "concordat/proto/contracts";
 import { phraseOf } from "../shell/presentation";
+import { NO_FUNDS_CLAUSE } from "../shell/problem";
 import { t } from "../shell/words";
 import type { Values } from "./draft";
 
@@ -36,7 +37,11 @@ export function Why({ told, declared }: { told: Told; declared: SchemaEvent }) {
   const text = phraseOf(contract, told.text);
   if (end === "accepted") return null;
   if (end === "fault") return <p>{t("forms.fault", { clause, kind })}</p>;
-  const title = phraseOf(contract, declared.clauses.find(({ number }) => number === clause)?.title);
+  if (clause === NO_FUNDS_CLAUSE) return <p>{t("forms.no_funds")}</p>;
+  const source = declared.clauses.find(({ number }) => number === clause)?.title;
+  const translated = phraseOf(contract, source);
+  // An untranslated title does not follow a translated reason.
+  const title = translated === source && text !== told.text ? "" : translated;
   return (
     <>
       {text && <p>{t("forms.why", { text })}</p>}

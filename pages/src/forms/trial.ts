@@ -12,6 +12,8 @@ export interface Act {
   contract: string;
   event: string;
   args: Values;
+  /** The arguments of the events of one atomic request; `args` is then only shown. */
+  batch?: Values[];
   signer: Signer;
   /** Default: what the contract says. */
   legalDate?: string;
@@ -20,7 +22,8 @@ export interface Act {
 export function prepare(act: Act, others: Signer[] = [], notAfter?: Time) {
   const { contract, event, args, signer, legalDate } = act;
   const options = { as: signer.party, signers: [signer, ...others], legalDate, notAfter };
-  return visit().ledger.prepare(contract, event, args, options);
+  const events = (act.batch ?? [args]).map((one) => ({ contract, event, args: one }));
+  return visit().ledger.prepareMany(events, { ...options, atomic: events.length > 1 });
 }
 
 export interface Tried {
@@ -43,7 +46,7 @@ export async function trial(act: Act): Promise<Tried> {
   const tried = await request.simulate({ language: language() }).catch((error) => {
     if (!(error instanceof Refused)) throw error;
   });
-  const own = tried?.events.find(({ timer }) => !timer);
+  const own = tried?.events.findLast(({ timer }) => !timer); // a batch ends at its rejection
   return {
     legalDate: day === undefined ? undefined : dateOf(day),
     told: own && toldOf(own.outcome, act.args, true, own),

@@ -1,6 +1,7 @@
 /** A line of an account: all that one record has posted to it, and why. */
 import { type Amount, NotProved, type Posting, type StatementOptions } from "concordat";
 import { Contracts, type SchemaEvent, type SchemaReply } from "concordat/proto/contracts";
+import { postingTitle } from "../forms/labels";
 import * as format from "../shell/format";
 import { gather } from "../shell/load";
 import { phraseOf } from "../shell/presentation";
@@ -96,7 +97,8 @@ export function billedBy({ event, proof }: Line): string | undefined {
 
 export function clauseOf({ event, account }: Line, { clause }: Posting): string | undefined {
   const title = event?.clauses.find(({ number }) => number === clause)?.title;
-  return title && phraseOf(account.schema.contract?.name, title);
+  const contract = nameOf(account.schema);
+  return postingTitle(contract, clause) ?? (title && phraseOf(contract, title));
 }
 
 /** In the reader's language for the events that the pages know, else in the contract's words. */
@@ -107,6 +109,8 @@ export function reasonOf(line: Line): string {
   const { who } = counterOf(first);
   const event = `my.why.${line.event?.name}`;
   const word = [`${event}.${line.amount.count < 0n ? "out" : "in"}`, event].find(isWord);
+  const own = postingTitle(nameOf(line.account.schema), first.clause);
+  if (own !== undefined && !(word && who && t(word).includes("{who}"))) return own;
   if (word !== undefined && (who !== undefined || !t(word).includes("{who}"))) {
     return t(word, { who: who ?? "" });
   }

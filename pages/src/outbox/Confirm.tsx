@@ -110,7 +110,12 @@ function Warning({ duplicates, found, subject }: Confirmation) {
 }
 
 /** `children`: further buttons, offered while nothing is under way. */
-export function Confirm(props: { of: Confirmation; label: string; children?: ComponentChildren }) {
+export function Confirm(props: {
+  of: Confirmation;
+  label: string;
+  secondary?: boolean;
+  children?: ComponentChildren;
+}) {
   const { attempt, busy, result, invalid, duplicates, isUnderWay, confirm, cancel } = props.of;
   // The second half of a double click may land on a button that has just appeared.
   const single = (run: () => unknown) => (event: MouseEvent) => event.detail > 1 || run();
@@ -120,7 +125,12 @@ export function Confirm(props: { of: Confirmation; label: string; children?: Com
     <>
       {duplicates.length > 0 && <Warning {...props.of} />}
       <div class="buttons">
-        <button type="button" class="primary" aria-disabled={!!busy} onClick={single(confirm)}>
+        <button
+          type="button"
+          class={props.secondary ? undefined : "primary"}
+          aria-disabled={!!busy}
+          onClick={single(confirm)}
+        >
           {result?.is === "pending" ? t("outbox.send") : props.label}
         </button>
         {!isUnderWay && props.children}

@@ -5,7 +5,7 @@ import { Action } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Facts, Notice } from "../shell/layout";
 import { useLoad, Waiting } from "../shell/load";
-import { Problem, rejectionText } from "../shell/problem";
+import { firstFailure, Problem, rejectionText } from "../shell/problem";
 import { Receipt } from "../shell/receipt";
 import { forget, recall } from "../shell/store";
 import { t } from "../shell/words";
@@ -29,7 +29,7 @@ export function Verdict({ item, result }: { item: Item; result: Result }) {
     </Notice>
   );
   if (result.is === "recorded") {
-    const no = result.done.outcomes.find(({ end }) => end !== "accepted");
+    const no = firstFailure(result.done.outcomes);
     return no
       ? say("bad", not, rejectionText(no))
       : say("good", t(paid ? "outbox.paid" : "outbox.done"), t("outbox.recorded"));

@@ -125,6 +125,21 @@ export function Field({ label, hint, error, onValue, ...input }: Valued & Input)
   );
 }
 
+export function TextArea(props: Valued) {
+  return (
+    <Frame {...props}>
+      {(own) => (
+        <textarea
+          {...own}
+          rows={5}
+          value={props.value}
+          onInput={(e) => props.onValue(e.currentTarget.value)}
+        />
+      )}
+    </Frame>
+  );
+}
+
 /** Options are [value, text]. */
 export function Choice(props: Valued & { options: readonly (readonly [string, string])[] }) {
   return (

@@ -28,6 +28,8 @@ export interface PlotProps {
   steps?: number[];
   unit: string;
   series: Series[];
+  /** Thresholds, drawn over the bars. */
+  lines?: Series[];
 }
 
 const HEIGHT = 240;
@@ -47,6 +49,7 @@ function stacked(series: Series[]): (number | null)[][] {
 
 function draw(place: HTMLElement, plot: PlotProps, point: (at: number | null) => void): uPlot {
   const { labels, ticks = labels, steps = [1, 2, 3, 5, 7, 10, 15, 30, 60, 120], series } = plot;
+  const { lines = [] } = plot;
   const colour = (name: string) => () => getComputedStyle(place).getPropertyValue(`--${name}`);
   const axis = { stroke: colour("soft"), font: "13px system-ui", ticks: { show: false } };
   const longest = Math.max(...ticks.map((tick) => tick.length), 1);
@@ -86,9 +89,19 @@ function draw(place: HTMLElement, plot: PlotProps, point: (at: number | null) =>
         points: { show: false },
         paths: uPlot.paths.bars?.({ size: [labels.length > 60 ? 1 : 0.75, 56] }),
       })),
+      ...lines.map((one) => ({
+        stroke: colour(one.colour),
+        width: 2,
+        dash: [8, 5],
+        points: { show: labels.length === 1 },
+      })),
     ],
   };
-  return new uPlot(options, [labels.map((_, at) => at), ...stacked(series)], place);
+  return new uPlot(
+    options,
+    [labels.map((_, at) => at), ...stacked(series), ...lines.map(({ values }) => values)],
+    place,
+  );
 }
 
 function textOf({ values, text }: Series, at: number, unit: string): string {
@@ -98,7 +111,8 @@ function textOf({ values, text }: Series, at: number, unit: string): string {
 }
 
 export function Plot(plot: PlotProps) {
-  const { title, head, labels, unit, series } = plot;
+  const { title, head, labels, unit } = plot;
+  const series = [...plot.series, ...(plot.lines ?? [])];
   const place = useRef<HTMLDivElement>(null);
   const [at, setAt] = useState<number | null>(null);
   const [opened, setOpened] = useState(false);

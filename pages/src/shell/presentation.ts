@@ -1,4 +1,4 @@
-/** Translations of contracts, from their presentation files (docs/reference/presentation.md). */
+/** Translations and views of contracts, from presentation files (docs/reference/presentation.md). */
 import type { SchemaReply } from "concordat/proto/contracts";
 import { fetchJson } from "./site";
 import { type Language, language } from "./words";
@@ -12,6 +12,7 @@ interface Presentation {
   match: { events?: string[]; contracts?: string[] };
   labels?: Texts;
   phrases?: Texts;
+  view?: unknown[];
 }
 
 /** In order of precedence. */
@@ -41,6 +42,10 @@ export function matchPresentations({ contract, events }: SchemaReply): void {
 /** Whether it has the events of this delivered template, under whatever name. */
 export function isKindOf(template: string, contract: string): boolean {
   return !!byContract.get(contract)?.some(({ name, local }) => name === template && !local);
+}
+
+export function viewFileOf(contract: string): Presentation | undefined {
+  return byContract.get(contract)?.find(({ view }) => view !== undefined);
 }
 
 function lookUp(among: Presentation[], section: "labels" | "phrases", key: string) {

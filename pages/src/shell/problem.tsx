@@ -15,20 +15,29 @@ import { phraseOf } from "./presentation";
 import { isKeyRefused } from "./visit";
 import { Told, t } from "./words";
 
+export const NO_FUNDS_CLAUSE = "0.4";
+const ROLLED_BACK_CLAUSE = "0.7";
+
+/** The first event that failed by itself, not with its atomic request. */
+export function firstFailure(outcomes: Outcome[]): Outcome | undefined {
+  return outcomes.find(({ end, clause }) => end !== "accepted" && clause !== ROLLED_BACK_CLAUSE);
+}
+
 export function rejectionText({
   contract,
   clause = "",
   text,
   kind = "",
 }: Partial<Outcome>): string {
-  return t("problem.rejected", { clause, text: phraseOf(contract, text) || kind });
+  const reason = clause === NO_FUNDS_CLAUSE ? t("forms.no_funds") : phraseOf(contract, text);
+  return t("problem.rejected", { clause, text: reason || kind });
 }
 
 export function problemText(error: unknown): string {
   if (error instanceof Told) return error.message;
   if (error instanceof DOMException && error.name === "NotSupportedError") return t("entry.old");
   if (error instanceof Rejected) {
-    const outcome = error.done.outcomes.find(({ end }) => end !== "accepted");
+    const outcome = firstFailure(error.done.outcomes);
     return rejectionText(outcome ?? {});
   }
   if (error instanceof OutcomeUnknown) return t(error.request ? "outbox.unknown" : "problem.away");

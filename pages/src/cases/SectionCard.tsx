@@ -1,0 +1,155 @@
+/** Shows one section. */
+import { Amount } from "concordat";
+import { useState } from "preact/hooks";
+import { inDisplayUnit, showAmount, unitSymbol } from "../forms/codecs";
+import { postingTitle } from "../forms/labels";
+import { Field } from "../shell/controls";
+import * as format from "../shell/format";
+import { Card, type Column, Facts, Figure, Table } from "../shell/layout";
+import { type Colour, Plot } from "../shell/plot";
+import { phraseOf } from "../shell/presentation";
+import { t } from "../shell/words";
+import { type Button, type Content, FIRST_ROWS, type Line, type Paging } from "./content";
+import { type Cell, factsOf } from "./display";
+import { Payment } from "./Payment";
+import { compare, isDay } from "./values";
+
+const MORE_ROWS = 50;
+const BARS: Colour[] = ["sky", "leaf", "grey"];
+const LINES: Colour[] = ["red", "sun"];
+
+export function Buttons({ buttons, primary }: { buttons: Button[]; primary?: boolean }) {
+  if (buttons.length === 0) return null;
+  return (
+    <div class="buttons">
+      {buttons.map(({ label, href }, at) => (
+        <a key={href} href={href} class={primary && at === 0 ? "button primary" : "button"}>
+          {label}
+        </a>
+      ))}
+    </div>
+  );
+}
+
+/** Columns without any value are left out. */
+export function Lines({ title, lines }: { title: string; lines: Line[] }) {
+  const columns = (lines[0]?.cells ?? []).flatMap(({ label }, at): Column<Line>[] => {
+    const sample = lines.find(({ cells }) => cells[at]?.text)?.cells[at]?.value;
+    const figures = at > 0 && (sample instanceof Amount || typeof sample === "bigint");
+    function cell({ cells, href }: Line) {
+      const text = cells[at]?.text || undefined;
+      return at === 0 && href ? <a href={href}>{text ?? t("cases.open")}</a> : text;
+    }
+    return at === 0 || sample !== undefined ? [{ head: label, cell, figures }] : [];
+  });
+  if (lines.some(({ buttons }) => buttons.length > 0)) {
+    columns.push({ head: t("cases.actions"), cell: (line) => <Buttons buttons={line.buttons} /> });
+  }
+  return lines.length > 0 ? <Table caption={title} columns={columns} rows={lines} /> : null;
+}
+
+function tickOf({ value, text }: Cell): string {
+  if (isDay(value)) return format.day(`${value}`, { day: "numeric", month: "short" });
+  if (!(value instanceof Date)) return text;
+  return format.time(value, { weekday: "short", hour: "2-digit", minute: "2-digit" });
+}
+
+function Chart({ schema, section, points }: Content) {
+  const sorted = points.toSorted(([a], [b]) => compare(a?.value, b?.value));
+  const [axis = [], ...columns] = (sorted[0] ?? []).map((_, at) =>
+    sorted.map((r) => r[at] as Cell),
+  );
+  const scaled = ({ value }: Cell) =>
+    value instanceof Amount ? inDisplayUnit(schema, value) : value;
+  const seriesOf = (some: Cell[][], colours: Colour[]) =>
+    some.map((cells, at) => ({
+      label: cells[0]?.label ?? "",
+      colour: colours[at % colours.length] as Colour,
+      values: cells.map((cell) => (cell.text ? Number.parseFloat(`${scaled(cell)}`) : null)),
+      text: (index: number) => cells[index]?.text ?? "",
+    }));
+  const bars = seriesOf(columns.slice(0, section.plot?.y.length), BARS);
+  const amount = columns[0]?.map(scaled).find((value) => value instanceof Amount);
+  return (
+    <Plot
+      title={format.list(bars.map(({ label }) => label))}
+      head={axis[0]?.label ?? ""}
+      labels={axis.map(({ text }) => text)}
+      ticks={axis.map(tickOf)}
+      unit={unitSymbol(amount?.unit ?? "")}
+      series={bars}
+      lines={seriesOf(columns.slice(bars.length), LINES)}
+    />
+  );
+}
+
+function Postings({ schema, title, postings }: Content) {
+  const contract = schema.contract?.name ?? "";
+  const clauses = schema.events.flatMap((event) => event.clauses);
+  const reasonOf = (clause: string) =>
+    postingTitle(contract, clause) ??
+    phraseOf(contract, clauses.find(({ number }) => number === clause)?.title ?? clause);
+  const style = { dateStyle: "medium", timeStyle: "short" } as const;
+  return (
+    <Table
+      caption={title}
+      rows={postings}
+      columns={[
+        { head: t("arg.reason"), cell: ({ clause }) => reasonOf(clause) },
+        { head: t("cases.time"), cell: ({ time }) => format.time(time, style) },
+        { head: t("arg.amount"), cell: ({ amount }) => showAmount(schema, amount), figures: true },
+      ]}
+    />
+  );
+}
+
+function Search({ title, onSearch }: { title: string; onSearch(text: string): void }) {
+  const [text, setText] = useState("");
+  function submit(event: Event): void {
+    event.preventDefault();
+    onSearch(text.trim());
+  }
+  return (
+    <form class="cases-search" onSubmit={submit}>
+      <Field type="search" label={t("cases.search.in", { title })} value={text} onValue={setText} />
+      <button type="submit">{t("cases.search")}</button>
+    </form>
+  );
+}
+
+export function SectionCard(props: { content: Content; onPaging(paging: Paging): void }) {
+  const { content, onPaging } = props;
+  const { title, figures, facts, lines, points, postings, more, paging } = content;
+  const isLong = content.section.columns && (more || paging.search || paging.limit > FIRST_ROWS);
+  const none = paging.search ? t("cases.search.none") : content.empty;
+  const extend = () => onPaging({ ...paging, limit: paging.limit + MORE_ROWS });
+  return (
+    <Card title={title}>
+      {content.hint && <p class="cases-text">{content.hint}</p>}
+      {figures.length > 0 && (
+        <div class="cases-figures">
+          {figures.map(({ name, label, text }) => (
+            <Figure key={name} label={label} value={text} />
+          ))}
+        </div>
+      )}
+      {facts.length > 0 && <Facts items={factsOf(facts)} />}
+      {content.transfer && <Payment {...content.transfer} />}
+      <Buttons buttons={content.buttons} primary={!content.section.rows} />
+      {points.length > 0 && <Chart {...content} />}
+      {isLong && (
+        <Search title={title} onSearch={(search) => onPaging({ search, limit: FIRST_ROWS })} />
+      )}
+      <Lines title={title} lines={lines} />
+      {postings.length > 0 && <Postings {...content} />}
+      {none && !more && lines.length + points.length + postings.length === 0 && (
+        <p role="status">{none}</p>
+      )}
+      {more && (
+        <button type="button" onClick={extend}>
+          {t(lines.length + postings.length < paging.limit ? "cases.continue" : "cases.more")}
+        </button>
+      )}
+    </Card>
+  );
+}
