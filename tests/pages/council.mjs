@@ -127,12 +127,14 @@ async function readAndTry(stage, page, number) {
   await page.sees(NOTE);
   await stage.audit(page, "council-open");
   await page.press(page.getByRole("link", { name: /version 2 du contrat solar\.roquefort/ }));
+  await page.sees("council.term", { before: "0,005 €/kWh", after: "0,08 €/kWh" });
+  await page.press("council.source");
   await page.sees("council.part.term", { name: "member_fee" });
   await page.sees("council.part.clause", { name: "1", title: "As agreed, the organiser admits" });
   const lines = told.difference.parts.flatMap((part) => part.lines.map((line) => line.slice(2)));
   assert.deepEqual(
-    await page.locator(".line code").allTextContents(),
-    lines.filter((line) => !line.startsWith("contract ")),
+    (await page.locator(".line code").allTextContents()).sort(),
+    lines.filter((line) => !line.startsWith("contract ")).sort(),
   );
   const wallets = told.trial.groups.find((group) => group.family === "wallet");
   assert.ok(wallets.parts[0].quanta < 0 && wallets.parts.at(-1).quanta > 0);

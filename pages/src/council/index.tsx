@@ -2,12 +2,15 @@
 import "./council.css";
 import { Nowhere } from "../shell/app";
 import type { Area } from "../shell/area";
+import { visit } from "../shell/visit";
 import { Overview } from "./overview";
 import { ProposalPage } from "./proposal";
+import { ProposeValue } from "./propose";
 
 function Council({ path }: { path: string[] }) {
   const where = path.join("/");
   if (where === "" || where === "decided") return <Overview ended={where === "decided"} />;
+  if (where === "propose" && !visit().signer) return <ProposeValue />;
   if (!/^[1-9]\d{0,14}$/.test(where)) return <Nowhere />;
   return <ProposalPage key={where} number={BigInt(where)} />;
 }

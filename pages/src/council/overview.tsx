@@ -2,6 +2,7 @@
 import { href } from "../shell/area";
 import { Card, Page, Tabs } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { askMotions, deedOf, type Motion, standingOf } from "./motion";
 import { State, Tally } from "./tally";
@@ -41,6 +42,11 @@ export function Overview({ ended }: { ended: boolean }) {
   return (
     <Page title={t("council.title")} lead={t("council.lead")}>
       <Tabs tabs={tabs} />
+      {!visit().signer && (
+        <a class="button" href={href("council", "propose")}>
+          {t("council.propose")}
+        </a>
+      )}
       <Loaded load={load}>
         {(motions) =>
           motions.length === 0 ? (

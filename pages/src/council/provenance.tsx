@@ -36,10 +36,17 @@ export function Settings({ template, settings }: { template: string; settings: S
     const word = `council.origin.${key}`;
     return templateLabel(template, key) ?? (isWord(word) ? t(word) : key);
   }
-  return <Facts items={settings.map((one) => [label(one.key), shown(one)])} />;
+  return (
+    <Facts
+      items={settings.map((one) => [
+        label(one.key),
+        templateLabel(template, `choice.${one.value.replaceAll('"', "")}`) ?? shown(one),
+      ])}
+    />
+  );
 }
 
-export function Provenance({ origin }: { origin: Origin | undefined }) {
+export function Provenance({ origin, folded }: { origin: Origin | undefined; folded?: boolean }) {
   if (origin === undefined || (origin.status === "none" && origin.has_tests)) return null;
   if (origin.status !== "verified") {
     return <Notice tone="warn">{t(`council.origin.${origin.status}`)}</Notice>;
@@ -48,7 +55,10 @@ export function Provenance({ origin }: { origin: Origin | undefined }) {
   return (
     <>
       <Notice tone="good">{t("council.origin.verified", { template, version })}</Notice>
-      <Settings template={template} settings={settings} />
+      <details open={!folded}>
+        <summary>{t("council.settings")}</summary>
+        <Settings template={template} settings={settings} />
+      </details>
       {events && <Notice tone="warn">{t("council.origin.merged", { events })}</Notice>}
       {policy === "template" && <p>{t("council.origin.policy")}</p>}
       {policy === "custom" && <Notice tone="warn">{t("council.origin.policy.custom")}</Notice>}

@@ -46,7 +46,7 @@ async function sign({ proposal }: Motion, vote: Vote, keys: CryptoKeyPair, notAf
   return ledger.prepare("ledger", "vote", args, { as: signer.party, signers: [signer], notAfter });
 }
 
-function told(error: unknown, { institution }: Vote): unknown {
+export function explainRefusal(error: unknown, institution: string): unknown {
   const word = error instanceof Refused && REFUSALS[error.reason];
   return word ? new Told(t(word, { institution }), { cause: error }) : error;
 }
@@ -69,7 +69,7 @@ export function VoteForm({ motion, onCast }: { motion: Motion; onCast(cast: Cast
       if (keys === undefined) throw new Told(t("council.vote.no_key"));
     },
     sign: (notAfter) => sign(motion, vote, keys as CryptoKeyPair, notAfter),
-    explain: (error) => told(error, vote),
+    explain: (error) => explainRefusal(error, institution),
     onDone: ({ accepted, position }) => accepted && onCast({ ...vote, position }),
   });
   const { result, isUnderWay } = confirmation;

@@ -1,0 +1,190 @@
+/** Proposes a new value for a contract's term. */
+import { WebCryptoSigner } from "concordat";
+import {
+  Contracts,
+  SchemaType_Kind as Kind,
+  type SchemaReply,
+  type SchemaTerm,
+  type SchemaType,
+} from "concordat/proto/contracts";
+import { useState } from "preact/hooks";
+import { KeyFileField } from "../entry/KeyFileField";
+import { type Codec, codecOf, dayCodec } from "../forms/codecs";
+import { dateOf } from "../forms/days";
+import { type Draft, draftOf, type Faults, read, type Shape } from "../forms/draft";
+import { Members } from "../forms/Fields";
+import { Confirm, useConfirmation } from "../outbox/Confirm";
+import { subjectOf } from "../outbox/subject";
+import { go, href } from "../shell/area";
+import { BackLink } from "../shell/back";
+import { Choice, Form } from "../shell/controls";
+import * as format from "../shell/format";
+import { Card, Page } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { contractTitle } from "../shell/presentation";
+import { site } from "../shell/site";
+import { visit } from "../shell/visit";
+import { Told, t, type Word } from "../shell/words";
+import { amend } from "./amend";
+import { askMotions } from "./motion";
+import { termLabel } from "./terms";
+import { explainRefusal } from "./vote";
+
+const VOTING_MS = 14 * 86_400_000;
+const KINDS = [Kind.AMOUNT, Kind.INT, Kind.BOOL, Kind.STRING];
+
+type Amendment = Awaited<ReturnType<typeof amend>> & {
+  contract: string;
+  note?: string;
+  closes: Date;
+};
+
+/** Parameters are changed by events, not by votes. */
+const termsOf = ({ terms }: SchemaReply) =>
+  terms.filter(({ parameter, type }) => !parameter && type && KINDS.includes(type.kind));
+
+function Signing({ contract, text, deploy, lines, sentences, note, closes }: Amendment) {
+  const institution = site().profile.nodes[0]?.institution ?? "";
+  const [keys, setKeys] = useState<CryptoKeyPair>();
+  async function open(): Promise<void> {
+    const motions = await askMotions({}).catch(() => []);
+    go("council", motions.findLast(({ args }) => args.text === text)?.proposal.number ?? "");
+  }
+  const confirmation = useConfirmation({
+    subject: subjectOf({ contract: "ledger", event: "propose" }, { name: contract }),
+    identity: [text],
+    validate() {
+      if (keys === undefined) throw new Told(t("council.vote.no_key"));
+    },
+    async sign(notAfter) {
+      const signer = await WebCryptoSigner.from(`ledger.${institution}`, keys as CryptoKeyPair);
+      const args = {
+        action: "contract_deploy",
+        args: deploy,
+        closes: Math.floor(+closes / 1000),
+        note,
+      };
+      return visit().ledger.prepare("ledger", "propose", args, {
+        as: signer.party,
+        signers: [signer],
+        notAfter,
+      });
+    },
+    explain: (error) => explainRefusal(error, institution),
+    onDone: ({ accepted }) => accepted && open(),
+  });
+  return (
+    <>
+      <h2>{t("council.changes")}</h2>
+      <div class="amendment" role="status">
+        {sentences.join(" ") || <pre>{lines.join("\n")}</pre>}
+      </div>
+      <p>{t("council.propose.signs", { institution, time: format.time(closes) })}</p>
+      <KeyFileField label={t("council.vote.key")} onKeys={setKeys} />
+      <Confirm of={confirmation} label={t("event.ledger.propose")} />
+    </>
+  );
+}
+
+const field = (name: string, label: Word, codec: Codec, optional = false): Shape => ({
+  is: "leaf",
+  name,
+  label: t(label),
+  codec,
+  optional,
+});
+
+function NewValue({ schema, term }: { schema: SchemaReply; term: SchemaTerm }) {
+  const codec = codecOf(schema, term.name, term.type as SchemaType);
+  const show = codec.show ?? codec.write;
+  const valueOn = (day: string) =>
+    show(
+      JSON.parse(
+        term.values.findLast(({ fromOpt }) => dateOf(fromOpt.value ?? 0) <= day)?.json ?? "0",
+      ),
+    );
+  const fields = [
+    field("value", "council.propose.value", codec),
+    field("effective", "arg.since", dayCodec()),
+    field("note", "council.propose.note", { read: String, write: String }, true),
+  ];
+  const shape = { is: "record", name: "", label: "", optional: false, fields } as const;
+  const firstOfMonth = `${dateOf(schema.today + 45).slice(0, 7)}-01`;
+  const [draft, setDraft] = useState(() => draftOf(shape, { effective: firstOfMonth }));
+  const [faults, setFaults] = useState<Faults>(new Map());
+  const [checked, setChecked] = useState<Amendment & { draft: Draft }>();
+  async function check(): Promise<void> {
+    const found: Faults = new Map();
+    const { value, effective = "", note } = read(shape, draft, "", found) as Record<string, string>;
+    setFaults(found);
+    if (found.size > 0) return;
+    const isSame = [effective, "9999"].every((day) => valueOn(day) === show(value));
+    if (isSame) throw new Told(t("council.propose.same"));
+    const amended = await amend(schema, term.name, `${value}`, effective);
+    const closes = new Date(Math.min(Date.now() + VOTING_MS, Date.parse(`${effective}T00:00`)));
+    setChecked({ ...amended, contract: schema.contract?.name ?? "", note, closes, draft });
+  }
+  return (
+    <>
+      <p>{t("council.today", { value: valueOn(dateOf(schema.today)) })}</p>
+      <Form label={t("forms.check")} run={check}>
+        <Members
+          {...{ shape, draft, faults }}
+          onDraft={(next) => setDraft(next)}
+          at=""
+          carry={[]}
+        />
+      </Form>
+      {checked?.draft === draft && <Signing key={checked} {...checked} />}
+    </>
+  );
+}
+
+function Choosing({ schemas }: { schemas: SchemaReply[] }) {
+  const [chosen, setChosen] = useState({ contract: "", term: "" });
+  const schema = schemas.find(({ contract }) => contract?.name === chosen.contract);
+  const term = schema?.terms.find(({ name }) => name === chosen.term);
+  const contracts = schemas.map(
+    (one) => [one.contract?.name ?? "", `${contractTitle(one)} (${one.contract?.name})`] as const,
+  );
+  return (
+    <Card>
+      <Choice
+        label={t("council.propose.contract")}
+        options={[["", "–"], ...contracts]}
+        value={chosen.contract}
+        onValue={(contract) => setChosen({ contract, term: "" })}
+      />
+      {schema && (
+        <Choice
+          label={t("council.propose.term")}
+          options={[
+            ["", "–"],
+            ...termsOf(schema).map(({ name }) => [name, termLabel(schema, name)] as const),
+          ]}
+          value={chosen.term}
+          onValue={(name) => setChosen({ ...chosen, term: name })}
+        />
+      )}
+      {schema && term && <NewValue key={term} schema={schema} term={term} />}
+    </Card>
+  );
+}
+
+export function ProposeValue() {
+  const load = useLoad(async () => {
+    const latest = (await visit().schemas()).map(async (schema) => {
+      const { ledger } = visit();
+      const contract = schema.contract?.name;
+      const { latestVersion: version } = await ledger.call(Contracts.method.schema, { contract });
+      return ledger.call(Contracts.method.schema, { contract, version });
+    });
+    return (await Promise.all(latest)).filter((schema) => termsOf(schema).length > 0);
+  }, []);
+  return (
+    <Page title={t("council.propose")} lead={t("council.propose.lead")}>
+      <Loaded load={load}>{(schemas) => <Choosing schemas={schemas} />}</Loaded>
+      <BackLink href={href("council")} />
+    </Page>
+  );
+}
