@@ -1,6 +1,7 @@
 # Whichever comes first builds the site.
 foreach name : [
   'care',
+  'cases',
   'check',
   'documents',
   'staff',
@@ -17,7 +18,7 @@ foreach name : [
     find_program('/usr/bin/python3', 'python3'),
     args: [files('run.py'), '--build', meson.project_build_root(), name],
     suite: 'integration',
-    depends: [concordat, concordatd, concordat_gateway, concordat_verify],
+    depends: [concordat, concordatd, concordat_gateway, concordat_verify, wrong_clock],
     timeout: 1200,
   )
 endforeach

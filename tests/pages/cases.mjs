@@ -1,0 +1,40 @@
+// The case view on the ledger of `deploy/demo market`: trader, voter, council and an own contract.
+// The nodes' clocks are moved forward, so that auctions and votes close.
+import { writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { proposeValue } from "./cases_council.mjs";
+import { placeOrders, settle } from "./cases_market.mjs";
+import { ownContract } from "./cases_tutorial.mjs";
+import { castBallot, putMotion, readResult } from "./cases_vote.mjs";
+import { BUILD } from "./lab.mjs";
+import { play } from "./stage.mjs";
+
+const CLOCK = join(tmpdir(), "clock");
+const ENVIRONMENT = {
+  CLOCK,
+  LD_PRELOAD: join(BUILD, "tests/faulty/wrong_clock.so"),
+  ASAN_OPTIONS: `${process.env.ASAN_OPTIONS ?? ""}:verify_asan_link_order=0`,
+};
+
+async function test(stage) {
+  await ownContract(stage);
+  await proposeValue(stage);
+  const open = (party) => stage.signIn(party, { lang: "fr" });
+  const [member, operator] = [await open("canal.m1"), await open("canal.bureau")];
+  async function runAhead(seconds) {
+    writeFileSync(CLOCK, `${seconds}`.padEnd(20), { flag: "r+" });
+    for (const page of [member, operator]) await page.reload();
+  }
+  await putMotion(stage, operator, await open("canal.liste"));
+  await runAhead(61);
+  await castBallot(stage, member);
+  await placeOrders(stage, member, operator);
+  await runAhead(3 * 3600);
+  await readResult(stage, member);
+  await settle(stage, member, operator);
+}
+
+writeFileSync(CLOCK, "0".padEnd(20));
+const lab = Object.entries(ENVIRONMENT).map(([name, value]) => `--env=${name}=${value}`);
+await play(test, { story: "market", lab });

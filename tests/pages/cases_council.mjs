@@ -1,0 +1,42 @@
+// One institution proposes a new value in the page; another reads it as a sentence and agrees.
+import assert from "node:assert/strict";
+import { step } from "./journey.mjs";
+
+const MARKET = "marche.canal";
+
+export async function proposeValue(stage) {
+  const page = await stage.staff({ lang: "fr", at: "#/council" });
+  const term = page.t("market:terms.highest");
+  const change = { term, before: "0,22 €/kWh", after: "0,245 €/kWh" };
+  await page.press("council.propose");
+  await page.choose("council.propose.contract", MARKET);
+  await page.choose("council.propose.term", term);
+  await page.enter("council.propose.value", "0,22");
+  await page.press("forms.check");
+  await page.sees("council.propose.same");
+  await page.enter("council.propose.value", "0,245");
+  await page.enter("council.propose.note", "Le tarif du réseau augmente.");
+  await page.press("forms.check");
+  await page.sees("council.term", change);
+  await page.upload("council.vote.key", stage.path("ville/keys/governance.key"));
+  await step(stage, page, "council-propose");
+  await page.press("event.ledger.propose");
+  await page.sees("council.origin.verified");
+  const at = new URL(page.url()).hash;
+  await page.context().close();
+
+  const other = await stage.staff({ lang: "fr", node: "energie", at });
+  await other.sees("council.term", change);
+  await other.sees("council.origin.policy");
+  assert.equal(await other.locator("code, pre").filter({ visible: true }).count(), 0);
+  await step(stage, other, "council-sentence");
+  await other.press("council.yes");
+  await other.upload("council.vote.key", stage.path("energie/keys/governance.key"));
+  await other.sees("council.vote.signs");
+  await other.press("council.vote.send");
+  await other.sees("council.vote.counted");
+  const source = await stage.run("contract", "get", MARKET);
+  assert.match(source, /^term highest: EUR\/kWh += 0\.220* EUR\/kWh,\s+0\.2450* EUR\/kWh from /m);
+  await other.context().close();
+  stage.ok("a new value is proposed in the page, read as a sentence, and deployed by the vote");
+}

@@ -1,0 +1,101 @@
+// The tutorial's contract gets its pages from the tutorial's presentation file.
+import assert from "node:assert/strict";
+import { appendFileSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { link, signAndReturn, submit } from "./cases_steps.mjs";
+
+const CONTRACT = "purse.village";
+
+function blocks(stage, name, kind) {
+  const text = readFileSync(join(stage.root, "docs/tutorials", `${name}.md`), "utf8");
+  const found = text.matchAll(new RegExp(`^\`\`\`${kind}(?: file=\\S+)?\n(.*?)^\`\`\``, "gms"));
+  return Array.from(found, (match) => match[1]).join("\n");
+}
+
+async function longList(stage, office) {
+  const ledger = await stage.ledger("office.village");
+  const admit = (_, at) => ({ contract: CONTRACT, event: "admit", args: { who: `v${1000 + at}` } });
+  await (await ledger.prepareMany(Array.from({ length: 1200 }, admit))).send();
+  await office.press("cases.more");
+  await office.sees("v1058");
+  assert.equal(await office.locator("tbody tr").count(), 60);
+  await office.enter("cases.search.in", "V2199");
+  await office.press("cases.search");
+  await office.sees("v2199");
+  assert.equal(await office.locator("tbody tr").count(), 1);
+  stage.ok("a long list is paged, and searched to its end");
+}
+
+async function withView(page, view) {
+  const json = [{ name: "purse", local: true, match: { contracts: [CONTRACT] }, view }];
+  await page.route("**/presentations.json", (route) => route.fulfill({ json }), { times: 1 });
+  await page.reload();
+}
+
+async function expressions(stage, page) {
+  const expected = {
+    "balance(purse[me]) * 2 - '0.50 EUR'": "€14.50",
+    "balance(purse['v1000']) ?? member['v1000'].since ?? 'hidden'": "hidden",
+    "has(member[me].reduced + '1 EUR/kWh')": "No",
+    "range(1, 5).filter(n, !(n in [2, 4])).map(n, {no: n * n}).sum(r, r.no)": "35",
+    "[10, 9, 11].sort(n, -n).take(2)": "11, 10",
+    "'2028-02-28' + 2": "1 March 2028",
+    "history(notice).map(n, n.answered)": "No, Yes",
+    "'<b>a[1, 2]</b>'": "<b>a[1, 2]</b>",
+  };
+  const named = Object.fromEntries(Object.keys(expected).map((text, at) => [`v${at}`, text]));
+  await withView(page, [{ name: "values", let: named, facts: Object.keys(named) }]);
+  await page.sees("Values");
+  assert.deepEqual(await page.locator("main dd").allTextContents(), Object.values(expected));
+  stage.ok("expressions compute exactly, and others' data count as absent");
+}
+
+async function mistakes(stage, page) {
+  await page.go(`#/cases/${CONTRACT}`);
+  await withView(page, [{ name: "a", colums: [], facts: "x" }]);
+  await page.sees("view[0]: unknown key 'colums'");
+  await page.sees("view[0].facts: expected list, found string");
+  const actions = [{ event: "take_out", set: { sum: "1 +" } }];
+  await withView(page, [{ name: "purse", let: { price: "term.prize" }, actions }]);
+  await page.sees("view[purse].let.price: unknown field 'prize'; known: price");
+  await page.sees("view[purse].actions[take_out].set: unknown argument 'sum'; known: amount");
+  await page.sees("set.sum: Expected expression after +");
+  stage.ok("a view's mistakes are listed with their places");
+}
+
+export async function ownContract(stage) {
+  const source = ["first-contract", "extend-a-contract"].map((name) => blocks(stage, name, "rules"));
+  for (const party of ["office.village", "meters.village", "ann"]) await stage.party(party);
+  await stage.run("contract", "deploy", stage.scratch("purse.rules", source.join("\n")));
+  const file = stage.scratch("presentations/purse.ui.json", blocks(stage, "add-a-web-page", "json"));
+  appendFileSync(stage.path("ville/gateway/gateway.yaml"), `presentations: ${dirname(file)}\n`);
+  await stage.kill("ville/gateway");
+  await stage.start("ville/gateway");
+
+  const office = await stage.signIn("office.village");
+  await office.press(link(office, "Admit"));
+  await office.enter("arg.who", "ann");
+  await submit(office);
+  const ann = await stage.signIn("ann");
+  await ann.sees("cases.attention.none");
+  assert.equal(await ann.locator("main a").count(), 0, "she has nothing to do yet");
+  await office.press(link(office, "Pay in"));
+  await office.enter("arg.amount", "12");
+  await submit(office);
+  await office.press(link(office, "Ask"));
+  await signAndReturn(office);
+  await ann.sees("€12.00");
+  await ann.sees("cases.due");
+  await stage.audit(ann, "tutorial-member");
+  await ann.press(link(ann, "Yes, I stay"));
+  await signAndReturn(ann);
+  await ann.press(link(ann, "Take out"));
+  await ann.enter("arg.amount", "4.50");
+  await submit(ann);
+  await office.sees("€7.50");
+  stage.ok("the tutorial's contract has live pages from its presentation file alone");
+  await longList(stage, office);
+  await expressions(stage, ann);
+  await mistakes(stage, ann);
+  for (const page of [office, ann]) await page.context().close();
+}

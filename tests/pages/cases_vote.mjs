@@ -1,0 +1,78 @@
+// An open vote: the clerk puts a motion, the roll is imported, a member votes and reads the result.
+import assert from "node:assert/strict";
+import { link, rowsOf, signAndReturn, submit } from "./cases_steps.mjs";
+import { step } from "./journey.mjs";
+
+const VOTES = "votes.canal";
+const BATTERY = "Faut-il acheter une batterie commune ?";
+const ROOF = "Louer le toit du gymnase ?";
+
+export async function putMotion(stage, clerk, keeper) {
+  await clerk.press(link(clerk, "Votes"));
+  await clerk.press("vote:event.put");
+  await clerk.enter("vote:arg.question", ROOF);
+  await clerk.enter("vote:arg.quorum", "2");
+  await clerk.press("vote:choice.simple");
+  await step(stage, clerk, "vote-put");
+  await submit(clerk);
+
+  await keeper.sees("vote:choice.task.roll");
+  await keeper.press(link(keeper, ROOF));
+  await keeper.press("vote:event.import-list");
+  const list = "Liste 2027\nSociétaire;Rue\ncanal.m2;Quai Nord\ncanal.m3;Quai Sud\n";
+  await keeper.upload("arg.list", stage.scratch("liste.csv", list));
+  await keeper.press("forms.check");
+  await keeper.choose("vote:arg.who", "Sociétaire");
+  await step(stage, keeper, "vote-columns");
+  await keeper.press("community.mapping.confirm");
+  await keeper.sees("cases.job.rows", { count: 2 });
+  await step(stage, keeper, "vote-import");
+  await keeper.press("forms.sign");
+  await keeper.sees("community.recorded", { count: 1, all: 1 });
+  await keeper.press("shell.back");
+  await keeper.press("vote:event.freeze");
+  await keeper.sees("vote:event.freeze.hint", { voters: 2 });
+  await signAndReturn(keeper);
+  await keeper.sees("vote:choice.upcoming");
+  await keeper.context().close();
+  stage.ok("a motion is put and its roll imported without typing an identifier");
+}
+
+export async function castBallot(stage, page) {
+  await page.sees("vote:choice.task.vote");
+  await step(stage, page, "start");
+  await page.press(link(page, BATTERY));
+  await page.sees("plafonnée à 18 000 €");
+  await step(stage, page, "vote-motion");
+  await page.press("vote:event.cast");
+  await page.sees("vote:text.public");
+  await page.press("vote:choice.no");
+  await step(stage, page, "vote-cast");
+  await submit(page);
+  await page.press("vote:event.recast");
+  await page.press("vote:choice.yes");
+  await submit(page);
+  await (await stage.ledger("canal.m2")).submit(VOTES, "cast", { id: "batterie", choice: "blank" });
+  await page.sees("vote:view.ballot.hint");
+  await page.press("shell.back");
+  await rowsOf(page, "vote:view.motions").filter({ hasText: "Oui" }).waitFor();
+  assert.equal(await page.getByText(ROOF).count(), 0, "she is not on that roll");
+  assert.equal(await page.control("vote:event.put").count(), 0);
+  await page.go("#/forms");
+  await page.sees("forms.elsewhere");
+  await page.press("cases.title");
+  await page.sees("cases.attention.none");
+  stage.ok("a voter reads the motion, is told that the vote is not secret, and changes her ballot");
+}
+
+export async function readResult(stage, page) {
+  await page.go(`#/cases/${VOTES}`);
+  await page.press(link(page, BATTERY));
+  await page.sees("vote:view.result");
+  await page.sees("vote:choice.accepted");
+  assert.deepEqual(await page.locator(".figure strong").allTextContents(), ["1", "0", "1"]);
+  assert.equal(await rowsOf(page, "vote:view.ballots").count(), 2);
+  assert.equal(await page.control("vote:event.recast").count(), 0);
+  await step(stage, page, "vote-result");
+  stage.ok("after the close she reads the result and can recount it");
+}
