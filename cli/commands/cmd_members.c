@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 
 #include "cli/billing/bank_holders.h"
 #include "cli/common/meter_options.h"
@@ -34,6 +35,21 @@ static const struct option OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
+/* A list without meter numbers need not be a valid people list, but may serve as one. A pipe
+ * cannot be read again. */
+static void check_accounts(struct list_import *m)
+{
+    struct people people = {0};
+    struct findings unused = {0};
+    struct stat file;
+    if (stat(m->path, &file) == 0 && S_ISREG(file.st_mode)) {
+        people_read(m->path, m->law->name, &people, &unused);
+        holders_check(&people, &m->findings);
+    }
+    people_done(&people);
+    findings_done(&unused);
+}
+
 /* Checks a member list for its later uses too, and appends the name behind each pseudonym. */
 static void check_member_list(struct list_import *m, const json_t *pseudonyms)
 {
@@ -46,6 +62,8 @@ static void check_member_list(struct list_import *m, const json_t *pseudonyms)
         people_read(m->path, m->law->name, &people, &m->findings);
         people_bind_roles(&people, m->law->programs[0]);
         holders_check(&people, &m->findings);
+    } else {
+        check_accounts(m);
     }
     for (size_t i = 0; i < people.count; i++) {
         const char *const *cells = people.list[i].cells;

@@ -421,14 +421,21 @@ err operator_shares_choose(struct import *im)
                                            "community template bills the grid operator's",
                                            im->law->name);
     }
-    const int32_t day = p->inlets[0].roster.first_day;
-    civil_day_print(day, date);
-    TRY(read_row(im, arena_printf(&p->arena, "allocated[%s]", date), &p->arena, &row));
-    const struct bytes term = rules_term_text(im->law->programs[0], bytes_text("shares"), day);
-    const bool required = row.size > 0 || bytes_equal(term, bytes_text("operator"));
-    if (required && option != NULL && !im->by_operator) {
-        return err_fail(why, ERR_INVALID, "%s has the grid operator's shares; omit --shares", date);
+    const struct roster *days = &p->inlets[0].roster;
+    size_t allocated = 0;
+    for (size_t i = 0; i < days->day_count; i++) {
+        const int32_t day = days->first_day + (int32_t)i;
+        const struct bytes term = rules_term_text(im->law->programs[0], bytes_text("shares"), day);
+        civil_day_print(day, date);
+        TRY(read_row(im, arena_printf(&p->arena, "allocated[%s]", date), &p->arena, &row));
+        allocated += row.size > 0 || bytes_equal(term, bytes_text("operator"));
     }
-    im->by_operator = im->by_operator || required;
+    im->by_operator |= option == NULL && allocated > 0 && allocated == days->day_count;
+    if (allocated > 0 && !im->by_operator) {
+        return err_fail(why, ERR_INVALID,
+                        "%zu of these days have the grid operator's shares; give --shares "
+                        "operator, or remove them from the files",
+                        allocated);
+    }
     return err_ok();
 }

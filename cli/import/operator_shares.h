@@ -7,7 +7,7 @@
 
 #include "cli/import/import.h"
 
-/* Sets im->by_operator from --shares; by default, from what applies on the files' first day. */
+/* Sets im->by_operator from --shares; by default, from what applies on all the files' days. */
 err operator_shares_choose(struct import *im) ERR_MUST_USE;
 
 /* In place of import_judge: fills the summary, the counts and im->days. */

@@ -272,8 +272,9 @@ def payments(c):
     bank.receive(DUE, 2500, "", f"{c.party(5)} RE-2026-0005")
     c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt")), "--people", c.list)
     check(not c.export("pay")["batches"], "an overpayment is not refunded")
-    c.submit("charge", who=c.party(5), period="2023-01-01", text="Beitrag", amount="30 EUR",
-             vat_rate="0 pct")
+    (c.home / "fees.csv").write_text("Mitgliedsnummer;Text;Betrag;Steuersatz\n5;Beitrag;30,00;0\n")
+    c.run("import", "list", c.home / "fees.csv", "--contract", c.contract, "--event=charge",
+          "--arg=period=2023-01-01")
     c.close("2023-01")
     check(c.bills("2023-01")[c.party(5)]["bought"][0]["payable_cents"] == 500,
           "it is deducted from the next invoice")
@@ -286,6 +287,8 @@ def mistakes(c):
                             ("0,105", "10,5", "price outside")):
         c.list.write_text(text.replace(old, new), "utf-8")
         check(cause in c.admit(code=2).stderr, f"the member list is refused: {cause}")
+    c.list.write_text("member;meter;iban\ndale.ann;dale.flat;AT611904300234573202\n")
+    check("IBAN" in c.admit(code=2).stderr, "so is one with party names")
     c.list.write_text("\n".join([header, *reversed(rows)]).replace("AT003", "at 003"), "utf-8")
     check(json.loads(c.admit().stdout)["admitted"] == 0, "a sorted list has the same meters")
     c.list.write_text(text, "utf-8")
@@ -301,6 +304,7 @@ def mistakes(c):
 
 def switch_to_operator(c):
     c.load(c.readings, "--shares=operator")
+    c.load(c.readings, "--shares=ledger", code=2)
     c.by_operator = True
     c.close("2022-Q4")
     c.compare(c.bills("2022-Q4"), [(10, 11, 12)], "a quarter changed to the operator's shares")
