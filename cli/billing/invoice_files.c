@@ -43,6 +43,7 @@ bool invoice_files_asked(const struct given *g)
 bool invoice_files_refuse(const struct given *g)
 {
     const char *name = given_has(g, "account") ? "account" : own_option(g);
+    name = given_has(g, "issued-since") ? "issued-since" : name;
     if (name != NULL) {
         complain(EXIT_USAGE,
                  "--%s needs a contract from the template `community`; use --html or --xlsx", name);
@@ -155,17 +156,26 @@ static err write_all(struct writing *w)
                                        .html = given_value(g, "html"),
                                        .mail = given_value(g, "mail"),
                                        .inputs = {given_value(g, "people")}};
+    const char *since = given_value(g, "issued-since");
+    int32_t first = BILL_NO_DAY;
+    if (since != NULL && civil_day_parse(bytes_text(since), &first) != NUM_OK) {
+        return err_fail(&w->why, ERR_INVALID,
+                        "--issued-since %s: expected a date such as 2026-07-01", since);
+    }
     for (size_t i = 0; given_each(g, "account", i) != NULL; i++) {
         TRY(read_account(w, given_each(g, "account", i)));
     }
     TRY(output_open(&paths, &w->output, &w->why));
     TRY(output_make_folder(given_value(g, "xml"), &w->why));
     for (size_t i = 0; i < w->run->count; i++) {
-        TRY(write_invoice(w, &w->run->invoices[i]));
+        if (w->run->invoices[i].issued >= first) {
+            TRY(write_invoice(w, &w->run->invoices[i]));
+        }
     }
     TRY(output_finish(w->output));
     if (!g->json) {
-        printf("%zu document%s\n", w->run->count, w->run->count == 1 ? "" : "s");
+        const size_t count = output_count(w->output);
+        printf("%zu document%s\n", count, count == 1 ? "" : "s");
         output_print(w->output);
     }
     announce(w, given_value(g, "xml"));

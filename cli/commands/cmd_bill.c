@@ -30,6 +30,7 @@ static const struct option OPTIONS[] = {
     {"pdf", "FILE", "write all invoices to one PDF file for printing", false},
     {"mail", "DIR", "write one e-mail (.eml) per invoice to this directory", false},
     {"xml", "DIR", "write the EN 16931 e-invoices to this directory", false},
+    {"issued-since", "DATE", "skip invoices issued before this day; tables stay complete", false},
     {"journal", "FILE", "write a double-entry journal (CSV)", false},
     {"account", "NAME=NUMBER", "number of a journal account, such as sales=4000", true},
     {"draft", NULL, "add the documents that `community close` would issue now", false},

@@ -3,6 +3,7 @@
 #include "formats/bank/sepa.h"
 
 enum { RATE_ONE = 1000000 }; /* 100 % */
+enum { POSTCODE_DIGITS_MIN = 4 };
 
 static int64_t tax_on(int64_t net, int64_t rate)
 {
@@ -85,7 +86,11 @@ const char *invoice_exemption(const struct voice *v, const struct invoice *in)
 /* A street alone is not an address, but one cell may hold all of it. */
 static bool has_address(const struct contact *c)
 {
-    return c->street[0] != '\0' && (c->city[0] != '\0' || strpbrk(c->street, ",\n") != NULL);
+    bool has_town = c->city[0] != '\0' || strpbrk(c->street, ",\n") != NULL;
+    for (const char *at = c->street; *at != '\0' && !has_town; at++) {
+        has_town = strspn(at, "0123456789") >= POSTCODE_DIGITS_MIN;
+    }
+    return c->street[0] != '\0' && has_town;
 }
 
 uint32_t invoice_missing(struct arena *a, const struct invoice *in)

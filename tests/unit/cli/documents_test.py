@@ -158,6 +158,21 @@ class Invoices(Documents):
         self.assertEqual(qr_code(file_of(2)).split("\n"), [
             "BCD", "002", "1", "SCT", "", OFFICE["name"], IBAN, "EUR16.10", "", "", "bob G-2026-2"])
 
+    def test_creditor_reference_has_its_own_field(self):
+        for given, fields in [("RF18 5390 0754 7034", ["RF18539007547034"]),
+                              ("RF19 5390\n0754 7034", ["", "RF19 5390 0754 7034"])]:
+            bill([INVOICES[1] | dict(reference=given)], "--pdf", "rf.pdf")
+            self.assertEqual(qr_code("rf.pdf").split("\n")[9:], fields)
+
+    def test_a_correction_is_sent_alone(self):
+        bill([INVOICES[1], INVOICES[3] | dict(issued=day("2026-09-01"))], "--mail", "notes",
+             "--issued-since", "2026-09-01")
+        self.assertEqual(os.listdir("notes"), ["2026-07-bob-G-2026-4.eml"])
+
+    def test_address_in_one_cell(self):
+        bob = person("bob", "Bob", street="1 rue Haute 12250 Roquefort", postcode="", city="")
+        self.assertEqual(bill(INVOICES[1:2], "--strict", people=[OFFICE, bob]).stderr, "")
+
     def test_other_settlements(self):
         self.has(pages(file_of(3))[0], "Avoir G-2026-3", "G-2026-0", "0,15 € est reporté")
         self.has(pages(file_of(4))[0], "Debit note", "together with document G-2026-8")
