@@ -11,6 +11,7 @@ if edit_dep.found()
   cli_deps += edit_dep
   cli_args += '-DHAVE_LIBEDIT'
 endif
+cli_deps += dependency('p11-kit-1', include_type: 'system')
 cli_lib = static_library(
   'cli',
   files(
@@ -42,8 +43,8 @@ cli_lib = static_library(
     'commands/cmd_party_export.c', 'commands/erase_party.c', 'commands/personal_data.c',
     'common/alias.c',
     'common/command.c', 'common/events.c', 'common/i18n.c', 'common/law.c', 'common/measures.c',
-    'common/fallback.c',
     'billing/counterparties.c', 'commands/cmd_directory.c',
+    'common/fallback.c', 'common/key_source.c', 'common/pkcs11_key.c', 'common/pkcs11_token.c',
     'common/policy_file.c', 'common/policy_show.c', 'governance/deployment.c',
     'common/meter_options.c', 'common/passphrase.c', 'common/pipeline.c',
     'common/profile_options.c', 'common/proofs.c', 'common/query_options.c', 'common/session.c',

@@ -191,6 +191,11 @@ bool keyfile_is_locked(struct bytes pem)
     return found;
 }
 
+bool keyfile_is_uri(struct bytes text)
+{
+    return bytes_has_prefix(text, bytes_text("pkcs11:"));
+}
+
 void keyfile_wipe(struct buf *b)
 {
     require(b != NULL);

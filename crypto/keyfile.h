@@ -27,6 +27,9 @@ err keyfile_write_public(const char *path, struct bytes content,
 /* Whether a PEM text holds an encrypted private key, which needs a passphrase. */
 bool keyfile_is_locked(struct bytes pem);
 
+/* Whether a key's path or content is a PKCS#11 URI (RFC 7512): the key is in a token. */
+bool keyfile_is_uri(struct bytes text);
+
 /* Wipes and frees the content. */
 void keyfile_wipe(struct buf *b);
 

@@ -42,6 +42,7 @@ static const struct option KEYS_OPTIONS[] = {
      "is valid in the production ledger",
      false},
     {"no-passphrase", NULL, "do not encrypt signing keys", false},
+    KEYGEN_PKCS11_OPTION,
     {"peer-port", "PORT", "port for other nodes; default: 7102", false},
     {"client-port", "PORT", "port for clients; default: 7101", false},
     {"dir", "DIR", "output directory, which must be new; default: founding", false},
@@ -94,7 +95,7 @@ static int run_keys(const struct given *g)
     struct arena a;
     struct founder f;
     char origin[ORIGIN_BYTES_MAX + 1];
-    const char *lists[3][OPTION_VALUES_MAX];
+    const char *lists[4][OPTION_VALUES_MAX];
     struct found_keys keys = {
         .keygen = keygen_given(g),
         .dir = folder(g),
@@ -106,6 +107,7 @@ static int run_keys(const struct given *g)
         .peer_port = PEER_PORT,
         .client_port = CLIENT_PORT,
     };
+    keys.keygen.pkcs11 = keygen_given_list(g, "pkcs11", lists[3]);
     if (!given_has(g, "origin") || keys.hosts.count == 0) {
         return complain(EXIT_USAGE, "found keys needs --origin NAME and --host NAME");
     }
@@ -120,7 +122,9 @@ static int run_keys(const struct given *g)
     }
     arena_init(&a, 8 << 20);
     err e = found_keys_check(&keys, &a, &why);
-    e = failed(e) ? e : ask_passphrase(g, &a, &keys.passphrase, &why);
+    if (!failed(e) && keygen_pkcs11_uri(&keys.keygen, "") == NULL) {
+        e = ask_passphrase(g, &a, &keys.passphrase, &why);
+    }
     e = failed(e) ? e : found_keys_write(&keys, &a, &f, &why);
     int code = failed(e) ? complain_err(e, &why) : tell_founder(g, &f, &a);
     arena_done(&a);

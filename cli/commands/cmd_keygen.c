@@ -18,7 +18,8 @@ static void print_file_json(const char *what, const char *path)
 
 struct keygen keygen_given(const struct given *g)
 {
-    return (struct keygen){given_has(g, "force"), g->json ? print_file_json : print_file};
+    return (struct keygen){.force = given_has(g, "force"),
+                           .on_file = g->json ? print_file_json : print_file};
 }
 
 struct text_list keygen_given_list(const struct given *g, const char *option,
@@ -49,6 +50,7 @@ static const struct option INSTITUTION_OPTIONS[] = {
     {"dir", "DIR", "output directory; created if missing", false},
     {"officer", "NAME", "also generate a key for this officer", true},
     PASSPHRASE_OPTION,
+    KEYGEN_PKCS11_OPTION,
     {"force", NULL, "overwrite existing keys", false},
     {NULL, NULL, NULL, false},
 };
@@ -57,7 +59,9 @@ static int run_institution(const struct given *g)
 {
     struct errtext why;
     const char *officers[OPTION_VALUES_MAX];
-    const struct keygen k = keygen_given(g);
+    const char *uris[OPTION_VALUES_MAX];
+    struct keygen k = keygen_given(g);
+    k.pkcs11 = keygen_given_list(g, "pkcs11", uris);
     struct keygen_institution in = {
         .name = g->arguments[0],
         .origin = given_value(g, "origin"),
@@ -68,7 +72,11 @@ static int run_institution(const struct given *g)
     if (in.dir == NULL || in.origin == NULL) {
         return complain(EXIT_USAGE, "keygen institution needs --origin NAME and --dir DIR");
     }
-    err e = new_passphrase(g, &in.passphrase, &why);
+    if (k.force && k.pkcs11.count > 0) {
+        return complain(EXIT_USAGE, "--pkcs11 overwrites no key: leave out --force");
+    }
+    err e = keygen_check_pkcs11(&k, in.officers, (struct text_list){NULL, 0}, &why);
+    e = failed(e) ? e : new_passphrase(g, &in.passphrase, &why);
     e = failed(e) ? e : keygen_institution(&k, &in, &why);
     return failed(e) ? complain_err(e, &why) : EXIT_DONE;
 }
@@ -91,8 +99,13 @@ const struct command KEYGEN_INSTITUTION = {
 static err keygen_party(const struct given *g, struct bytes passphrase, struct errtext *reterr)
 {
     char name[80];
-    const struct keygen k = keygen_given(g);
+    struct keygen k = keygen_given(g);
     const char *out = given_value(g, "out");
+    const char *uri = given_value(g, "pkcs11");
+    k.pkcs11 = (struct text_list){&uri, uri != NULL};
+    if (uri != keygen_pkcs11_uri(&k, "")) {
+        return err_fail(reterr, ERR_INVALID, "--pkcs11: write a URI such as pkcs11:token=LABEL");
+    }
     snprintf(name, sizeof name, "%.64s.key", g->arguments[0]);
     return keygen_sign_key(
         &k, &(struct keygen_key){"signing key", out == NULL ? name : out, passphrase}, reterr);
@@ -110,6 +123,10 @@ static int run_party(const struct given *g)
 static const struct option PARTY_OPTIONS[] = {
     {"out", "FILE", "output file; default: NAME.key. The public key goes to FILE.pub", false},
     PASSPHRASE_OPTION,
+    {"pkcs11", "URI",
+     "generate the key in this PKCS#11 token, or with object= use that\n"
+     "existing key; FILE then holds only its URI",
+     false},
     {"force", NULL, "overwrite an existing key", false},
     {NULL, NULL, NULL, false},
 };
@@ -120,5 +137,6 @@ const struct command KEYGEN_PARTY = {"keygen party",
                                      1,
                                      "Generate a party's Ed25519 signing key",
                                      PARTY_OPTIONS,
-                                     "  concordat keygen party enedis --out enedis.key\n",
+                                     "  concordat keygen party enedis --out enedis.key\n"
+                                     "  concordat keygen party enedis --pkcs11 pkcs11:token=hsm\n",
                                      run_party};

@@ -12,4 +12,11 @@ struct keygen keygen_given(const struct given *g);
 struct text_list keygen_given_list(const struct given *g, const char *option,
                                    const char *storage[OPTION_VALUES_MAX]);
 
+#define KEYGEN_PKCS11_OPTION                                                                       \
+    {"pkcs11", "[KEY=]URI",                                                                        \
+     "generate the signing keys in this PKCS#11 token, or only KEY:\n"                             \
+     "governance, officer-NAME or a party. With object= in the URI,\n"                             \
+     "use that existing key",                                                                      \
+     true}
+
 #endif

@@ -213,29 +213,46 @@ static err unlock(key_reader *reader, const char *path, struct bytes pem, void *
     return e;
 }
 
-static err read_key(key_reader *reader, const char *path, void *ret, struct errtext *reterr)
+static err open_key(key_reader *reader, const char *path, struct bytes pem, void *ret,
+                    struct errtext *reterr)
+{
+    return keyfile_is_locked(pem) ? unlock(reader, path, pem, ret, reterr)
+                                  : reader(pem, bytes_of(NULL, 0), ret, reterr);
+}
+
+err passphrase_sign_key(const char *path, struct bytes pem, struct sign_key **ret,
+                        struct errtext *reterr)
+{
+    return open_key(open_sign, path, pem, ret, reterr);
+}
+
+err passphrase_cert_key(const char *path, struct cert_key **ret, struct errtext *reterr)
 {
     struct buf pem;
     buf_init(&pem, KEY_BYTES_MAX);
     err e = keyfile_read_secret(path, &pem, reterr);
     if (!failed(e)) {
-        e = keyfile_is_locked(buf_bytes(&pem))
-                ? unlock(reader, path, buf_bytes(&pem), ret, reterr)
-                : reader(buf_bytes(&pem), bytes_of(NULL, 0), ret, reterr);
+        e = open_key(open_cert, path, buf_bytes(&pem), ret, reterr);
         e = failed(e) ? err_wrapf(reterr, e, "%s", path) : e;
     }
     keyfile_wipe(&pem);
     return e;
 }
 
-err passphrase_sign_key(const char *path, struct sign_key **ret, struct errtext *reterr)
+err passphrase_ask_pin(const char *token, struct buf *ret, struct errtext *reterr)
 {
-    return read_key(open_sign, path, ret, reterr);
-}
-
-err passphrase_cert_key(const char *path, struct cert_key **ret, struct errtext *reterr)
-{
-    return read_key(open_cert, path, ret, reterr);
+    size_t size = 0;
+    int fd = terminal_open();
+    if (fd < 0) {
+        return err_fail(reterr, ERR_INVALID,
+                        "%s needs a PIN, and there is no terminal: add ?pin-source=FILE (mode "
+                        "0600) to the URI",
+                        token);
+    }
+    err e = ask(fd, "PIN of ", token, buf_room(ret, PASSPHRASE_BYTES_MAX), &size, reterr);
+    close(fd);
+    buf_added(ret, size);
+    return failed(e) || size == 0 ? err_fail(reterr, ERR_CANCELLED, "no PIN was given") : e;
 }
 
 /* ---- new keys ---- */

@@ -5,12 +5,12 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "cli/common/passphrase.h"
+#include "cli/common/key_source.h"
 #include "clients/core/request.h"
 
 static err read_key(const struct profile *p, struct sign_key **ret, struct errtext *reterr)
 {
-    return passphrase_sign_key(profile_key_path(p, p->party), ret, reterr);
+    return key_source_open(profile_key_path(p, p->party), ret, reterr);
 }
 
 static void warn(const char *text)
@@ -61,7 +61,7 @@ err signers_add(struct signers *s, const char *party, const char *path, struct e
     if (s->count == SIGNATURES_MAX) {
         return err_fail(reterr, ERR_LIMIT, "a request has at most %d signatures", SIGNATURES_MAX);
     }
-    TRY(passphrase_sign_key(path, &s->list[s->count].key, reterr));
+    TRY(key_source_open(path, &s->list[s->count].key, reterr));
     s->list[s->count++].party = party;
     return err_ok();
 }

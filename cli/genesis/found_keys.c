@@ -51,6 +51,7 @@ err found_keys_check(const struct found_keys *keys, struct arena *a, struct errt
     }
     TRY(check_party_names("officer", keys->officers, reterr));
     TRY(check_party_names("party", keys->parties, reterr));
+    TRY(keygen_check_pkcs11(&keys->keygen, keys->officers, keys->parties, reterr));
     if (!name_address_valid(bytes_text(address_of(keys, keys->peer_port, a))) ||
         !name_address_valid(bytes_text(address_of(keys, keys->client_port, a)))) {
         return err_fail(reterr, ERR_INVALID, "--host '%s': a DNS name or an address is expected",
@@ -98,10 +99,11 @@ static err write_certificates(const struct found_keys *keys, const struct founde
         {.kind = IDENTITY_OFFICER, .name = "officer", .dir = "officer-tls"},
         {.kind = IDENTITY_CLIENT, .name = "backup", .dir = "node"},
     };
+    const struct keygen in_files = {.on_file = keys->keygen.on_file}; /* a node uses no token */
     struct issuer by;
     err e = issuer_read(founder_path(f, a, "institution"), &by, reterr);
     for (size_t i = 0; i < sizeof orders / sizeof *orders && !failed(e); i++) {
-        orders[i].keygen = &keys->keygen;
+        orders[i].keygen = &in_files;
         orders[i].dir = founder_path(f, a, orders[i].dir);
         orders[i].days = CERTIFICATE_DAYS;
         e = certificate_make(&orders[i], &by, reterr);

@@ -6,7 +6,7 @@
 #include "base/hex.h"
 #include "base/require.h"
 #include "cli/common/command.h"
-#include "cli/common/passphrase.h"
+#include "cli/common/key_source.h"
 #include "cli/genesis/genesis_level.h"
 #include "crypto/keyfile.h"
 #include "ledger/state/level.h"
@@ -18,7 +18,7 @@ static const char NOTE_HEAD[] =
     "# Ledgers that the key beside this file has founded: id, origin, the nodes' head keys.\n"
     "# `concordat genesis sign` reads it, so that a trial cannot harm the real ledger.\n";
 
-enum { NOTE_BYTES = 1 << 20, NOTE_PATH_MAX = 4096 };
+enum { NOTE_BYTES = 1 << 20 };
 
 /* Whether a line of the note contradicts the document: another ledger, the same origin and a head
  * key that both have. From level 2 on signed heads name their ledger, and contradict in no
@@ -88,16 +88,16 @@ static err note_read(const struct genesis_signing *s, const struct genesis_file 
 
 /* Before the signature exists, or a crash between the two would forget it. */
 static err note_keep(const struct genesis_signing *s, const struct genesis_file *f,
-                     struct errtext *reterr)
+                     const struct sign_key *signer, struct errtext *reterr)
 {
-    char path[NOTE_PATH_MAX];
+    char path[PATH_MAX];
     char id[65];
     char key[SIGN_PUBLIC_TEXT_SIZE];
     struct buf text;
     struct errtext why;
     const struct genesis *g = f->genesis;
     hex_encode(bytes_of(f->id, sizeof f->id), id);
-    snprintf(path, sizeof path, "%s.signed", s->key);
+    TRY(key_source_state_path(s->key, signer, "signed", path, reterr));
     buf_init(&text, NOTE_BYTES);
     buf_put_text(&text, NOTE_HEAD);
     err e = note_read(s, f, id, path, &text, reterr);
@@ -177,7 +177,7 @@ static err add(const struct genesis_file *f, const struct genesis_signing *s, st
     TRY(check_signer(f, s->institution, one.key, reterr));
     err e = read_signatures(s->sig, f->id, &sig_wire, &sig, reterr);
     if (!failed(e)) {
-        e = note_keep(s, f, reterr);
+        e = note_keep(s, f, key, reterr);
     }
     if (!failed(e)) {
         genesis_signing_input(f->id, input);
@@ -197,7 +197,7 @@ err genesis_sign(const struct genesis_file *f, const struct genesis_signing *s, 
 {
     struct sign_key *key = NULL;
     TRY(genesis_level_check(f->genesis, reterr));
-    TRY(passphrase_sign_key(s->key, &key, reterr));
+    TRY(key_source_open(s->key, &key, reterr));
     err e = add(f, s, key, ret_count, reterr);
     sign_key_free(key);
     return e;

@@ -22,6 +22,8 @@ struct text_list {
 struct keygen {
     bool force; /* overwrite private keys; otherwise an existing one fails with EXISTS */
     void (*on_file)(const char *what, const char *path);
+    /* "NAME=URI" puts the key of the file NAME.key in a PKCS#11 token; "URI", all other keys. */
+    struct text_list pkcs11;
 };
 
 /* An Ed25519 key to be made. */
@@ -30,7 +32,8 @@ struct keygen_key {
     struct bytes passphrase; /* empty: the file is not encrypted */
 };
 
-/* Writes the key, and its public half to PATH.pub. EXISTS, IO. */
+/* Writes the key or its PKCS#11 URI, and its public half to PATH.pub. EXISTS, IO, and the errors of
+ * pkcs11_key_provide. */
 err keygen_sign_key(const struct keygen *k, const struct keygen_key *n,
                     struct errtext *reterr) ERR_MUST_USE;
 
@@ -45,6 +48,13 @@ struct keygen_institution {
 /* Writes the CA, the governance key and the officers' keys. EXISTS, INVALID, IO. */
 err keygen_institution(const struct keygen *k, const struct keygen_institution *in,
                        struct errtext *reterr) ERR_MUST_USE;
+
+/* INVALID if k->pkcs11 names a key that will not be made: the intended one would end up in a file. */
+err keygen_check_pkcs11(const struct keygen *k, struct text_list officers, struct text_list parties,
+                        struct errtext *reterr) ERR_MUST_USE;
+
+/* The URI for the key of this name, or NULL. With "", the URI for all other keys. */
+const char *keygen_pkcs11_uri(const struct keygen *k, const char *name);
 
 /* Writes only the CA. Errors as above. */
 err keygen_authority(const struct keygen *k, const struct keygen_institution *in,

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/common/pkcs11_key.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "crypto/cert.h"
@@ -103,6 +104,9 @@ err govern_signers(const struct given *g, const struct profile *p, struct arena 
     const char *text;
     for (size_t i = 0; (text = given_each(g, "key", i)) != NULL; i++) {
         const char *equals = strchr(text, '=');
+        if (keyfile_is_uri(bytes_text(text))) {
+            return err_fail(reterr, ERR_INVALID, "--key: write INSTITUTION= before the URI");
+        }
         if (equals == NULL || equals == text) {
             return err_fail(reterr, ERR_INVALID, "--key %s: INSTITUTION=FILE is expected", text);
         }
@@ -149,6 +153,9 @@ err govern_public_key(const char *from, uint8_t ret[SIGN_PUBLIC_SIZE], struct er
 {
     struct buf text;
     struct bytes view = bytes_text(from);
+    if (keyfile_is_uri(view)) {
+        return pkcs11_key_public(from, ret, reterr);
+    }
     buf_init(&text, 256);
     err e = err_ok();
     if (!bytes_has_prefix(view, bytes_text("ed25519:"))) {

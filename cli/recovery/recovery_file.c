@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "cli/common/key_source.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/genesis/genesis_spec.h"
@@ -12,7 +13,7 @@
 #include "crypto/random.h"
 #include "crypto/sha256.h"
 
-enum { NOTE_BYTES = 1 << 16, NOTE_PATH_MAX = 4096, NOTE_LINE = 256 };
+enum { NOTE_BYTES = 1 << 16, NOTE_LINE = 256 };
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
 
@@ -87,15 +88,16 @@ err recovery_file_write(const char *path, const uint8_t ledger_id[32], const cha
 /* ---- signing ---- */
 
 /* "LEDGER_ID epoch N DOCUMENT_HASH", a line each. */
-static err note_keep(const struct recovery_file *f, const char *key, struct errtext *reterr)
+static err note_keep(const struct recovery_file *f, const char *key, const struct sign_key *signer,
+                     struct errtext *reterr)
 {
-    char path[NOTE_PATH_MAX];
+    char path[PATH_MAX];
     char ledger[65];
     char document[65];
     char epoch[NOTE_LINE];
     uint8_t hash[32];
     struct buf note;
-    snprintf(path, sizeof path, "%s.recovered", key);
+    TRY(key_source_state_path(key, signer, "recovered", path, reterr));
     request_hash(f->envelope.body_bytes, hash);
     hex_encode(bytes_of(f->envelope.body.ledger_id, 32), ledger);
     hex_encode(bytes_of(hash, sizeof hash), document);
@@ -125,7 +127,7 @@ err recovery_file_sign(const struct recovery_file *f, const char *key, struct er
     struct buf out;
     buf_init(&out, ENVELOPE_BYTES_MAX);
     err e = signers_add(&signers, key, key, reterr);
-    e = failed(e) ? e : note_keep(f, key, reterr);
+    e = failed(e) ? e : note_keep(f, key, signers.list[0].key, reterr);
     e = failed(e) ? e : request_add(&f->envelope, &signers, &out, reterr);
     e = failed(e) ? e : keyfile_write_public(f->path, buf_bytes(&out), reterr);
     signers_done(&signers);

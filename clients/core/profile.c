@@ -39,7 +39,7 @@ static const char *keep_if_text(struct reading *r, const json_t *value)
 static const char *keep_path(struct reading *r, const char *path)
 {
     const char *slash = strrchr(r->p->path, '/');
-    if (path[0] == '/' || slash == NULL) {
+    if (path[0] == '/' || slash == NULL || keyfile_is_uri(bytes_text(path))) {
         return keep(r, path);
     }
     return arena_printf(&r->p->arena, "%.*s/%s", (int)(slash - r->p->path), r->p->path, path);

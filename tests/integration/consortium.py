@@ -114,14 +114,15 @@ class Consortium:
     def json(self, *words, **options):
         return json.loads(self.run(*words, "--json", **options))
 
-    def found(self, names, level, finish_options=lambda name: []):
+    def found(self, names, level, finish_options=lambda name: [], keys_options=lambda name: []):
         for name in names:
             folder = self.folder / name
             node = Node(name, folder / "node", *new_addresses())
             self.run("found", "keys", name, "--origin", ORIGIN, "--host", HOST, "--dir", folder,
                      "--client-port", node.client.split(":")[1],
                      "--peer-port", node.peer.split(":")[1], "--officer", "clerk",
-                     "--no-passphrase", *([] if self.institutions else ["--party", PARTY]))
+                     "--no-passphrase", *([] if self.institutions else ["--party", PARTY]),
+                     *keys_options(name))
             self.institutions.append(Institution(name, folder, folder / "institution", node))
         self.run("found", "join", *[f"{name}/{name}-founder.json" for name in names],
                  "--zone", "Europe/Paris", "--level", level, "--draft",

@@ -48,6 +48,7 @@ foreach name, call : {
   'booted_gateway': [files('booted_gateway.py'), []],
   'booted_instances': [files('booted_instances.py'), []],
   'busy': [files('busy.py'), []],
+  'pkcs11': [files('pkcs11.py'), []],
   'care': [files('care.py'), []],
   'guide_care_ledger': [files('care_ledger.py'), []],
   'personal_data': [files('personal_data.py'), []],
