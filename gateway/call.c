@@ -34,6 +34,9 @@ void call_free(struct call *c)
     if (c->caller != NULL) {
         rate_limit_leave(c->caller, c->form != CALL_UNARY);
     }
+    if (c->token != NULL) {
+        tokens_release(&c->gateway->tokens, c->token);
+    }
     if (c->counted) {
         LIST_REMOVE(c, link);
         c->gateway->stream_count--;

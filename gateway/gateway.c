@@ -5,7 +5,6 @@
 
 #include <jansson.h>
 
-#include "crypto/keyfile.h"
 #include "gateway/branding.h"
 #include "gateway/call.h"
 #include "gateway/http/limits.h"
@@ -13,147 +12,37 @@
 #include "gateway/jobs/process.h"
 #include "gateway/managers.h"
 #include "gateway/public_queue.h"
+#include "gateway/response.h"
 #include "gateway/route.h"
+#include "gateway/tls_files.h"
 #include "net/grpc.h"
 
-enum { TOKEN_BYTES_MIN = 32, TOKEN_BYTES_MAX = 1024, OWN_FILES = 64 };
-
-/* With the certificate and key of these files, if there are any. */
-static err make_tls(struct tls_options o, const char *certificate, const char *private_key,
-                    struct tls_ctx **ret, struct errtext *reterr)
-{
-    struct buf chain;
-    struct buf key;
-    err e = err_ok();
-    buf_init(&chain, KEYFILE_BYTES_MAX);
-    buf_init(&key, KEYFILE_BYTES_MAX);
-    if (certificate != NULL) {
-        TRY_GOTO(e, out, keyfile_read_public(certificate, &chain, reterr));
-        TRY_GOTO(e, out, keyfile_read_secret(private_key, &key, reterr));
-    }
-    if (certificate != NULL && key.size == 0) {
-        e = err_fail(reterr, ERR_INVALID, "%s is empty", private_key);
-        goto out;
-    }
-    o.chain = buf_bytes(&chain);
-    o.key = buf_bytes(&key);
-    e = tls_ctx_new(&o, ret, reterr);
-    if (failed(e) && certificate != NULL) {
-        e = err_wrapf(reterr, e, "%s, %s", certificate, private_key);
-    }
-out:
-    buf_done(&chain);
-    keyfile_wipe(&key);
-    return e;
-}
+enum { OWN_FILES = 64 };
 
 static err make_own_tls(const struct settings *s, struct tls_ctx **ret, struct errtext *reterr)
 {
     const struct tls_options o = {.server = true, .alpn = web_alpn, .need = TLS_CERT_UNASKED};
-    return make_tls(o, s->certificate, s->private_key, ret, reterr);
+    return tls_files_load(o, s->certificate, s->private_key, ret, reterr);
 }
 
-/* token: NULL for those who have none. An existing uplink gets the current certificates. */
-static err make_uplink(const struct gateway *g, const struct settings_token *token,
-                       struct upstream **ret, struct errtext *reterr)
+static err open_tokens(struct gateway *g, struct errtext *reterr)
 {
     const struct settings *s = g->settings;
-    struct tls_options tls;
     /* Any name: a successor of the node may have taken over its address. */
-    struct grpc_channel_options o = {.loop = g->loop,
-                                     .address = s->node_address,
-                                     .expect_node = true,
-                                     .institution = s->institution,
-                                     .pool = g->pool};
-    TRY(node_trust_options(g->trust, &tls, reterr));
-    if (token == NULL) {
-        const err e = make_tls(tls, NULL, NULL, &o.tls, reterr);
-        TRY(failed(e) ? err_wrapf(reterr, e, "%s", s->authority) : e);
-    } else {
-        TRY(make_tls(tls, token->certificate, token->private_key, &o.tls, reterr));
-    }
-    if (*ret != NULL) {
-        upstream_set_tls(*ret, o.tls);
-    } else if (token == NULL) {
-        *ret = upstream_new(&o, "without a certificate", UPLINK_CHANNELS_OF_NONE);
-    } else {
-        *ret = upstream_new(&o, token->certificate, UPLINK_CHANNELS_MAX);
-    }
-    tls_ctx_free(o.tls);
-    return err_ok();
+    const struct grpc_channel_options node = {.loop = g->loop,
+                                              .address = s->node_address,
+                                              .expect_node = true,
+                                              .institution = s->institution,
+                                              .pool = g->pool};
+    const err e = tokens_open(&g->tokens, &node, g->trust, reterr);
+    return failed(e) ? err_wrapf(reterr, e, "%s", s->authority)
+                     : tokens_load(&g->tokens, s, reterr);
 }
 
-/* What an editor puts around it does not count. */
-static bool find_token(struct bytes file, struct bytes *ret)
-{
-    size_t from = bytes_has_prefix(file, bytes_text("\xef\xbb\xbf")) ? 3 : 0;
-    while (from < file.size && file.data[from] <= ' ') {
-        from++;
-    }
-    while (file.size > from && file.data[file.size - 1] <= ' ') {
-        file.size--;
-    }
-    for (size_t i = from; i < file.size; i++) {
-        if (file.data[i] <= ' ' || file.data[i] > '~') {
-            return false;
-        }
-    }
-    if (file.size - from < TOKEN_BYTES_MIN) {
-        return false;
-    }
-    *ret = bytes_of(file.data + from, file.size - from);
-    return true;
-}
-
-static err read_token(struct gateway *g, size_t index, struct errtext *reterr)
-{
-    const char *path = g->settings->tokens[index].token_file;
-    struct bytes token;
-    struct buf file;
-    buf_init(&file, TOKEN_BYTES_MAX);
-    err e = keyfile_read_secret(path, &file, reterr);
-    if (!failed(e) && find_token(buf_bytes(&file), &token)) {
-        sha256(token.data, token.size, g->tokens[index].hash);
-    } else if (!failed(e)) {
-        e = err_fail(reterr, ERR_INVALID,
-                     "%s: a token is one word of 32 or more ASCII characters; make one with "
-                     "`openssl rand -hex 32`",
-                     path);
-    }
-    keyfile_wipe(&file);
-    for (size_t i = 0; i < index && !failed(e); i++) {
-        if (memcmp(g->tokens[i].hash, g->tokens[index].hash, SHA256_SIZE) == 0) {
-            e = err_fail(reterr, ERR_INVALID, "%s: the same token as in %s; each needs its own",
-                         path, g->settings->tokens[i].token_file);
-        }
-    }
-    return e;
-}
-
-static err make_uplinks(struct gateway *g, struct errtext *reterr)
-{
-    TRY(make_uplink(g, NULL, &g->strangers, reterr));
-    for (size_t i = 0; i < g->settings->token_count; i++) {
-        TRY(read_token(g, i, reterr));
-        TRY(make_uplink(g, &g->settings->tokens[i], &g->tokens[i].uplink, reterr));
-    }
-    return err_ok();
-}
-
-/* A lost connection may mean that a CA was rotated or a certificate renewed. */
 static void on_refresh(struct loop_timer *timer)
 {
     struct gateway *g = timer->ctx;
-    const bool proved = node_trust_poll(g->trust);
-    struct errtext why;
-    for (size_t i = 0; i <= g->settings->token_count; i++) {
-        const struct settings_token *token = i == 0 ? NULL : &g->settings->tokens[i - 1];
-        struct upstream **uplink = i == 0 ? &g->strangers : &g->tokens[i - 1].uplink;
-        if ((upstream_take_loss(*uplink) || proved) &&
-            failed(make_uplink(g, token, uplink, &why))) {
-            log_warn("keeping the previous certificates for the node: %s", why.text);
-        }
-    }
+    tokens_poll(&g->tokens);
 }
 
 static void on_sweep(struct loop_timer *timer)
@@ -204,7 +93,7 @@ err gateway_open(struct gateway *g, const struct settings *settings, struct errt
     TRY(open_pages(g, reterr));
     TRY(g->site == NULL ? err_ok() : branding_open(settings, g->site, reterr));
     g->trust = node_trust_new(g->loop, settings, &g->network);
-    return make_uplinks(g, reterr);
+    return open_tokens(g, reterr);
 }
 
 static void renew_certificate(struct gateway *g)
@@ -241,6 +130,31 @@ static void renew_pages(struct gateway *g)
     }
 }
 
+/* Also when the configuration has become invalid, a deleted token must stop working. */
+static void reload_tokens(struct gateway *g)
+{
+    struct settings fresh;
+    struct errtext why;
+    if (failed(gateway_settings_load(g->settings->path, &fresh, &why))) {
+        log_error("keeping the previous list of token files: %s", why.text);
+        settings_done(&fresh);
+    } else {
+        settings_done(&g->reloaded);
+        g->reloaded = fresh;
+    }
+    if (failed(
+            tokens_load(&g->tokens, g->reloaded.path != NULL ? &g->reloaded : g->settings, &why))) {
+        log_error("a token is disabled: %s", why.text);
+    }
+    /* The client reconnects, which succeeds if only its certificate has changed. */
+    for (struct call *c = LIST_FIRST(&g->streams); c != NULL; c = LIST_NEXT(c, link)) {
+        if (!c->ended && c->token != NULL && c->token->withdrawn) {
+            response_refuse(c, 0, REASON_DRAINING, "this token was changed or revoked");
+        }
+    }
+    log_info("reloaded %zu tokens", g->tokens.count);
+}
+
 static void on_signal(void *ctx, int number)
 {
     struct gateway *g = ctx;
@@ -248,6 +162,7 @@ static void on_signal(void *ctx, int number)
         return;
     }
     if (number == SIGHUP) {
+        reload_tokens(g);
         renew_pages(g);
         renew_certificate(g);
         return;
@@ -261,10 +176,10 @@ static void on_signal(void *ctx, int number)
 }
 
 /* So many connections that the node can still be reached. */
-static size_t fit_connections(const struct settings *s)
+static size_t fit_connections(const struct settings *s, size_t tokens)
 {
     const size_t own =
-        OWN_FILES + 2 * (UPLINK_CHANNELS_OF_NONE + s->token_count * UPLINK_CHANNELS_MAX);
+        OWN_FILES + 2 * (UPLINK_CHANNELS_OF_NONE + s->token_count * UPLINK_CHANNELS_MAX + tokens);
     struct rlimit files;
     if (getrlimit(RLIMIT_NOFILE, &files) != 0) {
         return s->connections_max;
@@ -292,7 +207,7 @@ err gateway_run(struct gateway *g, struct errtext *reterr)
                                   .proxies = &s->trusted_proxies,
                                   .events = &route_events,
                                   .ctx = g,
-                                  .conns_max = fit_connections(s),
+                                  .conns_max = fit_connections(s, g->tokens.count),
                                   .conns_per_address_max = s->address_connections,
                                   .request_ns = s->request_s * NS_PER_S,
                                   .stall_ns = s->stall_s * NS_PER_S};
@@ -321,10 +236,8 @@ void gateway_close(struct gateway *g)
     public_queue_free(g->public_queue);
     issuer_close(&g->issuer);
     job_queue_free(g->desk);
-    upstream_free(g->strangers);
-    for (size_t i = 0; i < SETTINGS_LIST_MAX; i++) {
-        upstream_free(g->tokens[i].uplink);
-    }
+    tokens_close(&g->tokens);
+    settings_done(&g->reloaded);
     for (size_t i = 0; i < sizeof g->signals / sizeof *g->signals; i++) {
         loop_signal_free(g->signals[i]);
     }

@@ -19,12 +19,7 @@
 #include "gateway/rate_limit.h"
 #include "gateway/settings.h"
 #include "gateway/site.h"
-#include "gateway/upstream.h"
-
-struct gateway_token {
-    uint8_t hash[SHA256_SIZE];
-    struct upstream *uplink;
-};
+#include "gateway/tokens.h"
 
 struct gateway {
     const struct settings *settings;
@@ -38,8 +33,8 @@ struct gateway {
     struct buf public_profile; /* empty: there is none */
     struct job_queue *desk;    /* NULL: there is none */
     struct node_trust *trust;
-    struct upstream *strangers;
-    struct gateway_token tokens[SETTINGS_LIST_MAX];
+    struct tokens tokens;
+    struct settings reloaded; /* by SIGHUP, for the tokens alone */
     struct rate_limit callers;
     struct map managers; /* party > owned uint64_t: when its check expires */
     LIST_HEAD(, call) streams;

@@ -269,7 +269,7 @@ void job_queue_start(struct call *c, const struct job *job)
         t->work.profile = t->profile = job_profiles_of_person(&d->rights, t->party);
         t->work.session = t->session = mem_text(c->session);
     } else {
-        t->work.profile = t->profile = job_profiles_of_token(&d->rights, c->token);
+        t->work.profile = t->profile = job_profiles_of_token(&d->rights, &c->token->files);
     }
     atomic_init(&t->work.unwanted, false);
     web_take_body(c->exchange, &t->work.body);

@@ -18,7 +18,7 @@ static const char HELP[] =
     "operators. Its job runner, `POST /desk/JOB`, runs one of a fixed set of commands\n"
     "with the caller's permissions.\n\n"
     "SIGTERM and SIGINT close streams, give other calls five seconds to finish, and\n"
-    "stop the gateway. SIGHUP reloads the web UI and its own certificate and key.\n\n"
+    "stop the gateway. SIGHUP reloads the tokens, the web UI and its own certificate.\n\n"
     "options:\n"
     "  -c, --config FILE  configuration file (YAML)\n"
     "      --check        validate the configuration, certificates, keys and tokens\n"

@@ -44,6 +44,7 @@ gateway_lib = static_library(
     'credential.c', 'issuer.c', 'public_queue.c', 'public_table.c',
     'call.c', 'gateway.c', 'job_profiles.c', 'job_queue.c', 'network.c', 'rate_limit.c',
     'managers.c',
+    'tls_files.c', 'tokens.c',
     'node_trust.c', 'response.c', 'route.c', 'settings.c', 'site.c', 'upstream.c', 'watch.c',
     'presentations.c',
     'http/http1_parser.c', 'http/proxies.c', 'http/web.c', 'http/web_http1.c', 'http/web_http2.c',

@@ -1,5 +1,6 @@
 #include "gateway/node_trust.h"
 
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -22,9 +23,9 @@ struct node_trust {
     struct buf proved[CA_CERTS_MAX]; /* DER, or empty */
     struct tls_ca cas[1 + CA_CERTS_MAX];
     bool unknown_issuer, changed;
-    size_t attempts;
     /* The worker's while the pool is busy. */
     struct profile profile;
+    char certificate[PATH_MAX], private_key[PATH_MAX];
     struct authorities known;
     enum learning_end end;
 };
@@ -123,23 +124,27 @@ err node_trust_options(struct node_trust *t, struct tls_options *ret, struct err
     return err_ok();
 }
 
-bool node_trust_poll(struct node_trust *t)
+bool node_trust_take_change(struct node_trust *t)
 {
-    const struct settings *s = t->settings;
-    struct errtext why;
-    if (t->changed) {
+    const bool changed = t->changed;
+    if (changed) {
         t->changed = t->unknown_issuer = false;
-        return true;
     }
-    if (!t->unknown_issuer || t->profile.path == NULL || s->token_count == 0 ||
+    return changed;
+}
+
+bool node_trust_learn(struct node_trust *t, const struct settings_token *token)
+{
+    struct errtext why;
+    if (!t->unknown_issuer || t->profile.path == NULL ||
         (t->pool == NULL && failed(pool_new(t->loop, 1, 1, &t->pool, &why))) ||
         pool_busy(t->pool) > 0) {
         return false;
     }
-    /* Some tokens may still have a certificate from a revoked CA. */
-    const struct settings_token *token = &s->tokens[t->attempts++ % s->token_count];
-    t->profile.cert = token->certificate;
-    t->profile.key = token->private_key;
+    snprintf(t->certificate, sizeof t->certificate, "%s", token->certificate);
+    snprintf(t->private_key, sizeof t->private_key, "%s", token->private_key);
+    t->profile.cert = t->certificate;
+    t->profile.key = t->private_key;
     t->unknown_issuer = failed(pool_submit(t->pool, &t->job));
-    return false;
+    return true;
 }

@@ -20,8 +20,11 @@ void node_trust_free(struct node_trust *t);
 err node_trust_options(struct node_trust *t, struct tls_options *ret,
                        struct errtext *reterr) ERR_MUST_USE;
 
-/* Call once a second. Asks for a proof in the background if the node has shown an unknown issuer.
- * Returns true once after new CAs were proved. */
-bool node_trust_poll(struct node_trust *t);
+/* After a handshake failed on an unknown issuer, asks the node in the background to prove its CAs,
+ * with this token's certificate. Returns whether an attempt has started. */
+bool node_trust_learn(struct node_trust *t, const struct settings_token *token);
+
+/* Whether the CAs have changed since the last call. */
+bool node_trust_take_change(struct node_trust *t);
 
 #endif

@@ -154,25 +154,26 @@ static bool take_session(struct call *c)
     return true;
 }
 
-/* NULL: it bears a token that is none of ours. Other schemes are a proxy's affair. */
-static struct upstream *find_uplink(const struct gateway *g, const struct web_exchange *x,
-                                    const struct settings_token **ret_token)
+/* False: it bears a token that is none of ours. Other schemes are a proxy's affair. */
+static bool find_token(const struct gateway *g, const struct web_exchange *x, struct token **ret)
 {
     struct bytes header;
-    uint8_t hash[SHA256_SIZE];
     (void)web_header(x, WEB_AUTHORIZATION, &header);
-    if (!web_text_is(web_text_take(&header, ' '), "bearer")) {
-        return g->strangers;
+    const bool bearer = web_text_is(web_text_take(&header, ' '), "bearer");
+    *ret = bearer ? tokens_find(&g->tokens, web_text_take(&header, '\n')) : NULL;
+    return !bearer || *ret != NULL;
+}
+
+/* c->uplink stays NULL if the token is unknown or unusable. */
+static void take_token(struct call *c)
+{
+    struct tokens *tokens = &c->gateway->tokens;
+    struct token *token = NULL;
+    if (find_token(c->gateway, c->exchange, &token) &&
+        (token == NULL || tokens_hold(tokens, token))) {
+        c->token = token;
+        c->uplink = token != NULL ? token->upstream : tokens->anonymous;
     }
-    const struct bytes token = web_text_take(&header, '\n');
-    sha256(token.data, token.size, hash);
-    for (size_t i = 0; i < g->settings->token_count; i++) {
-        if (memcmp(hash, g->tokens[i].hash, sizeof hash) == 0) {
-            *ret_token = &g->settings->tokens[i];
-            return g->tokens[i].uplink;
-        }
-    }
-    return NULL;
 }
 
 static bool is_within_limits(struct call *c)
@@ -208,8 +209,8 @@ static bool admit(struct call *c)
         call_end_draining(c);
         return false;
     }
-    c->uplink = find_uplink(g, c->exchange, &c->token);
-    if ((c->uplink == NULL || c->uplink == g->strangers) && !is_within_limits(c)) {
+    take_token(c);
+    if (c->token == NULL && !is_within_limits(c)) {
         return false;
     }
     if (c->uplink == NULL) {
@@ -385,10 +386,10 @@ static bool find_job(const struct web_exchange *x, const struct job **ret)
 static bool is_upload(void *ctx, const struct web_exchange *x)
 {
     const struct gateway *g = ctx;
-    const struct settings_token *token = NULL;
+    struct token *token = NULL;
     const struct job *job = NULL;
     struct bytes session;
-    return find_job(x, &job) && find_uplink(g, x, &token) != NULL &&
+    return find_job(x, &job) && find_token(g, x, &token) &&
            job_queue_takes_files(
                g->desk, job, web_header(x, WEB_SESSION, &session) ? &session : NULL, token != NULL);
 }

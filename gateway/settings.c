@@ -40,6 +40,9 @@ static const struct config_key KEYS[] = {
      "[{token_file: desk.token, certificate: desk.crt, private_key: desk.key}]",
      "bearer tokens: a caller that presents the token in the file (at least 32 characters; same "
      "modes as a key) uses that client certificate; if left out, none"},
+    {AT(token_dir), PATH, false, 0, "staff",
+     "directory of further tokens, 4,096 in all: each subdirectory holds `token`, `client.crt` and "
+     "`client.key`; if left out, none"},
     {AT(pages), INSTALLED, false, 0, INSTALLED_PAGES,
      "directory of the web UI, or `none`; if left out, the installed web UI, if present"},
     {AT(presentations), PATH, false, 0, "presentations",
@@ -210,6 +213,7 @@ static void set_defaults(struct settings *s)
 err gateway_settings_load(const char *path, struct settings *ret, struct errtext *reterr)
 {
     set_defaults(ret);
+    ret->path = path;
     arena_init(&ret->arena, CONFIG_ARENA_BYTES);
     TRY(config_file_load(&SCHEMA, path, ret, &ret->arena, reterr));
     if ((ret->certificate == NULL) != (ret->private_key == NULL)) {

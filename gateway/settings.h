@@ -24,6 +24,7 @@ struct settings_contracts {
 
 struct settings {
     struct arena arena; /* holds all texts */
+    const char *path;
     const char *node_address, *institution, *node, *authority;
     const char *listen;
     const char *certificate, *private_key; /* both NULL: plain */
@@ -32,6 +33,7 @@ struct settings {
     struct proxies trusted_proxies;
     struct settings_token tokens[SETTINGS_LIST_MAX];
     size_t token_count;
+    const char *token_dir;        /* NULL: none */
     const char *pages, *profile;  /* NULL: none */
     const char *desk, *registrar; /* likewise */
     const char *presentations;    /* likewise */
