@@ -16,6 +16,8 @@ install_data(
   'monitoring/concordat.rules.yml', 'monitoring/grafana-dashboard.json', 'monitoring/prometheus.yml',
   install_dir: share_dir / 'monitoring',
 )
+install_data('staff/apache.conf', install_dir: share_dir / 'staff')
+install_data('staff/concordat-staff', install_dir: get_option('sbindir'), install_mode: 'rwxr-xr-x')
 foreach unit : [
   'concordat-node.service', 'concordat-gateway.service', 'concordat-backup.service',
   'concordat-backup.timer',

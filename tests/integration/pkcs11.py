@@ -13,6 +13,7 @@ from harness import Skip, check
 
 MODULE = "/usr/lib/softhsm/libsofthsm2.so"
 PIN = "grün 4711"
+PROPOSE = ["propose", "action", "setting_change", "--arg", "name=strict_reads", "--arg"]
 
 
 class Token:
@@ -86,7 +87,7 @@ def found(c, token, level):
 
 def vote(c, token):
     hall, grid, _ = (i.profile for i in c.institutions)
-    c.run("propose", "setting", "strict_reads", "on", profile=grid)
+    c.run(*PROPOSE, "value=true", profile=grid)
     c.run("vote", 1, "yes", "--key", "hall=" + token.uri("council"), profile=hall)
     check(c.json("proposal", "show", 1, profile=hall)["state"] == "executed", "its vote counts")
 
@@ -100,7 +101,7 @@ def rotate(c, token):
                                 "governance": {"hall": token.uri("next")}}))
     c.run("key", "revoke", "ledger.hall", "--key", token.uri("council"), "--as", "hall",
           profile=hall)
-    propose = ["propose", "setting", "strict_reads", "off", "--profile", hall]
+    propose = [*PROPOSE, "value=false", "--profile", hall]
     refused(c, "revoked", *propose, "--key", "hall=" + token.uri("council"))
     c.run(*propose)
     check(True, "the rotated key, a URI in the profile, signs")
@@ -125,7 +126,7 @@ def person(c, token):
 
 def prompts(c, token):
     request = c.folder / "request"
-    c.run("propose", "setting", "strict_reads", "off", "--out", request,
+    c.run(*PROPOSE, "value=false", "--out", request,
           profile=c.institutions[1].profile)
     keys = [f"--key={token.uri(name, None)}" for name in ("next", "officer-clerk")]
     for pin, expected in (("0000", 1), (PIN, 0)):

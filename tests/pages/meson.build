@@ -5,6 +5,7 @@ foreach name : [
   'check',
   'documents',
   'staff',
+  'sso',
   'my',
   'community',
   'entry',

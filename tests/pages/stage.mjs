@@ -71,7 +71,7 @@ class Stage extends Lab {
     assert.deepEqual(this.#faults, [], "the pages have misbehaved");
   }
 
-  #launch() {
+  browser() {
     const paths = process.env.PATH.split(delimiter).map((folder) => join(folder, "chromium"));
     const options = { executablePath: paths.find(existsSync), timeout: PATIENCE_MS };
     this.#browser ??= chromium.launch({ ...options, args: [...FLAGS, NO_NAMES] });
@@ -103,7 +103,7 @@ class Stage extends Lab {
   async visit(how = {}, prepare) {
     const { lang = "en", at = "", node = "ville", zone = "Europe/Paris", viewport = DESKTOP } = how;
     const options = { locale: LOCALES[lang], timezoneId: zone, viewport };
-    const context = await (await this.#launch()).newContext(options);
+    const context = await (await this.browser()).newContext(options);
     context.setDefaultTimeout(PATIENCE_MS);
     await this.#watch(context);
     const page = withKeyboard(await context.newPage(), lang);

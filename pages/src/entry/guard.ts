@@ -1,5 +1,6 @@
 /** Ends a visit whose key or token has ended, also on a page that asks for nothing. */
 import { Refused } from "concordat";
+import { site } from "../shell/site";
 import {
   currentVisit,
   isKeyRefused,
@@ -16,6 +17,10 @@ let asking: Visit | undefined;
 
 async function ask(visit: Visit): Promise<void> {
   const end = (why?: unknown) => (visit === currentVisit() ? signOut(why) : undefined);
+  if (site().staff) {
+    const response = await fetch("health").catch(() => undefined);
+    return response?.status === 401 ? end(new Told(t("entry.proxy.ended"))) : undefined;
+  }
   const kept = visit.signer && (await storedVisitor());
   if (visit.signer && !kept) return end(); // signed out in another tab, or expired
   if (kept && kept.party !== visit.party) return resume(); // and somebody else has signed in

@@ -10,7 +10,7 @@ import { Loaded, useLoad, Waiting } from "./load";
 import { Name } from "./names";
 import { loadPresentations } from "./presentation";
 import { Problem } from "./problem";
-import { institution, loadSite, type Site } from "./site";
+import { institution, loadSite, type Site, site } from "./site";
 import { currentVisit, resume, signOut, type Visit } from "./visit";
 import { chooseLanguage, language, languageNames, Told, t } from "./words";
 
@@ -22,11 +22,11 @@ interface Parts {
 
 async function start(): Promise<Site> {
   if (!isSecureContext) throw new Told(t("shell.insecure"));
-  const [site] = await Promise.all([loadSite(), loadPresentations()]);
+  const [loaded] = await Promise.all([loadSite(), loadPresentations()]);
   await resume();
   purgeDrafts();
   addEventListener("visit", purgeDrafts);
-  return site;
+  return loaded;
 }
 
 /** An area that cannot tell is offered: its own screen then says what is the matter. */
@@ -40,6 +40,7 @@ async function offeredTo(visit: Visit | undefined, areas: Area[]): Promise<Area[
 function leave(): void {
   history.replaceState(null, "", href());
   void signOut();
+  if (site().staff) location.assign("oidc/back?logout=");
 }
 
 /** The browser would open it, and what was entered might be gone. */
@@ -102,7 +103,9 @@ function Header({ onLanguage }: { onLanguage(): void }) {
       </select>
       {visit && (
         <p class="who">
-          <span>{visit.party ? <Name party={visit.party} /> : t("shell.staff")}</span>
+          <span>
+            {visit.party ? <Name party={visit.party} /> : (site().staff ?? t("shell.staff"))}
+          </span>
           <button type="button" data-action="sign-out" onClick={leave}>
             {t("shell.sign_out")}
           </button>

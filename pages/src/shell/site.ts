@@ -22,28 +22,40 @@ export interface Site {
   profile: Profile;
   /** The jobs of this gateway's desk. */
   desk: string[];
+  /** Who has signed in at an OpenID Connect proxy, which adds her token to each call. */
+  staff: string | undefined;
 }
 
 let loaded: Site | undefined;
 
-export async function fetchJson<T>(name: string): Promise<T> {
+async function fetchOk(name: string): Promise<Response> {
   const response = await fetch(name);
   if (!response.ok) throw new Error(`${name}: HTTP ${response.status}`);
-  return response.json();
+  return response;
+}
+
+export async function fetchJson<T>(name: string): Promise<T> {
+  return (await fetchOk(name)).json();
 }
 
 export async function loadSite(): Promise<Site> {
+  const response = await fetchOk("profile.json");
+  const staff = response.headers.get("concordat-staff") ?? undefined;
   const {
     desk = [],
     branding: institution = {},
     ...profile
-  } = await fetchJson<Profile & { desk?: string[]; branding?: Institution }>("profile.json");
+  }: Profile & { desk?: string[]; branding?: Institution } = await response.json();
   // The reader may know this gateway by another name than the profile does.
   const gateway = new URL(".", location.href).href.replace(/\/$/, "");
   const nodes = profile.nodes.map((node, index) => (index === 0 ? { ...node, gateway } : node));
   const publicUrl = (profile.nodes[0]?.gateway ?? gateway).replace(/\/$/, "");
   loaded = {
-    profile: { ...profile, nodes: nodes.filter((node) => node.gateway) },
+    profile: {
+      ...profile,
+      nodes: staff ? nodes.slice(0, 1) : nodes.filter((node) => node.gateway),
+    },
+    staff,
     desk,
     institution,
     publicUrl,

@@ -181,6 +181,7 @@ export async function signOut(why?: unknown): Promise<void> {
 
 /** Goes on as who was signed in, without asking a node: one may come to see why none answers. */
 export async function resume(): Promise<void> {
+  if (site().staff) return become(await Visit.open({ token: "set-by-the-proxy", abroad: false }));
   const token = sessionStorage.getItem("token");
   if (token) return become(await Visit.open(JSON.parse(token)));
   const kept = await storedVisitor();
