@@ -10,6 +10,7 @@
 #include "gateway/http/limits.h"
 #include "gateway/job_queue.h"
 #include "gateway/jobs/process.h"
+#include "gateway/jobs/sandbox.h"
 #include "gateway/managers.h"
 #include "gateway/public_queue.h"
 #include "gateway/response.h"
@@ -214,6 +215,10 @@ err gateway_run(struct gateway *g, struct errtext *reterr)
     TRY(web_new(&o, &g->web, reterr));
     if (g->desk != NULL) {
         job_process_sweep();
+    }
+    if (g->desk != NULL && !sandbox_available()) {
+        log_warn("Landlock is unavailable, so a faulty job could read this gateway's keys; use "
+                 "Linux 5.13 or later with `landlock` in lsm=, or set `desk: none`");
     }
     for (size_t i = 0; i < sizeof SIGNALS / sizeof *SIGNALS; i++) {
         g->signals[i] = loop_signal_new(g->loop, SIGNALS[i], on_signal, g);

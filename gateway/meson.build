@@ -48,10 +48,12 @@ gateway_lib = static_library(
     'node_trust.c', 'response.c', 'route.c', 'settings.c', 'site.c', 'upstream.c', 'watch.c',
     'presentations.c',
     'http/http1_parser.c', 'http/proxies.c', 'http/web.c', 'http/web_http1.c', 'http/web_http2.c',
-    'branding.c', 'jobs/arguments.c', 'jobs/directory.c', 'jobs/process.c', 'jobs/table.c',
+    'branding.c', 'jobs/arguments.c', 'jobs/directory.c', 'jobs/process.c', 'jobs/sandbox.c', 'jobs/table.c',
   ),
   c_args: [
     '-DINSTALLED_COMMAND="@0@"'.format(get_option('prefix') / get_option('bindir') / 'concordat'),
+    '-DPDF_MODULE_DIR="@0@"'.format(pdf_module_dir),
+    '-DINSTALLED_DATA="@0@"'.format(get_option('prefix') / share_dir),
     '-DINSTALLED_PAGES="@0@"'.format(get_option('prefix') / share_dir / 'pages'),
   ],
   dependencies: gateway_deps,

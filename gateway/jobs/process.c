@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <fts.h>
+#include <libgen.h>
 #include <limits.h>
 #include <signal.h>
 #include <stdio.h>
@@ -15,10 +16,13 @@
 #include <time.h>
 #include <unistd.h>
 
+#include <jansson.h>
+
 #include "base/hex.h"
 #include "base/log.h"
 #include "crypto/keyfile.h"
 #include "gateway/http/limits.h"
+#include "gateway/jobs/sandbox.h"
 #include "gateway/json/json.h"
 #include "storage/dir.h"
 
@@ -32,7 +36,7 @@
 #define SANITIZED
 #endif
 
-enum { EXIT_NOT_RUN = 127, ENVIRONMENT_MAX = 12, LOOK_EVERY_NS = 5000000 };
+enum { EXIT_NOT_RUN = 127, ENVIRONMENT_MAX = 12, READABLE_MAX = 128, LOOK_EVERY_NS = 5000000 };
 
 struct place {
     struct arena arena;
@@ -96,6 +100,49 @@ static char **make_environment(const struct job_process *w, struct place *p)
     return all;
 }
 
+struct path_list {
+    const char *items[READABLE_MAX + 1];
+    size_t count;
+};
+
+static void add_path(struct path_list *list, struct arena *a, const char *path)
+{
+    if (path != NULL && path[0] == '/' && list->count < READABLE_MAX) {
+        list->items[list->count++] = arena_text(a, bytes_text(path));
+    }
+}
+
+/* With the places where formats/document/pdf.c looks for its module. */
+static void add_program(struct path_list *list, struct arena *a, const char *program)
+{
+    char real[PATH_MAX];
+    if (realpath(program, real) != NULL) {
+        add_path(list, a, real);
+        const char *folder = dirname(real);
+        add_path(list, a, arena_printf(a, "%s/../formats/document", folder));
+        add_path(list, a, arena_printf(a, "%s/../" PDF_MODULE_DIR, folder));
+    }
+}
+
+/* What the command needs from outside its folder: itself, and what its profile and environment name. */
+static void list_readable(const struct job_process *w, struct arena *a, struct path_list *ret)
+{
+    json_t *profile = json_loads(w->profile, 0, NULL);
+    const json_t *cas = json_object_get(profile, "ca");
+    const char *libraries = getenv("LD_LIBRARY_PATH");
+    add_program(ret, a, w->order.program);
+    add_path(ret, a, json_string_value(json_object_get(profile, "cert")));
+    add_path(ret, a, json_string_value(json_object_get(profile, "key")));
+    for (size_t i = 0; i < json_array_size(cas); i++) {
+        add_path(ret, a, json_string_value(json_array_get(cas, i)));
+    }
+    json_decref(profile);
+    add_path(ret, a, getenv("TZDIR"));
+    for (char *rest = libraries != NULL ? arena_printf(a, "%s", libraries) : NULL; rest != NULL;) {
+        add_path(ret, a, strsep(&rest, ":"));
+    }
+}
+
 static bool limit(unsigned resource, rlim_t most)
 {
     struct rlimit now;
@@ -144,9 +191,15 @@ static err run(const struct job_process *w, struct place *p, char **argv, int *r
     char **environment = make_environment(w, p);
     const pid_t parent = getpid();
     int status = 0;
+    /* The registrar's jobs need its key, and take no files. */
+    const bool confined = w->registrar == NULL && sandbox_available();
+    struct path_list readable = {.count = 0};
+    if (confined) {
+        list_readable(w, &p->arena, &readable);
+    }
     const pid_t child = fork();
     if (child == 0) {
-        if (prepare_child(p, parent)) {
+        if (prepare_child(p, parent) && (!confined || sandbox_enter(p->path, readable.items))) {
             execve(argv[0], argv, environment);
         }
         _exit(EXIT_NOT_RUN);

@@ -76,6 +76,8 @@ class Machine:
     def boot(self, *options):
         command = ["systemd-nspawn", "--quiet", "--register=no", "--console=pipe",
                    "--resolv-conf=off", "--timezone=off", "--system-call-filter=@memlock",
+                   "--system-call-filter=landlock_create_ruleset landlock_add_rule"
+                   " landlock_restrict_self",
                    f"--machine={os.path.basename(self.folder)}", f"--directory={self.path('')}",
                    *options, "--boot", "systemd.unit=basic.target"]
         try:

@@ -83,6 +83,12 @@ def main(bench: Any, _: Any) -> None:
         assert answer.status == 200 and answer.json()["exit"] == 0, answer
         town.profile["parties"]["lea"] = "new.key"
         check(Caller(town, gateway).open("lea").session, "its desk has added a key that counts")
+        answer = gateway.ask(
+            "POST", "/desk/party-export",
+            {"content-type": "application/json", **Caller(town, gateway).open("lea").headers()},
+            "{}")
+        check(answer.json()["exit"] == 0 and "Landlock" not in machine.run(*journal).stdout,
+              "the unit lets it confine a job")
     finally:
         machine.end()
 

@@ -26,8 +26,10 @@ JSON = {"content-type": "application/json"}
 # In the command's place where a job has to misbehave. It notes each start.
 STAND_IN = """#!{python}
 import json, os, signal, sys, time
-with open("{folder}/started", "a") as f:
-    f.write(f"{{os.getpid()}}\\n")
+if sys.argv[1] == "key":  # other jobs are confined
+    with open("{folder}/started", "a") as f:
+        f.write(f"{{os.getpid()}}\\n")
+    os.symlink("{folder}/started", "out/link")
 asked = " ".join(sys.argv)
 while "ed25519:wait" in asked and not os.path.exists("{folder}/go"):
     time.sleep(0.02)
@@ -38,7 +40,6 @@ if "ed25519:flood" in asked:
 os.mkdir("out/more")
 with open("out/more/made.bin", "wb") as f:
     f.write(bytes(range(256)))
-os.symlink("{folder}/started", "out/link")
 profile = os.environ["CONCORDAT_PROFILE"]
 print(json.dumps({{"argv": sys.argv[1:], "environment": sorted(os.environ),
                   "mode": os.stat("..").st_mode & 0o777, "profile": json.load(open(profile)),
@@ -262,7 +263,7 @@ def answers(town: Town, gateway: Gateway) -> None:
           "a job that says too much, or dies")
 
 
-def uploads(town: Town, gateway: Gateway, stand_in: StandIn) -> None:
+def uploads(town: Town, gateway: Gateway) -> None:
     def order(size: int) -> Any:
         content = base64.b64encode(bytes(size)).decode()
         return {"options": {"contract": "a"},
@@ -270,12 +271,13 @@ def uploads(town: Town, gateway: Gateway, stand_in: StandIn) -> None:
 
     def announced(headers: Headers, size: int) -> tuple[int, str | None]:
         return post(gateway, job, {**headers, "content-length": str(size)}, b"").brief()
-    job, staff, before = "import-readings", gateway.bearer("staff"), stand_in.started()
+    job, staff = "import-readings", gateway.bearer("staff")
     lea, pmo = (Caller(town, gateway).open(party).headers() for party in ("lea", "pmo.roquefort"))
     check(post(gateway, job, lea, order(1)).brief() == announced(lea, 5 << 20) ==
           post(gateway, job, {**staff, **lea}, order(1)).brief() == (403, "DENIED") and
           announced({}, 5 << 20) == (401, "DENIED") and
-          announced(pmo, (64 << 20) + 1) == (413, "TOO_LARGE") and stand_in.started() == before,
+          announced(pmo, (64 << 20) + 1) == (413, "TOO_LARGE") and
+          f"{job} starts" not in gateway.log(),
           "files are for managers and tokens, up to the limit")
     month = 170 * 31 * 96 * 95
     seen = json.loads(post(gateway, job, pmo, order(month)).json()["output"])
@@ -375,7 +377,7 @@ def main(bench: Any, _: Any) -> None:
     with with_desk(town, desk=stand_in.path) as gateway:
         refusals(town, gateway, stand_in)
         answers(town, gateway)
-        uploads(town, gateway, stand_in)
+        uploads(town, gateway)
         crowd(town, gateway, stand_in)
         documented(gateway)
     signers(town, stand_in)

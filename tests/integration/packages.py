@@ -45,6 +45,7 @@ class Desk:
         self.home = os.path.join(bench.folder, name)
         self.etc, self.data = "etc", os.path.join(self.home, "data")
         self.contracts = os.path.join(programs, "share/concordat/contracts")
+        self.probe = os.path.join(self.home, "probe")
         os.makedirs(os.path.join(self.home, self.etc))
         self.environment = dict(os.environ, PATH=f"{programs}/bin:/usr/bin:/bin", HOME=self.home)
         # The checkout is an empty folder for whatever runs here.
@@ -66,8 +67,12 @@ class Desk:
                 f"exec concordatd --config {self.etc}/node.yaml"))
 
     def start_gateway(self):
+        if self.gateway:
+            self.gateway.terminate()
+            self.gateway.wait(30)
         self.gateway = subprocess.Popen(**self.command(
-            'echo "desk: $(command -v concordat)" >>founding/gateway/gateway.yaml;'
+            "grep -q ^desk: founding/gateway/gateway.yaml ||"
+            ' echo "desk: $(command -v concordat)" >>founding/gateway/gateway.yaml;'
             " exec concordat-gateway --config founding/gateway/gateway.yaml"))
 
     def stop(self):
@@ -100,6 +105,7 @@ class Host(Desk):
         self.home = self.machine.path("root")
         self.etc, self.data = "/etc/concordat", "/var/lib/concordat"
         self.contracts = "/usr/share/concordat/contracts"
+        self.probe = "/usr/local/bin/probe"
         self.environment = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root",
                             "DEBIAN_FRONTEND": "noninteractive", "LC_ALL": "C.UTF-8"}
 
@@ -208,30 +214,59 @@ def settle(ville, energie):
     check(proved, f"concordat-verify: {proved.splitlines()[0]}")
 
 
+def ask_gateway(desk, path, body=None, headers=None):
+    """Waits for a gateway that is starting."""
+    request = urllib.request.Request(f"http://{desk.address}:7180/{path}", body, headers or {})
+    deadline = time.time() + 30
+    while True:
+        try:
+            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+                    request, timeout=30) as response:
+                return response.read()
+        except OSError:
+            if time.time() > deadline:
+                raise
+            time.sleep(0.2)
+
+
 def serve(desk):
     """Only the address changes, because the test's machines share one network."""
     desk.must(f"sed -i 's/^listen: 127.0.0.1/listen: {desk.address}/'"
               " founding/gateway/gateway.yaml")
     desk.start_gateway()
-    get = urllib.request.build_opener(urllib.request.ProxyHandler({})).open
-    deadline = time.time() + 30
-    while True:
-        try:
-            get(f"http://{desk.address}:7180/health", timeout=10).close()
-            break
-        except OSError:
-            if time.time() > deadline:
-                raise
-            time.sleep(0.2)
-    nodes = json.load(get(f"http://{desk.address}:7180/profile.json", timeout=10))["nodes"]
+    ask_gateway(desk, "health")
+    nodes = json.loads(ask_gateway(desk, "profile.json"))["nodes"]
     check([node["gateway"] for node in nodes] == [f"https://ledger.{desk.name}.example"],
           "a gateway runs with the files of `found finish` and reaches its node")
+
+
+def confine(desk):
+    """The job runner executes job_probe.sh instead of the command."""
+    token = uuid.uuid4().hex
+    registrar = {**json.loads(desk.must("cat founding/gateway/profile.json")), "cert": "client.crt",
+                 "key": "client.key", "officers": {f"{desk.name}.anna": "registrar.key"}}
+    shutil.copy(os.path.join(harness.ROOT, "tests/integration/job_probe.sh"), desk.home)
+    desk.must(f"""set -e; install job_probe.sh {desk.probe}; cd founding/gateway; umask 077
+        cp ../client/client.* .; cp ../institution/officer-anna.key registrar.key
+        cp client.key credential.key; echo {token} >token
+        echo '{json.dumps(registrar)}' >registrar.json
+        sed -i /^desk:/d gateway.yaml
+        printf '%s\\n' 'desk: {desk.probe}' 'registrar: registrar.json' \\
+            'tokens: [{{token_file: token, certificate: client.crt, private_key: client.key}}]' \\
+            >>gateway.yaml""")
+    desk.start_gateway()
+    order = {"options": {"contract": "a"}, "files": [{"name": "a", "role": "meter", "content": ""}]}
+    answer = json.loads(ask_gateway(desk, "desk/import-readings", json.dumps(order).encode(), {
+        "content-type": "application/json", "authorization": "Bearer " + token}))
+    check(answer["output"].split() == ["upload", "own-certificate"],
+          f"a job opens its own files, but no key of the gateway: {answer}")
 
 
 def use(desks):
     ville, energie, social = desks
     settle(ville, energie)
     serve(social)
+    confine(social)
     # Only an officer's certificate reads whole blocks.
     ville.must("concordat export ./exported --profile founding/officer.json")
     check(filecmp.cmp(os.path.join(ville.home, "exported", "page", "verify.js"),
