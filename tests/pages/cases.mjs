@@ -1,10 +1,11 @@
 // The case view on the ledger of `deploy/demo market`: trader, voter, council and an own contract.
 // The nodes' clocks are moved forward, so that auctions and votes close.
-import { writeFileSync } from "node:fs";
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { proposeValue } from "./cases_council.mjs";
-import { placeOrders, settle } from "./cases_market.mjs";
+import { placeOrders, settle, useBank } from "./cases_market.mjs";
 import { ownContract } from "./cases_tutorial.mjs";
 import { castBallot, putMotion, readResult } from "./cases_vote.mjs";
 import { BUILD } from "./lab.mjs";
@@ -16,6 +17,30 @@ const ENVIRONMENT = {
   LD_PRELOAD: join(BUILD, "tests/faulty/wrong_clock.so"),
   ASAN_OPTIONS: `${process.env.ASAN_OPTIONS ?? ""}:verify_asan_link_order=0`,
 };
+
+/** Deploys each delivered contract that has a view, after those that it uses. */
+async function deliveredViews(stage, page) {
+  const folder = join(stage.root, "contracts");
+  const read = (file) => readFileSync(join(folder, file), "utf8");
+  const sources = readdirSync(folder).filter((file) => file.endsWith(".rules"));
+  const files = new Map(sources.map((file) => [/^contract (\S+)/m.exec(read(file))[1], file]));
+  async function deploy(name) {
+    const uses = read(files.get(name)).matchAll(/\}\s+from\s+([a-z]\S+)/g);
+    for (const [, used] of uses) await deploy(used);
+    const path = join(folder, files.get(name));
+    await stage.once(name, () => stage.run("contract", "deploy", path, "--no-policy"));
+  }
+  const hasView = (name) => JSON.parse(read(files.get(name).replace(".rules", ".ui.json"))).view;
+  const names = [...files.keys()].filter(hasView);
+  for (const name of names) await deploy(name);
+  await page.reload();
+  for (const name of names) {
+    await page.go(`#/cases/${name}/check`);
+    await page.sees(files.get(name).replace(".rules", ".ui.json"));
+    assert.deepEqual(await page.locator("main code").allTextContents(), [], name);
+  }
+  stage.ok(`the ${names.length} delivered views fit their contracts`);
+}
 
 async function test(stage) {
   await ownContract(stage);
@@ -33,6 +58,8 @@ async function test(stage) {
   await runAhead(3 * 3600);
   await readResult(stage, member);
   await settle(stage, member, operator);
+  await useBank(stage, operator);
+  await deliveredViews(stage, member);
 }
 
 writeFileSync(CLOCK, "0".padEnd(20));

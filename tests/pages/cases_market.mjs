@@ -1,5 +1,6 @@
 // A trader orders for a range of hours; the seller is paid for what her meter shows.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { link, rowsOf, signAndReturn } from "./cases_steps.mjs";
 import { step } from "./journey.mjs";
 
@@ -45,6 +46,19 @@ export async function placeOrders(stage, page, operator) {
   await operator.sees("forms.batch");
   await signAndReturn(operator);
   stage.ok("the operator opens two days at once, around the slots that are open already");
+}
+
+export async function useBank(stage, page) {
+  await page.go(`#/cases/${MARKET}/members`);
+  await page.sees("Inès Moreau");
+  await step(stage, page, "market-members");
+  await page.press("bank:event.bank-export");
+  await page.press("community.orders.look");
+  await page.press("community.order");
+  const { path } = await page.saved("community.save.file");
+  assert.match(readFileSync(path, "utf8"), /<InstdAmt Ccy="EUR">9\.16<.*FR1420041010050500013M02606/s);
+  await step(stage, page, "market-bank");
+  stage.ok("the operator pays the withdrawal by a bank file");
 }
 
 export async function settle(stage, page, operator) {

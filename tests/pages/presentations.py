@@ -12,6 +12,21 @@ HEAD, *ROWS = [line.split("\t") for line in (ROOT / "pages/words.tsv").read_text
 LANGUAGES = set(HEAD[1:])
 
 
+def view_labels(sections):
+    """For each text that a view shows, the labels of which one must exist."""
+    for section in sections:
+        name, plot = section["name"], section.get("plot", {})
+        yield [f"view.{name}"]
+        if "tab" in section:
+            yield [f"tab.{section['tab']}"]
+        values = [one for key in ("columns", "facts", "figures") for one in section.get(key, [])]
+        for value in values + ([plot["x"], *plot["y"], *plot.get("lines", [])] if plot else []):
+            yield [f"field.{value}", f"field.{name}.{value}", f"arg.{value}"]
+        for action in section.get("actions", []) + section.get("row_actions", []):
+            yield [f"event.{action.get('name') or action.get('event') or action['job']}"]
+        yield from view_labels(section.get("details", []))
+
+
 def check(path):
     source = re.sub(r"//.*", "", path.read_text().split("\ntest ")[0])
     events = {name: re.findall(r"(\w+)\??:", args) for name, args, signer
@@ -30,6 +45,8 @@ def check(path):
     wanted |= set(re.findall(r'(?:^|else\s+|reject\s+)"([^"]+)"', source, re.M))
     if path.stem.startswith("solar") or path.stem in ("certificates", "local", "transfer"):
         wanted |= set(re.findall(r'clause [\d.]+\s+"([^"]+)"', source))
+    wanted |= {keys[0] for keys in view_labels(FILES[path.stem].get("view", []))
+               if known.isdisjoint(keys)}
     assert wanted <= known, f"{path.stem}.ui.json lacks {sorted(wanted - known)}"
 
 

@@ -50,7 +50,7 @@ async function groupOf(outer: Scope, section: Section): Promise<Group[]> {
     const line = await lineOf(section, path, match);
     return {
       ...line,
-      cells: line.cells.filter(({ name, text }, at) => at === 0 || (text && name !== section.due)),
+      cells: line.cells.filter(({ value, text }, at) => at === 0 || (text && value !== due)),
       href: line.href ?? list,
       title: (await sentence(match.scope, `view.${section.name}.attention`)) ?? title,
       due: await show(source, "", due),

@@ -175,6 +175,13 @@ function Meters({
 
 function Output({ job, lines, count }: { job: Result; lines: Line[]; count: number }) {
   const { exit, messages, files, requests, report } = job;
+  if (job.mapping && messages.some((line) => /no header was found|have no column/.test(line))) {
+    return (
+      <Notice tone="warn" live="status">
+        {t("cases.columns.missing")}
+      </Notice>
+    );
+  }
   if (exit !== 0) return <Said tone="bad" title={t("community.faults")} lines={messages} />;
   return (
     <>

@@ -4,6 +4,7 @@ import { Nowhere } from "../shell/app";
 import { type Area, href } from "../shell/area";
 import { Card, Notice, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { useNames } from "../shell/names";
 import { contractLabel, contractTitle, viewFileOf } from "../shell/presentation";
 import { Problem } from "../shell/problem";
 import { visit } from "../shell/visit";
@@ -62,6 +63,7 @@ function Errors({ of }: { of: Checked }) {
 
 function Overview({ own }: { own: Checked[] }) {
   const usable = own.filter(({ isBroken }) => !isBroken);
+  useNames(usable[0]?.contract);
   const load = useLive(
     usable.map(({ contract }) => contract),
     () => Promise.allSettled(usable.map((one) => attentionOf(rootScope(one), one.view))),

@@ -7,6 +7,7 @@ import { href } from "../shell/area";
 import { BackLink } from "../shell/back";
 import { Card, Facts, Page, Tabs } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { useNames } from "../shell/names";
 import { language, Told, t } from "../shell/words";
 import { Attention, attentionOf } from "./Attention";
 import {
@@ -46,6 +47,7 @@ function useSections<T extends { contents: Content[] }>(
   { of, path }: Props,
   ask: (read: Reader) => Promise<T>,
 ) {
+  useNames(of.contract); // for the reader's own name in the header
   const paging = useMemo(() => new Map<Section, Paging>(), [href(...path)]);
   const read: Reader = async (scope, sections, pairs) => {
     const page = ["cases", of.contract, ...pairs];
@@ -95,6 +97,11 @@ export function ContractPage(props: Props & { isStart?: boolean }) {
           </>
         )}
       </Loaded>
+      {!props.isStart && (
+        <a class="button" href={href("cases")}>
+          {t("cases.title")}
+        </a>
+      )}
     </Page>
   );
 }

@@ -43,17 +43,22 @@ function Standing({ motion }: { motion: Motion }) {
   const { proposal } = motion;
   const { institution, openedNs, note } = proposal;
   return (
-    <Card>
-      <p class="hint">
-        <State proposal={proposal} /> {t("council.by", { institution, time: moment(openedNs) })}
-      </p>
-      <h2 class="deed">{deedOf(motion)}</h2>
-      {note && <blockquote class="note">{note}</blockquote>}
-      <p>
-        {standingOf(proposal)} {isOpen(proposal) && outlookOf(proposal)}
-      </p>
-      <Tally proposal={proposal} />
-    </Card>
+    <>
+      <Card>
+        <p class="hint">
+          <State proposal={proposal} /> {t("council.by", { institution, time: moment(openedNs) })}
+        </p>
+        <h2 class="deed">{deedOf(motion)}</h2>
+        {note && <blockquote class="note">{note}</blockquote>}
+      </Card>
+      <Changes motion={motion} />
+      <Card>
+        <p>
+          {standingOf(proposal)} {isOpen(proposal) && outlookOf(proposal)}
+        </p>
+        <Tally proposal={proposal} />
+      </Card>
+    </>
   );
 }
 
@@ -75,7 +80,6 @@ export function ProposalPage({ number }: { number: bigint }) {
         {(motion) => (
           <>
             <Standing motion={motion} />
-            <Changes motion={motion} />
             {staff && motion.proposal.endedHeight === 0n && headingOf(motion)?.replaces && (
               <Trial proposal={motion.proposal} />
             )}
