@@ -31,7 +31,7 @@ JULY = range(1782856800, 1785535200, 900)  # the quarter-hours of July 2026 in P
 # Who signs what in the contract.
 PARTIES = {"ville": ["pmo.roquefort"], "energie": ["enedis", "supplier.surplus"], "social": []}
 UNIT = booted.UNIT
-SYSTEM = ["systemd-sysv", "dbus", "man-db"]
+SYSTEM = ["systemd-sysv", "dbus", "man-db", "openssl"]
 # With all packages on every machine, one could hide a missing dependency of another.
 PACKAGES = {"ville": ["*"], "energie": ["concordat", "concordat-node"],
             "social": ["concordat", "concordat-node", "concordat-gateway"]}
@@ -248,10 +248,13 @@ def confine(desk):
     shutil.copy(os.path.join(harness.ROOT, "tests/integration/job_probe.sh"), desk.home)
     desk.must(f"""set -e; install job_probe.sh {desk.probe}; cd founding/gateway; umask 077
         cp ../client/client.* .; cp ../institution/officer-anna.key registrar.key
-        cp client.key credential.key; echo {token} >token
+        openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out credential.key
+        concordat keygen party checker; echo {token} >token
         echo '{json.dumps(registrar)}' >registrar.json
         sed -i /^desk:/d gateway.yaml
         printf '%s\\n' 'desk: {desk.probe}' 'registrar: registrar.json' \\
+            'credential_key: credential.key' 'check_mandates: [registry.mandates]' \\
+            'public_party: checker' 'public_party_key: checker.key' \\
             'tokens: [{{token_file: token, certificate: client.crt, private_key: client.key}}]' \\
             >>gateway.yaml""")
     desk.start_gateway()
