@@ -5,7 +5,12 @@ import { Action, save } from "../shell/controls";
 import { Card } from "../shell/layout";
 import { t } from "../shell/words";
 
-export function Sheet(props: { text: string; title: string; children: ComponentChildren }) {
+export function Sheet(props: {
+  text: string;
+  title: string;
+  name: string;
+  children: ComponentChildren;
+}) {
   const { text, title } = props;
   return (
     <Card>
@@ -17,7 +22,7 @@ export function Sheet(props: { text: string; title: string; children: ComponentC
         </button>
         <Action
           label={t("card.save")}
-          run={async () => save(`${title}.png`, await qrPicture(text))}
+          run={async () => save(`${title} ${props.name}.png`, await qrPicture(text))}
         />
       </div>
     </Card>

@@ -117,7 +117,7 @@ function Printout({ slip, onNext }: { slip: Slip; onNext(): void }) {
           {t("identify.print_now")}
         </Notice>
       </div>
-      <Sheet text={writeSlip(slip)} title={t("identify.slip")}>
+      <Sheet name={slip.name} text={writeSlip(slip)} title={t("identify.slip")}>
         <Person {...slip} />
         <p>{t("identify.slip.help")}</p>
       </Sheet>

@@ -89,7 +89,7 @@ function List({ mandates }: { mandates: Mandate[] }) {
 
 function Shown({ stored }: { stored: Stored }) {
   return (
-    <Sheet text={stored.text} title={t("card.title")}>
+    <Sheet name={stored.represented.name} text={stored.text} title={t("card.title")}>
       <Facts items={factsOf(stored)} />
       <p class="hint">{t("card.for_reception")}</p>
       <p class="on-screen">{t("card.keep")}</p>

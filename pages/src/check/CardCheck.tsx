@@ -1,6 +1,6 @@
 /** The receptionist's check. Gateways get the card's secret, never its names. */
 import { Amount } from "concordat";
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { type CardText, disclose, type Pair, readCard, readSlip } from "../card/formats";
 import { factsOf } from "../card/People";
 import { hex } from "../forms/codecs";
@@ -13,6 +13,10 @@ import { t } from "../shell/words";
 import { type Confirmed, checkedContracts, MANDATE, poll, type Tally } from "./quorum";
 import { sha256 } from "./token";
 import { Confirmations, Undecided, Verdict } from "./Verdict";
+
+/** The lifetime of the confirmations. */
+const SHOWN_MS = 300_000;
+const SCANNED_LENGTH_MIN = 8;
 
 /** A card does not name its contract, so each one that this gateway checks is asked. */
 async function judge({ secret, disclosures }: CardText): Promise<{ tally: Tally; pair?: Pair }> {
@@ -65,8 +69,33 @@ function Result({ card }: { card: CardText }) {
   );
 }
 
+/** A hand scanner types wherever the focus is. Returns the function that stops listening. */
+function listenForScanner(onText: (text: string) => void): () => void {
+  let typed = "";
+  function onKey(event: KeyboardEvent): void {
+    if (event.key.length === 1) typed += event.key.trim();
+    if (event.key !== "Enter" || typed.length < SCANNED_LENGTH_MIN) return;
+    event.preventDefault();
+    onText(typed.slice(Math.max(typed.lastIndexOf("concordat-"), 0)));
+  }
+  addEventListener("keydown", onKey);
+  return () => removeEventListener("keydown", onKey);
+}
+
 export function CardCheck() {
-  const [text, setText] = useState<string>();
+  const [scan, setScan] = useState<{ text?: string }>({});
+  const { text } = scan;
+  const setText = (text?: string) => setScan({ text });
+  // One visitor's "valid" must not stay on the screen for the next.
+  useLayoutEffect(() => {
+    if (text === undefined) return;
+    const expiry = setTimeout(() => setText(undefined), SHOWN_MS);
+    const stop = listenForScanner(setText);
+    return () => {
+      clearTimeout(expiry);
+      stop();
+    };
+  }, [scan]);
   if (text === undefined) {
     return (
       <Card>
@@ -78,7 +107,7 @@ export function CardCheck() {
   return (
     <Card>
       {card ? (
-        <Result card={card} />
+        <Result key={scan} card={card} />
       ) : (
         <Verdict tone="bad" title={t("check.card.other")}>
           {t(readSlip(text) ? "check.card.slip" : "check.card.other.help")}

@@ -16,12 +16,13 @@ function outline(text: string): { size: number; path: string } {
   return { size, path: modules.join("") };
 }
 
+/** Antialiased on purpose: snapping to pixels makes modules uneven, and dense codes unreadable. */
 export function QrCode({ text, label }: { text: string; label: string }) {
   const { size, path } = useMemo(() => outline(text), [text]);
   return (
     <svg class="qr" role="img" aria-label={label} viewBox={`0 0 ${size} ${size}`}>
       <rect width={size} height={size} fill="#fff" />
-      <path d={path} fill="#000" shape-rendering="crispEdges" />
+      <path d={path} fill="#000" />
     </svg>
   );
 }

@@ -21,8 +21,8 @@ async function scan(video: HTMLVideoElement, signal: AbortSignal): Promise<strin
   const stream = await openCamera();
   try {
     video.srcObject = stream;
-    while (!signal.aborted) {
-      const text = await decodeFrame(video);
+    for (let attempt = 0; !signal.aborted; attempt++) {
+      const text = await decodeFrame(video, attempt);
       if (text !== undefined) return text;
       await new Promise((resolve) => setTimeout(resolve, FRAME_INTERVAL_MS));
     }

@@ -2,12 +2,12 @@
 import { Told, t } from "../shell/words";
 
 /** Longest sides to try, in pixels: photos read best when small, scans of a page when large. */
-const SIDES = [1280, 2560, 640, 4096];
+const SIDES = [1280, 640, 900, 1800, 2560, 3600];
 
 async function decode(picture: CanvasImageSource, width: number, height: number, side: number) {
   const address = new URL("qr-reader.js", document.baseURI).href;
   const { jsQR }: typeof import("./reader") = await import(address);
-  const scale = Math.min(2, side / Math.max(width, height));
+  const scale = side / Math.max(width, height);
   const canvas = document.createElement("canvas");
   canvas.width = Math.ceil(width * scale);
   canvas.height = Math.ceil(height * scale);
@@ -20,10 +20,11 @@ async function decode(picture: CanvasImageSource, width: number, height: number,
   return jsQR(data, canvas.width, canvas.height)?.data || undefined;
 }
 
-export async function decodeFrame(video: HTMLVideoElement): Promise<string | undefined> {
+/** Each `attempt` takes another size: a dense code that fails at one often reads at the next. */
+export async function decodeFrame(video: HTMLVideoElement, attempt: number) {
   const { videoWidth, videoHeight } = video;
-  const side = Math.min(1280, Math.max(videoWidth, videoHeight));
-  return side > 0 ? decode(video, videoWidth, videoHeight, side) : undefined;
+  const side = 1280 - 80 * (attempt % 9);
+  return videoWidth > 0 ? decode(video, videoWidth, videoHeight, side) : undefined;
 }
 
 export async function decodeFile(file: File): Promise<string> {

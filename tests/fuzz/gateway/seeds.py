@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""seeds.py json|http1|credential FOLDER: writes a first corpus into FOLDER, and a dictionary beside it."""
+"""seeds.py TARGET FOLDER: writes a first corpus into FOLDER, and a dictionary beside it."""
 import glob
 import os
 import re
