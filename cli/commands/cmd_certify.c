@@ -284,7 +284,7 @@ const struct command CERTIFY = {
     "CONTRACT FILE",
     2,
     2,
-    "Register a file in a documents contract and write its certificate\n\n"
+    "Register a file and write its certificate\n\n"
     "Only a salted hash leaves this machine. With file and certificate, anybody can\n"
     "check the document in the web UI, or offline with `concordat-verify document`.\n"
     "After exit code 3, repeat the command: the file is registered only once.",
