@@ -1,6 +1,6 @@
 // Passkeys and paper codes outlast cleared storage; `--visits N` clears it N times for each.
 import assert from "node:assert/strict";
-import { generateKeyPairSync } from "node:crypto";
+import { createHash, createPrivateKey, generateKeyPairSync } from "node:crypto";
 import { comeBack, evict, openInvitation, step } from "./journey.mjs";
 
 const invite = (stage, party) => stage.json("party", "invite", party, "--as", "ville.officer");
@@ -19,6 +19,24 @@ async function fillUp(stage, party, count) {
     const key = `ed25519:${raw.toString("base64")}`;
     await stage.run("key", "add", party, "--key", key, "--as", "ville.officer");
     held++;
+  }
+}
+
+/** By docs/internals/web-ui.md. Any change of this derivation would lock everybody out. */
+async function keyOfPasskey(stage, page, party) {
+  const input = `concordat/passkey/v1\n${stage.profile.ledger_id}\n`;
+  const secret = await page.evaluate(async (text) => {
+    const extensions = { prf: { eval: { first: new TextEncoder().encode(text) } } };
+    const publicKey = { challenge: new Uint8Array(32), userVerification: "required", extensions };
+    const { prf } = (await navigator.credentials.get({ publicKey })).getClientExtensionResults();
+    return btoa(String.fromCharCode(...new Uint8Array(prf.results.first)));
+  }, input);
+  for (let counter = 0; ; counter++) {
+    const seed = createHash("sha256").update(`${input}${party}\n${secret}\n${counter}\n`);
+    const key = Buffer.from(`302e020100300506032b657004220420${seed.digest("hex")}`, "hex");
+    const { x } = createPrivateKey({ key, format: "der", type: "pkcs8" }).export({ format: "jwk" });
+    const raw = Buffer.from(x, "base64url");
+    if (raw.readUInt16BE() >= 64) return raw.toString("base64");
   }
 }
 
@@ -46,6 +64,7 @@ async function signUp(stage, party) {
   await stage.until("the stored key is revoked", async () => {
     return !(await keysOf(stage, party)).includes(browser);
   });
+  assert.deepEqual(await keysOf(stage, party), [await keyOfPasskey(stage, page, party)]);
   const paper = await makePaper(page);
   await page.locator("[data-receipt]").waitFor();
   await step(stage, page, "signin-paper");

@@ -14,7 +14,6 @@ import * as format from "../shell/format";
 import { Notice, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { useNames } from "../shell/names";
-import { rejectionText } from "../shell/problem";
 import { Receipt } from "../shell/receipt";
 import { visit } from "../shell/visit";
 import { Told, t } from "../shell/words";
@@ -49,8 +48,7 @@ async function inspect(partly: PartlySigned) {
     isOwn || signatures.some((one) => `${one.keyId}` === `${new Uint8Array(keyId)}`);
   const isExpired = body.notAfterNs !== 0n && (await hasPassed(ledger, body.notAfterNs));
   const done = await ledger.outcome(request.id, { as: request.party }).catch(unlessRefused);
-  const forecast = done || isExpired ? undefined : await request.simulate().catch(unlessRefused);
-  return { ...partly, hasSigned, isExpired, done, forecast };
+  return { ...partly, hasSigned, isExpired, done };
 }
 
 type Inspected = Awaited<ReturnType<typeof inspect>>;
@@ -79,23 +77,9 @@ function LastSignature({ of }: { of: Inspected }) {
   }
   return (
     <>
-      <Forecast of={of} />
+      <Deadline ns={of.body.notAfterNs} />
       <Confirm of={confirmation} label={t("forms.sign")} />
     </>
-  );
-}
-
-function Forecast({ of: { forecast, body } }: { of: Inspected }) {
-  const rejected = forecast?.events.find(
-    ({ timer, outcome }) => !timer && outcome.end !== "accepted",
-  );
-  const verdict = rejected ? "forms.would_fail" : "forms.would_pass";
-  return (
-    <Notice tone={rejected ? "warn" : "info"}>
-      <p>{t(forecast ? verdict : "forms.untried")}</p>
-      {rejected && <p>{rejectionText(rejected.outcome)}</p>}
-      <Deadline ns={body.notAfterNs} />
-    </Notice>
   );
 }
 
@@ -110,7 +94,7 @@ function NextStep({ of }: { of: Inspected }) {
   if (signatures.length + 1 >= body.signers.length) return <LastSignature of={of} />;
   return (
     <>
-      <Forecast of={of} />
+      <Deadline ns={of.body.notAfterNs} />
       <SignAndPassOn sign={() => signCopy(of)} />
     </>
   );

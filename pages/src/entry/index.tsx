@@ -59,7 +59,7 @@ function Welcome({ children }: { children: ComponentChildren }) {
             {t("entry.old")}
           </Notice>
         )}
-        {children}
+        {supported.value && children}
       </Page>
     </div>
   );

@@ -7,7 +7,8 @@ import * as format from "../shell/format";
 import { Card, Facts, Notice, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { Receipt } from "../shell/receipt";
-import { site } from "../shell/site";
+import { QrCode } from "../qr/QrCode";
+import { institution, site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { isBrowserKey } from "./browser";
@@ -51,7 +52,7 @@ function Sheet({ code, position }: { code: string; position: bigint | undefined 
         {t("keys.paper.once")}
       </Notice>
       <section class="card sheet">
-        <h2>{t("keys.paper.sheet", { origin: site().profile.origin })}</h2>
+        <h2>{t("keys.paper.sheet", { origin: institution().name ?? site().profile.origin })}</h2>
         <p class="code" data-code>
           {code}
         </p>
@@ -63,6 +64,8 @@ function Sheet({ code, position }: { code: string; position: bigint | undefined 
           ]}
         />
         <p>{t("keys.paper.use")}</p>
+{/* Without the code, which would stay in the browser's history. */}
+<QrCode text={address + href("join", visit().party)} label={t("keys.paper.address")} />
       </section>
       <div class="buttons">
         <button type="button" class="primary" onClick={() => print()}>
