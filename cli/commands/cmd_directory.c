@@ -8,8 +8,8 @@
 #include <unistd.h>
 
 #include "base/name.h"
+#include "cli/billing/contacts.h"
 #include "cli/billing/counterparties.h"
-#include "cli/billing/people.h"
 #include "cli/common/meter_options.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
@@ -86,6 +86,7 @@ static int run_check(const struct given *g)
     for (size_t i = 0; i < people.count; i++) {
         check_person(&people.list[i], &findings);
     }
+    contacts_check(&people, &findings);
     const bool good = findings_report(&findings);
     if (good && g->json) {
         show_people(&people);
@@ -148,15 +149,12 @@ static bool is_disclosed(const char *cell, const char *reader)
     return disclosed;
 }
 
-static json_t *own_entry(const struct person *p)
+static json_t *own_entry(const struct people *people, const char *party, struct arena *a)
 {
-    const char *const *c = p->cells;
-    const char *street = c[c[PEOPLE_STREET][0] != '\0' ? PEOPLE_STREET : PEOPLE_ADDRESS];
-    json_t *address = json_sprintf(
-        "%s%s%s%s%s", street, street[0] != '\0' && c[PEOPLE_CITY][0] != '\0' ? "\n" : "",
-        c[PEOPLE_POSTCODE], c[PEOPLE_POSTCODE][0] != '\0' ? " " : "", c[PEOPLE_CITY]);
-    return json_pack("{ss so ss}", "name", c[PEOPLE_NAME], "address", address, "iban",
-                     c[PEOPLE_IBAN]);
+    const struct contact listed = contacts_find(people, party, a);
+    const struct contact c = contact_clean(a, &listed);
+    return json_pack("{ss ss ss}", "name", c.name, "address", contact_address(a, &c, &c), "iban",
+                     c.iban);
 }
 
 /* The first list that has a party provides its name, unless the reader's own list has it. */
@@ -167,9 +165,6 @@ static void take_person(struct lookup *l, const struct person *p, bool is_own_li
     const bool visible = is_own_list || is_reader ||
                          is_disclosed(p->cells[PEOPLE_VISIBLE], l->reader) ||
                          rules_declares_party(l->law.programs[0], bytes_text(party));
-    if (is_reader && l->own == NULL) {
-        l->own = own_entry(p);
-    }
     if (p->cells[PEOPLE_NAME][0] == '\0' ||
         (!is_own_list && json_object_get(l->visible, party) != NULL)) {
         return;
@@ -197,6 +192,8 @@ static void take_list(struct lookup *l, const char *folder, struct bytes owner)
     people_bind_roles(&people, l->law.programs[0]);
     if (findings.fault_count > 0) {
         complain(EXIT_DONE, "%s is ignored; `concordat directory check` lists its errors", path);
+    } else if (l->own == NULL && people_find(&people, l->reader) != NULL) {
+        l->own = own_entry(&people, l->reader, &people.arena);
     }
     for (size_t i = 0; i < people.count && findings.fault_count == 0; i++) {
         take_person(l, &people.list[i], bytes_equal(owner, bytes_text(l->reader)));

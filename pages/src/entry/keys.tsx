@@ -1,5 +1,6 @@
 /** My keys: which count, ending one, and the second key on paper. */
 import { useState } from "preact/hooks";
+import { QrCode } from "../qr/QrCode";
 import { Nowhere } from "../shell/app";
 import { type Area, href } from "../shell/area";
 import { Action } from "../shell/controls";
@@ -7,7 +8,6 @@ import * as format from "../shell/format";
 import { Card, Facts, Notice, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { Receipt } from "../shell/receipt";
-import { QrCode } from "../qr/QrCode";
 import { institution, site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
@@ -64,8 +64,8 @@ function Sheet({ code, position }: { code: string; position: bigint | undefined 
           ]}
         />
         <p>{t("keys.paper.use")}</p>
-{/* Without the code, which would stay in the browser's history. */}
-<QrCode text={address + href("join", visit().party)} label={t("keys.paper.address")} />
+        {/* Without the code, which would stay in the browser's history. */}
+        <QrCode text={address + href("join", visit().party)} label={t("keys.paper.address")} />
       </section>
       <div class="buttons">
         <button type="button" class="primary" onClick={() => print()}>
