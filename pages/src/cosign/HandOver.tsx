@@ -2,7 +2,6 @@
 import { type Request, Time } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import type { Unsigned } from "../community/job";
 import { confirmPresence } from "../entry/passkey";
 import { nextExpiry } from "../outbox/clock";
 import { Action, save } from "../shell/controls";
@@ -66,27 +65,5 @@ export function SignAndPassOn(props: {
       <Action kind="primary" label={t("cosign.sign")} run={run} />
       {props.children}
     </div>
-  );
-}
-
-/** For a job's requests that only another party can sign. */
-export function HandOver({ requests }: { requests: Unsigned[] }) {
-  const first = requests[0]?.events[0];
-  const nameOf = useNames(first?.contract);
-  const parties = format.list([...new Set(requests.map(({ as }) => as))].map(nameOf));
-  const lines = () => requests.map((request) => `${JSON.stringify(request)}\n`).join("");
-  return (
-    <Notice tone="info">
-      <p>{t("cosign.hand_over", { parties })}</p>
-      <div class="buttons">
-        <button
-          type="button"
-          class="primary"
-          onClick={() => save(`${first?.action}.jsonl`, lines())}
-        >
-          {t("cosign.save")}
-        </button>
-      </div>
-    </Notice>
   );
 }

@@ -14,7 +14,9 @@ const NAMES_SHOWN = 10;
 const LETTERS_MAX = 1000;
 
 function someNames(people: Mailing["invitations"]): string {
-  const names = people.slice(0, NAMES_SHOWN).map(({ party, name }) => name || party);
+  const names = people
+    .slice(0, NAMES_SHOWN)
+    .map(({ party, name }) => (name ? `${name} (${party})` : party));
   return names.join(", ") + (people.length > NAMES_SHOWN ? ", …" : "");
 }
 
