@@ -1,8 +1,6 @@
 /** Display names from the gateway's directory (docs/reference/directory.md), kept in memory only. */
 import { useEffect, useLayoutEffect, useState } from "preact/hooks";
-import { Choice } from "./controls";
 import { desk } from "./desk";
-import { Loaded, useLoad } from "./load";
 import { site } from "./site";
 import { currentVisit } from "./visit";
 import { locale, Told, t } from "./words";
@@ -12,18 +10,10 @@ export interface Person {
   name: string;
 }
 
-export interface OwnEntry {
-  name: string;
-  /** One or more lines. */
-  address: string;
-  iban: string;
-}
-
 interface Names {
   /** The parties that have stored a list. */
   owners: string[];
   byParty: Map<string, string>;
-  own?: OwnEntry;
 }
 
 interface Cached {
@@ -51,8 +41,8 @@ async function fetchNames(contract: string): Promise<Names> {
   }
   const work = await desk("directory-names", { options: { contract } }, atThisGateway());
   if (work.exit !== 0) throw new Told(t("directory.unavailable"), { cause: work.messages });
-  const { owners, names, own } = JSON.parse(work.output);
-  return { owners, own, byParty: new Map(Object.entries<string>(names)) };
+  const { owners, names } = JSON.parse(work.output);
+  return { owners, byParty: new Map(Object.entries<string>(names)) };
 }
 
 function cached(contract: string): Cached {
@@ -87,10 +77,6 @@ export async function knownPeople(contract: string): Promise<Person[]> {
   const { compare } = new Intl.Collator(locale());
   const people = [...(await loadNames(contract)).byParty].map(([party, name]) => ({ party, name }));
   return people.sort((a, b) => compare(a.name, b.name));
-}
-
-export async function ownEntry(contract: string): Promise<OwnEntry | undefined> {
-  return (await loadNames(contract)).own;
 }
 
 /** From the lists that are loaded. A contract that has a list takes no names from another's. */
@@ -131,28 +117,4 @@ export function optionsOf(people: Person[]): [string, string][] {
     const isShared = [people[index - 1]?.name, people[index + 1]?.name].includes(name);
     return [party, isShared ? `${name} (${party})` : name];
   });
-}
-
-export function PersonChoice(props: {
-  contract: string;
-  label: string;
-  hint?: string;
-  error?: string;
-  value: string;
-  onValue(party: string): void;
-  only?(party: string): boolean;
-}) {
-  const { contract, only = () => true, ...field } = props;
-  const load = useLoad(() => knownPeople(contract), [contract]);
-  return (
-    <Loaded load={load}>
-      {(people) => (
-        <Choice
-          hint={t("directory.missing")}
-          {...field}
-          options={[["", t("directory.choose")], ...optionsOf(people.filter((p) => only(p.party)))]}
-        />
-      )}
-    </Loaded>
-  );
 }
