@@ -9,6 +9,7 @@ import { check } from "./check";
 import { community } from "./community";
 import { cosign } from "./cosign";
 import { council } from "./council";
+import { circulation, till } from "./currency";
 import { directory } from "./directory";
 import { documents } from "./documents";
 import { Entry, join } from "./entry";
@@ -25,12 +26,14 @@ import { App } from "./shell/app";
 const AREAS = [
   // one a line
   community,
+  till,
   cases,
   my,
   care,
   documents,
   card,
   identify,
+  circulation,
   council,
   operator,
   forms,

@@ -123,8 +123,9 @@ def documents(w, t, _h):
     yield "emit changed expired", to(lambda x: x.issuer)
 
 
-def local(_w, _t, h):
+def local(_w, t, h):
     yield "argument pay", to(lambda x: x.to_who)
+    yield "table member", anyone(lambda x, who: x.kind == "business" and (who,) in t["member"])
     yield "emit pay_out", to(lambda x: x.who), to(h.board), to(h.bank)
     yield "table volume alarm redeemed, emit volume_alarm", to(h.board), to(h.audit)
 

@@ -17,6 +17,8 @@ import {
   withBalances,
 } from "./holdings";
 import { billedBy, clauseOf, type Line, linesOf, partOf, reasonOf, salesOf } from "./lines";
+import { noteOf } from "../currency/transfers";
+import { useLiveLoad } from "./live";
 import { Screen } from "./screen";
 import { nameOf } from "./shapes";
 
@@ -78,8 +80,7 @@ function Listing(props: {
   named?: boolean;
 }) {
   const { accounts, before, at, named } = props;
-  const load = useLoad(
-    () => linesOf(accounts, PAGE, { toPosition: before }),
+  const load = useLiveLoad(() => linesOf(accounts, PAGE, { toPosition: before }),
     [accounts.map(idOf).join(), before],
   );
   return (
@@ -103,7 +104,7 @@ export function Accounts(props: {
   before: bigint | undefined;
 }) {
   const { held, id, before } = props;
-  const load = useLoad(async () => withBalances(await allAccounts(held)), [held]);
+  const load = useLiveLoad(async () => withBalances(await allAccounts(held)), [held]);
   function show(all: [Account, Amount][]) {
     const shown = all.find(([account]) => id === undefined || idOf(account) === id);
     if (shown === undefined) return <p>{t(id === undefined ? "my.no_lines" : "my.not_yours")}</p>;
@@ -184,7 +185,7 @@ async function memoOf({ position, account }: Line): Promise<string> {
   const range = { accounts, fromPosition: position, follow: false };
   for await (const entry of visit().ledger.watch(range)) {
     const memo = entry.position === position && entry.args?.memo;
-    return typeof memo === "string" ? memo : "";
+    return typeof memo === "string" ? noteOf(memo) : "";
   }
   return "";
 }

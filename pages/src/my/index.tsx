@@ -6,7 +6,7 @@ import { Nowhere } from "../shell/app";
 import type { Area } from "../shell/area";
 import * as format from "../shell/format";
 import { Page } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
+import { Loaded } from "../shell/load";
 import { Receipt } from "../shell/receipt";
 import { t } from "../shell/words";
 import { Accounts, Entry, Receipts } from "./account";
@@ -14,17 +14,18 @@ import { Bills, OneBill } from "./bills";
 import { isSpan } from "./calendar";
 import { Energy } from "./energy";
 import { type Holdings, holdings } from "./holdings";
+import { PaidAt } from "../currency/paid";
+import { Scan, Shops } from "../currency/shops";
+import { Activity, useLiveLoad } from "./live";
+import { idOf, isAmongMembers } from "./payment";
 import { Overview } from "./overview";
 import { Pay } from "./pay";
 import { Screen } from "./screen";
-import { nameOf } from "./shapes";
-
-function positionOf(text = ""): bigint | undefined {
-  return /^\d{1,18}$/.test(text) ? BigInt(text) : undefined;
-}
+import { nameOf, positionOf } from "./shapes";
 
 /** The title and the content of a section; no address names a party. */
-function sectionOf(held: Holdings, [name, first, second]: string[]) {
+function sectionOf(held: Holdings, [name, ...rest]: string[]) {
+  const [first, second] = rest;
   const { meters, billers, ways } = held;
   const position = positionOf(first);
   const biller = billers.find((schema) => second === undefined || nameOf(schema) === second);
@@ -41,16 +42,23 @@ function sectionOf(held: Holdings, [name, first, second]: string[]) {
     const title = t("my.why.billed", { month: format.month(first) });
     return show(title, <OneBill contract={nameOf(biller)} month={first} />);
   }
-  if (name === "pay" && ways.length > 0) return show(t("my.pay"), <Pay held={held} id={first} />);
+  if (name === "pay" && ways.length > 0) return show(t("my.pay"), <Pay held={held} path={rest} />);
+  const local = ways.filter(isAmongMembers);
+  if (name === "shops" && local.length > 0) {
+    const lists = local.map((way) => <Shops key={idOf(way)} way={way} />);
+    return show(t("my.shops"), <div>{lists}</div>);
+  }
+  if (name === "scan" && local.length > 0) return show(t("my.scan"), <Scan ways={local} />);
   if (name === "paid" && position !== undefined) {
-    return show(t("receipt.title"), <Receipt position={position} />);
+    const way = local.find((one) => idOf(one) === second);
+    return show(t("receipt.title"), way ? <PaidAt way={way} position={position} /> : <Receipt position={position} />);
   }
   if (name !== "receipts") return undefined;
   return show(t("my.receipts"), <Receipts held={held} before={position} />);
 }
 
-function View({ path }: { path: string[] }) {
-  const load = useLoad(() => holdings(), []);
+function Sections({ path }: { path: string[] }) {
+  const load = useLiveLoad(() => holdings(), []);
   useEffect(load.again, [path[0]]);
   const held = load.value;
   if (held === undefined) {
@@ -69,6 +77,15 @@ function View({ path }: { path: string[] }) {
     <Screen held={held} title={section.title}>
       {section.content}
     </Screen>
+  );
+}
+
+function View({ path }: { path: string[] }) {
+  return (
+    <>
+      <Activity before={() => holdings(undefined, true)} />
+      <Sections path={path} />
+    </>
   );
 }
 

@@ -10,6 +10,7 @@ import { quartersOf, step } from "./calendar";
 import { Lacks, SpanPlot, spanText, Totals } from "./energy";
 import { allAccounts, type Holdings, type Meter, sidesOf, withBalances } from "./holdings";
 import { linesOf } from "./lines";
+import { useLiveLoad } from "./live";
 import { daysOf, sumOf, todayAt } from "./metered";
 
 /** Yesterday, or the last day before it that has readings. */
@@ -74,7 +75,7 @@ function Money({ balances, bill }: Awaited<ReturnType<typeof moneyOf>>) {
 }
 
 function Latest({ held }: { held: Holdings }) {
-  const load = useLoad(async () => (await linesOf(await allAccounts(held), 3)).lines, [held]);
+  const load = useLiveLoad(async () => (await linesOf(await allAccounts(held), 3)).lines, [held]);
   return (
     <Card title={t("my.latest")}>
       <Loaded load={load}>{(lines) => <Lines lines={lines} named />}</Loaded>
@@ -83,7 +84,7 @@ function Latest({ held }: { held: Holdings }) {
 }
 
 export function Overview({ held }: { held: Holdings }) {
-  const money = useLoad(() => moneyOf(held), [held]);
+  const money = useLiveLoad(() => moneyOf(held), [held]);
   const { meters, accounts, ways } = held;
   if (meters.length + accounts.length + ways.length === 0) return <p>{t("my.nothing")}</p>;
   return (

@@ -1,6 +1,9 @@
 /** Paying: fill in, look at it once more, and send the one request that was shown. */
 import { Amount, type Done, type Signer } from "concordat";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { noteOf } from "../currency/transfers";
+import { knownName, useNames } from "../shell/names";
+import { useLiveLoad } from "./live";
 import { type Act, prepare, prepareUnsigned } from "../forms/trial";
 import { Confirm, useConfirmation } from "../outbox/Confirm";
 import { DUPLICATE_WINDOW_MS, type Duplicate } from "../outbox/journal";
@@ -11,7 +14,7 @@ import { Choice, Field, Form } from "../shell/controls";
 import { type DraftVersion, Restored, useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Facts, Figure, Notice, Tabs } from "../shell/layout";
-import { gather, Loaded, useLoad, Waiting } from "../shell/load";
+import { gather, Loaded, Waiting } from "../shell/load";
 import { visit } from "../shell/visit";
 import { Told, t } from "../shell/words";
 import {
@@ -23,7 +26,7 @@ import {
   withBalances,
 } from "./holdings";
 import { counterOf, postingsOf } from "./lines";
-import { refusalOf, typedAmount, typedParty, type Way } from "./payment";
+import { idOf, isAmongMembers, type Preset, refusalOf, typedAmount, typedParty, type Way } from "./payment";
 import { nameOf } from "./shapes";
 
 type Typed = Record<"payer" | "payee" | "amount" | "memo" | "earmark", string>;
@@ -83,7 +86,7 @@ async function check(way: Way, values: Values, earmark: string, source: Account)
   const act = { contract: nameOf(way.schema), event: way.event, args, signer };
   const { time, events } = await (await prepareUnsigned(act)).simulate();
   const tried = events.find(({ timer }) => !timer);
-  if (tried && tried.outcome.end !== "accepted") throw new Told(refusalOf(tried.outcome, payee));
+  if (tried && tried.outcome.end !== "accepted") throw new Told(refusalOf(tried.outcome, knownName(payee) || payee));
   async function findDuplicates(): Promise<Duplicate[]> {
     const since = new Date(+time - DUPLICATE_WINDOW_MS);
     return (await gather(postingsOf(source, { since }), 1000))
@@ -97,8 +100,9 @@ async function check(way: Way, values: Values, earmark: string, source: Account)
   return { ...values, act, source, paidOut, findDuplicates, duplicates: await findDuplicates() };
 }
 
-function Review(props: { way: Way; checked: Checked; draft: DraftVersion; onBack(): void }) {
-  const { way, checked, draft, onBack } = props;
+function Review(props: { way: Way; checked: Checked; draft: DraftVersion; preset?: Preset; onBack(): void }) {
+  const { way, checked, draft, preset, onBack } = props;
+  const shown = useNames(nameOf(way.schema));
   const { act, payer, payee, amount, memo, source, paidOut, duplicates, findDuplicates } = checked;
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => heading.current?.focus(), []);
@@ -106,7 +110,7 @@ function Review(props: { way: Way; checked: Checked; draft: DraftVersion; onBack
   async function onDone({ accepted, position }: Done): Promise<void> {
     if (!accepted) return;
     const here = location.hash;
-    const to = href("my", payer === visit().party ? "entry" : "paid", position);
+    const to = preset?.after(position) ?? href("my", payer === visit().party ? "entry" : "paid", position);
     await holdings(visit(), true).catch(() => undefined); // it may have opened an account
     if (location.hash === here) location.replace(to);
   }
@@ -114,15 +118,18 @@ function Review(props: { way: Way; checked: Checked; draft: DraftVersion; onBack
     ...{ draft, duplicates, findDuplicates, onDone },
     subject: subjectOf(act, act.args),
     identity: [act.contract, act.event, source.keys, payee, `${amount}`],
-    sign: (notAfter) => prepare(act, [], notAfter),
+    async sign(notAfter) {
+await preset?.validate?.(amount);
+return prepare(act, [], notAfter);
+},
   });
   const { result, attempt } = confirmation;
   const outcome = result?.is === "recorded" ? result.done.outcomes[0] : undefined;
   const facts: [string, string | undefined][] = [
     [t("my.pay.payer"), way.payer ? payer : accountName(source)],
-    [t("my.pay.payee"), payee],
+    [t("my.pay.payee"), payee && shown(payee)],
     [t("my.pay.paid_out"), paidOut],
-    [t("my.pay.memo"), memo],
+    [t("my.pay.memo"), noteOf(memo)],
   ];
   const back = (
     <button type="button" onClick={onBack}>
@@ -148,7 +155,7 @@ function Review(props: { way: Way; checked: Checked; draft: DraftVersion; onBack
       {outcome?.end === "accepted" && <Waiting text={t("outbox.recorded")} />}
       {outcome && outcome.end !== "accepted" && (
         <Notice tone="bad" focus>
-          <p>{refusalOf(outcome, payee)}</p>
+          <p>{refusalOf(outcome, shown(payee))}</p>
           {back}
         </Notice>
       )}
@@ -156,10 +163,26 @@ function Review(props: { way: Way; checked: Checked; draft: DraftVersion; onBack
   );
 }
 
-function Payment({ way, sources }: { way: Way; sources: [Account, Amount][] }) {
-  const draft = useDraft<Typed>(["pay", idOf(way)]);
+function presetFields({ payee, amount, memo }: Preset): Partial<Typed> {
+  return { payee, ...(amount && { amount }), ...(memo && { memo }) };
+}
+
+function PresetFacts({ way, preset: { payee, amount, memo = "" } }: { way: Way; preset: Preset }) {
+  const facts: [string, string | undefined][] = [
+    [t("my.pay.payee"), useNames(nameOf(way.schema))(payee)],
+    [t("my.amount"), amount && format.amount(typedAmount(amount, way))],
+    [t("my.pay.memo"), noteOf(memo)],
+  ];
+  return <Facts items={facts.filter(([, value]) => value)} />;
+}
+
+export function Payment(props: { way: Way; sources: [Account, Amount][]; preset?: Preset }) {
+  const { way, sources, preset } = props;
+  const fixed = preset ? presetFields(preset) : {};
+  const draft = useDraft<Typed>(["pay", idOf(way), ...Object.values(fixed)]);
+  const amount = preset?.suggested ? format.amount(preset.suggested).replace(/\s\S+$/, "") : "";
   const voucher = sources.find(([{ keys }]) => keys[1] === (draft.edits.earmark ?? ""))?.[0];
-  const typed = { ...BLANK, ...draft.edits, earmark: voucher?.keys[1] ?? "" }; // it may be used up
+  const typed = { ...BLANK, amount, ...draft.edits, ...fixed, earmark: voucher?.keys[1] ?? "" };
   const [errors, setErrors] = useState<Partial<Typed>>({});
   const [checked, setChecked] = useState<Checked | "changed">();
   const card = useRef<HTMLDivElement>(null);
@@ -175,12 +198,19 @@ function Payment({ way, sources }: { way: Way; sources: [Account, Amount][] }) {
   async function review(): Promise<void> {
     const { errors, values } = read(way, typed);
     setErrors(errors);
+    const [, unfixable] = Object.entries(errors).find(([name]) => name in fixed) ?? [];
+    if (unfixable) throw new Told(unfixable);
     if (values === undefined) return;
+    await preset?.validate?.(values.amount);
     const source = voucher ?? { schema: way.schema, family: way.family, keys: [values.payer] };
     setChecked(await check(way, values, typed.earmark, source));
   }
+  useEffect(() => {
+    // A scanned code leaves nothing to fill in, unless she has vouchers.
+    if (fixed.amount && sources.length === 1) card.current?.querySelector("form")?.requestSubmit();
+  }, []);
   if (typeof checked === "object") {
-    return <Review {...{ way, checked }} draft={draft.id} onBack={() => setChecked("changed")} />;
+    return <Review {...{ way, checked, preset }} draft={draft.id} onBack={() => setChecked("changed")} />;
   }
   const name = { autoCapitalize: "none", autoComplete: "off", spellcheck: false } as const;
   const choices = sources.map(
@@ -188,14 +218,15 @@ function Payment({ way, sources }: { way: Way; sources: [Account, Amount][] }) {
   );
   return (
     <div class="card" ref={card}>
-      {!way.payer && sources[0] && (
+      {preset && <PresetFacts way={way} preset={preset} />}
+{!way.payer && !preset && sources[0] && (
         <Figure label={accountName(sources[0][0])} value={format.amount(sources[0][1])} />
       )}
       {way.event === "redeem" && <p>{t("my.redeem.help")}</p>}
       <Form label={t("my.pay.next")} run={review}>
         <Restored draft={draft} />
         {way.payer && <Field label={t("my.pay.payer")} {...name} {...bound("payer")} />}
-        {way.payee && (
+        {way.payee && !preset && (
           <Field
             label={t("my.pay.payee")}
             hint={t("my.pay.payee.hint", { party: visit().party })}
@@ -203,16 +234,14 @@ function Payment({ way, sources }: { way: Way; sources: [Account, Amount][] }) {
             {...bound("payee")}
           />
         )}
-        <Field
-          label={t("my.pay.amount", { unit: way.unit })}
+        {!fixed.amount && <Field label={t("my.pay.amount", { unit: way.unit })}
           inputMode="decimal"
           autoComplete="off"
-          {...bound("amount")}
-        />
+          {...bound("amount")} />}
         {choices.length > 1 && (
           <Choice label={t("my.pay.source")} options={choices} {...bound("earmark")} />
         )}
-        {way.memo && (
+        {way.memo && !fixed.memo && (
           <Field label={t("my.pay.memo")} hint={t("my.pay.memo.hint")} {...bound("memo")} />
         )}
       </Form>
@@ -228,11 +257,21 @@ async function sourcesOf(held: Holdings, way: Way): Promise<[Account, Amount][]>
   return sources.filter(([account, left]) => account === wallet || left.count > 0n);
 }
 
-const idOf = (way: Way) => `${nameOf(way.schema)}/${way.event}`;
-
-export function Pay({ held, id }: { held: Holdings; id: string | undefined }) {
+export function Pay({ held, path }: { held: Holdings; path: string[] }) {
+  const [id, payee, amount, memo] = path;
   const way = held.ways.find((one) => idOf(one) === id) ?? (held.ways[0] as Way);
-  const load = useLoad(() => sourcesOf(held, way), [idOf(way)]);
+  const load = useLiveLoad(() => sourcesOf(held, way), [idOf(way)]);
+  if (payee !== undefined) {
+    if (idOf(way) !== id || !isAmongMembers(way)) {
+      return <Notice tone="bad">{t("till.scan.foreign")}</Notice>;
+    }
+    const preset = { payee, amount, memo, after: (at: bigint) => href("my", "paid", at, id) };
+    return (
+      <Loaded load={load}>
+        {(sources) => <Payment key={path.join("/")} {...{ way, sources, preset }} />}
+      </Loaded>
+    );
+  }
   const tabs = held.ways.map((one) => ({
     href: href("my", "pay", idOf(one)),
     label: t(`my.${one.event}.in`, { unit: one.unit }),

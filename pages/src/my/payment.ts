@@ -7,6 +7,8 @@ import {
   type SchemaReply,
   SchemaSigners_Kind as Signed,
 } from "concordat/proto/contracts";
+import { href } from "../shell/area";
+import type { Zone } from "./calendar";
 import * as format from "../shell/format";
 import { gather } from "../shell/load";
 import { rejectionText } from "../shell/problem";
@@ -31,6 +33,31 @@ export interface Way {
   earmark?: string;
   /** The contract has admitted the visitor. */
   member?: boolean;
+  business?: boolean;
+}
+
+/** What a QR code, the list of shops or a refund has already decided. */
+export interface Preset {
+  payee: string;
+  amount?: string;
+  memo?: string;
+  suggested?: Amount;
+  /** Throws Told. */
+  validate?(amount: Amount): Promise<void>;
+  /** The address to open once it is paid. */
+  after(position: bigint): string;
+}
+
+export const idOf = (way: Way) => `${nameOf(way.schema)}/${way.event}`;
+
+export const isAmongMembers = (way: Way) => way.member === true && way.event === "pay";
+
+/** `preset`: the payee, then optionally the amount and the memo. */
+export const payLink = (way: Way, ...preset: string[]) => href("my", "pay", idOf(way), ...preset);
+
+export function zoneOf({ events }: SchemaReply): Zone {
+  const zone = events.find(({ name }) => name === "pay")?.legalDate?.zone;
+  return { zone: zone || Intl.DateTimeFormat().resolvedOptions().timeZone };
 }
 
 function wayOf(schema: SchemaReply, event: SchemaEvent, party: string): Way[] {
@@ -66,7 +93,7 @@ export async function waysOf({ ledger, party }: Visit, schema: SchemaReply): Pro
   const [member] = await gather<Row>(ledger.rows(nameOf(schema), "member", [party]));
   return ways
     .filter(({ event }) => member && (event === "pay" || member.kind === "business"))
-    .map((way) => ({ ...way, member: true }));
+    .map((way) => ({ ...way, member: true, business: member?.kind === "business" }));
 }
 
 /** "12,50", also with its own unit behind it. Throws Told. */

@@ -4,6 +4,7 @@ import { currentPath, href } from "../shell/area";
 import { Page, Tabs } from "../shell/layout";
 import { t } from "../shell/words";
 import type { Holdings } from "./holdings";
+import { isAmongMembers } from "./payment";
 
 export function Screen(props: { held: Holdings; title: string; children: ComponentChildren }) {
   const { meters, accounts, billers, ways } = props.held;
@@ -11,6 +12,8 @@ export function Screen(props: { held: Holdings; title: string; children: Compone
     energy: meters,
     account: accounts,
     bills: billers,
+    scan: ways.filter(isAmongMembers),
+    shops: ways.filter(isAmongMembers),
     pay: ways,
     receipts: accounts,
   };

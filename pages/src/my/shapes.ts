@@ -21,3 +21,7 @@ export function hasTable(schema: SchemaReply, name: string, keys: string[], fiel
     fields.every((wanted) => table.fields.some((field) => field.name === wanted))
   );
 }
+
+export function positionOf(text = ""): bigint | undefined {
+  return /^\d{1,18}$/.test(text) ? BigInt(text) : undefined;
+}

@@ -1,0 +1,41 @@
+/** A refund is a payment back to the customer, whose memo cites the sale. */
+import type { Amount } from "concordat";
+import { Payment } from "../my/pay";
+import type { Way } from "../my/payment";
+import { nameOf } from "../my/shapes";
+import { href } from "../shell/area";
+import * as format from "../shell/format";
+import { Facts } from "../shell/layout";
+import { gather, Loaded, useLoad } from "../shell/load";
+import { visit } from "../shell/visit";
+import { Told, t } from "../shell/words";
+import { isRefund, noteOf, refundMemo, sumOf, transfersFrom } from "./transfers";
+
+async function refundable(way: Way, position: bigint) {
+  const [sale, ...later] = await gather(transfersFrom(way, position));
+  if (sale?.position !== position || sale.payee !== visit().party) throw new Told(t("my.not_yours"));
+  // It would turn a voucher into unrestricted money.
+  if (sale.isVoucher) throw new Told(t("till.refund.voucher"));
+  const earlier = later.filter((one) => isRefund(one) && one.memo === refundMemo(sale));
+  const rest = sale.amount.subtract(sumOf(way, earlier));
+  if (rest.count <= 0n) throw new Told(t("till.refund.done"));
+  return { sale, rest };
+}
+
+export function Refund({ way, position }: { way: Way; position: bigint }) {
+  async function validate(amount: Amount): Promise<void> {
+    const { rest } = await refundable(way, position);
+    if (amount.compare(rest) > 0) throw new Told(t("till.refund.most", { rest: format.amount(rest) }));
+  }
+  const after = (paid: bigint) => href("till", nameOf(way.schema), "refunded", paid);
+  return (
+    <Loaded load={useLoad(() => refundable(way, position), [position])}>
+      {({ sale, rest }) => (
+        <>
+          <Facts items={[[noteOf(sale.memo) || t("till.sale"), format.amount(sale.amount)], [t("my.when"), format.time(sale.time)]]} />
+          <Payment way={way} sources={[]} preset={{ payee: sale.payer, memo: refundMemo(sale), suggested: rest, validate, after }} />
+        </>
+      )}
+    </Loaded>
+  );
+}

@@ -1,0 +1,87 @@
+/** One sale at the till: its amount, its QR code, and its payment. */
+import { Amount } from "concordat";
+import { useState } from "preact/hooks";
+import { ledgerSize, useFollow } from "../my/live";
+import { idOf, payLink, typedAmount, type Way } from "../my/payment";
+import { QrCode } from "../qr/QrCode";
+import { Field, Form } from "../shell/controls";
+import { discardVersion, useDraft } from "../shell/drafts";
+import * as format from "../shell/format";
+import { Card, Notice } from "../shell/layout";
+import { visit } from "../shell/visit";
+import { Told, t } from "../shell/words";
+import { Paid } from "./paid";
+import { noteOf, ownPayments, saleMemo, sumOf, type Transfer, transferOf } from "./transfers";
+
+/** Stored as a draft, so that it survives a reload. `from` is a position. */
+type Open = Record<"amount" | "memo" | "from", string>;
+
+function NewSale({ way, onOpen }: { way: Way; onOpen(sale: Open): void }) {
+  const [typed, setTyped] = useState("");
+  const [note, setNote] = useState("");
+  async function open(): Promise<void> {
+    const [amount, memo] = [`${typedAmount(typed, way)}`, saleMemo(note.trim())];
+    if (new TextEncoder().encode(memo).length > (way.memo?.type?.maxBytes ?? 0)) {
+      throw new Told(t("my.pay.long_memo"));
+    }
+    onOpen({ amount, memo, from: `${await ledgerSize()}` });
+  }
+  return (
+    <Form label={t("till.show")} run={open}>
+      <Field label={t("my.pay.amount", { unit: way.unit })} inputMode="decimal" autoComplete="off" value={typed} onValue={setTyped} />
+      <Field label={t("my.pay.memo")} hint={t("till.note.hint")} value={note} onValue={setNote} />
+    </Form>
+  );
+}
+
+function OpenSale({ way, sale, onClose }: { way: Way; sale: Open; onClose(): void }) {
+  const { party } = visit();
+  const [payments, setPayments] = useState<Transfer[]>([]);
+  useFollow(ownPayments(way, BigInt(sale.from)), (entry) => {
+    const one = transferOf(entry);
+    if (one?.payee === party && one.memo === sale.memo) setPayments((old) => [...old, one]);
+  });
+  // The customer can edit the link, so the memo alone proves nothing.
+  const [asked, received, last] = [new Amount(sale.amount), sumOf(way, payments), payments.at(-1)];
+  const isPaid = last !== undefined && received.compare(asked) >= 0;
+  const rest = asked.subtract(received);
+  const link = new URL(payLink(way, party, `${rest}`, sale.memo), location.href).href;
+  return (
+    <>
+      {isPaid ? (
+        <Paid way={way} transfer={{ ...last, amount: received }} />
+      ) : (
+        <div class="till-display">
+          <strong>{format.amount(rest)}</strong>
+          <p>{noteOf(sale.memo)}</p>
+          <QrCode text={link} label={t("till.code")} />
+          <p role="status">{t("till.waiting")}</p>
+        </div>
+      )}
+      {last && rest.count !== 0n && (
+        <Notice tone="warn" live="alert">
+          {t("till.differs", { received: format.amount(received), asked: format.amount(asked) })}
+        </Notice>
+      )}
+      <div class="buttons">
+        <button type="button" class={isPaid ? "primary" : undefined} onClick={onClose}>
+          {t(isPaid ? "till.next" : "shell.cancel")}
+        </button>
+      </div>
+    </>
+  );
+}
+
+export function Sale({ way }: { way: Way }) {
+  const draft = useDraft<{ sale: Open }>(["till", idOf(way)]);
+  const { sale } = draft.edits;
+  return (
+    <Card>
+      {sale ? (
+        <OpenSale way={way} sale={sale} onClose={() => discardVersion(draft.id)} />
+      ) : (
+        <NewSale way={way} onOpen={(opened) => draft.edit({ sale: opened })} />
+      )}
+    </Card>
+  );
+}
