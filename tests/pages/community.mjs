@@ -186,9 +186,6 @@ async function importReadings(stage, page, data) {
     return dropped;
   }, read(file));
   await page.field("community.files").dispatchEvent("drop", { dataTransfer });
-  await page.upload("community.key", await stage.party(OWN));
-  await page.sees("community.key.wrong");
-  await page.upload("community.key", await stage.party(GRID));
   await page.sees("community.asks");
   await stage.audit(page, "community-questions");
   await answer(page);
@@ -261,12 +258,14 @@ async function bills(stage, page, data) {
   stage.ok("the month shows its gaps, is closed, and its bills have the command's amounts");
 }
 
-async function correct(stage, page, data) {
+async function correct(stage, page, manager, data) {
   const higher = (meter, slot) => (meter === "c02" && slot === 48 ? 950 : undefined);
   const file = meterFile(stage, "corrected.csv", data, higher);
   await page.upload("community.files", file);
-  await page.upload("community.key", await stage.party(GRID));
-  await answer(page);
+  await page.sees("community.mapping.saved");
+  await page.press(page.getByLabel(page.t("community.ask.leave-out", { name: "c999" })));
+  assert.equal(await page.field("community.ask.unit").count(), 0);
+  await page.press("community.check_again");
   await page.control("community.record.corrections").waitFor();
   const [, ...said] = /c02 +([\d.]+) -> ([\d.]+) kWh/.exec(
     await stage.run(...command(file, PAGE, "--check")),
@@ -277,10 +276,11 @@ async function correct(stage, page, data) {
   await receiptOf(stage, page, "correct");
   await stage.audit(page, "community-correction");
   await stage.run(...command(file, TWIN, "--as", GRID));
-  await page.press("community.to_month");
-  await page.sees("community.stale");
-  await closeMonth(stage, page, data, "community.close.again");
-  await page.getByText(page.t("community.stale")).waitFor({ state: "detached" });
+  await manager.sees("community.key.readings", { party: GRID });
+  await manager.press("community.tab.month");
+  await manager.sees("community.stale");
+  await closeMonth(stage, manager, data, "community.close.again");
+  await manager.getByText(manager.t("community.stale")).waitFor({ state: "detached" });
   stage.ok("a corrected file shows what differs, is recorded, and the month is closed again");
 }
 
@@ -437,15 +437,16 @@ await play(
     await stage.once("register", () => register(stage));
     const french = await stage.signIn(OWN, { lang: "fr", at: `#/community/${PAGE}` });
     await admit(stage, french, data);
-    await importReadings(stage, french, data);
+    const grid = await stage.signIn(GRID, { lang: "fr", at: `#/community/${PAGE}` });
+    await importReadings(stage, grid, data);
     await bills(stage, french, data);
     const german = await stage.signIn(OWN, { lang: "de", at: `#/community/${PAGE}/import` });
-    await correct(stage, german, data);
+    await correct(stage, grid, german, data);
     await bank(stage, german, data);
-    await certificates(stage, german);
+    await certificates(stage, grid);
     await leave(stage, german);
     if (stage.options.all) {
-      await questions(stage, german, data);
+      await questions(stage, grid, data);
       await smallForms(stage, german);
     }
   },

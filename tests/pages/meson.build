@@ -8,6 +8,7 @@ foreach name : [
   'sso',
   'my',
   'community',
+  'currency',
   'entry',
   'signin',
   'outbox',

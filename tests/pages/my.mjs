@@ -81,18 +81,17 @@ async function energy(stage, ledger, page) {
     await page.press("my.earlier");
     await page.sees("my.clocks", { hours: 25 });
   });
-  assert.deepEqual(calls, ["/concordat.v1.Query/Rows"]);
+  assert.equal(calls.filter((path) => path.endsWith("/Rows")).length, 1);
   const starts = DAYS["2025-10-26"];
+  await page.locator(".legend .sun").waitFor();
   const long = await figures(page);
   assert.deepEqual(
-    long.map((row) => digits(row[1])),
+    long.map((row) => digits(row[1]) + digits(row[2])),
     starts.map((at) => wh("c01", at) * 1000),
   );
   assert.deepEqual([long[8][0], long[12][0]], ["02:00", page.t("my.again", { clock: "02:00" })]);
   stage.ok("a day of 100 quarter-hours is drawn from one call, with the readings that were sent");
 
-  await page.press("my.shares");
-  await page.locator(".legend .sun").waitFor();
   const shares = (await figures(page)).map((row) => digits(row[1]));
   assert.deepEqual(shares, await originOf(stage, SOLAR, "c01", starts));
   assert.ok(sum(shares) > 0);
@@ -304,7 +303,6 @@ async function producer(stage, ledger) {
   await page.sees("my.made.local");
   await page.sees("my.used.local");
   await showDay(page, "2025-10-26");
-  await page.press("my.shares");
   await page.locator(".legend .sun").nth(1).waitFor();
   const sold = (await figures(page, 1)).map((row) => digits(row[1]));
   const [row] = await all(ledger.rows(SOLAR, "daily", ["2025-10-01", "p02", "made", "2025-10-26"]));
@@ -322,7 +320,6 @@ async function producer(stage, ledger) {
 async function otherContracts(stage, ledger) {
   const page = await stage.signIn("flat1", { at: "#/my/energy" });
   await page.sees("my.substitutes", { estimated: 1 });
-  await page.press("my.shares");
   await page.locator(".legend .sun").waitFor();
   const cells = (await all(ledger.rows(books.SHARES, "cell"))).filter((c) => c.member === "flat1");
   const shares = (await figures(page)).slice(40, 56).map((row) => digits(row[1]));
@@ -363,8 +360,7 @@ async function year(stage, ledger) {
   const began = performance.now();
   const calls = await callsOf(page, () => showDay(page, books.CROWDED));
   const day = Math.round(performance.now() - began);
-  assert.deepEqual(calls, ["/concordat.v1.Query/Rows"]);
-  await page.press("my.shares");
+  assert.equal(calls.filter((path) => path.endsWith("/Rows")).length, 1);
   await page.locator(".legend .sun").waitFor();
   const starts = books.quarters("2025-06-30T22:00:00Z", 96);
   const shares = (await figures(page)).map((row) => digits(row[1]));

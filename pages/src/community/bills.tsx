@@ -5,6 +5,7 @@ import { desk, type Work } from "../shell/desk";
 import { Card, Notice, Table } from "../shell/layout";
 import { language, t } from "../shell/words";
 import type { Community } from "./contract";
+import { Invoices } from "./invoices";
 import { filesOf, linesOf, messagesOf } from "./job";
 import { PeopleField, Person, Said, useList } from "./parts";
 
@@ -49,20 +50,22 @@ function Made({ month, work }: { month: string; work: Work }) {
   );
 }
 
-export function Bills({ of, month }: { of: Community; month: string }) {
+export function Bills({ of, month, isDraft }: { of: Community; month: string; isDraft?: boolean }) {
   const list = `${of.name} people`;
   const [people] = useList(list);
   const [made, setMade] = useState<{ work: Work; people?: File }>();
+  const options = { contract: of.name, month, lang: language(), ...(isDraft && { draft: "true" }) };
+  const files = filesOf("people", [people]);
   async function make(strict: boolean): Promise<void> {
-    const options = { contract: of.name, month, lang: language(), strict: `${strict}` };
-    setMade({ people, work: await desk("bills", { options, files: filesOf("people", [people]) }) });
+    const order = { options: { ...options, strict: `${strict}` }, files };
+    setMade({ people, work: await desk(of.isSeller ? "invoices" : "bills", order) });
   }
   const work = made?.people === people ? made?.work : undefined;
   const lines = work ? messagesOf(work) : [];
   const none = work?.files.length === 0;
   return (
-    <Card title={t("community.bills")}>
-      <Form label={t("community.bills.make")} run={() => make(true)}>
+    <Card title={t(isDraft ? "community.drafts" : "community.bills")}>
+      <Form label={t(isDraft ? "community.drafts.make" : "community.bills.make")} run={() => make(!isDraft)}>
         <PeopleField name={list} />
       </Form>
       {(none || lines.length > 0) && (
@@ -77,7 +80,7 @@ export function Bills({ of, month }: { of: Community; month: string }) {
           <Action label={t("community.bills.anyway")} run={() => make(false)} />
         </div>
       )}
-      {work && !none && <Made key={work} month={month} work={work} />}
+      {work && !none && (of.isSeller ? <Invoices key={work} work={work} order={{ options, files }} /> : <Made key={work} month={month} work={work} />)}
     </Card>
   );
 }

@@ -1,4 +1,5 @@
 /** An energy community's contract, known by what it declares, and who takes part in it. */
+import { isSeller } from "../my/shapes";
 import { Amount, type Key, type Ledger, type RowsOptions } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
 import { gather } from "../shell/load";
@@ -12,6 +13,8 @@ export interface Community {
   /** Signs the readings, and alone sees them all. */
   grid: string;
   zone: string;
+  /** The community sells, not each producer. */
+  isSeller?: boolean;
 }
 
 const EVENTS = ["admit", "leave", "metering", "correct", "close"];
@@ -29,13 +32,14 @@ export function signerOf(schema: SchemaReply, event: string): string {
 /** Those that this visitor signs for. */
 export async function communitiesOf(who: Visit): Promise<Community[]> {
   return (await who.schemas())
-    .filter(({ events, tables }) => declares(events, EVENTS) && declares(tables, TABLES))
+    .filter((one) => isSeller(one) || (declares(one.events, EVENTS) && declares(one.tables, TABLES)))
     .map((schema) => {
       const dated = schema.events.find(({ name }) => name === "metering")?.legalDate;
       return {
         name: schema.contract?.name ?? "",
         title: schema.contract?.title ?? "",
-        organiser: signerOf(schema, "close"),
+        organiser: signerOf(schema, "admit"),
+isSeller: isSeller(schema),
         grid: signerOf(schema, "metering"),
         zone: dated?.zone || "UTC",
       };
@@ -62,6 +66,8 @@ export function total(amounts: Amount[], unit: string, decimals = 0): Amount {
 
 export interface Member {
   meter: string;
+  /** The party that is billed for it. */
+  owner: string;
   /** Who both produces and consumes is two members. */
   side: "made" | "used";
   /** A producer's first one. */
@@ -69,7 +75,31 @@ export interface Member {
   presence: { since: string; inside: boolean }[];
 }
 
+/** The ends of a span that is open. */
+export const [ALWAYS, NEVER] = ["0001-01-01", "9999-12-31"];
+
+async function pointsOf(c: Community): Promise<Member[]> {
+  type Span = { meter: string; since: string; until: string };
+  const [points, stays] = await Promise.all([
+    rowsOf<Span & Pick<Member, "owner" | "side">>(c, "point"),
+    rowsOf<Span>(c, "stay"),
+  ]);
+  return points.map((point) => {
+    const changes = [...stays.filter(({ meter }) => meter === point.meter), point].flatMap((span) => [
+      { since: span.since, inside: true },
+      { since: span.until, inside: false },
+    ]);
+    const presence = [{ since: ALWAYS, inside: false }, ...changes].filter(({ since }) => since < NEVER);
+    return { ...point, presence };
+  });
+}
+
+export function ownersOf(members: Member[]): string[] {
+  return [...new Set(members.map(({ owner }) => owner))];
+}
+
 export async function membersOf(c: Community): Promise<Member[]> {
+  if (c.isSeller) return pointsOf(c);
   const [producers, consumers, presence] = await Promise.all([
     rowsOf<{ meter: string; price: Amount }>(c, "producer"),
     rowsOf<{ meter: string }>(c, "member"),
@@ -78,7 +108,7 @@ export async function membersOf(c: Community): Promise<Member[]> {
   return [
     ...producers.map(({ meter, price }) => ({ meter, price, side: "made" as const })),
     ...consumers.map(({ meter }) => ({ meter, side: "used" as const })),
-  ].map((one) => ({ ...one, presence: presence.filter(({ meter }) => meter === one.meter) }));
+  ].map((one) => ({ ...one, owner: one.meter, presence: presence.filter(({ meter }) => meter === one.meter) }));
 }
 
 export function metersOf(members: Member[]): string[] {

@@ -4,8 +4,9 @@ import { useState } from "preact/hooks";
 import { type Area, go, href } from "../shell/area";
 import { Choice } from "../shell/controls";
 import { Card, Page, Tabs } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
+import { Loaded, useLoad, Waiting } from "../shell/load";
 import { loadMessages } from "../shell/messages";
+import { useNames } from "../shell/names";
 import { phraseOf } from "../shell/presentation";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
@@ -15,7 +16,7 @@ import { Members } from "./members";
 import { Month } from "./month";
 import { Ordering } from "./orders";
 import { Origin } from "./origin";
-import { PeopleField, useList } from "./parts";
+import { PeopleField, restoreList, useList } from "./parts";
 import { Readings } from "./readings";
 import { Statements } from "./statements";
 
@@ -42,7 +43,11 @@ function Bank({ of }: { of: Community }) {
 function Screens({ all, path }: { all: Community[]; path: string[] }) {
   const [name = all[0]?.name, tab = "month", month] = path;
   const of = all.find((one) => one.name === name);
-  const tabs = visit().party === of?.organiser ? TABS : GRID_TABS;
+  const tabs = (visit().party === of?.organiser ? TABS : GRID_TABS).filter((one) => one !== "origin" || !of?.isSeller);
+  // If the stored list cannot be fetched, the screens ask for the file.
+  const list = useLoad(async () => of && restoreList(of.name), [of]);
+  useNames();
+  if (list.state === "loading") return <Waiting />;
   if (!of || !tabs.some((one) => one === tab) || (month !== undefined && !isMonth(month))) {
     return <p>{t("shell.nowhere.help")}</p>;
   }

@@ -2,8 +2,10 @@
 import { desk, type Order, type Work } from "../shell/desk";
 import { Told, t } from "../shell/words";
 import type { Community } from "./contract";
-import { type Actor, acting } from "./keys";
+import type { Visit } from "../shell/visit";
 import type { Mapping } from "./mapping";
+
+export type Actor = Pick<Visit, "party" | "ledger">;
 
 /** Arguments are as JSON has them: an amount is "12.50 EUR". */
 export interface Event<Args> {
@@ -58,8 +60,7 @@ export async function runJob<Report, Args>(
 ): Promise<Job<Report, Args>> {
   const given = Object.entries(order.options ?? {}).filter(([, value]) => value !== "");
   const options = { ...Object.fromEntries(given), contract: job.of.name };
-  const { ledger } = job.as;
-  const work = await acting(job.as, desk(job.name, { ...order, options }, { ledger }));
+  const work = await desk(job.name, { ...order, options });
   const text = new TextDecoder().decode(work.files.find(({ name }) => name === REQUESTS)?.content);
   const requests = linesOf(text).map((line): Unsigned<Args> => JSON.parse(line));
   const events = requests.flatMap((request) => request.events);

@@ -43,6 +43,8 @@ const FIELDS = {
 /** Answers about the layout. Those about one file or meter must not carry over to the next. */
 const LASTING = ["unit", "stamped", "dates", "decimal", "zone", "step", "steps"];
 
+const FIRST_LINE_BYTES_MAX = 65_536;
+
 type Options = Record<string, string>;
 
 export interface Mapping {
@@ -55,45 +57,61 @@ export interface Mapping {
   reused?: Options;
 }
 
-export function useMapping(kind: keyof typeof FIELDS, contract: string) {
+/**
+ * Stands for the headings of a layout that needs no mapping: the words of each file's first line,
+ * or of a compressed file's name. Digits are left out, as they change from month to month.
+ */
+async function layoutOf(files: File[]): Promise<Mapping> {
+  const words = files.map(async (file) => {
+    const start = (await file.slice(0, FIRST_LINE_BYTES_MAX).text()).trimStart();
+    const isCompressed = start.startsWith("PK") || start.startsWith("\x1f");
+    return (isCompressed ? file.name : start.split(/[\r\n]/, 1).join()).match(/\p{L}+/gu) ?? [];
+  });
+  const headings = ["", ...new Set((await Promise.all(words)).flat())].sort();
+  return { headings, columns: {}, confirmed: true };
+}
+
+const hasColumns = ({ columns }: Mapping) => Object.keys(columns).length > 0;
+
+/** With `files`, answers are also saved for layouts that need no mapping. */
+export function useMapping(kind: keyof typeof FIELDS, contract: string, files?: File[]) {
   const [mapping, setMapping] = useState<Mapping>();
   const [doubts, setDoubts] = useState<string[]>([]);
   const fields = FIELDS[kind];
   const nameOf = ({ headings }: Mapping) => `mapping/${JSON.stringify([kind, contract, headings])}`;
   const confirmed = mapping?.confirmed ? mapping : undefined;
   const column = fields.map((field) => `${field}=${confirmed?.columns[field] ?? ""}`).join("\n");
-  const options: Options = confirmed ? { ...confirmed.reused, column } : {};
-  /** Answers a job from what is saved for the same headings, or else shows its proposal. */
-  async function offer(job: {
-    exit: number;
-    messages: string[];
-    mapping?: Mapping;
-  }): Promise<void> {
+  const options: Options = { ...confirmed?.reused, ...(confirmed && hasColumns(confirmed) && { column }) };
+  async function saved(): Promise<Mapping | undefined> {
+    if (mapping || !files) return confirmed;
+    const layout = await layoutOf(files);
+    return (await recall<Mapping>(nameOf(layout))) ?? layout;
+  }
+  /** Applies what is saved for a job's layout, or shows its proposal. True: it must run again. */
+  async function offer(job: { exit: number; messages: string[]; mapping?: Mapping }): Promise<boolean> {
     const { exit, messages, mapping: proposal } = job;
-    const needed = Object.entries(confirmed?.answers ?? {}).filter(
+    if (proposal && !proposal.confirmed && !(mapping && hasColumns(mapping))) {
+      setDoubts(messages.filter((line) => line.includes("--column ")));
+      setMapping((await recall<Mapping>(nameOf(proposal))) ?? proposal);
+      return true;
+    }
+    const known = await saved();
+    const needed = Object.entries(known?.answers ?? {}).filter(
       ([name]) => !(name in options) && messages.some((line) => line.includes(`--${name} `)),
     );
-    if (confirmed && exit !== 0 && needed.length > 0) {
-      setMapping({ ...confirmed, reused: { ...confirmed.reused, ...Object.fromEntries(needed) } });
-    }
-    if (mapping || !proposal || proposal.confirmed) return;
-    setDoubts(messages.filter((line) => line.includes("--column ")));
-    setMapping((await recall<Mapping>(nameOf(proposal))) ?? proposal);
+    if (!known || exit === 0 || needed.length === 0) return false;
+    setMapping({ ...known, reused: { ...known.reused, ...Object.fromEntries(needed) } });
+    return true;
   }
   async function change(next: Mapping): Promise<void> {
     await (next.confirmed ? keep(nameOf(next), next) : forget(nameOf(next)));
-    setMapping(next);
+    setMapping(next.confirmed || hasColumns(next) ? next : undefined);
   }
   async function saveAnswers(used: Options): Promise<void> {
-    const answers = Object.fromEntries(
-      Object.entries(used).filter(([name]) => LASTING.includes(name)),
-    );
-    if (confirmed)
-      await keep(nameOf(confirmed), {
-        ...confirmed,
-        answers: { ...confirmed.answers, ...answers },
-        reused: {},
-      });
+    const lasting = Object.entries(used).filter(([name]) => LASTING.includes(name));
+    const known = await saved();
+    const answers = { ...known?.answers, ...Object.fromEntries(lasting) };
+    if (known) await keep(nameOf(known), { ...known, answers, reused: {} });
   }
   const isOpen = mapping?.confirmed === false;
   return { mapping, doubts, fields, confirmed, isOpen, options, offer, change, saveAnswers };

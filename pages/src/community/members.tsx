@@ -1,8 +1,11 @@
 /** Who takes part, at which price and with which balance; joining and leaving. */
+import { href } from "../shell/area";
+import { hasDirectory, loadNames } from "../shell/names";
+import { Terms } from "./terms";
 import { Amount } from "concordat";
 import { useState } from "preact/hooks";
 import { Form } from "../forms/Form";
-import { Action, Files, Form as Questions, save } from "../shell/controls";
+import { Action, Files, Form as Questions, save, useAction } from "../shell/controls";
 import { desk } from "../shell/desk";
 import * as format from "../shell/format";
 import { Card, Notice, Table } from "../shell/layout";
@@ -11,17 +14,19 @@ import { visit } from "../shell/visit";
 import { language, Told, t } from "../shell/words";
 import { addDays, todayIn } from "./calendar";
 import {
+  ALWAYS,
   balancesOf,
   type Community,
   type Member,
   membersOf,
   metersOf,
+  ownersOf,
   rowsOf,
   takesPart,
 } from "./contract";
 import { filesOf, runJob } from "./job";
 import { AdmitOne, SamePerson } from "./names";
-import { adoptMemberList, Fold, Said, shortDay, withName } from "./parts";
+import { adoptMemberList, Fold, keepList, Said, Storage, shortDay, withName } from "./parts";
 import { Ambiguities } from "./questions";
 import { Recording } from "./recording";
 
@@ -30,8 +35,9 @@ type Listed = Member & { balance: Amount; tariffs: Tariff[] };
 
 async function listOf(of: Community): Promise<Listed[]> {
   const [members, tariffs] = await Promise.all([membersOf(of), rowsOf<Tariff>(of, "tariff")]);
-  const meters = members.map(({ meter }) => meter);
-  const balances = await balancesOf(visit().ledger, of.name, "wallet", meters);
+  members.sort((a, b) => a.owner.localeCompare(b.owner, "en", { numeric: true }));
+  const owners = members.map(({ owner }) => owner);
+  const balances = await balancesOf(visit().ledger, of.name, "wallet", owners);
   return members.map((member, index) => ({
     ...member,
     balance: balances[index] as Amount,
@@ -46,8 +52,8 @@ function perKwh(price: Amount): string {
 }
 
 function priceOf({ price, tariffs }: Listed, today: string): string {
-  if (price === undefined) return "";
   const now = tariffs.filter(({ since }) => since <= today).at(-1)?.price ?? price;
+  if (now === undefined) return "";
   const later = tariffs
     .filter(({ since }) => since > today)
     .map((one) => t("community.from", { what: perKwh(one.price), day: shortDay(one.since) }));
@@ -61,7 +67,7 @@ function presenceOf(member: Member, today: string): string {
   const before = (since: string) => ({ day: shortDay(addDays(since, -1)) });
   if (next?.inside) return t("community.joins", { day: shortDay(next.since) });
   if (next) return t("community.leaves", before(next.since));
-  if (last === undefined) return t("community.inside");
+  if (last === undefined || last.since === ALWAYS) return t("community.inside");
   if (inside) return t("community.since", { day: shortDay(last.since) });
   return t("community.has_left", before(last.since));
 }
@@ -81,7 +87,7 @@ function List({ of, members }: { of: Community; members: Listed[] }) {
           { head: t("community.price"), cell: (one) => priceOf(one, today) || undefined },
           {
             head: t("community.balance"),
-            cell: (one) => format.amount(one.balance),
+            cell: (one, at) => members[at - 1]?.owner !== one.owner && format.amount(one.balance),
             figures: true,
           },
         ]}
@@ -106,6 +112,13 @@ function Taken({ names, onConfirmed }: { names: string[]; onConfirmed(names: str
   );
 }
 
+/** How many people of the stored list a new one lacks. It may hold only the newcomers. */
+async function droppedBy(of: Community, people: { party: string }[]): Promise<number> {
+  const listed = new Set(people.map(({ party }) => party));
+  const [{ byParty }, members] = await Promise.all([loadNames(of.name), membersOf(of)]);
+  return ownersOf(members).filter((party) => byParty.has(party) && !listed.has(party)).length;
+}
+
 /** The table is made of the events themselves: what is shown is what is signed. */
 function Admissions({ of, file, onDone }: { of: Community; file: File; onDone(): void }) {
   const job = { name: "import-members", actions: ["admit"], of, as: visit() };
@@ -114,9 +127,17 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
   const load = useLoad(async () => {
     const options = { ...answers, "same-person": same.join("\n") };
     const done = await runJob<Report, Admission>(job, { files: filesOf("list", [file]), options });
-    if (done.report?.people?.length) adoptMemberList(of.name, file, done.report.people);
-    return done;
+    const people = done.report?.people ?? [];
+    const dropped = await droppedBy(of, people);
+    if (people.length > 0 && dropped === 0) adoptMemberList(of.name, file, people);
+    return { ...done, dropped, hasNames: people.some(({ name }) => name) };
   }, [file, same, answers]);
+  const [isAdmitted, setAdmitted] = useState(false);
+  const finish = useAction(async () => {
+    onDone();
+    const isWhole = hasDirectory() && load.value?.hasNames && load.value.dropped === 0;
+    await (isWhole ? keepList(of.name, file) : Promise.resolve()).finally(() => setAdmitted(true));
+  });
   const side = ({ price }: Admission) => t(price ? "community.made" : "community.used");
   return (
     <>
@@ -127,7 +148,7 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
         onValue={setAnswers}
       />
       <Loaded load={load} waiting={t("community.reading")}>
-        {({ report, messages, events, requests }) => {
+        {({ report, messages, events, requests, dropped, hasNames }) => {
           if (!report) return <Said tone="bad" title={t("community.faults")} lines={messages} />;
           if (report.taken?.length) {
             return (
@@ -163,11 +184,10 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
                   <Recording
                     as={job.as}
                     requests={requests}
-                    label={t("community.list.admit")}
-                    onDone={onDone}
-                  />
-                </>
-              )}
+                    label={t("community.list.admit")} onDone={finish.start} /></>)}
+{finish.note}
+{hasNames && dropped > 0 && <Notice tone="warn">{t("community.list.partial", { count: dropped })}</Notice>}
+{hasNames && (isAdmitted || events.length === 0) && <Storage contract={of.name} file={file} />}
             </>
           );
         }}
@@ -177,13 +197,14 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
 }
 
 /** The set-up command writes it, with headings in its country's language. */
-async function saveBlankList({ zone }: Community): Promise<void> {
+async function saveBlankList({ zone, isSeller }: Community): Promise<void> {
   const country = { de: "AT", fr: "FR", en: "", nl: "" }[language()];
   const options = {
     name: "blank",
     effective: "2026-01-01",
     zone,
     vat: "0",
+...(isSeller ? { price: "0.1" } : { seller: "producers" }),
     ...(country && { country }),
   };
   const { files, messages } = await desk("community-new", { options });
@@ -221,17 +242,17 @@ export function Members({ of }: { of: Community }) {
         <Fold title={t("community.list")}>
           <FromList of={of} onDone={load.again} />
         </Fold>
-        <Fold title={t("community.admit")}>
+        {of.isSeller && members.length > 0 && <Terms of={of} members={members} onDone={load.again} />}
+{!of.isSeller && <Fold title={t("community.admit")}>
           <p>{t("community.admit.help")}</p>
-          <AdmitOne {...form} />
-        </Fold>
-        {members.length > 0 && (
+          <AdmitOne {...form} /></Fold>}
+{!of.isSeller && members.length > 0 && (
           <Fold title={t("community.leave")}>
             <p>{t("community.leave.help")}</p>
             <Form {...form} event="leave" options={{ meter: metersOf(members) }} />
           </Fold>
         )}
-        {producers.length > 0 && (
+        {!of.isSeller && producers.length > 0 && (
           <Fold title={t("community.reprice")}>
             <p>{t("community.reprice.help")}</p>
             <Form {...form} event="correct_price" options={{ meter: producers }} />
@@ -240,6 +261,7 @@ export function Members({ of }: { of: Community }) {
       </Card>
       <Card title={t("community.members")}>
         <Loaded load={load}>{(all) => <List of={of} members={all} />}</Loaded>
+{members.length > 0 && <a class="button" href={href("invitations")}>{t("community.invite")}</a>}
       </Card>
     </>
   );

@@ -1,4 +1,7 @@
 /** A month: whether its readings are there, its closing, and what follows from that. */
+import { useMemo, useState } from "preact/hooks";
+import { Checklist } from "./checklist";
+import { ClosePeriod, dryRun, periodAround } from "./period";
 import type { Amount } from "concordat";
 import { Form } from "../forms/Form";
 import { href } from "../shell/area";
@@ -11,7 +14,7 @@ import { Bills } from "./bills";
 import { addMonths, todayIn } from "./calendar";
 import { type Community, membersOf, rowsOf, total } from "./contract";
 import { type Daily, Gaps, stripsOf } from "./gaps";
-import { Fold, shortDay } from "./parts";
+import { Fold, shortDay, withName } from "./parts";
 
 interface Of {
   of: Community;
@@ -46,14 +49,16 @@ async function billingOf({ of, month }: Of) {
 }
 
 async function stateOf({ of, month }: Of) {
-  const [members, daily, billing] = await Promise.all([
+const isManager = visit().party === of.organiser;
+  const [members, daily, billing, around] = await Promise.all([
     membersOf(of),
     rowsOf<Daily>(of, "daily", [`${month}-01`]),
-    visit().party === of.organiser ? billingOf({ of, month }) : undefined,
+    isManager && !of.isSeller ? billingOf({ of, month }) : undefined,
+isManager && of.isSeller ? periodAround(of, month) : undefined,
   ]);
   const strips = stripsOf(of, month, members, daily);
   const missing = strips.reduce((sum, strip) => sum + strip.missing, 0);
-  return { members, daily, billing, strips, missing };
+  return { members, daily, billing, around, isManager, strips, missing };
 }
 
 type State = Awaited<ReturnType<typeof stateOf>>;
@@ -74,7 +79,7 @@ function Energy({ daily }: { daily: Daily[] }) {
 
 function Recorded({ of, month, state }: Of & { state: State }) {
   const { members, daily, strips, missing } = state;
-  const next = members.length === 0 && state.billing ? "members" : "import";
+  const next = members.length === 0 && state.isManager ? "members" : "import";
   return (
     <Card title={t("community.readings")}>
       {daily.length === 0 ? (
@@ -135,7 +140,7 @@ function Closing({ of, month, state, onDone }: Of & { state: State; onDone(): vo
   );
 }
 
-function Afterwards({ of, month }: Of) {
+function Afterwards({ of, month, onDone }: Of & { onDone(): void }) {
   type Reminder = { who: string; day: string; overdue: Amount; pay_by: string };
   const fixed = { period: `${month}-01` };
   const load = useLoad(async () => {
@@ -146,7 +151,11 @@ function Afterwards({ of, month }: Of) {
     const since = reminders.filter(({ day }) => day > fixed.period);
     return { vat, last: [...new Map(since.map((one) => [one.who, one])).values()] };
   }, [of.name, month]);
-  const form = { contract: of.name, name: month, fixed, onDone: load.again };
+  function done(): void {
+load.again();
+onDone();
+}
+const form = { contract: of.name, name: month, fixed, onDone: done };
   return (
     <Card title={t("community.afterwards")}>
       <Loaded load={load}>
@@ -165,7 +174,7 @@ function Afterwards({ of, month }: Of) {
                 caption={t("community.reminders")}
                 rows={last}
                 columns={[
-                  { head: t("community.member"), cell: (one) => one.who },
+                  { head: t("community.member"), cell: (one) => withName(one.who) },
                   { head: t("community.reminded"), cell: (one) => shortDay(one.day) },
                   { head: t("community.pay_by"), cell: (one) => shortDay(one.pay_by) },
                   {
@@ -180,6 +189,40 @@ function Afterwards({ of, month }: Of) {
         )}
       </Loaded>
     </Card>
+  );
+}
+
+function Managed({ of, month, state, onChange }: Of & { state: State; onChange(): void }) {
+  const { around, billing, daily, missing } = state;
+  const [chosen, setChosen] = useState<string>();
+  const [reminders, setReminders] = useState(0);
+  const isClosed = around?.isClosed ?? billing?.closed !== undefined;
+  const period = (isClosed ? undefined : chosen) ?? around?.period ?? month;
+  const isBillable = daily.length > 0 || isClosed;
+  const trial = useLoad(async () => (around && isBillable ? dryRun(of, period) : undefined), [period, state]);
+  const isDue = around
+    ? !!trial.value?.report?.documents
+    : isBillable && month < todayIn(of).slice(0, 7) && (!isClosed || billing?.stale);
+  return (
+    <>
+      <Checklist
+        of={of}
+        period={period}
+        missing={daily.length > 0 ? missing : undefined}
+        closing={isDue ? "open" : isClosed && trial.state === "ready" ? "done" : "later"}
+        version={useMemo(() => ({}), [state, reminders])}
+      />
+      <Recorded of={of} month={month} state={state} />
+      {isBillable && around && (
+        <ClosePeriod {...{ month, period, isClosed, trial }} hasGaps={missing > 0} onPeriod={setChosen} onDone={onChange} />
+      )}
+      {isBillable && billing && <Closing of={of} month={month} state={state} onDone={onChange} />}
+      <div key={state}>
+        {isBillable && around && (!isClosed || isDue) && <Bills key={period} of={of} month={period} isDraft />}
+        {isClosed && <Bills of={of} month={period} />}
+        {isClosed && <Afterwards of={of} month={month} onDone={() => setReminders(reminders + 1)} />}
+      </div>
+    </>
   );
 }
 
@@ -200,21 +243,7 @@ function OneMonth({ of, month }: Of) {
         {link(1)}
       </nav>
       <Loaded load={load}>
-        {(state) => (
-          <>
-            <Recorded of={of} month={month} state={state} />
-            {state.billing && state.daily.length > 0 && (
-              <Closing of={of} month={month} state={state} onDone={load.again} />
-            )}
-            {state.billing?.closed && (
-              <>
-                <Bills key={state} of={of} month={month} />
-                <Afterwards key={state.billing} of={of} month={month} />
-              </>
-            )}
-          </>
-        )}
-      </Loaded>
+        {(state) => state.isManager ? <Managed of={of} month={month} state={state} onChange={load.again} /> : <Recorded of={of} month={month} state={state} />}</Loaded>
     </>
   );
 }

@@ -11,7 +11,7 @@ import { Told, t } from "../shell/words";
 import { addDays, todayIn } from "./calendar";
 import type { Community } from "./contract";
 import { filesOf, insist, type Job, runJob } from "./job";
-import { Fold, Message, money, Person, Said } from "./parts";
+import { Fold, Message, money, Person, Said, withName } from "./parts";
 import { Recording } from "./recording";
 
 interface Batch {
@@ -26,6 +26,8 @@ interface Batch {
 interface Report {
   batches: Batch[];
   open: Batch[];
+  /** The transfers exceed the money that has come in. */
+  uncovered?: { transfers: string; received: string };
   left: { who: string; way: Batch["way"]; amount: string; why: string }[];
 }
 
@@ -149,7 +151,7 @@ function Left({ left }: { left: Report["left"] }) {
         caption={t("community.not_ordered")}
         rows={left}
         columns={[
-          { head: t("community.member"), cell: (one) => one.who },
+          { head: t("community.member"), cell: (one) => withName(one.who) },
           { head: t("community.what"), cell: (one) => t(`community.way.${one.way}`) },
           { head: t("community.why"), cell: (one) => <Message line={one.why} /> },
           { head: t("community.amount"), cell: (one) => money(one.amount), figures: true },
@@ -173,6 +175,7 @@ function Due(props: { of: Community; asked: Asked; job: Export; report: Report }
         <Orders key={batch.batch} batch={batch} />
       ))}
       {report.left.length > 0 && <Left left={report.left} />}
+{report.uncovered && <Notice tone="warn" live="alert">{t("community.uncovered", { transfers: money(report.uncovered.transfers), received: money(report.uncovered.received) })}</Notice>}
       {fresh.length > 0 && (
         <Recording
           as={visit()}

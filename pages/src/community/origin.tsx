@@ -14,7 +14,6 @@ import {
   signerOf,
   total,
 } from "./contract";
-import { type Actor, As, acting } from "./keys";
 
 /** What has expired is seen by its owner alone: no event of the issuer touches it. */
 const REGISTER = ["held", "claimed", "withdrawn"] as const;
@@ -30,7 +29,8 @@ interface Source {
   holders: [table: string, field: string][];
 }
 
-async function holdingsOf(of: Community, { ledger }: Actor, source: Source) {
+async function holdingsOf(of: Community, source: Source) {
+const { ledger } = visit();
   const named = source.holders.map(async ([table, field]) =>
     (await gather(ledger.rows(source.contract, table))).map((row) => `${row[field]}`),
   );
@@ -44,8 +44,8 @@ async function holdingsOf(of: Community, { ledger }: Actor, source: Source) {
     .filter(({ amounts }) => amounts.some(({ count }) => count !== 0n));
 }
 
-function Holdings({ of, as, source }: { of: Community; as: Actor; source: Source }) {
-  const load = useLoad(() => acting(as, holdingsOf(of, as, source)), [source.contract]);
+function Holdings({ of, source }: { of: Community; source: Source }) {
+  const load = useLoad(() => holdingsOf(of, source), [source.contract]);
   return (
     <Loaded load={load}>
       {(rows) => {
@@ -110,22 +110,15 @@ export function Origin({ of }: { of: Community }) {
     families: ["origin"],
     holders: [],
   };
-  const card = (as: Actor, source: Source) => (
+  const card = (source: Source) => (
     <Card key={source.contract} title={source.title}>
       <p>{source.help}</p>
-      <Holdings of={of} as={as} source={source} />
+      {source.issuer === visit().party ? <Holdings of={of} source={source} /> : <p class="hint">{t("community.key.origin", { party: source.issuer })}</p>}
     </Card>
   );
   return (
     <Loaded load={load}>
-      {(others) => {
-        const all = [own, ...others];
-        return [...new Set(all.map(({ issuer }) => issuer))].map((party) => (
-          <As key={party} party={party} why={t("community.key.origin", { party })}>
-            {(as) => all.filter(({ issuer }) => issuer === party).map((one) => card(as, one))}
-          </As>
-        ));
-      }}
+      {(others) => [own, ...others].map(card)}
     </Loaded>
   );
 }

@@ -1,10 +1,14 @@
 /** What the community's screens share. */
+import { storedList, storeList } from "../directory/list";
+import { currentPath, href } from "../shell/area";
+import { hasDirectory, knownName } from "../shell/names";
 import { Amount } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { Files } from "../shell/controls";
+import { Action, Files } from "../shell/controls";
 import * as format from "../shell/format";
 import { Notice, type Tone } from "../shell/layout";
+import { useLoad, Waiting } from "../shell/load";
 import { translate } from "../shell/messages";
 import { t } from "../shell/words";
 
@@ -50,6 +54,8 @@ export function Lines({ lines }: { lines: string[] }) {
 /** Lists that the manager has chosen in this visit, so that she is asked once. */
 const lists = new Map<string, File>();
 const names = new Map<string, string>();
+/** Those that the gateway has stored. */
+const stored = new WeakSet<File>();
 addEventListener("visit", () => {
   lists.clear();
   names.clear();
@@ -65,8 +71,29 @@ export function adoptMemberList(
   for (const { party, name } of people) names.set(party, name);
 }
 
+// The list may have been replaced there, and bank files must not use the old one.
+addEventListener("hashchange", () => currentPath()[0] === "directory" && lists.clear());
+
+export async function restoreList(contract: string): Promise<void> {
+  const file = await storedList(contract);
+  if (file === undefined) return;
+  stored.add(file);
+  adoptMemberList(contract, file, []);
+  dispatchEvent(new Event("community-list"));
+}
+
+export async function keepList(contract: string, file: File): Promise<void> {
+  await storeList(contract, file);
+  stored.add(file);
+  lists.set(`${contract} people`, file);
+  dispatchEvent(new Event("community-list"));
+}
+
+/** A meter's pseudonym extends that of its owner. */
 export function withName(party: string): string {
-  return names.get(party) ? `${names.get(party)} (${party})` : party;
+  const [, owner = party, short = party] = /^(.+\.(?=(m[^.]+(?:\.[0-9a-f]+)?)$)m[^.]+)/.exec(party) ?? [];
+  const name = names.get(owner) || knownName(owner);
+  return name === owner ? party : `${name} (${short})`;
 }
 
 export function useList(name: string): [File | undefined, (file: File | undefined) => void] {
@@ -111,14 +138,40 @@ export function ListField(props: { name: string; label: string; hint: string }) 
   );
 }
 
+/** Says that the list is stored, or offers to store it. */
+export function Storage({ contract, file }: { contract: string; file: File }) {
+  useList(`${contract} people`);
+  if (!hasDirectory()) return null;
+  return stored.has(file) ? (
+    <p class="hint">
+      {t("community.list.stored")} <a href={href("directory")}>{t("community.list.update")}</a>
+    </p>
+  ) : (
+    <div class="buttons">
+      <Action label={t("community.list.store")} run={() => keepList(contract, file)} />
+    </div>
+  );
+}
+
+/** `name` is "CONTRACT people". */
 export function PeopleField({ name }: { name: string }) {
-  return <ListField name={name} label={t("community.people")} hint={t("community.people.hint")} />;
+  const [file] = useList(name);
+  const contract = name.replace(/ .*/, "");
+  const restoring = useLoad(async () => file ?? restoreList(contract), [contract]);
+  if (!file && restoring.state === "loading") return <Waiting />;
+  return (
+    <>
+      {!(file && stored.has(file)) && <ListField name={name} label={t("community.people")} hint={t("community.people.hint")} />}
+      {file && <Storage contract={contract} file={file} />}
+    </>
+  );
 }
 
 export function Person({ party, name }: { party: string; name: string }) {
+  const shown = withName(party);
   return (
     <span class="community-who">
-      {party} <small>{name}</small>
+      {shown} {!shown.startsWith(`${name} (`) && <small>{name}</small>}
     </span>
   );
 }

@@ -1,15 +1,15 @@
 /** The grid operator's files: read by the desk, looked at, and recorded with its key. */
 import { useState } from "preact/hooks";
 import { href } from "../shell/area";
-import { Files, Form } from "../shell/controls";
+import { Command, Files, Form } from "../shell/controls";
 import { namesOf, useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Card, Facts, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { t } from "../shell/words";
 import type { Community } from "./contract";
-import { filesOf, runJob } from "./job";
-import { type Actor, As } from "./keys";
+import { type Actor, filesOf, runJob } from "./job";
+import { visit } from "../shell/visit";
 import { Columns, useMapping } from "./mapping";
 import { Fold, Lines, ListField, Said, useList } from "./parts";
 import { checkReadings, Preview, type ReadingsJob } from "./preview";
@@ -79,22 +79,20 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
   const answers = draft.edits as Answers;
   const [given, setGiven] = useState<Answers>({});
   const isChecked = questions.map(idOf).every((id) => answers[id] === given[id]);
-  const columns = useMapping("readings", of.name);
+  const columns = useMapping("readings", of.name, files);
   const options = { ...columns.options, ...optionsOf(questions, given) };
   const load = useLoad(async () => {
     const job: ReadingsJob = await runJob(
-      { name: "import-readings", actions: ["metering", "correct"], of, as },
+      { name: "import-readings", actions: ["metering", "correct", "allocate"], of, as },
       {
         options,
         files: [...filesOf("meter", files), ...filesOf("points", [points])],
       },
     );
     checkReadings(job);
-    await columns.offer(job);
-    const fresh = askedIn(job).filter(
-      ({ option }) => option in columns.options || !columns.confirmed?.answers?.[option],
-    );
-    setQuestions((before) => [
+    const isRepeated = await columns.offer(job);
+ const fresh = isRepeated ? [] : askedIn(job);
+ setQuestions((before) => [
       ...new Map([...before, ...fresh].map((one) => [idOf(one), one])).values(),
     ]);
     return job;
@@ -169,6 +167,14 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
 export function Readings({ of }: { of: Community }) {
   const [files, setFiles] = useState<File[]>([]);
   const [points] = useList(`${of.name} points`);
+  if (visit().party !== of.grid) {
+    return (
+      <Card title={t("community.import.title")}>
+        <p>{t("community.key.readings", { party: of.grid })}</p>
+        <Command text={location.href} />
+      </Card>
+    );
+  }
   return (
     <>
       <Card title={t("community.import.title")}>
@@ -190,9 +196,7 @@ export function Readings({ of }: { of: Community }) {
       </Card>
       {files.length > 0 && (
         <Card title={t("community.preview")}>
-          <As party={of.grid} why={t("community.key.readings", { party: of.grid })}>
-            {(as) => <Check key={files} of={of} as={as} files={files} points={points} />}
-          </As>
+          <Check key={files} of={of} as={visit()} files={files} points={points} />
         </Card>
       )}
     </>

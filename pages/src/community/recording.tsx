@@ -9,8 +9,7 @@ import { Notice } from "../shell/layout";
 import { rejectionText } from "../shell/problem";
 import { Receipt } from "../shell/receipt";
 import { Told, t } from "../shell/words";
-import type { Unsigned } from "./job";
-import { type Actor, acting } from "./keys";
+import type { Actor, Unsigned } from "./job";
 
 async function prepare({ ledger }: Actor, { id, atomic, events }: Unsigned): Promise<Request> {
   const bytes = Uint8Array.from(id.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
@@ -94,7 +93,7 @@ export function Recording(props: {
     <>
       <p class="hint">{t("community.repeat")}</p>
       <div class="buttons">
-        <Action kind="primary" label={props.label} run={() => acting(as, record())} />
+        <Action kind="primary" label={props.label} run={record} />
       </div>
       {answered !== undefined && (
         <progress aria-label={t("community.progress")} max={requests.length} value={answered} />

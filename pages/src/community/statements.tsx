@@ -7,7 +7,7 @@ import { Card, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import { type Community, membersOf, metersOf, rowsOf } from "./contract";
+import { type Community, membersOf, ownersOf, rowsOf } from "./contract";
 import { Decide, type Decisions, optionsOf, type Unmatched } from "./decisions";
 import { filesOf, insist, type Job, runJob } from "./job";
 import { Columns, useMapping } from "./mapping";
@@ -66,7 +66,7 @@ async function candidatesOf(of: Community, payers: Props["payers"]) {
     rowsOf<{ who: string }>(of, "charged"),
     rowsOf<{ batch: string }>(of, "bank_batch"),
   ]);
-  const parties = [...metersOf(members), ...charged.map(({ who }) => who), of.organiser];
+  const parties = [...ownersOf(members), ...charged.map(({ who }) => who), of.organiser];
   return { parties: [...new Set(parties)], batches: batches.map(({ batch }) => batch) };
 }
 

@@ -1,4 +1,6 @@
 /** Accounts, their lines, and one line with its reason and its receipt. */
+import { useNames } from "../shell/names";
+import { periodText } from "./periods";
 import { type Amount, OthersData } from "concordat";
 import { href } from "../shell/area";
 import * as format from "../shell/format";
@@ -46,14 +48,18 @@ function Sum({ line }: { line: Line }) {
   );
 }
 
+function Reason({ line }: { line: Line }) {
+  useNames(nameOf(line.account.schema));
+  return <a href={href("my", "entry", line.position)}>{reasonOf(line)}</a>;
+}
+
 export function Lines({ lines, named }: { lines: Line[]; named?: boolean }) {
   if (lines.length === 0) return <p>{t("my.no_lines")}</p>;
   return (
     <ul class="my-lines">
       {lines.map((line) => (
         <li key={`${line.position} ${idOf(line.account)}`}>
-          <div>
-            <a href={href("my", "entry", line.position)}>{reasonOf(line)}</a>
+          <div><Reason line={line} />
             <p class="hint">
               {format.time(line.time, { dateStyle: "medium" })}
               {named && ` · ${accountName(line.account)}`}{" "}
@@ -172,7 +178,7 @@ function BillParts({ line, month }: { line: Line; month: string }) {
       </Loaded>
       <p>
         <a href={href("my", "bills", month, nameOf(line.account.schema))}>
-          {t("my.bill.see", { month: format.month(month) })}
+          {t("my.bill.see", { month: periodText(month) })}
         </a>
       </p>
     </>
@@ -246,6 +252,7 @@ export function Entry({ held, position }: { held: Holdings; position: bigint }) 
     [held, position],
   );
   const first = load.value?.[0];
+  useNames(first && nameOf(first.account.schema));
   return (
     <Screen held={held} title={first ? reasonOf(first) : t("my.entry", { position })}>
       <Loaded load={load}>

@@ -3,16 +3,18 @@ import { Amount } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
 import { href } from "../shell/area";
 import { save } from "../shell/controls";
-import { desk } from "../shell/desk";
+import { desk, type Work } from "../shell/desk";
 import * as format from "../shell/format";
 import { Card, Figure, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { language, Told, t } from "../shell/words";
-import { documentTables, type Holdings } from "./holdings";
+import { documentTables, type Holdings, type Side } from "./holdings";
+import { loadNames, useNames } from "../shell/names";
+import { monthsOfPeriod, periodOf, periodText } from "./periods";
 import { hasTable, nameOf } from "./shapes";
 
-/** A month's documents together, with VAT. */
+/** A period's documents together, with VAT. */
 export interface Month {
   contract: string;
   month: string;
@@ -20,10 +22,20 @@ export interface Month {
   sold?: Amount;
 }
 
-type Billed = { period: string; payer: string; seller?: string; gross?: Amount; total?: Amount };
+interface Billed {
+  period: string;
+  months?: bigint;
+  payer?: string;
+  seller?: string;
+  /** In place of payer and seller, where the community is always one of them. */
+  who?: string;
+  side?: Side;
+  gross?: Amount;
+  total?: Amount;
+}
 
 /** Newest first. A table `billed` has a payer's sum also of months that have no documents. */
-async function monthsIn(schema: SchemaReply, most: number): Promise<Month[]> {
+export async function monthsIn(schema: SchemaReply, most: number, since = ""): Promise<Month[]> {
   const { ledger, party } = visit();
   const contract = nameOf(schema);
   const summed = hasTable(schema, "billed", ["period", "payer"], ["total"]);
@@ -32,13 +44,15 @@ async function monthsIn(schema: SchemaReply, most: number): Promise<Month[]> {
     const seen = new Set<string>();
     const options = { descending: true, pageSize: most === 1 ? 200 : 0 };
     for await (const row of ledger.rows<Billed>(contract, table, [], options)) {
-      if (row.payer !== party && row.seller !== party) continue;
-      const month = row.period.slice(0, 7);
+      if (row.period < since) break;
+const { payer = row.side === "used" && row.who, seller = row.side === "made" && row.who } = row;
+if (payer !== party && seller !== party) continue;
+const month = periodOf(row.period, Number(row.months ?? 1));
       if (seen.add(month).size > most) break;
       const one: Month = months.get(month) ?? { contract, month };
       const plus = (sum?: Amount) => (sum && row.gross ? sum.add(row.gross) : row.gross);
-      if (row.payer === party) one.bought = row.total ?? plus(one.bought);
-      if (row.seller === party) one.sold = plus(one.sold);
+      if (payer === party) one.bought = row.total ?? plus(one.bought);
+      if (seller === party) one.sold = plus(one.sold);
       months.set(month, one);
     }
   }
@@ -47,7 +61,7 @@ async function monthsIn(schema: SchemaReply, most: number): Promise<Month[]> {
 
 export async function monthsOf({ billers }: Holdings, most = Infinity): Promise<Month[]> {
   const all = (await Promise.all(billers.map((schema) => monthsIn(schema, most)))).flat();
-  return all.sort((a, b) => b.month.localeCompare(a.month)).slice(0, most);
+  return all.sort((a, b) => `${monthsOfPeriod(b.month)}`.localeCompare(`${monthsOfPeriod(a.month)}`)).slice(0, most);
 }
 
 export function billLink({ month, contract }: Month): string {
@@ -60,7 +74,7 @@ function List({ months }: { months: Month[] }) {
     <ul class="my-lines">
       {months.map((one) => (
         <li key={billLink(one)}>
-          <a href={billLink(one)}>{format.month(one.month)}</a>
+          <a href={billLink(one)}>{periodText(one.month)}</a>
           <div class="figures">
             {(["bought", "sold"] as const).map(
               (side) =>
@@ -89,17 +103,22 @@ export function Bills({ held }: { held: Holdings }) {
 
 /** docs/BILLS.md, "For programs". */
 interface BillLine {
-  kind: "local" | "fee" | "excise" | "surplus";
-  producer: string | null;
+  kind: "local" | "fee" | "excise" | "surplus" | "fixed" | "charge";
+  producer?: string | null;
+  text?: string | null;
+  mwh: number;
+  eur_per_kwh: string;
   net_cents: number;
-  why: string;
+  why?: string;
 }
 
 interface Document {
   kind: "invoice" | "credit_note" | "debit_note" | "correction";
-  seller: string;
-  payer: string;
-  number: number | null;
+  seller?: string;
+  payer?: string;
+  number: number | string | null;
+  /** The name of its files, without the extension. */
+  file?: string;
   issued: string | null;
   due: string | null;
   vat_cents: number;
@@ -109,7 +128,9 @@ interface Document {
   undone: BillLine[];
 }
 
-interface Bill {
+export interface Bill {
+  party: string;
+  name: string;
   notices: { code: string; text: string }[];
   bought_gross_cents: number;
   sold_net_cents: number;
@@ -119,23 +140,45 @@ interface Bill {
   sold: Document[];
 }
 
-const euros = (cents: number) => format.amount(new Amount(BigInt(cents), 2, "EUR"));
+export const euros = (cents: number) => format.amount(new Amount(BigInt(cents), 2, "EUR"));
 
 async function billOf(contract: string, month: string) {
-  const work = await desk("bill", { options: { contract, month, lang: language() } });
-  const [file] = work.files;
-  if (work.output === "" || file === undefined) {
+  const [owner] = (await loadNames(contract)).owners;
+  const options = { contract, month, lang: language(), ...(owner && { "list-of": owner }) };
+  const work = await desk("bill", { options });
+  if (work.output === "" || work.files.length === 0) {
     throw new Told(t("my.bill.none"), { cause: work.messages });
   }
-  return { bill: JSON.parse(work.output) as Bill, file };
+  const bill: Bill = JSON.parse(work.output);
+  return { contract, bill, files: filesOfBill(bill, month, work) };
 }
 
-function Paper({ document, sold }: { document: Document; sold: boolean }) {
+/** A PDF for each document, or one web page where the producers sell. */
+function filesOfBill({ party, bought, sold }: Bill, month: string, { files }: Work) {
+  const wanted = [
+    ...[...bought, ...sold].map(({ file, number }) => ({
+      name: `${file}.pdf`,
+      label: t("my.bill.pdf", { number: number ?? t("community.draft") }),
+    })),
+    { name: `${month}-${party}.html`, label: t("my.bill.save") },
+  ];
+  return wanted.flatMap(({ name, label }) => files.filter((file) => file.name === name).map((file) => ({ ...file, label })));
+}
+
+function detailOf({ why, text, mwh, eur_per_kwh }: BillLine): string {
+  if (why || !mwh) return why ?? text ?? "";
+  const price = format.number(eur_per_kwh, { minimumFractionDigits: 2, maximumFractionDigits: 5 });
+  return `${format.energy(new Amount(BigInt(mwh), 3, "Wh"), 3)} × ${price}\u00a0€/kWh`;
+}
+
+function Paper(props: { contract: string; document: Document; sold: boolean }) {
+  const { document, sold } = props;
   const { kind, number, issued, due, lines, undone } = document;
-  const title = t(sold ? "my.bill.to" : "my.bill.from", {
-    kind: t(`my.bill.${kind}`),
-    who: sold ? document.payer : document.seller,
-  });
+  const shown = useNames(props.contract);
+  const other = sold ? document.payer : document.seller;
+  const title = other
+    ? t(sold ? "my.bill.to" : "my.bill.from", { kind: t(`my.bill.${kind}`), who: shown(other) })
+    : t(`my.bill.${sold && kind === "invoice" ? "credit_note" : kind}`);
   const dates = issued &&
     due && { number: number ?? "", issued: format.day(issued), due: format.day(due) };
   const row = (line: BillLine, sign: number) => (
@@ -144,8 +187,8 @@ function Paper({ document, sold }: { document: Document; sold: boolean }) {
         {sign > 0
           ? t(`my.line.${line.kind}`)
           : t("my.line.undone", { what: t(`my.line.${line.kind}`) })}{" "}
-        {line.producer && `(${line.producer})`}
-        {sign > 0 && <p class="hint">{line.why}</p>}
+        {line.producer && `(${shown(line.producer)})`}
+        {sign > 0 && <p class="hint">{detailOf(line)}</p>}
       </div>
       <span class="figures">{euros(sign * line.net_cents)}</span>
     </li>
@@ -174,7 +217,7 @@ function Paper({ document, sold }: { document: Document; sold: boolean }) {
   );
 }
 
-function Whole({ bill, file }: Awaited<ReturnType<typeof billOf>>) {
+function Whole({ contract, bill, files }: Awaited<ReturnType<typeof billOf>>) {
   const { bought, sold, notices, being_collected_cents: collected } = bill;
   return (
     <>
@@ -200,9 +243,7 @@ function Whole({ bill, file }: Awaited<ReturnType<typeof billOf>>) {
           <Notice tone="info">{t("my.bill.collected", { amount: euros(collected) })}</Notice>
         )}
         <div class="buttons">
-          <button type="button" class="primary" onClick={() => save(file.name, file.content)}>
-            {t("my.bill.save")}
-          </button>
+          {files.map(({ name, content, label }) => (<button key={name} type="button" class="primary" onClick={() => save(name, content)}>{label}</button>))}
           <button type="button" onClick={() => print()}>
             {t("my.bill.print")}
           </button>
@@ -217,7 +258,7 @@ function Whole({ bill, file }: Awaited<ReturnType<typeof billOf>>) {
               title={t(papers === sold ? "my.bill.sales" : "my.bill.purchases")}
             >
               {papers.map((one, at) => (
-                <Paper key={at} document={one} sold={papers === sold} />
+                <Paper key={at} contract={contract} document={one} sold={papers === sold} />
               ))}
             </Card>
           ),

@@ -1,6 +1,8 @@
 /** Energy by quarter-hour, day and month, with the neighbours' share in colour. */
 import type { Amount } from "concordat";
-import { useState } from "preact/hooks";
+import { Action } from "../shell/controls";
+import { exportEnergy } from "./export";
+import { Summary } from "./summary";
 import { go, href } from "../shell/area";
 import * as format from "../shell/format";
 import { Card, Figure, Notice, Tabs } from "../shell/layout";
@@ -21,6 +23,7 @@ import {
   sumOf,
   todayAt,
   total,
+  wh,
 } from "./metered";
 import { placeOf, type Shares, sharesOf } from "./shares";
 
@@ -32,7 +35,7 @@ export function spanText(span: string): string {
   return kindOf(span) === "month" ? format.month(span) : span;
 }
 
-const wh = (energy: Amount) => Number(energy.count) / 10 ** energy.decimals;
+
 
 function seriesOf(
   label: string,
@@ -252,41 +255,26 @@ interface DayProps {
 }
 
 function DayRead({ meter, day, readings, days }: DayProps) {
-  const [coloured, setColoured] = useState(localStorage.getItem("my.shares") !== null);
-  const load = useLoad(
-    async () => (coloured ? sharesOf(meter, day, readings) : undefined),
-    [coloured, readings],
-  );
-  function colour(wanted: boolean): void {
-    if (wanted) localStorage.setItem("my.shares", "yes");
-    else localStorage.removeItem("my.shares");
-    setColoured(wanted);
-  }
+  const load = useLoad(() => sharesOf(meter, day, readings), [readings]);
   const over = Math.floor((Date.now() - startOf(day, meter.zone)) / QUARTER_MS);
   const expected = Math.min(quartersOf(day, meter.zone), over);
   const cards = sidesOf(readings).map((side) => {
     const own = readings.filter((one) => one.side === side);
     const sum = sumOf(days.filter((one) => one.side === side));
-    const summed = sum.slots === BigInt(own.length); // a contract's older versions kept no sums
+    // A contract's older versions kept no sums.
+    const summed = meter.points.length > 1 || sum.slots === BigInt(own.length);
     return (
       <Card key={side}>
         {summed && <Totals side={side} sum={sum} />}
         <DayPlot meter={meter} day={day} side={side} readings={own} shares={load.value} />
-        <Lacks sum={{ ...sum, slots: BigInt(own.length) }} expected={expected} />
-        {coloured && <SharesNote load={load} readings={own} sum={sum} />}
+        <Lacks sum={summed ? sum : { ...sum, slots: BigInt(own.length) }} expected={expected} />
+        <SharesNote load={load} readings={own} sum={sum} />
       </Card>
     );
   });
   return (
     <>
-      <label class="my-check">
-        <input
-          type="checkbox"
-          checked={coloured}
-          onChange={(e) => colour(e.currentTarget.checked)}
-        />
-        {t("my.shares")}
-      </label>
+      
       {cards}
       {quartersOf(day, meter.zone) !== 96 && (
         <p class="hint">{t("my.clocks", { hours: quartersOf(day, meter.zone) / 4 })}</p>
@@ -367,8 +355,9 @@ export function Energy({ meters, span: asked }: { meters: Meter[]; span: string 
           {kindOf(span) === "day" ? (
             <Day meter={meter} day={span} />
           ) : (
-            <Span meter={meter} span={span} />
-          )}
+            <Span meter={meter} span={span} />)}
+{kindOf(span) === "month" && <Summary meter={meter} month={span} />}
+<div class="buttons"><Action label={t("my.export")} run={() => exportEnergy(meter, span)} /></div>
         </div>
       ))}
       {kindOf(span) !== "day" && span <= today && <Parts span={span} today={today} />}

@@ -16,12 +16,16 @@ import { type Visit, visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
 import type { Zone } from "./calendar";
 import { type Way, waysOf } from "./payment";
-import { hasTable, isParty, nameOf } from "./shapes";
+import { hasTable, isParty, isSeller, nameOf } from "./shapes";
 
 export type Side = "used" | "made";
 
 export interface Meter {
   schema: SchemaReply;
+  /** The contract that bills it, where that is another one. */
+  biller?: SchemaReply;
+  /** Her meters' names; in most contracts just her own. */
+  points: string[];
   /** The event that enters a quarter-hour. */
   event: string;
   zone: Zone;
@@ -59,19 +63,22 @@ async function meterOf({ ledger, party }: Visit, schema: SchemaReply): Promise<M
     hasTable(schema, "reading", ["start", "side", "meter"], ["energy"]) &&
     schema.measures.some(({ name }) => name === "Wh");
   if (!fits || dated?.legalDate === undefined) return [];
+  const holding = () => ledger.rows<{ meter: string }>(nameOf(schema), "holding", [party]);
+  const points = isSeller(schema) ? (await gather(holding())).map(({ meter }) => meter) : [party];
+  if (points.length === 0) return [];
   const newest = ledger.rows<Row>(nameOf(schema), "daily", [], { descending: true, pageSize: 1 });
   const [row] = await gather(newest, 1);
   if (row === undefined) return [];
   // The office sees everybody's rows, so her own are asked for by name.
-  const keys = [row.period as Key, party];
-  const own = await gather(ledger.rows<{ side: Side; day: string }>(nameOf(schema), "daily", keys));
+  const daysAt = (point: string) => gather(ledger.rows<{ side: Side; day: string }>(nameOf(schema), "daily", [row.period as Key, point]));
+  const own = (await Promise.all(points.map(daysAt))).flat();
   const last = own
     .map(({ day }) => day)
     .sort()
     .at(-1);
   if (last === undefined) return [];
   const zone = { zone: dated.legalDate.zone || "UTC" };
-  return [{ schema, event: dated.name, zone, last, sides: sidesOf(own) }];
+  return [{ schema, points, event: dated.name, zone, last, sides: sidesOf(own) }];
 }
 
 function holdsMoney({ keys, measure }: SchemaFamily): boolean {
@@ -101,6 +108,7 @@ async function accountsOf({ ledger, party }: Visit, schemas: SchemaReply[]): Pro
 
 /** The tables whose rows are invoices and notes. */
 export function documentTables(schema: SchemaReply): string[] {
+  if (isSeller(schema)) return ["document"];
   const has = (fields: SchemaField[], name: string) => fields.some((one) => one.name === name);
   return schema.tables
     .filter(({ owner, keys }) => !owner && keys[0]?.name === "period" && has(keys, "payer"))
@@ -120,13 +128,16 @@ async function find(visitor: Visit): Promise<Holdings> {
   const billers = own.filter((schema) => documentTables(schema).length > 0);
   const billed = (account: Account) => +billers.includes(account.schema);
   accounts.sort((a, b) => billed(b) - billed(a));
+  for (const meter of meters.flat()) {
+    meter.biller = billers.find(({ tables }) => tables.some(({ owner }) => owner === nameOf(meter.schema)));
+  }
   return { meters: meters.flat(), accounts, billers, ways };
 }
 
 /** While this stays the same, no screen has to load anew. */
 function outline({ meters, accounts, ways }: Holdings): string {
   return JSON.stringify([
-    meters.map(({ schema, last, sides }) => [nameOf(schema), last, sides]),
+    meters.map(({ schema, last, sides, points }) => [nameOf(schema), last, sides, points]),
     accounts.map(({ schema, family }) => [nameOf(schema), family]),
     ways.map(({ schema, event }) => [nameOf(schema), event]),
   ]);

@@ -4,7 +4,7 @@ import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import { Nowhere } from "../shell/app";
 import type { Area } from "../shell/area";
-import * as format from "../shell/format";
+import { isPeriod, periodText } from "./periods";
 import { Page } from "../shell/layout";
 import { Loaded } from "../shell/load";
 import { Receipt } from "../shell/receipt";
@@ -38,8 +38,8 @@ function sectionOf(held: Holdings, [name, ...rest]: string[]) {
     return show(t("my.account"), <Accounts held={held} id={first} before={positionOf(second)} />);
   }
   if (name === "bills" && first === undefined) return show(t("my.bills"), <Bills held={held} />);
-  if (name === "bills" && biller && first?.length === 7 && isSpan(first)) {
-    const title = t("my.why.billed", { month: format.month(first) });
+  if (name === "bills" && biller && first && isPeriod(first)) {
+    const title = t("my.why.billed", { month: periodText(first) });
     return show(title, <OneBill contract={nameOf(biller)} month={first} />);
   }
   if (name === "pay" && ways.length > 0) return show(t("my.pay"), <Pay held={held} path={rest} />);

@@ -2,7 +2,8 @@
 import { type Amount, NotProved, type Posting, type StatementOptions } from "concordat";
 import { Contracts, type SchemaEvent, type SchemaReply } from "concordat/proto/contracts";
 import { postingTitle } from "../forms/labels";
-import * as format from "../shell/format";
+import { knownName } from "../shell/names";
+import { periodOf, periodText } from "./periods";
 import { gather } from "../shell/load";
 import { phraseOf } from "../shell/presentation";
 import { type Proof, prove } from "../shell/receipt";
@@ -22,6 +23,8 @@ export interface Line {
   /** Absent while there is no receipt, or it does not hold. */
   proof?: Proof;
   event?: SchemaEvent;
+  /** What it bills, where that may be a quarter or a year. */
+  period?: string;
 }
 
 export function postingsOf({ schema, family, keys }: Account, options: StatementOptions) {
@@ -63,7 +66,10 @@ async function withProof(line: Line, policy: string): Promise<Line> {
   const { events } = await versionOf(line.account.schema, proof.record.contractVersion);
   const clause = line.postings[0]?.clause;
   const event = events.find(({ clauses }) => clauses.some(({ number }) => number === clause));
-  return { ...line, proof, event };
+  if (event?.name !== "close_part") return { ...line, proof, event };
+  const month = `${proof.record.legalDate?.slice(0, 7)}-01`;
+  const [closed] = await gather(visit().ledger.rows(nameOf(line.account.schema), "closed", [month]));
+  return { ...line, proof, event, period: periodOf(month, Number(closed?.months ?? 1)) };
 }
 
 /** Of the newest `most` records in the range. `next`: the position before which there are more. */
@@ -89,10 +95,10 @@ export function counterOf({ counter }: Posting): { family: string; who: string |
 }
 
 /** The month that the line bills, if it does. */
-export function billedBy({ event, proof }: Line): string | undefined {
+export function billedBy({ event, proof, period }: Line): string | undefined {
   const bills = event?.name === "close" || event?.name === "settle";
   const dated = event?.legalDate?.argument === "period";
-  return bills && dated ? proof?.record.legalDate?.slice(0, 7) : undefined;
+  return bills && dated ? proof?.record.legalDate?.slice(0, 7) : period;
 }
 
 export function clauseOf({ event, account }: Line, { clause }: Posting): string | undefined {
@@ -104,7 +110,7 @@ export function clauseOf({ event, account }: Line, { clause }: Posting): string 
 /** In the reader's language for the events that the pages know, else in the contract's words. */
 export function reasonOf(line: Line): string {
   const month = billedBy(line);
-  if (month !== undefined) return t("my.why.billed", { month: format.month(month) });
+  if (month !== undefined) return t("my.why.billed", { month: periodText(month) });
   const [first] = line.postings as [Posting];
   const { who } = counterOf(first);
   const event = `my.why.${line.event?.name}`;
@@ -112,7 +118,7 @@ export function reasonOf(line: Line): string {
   const own = postingTitle(nameOf(line.account.schema), first.clause);
   if (own !== undefined && !(word && who && t(word).includes("{who}"))) return own;
   if (word !== undefined && (who !== undefined || !t(word).includes("{who}"))) {
-    return t(word, { who: who ?? "" });
+    return t(word, { who: knownName(who ?? "", nameOf(line.account.schema)) });
   }
   return clauseOf(line, first) ?? t("my.entry", { position: line.position });
 }
@@ -131,7 +137,7 @@ export async function salesOf(line: Line): Promise<Sale[]> {
   const table = schema.tables.find(({ keys, fields }) =>
     [...keys, ...fields].some(({ name, type }) => name === "kind" && type?.words.includes("local")),
   );
-  if (month === undefined || table?.keys[0]?.name !== "period") return [];
+  if (month === undefined || line.period || table?.keys[0]?.name !== "period") return [];
   return gather(visit().ledger.rows<Sale>(nameOf(schema), table.name, [`${month}-01`]));
 }
 
@@ -146,5 +152,5 @@ export function partOf(posting: Posting, sales: Sale[]): string {
     return payer === who && seller === party ? [`my.part.${kind}.sold`] : [];
   });
   const [word = "", another] = new Set(kinds);
-  return t(isWord(word) && !another ? word : "my.part.other", { who: who ?? family });
+  return t(isWord(word) && !another ? word : "my.part.other", { who: knownName(who ?? family) });
 }

@@ -4,7 +4,8 @@ import { gather } from "../shell/load";
 import { visit } from "../shell/visit";
 import { dayOf, partsOf, startOf, step } from "./calendar";
 import type { Meter, Side } from "./holdings";
-import { nameOf } from "./shapes";
+import { combine } from "./points";
+import { isSeller, nameOf } from "./shapes";
 
 export interface Sum {
   energy: Amount;
@@ -23,10 +24,13 @@ export interface Reading {
   side: Side;
   meter: string;
   energy: Amount;
+  /** Where the contract stores it with the reading. */
+  local?: Amount;
   substitute?: boolean;
 }
 
 export const NO_ENERGY = new Amount("0 Wh");
+export const wh = (energy: Amount) => Number(energy.count) / 10 ** energy.decimals;
 const FRESH_MS = 300_000;
 
 const months = new WeakMap<Meter, Map<string, { asked: number; days: Promise<Daily[]> }>>();
@@ -35,13 +39,25 @@ export function todayAt({ zone }: Meter): string {
   return dayOf(Date.now(), zone);
 }
 
+/** Her meters added up. A day is as complete as its least complete meter. */
+async function readMonth({ schema, points }: Meter, month: string): Promise<Daily[]> {
+  const rowsAt = (point: string) => gather(visit().ledger.rows<Daily>(nameOf(schema), "daily", [`${month}-01`, point]));
+  const days = new Map<string, Daily>();
+  for (const row of (await Promise.all(points.map(rowsAt))).flat()) {
+    const key = `${row.side} ${row.day}`;
+    const other = days.get(key);
+    const slots = other && other.slots < row.slots ? other.slots : row.slots;
+    if (row.slots > 0n) days.set(key, other ? { ...row, ...sumOf([row, other]), slots } : row);
+  }
+  return [...days.values()].sort((a, b) => a.day.localeCompare(b.day));
+}
+
 /** Kept for a while, so that going from day to day asks for the readings alone. */
 function monthOf(meter: Meter, month: string, fresh: boolean): Promise<Daily[]> {
   const kept = months.get(meter) ?? new Map();
   months.set(meter, kept);
   if (fresh || !(Date.now() < kept.get(month)?.asked + FRESH_MS)) {
-    const { ledger, party } = visit();
-    const days = gather(ledger.rows<Daily>(nameOf(meter.schema), "daily", [`${month}-01`, party]));
+    const days = readMonth(meter, month);
     kept.set(month, { asked: Date.now(), days });
     days.catch(() => kept.delete(month));
   }
@@ -61,9 +77,9 @@ export function boundsOf({ zone }: Meter, day: string) {
 
 /** One call: the node leaves the neighbours' rows out. */
 export async function readingsOf(meter: Meter, day: string): Promise<Reading[]> {
-  const { ledger, party } = visit();
-  const rows = ledger.rows<Reading>(nameOf(meter.schema), "reading", [], boundsOf(meter, day));
-  return (await gather(rows)).filter((row) => row.meter === party);
+  const rows = visit().ledger.rows<Reading>(nameOf(meter.schema), "reading", [], boundsOf(meter, day));
+  const own = (await gather(rows)).filter((row) => meter.points.includes(row.meter));
+  return isSeller(meter.schema) ? combine(meter, day, own) : own;
 }
 
 export function total(amounts: readonly Amount[]): Amount {

@@ -1,4 +1,6 @@
 /** What a household wants to know first: yesterday's energy, the last bill, its balances. */
+import { Summary } from "./summary";
+import { periodText } from "./periods";
 import { href } from "../shell/area";
 import * as format from "../shell/format";
 import { Card, Figure } from "../shell/layout";
@@ -61,7 +63,7 @@ function Money({ balances, bill }: Awaited<ReturnType<typeof moneyOf>>) {
             value={format.amount(sum)}
             note={t(bill.bought ? "my.bill.bought" : "my.bill.sold")}
           />
-          <a href={billLink(bill)}>{t("my.bill.see", { month: format.month(bill.month) })}</a>
+          <a href={billLink(bill)}>{t("my.bill.see", { month: periodText(bill.month) })}</a>
         </Card>
       )}
       {balances.map(([account, balance]) => (
@@ -90,7 +92,7 @@ export function Overview({ held }: { held: Holdings }) {
   return (
     <>
       {meters.map((meter) => (
-        <LastDay key={meter.schema} meter={meter} />
+        <div key={meter.schema}><Summary meter={meter} month={meter.last.slice(0, 7)} /><LastDay meter={meter} /></div>
       ))}
       <Loaded load={money}>{(value) => <Money {...value} />}</Loaded>
       {meters.length === 0 && <Latest held={held} />}

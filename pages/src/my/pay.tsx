@@ -86,7 +86,7 @@ async function check(way: Way, values: Values, earmark: string, source: Account)
   const act = { contract: nameOf(way.schema), event: way.event, args, signer };
   const { time, events } = await (await prepareUnsigned(act)).simulate();
   const tried = events.find(({ timer }) => !timer);
-  if (tried && tried.outcome.end !== "accepted") throw new Told(refusalOf(tried.outcome, knownName(payee) || payee));
+  if (tried && tried.outcome.end !== "accepted") throw new Told(refusalOf(tried.outcome, knownName(payee)));
   async function findDuplicates(): Promise<Duplicate[]> {
     const since = new Date(+time - DUPLICATE_WINDOW_MS);
     return (await gather(postingsOf(source, { since }), 1000))

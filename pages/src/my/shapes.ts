@@ -25,3 +25,8 @@ export function hasTable(schema: SchemaReply, name: string, keys: string[], fiel
 export function positionOf(text = ""): bigint | undefined {
   return /^\d{1,18}$/.test(text) ? BigInt(text) : undefined;
 }
+
+/** The community is the seller, and a member holds several meters (community.rules). */
+export function isSeller(schema: SchemaReply): boolean {
+  return hasTable(schema, "holding", ["owner", "meter"], ["side"]);
+}

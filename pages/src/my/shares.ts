@@ -12,7 +12,7 @@ import { visit } from "../shell/visit";
 import { QUARTER_MS } from "./calendar";
 import type { Meter, Side } from "./holdings";
 import { boundsOf, NO_ENERGY, type Reading } from "./metered";
-import { hasTable, nameOf } from "./shapes";
+import { hasTable, isSeller, nameOf } from "./shapes";
 
 /** By side and start. */
 export type Shares = Map<string, Amount>;
@@ -100,7 +100,10 @@ async function fromRecords(meter: Meter, day: string, readings: Reading[]) {
 }
 
 /** Undefined: the day's records were not found together. */
-export function sharesOf(meter: Meter, day: string, readings: Reading[]) {
+export async function sharesOf(meter: Meter, day: string, readings: Reading[]) {
+  if (isSeller(meter.schema)) {
+    return new Map(readings.map((one) => [placeOf(one.side, +one.start), one.local ?? NO_ENERGY]));
+  }
   const kept = hasTable(meter.schema, "cell", ["start", "producer", "member"], ["energy"]);
   return kept ? fromCells(meter, day) : fromRecords(meter, day, readings);
 }

@@ -2,10 +2,17 @@
 import { href } from "../shell/area";
 import { Told, t } from "../shell/words";
 
-const OPTIONS = ["name", "title", "effective", "zone", "vat", "fee", "surplus-price"] as const;
+const COMMON = ["seller", "name", "title", "effective", "zone", "vat", "fee", "surplus-price"] as const;
+const OF_SELLER = ["price", "monthly-fee", "shares"] as const;
 
 /** The options of `concordat community new`. */
-export type Options = Record<(typeof OPTIONS)[number], string>;
+export type Options = Record<(typeof COMMON)[number], string> & Partial<Record<(typeof OF_SELLER)[number], string>>;
+
+export function optionNames(seller: string | undefined): readonly (keyof Options)[] {
+  return seller === "producers" ? COMMON : [...COMMON, ...OF_SELLER];
+}
+
+export const templateOf = ({ seller }: Options) => (seller === "producers" ? "solar" : "community");
 
 export interface Application {
   options: Options;
@@ -23,12 +30,14 @@ export function checkCodeOf({ key }: Application): string {
 }
 
 export function linkTo({ options, key }: Application): string {
-  return new URL(href("setup", ...OPTIONS.map((name) => options[name]), key), location.href).href;
+  const values = optionNames(options.seller).map((name) => `${options[name]}`);
+return new URL(href("setup", ...values, key), location.href).href;
 }
 
 export function applicationOf(path: string[]): Application {
-  const key = path[OPTIONS.length] ?? "";
+  const names = optionNames(path[0]);
+const key = path[names.length] ?? "";
   if (!/^ed25519:[A-Za-z0-9+/]{43}=$/.test(key)) throw new Told(t("setup.link.bad"));
-  const options = Object.fromEntries(OPTIONS.map((name, index) => [name, path[index]]));
+  const options = Object.fromEntries(names.map((name, index) => [name, path[index]]));
   return { options: options as Options, key };
 }

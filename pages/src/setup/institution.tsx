@@ -20,7 +20,7 @@ import { loadMessages, translate } from "../shell/messages";
 import { site } from "../shell/site";
 import { isKeyRefused, visit } from "../shell/visit";
 import { Told, t } from "../shell/words";
-import { type Application, applicationOf, checkCodeOf } from "./application";
+import { type Application, applicationOf, checkCodeOf, templateOf } from "./application";
 
 const VOTING_DAYS = 14;
 const NAME_TAKEN_CLAUSES = ["2.1", "2.4"];
@@ -188,7 +188,7 @@ export function Institution({ path }: { path: string[] }) {
       {(rendered) => (
         <>
           <Card title={t("setup.review")}>
-            <Settings template="solar" settings={rendered.settings} />
+            <Settings template={templateOf(rendered.options)} settings={rendered.settings} />
           </Card>
           <Steps of={rendered} />
         </>

@@ -1,47 +1,64 @@
 /** The manager's part: settings, her key, and waiting for the institutions. */
-import { WebCryptoSigner } from "concordat";
+import { paperCode, readCode } from "../entry/code";
 import { useState } from "preact/hooks";
 import { communitiesOf } from "../community/contract";
-import { goOn } from "../entry/enrol";
+import { signUp } from "../entry/enrol";
 import { go } from "../shell/area";
 import { Action, Command } from "../shell/controls";
-import { Card, Facts } from "../shell/layout";
+import { Card, Facts, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { forget, keep, recall } from "../shell/store";
-import { isKeyRefused, OWN, Visit } from "../shell/visit";
+import { isKeyRefused, Visit } from "../shell/visit";
 import { Told, t } from "../shell/words";
 import { type Application, checkCodeOf, linkTo, managerOf, type Options } from "./application";
 import { SettingsForm } from "./settings";
 
-type Pending = Application & { keys: CryptoKeyPair };
+/** Her first key is a recovery code, so that losing this browser during the vote loses nothing. */
+type Pending = Application & { code: string; isPrinted?: boolean };
 
 const PENDING = "setup";
 
 /** A name keeps its key, which the institution may already have registered. */
 async function apply(options: Options): Promise<void> {
   const party = managerOf(options);
-  const earlier = await recall<CryptoKeyPair>(`${PENDING}/${party}`);
-  const signer = await (earlier
-    ? WebCryptoSigner.from(party, earlier)
-    : WebCryptoSigner.generate(party));
-  await keep(`${PENDING}/${party}`, signer.keys);
-  await keep(PENDING, { options, key: signer.publicText, keys: signer.keys });
+  const earlier = await recall<string>(`${PENDING}/${party}`);
+  const code = earlier ?? (await paperCode(party)).code;
+  await keep(`${PENDING}/${party}`, code);
+  await keep(PENDING, { options, key: (await readCode(party, code)).signer.publicText, code });
   void navigator.storage?.persist();
 }
 
-async function finish({ options, key, keys }: Pending): Promise<void> {
+async function finish({ options, code }: Pending): Promise<void> {
   const party = managerOf(options);
-  const trial = await Visit.open({ signer: await WebCryptoSigner.from(party, keys) });
+  const trial = await Visit.open({ signer: (await readCode(party, code)).signer });
   const [community] = await trial.ledger
     .status()
     .then(() => communitiesOf(trial))
     .catch((error) => Promise.reject(isKeyRefused(error) ? new Told(t("setup.wait.key")) : error))
     .finally(() => trial.close());
   if (community === undefined) throw new Told(t("setup.wait.vote"));
-  await keep(OWN + key, { party, keys });
-  await goOn({ party, keys });
-  await Promise.all([forget(PENDING), forget(`${PENDING}/${party}`)]);
+  await signUp(party, code);
+await Promise.all([forget(PENDING), forget(`${PENDING}/${party}`)]);
   go("keys", "welcome");
+}
+
+function Backup({ pending, onDone }: { pending: Pending; onDone(): void }) {
+  const confirm = () => keep(PENDING, { ...pending, isPrinted: true }).then(onDone);
+  return (
+    <>
+      <Notice tone="warn" focus>{t("setup.backup")}</Notice>
+      <section class="card sheet">
+        <h2>{t("keys.paper.sheet", { origin: pending.options.title })}</h2>
+        <p class="code" data-code>{pending.code}</p>
+        <Facts items={[[t("entry.name"), managerOf(pending.options)], [t("keys.paper.address"), new URL(".", location.href).href], [t("setup.code"), checkCodeOf(pending)]]} />
+        <p>{t("keys.paper.use")}</p>
+      </section>
+      <div class="buttons">
+        <button type="button" class="primary" onClick={() => print()}>{t("keys.paper.print")}</button>
+        <Action label={t("keys.paper.done")} run={confirm} />
+      </div>
+    </>
+  );
 }
 
 function Waiting({ pending, onChange }: { pending: Pending; onChange(): void }) {
@@ -79,6 +96,7 @@ export function Manager() {
     setEditing(false);
     load.again();
   }
+  if (load.value && !load.value.isPrinted) return <Backup pending={load.value} onDone={load.again} />;
   return (
     <Loaded load={load}>
       {(pending) =>

@@ -2,7 +2,7 @@
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import { type Ledger, Refused, Unavailable } from "concordat";
 import { site } from "./site";
-import { currentVisit, visit } from "./visit";
+import { visit } from "./visit";
 import { Told, t } from "./words";
 
 export interface Order {
@@ -70,8 +70,7 @@ export async function desk(
     return { role, name: file.name, content };
   });
   const body = JSON.stringify({ options, files: await Promise.all(encoded) });
-  const isOwn = ledger === currentVisit()?.ledger;
-  const managed = isOwn ? await managedBy(visit().party) : options.contract;
+  const managed = where.ledger ? undefined : await managedBy(visit().party);
   const until = performance.now() + 30_000;
   for (;;) {
     const errors: unknown[] = [];

@@ -1,0 +1,81 @@
+/** The documents of a community that sells: to print, to e-mail and for the accountant. */
+import { zipSync } from "fflate";
+import { type Bill, euros } from "../my/bills";
+import { Action, save } from "../shell/controls";
+import { desk, type Order, type Work } from "../shell/desk";
+import { Notice, Table } from "../shell/layout";
+import { Told, t, type Word } from "../shell/words";
+import { linesOf } from "./job";
+import { Person, shortDay } from "./parts";
+
+/** Keeps a job's response within the gateway's limit. */
+const MEMBERS_PER_JOB = 50;
+
+const LABELS: Record<string, Word> = {
+  "invoices.xlsx": "community.bills.xlsx",
+  "lines.csv": "community.bills.csv",
+  "journal.csv": "community.bills.journal",
+};
+
+async function filesFor(job: string, { options, files }: Order, parties: string[]) {
+  const work = await desk(job, { options: { ...options, member: parties.join("\n") }, files });
+  if (work.exit !== 0) throw new Told(t("problem.other"), { cause: work.messages });
+  return work.files.filter(({ name }) => !name.endsWith(".html"));
+}
+
+async function saveArchive(order: Order, parties: string[]): Promise<void> {
+  const entries: Record<string, Uint8Array> = {};
+  for (let at = 0; at < parties.length; at += MEMBERS_PER_JOB) {
+    const some = parties.slice(at, at + MEMBERS_PER_JOB);
+    for (const { name, content } of await filesFor("invoice-mail", order, some)) entries[name] = content;
+  }
+  save(`${order.options?.month}.zip`, zipSync(entries, { level: 0 }));
+}
+
+async function saveOne(order: Order, party: string, stem: string | undefined): Promise<void> {
+  const files = await filesFor("bills", order, [party]);
+  const file = files.find(({ name }) => name === `${stem}.pdf`);
+  if (file === undefined) throw new Told(t("community.period.stale"));
+  save(file.name, file.content);
+}
+
+export function Invoices({ work, order }: { work: Work; order: Order }) {
+  const { month, draft } = order.options ?? {};
+  const rows = linesOf(work.output)
+    .map((line): Bill => JSON.parse(line))
+    .flatMap(({ party, name, bought, sold }) => [
+      ...bought.map((one) => ({ ...one, party, name, cents: one.gross_cents })),
+      ...sold.map((one) => ({ ...one, party, name, cents: -one.gross_cents })),
+    ]);
+  const parties = [...new Set(rows.map(({ party }) => party))];
+  return (
+    <>
+      <Notice tone={draft ? "info" : "good"} focus>
+        {draft ? t("community.drafts.made") : t("community.bills.documents", { count: rows.length })}
+      </Notice>
+      <div class="buttons">
+        {!draft && <Action label={t("community.bills.mail")} run={() => saveArchive(order, parties)} />}
+        {work.files.toSorted((a, b) => a.name.localeCompare(b.name)).map(({ name, content }) => (
+          <button key={name} type="button" onClick={() => save(`${month}-${name}`, content)}>
+            {t(LABELS[name] ?? "community.bills.all")} {/\d+/.exec(name)?.[0]}
+          </button>
+        ))}
+      </div>
+      <Table
+        caption={t(draft ? "community.drafts" : "community.bills")}
+        rows={rows}
+        columns={[
+          { head: t("community.member"), cell: (row) => <Person {...row} /> },
+          { head: t("community.pay_by"), cell: ({ due, cents }) => due && cents > 0 && shortDay(due) },
+          { head: t("community.amount"), cell: ({ cents }) => euros(cents), figures: true },
+          {
+            head: t("community.bill"),
+            cell: ({ party, number, file }) => (
+              <Action label={t("my.bill.pdf", { number: number ?? t("community.draft") })} run={() => saveOne(order, party, file)} />
+            ),
+          },
+        ]}
+      />
+    </>
+  );
+}

@@ -1,0 +1,216 @@
+// Shop, customer, board and auditor of `deploy/demo currency`, in French, each with one key.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { buildSync } from "esbuild";
+import { signUp, step } from "./journey.mjs";
+import { readQr, scanImage } from "./qr.mjs";
+import { play } from "./stage.mjs";
+
+const CONTRACT = "monnaie.galet";
+const FRENCH = { lang: "fr" };
+const NOTE = '=2 pains; "bio" <b>/é';
+const linesOf = ({ path }) => readFileSync(path, "utf8").trim().split("\r\n");
+const paid = (page) => page.getByRole("heading", { name: page.t("till.paid"), exact: true });
+
+function dayTotal(shop, text) {
+  return shop.locator(".figure", { hasText: shop.t("till.total") }).getByText(text).waitFor();
+}
+
+async function statistics(stage) {
+  const outfile = stage.scratch("circulation.mjs");
+  buildSync({ entryPoints: [join(stage.root, "pages/src/currency/circulation.ts")], outfile });
+  const { Circulation } = await import(outfile);
+  const all = new Circulation();
+  const holder = (party) => ({ account: party, party });
+  const five = [0, 1, 2, 3, 4];
+  const pay = (month, from, to, amount, category) =>
+    all.add({ month, kind: "paid", from: holder(from), to: holder(to), amount, category });
+  for (const n of five) all.add({ month: "1", kind: "issued", to: holder(`r${n}`), amount: 900n });
+  for (const n of five) pay("1", `r${n}`, `food${n}`, 100n, "food");
+  for (const n of five) pay("1", `food${n}`, `farm${n}`, 40n, "farms");
+  for (const n of five) pay("1", `r${n}`, "doctor", 7n, "health");
+  pay("1", "farm0", "food0", 1n, "food");
+  for (const n of five) pay("2", `r${n % 4}`, `food${n}`, 10n, "food");
+  const { months, rounds } = all.publish(["1", "2"]);
+  assert.deepEqual(Object.fromEntries(months[0].categories), { food: 501n, "": 235n });
+  assert.deepEqual([months[1].paid, months[1].categories.size], [undefined, 0]);
+  assert.deepEqual(rounds, [535n, 201n]);
+  stage.ok("no group of under five payers or payees is published, or left as a difference");
+}
+
+async function report(stage) {
+  const page = await stage.signIn(stage.story.roles.auditor.party, FRENCH);
+  await page.press("report.title");
+  const rows = linesOf(await page.saved("my.export")).map((line) => line.split(";").slice(1).join());
+  // The only bookshop is pooled with the services; one shop has redeemed.
+  for (const row of [
+    "Émissions,,1000,00",
+    "Paiements,,640,00",
+    "Reconversions,,masqué",
+    "Catégorie,Alimentation,340,00",
+    "Catégorie,Autres,300,00",
+    "Utilisation 1,,440,00",
+  ]) {
+    assert.ok(rows.includes(row), `${row} in ${rows.join("\n")}`);
+  }
+  await page.sees("31 %");
+  await step(stage, page, "currency-report");
+  await page.context().close();
+  stage.ok("the report has the story's totals");
+}
+
+async function ring(shop, amount, note) {
+  await shop.enter("my.pay.amount", amount);
+  await shop.enter("my.pay.memo", note);
+  await shop.press("till.show");
+  await shop.sees("till.waiting");
+}
+
+async function sale(stage, shop, customer) {
+  await dayTotal(shop, "60,00");
+  await ring(shop, "12,50", NOTE);
+  await shop.reload();
+  await shop.sees("till.waiting");
+  await step(stage, shop, "currency-till");
+  await customer.go("#/my");
+  await customer.press("my.scan");
+  await step(stage, customer, "currency-scan");
+  await scanImage(customer, shop);
+  for (const text of ["my.pay.review", "Boulangerie du Port", NOTE]) await customer.sees(text);
+  await step(stage, customer, "currency-review");
+  await customer.press("my.pay.now");
+  for (const [role, page] of Object.entries({ shop, customer })) {
+    await paid(page).waitFor();
+    await page.locator(".till-display").getByText(NOTE, { exact: true }).waitFor();
+    await step(stage, page, `currency-paid-${role}`);
+    assert.doesNotMatch(await page.locator("main").innerText(), /67,50|80,00/); // her balance
+  }
+  await dayTotal(shop, "72,50");
+  await shop.press("till.next");
+  stage.ok("the customer scans and confirms, and both see the payment with its note");
+}
+
+async function failover(stage, shop, customer) {
+  await ring(shop, "5", "Tarte");
+  await customer.go((await readQr(shop)).replace("/5.00", "/1.00"));
+  await customer.press("my.pay.now");
+  await shop.sees("till.differs");
+  assert.equal(await paid(shop).count(), 0);
+  await paid(customer).waitFor();
+  await customer.go(await readQr(shop));
+  await customer.sees("my.pay.review");
+  // The leader records the payment, and dies before the customer hears of it.
+  const leader = await stage.leader();
+  let killed;
+  const loseReply = async (route) => {
+    await route.fetch();
+    killed = stage.kill(leader);
+    await killed;
+    await route.abort();
+  };
+  await customer.route("**/Submit", loseReply, { times: 1 });
+  await customer.press("my.pay.now");
+  for (const page of [customer, shop]) await paid(page).waitFor();
+  assert.ok(killed);
+  await stage.start(leader);
+  await shop.press("till.next");
+  // Then the node behind the till's own gateway dies while a code is shown.
+  await ring(shop, "2", "Café");
+  await customer.go(await readQr(shop));
+  await customer.sees("my.pay.review");
+  await stage.kill("ville");
+  await customer.press("my.pay.now");
+  for (const page of [customer, shop]) await paid(page).waitFor();
+  await stage.start("ville");
+  await dayTotal(shop, "79,50");
+  assert.equal(await shop.locator(".my-lines > li").count(), 5);
+  await shop.press("till.next");
+  stage.ok("too little is not Paid, and each payment appears once although nodes are killed");
+}
+
+async function refund(stage, shop, customer) {
+  await customer.press("my.overview");
+  await customer.sees("60,50");
+  const open = () => shop.press(shop.locator("li", { hasText: NOTE }).getByRole("link"));
+  await open();
+  await shop.sees("my.when");
+  await shop.enter("my.pay.amount", "10");
+  await step(stage, shop, "currency-refund");
+  await shop.press("my.pay.next");
+  await shop.press("my.pay.now");
+  await shop.sees("till.refunded");
+  await customer.sees("70,50");
+  await step(stage, customer, "currency-overview");
+  await shop.press("till.back");
+  await open();
+  await shop.sees("my.when");
+  await shop.enter("my.pay.amount", "2,51");
+  await shop.press("my.pay.next");
+  await shop.sees("till.refund.most", { rest: "2,50 GAL" });
+  await shop.press("till.back");
+  await dayTotal(shop, "69,50");
+  const [, ...rows] = linesOf(await shop.saved("till.export.month"));
+  const amounts = rows.map((row) => row.split(";")[3]);
+  assert.deepEqual(amounts, ["60,00", "12,50", "1,00", "4,00", "2,00", "-10,00"]);
+  assert.ok(rows[1].endsWith(`;"'=2 pains; ""bio"" <b>/é"`), rows[1]);
+  stage.ok("a refund appears without a reload, is limited to the sale, and is exported");
+}
+
+async function shops(stage, page) {
+  await page.press("my.shops");
+  await page.sees("Librairie La Vigie");
+  assert.equal(await page.locator(".my-lines > li").count(), 11);
+  await step(stage, page, "currency-shops");
+  await page.enter("till.shops.search", "epicerie");
+  await page.press(page.getByRole("link", { name: "Épicerie Benali" }));
+  await page.enter("my.pay.amount", "3");
+  await page.press("my.pay.next");
+  await page.press("my.pay.now");
+  await paid(page).waitFor();
+  await page.go(`#/cases/${CONTRACT}`);
+  for (const text of ["local:view.top_up", /FR\d\d/]) await page.sees(text);
+  await page.locator("main").getByText(stage.story.roles.customer.party).waitFor();
+  await step(stage, page, "currency-top-up");
+  await page.go("#/circulation");
+  await page.sees("problem.others");
+  stage.ok("a customer finds shops by name, and the details for topping up");
+}
+
+async function board(stage) {
+  const page = await stage.signIn(stage.story.roles.board.party, FRENCH);
+  for (const text of ["local:view.payouts", "Épicerie Benali", "24,50"]) await page.sees(text);
+  await step(stage, page, "currency-board");
+  await page.go(`#/cases/${CONTRACT}`);
+  await page.sees("975,00");
+  await step(stage, page, "currency-funds");
+  await page.press("local:tab.members");
+  await page.press(page.getByRole("link", { name: "Paul Garnier" }));
+  await page.sees("108,00");
+  await step(stage, page, "currency-member");
+  await page.press("local:event.leave");
+  await page.press("forms.sign");
+  await page.locator("[data-receipt]").waitFor();
+  await page.go(`#/cases/${CONTRACT}`);
+  await page.press("local:tab.bank");
+  await page.press(page.locator("a[href$=bank-export]"));
+  await page.press("community.orders.look");
+  await page.press("community.order");
+  const file = linesOf(await page.saved("community.save.file")).join();
+  assert.match(file, /24\.50.*Epicerie Benali/s);
+  await step(stage, page, "currency-payout");
+  stage.ok("the board starts on what is to be paid out, and orders it from the stored list");
+}
+
+await play(
+  async (stage) => {
+    await statistics(stage);
+    await report(stage);
+    const shop = await stage.signIn(stage.story.roles.shop.party, FRENCH);
+    const customer = await signUp(stage, stage.story.roles.customer, FRENCH);
+    for (const part of [sale, failover, refund]) await part(stage, shop, customer);
+    await shops(stage, customer);
+    await board(stage);
+  },
+  { story: "currency" },
+);
