@@ -2,9 +2,10 @@
 // under strict reads and with her key alone. --data FILE takes October 2022 from a table with the
 // columns ts (Unix seconds), cNN and pNN (Wh).
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { appendFileSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { unzipSync } from "fflate";
 import { PATIENCE_MS } from "./lab.mjs";
 import { play } from "./stage.mjs";
 
@@ -64,6 +65,7 @@ async function apply(stage, page) {
     name: "Sonnen Tal",
     effective: "2022-10-04",
     vat: "19 %",
+    price: "0,12",
     fee: "1,5",
     "surplus-price": "0,075",
   };
@@ -74,6 +76,9 @@ async function apply(stage, page) {
   const fixed = { name: "Sonnental", effective: "2022-10-01", fee: "0,01" };
   for (const [name, text] of Object.entries(fixed)) await page.enter(`setup.${name}`, text);
   await page.press("setup.create");
+  stage.paperKey = await page.locator("[data-code]").textContent();
+  await german(stage, page, "setup-key");
+  await page.press("keys.paper.done");
   await page.press("setup.finish");
   await page.sees("setup.wait.key");
   await german(stage, page, "setup-waiting");
@@ -93,7 +98,7 @@ async function approve(stage, manager, { at, code }) {
   await page.upload("council.vote.key", stage.path("ville/keys/governance.key"));
   await page.press("event.ledger.propose");
   await page.press(page.getByRole("link", { name: page.t("council.proposal", { number: "" }) }));
-  await page.sees("council.origin.verified", { template: "solar" });
+  await page.sees("council.origin.verified", { template: "community" });
   for (const text of ["EEG Sonnental/Süd <b>", ZONE, "19 %", "0,075", "council.origin.policy"])
     await page.sees(text);
   await german(stage, page, "setup-provenance");
@@ -126,10 +131,10 @@ async function admit(stage, page, slots) {
   const rows = Object.keys(slots.at(-1)[1]).map((meter) => {
     const [n, [first]] = [numberOf(meter), slots.find(([, wh]) => meter in wh)];
     const price = meter[0] === "p" ? "0,12" : "";
-    return `${n};Huber ${n};${address};${iban(n)};M-${n};15.09.2022;;${pointOf(meter)};${price};${dayOf(first)}`;
+    return `${n};Huber ${n};${address};${iban(n)};M-${n};15.09.2022;;${pointOf(meter)};${price};${dayOf(first)};;huber${n}@example.org`;
   });
   const list = [
-    head,
+    head.includes("E-Mail") ? head : `${head};E-Mail`,
     `${own};Verein;${address};${iban(99)};;;DE98ZZZ09999999999`,
     `${buyer};Strom AG;${address}`,
     ...rows,
@@ -151,19 +156,22 @@ async function admit(stage, page, slots) {
   await page.upload("community.list.file", stage.scratch("Mitglieder.csv", list));
   await page.press("community.list.admit");
   await page.sees("community.recorded", { count: rows.length, all: rows.length });
+  await page.sees("community.list.stored");
   await german(stage, page, "setup-members");
+  await page.upload("community.list.file", stage.scratch("Eine.csv", `${head}\r\n${rows[0]}`));
+  await page.sees("community.list.partial", { count: rows.length - 1 });
   stage.ok("one list admits the members, and its mistakes are explained in German");
 }
 
 /** In no known layout. By its last column, the grid operator allocated nothing to c02. */
-function meterFile(stage, name, slots) {
+function meterFile(stage, name, slots, share = (meter) => (meter === "c02" ? 0 : "")) {
   const rows = slots.flatMap(([start, all]) =>
     Object.entries(all).map(([meter, wh]) =>
       [
         timeOf(start),
         pointOf(meter),
         meter[0] === "c" ? [wh, ""] : ["", wh],
-        meter === "c02" ? 0 : "",
+        share(meter),
       ].join(),
     ),
   );
@@ -171,6 +179,7 @@ function meterFile(stage, name, slots) {
 }
 
 async function importReadings(stage, page, slots) {
+  await page.reload();
   await page.press("community.tab.import");
   await page.upload("community.files", meterFile(stage, "Anfang.csv", slots.slice(0, -8)));
   const columns = {
@@ -192,7 +201,7 @@ async function importReadings(stage, page, slots) {
   await page.press("community.check_again");
   await page
     .getByRole("table", { name: page.t("community.allocation") })
-    .getByText(partyOf("c02"))
+    .getByText("Huber 2 (")
     .waitFor();
   await page.press("community.record");
   await page.sees("community.recorded");
@@ -205,10 +214,24 @@ async function importReadings(stage, page, slots) {
   stage.ok("columns and answers are confirmed once, and the operator's allocation is compared");
 }
 
+const pdfText = ({ path }) => execFileSync("pdftotext", ["-layout", path, "-"], { encoding: "utf8" });
+const documentOf = (page, name) => page.locator("tr", { hasText: name }).getByRole("button");
+
+function isAt(page, step, status) {
+  const item = page.locator(".community-steps > li", { hasText: page.t(`community.step.${step}`) });
+  return item.getByText(page.t(`community.step.${status}`), { exact: true }).waitFor();
+}
+
 async function bill(stage, page, slots) {
   await page.press("community.to_month");
-  await page.press("community.close");
-  await page.press("forms.sign");
+  await isAt(page, "close", "open");
+  await page.press("community.drafts.make");
+  await page.sees("community.drafts.made");
+  assert.match(pdfText(await page.saved(documentOf(page, "Huber 2 ("))), /Entwurf/i);
+  await german(stage, page, "setup-draft");
+  await page.press("community.period.close");
+  await isAt(page, "close", "done");
+  await isAt(page, "collect", "open");
   await page.press("community.bills.make");
   const lines = read((await page.saved("community.bills.csv")).path)
     .trim()
@@ -218,14 +241,26 @@ async function bill(stage, page, slots) {
   const side = (all, letter) =>
     sum(Object.entries(all).map(([meter, wh]) => (meter[0] === letter ? +wh : 0)));
   const shared = sum(slots.map(([, all]) => Math.min(side(all, "c"), side(all, "p")))) / 1000;
-  const local = lines.filter((line) => line.includes("Lokale Energie"));
+  const local = lines.filter((line) => /RE-.*Lokale Energie/.test(line.join()));
   const billed = sum(
     local.map((line) => +line[lines[0].indexOf("Energie (kWh)")].replace(",", ".")),
   );
   assert.equal(billed.toFixed(6), shared.toFixed(6));
-  assert.match(read((await page.saved("community.bills.all")).path), /Huber 2.*19\s%/s);
+  assert.match(pdfText(await page.saved("community.bills.all")), /Huber 2.*19\s%/s);
+  const invoice = await page.saved(documentOf(page, "Huber 2 ("));
+  stage.invoice = pdfText(invoice);
+  const archive = unzipSync(readFileSync((await page.saved("community.bills.mail")).path));
+  assert.ok(invoice.name in archive);
+  assert.match(`${Buffer.from(archive[invoice.name.replace(".pdf", ".eml")])}`, /huber2@example/);
+  await page.press("community.step.sent");
+  await isAt(page, "send", "done");
+  await german(stage, page, "setup-month");
 
-  await page.press("community.tab.bank");
+  await page.press("community.step.collect");
+  await page.choose("community.what", "pay");
+  await page.press("community.orders.look");
+  await page.sees("community.uncovered");
+  await page.choose("community.what", "collect");
   await page.press("community.orders.look");
   await page.sees(/erst am .* fällig/);
   await german(stage, page);
@@ -288,12 +323,72 @@ async function book(stage, page) {
   );
 }
 
+async function nextMonth(stage, first, slots) {
+  const days = slots.slice(-16).map(([, all], at) => [1667559600 + 900 * at, all]);
+  const file = meterFile(stage, "November.csv", days, (meter) => (meter[0] === "c" ? 500 : ""));
+  await first.press("community.tab.import");
+  await first.upload("community.files", file);
+  await first.press("community.ask.shares");
+  await first.getByRole("table", { name: first.t("community.to_record") }).waitFor();
+  await first.press("community.record");
+  await first.sees("community.recorded");
+  await german(stage, first, "setup-allocation");
+  await first.press("community.tab.members");
+  await first.press("community:event.charge");
+  await first.control("forms.check").waitFor();
+  await german(stage, first, "setup-charge");
+
+  const page = await stage.visit({ ...GERMAN, at: `#/join/${MANAGER}/${stage.paperKey}` });
+  await page.press("entry.code.go");
+  await page.control("shell.sign_out").waitFor();
+  await page.go(`#/community/${CONTRACT}/month/2022-10`);
+  await isAt(page, "book", "open");
+  for (const text of ["community.list.stored", "Huber 2"]) await page.sees(text);
+  await page.context().close();
+  stage.ok("the operator's shares are recorded, and the printed key finds the list elsewhere");
+}
+
+async function household(stage) {
+  const page = await stage.signIn(partyOf("c02"), { ...GERMAN, at: "#/my" });
+  const row = async (word) => {
+    const cells = page.getByRole("row", { name: page.t(word) }).getByRole("cell");
+    await cells.first().waitFor();
+    return (await cells.allTextContents()).join().replace(/\s/g, "");
+  };
+  // November, not billed: 8 of 32 kWh. October: 24. Both at 0.13 EUR with 19 % VAT.
+  assert.equal(await row("my.used.share"), "25%,75%");
+  assert.equal(await row("my.used.money"), "≈1,24€,3,71€");
+  await page.press("my.saving.basis");
+  await page.enter("my.saving.price", "0,30");
+  await page.press("my.saving.apply");
+  await page.sees("3,49");
+  assert.equal(await row("my.saving"), "≈1,16€,3,49€");
+  await page.sees("my.best_hours", { from: 12, to: 15 });
+  await german(stage, page, "household-overview");
+  for (const [day, local] of [["2022-11-04", "0,5"], ["2022-10-04", "1,5"]]) {
+    await page.go(`#/my/energy/${day}`);
+    await page.sees(new RegExp(`4\\. ${day.includes("-11-") ? "November" : "Oktober"}`));
+    await page.locator(".legend .sun").waitFor();
+    const [, ...lines] = read((await page.saved("my.export")).path).trim().split("\r\n");
+    assert.equal(lines.length, 16);
+    assert.match(lines[0], new RegExp(`^${day} 12:00;.*;2,0+;${local}0*$`));
+  }
+  await german(stage, page, "household-day");
+  await page.press("my.bills");
+  await page.press(page.getByRole("link", { name: "Oktober 2022" }));
+  assert.equal(pdfText(await page.saved("my.bill.pdf")), stage.invoice);
+  assert.match(stage.invoice, /Huber 2/);
+  await german(stage, page, "household-bill");
+  await page.context().close();
+  stage.ok("a household sees cost and saving beside last month's, and gets the manager's invoice");
+}
+
 async function ownPresentation(stage, page) {
   await page.go("#/forms");
-  await page.sees("solar:event.close");
+  await page.sees("community:event.close_part");
   await german(stage, page);
   const write = (text) => {
-    const file = { match: { contracts: [CONTRACT] }, labels: { "event.close": text } };
+    const file = { match: { contracts: [CONTRACT] }, labels: { "event.close_part": text } };
     return stage.scratch("presentations/own.ui.json", `\ufeff${JSON.stringify(file)}`);
   };
   const config = stage.path("ville/gateway/gateway.yaml");
@@ -304,12 +399,12 @@ async function ownPresentation(stage, page) {
   });
   assert.match(
     `${refused.stderr}`,
-    /own\.ui\.json: labels: 'event.close': expected texts by language/,
+    /own\.ui\.json: labels: 'event.close_part': expected texts by language/,
   );
   write({ de: "Unser <i>Abschluss</i>" });
   await stage.start("ville/gateway");
   await page.reload();
-  for (const text of ["Unser <i>Abschluss</i>", "solar:event.pay_vat", "bank:event.bank_order"])
+  for (const text of ["Unser <i>Abschluss</i>", "community:event.pay_vat", "bank:event.bank_order"])
     await page.sees(text);
   stage.ok("the contract has its template's translations, and a local file overrides them");
 }
@@ -319,7 +414,8 @@ await play(
     const slots = october(stage.options.data);
     const page = await stage.visit(GERMAN);
     await approve(stage, page, await apply(stage, page));
-    for (const step of [admit, importReadings, bill, book, ownPresentation])
+    const later = stage.options.data ? [] : [nextMonth, household];
+    for (const step of [admit, importReadings, bill, book, ...later, ownPresentation])
       await step(stage, page, slots);
   },
   { options: { data: { type: "string" } } },

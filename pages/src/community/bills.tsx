@@ -65,7 +65,10 @@ export function Bills({ of, month, isDraft }: { of: Community; month: string; is
   const none = work?.files.length === 0;
   return (
     <Card title={t(isDraft ? "community.drafts" : "community.bills")}>
-      <Form label={t(isDraft ? "community.drafts.make" : "community.bills.make")} run={() => make(!isDraft)}>
+      <Form
+        label={t(isDraft ? "community.drafts.make" : "community.bills.make")}
+        run={() => make(!isDraft)}
+      >
         <PeopleField name={list} />
       </Form>
       {(none || lines.length > 0) && (
@@ -80,7 +83,13 @@ export function Bills({ of, month, isDraft }: { of: Community; month: string; is
           <Action label={t("community.bills.anyway")} run={() => make(false)} />
         </div>
       )}
-      {work && !none && (of.isSeller ? <Invoices key={work} work={work} order={{ options, files }} /> : <Made key={work} month={month} work={work} />)}
+      {work &&
+        !none &&
+        (of.isSeller ? (
+          <Invoices key={work} work={work} order={{ options, files }} />
+        ) : (
+          <Made key={work} month={month} work={work} />
+        ))}
     </Card>
   );
 }

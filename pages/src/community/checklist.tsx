@@ -29,13 +29,26 @@ async function debtsOf(of: Community, period: string) {
   const reminded = new Set(reminders.filter((one) => one.pay_by >= today).map(({ who }) => who));
   const balances = await balancesOf(visit().ledger, of.name, "wallet", [...dueBy.keys()]);
   const debts = [...dueBy]
-    .map(([who, due], at) => ({ who, due, open: (balances[at] as Amount).add(asked.get(who) ?? "0 EUR").negate() }))
+    .map(([who, due], at) => ({
+      who,
+      due,
+      open: (balances[at] as Amount).add(asked.get(who) ?? "0 EUR").negate(),
+    }))
     .filter(({ open }) => open.count > 0n);
-  const sum = (some: typeof debts) => total(some.map(({ open }) => open), "EUR", 2);
+  const sum = (some: typeof debts) =>
+    total(
+      some.map(({ open }) => open),
+      "EUR",
+      2,
+    );
   return {
     documents: documents.length,
     unordered: sum(debts),
-    ordered: total(orders.filter(({ who }) => dueBy.has(who)).map(({ amount }) => amount), "EUR", 2),
+    ordered: total(
+      orders.filter(({ who }) => dueBy.has(who)).map(({ amount }) => amount),
+      "EUR",
+      2,
+    ),
     overdue: sum(debts.filter(({ who, due }) => due < today && !reminded.has(who))),
   };
 }
@@ -59,8 +72,12 @@ function Step(props: {
   return (
     <li>
       <div>
-        {status === "later" ? <span>{label}</span> : (
-          <a href={isAddress ? target : location.hash} onClick={isAddress ? undefined : reveal}>{label}</a>
+        {status === "later" ? (
+          <span>{label}</span>
+        ) : (
+          <a href={isAddress ? target : location.hash} onClick={isAddress ? undefined : reveal}>
+            {label}
+          </a>
         )}
         <Badge tone={TONES[status]}>{t(`community.step.${status}`)}</Badge>
       </div>
@@ -102,14 +119,27 @@ export function Checklist(props: {
   const bank = href("community", of.name, "bank");
   function show({ documents, unordered, ordered, overdue }: Awaited<ReturnType<typeof debtsOf>>) {
     const isPaid = documents > 0 && unordered.count + ordered.count === 0n;
-    const owing = (name: "collect" | "book" | "remind", sum: Amount, isDone: boolean, target: string) => (
-      <Step name={name} status={sum.count > 0n ? "open" : isDone ? "done" : "later"} target={target}>
+    const owing = (
+      name: "collect" | "book" | "remind",
+      sum: Amount,
+      isDone: boolean,
+      target: string,
+    ) => (
+      <Step
+        name={name}
+        status={sum.count > 0n ? "open" : isDone ? "done" : "later"}
+        target={target}
+      >
         {sum.count > 0n && t(`community.step.${name}.sum`, { sum: format.amount(sum) })}
       </Step>
     );
     return (
       <ol class="community-steps">
-        <Step name="readings" status={missing === 0 ? "done" : "open"} target={href("community", of.name, "import")}>
+        <Step
+          name="readings"
+          status={missing === 0 ? "done" : "open"}
+          target={href("community", of.name, "import")}
+        >
           {!!missing && t("community.step.missing", { number: format.number(missing) })}
         </Step>
         <Step name="close" status={closing} target={t("community.closing")} />

@@ -1,7 +1,8 @@
 /** An energy community's contract, known by what it declares, and who takes part in it. */
-import { isSeller } from "../my/shapes";
+
 import { Amount, type Key, type Ledger, type RowsOptions } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
+import { isSeller } from "../my/shapes";
 import { gather } from "../shell/load";
 import { type Visit, visit } from "../shell/visit";
 
@@ -32,14 +33,16 @@ export function signerOf(schema: SchemaReply, event: string): string {
 /** Those that this visitor signs for. */
 export async function communitiesOf(who: Visit): Promise<Community[]> {
   return (await who.schemas())
-    .filter((one) => isSeller(one) || (declares(one.events, EVENTS) && declares(one.tables, TABLES)))
+    .filter(
+      (one) => isSeller(one) || (declares(one.events, EVENTS) && declares(one.tables, TABLES)),
+    )
     .map((schema) => {
       const dated = schema.events.find(({ name }) => name === "metering")?.legalDate;
       return {
         name: schema.contract?.name ?? "",
         title: schema.contract?.title ?? "",
         organiser: signerOf(schema, "admit"),
-isSeller: isSeller(schema),
+        isSeller: isSeller(schema),
         grid: signerOf(schema, "metering"),
         zone: dated?.zone || "UTC",
       };
@@ -85,11 +88,15 @@ async function pointsOf(c: Community): Promise<Member[]> {
     rowsOf<Span>(c, "stay"),
   ]);
   return points.map((point) => {
-    const changes = [...stays.filter(({ meter }) => meter === point.meter), point].flatMap((span) => [
-      { since: span.since, inside: true },
-      { since: span.until, inside: false },
-    ]);
-    const presence = [{ since: ALWAYS, inside: false }, ...changes].filter(({ since }) => since < NEVER);
+    const changes = [...stays.filter(({ meter }) => meter === point.meter), point].flatMap(
+      (span) => [
+        { since: span.since, inside: true },
+        { since: span.until, inside: false },
+      ],
+    );
+    const presence = [{ since: ALWAYS, inside: false }, ...changes].filter(
+      ({ since }) => since < NEVER,
+    );
     return { ...point, presence };
   });
 }
@@ -108,7 +115,11 @@ export async function membersOf(c: Community): Promise<Member[]> {
   return [
     ...producers.map(({ meter, price }) => ({ meter, price, side: "made" as const })),
     ...consumers.map(({ meter }) => ({ meter, side: "used" as const })),
-  ].map((one) => ({ ...one, owner: one.meter, presence: presence.filter(({ meter }) => meter === one.meter) }));
+  ].map((one) => ({
+    ...one,
+    owner: one.meter,
+    presence: presence.filter(({ meter }) => meter === one.meter),
+  }));
 }
 
 export function metersOf(members: Member[]): string[] {

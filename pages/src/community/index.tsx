@@ -43,7 +43,9 @@ function Bank({ of }: { of: Community }) {
 function Screens({ all, path }: { all: Community[]; path: string[] }) {
   const [name = all[0]?.name, tab = "month", month] = path;
   const of = all.find((one) => one.name === name);
-  const tabs = (visit().party === of?.organiser ? TABS : GRID_TABS).filter((one) => one !== "origin" || !of?.isSeller);
+  const tabs = (visit().party === of?.organiser ? TABS : GRID_TABS).filter(
+    (one) => one !== "origin" || !of?.isSeller,
+  );
   // If the stored list cannot be fetched, the screens ask for the file.
   const list = useLoad(async () => of && restoreList(of.name), [of]);
   useNames();

@@ -4,8 +4,9 @@ import { type Bill, euros } from "../my/bills";
 import { Action, save } from "../shell/controls";
 import { desk, type Order, type Work } from "../shell/desk";
 import { Notice, Table } from "../shell/layout";
+import { translate } from "../shell/messages";
 import { Told, t, type Word } from "../shell/words";
-import { linesOf } from "./job";
+import { linesOf, messagesOf } from "./job";
 import { Person, shortDay } from "./parts";
 
 /** Keeps a job's response within the gateway's limit. */
@@ -19,7 +20,10 @@ const LABELS: Record<string, Word> = {
 
 async function filesFor(job: string, { options, files }: Order, parties: string[]) {
   const work = await desk(job, { options: { ...options, member: parties.join("\n") }, files });
-  if (work.exit !== 0) throw new Told(t("problem.other"), { cause: work.messages });
+  if (work.exit !== 0) {
+    const why = messagesOf(work).map(translate).join(" · ");
+    throw new Told(`${t("community.bills.not")} ${why}`);
+  }
   return work.files.filter(({ name }) => !name.endsWith(".html"));
 }
 
@@ -27,7 +31,8 @@ async function saveArchive(order: Order, parties: string[]): Promise<void> {
   const entries: Record<string, Uint8Array> = {};
   for (let at = 0; at < parties.length; at += MEMBERS_PER_JOB) {
     const some = parties.slice(at, at + MEMBERS_PER_JOB);
-    for (const { name, content } of await filesFor("invoice-mail", order, some)) entries[name] = content;
+    for (const { name, content } of await filesFor("invoice-mail", order, some))
+      entries[name] = content;
   }
   save(`${order.options?.month}.zip`, zipSync(entries, { level: 0 }));
 }
@@ -51,27 +56,39 @@ export function Invoices({ work, order }: { work: Work; order: Order }) {
   return (
     <>
       <Notice tone={draft ? "info" : "good"} focus>
-        {draft ? t("community.drafts.made") : t("community.bills.documents", { count: rows.length })}
+        {draft
+          ? t("community.drafts.made")
+          : t("community.bills.documents", { count: rows.length })}
       </Notice>
       <div class="buttons">
-        {!draft && <Action label={t("community.bills.mail")} run={() => saveArchive(order, parties)} />}
-        {work.files.toSorted((a, b) => a.name.localeCompare(b.name)).map(({ name, content }) => (
-          <button key={name} type="button" onClick={() => save(`${month}-${name}`, content)}>
-            {t(LABELS[name] ?? "community.bills.all")} {/\d+/.exec(name)?.[0]}
-          </button>
-        ))}
+        {!draft && (
+          <Action label={t("community.bills.mail")} run={() => saveArchive(order, parties)} />
+        )}
+        {work.files
+          .toSorted((a, b) => a.name.localeCompare(b.name))
+          .map(({ name, content }) => (
+            <button key={name} type="button" onClick={() => save(`${month}-${name}`, content)}>
+              {t(LABELS[name] ?? "community.bills.all")} {/\d+/.exec(name)?.[0]}
+            </button>
+          ))}
       </div>
       <Table
         caption={t(draft ? "community.drafts" : "community.bills")}
         rows={rows}
         columns={[
           { head: t("community.member"), cell: (row) => <Person {...row} /> },
-          { head: t("community.pay_by"), cell: ({ due, cents }) => due && cents > 0 && shortDay(due) },
+          {
+            head: t("community.pay_by"),
+            cell: ({ due, cents }) => due && cents > 0 && shortDay(due),
+          },
           { head: t("community.amount"), cell: ({ cents }) => euros(cents), figures: true },
           {
             head: t("community.bill"),
             cell: ({ party, number, file }) => (
-              <Action label={t("my.bill.pdf", { number: number ?? t("community.draft") })} run={() => saveOne(order, party, file)} />
+              <Action
+                label={t("my.bill.pdf", { number: number ?? t("community.draft") })}
+                run={() => saveOne(order, party, file)}
+              />
             ),
           },
         ]}

@@ -1,8 +1,8 @@
 /** What a job of the desk has found, and the requests that it gives to be signed. */
 import { desk, type Order, type Work } from "../shell/desk";
+import type { Visit } from "../shell/visit";
 import { Told, t } from "../shell/words";
 import type { Community } from "./contract";
-import type { Visit } from "../shell/visit";
 import type { Mapping } from "./mapping";
 
 export type Actor = Pick<Visit, "party" | "ledger">;

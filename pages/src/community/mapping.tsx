@@ -81,14 +81,21 @@ export function useMapping(kind: keyof typeof FIELDS, contract: string, files?: 
   const nameOf = ({ headings }: Mapping) => `mapping/${JSON.stringify([kind, contract, headings])}`;
   const confirmed = mapping?.confirmed ? mapping : undefined;
   const column = fields.map((field) => `${field}=${confirmed?.columns[field] ?? ""}`).join("\n");
-  const options: Options = { ...confirmed?.reused, ...(confirmed && hasColumns(confirmed) && { column }) };
+  const options: Options = {
+    ...confirmed?.reused,
+    ...(confirmed && hasColumns(confirmed) && { column }),
+  };
   async function saved(): Promise<Mapping | undefined> {
     if (mapping || !files) return confirmed;
     const layout = await layoutOf(files);
     return (await recall<Mapping>(nameOf(layout))) ?? layout;
   }
   /** Applies what is saved for a job's layout, or shows its proposal. True: it must run again. */
-  async function offer(job: { exit: number; messages: string[]; mapping?: Mapping }): Promise<boolean> {
+  async function offer(job: {
+    exit: number;
+    messages: string[];
+    mapping?: Mapping;
+  }): Promise<boolean> {
     const { exit, messages, mapping: proposal } = job;
     if (proposal && !proposal.confirmed && !(mapping && hasColumns(mapping))) {
       setDoubts(messages.filter((line) => line.includes("--column ")));

@@ -1,15 +1,15 @@
 /** Who takes part, at which price and with which balance; joining and leaving. */
-import { href } from "../shell/area";
-import { hasDirectory, loadNames } from "../shell/names";
-import { Terms } from "./terms";
+
 import { Amount } from "concordat";
 import { useState } from "preact/hooks";
 import { Form } from "../forms/Form";
+import { href } from "../shell/area";
 import { Action, Files, Form as Questions, save, useAction } from "../shell/controls";
 import { desk } from "../shell/desk";
 import * as format from "../shell/format";
 import { Card, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { hasDirectory, loadNames } from "../shell/names";
 import { visit } from "../shell/visit";
 import { language, Told, t } from "../shell/words";
 import { addDays, todayIn } from "./calendar";
@@ -29,6 +29,7 @@ import { AdmitOne, SamePerson } from "./names";
 import { adoptMemberList, Fold, keepList, Said, Storage, shortDay, withName } from "./parts";
 import { Ambiguities } from "./questions";
 import { Recording } from "./recording";
+import { Terms } from "./terms";
 
 type Tariff = { meter: string; since: string; price: Amount };
 type Listed = Member & { balance: Amount; tariffs: Tariff[] };
@@ -184,10 +185,18 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
                   <Recording
                     as={job.as}
                     requests={requests}
-                    label={t("community.list.admit")} onDone={finish.start} /></>)}
-{finish.note}
-{hasNames && dropped > 0 && <Notice tone="warn">{t("community.list.partial", { count: dropped })}</Notice>}
-{hasNames && (isAdmitted || events.length === 0) && <Storage contract={of.name} file={file} />}
+                    label={t("community.list.admit")}
+                    onDone={finish.start}
+                  />
+                </>
+              )}
+              {finish.note}
+              {hasNames && dropped > 0 && (
+                <Notice tone="warn">{t("community.list.partial", { count: dropped })}</Notice>
+              )}
+              {hasNames && (isAdmitted || events.length === 0) && (
+                <Storage contract={of.name} file={file} />
+              )}
             </>
           );
         }}
@@ -204,7 +213,7 @@ async function saveBlankList({ zone, isSeller }: Community): Promise<void> {
     effective: "2026-01-01",
     zone,
     vat: "0",
-...(isSeller ? { price: "0.1" } : { seller: "producers" }),
+    ...(isSeller ? { price: "0.1" } : { seller: "producers" }),
     ...(country && { country }),
   };
   const { files, messages } = await desk("community-new", { options });
@@ -242,11 +251,16 @@ export function Members({ of }: { of: Community }) {
         <Fold title={t("community.list")}>
           <FromList of={of} onDone={load.again} />
         </Fold>
-        {of.isSeller && members.length > 0 && <Terms of={of} members={members} onDone={load.again} />}
-{!of.isSeller && <Fold title={t("community.admit")}>
-          <p>{t("community.admit.help")}</p>
-          <AdmitOne {...form} /></Fold>}
-{!of.isSeller && members.length > 0 && (
+        {of.isSeller && members.length > 0 && (
+          <Terms of={of} members={members} onDone={load.again} />
+        )}
+        {!of.isSeller && (
+          <Fold title={t("community.admit")}>
+            <p>{t("community.admit.help")}</p>
+            <AdmitOne {...form} />
+          </Fold>
+        )}
+        {!of.isSeller && members.length > 0 && (
           <Fold title={t("community.leave")}>
             <p>{t("community.leave.help")}</p>
             <Form {...form} event="leave" options={{ meter: metersOf(members) }} />
@@ -261,7 +275,11 @@ export function Members({ of }: { of: Community }) {
       </Card>
       <Card title={t("community.members")}>
         <Loaded load={load}>{(all) => <List of={of} members={all} />}</Loaded>
-{members.length > 0 && <a class="button" href={href("invitations")}>{t("community.invite")}</a>}
+        {members.length > 0 && (
+          <a class="button" href={href("invitations")}>
+            {t("community.invite")}
+          </a>
+        )}
       </Card>
     </>
   );

@@ -1,8 +1,7 @@
 /** A month: whether its readings are there, its closing, and what follows from that. */
-import { useMemo, useState } from "preact/hooks";
-import { Checklist } from "./checklist";
-import { ClosePeriod, dryRun, periodAround } from "./period";
+
 import type { Amount } from "concordat";
+import { useMemo, useState } from "preact/hooks";
 import { Form } from "../forms/Form";
 import { href } from "../shell/area";
 import * as format from "../shell/format";
@@ -12,9 +11,11 @@ import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { Bills } from "./bills";
 import { addMonths, todayIn } from "./calendar";
+import { Checklist } from "./checklist";
 import { type Community, membersOf, rowsOf, total } from "./contract";
 import { type Daily, Gaps, stripsOf } from "./gaps";
 import { Fold, shortDay, withName } from "./parts";
+import { ClosePeriod, dryRun, periodAround } from "./period";
 
 interface Of {
   of: Community;
@@ -49,12 +50,12 @@ async function billingOf({ of, month }: Of) {
 }
 
 async function stateOf({ of, month }: Of) {
-const isManager = visit().party === of.organiser;
+  const isManager = visit().party === of.organiser;
   const [members, daily, billing, around] = await Promise.all([
     membersOf(of),
     rowsOf<Daily>(of, "daily", [`${month}-01`]),
     isManager && !of.isSeller ? billingOf({ of, month }) : undefined,
-isManager && of.isSeller ? periodAround(of, month) : undefined,
+    isManager && of.isSeller ? periodAround(of, month) : undefined,
   ]);
   const strips = stripsOf(of, month, members, daily);
   const missing = strips.reduce((sum, strip) => sum + strip.missing, 0);
@@ -152,10 +153,10 @@ function Afterwards({ of, month, onDone }: Of & { onDone(): void }) {
     return { vat, last: [...new Map(since.map((one) => [one.who, one])).values()] };
   }, [of.name, month]);
   function done(): void {
-load.again();
-onDone();
-}
-const form = { contract: of.name, name: month, fixed, onDone: done };
+    load.again();
+    onDone();
+  }
+  const form = { contract: of.name, name: month, fixed, onDone: done };
   return (
     <Card title={t("community.afterwards")}>
       <Loaded load={load}>
@@ -199,7 +200,10 @@ function Managed({ of, month, state, onChange }: Of & { state: State; onChange()
   const isClosed = around?.isClosed ?? billing?.closed !== undefined;
   const period = (isClosed ? undefined : chosen) ?? around?.period ?? month;
   const isBillable = daily.length > 0 || isClosed;
-  const trial = useLoad(async () => (around && isBillable ? dryRun(of, period) : undefined), [period, state]);
+  const trial = useLoad(
+    async () => (around && isBillable ? dryRun(of, period) : undefined),
+    [period, state],
+  );
   const isDue = around
     ? !!trial.value?.report?.documents
     : isBillable && month < todayIn(of).slice(0, 7) && (!isClosed || billing?.stale);
@@ -214,13 +218,22 @@ function Managed({ of, month, state, onChange }: Of & { state: State; onChange()
       />
       <Recorded of={of} month={month} state={state} />
       {isBillable && around && (
-        <ClosePeriod {...{ month, period, isClosed, trial }} hasGaps={missing > 0} onPeriod={setChosen} onDone={onChange} />
+        <ClosePeriod
+          {...{ month, period, isClosed, trial }}
+          hasGaps={missing > 0}
+          onPeriod={setChosen}
+          onDone={onChange}
+        />
       )}
       {isBillable && billing && <Closing of={of} month={month} state={state} onDone={onChange} />}
       <div key={state}>
-        {isBillable && around && (!isClosed || isDue) && <Bills key={period} of={of} month={period} isDraft />}
+        {isBillable && around && (!isClosed || isDue) && (
+          <Bills key={period} of={of} month={period} isDraft />
+        )}
         {isClosed && <Bills of={of} month={period} />}
-        {isClosed && <Afterwards of={of} month={month} onDone={() => setReminders(reminders + 1)} />}
+        {isClosed && (
+          <Afterwards of={of} month={month} onDone={() => setReminders(reminders + 1)} />
+        )}
       </div>
     </>
   );
@@ -243,7 +256,14 @@ function OneMonth({ of, month }: Of) {
         {link(1)}
       </nav>
       <Loaded load={load}>
-        {(state) => state.isManager ? <Managed of={of} month={month} state={state} onChange={load.again} /> : <Recorded of={of} month={month} state={state} />}</Loaded>
+        {(state) =>
+          state.isManager ? (
+            <Managed of={of} month={month} state={state} onChange={load.again} />
+          ) : (
+            <Recorded of={of} month={month} state={state} />
+          )
+        }
+      </Loaded>
     </>
   );
 }

@@ -175,7 +175,14 @@ function Due(props: { of: Community; asked: Asked; job: Export; report: Report }
         <Orders key={batch.batch} batch={batch} />
       ))}
       {report.left.length > 0 && <Left left={report.left} />}
-{report.uncovered && <Notice tone="warn" live="alert">{t("community.uncovered", { transfers: money(report.uncovered.transfers), received: money(report.uncovered.received) })}</Notice>}
+      {report.uncovered && (
+        <Notice tone="warn" live="alert">
+          {t("community.uncovered", {
+            transfers: money(report.uncovered.transfers),
+            received: money(report.uncovered.received),
+          })}
+        </Notice>
+      )}
       {fresh.length > 0 && (
         <Recording
           as={visit()}

@@ -30,7 +30,7 @@ interface Source {
 }
 
 async function holdingsOf(of: Community, source: Source) {
-const { ledger } = visit();
+  const { ledger } = visit();
   const named = source.holders.map(async ([table, field]) =>
     (await gather(ledger.rows(source.contract, table))).map((row) => `${row[field]}`),
   );
@@ -113,12 +113,12 @@ export function Origin({ of }: { of: Community }) {
   const card = (source: Source) => (
     <Card key={source.contract} title={source.title}>
       <p>{source.help}</p>
-      {source.issuer === visit().party ? <Holdings of={of} source={source} /> : <p class="hint">{t("community.key.origin", { party: source.issuer })}</p>}
+      {source.issuer === visit().party ? (
+        <Holdings of={of} source={source} />
+      ) : (
+        <p class="hint">{t("community.key.origin", { party: source.issuer })}</p>
+      )}
     </Card>
   );
-  return (
-    <Loaded load={load}>
-      {(others) => [own, ...others].map(card)}
-    </Loaded>
-  );
+  return <Loaded load={load}>{(others) => [own, ...others].map(card)}</Loaded>;
 }

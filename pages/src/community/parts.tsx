@@ -1,15 +1,16 @@
 /** What the community's screens share. */
-import { storedList, storeList } from "../directory/list";
-import { currentPath, href } from "../shell/area";
-import { hasDirectory, knownName } from "../shell/names";
+
 import { Amount } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { storedList, storeList } from "../directory/list";
+import { currentPath, href } from "../shell/area";
 import { Action, Files } from "../shell/controls";
 import * as format from "../shell/format";
 import { Notice, type Tone } from "../shell/layout";
 import { useLoad, Waiting } from "../shell/load";
 import { translate } from "../shell/messages";
+import { hasDirectory, knownName } from "../shell/names";
 import { t } from "../shell/words";
 
 /** A task that is folded away. Closing it drops all but its draft. */
@@ -56,6 +57,7 @@ const lists = new Map<string, File>();
 const names = new Map<string, string>();
 /** Those that the gateway has stored. */
 const stored = new WeakSet<File>();
+export const isStored = (file: File) => stored.has(file);
 addEventListener("visit", () => {
   lists.clear();
   names.clear();
@@ -91,7 +93,8 @@ export async function keepList(contract: string, file: File): Promise<void> {
 
 /** A meter's pseudonym extends that of its owner. */
 export function withName(party: string): string {
-  const [, owner = party, short = party] = /^(.+\.(?=(m[^.]+(?:\.[0-9a-f]+)?)$)m[^.]+)/.exec(party) ?? [];
+  const [, owner = party, short = party] =
+    /^(.+\.(?=(m[^.]+(?:\.[0-9a-f]+)?)$)m[^.]+)/.exec(party) ?? [];
   const name = names.get(owner) || knownName(owner);
   return name === owner ? party : `${name} (${short})`;
 }
@@ -161,7 +164,9 @@ export function PeopleField({ name }: { name: string }) {
   if (!file && restoring.state === "loading") return <Waiting />;
   return (
     <>
-      {!(file && stored.has(file)) && <ListField name={name} label={t("community.people")} hint={t("community.people.hint")} />}
+      {!(file && stored.has(file)) && (
+        <ListField name={name} label={t("community.people")} hint={t("community.people.hint")} />
+      )}
       {file && <Storage contract={contract} file={file} />}
     </>
   );

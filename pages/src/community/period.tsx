@@ -19,9 +19,18 @@ type DryRun = Job<Report, { period: string; months: number }>;
 /** An open month is proposed with the length of the last period. */
 export async function periodAround(of: Community, month: string) {
   type Closed = { months: bigint };
-  const newest = visit().ledger.rows<Closed>(of.name, "closed", [], { descending: true, pageSize: 1 });
-  const [[own], [last]] = await Promise.all([rowsOf<Closed>(of, "closed", [`${month}-01`]), gather(newest, 1)]);
-  return { isClosed: own !== undefined, period: periodOf(month, Number((own ?? last)?.months ?? 1)) };
+  const newest = visit().ledger.rows<Closed>(of.name, "closed", [], {
+    descending: true,
+    pageSize: 1,
+  });
+  const [[own], [last]] = await Promise.all([
+    rowsOf<Closed>(of, "closed", [`${month}-01`]),
+    gather(newest, 1),
+  ]);
+  return {
+    isClosed: own !== undefined,
+    period: periodOf(month, Number((own ?? last)?.months ?? 1)),
+  };
 }
 
 /** Undefined while the period is not over. */
@@ -38,20 +47,36 @@ export async function dryRun(of: Community, period: string): Promise<DryRun | un
   return job;
 }
 
-function Outcome({ job, period, isClosed, onDone }: { job: DryRun; period: string; isClosed: boolean; onDone(): void }) {
+function Outcome({
+  job,
+  period,
+  isClosed,
+  onDone,
+}: {
+  job: DryRun;
+  period: string;
+  isClosed: boolean;
+  onDone(): void;
+}) {
   const { report, messages, requests } = job;
   if (!report) return <Said tone="bad" title={t("community.faults")} lines={messages} />;
-  
+
   return (
     <>
       {messages.length > 0 && <Said tone="warn" title={t("community.warnings")} lines={messages} />}
       {report.documents === 0 ? (
         <Notice tone={isClosed ? "good" : "info"} live="status">
-          {t(isClosed ? "community.period.closed" : "community.period.empty", { period: periodText(period) })}
+          {t(isClosed ? "community.period.closed" : "community.period.empty", {
+            period: periodText(period),
+          })}
         </Notice>
       ) : (
         <>
-          {isClosed ? <Notice tone="warn">{t("community.period.stale")}</Notice> : <p>{t("community.period.open")}</p>}
+          {isClosed ? (
+            <Notice tone="warn">{t("community.period.stale")}</Notice>
+          ) : (
+            <p>{t("community.period.open")}</p>
+          )}
           <Facts
             items={[
               [t("community.period.documents"), format.number(report.documents)],
@@ -59,7 +84,13 @@ function Outcome({ job, period, isClosed, onDone }: { job: DryRun; period: strin
               [t("community.period.credited"), euros(report.credited_cents)],
             ]}
           />
-          <Recording key={job} as={visit()} requests={requests} label={t("community.period.close", { period: periodText(period) })} onDone={onDone} />
+          <Recording
+            key={job}
+            as={visit()}
+            requests={requests}
+            label={t("community.period.close", { period: periodText(period) })}
+            onDone={onDone}
+          />
         </>
       )}
     </>
@@ -80,7 +111,12 @@ export function ClosePeriod(props: {
   return (
     <Card title={t("community.closing")}>
       {!isClosed && (
-        <Choice label={t("community.period")} options={periods.map((one) => [one, periodText(one)])} value={period} onValue={props.onPeriod} />
+        <Choice
+          label={t("community.period")}
+          options={periods.map((one) => [one, periodText(one)])}
+          value={period}
+          onValue={props.onPeriod}
+        />
       )}
       {!isClosed && props.hasGaps && <Notice tone="warn">{t("community.close.gaps")}</Notice>}
       <Loaded load={props.trial}>

@@ -56,7 +56,11 @@ interface Allocation {
 }
 
 type Readings = { meter: string; energy: string }[];
-export type ReadingsJob = Job<Report, { made: Readings; used: Readings }>;
+type Days = { meter: string; energy: string; local: string }[];
+export type ReadingsJob = Job<Report, { made: Readings; used: Readings; meters: Days }>;
+
+export const isAllocation = ({ events }: ReadingsJob) =>
+  events.length > 0 && events.every(({ action }) => action === "allocate");
 
 const REMARKS: Record<string, Word> = {
   "zero throughout": "community.remark.zero",
@@ -69,7 +73,10 @@ function milliwattHours(text: string): bigint {
 }
 
 /** New readings add up to the table's energy, or to less where some quarter-hours are not new. */
-export function checkReadings({ report, events }: ReadingsJob): void {
+export function checkReadings(job: ReadingsJob): void {
+  const { report, events } = job;
+  if (isAllocation(job)) return; // `Allocated` shows the events themselves
+  insist(!events.some(({ action }) => action === "allocate"), "an allocation among readings");
   const rest = new Map<string, bigint>();
   const add = (key: string, mwh: bigint) => rest.set(key, (rest.get(key) ?? 0n) + mwh);
   for (const { member, produces, mwh } of report?.members ?? []) {
@@ -144,7 +151,7 @@ function Changes({ of, report }: { of: Community; report: Report }) {
         rows={report.changes}
         columns={[
           { head: t("community.slot"), cell: (one) => format.time(new Date(one.start), when) },
-          { head: t("community.member"), cell: (one) => one.member },
+          { head: t("community.member"), cell: (one) => withName(one.member) },
           {
             head: before,
             cell: (one) => (one.before_mwh === null ? t("shell.missing") : kwh(one.before_mwh, 6)),
@@ -201,6 +208,30 @@ function Comparison({ agrees, members }: Allocation) {
         ]}
       />
     </>
+  );
+}
+
+/** The days that the grid operator's figures will replace, added up by meter. */
+export function Allocated({ events }: ReadingsJob) {
+  const sums = new Map<string, { meter: string; days: number; energy: number; local: number }>();
+  for (const { meter, energy, local } of events.flatMap(({ args }) => args.meters)) {
+    const sum = sums.get(meter) ?? { meter, days: 0, energy: 0, local: 0 };
+    sum.days++;
+    sum.energy += Number(milliwattHours(energy));
+    sum.local += Number(milliwattHours(local));
+    sums.set(meter, sum);
+  }
+  return (
+    <Table
+      caption={t("community.to_record")}
+      rows={[...sums.values()]}
+      columns={[
+        { head: t("community.member"), cell: ({ meter }) => withName(meter) },
+        { head: t("community.allocation.days"), cell: ({ days }) => days, figures: true },
+        { head: t("community.energy"), cell: ({ energy }) => kwh(energy), figures: true },
+        { head: t("community.sum.local"), cell: ({ local }) => kwh(local), figures: true },
+      ]}
+    />
   );
 }
 

@@ -6,13 +6,13 @@ import { namesOf, useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Card, Facts, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import type { Community } from "./contract";
 import { type Actor, filesOf, runJob } from "./job";
-import { visit } from "../shell/visit";
 import { Columns, useMapping } from "./mapping";
-import { Fold, Lines, ListField, Said, useList } from "./parts";
-import { checkReadings, Preview, type ReadingsJob } from "./preview";
+import { Fold, isStored, Lines, ListField, Said, useList } from "./parts";
+import { Allocated, checkReadings, isAllocation, Preview, type ReadingsJob } from "./preview";
 import { type Answers, Ask, idOf, optionsOf, type Question, questionsOf } from "./questions";
 import { Recording } from "./recording";
 
@@ -20,6 +20,30 @@ const EXIT_FAULTS = 2;
 
 function isFaulty({ exit, report }: ReadingsJob): boolean {
   return exit === EXIT_FAULTS || (exit !== 0 && (!report || report.stopped === true));
+}
+
+async function readFiles(
+  of: Community,
+  options: Answers,
+  files: File[],
+  points?: File,
+): Promise<ReadingsJob> {
+  const job: ReadingsJob = await runJob(
+    { name: "import-readings", actions: ["metering", "correct", "allocate"], of, as: visit() },
+    { options, files: [...filesOf("meter", files), ...filesOf("points", [points])] },
+  );
+  if (
+    !points ||
+    !isStored(points) ||
+    job.report ||
+    !job.messages.some((line) => line.startsWith(points.name))
+  )
+    return job;
+  // A stored list need not have meters, if the files name the members themselves.
+  const without = await readFiles(of, options, files);
+  return without.messages.some((line) => line.includes("--points"))
+    ? { ...without, messages: [...job.messages, ...without.messages] }
+    : without;
 }
 
 function askedIn(job: ReadingsJob): Question[] {
@@ -31,7 +55,7 @@ function askedIn(job: ReadingsJob): Question[] {
 function ToRecord(props: { of: Community; as: Actor; job: ReadingsJob; onDone(): void }) {
   const { of, as, job } = props;
   const [done, setDone] = useState(false);
-  const fresh = job.events.filter(({ action }) => action === "metering").length;
+  const fresh = job.events.filter(({ action }) => action !== "correct").length;
   const corrections = job.events.length - fresh;
   const month = job.report?.members.at(-1)?.month ?? "";
   if (job.events.length === 0) {
@@ -44,13 +68,17 @@ function ToRecord(props: { of: Community; as: Actor; job: ReadingsJob; onDone():
   return (
     <>
       <h3>{t("community.to_record")}</h3>
-      <Facts
-        items={[
-          [t("community.fresh"), format.number(fresh)],
-          [t("community.corrections"), format.number(corrections)],
-          [t("community.there"), format.number(job.report?.skipped ?? 0)],
-        ]}
-      />
+      {isAllocation(job) ? (
+        <Allocated {...job} />
+      ) : (
+        <Facts
+          items={[
+            [t("community.fresh"), format.number(fresh)],
+            [t("community.corrections"), format.number(corrections)],
+            [t("community.there"), format.number(job.report?.skipped ?? 0)],
+          ]}
+        />
+      )}
       <Recording
         as={as}
         requests={job.requests}
@@ -80,23 +108,18 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
   const [given, setGiven] = useState<Answers>({});
   const isChecked = questions.map(idOf).every((id) => answers[id] === given[id]);
   const columns = useMapping("readings", of.name, files);
-  const options = { ...columns.options, ...optionsOf(questions, given) };
+  const [shares, setShares] = useState("");
+  const options = { shares, ...columns.options, ...optionsOf(questions, given) };
   const load = useLoad(async () => {
-    const job: ReadingsJob = await runJob(
-      { name: "import-readings", actions: ["metering", "correct", "allocate"], of, as },
-      {
-        options,
-        files: [...filesOf("meter", files), ...filesOf("points", [points])],
-      },
-    );
+    const job = await readFiles(of, options, files, points);
     checkReadings(job);
     const isRepeated = await columns.offer(job);
- const fresh = isRepeated ? [] : askedIn(job);
- setQuestions((before) => [
+    const fresh = isRepeated ? [] : askedIn(job);
+    setQuestions((before) => [
       ...new Map([...before, ...fresh].map((one) => [idOf(one), one])).values(),
     ]);
     return job;
-  }, [given, points, columns.confirmed]);
+  }, [given, shares, points, columns.confirmed]);
   const faulty = load.value !== undefined && isFaulty(load.value);
   const messages = load.value?.messages ?? [];
   const asks = load.value && askedIn(load.value).some((question) => !given[idOf(question)]);
@@ -139,6 +162,13 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
         {(job) => (
           <>
             {job.report && <Preview of={of} report={job.report} />}
+            {of.isSeller && (shares || job.report?.allocation?.agrees === false) && (
+              <Ask
+                question={{ option: "shares", about: "operator" }}
+                value={shares}
+                onValue={setShares}
+              />
+            )}
             {!faulty && job.report && job.messages.length > 0 && (
               <>
                 <h3>{t("community.taken_for")}</h3>

@@ -6,7 +6,15 @@ import { Fold } from "./parts";
 
 const EVENTS = ["leave", "set_prices", "correct_price", "charge", "set_vat", "refund"];
 
-export function Terms({ of, members, onDone }: { of: Community; members: Member[]; onDone(): void }) {
+export function Terms({
+  of,
+  members,
+  onDone,
+}: {
+  of: Community;
+  members: Member[];
+  onDone(): void;
+}) {
   function fold(event: string) {
     const meters = members.filter(({ side }) => event !== "correct_price" || side === "made");
     const options = { who: ownersOf(members), meter: metersOf(meters) };

@@ -48,7 +48,9 @@ function publishCategories({ categories, paid }: Month): Map<string, bigint> {
   const [pool, published] = [new Group(), new Map<string, bigint>()];
   if (paid.isSmall) return published;
   const isPooled = ([name, group]: [string, Group]) => name === "" || group.isSmall;
-  const ordered = [...categories].sort((a, b) => +isPooled(b) - +isPooled(a) || Number(a[1].sum - b[1].sum));
+  const ordered = [...categories].sort(
+    (a, b) => +isPooled(b) - +isPooled(a) || Number(a[1].sum - b[1].sum),
+  );
   for (const [name, group] of ordered) {
     if (isPooled([name, group]) || pool.isSmall) pool.merge(group);
     else published.set(name, group.sum);

@@ -16,7 +16,11 @@ import { Sale } from "./sale";
 import { Takings } from "./takings";
 
 function Currencies(props: { area: string; all: SchemaReply[]; current: SchemaReply }) {
-  const tabs = props.all.map((one) => ({ href: href(props.area, nameOf(one)), label: contractTitle(one), current: one === props.current }));
+  const tabs = props.all.map((one) => ({
+    href: href(props.area, nameOf(one)),
+    label: contractTitle(one),
+    current: one === props.current,
+  }));
   return tabs.length > 1 ? <Tabs tabs={tabs} /> : <p class="lead">{tabs[0]?.label}</p>;
 }
 
@@ -34,7 +38,9 @@ function Till({ ways, path: [name, screen, at] }: { ways: Way[]; path: string[] 
     return (
       <>
         <Step way={way} position={position} />
-        <a class="button" href={href("till", nameOf(way.schema))}>{t("till.back")}</a>
+        <a class="button" href={href("till", nameOf(way.schema))}>
+          {t("till.back")}
+        </a>
       </>
     );
   }
@@ -70,7 +76,11 @@ export const till: Area = {
 async function supervisedBy(who: Visit): Promise<SchemaReply[]> {
   return (await who.schemas())
     .filter((schema) => isKindOf("local", nameOf(schema)))
-    .filter(({ events }) => events.some((one) => one.name === "recall_voucher" && one.signers?.parties.includes(who.party)));
+    .filter(({ events }) =>
+      events.some(
+        (one) => one.name === "recall_voucher" && one.signers?.parties.includes(who.party),
+      ),
+    );
 }
 
 function ReportPage({ path: [name] }: { path: string[] }) {

@@ -13,7 +13,8 @@ import { isRefund, noteOf, refundMemo, sumOf, transfersFrom } from "./transfers"
 
 async function refundable(way: Way, position: bigint) {
   const [sale, ...later] = await gather(transfersFrom(way, position));
-  if (sale?.position !== position || sale.payee !== visit().party) throw new Told(t("my.not_yours"));
+  if (sale?.position !== position || sale.payee !== visit().party)
+    throw new Told(t("my.not_yours"));
   // It would turn a voucher into unrestricted money.
   if (sale.isVoucher) throw new Told(t("till.refund.voucher"));
   const earlier = later.filter((one) => isRefund(one) && one.memo === refundMemo(sale));
@@ -25,15 +26,25 @@ async function refundable(way: Way, position: bigint) {
 export function Refund({ way, position }: { way: Way; position: bigint }) {
   async function validate(amount: Amount): Promise<void> {
     const { rest } = await refundable(way, position);
-    if (amount.compare(rest) > 0) throw new Told(t("till.refund.most", { rest: format.amount(rest) }));
+    if (amount.compare(rest) > 0)
+      throw new Told(t("till.refund.most", { rest: format.amount(rest) }));
   }
   const after = (paid: bigint) => href("till", nameOf(way.schema), "refunded", paid);
   return (
     <Loaded load={useLoad(() => refundable(way, position), [position])}>
       {({ sale, rest }) => (
         <>
-          <Facts items={[[noteOf(sale.memo) || t("till.sale"), format.amount(sale.amount)], [t("my.when"), format.time(sale.time)]]} />
-          <Payment way={way} sources={[]} preset={{ payee: sale.payer, memo: refundMemo(sale), suggested: rest, validate, after }} />
+          <Facts
+            items={[
+              [noteOf(sale.memo) || t("till.sale"), format.amount(sale.amount)],
+              [t("my.when"), format.time(sale.time)],
+            ]}
+          />
+          <Payment
+            way={way}
+            sources={[]}
+            preset={{ payee: sale.payer, memo: refundMemo(sale), suggested: rest, validate, after }}
+          />
         </>
       )}
     </Loaded>

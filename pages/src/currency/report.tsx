@@ -19,7 +19,10 @@ import type { Member } from "./shops";
 const FLOWS = ["issued", "paid", "redeemed"] as const;
 const COLOURS: Colour[] = ["leaf", "sun", "sky", "red"];
 
-type Published = ReturnType<Circulation["publish"]> & { unit: string; money(count: bigint): Amount };
+type Published = ReturnType<Circulation["publish"]> & {
+  unit: string;
+  money(count: bigint): Amount;
+};
 
 function holderOf({ family, keys }: Extract<Effect, { kind: "issue" }>["to"]): Holder | undefined {
   if (family !== "wallet" && family !== "voucher") return undefined;
@@ -64,8 +67,15 @@ function textOf({ money }: Published, count: bigint | undefined): string {
   return count === undefined ? t("report.suppressed") : format.amount(money(count));
 }
 
-function seriesOf(report: Published, label: string, colour: Colour, counts: (bigint | undefined)[]) {
-  const values = counts.map((count) => count === undefined ? null : Number.parseFloat(`${report.money(count)}`));
+function seriesOf(
+  report: Published,
+  label: string,
+  colour: Colour,
+  counts: (bigint | undefined)[],
+) {
+  const values = counts.map((count) =>
+    count === undefined ? null : Number.parseFloat(`${report.money(count)}`),
+  );
   return { label, colour, values, text: (at: number) => textOf(report, counts[at]) };
 }
 
@@ -75,8 +85,18 @@ function Flows({ report }: { report: Published }) {
   const names = [...new Set(months.flatMap(({ categories }) => [...categories.keys()]))];
   names.sort((a, b) => +!a - +!b || Number(sumOf(b) - sumOf(a)));
   const largest = names.filter(Boolean).slice(0, COLOURS.length);
-  const rest = months.map(({ paid, categories }) => paid && paid - total(largest.map((name) => categories.get(name) ?? 0n)));
-  const series = largest.map((name, at) => seriesOf(report, name, COLOURS[at] as Colour, months.map((one) => one.categories.get(name))));
+  const rest = months.map(
+    ({ paid, categories }) =>
+      paid && paid - total(largest.map((name) => categories.get(name) ?? 0n)),
+  );
+  const series = largest.map((name, at) =>
+    seriesOf(
+      report,
+      name,
+      COLOURS[at] as Colour,
+      months.map((one) => one.categories.get(name)),
+    ),
+  );
   return (
     <Card title={t("report.flows")}>
       <Plot
@@ -118,7 +138,11 @@ function Rounds({ report }: { report: Published }) {
   const share = Number(total(rounds.slice(1))) / Number(total(rounds));
   return (
     <>
-      <Figure label={t("report.again")} value={format.number(share, { style: "percent" })} note={t("report.again.note")} />
+      <Figure
+        label={t("report.again")}
+        value={format.number(share, { style: "percent" })}
+        note={t("report.again.note")}
+      />
       <Plot
         title={t("report.by_round")}
         head={t("report.use")}
@@ -131,13 +155,22 @@ function Rounds({ report }: { report: Published }) {
   );
 }
 
-function exportReport({ months, rounds, unit, money }: Published, name: string, year: string): void {
+function exportReport(
+  { months, rounds, unit, money }: Published,
+  name: string,
+  year: string,
+): void {
   const cell = (count?: bigint) => (count === undefined ? t("report.suppressed") : money(count));
   saveCsv(`${name}-${year}.csv`, [
     [t("my.span"), t("my.what"), t("report.category"), t("my.pay.amount", { unit })],
     ...months.flatMap((one) => [
       ...FLOWS.map((flow) => [one.month, t(`report.${flow}`), "", cell(one[flow])]),
-      ...[...one.categories].map(([category, sum]) => [one.month, t("report.category"), categoryText(category), cell(sum)]),
+      ...[...one.categories].map(([category, sum]) => [
+        one.month,
+        t("report.category"),
+        categoryText(category),
+        cell(sum),
+      ]),
     ]),
     ...rounds.map((sum, at) => [year, roundText(sum, at, rounds), "", cell(sum)]),
   ]);
@@ -154,15 +187,24 @@ function Year({ schema, circulation }: { schema: SchemaReply; circulation: Circu
   const report = { ...circulation.publish(months), unit, money };
   return (
     <>
-      <Choice label={t("my.year")} options={years.map((one) => [one, one])} value={year} onValue={setYear} />
+      <Choice
+        label={t("my.year")}
+        options={years.map((one) => [one, one])}
+        value={year}
+        onValue={setYear}
+      />
       <Flows report={report} />
       <Card title={t("report.rounds")}>
         <Rounds report={report} />
       </Card>
       <p class="hint">{t("report.privacy", { least: GROUP_MIN })}</p>
       <div class="buttons">
-        <button type="button" onClick={() => exportReport(report, nameOf(schema), year)}>{t("my.export")}</button>
-        <button type="button" onClick={() => print()}>{t("my.bill.print")}</button>
+        <button type="button" onClick={() => exportReport(report, nameOf(schema), year)}>
+          {t("my.export")}
+        </button>
+        <button type="button" onClick={() => print()}>
+          {t("my.bill.print")}
+        </button>
       </div>
     </>
   );

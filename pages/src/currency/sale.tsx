@@ -28,7 +28,13 @@ function NewSale({ way, onOpen }: { way: Way; onOpen(sale: Open): void }) {
   }
   return (
     <Form label={t("till.show")} run={open}>
-      <Field label={t("my.pay.amount", { unit: way.unit })} inputMode="decimal" autoComplete="off" value={typed} onValue={setTyped} />
+      <Field
+        label={t("my.pay.amount", { unit: way.unit })}
+        inputMode="decimal"
+        autoComplete="off"
+        value={typed}
+        onValue={setTyped}
+      />
       <Field label={t("my.pay.memo")} hint={t("till.note.hint")} value={note} onValue={setNote} />
     </Form>
   );

@@ -24,7 +24,11 @@ export function Scan({ ways }: { ways: Way[] }) {
   return (
     <Card title={t("till.scan")}>
       <Scanner onText={open} />
-      {isForeign && <Notice tone="bad" live="alert">{t("till.scan.foreign")}</Notice>}
+      {isForeign && (
+        <Notice tone="bad" live="alert">
+          {t("till.scan.foreign")}
+        </Notice>
+      )}
     </Card>
   );
 }
@@ -37,7 +41,10 @@ export function Shops({ way }: { way: Way }) {
   const [query, setQuery] = useState("");
   const load = useLoad(() => gather(visit().ledger.rows<Member>(contract, "member")), [contract]);
   const shops = (load.value ?? [])
-    .filter(({ who, kind, status }) => kind === "business" && status === "active" && who !== visit().party)
+    .filter(
+      ({ who, kind, status }) =>
+        kind === "business" && status === "active" && who !== visit().party,
+    )
     .map(({ who, category = "" }) => ({ who, category, name: shown(who) }))
     .filter(({ name, category }) => fold(`${name} ${category}`).includes(fold(query)))
     .sort((a, b) => a.name.localeCompare(b.name, locale()));

@@ -12,7 +12,15 @@ import { Card, Figure, Notice } from "../shell/layout";
 import { gather, Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import { isRefund, noteOf, ownPayments, sumOf, type Transfer, transferOf, transfersFrom } from "./transfers";
+import {
+  isRefund,
+  noteOf,
+  ownPayments,
+  sumOf,
+  type Transfer,
+  transferOf,
+  transfersFrom,
+} from "./transfers";
 
 /** What the shop pays its suppliers is not part of its takings. */
 const counts = (one: Transfer) => one.payee === visit().party || isRefund(one);
@@ -24,7 +32,10 @@ async function takingsOf(way: Way, span: string) {
   const zone = zoneOf(way.schema);
   const next = await ledgerSize();
   const options = { since: new Date(startOf(span, zone)), pageSize: 1 };
-  const [first] = await gather(ledger.statement(nameOf(way.schema), way.family, [party], options), 1);
+  const [first] = await gather(
+    ledger.statement(nameOf(way.schema), way.family, [party], options),
+    1,
+  );
   const end = startOf(step(span, 1), zone);
   const transfers: Transfer[] = [];
   for await (const one of first ? transfersFrom(way, first.position) : []) {
@@ -38,8 +49,20 @@ async function exportSpan(way: Way, span: string): Promise<void> {
   const zone = zoneOf(way.schema);
   const { transfers } = await takingsOf(way, span);
   saveCsv(`${visit().party}-${span}.csv`, [
-    [t("till.number"), t("my.day"), t("till.time"), t("my.pay.amount", { unit: way.unit }), t("my.pay.memo")],
-    ...transfers.map((one) => [one.position, dayOf(+one.time, zone), clockOf(+one.time, zone), signed(one), noteOf(one.memo)]),
+    [
+      t("till.number"),
+      t("my.day"),
+      t("till.time"),
+      t("my.pay.amount", { unit: way.unit }),
+      t("my.pay.memo"),
+    ],
+    ...transfers.map((one) => [
+      one.position,
+      dayOf(+one.time, zone),
+      clockOf(+one.time, zone),
+      signed(one),
+      noteOf(one.memo),
+    ]),
   ]);
 }
 
@@ -56,7 +79,9 @@ function Row({ way, one }: { way: Way; one: Transfer }) {
         <b>{format.amount(signed(one), { signed: true })}</b>
         {!isRefund(one) && (
           <p>
-            <a href={href("till", nameOf(way.schema), "refund", one.position)}>{t("till.refund")}</a>
+            <a href={href("till", nameOf(way.schema), "refund", one.position)}>
+              {t("till.refund")}
+            </a>
           </p>
         )}
       </div>
@@ -64,7 +89,13 @@ function Row({ way, one }: { way: Way; one: Transfer }) {
   );
 }
 
-function Day(props: { way: Way; day: string; transfers: Transfer[]; next: bigint; onOtherDay(): void }) {
+function Day(props: {
+  way: Way;
+  day: string;
+  transfers: Transfer[];
+  next: bigint;
+  onOtherDay(): void;
+}) {
   const { way, day } = props;
   const [all, setAll] = useState(props.transfers);
   const outage = useFollow(ownPayments(way, props.next), (entry) => {
@@ -77,9 +108,16 @@ function Day(props: { way: Way; day: string; transfers: Transfer[]; next: bigint
   const sales = all.filter((one) => !isRefund(one));
   return (
     <>
-      {outage !== undefined && <Notice tone="warn" live="alert">{t("till.offline")}</Notice>}
+      {outage !== undefined && (
+        <Notice tone="warn" live="alert">
+          {t("till.offline")}
+        </Notice>
+      )}
       <div class="my-figures">
-        <Figure label={t("till.total")} value={format.amount(sumOf(way, sales).subtract(refunded))} />
+        <Figure
+          label={t("till.total")}
+          value={format.amount(sumOf(way, sales).subtract(refunded))}
+        />
         <Figure label={t("till.sales")} value={format.number(sales.length)} />
         <Figure label={t("till.refunds")} value={format.amount(refunded)} />
       </div>
@@ -102,7 +140,9 @@ export function Takings({ way }: { way: Way }) {
     <Card title={t("till.takings")}>
       <Field type="date" label={t("my.day")} value={typed ?? today} onValue={setTyped} />
       <Loaded load={load}>
-        {(found) => <Day key={day} way={way} day={day} {...found} onOtherDay={() => setToday(now())} />}
+        {(found) => (
+          <Day key={day} way={way} day={day} {...found} onOtherDay={() => setToday(now())} />
+        )}
       </Loaded>
       <div class="buttons">
         <Action label={t("till.export.day")} run={() => exportSpan(way, day)} />

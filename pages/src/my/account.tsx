@@ -1,11 +1,12 @@
 /** Accounts, their lines, and one line with its reason and its receipt. */
-import { useNames } from "../shell/names";
-import { periodText } from "./periods";
+
 import { type Amount, OthersData } from "concordat";
+import { noteOf } from "../currency/transfers";
 import { href } from "../shell/area";
 import * as format from "../shell/format";
 import { Badge, Card, Facts, Figure, Table, Tabs } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { useNames } from "../shell/names";
 import { contractTitle } from "../shell/presentation";
 import { Proved, Receipt } from "../shell/receipt";
 import { visit } from "../shell/visit";
@@ -19,8 +20,8 @@ import {
   withBalances,
 } from "./holdings";
 import { billedBy, clauseOf, type Line, linesOf, partOf, reasonOf, salesOf } from "./lines";
-import { noteOf } from "../currency/transfers";
 import { useLiveLoad } from "./live";
+import { periodText } from "./periods";
 import { Screen } from "./screen";
 import { nameOf } from "./shapes";
 
@@ -59,7 +60,8 @@ export function Lines({ lines, named }: { lines: Line[]; named?: boolean }) {
     <ul class="my-lines">
       {lines.map((line) => (
         <li key={`${line.position} ${idOf(line.account)}`}>
-          <div><Reason line={line} />
+          <div>
+            <Reason line={line} />
             <p class="hint">
               {format.time(line.time, { dateStyle: "medium" })}
               {named && ` · ${accountName(line.account)}`}{" "}
@@ -86,7 +88,8 @@ function Listing(props: {
   named?: boolean;
 }) {
   const { accounts, before, at, named } = props;
-  const load = useLiveLoad(() => linesOf(accounts, PAGE, { toPosition: before }),
+  const load = useLiveLoad(
+    () => linesOf(accounts, PAGE, { toPosition: before }),
     [accounts.map(idOf).join(), before],
   );
   return (

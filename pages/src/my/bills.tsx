@@ -7,10 +7,10 @@ import { desk, type Work } from "../shell/desk";
 import * as format from "../shell/format";
 import { Card, Figure, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { loadNames, useNames } from "../shell/names";
 import { visit } from "../shell/visit";
 import { language, Told, t } from "../shell/words";
 import { documentTables, type Holdings, type Side } from "./holdings";
-import { loadNames, useNames } from "../shell/names";
 import { monthsOfPeriod, periodOf, periodText } from "./periods";
 import { hasTable, nameOf } from "./shapes";
 
@@ -45,9 +45,10 @@ export async function monthsIn(schema: SchemaReply, most: number, since = ""): P
     const options = { descending: true, pageSize: most === 1 ? 200 : 0 };
     for await (const row of ledger.rows<Billed>(contract, table, [], options)) {
       if (row.period < since) break;
-const { payer = row.side === "used" && row.who, seller = row.side === "made" && row.who } = row;
-if (payer !== party && seller !== party) continue;
-const month = periodOf(row.period, Number(row.months ?? 1));
+      const { payer = row.side === "used" && row.who, seller = row.side === "made" && row.who } =
+        row;
+      if (payer !== party && seller !== party) continue;
+      const month = periodOf(row.period, Number(row.months ?? 1));
       if (seen.add(month).size > most) break;
       const one: Month = months.get(month) ?? { contract, month };
       const plus = (sum?: Amount) => (sum && row.gross ? sum.add(row.gross) : row.gross);
@@ -61,7 +62,9 @@ const month = periodOf(row.period, Number(row.months ?? 1));
 
 export async function monthsOf({ billers }: Holdings, most = Infinity): Promise<Month[]> {
   const all = (await Promise.all(billers.map((schema) => monthsIn(schema, most)))).flat();
-  return all.sort((a, b) => `${monthsOfPeriod(b.month)}`.localeCompare(`${monthsOfPeriod(a.month)}`)).slice(0, most);
+  return all
+    .sort((a, b) => `${monthsOfPeriod(b.month)}`.localeCompare(`${monthsOfPeriod(a.month)}`))
+    .slice(0, most);
 }
 
 export function billLink({ month, contract }: Month): string {
@@ -162,7 +165,9 @@ function filesOfBill({ party, bought, sold }: Bill, month: string, { files }: Wo
     })),
     { name: `${month}-${party}.html`, label: t("my.bill.save") },
   ];
-  return wanted.flatMap(({ name, label }) => files.filter((file) => file.name === name).map((file) => ({ ...file, label })));
+  return wanted.flatMap(({ name, label }) =>
+    files.filter((file) => file.name === name).map((file) => ({ ...file, label })),
+  );
 }
 
 function detailOf({ why, text, mwh, eur_per_kwh }: BillLine): string {
@@ -243,7 +248,11 @@ function Whole({ contract, bill, files }: Awaited<ReturnType<typeof billOf>>) {
           <Notice tone="info">{t("my.bill.collected", { amount: euros(collected) })}</Notice>
         )}
         <div class="buttons">
-          {files.map(({ name, content, label }) => (<button key={name} type="button" class="primary" onClick={() => save(name, content)}>{label}</button>))}
+          {files.map(({ name, content, label }) => (
+            <button key={name} type="button" class="primary" onClick={() => save(name, content)}>
+              {label}
+            </button>
+          ))}
           <button type="button" onClick={() => print()}>
             {t("my.bill.print")}
           </button>

@@ -1,9 +1,7 @@
 /** Energy by quarter-hour, day and month, with the neighbours' share in colour. */
 import type { Amount } from "concordat";
-import { Action } from "../shell/controls";
-import { exportEnergy } from "./export";
-import { Summary } from "./summary";
 import { go, href } from "../shell/area";
+import { Action } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Figure, Notice, Tabs } from "../shell/layout";
 import { type Load, Loaded, useLoad, Waiting } from "../shell/load";
@@ -12,6 +10,7 @@ import { contractTitle } from "../shell/presentation";
 import { Problem } from "../shell/problem";
 import { t } from "../shell/words";
 import { clockOf, partsOf, QUARTER_MS, quartersOf, startOf, step } from "./calendar";
+import { exportEnergy } from "./export";
 import { type Meter, type Side, sidesOf } from "./holdings";
 import {
   type Daily,
@@ -26,6 +25,7 @@ import {
   wh,
 } from "./metered";
 import { placeOf, type Shares, sharesOf } from "./shares";
+import { Summary } from "./summary";
 
 const KINDS = { 4: "year", 7: "month", 10: "day" } as const;
 const kindOf = (span: string) => KINDS[span.length as keyof typeof KINDS];
@@ -34,8 +34,6 @@ export function spanText(span: string): string {
   if (kindOf(span) === "day") return format.day(span, { dateStyle: "full" });
   return kindOf(span) === "month" ? format.month(span) : span;
 }
-
-
 
 function seriesOf(
   label: string,
@@ -274,7 +272,6 @@ function DayRead({ meter, day, readings, days }: DayProps) {
   });
   return (
     <>
-      
       {cards}
       {quartersOf(day, meter.zone) !== 96 && (
         <p class="hint">{t("my.clocks", { hours: quartersOf(day, meter.zone) / 4 })}</p>
@@ -355,9 +352,12 @@ export function Energy({ meters, span: asked }: { meters: Meter[]; span: string 
           {kindOf(span) === "day" ? (
             <Day meter={meter} day={span} />
           ) : (
-            <Span meter={meter} span={span} />)}
-{kindOf(span) === "month" && <Summary meter={meter} month={span} />}
-<div class="buttons"><Action label={t("my.export")} run={() => exportEnergy(meter, span)} /></div>
+            <Span meter={meter} span={span} />
+          )}
+          {kindOf(span) === "month" && <Summary meter={meter} month={span} />}
+          <div class="buttons">
+            <Action label={t("my.export")} run={() => exportEnergy(meter, span)} />
+          </div>
         </div>
       ))}
       {kindOf(span) !== "day" && span <= today && <Parts span={span} today={today} />}

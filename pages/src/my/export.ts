@@ -26,6 +26,11 @@ async function rowsOf(meter: Meter, span: string): Promise<Cell[][]> {
 }
 
 export async function exportEnergy(meter: Meter, span: string): Promise<void> {
-  const head = [t("my.when"), t("my.what"), `${t("my.energy")} (kWh)`, `${t("my.line.local")} (kWh)`];
+  const head = [
+    t("my.when"),
+    t("my.what"),
+    `${t("my.energy")} (kWh)`,
+    `${t("my.line.local")} (kWh)`,
+  ];
   saveCsv(`${visit().party}-${span}.csv`, [head, ...(await rowsOf(meter, span))]);
 }

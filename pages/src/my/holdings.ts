@@ -70,7 +70,10 @@ async function meterOf({ ledger, party }: Visit, schema: SchemaReply): Promise<M
   const [row] = await gather(newest, 1);
   if (row === undefined) return [];
   // The office sees everybody's rows, so her own are asked for by name.
-  const daysAt = (point: string) => gather(ledger.rows<{ side: Side; day: string }>(nameOf(schema), "daily", [row.period as Key, point]));
+  const daysAt = (point: string) =>
+    gather(
+      ledger.rows<{ side: Side; day: string }>(nameOf(schema), "daily", [row.period as Key, point]),
+    );
   const own = (await Promise.all(points.map(daysAt))).flat();
   const last = own
     .map(({ day }) => day)
@@ -129,7 +132,9 @@ async function find(visitor: Visit): Promise<Holdings> {
   const billed = (account: Account) => +billers.includes(account.schema);
   accounts.sort((a, b) => billed(b) - billed(a));
   for (const meter of meters.flat()) {
-    meter.biller = billers.find(({ tables }) => tables.some(({ owner }) => owner === nameOf(meter.schema)));
+    meter.biller = billers.find(({ tables }) =>
+      tables.some(({ owner }) => owner === nameOf(meter.schema)),
+    );
   }
   return { meters: meters.flat(), accounts, billers, ways };
 }

@@ -2,9 +2,10 @@
 import "./my.css";
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
+import { PaidAt } from "../currency/paid";
+import { Scan, Shops } from "../currency/shops";
 import { Nowhere } from "../shell/app";
 import type { Area } from "../shell/area";
-import { isPeriod, periodText } from "./periods";
 import { Page } from "../shell/layout";
 import { Loaded } from "../shell/load";
 import { Receipt } from "../shell/receipt";
@@ -14,12 +15,11 @@ import { Bills, OneBill } from "./bills";
 import { isSpan } from "./calendar";
 import { Energy } from "./energy";
 import { type Holdings, holdings } from "./holdings";
-import { PaidAt } from "../currency/paid";
-import { Scan, Shops } from "../currency/shops";
 import { Activity, useLiveLoad } from "./live";
-import { idOf, isAmongMembers } from "./payment";
 import { Overview } from "./overview";
 import { Pay } from "./pay";
+import { idOf, isAmongMembers } from "./payment";
+import { isPeriod, periodText } from "./periods";
 import { Screen } from "./screen";
 import { nameOf, positionOf } from "./shapes";
 
@@ -51,7 +51,10 @@ function sectionOf(held: Holdings, [name, ...rest]: string[]) {
   if (name === "scan" && local.length > 0) return show(t("my.scan"), <Scan ways={local} />);
   if (name === "paid" && position !== undefined) {
     const way = local.find((one) => idOf(one) === second);
-    return show(t("receipt.title"), way ? <PaidAt way={way} position={position} /> : <Receipt position={position} />);
+    return show(
+      t("receipt.title"),
+      way ? <PaidAt way={way} position={position} /> : <Receipt position={position} />,
+    );
   }
   if (name !== "receipts") return undefined;
   return show(t("my.receipts"), <Receipts held={held} before={position} />);

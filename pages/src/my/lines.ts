@@ -2,14 +2,14 @@
 import { type Amount, NotProved, type Posting, type StatementOptions } from "concordat";
 import { Contracts, type SchemaEvent, type SchemaReply } from "concordat/proto/contracts";
 import { postingTitle } from "../forms/labels";
-import { knownName } from "../shell/names";
-import { periodOf, periodText } from "./periods";
 import { gather } from "../shell/load";
+import { knownName } from "../shell/names";
 import { phraseOf } from "../shell/presentation";
 import { type Proof, prove } from "../shell/receipt";
 import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
 import type { Account } from "./holdings";
+import { periodOf, periodText } from "./periods";
 import { nameOf } from "./shapes";
 
 export interface Line {
@@ -68,7 +68,9 @@ async function withProof(line: Line, policy: string): Promise<Line> {
   const event = events.find(({ clauses }) => clauses.some(({ number }) => number === clause));
   if (event?.name !== "close_part") return { ...line, proof, event };
   const month = `${proof.record.legalDate?.slice(0, 7)}-01`;
-  const [closed] = await gather(visit().ledger.rows(nameOf(line.account.schema), "closed", [month]));
+  const [closed] = await gather(
+    visit().ledger.rows(nameOf(line.account.schema), "closed", [month]),
+  );
   return { ...line, proof, event, period: periodOf(month, Number(closed?.months ?? 1)) };
 }
 

@@ -41,7 +41,8 @@ export function todayAt({ zone }: Meter): string {
 
 /** Her meters added up. A day is as complete as its least complete meter. */
 async function readMonth({ schema, points }: Meter, month: string): Promise<Daily[]> {
-  const rowsAt = (point: string) => gather(visit().ledger.rows<Daily>(nameOf(schema), "daily", [`${month}-01`, point]));
+  const rowsAt = (point: string) =>
+    gather(visit().ledger.rows<Daily>(nameOf(schema), "daily", [`${month}-01`, point]));
   const days = new Map<string, Daily>();
   for (const row of (await Promise.all(points.map(rowsAt))).flat()) {
     const key = `${row.side} ${row.day}`;
@@ -77,7 +78,12 @@ export function boundsOf({ zone }: Meter, day: string) {
 
 /** One call: the node leaves the neighbours' rows out. */
 export async function readingsOf(meter: Meter, day: string): Promise<Reading[]> {
-  const rows = visit().ledger.rows<Reading>(nameOf(meter.schema), "reading", [], boundsOf(meter, day));
+  const rows = visit().ledger.rows<Reading>(
+    nameOf(meter.schema),
+    "reading",
+    [],
+    boundsOf(meter, day),
+  );
   const own = (await gather(rows)).filter((row) => meter.points.includes(row.meter));
   return isSeller(meter.schema) ? combine(meter, day, own) : own;
 }

@@ -1,6 +1,5 @@
 /** What a household wants to know first: yesterday's energy, the last bill, its balances. */
-import { Summary } from "./summary";
-import { periodText } from "./periods";
+
 import { href } from "../shell/area";
 import * as format from "../shell/format";
 import { Card, Figure } from "../shell/layout";
@@ -14,6 +13,8 @@ import { allAccounts, type Holdings, type Meter, sidesOf, withBalances } from ".
 import { linesOf } from "./lines";
 import { useLiveLoad } from "./live";
 import { daysOf, sumOf, todayAt } from "./metered";
+import { periodText } from "./periods";
+import { Summary } from "./summary";
 
 /** Yesterday, or the last day before it that has readings. */
 function LastDay({ meter }: { meter: Meter }) {
@@ -92,7 +93,10 @@ export function Overview({ held }: { held: Holdings }) {
   return (
     <>
       {meters.map((meter) => (
-        <div key={meter.schema}><Summary meter={meter} month={meter.last.slice(0, 7)} /><LastDay meter={meter} /></div>
+        <div key={meter.schema}>
+          <Summary meter={meter} month={meter.last.slice(0, 7)} />
+          <LastDay meter={meter} />
+        </div>
       ))}
       <Loaded load={money}>{(value) => <Money {...value} />}</Loaded>
       {meters.length === 0 && <Latest held={held} />}

@@ -2,8 +2,6 @@
 import { Amount, type Done, type Signer } from "concordat";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { noteOf } from "../currency/transfers";
-import { knownName, useNames } from "../shell/names";
-import { useLiveLoad } from "./live";
 import { type Act, prepare, prepareUnsigned } from "../forms/trial";
 import { Confirm, useConfirmation } from "../outbox/Confirm";
 import { DUPLICATE_WINDOW_MS, type Duplicate } from "../outbox/journal";
@@ -15,6 +13,7 @@ import { type DraftVersion, Restored, useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Facts, Figure, Notice, Tabs } from "../shell/layout";
 import { gather, Loaded, Waiting } from "../shell/load";
+import { knownName, useNames } from "../shell/names";
 import { visit } from "../shell/visit";
 import { Told, t } from "../shell/words";
 import {
@@ -26,7 +25,16 @@ import {
   withBalances,
 } from "./holdings";
 import { counterOf, postingsOf } from "./lines";
-import { idOf, isAmongMembers, type Preset, refusalOf, typedAmount, typedParty, type Way } from "./payment";
+import { useLiveLoad } from "./live";
+import {
+  idOf,
+  isAmongMembers,
+  type Preset,
+  refusalOf,
+  typedAmount,
+  typedParty,
+  type Way,
+} from "./payment";
 import { nameOf } from "./shapes";
 
 type Typed = Record<"payer" | "payee" | "amount" | "memo" | "earmark", string>;
@@ -86,7 +94,8 @@ async function check(way: Way, values: Values, earmark: string, source: Account)
   const act = { contract: nameOf(way.schema), event: way.event, args, signer };
   const { time, events } = await (await prepareUnsigned(act)).simulate();
   const tried = events.find(({ timer }) => !timer);
-  if (tried && tried.outcome.end !== "accepted") throw new Told(refusalOf(tried.outcome, knownName(payee)));
+  if (tried && tried.outcome.end !== "accepted")
+    throw new Told(refusalOf(tried.outcome, knownName(payee)));
   async function findDuplicates(): Promise<Duplicate[]> {
     const since = new Date(+time - DUPLICATE_WINDOW_MS);
     return (await gather(postingsOf(source, { since }), 1000))
@@ -100,7 +109,13 @@ async function check(way: Way, values: Values, earmark: string, source: Account)
   return { ...values, act, source, paidOut, findDuplicates, duplicates: await findDuplicates() };
 }
 
-function Review(props: { way: Way; checked: Checked; draft: DraftVersion; preset?: Preset; onBack(): void }) {
+function Review(props: {
+  way: Way;
+  checked: Checked;
+  draft: DraftVersion;
+  preset?: Preset;
+  onBack(): void;
+}) {
   const { way, checked, draft, preset, onBack } = props;
   const shown = useNames(nameOf(way.schema));
   const { act, payer, payee, amount, memo, source, paidOut, duplicates, findDuplicates } = checked;
@@ -110,7 +125,8 @@ function Review(props: { way: Way; checked: Checked; draft: DraftVersion; preset
   async function onDone({ accepted, position }: Done): Promise<void> {
     if (!accepted) return;
     const here = location.hash;
-    const to = preset?.after(position) ?? href("my", payer === visit().party ? "entry" : "paid", position);
+    const to =
+      preset?.after(position) ?? href("my", payer === visit().party ? "entry" : "paid", position);
     await holdings(visit(), true).catch(() => undefined); // it may have opened an account
     if (location.hash === here) location.replace(to);
   }
@@ -119,9 +135,9 @@ function Review(props: { way: Way; checked: Checked; draft: DraftVersion; preset
     subject: subjectOf(act, act.args),
     identity: [act.contract, act.event, source.keys, payee, `${amount}`],
     async sign(notAfter) {
-await preset?.validate?.(amount);
-return prepare(act, [], notAfter);
-},
+      await preset?.validate?.(amount);
+      return prepare(act, [], notAfter);
+    },
   });
   const { result, attempt } = confirmation;
   const outcome = result?.is === "recorded" ? result.done.outcomes[0] : undefined;
@@ -210,7 +226,9 @@ export function Payment(props: { way: Way; sources: [Account, Amount][]; preset?
     if (fixed.amount && sources.length === 1) card.current?.querySelector("form")?.requestSubmit();
   }, []);
   if (typeof checked === "object") {
-    return <Review {...{ way, checked, preset }} draft={draft.id} onBack={() => setChecked("changed")} />;
+    return (
+      <Review {...{ way, checked, preset }} draft={draft.id} onBack={() => setChecked("changed")} />
+    );
   }
   const name = { autoCapitalize: "none", autoComplete: "off", spellcheck: false } as const;
   const choices = sources.map(
@@ -219,7 +237,7 @@ export function Payment(props: { way: Way; sources: [Account, Amount][]; preset?
   return (
     <div class="card" ref={card}>
       {preset && <PresetFacts way={way} preset={preset} />}
-{!way.payer && !preset && sources[0] && (
+      {!way.payer && !preset && sources[0] && (
         <Figure label={accountName(sources[0][0])} value={format.amount(sources[0][1])} />
       )}
       {way.event === "redeem" && <p>{t("my.redeem.help")}</p>}
@@ -234,10 +252,14 @@ export function Payment(props: { way: Way; sources: [Account, Amount][]; preset?
             {...bound("payee")}
           />
         )}
-        {!fixed.amount && <Field label={t("my.pay.amount", { unit: way.unit })}
-          inputMode="decimal"
-          autoComplete="off"
-          {...bound("amount")} />}
+        {!fixed.amount && (
+          <Field
+            label={t("my.pay.amount", { unit: way.unit })}
+            inputMode="decimal"
+            autoComplete="off"
+            {...bound("amount")}
+          />
+        )}
         {choices.length > 1 && (
           <Choice label={t("my.pay.source")} options={choices} {...bound("earmark")} />
         )}

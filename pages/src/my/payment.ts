@@ -8,12 +8,12 @@ import {
   SchemaSigners_Kind as Signed,
 } from "concordat/proto/contracts";
 import { href } from "../shell/area";
-import type { Zone } from "./calendar";
 import * as format from "../shell/format";
 import { gather } from "../shell/load";
 import { rejectionText } from "../shell/problem";
 import type { Visit } from "../shell/visit";
 import { isWord, Told, t } from "../shell/words";
+import type { Zone } from "./calendar";
 import { hasTable, isParty, nameOf } from "./shapes";
 
 /** An event, and what its arguments are for. */

@@ -14,7 +14,13 @@ function readingsIn({ side, meter, values }: Curve, midnight: number): Reading[]
     const [, energy, local] = /^(\d+(?:\.\d+)?)\/(\d+(?:\.\d+)?)$/.exec(cell) ?? [];
     if (energy === undefined) return [];
     const start = new Time(BigInt(midnight + index * QUARTER_MS) * 1_000_000n);
-    return { start, side, meter, energy: new Amount(`${energy} Wh`), local: new Amount(`${local} Wh`) };
+    return {
+      start,
+      side,
+      meter,
+      energy: new Amount(`${energy} Wh`),
+      local: new Amount(`${local} Wh`),
+    };
   });
 }
 

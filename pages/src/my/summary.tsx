@@ -49,7 +49,9 @@ async function figuresOf(meter: Meter, month: string, bills: Month[]): Promise<F
   const whole = await energyOf(meter, months);
   function part(side: Side, sum: Amount | undefined): number {
     const all = wh(whole[side].local);
-    return Math.round(Number(sum?.count ?? 0) * (all ? wh(energy[side].local) / all : 1 / months.length));
+    return Math.round(
+      Number(sum?.count ?? 0) * (all ? wh(energy[side].local) / all : 1 / months.length),
+    );
   }
   const money = { used: part("used", bill.bought), made: part("made", bill.sold) };
   return { month, ...energy, money: { ...money, isEstimate: months.length > 1 } };
@@ -72,7 +74,9 @@ async function bestHourOf(meter: Meter): Promise<number | undefined> {
 
 function BestHours({ meter }: { meter: Meter }) {
   const from = useLoad(() => bestHourOf(meter), [meter]).value;
-  return from === undefined ? null : <p>{t("my.best_hours", { from, to: Math.min(from + BEST_HOURS, 24) })}</p>;
+  return from === undefined ? null : (
+    <p>{t("my.best_hours", { from, to: Math.min(from + BEST_HOURS, 24) })}</p>
+  );
 }
 
 function SupplierPrice({ price, onPrice }: { price: string; onPrice(price: string): void }) {
@@ -87,7 +91,13 @@ function SupplierPrice({ price, onPrice }: { price: string; onPrice(price: strin
     <details>
       <summary>{t("my.saving.basis", { price: shown })}</summary>
       <Form label={t("my.saving.apply")} run={apply}>
-        <Field label={t("my.saving.price")} hint={t("my.saving.price.hint")} inputMode="decimal" value={typed} onValue={setTyped} />
+        <Field
+          label={t("my.saving.price")}
+          hint={t("my.saving.price.hint")}
+          inputMode="decimal"
+          value={typed}
+          onValue={setTyped}
+        />
       </Form>
     </details>
   );
@@ -98,18 +108,29 @@ type Row = { label: string; text(figures: Figures): string; isHeadline?: boolean
 function rowsOf(side: Side, price: number): Row[] {
   function euros({ isEstimate }: Money, cents: number): string {
     if (Number.isNaN(cents)) return "–";
-    return (isEstimate ? "≈\u00a0" : "") + format.amount(new Amount(BigInt(Math.round(cents)), 2, "EUR"));
+    return (
+      (isEstimate ? "≈\u00a0" : "") + format.amount(new Amount(BigInt(Math.round(cents)), 2, "EUR"))
+    );
   }
-  const share = ({ local, energy }: Sum) => format.number(wh(local) / wh(energy) || 0, { style: "percent" });
-  const saving = ({ used, money }: Figures) => euros(money, (wh(used.local) * price) / 10 - Number(money.used));
+  const share = ({ local, energy }: Sum) =>
+    format.number(wh(local) / wh(energy) || 0, { style: "percent" });
+  const saving = ({ used, money }: Figures) =>
+    euros(money, (wh(used.local) * price) / 10 - Number(money.used));
   const rows: Row[] = [
     { label: t(`my.${side}`), text: (one) => format.energy(one[side].energy) },
     { label: t(`my.${side}.local`), text: (one) => format.energy(one[side].local) },
     { label: t(`my.${side}.share`), text: (one) => share(one[side]), isHeadline: side === "used" },
-    { label: t(`my.${side}.money`), text: ({ money }) => euros(money, Number(money[side])), isHeadline: true },
+    {
+      label: t(`my.${side}.money`),
+      text: ({ money }) => euros(money, Number(money[side])),
+      isHeadline: true,
+    },
     ...(side === "used" ? [{ label: t("my.saving"), text: saving, isHeadline: true }] : []),
   ];
-  return rows.map((row) => ({ ...row, text: (one) => (one[side].slots > 0n ? row.text(one) : "–") }));
+  return rows.map((row) => ({
+    ...row,
+    text: (one) => (one[side].slots > 0n ? row.text(one) : "–"),
+  }));
 }
 
 export function Summary({ meter, month }: { meter: Meter; month: string }) {
@@ -130,9 +151,11 @@ export function Summary({ meter, month }: { meter: Meter; month: string }) {
         {(both) => (
           <>
             <div class="my-figures">
-              {rows.filter(({ isHeadline, text }) => isHeadline && text(both[0]) !== "–").map(({ label, text }) => (
-                <Figure key={label} label={label} value={text(both[0])} />
-              ))}
+              {rows
+                .filter(({ isHeadline, text }) => isHeadline && text(both[0]) !== "–")
+                .map(({ label, text }) => (
+                  <Figure key={label} label={label} value={text(both[0])} />
+                ))}
             </div>
             <Table
               caption={t("my.comparison")}

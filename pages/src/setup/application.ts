@@ -2,11 +2,21 @@
 import { href } from "../shell/area";
 import { Told, t } from "../shell/words";
 
-const COMMON = ["seller", "name", "title", "effective", "zone", "vat", "fee", "surplus-price"] as const;
+const COMMON = [
+  "seller",
+  "name",
+  "title",
+  "effective",
+  "zone",
+  "vat",
+  "fee",
+  "surplus-price",
+] as const;
 const OF_SELLER = ["price", "monthly-fee", "shares"] as const;
 
 /** The options of `concordat community new`. */
-export type Options = Record<(typeof COMMON)[number], string> & Partial<Record<(typeof OF_SELLER)[number], string>>;
+export type Options = Record<(typeof COMMON)[number], string> &
+  Partial<Record<(typeof OF_SELLER)[number], string>>;
 
 export function optionNames(seller: string | undefined): readonly (keyof Options)[] {
   return seller === "producers" ? COMMON : [...COMMON, ...OF_SELLER];
@@ -31,12 +41,12 @@ export function checkCodeOf({ key }: Application): string {
 
 export function linkTo({ options, key }: Application): string {
   const values = optionNames(options.seller).map((name) => `${options[name]}`);
-return new URL(href("setup", ...values, key), location.href).href;
+  return new URL(href("setup", ...values, key), location.href).href;
 }
 
 export function applicationOf(path: string[]): Application {
   const names = optionNames(path[0]);
-const key = path[names.length] ?? "";
+  const key = path[names.length] ?? "";
   if (!/^ed25519:[A-Za-z0-9+/]{43}=$/.test(key)) throw new Told(t("setup.link.bad"));
   const options = Object.fromEntries(names.map((name, index) => [name, path[index]]));
   return { options: options as Options, key };

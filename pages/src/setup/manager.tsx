@@ -1,7 +1,8 @@
 /** The manager's part: settings, her key, and waiting for the institutions. */
-import { paperCode, readCode } from "../entry/code";
+
 import { useState } from "preact/hooks";
 import { communitiesOf } from "../community/contract";
+import { paperCode, readCode } from "../entry/code";
 import { signUp } from "../entry/enrol";
 import { go } from "../shell/area";
 import { Action, Command } from "../shell/controls";
@@ -38,7 +39,7 @@ async function finish({ options, code }: Pending): Promise<void> {
     .finally(() => trial.close());
   if (community === undefined) throw new Told(t("setup.wait.vote"));
   await signUp(party, code);
-await Promise.all([forget(PENDING), forget(`${PENDING}/${party}`)]);
+  await Promise.all([forget(PENDING), forget(`${PENDING}/${party}`)]);
   go("keys", "welcome");
 }
 
@@ -46,15 +47,27 @@ function Backup({ pending, onDone }: { pending: Pending; onDone(): void }) {
   const confirm = () => keep(PENDING, { ...pending, isPrinted: true }).then(onDone);
   return (
     <>
-      <Notice tone="warn" focus>{t("setup.backup")}</Notice>
+      <Notice tone="warn" focus>
+        {t("setup.backup")}
+      </Notice>
       <section class="card sheet">
         <h2>{t("keys.paper.sheet", { origin: pending.options.title })}</h2>
-        <p class="code" data-code>{pending.code}</p>
-        <Facts items={[[t("entry.name"), managerOf(pending.options)], [t("keys.paper.address"), new URL(".", location.href).href], [t("setup.code"), checkCodeOf(pending)]]} />
+        <p class="code" data-code>
+          {pending.code}
+        </p>
+        <Facts
+          items={[
+            [t("entry.name"), managerOf(pending.options)],
+            [t("keys.paper.address"), new URL(".", location.href).href],
+            [t("setup.code"), checkCodeOf(pending)],
+          ]}
+        />
         <p>{t("keys.paper.use")}</p>
       </section>
       <div class="buttons">
-        <button type="button" class="primary" onClick={() => print()}>{t("keys.paper.print")}</button>
+        <button type="button" class="primary" onClick={() => print()}>
+          {t("keys.paper.print")}
+        </button>
         <Action label={t("keys.paper.done")} run={confirm} />
       </div>
     </>
@@ -96,7 +109,8 @@ export function Manager() {
     setEditing(false);
     load.again();
   }
-  if (load.value && !load.value.isPrinted) return <Backup pending={load.value} onDone={load.again} />;
+  if (load.value && !load.value.isPrinted)
+    return <Backup pending={load.value} onDone={load.again} />;
   return (
     <Loaded load={load}>
       {(pending) =>

@@ -24,20 +24,29 @@ const READERS: Record<Name, (typed: string) => string> = {
   title: (typed) => matching(typed, /^[^"\\\p{Cc}]{1,80}$/u, "title"),
   effective: (typed) => matching(typed, /^20\d\d-\d\d-01$/, "effective"),
   zone: (typed) => typed,
-seller: (typed) => typed,
-shares: (typed) => typed,
-price: (typed) => readNumber(typed, 5, 1),
-"monthly-fee": (typed) => readNumber(typed, 2, 1000),
+  seller: (typed) => typed,
+  shares: (typed) => typed,
+  price: (typed) => readNumber(typed, 5, 1),
+  "monthly-fee": (typed) => readNumber(typed, 2, 1000),
   vat: (typed) => readNumber(typed, 2, 100),
   fee: (typed) => readNumber(typed, 5, 1),
   "surplus-price": (typed) => readNumber(typed, 5, 1),
 };
 
-const DEFAULTS = { seller: "community", shares: "ledger", "monthly-fee": "0", "surplus-price": "0" };
+const DEFAULTS = {
+  seller: "community",
+  shares: "ledger",
+  "monthly-fee": "0",
+  "surplus-price": "0",
+};
 
 export function SettingsForm(props: { first?: Options; onDone(options: Options): Promise<void> }) {
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
-  const [typed, setTyped] = useState<Partial<Options>>({ ...DEFAULTS, zone: timeZone, ...props.first });
+  const [typed, setTyped] = useState<Partial<Options>>({
+    ...DEFAULTS,
+    zone: timeZone,
+    ...props.first,
+  });
   const [errors, setErrors] = useState<Partial<Options>>({});
   async function submit(): Promise<void> {
     const [options, found] = [{} as Options, {} as Partial<Options>];
@@ -64,13 +73,29 @@ export function SettingsForm(props: { first?: Options; onDone(options: Options):
       <Field {...field("name")} hint={t("setup.name.hint")} autocapitalize="none" />
       <Field {...field("effective")} hint={t("setup.effective.hint")} type="date" />
       <Choice {...field("zone")} options={zones.map((zone) => [zone, zone])} />
-      <Choice {...field("seller")} hint={t("setup.seller.hint")} options={(["community", "producers"] as const).map((one) => [one, t(`setup.seller.${one}`)])} />
-{typed.seller === "community" && (<>
-<Choice {...field("shares")} hint={t("setup.shares.hint")} options={(["ledger", "operator"] as const).map((one) => [one, t(`setup.shares.${one}`)])} />
-<Field {...field("price")} hint={t("setup.price.hint")} inputMode="decimal" />
-<Field {...field("monthly-fee")} inputMode="decimal" />
-</>)}
-<Field {...field("vat")} inputMode="decimal" />
+      <Choice
+        {...field("seller")}
+        hint={t("setup.seller.hint")}
+        options={(["community", "producers"] as const).map((one) => [
+          one,
+          t(`setup.seller.${one}`),
+        ])}
+      />
+      {typed.seller === "community" && (
+        <>
+          <Choice
+            {...field("shares")}
+            hint={t("setup.shares.hint")}
+            options={(["ledger", "operator"] as const).map((one) => [
+              one,
+              t(`setup.shares.${one}`),
+            ])}
+          />
+          <Field {...field("price")} hint={t("setup.price.hint")} inputMode="decimal" />
+          <Field {...field("monthly-fee")} inputMode="decimal" />
+        </>
+      )}
+      <Field {...field("vat")} inputMode="decimal" />
       <Field {...field("fee")} hint={t("setup.fee.hint")} inputMode="decimal" />
       <Field {...field("surplus-price")} hint={t("setup.surplus-price.hint")} inputMode="decimal" />
     </Form>
