@@ -90,6 +90,23 @@ static const struct job JOBS[] = {
         {"lang", JOB_WORD, 0},
         {"strict", JOB_FLAG, 0},
         {"draft", JOB_FLAG, 0},
+        {"member", JOB_WORD, JOB_MANY},
+    }},
+    {"invoices", JOB_MANAGERS, "bill --json --pdf out/all.pdf --xlsx out/invoices.xlsx "
+                               "--csv out/lines.csv --journal out/journal.csv", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"people", JOB_FILE, JOB_STORED},
+        {"lang", JOB_WORD, 0},
+        {"strict", JOB_FLAG, 0},
+        {"draft", JOB_FLAG, 0},
+    }},
+    {"invoice-mail", JOB_MANAGERS, "bill --json --out out --mail out", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"people", JOB_FILE, JOB_STORED},
+        {"lang", JOB_WORD, 0},
+        {"member", JOB_WORD, JOB_MANY},
     }},
     {"letters", JOB_MANAGERS, "letters --json --pdf out/letters.pdf", {
         {"kind", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},

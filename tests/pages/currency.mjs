@@ -73,7 +73,6 @@ async function sale(stage, shop, customer) {
   await shop.reload();
   await shop.sees("till.waiting");
   await step(stage, shop, "currency-till");
-  await customer.go("#/my");
   await customer.press("my.scan");
   await step(stage, customer, "currency-scan");
   await scanImage(customer, shop);
@@ -168,10 +167,9 @@ async function shops(stage, page) {
   await page.press("my.pay.next");
   await page.press("my.pay.now");
   await paid(page).waitFor();
-  await page.go(`#/cases/${CONTRACT}`);
-  for (const text of ["local:view.top_up", /FR\d\d/]) await page.sees(text);
+  await page.press("my.overview");
+  for (const text of ["till.top_up", /FR\d\d/]) await page.sees(text);
   await page.locator("main").getByText(stage.story.roles.customer.party).waitFor();
-  await step(stage, page, "currency-top-up");
   await page.go("#/circulation");
   await page.sees("problem.others");
   stage.ok("a customer finds shops by name, and the details for topping up");

@@ -1,5 +1,7 @@
 /** What a household wants to know first: yesterday's energy, the last bill, its balances. */
 
+import { TopUp } from "../currency/topup";
+import { isAmongMembers } from "./payment";
 import { href } from "../shell/area";
 import * as format from "../shell/format";
 import { Card, Figure } from "../shell/layout";
@@ -100,6 +102,7 @@ export function Overview({ held }: { held: Holdings }) {
       ))}
       <Loaded load={money}>{(value) => <Money {...value} />}</Loaded>
       {meters.length === 0 && <Latest held={held} />}
+{ways.filter(isAmongMembers).map((way) => <TopUp key={way} way={way} />)}
     </>
   );
 }
