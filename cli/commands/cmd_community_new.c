@@ -48,20 +48,20 @@ static const struct option OPTIONS[] = {
 static const struct country {
     const char *code, *zone, *vat;
     const char *invoice_prefix, *credit_prefix;
-    const char *header, *vat_heading, *rows; /* of the member list */
+    const char *header, *seller_headings, *rows; /* of the member list */
 } COUNTRIES[] = {
     {"", NULL, NULL, "INV-", "SB-",
      "Member number;Name;Street;Postcode;City;Country;VAT number;Register;Note;IBAN;Mandate;"
      "Mandate date;Creditor ID;Meter;Price (EUR/kWh);Since",
-     ";VAT rate", "organiser\r\nsupplier\r\n"},
+     ";VAT rate;Email", "organiser\r\nsupplier\r\n"},
     {"AT", "Europe/Vienna", "20", "RE-", "GS-",
      "Mitgliedsnummer;Name;Straße;PLZ;Ort;Land;UID;ZVR;Hinweis;IBAN;Mandatsreferenz;Mandatsdatum;"
      "Gläubiger-ID;Zählpunkt;Preis (EUR/kWh);Beitritt",
-     ";Steuersatz", "Gemeinschaft\r\nAbnehmer\r\n"},
+     ";Steuersatz;E-Mail", "Gemeinschaft\r\nAbnehmer\r\n"},
     {"FR", "Europe/Paris", "20", "FA-", "AF-",
      "Numéro d'adhérent;Nom;Rue;Code postal;Ville;Pays;TVA;SIREN;Mention;IBAN;RUM;Date du mandat;"
      "ICS;PRM;Prix (EUR/kWh);Date d'entrée",
-     ";Taux de TVA", "PMO\r\nAcheteur\r\n"},
+     ";Taux de TVA;Courriel", "PMO\r\nAcheteur\r\n"},
 };
 
 struct question {
@@ -296,7 +296,7 @@ static err write_files(struct setup *s)
     TRY(keyfile_write_public(path_of(s, s->name, "access"), source->policy, &s->why));
     TRY(keyfile_write_public(path_of(s, s->name, "rules"), source->text, &s->why));
     const char *blank = TEXT(s, "\xef\xbb\xbf%s%s\r\n%s", s->country->header,
-                             s->sells ? s->country->vat_heading : "", s->country->rows);
+                             s->sells ? s->country->seller_headings : "", s->country->rows);
     return access(list, F_OK) == 0 ? err_ok()
                                    : keyfile_write_secret(list, bytes_text(blank), &s->why);
 }

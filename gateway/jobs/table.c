@@ -106,6 +106,7 @@ static const struct job JOBS[] = {
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"people", JOB_FILE, JOB_STORED},
         {"lang", JOB_WORD, 0},
+        {"issued-since", JOB_WORD, 0},
         {"member", JOB_WORD, JOB_MANY},
     }},
     {"letters", JOB_MANAGERS, "letters --json --pdf out/letters.pdf", {

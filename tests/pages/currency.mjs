@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { buildSync } from "esbuild";
 import { signUp, step } from "./journey.mjs";
 import { readQr, scanImage } from "./qr.mjs";
@@ -199,6 +200,10 @@ async function board(stage) {
   await step(stage, page, "currency-payout");
   stage.ok("the board starts on what is to be paid out, and orders it from the stored list");
 }
+
+// The day's totals must not straddle midnight.
+const clock = new Date().toLocaleTimeString("fr", { timeZone: "Europe/Paris" });
+if (clock >= "23:53") await sleep((60 - Number(clock.slice(3, 5))) * 60_000);
 
 await play(
   async (stage) => {

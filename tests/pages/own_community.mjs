@@ -20,7 +20,7 @@ const dayOf = (seconds) => DAYS.format(seconds * 1000);
 const timeOf = (seconds) => new Date(seconds * 1000).toISOString().replace(".000", "");
 const numberOf = (meter) => Number(meter.slice(1)) + (meter[0] === "p" ? 50 : 0);
 const partyOf = (meter) => `${CONTRACT}.m${numberOf(meter)}`;
-const pointOf = (meter) => `AT003${`${numberOf(meter)}`.padStart(28, "0")}`;
+const pointOf = (meter) => `AT00${meter.length}${`${numberOf(meter)}`.padStart(28, "0")}`;
 const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
 
 function iban(number) {
@@ -31,7 +31,8 @@ function iban(number) {
 /** A list of [start, {meter: Wh}]. */
 function october(path) {
   if (path === undefined) {
-    const wh = { c01: "1000", c02: "2000", c03: "1000", p01: "3000" };
+    // Member 2 has two meters.
+    const wh = { c01: "1000", c02: "1200", c002: "800", c03: "1000", p01: "3000" };
     return Array.from({ length: 16 }, (_, at) => [1664877600 + 900 * at, wh]);
   }
   const [head, ...rows] = read(path)
@@ -134,8 +135,8 @@ async function admit(stage, page, slots) {
     return `${n};Huber ${n};${address};${iban(n)};M-${n};15.09.2022;;${pointOf(meter)};${price};${dayOf(first)};;huber${n}@example.org`;
   });
   const list = [
-    head.includes("E-Mail") ? head : `${head};E-Mail`,
-    `${own};Verein;${address};${iban(99)};;;DE98ZZZ09999999999`,
+    head,
+    `${own};Verein;${address};${iban(99)};;;DE98ZZZ09999999999;;;;;verein@example.org`,
     `${buyer};Strom AG;${address}`,
     ...rows,
   ].join("\r\n");
@@ -159,7 +160,7 @@ async function admit(stage, page, slots) {
   await page.sees("community.list.stored");
   await german(stage, page, "setup-members");
   await page.upload("community.list.file", stage.scratch("Eine.csv", `${head}\r\n${rows[0]}`));
-  await page.sees("community.list.partial", { count: rows.length - 1 });
+  await page.sees("community.list.partial", { count: new Set(rows.map(parseFloat)).size - 1 });
   stage.ok("one list admits the members, and its mistakes are explained in German");
 }
 
@@ -325,7 +326,7 @@ async function book(stage, page) {
 
 async function nextMonth(stage, first, slots) {
   const days = slots.slice(-16).map(([, all], at) => [1667559600 + 900 * at, all]);
-  const file = meterFile(stage, "November.csv", days, (meter) => (meter[0] === "c" ? 500 : ""));
+  const file = meterFile(stage, "November.csv", days, (meter) => (meter[0] === "c" ? 250 : ""));
   await first.press("community.tab.import");
   await first.upload("community.files", file);
   await first.press("community.ask.shares");
@@ -334,9 +335,9 @@ async function nextMonth(stage, first, slots) {
   await first.sees("community.recorded");
   await german(stage, first, "setup-allocation");
   await first.press("community.tab.members");
-  await first.press("community:event.charge");
-  await first.control("forms.check").waitFor();
-  await german(stage, first, "setup-charge");
+  await first.press("community:event.leave");
+  await first.locator("option", { hasText: pointOf("c02") }).waitFor({ state: "attached" });
+  await german(stage, first, "setup-leave");
 
   const page = await stage.visit({ ...GERMAN, at: `#/join/${MANAGER}/${stage.paperKey}` });
   await page.press("entry.code.go");
@@ -379,8 +380,25 @@ async function household(stage) {
   assert.equal(pdfText(await page.saved("my.bill.pdf")), stage.invoice);
   assert.match(stage.invoice, /Huber 2/);
   await german(stage, page, "household-bill");
-  await page.context().close();
+  stage.household = page;
   stage.ok("a household sees cost and saving beside last month's, and gets the manager's invoice");
+}
+
+async function quarter(stage, page, slots) {
+  const days = slots.map(([, all], at) => [1675508400 + 900 * at, all]);
+  await page.press("community.tab.import");
+  await page.upload("community.files", meterFile(stage, "Februar.csv", days));
+  await page.press("community.record");
+  await page.press("community.to_month");
+  await page.choose("community.period", "2023-Q1");
+  await stage.household.go("#/my");
+  await stage.household.sees("my.summary");
+  await page.press(page.getByRole("button", { name: "1. Quartal 2023" }));
+  await isAt(page, "close", "done");
+  await stage.household.press(stage.household.getByRole("link", { name: "1. Quartal 2023" }));
+  assert.match(pdfText(await stage.household.saved("my.bill.pdf")), /3,71/);
+  await stage.household.context().close();
+  stage.ok("a quarter is closed, and its invoice reaches the household without a reload");
 }
 
 async function ownPresentation(stage, page) {
@@ -414,7 +432,7 @@ await play(
     const slots = october(stage.options.data);
     const page = await stage.visit(GERMAN);
     await approve(stage, page, await apply(stage, page));
-    const later = stage.options.data ? [] : [nextMonth, household];
+    const later = stage.options.data ? [] : [nextMonth, household, quarter];
     for (const step of [admit, importReadings, bill, book, ...later, ownPresentation])
       await step(stage, page, slots);
   },

@@ -43,7 +43,7 @@ def check(path):
     wanted |= {f"arg.{arg}" for name, args in events.items() for arg in args
                if f"arg.{name}.{arg}" not in known}
     wanted |= set(re.findall(r'(?:^|else\s+|reject\s+)"([^"]+)"', source, re.M))
-    if path.stem.startswith("solar") or path.stem in ("certificates", "local", "transfer"):
+    if path.stem.startswith(("solar", "community", "certificates", "local", "transfer")):
         wanted |= set(re.findall(r'clause [\d.]+\s+"([^"]+)"', source))
     wanted |= {keys[0] for keys in view_labels(FILES[path.stem].get("view", []))
                if known.isdisjoint(keys)}

@@ -1,13 +1,14 @@
 /** The documents of a community that sells: to print, to e-mail and for the accountant. */
 import { zipSync } from "fflate";
+import { useState } from "preact/hooks";
 import { type Bill, euros } from "../my/bills";
-import { Action, save } from "../shell/controls";
+import { Action, Choice, save } from "../shell/controls";
 import { desk, type Order, type Work } from "../shell/desk";
 import { Notice, Table } from "../shell/layout";
 import { translate } from "../shell/messages";
 import { Told, t, type Word } from "../shell/words";
 import { linesOf, messagesOf } from "./job";
-import { Person, shortDay } from "./parts";
+import { Person, Said, shortDay } from "./parts";
 
 /** Keeps a job's response within the gateway's limit. */
 const MEMBERS_PER_JOB = 50;
@@ -24,21 +25,58 @@ async function filesFor(job: string, { options, files }: Order, parties: string[
     const why = messagesOf(work).map(translate).join(" · ");
     throw new Told(`${t("community.bills.not")} ${why}`);
   }
-  return work.files.filter(({ name }) => !name.endsWith(".html"));
+  return work;
 }
 
-async function saveArchive(order: Order, parties: string[]): Promise<void> {
+/** Returns the warnings, such as for members without an e-mail address. */
+async function saveArchive(order: Order, parties: string[]): Promise<string[]> {
   const entries: Record<string, Uint8Array> = {};
+  const warnings: string[] = [];
   for (let at = 0; at < parties.length; at += MEMBERS_PER_JOB) {
-    const some = parties.slice(at, at + MEMBERS_PER_JOB);
-    for (const { name, content } of await filesFor("invoice-mail", order, some))
-      entries[name] = content;
+    const work = await filesFor("invoice-mail", order, parties.slice(at, at + MEMBERS_PER_JOB));
+    for (const { name, content } of work.files)
+      if (!name.endsWith(".html")) entries[name] = content;
+    warnings.push(...messagesOf(work));
   }
   save(`${order.options?.month}.zip`, zipSync(entries, { level: 0 }));
+  return [...new Set(warnings)];
+}
+
+/** After a correction, only the newest documents are mailed by default. */
+function Mailing(props: { order: Order; documents: { party: string; issued: string | null }[] }) {
+  const { order, documents } = props;
+  const days = [...new Set(documents.flatMap(({ issued }) => issued ?? []))].sort();
+  const [since, setSince] = useState(days.at(-1) ?? "");
+  const [warnings, setWarnings] = useState<string[]>([]);
+  async function run(): Promise<void> {
+    const parties = documents.flatMap(({ party, issued }) =>
+      issued && issued >= since ? party : [],
+    );
+    const options = { ...order.options, "issued-since": since };
+    setWarnings(await saveArchive({ ...order, options }, [...new Set(parties)]));
+  }
+  return (
+    <>
+      {days.length > 1 && (
+        <Choice
+          label={t("community.bills.since")}
+          options={days.map((day) => [day, shortDay(day)])}
+          value={since}
+          onValue={setSince}
+        />
+      )}
+      <div class="buttons">
+        <Action label={t("community.bills.mail")} run={run} />
+      </div>
+      {warnings.length > 0 && (
+        <Said tone="warn" title={t("community.bills.remarks")} lines={warnings} />
+      )}
+    </>
+  );
 }
 
 async function saveOne(order: Order, party: string, stem: string | undefined): Promise<void> {
-  const files = await filesFor("bills", order, [party]);
+  const { files } = await filesFor("bills", order, [party]);
   const file = files.find(({ name }) => name === `${stem}.pdf`);
   if (file === undefined) throw new Told(t("community.period.stale"));
   save(file.name, file.content);
@@ -52,7 +90,7 @@ export function Invoices({ work, order }: { work: Work; order: Order }) {
       ...bought.map((one) => ({ ...one, party, name, cents: one.gross_cents })),
       ...sold.map((one) => ({ ...one, party, name, cents: -one.gross_cents })),
     ]);
-  const parties = [...new Set(rows.map(({ party }) => party))];
+
   return (
     <>
       <Notice tone={draft ? "info" : "good"} focus>
@@ -60,10 +98,8 @@ export function Invoices({ work, order }: { work: Work; order: Order }) {
           ? t("community.drafts.made")
           : t("community.bills.documents", { count: rows.length })}
       </Notice>
+      {!draft && <Mailing order={order} documents={rows} />}
       <div class="buttons">
-        {!draft && (
-          <Action label={t("community.bills.mail")} run={() => saveArchive(order, parties)} />
-        )}
         {work.files
           .toSorted((a, b) => a.name.localeCompare(b.name))
           .map(({ name, content }) => (

@@ -93,8 +93,8 @@ export async function keepList(contract: string, file: File): Promise<void> {
 
 /** A meter's pseudonym extends that of its owner. */
 export function withName(party: string): string {
-  const [, owner = party, short = party] =
-    /^(.+\.(?=(m[^.]+(?:\.[0-9a-f]+)?)$)m[^.]+)/.exec(party) ?? [];
+  const owner = party.replace(/(?<=\.m[^.]+)\.[0-9a-f]{6,}$/, "");
+  const short = party.replace(/^.+\.(?=m\d)/, "");
   const name = names.get(owner) || knownName(owner);
   return name === owner ? party : `${name} (${short})`;
 }

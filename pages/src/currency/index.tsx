@@ -6,6 +6,7 @@ import { nameOf, positionOf } from "../my/shapes";
 import { type Area, href } from "../shell/area";
 import { Page, Tabs } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { useNames } from "../shell/names";
 import { contractTitle, isKindOf } from "../shell/presentation";
 import { type Visit, visit } from "../shell/visit";
 import { t } from "../shell/words";
@@ -16,6 +17,7 @@ import { Sale } from "./sale";
 import { Takings } from "./takings";
 
 function Currencies(props: { area: string; all: SchemaReply[]; current: SchemaReply }) {
+  useNames(nameOf(props.current)); // for the header
   const tabs = props.all.map((one) => ({
     href: href(props.area, nameOf(one)),
     label: contractTitle(one),

@@ -94,7 +94,7 @@ function Flows({ report }: { report: Published }) {
       report,
       name,
       COLOURS[at] as Colour,
-      months.map((one) => one.categories.get(name)),
+      months.map((one) => one.paid && one.categories.get(name)),
     ),
   );
   return (

@@ -15,7 +15,18 @@ export function TopUp({ way: { schema, unit } }: { way: Way }) {
   return (
     <Card title={`${t("till.top_up")} (${unit})`}>
       <p>{t("till.top_up.help")}</p>
-      <Facts items={[[t("till.top_up.to"), term("account_holder")], ["IBAN", term("iban").replace(/\s/g, "").replace(/.{4}(?=.)/g, "$& ")], [t("till.top_up.reference"), visit().party]]} />
+      <Facts
+        items={[
+          [t("till.top_up.to"), term("account_holder")],
+          [
+            "IBAN",
+            term("iban")
+              .replace(/\s/g, "")
+              .replace(/.{4}(?=.)/g, "$& "),
+          ],
+          [t("till.top_up.reference"), visit().party],
+        ]}
+      />
     </Card>
   );
 }

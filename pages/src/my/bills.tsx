@@ -7,6 +7,7 @@ import { desk, type Work } from "../shell/desk";
 import * as format from "../shell/format";
 import { Card, Figure, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { loadMessages, translate } from "../shell/messages";
 import { loadNames, useNames } from "../shell/names";
 import { visit } from "../shell/visit";
 import { language, Told, t } from "../shell/words";
@@ -148,7 +149,7 @@ export const euros = (cents: number) => format.amount(new Amount(BigInt(cents), 
 async function billOf(contract: string, month: string) {
   const [owner] = (await loadNames(contract)).owners;
   const options = { contract, month, lang: language(), ...(owner && { "list-of": owner }) };
-  const work = await desk("bill", { options });
+  const [work] = await Promise.all([desk("bill", { options }), loadMessages()]);
   if (work.output === "" || work.files.length === 0) {
     throw new Told(t("my.bill.none"), { cause: work.messages });
   }
@@ -231,7 +232,7 @@ function Whole({ contract, bill, files }: Awaited<ReturnType<typeof billOf>>) {
       </p>
       {notices.map(({ code, text }) => (
         <Notice key={code} tone={code === "wrong" ? "bad" : "info"}>
-          {text}
+          {translate(text).replace(/^./, (letter) => letter.toUpperCase())}
         </Notice>
       ))}
       <Card>

@@ -1,7 +1,6 @@
 /** What a household wants to know first: yesterday's energy, the last bill, its balances. */
 
 import { TopUp } from "../currency/topup";
-import { isAmongMembers } from "./payment";
 import { href } from "../shell/area";
 import * as format from "../shell/format";
 import { Card, Figure } from "../shell/layout";
@@ -15,6 +14,7 @@ import { allAccounts, type Holdings, type Meter, sidesOf, withBalances } from ".
 import { linesOf } from "./lines";
 import { useLiveLoad } from "./live";
 import { daysOf, sumOf, todayAt } from "./metered";
+import { isAmongMembers } from "./payment";
 import { periodText } from "./periods";
 import { Summary } from "./summary";
 
@@ -102,7 +102,9 @@ export function Overview({ held }: { held: Holdings }) {
       ))}
       <Loaded load={money}>{(value) => <Money {...value} />}</Loaded>
       {meters.length === 0 && <Latest held={held} />}
-{ways.filter(isAmongMembers).map((way) => <TopUp key={way} way={way} />)}
+      {ways.filter(isAmongMembers).map((way) => (
+        <TopUp key={way} way={way} />
+      ))}
     </>
   );
 }

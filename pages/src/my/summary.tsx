@@ -6,6 +6,7 @@ import { desk } from "../shell/desk";
 import * as format from "../shell/format";
 import { Card, Figure, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { useNames } from "../shell/names";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { language, Told, t } from "../shell/words";
@@ -134,6 +135,7 @@ function rowsOf(side: Side, price: number): Row[] {
 }
 
 export function Summary({ meter, month }: { meter: Meter; month: string }) {
+  useNames(nameOf(meter.schema)); // for the header
   const key = `my.price/${visit().party}`;
   const [price, setPrice] = useState(localStorage.getItem(key) ?? ASSUMED_PRICE);
   const load = useLiveLoad(async () => {

@@ -25,9 +25,16 @@ import { type Application, applicationOf, checkCodeOf, templateOf } from "./appl
 const VOTING_DAYS = 14;
 const NAME_TAKEN_CLAUSES = ["2.1", "2.4"];
 
+/** The country sets the prefixes of invoice numbers. */
+const COUNTRIES: Record<string, { country: string }> = {
+  "Europe/Vienna": { country: "AT" },
+  "Europe/Paris": { country: "FR" },
+};
+
 async function render(application: Application) {
+  const options = { ...COUNTRIES[application.options.zone], ...application.options };
   const [work, { events }] = await Promise.all([
-    desk("community-new", { options: application.options }),
+    desk("community-new", { options }),
     visit().ledger.schema("ledger"),
     loadMessages(),
   ]);
