@@ -259,7 +259,7 @@ async function loseHistory() {
 }
 
 async function shop(stage, ledger) {
-  const page = await stage.signIn("bakery", { lang: "nl" });
+  const page = await stage.signIn("bakery", { lang: "nl", at: "#/my" });
   await page.sees("my.why.pay.in", { who: "c01" });
   await page.press("my.pay");
   await page.press("my.redeem.in");
