@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Any
 
 import harness  # type: ignore[import]
-import measure  # type: ignore[import]
-from facts import Trouble  # type: ignore[import]
+import measure
+from facts import Trouble
 
 CONTRACT, MANAGER = "solar.bench", "bench.office"
 RATIO_MAX, MEMORY_MIB_MAX = 12, 512

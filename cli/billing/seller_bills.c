@@ -154,7 +154,8 @@ static void add_statement(struct output *o, const struct seller_member *one, str
         .member = one,
         .contact = contact,
         .invoices = o->invoices + o->invoice_count,
-        .notices = {[NOTICE_GAPS] = one->gaps, [NOTICE_UNCOMPARED] = one->uncompared}};
+        .notices = {
+            [NOTICE_GAPS] = one->gaps && !one->uncompared, [NOTICE_UNCOMPARED] = one->uncompared}};
     for (const struct seller_document *d = one->documents; d != NULL; d = d->next) {
         st.notices[d->previous == NULL ? NOTICE_OPEN : NOTICE_CORRECTED] |= d->invoice.draft;
         if (d->invoice.draft && !given_has(o->given, "draft")) {

@@ -279,6 +279,10 @@ static int bill_as_seller(struct billing *b, struct law *law, err *ret)
     struct seller seller;
     *ret = seller_open(law, b->period, &seller);
     *ret = failed(*ret) ? *ret : seller_read(&seller);
+    if (!failed(*ret) && seller.period.months != b->period.months && !b->given->json) {
+        complain(EXIT_DONE, "%s was billed as part of %s, which is shown", b->given->arguments[1],
+                 seller_period_text(&b->texts, seller.period));
+    }
     if (!failed(*ret) && seller.partial && !given_has(b->given, "member")) {
         session_note_sifted(
             "bills of other members are missing; the organiser's profile reads all");

@@ -108,7 +108,7 @@ class Seller(Community):
                         f"{meter_id(m)};{'0,105' * (m[0] == 'p')};{local_time(first):%d.%m.%Y};"
                         f"{'13 %' * (m == 'p02')}")
         self.list.write_text("\r\n".join(rows), "utf-8")
-        self.admit()
+        check("not used" not in self.admit().stderr, "every column of the blank list is understood")
 
     def admit(self, code=0):
         return self.run("import", "members", self.list, "--contract", self.contract, "--json",
