@@ -71,6 +71,16 @@ static struct list_field field_of(const struct row *header, struct list_argument
     return f;
 }
 
+/* "Base d'imposition" is not `base` in the unit "d'imposition": the user is asked for the column.
+ * Nobody would be asked for an optional field, so its cells are refused instead. */
+static bool may_be_unit(const struct list_field *f, struct bytes text)
+{
+    enum { SYMBOL_BYTES_MAX = 4 };
+    return text.size > 0 && f->field.kind == CELL_AMOUNT &&
+           (f->field.optional || text.size <= SYMBOL_BYTES_MAX ||
+            bytes_equal(text, f->field.unit) || memchr(text.data, '/', text.size) != NULL);
+}
+
 /* Tries translations of common names, and headings with a unit. */
 static void match_loosely(const struct row *header, struct list_mapping *m, struct list_field *f)
 {
@@ -84,8 +94,7 @@ static void match_loosely(const struct row *header, struct list_mapping *m, stru
     for (uint32_t i = 0; i < header->count; i++) {
         const struct bytes text = list_text(header, i);
         const struct bytes unit = list_heading_unit(text, names);
-        if (!is_mapped(m, i) &&
-            (list_text_is(text, names) || (unit.size > 0 && f->field.kind == CELL_AMOUNT))) {
+        if (!is_mapped(m, i) && (list_text_is(text, names) || may_be_unit(f, unit))) {
             f->notation.unit = unit;
             assign(f, i);
         }

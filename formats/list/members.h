@@ -14,7 +14,7 @@
 #define HEADINGS_SINCE_DAY_FIRST                                                                   \
     "seit|mitglied seit|beitritt|beitrittsdatum|eintritt|depuis|"                                  \
     "date d entree|date d adhesion|sinds|lid sinds|ingangsdatum"
-#define HEADINGS_SINCE "since|joined|member since|" HEADINGS_SINCE_DAY_FIRST
+#define HEADINGS_SINCE ("since|joined|member since|" HEADINGS_SINCE_DAY_FIRST)
 #define HEADINGS_VAT_RATE "vat rate|steuersatz|ust satz|mwst satz|taux de tva|taux tva|btw tarief"
 
 /* NO_COLUMN where the header has none. */

@@ -14,6 +14,8 @@ foreach name : [
   'outbox',
   'own_community',
   'policies',
+  'sensors',
+  'tax',
 ]
   test(
     'pages_' + name,

@@ -103,10 +103,20 @@ function range(_: Scope, first: unknown, last: unknown, step: unknown = 1n): unk
   return items;
 }
 
+/** ISO 11649, as sepa_reference in formats/bank/sepa.h; an identifier that does not fit is kept. */
+function reference(_: Scope, id: unknown): unknown {
+  const body = typeof id === "string" ? id.replace(/[^A-Za-z0-9]/g, "").toUpperCase() : "";
+  if (body === "" || body.length > 21) return id;
+  const digits = [...`${body}RF00`].map((one) => Number.parseInt(one, 36)).join("");
+  const check = `${98n - (BigInt(digits) % 97n)}`.padStart(2, "0");
+  return `RF${check}${body}`.replace(/.{4}(?=.)/g, "$& ");
+}
+
 /** The checker takes the number of required arguments from each function's length. */
 export const FUNCTIONS: Record<string, (scope: Scope, ...args: unknown[]) => unknown> = {
   history,
   range,
+  reference,
   has: (_, value) => value !== undefined,
   string: (_, value) => (value === undefined ? undefined : textOf(value)),
   size: async (_, list) => BigInt((typeof list === "string" ? list : await arrayOf(list)).length),

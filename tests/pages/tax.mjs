@@ -1,0 +1,150 @@
+// A taxpayer and her tax office, in French, each with her own key.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+import { cosign, link, rowsOf, signAndReturn, submit } from "./cases_steps.mjs";
+import { signUp, step } from "./journey.mjs";
+import { ROOT } from "./lab.mjs";
+import { play } from "./stage.mjs";
+
+const HOME = "#/cases/taxes.annecy";
+const REFERENCE = "RF86 TF10 01";
+const FRENCH = { lang: "fr" };
+const ROLL = "N° de l’avis;Contribuable;Base d’imposition (€)\r\nOM-1;annecy.c2001;1 500,00\r\n";
+const BANK = `
+import sys, play_bank
+bank = play_bank.Bank(play_bank.iban("FR", 1))
+print(sum(debit.cents for debit in bank.take(sys.argv[1])))
+bank.receive(bank.entries[0].day, 8334, play_bank.iban("FR", 9), "${REFERENCE}")
+bank.write(sys.argv[2])`;
+
+async function printed(page) {
+  const { path } = await page.saved("community.save.file");
+  return execFileSync("pdftotext", [path, "-"], { encoding: "utf8" }).replace(/\s+/g, " ");
+}
+
+async function taxpayer(stage, page) {
+  await page.sees("tax:view.mine.attention");
+  await page.sees("620,00 €");
+  await step(stage, page, "tax-start");
+  await page.press(link(page, /Taxe foncière/));
+  for (const text of ["2 200,00 €", /31\s%/, REFERENCE]) await page.sees(text);
+  await page.getByRole("img", { name: page.t("cases.scan") }).waitFor();
+  await step(stage, page, "tax-bill");
+  await page.press("tax:event.notice");
+  await page.press("forms.check");
+  const notice = await printed(page);
+  for (const text of ["Léa Martin", "620,00", REFERENCE]) assert.ok(notice.includes(text), notice);
+  await page.press("shell.back");
+  stage.ok("the taxpayer sees amount and calculation; page and PDF have the same reference");
+
+  await page.press("tax:event.spread");
+  await page.choose("tax:arg.count", "6");
+  await page.press("forms.check");
+  await rowsOf(page, "cases.preview").nth(5).getByText("103,33").waitFor();
+  await step(stage, page, "tax-instalments");
+  await signAndReturn(page);
+  await page.locator(".cases-payment").getByText("103,34").waitFor();
+  await page.press("tax:event.object");
+  await page.enter("tax:arg.grounds", "La cave <b>n’est pas</b> habitable.");
+  await step(stage, page, "tax-object");
+  await submit(page);
+  await page.sees("tax:choice.state.open");
+  stage.ok("she chooses six instalments and objects");
+}
+
+async function objections(stage, office, page) {
+  await link(office, /Léa Martin/).waitFor();
+  await step(stage, office, "tax-office-start");
+  await office.press(link(office, /Léa Martin/));
+  await office.sees("<b>n’est pas</b>");
+  await step(stage, office, "tax-objection");
+  await office.press("tax:event.uphold");
+  await office.enter("arg.amount", "20");
+  await office.enter("arg.reason", "Cave déduite");
+  await office.press("forms.check");
+  await cosign(stage, office, "annecy.controle", "tax-relief");
+  await page.sees("tax:choice.state.upheld");
+  await page.locator(".cases-payment").getByText("83,34").waitFor();
+
+  await office.go(HOME);
+  await office.press(link(office, /Inès Favre/));
+  await office.press("tax:event.reject_objection");
+  await office.enter("tax:arg.answer", "La taxe est due par le propriétaire au 1er janvier.");
+  await submit(office);
+  await office.go(HOME);
+  await office.sees("tax:view.objections.empty");
+  await step(stage, office, "tax-office");
+  stage.ok("the office upholds one objection with the controller, and rejects another alone");
+}
+
+async function roll(stage, office) {
+  await office.press("tax:tab.rates");
+  await office.press("tax:event.set_rate");
+  await office.press("tax:choice.waste");
+  await office.enter("arg.since", stage.story.new_year);
+  await office.enter("tax:arg.part", "8,5");
+  await office.enter("tax:arg.free", "0");
+  await office.press("forms.check");
+  await cosign(stage, office, "annecy.conseil", "tax-rate");
+
+  await office.go(HOME);
+  await office.press("tax:event.import");
+  await office.upload("tax:arg.list", stage.scratch("rôle.csv", ROLL));
+  await office.press("tax:choice.waste");
+  await office.enter("tax:arg.base_day", stage.story.new_year);
+  await office.press("forms.check");
+  await office.sees("cases.job.rows", { count: 1 });
+  await step(stage, office, "tax-import");
+  await office.press("forms.sign");
+  await office.sees("community.recorded", { count: 1, all: 1 });
+  await office.press("shell.back");
+  await office.press("tax:event.notices");
+  await office.enter("tax:arg.selection", stage.story.new_year);
+  await office.press("forms.check");
+  assert.match(await printed(office), /OM-1.*127,50.*Omar Benali.*a été rejetée/);
+  await step(stage, office, "tax-print");
+  await office.press("shell.back");
+  stage.ok("it sets a rate for the whole year, imports a roll and prints the notices");
+}
+
+async function bank(stage, office, page) {
+  await office.press("tax:event.export");
+  await office.enter("community.due", new Date(Date.now() + 50 * 864e5).toISOString().slice(0, 10));
+  await office.press("community.orders.look");
+  await office.press("community.order");
+  const { path } = await office.saved("community.save.file");
+  await step(stage, office, "tax-debits");
+  const statement = stage.scratch("relevé.xml");
+  const options = { cwd: join(ROOT, "tests/integration"), encoding: "utf8" };
+  const debited = execFileSync("/usr/bin/python3", ["-Bc", BANK, path, statement], options);
+  assert.equal(Number(debited), 99681 + 48980 + 7905);
+
+  await office.press("shell.back");
+  await office.press("tax:event.statement");
+  await office.upload("community.statement", statement);
+  await office.sees("community.equal");
+  await step(stage, office, "tax-statement");
+  await office.press("community.book");
+  await rowsOf(page, "tax:view.payments").getByText("83,34").waitFor();
+  await page.sees("516,66 €");
+  await step(stage, page, "tax-paid");
+  await office.go(`${HOME}/bills`);
+  await rowsOf(office, "tax:view.bills").filter({ hasText: /Omar Benali.*Payé/ }).waitFor();
+  await step(stage, office, "tax-bills");
+  stage.ok("it collects by direct debit and books the statement; the taxpayer sees her payment");
+}
+
+await play(
+  async (stage) => {
+    const page = await signUp(stage, stage.story.roles.taxpayer, FRENCH);
+    await taxpayer(stage, page);
+    const office = await stage.signIn("annecy.fisc", FRENCH);
+    await objections(stage, office, page);
+    await roll(stage, office);
+    await bank(stage, office, page);
+    await office.go(`${HOME}/check`);
+    await office.sees("cases.valid");
+  },
+  { story: "tax" },
+);
