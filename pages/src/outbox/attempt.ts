@@ -56,8 +56,7 @@ export class Attempt {
     const { intent, item } = this;
     let request: Request;
     try {
-      await Promise.all([confirmPresence(), this.#stored]);
-      const pressed = Date.now();
+      const [pressed] = await Promise.all([confirmPresence().then(() => Date.now()), this.#stored]);
       const [notAfter, remote = [], fingerprint] = await Promise.all([
         nextExpiry(visit().ledger),
         intent.findDuplicates?.(),
