@@ -135,7 +135,15 @@ bool source_hidden(const struct bill_source *s, err e)
 static err take_row(struct bill_source *s, const struct source_rows *rows, const struct table *t,
                     struct bytes json)
 {
-    struct source_row row = {s, t, json_loadb((const char *)json.data, json.size, 0, NULL), NULL};
+    /* A NUL in free text only ends that text. In a key, it would name another row. */
+    struct source_row row = {
+        s, t, json_loadb((const char *)json.data, json.size, JSON_ALLOW_NUL, NULL), NULL};
+    for (uint32_t i = 0; i < t->key_count; i++) {
+        const json_t *key = json_array_get(json_object_get(row.json, "key"), i);
+        if (json_is_string(key) && strlen(json_string_value(key)) != json_string_length(key)) {
+            fault(&row, "key");
+        }
+    }
     rows->on_row(rows->ctx, &row);
     json_decref(row.json);
     if (row.fault != NULL) {

@@ -92,7 +92,7 @@ def corrections(city):
     story, both = city.story, [OFFICE, "annecy.controle"]
     city.go("05-04")
     story.submit(LEA, TAX, "spread", id="TF-1001", parts=[{"no": n} for n in (1, 2, 3)])
-    story.submit(LEA, TAX, "object", id="TF-1001", grounds="Surface")
+    story.submit(LEA, TAX, "object", id="TF-1001", grounds="A NUL stops no print run\0")
     story.submit(both, TAX, "relieve", id="TF-1001", amount="20 EUR", reason="<b>Cave",
                  upholds=True)
     says(*city.letters("tax-notice", "bill:TF-1001"), "À payer 600,00", f"29 mai {YEAR} 186,67",

@@ -71,7 +71,9 @@ function JobForm(props: ActionProps & { typed: Shape[]; given: Values }) {
             onFiles={(files) => onFiles(role, files)}
           />
         ))}
-        <Members {...{ shape, draft, faults, onDraft }} at="" carry={[]} />
+        <div class="form">
+          <Members {...{ shape, draft, faults, onDraft }} at="" carry={[]} />
+        </div>
       </Form>
       {order && <JobResult key={order} {...props} order={order} />}
     </Card>
