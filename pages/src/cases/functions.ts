@@ -34,7 +34,11 @@ const today = () => Math.floor((+ledgerNow() / 60_000 - new Date().getTimezoneOf
 async function terms(source: Source): Promise<Fields> {
   const entries = source.schema.terms.map(async ({ name, type, values, parameter }) => {
     const voted = values.findLast(({ fromOpt }) => (fromOpt.value ?? 0) <= today());
-    const range = { through: dateOf(today()), descending: true };
+    const range = {
+      from: dateOf(voted?.fromOpt.value ?? 0),
+      through: dateOf(today()),
+      descending: true,
+    };
     const changes = parameter ? source.rows(name)?.within(range) : undefined;
     const [latest] = await arrayOf(changes, 1);
     const changed = fieldOf(latest, changes?.table.fields[0]?.name ?? "");

@@ -129,6 +129,7 @@ export function RowPage(props: Props) {
 export function ActionPage({ of, path }: Props) {
   const [pairs, event = ""] = [path.slice(0, -1), path.at(-1)];
   const [isDone, setDone] = useState(false);
+  useNames(of.contract);
   const load = useLoad(async () => {
     await ledgerSize(); // sets the clock
     const { scope, actions, cells } = await resolve(rootScope(of), of.view, pairs);
