@@ -14,7 +14,8 @@ concordatd_faulty = executable(
 )
 
 # A clock that is wrong for whom it is preloaded (tests/integration/metrics.py --faults).
-wrong_clock = shared_module('wrong_clock', 'clock.c', name_prefix: '')
+# Without sanitizers, since tests/pages/cases.mjs also preloads it into Python.
+wrong_clock = shared_module('wrong_clock', 'clock.c', name_prefix: '', override_options: ['b_sanitize=none'])
 
 # Syncs that do not return (tests/integration/progress.py).
 hung_disk = shared_module('hung_disk', 'hung_disk.c', name_prefix: '')

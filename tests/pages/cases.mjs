@@ -1,5 +1,5 @@
 // The case view on the ledger of `deploy/demo market`: trader, voter, council and an own contract.
-// The nodes' clocks are moved forward, so that auctions and votes close.
+// The ledger starts three hours in the past and then catches up, so that auctions and votes close.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,6 +11,7 @@ import { castBallot, putMotion, readResult } from "./cases_vote.mjs";
 import { BUILD } from "./lab.mjs";
 import { play } from "./stage.mjs";
 
+const BEHIND_S = 3 * 3600;
 const CLOCK = join(tmpdir(), "clock");
 const ENVIRONMENT = {
   CLOCK,
@@ -43,25 +44,27 @@ async function deliveredViews(stage, page) {
 }
 
 async function test(stage) {
+  delete process.env.LD_PRELOAD;
   await ownContract(stage);
   await proposeValue(stage);
   const open = (party) => stage.signIn(party, { lang: "fr" });
   const [member, operator] = [await open("canal.m1"), await open("canal.bureau")];
   async function runAhead(seconds) {
-    writeFileSync(CLOCK, `${seconds}`.padEnd(20), { flag: "r+" });
+    writeFileSync(CLOCK, `${seconds - BEHIND_S}`.padEnd(20), { flag: "r+" });
     for (const page of [member, operator]) await page.reload();
   }
   await putMotion(stage, operator, await open("canal.liste"));
   await runAhead(61);
   await castBallot(stage, member);
   await placeOrders(stage, member, operator);
-  await runAhead(3 * 3600);
+  await runAhead(BEHIND_S);
   await readResult(stage, member);
   await settle(stage, member, operator);
   await useBank(stage, operator);
   await deliveredViews(stage, member);
 }
 
-writeFileSync(CLOCK, "0".padEnd(20));
+writeFileSync(CLOCK, `${-BEHIND_S}`.padEnd(20));
+Object.assign(process.env, ENVIRONMENT); // for the story
 const lab = Object.entries(ENVIRONMENT).map(([name, value]) => `--env=${name}=${value}`);
 await play(test, { story: "market", lab });
