@@ -409,16 +409,36 @@ err mirror_failure(struct mirror *m)
     return e;
 }
 
-err mirror_try(struct mirror *m, const struct law *law, const struct law_event *e, struct arena *a,
+/* A later version has all tables of an earlier one, but may declare new ones between them. */
+static void renumber_tables(const struct mirror *m, const struct rules_program *applied,
+                            struct arena *a, struct rules_out *out)
+{
+    struct rules_row_change *rows = arena_new(a, out->row_count + 1, sizeof *rows);
+    for (size_t i = 0; i < out->row_count; i++) {
+        const struct bytes name = rules_program_table(applied, out->rows[i].table)->name;
+        rows[i] = out->rows[i];
+        for (uint32_t k = 0; k < rules_program_facts(m->program)->table_count; k++) {
+            if (bytes_equal(rules_program_table(m->program, k)->name, name)) {
+                rows[i].table = k;
+            }
+        }
+    }
+    out->rows = rows;
+}
+
+err mirror_try(struct mirror *m, struct law *law, const struct law_event *e, struct arena *a,
                struct rules_out *ret)
 {
     uint64_t now_ns = clock_system().wall_ns(NULL);
     int32_t day = 0;
     struct bytes anyone = bytes_text(m->signer == NULL ? "anyone" : m->signer);
     rules_day_in_zone(rules_time_of_ns(now_ns), "UTC", &day);
-    const struct rules_program *p = rules_pick((const struct rules_program *const *)law->programs,
-                                               law->count, e->has_legal ? e->legal : day);
-    p = p == NULL ? law->programs[0] : p;
+    const struct rules_program *p = law->programs[0];
+    day = e->has_legal ? e->legal : day;
+    if (day != CIVIL_DAY_MIN) { /* see legal_by_row */
+        TRY(law_in_force(law, day, &p));
+        p = rules_program_facts(p)->effective <= day ? p : law->programs[0];
+    }
     const struct rules_event_facts *facts = rules_program_event_find(p, e->action);
     struct rules_event ev = {.name = e->action,
                              .now = rules_time_of_ns(now_ns),
@@ -430,10 +450,13 @@ err mirror_try(struct mirror *m, const struct law *law, const struct law_event *
         ev.signer_count = facts->anyone ? 1 : facts->signer_count;
     }
     rules_apply(p, &ev, &m->store, a, ret);
+    if (p != m->program) {
+        renumber_tables(m, p, a, ret);
+    }
     return mirror_failure(m);
 }
 
-err mirror_prefetch(struct mirror *m, const struct law *law, const struct law_event *e)
+err mirror_prefetch(struct mirror *m, struct law *law, const struct law_event *e)
 {
     struct prefetch queue = {.seen = {.arena = &m->balance_arena}};
     struct rules_out out;
@@ -451,7 +474,7 @@ err mirror_prefetch(struct mirror *m, const struct law *law, const struct law_ev
     return mirror_failure(m);
 }
 
-static bool legal_by_row(const struct law *law, const struct law_event *e, int32_t *ret_day)
+static bool legal_by_row(struct law *law, const struct law_event *e, int32_t *ret_day)
 {
     struct mirror *m = mirror_new(law->session, law->programs[0]);
     struct law_event never = *e; /* of a day that is none of its own: it ends before its body */

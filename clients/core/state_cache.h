@@ -30,14 +30,14 @@ struct rules_store *mirror_store(struct mirror *m);
 bool mirror_sifted(const struct mirror *m);
 
 /* Tries a typed event now, signed by those who must: *ret is what the ledger would say, in the
- * arena, which must allow RULES_APPLY_ARENA_MAX. What the store's failures may say. */
-err mirror_try(struct mirror *m, const struct law *law, const struct law_event *e, struct arena *a,
+ * arena, which must allow RULES_APPLY_ARENA_MAX. What the store's failures may say.
+ * The version in force decides; tables are numbered as in the mirror's program. */
+err mirror_try(struct mirror *m, struct law *law, const struct law_event *e, struct arena *a,
                struct rules_out *ret) ERR_MUST_USE;
 
 /* Replaces the cached balances by those that the event is likely to read, many in each call.
  * Whatever this misses, mirror_try reads singly. */
-err mirror_prefetch(struct mirror *m, const struct law *law,
-                    const struct law_event *e) ERR_MUST_USE;
+err mirror_prefetch(struct mirror *m, struct law *law, const struct law_event *e) ERR_MUST_USE;
 
 /* As law_type_event, and finds a legal date that stands in a row. It stays unknown if the row is
  * not there, or not shown to this client. */

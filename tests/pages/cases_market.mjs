@@ -58,7 +58,7 @@ export async function useBank(stage, page) {
   const { path } = await page.saved("community.save.file");
   assert.match(readFileSync(path, "utf8"), /<InstdAmt Ccy="EUR">9\.16<.*FR1420041010050500013M02606/s);
   await step(stage, page, "market-bank");
-  stage.ok("the operator pays the withdrawal by a bank file");
+  stage.ok("the operator pays the withdrawal by a bank file, although a later version is voted");
 }
 
 export async function settle(stage, page, operator) {
