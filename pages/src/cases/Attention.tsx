@@ -13,6 +13,7 @@ import { isDay } from "./values";
 
 /** Of one section; the most urgent of these are shown. */
 const CANDIDATES_MAX = 1000;
+const TASKS_MAX = 5;
 
 interface Task extends Line {
   title: string;
@@ -46,7 +47,7 @@ async function groupOf(outer: Scope, section: Section): Promise<Group[]> {
     dated.push({ match: item as Match, due, deadline: deadlineOf(due) });
   }
   dated.sort((a, b) => a.deadline - b.deadline);
-  const tasks = dated.slice(0, FIRST_ROWS).map(async ({ match, due, deadline }) => {
+  const tasks = dated.slice(0, TASKS_MAX).map(async ({ match, due, deadline }) => {
     const line = await lineOf(section, path, match);
     return {
       ...line,
@@ -57,7 +58,7 @@ async function groupOf(outer: Scope, section: Section): Promise<Group[]> {
       deadline,
     };
   });
-  const more = found.more || dated.length > FIRST_ROWS;
+  const more = found.more || dated.length > TASKS_MAX;
   return [{ title, href: list, tasks: await Promise.all(tasks), more }];
 }
 

@@ -95,8 +95,15 @@ function Postings({ schema, title, postings }: Content) {
       caption={title}
       rows={postings}
       columns={[
-        { head: t("arg.reason"), cell: ({ clause }) => reasonOf(clause) },
-        { head: t("cases.time"), cell: ({ time }) => format.time(time, style) },
+        {
+          head: t("arg.reason"),
+          cell: ({ clause, time }) => (
+            <>
+              {reasonOf(clause)}
+              <div class="hint">{format.time(time, style)}</div>
+            </>
+          ),
+        },
         { head: t("arg.amount"), cell: ({ amount }) => showAmount(schema, amount), figures: true },
       ]}
     />
