@@ -199,6 +199,28 @@ async function board(stage) {
   assert.match(file, /24\.50.*Epicerie Benali/s);
   await step(stage, page, "currency-payout");
   stage.ok("the board starts on what is to be paid out, and orders it from the stored list");
+  return page;
+}
+
+async function newcomer(stage, page) {
+  await page.go(`#/cases/${CONTRACT}`);
+  await page.press("local:tab.members");
+  await page.press("local:event.admit_list");
+  await page.upload("arg.list", stage.scratch("liste.csv", "who;kind;category\ngalet.m17;private;\n"));
+  await page.press("forms.check");
+  await page.press("forms.sign");
+  await page.sees("community.recorded", { count: 1, all: 1 });
+  await page.go(`#/cases/${CONTRACT}`);
+  await page.press("local:tab.bank");
+  await page.press(page.locator("a[href$=bank-import]"));
+  const statement = "Date;Montant;Nom;Libellé\n2026-01-15;50,00;Mamie;galet.m17\n";
+  await page.upload("community.statement", stage.scratch("releve.csv", statement));
+  await page.press("community.mapping.confirm");
+  await page.press("community.book");
+  await page.sees("community.recorded", { count: 1, all: 1 });
+  await step(stage, page, "currency-statement");
+  await (await stage.signIn("galet.m17", FRENCH)).sees("50,00 GAL");
+  stage.ok("a member is admitted from a list, and her transfer is found by its reference");
 }
 
 // The day's totals must not straddle midnight.
@@ -213,7 +235,7 @@ await play(
     const customer = await signUp(stage, stage.story.roles.customer, FRENCH);
     for (const part of [sale, failover, refund]) await part(stage, shop, customer);
     await shops(stage, customer);
-    await board(stage);
+    await newcomer(stage, await board(stage));
   },
   { story: "currency" },
 );
