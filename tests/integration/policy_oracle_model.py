@@ -79,11 +79,11 @@ def care(w, t, h):
         return (to(holder, w.mandated), to(lambda x: funder(x, h.office)),
                 to(lambda x: funder(x, h.city)), anyone(w.serves))
 
-    yield ("table budget awarded, account deposit arrears, argument grant",
+    yield ("table budget awarded timesheet credit, account deposit arrears, argument grant",
            to(lambda x: x.holder, w.mandated))
     yield "account granted avail held spent", *involved(lambda x: x.budget)
-    yield ("table claim filing flagged filed line reason, emit decided overdue objected flagged "
-           "overpaid, argument propose confirm withdraw object",
+    yield ("table claim filing flagged filed line reason objection, emit decided overdue objected "
+           "flagged overpaid, argument propose confirm withdraw object",
            *involved(lambda x: t["claim"][x.id, ].budget))
     yield ("argument submit", to(lambda x: t["budget"][x.budget_id, ].holder, w.mandated),
            anyone(w.serves))
@@ -92,6 +92,8 @@ def care(w, t, h):
     yield "table budget monthly week", anyone(w.serves)
     yield "table claim line, emit decided", to(lambda x: t["filing"][x.id, ].caregiver)
     yield "account expense", to(h.office), to(h.city)
+    yield "table credit", to(h.payer)
+    yield "table payout", EVERYBODY
 
 
 def certificates(_w, t, h):
