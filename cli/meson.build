@@ -68,7 +68,7 @@ cli_lib = static_library(
     'billing/contacts.c', 'commands/cmd_letters.c', 'common/document_output.c',
     'billing/invoice_checks.c', 'billing/invoice_files.c',
     'letters/invitation.c', 'letters/letters.c',
-    'letters/tax.c', 'letters/tax_roll.c',
+    'letters/remittance.c', 'letters/tax.c', 'letters/tax_roll.c',
     'recovery/archive.c', 'recovery/recovery_begin.c', 'recovery/recovery_cas.c',
     'recovery/recovery_file.c',
     'recovery/replaying.c',

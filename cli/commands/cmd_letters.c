@@ -19,6 +19,7 @@ static const struct letter_kind INVITATION = {"invitation", NULL, NULL};
 
 static const struct letter_kind *const KINDS[] = {
     &INVITATION,
+    &LETTER_REMITTANCE,
     &LETTER_TAX_NOTICE,
     &LETTER_TAX_REMINDER,
     NULL,
@@ -181,6 +182,7 @@ const struct command LETTERS = {
     "letters. After every 1,000 letters, --pdf continues in a new file (NAME-2.pdf).\n\n"
     "  tax-notice CONTRACT [WHICH]  a YEAR, bill:NUMBER, or those issued since a DATE\n"
     "  tax-reminder CONTRACT [WHICH]  the same, for reminders that are still unpaid\n"
+    "  remittance CONTRACT [BATCH]  the care claims in each transfer; default: open ones\n"
     "  invitation CODES [CONTRACT]  from the file that `import invitations` wrote",
     OPTIONS,
     "  concordat letters tax-notice city.tax 2027 --people people.csv --pdf notices.pdf\n"

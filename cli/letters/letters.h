@@ -33,6 +33,7 @@ struct letter_kind {
     err (*write)(struct letters *l);
 };
 
+extern const struct letter_kind LETTER_REMITTANCE;
 extern const struct letter_kind LETTER_TAX_NOTICE, LETTER_TAX_REMINDER;
 
 /* Whether --to is absent or names this party. */

@@ -71,6 +71,7 @@ static const struct job JOBS[] = {
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
         {"contract", JOB_WORD, JOB_NEEDED},
         {"event", JOB_WORD, JOB_NEEDED},
+        {"as", JOB_PARTY, 0},
         {"column", JOB_TEXT, JOB_MANY},
         {"arg", JOB_TEXT, JOB_MANY},
         {"same-person", JOB_TEXT, JOB_MANY},
@@ -119,6 +120,13 @@ static const struct job JOBS[] = {
         {"date", JOB_WORD, 0},
     }},
     {"tax-notice", JOB_ANYBODY, "letters tax-notice --json --out out", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"selection", JOB_TEXT, JOB_ARGUMENT | JOB_NEEDED},
+        {"to", JOB_PARTY, JOB_NEEDED},
+        {"list-of", JOB_OWNER, 0},
+        {"lang", JOB_WORD, JOB_NEEDED},
+    }},
+    {"remittance", JOB_ANYBODY, "letters remittance --json --out out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"selection", JOB_TEXT, JOB_ARGUMENT | JOB_NEEDED},
         {"to", JOB_PARTY, JOB_NEEDED},

@@ -1,0 +1,202 @@
+/* Remittance advices: which care claims each bank transfer pays. */
+#include "cli/billing/bill_source.h"
+#include "cli/billing/contacts.h"
+#include "cli/letters/letters.h"
+
+enum { REMITTANCE_ARENA_MAX = 1 << 30 }; /* a million transfers take under a third */
+
+struct payout {
+    struct payout *next;
+    int64_t no;
+};
+
+struct transfer {
+    struct transfer *next;
+    const char *batch, *who;
+    int64_t cents, payout;
+};
+
+struct remittance {
+    struct letters *letters;
+    struct bill_month memory; /* only its arena */
+    struct bill_source source;
+    struct transfer *first, **end;
+    bool found_batch;
+    /* Of the current letter. */
+    struct document *document;
+    struct payout *unread;
+    int64_t listed_cents;
+    int32_t day;
+    bool stands; /* neither withdrawn nor returned */
+};
+
+static void take_transfer(void *ctx, struct source_row *row)
+{
+    struct remittance *r = ctx;
+    const char *wanted = r->letters->selection;
+    const char *batch = field_text(row, "batch");
+    const struct bytes file = bytes_of(batch, strcspn(batch, "~")); /* see BANK_PART_FORMAT */
+    if (wanted == NULL ? strcmp(field_text(row, "state"), "open") != 0
+                       : strcmp(wanted, batch) != 0 && !bytes_equal(file, bytes_text(wanted))) {
+        return;
+    }
+    r->found_batch = true;
+    if (!field_has(row, "payout") || !letters_wanted(r->letters, field_text(row, "who"))) {
+        return;
+    }
+    struct arena *a = &r->memory.arena;
+    struct transfer *t = arena_new(a, 1, sizeof *t);
+    *t = (struct transfer){.batch = arena_text(a, file),
+                           .who = arena_text(a, bytes_text(field_text(row, "who"))),
+                           .cents = field_money(row, "amount"),
+                           .payout = field_int(row, "payout")};
+    *r->end = t;
+    r->end = &t->next;
+}
+
+static void take_progress(void *ctx, struct source_row *row)
+{
+    struct remittance *r = ctx;
+    r->stands = strcmp(field_text(row, "state"), "failed") != 0;
+    r->day = field_day(row, "day");
+}
+
+static void add_payout(struct remittance *r, int64_t no)
+{
+    struct payout *p = arena_new(&r->memory.arena, 1, sizeof *p);
+    *p = (struct payout){.next = r->unread, .no = no};
+    r->unread = p;
+}
+
+static void take_carried(void *ctx, struct source_row *row)
+{
+    const int64_t earlier = field_int(row, "failed");
+    if (earlier < field_int(row, "payout")) { /* an edited contract must not cause a loop */
+        add_payout(ctx, earlier);
+    }
+}
+
+static void take_credit(void *ctx, struct source_row *row)
+{
+    struct remittance *r = ctx;
+    struct document *d = r->document;
+    const struct voice *v = &d->voice;
+    struct arena *a = v->arena;
+    const struct contact holder = contacts_find(&r->letters->people, field_text(row, "holder"), a);
+    const int64_t cents = field_money(row, "amount");
+    const int64_t minutes = field_int(row, "minutes");
+    const char *client =
+        arena_printf(a, "%s\n%s", contact_clean(a, &holder).name, field_text(row, "id"));
+    const char *period = arena_printf(a, "%s – %s", voice_date(v, field_day(row, "from")),
+                                      voice_date(v, field_day(row, "before") - 1));
+    const char *hours = arena_printf(a, "%d:%02d", (int)(minutes / 60), (int)(minutes % 60));
+    DOCUMENT_ROW(d, STYLE_NORMAL, client, period, hours, voice_money(v, cents));
+    r->listed_cents += cents;
+}
+
+static err read_payout(struct remittance *r, const char *table, int64_t no,
+                       void (*on_row)(void *, struct source_row *))
+{
+    const struct source_rows rows = {.program = r->source.newest,
+                                     .table = table,
+                                     .prefix = voice_digits(&r->memory.arena, no, 0, 0),
+                                     .on_row = on_row,
+                                     .ctx = r};
+    return source_read(&r->source, &rows);
+}
+
+static err fail_hidden(struct letters *l)
+{
+    return err_fail(&l->session.why, ERR_DENIED,
+                    "this profile may not read which claims a transfer pays; %s needs its read "
+                    "policy, and the profile of the payer or the caregiver",
+                    l->contract);
+}
+
+/* Includes the claims of failed transfers that this one replaces. */
+static err put_claims(struct remittance *r, const struct transfer *t)
+{
+    struct document *d = r->document;
+    document_table(d, "llrr");
+    DOCUMENT_ROW(d, STYLE_HEADING, document_phrase(d, PHRASE_REMITTANCE_CLAIM),
+                 document_phrase(d, PHRASE_REMITTANCE_PERIOD),
+                 document_phrase(d, PHRASE_REMITTANCE_HOURS),
+                 document_phrase(d, PHRASE_REMITTANCE_AMOUNT));
+    r->listed_cents = 0;
+    add_payout(r, t->payout);
+    while (r->unread != NULL) {
+        const int64_t no = r->unread->no;
+        r->unread = r->unread->next;
+        TRY(read_payout(r, "credit", no, take_credit));
+        TRY(read_payout(r, "carried", no, take_carried));
+    }
+    if (r->listed_cents == 0) {
+        return fail_hidden(r->letters);
+    }
+    if (r->listed_cents != t->cents) {
+        DOCUMENT_ROW(d, STYLE_NORMAL, document_phrase(d, PHRASE_REMITTANCE_OTHER),
+                     voice_money(&d->voice, t->cents - r->listed_cents));
+    }
+    DOCUMENT_ROW(d, STYLE_STRONG, document_phrase(d, PHRASE_REMITTANCE_TOTAL),
+                 voice_money(&d->voice, t->cents));
+    return err_ok();
+}
+
+static err write_advice(struct remittance *r, const struct transfer *t)
+{
+    struct letters *l = r->letters;
+    r->day = BILL_NO_DAY;
+    TRY(read_payout(r, "payout", t->payout, take_progress));
+    if (r->day == BILL_NO_DAY) {
+        return fail_hidden(l);
+    }
+    if (!r->stands) {
+        return err_ok();
+    }
+    struct document *d = letters_begin(l, t->who);
+    r->document = d;
+    document_title(d, document_phrase(d, PHRASE_REMITTANCE_TITLE));
+    document_fact(d, document_phrase(d, PHRASE_REMITTANCE_BATCH), t->batch);
+    document_text(d, STYLE_NORMAL,
+                  PHRASE_WITH(d, PHRASE_REMITTANCE_LEAD, voice_money(&d->voice, t->cents),
+                              voice_day(&d->voice, r->day)));
+    TRY(put_claims(r, t));
+    document_text(d, STYLE_SMALL, document_phrase(d, PHRASE_REMITTANCE_NOTE));
+    l->total_cents += t->cents;
+    return letters_end(l, arena_printf(d->voice.arena, "%s-%s", t->batch, t->who));
+}
+
+static err write_selected(struct remittance *r)
+{
+    struct letters *l = r->letters;
+    if (!source_has(r->source.newest, "credit", "payout")) {
+        return err_fail(&l->session.why, ERR_INVALID,
+                        "%s is not made from the template care, version 3 or later", l->contract);
+    }
+    const struct source_rows rows = {
+        .program = r->source.newest, .table = "bank_item", .on_row = take_transfer, .ctx = r};
+    TRY(source_read(&r->source, &rows));
+    if (l->selection != NULL && !r->found_batch) {
+        return err_fail(&l->session.why, ERR_NOT_FOUND,
+                        "%s has no batch '%s' that this profile may read", l->contract,
+                        l->selection);
+    }
+    for (const struct transfer *t = r->first; t != NULL; t = t->next) {
+        TRY(write_advice(r, t));
+    }
+    return err_ok();
+}
+
+static err write_advices(struct letters *l)
+{
+    struct remittance r = {.letters = l};
+    r.end = &r.first;
+    r.source = (struct bill_source){
+        .session = &l->session, .month = &r.memory, .newest = l->law.programs[0]};
+    arena_init(&r.memory.arena, REMITTANCE_ARENA_MAX);
+    const err e = write_selected(&r);
+    arena_done(&r.memory.arena);
+    return e;
+}
+
+const struct letter_kind LETTER_REMITTANCE = {"remittance", "payer", write_advices};
