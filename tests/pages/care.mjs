@@ -1,10 +1,8 @@
-// The carer's way in the pages: mandate, claim, refusal with its reason, objection, decision and
-// payment. The claims are worked examples, moved to the weeks before today: approved (A), cut by a
-// highest rate that changes within the period (B), turned away because a parent's authority has
-// ended and cured by a mandate (D). --full adds what is off that way.
-// The command only deploys, and enters what the offices keep in their registers.
+// The care pages on the contract of release 0.2, without read policies or a directory; the current
+// journey is in care_story.mjs. The claims are worked examples, moved to the weeks before today:
+// approved (A), cut by a highest rate that changes within the period (B), turned away because a
+// parent's authority has ended and cured by a mandate (D). --full adds what is off that way.
 import assert from "node:assert/strict";
-import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { anyEvent, complains, receipt, row, signedByTwo, within } from "./forms.mjs";
@@ -43,7 +41,6 @@ let ledger;
 const first = async (...where) => (await ledger.rows(...where).next()).value;
 const open = (party, lang) => stage.signIn(party, { lang, at: "#/care", zone: ZONE });
 const close = (...pages) => Promise.all(pages.map((page) => page.context().close()));
-const link = (page, name) => page.getByRole("link", { name, exact: true });
 
 /** For screens that were walked by the Tab key before: the focus jumps, except with --full. */
 async function again(pages, work) {
@@ -96,7 +93,8 @@ async function deploy() {
   const parties = [OFFICE, CITY, COURT, PAYER, ...Object.keys(OFFICERS), ...PEOPLE];
   for (const party of parties) await stage.party(party);
   for (const name of ["mandates", "documents", "care-office", "care"]) {
-    const whole = readFileSync(join(stage.root, `contracts/${name}.rules`), "utf8");
+    const folder = name === "care" ? "contracts/released/0.2" : "contracts";
+    const whole = readFileSync(join(stage.root, folder, `${name}.rules`), "utf8");
     const [text] = whole.split('\ntest "'); // its own tests are dated
     const early = `${text.replace("effective 2026-01-01", "effective 2019-01-01")}\n`;
     const own = early.replace(/\w+\.\w+/g, (word) => RENAMED[word] ?? word);
@@ -131,14 +129,16 @@ async function masterData() {
   const by = { as: COURT };
   await ledger.submit(MANDATES, "attest", { ...parent, ...terms, evidence: "11".repeat(32) }, by);
   await ledger.submit(MANDATES, "revoke", { id: "M1", from_day: day(20), reason: "end" }, by);
-  for (const [id, law, amount] of [
-    ["B", "Wmo", "10000 EUR"],
-    ["D", "Wlz", "30000 EUR"],
+  for (const [id, law, amount, rate] of [
+    ["A", "Wlz", "30000 EUR", "22.50 EUR/h"],
+    ["B", "Wmo", "10000 EUR", "20.73 EUR/h"],
+    ["D", "Wlz", "30000 EUR", "21.00 EUR/h"],
   ]) {
     const holder = `holder.${id.toLowerCase()}`;
     const policies = { any_period: true, short: "full", late: "reject", hours: "cut" };
     const budget = { id, holder, law, amount, since: day(100), before: day(-100), ...policies };
     await ledger.submit(CARE, "grant", budget);
+    await agreement(id.toLowerCase(), rate);
   }
 }
 
@@ -150,47 +150,17 @@ async function grantSight(party) {
   await stage.run("vote", /proposal (\d+)/i.exec(said)[1], "yes", ...key("energie"));
 }
 
-/** `audit`: this is the first time that these screens are seen. */
-async function agreement(holder, office, who, rate, audit) {
-  const paper = stage.scratch(`agreement-${who}.txt`, `The agreement with carer.${who}\n`);
-  await holder.press("documents:event.register");
-  await holder.enter("documents:arg.id", `AG-${who}`);
-  await holder.enter("arg.since", typed(50));
-  await holder.upload("care.paper", paper);
-  if (audit) await stage.audit(holder, "care-register");
-  await send(holder, "register");
-  const salt = readFileSync((await holder.saved("care.salt")).path);
-  const hash = createHash("sha256").update("concordat/document/v1\n").update(salt);
-  const { seal } = await first(DOCUMENTS, "document", [`AG-${who}`]);
-  assert.deepEqual(Buffer.from(seal), hash.update(readFileSync(paper)).digest());
-
-  await office.press("shell.back");
-  if (audit) await office.sees(`AG-${who}`).then(() => stage.audit(office, "care-fund"));
-  await office.press("care.agree");
-  await office.enter("arg.caregiver", `carer.${who}`);
-  await office.choose("arg.kind", "informal");
-  await office.enter("documents:arg.rate", rate);
-  await office.enter("forms.row", "personal_care");
-  await office.press(who === "b" ? "forms.yes" : "forms.no");
-  if (audit) await stage.audit(office, "care-agree");
-  await send(office, "agree");
-  await holder.press("shell.back");
+async function agreement(who, rate) {
+  const [holder, paper] = [`holder.${who}`, { id: `AG-${who}`, no: 1, since: day(50) }];
+  const sealed = { ...paper, type: "agreement", seal: who.repeat(64) };
+  await ledger.submit(DOCUMENTS, "register", sealed, { as: holder });
+  const terms = { kind: "informal", rate, functions: ["personal_care"], top_up: who === "b" };
+  await ledger.submit(DOCUMENTS, "agree", { ...paper, ...terms, holder, caregiver: `carer.${who}` });
 }
 
-async function grant(office) {
-  await office.press("care:event.grant");
-  await office.enter("care:arg.grant.id", "A");
-  await office.enter("arg.holder", "holder.a");
-  await office.choose("care:arg.law", "Wlz");
-  await office.enter("arg.since", typed(100));
-  await office.enter("care.field.last_day", typed(-100));
-  await office.enter("arg.amount", "30.000,-");
-  await office.press("forms.yes");
-  const policies = { short: "full", late: "reject", hours: "cut" };
-  for (const [name, word] of Object.entries(policies)) {
-    await office.choose(`care:arg.${name}`, word);
-  }
-  await send(office, "grant");
+async function newClaim(page) {
+  await page.press("care.hours");
+  await page.press("care.file.other");
 }
 
 /** Lines are days back, and hours as they are typed; `more` is typed into the first. */
@@ -209,7 +179,7 @@ async function enterClaim(page, [since, last], lines, more = {}) {
 }
 
 async function approved(page) {
-  await page.press("care.file.of");
+  await newClaim(page);
   const lines = [[36, "10,25"], [29, "10,5"], [22, "10,75"], [15, "10:15"], [8, "10 h 30"]];
   await enterClaim(page, [40, 5], lines);
   const hours = within(row(page, 1), page.t("care.field.hours"));
@@ -232,13 +202,10 @@ async function approved(page) {
   stage.ok("A: 52.25 hours at 22.50 are 1175.63, and 28824.37 is left");
 }
 
-async function cut(page, payer) {
-  await payer.press("care:event.bank_received");
-  await payer.enter("care:arg.ref", "own-1");
-  await payer.enter("arg.who", "holder.b");
-  await payer.enter("arg.amount", "5");
-  await send(payer, "bank_received");
-  await page.press("care.file.of");
+async function cut(page) {
+  const deposit = { ref: "own-1", holder: "holder.b", amount: "5 EUR" };
+  await ledger.submit(CARE, "pay_in", deposit, { as: PAYER });
+  await newClaim(page);
   const lines = [[30, "4"], [26, "4"], [21, "4"], [20, "5"], [15, "5"]];
   await again([page], () => enterClaim(page, [40, 5], lines));
   await page.sees("forms.would_pass");
@@ -260,18 +227,15 @@ async function cut(page, payer) {
 }
 
 async function cured(parent, holder) {
-  await parent.sees("care.for.none");
-  await parent.press("care.file.for");
+  await parent.sees("care.for.lapsed");
+  await parent.go("#/care/file/holder.d");
   await parent.enter("care:arg.agreement_id", "AG-d");
   await parent.enter("care:arg.budget_id", "D");
   const more = { "care:arg.rate": "21", "care:arg.care": "personal_care" };
   const lines = [36, 29].map((back) => [back, "10"]);
   await again([parent], () => enterClaim(parent, [40, 20], lines, more));
   await parent.sees("forms.would_fail");
-  await sign(parent, "submit", "rejected");
-  await parent.press("care.read");
-  await parent.sees("care.can.again", { day: termEnd(parent, day(20), 6) });
-  await shows(parent, { "care:code.R17": "420.00" });
+  await parent.sees("care:cure.R17");
   await stage.audit(parent, "care-turned-away");
   await balances({ "avail D": "30000.00", "payable carer.d": "0.00" });
 
@@ -288,20 +252,17 @@ async function cured(parent, holder) {
   await stage.audit(holder, "care-mandates");
 
   await parent.reload();
-  await receipt(parent);
-  await parent.press("care.again");
   await send(parent, "submit");
   await parent.press("care.read");
   await parent.sees("care.said.approved");
   await parent.press("shell.back");
   await shows(parent, { "care.for.spent": "420.00" });
-  assert.equal(await parent.getByText(parent.t("care.status.turned_away")).count(), 0);
   await stage.audit(parent, "care-representative");
-  const { status, mandate } = await first(CARE, "claim", ["AG-d/1/2"]);
+  const { status, mandate } = await first(CARE, "claim", ["AG-d/1/1"]);
   const { id } = await first(MANDATES, "latest", ["holder.d", "parent.d"]);
   assert.deepEqual([status, mandate], ["approved", id]);
   await balances({ "avail D": "29580.00", "payable carer.d": "420.00" });
-  stage.ok("D: turned away with R17, nothing moved; after the mandate attempt 2 is paid 420.00");
+  stage.ok("D: turned away with R17, nothing moved; after the mandate the draft is paid 420.00");
 
   await holder.press("care.end");
   await send(holder, "revoke");
@@ -312,7 +273,7 @@ async function cured(parent, holder) {
 }
 
 async function objected(page) {
-  await page.press("care.file.of");
+  await newClaim(page);
   await again([page], () => enterClaim(page, [4, 1], [[3, "4"]], { "care:arg.rate": "25" }));
   await sign(page, "submit");
   await page.press("care.read");
@@ -355,7 +316,7 @@ async function decided(a, b) {
   await proposer.press("shell.again");
   const confirmer = await open("officer.g1", "nl");
   await decide(proposer, confirmer, "3", "67.50");
-  await a.press(link(a, "AG-a/2/1"));
+  await a.go("#/care/claim/AG-a%2F2%2F1");
   await a.sees("care.said.revised");
   await shows(a, { "care.paid": "67.50", "care.unpaid": "32.50" });
   await balances({ "avail A": "28756.87", "held A": "0.00", "payable carer.a": "1243.13" });
@@ -377,56 +338,21 @@ async function dismissed(b, proposer, confirmer) {
   stage.ok("B: the objection to the highest rate is dismissed");
 }
 
-async function paid(payer) {
-  const owed = { "carer.a ": "1243.13", "carer.b ": "452.30", "carer.d ": "420.00" };
-  await payer.press("shell.back");
-  await shows(payer, { ...owed, "care.total": "2115.43" });
-  await payer.press("care:event.bank_order");
-  await send(payer, "bank_order");
-  await balances({ under_way: "2115.43", "payable carer.a": "0.00" });
-  for (const [who, amount] of Object.entries(owed)) {
-    await payer.press("shell.back");
-    await payer.sees("care.pay.due.none");
-    if (who === "carer.a ") await stage.audit(payer, "care-pay");
-    await payer.press("care.pay.book");
-    await payer.enter("care:arg.ref", `bank-${who}`);
-    await send(payer, "bank_paid");
-    const entry = await first(CARE, "bank_entry", [`bank-${who.trim()}`]);
-    assert.deepEqual([entry.who, `${entry.amount}`], [who.trim(), `-${amount} EUR`]);
-  }
-  await balances({ under_way: "0.00", bank: "2110.43" });
-  const carer = await open("carer.b", "fr");
-  await shows(carer, { "care.mine.owed": "0.00", "care.mine.ordered": "0.00" });
-  await carer.sees("452,30 €");
-  await stage.audit(carer, "care-caregiver");
-  await close(carer);
-  stage.ok("1243.13, 452.30 and 420.00 are ordered and booked; the caregiver sees it");
-}
-
-async function amended(holder, office) {
-  await office.press("shell.back");
-  await office.press("care:event.amend");
-  await office.enter("arg.amount", "6 000");
-  await stage.audit(office, "care-amend");
-  await send(office, "amend");
-  await balances({ "granted A": "-6000.00", "avail A": "4756.87" });
-  await office.press("shell.back");
-  const listed = await office.getByRole("row", { name: /holder\.a/ }).innerText();
-  assert.deepEqual(listed.match(/[\d.]+,\d\d/g), ["6.000,00", "4.756,87"]);
-  await stage.audit(office, "care-budgets");
+async function amended(holder) {
+  await ledger.submit(CARE, "amend", { id: "A", amount: "6000 EUR" });
   await holder.go("#/care");
-  const card = await holder.locator(".card", { hasText: "Budget A" }).innerText();
+  const card = await holder.locator(".card", { hasText: "Budget of holder.a" }).innerText();
   assert.deepEqual(card.match(/€[\d,.]+/g), ["€1,243.13", "€0.00"]);
   await holder.sees("care.budget.unknown", { funder: OFFICE });
-  stage.ok("after a cut the office sees the new amounts, and the holder no outdated one");
+  stage.ok("after a cut the holder sees no outdated amount");
 }
 
-/** What is off the main way: a claim that is held, an order withdrawn. */
-async function byways(holder, payer) {
+/** What is off the main way: a claim that is held. */
+async function byways(holder) {
   const stay = { holder: "holder.a", what: "admission", since: day(44), until: day(42) };
   await ledger.submit(REGISTERS, "note", stay);
   await holder.go("#/care");
-  await holder.press("care.file.of");
+  await newClaim(holder);
   await enterClaim(holder, [45, 41], [[43, "2"]]);
   await sign(holder, "submit");
   await holder.press("care.read");
@@ -437,20 +363,12 @@ async function byways(holder, payer) {
   await sign(holder, "withdraw");
   await holder.press("shell.back");
   await holder.press("care.again");
+  await holder.enter("care:arg.handed_over", typed(0));
   await holder.enter("arg.day", typed(45));
   await send(holder, "submit");
-  await balances({ "held A": "0.00", "payable carer.a": "45.00" });
+  await balances({ "held A": "0.00", "payable carer.a": "1288.13" });
   assert.equal((await first(CARE, "claim", ["AG-a/3/2"])).status, "approved");
-
-  await payer.press("shell.back");
-  await payer.press("care:event.bank_order");
-  await send(payer, "bank_order");
-  await payer.press("shell.back");
-  await payer.press("care.pay.recall");
-  await sign(payer, "bank_withdraw");
-  await payer.press("shell.back");
-  await shows(payer, { "carer.a ": "45.00" });
-  stage.ok("a held claim is withdrawn and filed again; an order is withdrawn");
+  stage.ok("a held claim is withdrawn and filed again");
 }
 
 async function way(given) {
@@ -459,23 +377,17 @@ async function way(given) {
   await masterData();
   const office = await open(OFFICE, "nl");
   const a = await open("holder.a", "en");
-  await a.sees("care.budget.none");
-  await grant(office);
-  await agreement(a, office, "a", "22,50", true);
   await approved(a);
-  const [b, payer] = [await open("holder.b", "nl"), await open(PAYER, "en")];
-  await again([b, office], () => agreement(b, office, "b", "€ 20,73"));
-  await cut(b, payer);
+  const b = await open("holder.b", "nl");
+  await cut(b);
   const [d, parent] = [await open("holder.d", "fr"), await open("parent.d", "de")];
-  await again([d, office], () => agreement(d, office, "d", "21"));
   await cured(parent, d);
   await close(d, parent);
   await objected(a);
   await decided(a, b);
-  await paid(payer);
-  await amended(a, office);
-  if (stage.options.full) await byways(a, payer);
-  await close(b, payer);
+  await amended(a);
+  if (stage.options.full) await byways(a);
+  await close(b);
   await anyEvent(stage, a, "holder.a");
   await office.reload();
   await signedByTwo(stage, office, "holder.a");

@@ -2,6 +2,7 @@
 foreach name : [
   'care',
   'cases',
+  'care_story',
   'check',
   'documents',
   'staff',

@@ -75,16 +75,17 @@ async function test(stage) {
   const payment = await prepare(stage);
   await visiting(stage, "father", "nl", "#/care", async (page, go) => {
     await page.sees(/5\.804,00/);
-    await page.sees("A/1/1");
+    await page.sees(/196,00/);
     await stage.audit(page, "policies-parent");
     await object(page, "care-recovery:event.object");
     await go("#/care/claim/A%2F2%2F1");
     await page.locator("[data-code]").first().waitFor();
-    await object(page, "care:event.object");
+    await page.press("care:event.object");
+    await object(page, "forms.check");
   });
   stage.ok("a parent who filed nothing sees budget, claim and reasons, and objects twice");
 
-  await visiting(stage, "reviewer.z", "en", "#/care", (page) => page.sees("A/2/1"));
+  await visiting(stage, "reviewer.z", "en", "", (page) => page.sees("noor"));
   stage.ok("a review officer needs no grant");
 
   await visiting(stage, "agency", "fr", "#/care", async (page, go) => {

@@ -4,10 +4,11 @@ import * as format from "../shell/format";
 import { Badge, Card, Notice, Table } from "../shell/layout";
 import { visit } from "../shell/visit";
 import { Told, t } from "../shell/words";
-import { asReviewer, type Claim, isOpen, type Standing, waiting } from "./books";
-import { CARE } from "./contracts";
-import { hoursCodec, period } from "./hours";
+import { asReviewer, type Claim, isOpen, numbersOf, type Standing, waiting } from "./books";
+import { CARE, OFFICE } from "./contracts";
+import { hoursCodec, period } from "./durations";
 import { type Case, caseOf, Decided } from "./Letter";
+import { useNameOf } from "./names";
 import { Asked, Doing, Go, type Screen, StatusBadge } from "./parts";
 
 function openClaims(): Promise<Claim[]> {
@@ -27,6 +28,7 @@ function Next({ standing, claim }: { standing: Standing; claim: Claim }) {
   return <a href={href("care", second ? "confirm" : "propose", id)}>{t(text)}</a>;
 }
 
+/** For an officer who reads by a grant, which the case view does not use. */
 export function Waiting({ standing }: Screen) {
   const stands = (claim: Claim) => (
     <span>
@@ -72,12 +74,13 @@ async function reviewed(id: string): Promise<Case> {
 
 function File({ found, anew }: { found: Case; anew?: boolean }) {
   const { id, first, pay } = found.claim;
+  const nameOf = useNameOf();
   return (
     <Card>
       <Decided {...found} />
       {first && pay && isOpen(found.claim) && (
         <Notice tone="info">
-          <p>{t("care.proposed", { officer: first, amount: format.amount(pay) })}</p>
+          <p>{t("care.proposed", { officer: nameOf(first), amount: format.amount(pay) })}</p>
           {anew && <Go to={["propose", id]} text={t("care.propose.anew")} />}
         </Notice>
       )}
@@ -89,11 +92,15 @@ export function Propose({ path: [id = ""] }: Screen) {
   async function ask() {
     const found = await reviewed(id);
     const held = found.lines.filter(({ state }) => state === "held");
-    const days = held.map(({ day }) => ({ value: day, label: format.day(day) }));
+    const days = held.map(({ day }) => ({
+      value: day,
+      label: format.day(day, { day: "numeric", month: "short" }),
+    }));
     return {
       above: <File found={found} />,
       legalDate: found.claim.from,
       fixed: { id, allow: held.length === 0 ? [] : undefined },
+      hidden: ["id"],
       given: { allow: held.map(({ day, minutes }) => ({ day, minutes })) },
       options: { "allow.day": days },
       codecs: { "allow.minutes": hoursCodec() },
@@ -109,9 +116,23 @@ export function Confirm({ path: [id = ""] }: Screen) {
     const found = await reviewed(id);
     const { from, pay } = found.claim;
     if (pay === undefined) throw new Told(t("care.confirm.nothing"));
-    return { above: <File found={found} anew />, legalDate: from, fixed: { id, pay } };
+    return {
+      above: <File found={found} anew />,
+      legalDate: from,
+      fixed: { id, pay },
+      hidden: ["id"],
+    };
   }
   return (
     <Doing contract={CARE} event="confirm" lead="care.confirm.lead" back={["decide"]} ask={ask} />
   );
+}
+
+export function Excuse({ path: [id = ""] }: Screen) {
+  async function ask() {
+    const found = await reviewed(id);
+    const fixed = { agreement: found.claim.agreement, no: numbersOf(id).no };
+    return { above: <File found={found} />, fixed, hidden: ["agreement", "no"] };
+  }
+  return <Doing contract={OFFICE} event="excuse_delay" back={["decide"]} ask={ask} />;
 }

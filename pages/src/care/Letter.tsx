@@ -1,34 +1,56 @@
 /** A decision as a letter: what was decided, why, what you can do, and until when. */
 import type { Ledger } from "concordat";
 import { addDays } from "../forms/days";
-import { titleOf } from "../forms/labels";
-import { go } from "../shell/area";
-import { Action } from "../shell/controls";
+import { choiceOf, labelOf, titleOf } from "../forms/labels";
 import * as format from "../shell/format";
-import { Badge, Card, Notice, Page, Table } from "../shell/layout";
-import { Receipt } from "../shell/receipt";
+import { Contact } from "../shell/institution";
+import { Card, Notice, Page, Table } from "../shell/layout";
 import { visit } from "../shell/visit";
 import { Told, t } from "../shell/words";
-import type { Award, Claim, Line, Reason, Standing } from "./books";
-import { isOpen, lastDay, rows } from "./books";
+import type { Claim, Line, Reason, Standing } from "./books";
+import { follows, isOpen, lastDay, rows, rowsIfDeclared } from "./books";
 import { CARE } from "./contracts";
-import { claimedBy, type Filing, follows, forgetFiling, recallFiling } from "./filings";
-import { hours, period } from "./hours";
-import { Amounts, Asked, Code, codeOf, Go, Reasons, type Screen, StatusBadge } from "./parts";
+import { mandatesHeld, mayActFor } from "./dossier";
+import { hours, period } from "./durations";
+import { timesheetsOf } from "./engagement";
+import { About, useNameOf } from "./names";
+import { Progress, paymentsOf } from "./Payments";
+import { Amounts, Asked, Code, Go, hourlyRate, Reasons, type Screen, StatusBadge } from "./parts";
 
 export interface Case {
   claim: Claim;
   reasons: Reason[];
   lines: Line[];
+  /** Of the objection. */
+  ground?: string;
 }
 
 export async function caseOf(id: string, by?: Ledger): Promise<Case | undefined> {
-  const [[claim], reasons, lines] = await Promise.all([
+  const [[claim], reasons, lines, [filing], [objection]] = await Promise.all([
     rows<Claim>(CARE, "claim", [id], by),
     rows<Reason>(CARE, "reason", [id], by),
     rows<Line>(CARE, "line", [id], by),
+    rowsIfDeclared<{ caregiver: string }>(CARE, "filing", [id], by),
+    rowsIfDeclared<{ ground: string }>(CARE, "objection", [id], by),
   ]);
-  return claim && { claim, reasons, lines };
+  const caregiver = filing?.caregiver;
+  return claim && { claim: { ...claim, caregiver }, reasons, lines, ground: objection?.ground };
+}
+
+/** A caregiver reads the reasons that concern her own days, not those about the client. */
+function LineReasons({ lines }: Case) {
+  const capped = ({ asked, rate, code }: Line) => code !== "R09" && asked.count > rate.count;
+  const codes = new Set(
+    lines.flatMap((line) => [line.code ?? [], capped(line) ? "R10" : []].flat()),
+  );
+  return (
+    <>
+      {[...codes].sort().map((code) => (
+        <Code key={code} code={code} />
+      ))}
+      <p class="hint">{t("care.letter.private")}</p>
+    </>
+  );
 }
 
 function Days({ claim, lines }: Case) {
@@ -44,7 +66,7 @@ function Days({ claim, lines }: Case) {
           { head: t("arg.day"), cell: ({ day }) => format.day(day) },
           { head: t("care.days.filed"), cell: ({ filed }) => hours(filed), figures: true },
           { head: t("care.days.counted"), cell: counted, figures: true },
-          { head: t("arg.rate"), cell: ({ rate }) => format.amount(rate), figures: true },
+          { head: t("arg.rate"), cell: ({ rate }) => hourlyRate(rate), figures: true },
           { head: t("arg.reason"), cell: ({ code }) => code },
         ]}
       />
@@ -54,23 +76,41 @@ function Days({ claim, lines }: Case) {
 
 /** What was decided and why; `cure`: for the one who can do something about it. */
 export function Decided(props: Case & { cure?: boolean }) {
-  const { claim, reasons, lines } = props;
+  const { claim, reasons, lines, ground } = props;
+  const nameOf = useNameOf();
+  const byLine =
+    reasons.length === 0 && claim.status !== "approved" && claim.caregiver === visit().party;
   const isFirst = !["objected", "upheld", "revised"].includes(claim.status);
   const day = format.day(claim.decided);
   return (
     <>
+      <About {...claim} />
       <p>
         <StatusBadge status={claim.status} />
       </p>
       <p>
-        {t("care.letter.about", { period: period(claim.from, claim.before), actor: claim.actor })}
+        {t("care.letter.about", {
+          period: period(claim.from, claim.before),
+          actor: nameOf(claim.actor),
+        })}
       </p>
       <h2>{t("care.letter.what")}</h2>
       <p>{t(`care.said.${claim.status}`, { day })}</p>
       <Amounts decision={claim} />
-      {claim.by.length > 0 && <p>{t("care.letter.by", { officers: format.list(claim.by) })}</p>}
-      {reasons.length > 0 && <h2>{t(isFirst ? "care.letter.why" : "care.letter.why_first")}</h2>}
+      {claim.by.length > 0 && (
+        <p>{t("care.letter.by", { officers: format.list(claim.by.map(nameOf)) })}</p>
+      )}
+      {ground && (
+        <p>
+          {labelOf({ contract: CARE, event: "object" }, "ground")}:{" "}
+          {choiceOf(CARE, "ground", ground)}
+        </p>
+      )}
+      {(reasons.length > 0 || byLine) && (
+        <h2>{t(isFirst ? "care.letter.why" : "care.letter.why_first")}</h2>
+      )}
       <Reasons decision={claim} reasons={reasons} cure={props.cure && isFirst} />
+      {byLine && <LineReasons {...props} />}
       {lines.length > 0 && <Days {...props} />}
       {claim.overdue && isOpen(claim) && (
         <Notice tone="warn">
@@ -101,7 +141,7 @@ function Again({ id, until, today }: { id: string; until: string; today: string 
   );
 }
 
-function Remedies(props: { standing: Standing; claim: Claim; filing?: Filing; later?: Claim }) {
+function Remedies(props: { standing: Standing; claim: Claim; handedOver?: string; later?: Claim }) {
   const { standing, claim, later } = props;
   const { id, status } = claim;
   if (later) return <Go to={["claim", later.id]} text={t("care.can.later")} />;
@@ -109,7 +149,7 @@ function Remedies(props: { standing: Standing; claim: Claim; filing?: Filing; la
   const mayAgain = status === "rejected" || status === "withdrawn";
   const until = lastDay(standing, "objection_weeks", claim.decided, claim.from);
   const objection = until >= standing.today ? "care.can.object" : "care.can.object_late";
-  const again = fileUntil(standing, claim.from, claim.before, props.filing?.args.handed_over);
+  const again = fileUntil(standing, claim.from, claim.before, props.handedOver);
   return (
     <>
       {(status === "approved" || isOpen(claim)) && <p>{t("care.can.nothing")}</p>}
@@ -128,65 +168,44 @@ function Remedies(props: { standing: Standing; claim: Claim; filing?: Filing; la
   );
 }
 
-function TurnedAway({ standing, filing }: { standing: Standing; filing: Filing }) {
-  const { id, args, refusal: { text = "", position, request } = {} } = filing;
-  const code = codeOf(text);
-  const until = fileUntil(standing, args.since, args.before, args.handed_over);
-  return (
-    <>
-      <p>
-        <Badge tone="bad">{t("care.status.turned_away")}</Badge>
-      </p>
-      <p>
-        {t("care.letter.about", { period: period(args.since, args.before), actor: visit().party })}
-      </p>
-      <h2>{t("care.letter.what")}</h2>
-      <p>{t("care.said.turned_away")}</p>
-      <h2>{t("care.letter.why")}</h2>
-      {code && <Code code={code} cost={format.amount(claimedBy(filing))} cure />}
-      <p class="hint">{t("forms.why", { text })}</p>
-      <h2>{t("care.letter.can")}</h2>
-      <Again id={id} until={until} today={standing.today} />
-      <p>{t("care.letter.ask")}</p>
-      {position !== undefined && <Receipt position={position} request={request} />}
-      <Action label={t("care.forget")} run={() => forgetFiling(id).then(() => go("care"))} />
-    </>
-  );
-}
-
 async function letterOf(standing: Standing, id: string) {
-  const [found, filing, claims, awards] = await Promise.all([
+  const [found, claims, held, payments] = await Promise.all([
     caseOf(id),
-    recallFiling(id),
     rows<Claim>(CARE, "claim"),
-    rows<Award>(CARE, "awarded"),
+    mandatesHeld(standing.today),
+    paymentsOf([{ id }]),
   ]);
-  if (found === undefined && filing?.refusal) {
-    return () => <TurnedAway standing={standing} filing={filing} />;
-  }
   if (found === undefined) throw new Told(t("care.unknown"));
-  const { funder } = awards.find((award) => award.id === found.claim.budget) ?? {};
+  const { claim } = found;
+  const sheet = (await timesheetsOf(claim.agreement)).find((it) => it.claim === id);
   const later = claims.findLast((other) => follows(other.id, id));
+  const mayAct = mayActFor(claim.holder ?? claim.actor, held);
   return () => (
     <>
-      <Decided {...found} cure={!later} />
+      <Decided {...found} cure={mayAct && !later} />
+      {payments.length > 0 && <h2>{t("care.letter.payment")}</h2>}
+      <Progress id={id} payments={payments} />
       <h2>{t("care.letter.can")}</h2>
-      <Remedies standing={standing} claim={found.claim} filing={filing} later={later} />
-      <p>{funder ? t("care.letter.ask_funder", { funder }) : t("care.letter.ask")}</p>
+      {mayAct && <Remedies {...{ standing, claim, later }} handedOver={sheet?.handed_over} />}
+      <p>{t("care.letter.ask")}</p>
+      <Contact />
+      <p class="hint">
+        {t("arg.ref")}: {id}
+      </p>
     </>
   );
 }
 
 export function Letter({ standing, path: [id = ""] }: Screen) {
   return (
-    <Page title={t("care.letter", { id })}>
+    <Page title={t("care.claim")}>
       <div class="letter">
         <Card>
           <Asked ask={() => letterOf(standing, id)}>{(body) => body()}</Asked>
         </Card>
       </div>
       <div class="buttons">
-        <Go to={[]} text={t("shell.back")} />
+        <Go to={standing.officerOf ? ["decide"] : []} text={t("shell.back")} />
         <button type="button" onClick={() => print()}>
           {t("care.print")}
         </button>

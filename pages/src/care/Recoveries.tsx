@@ -1,17 +1,19 @@
 /** Recoveries against the visitor or somebody she represents, and objecting to one. */
 import type { Amount } from "concordat";
-import { titleOf } from "../forms/labels";
+import { choiceOf, titleOf } from "../forms/labels";
 import * as format from "../shell/format";
 import { Card, Facts } from "../shell/layout";
 import { t } from "../shell/words";
-import { rows } from "./books";
+import { one, rows } from "./books";
 import { RECOVERY } from "./contracts";
+import { useNameOf } from "./names";
 import { Doing, Go, type Screen, StatusBadge } from "./parts";
 
 interface Recovery {
   ref: string;
   debtor: string;
   amount: Amount;
+  why: string;
   status: "proposed" | "decided" | "dropped";
   object_until?: string;
   objection?: "open" | "upheld" | "revised";
@@ -24,10 +26,16 @@ export async function recoveriesOf(debtors: string[]): Promise<Recovery[]> {
 }
 
 export function RecoveryCard(props: { recovery: Recovery; today: string; mayAct: boolean }) {
-  const { ref, debtor, amount, objection, object_until: until } = props.recovery;
+  const { ref, debtor, amount, why, objection, object_until: until } = props.recovery;
+  const nameOf = useNameOf();
   return (
-    <Card title={t("care.recovery", { ref, debtor })}>
-      <Facts items={[[t("arg.amount"), format.amount(amount)]]} />
+    <Card title={t("care.recovery", { debtor: nameOf(debtor) })}>
+      <Facts
+        items={[
+          [t("arg.amount"), format.amount(amount)],
+          [t("arg.reason"), choiceOf(RECOVERY, "why", why)],
+        ]}
+      />
       {objection && <StatusBadge status={objection === "open" ? "objected" : objection} />}
       {!objection && until && (
         <>
@@ -45,7 +53,11 @@ export function RecoveryCard(props: { recovery: Recovery; today: string; mayAct:
   );
 }
 
-export function Contest({ path: [ref = ""] }: Screen) {
-  const ask = async () => ({ fixed: { ref }, without: ["received"] });
+export function Contest({ standing, path: [ref = ""] }: Screen) {
+  async function ask() {
+    const recovery = await one<Recovery>(RECOVERY, "recovery", [ref]);
+    const above = <RecoveryCard recovery={recovery} today={standing.today} mayAct={false} />;
+    return { above, fixed: { ref }, hidden: ["ref"], without: ["received"] };
+  }
   return <Doing contract={RECOVERY} event="object" lead="care.recovery.lead" back={[]} ask={ask} />;
 }

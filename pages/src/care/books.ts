@@ -7,10 +7,11 @@ import { gather } from "../shell/load";
 import { site } from "../shell/site";
 import { type Visit, visit } from "../shell/visit";
 import { Told, t } from "../shell/words";
-import { CARE, type Scheme } from "./contracts";
+import { CARE, CURRENCY, type Scheme } from "./contracts";
 
-export const ZERO = new Amount("0.00 EUR");
-export const sum = (amounts: Amount[]): Amount => amounts.reduce((a, b) => a.add(b), ZERO);
+export function sum(amounts: Amount[]): Amount {
+  return amounts.reduce((a, b) => a.add(b), new Amount(0n, 2, CURRENCY));
+}
 
 export type Status =
   | "approved"
@@ -40,6 +41,8 @@ export interface Claim extends Decision {
   before: string;
   actor: string;
   holder?: string;
+  /** Not in the row: from its agreement or filing. */
+  caregiver?: string;
   decided: string;
   by: string[];
   first?: string;
@@ -65,6 +68,26 @@ export interface Line {
   code?: string;
 }
 
+/** A day of care, as it is handed over and filed. */
+export interface Entry {
+  day: string;
+  minutes: bigint;
+  rate: Amount;
+  care: string;
+}
+
+export interface Timesheet {
+  agreement: string;
+  from: string;
+  before: string;
+  holder: string;
+  caregiver: string;
+  handed_over: string;
+  lines: Entry[];
+  returned?: string;
+  claim?: string;
+}
+
 export interface Budget {
   id: string;
   holder: string;
@@ -87,6 +110,7 @@ export interface Agreement {
   caregiver: string;
   rate: Amount;
   functions: string[];
+  minutes?: bigint;
   from: string;
   until?: string;
 }
@@ -109,6 +133,7 @@ export interface Attestation {
   from: string;
   until: string;
   limit?: Amount;
+  may_pass_on: boolean;
   state: "active" | "revoked";
   effective?: string;
   suspended?: boolean;
@@ -118,6 +143,25 @@ export interface Attestation {
 /** Those that the visitor may see. */
 export function rows<T>(contract: string, table: string, keys: Key[] = [], by = visit().ledger) {
   return gather(by.rows<T>(contract, table, keys));
+}
+
+/** For tables that earlier versions of the contracts lack. */
+export async function rowsIfDeclared<T>(
+  contract: string,
+  table: string,
+  keys: Key[] = [],
+  by?: Ledger,
+) {
+  const schema = (await visit().schemas()).find((it) => it.contract?.name === contract);
+  return schema?.tables.some(({ name }) => name === table)
+    ? rows<T>(contract, table, keys, by)
+    : [];
+}
+
+/** Whether the visitor may read only part of a table. `key` is any first key that has no row. */
+export async function isFiltered(place: string, key: string, contract = CARE): Promise<boolean> {
+  const asked = { contract, place, keys: [key] };
+  return (await visit().ledger.call(Query.method.rows, asked)).sifted;
 }
 
 export async function one<T>(contract: string, table: string, keys: Key[], by?: Ledger) {
@@ -154,11 +198,29 @@ export async function fundsOf(ids: string[]): Promise<Map<string, Funds>> {
 }
 
 export const isOpen = ({ status }: Decision): boolean => status === "held" || status === "objected";
-export const waiting = (it: Decision): Amount => (isOpen(it) ? it.taken.subtract(it.paid) : ZERO);
+export const waiting = (it: Decision): Amount =>
+  isOpen(it) ? it.taken.subtract(it.paid) : sum([]);
+
+/** Whether it keeps other claims from covering its days. */
+export function isAlive(it: Decision): boolean {
+  return isOpen(it) || it.paid.add(it.own).count > 0n;
+}
+
+/** Rounded once, as the contract does. */
+export function worthOf(entries: Entry[]): Amount {
+  const total = entries.reduce((all, { minutes, rate }) => all + minutes * rate.count, 0n);
+  return new Amount((total + 30n) / 60n, 2, CURRENCY);
+}
 
 export function numbersOf(id: string): { no: bigint; attempt: bigint } {
   const [no = "0", attempt = "0"] = id.split("/").slice(-2);
   return { no: BigInt(no), attempt: BigInt(attempt) };
+}
+
+/** Whether `other` is a later attempt at the same claim. */
+export function follows(other: string, id: string): boolean {
+  const stem = (text: string) => text.replace(/[^/]*$/, "");
+  return stem(other) === stem(id) && numbersOf(other).attempt > numbersOf(id).attempt;
 }
 
 export interface Standing {
@@ -166,10 +228,13 @@ export interface Standing {
   schema: SchemaReply;
   /** The institution whose officer she is. */
   officerOf?: string;
-  isPayer: boolean;
-  isFunder: boolean;
-  /** She approves agreements. */
-  isOffice: boolean;
+  /** She is an officer, but no read policy opens the claims to her. */
+  needsGrant: boolean;
+  /** She is the payer, the office or the city. */
+  isInstitution: boolean;
+  payer: string;
+  /** The contract's version has timesheets. */
+  takesHours: boolean;
 }
 
 export async function standingOf(visitor: Visit, scheme: Scheme): Promise<Standing> {
@@ -183,13 +248,15 @@ export async function standingOf(visitor: Visit, scheme: Scheme): Promise<Standi
     rows<{ of: string; until: string }>(scheme.office, "officer", [party], ledger),
   ]);
   const today = dateOf(schema.today);
+  const officerOf = officer && officer.until >= today ? officer.of : undefined;
   return {
     today,
     schema,
-    officerOf: officer && officer.until >= today ? officer.of : undefined,
-    isPayer: signs(scheme.care, "bank_order"),
-    isFunder: signs(scheme.office, "set_cap"),
-    isOffice: signs(scheme.documents, "agree"),
+    officerOf,
+    needsGrant: officerOf !== undefined && (await isFiltered("claim", "-", scheme.care)),
+    isInstitution: signs(scheme.care, "pay_in") || signs(scheme.office, "set_cap"),
+    payer: schema.events.find(({ name }) => name === "pay_in")?.signers?.parties[0] ?? "",
+    takesHours: schema.events.some(({ name }) => name === "hand_over"),
   };
 }
 
@@ -207,12 +274,7 @@ export function lastDay({ schema }: Standing, term: string, from: string, law: s
 /** An officer reads claims by the read policy, or else by a grant, in a session of its own. */
 export async function asReviewer<T>(read: (ledger: Ledger) => Promise<T>): Promise<T> {
   const { party, signer, ledger: own } = visit();
-  const { sifted } = await own.call(Query.method.rows, {
-    contract: CARE,
-    place: "claim",
-    keys: ["-"],
-  });
-  if (!sifted) return read(own);
+  if (!(await isFiltered("claim", "-"))) return read(own);
   const ledger = await Ledger.open({ ...site().profile, auditor: party }, { signer });
   try {
     return await read(ledger);

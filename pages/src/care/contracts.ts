@@ -1,5 +1,5 @@
 /** The names that the care contracts have on this ledger. */
-import { Contracts } from "concordat/proto/contracts";
+import { Contracts, type SchemaReply } from "concordat/proto/contracts";
 import { isKindOf } from "../shell/presentation";
 import type { Visit } from "../shell/visit";
 
@@ -7,9 +7,11 @@ import type { Visit } from "../shell/visit";
 export type Scheme = Record<"care" | "mandates" | "documents" | "office" | "recovery", string>;
 
 /** Of the scheme on screen. */
-export let [CARE, MANDATES, DOCUMENTS, RECOVERY] = ["", "", "", ""];
+export let [CARE, MANDATES, DOCUMENTS, RECOVERY, OFFICE, CURRENCY] = ["", "", "", "", "", ""];
 
-export function showScheme(scheme: Scheme): void {
+export function showScheme(scheme: Scheme, { families }: SchemaReply): void {
+  OFFICE = scheme.office;
+  CURRENCY = families[0]?.measure ?? "";
   ({ care: CARE, mandates: MANDATES, documents: DOCUMENTS, recovery: RECOVERY } = scheme);
 }
 

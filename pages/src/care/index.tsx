@@ -1,7 +1,7 @@
 /** Personal care budgets: for holders, representatives and caregivers, and for who decide and pay. */
 import "./care.css";
 import type { ComponentType } from "preact";
-import { useState } from "preact/hooks";
+import { useEffect } from "preact/hooks";
 import { Nowhere } from "../shell/app";
 import { type Area, go, href } from "../shell/area";
 import { Choice } from "../shell/controls";
@@ -9,23 +9,27 @@ import { Page, Tabs } from "../shell/layout";
 import { gather, Loaded, useLoad } from "../shell/load";
 import { type Visit, visit } from "../shell/visit";
 import { t } from "../shell/words";
+import { Agree, Register } from "./Agreements";
+import { Approval, SendBack } from "./Approval";
 import { type Standing, standingOf } from "./books";
 import { CARE, type Scheme, schemesOf, showScheme } from "./contracts";
-import { Confirm, Propose, Waiting } from "./Deciding";
-import { Again, NewClaim, Objection, Withdrawal } from "./Filing";
-import { Agree, Amend, Funding, Grant } from "./Funding";
+import { Confirm, Excuse, Propose, Waiting } from "./Deciding";
+import { Again, AnyPeriod, Objection, Refund, Withdrawal } from "./Filing";
+import { Hours } from "./Hours";
 import { Letter } from "./Letter";
+import { End, Give, Mandates } from "./Mandates";
 import { Overview } from "./Overview";
-import { End, Give, Mandates, Register } from "./Papers";
-import { Book, Order, Payments, Recall, Received } from "./Paying";
 import type { Screen } from "./parts";
 import { Contest } from "./Recoveries";
 
-const TABS = { decide: Waiting, pay: Payments, fund: Funding, own: Overview, mandates: Mandates };
+const TABS = { decide: Waiting, own: Overview, mandates: Mandates };
 
 const SCREENS = new Map<string | undefined, ComponentType<Screen>>([
+  ["hours", Hours],
+  ["approve", Approval],
+  ["return", SendBack],
   ["claim", Letter],
-  ["file", NewClaim],
+  ["file", AnyPeriod],
   ["again", Again],
   ["object", Objection],
   ["contest", Contest],
@@ -35,25 +39,22 @@ const SCREENS = new Map<string | undefined, ComponentType<Screen>>([
   ["end", End],
   ["propose", Propose],
   ["confirm", Confirm],
-  ["order", Order],
-  ["book", Book],
-  ["recall", Recall],
-  ["received", Received],
+  ["excuse", Excuse],
+  ["refund", Refund],
   ["agree", Agree],
-  ["grant", Grant],
-  ["amend", Amend],
 ]);
 
-function tabsOf({ officerOf, isPayer, isFunder }: Standing): (keyof typeof TABS)[] {
-  if (isPayer) return ["pay"];
-  if (isFunder) return ["fund"];
-  return officerOf ? ["decide", "own", "mandates"] : ["own", "mandates"];
+/** Staff work in the case view. */
+function WorkList() {
+  useEffect(() => location.replace(href("cases")), []);
+  return null;
 }
 
 function Screens({ standing, path: [name, ...path] }: Screen) {
   const Shown = SCREENS.get(name);
   if (Shown) return <Shown standing={standing} path={path} />;
-  const names = tabsOf(standing);
+  if (standing.isInstitution || (name === "decide" && !standing.needsGrant)) return <WorkList />;
+  const names = (["decide", "own", "mandates"] as const).slice(standing.needsGrant ? 0 : 1);
   const current = names.find((one) => one === (name ?? names[0]));
   if (current === undefined) return <Nowhere />;
   const Tab: ComponentType<Screen> = TABS[current];
@@ -64,15 +65,16 @@ function Screens({ standing, path: [name, ...path] }: Screen) {
   }));
   return (
     <Page title={t("care.title")}>
-      {tabs.length > 1 && <Tabs tabs={tabs} />}
+      <Tabs tabs={tabs} />
       <Tab standing={standing} path={path} />
     </Page>
   );
 }
 
-/** 2: she has a role or a budget in it. 1: she has a mandate or an agreement. */
+/** 3: a budget, or reviews by a grant. 2: a mandate or an agreement. 1: a role in the case view. */
 async function involvement(visitor: Visit, scheme: Scheme, standing: Standing): Promise<number> {
-  if (standing.officerOf || standing.isPayer || standing.isFunder) return 2;
+  if (standing.needsGrant) return 3;
+  if (standing.isInstitution) return 1;
   const hasRows = async (contract: string, table: string, ...keys: string[]) =>
     (await gather(visitor.ledger.rows(contract, table, keys, { pageSize: 1 }), 1)).length > 0;
   const [budget, ...others] = await Promise.all([
@@ -80,7 +82,8 @@ async function involvement(visitor: Visit, scheme: Scheme, standing: Standing): 
     hasRows(scheme.mandates, "latest"),
     hasRows(scheme.documents, "agreement"),
   ]);
-  return budget ? 2 : Number(others.includes(true));
+  if (budget) return 3;
+  return others.includes(true) ? 2 : Number(standing.officerOf !== undefined);
 }
 
 /** The scheme that concerns her most comes first. */
@@ -92,21 +95,22 @@ async function rankedSchemes(visitor: Visit) {
   return (await Promise.all(all)).sort((a, b) => b.rank - a.rank);
 }
 
-function View({ path }: { path: string[] }) {
+/** Links from the case view name their contract: #/care/in/CONTRACT/SCREEN. */
+function View({ path: whole }: { path: string[] }) {
+  const [named, path] = whole[0] === "in" ? [whole[1], whole.slice(2)] : [undefined, whole];
   const load = useLoad(() => rankedSchemes(visit()), []);
   const item = `care/${visit().party}`;
-  const [chosen, setChosen] = useState(sessionStorage.getItem(item));
-  function choose(name: string): void {
-    sessionStorage.setItem(item, name);
-    setChosen(name);
-    go("care");
-  }
+  if (named) sessionStorage.setItem(item, named);
+  const chosen = sessionStorage.getItem(item);
+  const choose = (name: string) => go("care", "in", name);
   return (
     <Loaded load={load}>
       {(all) => {
-        const shown = all.find(({ scheme }) => scheme.care === chosen) ?? all[0];
+        const shown =
+          all.find(({ scheme }) => [scheme.care, scheme.documents].includes(chosen ?? "")) ??
+          all[0];
         if (shown === undefined) return <Nowhere />;
-        showScheme(shown.scheme);
+        showScheme(shown.scheme, shown.standing.schema);
         const names = all.map(({ scheme }) => [scheme.care, scheme.care] as const);
         return (
           <>
@@ -122,7 +126,7 @@ function View({ path }: { path: string[] }) {
 }
 
 async function concerns(visitor: Visit): Promise<boolean> {
-  return (await rankedSchemes(visitor)).some(({ rank }) => rank > 0);
+  return (await rankedSchemes(visitor)).some(({ rank }) => rank > 1);
 }
 
 export const care: Area = { name: "care", title: "care.title", for: "party", concerns, View };

@@ -3,7 +3,7 @@ import { Amount } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { Form, type FormProps } from "../forms/Form";
-import { titleOf } from "../forms/labels";
+import { choiceOf, titleOf } from "../forms/labels";
 import { type Told, written } from "../forms/told";
 import { href } from "../shell/area";
 import { BackLink } from "../shell/back";
@@ -12,8 +12,17 @@ import { Badge, Card, Facts, Page, type Tone } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { contractLabel, phraseOf } from "../shell/presentation";
 import { t, type Word } from "../shell/words";
-import { type Decision, isOpen, type Reason, type Standing, type Status, waiting } from "./books";
-import { CARE } from "./contracts";
+import {
+  type Budget,
+  type Decision,
+  isOpen,
+  type Reason,
+  type Standing,
+  type Status,
+  waiting,
+} from "./books";
+import { CARE, CURRENCY } from "./contracts";
+import { period } from "./durations";
 
 export interface Screen {
   standing: Standing;
@@ -32,6 +41,13 @@ export function Go(props: { to: (string | bigint)[]; text: string; primary?: boo
       {props.text}
     </a>
   );
+}
+
+export const careName = (care: string) => choiceOf(CARE, "care", care);
+export const budgetName = ({ law, from, before }: Budget) => `${law}, ${period(from, before)}`;
+
+export function hourlyRate({ count, decimals }: Amount): string {
+  return t("care.terms.rate", { amount: format.amount(new Amount(count, decimals, CURRENCY)) });
 }
 
 /** A screen with one form; `ask` gives what the form needs to know. */
@@ -73,7 +89,7 @@ export function Doing(props: {
   );
 }
 
-const TONES: Record<Status, Tone> = {
+export const TONES: Record<Status, Tone> = {
   approved: "good",
   revised: "good",
   approved_cut: "warn",
@@ -177,7 +193,11 @@ export function tell(told: Told): ComponentChildren {
         <StatusBadge status={decision.status} />
       </p>
       <Amounts decision={decision} />
-      <Reasons decision={decision} reasons={reasons} />
+      <Reasons
+        decision={decision}
+        reasons={reasons}
+        cure={told.action === "submit" && decision.status === "rejected"}
+      />
       {!told.dry && told.action !== "confirm" && (
         <p>
           <a href={href("care", "claim", `${keys[0]}`)}>{t("care.read")}</a>

@@ -64,7 +64,7 @@ function Orders({ batch }: { batch: Batch }) {
         rows={batch.orders}
         columns={[
           {
-            head: t("community.member"),
+            head: t("arg.name"),
             cell: (order) => <Person party={order.who} name={order.name} />,
           },
           { head: t("community.amount"), cell: (order) => money(order.amount), figures: true },
@@ -151,7 +151,7 @@ function Left({ left }: { left: Report["left"] }) {
         caption={t("community.not_ordered")}
         rows={left}
         columns={[
-          { head: t("community.member"), cell: (one) => withName(one.who) },
+          { head: t("arg.name"), cell: (one) => withName(one.who) },
           { head: t("community.what"), cell: (one) => t(`community.way.${one.way}`) },
           { head: t("community.why"), cell: (one) => <Message line={one.why} /> },
           { head: t("community.amount"), cell: (one) => money(one.amount), figures: true },

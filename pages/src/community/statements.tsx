@@ -79,7 +79,7 @@ function Entries({ title, rows }: { title: string; rows: (Entry & Partial<Booked
         caption={title}
         rows={rows}
         columns={[
-          { head: t("community.member"), cell: (one) => withName(one.who ?? "") },
+          { head: t("arg.name"), cell: (one) => withName(one.who ?? "") },
           { head: t("community.day"), cell: (one) => shortDay(one.day) },
           {
             head: t("community.what"),

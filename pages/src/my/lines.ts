@@ -1,6 +1,7 @@
 /** A line of an account: all that one record has posted to it, and why. */
 import { type Amount, NotProved, type Posting, type StatementOptions } from "concordat";
 import { Contracts, type SchemaEvent, type SchemaReply } from "concordat/proto/contracts";
+import { careTitle } from "../care/postings";
 import { postingTitle } from "../forms/labels";
 import { gather } from "../shell/load";
 import { knownName } from "../shell/names";
@@ -25,6 +26,8 @@ export interface Line {
   event?: SchemaEvent;
   /** What it bills, where that may be a quarter or a year. */
   period?: string;
+  /** From the rows that the record wrote. */
+  title?(): string;
 }
 
 export function postingsOf({ schema, family, keys }: Account, options: StatementOptions) {
@@ -66,7 +69,8 @@ async function withProof(line: Line, policy: string): Promise<Line> {
   const { events } = await versionOf(line.account.schema, proof.record.contractVersion);
   const clause = line.postings[0]?.clause;
   const event = events.find(({ clauses }) => clauses.some(({ number }) => number === clause));
-  if (event?.name !== "close_part") return { ...line, proof, event };
+  const title = await careTitle(nameOf(line.account.schema), line.position).catch(() => undefined);
+  if (event?.name !== "close_part") return { ...line, proof, event, title };
   const month = `${proof.record.legalDate?.slice(0, 7)}-01`;
   const [closed] = await gather(
     visit().ledger.rows(nameOf(line.account.schema), "closed", [month]),
@@ -111,6 +115,7 @@ export function clauseOf({ event, account }: Line, { clause }: Posting): string 
 
 /** In the reader's language for the events that the pages know, else in the contract's words. */
 export function reasonOf(line: Line): string {
+  if (line.title) return line.title();
   const month = billedBy(line);
   if (month !== undefined) return t("my.why.billed", { month: periodText(month) });
   const [first] = line.postings as [Posting];

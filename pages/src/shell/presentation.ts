@@ -76,3 +76,10 @@ export function phraseOf(contract: string | undefined, text = ""): string {
 export function contractTitle({ contract }: SchemaReply): string {
   return phraseOf(contract?.name, contract?.title);
 }
+
+/** What follows `prefix` in the keys of a contract's labels. */
+export function labelKeys(contract: string, prefix: string): string[] {
+  return (byContract.get(contract) ?? [])
+    .flatMap(({ labels = {} }) => Object.keys(labels))
+    .flatMap((key) => (key.startsWith(prefix) ? key.slice(prefix.length) : []));
+}

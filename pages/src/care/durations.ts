@@ -3,13 +3,22 @@ import { type Codec, dayCodec } from "../forms/codecs";
 import { addDays, typedDay } from "../forms/days";
 import * as format from "../shell/format";
 import { Told, t } from "../shell/words";
+import { monthOf, nextMonth } from "./months";
 
 export function hours(minutes: bigint): string {
   return `${minutes / 60n}:${`${minutes % 60n}`.padStart(2, "0")}`;
 }
 
+/** For sentences, where "12:00" would read as a time of day. */
+export function spelled(minutes: bigint): string {
+  const part = (count: bigint, unit: string) =>
+    format.number(count, { style: "unit", unit, unitDisplay: "long" });
+  const whole = part(minutes / 60n, "hour");
+  return minutes % 60n === 0n ? whole : `${whole} ${part(minutes % 60n, "minute")}`;
+}
+
 /** "4", "4,5", "4:30", "4 h 30". To some "4,30" is half past, and to others 4:18. */
-function typedMinutes(typed: string): bigint {
+export function typedMinutes(typed: string): bigint {
   const text = typed.toLowerCase().replace(/\s/g, "");
   const [, whole, mark, rest = ""] =
     /^(\d{1,3})(?:([:hu.,])(\d\d?)?)?(?:h|u|min)?$/.exec(text) ?? [];
@@ -43,6 +52,7 @@ export function lastDayCodec(): Codec {
 }
 
 export function period(from: string, before: string): string {
+  if (from === monthOf(from) && before === nextMonth(from)) return format.month(from);
   const style = { dateStyle: "medium" } as const;
   return `${format.day(from, style)} – ${format.day(addDays(before, -1), style)}`;
 }

@@ -1,0 +1,76 @@
+/** Timesheets and claims, newest first, each with its status and payment. */
+import { useState } from "preact/hooks";
+import { choiceOf } from "../forms/labels";
+import { href } from "../shell/area";
+import * as format from "../shell/format";
+import { Badge } from "../shell/layout";
+import { useLoad } from "../shell/load";
+import { t } from "../shell/words";
+import type { Claim, Timesheet } from "./books";
+import { totalOf } from "./Calendar";
+import { CARE } from "./contracts";
+import { period } from "./durations";
+import { byPeriod } from "./engagement";
+import { useNameOf } from "./names";
+import { Progress, paymentsOf } from "./Payments";
+import { StatusBadge } from "./parts";
+
+const PAGE = 24;
+
+export function Claims(props: {
+  claims: Claim[];
+  sheets: Timesheet[];
+  /** Whose name each item shows. */
+  other: "holder" | "caregiver";
+}) {
+  const { claims, sheets, other } = props;
+  const nameOf = useNameOf();
+  const [count, setCount] = useState(PAGE);
+  const shown = claims.toSorted(byPeriod).reverse().slice(0, count);
+  const payments = useLoad(() => paymentsOf(shown), [count]).value ?? [];
+  const title = (it: Claim | Timesheet) => (
+    <>
+      {period(it.from, it.before)} · {nameOf(it[other] ?? it.agreement)}
+    </>
+  );
+  return (
+    <>
+      {sheets.map((sheet) => (
+        <div class="care-item" key={[sheet.agreement, sheet.from].join()}>
+          <h3>
+            {other === "holder" ? (
+              <a href={href("care", "hours", sheet.agreement, sheet.from)}>{title(sheet)}</a>
+            ) : (
+              title(sheet)
+            )}
+          </h3>
+          <p>
+            <Badge tone={sheet.returned ? "warn" : "info"}>
+              {t(sheet.returned ? "care.sheet.returned" : "care.sheet.sent")}
+            </Badge>
+          </p>
+          <p>{sheet.returned ? choiceOf(CARE, "why", sheet.returned) : totalOf(sheet.lines)}</p>
+        </div>
+      ))}
+      {shown.map((claim) => (
+        <div class="care-item" key={claim.id}>
+          <h3>
+            <a href={href("care", "claim", claim.id)}>{title(claim)}</a>
+          </h3>
+          <p>
+            <StatusBadge status={claim.status} />
+          </p>
+          <p>
+            {t("care.claimed")}: {format.amount(claim.claimed)}
+          </p>
+          <Progress id={claim.id} payments={payments} />
+        </div>
+      ))}
+      {claims.length > count && (
+        <button type="button" onClick={() => setCount(count + PAGE)}>
+          {t("care.claims.older")}
+        </button>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,151 @@
+/** The fields of a month's hours: a calendar, the usual hours, and exceptions by day. */
+import type { ComponentChildren } from "preact";
+import { labelOf } from "../forms/labels";
+import { Action, Choice, Field, Form } from "../shell/controls";
+import { Restored, type SavedDraft } from "../shell/drafts";
+import { Told, t } from "../shell/words";
+import type { Entry } from "./books";
+import { Calendar, dayName, totalOf } from "./Calendar";
+import { CARE } from "./contracts";
+import { hours, period, spelled, typedMinutes } from "./durations";
+import { type Engagement, entriesOf } from "./engagement";
+import { copyEntries, daysOf, type Period } from "./months";
+import { careName } from "./parts";
+
+/** As in the contract. */
+const DAY_MINUTES_MAX = 960n;
+
+type Work = { hours: string; care: string };
+
+/** `days` has the ticked ones, each with what differs from the usual. */
+export type Typed = Work & { days: Record<string, Partial<Work>>; received?: string };
+
+function commonest(texts: string[]): string {
+  const count = (text: string) => texts.filter((other) => other === text).length;
+  return texts.toSorted((a, b) => count(b) - count(a))[0] ?? "";
+}
+
+export function typedOf(entries: Entry[]): Typed {
+  const all = entries.map(({ day, minutes, care }) => ({ day, hours: hours(minutes), care }));
+  const usual = {
+    hours: commonest(all.map((it) => it.hours)),
+    care: commonest(all.map((it) => it.care)),
+  };
+  const own = (it: Work, key: keyof Work) => (it[key] === usual[key] ? {} : { [key]: it[key] });
+  const days = all.map((it) => [it.day, { ...own(it, "hours"), ...own(it, "care") }]);
+  return { ...usual, days: Object.fromEntries(days) };
+}
+
+const agreed = ({ terms: { functions } }: Period, care: string) =>
+  functions.includes(care) ? care : (functions[0] ?? "");
+
+function read(typed: Typed, span: Period): { entries: Entry[]; problem?: string } {
+  const entries: Entry[] = [];
+  for (const day of daysOf(span).filter((one) => one in typed.days)) {
+    const work = { ...typed, ...typed.days[day] };
+    try {
+      const minutes = typedMinutes(work.hours);
+      if (minutes === 0n || minutes > DAY_MINUTES_MAX) throw new Told(t("care.hours.range"));
+      entries.push({ day, minutes, rate: span.terms.rate, care: agreed(span, work.care) });
+    } catch (error) {
+      if (!(error instanceof Told)) throw error;
+      const field = typed.days[day]?.hours === undefined ? t("care.hours.usual") : dayName(day);
+      return { entries, problem: `${field}: ${error.message}` };
+    }
+  }
+  return { entries, problem: entries.length === 0 ? t("care.hours.tick") : undefined };
+}
+
+function WorkFields(props: {
+  span: Period;
+  day?: string;
+  work: Work;
+  onWork(change: Partial<Work>): void;
+}) {
+  const { span, day, work, onWork } = props;
+  const kind = labelOf({ contract: CARE, event: "submit" }, "care");
+  return (
+    <>
+      <Field
+        label={day ? dayName(day) : t("care.hours.usual")}
+        hint={day ? undefined : t("care.hours.hint")}
+        autocomplete="off"
+        value={work.hours}
+        onValue={(text) => onWork({ hours: text })}
+      />
+      {span.terms.functions.length > 1 && (
+        <Choice
+          label={day ? `${kind}, ${dayName(day)}` : kind}
+          options={span.terms.functions.map((care) => [care, careName(care)])}
+          value={agreed(span, work.care)}
+          onValue={(care) => onWork({ care })}
+        />
+      )}
+    </>
+  );
+}
+
+function Copy({ of, span, onCopy }: { of: Engagement; span: Period; onCopy(typed: Typed): void }) {
+  const [source] = [...of.sheets, ...of.claims]
+    .filter(({ before }) => before <= span.from)
+    .sort((a, b) => b.from.localeCompare(a.from));
+  if (source === undefined) return null;
+  const run = async () => onCopy(typedOf(copyEntries(await entriesOf(of, source), source, span)));
+  return (
+    <div class="buttons">
+      <Action
+        label={t("care.hours.copy", { period: period(source.from, source.before) })}
+        run={run}
+      />
+    </div>
+  );
+}
+
+export function HoursForm(props: {
+  of: Engagement;
+  span: Period;
+  typed: Typed;
+  draft: SavedDraft<Typed>;
+  onEntries(entries: Entry[]): void;
+  children?: ComponentChildren;
+}) {
+  const { of, span, typed, draft } = props;
+  const { days } = typed;
+  const { entries, problem } = read(typed, span);
+  const workOn = (day: string) => days[day] && { ...typed, ...days[day] };
+  const texts = new Map(entries.map(({ day, minutes }) => [day, hours(minutes)]));
+  const most = span.terms.minutes;
+  const isAbove = most !== undefined && entries.reduce((all, it) => all + it.minutes, 0n) > most;
+  function tick(day: string): void {
+    const { [day]: ticked, ...others } = days;
+    draft.edit({ days: ticked ? others : { ...days, [day]: {} } });
+  }
+  async function check(): Promise<void> {
+    if (problem) throw new Told(problem);
+    props.onEntries(entries);
+  }
+  return (
+    <Form label={t("forms.check")} run={check}>
+      <Restored draft={draft} />
+      <Copy of={of} span={span} onCopy={draft.edit} />
+      <WorkFields span={span} work={typed} onWork={draft.edit} />
+      <p class="hint">{t("care.hours.tick")}</p>
+      <Calendar span={span} textOf={(day) => texts.get(day) ?? workOn(day)?.hours} onTick={tick} />
+      <p role="status">
+        <strong>{problem ? "" : totalOf(entries)}</strong>
+        <br />
+        {isAbove && t("care.hours.above", { hours: spelled(most) })}
+      </p>
+      <details hidden={Object.keys(days).length === 0}>
+        <summary>{t("care.hours.exceptions")}</summary>
+        {daysOf(span).map((day) => {
+          const work = workOn(day);
+          const onWork = (change: Partial<Work>) =>
+            draft.edit({ days: { ...days, [day]: { ...days[day], ...change } } });
+          return work && <WorkFields key={day} {...{ span, day, work, onWork }} />;
+        })}
+      </details>
+      {props.children}
+    </Form>
+  );
+}

@@ -1,0 +1,60 @@
+/** Everything that the first screen shows of the visitor and the people she represents. */
+import { visit } from "../shell/visit";
+import type { Attestation, Award, Budget, Claim, Paper } from "./books";
+import { fundsOf, rows } from "./books";
+import { CARE, DOCUMENTS, MANDATES } from "./contracts";
+import { isPending, timesheetsOf, versionsOf } from "./engagement";
+import { recoveriesOf } from "./Recoveries";
+
+/** The people for whom she has a mandate today; the ledger decides on each act. */
+export async function mandatesHeld(today: string): Promise<Attestation[]> {
+  return (await rows<Attestation>(MANDATES, "attestation"))
+    .filter((it) => it.agent === visit().party && it.state === "active" && !it.suspended)
+    .filter((it) => it.from <= today && today <= it.until);
+}
+
+export function mayActFor(holder: string | undefined, held: Attestation[]): boolean {
+  return (
+    holder === visit().party || held.some((it) => it.holder === holder && it.scope === "approve")
+  );
+}
+
+async function budgetsOf(holder: string): Promise<(Award & Budget)[]> {
+  const all = (await rows<Award>(CARE, "awarded", [holder])).map(async (award) =>
+    (await rows<Budget>(CARE, "budget", [award.id])).map((budget) => ({ ...award, ...budget })),
+  );
+  return (await Promise.all(all)).flat().sort((a, b) => b.before.localeCompare(a.before));
+}
+
+export async function loadDossier(today: string) {
+  // One call for each contract first: calls that begin together would each fetch its schema.
+  const [filed, versions, held] = await Promise.all([
+    rows<Claim>(CARE, "claim"),
+    versionsOf(),
+    mandatesHeld(today),
+  ]);
+  const people = [...new Set([visit().party, ...held.map(({ holder }) => holder)])];
+  const [budgets, papers, sheets, recoveries, links] = await Promise.all([
+    Promise.all(people.map(budgetsOf)).then((each) => each.flat()),
+    rows<Paper>(DOCUMENTS, "document"),
+    timesheetsOf(),
+    recoveriesOf(people),
+    rows<{ holder: string; agent: string }>(MANDATES, "latest"),
+  ]);
+  const newest = new Map(versions.map((terms) => [terms.id, terms]));
+  const claims = filed.map((claim): Claim => {
+    const its = versions.filter(({ id }) => id === claim.agreement);
+    const terms = its.findLast(({ from }) => from <= claim.from) ?? its[0];
+    return { ...claim, holder: claim.holder ?? terms?.holder, caregiver: terms?.caregiver };
+  });
+  return {
+    ...{ today, held, people, budgets, claims, recoveries },
+    lapsed: links.filter((it) => it.agent === visit().party && !people.includes(it.holder)),
+    agreements: [...newest.values()],
+    funds: await fundsOf(budgets.map(({ id }) => id)),
+    sheets: sheets.filter((sheet) => isPending(sheet, claims)),
+    papers: papers.filter((it) => it.type === "agreement" && it.no > (newest.get(it.id)?.no ?? 0n)),
+  };
+}
+
+export type Dossier = Awaited<ReturnType<typeof loadDossier>>;

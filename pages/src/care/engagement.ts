@@ -1,0 +1,78 @@
+/** One agreement with its timesheets and claims, as far as the visitor may read them. */
+import { Told, t } from "../shell/words";
+import type { Agreement, Budget, Claim, Entry, Line, Timesheet } from "./books";
+import { isAlive, numbersOf, rows, rowsIfDeclared, type Standing } from "./books";
+import { CARE, DOCUMENTS } from "./contracts";
+import { overlap, type Period, periodsOf, type Span } from "./months";
+
+export interface Engagement {
+  terms: Agreement;
+  /** Periods that can still be claimed, newest first. */
+  open: Period[];
+  sheets: Timesheet[];
+  /** By period, then attempt. */
+  claims: Claim[];
+  budgets: Budget[];
+}
+
+/** All versions of one or all agreements; those of one agreement are in order. */
+export async function versionsOf(...id: string[]): Promise<Agreement[]> {
+  const newest = await rows<Agreement>(DOCUMENTS, "agreement", id);
+  const earlier = await rowsIfDeclared<Agreement & { since: string }>(DOCUMENTS, "earlier", id);
+  return [...earlier.map((terms) => ({ ...terms, from: terms.since })), ...newest];
+}
+
+export async function timesheetsOf(...agreement: string[]): Promise<Timesheet[]> {
+  const all = await rowsIfDeclared<Timesheet & { since: string }>(CARE, "timesheet", agreement);
+  return all.map((sheet) => ({ ...sheet, from: sheet.since }));
+}
+
+export function isClaimed(agreement: string, span: Span, claims: Claim[]): boolean {
+  return claims.some((it) => it.agreement === agreement && isAlive(it) && overlap(it, span));
+}
+
+export const isPending = (sheet: Timesheet, claims: Claim[]) =>
+  sheet.claim === undefined && !isClaimed(sheet.agreement, sheet, claims);
+
+export const byPeriod = (a: Claim, b: Claim) =>
+  a.from.localeCompare(b.from) || a.id.localeCompare(b.id, "en", { numeric: true });
+
+export async function engagementOf(id: string, { today }: Standing): Promise<Engagement> {
+  const [versions, sheets, all, budgets] = await Promise.all([
+    versionsOf(id),
+    timesheetsOf(id),
+    rows<Claim>(CARE, "claim"),
+    rows<Budget>(CARE, "budget"),
+  ]);
+  const terms = versions.at(-1);
+  if (terms === undefined) throw new Told(t("care.unknown"));
+  const claims = all.filter(({ agreement }) => agreement === id).sort(byPeriod);
+  return {
+    terms,
+    sheets,
+    claims,
+    open: periodsOf(versions, today).filter((span) => !isClaimed(id, span, claims)),
+    budgets: budgets.filter(({ holder }) => holder === terms.holder),
+  };
+}
+
+/** The hours last claimed or handed over for a period. Only a timesheet has the kinds of care. */
+export async function entriesOf({ sheets, claims }: Engagement, { from }: Span): Promise<Entry[]> {
+  const sheet = sheets.find((it) => it.from === from);
+  const claim = claims.findLast((it) => it.from === from);
+  if (claim === undefined || (sheet && isPending(sheet, claims))) return sheet?.lines ?? [];
+  const lines = await rows<Line>(CARE, "line", [sheet?.claim ?? claim.id]);
+  return lines.map(({ day, filed, asked }) => {
+    const { care = "" } = sheet?.lines.find((entry) => entry.day === day) ?? {};
+    return { day, minutes: filed, rate: asked, care };
+  });
+}
+
+/** A period that is filed again keeps its number, which samples and excuses refer to. */
+export function nextNumbers(claims: Claim[], from: string): { no: bigint; attempt: bigint } {
+  const used = claims.map(({ id }) => numbersOf(id));
+  const after = (all: bigint[]) => all.reduce((next, no) => (no < next ? next : no + 1n), 1n);
+  const last = claims.findLast((claim) => claim.from === from);
+  const no = last && !isAlive(last) ? numbersOf(last.id).no : after(used.map((it) => it.no));
+  return { no, attempt: after(used.filter((it) => it.no === no).map((it) => it.attempt)) };
+}

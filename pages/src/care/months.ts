@@ -1,0 +1,71 @@
+/** Claim periods, copying one to the next, and how long a budget lasts. */
+import { addDays } from "../forms/days";
+import { type Agreement, type Budget, type Claim, type Entry, isAlive, waiting } from "./books";
+
+/** Last year's claims can still be filed in spring. */
+const DAYS_OFFERED = 460;
+const FORECAST_DAYS_MAX = 3660;
+
+export interface Span {
+  from: string;
+  before: string;
+}
+
+export const monthOf = (day: string) => `${day.slice(0, 7)}-01`;
+export const nextMonth = (day: string) => monthOf(addDays(monthOf(day), 31));
+export const overlap = (a: Span, b: Span) => a.from < b.before && b.from < a.before;
+const earliest = (...days: string[]) => days.sort()[0] ?? "";
+const latest = (...days: string[]) => days.sort().at(-1) ?? "";
+const lengthOf = ({ from, before }: Span) => (Date.parse(before) - Date.parse(from)) / 864e5;
+
+export function daysOf(span: Span): string[] {
+  return Array.from({ length: lengthOf(span) }, (_, index) => addDays(span.from, index));
+}
+
+export type Period = Span & { terms: Agreement };
+
+/** Past months, split where a new version of the agreement begins. Newest first. */
+export function periodsOf(versions: Agreement[], today: string): Period[] {
+  const periods: Period[] = [];
+  for (const [index, terms] of versions.entries()) {
+    const end = versions[index + 1]?.from ?? nextMonth(today);
+    let from = latest(terms.from, monthOf(addDays(today, -DAYS_OFFERED)));
+    for (; from < end && from <= (terms.until ?? today); from = nextMonth(from)) {
+      const before = earliest(nextMonth(from), end);
+      if (before <= today) periods.unshift({ from, before, terms });
+    }
+  }
+  return periods;
+}
+
+/** Each day takes the hours of a multiple of four weeks earlier, so weekdays stay the same. */
+export function copyEntries(entries: Entry[], source: Span, target: Span): Entry[] {
+  return daysOf(target).flatMap((day) => {
+    let model = day;
+    while (model >= source.before) model = addDays(model, -28);
+    while (model < source.from) model = addDays(model, 7);
+    return entries.filter((entry) => entry.day === model).map((entry) => ({ ...entry, day }));
+  });
+}
+
+/** Assumes that each agreement keeps its average daily cost. Undefined before the first claim. */
+export function forecast(budget: Budget, left: bigint, claims: Claim[], agreements: Agreement[]) {
+  const paces = agreements.flatMap(({ id, until }) => {
+    const its = claims.filter((claim) => claim.agreement === id && isAlive(claim));
+    if (its.length === 0) return [];
+    const from = earliest(...its.map((claim) => claim.from));
+    const before = latest(...its.map((claim) => claim.before));
+    const cost = its.reduce((all, claim) => all + claim.paid.add(waiting(claim)).count, 0n);
+    return [{ from: before, until, daily: Number(cost) / lengthOf({ from, before }) }];
+  });
+  if (paces.length === 0) return undefined;
+  const from = earliest(...paces.map((pace) => pace.from));
+  const before = earliest(budget.before, addDays(from, FORECAST_DAYS_MAX));
+  let rest = Number(left);
+  for (const day of daysOf({ from, before })) {
+    for (const pace of paces)
+      if (pace.from <= day && day <= (pace.until ?? day)) rest -= pace.daily;
+    if (rest < 0) return { runsOut: day };
+  }
+  return {};
+}

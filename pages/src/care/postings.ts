@@ -1,0 +1,27 @@
+/** Titles for a caregiver's account: whose care a posting pays. */
+import type { Json } from "concordat";
+import { knownName, loadNames } from "../shell/names";
+import { isKindOf } from "../shell/presentation";
+import { visit } from "../shell/visit";
+import { t } from "../shell/words";
+import { period, spelled } from "./durations";
+
+type Credit = { holder: string; from: string; before: string; minutes: number | bigint };
+
+/** Returns a function, so that the title follows a change of language. */
+export async function careTitle(contract: string, position: bigint) {
+  if (!isKindOf("care", contract)) return undefined;
+  const { effects, outcome } = await visit().ledger.explain(position);
+  const row = (effects as Json[][]).find(
+    ([kind, , table]) => kind === "put" && table === "credit",
+  )?.[4];
+  if (row === undefined) return undefined;
+  const { holder, from, before, minutes } = row as Credit;
+  await loadNames(contract);
+  return () =>
+    t(outcome.action === "confirm" ? "care.posting.review" : "care.posting", {
+      holder: knownName(holder, contract),
+      period: period(from, before),
+      hours: spelled(BigInt(minutes)),
+    });
+}

@@ -1,0 +1,394 @@
+// `deploy/demo care` from the invitation to the payment: in Dutch, on phones, by keyboard, under
+// strict reads, each role with its own passkey. Nobody types an identifier.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { comeBack, signUp, step } from "./journey.mjs";
+import { play } from "./stage.mjs";
+
+const [CARE, DOCUMENTS] = ["rijnstad.pgb", "rijnstad.overeenkomsten"];
+const RECOVERY = "rijnstad.terugvordering";
+const [DAAN, BRAM, AUNT] = ["p-b20d58", "z-c3376f", "p-40c8d2"];
+const [OFFICE, PAYER] = ["rijnstad.zorgkantoor", "rijnstad.betaalkantoor"];
+const DUTCH = { lang: "nl", zone: "Europe/Amsterdam" };
+
+let stage;
+
+const as = (party) => ({ profile: stage.path(`as-${party}`, "profile.json") });
+const enter = (role) => signUp(stage, stage.story.roles[role], DUTCH);
+const euros = (value) => new Intl.NumberFormat("nl", { style: "currency", currency: "EUR" }).format(value);
+const dutch = (iso, style) => new Date(iso).toLocaleDateString("nl", { timeZone: "UTC", ...style });
+const dayName = (iso) => dutch(iso, { weekday: "long", day: "numeric", month: "long" });
+const dayOf = (month, no) => `${month.slice(0, 8)}${`${no}`.padStart(2, "0")}`;
+const textOf = (pdf) => execFileSync("pdftotext", ["-layout", pdf, "-"], { encoding: "utf8" });
+const box = (page, day) => page.getByRole("checkbox", { name: dayName(day), exact: true });
+
+function linkBeside(page, hasText, key) {
+  const items = page.locator("li, tr, .care-item").filter({ hasText });
+  return items.getByRole("link", { name: page.t(key) }).first();
+}
+
+async function rowsOf(party, contract, table) {
+  const lines = (await stage.run("rows", contract, table, as(party))).trim().split("\n");
+  return lines.filter(Boolean).map((line) => JSON.parse(line));
+}
+
+/** Also waits until names have replaced all pseudonyms. */
+async function look(page, name) {
+  await page.waitForFunction(
+    () => !document.querySelector(".waiting") && !/\b[pz]-[0-9a-f]{6}\b|rijnstad\.(?!example)\w/.test(document.querySelector("main").innerText),
+  );
+  await step(stage, page, `care-${name}`);
+}
+
+const home = (page) => (page.url().endsWith("#/") ? page.reload() : page.go("#/"));
+
+async function sign(page, name) {
+  await page.sees("forms.would_pass");
+  await look(page, `${name}-review`);
+  await page.press("forms.sign");
+  await page.sees("forms.accepted");
+}
+
+async function send(page, name) {
+  await look(page, name);
+  await page.press("forms.check");
+  await sign(page, name);
+}
+
+/** The address is read from the QR code of the printed letter. */
+async function byLetter(party) {
+  const pdf = stage.scratch("letter.pdf");
+  await stage.run("party", "invite", party, "--as", "ville.officer", "--pdf", pdf, "--lang", "nl");
+  execFileSync("pdftoppm", ["-png", "-singlefile", "-r", "120", pdf, pdf]);
+  const address = `${execFileSync("zbarimg", ["-q", "--raw", "--nodbus", `${pdf}.png`])}`.trim();
+  return signUp(stage, { address }, DUTCH);
+}
+
+async function usualMonth(mother) {
+  await comeBack(mother);
+  await mother.sees("care.budget.lasts");
+  await look(mother, "01-start");
+  await mother.control("care.check").click();
+  await mother.sees("care.forecast");
+  await look(mother, "02-check");
+  await mother.control("care.sign.submit").click();
+  await mother.sees("care.done.submit");
+  await mother.sees("care.status.approved");
+  await look(mother, "03-filed");
+  stage.ok("after signing in, a usual month takes two taps and the passkey");
+}
+
+async function agreement(mother, office) {
+  const paper = stage.scratch("overeenkomst.txt", "Zorgovereenkomst met Bram\n");
+  await home(mother);
+  await mother.press("documents:event.register");
+  await mother.enter("care.label", "Vrijdagen"); // another holder's agreement has this label
+  await mother.enter("arg.since", dutch(stage.story.months[0], { dateStyle: "long" }));
+  await mother.upload("care.paper", paper);
+  await send(mother, "04-register");
+  const salt = readFileSync((await mother.saved("care.salt")).path);
+  const hash = createHash("sha256").update("concordat/document/v1\n").update(salt);
+  const seal = hash.update(readFileSync(paper)).digest("hex");
+  assert.ok((await rowsOf(OFFICE, DOCUMENTS, "document")).some(({ row }) => row.seal === seal));
+
+  await office.sees("Noor de Vries");
+  await look(office, "05-office");
+  await office.press("documents:event.agree");
+  await office.choose("arg.caregiver", "Bram Jansen");
+  await office.choose("arg.kind", "informal");
+  await office.enter("documents:arg.rate", "20");
+  await office.choose("forms.row", "Begeleiding");
+  await office.enter("care.field.monthly", "6");
+  await send(office, "06-agree");
+  stage.ok("an agreement is registered under a label in use, and approved from the work list");
+}
+
+async function handOver(bram) {
+  await bram.press("forms.check");
+  await bram.press("care.sign.hand_over");
+  await bram.sees("care.done.hand_over");
+}
+
+async function approve(parent) {
+  await parent.press("care.sign.submit");
+  await parent.sees("care.done.submit");
+}
+
+async function firstMonth(bram, mother) {
+  const [month] = stage.story.months;
+  await bram.sees("care.todo.send");
+  await look(bram, "07-caregiver");
+  await bram.press("care.hours.for");
+  await bram.choose("care.period", month);
+  await bram.enter("care.hours.usual", "3,30");
+  for (const no of [10, 17, 18]) await bram.press(box(bram, dayOf(month, no)));
+  await bram.press("forms.check");
+  await bram.sees("forms.which");
+  await bram.enter("care.hours.usual", "3");
+  for (const leave of [() => bram.goBack(), () => bram.press("shell.back"), () => bram.reload()]) {
+    await bram.control("forms.check").click();
+    await bram.control("care.sign.hand_over").waitFor();
+    await leave();
+    assert.ok(await box(bram, dayOf(month, 18)).isChecked());
+    await bram.sees("care.hours.total", { hours: "9 uur", count: 3 });
+  }
+  await look(bram, "08-calendar");
+  await handOver(bram);
+  await look(bram, "09-sent");
+
+  await home(mother);
+  await mother.press("care.check");
+  await mother.press("care:event.send_back");
+  await mother.choose("care:arg.why", "days");
+  await send(mother, "10-send-back");
+  await home(bram);
+  await bram.sees("care:choice.why.days");
+  await bram.press(bram.locator("h3 a"));
+  await bram.press(box(bram, dayOf(month, 18)));
+  await handOver(bram);
+  await home(mother);
+  await mother.press("care.check");
+  await mother.sees(euros(120));
+  await approve(mother);
+  stage.ok("ticked days survive Back and a reload; they are sent back, corrected and approved");
+}
+
+async function refusedInPart(bram, mother, father) {
+  const [first, month] = stage.story.months;
+  const copied = new Date(Date.parse(dayOf(first, 17)) + 28 * 864e5).toISOString().slice(0, 10);
+  await home(bram);
+  await bram.press("care.hours.for");
+  await bram.press("care.hours.copy");
+  await bram.sees("care.hours.total", { hours: "6 uur", count: 2 });
+  assert.ok(await box(bram, copied).isChecked());
+  await bram.press(box(bram, dayOf(month, 25)));
+  await bram.press("care.hours.exceptions");
+  await bram.enter(bram.getByRole("textbox", { name: dayName(dayOf(month, 25)) }), "4:30");
+  await bram.sees("care.hours.above");
+  await look(bram, "11-copied");
+  await handOver(bram);
+
+  await home(mother);
+  await mother.press("care.check");
+  await mother.sees("care:code.R11");
+  await look(mother, "12-cut");
+  await approve(mother);
+  await home(bram);
+  await bram.press(bram.locator("h3 a").first());
+  await bram.sees("care:code.R11");
+  assert.equal(await bram.control("care:event.object").count(), 0);
+  await look(bram, "13-why");
+
+  await home(father);
+  await father.sees("care.todo.refused", { amount: euros(90) });
+  await father.press("care.read");
+  await father.sees("care.payout.due", { amount: euros(120) });
+  await look(father, "14-letter");
+  await father.press("care:event.object");
+  await father.choose("care:arg.ground", "needed");
+  await send(father, "15-object");
+  stage.ok("a copied month with extra hours is cut by 90.00, and the second parent objects");
+}
+
+async function recover(first, second) {
+  for (const contract of [CARE, DOCUMENTS, RECOVERY]) {
+    await first.go(`#/cases/${contract}/check`);
+    await first.sees("cases.valid");
+  }
+  await first.go(`#/cases/${CARE}`);
+  await first.sees("care:view.decided");
+  await look(first, "18-decided");
+  await first.go(`#/cases/${RECOVERY}`);
+  await first.press("care-recovery:event.propose");
+  await first.choose("care-recovery:arg.debtor", "Noor de Vries");
+  await first.enter("arg.amount", "45");
+  await first.press("care-recovery:choice.double");
+  await send(first, "18-recovery");
+  await home(second);
+  await second.press("care-recovery:event.decide");
+  await second.press("forms.yes");
+  await send(second, "18-recovery-decision");
+}
+
+async function decide() {
+  const first = await enter("officer");
+  await first.sees("Daan Visser");
+  await look(first, "16-work-list");
+  await first.press(linkBeside(first, "Noor de Vries", "care:event.propose"));
+  await first.sees("care:choice.ground.needed");
+  await first.enter("care.field.hours", "3");
+  await send(first, "17-propose");
+  const second = await enter("second officer");
+  await second.press(linkBeside(second, "Noor de Vries", "care:event.confirm"));
+  await sign(second, "18-confirm");
+  await second.sees("care.status.revised");
+  await recover(first, second);
+  for (const page of [first, second]) await page.context().close();
+  stage.ok("two officers allow three of the hours, and decide a recovery");
+}
+
+/** An order that is withdrawn first: the advice of the next one must still list its claims. */
+async function failedOrder(mother) {
+  const submit = (event, ...args) =>
+    stage.run("submit", CARE, event, "--as", PAYER, ...["batch=A", ...args].map((arg) => `--arg=${arg}`), as(PAYER));
+  await submit("bank_order", "way=pay", `due=${stage.story.months[2]}`, `whom=["${BRAM}"]`);
+  await submit("bank_withdraw", `who=${BRAM}`);
+  await home(mother);
+  await mother.sees("care.payout.failed", { amount: euros(180) });
+}
+
+function checkAdvice(text) {
+  assert.match(text, /Noor de Vries.*\s6:00\s.*120,00/);
+  assert.match(text, /Noor de Vries.*\s9:00\s.*180,00/);
+  assert.match(text, /Totaal\s.*300,00/);
+}
+
+async function pay(bram, mother) {
+  const payer = await enter("payer");
+  await payer.press("care:title");
+  await payer.sees(euros(300));
+  await look(payer, "19-payer");
+  await payer.press("care:event.bank-export");
+  await payer.press("community.orders.look");
+  await payer.press("community.order");
+  const xml = readFileSync((await payer.saved("community.save.file")).path, "utf8");
+  assert.match(xml, />300\.00<\/InstdAmt>(?:(?!InstdAmt).)*Bram Jansen/s);
+  await step(stage, payer, "care-20-bank-file");
+  await home(mother);
+  await mother.sees("care.payout.ordered", { amount: euros(180) });
+
+  await payer.press("shell.back");
+  await payer.press(linkBeside(payer, "CT", "care:event.advice"));
+  await payer.press("forms.check");
+  const all = textOf((await payer.saved("community.save.file")).path);
+  checkAdvice(all);
+  assert.match(all, /Zorggroep De Linde/);
+  await look(payer, "21-advice");
+
+  await payer.press("shell.back");
+  await payer.press("care:event.bank-import");
+  await payer.upload("community.statement", statementOf(xml));
+  await payer.press("community.book");
+  await payer.sees("community.recorded");
+  await step(stage, payer, "care-22-statement");
+  await payer.context().close();
+  for (const page of [mother, bram]) {
+    await home(page);
+    await page.sees("care.payout.paid", { amount: euros(180) });
+  }
+  const own = textOf((await bram.saved("care.advice")).path);
+  checkAdvice(own);
+  assert.doesNotMatch(own, /Linde|Bakker/);
+  await look(bram, "23-paid");
+  await bram.go("#/my/account");
+  await bram.reload(); // the list of his accounts is cached for a minute
+  await bram.sees("care.posting", { holder: "Noor de Vries", hours: "6 uur" });
+  await look(bram, "24-account");
+  stage.ok("300.00 is in the bank file and the advice, and both sides see it paid");
+}
+
+/** The bank's MT940 statement for a file of transfers. */
+function statementOf(xml) {
+  const day = new Date().toISOString().slice(2, 10).replaceAll("-", "");
+  const entries = [...xml.matchAll(/<EndToEndId>(.*?)<.*?"EUR">(.*?)</gs)].flatMap(
+    ([, id, sum], no) => [`:61:${day}D${sum.replace(".", ",")}NTRFEREF//B${no}`, `:86:/EREF/${id}/`],
+  );
+  const [iban, total] = [/<IBAN>(\w+)/, /<CtrlSum>([\d.]+)/].map((it) => it.exec(xml)[1]);
+  const head = [":20:1", `:25:${iban}`, ":28C:1", `:60F:C${day}EUR${total.replace(".", ",")}`];
+  return stage.scratch("afschrift.sta", [...head, ...entries, `:62F:C${day}EUR0,00`, "-"].join("\n"));
+}
+
+async function budgets(office, parents) {
+  await home(office);
+  await office.press("care:title");
+  await office.press("care:event.budgets");
+  const columns = ["care:arg.grant.id", "arg.holder", "care:arg.law", "arg.amount", "arg.since", "arg.before"];
+  const list = [columns.map((key) => office.t(key)).join(";"), `B-1043;${DAAN};Wmo;1.200,50;15-1-2040;15-1-2041`];
+  await office.upload(office.locator("input[type=file]"), stage.scratch("budgetten.csv", list.join("\r\n")));
+  await office.press("forms.check");
+  await office.press("forms.sign");
+  await office.sees("community.recorded");
+  await look(office, "25-import");
+  await office.press("shell.back");
+  await office.press("care:event.grant");
+  await office.choose("arg.holder", "Daan Visser");
+  await office.press(office.getByRole("radio", { name: "Zvw" }));
+  const typed = { amount: "30.000,-", since: "15-1-2040", last_day: "31-12-2040" };
+  for (const [name, text] of Object.entries(typed)) await office.enter(`arg.${name}`, text);
+  await send(office, "25-grant");
+  await office.press("shell.back");
+  for (const text of [euros(1200.5), euros(30000), "31 december 2040"]) await office.sees(text);
+  await look(office, "26-budgets");
+  await office.press(linkBeside(office, "Noor de Vries", "care:event.amend"));
+  await office.enter("care:arg.amend.amount", "6000");
+  await send(office, "27-amend");
+  const [left] = /\d+\.\d\d(?= EUR)/.exec(await stage.run("balance", `${CARE}/avail[B-1041]`, as(OFFICE)));
+  const texts = [];
+  for (const page of parents) {
+    await home(page);
+    await page.sees("care.budget.runs_out");
+    await page.sees("care.recovery");
+    await page.sees("care.payout.paid");
+    await look(page, "28-after-cut");
+    assert.equal(await page.locator(".figure strong").innerText(), euros(left));
+    texts.push(await page.locator("main").innerText());
+  }
+  assert.equal(texts[0], texts[1]);
+  stage.ok(`budgets are imported; after a cut both parents see the ledger's ${left}`);
+  return left;
+}
+
+async function predictedRefusal(mother, left) {
+  const spent = `amount=${(6000 - left).toFixed(2)} EUR`;
+  await stage.run("submit", CARE, "amend", "--as", OFFICE, "--arg=id=B-1041", "--arg", spent, as(OFFICE));
+  await mother.press(linkBeside(mother, "Els Bakker", "care.hours"));
+  await mother.press("care.hours.copy");
+  await mother.sees("care.hours.total");
+  await mother.press("forms.check");
+  await mother.sees("care:code.R14");
+  const primary = mother.locator("main .primary").filter({ visible: true });
+  assert.deepEqual(await primary.allInnerTexts(), [mother.t("forms.change")]);
+  await look(mother, "29-refusal");
+  stage.ok("after a predicted refusal, the primary button changes the claim");
+}
+
+async function delegate(mother) {
+  await home(mother);
+  await mother.press("care.tab.mandates");
+  await mother.press("mandates:event.attest");
+  await mother.sees("care.give.whom");
+  await look(mother, "30-for-whom");
+  await mother.press(mother.getByRole("link", { name: "Noor de Vries" }));
+  await mother.choose("mandates:arg.agent", "Leila Amrani");
+  assert.doesNotMatch(await mother.field("mandates:arg.agent").innerText(), /Daan/);
+  await mother.choose("mandates:arg.scope", "view");
+  await send(mother, "31-delegate");
+  await mother.press("shell.back");
+  await mother.sees("care.end", { agent: "Leila Amrani" });
+  await look(mother, "32-mandates");
+  const aunt = await byLetter(AUNT);
+  await aunt.sees("care.budget", { holder: "Noor de Vries" });
+  assert.equal(await aunt.control("care.hours").count(), 0);
+  stage.ok("a relative who may only view sees the budget, and no action");
+}
+
+async function test(given) {
+  stage = given;
+  const mother = await byLetter(stage.story.roles.parent.party);
+  await usualMonth(mother);
+  const office = await enter("office");
+  await agreement(mother, office);
+  const bram = await byLetter(BRAM);
+  await firstMonth(bram, mother);
+  const father = await enter("second parent");
+  await refusedInPart(bram, mother, father);
+  await decide();
+  await failedOrder(mother);
+  await pay(bram, mother);
+  await predictedRefusal(mother, await budgets(office, [mother, father]));
+  await delegate(mother);
+}
+
+await play(test, { story: "care" });
