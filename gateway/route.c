@@ -160,7 +160,7 @@ static bool find_token(const struct gateway *g, const struct web_exchange *x, st
     struct bytes header;
     (void)web_header(x, WEB_AUTHORIZATION, &header);
     const bool bearer = web_text_is(web_text_take(&header, ' '), "bearer");
-    *ret = bearer ? tokens_find(&g->tokens, web_text_take(&header, '\n')) : NULL;
+    *ret = bearer ? tokens_lookup(&g->tokens, web_text_take(&header, '\n')) : NULL;
     return !bearer || *ret != NULL;
 }
 

@@ -212,7 +212,7 @@ err tokens_load(struct tokens *t, const struct settings *s, struct errtext *rete
 
 /* ---- use ---- */
 
-struct token *tokens_find(const struct tokens *t, struct bytes secret)
+struct token *tokens_lookup(const struct tokens *t, struct bytes secret)
 {
     uint8_t hash[SHA256_SIZE];
     sha256(secret.data, secret.size, hash);

@@ -43,7 +43,7 @@ void tokens_close(struct tokens *t);
 err tokens_load(struct tokens *t, const struct settings *s, struct errtext *reterr) ERR_MUST_USE;
 
 /* NULL: unknown or withdrawn. */
-struct token *tokens_find(const struct tokens *t, struct bytes secret);
+struct token *tokens_lookup(const struct tokens *t, struct bytes secret);
 
 /* For the duration of a call; sets token->upstream. False: its files have become unusable. */
 bool tokens_hold(struct tokens *t, struct token *token);

@@ -49,7 +49,7 @@ struct keygen_institution {
 err keygen_institution(const struct keygen *k, const struct keygen_institution *in,
                        struct errtext *reterr) ERR_MUST_USE;
 
-/* INVALID if k->pkcs11 names a key that will not be made: the intended one would end up in a file. */
+/* INVALID if k->pkcs11 names an unknown key: the intended one would end up in a file. */
 err keygen_check_pkcs11(const struct keygen *k, struct text_list officers, struct text_list parties,
                         struct errtext *reterr) ERR_MUST_USE;
 

@@ -124,7 +124,7 @@ static void add_program(struct path_list *list, struct arena *a, const char *pro
     }
 }
 
-/* What the command needs from outside its folder: itself, and what its profile and environment name. */
+/* Outside its folder, the command needs itself and what its profile and environment name. */
 static void list_readable(const struct job_process *w, struct arena *a, struct path_list *ret)
 {
     json_t *profile = json_loads(w->profile, 0, NULL);
