@@ -4,6 +4,7 @@ foreach name : [
   'cases',
   'care_story',
   'check',
+  'card',
   'documents',
   'staff',
   'sso',

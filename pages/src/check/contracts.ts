@@ -13,9 +13,13 @@ export interface Deployed {
 
 /** Those that declare this event, under whatever name. */
 export async function contractsWith(event: string): Promise<Deployed[]> {
-  return (await visit().schemas())
+  const names = (await visit().schemas())
     .filter(({ events }) => events.some(({ name }) => name === event))
-    .map(({ contract, today }) => ({ contract: contract?.name ?? "", today: dateOf(today) }));
+    .map(({ contract }) => contract?.name ?? "");
+  if (names[0] === undefined) return [];
+  // Asked again, since an office's tab stays open for days and must not backdate.
+  const { today } = await visit().ledger.schema(names[0]);
+  return names.map((contract) => ({ contract, today: dateOf(today) }));
 }
 
 export function rows<T>(contract: string, table: string, keys: Key[] = [], most?: number) {
