@@ -17,7 +17,7 @@
 #include "server/credentials.h"
 #include "server/parts.h"
 
-enum { ANSWER_MS = 30000 };
+enum { ANSWER_MS = 30000, REOPEN_MS = 5000, RETRY_MS = 50 };
 static const char TAKEN = '+', REFUSED = '-'; /* an answer begins with one of them */
 
 /* The socket in that directory, whose own path may be longer than an address. */
@@ -164,6 +164,11 @@ static err signal_and_wait(int fd, pid_t node, struct errtext *ret)
 static err ask_in(int dir, const char *data, struct errtext *ret)
 {
     pid_t node = holder(dir);
+    /* A running node releases the lock while it switches to a snapshot or a migrated state. */
+    for (int waited = 0; node <= 0 && waited < REOPEN_MS; waited += RETRY_MS) {
+        (void)poll(NULL, 0, RETRY_MS);
+        node = holder(dir);
+    }
     if (node <= 0) {
         return err_fail(ret, ERR_NOT_FOUND, "no node runs on %s", data);
     }

@@ -6,6 +6,7 @@ import shutil
 import signal
 import socket
 import subprocess
+import threading
 import time
 import urllib.error
 import urllib.request
@@ -133,6 +134,10 @@ def reloads(bench, manager, name):
               "127.0.0.1", "--days", "20", "--renew")
     code, text = manager.reload()
     check(code == 0 and "certificate reloaded" in text, f"a renewed certificate: {text}")
+    lock = bench.lab.path(name, "data", "state", "LOCK")
+    os.rename(lock, lock + ".away")
+    threading.Timer(1, os.rename, (lock + ".away", lock)).start()
+    check(manager.reload()[0] == 0, "also while the node is switching its state")
     bench.wait_alarm(name, "certificate-expiring")
     other = os.path.join(bench.folder, "other")
     bench.run("keygen", "node", name, "--institution-dir", keys, "--dir", other)
