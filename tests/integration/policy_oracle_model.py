@@ -68,6 +68,11 @@ def care_recovery(w, t, _h):
     yield "table free overdrawn revision", anyone(w.serves)
 
 
+def ballot(_w, _t, _h):
+    yield ("table election option trustee ballot_box message roll ballot discarded reported "
+           "holiday, argument cast", EVERYBODY)
+
+
 def care(w, t, h):
     def involved(budget_id):
         def holder(x):

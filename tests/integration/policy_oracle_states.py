@@ -83,7 +83,7 @@ class Source:
                 f"transfer 1 {measure} from {account} to {place(target, target_keys, 'b_')}")
 
     def generator(self, events):
-        """Version 1. `events` keep their arguments, and post to an account so that they show."""
+        """Version 1. `events` keep their arguments, and post or write a row so that they show."""
         parts = ["rules 1", f"contract {self.name} version 1 effective {LEGAL_DATE}", '"States"',
                  *self.find(r"^(?:measure|record|table|account) .*")]
         for table, (keys, _) in self.tables.items():
@@ -100,8 +100,8 @@ class Source:
             parts.append(event("emit_" + name, declared(fields, "a_"),
                                f"emit {name} {{ {values or 'filler: 1'} }}"))
         for name in events:
-            family = next(f for f in self.accounts if self.party_fields("account", f))
-            arguments, *statements = self.post(family)
+            family = next((f for f in self.accounts if self.party_fields("account", f)), None)
+            arguments, *statements = self.post(family) if family else self.put(min(self.tables))
             parts.append(event(name, self.find(rf"^on {name}\((.*?)\) signed") + arguments,
                                *statements))
         return "".join(part.replace("clause 1", f"clause {i}") + "\n"

@@ -114,6 +114,7 @@ test(
 # The contracts that are delivered: their own tests, their bounds, what they share.
 contract_files = []
 foreach name : [
+  'ballot',
   'care',
   'care-office',
   'care-recovery',
