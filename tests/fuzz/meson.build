@@ -4,6 +4,7 @@
 fuzz_longer = ['rules_text', 'rules_lines', 'rules_args', 'rules_pair']
 # folder: [targets, their dependencies, further sources]
 foreach folder, parts : {
+  'ballot': [['ballot'], [ballot_dep], []],
   'bank': [['camt', 'mt940', 'csv'], [bank_dep], []],
   'client': [['recovery'], [client_dep, ledger_world_dep], []],
   'config': [['yaml'], [server_dep, gateway_dep], []],
@@ -31,7 +32,7 @@ foreach folder, parts : {
   foreach target : parts[0]
     name = folder + '_' + target
     seeds = []
-    if fuzz_longer.contains(name) or folder in ['bank', 'config', 'gateway', 'list', 'meter', 'template', 'verify']
+    if fuzz_longer.contains(name) or folder in ['ballot', 'bank', 'config', 'gateway', 'list', 'meter', 'template', 'verify']
       seeds = [files(folder / 'seeds.py'), target]
     elif name == 'rules_policy'
       seeds = [files('rules/seeds.py'), target]

@@ -15,7 +15,7 @@ LAYERS = [
     ["crypto", "rules", "storage"],
     ["proto", "net", "formats/config", "formats/meter", "formats/bill", "formats/template"],
     ["ledger", "consensus", "verify", "formats/bank", "formats/list"],
-    ["server", "audit", "clients/core", "formats/document"],
+    ["server", "audit", "clients/core", "formats/document", "formats/ballot"],
     ["backup", "clients/c", "formats/invoice"],
     ["cli", "gateway"],
 ]
@@ -26,7 +26,7 @@ SUBFOLDERS = {
     "ledger": [".", "tables", "state", "query", "trust", "governance", "apply"],
     "server": ["members", "checkpoint", "heads", "access", "service", "request"],
     "cli": ["common", "governance", "genesis", "recovery", "authoring", "import", "billing",
-            "letters", "commands", "."],
+            "letters", "ballot", "commands", "."],
     "gateway": ["json", "http", "jobs", "."],
 }
 

@@ -128,7 +128,8 @@ class Lint:
         for name in sources:
             source = os.path.join(self.root, name)
             plain = {"directory": folder, "file": source,
-                     "command": f"cc -I{self.root} -D_GNU_SOURCE -c {source}"}
+                     "command": f"cc -I{self.root} -isystem/usr/include/decaf -D_GNU_SOURCE "
+                                f"-c {source}"}
             entry = known.get(source, plain)
             yield {**entry, "file": source}
 
