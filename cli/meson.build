@@ -1,7 +1,7 @@
 # genesis/connectivity.c reads a node's configuration (server/).
 cli_deps = [client_dep, audit_dep, backup_dep, bank_dep, bill_dep, meter_dep, verify_dep, proto_dep, net_dep, rules_dep, jansson_dep, server_dep]
 subdir('common')
-cli_deps += [declare_dependency(sources: cli_catalog), template_dep, list_dep, invoice_dep]
+cli_deps += [declare_dependency(sources: cli_catalog), template_dep, list_dep, invoice_dep, ballot_dep]
 cli_args = [
   '-DCONCORDAT_CONTRACTS="@0@"'.format(get_option('prefix') / share_dir / 'contracts'),
 ]
@@ -19,6 +19,9 @@ cli_lib = static_library(
     'authoring/sandbox.c', 'authoring/sandbox_save.c', 'authoring/sandbox_show.c',
     'authoring/schema_show.c', 'authoring/stubs.c', 'authoring/stubs_python.c',
     'authoring/stubs_typescript.c', 'authoring/version_diff.c',
+    'ballot/archive.c', 'ballot/board.c', 'ballot/box.c', 'ballot/ceremony.c', 'ballot/clerk.c',
+    'ballot/count.c', 'ballot/election.c', 'ballot/registrar.c', 'ballot/serve.c',
+    'ballot/status.c', 'ballot/tool.c', 'commands/cmd_ballot.c',
     'billing/bank_due.c', 'billing/bank_export.c', 'billing/bank_holders.c', 'billing/bank_mapping.c',
     'billing/bank_tables.c', 'billing/bill_fetch.c', 'billing/bill_files.c', 'billing/bill_json.c',
     'billing/bill_lines.c', 'billing/bill_source.c', 'billing/bill_wallets.c', 'billing/people.c',

@@ -13,9 +13,9 @@
 #include "gateway/response.h"
 
 enum {
-    RUNNING_MAX = 2,             /* half of what signed-in users get */
-    TASKS_MAX = 32,              /* that run or wait: a few seconds of work */
-    MESSAGE_BYTES_MAX = 1 << 20, /* of a command's request or result, and of a response */
+    RUNNING_MAX = 2,              /* half of what signed-in users get */
+    TASKS_MAX = 32,               /* that run or wait: a few seconds of work */
+    MESSAGE_BYTES_MAX = 16 << 20, /* of a result or response; the largest is an election's roll */
 };
 
 #define WARNING_INTERVAL_NS (10 * NS_PER_S) /* strangers must not fill the log */
@@ -217,7 +217,9 @@ err public_queue_new(struct gateway *g, struct public_queue **ret, struct errtex
     const struct rate_limit_options limit = {.calls_per_s = s->public_jobs_per_s};
     *ret = NULL;
     if (s->public_party == NULL) {
-        return err_ok();
+        return s->ballots.count == 0
+                   ? err_ok()
+                   : err_fail(reterr, ERR_INVALID, "`ballots` needs `public_party`");
     }
     if (s->public_party_key == NULL || s->desk == NULL || s->profile == NULL) {
         return err_fail(reterr, ERR_INVALID,

@@ -2,6 +2,8 @@
 
 #include <jansson.h>
 
+#include "gateway/ballot_jobs.h"
+
 static bool offers_check(const struct gateway *g, const struct public_job *job)
 {
     return issuer_offers(&g->issuer, job->variant);
@@ -34,6 +36,12 @@ static const struct job DRY_RUN = {"simulate", JOB_ANYBODY, "simulate --json --d
 /* clang-format on */
 
 static const struct public_job JOBS[] = {
+    {"ballot-status", BALLOT_QUERY_BYTES_MAX, &BALLOT_JOB, 0, ballot_job_is_offered,
+     ballot_job_prepare, ballot_job_finish},
+    {"ballot-cast", BALLOT_CAST_BYTES_MAX, &BALLOT_JOB, 0, ballot_job_is_offered,
+     ballot_job_prepare, ballot_job_finish},
+    {"ballot-archive", BALLOT_QUERY_BYTES_MAX, &BALLOT_JOB, 0, ballot_job_is_offered,
+     ballot_job_prepare, ballot_job_finish},
     {"credential", CREDENTIAL_REQUEST_BYTES_MAX, &DRY_RUN, CREDENTIAL_MANDATE, offers_check,
      prepare_check, finish_check},
     {"document-status", CREDENTIAL_REQUEST_BYTES_MAX, &DRY_RUN, CREDENTIAL_DOCUMENT, offers_check,

@@ -96,6 +96,8 @@ static const struct config_key KEYS[] = {
      "unencrypted key of `public_party`; if left out, none"},
     {AT(public_jobs_per_s), NUMBER, false, 1000000, "4",
      "rate limit per address in public jobs per second; a burst may be twice as large"},
+    {AT(ballots), CONTRACTS, false, 0, "[city.ballot]",
+     "contracts whose elections are public, with `public_party` as ballot box; if left out, none"},
     {AT(check_mandates), CONTRACTS, false, 0, "[registry.mandates]",
      "contracts whose mandate cards anybody may check; if left out, none"},
     {AT(check_documents), CONTRACTS, false, 0, "[documents.care]",

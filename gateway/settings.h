@@ -47,7 +47,7 @@ struct settings {
     uint32_t address_calls_per_s, address_streams, address_connections;
     uint32_t connections_max, streams_max;
     const char *public_party, *public_party_key, *credential_key; /* NULL: none */
-    struct settings_contracts check_mandates, check_documents;
+    struct settings_contracts check_mandates, check_documents, ballots;
     uint32_t public_jobs_per_s;
     uint32_t request_s, stall_s;
     enum log_level log_level;

@@ -53,17 +53,23 @@ static void compose(struct document *d, const struct invitation_code *c)
     document_text(d, STYLE_NORMAL, d->sender.name);
 }
 
+void invitation_begin(const struct invitation_letters *l, const struct invitation_code *code,
+                      struct arena *a, struct document *d)
+{
+    const struct contact sender = find_sender(l, a);
+    struct contact recipient = contacts_find(l->people, code->party, a);
+    recipient.name = recipient.name == NULL ? code->name : recipient.name;
+    document_init(d, &(struct voice){l->language, a}, &sender, &recipient);
+    document_fact(d, voice_word(&d->voice, SAY_DATE),
+                  voice_date(&d->voice, l->date == 0 ? local_today() : l->date));
+}
+
 err invitation_write(const struct invitation_letters *l, const struct invitation_code *code)
 {
     struct arena a;
     struct document d;
     arena_init(&a, LETTER_BYTES_MAX);
-    const struct contact sender = find_sender(l, &a);
-    struct contact recipient = contacts_find(l->people, code->party, &a);
-    recipient.name = recipient.name == NULL ? code->name : recipient.name;
-    document_init(&d, &(struct voice){l->language, &a}, &sender, &recipient);
-    document_fact(&d, voice_word(&d.voice, SAY_DATE),
-                  voice_date(&d.voice, l->date == 0 ? local_today() : l->date));
+    invitation_begin(l, code, &a, &d);
     compose(&d, code);
     const err e = output_add(l->output, &d, output_stem(&a, code->party));
     arena_done(&a);

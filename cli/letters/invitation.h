@@ -30,6 +30,10 @@ struct invitation_code {
     const char *name;    /* for a party that is not in the list, or NULL */
 };
 
+/* Starts a letter to the code's party, with sender and date. */
+void invitation_begin(const struct invitation_letters *l, const struct invitation_code *code,
+                      struct arena *a, struct document *d);
+
 /* Writes one letter. Fails like output_add. */
 err invitation_write(const struct invitation_letters *l,
                      const struct invitation_code *code) ERR_MUST_USE;

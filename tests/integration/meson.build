@@ -90,6 +90,7 @@ foreach name, call : {
   'deploy_order': [files('deploy_order.py'), []],
   'desk': [files('desk.py'), []],
   'gateway': [files('gateway.py'), []],
+  'secret_ballot': [files('secret_ballot.py'), []],
   'public_checks': [files('public_checks.py'), []],
   'governance': [files('governance.py'), []],
   'guide_backup_restore': [files('operator_guides.py'), ['--page', 'operate/backup-restore']],
