@@ -1,6 +1,7 @@
 /** The pages: which areas there are, in the order of the menu. */
 import "./style.css";
 import { render } from "preact";
+import { ballot } from "./ballot";
 import { card } from "./card";
 import { identify } from "./card/identify";
 import { care } from "./care";
@@ -43,6 +44,7 @@ const AREAS = [
   invitations,
   cosign,
   check,
+  ballot,
   setup,
   join,
 ];

@@ -75,6 +75,7 @@ DECLARED_SKIPS = [
     # Third-party data is not part of the repository.
     ("cel_vectors", "CONCORDAT_SHARED is not set"),
     ("real_community*", "CONCORDAT_SHARED is not set"),
+    ("pages_ballot", "CONCORDAT_SHARED is not set"),
     ("bank_pain_schemas", "has no ISO 20022 schemas"),  # Debian 13 removed them
     # Properties of the machine that no package changes.
     ("storage_logstore", "this file system makes no holes"),

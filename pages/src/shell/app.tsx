@@ -126,6 +126,9 @@ export function App({ areas, Entry }: Parts) {
   const visit = currentVisit();
   const offered = useLoad(() => offeredTo(visit, areas), [visit]).value ?? [];
   const menu = offered.filter((area) => !area.aside);
+  const asides = offered.filter(
+    ({ aside, job }) => aside && (!job || started.value?.desk.includes(job)),
+  );
   const [name] = currentPath();
   const first = visit && (menu[0] ?? offered[0]);
   const area = name === undefined ? first : areas.find((one) => one.name === name);
@@ -154,7 +157,7 @@ export function App({ areas, Entry }: Parts) {
       </main>
       <footer>
         <p class="links">
-          <Links areas={offered.filter((one) => one.aside)} current={area} />
+          <Links areas={asides} current={area} />
           <LegalLinks />
         </p>
         <Contact />

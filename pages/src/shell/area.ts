@@ -12,6 +12,8 @@ export interface Area {
   concerns?(visit: Visit): Promise<boolean>;
   /** Offered at the foot of the page, not in the menu. */
   aside?: boolean;
+  /** The foot of the page offers it only if the gateway has this job. */
+  job?: string;
   View: ComponentType<{ path: string[] }>;
 }
 

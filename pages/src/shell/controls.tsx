@@ -207,7 +207,7 @@ export function Command({ text }: { text: string }) {
 }
 
 /** Hands a file to the reader. */
-export function save(name: string, content: string | Uint8Array): void {
+export function save(name: string, content: string | Uint8Array | Blob): void {
   const link = document.createElement("a");
   link.href = URL.createObjectURL(new Blob([content as BlobPart]));
   link.download = name;
