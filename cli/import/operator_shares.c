@@ -4,25 +4,20 @@
 
 #include "base/mem.h"
 #include "cli/common/meter_options.h"
+#include "formats/meter/curve.h"
 #include "rules/host/lookup.h"
 #include "rules/model/civil.h"
 
 enum {
-    DAY_SLOTS_MAX = 104,    /* a change of the clocks adds up to two hours */
     EVENT_METERS_MAX = 80,  /* the list argument of `allocate` */
     ROUNDING_MWH = 1000,    /* operators round to 0.001 kWh */
     CACHED_ROWS_MAX = 4000, /* curves are large, and each is read once */
     TEXT_MAX = 1 << 16,
-    NONE = -1,
-};
-#define READING_MWH_MAX INT64_C(1000000000000000) /* sums over a day or all meters fit */
-
-struct quarter {
-    int64_t energy, local; /* in mWh, or NONE */
+    NONE = CURVE_NONE,
 };
 
 struct curve {
-    struct quarter slots[DAY_SLOTS_MAX];
+    struct curve_slot slots[CURVE_SLOTS_MAX];
     const char *recorded; /* as text; "" if there is none */
 };
 
@@ -64,32 +59,6 @@ static err read_row(struct import *im, const char *place, struct arena *a, struc
     return mirror_failure(im->mirror);
 }
 
-static int64_t parse_wh(const char **at, const char *ends)
-{
-    const struct bytes text = bytes_of(*at, strcspn(*at, ends));
-    int128 count = 0;
-    unsigned decimals = 0;
-    *at += text.size;
-    if (text.size == 0 || num_decimal_parse(text, &count, &decimals) != NUM_OK || decimals > 3 ||
-        count < 0 || count > READING_MWH_MAX / num_power10(3 - decimals)) {
-        return NONE;
-    }
-    return (int64_t)(count * num_power10(3 - decimals));
-}
-
-/* The contract does not check the text, so anything unreadable counts as missing. */
-static void parse_curve(const char *at, struct curve *ret)
-{
-    for (size_t i = 0; i < DAY_SLOTS_MAX; i++) {
-        const int64_t energy = parse_wh(&at, "/,");
-        at += *at == '/';
-        const int64_t local = parse_wh(&at, ",");
-        at += *at == ',';
-        const bool valid = local != NONE && local <= energy;
-        ret->slots[i] = (struct quarter){valid ? energy : NONE, valid ? local : NONE};
-    }
-}
-
 static err load_side(struct merger *m, const struct direction *side)
 {
     for (size_t i = 0; i < side->roster->count; i++) {
@@ -105,7 +74,7 @@ static err load_side(struct merger *m, const struct direction *side)
         c->recorded =
             arena_text(&m->texts, session_text(json_string_value(json_object_get(row, "values"))));
         json_decref(row);
-        parse_curve(c->recorded, c);
+        curve_parse(c->recorded, c->slots);
     }
     return err_ok();
 }
@@ -129,12 +98,12 @@ static void derive(const struct merger *m, size_t slot)
     int64_t rest = local_sum(&m->sides[0], slot) - local_sum(made, slot);
     int64_t weight = 0;
     for (size_t i = 0; i < made->roster->count; i++) {
-        const struct quarter *q = &made->curves[i].slots[slot];
+        const struct curve_slot *q = &made->curves[i].slots[slot];
         weight += q->energy != NONE && q->local == NONE ? q->energy : 0;
     }
     rest = rest > weight ? weight : rest;
     for (size_t i = 0; i < made->roster->count; i++) {
-        struct quarter *q = &made->curves[i].slots[slot];
+        struct curve_slot *q = &made->curves[i].slots[slot];
         if (q->energy != NONE && q->local == NONE) {
             q->local = rest <= 0 || weight == 0 ? 0 : (int64_t)((int128)rest * q->energy / weight);
             rest -= q->local;
@@ -164,21 +133,6 @@ static void forget_derived(struct merger *m, size_t slot)
 
 /* ---- events ---- */
 
-static void put_wh(struct buf *out, int64_t mwh)
-{
-    char text[24];
-    size_t at = sizeof text;
-    for (int place = 0; place <= 3 || mwh > 0; place++, mwh /= 10) {
-        if (place == 3 && at < sizeof text) {
-            text[--at] = '.';
-        }
-        if (place >= 3 || mwh % 10 != 0 || at < sizeof text) {
-            text[--at] = (char)('0' + (mwh % 10));
-        }
-    }
-    buf_put(out, text + at, sizeof text - at);
-}
-
 static json_t *wh_json(int64_t mwh)
 {
     return json_sprintf("%lld.%03lld Wh", (long long)(mwh / 1000), (long long)(mwh % 1000));
@@ -187,20 +141,15 @@ static json_t *wh_json(int64_t mwh)
 /* Appends the meter's day unless it is recorded as it is. */
 static void add_meter(struct merger *m, const char *meter, const struct curve *c, json_t *list)
 {
-    struct quarter sum = {0, 0};
+    struct curve_slot sum = {0, 0};
     struct buf text;
     int count = 0;
     buf_init_in(&text, &m->texts, TEXT_MAX);
-    for (size_t i = 0, commas = 0; i < DAY_SLOTS_MAX; i++) {
+    curve_print(c->slots, &text);
+    for (size_t i = 0; i < CURVE_SLOTS_MAX; i++) {
         if (c->slots[i].energy == NONE) {
             continue;
         }
-        for (; commas < i; commas++) {
-            buf_put_u8(&text, ',');
-        }
-        put_wh(&text, c->slots[i].energy);
-        buf_put_u8(&text, '/');
-        put_wh(&text, c->slots[i].local);
         sum.energy += c->slots[i].energy;
         sum.local += c->slots[i].local;
         count++;
@@ -262,7 +211,7 @@ static err begin_day(struct merger *m)
                         "this profile does not read all recorded days; use that of the party that "
                         "signs the readings");
     }
-    for (size_t slot = 0; slot < DAY_SLOTS_MAX; slot++) {
+    for (size_t slot = 0; slot < CURVE_SLOTS_MAX; slot++) {
         forget_derived(m, slot);
     }
     return err_ok();
@@ -294,13 +243,13 @@ static void merge_slot(struct merger *m)
     const struct slots *s = &m->im->slots;
     const size_t slot = (size_t)((s->start_s - m->midnight_s) / METER_QUARTER_S);
     int64_t most_made = NONE;
-    require(slot < DAY_SLOTS_MAX);
+    require(slot < CURVE_SLOTS_MAX);
     for (const struct slot_value *v = s->values; v < s->values + s->count; v++) {
         most_made = v->inlet->made && v->mwh > most_made ? v->mwh : most_made;
     }
     for (const struct slot_value *v = s->values; v < s->values + s->count; v++) {
         struct curve *c = &m->sides[v->inlet->made].curves[s->plan->points[v->point].member];
-        struct quarter *q = &c->slots[slot];
+        struct curve_slot *q = &c->slots[slot];
         int64_t local = s->allocated_mwh[v->point];
         const bool missing = local == NONE && !v->inlet->made;
         if (missing ? v->mwh > 0 && most_made != 0 : local > v->mwh + ROUNDING_MWH) {
@@ -315,7 +264,7 @@ static void merge_slot(struct merger *m)
             share.mwh = local;
             summary_change(&m->im->summary, s, &share, q->local);
         }
-        *q = (struct quarter){v->mwh, local};
+        *q = (struct curve_slot){v->mwh, local};
         m->tolerance += local > 0 ? ROUNDING_MWH / 2 : 0;
     }
 }
@@ -330,11 +279,12 @@ static err end_day(struct merger *m)
     for (const struct direction *side = m->sides; side < m->sides + 2; side++) {
         for (size_t i = 0; i < side->roster->count; i++) {
             if (!roster_counts(side->roster, i, m->day)) {
-                parse_curve("", &side->curves[i]); /* its departure may have been entered late */
+                /* Its departure may have been entered late. */
+                curve_parse("", side->curves[i].slots);
             }
         }
     }
-    for (size_t slot = 0; slot < DAY_SLOTS_MAX; slot++) {
+    for (size_t slot = 0; slot < CURVE_SLOTS_MAX; slot++) {
         derive(m, slot);
         m->local[0] += local_sum(&m->sides[0], slot);
         m->local[1] += local_sum(&m->sides[1], slot);

@@ -9,7 +9,7 @@ meter_lib = static_library(
     'number.c', 'points.c', 'scratch.c', 'sheet.c', 'sorter.c', 'source.c', 'table.c', 'tabular.c',
     'tabular_take.c', 'tabular_time.c', 'take.c', 'texts.c', 'words.c', 'workbook.c', 'xml.c',
     'format_eda_record.c', 'format_mapped.c', 'mapping.c',
-    'quantity.c', 'tabular_screen.c', 'zone.c',
+    'curve.c', 'quantity.c', 'tabular_screen.c', 'zone.c',
   ),
   include_directories: root_inc,
   dependencies: [rules_dep, zip_dep, expat_dep],

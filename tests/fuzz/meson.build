@@ -10,11 +10,12 @@ foreach folder, parts : {
   'config': [['yaml'], [server_dep, gateway_dep], []],
   'consensus': [['frame', 'driver'], [consensus_dep], files('../unit/consensus/lab.c')],
   'crypto': [['cert', 'identity', 'receipt', 'tilepath', 'statement'], [crypto_dep], []],
+  'document': [['letter'], [document_dep], []],
   'gateway': [['json', 'http1', 'credential'], [gateway_dep], []],
   'ledger': [
     ['apply', 'attestations', 'erase_list', 'folded', 'inputs', 'recovery'], [ledger_world_dep], [],
   ],
-  'meter': [['workbook', 'documents', 'table'], [meter_dep], []],
+  'meter': [['workbook', 'documents', 'table', 'curve'], [meter_dep], []],
   'list': [['events'], [list_dep, crypto_dep], []],
   'net': [['frame', 'http', 'session', 'wire'], [net_dep], files('../unit/net/echo.c')],
   'proto': [
@@ -32,7 +33,7 @@ foreach folder, parts : {
   foreach target : parts[0]
     name = folder + '_' + target
     seeds = []
-    if fuzz_longer.contains(name) or folder in ['ballot', 'bank', 'config', 'gateway', 'list', 'meter', 'template', 'verify']
+    if fuzz_longer.contains(name) or folder in ['ballot', 'bank', 'config', 'document', 'gateway', 'list', 'meter', 'template', 'verify']
       seeds = [files(folder / 'seeds.py'), target]
     elif name == 'rules_policy'
       seeds = [files('rules/seeds.py'), target]

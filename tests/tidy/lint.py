@@ -129,7 +129,7 @@ class Lint:
             source = os.path.join(self.root, name)
             plain = {"directory": folder, "file": source,
                      "command": f"cc -I{self.root} -isystem/usr/include/decaf -D_GNU_SOURCE "
-                                f"-c {source}"}
+                                f"-I{folder} -c {source}"}
             entry = known.get(source, plain)
             yield {**entry, "file": source}
 

@@ -11,11 +11,14 @@ static void reconcile(const struct camt *c)
         {"DD1", "DD1-1", "c01", "c01", 1, 100, 20682, MATCH_OPEN, NULL, NULL},
         {"DD1", "DD1-2", "c02", "c02", 2, 200, 20682, MATCH_OPEN, NULL, NULL}};
     const struct sepa_holder holder = {.party = "c01", .iban = ANN, .mandate = "M-1"};
+    const char *const known[] = {"c01", "539007547034"}; /* RF18 5390 0754 7034 */
     struct match m = {.camt = c,
                       .orders = orders,
                       .order_count = 2,
                       .holders = &holder,
                       .holder_count = 1,
+                      .known = known,
+                      .known_count = 2,
                       .holders_pay = true,
                       .fees = "c01"};
     int64_t cents = 0;

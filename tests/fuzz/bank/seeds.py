@@ -24,7 +24,8 @@ TEXTS = {
         f"Konto\nBuchungstag;Betrag;IBAN;Text;Saldo;Info;Auftragskonto;Umsatzart\n"
         f"17.08.26;1.250,00;{ANN};c01;1250;;{OWN}\n18.08.26;1-;;;1249;;;Entgelt\nSumme;1249\n",
         'date,debit,credit,text,status\n8/17/2026,,"1.00 EUR",EREF+DD1-1\n8/1/26,(2),,,pending\n',
-        "Datum\tAf Bij\tBedrag (EUR)\tMunt\tBatch\n20260817\tBij\t3\tEUR\tDD1\n"],
+        "Datum\tAf Bij\tBedrag (EUR)\tMunt\tBatch\n20260817\tBij\t3\tEUR\tDD1\n",
+        "Buchungstag;Betrag;Verwendungszweck\n17.08.26;1,00;RF18 5390 0754 7034\n"],
 }
 
 

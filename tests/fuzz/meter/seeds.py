@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Where the fuzz targets of meter files begin: seeds.py TARGET FOLDER.
 
-TARGET is workbook, documents or table. FOLDER is given small files of each kind, and FOLDER.dict
-the words that they are made of (for -dict=, which takes ASCII).
+TARGET is workbook, documents, table or curve. FOLDER is given small files of each kind, and
+FOLDER.dict the words that they are made of (for -dict=, which takes ASCII).
 """
 import os
 import re
@@ -66,6 +66,7 @@ c01;2025-11-04;10:00;10:15;0,5;kWh
 c01;2025-11-04;10:15;10:30;0,25;kWh
 """
 SEEDS = {"documents": [SDAT, GREEN_BUTTON, MSCONS, EDA_RECORD],
+         "curve": ["125/0.5,,0/0,1000000000000/0.001", "1/1," * 104],
          "table": ["\0" + t for t in (WIDE, LONG, DAYS, MSCONS, EDA_RECORD, R63, TWINS, UNKNOWN)],
          "workbook": ["\0" + SHEET, "\1" + SHARED, "\2" + BOOK]}
 
