@@ -8,7 +8,7 @@
 #include "net/address.h"
 
 enum { TEXT = CONFIG_TEXT, PATH = CONFIG_PATH, NUMBER = CONFIG_U32, LEVEL = CONFIG_LEVEL };
-enum { ADDRESS = CONFIG_CUSTOM, INSTALLED, ORIGINS, PROXIES, TOKENS, CONTRACTS, PARTIES };
+enum { ADDRESS = CONFIG_CUSTOM, INSTALLED, STATE, ORIGINS, PROXIES, TOKENS, CONTRACTS, PARTIES };
 
 /* A row: name, kind, required, maximum of a number, value, description. The value is the default
  * of a NUMBER, an ADDRESS and, if the file exists, an INSTALLED path; otherwise an example. */
@@ -47,9 +47,9 @@ static const struct config_key KEYS[] = {
      "directory of the web UI, or `none`; if left out, the installed web UI, if present"},
     {AT(presentations), PATH, false, 0, "presentations",
      "directory with `*.ui.json` files for your own contracts; if left out, none"},
-    {AT(directory), PATH, false, 0, "/var/lib/concordat-gateway/directory",
-     "writable folder for managers' lists of names, addresses and bank accounts; if left out, the "
-     "web UI shows party names"},
+    {AT(directory), STATE, false, 0, "/var/lib/concordat-gateway/directory",
+     "writable folder for managers' lists of names, addresses and bank accounts, or `none`; if "
+     "left out, `$STATE_DIRECTORY/directory` under systemd, otherwise none"},
     {AT(institution_name), TEXT, false, 0, "Ville de Roquefort",
      "name in the web UI's header and on invitations; if left out, Concordat"},
     {AT(institution_logo), PATH, false, 0, "logo.svg",
@@ -171,7 +171,7 @@ static err take_item(const struct config_value *v, const struct config_key *k, v
 
 static err take_custom(const struct config_value *v, const struct config_key *k, void *target)
 {
-    if (k->kind != ADDRESS && k->kind != INSTALLED) {
+    if (k->kind != ADDRESS && k->kind != INSTALLED && k->kind != STATE) {
         return config_value_list(v, take_item, k, target);
     }
     const char **field = (const char **)((char *)target + k->offset);
@@ -202,6 +202,11 @@ static bool is_loopback(const char *listen)
 static void set_defaults(struct settings *s)
 {
     *s = (struct settings){.log_level = LOG_LEVEL_INFO};
+    arena_init(&s->arena, CONFIG_ARENA_BYTES);
+    const char *state = getenv("STATE_DIRECTORY"); /* systemd separates several by colons */
+    if (state != NULL && state[0] == '/') {
+        s->directory = arena_printf(&s->arena, "%.*s/directory", (int)strcspn(state, ":"), state);
+    }
     for (const struct config_key *k = KEYS; k < KEYS + KEY_COUNT; k++) {
         void *field = (char *)s + k->offset;
         if (k->kind == NUMBER) {
@@ -216,7 +221,6 @@ err gateway_settings_load(const char *path, struct settings *ret, struct errtext
 {
     set_defaults(ret);
     ret->path = path;
-    arena_init(&ret->arena, CONFIG_ARENA_BYTES);
     TRY(config_file_load(&SCHEMA, path, ret, &ret->arena, reterr));
     if ((ret->certificate == NULL) != (ret->private_key == NULL)) {
         return err_fail(reterr, ERR_INVALID, "%s: give certificate and private_key, or neither",

@@ -230,7 +230,16 @@ static err write_gateway(const struct found_files *f, const char *id, struct are
         "# For a reverse proxy on this machine. To serve TLS directly, change listen,\n"
         "# remove trusted_proxies, and add certificate and private_key.\n"
         "listen: 127.0.0.1:7180\n"
-        "trusted_proxies: [127.0.0.1]\n",
+        "trusted_proxies: [127.0.0.1]\n"
+        "# Your institution in the web UI. Fill in and uncomment what applies.\n"
+        "# institution_name: NAME\n"
+        "# institution_logo: logo.svg\n"
+        "# institution_address: STREET, POSTCODE TOWN\n"
+        "# institution_phone: NUMBER\n"
+        "# institution_email: ADDRESS\n"
+        "# institution_iban: IBAN\n"
+        "# institution_privacy: https://HOST/privacy\n"
+        "# institution_accessibility: https://HOST/accessibility\n",
         f->own.origin, json_string_value(json_object_get(own, "address")), f->own.institution,
         json_string_value(json_object_get(own, "name")), f->own.institution);
     err e = write_authorities(f, "gateway", "", cas, a, reterr);

@@ -331,6 +331,8 @@ def gateway_urls(home, finish):
             nodes = json.load(f)["nodes"]
         check({n["institution"]: n["gateway"] for n in nodes if "gateway" in n} ==
               {"ville": own[1], "social": "https://social.example:8443"}, f"gateways in {path}")
+    with open(f"{home}/founding/gateway/gateway.yaml", encoding="utf-8") as f:
+        check("\n# institution_name: " in f.read(), "the institution's details are suggested")
 
 
 def exchanged(folder, files, join):

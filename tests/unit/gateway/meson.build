@@ -36,6 +36,11 @@ test(
   suite: 'unit',
 )
 test(
+  'gateway_settings',
+  executable('gateway_settings_test', 'settings_test.c', dependencies: [gateway_dep, cmocka_dep]),
+  suite: 'unit',
+)
+test(
   'gateway_order',
   executable('gateway_order_test', 'jobs/arguments_test.c', dependencies: [gateway_dep, cmocka_dep]),
   suite: 'unit',
