@@ -128,6 +128,20 @@ bool list_check_digits(const struct list *l, const struct row *row, struct bytes
     return true;
 }
 
+/* Nobody sees them in a spreadsheet, and nobody could type the recorded text again. */
+static bool check_controls(const struct list *l, const struct row *row, struct bytes text)
+{
+    for (size_t i = 0; i < text.size; i++) {
+        const uint8_t c = text.data[i];
+        if ((c < ' ' && c != '\t' && c != '\n' && c != '\r') || c == 0x7f) {
+            find_fault(l->findings, LIST_AT(l, row), text,
+                       "this cell contains an invisible control character; enter it again");
+            return false;
+        }
+    }
+    return true;
+}
+
 static json_t *text_value(struct bytes text)
 {
     return json_stringn_nocheck((const char *)text.data, text.size);
@@ -276,6 +290,9 @@ json_t *list_value(const struct list *l, const struct row *row, const struct cel
 {
     const struct bytes text = cell->text;
     const enum list_kind kind = type->kind;
+    if (!check_controls(l, row, text)) {
+        return NULL;
+    }
     if (kind == CELL_STRING || kind == CELL_PARTY) {
         if (text.size == 0 || !list_check_digits(l, row, text)) {
             return NULL;

@@ -73,6 +73,25 @@ static void doubts_are_errors(void **state)
     }
 }
 
+static void control_characters_are_refused(void **state)
+{
+    static const char ROW[] = "b;T\0-2\n";
+    struct findings f = {0};
+    check("meter;ref\na;T\x1b-1\n", true, "control character");
+    check("meter;ref;unused\na;\"x\ty\nz\";\x1b\n", false, "a|x\ty\nz|");
+    char *path = try_file("list.csv", "meter;ref\na;T-1\n");
+    FILE *file = fopen(path, "ab");
+    require(file != NULL);
+    assert_int_equal(fwrite(ROW, sizeof ROW - 1, 1, file), 1);
+    assert_int_equal(fclose(file), 0);
+    json_decref(sample_events(path, bytes_text("admit"), &(struct list_options){0}, &f));
+    assert_int_equal(f.fault_count, 1);
+    assert_non_null(strstr(f.faults[0].text, "control character"));
+    assert_int_equal(f.faults[0].first.line, 3);
+    try_remove(path);
+    findings_done(&f);
+}
+
 static void directions_implied_by_prices_are_reported(void **state)
 {
     struct findings f = {0};
@@ -107,6 +126,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(values_are_converted),
         cmocka_unit_test(doubts_are_errors),
+        cmocka_unit_test(control_characters_are_refused),
         cmocka_unit_test(directions_implied_by_prices_are_reported),
         cmocka_unit_test(a_long_list_is_refused),
     };
