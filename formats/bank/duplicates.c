@@ -25,6 +25,7 @@ struct search {
     size_t listed_count;
     const struct camt_statement *statement, *first;
     enum start start;
+    bool value_dated; /* some movement is */
 };
 
 static struct bytes key_of(const char *ref)
@@ -50,6 +51,7 @@ static struct movement *add(struct search *s, const char *ref, int32_t day, cons
                            .day = day,
                            .value_dated = ref[key_of(ref).size] == '@',
                            .who = who};
+    s->value_dated |= v->value_dated;
     map_put(&s->match->movements, key_of(v->ref), v);
     return v;
 }
@@ -419,6 +421,9 @@ static bool may_be_shifted(const struct match *m, const struct movement *v,
 /* Among the bookings, and the payments that the user assigns or splits in this import. */
 static void find_shifted(struct search *s, struct movement *v)
 {
+    if (!s->value_dated) {
+        return; /* as in most imports; the search compares every entry with every booking */
+    }
     for (size_t i = 0; !v->booked && v->doubt == NULL && s->all[i].booked; i++) {
         v->shifted = may_be_shifted(s->match, v, &s->all[i]);
         v->doubt = v->shifted ? &s->all[i] : NULL;
