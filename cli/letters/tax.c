@@ -1,4 +1,5 @@
 /* Tax notices and reminders. */
+#include "cli/billing/contacts.h"
 #include "cli/letters/tax_roll.h"
 #include "formats/bank/sepa.h"
 
@@ -180,13 +181,26 @@ static err write_reminder(struct letters *l, const struct tax_bill *b)
     return letters_end(l, arena_printf(d->voice.arena, "reminder-%s", b->id));
 }
 
+/* A typing error would be on every letter, and only show in the missing QR code. */
+static void check_account(struct letters *l)
+{
+    const char *given = contacts_find(&l->people, l->sender, &l->arena).iban;
+    char iban[SEPA_ID_SIZE];
+    if (given != NULL && given[0] != '\0' && sepa_iban(given, iban) != NULL) {
+        complain(EXIT_DONE, "payment instructions need a valid IBAN in the column 'iban': %s",
+                 l->sender);
+    }
+}
+
 static err write_notices(struct letters *l)
 {
+    check_account(l);
     return tax_roll_each(l, false, write_notice);
 }
 
 static err write_reminders(struct letters *l)
 {
+    check_account(l);
     return tax_roll_each(l, true, write_reminder);
 }
 

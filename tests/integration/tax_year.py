@@ -85,6 +85,10 @@ def spring(city):
     check(city.letters("tax-notice", YEAR, LEA) == [lea], "a taxpayer prints only her own notice")
     says(city.run(f"letters tax-notice {TAX} bill:TF-1002 --pdf x.pdf", 2, LEA), "no bill")
     says(city.run(f"letters tax-notice {TAX} TF-1002 --pdf x.pdf", 2), "bill:NUMBER")
+    (city.work / "typo.csv").write_text(f"party,iban\n{OFFICE},FR4900000000000000000000007\n")
+    says(city.run(f"letters tax-notice {TAX} --people typo.csv"), "need a valid IBAN")
+    check("IBAN" not in city.run(f"letters tax-notice {TAX} --people people.csv"),
+          "a valid account causes no warning")
     return re.search(r"RF\d\d ?TF10 ?01", lea)[0].replace(" ", "")
 
 
