@@ -241,6 +241,8 @@ def limits() -> list[str]:
         rationale and the internal limits. A ledger can set lower request limits
         (`concordat setting list`). See also the configurable
         [connection, memory and rate limits](configuration.md), the [HTTP API](http-api.md),
+        [gateway jobs](job-api.md#limits), [public checks](credentials.md#public-jobs),
+        [energy communities](contracts/community.md#limits),
         [settings files](contract-settings.md) and the
         [contract language's limits](language/tools-and-limits.md).""")]
     for title, rows in LIMITS.items():
