@@ -165,14 +165,19 @@ static void note_problem(struct document_output *o, struct affected *a, const st
     }
 }
 
-static err finish_volume(struct document_output *o)
+static const char *volume_path(struct document_output *o, size_t number)
 {
     const char *path = o->paths.pdf;
-    if (++o->volume_count > 1) {
-        const char *dot = strrchr(path, '.');
-        const char *end = dot != NULL && strcasecmp(dot, ".pdf") == 0 ? dot : path + strlen(path);
-        path = arena_printf(&o->arena, "%.*s-%zu%s", (int)(end - path), path, o->volume_count, end);
-    }
+    const char *dot = strrchr(path, '.');
+    const char *end = dot != NULL && strcasecmp(dot, ".pdf") == 0 ? dot : path + strlen(path);
+    return number == 1
+               ? path
+               : arena_printf(&o->arena, "%.*s-%zu%s", (int)(end - path), path, number, end);
+}
+
+static err finish_volume(struct document_output *o)
+{
+    const char *path = volume_path(o, ++o->volume_count);
     TRY(o->writer->finish(o->volume, &o->content, o->why));
     o->writer->destroy(o->volume);
     o->volume = NULL;
@@ -265,6 +270,10 @@ err output_finish(struct document_output *o)
     const int html_fd = o->html_fd;
     if (o->volume != NULL) {
         TRY(finish_volume(o));
+    }
+    const char *next = o->paths.pdf != NULL ? volume_path(o, o->volume_count + 1) : "";
+    if (access(next, F_OK) == 0) {
+        complain(EXIT_DONE, "%s is left from an earlier run; do not print it again", next);
     }
     if (html_fd >= 0) {
         o->html_fd = -1;

@@ -304,6 +304,9 @@ class Invitations(Documents):
         self.assertEqual(json.loads(done.stdout)["files"], ["many.pdf", "many-2.pdf"])
         self.assertRegex(run("pdfinfo", "many.pdf").stdout, r"Pages: +1000\n")
         self.has(pages("many-2.pdf")[0], "p1000")
+        codes = write_list("few.csv", [dict(party="p0", code=CODE)])
+        done = run(CONCORDAT, "letters", "invitation", codes, "--pdf", "many.pdf")
+        self.assertIn("many-2.pdf is left from an earlier run", done.stderr)
 
     def test_mistakes(self):
         done = self.write(["ann", "bob"], "--pdf", "no.pdf", link="ann", code=2)
