@@ -3,6 +3,8 @@
 #include <jansson.h>
 #include <strings.h>
 
+#include "formats/bank/sepa.h"
+
 /* The path under which the logo is served; NULL without a logo of a known type. */
 static const char *logo_path(const struct settings *s)
 {
@@ -45,6 +47,11 @@ static err check_url(const char *key, const char *url, struct errtext *reterr)
 err branding_open(const struct settings *s, struct site *site, struct errtext *reterr)
 {
     const char *logo = logo_path(s);
+    char iban[SEPA_ID_SIZE];
+    const char *problem = s->institution_iban == NULL ? NULL : sepa_iban(s->institution_iban, iban);
+    if (problem != NULL) {
+        return err_fail(reterr, ERR_INVALID, "institution_iban: %s", problem);
+    }
     TRY(check_url("institution_privacy", s->institution_privacy, reterr));
     TRY(check_url("institution_accessibility", s->institution_accessibility, reterr));
     if (s->institution_logo == NULL) {

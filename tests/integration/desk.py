@@ -147,9 +147,11 @@ def settings(town: Town) -> None:
         return write(town.bench.lab.path(f"{len(cases)}.json"),
                      "\ufeff" + json.dumps({**town.profile, **members}))
     nodes = town.profile["nodes"]
+    site = os.path.dirname(write(town.bench.lab.path("blank", "index.html"), "blank"))
     cases: list[tuple[dict[str, Any], str]] = [
         ({"pages": town.bench.lab.path("parties")}, "no index.html"),
         ({"desk": "missing"}, "desk: "), ({"desk": "none"}, "need the job runner"),
+        ({"pages": site, "institution_iban": "FR4900000000000000000000010"}, "institution_iban: "),
         ({"managers": "a, b"}, "a party's name"),
         ({"registrar": town.bench.lab.profile}, 'one key under "officers"')]
     cases.append(({"profile": changed()}, "everything is in order"))
