@@ -7,6 +7,7 @@ import argparse
 import contextlib
 import datetime
 import json
+import re
 import shutil
 import signal
 import subprocess
@@ -21,6 +22,7 @@ from typing import Any
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAMS = ("cli/concordat", "server/concordatd", "gateway/concordat-gateway")
 GATEWAY_START_SECONDS = 60
+LAST_SAFE_TIME = datetime.time(23, 59, 45)
 
 
 class Failure(Exception):
@@ -45,6 +47,7 @@ class Story:
         self.build = build
         self.roles: dict[str, dict[str, str]] = {}
         self.facts: dict[str, Any] = {}  # added to the output of --json
+        self.zone_override: str | None = None
         self._lab_options = lab_options
         self._zone = "UTC"
 
@@ -52,7 +55,10 @@ class Story:
         print(f"== {text}", file=sys.stderr, flush=True)
 
     def today(self) -> datetime.date:
-        return datetime.datetime.now(zoneinfo.ZoneInfo(self._zone)).date()
+        """Waits out a day's last seconds, so that the next request is recorded on this date."""
+        while (now := datetime.datetime.now(zoneinfo.ZoneInfo(self._zone))).time() > LAST_SAFE_TIME:
+            time.sleep(1)
+        return now.date()
 
     def write(self, name: str, text: str) -> Path:
         path = self.folder / name
@@ -72,7 +78,7 @@ class Story:
     def found(self, zone: str, managers: Sequence[str] = (), options: Sequence[str] = ()) -> None:
         """Managers may upload files to a gateway. `options` go to `deploy/lab up`."""
         self.step("Start a ledger of three institutions, with strict reads")
-        self._zone = zone
+        self._zone = zone = self.zone_override or zone
         self.lab("up", "--build", self.build, "--zone", zone, "--apart", "--strict-reads",
                  "--gateways", "--gateway-host", "localhost", *self._lab_options, *options,
                  *(f"--manager={party}" for party in managers))
@@ -119,6 +125,9 @@ class Story:
         """Renders a delivered contract with a settings file, by default STORY/TEMPLATE.yaml."""
         source = self.files / (settings or f"{template}.yaml")
         self.step(f"Deploy the template {template} with the settings in {source}")
+        if self.zone_override:
+            text = source.read_text(encoding="utf-8")
+            source = self.write(source.name, re.sub(r"(?m)^zone:.*", f"zone: {self._zone}", text))
         rendered = self.folder / f"{source.stem}.rules"
         self.run("contract", "new", ROOT / "contracts" / f"{template}.rules",
                  "--settings", source, "--out", rendered)
@@ -158,6 +167,7 @@ def parse_arguments(name: str, description: str | None) -> argparse.Namespace:
     parser.add_argument("--json", action="store_true",
                         help="print the roles and their addresses as JSON; implies --keep")
     parser.add_argument("--dir", type=Path, help="the lab's directory; default: a temporary one")
+    parser.add_argument("--zone", help="time zone of ledger and contracts; default: the story's")
     parser.add_argument("--build", type=Path, default=ROOT / "build", help="build directory")
     parser.add_argument("--no-build", action="store_true", help="use the programs as they are")
     parser.add_argument("--lab-option", action="append", default=[], metavar="OPTION",
@@ -200,6 +210,7 @@ def main(set_up: Callable[[Story], None], description: str | None) -> None:
     args = parse_arguments(files.name, description)
     folder = (args.dir or Path(tempfile.mkdtemp(prefix="concordat-demo-"))).resolve()
     story = Story(files, folder, args.build.resolve(), args.lab_option)
+    story.zone_override = args.zone
     for number in (signal.SIGHUP, signal.SIGTERM):  # closing the terminal stops the nodes
         signal.signal(number, signal.default_int_handler)
     keep = False

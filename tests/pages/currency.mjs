@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { buildSync } from "esbuild";
 import { signUp, step } from "./journey.mjs";
 import { readQr, scanImage } from "./qr.mjs";
@@ -225,7 +224,7 @@ async function newcomer(stage, page) {
 
 // The day's totals must not straddle midnight.
 const clock = new Date().toLocaleTimeString("fr", { timeZone: "Europe/Paris" });
-if (clock >= "23:53") await sleep((60 - Number(clock.slice(3, 5))) * 60_000);
+const zone = clock >= "23:30" ? "Europe/London" : "Europe/Paris";
 
 await play(
   async (stage) => {
@@ -237,5 +236,5 @@ await play(
     await shops(stage, customer);
     await newcomer(stage, await board(stage));
   },
-  { story: "currency" },
+  { story: "currency", zone },
 );

@@ -40,20 +40,21 @@ export class Lab {
   }
 
   /** With `story`, the lab is that of `deploy/demo STORY`. */
-  async up(options, story) {
+  async up(options, story, zone) {
     if (existsSync(this.path("lab.json"))) return this.#resume();
     const quick = ["--election-ms", "500", "--head-interval-ms", "100"];
     const site = join(PAGES, "served");
     const common = ["--build", BUILD, "--apart", "--gateways", "--pages", site];
     if (story === undefined) await this.#lab("up", ...common, ...quick, ...options);
-    else await this.#runStory(story, ["--pages", site, ...quick, ...options]);
+    else await this.#runStory(story, ["--pages", site, ...quick, ...options], zone);
     writeFileSync(this.path("served"), read(join(PAGES, "built")));
   }
 
-  #runStory(name, options) {
+  #runStory(name, options, zone) {
     const program = join(ROOT, "deploy/stories", `${name}.py`);
     const args = ["--json", "--no-build", "--build", BUILD, "--dir", this.#folder];
     args.push(...options.map((option) => `--lab-option=${option}`));
+    if (zone) args.push("--zone", zone);
     return execute("/usr/bin/python3", [program, ...args], { env: { TMPDIR: dirname(tmpdir()) } });
   }
 

@@ -171,12 +171,12 @@ class Stage extends Lab {
  * `story` starts from `deploy/demo STORY` instead of an empty ledger.
  * A test that checks the pages against what an officer reads turns `strictReads` off.
  */
-export async function play(test, { options = {}, lab = [], strictReads = true, story } = {}) {
+export async function play(test, { options = {}, lab = [], strictReads = true, story, zone } = {}) {
   const common = { lab: { type: "string" }, shots: { type: "string" } };
   const stage = new Stage(parseArgs({ options: { ...common, ...options } }).values);
   let code = 0;
   try {
-    await stage.up(strictReads ? ["--strict-reads", ...lab] : lab, story);
+    await stage.up(strictReads ? ["--strict-reads", ...lab] : lab, story, zone);
     await test(stage);
     stage.check();
   } catch (error) {
