@@ -225,8 +225,9 @@ async function mandatesEnd(stage, desk) {
   await both(first, "invalid", "revoked");
   const second = await adultsCards(stage);
   await both(second, "valid");
-  const period = { since: dayIn(0), until: dayIn(9) };
-  await submit(stage, [CITY, COURT], "entitle", { type: "curator", who: COURT, ...period });
+  const curator = { type: "curator", who: COURT, until: dayIn(9) };
+  const entitle = () => submit(stage, [CITY, COURT], "entitle", { ...curator, since: dayIn(0) });
+  await entitle().catch(entitle); // midnight may have passed
   await submit(stage, COURT, "attest", {
     ...second.attested,
     id: random(8),
@@ -289,8 +290,22 @@ async function outages(stage, desk, card) {
   stage.ok("valid with one gateway down, and undecided with two");
 }
 
-async function cancel(stage, mother, desk, card) {
+async function newSlip(stage, mother, card) {
+  const register = (disclosures) => {
+    const digests = disclosures.map((one) => sha256(one).toString("base64url"));
+    return submit(stage, OFFICER, "identify", { person: NOOR, digests });
+  };
+  await register([random(16)]);
   await mother.press("card.all");
+  await mother.sees("card.outdated");
+  assert.equal(await mother.control("card.show").count(), 0);
+  await register(card.split("~").slice(1, 3));
+  await mother.reload();
+  await mother.control("card.show").waitFor();
+  stage.ok("the mother's list marks a card that the child's new slip has invalidated");
+}
+
+async function cancel(stage, mother, desk, card) {
   await mother.sees("card.made");
   await step(stage, mother, "cards");
   await mother.press("card.cancel");
@@ -327,6 +342,7 @@ await play(
     await mandatesEnd(stage, desk);
     await privacy(stage, card, sent);
     await outages(stage, desk, card);
+    await newSlip(stage, mother, card);
     await cancel(stage, mother, desk, card);
   },
   { story: "care" },

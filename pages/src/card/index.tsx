@@ -33,7 +33,8 @@ function Row({ card }: { card: Issued }) {
   return (
     <>
       <h3>{t("card.made", { time: format.time(card.made) })}</h3>
-      {!card.stored && <p class="hint">{t("card.elsewhere")}</p>}
+      {card.isOutdated && <Notice tone="warn">{t("card.outdated")}</Notice>}
+      {!card.stored && !card.isOutdated && <p class="hint">{t("card.elsewhere")}</p>}
       <div class="buttons">
         {card.stored && (
           <a class="button primary" href={href("card", "show", hex(card.hash))}>

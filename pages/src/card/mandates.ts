@@ -1,10 +1,14 @@
 /** The visitor's mandates and cards. */
+import type { Signer } from "concordat";
 import { contractsWith, type Deployed, rows, secretName } from "../check/contracts";
+import { prepareUnsigned } from "../forms/trial";
 import { knownPeople, type Person } from "../shell/names";
 import { isKindOf } from "../shell/presentation";
 import { recall } from "../shell/store";
 import { visit } from "../shell/visit";
 import type { Pair } from "./formats";
+
+const SLIP_REPLACED = "an identity slip is unknown or was replaced";
 
 interface Attestation {
   id: string;
@@ -27,7 +31,11 @@ export interface Stored extends Pair {
 export interface Issued {
   id: string;
   hash: Uint8Array;
+  holder_digest: string;
+  agent_digest: string;
   made: Date;
+  /** One of its two persons has a newer identity slip. */
+  isOutdated?: boolean;
   stored?: Stored;
 }
 
@@ -57,12 +65,25 @@ async function mandatesIn(deployed: Deployed): Promise<Mandate[]> {
     .map((one) => ({ ...one, ...deployed, cards: cards.get(one.id) ?? [] }));
 }
 
+/** An agent cannot read the holder's identity, so a dry run of making the card compares it. */
+async function isOutdated(contract: string, card: Issued): Promise<boolean> {
+  const { id, hash, holder_digest, agent_digest } = card;
+  const args = { id, hash, holder_digest, agent_digest };
+  const act = { contract, event: "make_card", args, signer: visit().signer as Signer };
+  const { events } = await (await prepareUnsigned(act)).simulate();
+  return events.some(({ outcome }) => outcome.text === SLIP_REPLACED);
+}
+
 /** Hers as agent, and those of others that have cards which she may cancel. */
 export async function loadMandates(): Promise<Mandate[]> {
   const mandates = (await Promise.all((await contractsWith("make_card")).map(mandatesIn))).flat();
   const own = mandates.filter(({ agent }) => agent === visit().party);
-  for (const card of own.flatMap(({ cards }) => cards)) {
-    card.stored = await recall(secretName(card.hash));
+  for (const { contract, cards } of own) {
+    for (const card of cards) {
+      // A failed dry run must not keep her from showing or cancelling a card.
+      card.isOutdated = await isOutdated(contract, card).catch(() => false);
+      if (!card.isOutdated) card.stored = await recall(secretName(card.hash));
+    }
   }
   return mandates;
 }
