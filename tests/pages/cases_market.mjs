@@ -24,6 +24,7 @@ export async function placeOrders(stage, page, operator) {
   await page.sees("forms.rejected");
   await page.sees("forms.no_funds");
   await page.reload();
+  await page.locator("dd", { hasText: /^100\skWh$/ }).first().waitFor();
   await page.press("outbox.close");
   await page.enter("market:arg.buy.energy", "3");
   await step(stage, page, "market-order");

@@ -1,6 +1,6 @@
 /** Parties by their names in the gateway's directory. */
 import type { Codec } from "../forms/codecs";
-import { knownName, knownPeople, loadNames, reloadNames } from "../shell/names";
+import { knownName, knownPeople, loadNames, optionsOf, reloadNames } from "../shell/names";
 import { Told, t } from "../shell/words";
 
 const CHOICES_MAX = 1000;
@@ -31,10 +31,7 @@ export async function personCodec(contract: string): Promise<Codec | undefined> 
   if (people.length === 0) return undefined;
   const show = (party: unknown) => knownName(`${party}`, contract);
   if (people.length <= CHOICES_MAX) {
-    const choices = people.map(({ party, name }, at): [string, string] => {
-      const isShared = [people[at - 1]?.name, people[at + 1]?.name].includes(name);
-      return [party, isShared ? `${name} (${party})` : name];
-    });
+    const choices = optionsOf(people);
     return { read: String, write: String, show, choices, hint: t("directory.missing") };
   }
   const { compare } = new Intl.Collator(undefined, { sensitivity: "base" });

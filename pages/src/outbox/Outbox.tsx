@@ -8,6 +8,7 @@ import { useLoad, Waiting } from "../shell/load";
 import { firstFailure, Problem, rejectionText } from "../shell/problem";
 import { Receipt } from "../shell/receipt";
 import { forget, recall } from "../shell/store";
+import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { follow, type Item, listItems, type Result, transmit } from "./journal";
 import { describe, isPayment } from "./subject";
@@ -48,6 +49,7 @@ export function Verdict({ item, result }: { item: Item; result: Result }) {
 function Unfinished({ item }: { item: Item }) {
   const [result, setResult] = useState<Result>();
   const [closed, setClosed] = useState(false);
+  const schemas = useLoad(async () => visit().schemas(), []).value;
   const isFinal = result !== undefined && result.is !== "pending";
   const report = (next: Result) => setResult((old) => (old && old.is !== "pending" ? old : next));
   const close = () => forget(item.name).then(() => setClosed(true));
@@ -66,7 +68,7 @@ function Unfinished({ item }: { item: Item }) {
     return () => listening.abort();
   }, [isFinal, closed]);
   if (closed) return null;
-  const { title, facts } = describe(item.subject);
+  const { title, facts } = describe(item.subject, schemas);
   const isOpen = result?.is === "pending" && result.error === undefined;
   return (
     <Card title={title}>

@@ -1,8 +1,10 @@
 /** What a request is about, stored without a language. */
 import { fromBinary } from "@bufbuild/protobuf";
 import { Amount } from "concordat";
+import type { SchemaReply } from "concordat/proto/contracts";
 import type { Body } from "concordat/proto/ledger";
 import { ArgsSchema } from "concordat/proto/rules";
+import { showAmount } from "../forms/codecs";
 import { labelOf, titleOf, type Where } from "../forms/labels";
 import * as format from "../shell/format";
 import { knownName } from "../shell/names";
@@ -34,11 +36,16 @@ export function subjectOfBody({ events: [first] }: Body): Subject {
 }
 
 /** A title, and the labelled values that it does not contain. */
-export function describe(subject: Subject): { title: string; facts: [string, string][] } {
+export function describe(
+  subject: Subject,
+  schemas: SchemaReply[] = [],
+): { title: string; facts: [string, string][] } {
+  const schema = schemas.find(({ contract }) => contract?.name === subject.contract);
   function show({ name, text, isAmount }: Subject["facts"][number]): string {
     const ballot = `council.${text}`;
     if (name === "vote" && isWord(ballot)) return t(ballot);
-    return isAmount ? format.amount(new Amount(text)) : knownName(text, subject.contract);
+    if (!isAmount) return knownName(text, subject.contract);
+    return schema ? showAmount(schema, new Amount(text)) : format.amount(new Amount(text));
   }
   const sum = subject.facts.find(({ isAmount }) => isAmount);
   const [payee, payer] = subject.facts.filter(({ isAmount }) => !isAmount).reverse();
