@@ -31,5 +31,6 @@ export const setup: Area = {
   title: "setup.area",
   for: "anybody",
   aside: true,
+  concerns: async ({ party }) => party === "", // a new manager begins signed out
   View,
 };
