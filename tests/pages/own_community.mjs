@@ -260,7 +260,7 @@ async function bill(stage, page, slots) {
   await page.press("community.step.collect");
   await page.choose("community.what", "pay");
   await page.press("community.orders.look");
-  await page.sees("community.uncovered");
+  await page.sees("übersteigen die eingegangenen");
   await page.choose("community.what", "collect");
   await page.press("community.orders.look");
   await page.sees(/erst am .* fällig/);

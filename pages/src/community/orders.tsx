@@ -26,8 +26,6 @@ interface Batch {
 interface Report {
   batches: Batch[];
   open: Batch[];
-  /** The transfers exceed the money that has come in. */
-  uncovered?: { transfers: string; received: string };
   left: { who: string; way: Batch["way"]; amount: string; why: string }[];
 }
 
@@ -175,14 +173,6 @@ function Due(props: { of: Community; asked: Asked; job: Export; report: Report }
         <Orders key={batch.batch} batch={batch} />
       ))}
       {report.left.length > 0 && <Left left={report.left} />}
-      {report.uncovered && (
-        <Notice tone="warn" live="alert">
-          {t("community.uncovered", {
-            transfers: money(report.uncovered.transfers),
-            received: money(report.uncovered.received),
-          })}
-        </Notice>
-      )}
       {fresh.length > 0 && (
         <Recording
           as={visit()}
