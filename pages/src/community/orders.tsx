@@ -199,7 +199,7 @@ export function Ordering({
   paysOnly?: boolean;
 }) {
   const first = {
-    due: addDays(todayIn(of), 7),
+    due: addDays(todayIn(of), paysOnly ? 7 : 16), // invoices give 14 days, and a weekend
     only: paysOnly ? "pay" : "collect",
     text: "",
     edition: "2019",
