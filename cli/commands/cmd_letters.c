@@ -18,11 +18,7 @@ enum { LETTER_BYTES_MAX = 1 << 30 };
 static const struct letter_kind INVITATION = {"invitation", NULL, NULL};
 
 static const struct letter_kind *const KINDS[] = {
-    &INVITATION,
-    &LETTER_REMITTANCE,
-    &LETTER_TAX_NOTICE,
-    &LETTER_TAX_REMINDER,
-    NULL,
+    &INVITATION, &LETTER_REMITTANCE, &LETTER_TAX_NOTICE, &LETTER_TAX_REMINDER, NULL,
 };
 
 static const struct option OPTIONS[] = {
