@@ -246,7 +246,7 @@ groups:
         for: 0s
         labels: {severity: warning}
         annotations:
-          summary: "{{ with $labels.node }}{{ . }}: {{ end }}disk-copied: the named node runs on a copy of its data directory (a restored old copy, or a clone); the others ignore the copy, and it stops once most of them have notified it"
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}disk-copied: the named node runs on a copy of its data directory (a restored old copy, or a clone); the others ignore the copy, and it stops once half of them have notified it"
           remedy: "stop the copy; if the original is gone, replace the node (`concordat node replace`)"
       - alert: ConcordatHeadsStale
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='heads-stale'}) == 1"

@@ -271,8 +271,9 @@ void members_called_copy(struct node *n, uint64_t from, struct bytes frame)
     p->calls_us_copy = memcmp(run, n->members.starts.own.runs[0].bytes, RUN_SIZE) == 0;
 }
 
-/* Most of the nodes that are there call this one a copy, for some seconds. An old copy has an old
- * table, whose other nodes may be gone for ever. One alone proves nothing. */
+/* Half of the nodes that are there call this one a copy, for some seconds: those that joined after
+ * the original stopped cannot know. An old copy has an old table, whose other nodes may be gone for
+ * ever. One alone proves nothing. */
 static void check_copy(struct node *n)
 {
     struct members *m = &n->members;
@@ -285,7 +286,7 @@ static void check_copy(struct node *n)
         there += linked;
         say_so += linked && p != NULL && p->calls_us_copy;
     }
-    m->copy_seconds = say_so > 1 && 2 * say_so > there ? m->copy_seconds + 1 : 0;
+    m->copy_seconds = say_so > 1 && 2 * say_so >= there ? m->copy_seconds + 1 : 0;
     if (m->copy_seconds >= UNWANTED_SECONDS) {
         char why[ERR_TEXT_MAX];
         snprintf(

@@ -125,7 +125,7 @@
       "replace it: `concordat node replace`")                                                      \
     X(COPY, "disk-copied", QUIET,                                                                  \
       "the named node runs on a copy of its data directory (a restored old copy, or a clone); "    \
-      "the others ignore the copy, and it stops once most of them have notified it",               \
+      "the others ignore the copy, and it stops once half of them have notified it",               \
       "stop the copy; if the original is gone, replace the node (`concordat node replace`)")       \
     X(HEADS_STALE, "heads-stale", FIGURES,                                                         \
       "a majority of institutions has not cosigned a tree head for recent records, so their "      \
