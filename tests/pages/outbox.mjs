@@ -242,7 +242,9 @@ async function duplicates() {
   await stage.audit(winner, "outbox-duplicate");
   assert.equal(await timesPaid(19), 1);
   await winner.route("**/Balances", () => {}); // the next screen does not load
-  await Promise.all([winner.waitForRequest("**/Balances"), click(winner, "my.pay.now")]);
+  await click(winner, "my.pay.now");
+  await stage.until("it is paid again", async () => (await timesPaid(19)) === 2);
+  await winner.locator("button.primary[aria-disabled=true]").waitFor({ state: "detached" });
   await winner.goto("about:blank");
   await winner.unrouteAll({ behavior: "ignoreErrors" });
   await winner.goBack();

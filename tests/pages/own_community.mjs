@@ -262,6 +262,7 @@ async function bill(stage, page, slots) {
   await page.press("community.orders.look");
   await page.sees("übersteigen die eingegangenen");
   await page.choose("community.what", "collect");
+  await page.field("community.due").fill(timeOf(Date.now() / 1000 + 7 * 86_400).slice(0, 10));
   await page.press("community.orders.look");
   await page.sees(/erst am .* fällig/);
   await german(stage, page);
