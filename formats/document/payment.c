@@ -2,22 +2,14 @@
 
 #include "formats/bank/sepa.h"
 
-enum { RF_SIZE_MIN = 5, RF_SIZE_MAX = 25, IBAN_SHOWN = 4 };
+enum { RF_HEAD_SIZE = 4, IBAN_SHOWN = 4 };
 
-/* ISO 11649: the check digits work like those of an IBAN. */
+/* ISO 11649. */
 static bool is_creditor_reference(const char *compact)
 {
-    const size_t size = strlen(compact);
-    int rest = 0;
-    if (size < RF_SIZE_MIN || size > RF_SIZE_MAX || strncmp(compact, "RF", 2) != 0 ||
-        strspn(compact + 2, "0123456789") < 2) {
-        return false;
-    }
-    for (size_t i = 0; i < size; i++) {
-        const char c = compact[(i + 4) % size];
-        rest = (c <= '9' ? rest * 10 + (c - '0') : rest * 100 + (c - 'A' + 10)) % 97;
-    }
-    return rest == 1;
+    char expected[SEPA_ID_SIZE];
+    return strlen(compact) > RF_HEAD_SIZE && sepa_reference(compact + RF_HEAD_SIZE, expected) &&
+           strcmp(compact, expected) == 0;
 }
 
 /* Cut between characters. Letters stay as they are, because banks verify the payee's name. */
