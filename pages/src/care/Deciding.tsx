@@ -24,7 +24,7 @@ function Next({ standing, claim }: { standing: Standing; claim: Claim }) {
   const { id, first, first_of } = claim;
   if (claim.by.includes(visit().party)) return <>{t("care.decide.others")}</>;
   const second = first !== undefined && first_of !== standing.officerOf;
-  const text = second ? "care.confirm" : first ? "care.propose.anew" : "care.propose";
+  const text = second ? "care.confirm" : first ? "care.propose.other" : "care.propose";
   return <a href={href("care", second ? "confirm" : "propose", id)}>{t(text)}</a>;
 }
 
@@ -72,7 +72,7 @@ async function reviewed(id: string): Promise<Case> {
   return found;
 }
 
-function File({ found, anew }: { found: Case; anew?: boolean }) {
+function File({ found, mayDiffer }: { found: Case; mayDiffer?: boolean }) {
   const { id, first, pay } = found.claim;
   const nameOf = useNameOf();
   return (
@@ -81,7 +81,7 @@ function File({ found, anew }: { found: Case; anew?: boolean }) {
       {first && pay && isOpen(found.claim) && (
         <Notice tone="info">
           <p>{t("care.proposed", { officer: nameOf(first), amount: format.amount(pay) })}</p>
-          {anew && <Go to={["propose", id]} text={t("care.propose.anew")} />}
+          {mayDiffer && <Go to={["propose", id]} text={t("care.propose.other")} />}
         </Notice>
       )}
     </Card>
@@ -117,7 +117,7 @@ export function Confirm({ path: [id = ""] }: Screen) {
     const { from, pay } = found.claim;
     if (pay === undefined) throw new Told(t("care.confirm.nothing"));
     return {
-      above: <File found={found} anew />,
+      above: <File found={found} mayDiffer />,
       legalDate: from,
       fixed: { id, pay },
       hidden: ["id"],
