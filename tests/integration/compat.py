@@ -256,10 +256,12 @@ def main(bench, args):
         check({"height": height, "digest": digest} == {k: said["head"][k] for k in (
             "height", "digest")}, f"three nodes start at the recorded head, height {height}")
         deadline = time.time() + 60  # they follow the head, and are applied only after an election
-        while bench.facts()["void_blocks"] < said["void_blocks"] and time.time() < deadline:
+        waiting = list(bench.nodes)
+        while waiting and time.time() < deadline:
             time.sleep(0.1)
-        check(bench.facts()["void_blocks"] == said["void_blocks"],
-              "what is no block in their logs is void again")
+            waiting = [name for name in waiting
+                       if (bench.status(name)[1] or {}).get("void_blocks") != said["void_blocks"]]
+        check(not waiting, "what is no block in their logs is void again")
         same_answers(bench, said)
         if os.path.basename(path) in OLDER_LAYOUTS:
             new_layout(bench, said)
