@@ -39,8 +39,9 @@ static void sample_own(struct node *n, const struct consensus_status *s)
     struct logstore_stats log;
     logstore_stats(n->log, &log);
     sample(&own[PROGRESS_LOG], log.jobs_waiting > 0, log.syncs_count);
-    /* A block that takes long to compute does so on every node, and is no stall. */
-    bool due = s->applied < s->commit && s->applied < s->stored;
+    /* A block that takes long to compute does so on every node, and is no stall. Uncommitted
+     * entries count, or a stalled leader would hide the stall of its successor. */
+    bool due = s->applied < s->stored;
     sample(&own[PROGRESS_STATE], due && (checkpoint_pauses(n) || kv_busy(n->kv)), s->applied);
     sample(&own[PROGRESS_MARKER], pool_busy(h->pool) > 0,
            2 * h->plan.signed_size + h->keeping.busy);

@@ -105,6 +105,14 @@ test(
   timeout: 300,
 )
 
+# The leader's log and its successor's state hang at the same time.
+test(
+  'product_hung_successor',
+  sim_product,
+  args: ['--liveness', '--level', '2', '--seed', '202685'],
+  suite: 'sim',
+)
+
 # All machines but one burn, twice.
 test(
   'product_burn',
