@@ -12,8 +12,9 @@ enum { AMOUNT_DIGITS_MAX = 11 }; /* sums stay exact in JavaScript */
 enum column { NAME, COST, ABOUT, COLUMNS };
 
 static const char *const HEADINGS[COLUMNS] = {
-    [NAME] = "name|title|project|project name|candidate|option|nom|titre|intitule|projet|"
-             "nom du projet|candidat|naam|titel|projectnaam|kandidaat|projekt|projektname|kandidat",
+    [NAME] =
+        ("name|title|project|project name|candidate|option|nom|titre|intitule|projet|"
+         "nom du projet|candidat|naam|titel|projectnaam|kandidaat|projekt|projektname|kandidat"),
     [COST] = "cost|costs|amount|budget|cout|montant|kosten|bedrag|betrag",
     [ABOUT] = "description|about|descriptif|beschrijving|omschrijving|beschreibung",
 };
