@@ -16,21 +16,27 @@
 enum {
     POINT_SIZE = 32,
     SCALAR_SIZE = 32,
-    DIGITS = SCALAR_SIZE, /* to the base 256 */
-    DIGIT_MAX = 128,      /* they have a sign, which halves a table */
-    DIGITS_AHEAD = 3,     /* tables are larger than the processor's nearer caches */
+    SCALAR_BITS = 8 * SCALAR_SIZE,
+    DIGITS_MAX = 2 * SCALAR_SIZE,
+    ROWS_AHEAD = 3, /* tables are larger than the processor's nearer caches */
     COFACTOR_BITS = 3,
     CACHE_LINE = 64,
 };
 
-/* of[i][d - 1] is d * 256^i times a point. */
-struct multiples {
-    decaf_255_point_t of[DIGITS][DIGIT_MAX];
+/* A scalar is cut into signed digits, and these into rows. A table has the positive multiples for
+ * the lowest digit of each row; doublings, which all rows share, reach the others. This is the
+ * trade of memory for time of Lim and Lee, "More Flexible Exponentiation with Precomputation". */
+static const struct shape {
+    unsigned digit_bits, rows, digits_per_row;
+} SHAPES[] = {
+    [SIGN_TABLE_LARGE] = {8, 32, 1},
+    [SIGN_TABLE_SMALL] = {4, 8, 8},
 };
 
 struct sign_table {
-    alignas(CACHE_LINE) struct multiples negated; /* of -A */
+    struct shape shape;
     uint8_t public[SIGN_PUBLIC_SIZE];
+    alignas(CACHE_LINE) decaf_255_point_t multiples[]; /* row by row */
 };
 
 static const uint8_t NEUTRAL[POINT_SIZE] = {1};
@@ -53,27 +59,49 @@ static bool point_decode(const uint8_t encoded[POINT_SIZE], decaf_255_point_t re
     return memcmp(again, encoded, POINT_SIZE) == 0;
 }
 
-static void multiples_fill(struct multiples *m, const decaf_255_point_t point)
+static size_t digit_max(struct shape shape)
 {
-    decaf_255_point_t unit;
-    decaf_255_point_copy(unit, point);
-    for (size_t i = 0; i < DIGITS; i++) {
-        decaf_255_point_copy(m->of[i][0], unit);
-        for (size_t d = 1; d < DIGIT_MAX; d++) {
-            decaf_255_point_add(m->of[i][d], m->of[i][d - 1], unit);
-        }
-        decaf_255_point_double(unit, m->of[i][DIGIT_MAX - 1]);
+    return (size_t)1 << (shape.digit_bits - 1);
+}
+
+static void shift_left(decaf_255_point_t point, unsigned bits)
+{
+    for (unsigned i = 0; i < bits; i++) {
+        decaf_255_point_double(point, point);
     }
 }
 
-/* The digits of a scalar below 2^253, lowest first, each from -DIGIT_MAX to DIGIT_MAX. */
-static void digits_of(const uint8_t scalar[SCALAR_SIZE], int ret[DIGITS])
+static struct sign_table *table_new(const decaf_255_point_t point, struct shape shape)
 {
+    const size_t width = digit_max(shape);
+    struct sign_table *table = aligned_alloc(
+        alignof(struct sign_table), sizeof *table + shape.rows * width * sizeof(decaf_255_point_t));
+    if (table == NULL) {
+        die("out of memory");
+    }
+    table->shape = shape;
+    decaf_255_point_t unit;
+    decaf_255_point_copy(unit, point);
+    for (size_t i = 0; i < shape.rows; i++) {
+        decaf_255_point_t *row = &table->multiples[i * width];
+        shift_left(unit, i == 0 ? 0 : SCALAR_BITS / shape.rows);
+        decaf_255_point_copy(row[0], unit);
+        for (size_t d = 1; d < width; d++) {
+            decaf_255_point_add(row[d], row[d - 1], unit);
+        }
+    }
+    return table;
+}
+
+/* The digits of a scalar below 2^253, lowest first, each from -digit_max to digit_max. */
+static void digits_of(const uint8_t scalar[SCALAR_SIZE], struct shape shape, int ret[DIGITS_MAX])
+{
+    const int radix = 1 << shape.digit_bits;
     int carry = 0;
-    for (size_t i = 0; i < DIGITS; i++) {
-        const int digit = scalar[i] + carry;
-        carry = digit > DIGIT_MAX;
-        ret[i] = digit - carry * 2 * DIGIT_MAX;
+    for (unsigned bit = 0; bit < SCALAR_BITS; bit += shape.digit_bits) {
+        const int digit = (scalar[bit / 8] >> bit % 8 & (radix - 1)) + carry;
+        carry = digit > radix / 2;
+        *ret++ = digit - carry * radix;
     }
     require(carry == 0);
 }
@@ -85,25 +113,44 @@ static void fetch_ahead(const decaf_255_point_t point)
     }
 }
 
-static void add_multiple(decaf_255_point_t sum, const struct multiples *m,
-                         const uint8_t scalar[SCALAR_SIZE])
+static const struct decaf_255_point_s *multiple(const struct sign_table *table, size_t row,
+                                                int digit)
 {
-    int digits[DIGITS];
-    digits_of(scalar, digits);
-    for (size_t i = 0; i < DIGITS; i++) {
-        const size_t ahead = i + DIGITS_AHEAD;
-        if (ahead < DIGITS && digits[ahead] != 0) {
-            fetch_ahead(m->of[ahead][abs(digits[ahead]) - 1]);
+    return table->multiples[row * digit_max(table->shape) + (size_t)abs(digit) - 1];
+}
+
+/* Adds one digit of each row, from digits[0] on. */
+static void add_column(decaf_255_point_t sum, const struct sign_table *table, const int *digits)
+{
+    const size_t rows = table->shape.rows;
+    const size_t step = table->shape.digits_per_row;
+    for (size_t row = 0; row < rows; row++) {
+        const size_t ahead = row + ROWS_AHEAD;
+        const int digit = digits[row * step];
+        if (ahead < rows && digits[ahead * step] != 0) {
+            fetch_ahead(multiple(table, ahead, digits[ahead * step]));
         }
-        if (digits[i] > 0) {
-            decaf_255_point_add(sum, sum, m->of[i][digits[i] - 1]);
-        } else if (digits[i] < 0) {
-            decaf_255_point_sub(sum, sum, m->of[i][-digits[i] - 1]);
+        if (digit > 0) {
+            decaf_255_point_add(sum, sum, multiple(table, row, digit));
+        } else if (digit < 0) {
+            decaf_255_point_sub(sum, sum, multiple(table, row, digit));
         }
     }
 }
 
-static alignas(CACHE_LINE) struct multiples base; /* of B; filled with the first table */
+static void multiply(const struct sign_table *table, const uint8_t scalar[SCALAR_SIZE],
+                     decaf_255_point_t ret)
+{
+    int digits[DIGITS_MAX];
+    digits_of(scalar, table->shape, digits);
+    decaf_255_point_copy(ret, decaf_255_point_identity);
+    for (size_t column = table->shape.digits_per_row; column-- > 0;) {
+        add_column(ret, table, digits + column);
+        shift_left(ret, column == 0 ? 0 : table->shape.digit_bits);
+    }
+}
+
+static struct sign_table *base; /* of B; made with the first table */
 static pthread_once_t base_once = PTHREAD_ONCE_INIT;
 
 static void base_fill(void)
@@ -114,23 +161,18 @@ static void base_fill(void)
     encoded[0] = 0x58;
     const bool decoded = point_decode(encoded, point);
     require(decoded);
-    multiples_fill(&base, point);
+    base = table_new(point, SHAPES[SIGN_TABLE_LARGE]);
 }
 
-struct sign_table *sign_table_new(const uint8_t public[SIGN_PUBLIC_SIZE])
+struct sign_table *sign_table_new(const uint8_t public[SIGN_PUBLIC_SIZE], enum sign_table_size size)
 {
     decaf_255_point_t point;
     if (memcmp(public, NEUTRAL, POINT_SIZE) == 0 || !point_decode(public, point)) {
         return NULL;
     }
     pthread_once(&base_once, base_fill);
-    struct sign_table *table = aligned_alloc(alignof(struct sign_table), sizeof *table);
-    if (table == NULL) {
-        die("out of memory");
-    }
+    struct sign_table *table = table_new(point, SHAPES[size]);
     memcpy(table->public, public, SIGN_PUBLIC_SIZE);
-    decaf_255_point_negate(point, point);
-    multiples_fill(&table->negated, point);
     return table;
 }
 
@@ -167,10 +209,11 @@ bool sign_table_check(const struct sign_table *table, struct bytes message,
     uint8_t h[SCALAR_SIZE];
     uint8_t encoded[POINT_SIZE];
     decaf_255_point_t sum;
+    decaf_255_point_t of_key;
     challenge(table, r, message, h);
-    decaf_255_point_copy(sum, decaf_255_point_identity);
-    add_multiple(sum, &base, s);
-    add_multiple(sum, &table->negated, h);
+    multiply(base, s, sum);
+    multiply(table, h, of_key);
+    decaf_255_point_sub(sum, sum, of_key);
     decaf_255_point_mul_by_ratio_and_encode_like_eddsa(encoded, sum);
     return memcmp(encoded, r, POINT_SIZE) == 0;
 }

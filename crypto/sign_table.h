@@ -1,17 +1,23 @@
-/* Checks Ed25519 signatures of one key by a table of its multiples: 64 additions of points, where
- * sign_check also doubles 253 times. The verdict is that of sign_check for every input
+/* Checks Ed25519 signatures of one key by a table of its multiples, which saves most of the 253
+ * point doublings of sign_check. The verdict is that of sign_check for every input
  * (docs/internals/adr/0018-tables-of-keys.md). */
 #ifndef CRYPTO_SIGN_TABLE_H
 #define CRYPTO_SIGN_TABLE_H
 
 #include "crypto/sign.h"
 
-struct sign_table; /* 1 MiB; never changes */
+struct sign_table; /* never changes */
 
-/* Costs as much as 17 checks; the caller frees it with sign_table_free. NULL for a key that no
- * seed gives (no point, not canonical, or not of prime order): sign_check judges those. Any
- * thread. */
-struct sign_table *sign_table_new(const uint8_t public[SIGN_PUBLIC_SIZE]);
+enum sign_table_size {
+    SIGN_TABLE_LARGE, /* 1 MiB, built in the time of 17 checks; a check takes 64 additions */
+    SIGN_TABLE_SMALL, /* 16 KiB, in the time of 3; it takes 96 additions and 28 doublings */
+    SIGN_TABLE_SIZES,
+};
+
+/* The caller frees it with sign_table_free. NULL for a key that no seed gives (no point, not
+ * canonical, or not of prime order): sign_check judges those. Any thread. */
+struct sign_table *sign_table_new(const uint8_t public[SIGN_PUBLIC_SIZE],
+                                  enum sign_table_size size);
 
 /* Accepts NULL. */
 void sign_table_free(struct sign_table *table);

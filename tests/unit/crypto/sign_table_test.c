@@ -81,14 +81,19 @@ static void both_say(bool valid, const struct sign_table *table, const struct pa
 static int key_count(void)
 {
     const char *more = getenv("SIGN_TABLE_KEYS");
-    return more == NULL ? 20 : (int)strtol(more, NULL, 10);
+    return more == NULL ? 40 : (int)strtol(more, NULL, 10);
+}
+
+static enum sign_table_size size_in_turn(int k)
+{
+    return (enum sign_table_size)(k % SIGN_TABLE_SIZES);
 }
 
 static void what_was_signed_holds_and_no_bit_may_change(void **state)
 {
     for (int k = 0; k < key_count(); k++) {
         const struct pair key = pair_draw();
-        struct sign_table *table = sign_table_new(key.point);
+        struct sign_table *table = sign_table_new(key.point, size_in_turn(k));
         assert_non_null(table);
         for (size_t size = 0; size < MESSAGE_MAX; size++) {
             uint8_t text[MESSAGE_MAX], signature[64];
@@ -111,7 +116,7 @@ static void what_only_a_signer_can_craft_is_refused(void **state)
     const struct bytes message = bytes_text("a request");
     for (int k = 0; k < key_count(); k++) {
         const struct pair key = pair_draw();
-        struct sign_table *table = sign_table_new(key.point);
+        struct sign_table *table = sign_table_new(key.point, size_in_turn(k));
         struct pair nonce = pair_draw();
         uint8_t signature[64];
         sign_with(&key, &nonce, message, signature);
@@ -138,7 +143,7 @@ static void what_only_a_signer_can_craft_is_refused(void **state)
 
 static void has_table_if_of_prime_order(const uint8_t public[32])
 {
-    struct sign_table *table = sign_table_new(public);
+    struct sign_table *table = sign_table_new(public, SIGN_TABLE_SMALL);
     assert_int_equal(table != NULL, crypto_core_ed25519_is_valid_point(public));
     sign_table_free(table);
 }
@@ -150,18 +155,18 @@ static void only_keys_of_prime_order_have_tables(void **state)
         struct pair mixed = pair_draw();
         memcpy(public, NEUTRAL, 32);
         add_torsion(public, times);
-        assert_null(sign_table_new(public));
+        assert_null(sign_table_new(public, SIGN_TABLE_SMALL));
         public[31] ^= 0x80;
-        assert_null(sign_table_new(public));
+        assert_null(sign_table_new(public, SIGN_TABLE_SMALL));
         add_torsion(mixed.point, times);
         has_table_if_of_prime_order(mixed.point);
     }
     for (int y = 0xed; y <= 0xff; y++) { /* from 2^255 - 19 on */
         memset(public, 0xff, 32);
         public[0] = (uint8_t)y;
-        assert_null(sign_table_new(public));
+        assert_null(sign_table_new(public, SIGN_TABLE_SMALL));
         public[31] = 0x7f;
-        assert_null(sign_table_new(public));
+        assert_null(sign_table_new(public, SIGN_TABLE_SMALL));
     }
     for (int k = 0; k < 20 * key_count(); k++) {
         draw(public, 32);
@@ -194,22 +199,41 @@ static void a_frequent_key_has_a_table_among_strangers_until_it_falls_silent(voi
     struct sign_cache *cache = sign_cache_new();
     const struct sample often = sample_draw(0);
     for (int i = 0; i < 2 * SIGN_CACHE_OFTEN; i++) {
-        assert_true(i >= SIGN_CACHE_OFTEN || !sign_cache_has(cache, often.key.point));
+        assert_true(i >= SIGN_CACHE_OFTEN ||
+                    !sign_cache_has(cache, often.key.point, SIGN_TABLE_LARGE));
         assert_int_equal(cached(cache, &often, i % 3 == 0 ? "other" : "m"), i % 3 != 0);
         for (int k = 0; k < 3; k++) {
             const struct sample stranger = sample_draw(0);
             assert_true(cached(cache, &stranger, "m"));
-            assert_false(sign_cache_has(cache, stranger.key.point));
+            assert_false(sign_cache_has(cache, stranger.key.point, SIGN_TABLE_SMALL));
         }
     }
-    assert_true(sign_cache_has(cache, often.key.point));
-    for (int i = 0; i < 2 * SIGN_CACHE_OFTEN * (SIGN_CACHE_KEYS + 1); i++) {
+    assert_true(sign_cache_has(cache, often.key.point, SIGN_TABLE_LARGE));
+    for (int i = 0; i < 2 * SIGN_CACHE_OFTEN * (SIGN_CACHE_WAYS + 1); i++) {
         struct sample stranger;
         draw(&stranger, sizeof stranger);
         assert_false(cached(cache, &stranger, "m"));
     }
-    assert_false(sign_cache_has(cache, often.key.point));
+    assert_false(sign_cache_has(cache, often.key.point, SIGN_TABLE_LARGE));
     assert_true(cached(cache, &often, "m"));
+    sign_cache_free(cache);
+}
+
+static void hundreds_of_keys_that_sign_in_turn_get_small_tables(void **state)
+{
+    enum { KEYS = 400 };
+    struct sample samples[KEYS];
+    struct sign_cache *cache = sign_cache_new();
+    for (int i = 0; i < KEYS; i++) {
+        samples[i] = sample_draw(0);
+    }
+    for (int i = 0; i < KEYS * (SIGN_CACHE_AGAIN + 2); i++) {
+        const struct sample *s = &samples[i % KEYS];
+        assert_int_equal(sign_cache_has(cache, s->key.point, SIGN_TABLE_SMALL),
+                         i / KEYS >= SIGN_CACHE_AGAIN);
+        assert_false(sign_cache_has(cache, s->key.point, SIGN_TABLE_LARGE));
+        assert_int_equal(cached(cache, s, i % 3 == 0 ? "other" : "m"), i % 3 != 0);
+    }
     sign_cache_free(cache);
 }
 
@@ -230,7 +254,7 @@ static void a_key_of_mixed_order_is_judged_by_libsodium_however_often_it_signs(v
     sign_cache_free(cache);
 }
 
-enum { THREADS = 4, CROWD = 2 * SIGN_CACHE_KEYS };
+enum { THREADS = 4, CROWD = 2 * SIGN_CACHE_WAYS };
 
 struct crowd {
     struct sign_cache *cache;
@@ -274,6 +298,7 @@ int main(void)
         cmocka_unit_test(what_only_a_signer_can_craft_is_refused),
         cmocka_unit_test(only_keys_of_prime_order_have_tables),
         cmocka_unit_test(a_frequent_key_has_a_table_among_strangers_until_it_falls_silent),
+        cmocka_unit_test(hundreds_of_keys_that_sign_in_turn_get_small_tables),
         cmocka_unit_test(a_key_of_mixed_order_is_judged_by_libsodium_however_often_it_signs),
         cmocka_unit_test(threads_share_a_cache),
     };
