@@ -131,6 +131,12 @@ def run(parser, args, results):
             print(f"{stage:10}{suites:22} {name}")
         sys.exit(0)
     began = time.monotonic()
+    if args.full:  # the likeliest failures come first
+        first = [build.split_off("ci") for build in builds]
+        schedule.run_builds(first, results)
+        if results:
+            say(f"== the ci tier took {(time.monotonic() - began) / 60:.1f} minutes; "
+                f"{sum(result.failed for result in results)} of {len(results)} tests failed")
     schedule.run_builds(builds, results)
     results.extend(map(schedule.run_script, scripts))
     say(f"== {len(rows)} tests and their builds took {(time.monotonic() - began) / 60:.1f} minutes")

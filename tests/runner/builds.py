@@ -1,5 +1,6 @@
 """A meson build directory: configuring it, building what tests need, and running them."""
 import contextlib
+import copy
 import json
 import os
 import subprocess
@@ -58,6 +59,15 @@ class Build:
         self.registered: list[Test] = []
         self.selected: list[Test] = []
         self.spare_targets = False  # also build what no test needs, such as benchmarks
+        self.log_name = "testlog"
+
+    def split_off(self, tier: str) -> "Build":
+        """Moves the selected tests of that tier to another run in the same directory."""
+        part = copy.copy(self)
+        part.log_name = f"testlog-{tier}"
+        part.selected = [test for test in self.selected if tiers.includes(tier, self.stage, test)]
+        self.selected = [test for test in self.selected if test not in part.selected]
+        return part
 
     def introspect(self, what: str) -> Any:
         with open(f"{self.folder}/meson-info/intro-{what}.json", encoding="utf-8") as f:
@@ -110,14 +120,14 @@ class Build:
             timeout_factor: int) -> list[Result]:
         """One result for each test, also if meson ends early."""
         began = time.monotonic()
-        log = f"{self.folder}/meson-logs/testlog-{group}.json"
+        log = f"{self.folder}/meson-logs/{self.log_name}-{group}.json"
         with contextlib.suppress(FileNotFoundError):
             os.remove(log)
         suites = {suite for test in tests for suite in test.suites}  # names repeat across suites
         missing = [test.name for test in tests]
         code, output = execute(
             ["nice", f"-n{niceness}", "meson", "test", "-C", self.folder, "--no-rebuild",
-             "--print-errorlogs", f"--logbase=testlog-{group}", f"--num-processes={jobs}",
+             "--print-errorlogs", f"--logbase={self.log_name}-{group}", f"--num-processes={jobs}",
              f"--timeout-multiplier={timeout_factor}", *(f"--suite={s}" for s in sorted(suites)),
              *dict.fromkeys(missing)], f"{self.stage} {group}")
         results = []

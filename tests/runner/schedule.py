@@ -32,6 +32,8 @@ def group_of(test: tiers.Test) -> str:
 
 def run_builds(builds: list[Build], results: list[Result]) -> None:
     """Appends to results as it goes, so that an interrupted run has a summary too."""
+    builds = [build for build in builds if build.selected]
+
     def make(build: Build) -> bool:
         failure = build.compile(0 if build is builds[0] else BUILD_NICENESS)
         if failure:

@@ -27,7 +27,7 @@ STAGES = {"plain": STAGES["plain"],
           "asan": Stage("build-asan", "gcc", (), ("unit", "sim", "sanitized"),
                         ("unit", "sanitized"), ("integration",))}
 QUICK, FULL_ONLY, DECLARED_SKIPS = ["varies"], ["lo*"], [("data", "no data")]
-SLOW_UNIT_TESTS = []
+SLOW_UNDER_ASAN = []
 """
 
 
@@ -53,6 +53,9 @@ def tiers_and_skips(root):
     assert not list(root.glob("build*/long")), "only what a tier needs is built"
     expect(root, "--full --without-ci", 0, "3 passed, 0 failed, 0 skipped", "plain: long",
            "asan: long", "platforms | fresh root")
+    output = expect(root, "--full small long", 0, "4 passed, 0 failed, 0 skipped")
+    first, _, rest = output.partition("0 of 2 tests failed")
+    assert "small" in first and "long" not in first and "long" in rest, output
     assert len(expect(root, "--full --list", 0, "platforms").splitlines()) == 8
     expect(root, "--stages asan --suites integration --list", 0, "varies", "new")
     expect(root, "small smal", 2, "", "no selected test matches 'smal'")
@@ -65,7 +68,7 @@ def tiers_and_skips(root):
 
 
 def slow_tests_run_once(root):
-    append(root / "tests/runner/tiers.py", "SLOW_UNIT_TESTS = ['small']\n")
+    append(root / "tests/runner/tiers.py", "SLOW_UNDER_ASAN = ['small']\n")
     append(root / "meson.build", "test('nodes', sh, suite: ['integration', 'sanitized'])\n")
     assert expect(root, "--ci --list small nodes", 0, "nodes").split()[::3] == ["plain", "asan"]
     assert len(expect(root, "--full --list small nodes", 0, "small").splitlines()) == 4

@@ -65,10 +65,13 @@ FULL_ONLY = [
     "decades", "slow_disk", "idle",           # minutes of waiting
 ]
 
-# The ci tier runs slow tests in one stage only: these in the plain one, and the suite `sanitized`
-# under ASan.
-SLOW_UNIT_TESTS = ["server_layout", "cli_founding", "cli_manual", "ledger_accounts",
-                   "storage_logfault", "*_property"]
+# The ci tier runs slow tests in one stage only: these in the plain one, and the rest of the suite
+# `sanitized` under ASan.
+SLOW_UNDER_ASAN = [
+    "snapshot", "server_layout", "cli_founding", "cli_manual", "storage_logfault", "*_property",
+    "audit", "audit_export", "ledger_accounts", "ledger_capacity", "ledger_erasures",
+    "ledger_proposals", "ledger_restart",
+]
 
 # The only skips that the ci and full tiers accept: a test, and words of its SKIP line.
 DECLARED_SKIPS = [
@@ -100,8 +103,8 @@ def suites_of(tier: str, stage: str) -> tuple[str, ...]:
 
 def left_to_another_stage(stage: str, test: Test) -> bool:
     if stage == "plain":
-        return "sanitized" in test.suites and not matches(test.name, QUICK)
-    return stage == "asan" and "unit" in test.suites and matches(test.name, SLOW_UNIT_TESTS)
+        return "sanitized" in test.suites and not matches(test.name, QUICK + SLOW_UNDER_ASAN)
+    return stage == "asan" and matches(test.name, SLOW_UNDER_ASAN)
 
 
 def includes(tier: str, stage: str, test: Test) -> bool:
@@ -123,7 +126,7 @@ def mistakes(stage: str, tests: list[Test]) -> list[str]:
     found = [f"no stage runs the test '{test.name}'; give it one of the suites "
              f"{', '.join(sorted(SUITES))}" for test in tests if test.suites.isdisjoint(SUITES)]
     if stage == "plain":
-        listed = [*QUICK, *FULL_ONLY, *SLOW_UNIT_TESTS, *(name for name, _ in DECLARED_SKIPS)]
+        listed = [*QUICK, *FULL_ONLY, *SLOW_UNDER_ASAN, *(name for name, _ in DECLARED_SKIPS)]
         found += [f"tests/runner/tiers.py lists '{pattern}', which matches no test"
                   for pattern in unmatched(listed, [test.name for test in tests])]
     return found
