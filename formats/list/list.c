@@ -8,12 +8,27 @@
 
 enum { ROWS_STEP = 1024, ALLOCATION_OVERHEAD = 16 };
 
+/* A C string would end there. NUL bytes that only pad a cell lose nothing. */
+static bool has_text_after_nul(struct bytes text)
+{
+    for (size_t i = 1; i < text.size; i++) {
+        if (text.data[i - 1] == '\0' && text.data[i] != '\0') {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool keep_row(void *ctx, const struct row *row)
 {
     struct list *l = ctx;
     l->bytes += sizeof *row + (row->count * sizeof *row->cells);
     for (size_t i = 0; i < row->count; i++) {
         l->bytes += row->cells[i].text.size + ALLOCATION_OVERHEAD;
+        if (has_text_after_nul(row->cells[i].text)) {
+            find_fault(l->findings, LIST_AT(l, row), row->cells[i].text,
+                       "this cell contains an invisible control character; enter it again");
+        }
     }
     if (l->bytes > LIST_BYTES_MAX) {
         find_fault(l->findings, LIST_AT(l, row), bytes_of(NULL, 0),

@@ -16,7 +16,10 @@ foreach folder, parts : {
     ['apply', 'attestations', 'erase_list', 'folded', 'inputs', 'recovery'], [ledger_world_dep], [],
   ],
   'meter': [['workbook', 'documents', 'table', 'curve'], [meter_dep], []],
-  'list': [['events'], [list_dep, crypto_dep], []],
+  'list': [
+    ['events'], [list_dep, crypto_dep],
+    files('../../cli/billing/people.c', '../../cli/billing/people_parts.c'),
+  ],
   'net': [['frame', 'http', 'session', 'wire'], [net_dep], files('../unit/net/echo.c')],
   'proto': [
     ['envelope', 'block', 'record', 'genesis', 'service', 'chunks'], [proto_dep, protobuf_c_dep], [],

@@ -1,8 +1,9 @@
-/* Target: any file as a list of events and as a member list. The first byte chooses options. */
+/* Target: any file as a list of events, members and people. The first byte chooses options. */
 #include <stdio.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "cli/billing/people.h"
 #include "tests/unit/formats/list/sample.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -22,6 +23,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     (void)snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
     json_decref(
         sample_events(path, bytes_text((data[0] & 1) != 0 ? "plan" : "admit"), &options, &f));
+    struct people people;
+    people_read(path, (data[0] & 1) != 0 ? NULL : "solar", &people, &f);
+    people_done(&people);
     findings_done(&f);
     (void)close(fd);
     return 0;

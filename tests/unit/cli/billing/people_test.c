@@ -72,11 +72,31 @@ static void streets_get_their_numbers(void **state)
     check_all(&WHOLE, 1, PEOPLE_ADDRESS);
 }
 
+static void a_nul_byte_does_not_cut_a_cell_short(void **state)
+{
+    static const char ROW[] = "m1\0"
+                              "7;Ida Berg\n";
+    struct findings f = {0};
+    struct people people;
+    char *path = try_file("people.csv", "party;name\n");
+    FILE *file = fopen(path, "ab");
+    assert_non_null(file);
+    assert_int_equal(fwrite(ROW, sizeof ROW - 1, 1, file), 1);
+    assert_int_equal(fclose(file), 0);
+    people_read(path, NULL, &people, &f);
+    try_remove(path);
+    assert_null(people_find(&people, "m1"));
+    assert_int_equal(f.fault_count, 1);
+    findings_done(&f);
+    people_done(&people);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(names_are_joined),
         cmocka_unit_test(streets_get_their_numbers),
+        cmocka_unit_test(a_nul_byte_does_not_cut_a_cell_short),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
