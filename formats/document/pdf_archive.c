@@ -172,6 +172,7 @@ static bool convert(qpdf_data q, struct bytes pdf, const struct pdf_metadata *m)
         return false;
     }
     qpdf_set_minimum_pdf_version(q, "1.7");
+    qpdf_set_object_stream_mode(q, qpdf_o_disable); /* cairo writes them only from 1.18 on */
     qpdf_set_deterministic_ID(q, QPDF_TRUE);
     qpdf_set_newline_before_endstream(q, QPDF_TRUE);
     return (qpdf_write(q) & QPDF_ERRORS) == 0;
