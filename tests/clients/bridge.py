@@ -179,6 +179,7 @@ def restarts(town, chance):
         bridge.wait_log(f"message on 'town/{place.upper()}/up'", chance.randint(1, 5))
         bridge.stop(9)
         bridge.start()
+        bridge.wait_log(": watching ")  # the old process may have delivered already
         town.delivered(place, "the bridge is killed while it submits")
 
 
