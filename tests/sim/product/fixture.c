@@ -13,6 +13,7 @@
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "crypto/sign.h"
+#include "ledger/state/level.h"
 #include "proto/envelope.h"
 #include "proto/genesis.h"
 #include "rules/rules.h"
@@ -548,6 +549,11 @@ static const char *encode_args(struct fixture *f, const struct request *r, struc
         snprintf(text, sizeof text, "guest%llu", (unsigned long long)number);
         memset(public, 0, sizeof public);
         memcpy(public, r->id, sizeof r->id);
+        if (f->level >= LEVEL_3) { /* earlier levels take any bytes as a key */
+            struct sign_key *key = sign_key_from_seed(public);
+            sign_key_public(key, public);
+            sign_key_free(key);
+        }
         rules_args_put_text(ret, "party", bytes_text(text));
         rules_args_put_octets(ret, "key", bytes_of(public, sizeof public));
         return "party_add";

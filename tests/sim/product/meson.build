@@ -69,11 +69,11 @@ foreach first : [1, 51, 101, 151]
   )
 endforeach
 
-# Institutions vote from the start on.
+# The level of new ledgers: institutions vote from the start on.
 test(
   'product_council',
   sim_product,
-  args: ['--level', '2', '--seed', '1001', '--count', sim_sanitized ? '10' : '40'],
+  args: ['--level', '3', '--seed', '1001', '--count', sim_sanitized ? '10' : '40'],
   suite: 'sim',
   timeout: 600,
 )
@@ -100,7 +100,7 @@ test(
 test(
   'product_liveness',
   sim_product,
-  args: ['--liveness', '--level', '2', '--count', sim_sanitized ? '10' : '100'],
+  args: ['--liveness', '--level', '3', '--count', sim_sanitized ? '10' : '100'],
   suite: 'sim',
   timeout: 300,
 )

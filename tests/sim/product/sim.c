@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "ledger/state/level.h"
 #include "tests/sim/product/check.h"
 #include "tests/sim/product/client.h"
 #include "tests/sim/product/council.h"
@@ -35,7 +36,7 @@ static const char HELP[] =
     "  --count N      so many seeds, one after the other (1)\n"
     "  --steps N      events with faults; then all heals and must become well (20000)\n"
     "  --nodes N      3, 5 or 7; by default the seed says\n"
-    "  --level 2      founds the ledger at level 2, where institutions vote from the start on\n"
+    "  --level N      founds the ledger at this level (1); from 2, institutions vote at once\n"
     "  --off F,...    these faults never happen; a list of all: --off help\n"
     "  --profile NAME general (all faults), calm (none), network, disks, crashes: some classes\n"
     "  --slow-leader  the leader's disk becomes slow; it must hand over (with --profile calm)\n"
@@ -329,11 +330,11 @@ static void parse(int argc, char **argv, struct run *run)
         fprintf(stderr, "sim: --nodes is 3, 5 or 7\n");
         exit(2);
     }
-    if (o->level != 1 && o->level != 2) {
-        fprintf(stderr, "sim: --level is 1 or 2\n");
+    if (o->level < 1 || o->level > LEVEL_KNOWN) {
+        fprintf(stderr, "sim: --level is 1 to %d\n", LEVEL_KNOWN);
         exit(2);
     }
-    if (o->level == 2) { /* no older release can run it */
+    if (o->level > 1) { /* no older release can run it */
         run->options.off |= faults_parse("upgrade");
     }
 }
