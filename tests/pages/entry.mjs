@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash, createPrivateKey, createPublicKey } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { PAGES } from "./lab.mjs";
 import { play } from "./stage.mjs";
 import { othersStayUnseen, PAY } from "./strangers.mjs";
@@ -105,7 +105,11 @@ async function checkElsewhere(stage, page, [receipt, policy]) {
   await stage.audit(page, "check");
   const verify = `${stage.build}/verify/concordat-verify`;
   execFileSync(verify, ["receipt", receipt.path, "--policy", policy.path]);
-  for (const name of ["index.html", "pages.js", "qr-reader.js", "pages.css", "icon.svg"]) {
+  const guide = readFileSync(`${stage.root}/docs/how-to/govern/verify-receipts.md`, "utf8");
+  const names = /"\$site"\/\{(.*)\}/.exec(guide)[1].split(",");
+  const fixed = readdirSync(`${PAGES}/served`).filter((name) => !name.endsWith(".ui.json"));
+  assert.deepEqual(names.sort(), fixed.sort(), "the guide compares every file of the site");
+  for (const name of names) {
     const copy = async (node) => (await fetch(`${stage.url(node)}/${name}`)).text();
     const built = readFileSync(`${PAGES}/served/${name}`, "utf8");
     assert.ok((await copy("ville")) === built && (await copy("energie")) === built, name);
