@@ -73,7 +73,8 @@ static const struct config_key KEYS[] = {
      "program that the job runner (`/desk/`) executes, or `none`; if left out, the installed "
      "`concordat`, if present"},
     {AT(managers), PARTIES, false, 0, "[pmo.roquefort]",
-     "parties that may upload files, besides tokens and the institution's signers of contracts"},
+     "parties that may upload files, besides tokens and the institution's signers of contracts; "
+     "if left out, no others"},
     {AT(registrar), PATH, false, 0, "registrar.json",
      "profile with one officer's key, used to add and revoke the keys of signed-in users; if left "
      "out, sign-up is disabled"},

@@ -79,7 +79,7 @@ static void print_option(const struct option *o)
     snprintf(left, sizeof left, "--%s%s%s", o->name, o->placeholder == NULL ? "" : " ",
              o->placeholder == NULL ? "" : o->placeholder);
     const char *text = o->help;
-    printf("  %-28s", left);
+    printf("  %-26s  ", left);
     for (const char *end; (end = strchr(text, '\n')) != NULL; text = end + 1) {
         printf("%.*s\n%-30s", (int)(end - text), text, "");
     }

@@ -329,7 +329,7 @@ static err take_contracts(struct spec *s, const json_t *root, struct genesis *g)
         TRY(read_text_file(s, path, CONTRACT_BYTES_MAX, &g->contracts[i]));
         TRY(check_contract(s, g, path, g->contracts[i]));
         path = resolve(s, path);
-        /* A genesis is sorted, so the mandate registry would always come too late. */
+        /* Below level 3, which --level may yet choose, the mandate registry would come later. */
         if (fallback_exists(g->contracts[i])) {
             struct buf previous;
             path = fallback_choose(path, s->a);
