@@ -35,6 +35,14 @@ function keyTowards(element) {
   return before ? "Shift+Tab" : "Tab";
 }
 
+/** In the page: an object that records whether the next key goes to another element. */
+function nextKey(element) {
+  const key = { missed: false };
+  const record = ({ target }) => Object.assign(key, { missed: target !== element });
+  addEventListener("keydown", record, { capture: true, once: true });
+  return key;
+}
+
 /** In the page: the digits of a date or month in the order in which its field takes them. */
 function digitsOf(_, text) {
   const [year, month, day] = text.split("-");
@@ -76,8 +84,11 @@ const person = {
 
   async press(target) {
     const control = await this.reach(target);
-    const box = await control.evaluate(({ type }) => type === "checkbox" || type === "radio");
-    await this.keyboard.press(box ? "Space" : "Enter");
+    const [type, inMain] = await control.evaluate((one) => [one.type, !!one.closest("main")]);
+    // A screen that finishes loading moves the focus from outside <main> to its heading.
+    const key = inMain ? undefined : await control.evaluateHandle(nextKey);
+    await this.keyboard.press(["checkbox", "radio"].includes(type) ? "Space" : "Enter");
+    if (await key?.evaluate(({ missed }) => missed).catch(() => false)) await this.press(target);
   },
 
   async enter(target, text) {
