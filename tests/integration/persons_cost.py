@@ -18,6 +18,8 @@ PERSONS, PAGE, RATIO_MAX = 1000, 200, 1.1
 # Nearly as many as are noted one by one. Beside fewer, what a node does once a second is several
 # hundredths of the count, or is not, as the second falls.
 DIETS = 4000
+# Callgrind counts `rep movsb` and `rep stosb` once per byte, so one moved buffer would add 1 %.
+NO_REP = ":".join(f"glibc.cpu.x86_rep_{name}_threshold={1 << 30}" for name in ("movsb", "stosb"))
 
 
 def pages_of(town):
@@ -68,6 +70,14 @@ def load(town, node):
             *(word for name, value in options.items() for word in ("--" + name, str(value)))]
 
 
+def under_load(town, node):
+    said = subprocess.check_output([*load(town, node), "--seconds", "4", "--reads", "--local"])
+    count = next(fact["events"] for fact in map(json.loads, said.splitlines()) if "events" in fact)
+    cost = instructions(town.bench, node) // count
+    harness.note(f"{count} balances at {cost} instructions")
+    return cost
+
+
 def measure(town, node, calls):
     time.sleep(3)  # after a vote a node reads its certificates again, and signs a head
     for name, institution, call, each, rounds in calls:
@@ -77,9 +87,8 @@ def measure(town, node, calls):
         for fields in each * rounds:
             assert not isinstance(reader.ask(call, **fields), str)
         yield name, instructions(town.bench, node) // (len(each) * rounds)
-    said = subprocess.check_output([*load(town, node), "--seconds", "8", "--reads", "--local"])
-    count = next(fact["events"] for fact in map(json.loads, said.splitlines()) if "events" in fact)
-    yield "balances, 32 in flight", instructions(town.bench, node) // count
+    # What a node does once, or once a second, only adds to a count.
+    yield "balances, 32 in flight", min(under_load(town, node) for _ in range(3))
 
 
 def main(bench, _args):
@@ -99,8 +108,11 @@ def main(bench, _args):
             {"child": f"p{first + i}", "no": 1, "text": "no nuts"} for i in range(PERSONS)))
     town.enter("lea", MEALS, "give", {"creditor": "tom", "amount": 1})
     bench.kill(node, 15)
-    bench.lab.node(node)["within"] = ["valgrind", "--tool=callgrind",
-                                      f"--callgrind-out-file={bench.folder}/count"]
+    # A TLS handshake costs as much as a thousand reads, and meson's MALLOC_PERTURB_ triples each.
+    bench.lab.node(node)["within"] = [
+        "env", "-u", "MALLOC_PERTURB_", f"GLIBC_TUNABLES={NO_REP}", "valgrind", "--tool=callgrind",
+        "--toggle-collect=SSL_do_handshake", "--collect-atstart=yes",
+        f"--callgrind-out-file={bench.folder}/count"]
     bench.start(node)
     bench.wait_well(120)
     town.agree("setting_change", name="closed_books", value="false")
