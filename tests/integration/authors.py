@@ -138,7 +138,7 @@ def test(bench: harness.Bench, args: object) -> None:
     if bench.level == 1:
         needs_level(bench, grown)
         names_released(bench, "0.1")
-        bench.run("upgrade", "raise")
+        bench.raise_level()
         names_released(bench, "0.2")
     bench.run("contract", "deploy", grown)
     harness.note("a ledger of level 2 takes the text that needs it")

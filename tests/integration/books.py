@@ -220,7 +220,8 @@ def main(bench, args):
     """All calls by all roles; --gateway: again through a gateway."""
     bench.up(3)
     check("books      open" in bench.run("status").stdout, "at level 1 the books are open")
-    bench.run("upgrade", "raise")
+    bench.raise_level()
+    bench.wait_migrated()
     check("books      open" in bench.run("status").stdout, "and stay so when the level is raised")
     paid, noted = fill(bench)
     rows = table(paid, noted)

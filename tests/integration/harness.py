@@ -239,6 +239,13 @@ class Bench:
                 time.sleep(0.1)
         self.run("upgrade", "raise", *options)
 
+    def wait_migrated(self):
+        """After a raise from level 1. Until then, a call without retries may find its node paused."""
+        for name in self.nodes:
+            self.wait_log(name, "the state has its new layout", 120)
+        self.wait_well()
+        self.wait_level()
+
     def wait_level(self, seconds=120):
         """Waits until every node, asked by itself, says the same height and digest."""
         deadline = time.time() + seconds

@@ -19,17 +19,18 @@ HEAD_INTERVAL_S = 1.0  # of a genesis that does not say otherwise
 class Client:
     """One client that pays and asks for receipts."""
 
-    def __init__(self, bench):
+    def __init__(self, bench, connect=lab_client.Line):
+        self.connect = connect
         scratch = os.path.join(bench.folder, "stubs")
         os.makedirs(scratch)
         self.access = lab_client.Access(bench.lab.folder, scratch)
         self.draw = random.Random(5)
         self.paid = []
-        self.lines = {name: lab_client.Line(self.access, name) for name in bench.nodes}
+        self.lines = {name: connect(self.access, name) for name in bench.nodes}
 
     def renew(self, name):
         self.lines[name].close()
-        self.lines[name] = lab_client.Line(self.access, name)
+        self.lines[name] = self.connect(self.access, name)
 
     def pay(self, name, wait, timeout=30):
         envelope, request_id, _ = self.access.pay("ada", "ben", 1, self.draw)

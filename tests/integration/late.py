@@ -47,7 +47,7 @@ def one_client(bench, clock):
     done = add_authority(bench, "ville", "early", REFUSED)
     check("certificate expired" in done.stderr, f"level 1 lets nobody in: {done.stderr.strip()}")
     renew_client(bench, "keys")
-    bench.run("upgrade", "raise")
+    bench.raise_level()
     size = bench.facts()["size"]
     renew_client(bench, "keys", days=1)
     clock.go(4)

@@ -4,6 +4,7 @@ Receipts and statements of before and after are proved by one policy; nodes that
 go on.
 """
 import os
+import time
 
 import harness
 import heads
@@ -11,6 +12,20 @@ import lab_client
 from harness import check
 
 COSIGNED = 1
+
+
+class RetryingLine(lab_client.Line):
+    """After the raise, each node is briefly unavailable while it switches to the migrated state."""
+
+    def call(self, path, request, reply_type, timeout):
+        deadline = time.monotonic() + timeout
+        while True:
+            try:
+                return super().call(path, request, reply_type, timeout)
+            except lab_client.Refused as error:
+                if not str(error).startswith("UNAVAILABLE") or time.monotonic() > deadline:
+                    raise
+            time.sleep(0.1)
 
 
 def names_ledger(receipt):
@@ -39,22 +54,28 @@ def grown(bench, client, name, before, policy):
 def test(bench, _args):
     bench.up(3)
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
-    client = heads.Client(bench)
+    client = heads.Client(bench, RetryingLine)
     nodes = list(bench.nodes)
-    before = client.pay(nodes[0], COSIGNED)[0].receipt
+    first = client.pay(nodes[0], COSIGNED)[0]
+    heads.wait_cosigned(bench, first.outcomes[0].position + 1)
+    before = first.receipt
     old = client.policy(nodes[0])
     check(not names_ledger(before) and "ledger_id" not in old, "level 1: nothing names the ledger")
 
-    bench.run("upgrade", "raise")
-    away = [name for name in nodes if name != bench.leader()][0]
+    bench.raise_level()
+    leader = bench.leader()
+    away = [name for name in nodes[1:] if name != leader][0]  # the audit reads from the first
     bench.kill(away)  # its state on disk may be older than the raise, and what it has signed newer
-    after = client.pay(bench.leader(), COSIGNED)[0].receipt
-    new = client.policy(bench.leader())
+    after = client.pay(nodes[0], COSIGNED)[0].receipt
+    new = client.policy(nodes[0])
     check(names_ledger(after) and "\n# ledger_id " in new, "level 2: heads and policy name it")
     for receipt, when in ((before, "before"), (after, "after")):
         for policy, whose in ((old, "old"), (new, "new")):
             check(heads.proved(bench, "receipt", receipt, policy),
                   f"a receipt of {when} the raise, by the {whose} policy")
+    # Before the kill: a node does not sync its table of earlier heads.
+    told = bench.json("audit")
+    check(told["ok"] and told["heads"] > 1, f"an audit holds {told['heads']} heads of both forms")
 
     for name in nodes:
         if name != away:
@@ -70,7 +91,8 @@ def test(bench, _args):
     statement(bench, client, away, new)
     grown(bench, client, away, before, new)
     told = bench.json("audit")
-    check(told["ok"] and told["heads"] > 1, f"an audit holds {told['heads']} heads of both forms")
+    check(told["ok"] and told["cosigned_size"] > last.outcomes[0].position,
+          "an audit after the restart reaches a head that covers the last payment")
     bench.wait_well()  # on a busy machine an alarm comes and goes; one that accuses a node stays
     facts = bench.facts()
     check((facts["level"], facts["draft"]) == (2, False), "status is well, and says level 2")

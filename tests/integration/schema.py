@@ -287,6 +287,7 @@ def main(bench: harness.Bench, _args: Any) -> None:
         check("party_add" in first and "vote" not in first, "level 1 has no votes")
         bench.wait_well()
         bench.raise_level()
+        bench.wait_migrated()
     governance(node)
     bench.run("contract", "deploy", EVERY)
     node.agrees("every.kind")
