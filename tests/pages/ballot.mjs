@@ -67,7 +67,7 @@ async function voteAgain(stage, page) {
 async function lyingGateway(stage) {
   const at = `${BOOTH}/${codesOf(stage, "centre")[10]}`;
   const page = await stage.visit({ lang: "nl", at, viewport: PHONE }, async (blank) => {
-    await blank.route(`${stage.url()}/desk/ballot-cast`, (route) => route.fulfill({ json: {} }));
+    await blank.route("**/desk/ballot-cast", (route) => route.fulfill({ json: {} }));
     await blank.route(`${stage.url()}/desk/ballot-status`, (route) =>
       route.fulfill({ json: { title: "Forged", phase: "annulled" } }),
     );

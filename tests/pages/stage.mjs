@@ -109,9 +109,11 @@ class Stage extends Lab {
     const page = withKeyboard(await context.newPage(), lang);
     if (prepare !== undefined) {
       const blank = { contentType: "text/html", body: '<link rel="icon" href="data:,">' };
-      await page.route("**/blank", (route) => route.fulfill(blank), { times: 1 });
+      await page.route("**/blank", (route) => route.fulfill(blank));
       await page.goto(`${this.url(node)}/blank`);
       await prepare(page);
+      // Not `times: 1`: that turns interception off in the background while `prepare` adds routes.
+      await page.unroute("**/blank");
     }
     await page.goto(`${this.url(node)}/${at}`);
     return page;
