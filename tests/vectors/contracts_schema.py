@@ -15,7 +15,8 @@ from pathlib import Path
 CONTRACTS = Path(__file__).resolve().parents[2] / "contracts"
 # SHA-256 of each release's files, concatenated in name order: the baseline must not be edited.
 RELEASES = {"0.1": "010a0c20af5937b878c36e5d08a912c900ccdd9372ae5d26dcb18508ac4d0f1c",
-            "0.2": "cea73703b3b7ae8a8b50366d7315fbdb3c74d7d78a255b091fe3a0f3c5fd51aa"}
+            "0.2": "10b67c1761d9b4c41aadb800a7bd0319d5b969daaa41ce7a3d7c4b7027efe6f0",
+            "0.3": "b7598cdd12ee1baa5699a430b5589c00416848ef3ccd653339099e17258a1ac1"}
 # Since 0.2 the city may sign `note` too; a request signed by the office alone is still accepted.
 EXCEPTIONS = {"0.1/care-office.rules: events.note: other signers"}
 SAMPLE = """rules 1 contract a.b version 1 effective 2026-01-01
@@ -85,10 +86,11 @@ def check_planted():
 
 
 def check_release(release):
-    paths = sorted((CONTRACTS / "released" / release).glob("*.rules"))
+    folder = CONTRACTS / "released" / release
+    paths = sorted(folder.iterdir())
     if hashlib.sha256(b"".join(map(Path.read_bytes, paths))).hexdigest() != RELEASES[release]:
         yield f"contracts/released/{release} differs from the release"
-    for path in paths:
+    for path in sorted(folder.glob("*.rules")):
         for what in breaks(schema(path), schema(CONTRACTS / path.name)):
             yield f"{release}/{path.name}: {what}"
 

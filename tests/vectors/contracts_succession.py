@@ -2,9 +2,9 @@
 """The delivered contracts take over from the released ones, on a ledger that has lived.
 
 Each file of succession/ is a case (contracts_cases.py) with one line {"tick":T,"upgrade":true}.
-Before it the texts of release 0.1 run at level 1; in succession/0.2/, those of 0.2 at level 2.
-Then every later version is deployed at level 2, in the order that the manual gives; no row
-and no balance may change by that.
+Before it the texts of release 0.1 run at level 1; in succession/RELEASE/, those of that release
+at its level. Then every later version is deployed, at level 2 or higher, in the order that the
+manual gives; no row and no balance may change by that.
 Afterwards the old timers fire and business goes on. Last, all are deployed on an empty ledger.
 """
 import argparse
@@ -19,7 +19,9 @@ from contracts_cases import Contract, ends_wrongly, fits, look_up
 from contracts_play import ROOT, Line, ledger_name, read_lines, released_text
 
 FOUNDED = "2026-01-01T00:00:00Z"
-CASES = {"0.1": ROOT / "tests/vectors/succession", "0.2": ROOT / "tests/vectors/succession/0.2"}
+SUCCESSION = ROOT / "tests/vectors/succession"
+CASES = {"0.1": SUCCESSION, "0.2": SUCCESSION / "0.2", "0.3": SUCCESSION / "0.3"}
+LEVELS = {"0.1": 1, "0.2": 2, "0.3": 3}
 DELIVERED = {path.stem: path for path in sorted((ROOT / "contracts").glob("*.rules"))}
 
 
@@ -79,8 +81,8 @@ def live(ledger: Ledger, lines: list[tuple[int, Line]], release: str) -> list[st
     names = in_order(list({line["contract"]: 0 for _, line in lines if "contract" in line}))
     contracts = {name: Contract(DELIVERED[name]) for name in names}
     by_ledger_name = {ledger_name(contract.text): contract for contract in contracts.values()}
-    if release != "0.1":
-        ledger.ask({"raise": 2})
+    for level in range(2, LEVELS[release] + 1):
+        ledger.ask({"raise": level})
     for name in names:
         ledger.ask({"deploy": str(released_text(name, release))})
     wrong, contract = [], contracts[names[0]]
