@@ -12,7 +12,7 @@ from pathlib import Path
 import python_package
 from typescript_package import harness
 
-from harness import check
+from harness import check, equal
 from templates import new
 
 sys.path.insert(0, f"{harness.ROOT}/deploy/stories")
@@ -226,7 +226,7 @@ def main(bench, args):
         town.recorded("p8", 8)
     attempts, orders = town.receiver.attempts, town.receiver.orders
     check(all(status == 204 for _, _, status in attempts), "every signature is valid")
-    check([order["data"] for order in orders.values()] == [
+    equal([order["data"] for order in orders.values()], [
         {"sensor": f"bike.{place}", "episode": 1, "contractor": FIRM} for place in PLACES],
         "the contractor has each of its triggers under one key, in order, and no rival's")
     check(len(attempts) > len(set(attempts)) == len(orders), "retries repeat key and body")

@@ -16,7 +16,7 @@ from typescript_package import HERE, harness
 
 import recover
 import recover_again
-from harness import check
+from harness import check, equal
 
 CONTRACT, CLERK, PILOT, SKIPPER = "harbour.dues", "pmo.roquefort", "enedis", "supplier.surplus"
 NOT_C = ("python", "node", "gateway")  # C has these calls only through concordat_call
@@ -126,7 +126,7 @@ def requests(clients):
                    actions=["complain"])
     check(own({"entries": bench.lines("watch", "--action", "complain", profile=clients.profile)}),
           "so does the command")
-    check(http_entries(bench, actions=["complain"]) == [], "a call without `requests` is unchanged")
+    equal(http_entries(bench, actions=["complain"]), [], "a call without `requests` is unchanged")
     left = clients.submit("leave", PILOT, who=SKIPPER, **args)
     seen = clients.expect("the reader of some effects does not get the request", entry_has(
         party="", request_id="", args={}, request_sifted=True), position=left)
@@ -177,9 +177,9 @@ def backends(clients):
     clients.expect("a cursor file is saved every second entry", lambda r: [
         e["saved"] - start for e in r["entries"][2:]] == [2, 2, 4], position=start, cursor="b",
         every=2)
-    check(clients.saved("b")["next_position"] == start + 5, "and at the end")
-    check(output(sys.executable, "backend.py", clients.profile) == 2, "asyncio and fork()")
-    check(output("node", "backend.mjs", clients.profile) == 15, "JSON.stringify and signals")
+    equal(clients.saved("b")["next_position"], start + 5, "and at the end")
+    equal(output(sys.executable, "backend.py", clients.profile), 2, "asyncio and fork()")
+    equal(output("node", "backend.mjs", clients.profile), 15, "JSON.stringify and signals")
 
 
 def recovery(bench, clients):

@@ -24,7 +24,7 @@ from typescript_package import HERE, harness
 
 import recover
 import recover_again
-from harness import check
+from harness import check, equal, wait_for
 
 CONTRACT, DESK, MEMBER = "tool.library", "pmo.roquefort", "supplier.surplus"
 PEOPLE = ["ada", "bo", MEMBER]
@@ -32,13 +32,6 @@ TOOLS = ["saw", "Saw", "007", "", "'); drop table concordat_records; --", '%s ? 
          "a\uffff0"]
 DAYS = ["2021-01-01", "2024-01-01"]  # of versions 1 and 2
 SECRET = "crutches after surgery"
-
-
-def wait(holds, what):
-    deadline = time.monotonic() + 180
-    while not holds():
-        assert time.monotonic() < deadline, f"timed out: {what}"
-        time.sleep(0.02)
 
 
 @contextlib.contextmanager
@@ -58,7 +51,8 @@ def postgresql():
         with subprocess.Popen([tools / "postgres", "-Ddata", "-F", "-h", "", "-k", folder,
                                "--log_min_messages=panic"], **options) as server:
             try:
-                wait(lambda: not subprocess.call([tools / "pg_isready", "-qh", folder]), "postgres")
+                wait_for(lambda: not subprocess.call([tools / "pg_isready", "-qh", folder]),
+                         "postgres")
                 with psycopg.connect(host=folder, user="admin", dbname="postgres",
                                      autocommit=True) as db:
                     db.execute("create role reports login")
@@ -96,7 +90,7 @@ class Copy:
         def reached():
             assert self.process.poll() is None, f"{self.name}: the mirror has ended"
             return self.select("next_position from concordat_mirror")[0][0] > position
-        wait(reached, f"{self.name} at {position}")
+        wait_for(reached, f"{self.name} at {position}", seconds=180)
 
     def select(self, query):
         def plain(value):
@@ -146,8 +140,8 @@ def compare(ledger, copies, size, when):
         [(till,)] = copy.select("sum(quanta) from concordat_postings where family = 'till'")
         assert int(till) == ledger.balance(CONTRACT, "till").count
         assert copy.select("count(*) from concordat_records") == [(size,)]
-        check(sorted(copy.select("position, family, keys, amount from concordat_postings"))
-              == postings, f"{copy.name} {when}: {len(rows)} rows and {len(postings)} postings")
+        equal(sorted(copy.select("position, family, keys, amount from concordat_postings")),
+              postings, f"{copy.name} {when}: {len(rows)} rows and {len(postings)} postings")
 
 
 def types(ledger, copies, draw):
@@ -163,9 +157,9 @@ def types(ledger, copies, draw):
             (stamp, "2026-07-01", b"\0\xff", True, -1, '[{"no":9223372036854775807,'
              '"label":"é\\u0000"}]', "1.25", 5, 7) for stamp in stamps], rows
         assert copy.select("title from tool_library_manual") == [(title,)]
-        check(copy.select("name, fields from concordat_emits")
-              == [("repaired", '{"who":"ada"}')] * 2, f"{copy.name}: every type arrives exactly")
-    check(os.stat(copies[0].target).st_mode & 0o077 == 0, "the SQLite file is private")
+        equal(copy.select("name, fields from concordat_emits"),
+              [("repaired", '{"who":"ada"}')] * 2, f"{copy.name}: every type arrives exactly")
+    equal(os.stat(copies[0].target).st_mode & 0o077, 0, "the SQLite file is private")
     return len(sent)
 
 
@@ -234,8 +228,8 @@ def erasure(bench, ledger, copies):
     bench.run("erase", str(last))
     for copy in copies:
         copy.reach(last + 1)
-        check(copy.select(query) == [(None, None, True)] * 2, f"{copy.name} follows an erasure")
-    wait(lambda: not stored(), "the erased text leaves the SQLite files")
+        equal(copy.select(query), [(None, None, True)] * 2, f"{copy.name} follows an erasure")
+    wait_for(stored, "the erased text leaves the SQLite files", lambda found: not found, 180)
     entry = next(ledger.watch(from_position=first))
     check(entry.erased and entry.effects and not (entry.party or entry.request_id or entry.args),
           "and a watch no longer has the request")
@@ -247,7 +241,7 @@ def takeover(ledger, copies):
     for copy in copies:
         Mirror(ledger, copy.target, CONTRACT).run()
     send(ledger, [lend()])
-    check([copy.process.wait(180) for copy in copies] == [1, 1], "a second mirror ends the first")
+    equal([copy.process.wait(180) for copy in copies], [1, 1], "a second mirror ends the first")
     return 1
 
 

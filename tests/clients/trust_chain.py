@@ -7,7 +7,6 @@ import os
 import shutil
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 import python_package
@@ -15,7 +14,7 @@ import typescript_package
 from typescript_package import HERE, harness
 
 import gateways
-from harness import check
+from harness import check, equal, wait_for
 
 CLERK, PATIENCE = "pmo.roquefort", 120
 KEPT, ERASED = "1", "2"  # the first two payments
@@ -23,12 +22,8 @@ PAY = ["submit", "transfer.roquefort", "pay", "--as", CLERK, "--arg", "debtor=le
        "creditor=tom", "--arg", "amount=1 EUR"]
 
 
-def until(holds, text):
-    deadline = time.monotonic() + PATIENCE
-    while not holds():
-        assert time.monotonic() < deadline, text
-        time.sleep(0.1)
-    check(True, text)
+def succeeded(done):
+    return done.returncode == 0
 
 
 class Operators:
@@ -58,25 +53,22 @@ class Operators:
                 "certificate": f"{i}/node/node.crt", "head_key": f"{i}/node/head.key.pub"}
 
     def settle(self):
-        def settled():
-            code, facts = self.bench.status()
-            return code == 0 and not facts["pending"]
-        until(settled, "the ledger is healthy")
+        wait_for(self.bench.status, "the ledger is healthy",
+                 lambda status: status[0] == 0 and not status[1]["pending"])
         self.run(*PAY, "--receipt", "latest.receipt")
 
     def replace(self, i):
         options = [f"--{key.replace('_', '-')}={value}"
                    for key, value in self.new_machine(i, f"{i}2").items()]
-        until(lambda: self.run("node", "replace", i, f"{i}2", *options,
-                               code=(0, 1)).returncode == 0,
-              f"{i} is replaced")
+        wait_for(lambda: self.run("node", "replace", i, f"{i}2", *options, code=(0, 1)),
+                 f"{i} is replaced", succeeded)
         Path(i, "nodes.txt").write_text(self.run("node", "list", "--bootstrap").stdout)
         self.configure(i, bootstrap="nodes.txt")
         self.bench.start(i)
         self.settle()
-        until(lambda: self.run("policy", "--verified", "--node", i, code=(0, 1, 3),
-                               profile=first_day()).returncode == 0,
-              f"{i}2 proves its keys from the genesis")
+        wait_for(lambda: self.run("policy", "--verified", "--node", i, code=(0, 1, 3),
+                                  profile=first_day()),
+                 f"{i}2 proves its keys from the genesis", succeeded)
 
     def rotate_governance_key(self, i):
         key = f"{i}/keys/governance.key"
@@ -184,9 +176,9 @@ def change_members(ops):
     ops.settle()
     ops.run("policy", "--verified", profile="cli.json")
     ops.run("institution", "remove", "harbour")
-    until(lambda: "quorum" in (text := ops.run("policy", "--verified", profile="cli.json",
-                                               code=(0, 1)).stdout) and "harbour" not in text,
-          "a client follows the departure of an institution")
+    wait_for(lambda: ops.run("policy", "--verified", profile="cli.json", code=(0, 1)).stdout,
+             "a client follows the departure of an institution",
+             lambda policy: "quorum" in policy and "harbour" not in policy)
 
 
 def recoveries(ops, clients):
@@ -198,14 +190,15 @@ def recoveries(ops, clients):
     ops.recover(2, "before-rotation")
     clients_follow(ops, clients, "after a recovery from an older backup")
 
-    until(lambda: ops.run("upgrade", "raise", "--draft", code=(0, 1, 3)).returncode == 0,
-          "the ledger is at level 3")
+    if ops.bench.level < 3:
+        wait_for(lambda: ops.run("upgrade", "raise", "--draft", code=(0, 1, 3)),
+                 "the ledger is at level 3", succeeded)
     ops.backup("level-3")
     ops.rotate_cas("ca3")
     ops.propose(3, "level-3", *(f"--ca={i}={i}/ca3/ca.crt" for i in ops.all))
     ops.recover(3, "level-3")
     clients_follow(ops, clients, "after a second recovery that carries the CAs")
-    check(len(learned("cli.json", "authorities")["authorities"]) == 3, "the old CAs are revoked")
+    equal(len(learned("cli.json", "authorities")["authorities"]), 3, "the old CAs are revoked")
     history_is_kept(ops, "after two recoveries")
 
 
@@ -276,9 +269,9 @@ def main(bench, args):
         clients_follow(ops, clients, "with new nodes and CAs")
         history_is_kept(ops, "with new nodes")
         named_nodes(ops)
-        until(answers, "a running gateway follows its node's replacement and new CA")
+        wait_for(answers, "a running gateway follows its node's replacement and new CA")
         recoveries(ops, clients)
-        until(answers, "and the recoveries")
+        wait_for(answers, "and the recoveries")
     revoked_keys(ops, clients)
 
 

@@ -9,7 +9,7 @@ import time
 import grpc
 import harness
 import lab_client
-from harness import check
+from harness import check, note, wait_for
 
 
 def read(*path):
@@ -31,10 +31,8 @@ def renew_node(bench, name, authority):
     bench.run("keygen", "node", name, "--institution-dir", bench.lab.path(name, authority), "--dir",
               bench.lab.path(name, "node"), "--renew")
     os.kill(bench.lab.pid(name), signal.SIGHUP)
-    deadline = time.time() + 10
-    while bench.log(name).count("certificate reloaded") == before and time.time() < deadline:
-        time.sleep(0.05)
-    check(bench.log(name).count("certificate reloaded") > before, f"{name} has a new certificate")
+    wait_for(lambda: bench.log(name), f"{name} has a new certificate",
+             lambda log: log.count("certificate reloaded") > before, 10)
 
 
 def clients(bench, access, certificate):
@@ -72,15 +70,15 @@ def exchange(bench, access):
     opened = clients(bench, access, old)
     for line in opened:
         line.status(20)
-    check(True, "until an authority ends, its clients go on")
+    note("until an authority ends, its clients go on")
     for name in bench.nodes:
         bench.run("authority", "end", bench.lab.path(name, "keys", "ca.crt"), "--as", name)
-    time.sleep(1.5)
-    check(all(refuses(line) for line in opened), "then no node answers them, on open connections")
+    wait_for(lambda: [refuses(line) for line in opened],
+             "then no node answers them, on open connections", all, 10)
     check(all(refuses(line) for line in clients(bench, access, old)), "nor on new ones")
     for line in clients(bench, access, read(bench.lab.path("ville", "client", "client.crt"))):
         line.status(20)
-    check(True, "renewed clients get in at every node")
+    note("renewed clients get in at every node")
     facts = bench.facts()
     check(facts["term"] == term and links_lost(bench) == lost,
           "no link between nodes was lost, and nobody was elected")
@@ -96,7 +94,7 @@ def away(bench):
         bench.run("authority", "end", bench.lab.path(name, "next", "ca.crt"), "--as", name)
     bench.start("social")
     bench.wait_level(30)
-    check(True, "a node that was off while two authorities were exchanged is level again")
+    note("a node that was off while two authorities were exchanged is level again")
     last = bench.run("authority", "end", bench.lab.path("ville", "later", "ca.crt"), "--as",
                      "ville", code=1)
     check("add the next one first" in last.stdout, "the last authority stays")
@@ -139,7 +137,7 @@ def main(bench, args):
         watch.process.wait()
     newest = "later" if os.path.exists(bench.lab.path(bench.nodes[0], "later")) else "next"
     bench.run("audit", bench.nodes[0], profile=bench.officer(newest))
-    check(True, "the audit finds nothing wrong")
+    note("the audit finds nothing wrong")
 
 
 if __name__ == "__main__":

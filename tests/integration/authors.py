@@ -6,7 +6,7 @@ import json
 import os
 
 import harness
-from harness import check
+from harness import check, equal
 
 CLUB = "village.club"
 OFFICE = "pmo.roquefort"
@@ -62,7 +62,7 @@ def right_form(bench: harness.Bench) -> None:
     check("members.csv:2: args.since: date expected" in said_of_list
           and "members.csv:3: args.price: EUR/kWh expected; a number with its unit: 0.12 EUR/kWh"
           in said_of_list, f"import members: {said_of_list}")
-    check(records(bench) == before, "none of it was sent")
+    equal(records(bench), before, "none of it was sent")
 
 
 def missing_row(bench: harness.Bench) -> None:

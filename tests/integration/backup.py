@@ -11,7 +11,7 @@ import time
 
 import harness
 import snapshot
-from harness import check
+from harness import check, equal, wait_for
 
 KIB = 1 << 10
 
@@ -53,7 +53,7 @@ def first_backup(bench, node, folder):
     proved = verify(bench, folder)
     check(proved["proved"] and proved["size"] > 0,
           f"it is proved up to record {proved['size'] - 1}")
-    check(content_of(made["backup"]) == before, "the proof has not touched it")
+    equal(content_of(made["backup"]), before, "the proof has not touched it")
 
 
 def node_tells(bench, node, folder):
@@ -63,11 +63,7 @@ def node_tells(bench, node, folder):
     for name in bench.nodes:
         bench.kill(name, 15)
         bench.start(name)
-    deadline = time.time() + 30
-    told = None
-    while time.time() < deadline and not told:
-        told = (bench.status(node)[1] or {}).get("backup")
-        time.sleep(0.2)
+    told = wait_for(lambda: (bench.status(node)[1] or {}).get("backup"), "status shows a backup")
     check(told and told["records"] == proved["size"],
           f"status tells when a backup with {proved['size']} records was proved")
     bench.wait_well()
@@ -101,10 +97,10 @@ def interrupted_one(bench, node, folder):
     while not glob.glob(os.path.join(other, "new", "state", "*.sst")) and time.time() < deadline:
         time.sleep(0.01)
     process.kill()
-    check(process.wait() == -signal.SIGKILL, "a backup was killed while it copied")
-    check(bench.json("backup", "list", other)["backups"] == [], "it does not count")
+    equal(process.wait(), -signal.SIGKILL, "a backup was killed while it copied")
+    equal(bench.json("backup", "list", other)["backups"], [], "it does not count")
     made = take(bench, node, other)["backup"]
-    check(sorted(os.listdir(other)) == sorted([os.path.basename(made), "lock"]),
+    equal(sorted(os.listdir(other)), sorted([os.path.basename(made), "lock"]),
           "the next one has removed it")
 
 
@@ -214,7 +210,7 @@ def leaves_node(bench, node, folder):
     bench.kill(node, signal.SIGTERM)
     before = {f: os.stat(f).st_ctime_ns for f in files_of(data)}
     bench.run("backup", folder, "--data", data)
-    check({f: os.stat(f).st_ctime_ns for f in files_of(data)} == before,
+    equal({f: os.stat(f).st_ctime_ns for f in files_of(data)}, before,
           f"none of the {len(before)} files of the node was touched")
     check(verify(bench, folder)["proved"], "and that backup is proved by the heads on its disk")
 

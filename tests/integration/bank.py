@@ -10,7 +10,7 @@ from typing import Any
 import harness
 import pain_rules
 import play_bank
-from harness import check
+from harness import check, equal
 
 SOLAR, OWN, SUPPLIER = "solar.roquefort", "pmo.roquefort", "supplier.surplus"
 Payments = dict[str, play_bank.Payment]  # by IBAN
@@ -120,7 +120,7 @@ def lists(desk: Desk) -> None:
         with open(other, "wb") as f:
             f.write(content)
         if said is None:
-            check(desk.export("--dry-run", people=other) == clean, "a French list gives the same")
+            equal(desk.export("--dry-run", people=other), clean, "a French list gives the same")
         else:
             done = desk.run("export", "--due", str(desk.day), "--out", desk.path("out"),
                             people=other, code=2)
@@ -162,8 +162,8 @@ def export_twice(desk: Desk) -> Any:
     check(len(files) == 2 and [read(b["file"]) for b in again["batches"]] == files
           and not any(b["new"] for b in again["batches"]), "again, elsewhere: the same two files")
     old = desk.export("--edition", "2009", out="old")
-    check([pain_rules.read(read(b["file"]))[0] for b in old["batches"]]
-          == ["pain.001.001.03", "pain.008.001.02"], "and in the older edition")
+    equal([pain_rules.read(read(b["file"]))[0] for b in old["batches"]],
+          ["pain.001.001.03", "pain.008.001.02"], "and in the older edition")
     later = json.loads(desk.run("export", "--due", str(desk.day + datetime.timedelta(7)), "--json",
                                 "--out", desk.path("later")).stdout)
     check(not later["batches"] and len(later["open"]) == 2 and desk.records() == before,
@@ -180,7 +180,7 @@ def refused_order(desk: Desk, exported: Any) -> Payments:
           "a batch of another sum is not guessed at")
     batch = next(b["batch"] for b in exported["batches"] if b["way"] == "collect")
     for withdrawn in (1, 0):
-        check(desk.bench.json("bank", "withdraw", SOLAR, batch, "home")["withdrawn"] == withdrawn,
+        equal(desk.bench.json("bank", "withdraw", SOLAR, batch, "home")["withdrawn"], withdrawn,
               f"{withdrawn} withdrawn")
     check(desk.book(statement, "--dry-run")["equal"] and wallets(desk, "bakery") == [-50220],
           "a dry run says that it would fit")
@@ -213,7 +213,7 @@ def returns(desk: Desk, payments: Payments) -> None:
               f"{name}: ordered again and booked; a second import records nothing")
         with zipfile.ZipFile(desk.path("all.zip"), "a") as archive:
             archive.write(statement, name + ".xml")
-    check(wallets(desk, OWN) == [1555 - 300 * len(play_bank.STYLES)], "the organiser bore the fees")
+    equal(wallets(desk, OWN), [1555 - 300 * len(play_bank.STYLES)], "the organiser bore the fees")
     told = desk.book(desk.path("all.zip"), statement)
     check(told["statements"] == len(play_bank.STYLES) + 1 and not told["booked"],
           "an archive of them all books nothing either")
@@ -237,7 +237,7 @@ def transfers(desk: Desk) -> None:
                                                code=2).stderr, f"--assign {words} is refused")
     for who in ("roof", SUPPLIER, SUPPLIER):
         desk.book(statement, "--assign", f"{stranger.ref}={who}", "--skip", rent.ref)
-    check(wallets(desk, "home", "roof", SUPPLIER) == [500, 0, 0], "assigned wrongly, and corrected")
+    equal(wallets(desk, "home", "roof", SUPPLIER), [500, 0, 0], "assigned wrongly, and corrected")
     late.pending = False
     told = desk.book(desk.statement(first=first), "--assign", f"{rent.ref}={OWN}")
     check([b["who"] for b in told["booked"]] == [OWN, "bakery"]

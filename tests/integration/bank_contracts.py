@@ -12,7 +12,7 @@ import harness
 import play_bank
 from bank import Desk, ordered, read
 from decades import Clock
-from harness import check
+from harness import check, equal
 
 TEXTS = ("market", "trigger", "local", "tax", "solar-keys", "solar-shares", "solar-bill",
          "mandates", "documents", "care-office", "care", "care-recovery")
@@ -42,14 +42,14 @@ def deploy(bench: Any) -> None:
 
 def pay_in(desk: Desk, who: str, cents: int, text: str = "") -> None:
     desk.bank.receive(desk.next_day(), cents, desk.ibans[who], text)
-    check(len(desk.book(desk.statement())["booked"]) == 1, f"{desk.contract}: {who} pays in")
+    equal(len(desk.book(desk.statement())["booked"]), 1, f"{desk.contract}: {who} pays in")
 
 
 def settle(desk: Desk, due: dict[str, int], account: str) -> None:
     for comes_back in (True, False):
         desk.next_day()
         exported = desk.export()
-        check(ordered(exported) == due, f"{desk.contract} orders {str(ordered(exported)):.200}")
+        equal(ordered(exported), due, f"{desk.contract} orders {str(ordered(exported)):.200}")
         payments = [p for batch in exported["batches"] for p in desk.bank.take(batch["file"])]
         for payment in payments if comes_back else ():
             desk.bank.give_back(payment, desk.day)
@@ -75,7 +75,7 @@ def trigger(bench: Any) -> None:
     desk.submit(CITY, ("install", {"id": "s1", "gateway": CITY, "contractor": "bus", "most": 900}),
                 ("fund_budget", {"amount": "120 EUR"}),
                 *(("count", {"id": "s1", "seq": n, "t": now, "value": 60}) for n in (1, 2, 3)))
-    check([(x["who"], x["why"]) for x in desk.export()["left"]] == [("bus", "no IBAN in the list")],
+    equal([(x["who"], x["why"]) for x in desk.export()["left"]], [("bus", "no IBAN in the list")],
           "a contractor who is not in the list is named")
     settle(Desk(bench, desk.contract, CITY, ["bus"]), {"bus": -12000}, "at_bank")
 

@@ -10,7 +10,7 @@ import time
 import harness
 from bank import Desk, ordered
 from decades import Clock
-from harness import check
+from harness import check, equal
 
 TAX = "city.tax"
 HOMES = {"tax.office": "ville", "council.dam": "ville", "tax.collector": "social",
@@ -99,13 +99,13 @@ def main(bench, _args):
     desk.send(exported)
     desk.bank.receive(day(2), 30000, desk.ibans["piet"], "W-003")
     go(day(4))
-    check(state() == ["due", "due", "due", 0, 0], "reminders wait for the statement")
+    equal(state(), ["due", "due", "due", 0, 0], "reminders wait for the statement")
     book(0, 3)
     go(day(60))
-    check(state() == ["paid", "enforcement", "reminded", 1600, 3000],
+    equal(state(), ["paid", "enforcement", "reminded", 1600, 3000],
           "the direct debit was in time, the transfer after the due date was not")
     book(-3, -1)
-    check(state() == ["paid", "paid", "reminded", 800, 0],
+    equal(state(), ["paid", "paid", "reminded", 800, 0],
           "a forgotten statement reverses the fee, the penalty and the enforcement")
 
 

@@ -20,7 +20,7 @@ from typing import Any
 
 import books
 import harness
-from harness import check
+from harness import check, equal, note
 
 try:
     import openpyxl
@@ -174,7 +174,7 @@ def check_numbers(bills: Json) -> None:
         numbers = [d["number"] for d in bill["sold"]]
         assert numbers == list(range(1, len(numbers) + 1)), (bill["party"], numbers)
         assert all(d["holds"] and not d["missing"] for d in bill["sold"]), bill["sold"]
-    check(True, "each seller numbers its documents without a gap, and none lacks anything")
+    note("each seller numbers its documents without a gap, and none lacks anything")
 
 
 def check_tables(town: Community, bills: Json, stem: str) -> None:
@@ -216,7 +216,7 @@ def check_files(town: Community, contract: str, bills: Json) -> None:
     check("Société c01" not in page.text and os.stat(stem + "-c02.html").st_mode & 0o77 == 0,
           "a page has nothing of a neighbour, and is its owner's alone")
     town.run(contract, "--html", town.path("all.html"))
-    check(Page(town.path("all.html")).tags["article"] == len(bills), "one page can have them all")
+    equal(Page(town.path("all.html")).tags["article"], len(bills), "one page can have them all")
     table = town.run(contract, "--people", town.people).stdout
     row = next(line.split() for line in table.splitlines() if line.startswith("c02 "))
     check(Decimal(row[6]) * 100 == -owed and len(table.splitlines()) == len(bills) + 1,
@@ -224,16 +224,16 @@ def check_files(town: Community, contract: str, bills: Json) -> None:
 
 
 def check_sight(town: Community, contract: str, bills: Json, profiles: Json) -> None:
-    check(town.bills(contract, profile=profiles[OFFICE]) == bills, "the organiser's key sees all")
+    equal(town.bills(contract, profile=profiles[OFFICE]), bills, "the organiser's key sees all")
     for party in ("c01", "p01"):
-        check(town.bills(contract, profile=profiles[party]) == {party: bills[party]},
+        equal(town.bills(contract, profile=profiles[party]), {party: bills[party]},
               f"{party} gets the same bill with its own profile, and no other")
     began = time.monotonic()
     others = town.bills(contract, profile=profiles["energie"], code=(0, 1))
     print(f"another institution's client in {time.monotonic() - began:.2f} s")
     check(others == {p: bills[p] for p in bills if p == SUPPLIER}, "a client gets its parties'")
-    check(["partial view" in town.run(contract, profile=profiles[party]).stderr
-           for party in ("c01", OFFICE)] == [True, False], "only a partial list has a notice")
+    equal(["partial view" in town.run(contract, profile=profiles[party]).stderr
+           for party in ("c01", OFFICE)], [True, False], "only a partial list has a notice")
     said = town.run(contract, "--member", "c02", profile=profiles["c01"], code=1)
     check("OTHERS_DATA" in said.stderr and not said.stdout, "a neighbour's is refused")
 
@@ -304,7 +304,7 @@ def solar(town: Community, profiles: Json) -> None:
     check_print(town, os.path.join(town.path(SOLAR), town.month + "-c01.html"))
     town.enter(SOLAR, "correct_price", OFFICE,
                {"meter": "p01", "period": town.first, "price": "0.25 EUR/kWh", "reason": "typo"})
-    check(codes(town.bills(SOLAR)["c01"]) == {"repriced"}, "so is a corrected price")
+    equal(codes(town.bills(SOLAR)["c01"]), {"repriced"}, "so is a corrected price")
 
 
 def set_prices(town: Community, contract: str) -> None:
@@ -381,7 +381,7 @@ def small_month(town: Community, contract: str, energy: str) -> None:
 def other_months(town: Community) -> None:
     later = str(town.first + datetime.timedelta(days=100))[:7]
     bills = town.bench.lines("bill", SOLAR, later, "--member", "c01", "--member", "c02")
-    check([(b["accounts"][0]["opening_cents"], b["accounts"][0]["moves"]) for b in bills] ==
+    equal([(b["accounts"][0]["opening_cents"], b["accounts"][0]["moves"]) for b in bills],
           [(town.cents(f"{SOLAR}/wallet[{c}]"), []) for c in ("c01", "c02")],
           "what was posted before a month is its opening balance")
     town.deploy("solar.rules", "sun.past", words={str(town.first): "2024-03-01"})

@@ -10,7 +10,7 @@ import time
 import uuid
 
 import harness
-from harness import Skip, check
+from harness import Skip, check, equal
 
 UNIT = "concordat-node"
 # What the test cannot wait for: the unit says 30 s, 5 s and 90 s.
@@ -177,13 +177,13 @@ def starts(bench, machine, others):
     while "waits for other nodes" not in machine.show("StatusText") and time.time() < deadline:
         time.sleep(0.1)
     time.sleep(2 * START_S)
-    check(machine.show("ActiveState") == "activating", f"after twice the {START_S} s of a start it "
+    equal(machine.show("ActiveState"), "activating", f"after twice the {START_S} s of a start it "
           f"still may: {machine.show('StatusText')}")
     for name in others:
         bench.start(name)
     done = machine.run("systemctl", "start", UNIT)
     check(done.returncode == 0, "`systemctl start` returns once it serves")
-    check(machine.show("NRestarts") == "0", f"without a second try: {machine.show('StatusText')}")
+    equal(machine.show("NRestarts"), "0", f"without a second try: {machine.show('StatusText')}")
     os.unlink(machine.path(f"etc/systemd/system/{UNIT}.service.d/start.conf"))
     machine.run("systemctl", "daemon-reload")
 
@@ -216,7 +216,7 @@ def reloads(bench, machine, name):
     check(done.returncode != 0, f"another key's is not: {done.stderr.splitlines()[0]}")
     check("is not this node's in the ledger" in machine.journal("--priority", "err"),
           "the journal has the reason, as an error")
-    check(machine.show("ActiveState") == "active", "the node goes on with the old one")
+    equal(machine.show("ActiveState"), "active", "the node goes on with the old one")
     machine.copy(os.path.join(folder, "node.crt"), "etc/concordat/node.crt")
 
 
@@ -233,8 +233,8 @@ def leaves(bench, machine, name):
     bench.run("node", "remove", name, "--node", bench.nodes[1])
     machine.wait("ActiveState", "failed")
     time.sleep(2)
-    check(machine.show("ActiveState") == "failed", "a removed node is not started again")
-    check(machine.show("ExecMainStatus") == "3", f"exit code 3: {machine.show('StatusText')}")
+    equal(machine.show("ActiveState"), "failed", "a removed node is not started again")
+    equal(machine.show("ExecMainStatus"), "3", f"exit code 3: {machine.show('StatusText')}")
 
 
 def main(bench, _args):

@@ -10,8 +10,8 @@ from typing import Any
 
 import harness
 from booted import ACCOUNTS, Machine
-from gateways import Gateway, wait_for
-from harness import Skip, check
+from gateways import Gateway
+from harness import Skip, check, wait_for
 from persons_town import Town
 
 from gateway_rights import Caller  # after the town, which skips where gRPC is missing

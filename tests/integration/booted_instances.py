@@ -11,7 +11,7 @@ from pathlib import Path
 import harness
 from booted import Machine
 from consortium import PARTY, Consortium, eventually, new_addresses
-from harness import Skip, check
+from harness import Skip, check, equal
 
 NAMES = ["care", "backup", "gateway"]  # two of them also occur in the names of the plain units
 
@@ -41,9 +41,9 @@ def follow_guide(machine, ledger):
         shutil.copytree(ledger.folder / name, machine.path(f"root/{name}/founding"))
         shell(machine, f"cd /root/{name}\n{node.replace('care', name)}")
     ledger.wait_healthy()
-    check(machine.run("setpriv", "--reuid=concordat-node-backup", "--regid=concordat-node-backup",
+    equal(machine.run("setpriv", "--reuid=concordat-node-backup", "--regid=concordat-node-backup",
                       "--clear-groups", "cat", "/etc/concordat@care/node.key",
-                      "/var/lib/concordat@care/identity").stderr.count("Permission denied") == 2,
+                      "/var/lib/concordat@care/identity").stderr.count("Permission denied"), 2,
           "three instances run, and one cannot read another's key or data")
 
     ledger.run("submit", "transfer.roquefort", "pay", "--as", PARTY, "--arg", "debtor=lea",
@@ -58,7 +58,7 @@ def follow_guide(machine, ledger):
     address = new_addresses()[0]
     shell(machine, f"cd /root/care; sed -i s/127.0.0.1:7180/{address}/"
                    f" founding/gateway/gateway.yaml\n{gateway}")
-    check(eventually(lambda: health(address)) == 200, "the gateway reaches its node")
+    equal(eventually(lambda: health(address)), 200, "the gateway reaches its node")
 
 
 def health(address):

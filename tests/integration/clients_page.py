@@ -14,7 +14,7 @@ import subprocess
 import sys
 
 import harness
-from harness import check
+from harness import check, equal
 
 try:
     from cryptography import x509
@@ -182,7 +182,7 @@ def table(page):
 
 def errors(bench, page, languages):
     rows, steps = table(page), wrong_steps(bench)
-    check(list(rows) == list(steps), f"the page has a row for each of {len(steps)} wrong steps")
+    equal(list(rows), list(steps), f"the page has a row for each of {len(steps)} wrong steps")
 
     def both(step):
         with concurrent.futures.ThreadPoolExecutor() as pool:

@@ -7,7 +7,7 @@ from typing import Any
 import harness
 from bank import Desk, ordered
 from cosigners import register
-from harness import check
+from harness import check, equal
 from import_files import deploy
 
 OWN, MONTH = "pmo.roquefort", datetime.date(2026, 7, 1)
@@ -56,7 +56,7 @@ def main(bench: Any, args: Any) -> None:
     desk.submit(OWN, *[("pay_tax", {"period": str(MONTH), "seller": p, "tax": "vat",
                                     "total": "1.23 EUR", "receiver": p}) for p in PRODUCERS])
     exported = desk.export()
-    check(ordered(exported) == {**dict.fromkeys(MEMBERS, 160), **dict.fromkeys(PRODUCERS, -656)},
+    equal(ordered(exported), {**dict.fromkeys(MEMBERS, 160), **dict.fromkeys(PRODUCERS, -656)},
           "members are debited, sellers get their price and their VAT")
     desk.send(exported)
     check(desk.book(desk.statement())["equal"] and

@@ -22,7 +22,7 @@ import community
 import decades
 import harness
 import play_bank
-from harness import check
+from harness import check, equal
 
 Day = datetime.date
 Readings = dict[int, dict[str, int]]  # by the start of a quarter-hour and by point: mWh
@@ -380,7 +380,7 @@ def main(bench: harness.Bench, args: argparse.Namespace) -> None:
                 print(f"{today}: the bank holds {euros(year.bank.balance())}", flush=True)
     wallets = {who: bench.json("balance", f"{CONTRACT}/wallet[{who}]")["quanta"]
                for who in year.ibans}
-    check(wallets == dict.fromkeys(year.ibans, 0) | {ORGANISER: year.bank.balance()},
+    equal(wallets, dict.fromkeys(year.ibans, 0) | {ORGANISER: year.bank.balance()},
           "in the end nobody owes or is owed, and what the bank holds is the organiser's")
     check(all(numbers == set(range(1, len(numbers) + 1)) for numbers in year.numbers.values()),
           f"each of {len(year.numbers)} sellers has numbered its documents without a gap")

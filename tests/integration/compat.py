@@ -14,7 +14,7 @@ import time
 
 import harness
 import metrics
-from harness import check
+from harness import check, note
 
 HOUR = 3600
 PLACE = ("127.77.144.1", 7100)
@@ -219,7 +219,7 @@ def later_versions(bench, name):
     bench.start(name)
     bench.wait_log(name, f"alarm: node {bench.nodes[-1]} of ")
     bench.kill(name)
-    check(True, "the evidence of a lie is told again")
+    note("the evidence of a lie is told again")
     segment = sorted(os.listdir(os.path.join(data, "log")))[-3]
     for path, version_at, end in (
             ("identity", 0, None), ("starts", 0, None), ("signed", 0, None),

@@ -14,7 +14,7 @@ import time
 import harness
 import members
 import upgrade
-from harness import check
+from harness import check, note, wait_for
 
 YEARS, DAY = 12, 86400
 
@@ -56,7 +56,10 @@ class Town:
             self.bench.run("keygen", "node", node, "--institution-dir",
                            self.bench.lab.path(home, self.authority[home]), "--dir",
                            self.bench.lab.path(node, "node"), "--renew")
+            reloads = self.bench.log(node).count("certificate reloaded")
             os.kill(self.bench.lab.pid(node), signal.SIGHUP)
+            wait_for(lambda: self.bench.log(node), f"{node} reloads its certificate",
+                     lambda log: log.count("certificate reloaded") > reloads)
         self.bench.run("keygen", "client", "lab", "--institution-dir",
                        self.bench.lab.path("ville", self.authority["ville"]), "--dir",
                        self.bench.lab.path("ville", "client"), "--renew")
@@ -88,7 +91,6 @@ class Town:
                        name)
         self.authority[name] = "next"
         self.renew()
-        time.sleep(1)
         self.bench.run("authority", "end", self.bench.lab.path(name, old, "ca.crt"), "--as", name)
         self.exchanged.add(("authority", name))
 
@@ -222,9 +224,9 @@ def main(bench, args):
     policy = os.path.join(bench.folder, "policy")
     bench.run("policy", "--out", policy)
     bench.run("receipt", "verify", first, "--policy", policy)
-    check(True, "the receipt of the first day holds on the last")
+    note("the receipt of the first day holds on the last")
     bench.run("audit", bench.nodes[0])
-    check(True, "the audit from genesis finds nothing wrong")
+    note("the audit from genesis finds nothing wrong")
 
 
 if __name__ == "__main__":

@@ -14,8 +14,8 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import harness
-from gateways import Answer, Gateway, Headers, wait_for
-from harness import check
+from gateways import Answer, Gateway, Headers
+from harness import check, equal, wait_for
 from persons_town import PAY, Town
 
 from gateway_rights import Caller  # after the town, which skips where gRPC is missing
@@ -123,7 +123,7 @@ def pages(town: Town) -> None:
               set(policy.values()) == {"'none'", "'self'", "'script'"} and
               policy["default-src"] == policy["frame-ancestors"] == "'none'" and
               head.headers["referrer-policy"] == "no-referrer", "a policy without exceptions")
-        check(gateway.ask("GET", "/profile.json").json() == {
+        equal(gateway.ask("GET", "/profile.json").json(), {
             "origin": town.profile["origin"], "ledger_id": town.ledger_id, "desk": [],
             "nodes": [{"name": name, "institution": name, "gateway": url}
                       for name, url in zip(("energie", "ville", "social"), urls)]},
@@ -139,7 +139,7 @@ def pages(town: Town) -> None:
         os.remove(os.path.join(site, "index.html"))
         gateway.process.send_signal(signal.SIGHUP)
         wait_for(lambda: "pages stay" in gateway.log(), "SIGHUP")
-        check(gateway.ask("GET", "/", tag).body == b"new", "SIGHUP takes new pages, if whole")
+        equal(gateway.ask("GET", "/", tag).body, b"new", "SIGHUP takes new pages, if whole")
 
 
 def settings(town: Town) -> None:
@@ -180,12 +180,12 @@ def keys(town: Town) -> None:
         for who in (lea.headers(), gateway.bearer("staff")):
             done = post(gateway, "proposal", who, {"options": {"number": "1"}}).json()
             assert done["exit"] == 0 and PAY in done["output"], done
-        check(post(gateway, "key-add", tom.headers(), key(public)).json()["exit"] == 1,
+        equal(post(gateway, "key-add", tom.headers(), key(public)).json()["exit"], 1,
               "a registrar adds no key to another institution's party")
         for job, text in (("key-add", public), ("key-revoke", old)):
             done = post(gateway, job, lea.headers(), key(text)).json()
             assert done["exit"] == 0, done
-        check(post(gateway, "key-add", lea.headers(), key(old)).brief() == (401, "SESSION_ENDED"),
+        equal(post(gateway, "key-add", lea.headers(), key(old)).brief(), (401, "SESSION_ENDED"),
               "the session of a key that was revoked adds none")
         town.profile["parties"]["lea"] = "new.key"
         handed(town, lea.session, Caller(town, gateway).open("lea").session)
@@ -315,7 +315,7 @@ def crowd(town: Town, gateway: Gateway, stand_in: StandIn) -> None:
         check(gateway.ask("GET", "/health").status == 200 and len(stand_in.runs()) <= 4,
               "four jobs run at once, and other calls go on")
         go = write(os.path.join(stand_in.folder, "go"), "")
-        check(sorted(c.result().status for c in calls) == [200] * 6 + [429] * 2,
+        equal(sorted(c.result().status for c in calls), [200] * 6 + [429] * 2,
               "others wait, three of a party")
     os.remove(go)
 

@@ -3,13 +3,12 @@ import datetime
 import json
 import os
 import re
-import time
 import urllib.request
 import zoneinfo
 
 import books
 import harness
-from gateways import wait_for
+from harness import wait_for
 from persons_town import Reader, Town, lab_client, public
 
 CARE, DOCUMENTS, MANDATES = "care.pgb", "documents.care", "registry.mandates"
@@ -155,12 +154,9 @@ def claim(holder, no):
 
 def patiently(reader, call, **fields):
     """Retries during elections; returns the answer or a final refusal."""
-    deadline = time.monotonic() + 60
-    while isinstance(answer := reader.ask(call, **fields), str) and answer not in (
-            "OTHERS_DATA", "DENIED", "NOT_FOUND"):
-        assert time.monotonic() < deadline, f"{call}: {answer}"
-        time.sleep(0.2)
-    return answer
+    def is_final(answer):
+        return not isinstance(answer, str) or answer in ("OTHERS_DATA", "DENIED", "NOT_FOUND")
+    return wait_for(lambda: reader.ask(call, **fields), call, is_final, 60)
 
 
 def read_case(reader):

@@ -5,7 +5,7 @@ import os
 import time
 
 import harness
-from harness import check
+from harness import check, equal
 from persons import Home
 from persons_town import Reader, Town
 
@@ -43,7 +43,7 @@ def main(bench, _args):
     check(other.outcome.clause == "0.4" and "9.00" not in str(other) and
           json.loads(other.outcome_json)["why"] == other.outcome.text,
           f"a rejection hides another's balance: {other.outcome.text}")
-    check(eva.looks() == logged, "and is logged for the owner of the account")
+    equal(eva.looks(), logged, "and is logged for the owner of the account")
 
 
 if __name__ == "__main__":

@@ -12,7 +12,7 @@ import lab_client
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
-from harness import check
+from harness import check, note
 
 SECONDS = 8
 
@@ -86,7 +86,7 @@ def keys_change(bench):
                      "--as", "ville.officer", code=1)
     check("KEY_REVOKED" in done.stderr, "an officer's key that was ended registers nobody")
     bench.run("key", "add", "ledger.ville", "--key", new["governance2"] + ".pub", "--as", "ville")
-    check(True, "an institution has its next governance key")
+    note("an institution has its next governance key")
 
 
 def main(bench, args):
@@ -106,7 +106,7 @@ def main(bench, args):
     check_cut(opened, 30, "a certificate was revoked")
     keys_change(bench)
     bench.run("audit", bench.nodes[0], profile=bench.officer())
-    check(True, "the audit finds nothing wrong")
+    note("the audit finds nothing wrong")
 
 
 if __name__ == "__main__":

@@ -18,7 +18,7 @@ import care
 import harness
 import recover
 import snapshot
-from harness import check
+from harness import check, equal
 
 ZSTD_FRAME = re.escape(bytes.fromhex("28b52ffd"))
 
@@ -125,7 +125,7 @@ def decide(case, paid, refused):
     for name in ("ville", "energie"):
         bench.wait_log(name, "nothing that was erased", 120)
     told = bench.json("erase", "status", paid, code=1)
-    check([n["node"].split("/")[-2] for n in told["nodes"] if not n["confirmed"]] == ["social"],
+    equal([n["node"].split("/")[-2] for n in told["nodes"] if not n["confirmed"]], ["social"],
           "the node that is down has not confirmed")
     bench.start("social")
 

@@ -10,7 +10,7 @@ import subprocess
 import time
 
 import harness
-from harness import check
+from harness import check, equal
 
 try:
     import authorities
@@ -85,9 +85,9 @@ def first_day(bench):
     done = bench.run("node", "list")
     check("not trusted" not in done.stderr,
           "a profile of the first day gets in after the exchange")
-    check(told(bench) == known, "and knows what the others know")
+    equal(told(bench), known, "and knows what the others know")
     forget(bench)
-    check(bench.status()[0] == 0, "its first command may be `status`, too")
+    equal(bench.status()[0], 0, "its first command may be `status`, too")
 
 
 def liar(bench):
@@ -102,7 +102,7 @@ def liar(bench):
     done = bench.run("node", "list")
     check(f"node {name} (" in done.stderr and "was altered" in done.stderr,
           f"a node that lies is named, with what it altered: {done.stderr.strip()}")
-    check(told(bench) == known, "and another one is asked")
+    equal(told(bench), known, "and another one is asked")
     forget(bench)
     done = bench.run("node", "list", "--node", name, "--deadline", "2", code=3)
     check("was altered" in done.stderr, "alone it convinces nobody")

@@ -11,7 +11,7 @@ import urllib.request
 
 import decades
 import harness
-from harness import check
+from harness import check, equal, note, wait_for
 
 sys.path.insert(0, os.path.join(harness.ROOT, "docs", "man"))
 import tables  # noqa: E402  it reads the steps
@@ -44,14 +44,12 @@ def asked(bench):
 
 def wait(bench, codes, words, what):
     """Until there are these alarms and no other of the two, and each says that."""
-    deadline = time.time() + 30
-    while time.time() < deadline:
-        code, alarms = asked(bench)
-        if set(alarms) == set(codes) and all(words in a["text"] for a in alarms.values()):
-            check(True, f"{what}: {'; '.join(a['text'] for a in alarms.values()) or 'no alarm'}")
-            return code, alarms
-        time.sleep(0.2)
-    raise AssertionError(f"{what}: {alarms}")
+    def expected(status):
+        _, alarms = status
+        return set(alarms) == set(codes) and all(words in a["text"] for a in alarms.values())
+    code, alarms = wait_for(lambda: asked(bench), what, expected, 30)
+    note(f"{what}: {'; '.join(a['text'] for a in alarms.values()) or 'no alarm'}")
+    return code, alarms
 
 
 def steps_shown(bench):
@@ -71,7 +69,7 @@ def live(bench, clock):
         left = "has ended" if days == 0 else f"has {days - 2} days left"
         _, alarms = wait(bench, {AUTHORITY, CERTIFICATE}, left, f"the step of {days} days")
         check(all(a["since"] > since.get(c, "") for c, a in alarms.items()), "they are new alarms")
-        check(set(steps_shown(bench).values()) == {days}, "monitors see the step")
+        equal(set(steps_shown(bench).values()), {days}, "monitors see the step")
         since = {c: a["since"] for c, a in alarms.items()}
     log = bench.log("ville")
     check(log.count("alarm: the certificate of social ") == len(steps) and

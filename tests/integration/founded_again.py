@@ -18,7 +18,7 @@ import faulty
 import harness
 import heads
 import lab_client
-from harness import check
+from harness import check, equal, note
 
 COSIGNED = 1
 HEAD, EVIDENCE = 20, 21  # frames
@@ -113,7 +113,7 @@ def attack(bench, level, raised):
     client, real = begin(bench)
     policy = client.policy(bench.leader())
     check(heads.proved(bench, "receipt", real[max(real)], policy), "a receipt of the real ledger")
-    check(heads.proved(bench, "receipt", trial[max(trial)], policy) == (level == 1),
+    equal(heads.proved(bench, "receipt", trial[max(trial)], policy), (level == 1),
           f"level {level}: one of the trial " + ("passes for one of it" if level == 1 else
                                                  "proves nothing in it"))
     if raised:
@@ -164,7 +164,7 @@ def goes_back(bench, client, accuser, judge):
     third = next(name for name in bench.nodes if name not in (accuser, judge))
     for name in (judge, third):
         bench.kill(name, 9)
-    time.sleep(2)  # an accuser that leads gives up
+    bench.wait_alarm(accuser, "no-quorum")  # an accuser that leads gives up
     for name in (judge, third):
         bench.start(name)
         client.renew(name)
@@ -191,7 +191,7 @@ def test(bench, args):
     check(not facts["alarms"], f"and nobody is accused: {facts['alarms']}")
     keeps(bench, accuser, *proof)
     bench.wait_well()
-    check(True, "a node that has such evidence on its own disk drops it")
+    note("a node that has such evidence on its own disk drops it")
     exported(bench)
 
 

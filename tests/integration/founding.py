@@ -13,7 +13,7 @@ import subprocess
 import time
 
 import harness
-from harness import check
+from harness import check, equal, note, wait_for
 
 PEOPLE = {"Anna": "ville", "Bruno": "energie", "Chloé": "social"}
 PASSPHRASE = "three people, one ledger"
@@ -136,14 +136,11 @@ def start_nodes(bench, desks):
 
 
 def wait_well(desk, seconds=30):
-    deadline = time.time() + seconds
-    while time.time() < deadline:
-        done = subprocess.run(["concordat", "status", "--json"], env=desk.environment,
+    def status():
+        return subprocess.run(["concordat", "status", "--json"], env=desk.environment,
                               capture_output=True, text=True, cwd=desk.folder)
-        if done.returncode == 0:
-            return json.loads(done.stdout)
-        time.sleep(0.2)
-    raise AssertionError(f"the ledger is not well: {done.stdout}{done.stderr}")
+    done = wait_for(status, "the ledger is healthy", lambda done: done.returncode == 0, seconds)
+    return json.loads(done.stdout)
 
 
 def blocked_port(desks):
@@ -160,7 +157,7 @@ def blocked_port(desks):
     talks = [d.start(d.here(command)) for d in desks.values()]
     talk(talks, until={"ville": f"port {port} is blocked: energie has to open it",
                        "energie": f"port {port} is blocked here"})
-    check(True, "a blocked port is named on both sides, with who has to open it")
+    note("a blocked port is named on both sides, with who has to open it")
     alone = talk([energie.start(energie.here(command + " --wait 1"))])[0]
     check(alone["code"] == 1, "whoever waits in vain is told to mend it")
     with open(path, "w", encoding="utf-8") as f:
@@ -179,7 +176,7 @@ def follow(bench, desks):
         elif "systemctl" in command:
             start_nodes(bench, desks)
         elif command == "concordat status":
-            check({wait_well(desks[name])["level"] for name in who} == {bench.level},
+            equal({wait_well(desks[name])["level"] for name in who}, {bench.level},
                   "each institution's profile shows the ledger, at the level that tests use")
         else:
             if "found check" in command:

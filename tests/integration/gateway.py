@@ -16,7 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import harness
-from harness import check
+from harness import check, equal, wait_for
 from persons_town import GRANTS, MEALS, PAY, Town
 
 try:
@@ -26,7 +26,7 @@ except ImportError as missing:
     print(f"SKIP: {missing}")
     raise SystemExit(77) from missing
 from gateway_rights import Caller, check_rights
-from gateways import PATIENCE, Gateway, events, frame, frames, wait_for
+from gateways import PATIENCE, Gateway, events, frame, frames
 
 DESK = {"desk": "ville/client/client"}
 APP = "https://app.example"
@@ -64,7 +64,7 @@ def settings(town: Town) -> None:
     good = "".join(line + "\n" for line in example.splitlines() if line[:1].isalpha())
     shutil.copy(gateway.authority, gateway.folder)
     token = gateway.settings["tokens"][0]
-    check(checked("\ufeff" + example.replace("\n", "\r\n"))[0] == 0, "the example passes --check")
+    equal(checked("\ufeff" + example.replace("\n", "\r\n"))[0], 0, "the example passes --check")
     for more, words in (
             ("origin: x", "a.yaml:5: origin: unknown key"), ("node: b", "node: given twice"),
             (f"origins: [{APP}/]", "no path or slash"), (f"origins: {APP}:443", "no :443"),
@@ -95,15 +95,15 @@ def versions(town: Town, plain: Gateway) -> None:
             check("EUR" in json.loads(said[0])["amount"] and said[1] == version and
                   stream.endswith("\n\n" + version) and "event: end" in stream and
                   '"error"' not in stream, f"a call and a stream: curl {option} {gateway.url}")
-        check([g.ask("GET", "/health").headers.get("strict-transport-security")
-               for g in (secure, plain)] == ["max-age=31536000", None], "HSTS, with TLS only")
+        equal([g.ask("GET", "/health").headers.get("strict-transport-security")
+               for g in (secure, plain)], ["max-age=31536000", None], "HSTS, with TLS only")
         for name, end in (("certificate", ".crt"), ("private_key", ".key")):
             shutil.copy(town.bench.lab.path("energie", "node", "node" + end), own[name])
         secure.process.send_signal(signal.SIGHUP)
         wait_for(lambda: "read again" in secure.log(), "SIGHUP")
         secure.context = ssl.create_default_context(
             cafile=town.bench.lab.path("energie", "keys", "ca.crt"))
-        check(secure.ask("GET", "/openapi.json").status == 200, "SIGHUP takes a new certificate")
+        equal(secure.ask("GET", "/openapi.json").status, 200, "SIGHUP takes a new certificate")
 
 
 def forms(town: Town, gateway: Gateway, lea: Caller) -> None:
@@ -180,7 +180,7 @@ def errors(gateway: Gateway, lea: Caller) -> None:
         answer = gateway.ask(method, path, headers, body)
         assert answer.brief() == (status, reason) and words in answer.json()["message"], (
             method, path, headers, answer)
-    check(gateway.ask("POST", BALANCE, desk, toms).status == 200,
+    equal(gateway.ask("POST", BALANCE, desk, toms).status, 200,
           "each wrong call has its status and reason; a token alone has a certificate's rights")
     check(positions(gateway.ask("GET", watch_url(untilNow=True), cookie).body),
           "a cookie opens events, and nothing else")
@@ -226,7 +226,7 @@ def resuming(town: Town, gateway: Gateway) -> None:
     check(len(parts) > 1 and before + positions(rest) == positions(whole) == direct,
           "events go on behind Last-Event-ID")
     other = parts[0]["id"][:-64] + "0" * 64
-    check(gateway.ask("GET", url, {**desk, "last-event-id": other}).brief() ==
+    equal(gateway.ask("GET", url, {**desk, "last-event-id": other}).brief(),
           (400, "RECORDS_REPLACED"), "unless the ledger has another record there")
     *_, end = events(io.BytesIO(gateway.ask("GET", watch_url(fromPosition=direct[-1] + 1), {
         **desk, "connect-timeout-ms": "100"}).body))
@@ -249,8 +249,8 @@ def limits(town: Town, roomy: Gateway) -> None:
         check(until_limited(gateway, lambda _: lea.headers()) == limited and
               tom.ask("Operator/Nodes").nodes, "a person is limited, and not her neighbour")
     with Gateway(town.bench, tokens=DESK, address_calls_per_s=1) as gateway:
-        check(until_limited(gateway, lambda n: {
-            "x-forwarded-for": f"192.0.2.{n % 250}", "concordat-session": f"mine-{n}"}) == limited,
+        equal(until_limited(gateway, lambda n: {
+            "x-forwarded-for": f"192.0.2.{n % 250}", "concordat-session": f"mine-{n}"}), limited,
             "neither a made-up session nor a made-up address lifts the limit of an address")
         check(all(gateway.call("Operator/Nodes", {}, gateway.bearer("desk")).status == 200
                   for _ in range(10)), "a token has none")
@@ -290,7 +290,7 @@ def slow_senders(town: Town) -> None:
               [s.makefile("rb").read()[9:12] for s in sockets] == [b"", b"408", b"408"],
               "who sends too slowly is sent away")
         client.answer(unread)
-        check(type(client.ends[unread]).__name__ == "StreamReset", "so is who takes nothing")
+        equal(type(client.ends[unread]).__name__, "StreamReset", "so is who takes nothing")
 
 
 def behind_nginx(town: Town) -> None:
@@ -340,7 +340,7 @@ def node_goes(town: Town) -> None:
         os.kill(bench.lab.pid(node), signal.SIGSTOP)
         silent = gateway.call("Ledger/Submit", submit, {**desk, "connect-timeout-ms": "200"})
         bench.kill(node)
-        check(silent.brief() == (504, None), "Submit: no answer in time is unknown, and no refusal")
+        equal(silent.brief(), (504, None), "Submit: no answer in time is unknown, and no refusal")
         check(list(stream)[-1]["data"]["error"]["code"] == "unavailable" and
               gateway.call("Ledger/Submit", submit, desk).brief() == (503, None) and
               gateway.ask("GET", "/health").status == 503 and
@@ -360,7 +360,7 @@ def node_goes(town: Town) -> None:
               "its most talkative log has no session")
     with Gateway(bench, node_address=town.addresses[node],
                  authority=bench.lab.path(node, "keys", "ca.crt")) as gateway:
-        check(gateway.ask("GET", "/health").status == 503, "it speaks to its own node alone")
+        equal(gateway.ask("GET", "/health").status, 503, "it speaks to its own node alone")
 
 
 def of_lab(town: Town) -> None:
@@ -371,7 +371,7 @@ def of_lab(town: Town) -> None:
     folder = os.path.join(town.bench.folder, "lea")
     town.bench.run("party", "profile", "lea", "--dir", folder)
     with open(os.path.join(folder, "profile.json"), encoding="utf-8") as f:
-        check(json.load(f)["nodes"] == town.profile["nodes"], "a person's profile names them")
+        equal(json.load(f)["nodes"], town.profile["nodes"], "a person's profile names them")
 
 
 def main(bench: Any, args: Any) -> None:

@@ -15,12 +15,12 @@ import ssl
 import struct
 import subprocess
 import tempfile
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
 import harness
+from harness import wait_for
 
 PATIENCE = 120  # seconds: the machine may be busy
 Headers = dict[str, str]
@@ -37,14 +37,6 @@ class Answer:
 
     def brief(self) -> tuple[int, str | None]:
         return self.status, self.headers.get("concordat-reason")
-
-
-def wait_for(condition: Callable[[], Any], what: str) -> Any:
-    deadline = time.monotonic() + PATIENCE
-    while not (found := condition()):
-        assert time.monotonic() < deadline, f"not in {PATIENCE} s: {what}"
-        time.sleep(0.02)
-    return found
 
 
 def frame(message: bytes) -> bytes:

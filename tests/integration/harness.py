@@ -7,6 +7,7 @@ import contextlib
 import importlib.machinery
 import importlib.util
 import json
+import linecache
 import os
 import re
 import shutil
@@ -44,6 +45,43 @@ def check(fact, text):
     if not fact:
         raise AssertionError(text)
     print(f"ok: {text}", flush=True)
+
+
+def equal(actual, expected, text):
+    """Like check(), but a failure shows both values."""
+    if actual != expected:
+        raise AssertionError(f"{text}\n  actual:   {brief(actual)}\n  expected: {brief(expected)}")
+    print(f"ok: {text}", flush=True)
+
+
+def wait_for(read, what, holds=bool, seconds=120):
+    """Polls read() and returns its first value that holds. A timeout shows the last value."""
+    began = time.monotonic()
+    while not holds(value := read()):
+        elapsed = time.monotonic() - began
+        if elapsed > seconds:
+            raise AssertionError(f"not within {seconds} s: {what}\n  last value: {brief(value)}")
+        time.sleep(min(0.01 + elapsed / 10, 0.25))
+    return value
+
+
+def brief(value, limit=2000):
+    text = repr(value)
+    return text if len(text) <= limit else f"{text[:limit // 2]} ... {text[-limit // 2:]}"
+
+
+def failed_values(error):
+    """The local variables of the test's statement that raised the error, one per line."""
+    trace = error.__traceback__
+    lines = []
+    for (frame, _), place in zip(traceback.walk_tb(trace), traceback.extract_tb(trace)):
+        if frame.f_globals is globals():
+            continue
+        source = "".join(linecache.getlines(place.filename)[place.lineno - 1:place.end_lineno])
+        names = set(re.findall(r"\w+", source))
+        lines = [f"  {name} = {brief(value)}\n" for name, value in frame.f_locals.items()
+                 if name in names and not callable(value)]
+    return "".join(lines)
 
 
 def note(text):
@@ -326,8 +364,9 @@ def main(test, strict_reads=True, **defaults):
     except Skip as skip:
         print(f"SKIP: {skip}")
         code = 77
-    except Exception:  # pylint: disable=broad-except
+    except Exception as error:  # pylint: disable=broad-except
         traceback.print_exc()
+        sys.stderr.write(failed_values(error))
         if bench:
             for name in bench.lab.facts.get("nodes", {}):
                 print(f"--- the end of {name}'s log\n{lab_module.last_words(bench.lab, name, 25)}")

@@ -16,7 +16,7 @@ import zoneinfo
 
 import books
 import harness
-from harness import check
+from harness import check, equal
 
 ZONE = zoneinfo.ZoneInfo("Europe/Paris")
 MEMBERS, PRODUCERS = ["c01", "c02", "c03", "c04"], ["p01", "p02"]
@@ -172,7 +172,7 @@ def part_sight(bench, files):
         said = bench.run("import", "readings", os.path.join(bench.folder, "two.csv"), "--check",
                          "--contract", "solar.roquefort", code=(0, 1, 2),
                          profile=os.path.join(folder, "profile.json")).stderr
-        check(sorted(re.findall(r"sees only some rows of '(\w+)'", said)) == tables,
+        equal(sorted(re.findall(r"sees only some rows of '(\w+)'", said)), tables,
               f"{party} is warned of {tables}")
 
 
@@ -286,11 +286,11 @@ def lists(bench, files):
     text = "meter;price\nC01;\nc02;\np01;0,12 \u20ac/kWh\n"
     before = height(bench)
     check(read(text, "--check")["there"] == 0 and height(bench) == before, "--check sends nothing")
-    check(read(text)["admitted"] == 3, "members and a producer are admitted")
+    equal(read(text)["admitted"], 3, "members and a producer are admitted")
     before = height(bench)
     again = read(text)
     check(again["there"] == 3 and height(bench) == before, "a second run changes nothing")
-    check(read(text + "c03;\np01;0.13 EUR/kWh\n")["admitted"] == 2, "what is new is added")
+    equal(read(text + "c03;\np01;0.13 EUR/kWh\n")["admitted"], 2, "what is new is added")
     rows = {r["key"][0]: r["row"] for t in ("member", "producer")
             for r in bench.lines("rows", "test.lists", t)}
     check(sorted(rows) == ["c01", "c02", "c03", "p01"] and
@@ -377,7 +377,7 @@ def unsigned(bench, contract, path, code=0):
     kept = os.path.join(bench.folder, "unsigned.jsonl")
     before = height(bench)
     load(bench, contract, path, "--unsigned", kept, code=code)
-    check(height(bench) == before, "--unsigned records nothing")
+    equal(height(bench), before, "--unsigned records nothing")
     with open(kept, encoding="utf-8") as f:
         return [json.loads(line) for line in f]
 
@@ -398,7 +398,7 @@ def refused(bench, files):
     report = unchanged(bench, "test.gate", path, code=1,
                        what="while the cause stands, a second run")
     check(report["skipped"] == 96 and report["reasons"][0]["clause"] == "3", "it says why again")
-    check(unsigned(bench, "test.gate", path, code=1) == [], "and gives nothing to sign")
+    equal(unsigned(bench, "test.gate", path, code=1), [], "and gives nothing to sign")
     submit(bench, "test.gate", "oeffnen", "enedis", was="tor")
     [second] = unsigned(bench, "test.gate", path)
     check(second["events"] == first["events"] and second["id"] != first["id"],
@@ -457,10 +457,10 @@ def substitutes(bench, files):
         return report["accepted"], {r["key"][1]: r["row"]["readings"] for r in rows}
 
     status = {**dict.fromkeys(MEMBERS + PRODUCERS, "validated"), "c02": "estimated"}
-    check(send(status) == (96, {"c02": 1}), "an estimate is marked")
-    check(send(status) == (0, {"c02": 1}), "the same file again changes nothing")
-    check(send({"c01": "validated"}, 200) == (96, {"c02": 1}), "another's correction keeps it")
-    check(send({"c02": "validated"}) == (1, {"c02": 0}), "a reading of the same amount ends it")
+    equal(send(status), (96, {"c02": 1}), "an estimate is marked")
+    equal(send(status), (0, {"c02": 1}), "the same file again changes nothing")
+    equal(send({"c01": "validated"}, 200), (96, {"c02": 1}), "another's correction keeps it")
+    equal(send({"c02": "validated"}), (1, {"c02": 0}), "a reading of the same amount ends it")
 
 
 def rejoined(bench, files):

@@ -5,7 +5,7 @@ import os
 
 import harness
 import members
-from harness import check
+from harness import check, note
 
 NEW = "sigra"
 
@@ -42,7 +42,7 @@ def join(bench):
     members.save_profile(bench, lambda p: p["governance"].update(
         {NEW: os.path.join(keys, "governance.key")}))
     bench.run("party", "add", "sigra.meters", "--key", bench.made, "--as", NEW)
-    check(True, "it registers parties with its own key")
+    note("it registers parties with its own key")
     members.add(bench, NEW, "fourth")
 
 
@@ -85,18 +85,18 @@ def main(bench, args):
     first = receipt(bench, "first", 0)
     join(bench)
     get_in(bench, 0)
-    check(True, "its clients get in at every node")
+    note("its clients get in at every node")
     position = bench.facts()["size"] - 1
     second = receipt(bench, "second", position)
     check("group majority 3 " in holds(bench, first, second),
           "three of four sign now, and the first receipt holds")
     leave(bench)
     get_in(bench, 3)
-    check(True, "its clients get in nowhere")
+    note("its clients get in nowhere")
     third = receipt(bench, "third", bench.facts()["size"] - 1)
     check("group majority 2 " in holds(bench, first, second, third), "all receipts hold")
     bench.run("audit", bench.nodes[0], profile=bench.officer())
-    check(True, "the audit finds nothing wrong")
+    note("the audit finds nothing wrong")
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ import authorities
 import decades
 import harness
 import lab_client
-from harness import check
+from harness import check, equal, note
 
 YEARS = 11  # an authority lasts ten
 REFUSED = (1, 2, 3)
@@ -73,10 +73,10 @@ def main(bench, args):
     check("warning" not in done.stderr, "who comes last learns first which nodes to trust")
     renew_client(bench, "next")
     bench.wait_level(30)
-    check(bench.facts()["size"] == size + 4, "the authorities are all that was recorded")
+    equal(bench.facts()["size"], size + 4, "the authorities are all that was recorded")
     bench.run("contract", "deploy", harness.contract_for(bench.folder))
     bench.run("audit", bench.nodes[0])
-    check(True, "the ledger goes on, and the audit finds nothing wrong")
+    note("the ledger goes on, and the audit finds nothing wrong")
 
 
 if __name__ == "__main__":

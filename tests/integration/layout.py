@@ -14,7 +14,7 @@ import time
 import harness
 import restart
 import upgrade
-from harness import check
+from harness import check, note, wait_for
 
 MAKES, DONE = "makes the state again", "the state has its new layout"
 EVENTS, FILL_SECONDS, TEBIBYTE = 1000, 2, 1 << 20
@@ -55,11 +55,10 @@ def is_done(bench, name):
 
 
 def wait_until(bench, what, seconds=3600):
-    deadline = time.time() + seconds
-    while not what():
-        assert time.time() < deadline, "it takes too long"
+    def reached():
         assert all(bench.lab.pid(name) for name in bench.nodes), "a node has stopped by itself"
-        time.sleep(0.05)
+        return what()
+    wait_for(reached, "the migration advances", seconds=seconds)
 
 
 def kill_one(bench, chance, within):
@@ -127,18 +126,18 @@ def main(bench, args):
     for _ in range(args.kills):
         kill_one(bench, chance, max(2, args.records / 50000))
     wait_until(bench, lambda: all(is_done(bench, name) for name in bench.nodes))
-    check(True, f"all nodes have the new layout after {time.time() - began:.0f} s")
+    note(f"all nodes have the new layout after {time.time() - began:.0f} s")
     bench.run("erase", "status", "1", "--wait", "3600", timeout=3700)
-    check(True, "a request of the released build was erased meanwhile")
+    note("a request of the released build was erased meanwhile")
     height, _ = bench.wait_level()
     check(height > 0, f"all nodes have the same digest at height {height}")
     bench.run("audit", bench.nodes[0], timeout=3600)
-    check(True, "the audit finds nothing wrong")
+    note("the audit finds nothing wrong")
     bench.kill(bench.nodes[0], 15)
     refused_by(bench, bench.nodes[0], old)
     bench.start(bench.nodes[0])
     bench.wait_well()
-    check(True, "and has left it as it was")
+    note("and has left it as it was")
 
 
 if __name__ == "__main__":

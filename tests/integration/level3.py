@@ -11,7 +11,7 @@ import urllib.request
 import decades
 import harness
 from cosigners import register
-from harness import check
+from harness import check, equal
 
 sys.path.insert(0, os.path.join(harness.ROOT, "tests", "clients"))
 import python_package  # noqa: E402
@@ -79,7 +79,7 @@ def payments_pass_a_backlog(bench, api, clock, timers):
             previous, last = last, pay()
             fired = last - previous - 1
         check(0 < fired < timers, f"a payment passes after {fired} of {timers} due timers")
-        check(wake.send().outcomes[0].position == last + timers - fired + 1,
+        equal(wake.send().outcomes[0].position, last + timers - fired + 1,
               "their own contract waits for all of them, and is not rejected")
 
 
@@ -93,7 +93,7 @@ def one_vote_erases_a_list(bench, positions):
     bench.run("erase", "status", *erased, code=1)
     bench.run("vote", "1", "yes", *key("energie"))
     states = bench.lines("erase", "status", *erased, "--wait", "110")
-    check([str(s["position"]) for s in states if s["complete"]] == erased, "all are erased")
+    equal([str(s["position"]) for s in states if s["complete"]], erased, "all are erased")
     check(f"record {kept}" in bench.run("erase", "status", *positions, code=1).stderr,
           "a request that is not erased is named")
 

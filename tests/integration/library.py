@@ -16,7 +16,7 @@ import threading
 import time
 
 import harness
-from harness import check
+from harness import check, equal
 
 try:
     from cryptography import x509
@@ -58,11 +58,11 @@ def install(bench):
     declared = set(re.findall(r"\b(concordat_\w+)\(", header)) - {"concordat_sign_function"}
     symbols = [line.split()[-2:] for line in output("nm", "-D", library).splitlines()]
     exported = {name.partition("@")[0] for kind, name in symbols if kind not in "UwA"}
-    check({name for name in exported if not name.startswith("__")} == declared,
+    equal({name for name in exported if not name.startswith("__")}, declared,
           f"it exports the {len(declared)} functions of concordat.h, and nothing else")
     check(declared <= set(re.findall(r"\w+", page)), "its manual page names them all")
-    check(declared - set(re.findall(r"\w+", read(harness.HERE, "library_nulls.c")))
-          == {"concordat_version"}, "each that has arguments is tested with NULL")
+    equal(declared - set(re.findall(r"\w+", read(harness.HERE, "library_nulls.c"))),
+          {"concordat_version"}, "each that has arguments is tested with NULL")
     used = {name.partition("@")[0] for kind, name in symbols if kind == "U"}
     check(not used & {"exit", "_exit", "signal", "sigaction", "stdout", "printf", "puts", "syslog",
                       "tcsetattr"}, "it does not exit, print or handle signals")

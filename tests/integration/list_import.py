@@ -4,7 +4,7 @@ import json
 from pathlib import Path
 
 import harness
-from harness import check
+from harness import check, equal
 from policy_commands import write
 from templates import new
 
@@ -67,24 +67,24 @@ def tax_roll(bench):
     check([row["args"]["base"] for row in preview["preview"]] == ["250000 EUR", "1200.5 EUR"]
           and "list.csv:3: clause 2: no rate" in preview["stderr"], "a preview predicts rejections")
     check("secret --batch" in preview["stderr"], "and warns that request IDs survive erasure")
-    check(counts(assess(roll, *options, code=1)) == (0, 2, 0), "which then happen")
+    equal(counts(assess(roll, *options, code=1)), (0, 2, 0), "which then happen")
     importer(bench, "town.tax", "set_rate")(f"kind;since;part;free\nland;{day};0,5 %;0\n")
-    check(counts(assess(roll, *options)) == (2, 0, 0), "rejected rows are retried")
+    equal(counts(assess(roll, *options)), (2, 0, 0), "rejected rows are retried")
     bills = bench.lines("rows", "town.tax", "bill", profile=bench.role(OFFICE))
     check([b["row"]["amount"] for b in bills] == ["1250.00 EUR", "6.00 EUR"], "the taxes are right")
-    check(counts(assess(roll, *options)) == (0, 0, 2), "accepted ones are skipped")
+    equal(counts(assess(roll, *options)), (0, 0, 2), "accepted ones are skipped")
 
 
 def repetitions(bench):
     donate = importer(bench, "club", "donate")
     check("list.csv:3" in donate("amount\n5\nfive\n", code=2)["stderr"], "a bad value stops all")
-    check(counts(donate("amount\n5\n5\n7\n")) == (3, 0, 0), "equal rows are separate events")
+    equal(counts(donate("amount\n5\n5\n7\n")), (3, 0, 0), "equal rows are separate events")
     edited = "Betrag;Notiz\n7,00 €;a\n1;b\n5;c\n5;d\n"
     donate(edited, "--unsigned", f"{bench.folder}/requests")
     request = json.loads(Path(bench.folder, "requests").read_text("utf-8"))
     check(request["events"][0]["args"] == {"amount": "1.00 EUR"}, "--unsigned has the new row")
-    check(counts(donate(edited)) == (1, 0, 3), "order and notation do not make a row new")
-    check(counts(donate("amount\n7\n", "--batch", "May")) == (1, 0, 0), "another batch does")
+    equal(counts(donate(edited)), (1, 0, 3), "order and notation do not make a row new")
+    equal(counts(donate("amount\n7\n", "--batch", "May")), (1, 0, 0), "another batch does")
     spend = importer(bench, "club", "spend", profile=bench.lab.profile)
     check("enedis must sign" in spend("amount\n2\n", "--as", OFFICE, code=2)["stderr"],
           "a missing signer is named")
@@ -102,7 +102,7 @@ def other_events(bench):
           and len(bench.lines("rows", "club", "roll", profile=bench.role(OFFICE))) == 4,
           "rows become the items of a list argument")
     fund = importer(bench, "club", "fund", "members")
-    check(fund("who,amount\neve,1\n", "--as", OFFICE)["admitted"] == 1,
+    equal(fund("who,amount\neve,1\n", "--as", OFFICE)["admitted"], 1,
           "an event that anyone may sign is evaluated for its signer")
     check("donate" in importer(bench, "club", "give")("a\n", code=2)["stderr"], "events are listed")
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import harness
 import import_files
 import play_bank
-from harness import check
+from harness import check, equal
 
 OFFICE, HILL = "hill.office", "solar.hill"
 MEMBERS = "meter;price\nida.berg;\nhill.c02;\nhill.p01;0.12 EUR/kWh\n"
@@ -96,7 +96,7 @@ def readings(town):
     check("begins on" in town.readings(heading, -3, code=1).stderr, "a day too early: exit 1")
     done = town.readings(heading, signer=OFFICE, profile=town.profile, code=1)
     check("signed by enedis" in done.stderr, "the wrong signer: exit 1")
-    check(json.loads(town.readings(heading).stdout)["readings"] == 12, "admitted names are meters")
+    equal(json.loads(town.readings(heading).stdout)["readings"], 12, "admitted names are meters")
 
 
 def allocation(town):
@@ -116,8 +116,8 @@ def allocation(town):
 
     check(run(0.333, "", 0, "--check")[0]["agrees"], "rounding and blanks are no difference")
     found, said = run(0.5, 0.5, 0, "--check", code=1)
-    check([(m["member"], m["operator_wh"], m["contract_wh"], m["days"]) for m in found["members"]]
-          == [("hill.c02", 1167, 1333, [str(days[1])]), ("ida.berg", 833, 667, [str(days[1])])],
+    equal([(m["member"], m["operator_wh"], m["contract_wh"], m["days"]) for m in found["members"]],
+          [("hill.c02", 1167, 1333, [str(days[1])]), ("ida.berg", 833, 667, [str(days[1])])],
           "members differ although the totals agree")
     check(f"0.833 kWh, the contract 0.667 kWh; they differ on {days[1]}" in said, "both figures")
     found, _ = run(0.333, 0.667, 0.4, "--check", code=1)
@@ -159,26 +159,26 @@ def names(town):
     household = town.person("otto", "ville.officer")
     longer = MEMBERS + "C01;\nc0;\notto;\np01;0.1 EUR/kWh\n"
     town.bench.run("submit", "hill.rota", "excuse", "--as", "pmo.roquefort", "--arg", "ill=otto")
-    check(taken("hill.rota", "who\notto\n", code=1) == ["otto"],
+    equal(taken("hill.rota", "who\notto\n", code=1), ["otto"],
           "a table that the office may not read does not change the answer")
     height = town.bench.facts()["height"]
     requests = town.folder / "requests"
     for more in ([], ["--check"], ["--unsigned", str(requests)]):
-        check(taken(HILL, longer, *more, code=1) == ["c01", "otto", "p01"], f"it stops {more[:1]}")
+        equal(taken(HILL, longer, *more, code=1), ["c01", "otto", "p01"], f"it stops {more[:1]}")
     said = town.admit(HILL, longer, "--same-person", "otto", code=1).stderr
     check("list.csv:5: the name c01" in said and "otto" not in said, "each name is confirmed alone")
     check("vale" not in said, "the other contract is not revealed")
     many = "meter\n" + "".join(f"{n:x>64}\n" for n in range(130)) + "c01\n"
-    check(taken(HILL, many, code=1) == ["c01"], "a long list is checked to its end")
+    equal(taken(HILL, many, code=1), ["c01"], "a long list is checked to its end")
     check(town.bench.facts()["height"] == height and not requests.exists(), "nothing was sent")
     done = town.admit(HILL, longer, *[f"--same-person={n}" for n in ("c01", "otto", "p01")])
-    check(json.loads(done.stdout)["admitted"] == 4, "confirmed names are admitted")
+    equal(json.loads(done.stdout)["admitted"], 4, "confirmed names are admitted")
     done = town.admit(HILL, longer.replace("0.1 EUR", "0.2 EUR"))
-    check(json.loads(done.stdout)["admitted"] == 1, "a new price needs no second confirmation")
+    equal(json.loads(done.stdout)["admitted"], 1, "a new price needs no second confirmation")
     check(taken("hill.rota", "who\nida.berg\nc01\nhill.c09\n") == taken(HILL, "meter\nhill.c09\n")
           == [], "linked contracts share their members")
     club = ["hill.club", "who;fee\nida.berg;1\n", "--event", "west"]
-    check(taken(*club, code=1) == ["ida.berg"], "a common office alone is no link")
+    equal(taken(*club, code=1), ["ida.berg"], "a common office alone is no link")
     check("OTHERS_DATA" in town.admit(*club, "--check", profile=household, code=1).stderr,
           "a household cannot check names")
 
@@ -188,10 +188,10 @@ def legal_dates(town):
     both = ["hill.club", "west", "--as", OFFICE, *args, "--and", "hill.club.east", *args]
     later = datetime.date.today() + datetime.timedelta(9)
     for words in (["submit"], ["simulate"], ["simulate", "--time", f"{later}T03:00:00Z"]):
-        check(town.run(*words, *both, code=(0, 1)).returncode == 0, f"{words} dates each event")
+        equal(town.run(*words, *both, code=(0, 1)).returncode, 0, f"{words} dates each event")
     for event in ("west", "east"):
         done = town.admit("hill.club", f"who;fee\nclub.{event};1\n", "--event", event)
-        check(json.loads(done.stdout)["admitted"] == 1, f"an import dates the event {event}")
+        equal(json.loads(done.stdout)["admitted"], 1, f"an import dates the event {event}")
 
 
 def thousands(town):
@@ -202,7 +202,7 @@ def thousands(town):
     check("read as 2.50 EUR" in said("submit", "fee=2.500 EUR"), "three decimals get a warning")
     check("read as 3.00 EUR" in said("simulate", "fee=1 EUR", 'parts=[{"fee":"3.000 EUR"}]'),
           "also within a list")
-    check(said("submit", "fee=2.50 EUR", "energy=2.500 kWh") == "", "not for a finer measure")
+    equal(said("submit", "fee=2.50 EUR", "energy=2.500 kWh"), "", "not for a finer measure")
     events = town.write("e.jsonl", '\n{"args":{"who":"club.b","fee":"4.100 EUR"}}\n')
     check("e.jsonl:2: warning" in town.run("submit", "hill.club", "east", "--as", OFFICE,
                                            "--events", events).stderr, "a file's line is named")

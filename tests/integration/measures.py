@@ -5,7 +5,7 @@ each node follows the other, also one that was away, and an audit from the genes
 import os
 
 import harness
-from harness import check
+from harness import check, equal, note
 
 CONTRACT = "transfer.roquefort"
 LINE = "measure CHF to 0.01"
@@ -62,11 +62,11 @@ def add_measure(bench):
     bench.run("contract", "check", text, "--ledger")
     bench.run("contract", "deploy", text)
     pay(bench, "12.50 CHF")
-    check(balance(bench) == "12.50 CHF", "a contract counts in it")
+    equal(balance(bench), "12.50 CHF", "a contract counts in it")
 
 
 def change_zone(bench):
-    check(bench.facts()["zone"] == "Europe/Paris", "the genesis has named the zone")
+    equal(bench.facts()["zone"], "Europe/Paris", "the genesis has named the zone")
     wrong = bench.run("propose", "action", "setting_change", "--arg", "name=zone", "--arg",
                       "value=Berlin", "--key", key(bench, "energie"), code=1)
     check("Europe/Vienna, " in wrong.stdout + wrong.stderr,
@@ -89,9 +89,9 @@ def main(bench, _args):
     bench.wait_level()
     zones = [bench.status(n)[1]["zone"] for n in bench.nodes]
     check(zones == ["Europe/Berlin"] * 3, f"each node has it, one that was away as well: {zones}")
-    check(balance(bench, "--node", away, "--local") == "13.50 CHF", "and counts in francs")
+    equal(balance(bench, "--node", away, "--local"), "13.50 CHF", "and counts in francs")
     bench.run("audit", bench.nodes[0], profile=bench.officer())
-    check(True, "the audit from the genesis finds nothing wrong")
+    note("the audit from the genesis finds nothing wrong")
 
 
 if __name__ == "__main__":

@@ -23,7 +23,7 @@ import urllib.request
 import disk_space
 import harness
 import isolate
-from harness import check
+from harness import check, note, wait_for
 
 MONITORING = os.path.join(harness.ROOT, "deploy", "monitoring")
 RULES = os.path.join(MONITORING, "concordat.rules.yml")
@@ -138,7 +138,7 @@ def agrees(bench):
 
 def text_is_good(bench):
     """What each node shows is what status says, and what Prometheus' own check takes."""
-    wait_for("figures that are those of status", 60, lambda: agrees(bench))
+    wait_for(lambda: agrees(bench), "figures that are those of status")
     for name in bench.nodes:
         text = get(address_of(bench, name))
         done = tool("check", "metrics", given=text)
@@ -156,16 +156,6 @@ def text_is_good(bench):
           f"the reference has all {len(names)} metrics with their labels {unknown or ''}")
 
 
-def wait_for(what, seconds, found):
-    """Until it is so; returns for how long it was not."""
-    begun = time.time()
-    while time.time() < begun + seconds:
-        if found():
-            return time.time() - begun
-        time.sleep(0.3)
-    raise AssertionError(f"not within {seconds} s: {what}")
-
-
 def dashboard_has_data(bench, prometheus):
     """Rates need work between two scrapes."""
     silent = dict.fromkeys(queries())
@@ -177,7 +167,7 @@ def dashboard_has_data(bench, prometheus):
                 del silent[title, query]
         return not silent
     try:
-        wait_for("queries", 60, all_answered)
+        wait_for(all_answered, "queries")
     except AssertionError:
         pass
     check(not silent, f"each of {len(queries())} queries of the dashboard has data: {list(silent)}")
@@ -266,18 +256,22 @@ def faults(bench):
     bench.wait_well()
     prometheus = Prometheus(bench, seconds=5)  # as in the example that is delivered
     try:
-        wait_for("figures of all", 60, lambda: prometheus.numbers("sum(up)") == [3])
+        wait_for(lambda: prometheus.numbers("sum(up)"), "figures of all", lambda up: up == [3])
         for what, alert, name, begin, end in troubles(bench, clock):
             begin()
-            seconds = wait_for(f"{alert} of {name}", 60,
-                               lambda a=alert, n=name: (a, n) in prometheus.firing())
+            began = time.monotonic()
+            wait_for(prometheus.firing, f"{alert} of {name}",
+                     lambda firing: (alert, name) in firing, 60)
+            seconds = time.monotonic() - began
             raised = prometheus.firing()
             print(f"   {raised[alert, name]['summary']}\n   {raised[alert, name]['remedy']}")
             others = sorted(f"{a} {n}".strip() for a, n in raised if (a, n) != (alert, name))
             end()
-            over = wait_for("all alerts are over", 150, lambda: not prometheus.firing())
-            check(True, f"{what}: {alert} after {seconds:.0f} s, over after {over:.0f} s; "
-                        f"with it {others or 'nothing'}")
+            repaired = time.monotonic()
+            wait_for(prometheus.firing, "all alerts are over", lambda firing: not firing, 150)
+            over = time.monotonic() - repaired
+            note(f"{what}: {alert} after {seconds:.0f} s, over after {over:.0f} s; "
+                 f"with it {others or 'nothing'}")
     finally:
         prometheus.stop()
 
@@ -336,8 +330,8 @@ def main(bench, args):
         groups = prometheus.ask("rules")["groups"]
         bad = [r["name"] for g in groups for r in g["rules"] if r["health"] != "ok"]
         check(len(groups) == 2 and not bad, f"every alert can be computed {bad}")
-        wait_for("no alert", 60, lambda: {a for a, _ in prometheus.firing()} <= {SLOW})
-        check(True, "none is raised when all is well")
+        wait_for(prometheus.firing, "no alert", lambda firing: {a for a, _ in firing} <= {SLOW}, 60)
+        note("none is raised when all is well")
     finally:
         prometheus.stop()
     a_taken_port_stops_nobody(bench)

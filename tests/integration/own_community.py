@@ -15,7 +15,7 @@ from zoneinfo import ZoneInfo
 import harness
 import own_statements
 import play_bank
-from harness import check
+from harness import check, equal
 from policy_commands import key
 
 ZONE = ZoneInfo("Europe/Vienna")
@@ -90,7 +90,7 @@ class Community:
     def check_results(self, bills, vat):
         lines = [line for bill in bills if bill["party"].startswith(self.contract)
                  for invoice in bill["bought"] for line in invoice["lines"]]
-        check({float(line["vat_pct"]) for line in lines} == {vat}, f"bills charge {vat}% VAT")
+        equal({float(line["vat_pct"]) for line in lines}, {vat}, f"bills charge {vat}% VAT")
         shared = sum(min(sum(Decimal(wh or 0) for m, wh in row.items() if m[0] == side)
                          for side in "cp") for row in self.readings.values())
         billed = sum(line["mwh"] for line in lines if line["kind"] == "local")
@@ -149,7 +149,7 @@ def separation(bench, first, second):
         for table in ("reading", "document", "producer"):
             seen = [bench.lines("rows", c.contract, table, code=(0, 1),
                                 profile=f"{folder}/profile.json") for c in (own, other)]
-            check([any("key" in row for row in rows) for rows in seen] == [True, False],
+            equal([any("key" in row for row in rows) for rows in seen], [True, False],
                   f"{Path(folder).name} reads {table} in {own.name} only")
     again = json.loads(first.run("import", "members", first.list, "--contract", first.contract,
                                  "--json").stdout)

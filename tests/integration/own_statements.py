@@ -3,7 +3,7 @@ import datetime
 import json
 
 import play_bank
-from harness import check
+from harness import check, equal
 
 
 def run(c):
@@ -35,12 +35,12 @@ def run(c):
 
     check(warns(), "export warns of transfers before any money came in")
     table.write_text("Buchungstag;Betrag;Text\n" + rows[0])
-    check(book(table, code=2)["mapping"]["columns"]["amount"] == "Betrag",
+    equal(book(table, code=2)["mapping"]["columns"]["amount"], "Betrag",
           "proposed columns book nothing until they are confirmed")
     book(table, "--save-mapping", c.list, code=2)
     table.write_text("Tag;Betrag;Wofür: #\n" + rows[0], "cp1252")
-    check(booked(table, "--column=date=1", "--column=text=Wofür: #", "--save-mapping", mapping)
-          == [(two, "5.00 EUR")], "the morning's table books the first payment")
+    equal(booked(table, "--column=date=1", "--column=text=Wofür: #", "--save-mapping", mapping),
+          [(two, "5.00 EUR")], "the morning's table books the first payment")
     again = command("import", table, "--mapping", mapping)
     check("may be further payments" in again.stderr
           and len(json.loads(again.stdout)["assumed_duplicates"]) == 1,
@@ -48,14 +48,14 @@ def run(c):
     for wrong in ("nobody:9", f"{two}:9.000", f"{two}:-9", two):
         command("import", camt, f"--split={shared}={wrong}", code=2)
     split = [f"--split={shared}={two}:2,50", f"--split={shared}={three}:6.50"]
-    check(booked(camt, *split) == [(two, "5.00 EUR"), (two, "2.50 EUR"), (three, "6.50 EUR")],
+    equal(booked(camt, *split), [(two, "5.00 EUR"), (two, "2.50 EUR"), (three, "6.50 EUR")],
           "the statement books the second, equal payment, and a split")
     table.write_text("Tag;Betrag;Wofür: #\n" + "".join(reversed(rows)), "utf-16")
     for files in ([swift], [table], [table, swift, camt, *split]):
         report = book(*files, "--mapping", mapping)
         check((report["booked"], report["there"], report["bank"]["in"], report["ledger"]["balance"])
               == ([], 3, "19.00 EUR", "19.00 EUR"), "other formats add nothing")
-        check(bool(report["assumed_duplicates"]) == (files == [table]), "balances prove it")
+        equal(bool(report["assumed_duplicates"]), (files == [table]), "balances prove it")
     check(not warns(), "the transfers are now covered")
 
     later = bank.receive(day, 500, "", two)

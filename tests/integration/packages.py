@@ -21,7 +21,7 @@ import uuid
 
 import booted
 import harness
-from harness import Skip, check, note
+from harness import Skip, check, equal, note, wait_for
 
 sys.path.insert(0, os.path.join(harness.ROOT, "tests", "platforms"))
 import roots  # noqa: E402
@@ -175,12 +175,9 @@ def found(desks):
 
 
 def wait_well(desks, seconds=60):
-    deadline = time.time() + seconds
     for desk in desks:
-        while (done := desk.run("concordat status")).returncode != 0:
-            if time.time() > deadline:
-                raise AssertionError(f"{desk.name}: {done.stdout}{done.stderr}")
-            time.sleep(0.2)
+        wait_for(lambda: desk.run("concordat status"), f"{desk.name} is healthy",
+                 lambda done: done.returncode == 0, seconds)
     note("three nodes run, and the ledger is healthy")
 
 
@@ -261,7 +258,7 @@ def confine(desk):
     order = {"options": {"contract": "a"}, "files": [{"name": "a", "role": "meter", "content": ""}]}
     answer = json.loads(ask_gateway(desk, "desk/import-readings", json.dumps(order).encode(), {
         "content-type": "application/json", "authorization": "Bearer " + token}))
-    check(answer["output"].split() == ["upload", "own-certificate"],
+    equal(answer["output"].split(), ["upload", "own-certificate"],
           f"a job opens its own files, but no key of the gateway: {answer}")
 
 
@@ -300,7 +297,7 @@ def installed(bench):
     with open(os.path.join(harness.ROOT, "debian", "changelog"), encoding="utf-8") as f:
         package = re.match(r"concordat \(([^-)]*)", f.readline())[1]
     said = subprocess.run([bench.cli, "version"], capture_output=True, text=True).stdout
-    check(said.strip().partition("+")[0] == f"concordat {package}",
+    equal(said.strip().partition("+")[0], f"concordat {package}",
           "debian/changelog has the project's version")
     return os.path.join(target, prefix.rstrip("/"))
 
@@ -326,9 +323,9 @@ def remove(desks):
     check("stay in /var/lib/concordat /etc/concordat" in said, "purging says where the data is")
     left = ville.must("find / -xdev -name '*concordat*' -not -path '/root/*' -not -path '/proc/*'"
                       " -not -path '/var/log/*' -not -path '/var/cache/*' -not -path '/tmp/*'")
-    check(sorted(left.split()) == ["/etc/concordat", "/var/lib/concordat"],
+    equal(sorted(left.split()), ["/etc/concordat", "/var/lib/concordat"],
           f"nothing else is left: {left.split()}")
-    check(ville.run("test -s /var/lib/concordat/log -a -s /etc/concordat/node.key").returncode == 0,
+    equal(ville.run("test -s /var/lib/concordat/log -a -s /etc/concordat/node.key").returncode, 0,
           "the ledger and the node's key are there")
     ville.must(f"apt-get install -y ./*.deb && systemctl start {UNIT}")
     wait_well(desks)
@@ -357,10 +354,10 @@ def install(hosts, debs):
         for name in PACKAGES[host.name]:
             for deb in glob.glob(f"{debs}/{name}_*.deb"):
                 shutil.copy(deb, host.home)
-        check(host.run("which cc gcc clang python3").stdout == "", f"{host.name}: no compiler")
+        equal(host.run("which cc gcc clang python3").stdout, "", f"{host.name}: no compiler")
     together(hosts, "apt-get update -qq && apt-get install -y -qq ./*.deb", timeout=600)
     for host in hosts:
-        check(host.machine.show("ActiveState") == "inactive",
+        equal(host.machine.show("ActiveState"), "inactive",
               f"{host.name}: installed, and not started before it is configured")
         check("NAME" in host.must("man concordat && man concordat-node.yaml && man concordatd"),
               f"{host.name}: the manual is there")

@@ -13,7 +13,7 @@ from pathlib import Path
 import harness
 from gateway_crowd import pay, watch_url
 from gateways import Gateway, events
-from harness import check
+from harness import check, equal
 from persons_town import MEALS, PAY, Reader, Town, grpc, reason
 
 LIBRARY, DESK = "town.library", "pmo.roquefort"
@@ -72,11 +72,11 @@ def marks(town, gateway):
             (town.clerk, {"actions": ["lend", "contract_deploy"]}, False),
             (lea, {"contract": PAY, "parties": ["eva"]}, True),
             (lea, {"contract": PAY, "parties": ["nobody"]}, True)):
-        check({r.sifted for r in replies(reader, **fields)} == {sifted},
+        equal({r.sifted for r in replies(reader, **fields)}, {sifted},
               f"{reader.certificate or 'lea'} at {reader.node}, {fields}: sifted is {sifted}")
     check(stream(gateway, contract=LIBRARY)[0]["data"]["sifted"], "the gateway passes it on")
-    check([town.certified("ville", home, "client").ask("Query/Timers").sifted
-           for home in ("social", "energie")] == [True, False], "hidden timers are marked")
+    equal([town.certified("ville", home, "client").ask("Query/Timers").sifted
+           for home in ("social", "energie")], [True, False], "hidden timers are marked")
 
 
 def notices(town, _gateway):
@@ -110,10 +110,10 @@ def validation(town, gateway):
                            ({"contract": "ledger", "actions": ["proposal_due", "remind"]}, []),
                            ({"from_position": size}, []),
                            ({"from_position": size + 1}, "BAD_REQUEST")):
-        check(lea.ask(WATCH, until_now=True, **fields) == answer, f"{fields}: {answer}")
-    check(lea.ask(WATCH, from_position=size + 1, digest=bytes(32)) == "RECORDS_REPLACED",
+        equal(lea.ask(WATCH, until_now=True, **fields), answer, f"{fields}: {answer}")
+    equal(lea.ask(WATCH, from_position=size + 1, digest=bytes(32)), "RECORDS_REPLACED",
           "a follower that has seen more than there is does not wait")
-    check((stream(gateway, contract="none"), stream(gateway, fromPosition=size + 1)) ==
+    equal((stream(gateway, contract="none"), stream(gateway, fromPosition=size + 1)),
           ((404, "NOT_FOUND"), (400, "BAD_REQUEST")), "the gateway answers with an error")
     for option, value in (("--contract", "town.libary"), ("--from", "99999")):
         said = town.bench.run("watch", option, value, code=1, profile=own_profile(town, "lea"))
@@ -121,7 +121,7 @@ def validation(town, gateway):
     future = town.clerk.start(WATCH, from_position=size + 1)
     next(future)
     pay(town, 2)
-    check(next(future).entries[0].position == size + 1, "without a digest it waits for a position")
+    equal(next(future).entries[0].position, size + 1, "without a digest it waits for a position")
     future.cancel()
 
 
@@ -148,13 +148,13 @@ def digests(town, gateway):
 def many_balances(town, gateway):
     accounts = [{"contract": LIBRARY, "place": f"deposit[{i:064}]"} for i in range(256)]
     answer = gateway.call("Query/Balances", {"accounts": accounts}, gateway.bearer("desk"))
-    check(len(answer.json().get("balances", ())) == 256, "256 names of 64 characters fit")
+    equal(len(answer.json().get("balances", ())), 256, "256 names of 64 characters fit")
     said = town.bench.run("balances", *(f"{LIBRARY}/{a['place']}" for a in accounts),
                           profile=town.bench.role(DESK)).stdout
-    check(said.count("0.00 EUR") == 256, "also in the CLI")
+    equal(said.count("0.00 EUR"), 256, "also in the CLI")
     for wrong in ([{"contract": LIBRARY, "place": "deposit", "keys": ["\1" * 100000]}],
                   [{"contract": LIBRARY, "place": "x" * 600}] * 256):
-        check(town.clerk.ask("Query/Balances", accounts=wrong, partial=True) == "BAD_REQUEST",
+        equal(town.clerk.ask("Query/Balances", accounts=wrong, partial=True), "BAD_REQUEST",
               f"{len(wrong)} oversized accounts are refused")
 
 
@@ -170,13 +170,13 @@ def large_record(town, gateway):
     effects = large["effects"]
     check([e[4]["text"] for e in effects] == [text] * count + ["private"] and
           (before["action"], after["action"]) == ("pay", "pay"), "the CLI prints one entry")
-    check([e["effects"] for e in bench.lines("watch", "--from", str(at), profile=lea)] ==
+    equal([e["effects"] for e in bench.lines("watch", "--from", str(at), profile=lea)],
           [effects[:-1]], "a person gets her part of it")
-    check(bench.json("explain", str(at), profile=desk)["effects"] == effects, "explain has all")
+    equal(bench.json("explain", str(at), profile=desk)["effects"], effects, "explain has all")
     check("ccepted" in bench.run("explain", str(at), profile=desk).stdout, "and works as text")
     out = os.path.join(bench.folder, "large")
     bench.run("receipt", "get", "--position", str(at), "--content", out, profile=desk)
-    check(json.loads(Path(out + ".effects").read_bytes()) == effects, "so has a receipt")
+    equal(json.loads(Path(out + ".effects").read_bytes()), effects, "so has a receipt")
     check(town.clerk.ask(WATCH, from_position=at) == "TOO_LARGE" ==
           town.clerk.ask("Contracts/Explain", position=at), "nobody gets chunks without asking")
     first = replies(town.clerk, from_position=at, chunks=True, effects_offset=2**63)[0]
@@ -218,7 +218,7 @@ def lagging(town, _gateway):
         bench.kill(other)
     check(reader.ask(WATCH, from_position=size + 1, until_now=True) == "NO_LEADER" ==
           reader.ask(WATCH, contract="none"), "without a quorum nothing is reported as missing")
-    check(len(reader.ask(WATCH, from_position=size - 1, until_now=True)) == 1,
+    equal(len(reader.ask(WATCH, from_position=size - 1, until_now=True)), 1,
           "and a valid watch is still served")
 
 

@@ -7,7 +7,7 @@ import re
 
 import harness
 from cosigners import register
-from harness import check
+from harness import check, equal
 
 BONUS, MONEY, OFFICE, BOARD = "bonus.village", "money.village", "office.village", "board.village"
 
@@ -30,7 +30,7 @@ def deploy(bench):
     said = bench.run("contract", "deploy", text_file(bench, MONEY), "--dry-run", code=1).stdout
     check(f"'{BONUS}' is not on the ledger" in said, "a dry run knows what the ledger lacks")
     bench.run("contract", "deploy", text_file(bench, BONUS), "--dry-run")
-    check(bench.lines("contract", "list") == [], "and deploys nothing")
+    equal(bench.lines("contract", "list"), [], "and deploys nothing")
     for name in (BONUS, MONEY):
         bench.run("contract", "deploy", text_file(bench, name))
     request = os.path.join(bench.folder, "next.request")
@@ -59,7 +59,7 @@ def try_many(bench):
         for no in (*range(999), 0):
             print(json.dumps({"args": {"no": no, "who": "ann", "amount": "0.01 EUR"}}), file=f)
     tried = bench.json("simulate", BONUS, "pay", "--events", f.name, "--as", OFFICE, code=1)
-    check([bool(tried["events"][i]["words"]) for i in (0, 998, 999)] == [True, False, True],
+    equal([bool(tried["events"][i]["words"]) for i in (0, 998, 999)], [True, False, True],
           "of a thousand events a dry run tells the first ones in words, and what is refused")
 
 
@@ -93,7 +93,7 @@ def test(bench, _args):
     bench.run("contract", "deploy", text_file(bench, BONUS, (BONUS, "other.village")))
     enter(payment(3, "ann", "1", "other.village") + taking(3), ["0.7", "2"], 350, 350,
           "a payer that the receiver does not name")
-    check(bench.json("balance", "other.village/gone")["quanta"] == 0, "keeps its money")
+    equal(bench.json("balance", "other.village/gone")["quanta"], 0, "keeps its money")
     said = bench.run("submit", *payment(3, "bob", "1"), "--and", MONEY + ".admit", "--arg",
                      "who=bob", code=2).stderr
     check(f"'{BOARD}' has to sign as well" in said, "whom only the second event needs is named")

@@ -8,7 +8,7 @@ import re
 import guide
 import harness
 from district import CARE, KIND, OFFICE, District, day, patiently
-from harness import check
+from harness import check, equal
 from persons_town import PAY, lab_client
 
 LEA = "lea.martin"
@@ -129,7 +129,7 @@ def main(bench, args):
     lea, officer = person(d, LEA, "lea"), staff(d, "ville", "dpo", "--officer")
     lines = export(bench, lea, "first")
     contents(lines, policies)
-    check(export(bench, lea, "first", code=2) == lines, "an existing file is kept")
+    equal(export(bench, lea, "first", code=2), lines, "an existing file is kept")
     report = plan(bench, officer, LEA, "first", "--dry-run")
     check(report["shared"] == [batch] and len(report["not_erasable"]) == 2,
           "a batch whose other event she cannot see is shared; governance records are reported")
@@ -138,7 +138,7 @@ def main(bench, args):
               "--arg=creditor=mother", "--arg=amount=1 EUR")
     d.mandates("guardian", *(f"pupil{i}" for i in range(130)))
     his = export(bench, person(d, "guardian", "guardian"), "other")
-    check(len(having(his, table="attestation")) == 131, "more records than one call classifies")
+    equal(len(having(his, table="attestation")), 131, "more records than one call classifies")
     shared = plan(bench, officer, "guardian", "other", "--dry-run")["shared"]
     check(having(his, action="pay")[0]["position"] in shared and
           [a["key"] for a in having(his, type="account", contract=PAY)] == [["guardian"]],

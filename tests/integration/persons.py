@@ -11,7 +11,7 @@ import time
 import harness
 import persons_rule
 import persons_table
-from harness import check
+from harness import check, equal
 from persons_town import GRANTS, MEALS, PAY, Reader, Town, grpc, reason
 
 WALLET = {"contract": PAY, "place": "wallet[lea]"}
@@ -56,7 +56,7 @@ def household(town, lea):
           "rows and records are its own alone")
     check("OTHERS_DATA" in lea.run("balance", PAY + "/wallet[eva]", code=1), "so are balances")
     Reader(town, "ville").open("eva").start("Ledger/Watch", until_now=True).next()
-    check(lea.looks() == [], "nobody has looked: not she, nor who reads a payment of his own")
+    equal(lea.looks(), [], "nobody has looked: not she, nor who reads a payment of his own")
     for _ in range(3):
         town.clerk.start("Query/Balance", account=WALLET)
     town.clerk.start("Query/Statement", account={"contract": PAY, "place": "wallet[tom]"})
@@ -114,7 +114,7 @@ def long_table(town):
         check([k for k in keys if k >= 1000] == [1200, 1500, 1800], "one page has all own rows")
         rows = reader.start("Query/Rows", contract=MEALS, place="seat", descending=True,
                             from_place="seat[1201]").rows
-        check([int(json.loads(row.json)["key"][0]) for row in rows] == [1800, 1500], "backwards")
+        equal([int(json.loads(row.json)["key"][0]) for row in rows], [1800, 1500], "backwards")
         page = reader.start("Query/Rows", contract=MEALS, place="diet", page_size=1)
         check(b"lea\0" in page.next_page_token, "a token names no row of others")
 
@@ -138,7 +138,7 @@ def opening(town):
     gateway = town.certified("ville", "ville", "officer")
     for session in ("", there.open("lea").session, relayed["challenge"]):
         gateway.session = session
-        check(gateway.ask("Query/Balance", account=WALLET) == "SESSION_ENDED",
+        equal(gateway.ask("Query/Balance", account=WALLET), "SESSION_ENDED",
               "what is no session of this node does not fall back to the certificate")
     got = [gateway.open(name).ask("Query/Balance", account=WALLET) for name in ("lea", "tom")]
     check(got[0].postings > 0 and got[1] == "OTHERS_DATA", "one connection carries two persons")
@@ -163,12 +163,12 @@ def restart(town, lea):
     before, reader = lea.looks(), Reader(town, node)
     reader.session = Reader(town, node).open("lea").session
     bench.kill(node)
-    check(lea.looks(code=3) == [x for x in before if x[0] != node], "a node that is away is missed")
+    equal(lea.looks(code=3), [x for x in before if x[0] != node], "a node that is away is missed")
     with open(bench.lab.path(node, "node.yaml"), "a", encoding="utf-8") as f:
         f.write("session_s: 2\n")
     bench.start(node)
-    check(lea.looks() == before, "notes outlive a node's process")
-    check(reader.ask("Operator/Status") == "SESSION_ENDED", "sessions do not")
+    equal(lea.looks(), before, "notes outlive a node's process")
+    equal(reader.ask("Operator/Status"), "SESSION_ENDED", "sessions do not")
     with lea.start("watch", "--follow", "--json", "--node", node) as watch:
         try:
             watch.stdout.readline()

@@ -9,7 +9,7 @@ import subprocess
 
 import harness
 from consortium import PARTY, Consortium
-from harness import Skip, check
+from harness import Skip, check, equal, note
 
 MODULE = "/usr/lib/softhsm/libsofthsm2.so"
 PIN = "grün 4711"
@@ -51,7 +51,7 @@ def refused(c, text, *words, env=None):
                           stdin=subprocess.DEVNULL, start_new_session=True,
                           env={**os.environ, **(env or {})})
     assert done.returncode in (1, 2) and text in done.stderr and "4711" not in done.stderr, done
-    check(True, done.stderr.strip())
+    note(done.stderr.strip())
 
 
 def typed(c, pin, *words):
@@ -81,7 +81,7 @@ def found(c, token, level):
     c.wait_healthy()
     files = ["institution/governance", "institution/officer-clerk", f"parties/{PARTY}"]
     assert all((c.folder / f"hall/{f}.key").read_text().startswith("pkcs11:") for f in files)
-    check(token.tool("--list-objects", "--type", "privkey").count("never extractable") == 3,
+    equal(token.tool("--list-objects", "--type", "privkey").count("never extractable"), 3,
           "founded with one existing and two generated keys, none of them extractable")
 
 
@@ -89,7 +89,7 @@ def vote(c, token):
     hall, grid, _ = (i.profile for i in c.institutions)
     c.run(*PROPOSE, "value=true", profile=grid)
     c.run("vote", 1, "yes", "--key", "hall=" + token.uri("council"), profile=hall)
-    check(c.json("proposal", "show", 1, profile=hall)["state"] == "executed", "its vote counts")
+    equal(c.json("proposal", "show", 1, profile=hall)["state"], "executed", "its vote counts")
 
 
 def rotate(c, token):
@@ -104,7 +104,7 @@ def rotate(c, token):
     propose = [*PROPOSE, "value=false", "--profile", hall]
     refused(c, "revoked", *propose, "--key", "hall=" + token.uri("council"))
     c.run(*propose)
-    check(True, "the rotated key, a URI in the profile, signs")
+    note("the rotated key, a URI in the profile, signs")
 
 
 def person(c, token):
@@ -121,7 +121,7 @@ def person(c, token):
     token.write("lea/lea.key", f"{token.uri('card', 'wrong')}&module-path={spy}\n")
     refused(c, "wrong PIN", "status", "--profile", "lea/profile.json",
             env={"PKCS11SPY": MODULE, "PKCS11SPY_OUTPUT": "spy.log"})
-    check((c.folder / "spy.log").read_text().count(": C_Login") == 1, "a wrong PIN is sent once")
+    equal((c.folder / "spy.log").read_text().count(": C_Login"), 1, "a wrong PIN is sent once")
 
 
 def prompts(c, token):
@@ -132,7 +132,7 @@ def prompts(c, token):
     for pin, expected in (("0000", 1), (PIN, 0)):
         code, screen = typed(c, pin, "sign", request, *keys)
         assert code == expected and screen.count("PIN of") == 1, screen
-    check(True, "one prompt serves two keys, and a wrong PIN gets no second one")
+    note("one prompt serves two keys, and a wrong PIN gets no second one")
 
 
 def mistakes(c, token):

@@ -5,7 +5,7 @@ import shutil
 from pathlib import Path
 
 import harness
-from harness import check
+from harness import check, equal
 
 CONTRACTS = Path(harness.ROOT, "contracts")
 RELEASED = CONTRACTS / "released" / "0.2"
@@ -87,7 +87,7 @@ def own_contract(bench):
           "an import that is not deployed yet is a warning")
     write(bench, "library.access", POLICY, encoding="utf-8-sig", newline="\r\n")
     bench.run("propose", "contract", rules)
-    check(bench.json("contract", "get", "town.library")["policy"] == POLICY,
+    equal(bench.json("contract", "get", "town.library")["policy"], POLICY,
           "a policy saved on Windows is stored like a clean one")
     check("Borrowers read their fines" in bench.run("proposal", "show", "3").stdout,
           "a contract proposal shows its policy")

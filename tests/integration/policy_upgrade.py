@@ -9,7 +9,7 @@ from pathlib import Path
 import harness
 import upgrade
 from district import CARE, CITY, OFFICE, District, claim, day
-from harness import check
+from harness import check, equal
 from persons_town import lab_client
 
 RELEASED = f"{harness.ROOT}/contracts/released/0.2"
@@ -84,7 +84,7 @@ def main(bench, _args):
         *(("explain", str(position)) for position in (claimed, rejected))]
     before = read_all(old_cli, roles, commands)
     answered = [job for job, lines in before.items() if lines]
-    check(set(sum(answered, ())) == {*roles, *commands},
+    equal(set(sum(answered, ())), {*roles, *commands},
           f"every role and command has data: {len(answered)} of {len(before)} reads")
 
     bench.build, bench.cli = new, new_cli

@@ -6,12 +6,13 @@ import glob
 import json
 import os
 import shutil
+import select
 import signal
 import subprocess
 import time
 
 import harness
-from harness import check
+from harness import check, equal, wait_for
 
 TRIES = 3
 LETTERS = ["rules 1", "contract lab.letters version 1 effective 2020-01-01", '"Letters"',
@@ -80,12 +81,15 @@ def unread_log(bench, name, node):
         time.sleep(0.01)
     check(bench.status(name)[1], "a node whose log nobody reads answers")
     os.set_blocking(reader, False)
-    text = os.read(reader, 1 << 16).decode()
+    chunks = [os.read(reader, 1 << 16)]
     process.send_signal(signal.SIGHUP)
-    time.sleep(0.5)
-    text += os.read(reader, 1 << 16).decode()
-    check("lines are missing here" in text, "it says that lines are missing")
-    check(end(process) == 0, "SIGTERM ends it")
+
+    def logged():
+        if select.select([reader], [], [], 0)[0]:
+            chunks.append(os.read(reader, 1 << 16))
+        return b"".join(chunks)
+    wait_for(logged, "it says that lines are missing", lambda log: b"lines are missing here" in log)
+    equal(end(process), 0, "SIGTERM ends it")
     os.close(reader)
     os.close(writer)
 
@@ -140,7 +144,7 @@ def watch_outlasts_its_node(bench):
         check(paid(2, 40), "its node hangs: it goes on at another one")
     finally:
         os.kill(bench.lab.pid(first), signal.SIGCONT)
-    check(end(watch) == -signal.SIGTERM, "and lasts until it is ended")
+    equal(end(watch), -signal.SIGTERM, "and lasts until it is ended")
 
 
 def audit_leaves_nothing(bench):

@@ -12,7 +12,7 @@ import urllib.error
 import urllib.request
 
 import harness
-from harness import check
+from harness import check, equal
 
 PARTY = "pmo.roquefort"
 SLOW_BYTES_PER_S = 160_000  # the large request takes over two election timeouts
@@ -151,7 +151,7 @@ def slow_link(bench, relays):
     for relay in relays.values():
         relay.rate = None
     expect(bench, bench.nodes, [], 1)
-    check(bench.facts()["term"] == term, "a large request commits without an election")
+    equal(bench.facts()["term"], term, "a large request commits without an election")
     check(relays[follower].bytes < 1_200_000, f"it is sent once: {relays[follower].bytes} bytes")
 
 

@@ -4,10 +4,9 @@ without a network, the third lets the date pass. Every node shows the same."""
 import datetime
 import os
 import subprocess
-import time
 
 import harness
-from harness import check
+from harness import check, equal, note, wait_for
 
 CONTRACT = "solar.roquefort"
 
@@ -22,11 +21,8 @@ def in_seconds(seconds):
 
 
 def wait_ended(bench, seconds=20):
-    deadline = time.time() + seconds
-    while bench.lines("proposals"):
-        if time.time() > deadline:
-            raise AssertionError(f"a proposal is open {seconds} s after its closing date")
-        time.sleep(0.2)
+    wait_for(lambda: bench.lines("proposals"), "proposals end at their closing date",
+             lambda proposals: not proposals, seconds)
 
 
 def second_version(bench, first):
@@ -64,7 +60,7 @@ def in_their_language(bench):
     try:
         shown = bench.run("proposal", "show", "1").stdout
         check("Stimme fehlt noch von: " in shown, "and in the language of who reads")
-        check(bench.json("proposal", "show", "1") == before, "JSON is the same in each")
+        equal(bench.json("proposal", "show", "1"), before, "JSON is the same in each")
     finally:
         os.environ["LC_ALL"] = present
     wrong = bench.run("proposal", "show", "1", "--lang", "eo", code=2)
@@ -83,7 +79,7 @@ def decide(bench, text):
           "the others read what it is about, and who is missing")
     in_their_language(bench)
     bench.run("submit", vote_offline(bench, 1, "ville"))
-    check([c["name"] for c in bench.lines("contract", "list")] == [CONTRACT],
+    equal([c["name"] for c in bench.lines("contract", "list")], [CONTRACT],
           "the second yes puts it in force")
     late = bench.run("vote", "1", "no", "--key", key(bench, "energie"), code=1)
     check("has ended" in late.stdout, "it has ended, for ever")
@@ -189,7 +185,7 @@ def main(bench, _args):
           f"all have ended: {states}")
     check(len(set(seen)) == 1, "every node shows the same")
     bench.run("audit", bench.nodes[0], profile=bench.officer())
-    check(True, "the audit finds nothing wrong")
+    note("the audit finds nothing wrong")
 
 
 if __name__ == "__main__":

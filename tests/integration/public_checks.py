@@ -11,8 +11,9 @@ import subprocess
 import sys
 import tempfile
 import threading
-import time
 from pathlib import Path
+
+from harness import wait_for
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "deploy/stories"))
@@ -123,19 +124,13 @@ def check(story, seal, contract=REGISTER, **headers):
     return post(story, "document-status", {"contract": contract, "seal": seal}, **headers)
 
 
-def until(condition):
-    deadline = time.monotonic() + 120
-    while not condition():
-        assert time.monotonic() < deadline, "timed out"
-        time.sleep(0.01)
-
-
 def limits(story, seal):
     assert check(story, "0" * 1024)[0] == 413
     assert check(story, "--local")[0] == 400
     assert check(story, seal, "mandats.lac")[0] == 400
     assert post(story, "credential", {})[0] == post(story, "simulate", {})[0] == 404
-    until(lambda: check(story, "")[1]["reason"] == "RATE_LIMITED")
+    wait_for(lambda: {check(story, "")[1]["reason"] for _ in range(25)}, "the rate limit",
+             lambda reasons: "RATE_LIMITED" in reasons)
     print("ok: public jobs are limited in size, rate and contract")
 
 
@@ -152,7 +147,7 @@ def overload(story, seal):
     crowd = [threading.Thread(target=keep_asking, daemon=True) for _ in range(QUEUE + 2)]
     for thread in crowd:
         thread.start()
-    until(lambda: "BUSY" in answers)
+    wait_for(lambda: answers, "a full queue", lambda reasons: "BUSY" in reasons)
     overtaken = []
     for _ in range(3):
         before = answers.count(200)

@@ -13,7 +13,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import harness
-from harness import check
+from harness import check, equal, note
 
 sys.path.insert(0, os.path.join(harness.ROOT, "tests", "clients"))
 import python_package  # noqa: E402
@@ -69,12 +69,12 @@ def requests(bench, ledger):
     bench.run("submit", SHOP, "pay", "--as", OFFICE, "--arg", "debtor=lea",
               "--arg", "creditor=mill", "--arg", "amount=12.5 EUR",
               "--request-id", request.id.hex(), "--save", str(saved))
-    check(saved.read_bytes() == request.bytes, "the command makes the same bytes")
+    equal(saved.read_bytes(), request.bytes, "the command makes the same bytes")
     policy = ledger.policy()
     record = c.verify_receipt(done.receipt, policy)
     check((record.position, record.request_hash, record.time.ns)
           == (done.position, request.hash, done.time.ns), "its receipt is proved")
-    check(c.verify_receipt(ledger.receipt(0), policy).kind == "governance", "and that of another")
+    equal(c.verify_receipt(ledger.receipt(0), policy).kind, "governance", "and that of another")
     check("An amount moves" in ledger.explain(done.position).words, "it is explained")
     with raises(c.ReusedId, "another id"):
         pay(ledger, "mill", "12.51 EUR", id="invoice 1").send()
@@ -85,7 +85,7 @@ def requests(bench, ledger):
             for amount in ("1 EUR", "0 EUR", 1.5)]
     with raises(c.Rejected, "clause 1: an amount above zero"):
         ledger.prepare_many(both[:2], c.Options(atomic=True, id="both")).send()
-    check([o.clause for o in ledger.outcome("both").outcomes] == ["0.7", "1"], "that is recorded")
+    equal([o.clause for o in ledger.outcome("both").outcomes], ["0.7", "1"], "that is recorded")
     with raises(c.BadArgument, "events[2].args.amount: EUR expected"):
         ledger.prepare_many(both)
     with raises(c.BadArgument, "did you mean 'creditor'"):
@@ -111,7 +111,7 @@ def signers(bench, ledger):
     with contextlib.chdir(bench.lab.folder):
         keyless = c.Ledger({**content, "parties": {}}, signer=Device(bench, OFFICE))
     with keyless:
-        check(pay(keyless, "x", id="x").bytes == pay(ledger, "x", id="x").bytes,
+        equal(pay(keyless, "x", id="x").bytes, pay(ledger, "x", id="x").bytes,
               "an external signer makes what the key file makes")
         with raises(c.UnknownParty):
             pay(keyless, "x", as_=GRID)
@@ -134,7 +134,7 @@ def dates_and_rows(ledger):
         c.Event(SHOP, "eve", {"due": datetime.date(2025, 1, 1)}),
         c.Event(SHOP, "eve", {"due": today + datetime.timedelta(1)})]).send()
     days = [e.outcome["legal"] for e in ledger.watch(from_position=done.position, follow=False)]
-    check(days == ["2024-02-29", "2025-07-01", "2024-12-31", str(today)], "legal dates are found")
+    equal(days, ["2024-02-29", "2025-07-01", "2024-12-31", str(today)], "legal dates are found")
     check(ledger.submit(SHOP, "east").accepted and ledger.submit(SHOP, "west").accepted,
           "also today's, in other zones than the ledger's")
     with raises(c.BadArgument, "no version"):
@@ -145,7 +145,7 @@ def dates_and_rows(ledger):
           and [row[k].ns for k in ("moment", "span")] == [full[k].ns for k in ("moment", "span")],
           "a row comes back as it went, to the nanosecond")
     odd = (True, full["moment"], full["span"], full["raw"], due)
-    check([tuple(r.values()) for r in ledger.rows(SHOP, "odd", *odd)] == [(*odd, 1)],
+    equal([tuple(r.values()) for r in ledger.rows(SHOP, "odd", *odd)], [(*odd, 1)],
           "keys of every type name it")
 
     def listed(*prefix, **options):
@@ -154,10 +154,11 @@ def dates_and_rows(ledger):
     check(listed() == sorted(keys) and listed(descending=True) == sorted(keys)[::-1]
           and listed("a", from_=2) == keys[2:4] and listed(through=("a", 2)) == keys[1:3]
           and listed(from_=ODD, before="b") == keys[:1], "rows by pages, orders and ranges")
-    check(ledger.balances([(SHOP, "jar", ODD, 1), (SHOP, "wallet", "mill"), (SHOP, "wallet", "no")])
-          == [ledger.balance(SHOP, "jar", ODD, 1), c.Amount("12.5 EUR"), c.Amount("0 EUR")],
+    equal(ledger.balances([(SHOP, "jar", ODD, 1), (SHOP, "wallet", "mill"),
+                           (SHOP, "wallet", "no")]),
+          [ledger.balance(SHOP, "jar", ODD, 1), c.Amount("12.5 EUR"), c.Amount("0 EUR")],
           "balances")
-    check(ledger.balances([(SHOP, "jar", "x" * 40, 10**18)] * 256) == [c.Amount("0 EUR")] * 256,
+    equal(ledger.balances([(SHOP, "jar", "x" * 40, 10**18)] * 256), [c.Amount("0 EUR")] * 256,
           "256 accounts with long keys")
     with raises(c.BadArgument, "has the keys [label, no]"):
         ledger.balance(SHOP, "jar", "a")
@@ -190,11 +191,11 @@ def watches(bench, ledger, positions):
     with ann() as watch:
         first, second = next(watch), next(watch)
     kept = json.loads(path.read_text())
-    check((kept["next_position"], kept["digest"]) == (second.position, first.digest.hex()),
+    equal((kept["next_position"], kept["digest"]), (second.position, first.digest.hex()),
           "an entry is handled when the next is asked for")
     check([e.position for e in ann()] == positions[1:] and not list(ann()), "it goes on there")
-    check([e.end for e in ledger.watch(SHOP, actions="pay", ends="rejected", follow=False)]
-          == ["rejected"] * 2, "filters")
+    equal([e.end for e in ledger.watch(SHOP, actions="pay", ends="rejected", follow=False)],
+          ["rejected"] * 2, "filters")
     with raises(c.BadArgument, "did you mean 'pay'"):
         ledger.watch(SHOP, actions=["give", "payy"])
     folder = pathlib.Path(bench.folder, "positions")
@@ -218,7 +219,7 @@ def watches(bench, ledger, positions):
 def persons(bench, ledger):
     with opened(bench, None, person=GRID, cert=None, key=None) as person:
         person.submit(SHOP, "give", creditor="bob", amount="2 EUR")
-        check(person.balance(SHOP, "wallet", GRID) == c.Amount("-2 EUR"), "a person, by her key")
+        equal(person.balance(SHOP, "wallet", GRID), c.Amount("-2 EUR"), "a person, by her key")
         with raises(c.OthersData):
             person.balance(SHOP, "wallet", "mill")
     with opened(bench, None, auditor=GRID, cert=None, key=None) as auditor:
@@ -229,7 +230,7 @@ def persons(bench, ledger):
                       c.Options(as_="ledger.ville", signers=["ledger.energie", "ledger.social"]),
                       party=GRID, contract=SHOP, place="wallet", until=str(until))
     with opened(bench, None, auditor=GRID, cert=None, key=None) as auditor:
-        check(auditor.balance(SHOP, "wallet", "mill") == c.Amount("12.50 EUR"),
+        equal(auditor.balance(SHOP, "wallet", "mill"), c.Amount("12.50 EUR"),
               "an auditor, once the institutions have granted it")
         request = pay(auditor, "mill", as_=OFFICE)
         with raises(c.Refused, "DENIED"):
@@ -259,7 +260,7 @@ def officers(bench, ledger):
         whole = bench.lines("watch", "--node", bench.nodes[-1], profile=profile)
         check(len(bench.lines("watch", "--node", bench.nodes[0], profile=profile)) < len(whole),
               "--node chooses freely")
-        check([e.position for e in officer.watch(follow=False)][:len(whole)] ==
+        equal([e.position for e in officer.watch(follow=False)][:len(whole)],
               [e["position"] for e in whole], "an officer's watch begins at its own node")
     with opened(bench, **chief) as officer:
         check(len(officer.call("Query/TrialBalance").lines) == len(right) > 0 and
@@ -281,7 +282,7 @@ def officers(bench, ledger):
             seen += [next(both), next(both)]
         finally:
             command.kill()
-    check(seen == [(first + i,) * 2 for i in range(3)], f"books close under a watch: {seen}")
+    equal(seen, [(first + i,) * 2 for i in range(3)], f"books close under a watch: {seen}")
 
 
 def officer_without_its_node(bench):
@@ -313,8 +314,8 @@ def next_version(bench, ledger):
     check([o.contract_version for o in done.outcomes] == [1, 2], "each event by its own version")
     # Read rights follow the newest version, in which the office no longer signs `west`.
     with opened(bench, **officer_of_last(bench)) as officer:
-        check([e.action for e in officer.watch(SHOP, actions=["west", "north"], follow=False)]
-              == ["west"], "a watch may name the events of any version")
+        equal([e.action for e in officer.watch(SHOP, actions=["west", "north"], follow=False)],
+              ["west"], "a watch may name the events of any version")
 
 
 def as_people_write(ledger):
@@ -322,7 +323,7 @@ def as_people_write(ledger):
     ledger.submit(SHOP, "east", c.Options(id=b"\xab" * 16))
     with raises(c.BadArgument, "bytes.fromhex"):
         ledger.outcome("ab" * 16)
-    check(f"{c.Amount('1.50 EUR'):>10}" == "  1.50 EUR", "an amount in a column")
+    equal(f"{c.Amount('1.50 EUR'):>10}", "  1.50 EUR", "an amount in a column")
     with raises(c.BadArgument, ".value"):
         format(c.Amount("125.50 EUR"), ".2")
 
@@ -360,7 +361,7 @@ def trust(bench):
         with opened(bench, nodes=nodes[2:], **who) as ledger:
             ledger.status()
             learned = pathlib.Path(f"{ledger._profile.path}.authorities")
-            check(json.loads(learned.read_text()) == told,
+            equal(json.loads(learned.read_text()), told,
                   "a new authority is proved by a node that only it certifies, as to the command")
 
 
@@ -381,7 +382,7 @@ def faults(bench):
         while min(len(paid), len(seen)) < goal:
             assert time.monotonic() < deadline and not any(f.done() and f.result() for f in running)
             time.sleep(0.02)
-        check(True, f"payments and watch go on {what}")
+        note(f"payments and watch go on {what}")
 
     with ledger, reader, ThreadPoolExecutor(5) as pool:
         running = [pool.submit(lambda: [seen.append(e.position) for e in watch]),
@@ -419,7 +420,7 @@ def no_quorum(bench):
             bench.kill(name)
         with raises(c.NoQuorum, "same request again"):
             request.send(timeout=0.5)
-        check(ledger.balance(SHOP, "wallet", "mill", local=True) == c.Amount("12.50 EUR"),
+        equal(ledger.balance(SHOP, "wallet", "mill", local=True), c.Amount("12.50 EUR"),
               "local reads need no quorum")
         officer_without_its_node(bench)
         with ledger.watch(from_position=2**40) as watch, ThreadPoolExecutor(1) as pool:
@@ -431,7 +432,7 @@ def no_quorum(bench):
         check(link.closed and waiting.result() == [], f"a watch leaves a node: {link.closed}")
         bench.start(bench.nodes[1])
         request.send()
-        check(ledger.balance(SHOP, "wallet", "last") == c.Amount("1 EUR"), "then it enters, once")
+        equal(ledger.balance(SHOP, "wallet", "last"), c.Amount("1 EUR"), "then it enters, once")
     with raises(c.ConcordatError, "closed"):
         ledger.status()
 

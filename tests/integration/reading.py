@@ -13,7 +13,7 @@ import subprocess
 from typing import Any, Callable, Iterator
 
 import harness
-from harness import check
+from harness import check, equal
 from persons_town import PAY, Town, grpc, lab_client, reason
 
 ODD = "odd.keys"
@@ -235,13 +235,13 @@ def refusals(model: Model) -> None:
     for call, fields in cases:
         got = model.ask(call, **fields)
         assert got == "BAD_REQUEST", f"{call} {str(fields)[:200]}: {got}"
-    check(model.ask("Query/Statement", account=purse, newest_first=True,
-                    page_token=b"\1" * 8 + tokens[1][8:]) == "BUSY",
+    equal(model.ask("Query/Statement", account=purse, newest_first=True,
+                    page_token=b"\1" * 8 + tokens[1][8:]), "BUSY",
           f"{len(cases)} wrong requests are refused, and a token of a later state waits")
-    check(len(model.ask("Query/Balances", accounts=[purse] * 256).balances) == 256, "256 at once")
+    equal(len(model.ask("Query/Balances", accounts=[purse] * 256).balances), 256, "256 at once")
     cut = {"contract": ODD, "place": "box", "keys": ["a", "x" + "é" * 50]}
     told = model.ask("Query/Balances", accounts=[{"contract": "none"}, cut, purse], partial=True)
-    check([(b.refused, b.HasField("quanta")) for b in told.balances] ==
+    equal([(b.refused, b.HasField("quanta")) for b in told.balances],
           [("NOT_FOUND", False), ("BAD_REQUEST", False), ("", True)], "a refusal is no zero")
 
 
@@ -266,7 +266,7 @@ def grant_ends(town: Town) -> None:
     town.grant("inspector", ODD, "fund")
     stream = town.certified("ville", "energie", "client").start("Ledger/Watch",
                                                                 accounts=[ODD + "/fund"])
-    check(next(e for reply in stream for e in reply.entries).action == "mint", "it was granted")
+    equal(next(e for reply in stream for e in reply.entries).action, "mint", "it was granted")
     town.grant("inspector", ODD, "fund", days=-2)
     try:
         end = list(stream)
@@ -286,12 +286,12 @@ def statements(town: Town, model: Model) -> None:
     def numbers(*options: str) -> list[int]:
         return [p["number"] for p in bench.lines("statement", ODD + "/purse[a]", *options)]
     every = list(range(1, len(postings) + 1))
-    check(numbers("--newest-first", "--limit", "3") == every[:-4:-1], "the last three postings")
+    equal(numbers("--newest-first", "--limit", "3"), every[:-4:-1], "the last three postings")
     since, until = postings[len(every) // 3][1], postings[2 * len(every) // 3][1]
     span = ("--since", iso(since), "--until", iso(until))
     right = [n for n in every if since <= postings[n - 1][1] < until]
-    check(numbers("--all", *span) == right, "from one time to another")
-    check(numbers("--all", "--to", str(postings[9][0])) ==
+    equal(numbers("--all", *span), right, "from one time to another")
+    equal(numbers("--all", "--to", str(postings[9][0])),
           [n for n in every if postings[n - 1][0] < postings[9][0]], "to a position")
     proof, policy = (os.path.join(bench.folder, name) for name in ("proof", "policy"))
     bench.run("statement", ODD + "/purse", "--key", "a", *span, "--prove", proof)
@@ -304,7 +304,7 @@ def statements(town: Town, model: Model) -> None:
     town.agree("setting_change", name="zone", value=f"{hours:+03}:00")  # where it is another day
     days = [iso(p[1] + hours * 3600 * 10**9)[:10] for p in postings]
     for day in {iso(since)[:10], days[0]}:
-        check(numbers("--all", "--since", day, "--until", day) ==
+        equal(numbers("--all", "--since", day, "--until", day),
               [n for n in every if days[n - 1] == day], f"{day} is a day of the ledger's zone")
     for words in (("--since", "2026-07-01 08:30"), ("--until", "31.07.2026"), ("--key", "a"),
                   ("--since", "2026-07-02", "--until", "2026-07-01")):
@@ -319,7 +319,7 @@ def export(town: Town, model: Model) -> None:
     lines = [line for path in pathlib.Path(folder).rglob("*.js")
              for line in path.read_text(encoding="utf-8").splitlines()
              if line.startswith(f'A("{ODD}"')]
-    check(sorted(json.loads(line[line.rindex("["):-2]) for line in lines) ==
+    equal(sorted(json.loads(line[line.rindex("["):-2]) for line in lines),
           sorted([p[0] for p in postings] for postings in model.postings.values()),
           f"an export has the postings of all {len(lines)} accounts")
     if shutil.which("node") is None:
@@ -328,8 +328,8 @@ def export(town: Town, model: Model) -> None:
     shown = json.loads(subprocess.run(
         ["node", os.path.join(harness.HERE, "reading_page.js"), ODD], cwd=folder, check=True,
         stdout=subprocess.PIPE).stdout)
-    check(sorted(shown) == sorted([[p[0] for p in postings], sum(p[2] for p in postings)]
-                                  for postings in model.postings.values()),
+    equal(sorted(shown), sorted([[p[0] for p in postings], sum(p[2] for p in postings)]
+                                for postings in model.postings.values()),
           "its page proves the postings and the balance of each")
 
 
@@ -344,13 +344,13 @@ def commands(town: Town, model: Model) -> None:
             (("entry", "--key", 'a"b', "--from", "{1},{2}".format(*own[2]["key"])), own[2:]),
             ((place("entry", 'a"b'), "--before", json.dumps(own[2]["key"][1:])), own[:2]),
             (("entry", "--key", ""), [row for row in rows if row["key"][0] == ""])):
-        check(bench.lines("rows", ODD, *words) == right, f"rows {' '.join(words)}: {len(right)}")
+        equal(bench.lines("rows", ODD, *words), right, f"rows {' '.join(words)}: {len(right)}")
     names = [f"{ODD}/{place('purse', text)}" for text in TEXTS]
     told = bench.json("balances", *names, "school.meals/credit[tom]", code=1)["balances"]
     check([b.get("quanta") for b in told] ==
           [*(sum(p[2] for p in model.postings[("purse", text)]) for text in TEXTS), None]
           and told[-1]["refused"] == "OTHERS_DATA", "balances lists what is refused")
-    check(bench.run("balance", ODD + "/purse", "--key", " a").stdout.strip() ==
+    equal(bench.run("balance", ODD + "/purse", "--key", " a").stdout.strip(),
           told[TEXTS.index(" a")]["amount"], "balance takes a key with a blank")
     shown = bench.lines("watch", "--contract", ODD, "--contract", PAY, "--end", "fault")
     check([e["position"] for e in shown] == [e.position for e in model.records if e.end == 3] != [],

@@ -12,7 +12,7 @@ import time
 
 import harness
 import recover_plan
-from harness import check
+from harness import check, equal
 
 
 class Epoch:
@@ -144,7 +144,7 @@ def after(bench, acknowledged, receipt, size, policy):
     check(sample, f"{len(sample)} of {len(acknowledged)} acknowledged requests were asked for")
     bench.run("receipt", "verify", receipt, "--policy", policy)
     with open(policy, encoding="utf-8") as f:
-        check(bench.run("policy", "--at", str(size)).stdout == f.read(),
+        equal(bench.run("policy", "--at", str(size)).stdout, f.read(),
               "the ledger tells the old policy, under which old receipts stay valid")
     new = os.path.join(bench.folder, "new.receipt")
     bench.run("policy", "--out", policy + ".new")
@@ -211,7 +211,7 @@ def main(bench, _args):
     epoch.run()
     after(bench, acknowledged, early, size, policy)
     burnt_nodes(bench, epoch)
-    check(json.loads(watch_on(bench, seen).stdout.splitlines()[0])["position"] == size,
+    equal(json.loads(watch_on(bench, seen).stdout.splitlines()[0])["position"], size,
           "a watcher goes on from where it was")
     whole(bench, epoch)
 

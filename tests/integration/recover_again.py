@@ -10,7 +10,7 @@ import shutil
 import harness
 import members
 import recover_plan
-from harness import check
+from harness import check, equal, note
 from recover import Epoch, watch_on
 
 
@@ -61,7 +61,7 @@ def from_disk(bench, disk, late):
     epoch.begin(second)
     epoch.start()
     bench.wait_alarm(third, "digest-differs")
-    check(True, "a node that began with another copy of the document is told")
+    note("a node that began with another copy of the document is told")
     check(kept(bench, late), "what the backup lacked is there again")
 
 
@@ -75,7 +75,7 @@ def from_export(bench):
     epoch = Epoch(bench, 4, export)
     epoch.propose()
     epoch.run()
-    check(bench.facts()["epoch_size"] == size, f"all {size} records of the export are there")
+    equal(bench.facts()["epoch_size"], size, f"all {size} records of the export are there")
 
 
 def from_nothing(bench):
@@ -106,7 +106,7 @@ def main(bench, _args):
     members.add(bench, bench.nodes[0], "newcomer")
     bench.wait_level()
     said = bench.json("audit", "newcomer", profile=bench.officer())
-    check(said["size"] == bench.facts()["size"], "a node that joins later has the whole ledger")
+    equal(said["size"], bench.facts()["size"], "a node that joins later has the whole ledger")
 
 
 if __name__ == "__main__":

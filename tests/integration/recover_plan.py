@@ -16,7 +16,7 @@ import time
 
 import harness
 import restart
-from harness import check
+from harness import check, wait_for
 
 CONTRACT, PARTY = restart.CONTRACT, restart.PARTY
 
@@ -59,13 +59,12 @@ def pay(bench, debtor, *arguments):
 
 def wait_signed(data, size, name="signed"):
     """Until the node (or a majority) has signed a head of all records, soon after the last one."""
-    deadline = time.time() + 60
-    while time.time() < deadline:
+    def signed():
         with contextlib.suppress(OSError), open(os.path.join(data, name), "rb") as f:
-            if b"\n%d\n" % size in f.read():
-                return
-        time.sleep(0.1)
-    raise AssertionError(f"{data}: no head of {size} records is signed after 60 s")
+            return f.read()
+        return b""
+    wait_for(signed, f"{data}: a signed head of {size} records",
+             lambda head: b"\n%d\n" % size in head, 60)
 
 
 def quiet(bench, data, size):

@@ -7,7 +7,7 @@ import threading
 from google.protobuf import descriptor_pb2, message_factory
 
 import harness
-from harness import check
+from harness import check, equal
 from lab_client import grpc
 
 PATH = "/grpc.reflection.{}.ServerReflection/ServerReflectionInfo"
@@ -105,13 +105,13 @@ def check_limits(described, channel):
     stream = start(described, channel, many())
     stream.add_done_callback(lambda _: asked.set())
     asked.wait(120)
-    check(refusal(stream) == "RATE_LIMITED", "who asks and does not read is refused")
+    equal(refusal(stream), "RATE_LIMITED", "who asks and does not read is refused")
 
 
 def check_reflection(described, certified, stranger, session):
     """Two channels to one node, with and without a certificate, and a session of that node."""
     root = os.path.join(harness.ROOT, "proto")
-    check(set(glob.glob("**/*.proto", root_dir=root, recursive=True)) == set(described.files),
+    equal(set(glob.glob("**/*.proto", root_dir=root, recursive=True)), set(described.files),
           "the tables have every .proto file (proto_sources in proto/meson.build)")
     for version in ("v1", "v1alpha"):
         check_answers(described, certified, version)

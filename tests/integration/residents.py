@@ -7,7 +7,7 @@ from datetime import datetime
 from zoneinfo import ZoneInfo
 
 import harness
-from harness import check
+from harness import check, equal
 
 CITY, COURT = "gemeente.dam", "rechtbank.midden"
 BOARD, BANK, MARKET = "association.board", "bank.cooperative", "market.quartier"
@@ -49,7 +49,7 @@ def currency(coins):
                 for amount, code in (("1 CIG", 0), ("2000 CIG", 1))]
     empty = dry_runs()
     coins.submit(BANK, "buy", ref="2", who="bob", paid="1234.56 EUR")
-    check(dry_runs() == empty, f"dry runs do not reveal the receiver's balance: {empty}")
+    equal(dry_runs(), empty, f"dry runs do not reveal the receiver's balance: {empty}")
     check("SELF_PAYMENT" in coins.submit("eve", "pay", code=1, to_who="eve", coins="1 CIG",
                                          memo=""), "a payment to oneself is rejected")
 

@@ -11,8 +11,7 @@ import subprocess
 
 import harness
 import recover
-from gateways import wait_for
-from harness import check
+from harness import check, equal, wait_for
 from recover_plan import CONTRACT, PARTY, pay, plan
 from scrub import flip
 
@@ -70,7 +69,7 @@ def stale_backup(case):
     check("is stale" in said, f"a node that is behind is not backed up: {said.strip()}")
     said = case.backup(case.backups, "--data", case.data, "--node", "removed", code=1).stderr
     check("is stale" in said, "nor is one that the profile no longer lists")
-    check(os.listdir(case.backups) == ["lock"], "nothing is kept")
+    equal(os.listdir(case.backups), ["lock"], "nothing is kept")
     case.backup(case.path("stale"), *case.config(), "--allow-stale")
     listed, = json.loads(case.backup("list", case.path("stale"), "--json").stdout)["backups"]
     check(listed["current_at"] == listed["time"], "--allow-stale dates it by its last block")
@@ -136,7 +135,7 @@ def recovered(case):
     made = [epoch.begin(first, case.backups),
             epoch.begin(second, case.data, "--trust", "--no-access-log", source=case.backups),
             epoch.begin(third, source=bench.lab.path(third, "data"))]
-    check(len({json.loads(m.stdout)["state_digest"] for m in made}) == 1,
+    equal(len({json.loads(m.stdout)["state_digest"] for m in made}), 1,
           "in either order they give the same state as an undamaged disk")
     epoch.configure()
     done = case.concordatd("--check")
@@ -147,14 +146,14 @@ def recovered(case):
 
 def access_log_restored(case, logged):
     first, second, _ = case.bench.nodes
-    check(case.access_log(first) == logged, "the recovered node has the backup's access log")
-    check(case.access_log(second) == [], "--no-access-log leaves it out")
+    equal(case.access_log(first), logged, "the recovered node has the backup's access log")
+    equal(case.access_log(second), [], "--no-access-log leaves it out")
     restore = ("restore-access-log", case.path("encrypted"), *case.config(second))
     check("is encrypted" in case.backup(*restore, code=1).stderr, "it needs the backup's key")
     case.backup(*restore, "--key", case.path("key"))
-    check(case.access_log(second) == logged, "a running node gets it from an encrypted backup")
+    equal(case.access_log(second), logged, "a running node gets it from an encrypted backup")
     case.backup("restore-access-log", case.backups, *case.config(second))
-    check(case.access_log(second) == logged, "restoring it again adds no duplicates")
+    equal(case.access_log(second), logged, "restoring it again adds no duplicates")
     flip(glob.glob(os.path.join(case.backups, "*", "looks", "*"))[0], 30)
     check("looks/" in case.backup("verify", case.backups, "--json", code=1).stdout,
           "verification covers it")

@@ -7,13 +7,12 @@ import json
 import os
 import subprocess
 import threading
-import time
 from concurrent.futures import ThreadPoolExecutor
 
 import harness
 import restart
 import upgrade
-from harness import check
+from harness import check, equal, wait_for
 
 CONTRACT = os.path.join(harness.ROOT, "contracts", "released", "0.2", "transfer.rules")
 COMPACTED, INSTALLED = "the log begins at entry", "the state is that of height"
@@ -40,10 +39,9 @@ def run_load(bench, old, stop):
 
 def wait_logged(bench, names, words, times):
     wanted = {name: bench.log(name).count(words) + times for name in names}
-    deadline = time.time() + 180
-    while any(bench.log(name).count(words) < count for name, count in wanted.items()):
-        assert time.time() < deadline, f"{names} did not log '{words}' {times} more times"
-        time.sleep(0.1)
+    for name, count in wanted.items():
+        wait_for(lambda: bench.log(name), f"{name} logs '{words}' {times} more times",
+                 lambda log: log.count(words) >= count, 180)
 
 
 def return_late(bench, name, build):
@@ -89,7 +87,7 @@ def main(bench, args):
             stop.set()
             acknowledged = load.result()
     restart.level(bench, 60)
-    check(bench.json("status")["level"] == 3, "all nodes have the same digest, at level 3")
+    equal(bench.json("status")["level"], 3, "all nodes have the same digest, at level 3")
     for acks, count in acknowledged.items():
         restart.check_acknowledged(bench, acks, count)
     bench.run("audit", bench.nodes[0], profile=bench.officer(node=bench.nodes[0]))

@@ -14,7 +14,7 @@ from typing import Any
 
 import books
 import harness
-from harness import check
+from harness import check, equal
 
 EVERY = os.path.join(os.path.dirname(os.path.abspath(__file__)), "schema.rules")
 DELIVERED = sorted(glob.glob(os.path.join(harness.ROOT, "contracts", "*.rules")))
@@ -136,7 +136,7 @@ def every_kind(bench: harness.Bench) -> None:
            "field": "from"}, "legal dates are found through definitions")
     check([(c["number"], c["title"][:9]) for c in s["events"][0]["clauses"]] ==
           [("1", "A case is"), ("1.1", "It may be"), ("1.2", "Or not")], "clauses, inner ones too")
-    check({m["name"]: " ".join(u["name"] for u in m["units"]) for m in s["measures"]} ==
+    equal({m["name"]: " ".join(u["name"] for u in m["units"]) for m in s["measures"]},
           {"EUR": "EUR", "Wh": "Wh kWh MWh", "h": "h min", "EUR/kWh": "EUR/kWh EUR/Wh EUR/MWh"},
           "the units of each measure")
     check([(f["name"], len(f["keys"]), f["measure"], f["overdraft"]) for f in s["families"]] ==
@@ -210,7 +210,7 @@ class Node:
             same.pop(name, None)
         for name in ("height", "text_size", *(("text_hash", "code_hash") * (contract == "ledger"))):
             same["contract"].pop(name, None)
-        check(pruned(same) == pruned(self.bench.json("contract", "schema", contract)),
+        equal(pruned(same), pruned(self.bench.json("contract", "schema", contract)),
               f"the node and the command tell the same of {contract}")
         return told
 
@@ -239,8 +239,8 @@ def versions(node: Node) -> None:
         told = node.ask("ages", **fields)
         printed = node.bench.json("contract", "schema", "ages",
                                   *([f"--{option}={given}"] if option else []))
-        check((told["contract"]["version"], printed["contract"]["version"], told.get("until_date"),
-               told["latest_version"]) == (version, version, until, 4),
+        equal((told["contract"]["version"], printed["contract"]["version"], told.get("until_date"),
+               told["latest_version"]), (version, version, until, 4),
               f"{option or 'today'} {given}: version {version}")
     check(abs(told["today"] - day(str(datetime.date.today()))) <= 1, "the ledger's day is told")
     node.agrees("coming")

@@ -8,13 +8,13 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import time
 import urllib.error
 import urllib.request
 from pathlib import Path
 from unittest import mock
 
 from ballot_voter import OF_ORDER_TWO, ORDER, Voter, add, compact, sha256, tracker
+from harness import wait_for
 
 ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(os.environ.get("CONCORDAT_BUILD", ROOT / "build")).resolve()
@@ -289,10 +289,7 @@ def low_turnout(first):
     fails("not possible", e.close)
     with open(story.folder.parent / "clock", "r+") as clock:
         clock.write(str(3 * 86400))
-    deadline = time.monotonic() + 120
-    while e.status()["phase"] != "closed":
-        assert time.monotonic() < deadline
-        time.sleep(0.2)
+    wait_for(e.status, "the election closes", lambda status: status["phase"] == "closed")
     fails("the turnout is 1, below the minimum of 5", e.trustee, "count", "ville")
     story.submit([CLERK, OBSERVER], CONTRACT, "annul", id=e.name, reason="too few voters")
     assert "too few voters" in e.run("status")

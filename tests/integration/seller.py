@@ -13,7 +13,7 @@ from fractions import Fraction
 
 import harness
 import play_bank
-from harness import check
+from harness import check, equal
 from own_community import ZONE, Community, meter_id
 
 COLUMNS = [f"--column={name}={name}"
@@ -196,10 +196,10 @@ def by_quarter(bench, readings):
     invoice, = bills[c.party(1)]["bought"]
     check({line["meter"] for line in invoice["lines"]} == {meter_id("c01"), meter_id("c02"), None}
           and (c.home / "bills" / f"{invoice['file']}.pdf").exists(), "one invoice has both meters")
-    check(sorted((party, d["payable_cents"]) for party, bill in bills.items()
+    equal(sorted((party, d["payable_cents"]) for party, bill in bills.items()
                  for d in bill["bought"] + bill["sold"]
-                 if d["payable_cents"] > 0 and party.startswith(c.contract))
-          == [(o["who"], Decimal(o["amount"][:-4]) * 100) for o in c.debits["orders"]],
+                 if d["payable_cents"] > 0 and party.startswith(c.contract)),
+          [(o["who"], Decimal(o["amount"][:-4]) * 100) for o in c.debits["orders"]],
           "each direct debit is announced on one document")
     c.correct()
     c.bills("2022-Q4", "--strict", code=1)
@@ -218,7 +218,7 @@ def by_month(bench, readings):
     c = Seller(bench, "dale", readings)
     c.set_up("operator")
     c.load(readings)
-    check(json.loads(c.load(readings).stdout)["requests"] == 0, "the same file sends nothing")
+    equal(json.loads(c.load(readings).stdout)["requests"], 0, "the same file sends nothing")
     c.compare(c.bills("2022-10", "--draft"), [(10,)], "a draft from the operator's shares")
     check(not documents(c.bills("2022-10")), "it issued nothing")
     c.close("2022-10", "--member", c.party(3))
@@ -236,7 +236,7 @@ def by_month(bench, readings):
         and billed[meter_id("c01")] == want["c01"][0] * 10**6,
         "each member's energy is the operator's, to the mWh")
     c.correct()
-    check([c.close("2022-11")["documents"] > 0 for _ in range(2)] == [True, False],
+    equal([c.close("2022-11")["documents"] > 0 for _ in range(2)], [True, False],
           "closing again issues the notes once")
     bills = c.bills("2022", "--strict")
     c.compare(bills, [(10,), (11,), (12,)], "after a correction")
@@ -276,7 +276,7 @@ def payments(c):
     c.run("import", "list", c.home / "fees.csv", "--contract", c.contract, "--event=charge",
           "--arg=period=2023-01-01")
     c.close("2023-01")
-    check(c.bills("2023-01")[c.party(5)]["bought"][0]["payable_cents"] == 500,
+    equal(c.bills("2023-01")[c.party(5)]["bought"][0]["payable_cents"], 500,
           "it is deducted from the next invoice")
 
 
@@ -290,7 +290,7 @@ def mistakes(c):
     c.list.write_text("member;meter;iban\ndale.ann;dale.flat;AT611904300234573202\n")
     check("IBAN" in c.admit(code=2).stderr, "so is one with party names")
     c.list.write_text("\n".join([header, *reversed(rows)]).replace("AT003", "at 003"), "utf-8")
-    check(json.loads(c.admit().stdout)["admitted"] == 0, "a sorted list has the same meters")
+    equal(json.loads(c.admit().stdout)["admitted"], 0, "a sorted list has the same meters")
     c.list.write_text(text, "utf-8")
     for value, cause in ([5000, None], "has no allocation"), ([5000, 9000], "more than was"):
         wrong = {t: row | {"c03": value} for t, row in c.readings.items()}
@@ -298,7 +298,7 @@ def mistakes(c):
     c.submit("leave", who=c.party(4), last_day="2022-11-30")
     c.load(c.readings)
     c.close("2022-12")
-    check(c.bills("2022-12")[c.party(4)]["bought_gross_cents"] == 0,
+    equal(c.bills("2022-12")[c.party(4)]["bought_gross_cents"], 0,
           "a departure that is entered late cancels the invoice")
 
 

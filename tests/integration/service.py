@@ -14,7 +14,7 @@ import urllib.request
 import harness
 import snapshot
 import tiles
-from harness import check
+from harness import check, equal
 
 WATCHDOG_S = 2
 # So that a node soon needs a checkpoint, and fetches it for some seconds.
@@ -86,10 +86,10 @@ def probe(bench, name, path):
 
 def waits_and_lives(bench, name):
     """A node alone needs no restart, and no clients."""
-    check(probe(bench, name, "/livez") == (200, "ok"), "/livez: ok")
+    equal(probe(bench, name, "/livez"), (200, "ok"), "/livez: ok")
     status, text = probe(bench, name, "/readyz")
     check(status == 503 and text.startswith("waits for other nodes"), f"/readyz: {status} {text}")
-    check(tiles.health(bench, name, "liveness")[0] == 1, "liveness over gRPC: serving")
+    equal(tiles.health(bench, name, "liveness")[0], 1, "liveness over gRPC: serving")
     status, head = tiles.health(bench, name, "readiness")
     check(status == 2 and "concordat-why: waits for other nodes" in head, "readiness: not, and why")
 
@@ -107,8 +107,8 @@ def becomes_ready(bench, manager, others):
     done = bench.run("contract", "list", "--node", bench.nodes[0])
     check(done.returncode == 0, "with a second one it is ready, and serves a read at once")
     check(manager.said("STATUS=serves clients; "), "it says so, and who leads")
-    check(probe(bench, bench.nodes[0], "/readyz") == (200, "ok"), "/readyz: ok")
-    check(tiles.health(bench, bench.nodes[0], "readiness")[0] == 1, "readiness over gRPC: serving")
+    equal(probe(bench, bench.nodes[0], "/readyz"), (200, "ok"), "/readyz: ok")
+    equal(tiles.health(bench, bench.nodes[0], "readiness")[0], 1, "readiness over gRPC: serving")
     bench.start(others[1])
 
 
@@ -137,7 +137,7 @@ def reloads(bench, manager, name):
     lock = bench.lab.path(name, "data", "state", "LOCK")
     os.rename(lock, lock + ".away")
     threading.Timer(1, os.rename, (lock + ".away", lock)).start()
-    check(manager.reload()[0] == 0, "also while the node is switching its state")
+    equal(manager.reload()[0], 0, "also while the node is switching its state")
     bench.wait_alarm(name, "certificate-expiring")
     other = os.path.join(bench.folder, "other")
     bench.run("keygen", "node", name, "--institution-dir", keys, "--dir", other)
@@ -160,7 +160,7 @@ def reloads(bench, manager, name):
 def stops(manager):
     manager.process.terminate()
     manager.wait("STOPPING=1")
-    check(manager.process.wait(30) == 0, "it says that it stops, and does")
+    equal(manager.process.wait(30), 0, "it says that it stops, and does")
     with open(manager.command[2], encoding="utf-8") as f:
         text = f.read().replace("wrokers: 3\n", "")
     with open(manager.command[2], "w", encoding="utf-8") as f:

@@ -16,7 +16,7 @@ from google.protobuf import json_format
 
 import harness
 import reflection
-from harness import check
+from harness import check, equal, wait_for
 from lab_client import CHANNEL, CONTRACT, PARTY, grpc, serialization, stock
 
 NODE = "ville"
@@ -165,11 +165,8 @@ class Tools:
 
     def answer(self, call, request):
         """By curl, which asks until it is answered."""
-        deadline = time.monotonic() + SECONDS
-        while isinstance(got := self.curl(V1 + call, request), dict):
-            assert time.monotonic() < deadline, f"{call}: {got}"
-            time.sleep(0.2)
-        return got[0]
+        return wait_for(lambda: self.curl(V1 + call, request), call,
+                        lambda got: not isinstance(got, dict), SECONDS)[0]
 
     def compare(self, path, request, session=None, code=None):
         """Late signatures of a head change answers, so all are asked again until they agree."""
@@ -317,7 +314,7 @@ def check_bad_json(tools):
 def check_description(tools, folder):
     file = os.path.join(tools.bench.build, "gateway", "openapi.json")
     with running(["curl", "-sS", tools.gateway + "/openapi.json"], "") as out:
-        check(out.read().encode() == stock.read(file), "the gateway serves the description")
+        equal(out.read().encode(), stock.read(file), "the gateway serves the description")
     if tools.buf_program:
         done = subprocess.run(["node", os.path.join(folder, "validate.js"), file], text=True,
                               input=json.dumps(tools.exchanges), capture_output=True)

@@ -9,7 +9,7 @@ import harness
 from district import (CARE, CITY, COURT, DOCUMENTS, KIND, MANDATES, OFFICE, District, claim, day,
                       patiently, read_case)
 from gateways import Gateway
-from harness import check
+from harness import check, equal
 from persons_town import Reader, grpc
 
 KID, REGISTERS = "kid.visser", "care.office"
@@ -70,7 +70,7 @@ def revocation(d):
     check(before in received_through(before), "a representative's watch delivers a new claim")
     d.do(COURT, MANDATES, "revoke", dict(id=f"father-{KID}", from_day=day(), reason="court"))
     after = d.do("mother", CARE, "submit", claim(KID, 3), legal=day(-17))
-    check(received_through(after) == [], "and nothing after the revocation")
+    equal(received_through(after), [], "and nothing after the revocation")
     stream.cancel()
     check(father.ask("Ledger/Watch", contract=CARE, until_now=True) == [] and
           father.ask("Contracts/Explain", position=before) == NO, "the past is closed too")
@@ -244,7 +244,7 @@ def cost(d):
 
     few = work()
     d.cases("guardian", *(f"ward{i}" for i in range(20, 200)))
-    check(work() == few, f"among ten times as many cases, reading hers examines as much: {few}")
+    equal(work(), few, f"among ten times as many cases, reading hers examines as much: {few}")
 
 
 def main(bench, _args):

@@ -14,7 +14,7 @@ from typing import Any
 
 import harness
 import schema
-from harness import check
+from harness import check, note
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(harness.ROOT, "tests", "clients"))
@@ -125,8 +125,8 @@ def main(bench: harness.Bench, _args: Any) -> None:
             record = records[int(position)]
             assert (record["contract"], record["action"]) == (name, call[2]), record
             assert record["outcome"].get("clause") != "0.1", record
-        check(True, f"{language}: {len(calls)} stubs are well typed, wrong calls are not, and a "
-                    "call through each is recorded")
+        note(f"{language}: {len(calls)} stubs are well typed, wrong calls are not, and a "
+             "call through each is recorded")
     stub = bench.run("contract", "schema", "every.kind", "--stubs", "python").stdout
     check(re.search(r"def prepare_\(.*?Clause 2: Money is paid\n", stub, re.S) and stub ==
           schema.command(bench, "contract", "schema", schema.EVERY, "--stubs", "python"),

@@ -12,7 +12,7 @@ from pathlib import Path
 import harness
 import play_bank
 from decades import Clock
-from harness import check
+from harness import check, equal
 
 sys.path.insert(0, f"{harness.ROOT}/deploy/stories")
 from _story import Story  # noqa: E402
@@ -82,7 +82,7 @@ def spring(city):
     lea, omar, _, _ = city.pages("notices.pdf")
     says(lea, "Léa Martin", "2 200,00", "Abattement -200,00", "31 %", "À payer 620,00", "juin")
     says(omar, "À payer 996,81", "RUM-1002")
-    check(city.letters("tax-notice", YEAR, LEA) == [lea], "a taxpayer prints only her own notice")
+    equal(city.letters("tax-notice", YEAR, LEA), [lea], "a taxpayer prints only her own notice")
     says(city.run(f"letters tax-notice {TAX} bill:TF-1002 --pdf x.pdf", 2, LEA), "no bill")
     says(city.run(f"letters tax-notice {TAX} TF-1002 --pdf x.pdf", 2), "bill:NUMBER")
     (city.work / "typo.csv").write_text(f"party,iban\n{OFFICE},FR4900000000000000000000007\n")
@@ -109,7 +109,7 @@ def corrections(city):
 def summer(city, reference):
     city.guide("bank export")
     [order] = city.work.glob("bank/*.xml")
-    check([debit.cents for debit in city.bank.take(str(order))] == [99681, 48980, 7905],
+    equal([debit.cents for debit in city.bank.take(str(order))], [99681, 48980, 7905],
           "one file debits what is due from those with a mandate")
     city.go("06-04")
     day, account = datetime.date(YEAR, 5, 28), play_bank.iban("FR", 9)

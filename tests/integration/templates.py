@@ -6,7 +6,7 @@ import re
 from pathlib import Path
 
 import harness
-from harness import check
+from harness import check, equal
 from policy_commands import RELEASED, key, write
 
 MANAGER = "pmo.roquefort"
@@ -69,16 +69,16 @@ def community(bench):
     submit(bench, "admit", meter="roof", price="0.10 EUR/kWh")
     submit(bench, "admit", meter="home")
     change = "--settings", write(bench, "vat.yaml", "terms: {vat: 10 pct}")
-    check(upgrade(bench, "solar", *change, "--dry-run") == (["ready"], []), "a dry run only lists")
+    equal(upgrade(bench, "solar", *change, "--dry-run"), (["ready"], []), "a dry run only lists")
     _, numbers = upgrade(bench, "solar", *change)
     check("terms.vat: 19 pct, 10 pct from 2024-02-01" in show(bench, *numbers)[1],
           "an upgrade to the current template is verified, and keeps the old rate")
     vote(bench, *numbers)
-    check((vat_of(bench, "2024-01"), vat_of(bench, "2024-02")) == ({19}, {10}),
+    equal((vat_of(bench, "2024-01"), vat_of(bench, "2024-02")), ({19}, {10}),
           "the manager alone bills January at the old rate and February at the new one")
-    check(upgrade(bench, "solar", *change) == (["current"], []), "repeating it proposes nothing")
-    check(upgrade(bench, f"{RELEASED}/solar.rules", effective="2024-03-01", code=1)
-          == (["failed"], []), "an older template is refused")
+    equal(upgrade(bench, "solar", *change), (["current"], []), "repeating it proposes nothing")
+    equal(upgrade(bench, f"{RELEASED}/solar.rules", effective="2024-03-01", code=1),
+          (["failed"], []), "an older template is refused")
 
 
 def warnings(bench):
@@ -105,14 +105,14 @@ def batches(bench):
     change = "--settings", write(bench, "zone.yaml", "zone: Europe/Berlin")
     states, numbers = upgrade(bench, "transfer", *change)
     check(states == ["ready"] * 8 + ["deferred"], "a batch stops at the limit of open proposals")
-    check(upgrade(bench, "transfer", *change) == (["pending"] * 8 + ["deferred"], []),
+    equal(upgrade(bench, "transfer", *change), (["pending"] * 8 + ["deferred"], []),
           "open proposals are not repeated")
-    check(show(bench, numbers[0])[0]["policy"] == "template", "the read policy is rendered along")
+    equal(show(bench, numbers[0])[0]["policy"], "template", "the read policy is rendered along")
     check("proposal 999: the vote was rejected" in vote(bench, "999", *numbers, code=1).stderr,
           "one command votes on several proposals, and names a rejected vote")
     bench.run("contract", "policy", "club.n8", write(
         bench, "own.access", 'access 1 for version 1\nallow "Own" on account wallet to office\n'))
-    check(upgrade(bench, "transfer", *change, code=1) == (["current"] * 8 + ["failed"], []),
+    equal(upgrade(bench, "transfer", *change, code=1), (["current"] * 8 + ["failed"], []),
           "the other votes counted, and a separately voted policy is not overwritten")
     states, numbers = upgrade(bench, "transfer", *change, "--replace-policy", "--contract=club.n8")
     check(states == ["ready"] and len(numbers) == 1, "unless that is requested")

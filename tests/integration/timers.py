@@ -4,14 +4,13 @@ still be audited, exported, erased in, backed up and recovered. A timer waits a 
 so does this test."""
 import json
 import os
-import time
 import urllib.request
 
 import backup
 import harness
 import recover
 from cosigners import register
-from harness import check
+from harness import check, equal, wait_for
 
 BONUS = "test.bonus"
 AT_HOME = ("--node", "ville")
@@ -24,11 +23,8 @@ def tell(bench, event, *arguments):
 
 
 def wait_timers(bench, states):
-    deadline = time.time() + 180
-    while [t["state"] for t in bench.lines("timers")] != states:
-        assert time.time() < deadline, f"the timers do not become {states}"
-        time.sleep(1)
-    return bench.lines("timers")
+    return wait_for(lambda: bench.lines("timers"), f"the timers become {states}",
+                    lambda timers: [t["state"] for t in timers] == states, 180)
 
 
 def profile_of(bench, institution):
@@ -84,7 +80,7 @@ def test(bench, _args):
     tell(bench, "fill", "amount=4 EUR")
     promised = tell(bench, "promise", "name=july", 'whom=["ann","bob"]')
     tell(bench, "promise", "name=mistake", 'whom=["x","y","z"]')
-    check(len(bench.lines("timers", BONUS)) == 2, "two timers are listed")
+    equal(len(bench.lines("timers", BONUS)), 2, "two timers are listed")
     bench.run("timers", "no.such", code=1)
     july, mistake = (str(t["position"]) for t in wait_timers(bench, ["refused"] * 2))
     operators_are_told(bench, officer)
@@ -97,10 +93,10 @@ def test(bench, _args):
     check("officer of ville" in bench.run(*retry, "energie.officer", code=1).stdout,
           "an institution without a party in the contract does not fire it")
     fired = bench.json(*retry, "ville.officer")["outcomes"][0]["position"] + 1
-    check(wait_timers(bench, ["refused"])[0]["position"] == int(mistake), "it fires by itself")
+    equal(wait_timers(bench, ["refused"])[0]["position"], int(mistake), "it fires by itself")
     bench.run(*retry, "ville.officer", code=1)
     for who in ("ann", "bob"):
-        check(bench.json("balance", f"{BONUS}/bonus[{who}]", profile=officer)["amount"] ==
+        equal(bench.json("balance", f"{BONUS}/bonus[{who}]", profile=officer)["amount"],
               "2.50 EUR", f"{who} has 2.50 EUR, although the promise was erased meanwhile")
     check(bench.json("explain", str(fired), profile=officer)["recomputed"], "it is explained")
     check(bench.json("audit", profile=officer)["ok"], "an audit holds while one is still kept")
@@ -108,7 +104,7 @@ def test(bench, _args):
 
     bench.run("timers", "abandon", BONUS, "--all")
     bench.wait_well()
-    check(bench.lines("timers") == [], "the other one is given up, and the alarm ends")
+    equal(bench.lines("timers"), [], "the other one is given up, and the alarm ends")
     exported = os.path.join(bench.folder, "exported")
     bench.run("export", exported, profile=officer)
     check(bench.json("audit", exported)["ok"], "so does that of an export")

@@ -12,7 +12,7 @@ import time
 
 import harness
 import restart
-from harness import check
+from harness import check, equal, note
 
 SECONDS, SECONDS_SLOW = 20, 40
 
@@ -81,7 +81,7 @@ def check_reads(bench, new, old):
               "older release" in said.stderr, f"{' '.join(words)}: only {new} answers")
     said = bench.run("rows", "transfer.roquefort", "any", "--descending", "--node", old, code=1)
     check("older release" in said.stderr, "and so with rows")
-    check(len(bench.lines("statement", wallet + "[left]", "--node", old)) == 1, "plain reads work")
+    equal(len(bench.lines("statement", wallet + "[left]", "--node", old)), 1, "plain reads work")
 
 
 def replace_all(bench, old, new):
@@ -116,7 +116,7 @@ def wait_refused(bench, name):
         told = {a["code"] for a in (facts or {"alarms": []})["alarms"]}
         seen = [why for why in own if why in bench.log(name)[-300:]]
         if "outdated" in told or seen:
-            check(True, f"the released build gets no part in it: {(seen or ['outdated'])[0]}")
+            note(f"the released build gets no part in it: {(seen or ['outdated'])[0]}")
             return
         time.sleep(0.2)
     raise AssertionError(f"nobody says that {name} is outdated")
@@ -174,7 +174,7 @@ def main(bench, args):
     check(height > 0, f"all nodes have the same digest at height {height}")
     restart.check_acknowledged(bench, acks, result["all_requests"])
     bench.run("audit", bench.nodes[0])
-    check(True, "the audit finds nothing wrong")
+    note("the audit finds nothing wrong")
 
 
 if __name__ == "__main__":

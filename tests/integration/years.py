@@ -16,7 +16,7 @@ import time
 import harness
 import lab_client
 import restart
-from harness import check
+from harness import check, note
 
 PEOPLE, PARTS = 500, 10  # rows of one event: each of so many people, in so many parts
 READS = 2000
@@ -110,7 +110,7 @@ def timed(bench, *arguments):
     began = time.time()
     done = bench.run(*arguments, timeout=3600, profile=bench.officer())
     last = (done.stdout + done.stderr).strip().splitlines()[-1]
-    check(True, f"{arguments[0]} after {time.time() - began:.0f} s: {last}")
+    note(f"{arguments[0]} after {time.time() - began:.0f} s: {last}")
 
 
 def main(bench, args):

@@ -15,7 +15,7 @@ import roots
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../integration"))
 import packages  # noqa: E402
-from harness import ROOT, check  # noqa: E402
+from harness import ROOT, check, equal  # noqa: E402
 
 SOURCES = os.path.join(ROOT, "deploy", "image")
 NODES = ("ville", "energie", "social")
@@ -79,12 +79,12 @@ class Service(packages.Desk):
     def stop(self):
         if self.node and self.node.poll() is None:
             self.must("kill $(cat /tmp/pid)")
-            check(self.node.wait(90) == 0, f"{self.name} stops on SIGTERM")
+            equal(self.node.wait(90), 0, f"{self.name} stops on SIGTERM")
 
 
 def test(compose, nodes):
     found = Service(compose, "found")
-    check(found.must("id -u") == "10001\n", "the image does not run as root")
+    equal(found.must("id -u"), "10001\n", "the image does not run as root")
     found.must("concordat-gateway --version && test -s /usr/share/concordat/pages/index.html")
     found.must(found.main)
     cli, grid = Service(compose, "cli"), Service(compose, "cli")
