@@ -125,6 +125,7 @@ struct consensus_disk {
     uint64_t applied;                   /* what the state contains */
     uint64_t count;
     const struct consensus_stored *stored;
+    bool incomplete; /* acknowledged entries are lost: no vote or campaign until consensus_rejoin */
 };
 
 /* Proves that the libraft that is linked follows the memory contract this driver is written for.
@@ -179,6 +180,10 @@ void consensus_tick(struct consensus *c);
  * the election timeout. Harmless when it is not true; does nothing without pre-votes. Ask
  * consensus_timeout_ms again. */
 void consensus_peer_gone(struct consensus *c, uint64_t id);
+
+/* For a node that was opened with an incomplete log. True: it has stored all that the current
+ * leader had committed, and takes part in elections from now on. False: call again later. */
+bool consensus_rejoin(struct consensus *c);
 
 /* A job is durable. Takes the job and frees it. In the order of write(). */
 void consensus_done(struct consensus *c, struct consensus_job *job);

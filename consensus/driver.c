@@ -333,6 +333,11 @@ static void on_message(struct consensus *c, const struct raft_message *m, bool s
     driver_post(c, p, m->server_id);
 }
 
+void driver_send(struct consensus *c, const struct raft_message *m)
+{
+    on_message(c, m, false);
+}
+
 /* ---- one step ---- */
 
 /* raft_step and its update, in the order that the contract demands: term and vote, entries,
@@ -509,6 +514,9 @@ int driver_submit(struct consensus *c, struct entry *e, uint64_t *ret_index)
  * so it is never fed more often than the heartbeat. */
 static uint64_t core_timeout_ms(const struct consensus *c)
 {
+    if (c->abstention.active) {
+        return now_ms(c) + c->options.election_ms; /* never due: a timeout starts an election */
+    }
     uint64_t timeout = raft_timeout(&c->raft);
     uint64_t least = c->last_tick_ms + c->pace_ms;
     if (core_role(c) == CONSENSUS_LEADER) {

@@ -72,9 +72,10 @@ struct pin { /* a peer that fetches our snapshot */
 struct contact { /* what a peer's packets say besides their content */
     uint64_t id, contact_ms;
     struct peer_clock clock;
-    uint64_t replicated_ms;       /* of its last AppendEntries or result */
-    uint64_t unsent, unsent_term; /* as leader of that term: the first entry not sent to it */
-    uint64_t told;                /* as leader: the commit index it was told outside the core */
+    uint64_t replicated_ms;           /* of its last AppendEntries or result */
+    uint64_t unsent, unsent_term;     /* as leader of that term: the first entry not sent to it */
+    uint64_t told;                    /* as leader: the commit index it was told outside the core */
+    uint64_t resent_first, resent_ms; /* as leader: the last attempt to restore its log */
 };
 
 /* Reads: one round is under way at a time; those that arrive meanwhile wait for the next. */
@@ -100,6 +101,12 @@ struct notice {
     uint64_t index;   /* the commit that waits, or did last */
     uint64_t at_ms;   /* until when; 0: it does not wait */
     uint64_t awaited; /* the last entry that somebody waits for at a follower */
+};
+
+/* No part in elections while the log is incomplete (abstain.c). */
+struct abstention {
+    bool active;
+    uint64_t target_index, target_term; /* once stored in that term, it may end; 0: unknown */
 };
 
 struct consensus_counters { /* for tests: how often a guard had work */
@@ -132,9 +139,10 @@ struct consensus {
     uint32_t pace_ms; /* what the core takes for the heartbeat timeout (pace.c) */
     uint32_t window;  /* and for the entries under way to a follower (window.c) */
     struct haste haste;
+    struct abstention abstention;
     struct pin pins[NODES_MAX];
     struct contact contacts[NODES_MAX];
-    uint64_t told;            /* as leader: the commit index that every peer was told */
+    uint64_t told; /* as leader: the commit index that every peer was told */
     struct notice notice;
     uint64_t term_first;      /* leader: index of our first own-term entry; else 0 */
     enum consensus_role role; /* as last told */
@@ -203,6 +211,9 @@ void driver_write(struct consensus *c, struct consensus_job *job);
 /* Sends now, or once the latest term and vote are durable: in order either way. Takes p. */
 void driver_post(struct consensus *c, struct packet *p, uint64_t to);
 
+/* Sends a message as if the core had made it, with the entries or the snapshot that it names. */
+void driver_send(struct consensus *c, const struct raft_message *m);
+
 /* The entry at index, from memory or disk; the caller takes the reference. NULL: the driver has
  * failed. The log has the index. */
 struct entry *driver_entry(struct consensus *c, uint64_t index);
@@ -226,6 +237,16 @@ void read_settle(struct consensus *c);
 void read_repeat(struct consensus *c);
 void read_receive(struct consensus *c, const struct packet *p);
 void read_receive_ack(struct consensus *c, const struct packet *p);
+
+/* ---- abstain.c ---- */
+
+/* Call for each AppendEntries, after the core has seen it. */
+void abstain_note_append(struct consensus *c, const struct packet *p);
+
+/* ---- resend.c ---- */
+
+/* As leader, answers a rejection of entries that its sender had acknowledged. */
+void resend_acknowledged(struct consensus *c, const struct packet *rejection);
 
 /* ---- haste.c ---- */
 

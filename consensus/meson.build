@@ -1,7 +1,7 @@
 consensus_sources = files(
-  'codec.c', 'conf.c', 'driver.c', 'haste.c', 'member.c', 'memlog.c', 'objects.c', 'open.c',
+  'abstain.c', 'codec.c', 'conf.c', 'driver.c', 'haste.c', 'member.c', 'memlog.c', 'objects.c', 'open.c',
   'pace.c', 'peer_clock.c', 'read.c', 'receive.c', 'slow_link.c', 'snapshot.c', 'status.c', 'tell.c',
-  'window.c',
+  'resend.c', 'window.c',
 )
 
 consensus_lib = static_library(

@@ -288,7 +288,10 @@ err consensus_open(const struct consensus_host *host, const struct consensus_opt
     c->jobs_tail = &c->jobs;
     c->held_tail = &c->held;
     read_init(c);
-    err e = init_core(c, reterr);
+    c->abstention.active = disk->incomplete;
+    err e = disk->incomplete && only_voter(c, disk)
+                ? contradiction(reterr, "entries are lost, and no other voter can restore them")
+                : init_core(c, reterr);
     if (failed(e)) {
         free(c);
         return e;

@@ -234,7 +234,7 @@ static void receive_install(struct consensus *c, const struct packet *p)
 /* T6: a rejection below what that peer has acknowledged is an old one. Taken seriously it puts the
  * next index below the match index, and the peer gets nothing for ever. The same follows when the
  * peer rejects a later entry and says that its log ends below what it has acknowledged: then it is
- * an old message too, or the peer has lost its disk (T15) and must be replaced. */
+ * an old message too, or the peer's disk has lost entries (T15, T26). */
 static bool rejects_acknowledged(const struct consensus *c, const struct packet *p)
 {
     const struct raft_append_entries_result *m = &p->m.append_entries_result;
@@ -251,9 +251,44 @@ static void receive_append_result(struct consensus *c, const struct packet *p)
 {
     if (rejects_acknowledged(c, p)) {
         c->counters.stale_rejects++;
+        resend_acknowledged(c, p);
         return;
     }
     receive_plain(c, p);
+}
+
+/* This node in the core's configuration, if it is a standby there; else NULL. */
+static struct raft_server *self_as_standby(struct consensus *c)
+{
+    for (unsigned i = 0; i < c->raft.configuration.n; i++) {
+        struct raft_server *server = &c->raft.configuration.servers[i];
+        if (server->id == c->options.id && server->role == RAFT_STANDBY) {
+            return server;
+        }
+    }
+    return NULL;
+}
+
+/* T14b: the core refuses to vote on a node that has missed its own promotion, although a majority
+ * may need it. Only the candidate's configuration decides whose vote counts (section 4.1 of
+ * Ongaro's dissertation), so the core takes itself for a voter during this one step. */
+static void receive_vote(struct consensus *c, struct packet *p)
+{
+    struct raft_server *self = self_as_standby(c);
+    if (self == NULL || core_role(c) != CONSENSUS_FOLLOWER || !guard_on(c, GUARD_AWARE)) {
+        receive_plain(c, p);
+        return;
+    }
+    /* A standby has no election timeout, so it would stay loyal to a dead leader. */
+    const struct contact *leader = status_find(c, c->raft.follower_state.current_leader.id);
+    if (leader == NULL || now_ms(c) - leader->replicated_ms > c->options.election_ms) {
+        p->m.request_vote.disrupt_leader = true;
+    }
+    const struct raft_server *servers = c->raft.configuration.servers;
+    self->role = RAFT_VOTER;
+    receive_plain(c, p);
+    require(c->raft.configuration.servers == servers);
+    self->role = RAFT_STANDBY;
 }
 
 /* T19: in any other state the core reads a member of a union that is not there. */
@@ -272,6 +307,7 @@ static void dispatch(struct consensus *c, struct packet *p)
     switch (p->kind) {
     case PACKET_APPEND:
         receive_append(c, p);
+        abstain_note_append(c, p);
         break;
     case PACKET_APPEND_RESULT:
         receive_append_result(c, p);
@@ -283,8 +319,14 @@ static void dispatch(struct consensus *c, struct packet *p)
         receive_install(c, p);
         break;
     case PACKET_VOTE:
+        if (!c->abstention.active) {
+            receive_vote(c, p);
+        }
+        break;
     case PACKET_TIMEOUT_NOW:
-        receive_plain(c, p);
+        if (!c->abstention.active) {
+            receive_plain(c, p);
+        }
         break;
     case PACKET_READ:
         read_receive(c, p);

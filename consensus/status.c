@@ -169,6 +169,9 @@ void consensus_status(const struct consensus *c, struct consensus_status *ret)
     raft_id leader = 0;
     struct raft *core = (struct raft *)&c->raft; /* raft_leader only reads */
     raft_leader(core, &leader, &address);
+    if (c->abstention.active && raft_timeout(&c->raft) <= now_ms(c)) {
+        leader = 0; /* the core forgets a silent leader only by starting an election */
+    }
     *ret = (struct consensus_status){
         .role = core_role(c),
         .id = c->options.id,

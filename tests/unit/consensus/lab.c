@@ -219,6 +219,7 @@ void lab_up(struct lab *l, uint64_t id)
                                         .first = x->first,
                                         .applied = x->applied,
                                         .count = x->count,
+                                        .incomplete = x->incomplete,
                                         .stored = stored};
     err e = consensus_open(&host, &options, &disk, &x->c, NULL);
     require(!failed(e));

@@ -24,6 +24,7 @@ struct lab_node {
     uint64_t term, vote, first, count;
     struct consensus_snapshot snapshot;
     struct entry *entries[LAB_LOG_MAX];
+    bool incomplete;
     /* the host */
     struct consensus_job *jobs[LAB_NET_MAX];
     uint32_t job_count;

@@ -11,7 +11,7 @@ foreach name : ['codec', 'conf', 'memlog', 'peer_clock']
 endforeach
 
 # lab.c: a cluster steered by hand.
-foreach name : ['driver', 'haste', 'member', 'open', 'pace', 'read', 'receive', 'tell', 'window', 'wire']
+foreach name : ['abstain', 'driver', 'haste', 'member', 'open', 'pace', 'read', 'receive', 'tell', 'window', 'wire']
   test(
     'consensus_' + name,
     executable(
