@@ -466,6 +466,7 @@ static err start_driver(struct node *n, struct errtext *reterr)
         .first = r->first,
         .count = count,
         .applied = ledger_applied_index(n->ledger),
+        .incomplete = n->lost_tail,
     };
     TRY(read_snapshot(n, &disk.snapshot, reterr));
     struct consensus_stored *list = mem_new(count + 1, sizeof *list);
@@ -516,7 +517,7 @@ err host_open_log(struct node *n, struct errtext *reterr)
                  (unsigned long long)n->recovered.snapshot.index, repaired.text);
     }
     if (n->recovered.cut_bytes > 0) {
-        log_warn("cut a torn last write of %llu bytes off the log; nothing in it was acknowledged",
+        log_warn("cut a torn last write of %llu bytes off the log",
                  (unsigned long long)n->recovered.cut_bytes);
     }
     return err_ok();

@@ -2,7 +2,7 @@ server_lib = static_library(
   'server',
   files(
     'chain.c', 'credentials.c', 'disk.c', 'failure.c', 'frames.c', 'gossip.c', 'gossip_table.c',
-    'host.c', 'host_status.c', 'node.c', 'refusal.c', 'reload.c', 'resume.c', 'services.c',
+    'host.c', 'host_status.c', 'lost_tail.c', 'node.c', 'refusal.c', 'reload.c', 'resume.c', 'services.c',
     'state_open.c',
     'access/access_control.c', 'access/access_log.c', 'access/access_log_dedup.c',
     'access/access_log_store.c', 'access/redact.c', 'access/session_token.c', 'access/sessions.c',

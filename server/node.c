@@ -21,6 +21,7 @@
 #include "server/gossip.h"
 #include "server/heads/attest.h"
 #include "server/host.h"
+#include "server/lost_tail.h"
 #include "server/members/handover.h"
 #include "server/members/levels.h"
 #include "server/monitor/addresses.h"
@@ -219,6 +220,7 @@ static void each_second(struct loop_timer *timer)
     struct node *n = timer->ctx;
     pace_second(&n->pace);
     progress_second(n);
+    lost_tail_second(n);
     disk_sample(n);
     scrub_second(n);
     gossip_send(n);
@@ -430,6 +432,7 @@ static err open_parts(struct node *n, struct errtext *reterr)
     notify_status("starts: opens its state");
     TRY(open_state(n, reterr));
     notify_status("starts: applies what its log has and its state had not yet");
+    TRY(lost_tail_open(n, reterr));
     TRY(resume_signed(n, reterr));
     TRY(checkpoint_open(n, reterr));
     TRY(purge_open(n, reterr));

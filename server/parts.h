@@ -105,6 +105,7 @@ struct node {
     struct loop_task reset_task;         /* an install was given up */
     struct loop_task restored_task;      /* the state was replaced */
     struct pace pace;                    /* how late the loop and the heartbeats were */
+    bool lost_tail;                      /* lost_tail.h */
     uint64_t frames_refused;
     struct garbled garbled[NODES_MAX];
     struct write *unwritten; /* failed writes: the driver refers to them until it is closed */

@@ -10,8 +10,9 @@
 
 struct node;
 
-/* Applies the log up to the last head that this node signed. Log and state are open, the driver is
- * not. CORRUPT, UNSUPPORTED: the mark of that head, or the log; IO. */
+/* Applies the log up to the last head that this node signed. If the log does not lead to that head
+ * or to the state, it has lost its tail (lost_tail.h). Log and state are open, the driver is not.
+ * CORRUPT, UNSUPPORTED: the mark of that head, or the log; IO. */
 err resume_signed(struct node *n, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

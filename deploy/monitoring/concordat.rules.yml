@@ -8,8 +8,8 @@ groups:
         for: 10s
         labels: {severity: critical}
         annotations:
-          summary: "{{ with $labels.node }}{{ . }}: {{ end }}no-quorum: too few voters respond: nothing can be committed, but no data is lost"
-          remedy: "bring the unreachable nodes back online"
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}no-quorum: too few voters respond: nothing can be committed, but no data is lost; or: no leader can be elected, because voters with `log-incomplete` do not vote; or: enough voters respond, but too few of them can store new entries"
+          remedy: "bring the unreachable nodes back online; or: start the voters whose logs are intact; if they cannot form a majority, keep every data directory and run `concordat recover plan` on them (disaster recovery); or: start any stopped voter, and act on the other alarms"
       - alert: ConcordatNodeUnreachable
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='node-unreachable'}) == 1"
         for: 15s
@@ -297,6 +297,13 @@ groups:
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}log-damaged: the scrub found corruption in this node's log; the alarm names the file"
           remedy: "examine the disk (smartctl, dmesg) and keep the node running until its next snapshot, after which compaction or a restart removes the damage; or replace it while the others are healthy"
+      - alert: ConcordatLogIncomplete
+        expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='log-incomplete'}) == 1"
+        for: 0s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}log-incomplete: the named node's disk has lost log entries that it had acknowledged; it counts as failed, and neither votes nor campaigns until a leader has restored them"
+          remedy: "keep {{ $labels.node }} running and start the other voters: it catches up by itself; then examine its disk (smartctl, dmesg) and its write cache"
       - alert: ConcordatStateDamaged
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='state-damaged'}) == 1"
         for: 0s

@@ -27,6 +27,13 @@
     X(NO_QUORUM, "no-quorum", FIGURES,                                                             \
       "too few voters respond: nothing can be committed, but no data is lost",                     \
       "bring the unreachable nodes back online")                                                   \
+    X(NO_ELECTION, "no-quorum", FIGURES,                                                           \
+      "no leader can be elected, because voters with `log-incomplete` do not vote",                \
+      "start the voters whose logs are intact; if they cannot form a majority, keep every data "   \
+      "directory and run `concordat recover plan` on them (disaster recovery)")                    \
+    X(NO_ACKNOWLEDGEMENT, "no-quorum", FIGURES,                                                    \
+      "enough voters respond, but too few of them can store new entries",                          \
+      "start any stopped voter, and act on the other alarms")                                      \
     X(UNREACHABLE, "node-unreachable", FIGURES, "a node does not respond",                         \
       "start concordatd on NODE (`systemctl start concordat-node`), or check its log "             \
       "(`journalctl -u concordat-node`)")                                                          \
@@ -157,6 +164,11 @@
       "examine the disk (smartctl, dmesg) and keep the node running until its next snapshot, "     \
       "after which compaction or a restart removes the damage; or replace it while the others "    \
       "are healthy")                                                                               \
+    X(LOG_INCOMPLETE, "log-incomplete", CAUSE,                                                     \
+      "the named node's disk has lost log entries that it had acknowledged; it counts as failed, " \
+      "and neither votes nor campaigns until a leader has restored them",                          \
+      "keep NODE running and start the other voters: it catches up by itself; then examine its "   \
+      "disk (smartctl, dmesg) and its write cache")                                                \
     X(STATE_DAMAGED, "state-damaged", CAUSE, "the scrub found corruption in this node's state",    \
       "examine the disk (smartctl, dmesg); the node rebuilds its state automatically from "        \
       "another node's snapshot and its own log")                                                   \

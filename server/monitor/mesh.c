@@ -116,6 +116,19 @@ uint32_t mesh_support(struct node *n, const struct consensus_status *s, uint64_t
     return support;
 }
 
+bool mesh_abstains(const struct node *n, uint64_t id)
+{
+    return id == n->id ? n->lost_tail : mesh_reports(n, id, ALARM_LOG_INCOMPLETE, id);
+}
+
+bool mesh_replicates(const struct node *n, const struct consensus_status *s, uint64_t id)
+{
+    if (id == n->id) {
+        return !s->installing;
+    }
+    return members_hears(n, id) && !mesh_reports(n, id, ALARM_INSTALLING, id);
+}
+
 static bool is_healthy(struct node *n, const struct consensus_status *s, uint64_t id)
 {
     bool stalled = progress_reports_stall(n, id) || progress_is_stuck(n, id) || s->leader == 0 ||
@@ -123,11 +136,8 @@ static bool is_healthy(struct node *n, const struct consensus_status *s, uint64_
     for (uint32_t i = 0; i < s->peer_count; i++) {
         stalled = stalled || mesh_reports(n, s->peers[i].id, ALARM_STALLED, id);
     }
-    if (id == n->id) {
-        return !stalled && !s->installing;
-    }
-    return !stalled && reaches(n, n->id, id) && members_hears(n, id) &&
-           !mesh_reports(n, id, ALARM_INSTALLING, id);
+    return !stalled && (id == n->id || reaches(n, n->id, id)) && mesh_replicates(n, s, id) &&
+           !mesh_abstains(n, id);
 }
 
 /* Tries every group: there are few voters, and the first try succeeds when all is well. */

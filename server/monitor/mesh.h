@@ -28,6 +28,13 @@ bool mesh_reached_by_others(struct node *n, uint64_t id);
 /* The voters that could acknowledge entries if that node led, including itself. */
 uint32_t mesh_support(struct node *n, const struct consensus_status *s, uint64_t id);
 
+/* Whether that node, which may be this one, does not vote because its log is incomplete. */
+bool mesh_abstains(const struct node *n, uint64_t id);
+
+/* Whether that node, which may be this one, takes new entries: it is not installing a snapshot,
+ * and is not ignored for its disk or its release. */
+bool mesh_replicates(const struct node *n, const struct consensus_status *s, uint64_t id);
+
 /* The size of the largest group of voters that all make progress and all reach each other. */
 uint32_t mesh_healthy_voters(struct node *n, const struct consensus_status *s);
 

@@ -124,6 +124,10 @@ static err check_progress(struct node *n, struct errtext *reterr)
         if (progress_reports_log_stall(n, n->members.rows[i].id) && !has_quorum(n, &q)) {
             return err_fail(reterr, ERR_AGAIN, "waits for other nodes, whose disks do not respond");
         }
+        const uint64_t id = n->members.rows[i].id;
+        if (mesh_reports(n, id, ALARM_INSTALLING, id) && !has_quorum(n, &q)) {
+            return err_fail(reterr, ERR_AGAIN, "waits for a voter that installs a snapshot");
+        }
     }
     return err_ok();
 }

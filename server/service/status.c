@@ -29,9 +29,11 @@ struct report {
     struct consensus_status s;
     struct status_reply *r;
     uint64_t leader_height;
-    bool for_peers;          /* they get what this node observes, and draw their own conclusions */
+    bool for_peers; /* they get what this node observes, and draw their own conclusions */
     bool has_quorum;
-    uint32_t voters_stalled; /* reachable, but unable to sync their log */
+    uint32_t voters_stalled;    /* reachable, but unable to sync their log */
+    uint32_t voters_detached;   /* the other reachable ones that take no new entries */
+    uint32_t voters_abstaining; /* reachable, with an incomplete log */
     uint64_t about[ALARMS_MAX]; /* whom each alarm is about; 0: nobody */
 };
 
@@ -139,7 +141,14 @@ static void describe_node(struct report *p, const struct ledger_node *row, struc
     if (member_of(p, row->id) == CONSENSUS_VOTER) {
         p->r->voters++;
         p->r->voters_reachable += up;
-        p->voters_stalled += up && progress_reports_log_stall(n, row->id);
+        if (up && progress_reports_log_stall(n, row->id)) {
+            p->voters_stalled++;
+        } else if (up && !mesh_replicates(n, &p->s, row->id)) {
+            p->voters_detached++;
+        }
+        if (up && mesh_abstains(n, row->id)) {
+            p->voters_abstaining++;
+        }
     }
 }
 
@@ -331,11 +340,10 @@ static void alarm_capacity(struct report *p)
     ledger_capacities(p->n->ledger, all);
     for (const struct ledger_capacity *c = all; c < all + CAPACITY_KINDS; c++) {
         if (capacity_low(c)) {
-            text = arena_printf(p->a, "%s%s%s uses %llu of %llu %s: %s", text,
-                                text[0] == '\0' ? "" : "; ",
-                                c->holder[0] == '\0' ? "the ledger" : c->holder,
-                                (unsigned long long)c->used, (unsigned long long)c->limit, c->name,
-                                c->remedy);
+            text = arena_printf(
+                p->a, "%s%s%s uses %llu of %llu %s: %s", text, text[0] == '\0' ? "" : "; ",
+                c->holder[0] == '\0' ? "the ledger" : c->holder, (unsigned long long)c->used,
+                (unsigned long long)c->limit, c->name, c->remedy);
         }
     }
     if (text[0] != '\0' && p->r->alarm_count < ALARMS_MAX) {
@@ -438,22 +446,36 @@ static bool has_quorum(const struct report *p)
 {
     const struct status_reply *r = p->r;
     bool led = p->s.leader != 0;
+    if (led && p->s.member != CONSENSUS_VOTER && p->voters_abstaining > 0) {
+        /* A standby remembers its last leader, even while nobody can be elected. */
+        led = mesh_linked(p->n, p->n->id, p->s.leader) &&
+              !mesh_reports(p->n, p->s.leader, ALARM_NO_QUORUM, 0);
+    }
     for (size_t i = 0; i < r->node_count && !led; i++) {
         led = !r->nodes[i].connected && is_cut_off(p, r->nodes[i].id);
     }
-    return led && r->voters_reachable - p->voters_stalled >= r->quorum;
+    return led && r->voters_reachable - p->voters_stalled - p->voters_detached >= r->quorum;
 }
 
 static void alarm_quorum(struct report *p)
 {
     const struct status_reply *r = p->r;
     const char *but = "";
-    if (p->voters_stalled > 0) {
+    enum alarm_code code = ALARM_NO_QUORUM;
+    if (p->voters_abstaining > 0) {
+        code = ALARM_NO_ELECTION;
+        but =
+            arena_printf(p->a, ", but %u cannot vote with an incomplete log", p->voters_abstaining);
+    } else if (p->voters_stalled > 0) {
+        code = ALARM_NO_ACKNOWLEDGEMENT;
         but = arena_printf(p->a, ", but %u cannot write to disk", p->voters_stalled);
+    } else if (p->voters_detached > 0) {
+        code = ALARM_NO_ACKNOWLEDGEMENT;
+        but = arena_printf(p->a, ", but %u cannot take new entries", p->voters_detached);
     } else if (r->voters_reachable >= r->quorum) {
         but = ", but no leader is known";
     }
-    add_alarm(p, 0, ALARM_NO_QUORUM,
+    add_alarm(p, 0, code,
               arena_printf(p->a,
                            "%u of %u voters answer and %u are needed%s: nothing can be committed",
                            r->voters_reachable, r->voters, r->quorum, but));

@@ -108,6 +108,7 @@ foreach name, call : {
   'level3': [files('level3.py'), []],
   'lies': [files('lies.py'), []],
   'lost_disks': [files('lost_disks.py'), []],
+  'lost_tail': [files('lost_tail.py'), []],
   'outcomes': [files('outcomes.py'), []],
   'packages': [files('packages.py'), []],
   'party_index': [files('party_index.py'), []],
