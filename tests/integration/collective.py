@@ -10,7 +10,9 @@ from cosigners import register
 from harness import check, equal
 from import_files import deploy
 
-OWN, MONTH = "pmo.roquefort", datetime.date(2026, 7, 1)
+OWN = "pmo.roquefort"
+# A month that is over in every time zone, and still open for corrections.
+MONTH = (datetime.date.today() - datetime.timedelta(days=40)).replace(day=1)
 MEMBERS = [f"c{n:02d}" for n in range(41)]
 PRODUCERS = [f"p{n:02d}" for n in range(10)]
 

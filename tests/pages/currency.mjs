@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildSync } from "esbuild";
 import { signUp, step } from "./journey.mjs";
+import { zoneFarFromMidnight } from "./lab.mjs";
 import { readQr, scanImage } from "./qr.mjs";
 import { play } from "./stage.mjs";
 
@@ -222,10 +223,6 @@ async function newcomer(stage, page) {
   stage.ok("a member is admitted from a list, and her transfer is found by its reference");
 }
 
-// The day's totals must not straddle midnight.
-const clock = new Date().toLocaleTimeString("fr", { timeZone: "Europe/Paris" });
-const zone = clock >= "23:30" ? "Europe/London" : "Europe/Paris";
-
 await play(
   async (stage) => {
     await statistics(stage);
@@ -236,5 +233,5 @@ await play(
     await shops(stage, customer);
     await newcomer(stage, await board(stage));
   },
-  { story: "currency", zone },
+  { story: "currency", zone: zoneFarFromMidnight() }, // it checks one day's totals
 );

@@ -27,6 +27,12 @@ function execute(program, args, { input = "", exit = 0, env = {}, cwd } = {}) {
   });
 }
 
+/** A time zone in which the date stays the same for longer than a test may run. */
+export function zoneFarFromMidnight() {
+  const time = new Date().toLocaleTimeString("fr", { timeZone: "Europe/Paris" });
+  return time >= "23:00" ? "Europe/London" : "Europe/Paris";
+}
+
 export class Lab {
   root = ROOT;
   build = BUILD;

@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { cosign, link, rowsOf, signAndReturn, submit } from "./cases_steps.mjs";
 import { signUp, step } from "./journey.mjs";
-import { ROOT } from "./lab.mjs";
+import { ROOT, zoneFarFromMidnight } from "./lab.mjs";
 import { play } from "./stage.mjs";
 
 const HOME = "#/cases/taxes.annecy";
@@ -146,5 +146,5 @@ await play(
     await office.go(`${HOME}/check`);
     await office.sees("cases.valid");
   },
-  { story: "tax" },
+  { story: "tax", zone: zoneFarFromMidnight() }, // a rate cannot be set for last year
 );
