@@ -351,8 +351,9 @@ class Demo:
 
     def run(self):
         began = time.time()
-        step("Set up and build")
-        self.build()
+        if not self.args.no_build:
+            step("Set up and build")
+            self.build()
         step("Found a ledger: ville, energie, social, each with its own keys and node")
         self.found()
         step("Readings")
@@ -409,6 +410,7 @@ def main():
                         help="your readings instead of generated ones")
     parser.add_argument("--keep", action="store_true", help="leave the nodes running")
     parser.add_argument("--build", default=os.path.join(ROOT, "build"), help="build directory")
+    parser.add_argument("--no-build", action="store_true", help="use the programs as they are")
     args = parser.parse_args()
     args.build = os.path.abspath(args.build)
     demo = Demo(args)

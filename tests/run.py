@@ -5,12 +5,14 @@ The last line is "N passed, N failed, N skipped". Before it come the slowest tes
 each failed test with the end of its output. Exit 0 only if nothing failed and something ran.
 """
 import argparse
+import datetime
 import os
 import signal
 import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "runner"))
+import on_date  # noqa: E402
 import schedule  # noqa: E402
 import tiers  # noqa: E402
 from builds import ROOT, Build, say, stop_children  # noqa: E402
@@ -26,6 +28,7 @@ examples:
   tests/run --full --without-ci  only what --full adds to --ci
   tests/run --ci --list          show a tier and run nothing
   tests/run backup 'ledger_*'    tests by name, in build/
+  tests/run --date 2028-02-29    the application, demo and guide tests on that day
   tests/run --stages asan backup
   tests/run --stages plain --suites unit,vectors
   tests/run --stages fuzz --fuzz-seconds 60
@@ -57,6 +60,9 @@ def parse_arguments():
     add("--stages", type=some_of("stage", STAGES), help=f"only these of {','.join(STAGES)}")
     add("--suites", type=some_of("suite", sorted(tiers.SUITES)),
         help="only these suites of each stage")
+    add("--date", type=on_date.start_time, metavar="DAY",
+        help=f"start each test at {on_date.HELP}; without NAME or --suites, "
+        "run the application, demo and guide tests")
     add("--fuzz-seconds", type=int, metavar="N", help="for each fuzz target (default 5)")
     add("--build", metavar="DIR", type=os.path.abspath,
         help="run the plain stage in this build directory, with the options that it has")
@@ -66,7 +72,11 @@ def parse_arguments():
         parser.error("--without-ci needs --full")
     args.strict = args.ci or args.full
     chosen = args.names or args.stages or args.suites or args.fuzz_seconds is not None
-    args.tier = "ci" if args.ci else "full" if args.full or chosen else "quick"
+    args.tier = "ci" if args.ci else "full" if args.full or chosen or args.date else "quick"
+    if args.date and not args.stages:
+        args.stages = ["plain"]
+    if args.date and not set(args.stages) <= {"plain", "asan"}:
+        parser.error("--date works in the stages plain and asan")
     if not args.stages:
         args.stages = STAGES if args.strict else ["plain"] if args.names else list(tiers.STAGES)
     return parser, args
@@ -78,10 +88,16 @@ def requested_suites(args, stage):
     return tiers.STAGES[stage].on_request if asked else ()
 
 
-def is_selected(args, stage, test):
+def passes_filters(args, test):
     if args.names and not tiers.matches(test.name, args.names):
         return False
-    if args.suites and test.suites.isdisjoint(args.suites):
+    return not args.suites or not test.suites.isdisjoint(args.suites)
+
+
+def is_selected(args, stage, test):
+    if not passes_filters(args, test):
+        return False
+    if args.date and not (args.names or args.suites or tiers.is_application(test)):
         return False
     if args.without_ci and tiers.includes("ci", stage, test):
         return False
@@ -92,7 +108,7 @@ def is_selected(args, stage, test):
 
 
 def select_builds(args, results):
-    """Configures the stages that may have a selected test; returns those that do."""
+    """Configures the stages that may have a selected test."""
     builds = []
     for name in filter(tiers.STAGES.get, args.stages):
         stage = tiers.STAGES[name]
@@ -111,9 +127,20 @@ def select_builds(args, results):
         build.selected = [test for test in build.registered if is_selected(args, name, test)]
         if failure:
             results.append(failure)
-        elif build.selected:
-            builds.append(build)
+        else:
+            builds.append(build.at_date(args.date, build.selected) if args.date else build)
     return builds
+
+
+def select_ahead(args, builds):
+    """--full repeats the application tests at a later date, to find those that will expire."""
+    if not args.full or args.date:
+        return []
+    day = on_date.months_after(datetime.date.today(), tiers.MONTHS_AHEAD)
+    return [build.at_date(on_date.start_time(str(day)),
+                          [test for test in build.registered
+                           if tiers.is_application(test) and passes_filters(args, test)])
+            for build in builds if build.stage == "plain"]
 
 
 def run(parser, args, results):
@@ -122,13 +149,15 @@ def run(parser, args, results):
         return
     scripts = [s for s in args.stages if s in tiers.SCRIPTS and args.tier == "full"
                and not args.suites and tiers.matches(s, args.names or "*")]
-    rows = [(build.stage, "+".join(sorted(test.suites)), test.name)
-            for build in builds for test in build.selected] + [(s, "script", s) for s in scripts]
+    ahead = select_ahead(args, builds)
+    rows = [row for build in builds + ahead
+            for row in sorted((build.label, "+".join(sorted(test.suites)), test.name)
+                              for test in build.selected)] + [(s, "script", s) for s in scripts]
     for name in tiers.unmatched(args.names, [row[2] for row in rows]):
         parser.error(f"no selected test matches '{name}'; --full --list shows tests and stages")
     if args.list:
-        for stage, suites, name in sorted(rows, key=lambda row: (STAGES.index(row[0]), row)):
-            print(f"{stage:10}{suites:22} {name}")
+        for stage, suites, name in rows:
+            print(f"{stage:18}{suites:22} {name}")
         sys.exit(0)
     began = time.monotonic()
     if args.full:  # the likeliest failures come first
@@ -138,6 +167,7 @@ def run(parser, args, results):
             say(f"== the ci tier took {(time.monotonic() - began) / 60:.1f} minutes; "
                 f"{sum(result.failed for result in results)} of {len(results)} tests failed")
     schedule.run_builds(builds, results)
+    schedule.run_builds(ahead, results)
     results.extend(map(schedule.run_script, scripts))
     say(f"== {len(rows)} tests and their builds took {(time.monotonic() - began) / 60:.1f} minutes")
 

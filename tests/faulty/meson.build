@@ -13,8 +13,7 @@ concordatd_faulty = executable(
   dependencies: server_dep,
 )
 
-# A clock that is wrong for whom it is preloaded (tests/integration/metrics.py --faults).
-# Without sanitizers, since tests/pages/cases.mjs also preloads it into Python.
+# The shifted wall clock. Without sanitizers, since it is also preloaded into Python and Chromium.
 wrong_clock = shared_module('wrong_clock', 'clock.c', name_prefix: '', override_options: ['b_sanitize=none'])
 
 # Syncs that do not return (tests/integration/progress.py).

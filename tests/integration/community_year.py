@@ -4,7 +4,7 @@
 Members come, one leaves, a meter is exchanged, a price changes, a billed month is corrected, and a
 debtor's direct debits come back. Readings are generated; with --data real, those from 4 October to
 17 December 2022 are a real community's. The clocks of nodes and command go through that
-year (clock.c). What the ledger must say is computed here, in integers, from the readings alone.
+year. What the ledger must say is computed here, in integers, from the readings alone.
 
 Without --year: three months, of which only the days on which something happens.
 """

@@ -2,7 +2,7 @@
 """Twelve years of a ledger in a minute: each authority, key, certificate and machine is exchanged,
 two institutions join and one leaves, and nobody who asks again sees an error.
 
-The clocks of all processes go ahead together, a year at a time (clock.c).
+The clocks of all processes go ahead together, a year at a time (tests/faulty/clock.c).
 """
 import json
 import os
@@ -26,8 +26,8 @@ class Clock:
         self.path, self.years = os.path.join(folder, "clock"), 0
         with open(self.path, "w", encoding="utf-8") as f:
             f.write(f"{0:<20}")
-        os.environ["DECADES_CLOCK"] = self.path
-        library = os.path.join(build, "tests", "integration", "libclock.so")
+        os.environ["CLOCK"] = self.path
+        library = os.path.join(build, "tests", "faulty", "wrong_clock.so")
         check(os.path.exists(library), "there is a clock to preload")
         os.environ["LD_PRELOAD"] = library
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """An authority and a certificate come to their end: at each step the alarm is a new one, once.
 
-The clock of all nodes goes ahead from step to step (clock.c).
+The clock of all nodes goes ahead from step to step (tests/faulty/clock.c).
 """
 import os
 import signal

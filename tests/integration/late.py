@@ -2,7 +2,7 @@
 """The authorities of all institutions expire before anybody has entered a next one: expired
 certificates let it be entered and do nothing else, and then everybody comes back.
 
-The clock of all processes goes ahead (clock.c).
+The clock of all processes goes ahead (tests/faulty/clock.c).
 """
 import os
 

@@ -5,9 +5,6 @@ system_python = find_program('/usr/bin/python3', 'python3')
 # The network between the namespaces of a test.
 wire = executable('wire', 'wire.c', include_directories: root_inc)
 
-# The wall clock of whole ledgers, preloaded.
-ledger_clock = shared_library('clock', 'clock.c')
-
 # Those that together reach the code of a node run under sanitizers too, where all take twice as
 # long; the others repeat it with more nodes, days, kills, or measure times.
 sanitized = [
@@ -76,6 +73,7 @@ foreach name, call : {
   'cosigners': [files('cosigners.py'), []],
   'decades': [files('decades.py'), []],
   'decide': [files('decide.py'), []],
+  'demo': [files('demo.py'), []],
   'diverged': [files('diverged.py'), []],
   'dry_runs': [files('dry_runs.py'), []],
   'ended': [files('ended.py'), []],
@@ -171,7 +169,7 @@ foreach name, call : {
       suite: sanitized.contains(name + suffix) ? ['integration', 'sanitized'] : ['integration'],
       env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
       depends: [concordat, concordatd, concordatd_faulty, concordat_load, concordat_verify, wire,
-        ledger_clock, wrong_clock, hung_disk, concordat_gateway, libconcordat],
+        wrong_clock, hung_disk, concordat_gateway, libconcordat],
       is_parallel: not measured.contains(name),
       priority: (measured.contains(name) ? 0 : 10) + (longest.contains(name) ? 10 : 0),
       timeout: 1200,
@@ -227,7 +225,7 @@ test(
   args: [files('../../bench/run'), 'city', '--scale', '0.002', '--seconds', '2', '--rate', '20',
     '--build', meson.project_build_root()],
   suite: 'integration',
-  depends: [concordat, concordatd, ledger_clock],
+  depends: [concordat, concordatd, wrong_clock],
   is_parallel: false,
   timeout: 1200,
 )

@@ -44,7 +44,7 @@ async function deliveredViews(stage, page) {
 }
 
 async function test(stage) {
-  delete process.env.LD_PRELOAD;
+  delete process.env.CLOCK;
   await ownContract(stage);
   await proposeValue(stage);
   const open = (party) => stage.signIn(party, { lang: "fr" });

@@ -70,8 +70,9 @@ function startApache(folder, defines) {
   ];
   writeFileSync(join(folder, "apache.conf"), lines.join("\n"));
   const command = ["/usr/sbin/apache2", "-d", folder, "-f", "apache.conf", "-DFOREGROUND"];
+  const { PATH, LD_PRELOAD, CLOCK_OFFSET } = process.env; // with the date of `tests/run --date`
   // In a group of its own, because Apache signals its whole group when it stops.
-  const options = { stdio: "inherit", detached: true, env: { PATH: process.env.PATH } };
+  const options = { stdio: "inherit", detached: true, env: { PATH, LD_PRELOAD, CLOCK_OFFSET } };
   spawn("setpriv", ["--pdeathsig", "TERM", ...command], options);
 }
 

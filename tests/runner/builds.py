@@ -3,12 +3,15 @@ import contextlib
 import copy
 import json
 import os
+import shlex
 import subprocess
 import sys
 import threading
 import time
+from datetime import datetime
 from typing import Any
 
+import on_date
 import tiers
 from results import Result
 from tiers import Test
@@ -60,11 +63,22 @@ class Build:
         self.selected: list[Test] = []
         self.spare_targets = False  # also build what no test needs, such as benchmarks
         self.log_name = "testlog"
+        self.date: datetime | None = None  # at which each test starts, instead of now
+
+    @property
+    def label(self) -> str:
+        return f"{self.stage}@{self.date:%F}" if self.date else self.stage
+
+    def at_date(self, date: datetime, tests: list[Test]) -> "Build":
+        """Another run in the same directory, with the clock set."""
+        dated = copy.copy(self)
+        dated.date, dated.selected, dated.log_name = date, tests, f"testlog-{date:%F}"
+        return dated
 
     def split_off(self, tier: str) -> "Build":
         """Moves the selected tests of that tier to another run in the same directory."""
         part = copy.copy(self)
-        part.log_name = f"testlog-{tier}"
+        part.log_name = f"{self.log_name}-{tier}"
         part.selected = [test for test in self.selected if tiers.includes(tier, self.stage, test)]
         self.selected = [test for test in self.selected if test not in part.selected]
         return part
@@ -105,8 +119,9 @@ class Build:
         """Returns the failure, if any, with the compiler's first messages."""
         began = time.monotonic()
         say(f"== {self.stage}: building in {os.path.relpath(self.folder)}")
+        clock = [on_date.LIBRARY] if self.date else []
         code, output = execute(["nice", f"-n{niceness}", "ninja", "-C", self.folder,
-                                *self.targets()], NINJA_STATUS="[step] ")
+                                *self.targets(), *clock], NINJA_STATUS="[step] ")
         if code == 0:
             say(f"== {self.stage}: built in {time.monotonic() - began:.0f} s")
             return None
@@ -120,26 +135,30 @@ class Build:
             timeout_factor: int) -> list[Result]:
         """One result for each test, also if meson ends early."""
         began = time.monotonic()
-        log = f"{self.folder}/meson-logs/{self.log_name}-{group}.json"
+        wrapper, suffix = [], ""
+        if self.date:
+            words = [on_date.__file__, self.folder, self.date.isoformat()]
+            wrapper, suffix = ["--wrapper", shlex.join(words)], "-on_date.py"  # meson appends it
+        log = f"{self.folder}/meson-logs/{self.log_name}-{group}{suffix}.json"
         with contextlib.suppress(FileNotFoundError):
             os.remove(log)
         suites = {suite for test in tests for suite in test.suites}  # names repeat across suites
         missing = [test.name for test in tests]
         code, output = execute(
-            ["nice", f"-n{niceness}", "meson", "test", "-C", self.folder, "--no-rebuild",
+            ["nice", f"-n{niceness}", "meson", "test", "-C", self.folder, "--no-rebuild", *wrapper,
              "--print-errorlogs", f"--logbase={self.log_name}-{group}", f"--num-processes={jobs}",
              f"--timeout-multiplier={timeout_factor}", *(f"--suite={s}" for s in sorted(suites)),
-             *dict.fromkeys(missing)], f"{self.stage} {group}")
+             *dict.fromkeys(missing)], f"{self.label} {group}")
         results = []
         with contextlib.suppress(FileNotFoundError), open(log, encoding="utf-8") as f:
             for entry in map(json.loads, f):
                 name = entry["name"].rpartition(" / ")[2].rpartition(":")[2]
                 text = "\n".join((entry.get(s) or "").rstrip() for s in ("stdout", "stderr"))
-                results.append(Result(self.stage, name, entry["result"], text, entry["duration"]))
+                results.append(Result(self.label, name, entry["result"], text, entry["duration"]))
                 if name in missing:
                     missing.remove(name)
-        results += [Result(self.stage, name, "not run") for name in missing]
+        results += [Result(self.label, name, "not run") for name in missing]
         if code != 0 and not any(result.failed for result in results):
-            results.append(Result(self.stage, "meson test", f"exit {code}", output))
-        say(f"== {self.stage} {group}: {len(tests)} tests in {time.monotonic() - began:.0f} s")
+            results.append(Result(self.label, "meson test", f"exit {code}", output))
+        say(f"== {self.label} {group}: {len(tests)} tests in {time.monotonic() - began:.0f} s")
         return results

@@ -5,6 +5,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import time
 
 HERE = pathlib.Path(__file__).resolve().parent
 FILES = {
@@ -27,7 +28,7 @@ STAGES = {"plain": STAGES["plain"],
           "asan": Stage("build-asan", "gcc", (), ("unit", "sim", "sanitized"),
                         ("unit", "sanitized"), ("integration",))}
 QUICK, FULL_ONLY, DECLARED_SKIPS = ["varies"], ["lo*"], [("data", "no data")]
-SLOW_UNDER_ASAN = []
+SLOW_UNDER_ASAN, APPLICATIONS = [], []
 """
 
 
@@ -74,6 +75,23 @@ def slow_tests_run_once(root):
     assert len(expect(root, "--full --list small nodes", 0, "small").splitlines()) == 4
 
 
+def other_dates(root):
+    (root / "tests/faulty").mkdir()
+    shutil.copy(HERE.parent / "faulty/clock.c", root / "tests/faulty")
+    (root / "tests/faulty/meson.build").write_text(
+        "shared_module('wrong_clock', 'clock.c', name_prefix: '', c_args: '-D_GNU_SOURCE')\n")
+    append(root / "meson.build", "subdir('tests/faulty')\n")
+    append(root / "tests/runner/tiers.py", "APPLICATIONS = ['varies']\n")
+    (root / "varies.sh").write_text("date -u +%FT%H; exit 1")
+    expect(root, "--date 2024-02-29", 1, "| 2024-02-29T12\n0 passed, 1 failed, 0 skipped",
+           "FAILED plain@2024-02-29: varies")
+    expect(root, "--date 2023-02-29", 2, "", "'2023-02-29' is not a day")
+    expiry = int(time.time()) + 450 * 86400
+    (root / "varies.sh").write_text(f"[ $(date +%s) -lt {expiry} ]")
+    expect(root, "--full --stages plain varies new", 1, "2 passed, 1 failed, 0 skipped",
+           "FAILED plain@")
+
+
 def broken_projects(root):
     (root / "small.c").write_text("int main(void) { int spare; return 0; }\n")
     expect(root, "small", 0, "1 passed, 0 failed, 0 skipped")
@@ -97,6 +115,7 @@ def main():
         (root / "tests/platforms/run").chmod(0o755)
         tiers_and_skips(root)
         slow_tests_run_once(root)
+        other_dates(root)
         broken_projects(root)
 
 

@@ -62,7 +62,25 @@ FULL_ONLY = [
     "*_level1",                               # CI runs them at the default level
     "catchup", "years", "persons_cost",       # costs at size
     "bench_city",                             # the benchmark, at a tiny scale
+    "demo",                                   # CI runs its steps in other tests
     "decades", "slow_disk", "idle",           # minutes of waiting
+]
+
+# The application, demo and guide tests, among those of the suite `integration`. `--date` runs them,
+# and `--full` repeats them at a date by which today's readings have left the 14 months in which
+# the energy contracts accept corrections.
+MONTHS_AHEAD = 15
+APPLICATIONS = [
+    # applications
+    "bank*", "bills", "bridge", "care", "collective", "community_3", "community_year",
+    "import_files", "list_import", "manager_input", "own_community", "residents", "seller",
+    "templates", "pages_care", "pages_community", "pages_my", "pages_own_community",
+    # demos
+    "demo", "public_checks", "secret_ballot", "tax_year", "pages_ballot", "pages_card",
+    "pages_care_story", "pages_cases", "pages_currency", "pages_documents", "pages_sensors",
+    "pages_tax",
+    # guides
+    "guide_*", "tutorial_*", "clients_page", "contract_tutorial", "founding", "personal_data",
 ]
 
 # The ci tier runs slow tests in one stage only: these in the plain one, and the rest of the suite
@@ -117,6 +135,10 @@ def includes(tier: str, stage: str, test: Test) -> bool:
     return tier != "quick" or "unit" in test.suites or matches(test.name, QUICK)
 
 
+def is_application(test: Test) -> bool:
+    return "integration" in test.suites and matches(test.name, APPLICATIONS)
+
+
 def is_declared(name: str, skip: str) -> bool:
     return any(fnmatchcase(name, pattern) and words in skip for pattern, words in DECLARED_SKIPS)
 
@@ -126,7 +148,8 @@ def mistakes(stage: str, tests: list[Test]) -> list[str]:
     found = [f"no stage runs the test '{test.name}'; give it one of the suites "
              f"{', '.join(sorted(SUITES))}" for test in tests if test.suites.isdisjoint(SUITES)]
     if stage == "plain":
-        listed = [*QUICK, *FULL_ONLY, *SLOW_UNDER_ASAN, *(name for name, _ in DECLARED_SKIPS)]
+        listed = [*QUICK, *FULL_ONLY, *SLOW_UNDER_ASAN, *APPLICATIONS,
+                  *(name for name, _ in DECLARED_SKIPS)]
         found += [f"tests/runner/tiers.py lists '{pattern}', which matches no test"
                   for pattern in unmatched(listed, [test.name for test in tests])]
     return found
