@@ -65,7 +65,8 @@ const struct command BALLOT_NEW = {
     "description. In a tie the earlier row wins. An election cannot be changed.",
     NEW_OPTIONS,
     "  concordat ballot new votes.lac budget-2027 projects.csv --title 'Budget 2027' \\\n"
-    "      --budget '100000 EUR' --max 3 --closes '2027-06-30 20:00' --box ville.box \\\n"
+    "      --budget '100000 EUR' --max 3 --box ville.box \\\n"
+    "      --closes \"$(date -d '+60 days' +%F) 20:00\" \\\n"
     "      --trustee ville.trustee --trustee energie.trustee --trustee social.trustee\n",
     run_new};
 

@@ -149,9 +149,10 @@ const struct command BANK_EXPORT = {
     "on another day or computer. The same --due writes the same files again. Parties\n"
     "without an IBAN or a mandate are listed.",
     EXPORT_OPTIONS,
-    "  concordat bank export solar.roquefort --people people.csv --due 2026-08-17 --dry-run\n"
-    "  concordat bank export solar.roquefort --people people.csv --due 2026-08-17 --out bank \\\n"
-    "      --only collect --text 'Electricite juillet 2026'\n",
+    "  due=$(date -d '+14 days' +%F)\n"
+    "  concordat bank export solar.roquefort --people people.csv --due $due --dry-run\n"
+    "  concordat bank export solar.roquefort --people people.csv --due $due --out bank \\\n"
+    "      --only collect --text 'Electricite juillet'\n",
     run_export};
 
 /* ---- withdraw ---- */

@@ -154,5 +154,5 @@ const struct command CONTRACT_NEW = {
     "  concordat contract new solar --print-settings > hill.yaml\n"
     "  concordat contract new solar --settings hill.yaml --out hill.rules\n"
     "  concordat contract new solar --settings hill.yaml --replaces hill.rules \\\n"
-    "      --effective 2027-01-01 --out hill-2.rules\n",
+    "      --effective $(date -d '+2 months' +%Y-%m-01) --out hill-2.rules\n",
     run};

@@ -160,9 +160,9 @@ const struct command PROPOSE_CONTRACT = {
     "is deployed as if they had signed `contract deploy`. All proposal commands\n"
     "require feature level 2.",
     CONTRACT_OPTIONS,
-    "  concordat propose contract tariff.rules --closes 2026-12-31 --trial 2026-07\n"
-    "  concordat propose contract tariff.rules --closes 2026-12-15 --from 2027-01-01 \\\n"
-    "      --note 'Prices of 2027, as discussed in November'\n",
+    "  concordat propose contract tariff.rules --trial 2026-07\n"
+    "  concordat propose contract tariff.rules --closes $(date -d '+7 days' +%F) \\\n"
+    "      --from $(date -d '+2 months' +%Y-%m-01) --note 'New prices, as discussed'\n",
     run_contract};
 
 /* ---- all contracts made from a template ---- */
@@ -255,8 +255,9 @@ const struct command PROPOSE_UPGRADES = {
     "Each contract keeps its settings and past values. An institution can have eight\n"
     "open proposals, so repeat the command after the vote until all are current.",
     UPGRADES_OPTIONS,
-    "  concordat propose upgrades solar --effective 2027-01-01 --dry-run\n"
-    "  concordat propose upgrades solar --effective 2027-01-01 --settings vat.yaml\n",
+    "  first=$(date -d '+2 months' +%Y-%m-01)\n"
+    "  concordat propose upgrades solar --effective $first --dry-run\n"
+    "  concordat propose upgrades solar --effective $first --settings vat.yaml\n",
     run_upgrades};
 
 /* ---- a read policy ---- */
@@ -325,7 +326,7 @@ const struct command PROPOSE_NODE = {
     "and options of `concordat node`. The deciding vote is refused while the change\n"
     "would put the quorum at risk.",
     NODE_OPTIONS,
-    "  concordat propose node promote ville2 --closes 2026-12-31\n"
+    "  concordat propose node promote ville2 --closes $(date -d '+7 days' +%F)\n"
     "  concordat propose node add ville2 --institution ville --peer 10.0.0.9:7102 \\\n"
     "      --client 10.0.0.9:7101 --certificate node.crt --head-key head.key.pub\n",
     run_node};
