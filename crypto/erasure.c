@@ -26,41 +26,17 @@ void erasure_text_put(const struct erasure_certificate *c, struct buf *ret)
     }
 }
 
-/* What follows the word on the next line. */
-static bool line_take(struct bytes *rest, const char *word, struct bytes *ret)
-{
-    struct bytes line;
-    struct bytes first;
-    return lines_next(rest, &line) && lines_split(line, ' ', &first, ret) &&
-           bytes_equal(first, bytes_text(word));
-}
-
-static bool hash_take(struct bytes *rest, const char *word, uint8_t ret[32])
-{
-    struct bytes text;
-    return line_take(rest, word, &text) && !failed(hex_decode(text, ret, 32));
-}
-
-static bool pair_take(struct bytes *rest, const char *word, uint64_t *ret_one, uint64_t *ret_other)
-{
-    struct bytes text;
-    struct bytes one;
-    struct bytes other;
-    return line_take(rest, word, &text) && lines_split(text, ' ', &one, &other) &&
-           lines_decimal(one, ret_one) && lines_decimal(other, ret_other);
-}
-
 err erasure_text_parse(struct bytes text, struct erasure_certificate *ret, struct errtext *reterr)
 {
     struct erasure_certificate c = {0};
     struct bytes line;
     bool good = lines_next(&text, &line) && bytes_equal(line, bytes_text(FIRST_LINE)) &&
-                hash_take(&text, "ledger", c.ledger_id) &&
-                hash_take(&text, "request", c.request_hash) &&
-                pair_take(&text, "records", &c.position, &c.events) &&
-                pair_take(&text, "decided", &c.decided_position, &c.decided_s);
+                lines_take_hex(&text, "ledger", c.ledger_id) &&
+                lines_take_hex(&text, "request", c.request_hash) &&
+                lines_take_pair(&text, "records", &c.position, &c.events) &&
+                lines_take_pair(&text, "decided", &c.decided_position, &c.decided_s);
     while (good && text.size > 0) {
-        good = c.node_count < NODES_MAX && line_take(&text, "node", &c.nodes[c.node_count++].name);
+        good = c.node_count < NODES_MAX && lines_take(&text, "node", &c.nodes[c.node_count++].name);
     }
     if (!good || c.node_count == 0) {
         return err_fail(

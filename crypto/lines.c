@@ -80,3 +80,26 @@ void lines_put_base64(struct bytes b, struct buf *ret)
     }
     buf_put_u8(ret, '\n');
 }
+
+bool lines_take(struct bytes *rest, const char *word, struct bytes *ret)
+{
+    struct bytes line;
+    struct bytes first;
+    return lines_next(rest, &line) && lines_split(line, ' ', &first, ret) &&
+           bytes_equal(first, bytes_text(word));
+}
+
+bool lines_take_hex(struct bytes *rest, const char *word, uint8_t ret[32])
+{
+    struct bytes text;
+    return lines_take(rest, word, &text) && !failed(hex_decode(text, ret, 32));
+}
+
+bool lines_take_pair(struct bytes *rest, const char *word, uint64_t *ret_one, uint64_t *ret_other)
+{
+    struct bytes text;
+    struct bytes one;
+    struct bytes other;
+    return lines_take(rest, word, &text) && lines_split(text, ' ', &one, &other) &&
+           lines_decimal(one, ret_one) && lines_decimal(other, ret_other);
+}

@@ -27,4 +27,10 @@ bool lines_hash(struct bytes text, struct merkle_hash *ret);
 /* Appends base64 of the bytes and a newline. */
 void lines_put_base64(struct bytes b, struct buf *ret);
 
+/* Each takes the next line, which must be the word, a space and a value: any text, 32 bytes in hex,
+ * or two decimals. */
+bool lines_take(struct bytes *rest, const char *word, struct bytes *ret);
+bool lines_take_hex(struct bytes *rest, const char *word, uint8_t ret[32]);
+bool lines_take_pair(struct bytes *rest, const char *word, uint64_t *ret_one, uint64_t *ret_other);
+
 #endif

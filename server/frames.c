@@ -422,3 +422,45 @@ bool frame_attestation_ask_read(struct bytes frame, struct frame_attestation_ask
     *ret = ask;
     return true;
 }
+
+bool frame_signatures_read(struct bytes frame, struct frame_signatures *ret)
+{
+    struct frame_signatures f = {.count = 0};
+    struct cursor c = cursor_of(frame);
+    const uint8_t version = cursor_u8(&c);
+    while (cursor_left(&c) > 0 && f.count < CHECKPOINTS_TOLD_MAX) {
+        f.notes[f.count++] = cursor_sized(&c, NOTE_BYTES_MAX);
+    }
+    if (version != SIGNATURES_FRAME_VERSION || !cursor_done(&c)) {
+        return false;
+    }
+    *ret = f;
+    return true;
+}
+
+bool frame_charter_ask_read(struct bytes frame, uint64_t *ret_height)
+{
+    struct cursor c = cursor_of(frame);
+    const uint8_t version = cursor_u8(&c);
+    const uint64_t height = cursor_u64(&c);
+    if (version != CHARTER_FRAME_VERSION || !cursor_done(&c)) {
+        return false;
+    }
+    *ret_height = height;
+    return true;
+}
+
+bool frame_charter_read(struct bytes frame, struct frame_charter *ret)
+{
+    struct cursor c = cursor_of(frame);
+    const uint8_t version = cursor_u8(&c);
+    struct frame_charter f = {.height = cursor_u64(&c)};
+    f.charter = cursor_sized(&c, POLICY_BYTES_MAX);
+    f.receipt = cursor_sized(&c, PROOF_BYTES_MAX);
+    if (version != CHARTER_FRAME_VERSION || !cursor_done(&c) || f.charter.size == 0 ||
+        f.receipt.size == 0) {
+        return false;
+    }
+    *ret = f;
+    return true;
+}

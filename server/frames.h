@@ -48,6 +48,9 @@ enum frame_type {
 
     FRAME_ATTESTATION_ASK = 40, /* u8 version, what the sender lacks (heads/attest.h) */
     FRAME_ATTESTATION = 41,     /* u8 version, a signed note */
+    FRAME_SIGNATURES = 42,      /* u8 version, sized notes of snapshots (checkpoint/signatures.h) */
+    FRAME_CHARTER_ASK = 43,     /* u8 version, u64 height of the sender's charter */
+    FRAME_CHARTER = 44,         /* u8 version, u64 height, sized charter, sized receipt */
 };
 
 struct frame_forward {
@@ -254,5 +257,26 @@ struct frame_attestation_ask {
     size_t count;
 };
 bool frame_attestation_ask_read(struct bytes frame, struct frame_attestation_ask *ret);
+
+/* ---- signed snapshots (checkpoint/signatures.h) ---- */
+enum {
+    SIGNATURES_FRAME_VERSION = 1,
+    SIGNATURES_FRAME_BYTES_MAX = 1 + CHECKPOINTS_TOLD_MAX * (4 + NOTE_BYTES_MAX),
+    CHARTER_FRAME_VERSION = 1,
+};
+
+struct frame_signatures {
+    struct bytes notes[CHECKPOINTS_TOLD_MAX]; /* not parsed */
+    size_t count;
+};
+bool frame_signatures_read(struct bytes frame, struct frame_signatures *ret);
+
+bool frame_charter_ask_read(struct bytes frame, uint64_t *ret_height);
+
+struct frame_charter {
+    uint64_t height;
+    struct bytes charter, receipt; /* not empty, and not parsed */
+};
+bool frame_charter_read(struct bytes frame, struct frame_charter *ret);
 
 #endif

@@ -13,7 +13,8 @@ server_lib = static_library(
     'checkpoint/checkpoint_install.c', 'checkpoint/checkpoint_serve.c',
     'checkpoint/checkpoint_work.c', 'checkpoint/manifest.c', 'checkpoint/migration.c',
     'checkpoint/migration_work.c', 'checkpoint/purge.c', 'checkpoint/purged.c',
-    'checkpoint/repair.c', 'checkpoint/scrub.c',
+    'checkpoint/repair.c', 'checkpoint/scrub.c', 'checkpoint/signatures.c',
+    'checkpoint/trusted_charter.c',
     'config/check.c', 'config/config.c', 'config/fd_limit.c', 'config/genesis_files.c',
     'config/memory_limit.c',
     'heads/attest.c',
@@ -38,12 +39,12 @@ server_lib = static_library(
     'service/trial_balance.c', 'service/watch.c', 'service/watch_entry.c', 'service/watch_filter.c',
   ),
   include_directories: root_inc,
-  dependencies: [consensus_dep, ledger_dep, net_dep, proto_dep, storage_dep, version_dep, config_file_dep],
+  dependencies: [consensus_dep, ledger_dep, net_dep, proto_dep, storage_dep, verify_dep, version_dep, config_file_dep],
 )
 server_dep = declare_dependency(
   link_with: server_lib,
   include_directories: root_inc,
-  dependencies: [consensus_dep, ledger_dep, net_dep, proto_dep, storage_dep, version_dep, config_file_dep],
+  dependencies: [consensus_dep, ledger_dep, net_dep, proto_dep, storage_dep, verify_dep, version_dep, config_file_dep],
 )
 concordatd = executable(
   'concordatd',

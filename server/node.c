@@ -13,6 +13,7 @@
 #include "server/checkpoint/migration.h"
 #include "server/checkpoint/repair.h"
 #include "server/checkpoint/scrub.h"
+#include "server/checkpoint/signatures.h"
 #include "server/config/genesis_files.h"
 #include "server/config/memory_limit.h"
 #include "server/credentials.h"
@@ -34,6 +35,7 @@
 #include "server/request/apply.h"
 #include "server/request/submit.h"
 #include "server/resume.h"
+#include "server/service/charter.h"
 #include "server/service/decide.h"
 #include "server/service/health.h"
 #include "server/service/indexed.h"
@@ -78,6 +80,15 @@ static void on_tree_frame(struct node *n, uint64_t from, uint8_t type, struct by
         break;
     case FRAME_ATTESTATION:
         attest_received(n, from, bytes);
+        break;
+    case FRAME_SIGNATURES:
+        signatures_received(n, from, bytes);
+        break;
+    case FRAME_CHARTER_ASK:
+        charter_asked(n, from, bytes);
+        break;
+    case FRAME_CHARTER:
+        signatures_charter_received(n, from, bytes);
         break;
     case FRAME_EVIDENCE:
         lies_evidence(n, from, bytes);
@@ -193,6 +204,7 @@ static void on_link(void *ctx, uint64_t id, enum peer_direction direction,
 {
     struct node *n = ctx;
     const struct ledger_node *row = node_row(n, id);
+    signatures_link_changed(n, id);
     log_info("link %s %.*s is %s%s%s", direction == PEER_DIRECTION_OUT ? "to" : "from",
              row == NULL ? 0 : (int)row->name.size, row == NULL ? "" : (const char *)row->name.data,
              state == PEER_LINK_UP ? "up" : "down", state == PEER_LINK_UP ? "" : ": ",

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "server/checkpoint/checkpoint_work.h"
+#include "server/checkpoint/signatures.h"
 #include "server/host.h"
 #include "server/parts.h"
 
@@ -44,6 +45,7 @@ static void checkpoint_free(struct checkpoint *c)
 {
     require(c->readers == 0);
     manifest_free(c->manifest);
+    buf_done(&c->note);
     free(c);
 }
 
@@ -65,6 +67,7 @@ struct checkpoint *checkpoint_add(struct node *n, struct manifest *m, bool whole
     c->manifest = m;
     c->whole = whole;
     c->refuted = false;
+    signatures_snapshot_added(n, c);
     return c;
 }
 
@@ -358,6 +361,7 @@ static void tell_one(struct node *n, uint64_t peer, uint64_t wanted)
     const struct fetch *f = &n->checkpoints.fetch;
     uint64_t wants = f->phase == FETCH_IDLE ? 0 : f->id.index;
     bool doubts = f->phase == FETCH_AGREE && loop_now_ns(n->loop) - f->progress_ns > FETCH_DOUBT_NS;
+    const struct checkpoint *listed[CHECKPOINTS_TOLD_MAX] = {NULL};
     uint8_t count = 0;
     struct buf items;
     struct buf head;
@@ -368,7 +372,7 @@ static void tell_one(struct node *n, uint64_t peer, uint64_t wanted)
         if (c == extra || (room && count < CHECKPOINTS_TOLD_MAX)) {
             put_word(&items, c);
             extra = c == extra ? NULL : extra;
-            count++;
+            listed[count++] = c;
         }
     }
     buf_put_u8(&head, CHECKPOINTS_VERSION);
@@ -376,7 +380,7 @@ static void tell_one(struct node *n, uint64_t peer, uint64_t wanted)
     buf_put_u8(&head, doubts);
     buf_put_u8(&head, count);
     struct bytes parts[] = {buf_bytes(&head), buf_bytes(&items)};
-    if (count > 0 || wants != 0) {
+    if ((count > 0 || wants != 0) && signatures_send(n, peer, listed, count)) {
         err e = peer_send(n->links, peer, FRAME_CHECKPOINTS, parts, 2);
         (void)e; /* A node that is down hears the next one. */
     }
@@ -395,6 +399,7 @@ void checkpoint_tell(struct node *n)
 {
     uint64_t ids[NODES_MAX];
     size_t peers = peer_ids(n->links, ids);
+    signatures_update(n);
     for (size_t i = 0; i < peers; i++) {
         uint64_t wanted = 0;
         for (size_t k = 0; k < NODES_MAX; k++) {
@@ -507,6 +512,7 @@ void checkpoint_judge(struct node *n)
     if (k->closing || n->failure[0] != '\0' || n->failing[0] != '\0') {
         return;
     }
+    signatures_update(n);
     consensus_status(n->consensus, &s);
     for (struct checkpoint *c = k->newest; c != NULL && !s.installing; c = c->next) {
         /* The one behind which the log begins is judged, too: after a recovery nobody has agreed
@@ -520,7 +526,7 @@ void checkpoint_judge(struct node *n)
         } else if (c->manifest->id.index == s.snapshot_index) {
             break;
         } else if (verdict == CHECKPOINT_AGREED && c->whole && k->cutting == 0 &&
-                   !log_is_needed(n)) {
+                   signatures_durable(c) && !log_is_needed(n)) {
             release_doubted(n);
             hand_over(n, c);
             break;
@@ -555,7 +561,10 @@ static err load(struct node *n, struct errtext *reterr)
             manifest_free(m);
             return e;
         }
-        checkpoint_add(n, m, whole);
+        struct checkpoint *c = checkpoint_add(n, m, whole);
+        if (whole) {
+            signatures_load(n, c);
+        }
     }
     return err_ok();
 }
@@ -568,6 +577,7 @@ err checkpoint_open(struct node *n, struct errtext *reterr)
     pool_yields(k->bulk); /* minutes of reading and hashing: heartbeats and blocks go first */
     TRY(pool_new(n->loop, CHUNK_THREADS, CHUNK_JOBS_MAX, &k->chunks, reterr));
     k->sections = ledger_sections_new();
+    signatures_open(n);
     return load(n, reterr);
 }
 
@@ -598,5 +608,6 @@ void checkpoint_close(struct node *n)
     entry_unref(k->mark.conf);
     ledger_sections_free(k->sections);
     k->sections = NULL;
+    signatures_close(n);
     fetch_done(n);
 }

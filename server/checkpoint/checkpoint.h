@@ -16,7 +16,8 @@
  *           through Raft, served to others, and cuts the log.
  * Fetching. A node that is offered one pulls its files in chunks from whoever has it, checks every
  *           sum and the state digest itself, and installs it only if a majority of the voters has
- *           told that digest. What a leader says alone is not enough.
+ *           told or signed that digest (signatures.h).
+ *           What a leader says alone is not enough.
  *
  * Loop thread only, except what checkpoint_work.h says. */
 #ifndef SERVER_CHECKPOINT_H
@@ -27,8 +28,8 @@
 #include "consensus/consensus.h"
 #include "net/loop.h"
 #include "net/pool.h"
-#include "server/frames.h"
 #include "server/checkpoint/manifest.h"
+#include "server/frames.h"
 #include "storage/fileops.h"
 #include "storage/logstore.h"
 
@@ -44,6 +45,9 @@ struct checkpoint {
     bool refuted;              /* a majority has another digest: never offered */
     uint32_t readers;          /* chunks being read from it */
     uint64_t pulled_ns;        /* when a chunk was last asked for; 0: never */
+    struct buf note;           /* its signatures (signatures.h); only grows */
+    size_t note_saved;         /* bytes of the note that are durable */
+    bool signed_here;          /* since this process started */
 };
 
 /* What another node has told of its checkpoints. */
@@ -95,6 +99,7 @@ struct fetch { /* checkpoint_fetch.c */
     struct manifest *staged;   /* owned: what staging/ is for; NULL: nothing */
     struct manifest *manifest; /* owned: of the source, from STAGE on */
     uint64_t *have;            /* owned: bytes of each file in staging/, from STAGE on */
+    struct buf note;           /* its signatures; changes only in AGREE */
     uint32_t file;             /* the next piece to ask for ... */
     uint64_t offset;           /* ... begins here */
     struct fetch_piece window[FETCH_WINDOW]; /* asked for, in order: a ring */
@@ -126,7 +131,8 @@ struct checkpoints {
     struct ledger_sections *sections; /* owned: what copies of the open state have told */
     struct consensus_mark mark;       /* of the one being taken; conf is owned */
     struct checkpoint_told told[NODES_MAX];
-    uint64_t cutting; /* index handed to the driver whose job is not done; 0: none */
+    uint64_t cutting;              /* index handed to the driver whose job is not done; 0: none */
+    struct signatures *signatures; /* owned */
     struct serve serve;
     struct fetch fetch;
     bool closing;     /* no new work */

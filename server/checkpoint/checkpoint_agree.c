@@ -1,6 +1,7 @@
 /* Whose words decide which state is the ledger's: those of a majority of the voters. */
 #include <string.h>
 
+#include "server/checkpoint/signatures.h"
 #include "server/parts.h"
 
 /* What a voter has told of that place: NULL nothing. */
@@ -159,6 +160,10 @@ enum checkpoint_verdict checkpoint_verdict(const struct node *n, const struct ch
     struct electorate e;
     electorate_known(n, &e);
     enum checkpoint_verdict verdict = judged_by(n, id, &e);
+    if (verdict == CHECKPOINT_UNDECIDED &&
+        signatures_confirm(n, id, e.others, e.other_count, e.all / 2 + 1)) {
+        return CHECKPOINT_AGREED;
+    }
     if (verdict == CHECKPOINT_UNDECIDED && electorate_offered(n, id, &e) &&
         judged_by(n, id, &e) == CHECKPOINT_AGREED) {
         return CHECKPOINT_AGREED;

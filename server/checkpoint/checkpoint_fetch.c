@@ -173,7 +173,7 @@ static void job_run(struct pool_job *job) /* worker */
         j->result = work_verify(&p, staging.text, f->manifest, f->have, &j->damaged, &j->why);
         break;
     case WORK_READY:
-        j->result = work_ready(&p, &j->why);
+        j->result = work_ready(&p, buf_bytes(&f->note), &j->why);
         break;
     }
 }

@@ -9,6 +9,7 @@
 #include "base/crc32c.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "crypto/snapshot_note.h"
 #include "ledger/ledger.h"
 #include "net/pool.h"
 #include "storage/kv.h"
@@ -381,12 +382,28 @@ err work_verify(const struct checkpoint_paths *p, const char *dir, const struct 
 
 /* ---- installing ---- */
 
-err work_ready(const struct checkpoint_paths *p, struct errtext *reterr)
+err work_ready(const struct checkpoint_paths *p, struct bytes note, struct errtext *reterr)
 {
     struct checkpoint_path from = checkpoint_path(p, "staging", NULL);
     struct checkpoint_path to = checkpoint_path(p, "install", NULL);
+    if (note.size > 0) {
+        TRY(tree_replace(p->files, from.text, SNAPSHOT_NOTE_FILE, note, reterr));
+    }
     TRY(tree_remove(p->files, to.text, reterr));
     return tree_move(p->files, from.text, to.text, reterr);
+}
+
+static err copy_signatures(const struct checkpoint_paths *p, const char *to, struct errtext *reterr)
+{
+    const struct checkpoint_path from = checkpoint_path(p, "install", SNAPSHOT_NOTE_FILE);
+    struct buf note;
+    buf_init(&note, NOTE_BYTES_MAX);
+    err e = tree_read(p->files, from.text, NOTE_BYTES_MAX, &note, reterr);
+    if (!failed(e)) {
+        e = tree_replace(p->files, to, SNAPSHOT_NOTE_FILE, buf_bytes(&note), reterr);
+    }
+    buf_done(&note);
+    return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
 }
 
 /* A copy of install/ as a checkpoint of this node: Raft may offer it to others from now on. */
@@ -400,6 +417,7 @@ static err keep_copy(const struct checkpoint_paths *p, const struct manifest *m,
     TRY(work_clear_new(p, reterr));
     TRY(tree_clone(p->files, from.text, state.text, reterr));
     TRY(tree_replace(p->files, fresh.text, "manifest", m->wire, reterr));
+    TRY(copy_signatures(p, fresh.text, reterr));
     TRY(tree_replace(p->files, fresh.text, FETCHED, bytes_of(NULL, 0), reterr));
     TRY(tree_remove(p->files, target.text, reterr));
     return tree_move(p->files, fresh.text, target.text, reterr);

@@ -69,8 +69,9 @@ err work_stage(const struct checkpoint_paths *p, const struct manifest *m, bool 
 err work_verify(const struct checkpoint_paths *p, const char *dir, const struct manifest *m,
                 uint64_t *ret_have, uint32_t *ret_damaged, struct errtext *reterr) ERR_MUST_USE;
 
-/* data/staging, verified, becomes data/install. */
-err work_ready(const struct checkpoint_paths *p, struct errtext *reterr) ERR_MUST_USE;
+/* data/staging, verified, becomes data/install, with its signatures; the note may be empty. */
+err work_ready(const struct checkpoint_paths *p, struct bytes note,
+               struct errtext *reterr) ERR_MUST_USE;
 
 /* Opens a state that came from another node once, and forgets what was that node's own: it is not
  * covered by the state digest, so it is nobody's word but the sender's. */

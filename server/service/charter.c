@@ -6,6 +6,8 @@
  *
  * If the caller's charter does not accept the newest tree head, the reply uses the link of the next
  * change (ledger/trust/attestations.h), or the next recovery document. The caller asks again. */
+#include "server/service/charter.h"
+
 #include <string.h>
 
 #include "base/cursor.h"
@@ -87,17 +89,13 @@ static void put_authorities(const struct node *n, struct arena *a, struct charte
     }
 }
 
-/* Fills in the reply with what that checkpoint proves. */
-static err prove(struct node *n, const struct receipts_head *head, uint64_t known,
-                 struct charter_reply *r, struct arena *a, struct errtext *reterr)
+/* Fills in the charter of block r->height and its receipt under that tree head. */
+static err put_proof(struct node *n, const struct receipts_head *head, struct charter_reply *r,
+                     struct arena *a, struct errtext *reterr)
 {
     uint64_t position = 0;
     struct buf charter;
     struct buf receipt;
-    TRY(last_change(n, known, head->size, &r->height, reterr));
-    if (r->height == 0) {
-        return err_ok();
-    }
     buf_init_in(&charter, a, POLICY_BYTES_MAX);
     buf_init_in(&receipt, a, PROOF_BYTES_MAX);
     TRY(ledger_charter_record(n->ledger, r->height, &position, reterr));
@@ -105,6 +103,18 @@ static err prove(struct node *n, const struct receipts_head *head, uint64_t know
     TRY(receipts_put(n, position, head, a, &receipt, reterr));
     r->charter = buf_bytes(&charter);
     r->receipt = buf_bytes(&receipt);
+    return err_ok();
+}
+
+/* Fills in the reply with what that checkpoint proves. */
+static err prove(struct node *n, const struct receipts_head *head, uint64_t known,
+                 struct charter_reply *r, struct arena *a, struct errtext *reterr)
+{
+    TRY(last_change(n, known, head->size, &r->height, reterr));
+    if (r->height == 0) {
+        return err_ok();
+    }
+    TRY(put_proof(n, head, r, a, reterr));
     r->more = ledger_charter_changes(n->ledger, r->height, UINT64_MAX).last != 0;
     if (!r->more) {
         put_authorities(n, a, r);
@@ -222,3 +232,29 @@ const struct query_kind CHARTER_KIND = {
     .permit = query_everybody,
     .serve = serve,
 };
+
+/* Skips no change, because any charter may be the one whose keys signed the peer's snapshot. */
+void charter_asked(struct node *n, uint64_t from, struct bytes frame)
+{
+    uint64_t known = 0;
+    struct errtext why;
+    struct arena a;
+    if (!frame_charter_ask_read(frame, &known) || heads_too_many(n, from)) {
+        return;
+    }
+    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
+    struct charter_reply r = {.height = ledger_charter_changes(n->ledger, known, UINT64_MAX).first};
+    const struct receipts_head head = find_head(n, known, r.height, &a);
+    if (head.size > 0 && !failed(put_proof(n, &head, &r, &a, &why))) {
+        struct buf reply;
+        buf_init_in(&reply, &a, PEER_FRAME_BYTES_MAX);
+        buf_put_u8(&reply, CHARTER_FRAME_VERSION);
+        buf_put_u64(&reply, r.height);
+        buf_put_sized(&reply, r.charter);
+        buf_put_sized(&reply, r.receipt);
+        const struct bytes part = buf_bytes(&reply);
+        const err e = peer_send(n->links, from, FRAME_CHARTER, &part, 1);
+        (void)e; /* the peer asks again */
+    }
+    arena_done(&a);
+}

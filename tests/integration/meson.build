@@ -138,6 +138,7 @@ foreach name, call : {
   'receipts_unsalted': [files('receipts.py'), ['--level', '1']],
   'metrics': [files('metrics.py'), []],
   'snapshot': [files('snapshot.py'), []],
+  'signed_snapshots': [files('signed_snapshots.py'), []],
   'status': [files('status.py'), []],
   'stock_tools': [files('stock_tools.py'), []],
   'void_blocks': [files('void_blocks.py'), []],

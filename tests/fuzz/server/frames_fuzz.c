@@ -25,6 +25,26 @@ static void about_disks(struct bytes frame, size_t size)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
+static void about_signed_snapshots(struct bytes frame)
+{
+    struct frame_signatures signatures;
+    struct frame_charter charter;
+    uint64_t height = 0;
+    if (frame_signatures_read(frame, &signatures)) {
+        size_t size = 1;
+        for (size_t i = 0; i < signatures.count; i++) {
+            size += 4 + signatures.notes[i].size;
+        }
+        require(size == frame.size);
+    }
+    if (frame_charter_ask_read(frame, &height)) {
+        require(frame.size == 9);
+    }
+    if (frame_charter_read(frame, &charter)) {
+        require(frame.size == 17 + charter.charter.size + charter.receipt.size);
+    }
+}
+
 static void about_heads(struct bytes frame, size_t size)
 {
     struct bytes note;
@@ -124,6 +144,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (frame_request_is_read(frame, &request_is)) {
         require(size == 9);
     }
+    about_signed_snapshots(frame);
     about_heads(frame, size);
     about_disks(frame, size);
     return 0;

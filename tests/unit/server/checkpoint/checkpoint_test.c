@@ -543,7 +543,7 @@ static void a_fetched_copy_is_adopted_when_it_is_restored(void **state)
     data_open(&d);
     struct manifest *m = take(&d, w);
     copy_to_staging(&d, m);
-    assert_false(failed(work_ready(&d.paths, &why)));
+    assert_false(failed(work_ready(&d.paths, bytes_of(NULL, 0), &why)));
     assert_false(failed(work_install(&d.paths, m->id.index, work_adopt, &switched, &why)));
     assert_true(switched);
     put(&d, "state/CURRENT", "damaged");

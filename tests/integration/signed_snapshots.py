@@ -1,0 +1,108 @@
+#!/usr/bin/env python3
+"""A returning node installs a snapshot by its stored signatures while a signer is down."""
+import pathlib
+import signal
+import time
+
+import harness
+from harness import check, wait_for
+
+INSTALLED = "the state is that of height"
+COMPACTED = "the log begins at entry"
+INTERVAL = 1 << 16
+
+
+def pay(bench, *options):
+    bench.run("submit", "transfer.roquefort", "pay", "--as=pmo.roquefort", "--arg=debtor=lea",
+              "--arg=creditor=mill", "--arg=amount=1.00 EUR", "--deadline=45", *options)
+
+
+def note_of(bench, name):
+    """The signatures file of the node's newest snapshot."""
+    return max(pathlib.Path(bench.lab.path(name, "data/checkpoints")).glob("0*")) / "signatures"
+
+
+def signers(bench, name):
+    path = note_of(bench, name)
+    lines = path.read_text().splitlines() if path.exists() else []
+    return {line.split()[1].split("/")[-2] for line in lines if line.startswith("— ")}
+
+
+def compact(bench, running):
+    """Deploys a contract that is longer than the snapshot interval."""
+    before = {name: bench.log(name).count(COMPACTED) for name in running}
+    text = pathlib.Path(harness.ROOT, "contracts/transfer.rules").read_text()
+    path = pathlib.Path(bench.folder, "long.rules")
+    path.write_text(text.replace("transfer.roquefort", f"long{sum(before.values())}.roquefort")
+                    + ("// " + "x" * 60 + "\n") * (INTERVAL // 64))
+    pay(bench)
+    bench.run("contract", "deploy", str(path))
+    wait_for(lambda: all(bench.log(n).count(COMPACTED) > before[n] for n in running),
+             "compaction")
+
+
+def stop(bench, *names, how=signal.SIGKILL):
+    for name in names:
+        bench.kill(name, how)
+
+
+def start(bench, *names):
+    for name in names:
+        bench.start(name)
+
+
+def returns(bench, name, text):
+    """The node completes the majority, so the payment needs it."""
+    installs = bench.log(name).count(INSTALLED)
+    bench.start(name)
+    pay(bench)
+    check(bench.log(name).count(INSTALLED) > installs, text)
+
+
+def signer_down(bench):
+    a, b, c = bench.nodes
+    stop(bench, c)
+    compact(bench, [a, b])
+    stop(bench, a, b)
+    stored = [signers(bench, a), signers(bench, b)]
+    start(bench, a)
+    returns(bench, c, "a node installs a restarted peer's snapshot while the other signer is down")
+    check(stored == [{a, b}] * 2, "both had stored the signatures when they compacted their logs")
+
+    stop(bench, a, c)
+    note_of(bench, a).unlink()  # as release 0.3 leaves a snapshot
+    start(bench, a, c)
+    wait_for(lambda: signers(bench, a) == {a, b, c},
+             "the installed signatures reach an unsigned copy")
+
+
+def too_few_signatures(bench):
+    a, b, c = bench.nodes
+    compact(bench, [a, c])
+    stop(bench, a, c)
+    lines = note_of(bench, a).read_text().splitlines(keepends=True)
+    note_of(bench, a).write_text("".join(
+        line[:-40] + line[-40:-10][::-1] + line[-10:] if f"/{c}/" in line else line
+        for line in lines))
+    note_of(bench, c).unlink()
+    start(bench, a, b)
+    bench.wait_log(b, "waiting until a majority of the voters", 60)
+    time.sleep(2)
+    check(INSTALLED not in bench.log(b), "one signature and an altered one do not suffice")
+    start(bench, c)
+    bench.wait_log(b, INSTALLED, 60)
+    wait_for(lambda: all(signers(bench, name) == {a, b, c} for name in bench.nodes),
+             "new signatures")
+
+
+def main(bench, _args):
+    """Three voters, of which two run at a time."""
+    bench.up(3, checkpoint_bytes=INTERVAL, log_tail_bytes=0)
+    bench.run("contract", "deploy", f"{harness.ROOT}/contracts/transfer.rules")
+    bench.wait_level()
+    signer_down(bench)
+    too_few_signatures(bench)
+
+
+if __name__ == "__main__":
+    harness.main(main)
