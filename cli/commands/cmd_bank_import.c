@@ -306,6 +306,9 @@ static json_t *make_report(struct importing *u)
         if (m->left[i].duplicate_of != NULL) {
             json_object_set_new(j, "duplicate_of", json_string(m->left[i].duplicate_of));
         }
+        if (m->left[i].return_of != NULL) {
+            json_object_set_new(j, "return_of", json_string(m->left[i].return_of));
+        }
     }
     for (size_t i = 0; i < m->step_count; i++) {
         if (u->events[i].refusal != NULL) {
@@ -464,7 +467,9 @@ const struct command BANK_IMPORT = {
     "A STATEMENT is camt.052, camt.053, camt.054, a ZIP archive of those, MT940, CSV\n"
     "or .xlsx. Entries that are already booked, from any format, are skipped.\n"
     "Unmatched entries and possible duplicates are listed with a remedy. Exits with 1\n"
-    "if the bank's totals differ from the ledger's.",
+    "if the bank's totals differ from the ledger's.\n\n"
+    "A credit undoes a payout only if it has the full amount, or the bank marks it as\n"
+    "a return and states the charges. Confirm other returns with --assign REF=ORDER.",
     OPTIONS,
     "  concordat bank import solar.roquefort august.xml --people people.csv --fees pmo.roquefort\n"
     "  concordat bank import solar.roquefort august.xml --people people.csv \\\n"

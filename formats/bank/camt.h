@@ -26,11 +26,13 @@ enum camt_format { CAMT_053, CAMT_052, CAMT_054, CAMT_MT940, CAMT_TABLE };
 struct camt_payment {
     int64_t cents;
     int64_t instructed; /* what was ordered, without a sign; 0: not said */
+    int64_t charges;    /* that the bank states outside the text, without a sign */
     char end_to_end[SEPA_ID_SIZE], mandate[SEPA_ID_SIZE];
     char batch[SEPA_ID_SIZE], message[SEPA_ID_SIZE]; /* ids of the order that it is of */
     char iban[SEPA_ID_SIZE], name[SEPA_NAME_SIZE];   /* of the other side */
     char text[CAMT_TEXT_SIZE], reason[SEPA_ID_SIZE]; /* reason: of a return, "AM04" */
-    bool returned, fee;
+    bool returned, fee;                              /* by the bank's own code */
+    bool return_in_text; /* a tag in the text says so, which the payer may have written */
     bool ordered; /* the bank says that it is a batch, or that the account's holder ordered it */
     bool untyped; /* the file does not distinguish transfers from direct debits */
 };

@@ -27,7 +27,7 @@ struct balance {
 
 struct detail {
     struct camt_payment payment;
-    struct amount own, booked, instructed;
+    struct amount own, booked, instructed, total_charges;
     char bank_ref[CAMT_BANK_REF_SIZE];
     char ibans[2][SEPA_ID_SIZE], names[2][SEPA_NAME_SIZE]; /* debtor, creditor */
 };
@@ -35,7 +35,7 @@ struct detail {
 struct entry {
     struct camt_entry entry;
     struct camt_payment shared; /* what it says of all its payments */
-    struct amount amount;
+    struct amount amount, total_charges;
     char status[8];
     bool dated, vague;      /* vague: a detail has no amount in euros */
     int64_t charges[2];     /* said of the entry, and of its details */
@@ -195,6 +195,8 @@ static void take_detail(struct camt_xml *r, const char *path, struct bytes text)
         (void)read_cents(r, text, &d->booked);
     } else if (is(path, "AmtDtls/InstdAmt/Amt")) {
         (void)read_cents(r, text, &d->instructed);
+    } else if (is(path, "Chrgs/TtlChrgsAndTaxAmt")) {
+        (void)read_cents(r, text, &d->total_charges);
     } else if (is(path, "RmtInf/Ustrd") || is(path, "RmtInf/Strd/CdtrRefInf/Ref")) {
         statement_append(p->text, sizeof p->text, text);
     } else if (is(path, "AddtlTxInf") && p->text[0] == '\0') {
@@ -205,6 +207,7 @@ static void take_detail(struct camt_xml *r, const char *path, struct bytes text)
     }
     take_party(d, path, text);
     take_code(path, text, p);
+    take_charge(r, path, text, &p->charges);
     take_charge(r, path, text, &r->entry.charges[1]);
 }
 
@@ -229,6 +232,9 @@ static void end_detail(struct camt_xml *r)
     }
     p->cents = sign * a->cents;
     p->instructed = d->instructed.there ? d->instructed.cents : a->cents;
+    if (d->total_charges.there) {
+        p->charges = d->total_charges.cents;
+    }
     r->entry.vague |= !a->there;
     add_payment(r, p);
 }
@@ -246,6 +252,8 @@ static void take_entry(struct camt_xml *r, const char *path, struct bytes text)
         KEEP(e->entry.bank_ref, text);
     } else if (is(path, "RvslInd")) {
         e->shared.returned |= says(text, "true") || says(text, "1");
+    } else if (is(path, "Chrgs/TtlChrgsAndTaxAmt")) {
+        (void)read_cents(r, text, &e->total_charges);
     } else if (is(path, "AddtlNtryInf")) {
         KEEP(e->shared.text, text);
     } else if (is(path, "NtryDtls/Btch/PmtInfId")) {
@@ -279,8 +287,13 @@ static void settle_payments(struct camt_xml *r)
             memcpy(p->text, e->shared.text, sizeof p->text);
         }
     }
+    e->shared.charges = e->total_charges.there ? e->total_charges.cents : e->charges[0];
     if (count == 1) {
-        c->payments[e->entry.first].cents = e->entry.cents;
+        struct camt_payment *only = &c->payments[e->entry.first];
+        only->cents = e->entry.cents;
+        if (only->charges == 0) {
+            only->charges = e->shared.charges;
+        }
         if (e->entry.bank_ref[0] == '\0') {
             memcpy(e->entry.bank_ref, r->detail.bank_ref, sizeof e->entry.bank_ref);
         }

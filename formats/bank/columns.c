@@ -51,6 +51,9 @@ static const struct {
     [BANK_BALANCE] =
         {"balance",
          "|balance|saldo nach buchung|saldo|kontostand|solde|saldo na mutatie|saldo na trn|"},
+    [BANK_CHARGES] = {"charges",
+                      "|return charges|auslagenersatz rucklastschrift|auslagenersatz "
+                      "ruecklastschrift|charges|fees|fee|gebuhren|gebuehren|spesen|frais|kosten|"},
 };
 
 const char *columns_field_name(enum bank_field field)
@@ -91,8 +94,9 @@ static void find_field(struct columns *c, size_t field, const char *wanted)
         key_of(bytes_text(c->headings[i]), key);
         const char *found = is_used(c, i + 1) ? NULL : strstr(wanted, key);
         if (found != NULL && (best == NULL || found <= best)) {
-            /* A table may name the currency after both the amount and the balance. */
-            c->ambiguous[field] = found == best && field != BANK_CURRENCY;
+            /* A table may name the currency after both the amount and the balance. Charges only
+             * confirm a return, so the wrong column leads to a question. */
+            c->ambiguous[field] = found == best && field != BANK_CURRENCY && field != BANK_CHARGES;
             c->at[field] = i + 1;
             best = found;
         }

@@ -345,11 +345,16 @@ static void read_payment(const struct reader *r, const struct row *row, struct c
     statement_remittance(p, cell_of(r, row, BANK_TEXT).text);
     p->fee = has_one_of(
         type, "fee fees entgelt entgelte entgeltabschluss abschluss gebuhren frais kosten");
-    p->returned |= has_one_of(type, "return returned rucklastschrift ruecklastschrift "
-                                    "ruckbelastung rueckbelastung retoure impaye rejet stornering");
+    p->returned = has_one_of(type, "return returned rucklastschrift ruecklastschrift "
+                                   "ruckbelastung rueckbelastung retoure impaye rejet stornering "
+                                   "ruckuberweisung rueckueberweisung");
     p->ordered = has_one_of(type, "batch sammel sammler sammellastschrift sammeluberweisung "
                                   "lastschrifteinzug verzamelbetaling");
     p->untyped = r->columns->at[BANK_MANDATE] == 0;
+    int64_t charges = 0;
+    if (parse_cents(&r->signs, cell_of(r, row, BANK_CHARGES), &charges)) {
+        p->charges = charges < 0 ? -charges : charges;
+    }
 }
 
 static void follow_balance(struct reader *r, const struct row *row, int64_t cents)

@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "formats/bank/match_payer.h"
+#include "formats/bank/returns.h"
 
 enum { REUSE_DAYS = 20 }; /* the same reference and amount within them may be the same entry */
 
@@ -142,7 +143,7 @@ static size_t detail(const struct camt *c, const struct camt_entry *e)
 {
     const struct camt_payment *p = &c->payments[e->first];
     return 8 * e->count + (p->iban[0] != '\0') + (p->end_to_end[0] != '\0') +
-           (p->batch[0] != '\0') + (p->ordered || p->returned || p->fee) + !p->untyped;
+           (p->batch[0] != '\0') + (p->ordered || return_is_claimed(p) || p->fee) + !p->untyped;
 }
 
 /* Adds what the statements show of `from` to `to`. */

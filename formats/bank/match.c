@@ -7,10 +7,9 @@
 #include "base/require.h"
 #include "formats/bank/match_payer.h"
 #include "formats/bank/match_steps.h"
+#include "formats/bank/match_twins.h"
+#include "formats/bank/returns.h"
 
-enum {
-    LATE_DAYS = 10, /* a batch is carried out so long after its day at most */
-};
 #define MATCH_ARENA ((size_t)2 << 30)
 
 /* ---- what is known ---- */
@@ -106,92 +105,12 @@ static bool take_split(struct match *m, const struct line *l, const struct match
     return true;
 }
 
-/* ---- duplicates ---- */
-
-/* The payment is money of another movement, and counts once in the bank's totals. */
-static void count_once(struct match *m, const struct line *l, struct movement *same)
-{
-    if (same->entry != NULL) {
-        *(l->movement->entry->cents > 0 ? &m->in_cents : &m->out_cents) -= l->cents;
-    }
-    same->explained = true;
-    m->there++;
-}
-
-static void ask_duplicate(struct match *m, const struct line *l, const char *of, const char *why)
-{
-    match_leave(
-        m, l,
-        arena_printf(&m->arena,
-                     "%s; --skip '%s' if it is the same payment, --distinct '%s' if it is another",
-                     why, l->ref, l->ref))
-        ->duplicate_of = of;
-}
-
-/* The movement in which another statement showed this order on the same day, or NULL. One format
- * may list the orders of a batch and another only their total. */
-static struct movement *shown_before(const struct match *m, const struct line *l,
-                                     const struct match_order *o)
-{
-    struct movement *v = o->state == MATCH_BOOKED ? duplicates_find(m, o->ref) : NULL;
-    return v != NULL && !l->distinct && v->day == l->day && v->cents != l->movement->cents &&
-                   duplicates_possible(v, l->movement)
-               ? v
-               : NULL;
-}
-
-/* late: it may have been entered by hand, days after the bank booked it. */
-static bool may_repeat(const struct match *m, const struct line *l, const struct match_booking *b,
-                       bool late)
-{
-    const struct movement *own = l->movement;
-    const struct movement *v = duplicates_find(m, b->ref);
-    const bool shifted = own->entry->value_dated || camt_covers(m->camt, own->statement, b->day);
-    const bool near = abs(b->day - l->day) <= VALUE_DAYS;
-    if (v->entry == NULL) {
-        return (near && shifted) || (b->day >= l->day && b->day <= l->day + (late ? LATE_DAYS : 0));
-    }
-    return (v->statement->format != own->statement->format ||
-            v->entry->value_dated != own->entry->value_dated) &&
-           duplicates_possible(v, own) &&
-           (b->day == l->day || (near && (shifted || v->entry->value_dated)));
-}
-
-/* The same money under a reference that the payment's statement does not have. Each booking is
- * the twin of one payment of a statement at most. */
-static const char *claim_twin(struct match *m, const struct line *l, const char *who, bool late)
-{
-    const size_t steps = m->camt->statement_count > 1 ? m->step_count : 0;
-    for (size_t at = 0; at < m->booking_count + steps && who != NULL && !l->distinct; at++) {
-        const struct match_booking *b =
-            at < m->booking_count ? &m->bookings[at] : &m->steps[at - m->booking_count].booking;
-        const size_t key[] = {at, l->movement->statement->first};
-        if (b->cents == l->cents && !b->undone && strcmp(b->who, who) == 0 &&
-            may_repeat(m, l, b, late) && map_put(&m->twins, bytes_of(key, sizeof key), m) == NULL) {
-            return b->ref;
-        }
-    }
-    return NULL;
-}
-
-static void book_unless_twin(struct match *m, const struct line *l, const char *who, bool late)
-{
-    const char *twin = claim_twin(m, l, who, late);
-    if (twin == NULL) {
-        match_book(m, l, who);
-    } else {
-        ask_duplicate(
-            m, l, twin,
-            arena_printf(&m->arena, "the same amount of %s is booked already, as %s", who, twin));
-    }
-}
-
 /* ---- fees and returns ---- */
 
 static void take_fee(struct match *m, const struct line *l)
 {
     if (m->fees != NULL) {
-        book_unless_twin(m, l, m->fees, false);
+        match_book_unless_twin(m, l, m->fees, false);
     } else if (m->skips_fees) {
         m->skipped_cents += l->cents;
     } else {
@@ -202,13 +121,21 @@ static void take_fee(struct match *m, const struct line *l)
 /* What a return cost beyond the amount that it took back. */
 static void take_rest(struct match *m, struct line l, int64_t returned)
 {
+    require(l.cents <= returned); /* a fee is never a credit */
     l.cents -= returned;
     l.ref = match_ref(m, l.ref, "f", 0);
     if (l.cents == 0) {
         return;
     }
     const struct match_word *w = word_on(m, l.ref);
-    if (take_split(m, &l, w) || match_booked(m, l.ref) != NULL) {
+    if (take_split(m, &l, w)) {
+        return;
+    }
+    const struct match_booking *booked = match_booked(m, l.ref);
+    if (booked != NULL) {
+        if (w != NULL && w->to != NULL && booked->cents == l.cents) {
+            match_correct(m, l, w->to);
+        }
         return;
     }
     l.distinct = true; /* its return is not a duplicate */
@@ -219,6 +146,20 @@ static void take_rest(struct match *m, struct line l, int64_t returned)
     } else {
         take_fee(m, &l);
     }
+}
+
+static void ask_return(struct match *m, const struct line *l, const struct match_order *o)
+{
+    char ordered[SEPA_AMOUNT_SIZE];
+    char difference[SEPA_AMOUNT_SIZE];
+    const char *why = arena_printf(
+        &m->arena,
+        "it refers to the order %s of %s for %s, but the bank does not state a return with charges "
+        "of %s; if the order was returned, give --assign '%s=%s', otherwise --assign '%s=WHO' or "
+        "--skip '%s'",
+        o->id, o->who, sepa_amount(llabs(o->cents), ordered),
+        sepa_amount(llabs(o->cents + l->cents), difference), l->ref, o->id, l->ref, l->ref);
+    match_leave(m, l, why)->return_of = o->id;
 }
 
 static void take_return(struct match *m, const struct line *l, const struct match_order *o)
@@ -238,6 +179,8 @@ static void take_return(struct match *m, const struct line *l, const struct matc
         leave(m, l,
               arena_printf(&m->arena, "it returns another amount than the order %s of %s had",
                            o->id, o->who));
+    } else if (!l->confirmed && !return_is_proven(l->payment, o->cents)) {
+        ask_return(m, l, o);
     } else {
         int64_t returned = -b->cents;
         match_undo(m, *l, b);
@@ -296,8 +239,8 @@ static void take_order(struct match *m, const struct line *l, struct match_order
         leave(m, l,
               arena_printf(&m->arena, "the order %s of %s was over %s", o->id, o->who,
                            sepa_amount(o->cents, amount)));
-    } else if (shown_before(m, l, o) != NULL) {
-        count_once(m, l, shown_before(m, l, o));
+    } else if (match_shown_before(m, l, o) != NULL) {
+        match_count_once(m, l, match_shown_before(m, l, o));
     } else if (o->state == MATCH_BOOKED) {
         leave(m, l,
               arena_printf(&m->arena,
@@ -325,11 +268,66 @@ static struct batch batch_at(const struct match *m, struct match_order *first)
     return b;
 }
 
-/* One entry for a whole batch. again: a person says that the bank has carried it out twice. */
+/* The share of one order in an entry for its whole batch. */
+static struct line line_of_order(struct match *m, const struct line *l, const struct match_order *o)
+{
+    struct line one = *l;
+    one.ref = match_ref(m, l->ref, strchr(l->ref, '#') == NULL ? "" : ".", o->no);
+    one.cents = o->cents;
+    return one;
+}
+
+/* One entry against the direction of a batch. It can only return all orders that are still
+ * booked. */
+static void take_batch_return(struct match *m, const struct line *l, struct batch b, bool confirmed)
+{
+    const char *name = b.first->batch;
+    int64_t booked_cents = 0;
+    int64_t undone_cents = 0; /* by an interrupted import of this entry */
+    for (const struct match_order *o = b.first; o < b.end; o++) {
+        const struct match_booking *original = match_booked(m, o->ref);
+        if (match_booked(m, line_of_order(m, l, o).ref) != NULL) {
+            undone_cents += o->cents;
+        } else if (original != NULL && !original->undone) {
+            booked_cents += original->cents;
+        }
+    }
+    if (l->cents + booked_cents + undone_cents != 0) {
+        leave(m, l,
+              arena_printf(&m->arena,
+                           "it refers to the batch %s, but does not return its booked total",
+                           name));
+        return;
+    }
+    if (!confirmed && undone_cents == 0) {
+        const char *why = arena_printf(
+            &m->arena, "it may return the whole batch %s; if so, give --assign '%s=%s'", name,
+            l->ref, name);
+        match_leave(m, l, why)->return_of = name;
+        return;
+    }
+    for (const struct match_order *o = b.first; o < b.end; o++) {
+        const struct line one = line_of_order(m, l, o);
+        struct match_booking *original = match_booked(m, o->ref);
+        if (match_booked(m, one.ref) != NULL) {
+            m->there++;
+        } else if (original != NULL && !original->undone) {
+            undone_cents -= match_undo(m, one, original)->booking.cents;
+        }
+    }
+    require(l->cents + undone_cents == 0);
+}
+
+/* One entry for a whole batch. again: a person says that the bank has carried it out twice, or
+ * returned it. */
 static void take_batch(struct match *m, const struct line *l, struct batch b, bool again)
 {
     char amount[SEPA_AMOUNT_SIZE];
     const char *name = b.first->batch;
+    if ((l->cents > 0) != (b.all > 0)) {
+        take_batch_return(m, l, b, again);
+        return;
+    }
     if (l->cents != b.standing && l->cents != b.all) {
         match_leave(m, l,
                     arena_printf(&m->arena,
@@ -340,7 +338,7 @@ static void take_batch(struct match *m, const struct line *l, struct batch b, bo
     }
     for (const struct match_order *o = b.first; o < b.end && !again; o++) {
         if (o->state == MATCH_BOOKED && !bytes_equal(entry_ref(o->ref), entry_ref(l->ref)) &&
-            shown_before(m, l, o) == NULL) {
+            match_shown_before(m, l, o) == NULL) {
             match_leave(m, l,
                         arena_printf(&m->arena,
                                      "the batch %s is booked already, as %s; if its file was sent "
@@ -350,13 +348,11 @@ static void take_batch(struct match *m, const struct line *l, struct batch b, bo
         }
     }
     for (struct match_order *o = b.first; o < b.end; o++) {
-        struct line one = *l;
-        one.ref = match_ref(m, l->ref, strchr(l->ref, '#') == NULL ? "" : ".", o->no);
-        one.cents = o->cents;
+        const struct line one = line_of_order(m, l, o);
         if (match_booked(m, one.ref) != NULL) {
             m->there++;
-        } else if (!again && shown_before(m, l, o) != NULL) {
-            count_once(m, &one, shown_before(m, l, o));
+        } else if (!again && match_shown_before(m, l, o) != NULL) {
+            match_count_once(m, &one, match_shown_before(m, l, o));
         } else if (o->state != MATCH_WITHDRAWN || l->cents != b.standing) {
             carry_out(m, &one, o);
         }
@@ -397,7 +393,7 @@ static void take_receipt(struct match *m, const struct line *l)
                                  "transfer by %s; give --assign '%s=...' with one of the two",
                                  o->id, who, l->ref));
     } else {
-        book_unless_twin(m, l, who, true);
+        match_book_unless_twin(m, l, who, true);
     }
 }
 
@@ -433,20 +429,33 @@ static void take_unnamed(struct match *m, const struct line *l)
     }
 }
 
+/* A return that names no order. */
+static void take_unnamed_return(struct match *m, const struct line *l)
+{
+    struct match_order *batch = find_named(&m->by_batch, l->payment->batch, l->payment->text);
+    if (batch != NULL && (batch->cents > 0) != (l->cents > 0)) {
+        take_batch_return(m, l, batch_at(m, batch), false);
+    } else {
+        leave(m, l, "a return of no booked order of this contract");
+    }
+}
+
 static void take_word(struct match *m, const struct line *l, const char *to)
 {
     struct match_order *batch = map_get(&m->by_batch, bytes_text(to));
     const struct camt_payment *p = l->payment;
-    struct match_order *back = p->returned ? find_returned(m, l, to) : NULL;
+    struct match_order *back = return_is_claimed(p) ? find_returned(m, l, to) : NULL;
     struct match_order *open = l->cents < 0 || p->ordered ? find_open(m, l, to) : NULL;
     struct match_order *named = map_get(&m->by_id, bytes_text(to));
     if (batch != NULL) {
         take_batch(m, l, batch_at(m, batch), true);
     } else if (named != NULL) {
-        take_order(m, l, named);
-    } else if (back != NULL) {
+        struct line confirmed = *l;
+        confirmed.confirmed = true;
+        take_order(m, &confirmed, named);
+    } else if (back != NULL && return_is_proven(p, back->cents)) {
         take_return(m, l, back);
-    } else if (open != NULL && !p->returned) {
+    } else if (open != NULL && !return_is_claimed(p)) {
         carry_out(m, l, open);
     } else {
         match_book(m, l, to);
@@ -475,12 +484,13 @@ static void take_skipped(struct match *m, const struct line *l)
 {
     const char *why;
     const bool fee = l->payment->fee;
-    const char *twin = claim_twin(m, l, fee ? m->fees : match_payer(m, l->payment, &why), !fee);
+    const char *twin =
+        match_claim_twin(m, l, fee ? m->fees : match_payer(m, l->payment, &why), !fee);
     struct movement *same = twin != NULL ? duplicates_find(m, twin) : l->movement->doubt;
     if (same == NULL) {
         m->skipped_cents += l->cents;
     } else {
-        count_once(m, l, same);
+        match_count_once(m, l, same);
     }
 }
 
@@ -502,10 +512,10 @@ static void take_line(struct match *m, struct line *l)
 {
     const struct camt_payment *p = l->payment;
     const struct match_word *w = word_on(m, l->ref);
-    /* A payer may quote an order in her own transfer: the text counts if the bank wrote it. */
+    /* A payer may quote an order in her own transfer: search only returns and orders. */
     struct match_order *o =
-        find_named(&m->by_id, p->end_to_end, p->returned || p->ordered ? p->text : "");
-    o = o == NULL && p->returned ? find_returned(m, l, NULL) : o;
+        find_named(&m->by_id, p->end_to_end, return_is_claimed(p) || p->ordered ? p->text : "");
+    o = o == NULL && return_is_claimed(p) ? find_returned(m, l, NULL) : o;
     const struct movement *doubt = l->movement->doubt;
     l->distinct = w != NULL && w->distinct;
     w = l->distinct && w->to == NULL && w->share_count == 0 ? NULL : w;
@@ -519,13 +529,13 @@ static void take_line(struct match *m, struct line *l)
     } else if (w != NULL) {
         take_word(m, l, w->to);
     } else if (doubt != NULL && !l->distinct && (o == NULL || o->state != MATCH_OPEN)) {
-        ask_duplicate(m, l, doubt->ref, doubt_reason(m, l));
+        match_ask_duplicate(m, l, doubt->ref, doubt_reason(m, l));
     } else if (o != NULL && !(p->fee && l->cents < 0 && llabs(l->cents) < llabs(o->cents))) {
         take_order(m, l, o);
     } else if (p->fee && l->cents < 0) {
         take_fee(m, l);
-    } else if (p->returned) {
-        leave(m, l, "a return of no booked order of this contract");
+    } else if (return_is_claimed(p)) {
+        take_unnamed_return(m, l);
     } else {
         take_unnamed(m, l);
     }
@@ -538,6 +548,7 @@ static size_t add_lines(struct match *m, const struct movement *v, struct line *
     const struct camt_entry *e = v->entry;
     const char *ref = v->ref;
     size_t count = 0;
+    int64_t total_cents = 0;
     *(e->cents > 0 ? &m->in_cents : &m->out_cents) += e->cents;
     for (uint32_t i = 0; i < e->count; i++) {
         const struct camt_payment *p = &m->camt->payments[e->first + i];
@@ -548,14 +559,16 @@ static size_t add_lines(struct match *m, const struct movement *v, struct line *
                                      .whole = v->booked && v->cents == e->cents,
                                      .movement = v};
         count += p->cents != 0;
+        total_cents += p->cents;
     }
+    require(total_cents == e->cents);
     return count;
 }
 
 static bool is_return(const struct match *m, const struct line *l)
 {
     const struct match_order *o = find_id(&m->by_id, bytes_text(l->payment->end_to_end));
-    return l->payment->returned || (o != NULL && (o->cents > 0) != (l->cents > 0));
+    return return_is_claimed(l->payment) || (o != NULL && (o->cents > 0) != (l->cents > 0));
 }
 
 void match_run(struct match *m)

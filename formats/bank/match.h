@@ -49,6 +49,7 @@ struct match_left {
     const struct camt_payment *payment;
     const char *why;          /* and the remedy */
     const char *duplicate_of; /* the reference that it may repeat, or NULL */
+    const char *return_of;    /* the order or batch that it may return, or NULL */
 };
 
 enum { MATCH_SHARES_MAX = 20 }; /* of one split, which is one request */

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "base/require.h"
 
 enum {
     GROWTH = 256,
@@ -44,13 +45,14 @@ struct match_left *match_leave(struct match *m, const struct line *l, const char
     if (m->left_count % GROWTH == 0) {
         m->left = mem_resize(m->left, m->left_count + GROWTH, sizeof *m->left);
     }
-    m->left[m->left_count++] =
-        (struct match_left){{l->ref, NULL, l->cents, l->day, false}, l->payment, why, NULL};
+    m->left[m->left_count++] = (struct match_left){
+        .booking = {l->ref, NULL, l->cents, l->day, false}, .payment = l->payment, .why = why};
     return &m->left[m->left_count - 1];
 }
 
 struct match_step *match_undo(struct match *m, struct line l, struct match_booking *b)
 {
+    require(!b->undone);
     l.cents = -b->cents;
     b->undone = true;
     struct match_step *s = match_book(m, &l, b->who);

@@ -11,8 +11,9 @@ struct line {
     const char *ref;
     int64_t cents;
     int32_t day;
-    bool whole;    /* all of its entry is booked */
-    bool distinct; /* the user says that it is not a duplicate */
+    bool whole;     /* all of its entry is booked */
+    bool distinct;  /* the user says that it is not a duplicate */
+    bool confirmed; /* the user has named its order */
 };
 
 /* REF#<mark><no>, in m's arena; 0 is not printed. */

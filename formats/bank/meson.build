@@ -4,7 +4,7 @@ bank_lib = static_library(
   'bank',
   files(
     'camt.c', 'camt_xml.c', 'columns.c', 'csv.c', 'duplicates.c', 'match.c', 'match_payer.c',
-    'match_steps.c', 'mt940.c', 'pain.c', 'sepa.c', 'statement.c',
+    'match_steps.c', 'match_twins.c', 'mt940.c', 'pain.c', 'returns.c', 'sepa.c', 'statement.c',
   ),
   include_directories: root_inc,
   dependencies: bank_deps,

@@ -174,8 +174,22 @@ static void take_details(struct reader *r)
 
 /* ---- fields ---- */
 
+/* The amount after a code such as /CHGS/EUR in the supplementary details of :61:, or 0. The same
+ * code in :86: does not count, because the payer writes part of that field. */
+static int64_t supplementary_cents(const char *details, const char *code)
+{
+    const char *at = strstr(details, code);
+    if (at == NULL) {
+        return 0;
+    }
+    at += strlen(code);
+    int64_t cents = 0;
+    return take_cents(&at, &cents) ? cents : 0;
+}
+
 /* :61: is value date, [booking date], [R]C or [R]D, [funds code], amount, type, the customer's
- * reference, [//the bank's reference], and on a second line sometimes the other account. */
+ * reference, [//the bank's reference], and on a second line sometimes the other account, or the
+ * original amount and the charges. */
 static bool take_entry(struct reader *r)
 {
     const char *at = r->field;
@@ -211,6 +225,8 @@ static bool take_entry(struct reader *r)
     if (sepa_iban(second, iban) == NULL) {
         memcpy(p->iban, iban, sizeof iban);
     }
+    p->instructed = supplementary_cents(second, "/OCMT/EUR");
+    p->charges = supplementary_cents(second, "/CHGS/EUR");
     r->in_entry = true;
     return true;
 }

@@ -102,7 +102,7 @@ static void take_field(struct camt_payment *p, enum field field, struct bytes va
     while (value.size > 0 && value.data[value.size - 1] == '/') {
         value.size--;
     }
-    p->returned |= field == REASON;
+    p->return_in_text |= field == REASON;
     if (field == TEXT) {
         statement_append(p->text, sizeof p->text, value);
     } else if (field == NAME && p->name[0] == '\0') {

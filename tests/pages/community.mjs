@@ -21,10 +21,12 @@ const BANK = `
 import datetime, sys, play_bank
 own, order, path = sys.argv[1:]
 bank = play_bank.Bank(own)
-bank.take(order)
+debit = bank.take(order)[0]
+bank.give_back(debit, bank.entries[0].day, reason="").code = "PMNT RDDT ESDD"
+bank.entries[-1].payments[0].cents -= 300
 bank.receive(bank.entries[0].day, 1250, play_bank.iban("FR", 999), "thanks", "<b>Unknown</b>")
 bank.write(path)
-print(bank.entries[-1].ref)`;
+print(bank.entries[-2].ref, bank.entries[-1].ref)`;
 
 function python(stage, ...args) {
   const options = { cwd: join(stage.root, "tests/integration"), encoding: "utf8" };
@@ -301,18 +303,23 @@ async function bank(stage, page, data) {
 
   const [statement, other] = [stage.scratch("page.xml"), stage.scratch("twin.xml")];
   python(stage, BANK, data.iban, file.path, statement);
-  const ref = python(stage, BANK, data.iban, twin.file, other);
+  const [back, ref] = python(stage, BANK, data.iban, twin.file, other).split(" ");
   await page.upload("community.statement", statement);
   await page.sees("community.unequal");
   await page.sees("<b>Unknown</b>");
   await page.choose(page.getByRole("combobox", { name: /12[.,]50/ }), "c02");
+  // A debit quotes the first order and is 3 EUR higher, without a return code.
+  const returned = again.orders[0].id;
+  const answer = page.t("community.decide.return", { name: returned });
+  await page.choose(page.getByRole("combobox").filter({ hasText: answer }), answer);
   await page.press("community.check_again");
   await page.sees("community.equal");
   await page.press("community.book");
   await page.control("community.save.file").waitFor({ state: "detached" });
   await receiptOf(stage, page, "bank_received");
   await stage.audit(page, "community-statement");
-  await stage.run("bank", "import", TWIN, other, ...common, "--assign", `${ref}=c02`);
+  const answers = ["--assign", `${ref}=c02`, "--assign", `${back}=${twin.orders[0].id}`];
+  await stage.run("bank", "import", TWIN, other, ...common, ...answers, "--fees", OWN);
   await compare(stage, data, ["bank_asked"]);
   assert.equal(`${await stage.books.balance(PAGE, "wallet", "c02")}`, "12.50 EUR");
   assert.deepEqual((await stage.json("bank", "import", PAGE, statement, ...common)).booked, []);

@@ -13,11 +13,13 @@ export interface Unmatched {
   text: string;
   why: string;
   duplicate_of?: string | null;
+  /** The order or batch that the entry may return. */
+  return_of?: string;
   /** By a decision, so `why` no longer applies. */
   isSettled?: boolean;
 }
 
-/** A party, a batch, SKIP, DISTINCT, or SPLIT with a line "PARTY AMOUNT" for each share. */
+/** A party, an order, a batch, SKIP, DISTINCT, or SPLIT with a line "PARTY AMOUNT" for each share. */
 type Decision = string;
 /** By an entry's reference. */
 export type Decisions = Record<string, Decision>;
@@ -92,15 +94,18 @@ function Shares({ parties, value, onValue }: Props) {
 
 export function Decide(props: Props & { entry: Unmatched; batches: string[] }) {
   const { ref, day, amount, name, iban, text, why, duplicate_of: twin } = props.entry;
+  const order = props.entry.return_of;
   const [choice = ""] = props.value.split("\n");
   // The reason may name an order as the answer.
   const suggested = /whether this is the direct debit (\S+)/.exec(why)?.slice(1) ?? [];
+  const batches = props.batches.filter((batch) => batch !== order);
   const choices = [
     ["", t("community.decide.later")],
     [SKIP, t(twin ? "community.decide.same" : "community.decide.skip")],
     ...(twin || choice === DISTINCT ? [[DISTINCT, t("community.decide.distinct")] as const] : []),
+    ...(order ? [[order, t("community.decide.return", { name: order })] as const] : []),
     [SPLIT, t("community.decide.split")],
-    ...[...new Set([...suggested, ...props.parties, ...props.batches])].map(
+    ...[...new Set([...suggested, ...props.parties, ...batches])].map(
       (one) => [one, t("community.decide.for", { name: withName(one) })] as const,
     ),
   ] as const;

@@ -37,6 +37,7 @@ const FIELDS = {
     "currency",
     "account",
     "balance",
+    "charges",
   ],
 } as const;
 

@@ -16,6 +16,7 @@ enum { AUGUST_17 = 20682, BOOKINGS_MAX = 32, ORDERS = 3 };
 #define ALONE(amount, day, ref, more) FILE_OF(amount, ENTRY(amount, day, ref, more))
 #define DEBITS ALONE(IN("30"), "17", "BATCH001", DETAILS(BATCH("DD1")))
 #define COLLECTED "BATCH001#1 c01 1000 DD1;BATCH001#2 c02 2000 DD1;"
+#define CHARGES(amount) TAG(Chrgs, AMOUNT(amount))
 
 /* c02 and p02 are one household. */
 static const struct sepa_holder HOLDERS[] = {{.party = "c01", .iban = ANN, .mandate = "M-1"},
@@ -125,6 +126,15 @@ static void import(const char *xml, const char *expected)
     books.word.ref = NULL;
 }
 
+static int64_t total(const char *who)
+{
+    int64_t cents = 0;
+    for (size_t i = 0; i < books.count; i++) {
+        cents += strcmp(books.bookings[i].who, who) == 0 ? books.bookings[i].cents : 0;
+    }
+    return cents;
+}
+
 static void say(const char *ref, const char *to)
 {
     books.word = (struct match_word){.ref = ref, .to = to};
@@ -193,7 +203,7 @@ static void a_file_that_was_sent_twice_is_told(void **state)
 
 static void returns_undo_and_fees_are_borne(void **state)
 {
-    const char *back = ALONE(OUT("13"), "20", "RETURN01", ONE(ID("DD1-1")));
+    const char *back = ALONE(OUT("13"), "20", "RETURN01", ONE(ID("DD1-1") RETURNED));
     import(back, "left RETURN01: it returns the order DD1-1, which no statement has shown");
     import(DEBITS, COLLECTED);
     import(ALONE(OUT("9"), "20", "RETURN00", ONE(ID("DD1-1"))),
@@ -215,9 +225,127 @@ static void returns_undo_and_fees_are_borne(void **state)
 static void a_return_may_stand_before_its_transfer(void **state)
 {
     books.fees = "home";
-    import(FILE_OF(OUT("0.50"), ENTRY(IN("6.50"), "17", "RETURN01", ONE(ID("CT1-1")))
-                                    ENTRY(OUT("7"), "17", "BYHAND01", ONE(CREDITOR(BOB)))),
+    import(FILE_OF(OUT("0.50"),
+                   ENTRY(IN("6.50"), "17", "RETURN01", ONE(ID("CT1-1") RETURNED CHARGES("0.50")))
+                       ENTRY(OUT("7"), "17", "BYHAND01", ONE(CREDITOR(BOB)))),
            "BYHAND01 p02 -700 CT1;RETURN01 p02 700 undoes BYHAND01;RETURN01#f home -50;");
+}
+
+#define CREDIT(amount, more) ALONE(IN(amount), "20", "RETURN01", more)
+#define DEBIT(amount, more) ALONE(OUT(amount), "20", "RETURN01", more)
+#define ORIGINAL(amount) TAG(AmtDtls, TAG(InstdAmt, AMOUNT(amount)))
+#define SWIFT_CREDIT(amount, type, more)                                                           \
+    MT940(amount, ":61:2608200820C" amount type "NONREF//RETURN01\n" more "\n")
+#define ROW(cells) "date;amount;text;type;charges\n2026-08-20;" cells "\n"
+
+/* The payout of 7 EUR and both direct debits are booked. */
+static void begin_booked(void)
+{
+    begin(NULL);
+    books.fees = "home";
+    import(ALONE(OUT("7"), "17", "PAYOUT01", ONE(ID("CT1-1"))), "PAYOUT01 p02 -700 CT1;");
+    import(DEBITS, COLLECTED);
+}
+
+static void unproven_returns_are_questions(void **state)
+{
+    static const char *const FILES[] = {
+        CREDIT("0.01", ONE(ID("CT1-1") DEBTOR(ZOE))),
+        CREDIT("6", ONE(ID("CT1-1") DEBTOR(BOB))),
+        CREDIT("6", ONE(ID("CT1-1") CHARGES("1"))),
+        CREDIT("6", ONE(ID("CT1-1") RETURNED)),
+        CREDIT("6", ONE(ID("CT1-1") RETURNED CHARGES("0.99"))),
+        CREDIT("6", ONE(CREDITOR(BOB) RETURNED ORIGINAL("7"))),
+        CREDIT("6", TAG(RvslInd, "true") ONE(ID("CT1-1"))),
+        SWIFT_CREDIT("6,", "NTRF", ":86:166?20EREF+CT1-1"),
+        SWIFT_CREDIT("6,", "NTRF", "/CHGS/EUR1,/\n:86:/RTRN/AC04/EREF/CT1-1"),
+        SWIFT_CREDIT("6,", "NRTI", ":86:EREF+CT1-1 /CHGS/EUR1,/ COAM+1,00"),
+        ROW("0.01;EREF+CT1-1;transfer;"),
+        ROW("6.00;/RTRN/AC04 CT1-1;transfer;1.00"),
+        ROW("6.00;EREF+CT1-1;return;"),
+        DEBIT("13", ONE(ID("DD1-1"))),
+        DEBIT("13", CODE("IDDT", "CHRG") ONE(ID("DD1-1") RETURNED)),
+        DEBIT("25.01", ONE(ID("DD1-1") RETURNED)),
+        ROW("-13.00;/RTRN/AM04/EREF/DD1-1;debit;3.00"),
+        ROW("-30.00;DD1-1 DD1-2;return;"),
+    };
+    for (size_t i = 0; i < sizeof FILES / sizeof *FILES; i++) {
+        begin_booked();
+        const char *told = import_once(FILES[i]);
+        if (books.count != 3 || strstr(told, "does not state a return") == NULL) {
+            fail_msg("file %zu: %s", i, told);
+        }
+    }
+}
+
+static void proven_returns_are_booked_once(void **state)
+{
+    static const struct {
+        const char *file, *who;
+        int64_t fee;
+    } CASES[] = {
+        {CREDIT("7", ONE(ID("CT1-1"))), "p02", 0},
+        {CREDIT("6", ONE(ID("CT1-1") RETURNED CHARGES("0.40") CHARGES("0.60"))), "p02", 100},
+        {CREDIT("6", CODE("ICDT", "RRTN") CHARGES("1") ONE(ID("CT1-1"))), "p02", 100},
+        {CREDIT("6", ONE(ID("CT1-1") RETURNED TAG(Chrgs, TAG(TtlChrgsAndTaxAmt, "1")))), "p02",
+         100},
+        {SWIFT_CREDIT("7,", "NTRF", ":86:/RTRN/AC04/IBAN/" BOB), "p02", 0},
+        {SWIFT_CREDIT("6,", "NTRF", "/OCMT/EUR7,//CHGS/EUR1,/\n:86:159?20EREF+CT1-1"), "p02", 100},
+        {ROW("7.00;EREF+CT1-1;;"), "p02", 0},
+        {ROW("6,00;EREF+CT1-1;return;-1,00"), "p02", 100},
+        {DEBIT("25", ONE(ID("DD1-1") RETURNED)), "c01", 1500},
+        {DEBIT("30", ONE(ID("DD1-1") RETURNED CHARGES("20"))), "c01", 2000},
+        {DEBIT("30", ONE(MANDATE("M-1") RETURNED ORIGINAL("10"))), "c01", 2000},
+        {ROW("-13.00;EREF+DD1-1;Ruecklastschrift;"), "c01", 300},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        begin_booked();
+        const char *told = import_once(CASES[i].file);
+        if (total(CASES[i].who) != 0 || total("home") != -CASES[i].fee) {
+            fail_msg("file %zu: %s", i, told);
+        }
+        import(CASES[i].file, "");
+    }
+}
+
+static void a_possible_return_is_answered_each_way(void **state)
+{
+    const char *xml = CREDIT("2", ONE(ID("CT1-1") RETURNED ORIGINAL("7")));
+    begin_booked();
+    say("RETURN01", NULL);
+    import(xml, "");
+    say("RETURN01", "p02");
+    import(xml, "RETURN01 p02 200;");
+    import(xml, "");
+
+    /* Release 0.3.0 made the same bookings without asking. */
+    begin_booked();
+    say("RETURN01", "CT1-1");
+    import(xml, "RETURN01 p02 700 undoes PAYOUT01;RETURN01#f home -500;");
+    import(xml, "");
+    import(ROW("2.00;EREF+CT1-1;;"), "");
+    say("RETURN01#f", "p02");
+    import(xml, "RETURN01#fu1 home 500 undoes RETURN01#f;RETURN01#fr1 p02 -500;");
+    import(xml, "");
+}
+
+static void a_batch_is_returned_only_in_full(void **state)
+{
+    const char *xml = DEBIT("30", TAG(RvslInd, "true") DETAILS(BATCH("DD1")));
+    begin_booked();
+    import(SWIFT_CREDIT("0,01", "NTRF", ":86:KREF+CT1"),
+           "left RETURN01: it refers to the batch CT1");
+    say("RETURN01", "DD1");
+    import(DEBIT("29", ""), "left RETURN01: it refers to the batch DD1");
+    import(xml, "left RETURN01: it may return the whole batch DD1");
+    say("RETURN01", "DD1");
+    import(xml, "RETURN01#1 c01 -1000 undoes BATCH001#1;RETURN01#2 c02 -2000 undoes BATCH001#2;");
+    import(xml, "");
+
+    /* As if the import had been interrupted before its last step. */
+    books.count--;
+    books.bookings[2].undone = false;
+    import(xml, "RETURN01#2 c02 -2000 undoes BATCH001#2;");
 }
 
 static void transfers_of_members_are_not_guessed(void **state)
@@ -285,15 +413,6 @@ static void what_was_entered_by_hand_counts_once(void **state)
     books.count = 2;
     import(FILE_OF(IN("3"), ANNS("1", "17", "CREDIT01") ANNS("2", "17", "CREDIT02")),
            "left CREDIT02: the same amount of c01 is booked already, as typed");
-}
-
-static int64_t total(const char *who)
-{
-    int64_t cents = 0;
-    for (size_t i = 0; i < books.count; i++) {
-        cents += strcmp(books.bookings[i].who, who) == 0 ? books.bookings[i].cents : 0;
-    }
-    return cents;
 }
 
 /* Every pair of files, in one import and in two. Only a notification may cause a question. */
@@ -452,6 +571,10 @@ int main(void)
         cmocka_unit_test_setup(a_file_that_was_sent_twice_is_told, begin),
         cmocka_unit_test_setup(returns_undo_and_fees_are_borne, begin),
         cmocka_unit_test_setup(a_return_may_stand_before_its_transfer, begin),
+        cmocka_unit_test(unproven_returns_are_questions),
+        cmocka_unit_test(proven_returns_are_booked_once),
+        cmocka_unit_test(a_possible_return_is_answered_each_way),
+        cmocka_unit_test(a_batch_is_returned_only_in_full),
         cmocka_unit_test_setup(transfers_of_members_are_not_guessed, begin),
         cmocka_unit_test_setup(a_person_assigns_skips_and_corrects, begin),
         cmocka_unit_test_setup(what_was_entered_by_hand_counts_once, begin),
