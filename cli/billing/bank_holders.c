@@ -23,13 +23,25 @@ static void take(struct findings *f, const struct person *p, enum people_column 
     }
 }
 
+/* Banks verify the payee's name, so the user must know if part of it is lost. */
+static void take_text(struct findings *f, const struct person *p, enum people_column c, char *ret,
+                      size_t size)
+{
+    if (!sepa_text(p->cells[c], ret, size)) {
+        find_notice(f, &p->at, bytes_text(p->cells[c]),
+                    "bank files have only '%s' for %s, which the bank may reject; use Latin "
+                    "letters and at most %zu characters",
+                    ret, p->cells[PEOPLE_PARTY], size - 1);
+    }
+}
+
 static void take_address(struct findings *f, const struct person *p, struct sepa_holder *h)
 {
     char country[SEPA_ID_SIZE];
     const bool has_street = p->cells[PEOPLE_STREET][0] != '\0';
-    sepa_text(p->cells[has_street ? PEOPLE_STREET : PEOPLE_ADDRESS], h->street, sizeof h->street);
-    sepa_text(p->cells[PEOPLE_POSTCODE], h->postcode, sizeof h->postcode);
-    sepa_text(p->cells[PEOPLE_CITY], h->city, sizeof h->city);
+    take_text(f, p, has_street ? PEOPLE_STREET : PEOPLE_ADDRESS, h->street, sizeof h->street);
+    take_text(f, p, PEOPLE_POSTCODE, h->postcode, sizeof h->postcode);
+    take_text(f, p, PEOPLE_CITY, h->city, sizeof h->city);
     sepa_compact(p->cells[PEOPLE_COUNTRY], country);
     if (h->city[0] == '\0' || strlen(country) != 2 ||
         strspn(country, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != 2) {
@@ -59,7 +71,7 @@ static void take_person(struct findings *f, const struct person *p, struct sepa_
     take(f, p, PEOPLE_CREDITOR, sepa_creditor, h->creditor);
     take(f, p, PEOPLE_MANDATE, sepa_mandate, h->mandate);
     const bool has_holder = p->cells[PEOPLE_HOLDER][0] != '\0';
-    sepa_text(p->cells[has_holder ? PEOPLE_HOLDER : PEOPLE_NAME], h->name, sizeof h->name);
+    take_text(f, p, has_holder ? PEOPLE_HOLDER : PEOPLE_NAME, h->name, sizeof h->name);
     if (h->name[0] == '\0') {
         fault(f, p, PEOPLE_NAME, "an IBAN needs its holder's name, in Latin letters");
     }

@@ -3,8 +3,9 @@ bank_deps = [meter_dep, crypto_dep]
 bank_lib = static_library(
   'bank',
   files(
-    'camt.c', 'camt_xml.c', 'columns.c', 'csv.c', 'duplicates.c', 'match.c', 'match_payer.c',
-    'match_steps.c', 'match_twins.c', 'mt940.c', 'pain.c', 'returns.c', 'sepa.c', 'statement.c',
+    'camt.c', 'camt_xml.c', 'columns.c', 'csv.c', 'duplicates.c', 'latin.c', 'match.c',
+    'match_payer.c', 'match_steps.c', 'match_twins.c', 'mt940.c', 'pain.c', 'returns.c', 'sepa.c',
+    'statement.c',
   ),
   include_directories: root_inc,
   dependencies: bank_deps,

@@ -1,10 +1,10 @@
 #include "formats/bank/sepa.h"
 
-#include <assert.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/require.h"
+#include "formats/bank/latin.h"
 #include "rules/model/civil.h"
 
 #define CAPITALS "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -16,12 +16,6 @@ static const char EEA[] = "AT20 BE16 BG22 CY28 CZ24 DE22 DK18 EE20 ES24 FI18 FR2
                           "IE22 IS26 IT27 LI21 LT20 LU20 LV21 MT31 NL18 NO15 PL28 PT25 RO24 SE24 "
                           "SI19 SK24 ";
 static const char OTHERS[] = "AD24 AL28 CH21 GB22 GI23 MC27 MD24 ME22 MK19 RS22 SM27 VA22 ";
-
-/* U+00C0 to U+017F without their accents. */
-static const char PLAIN[] = "AAAAAAACEEEEIIIIDNOOOOO OUUUUYTsaaaaaaaceeeeiiiidnooooo ouuuuyty"
-                            "AaAaAaCcCcCcCcDdDdEeEeEeEeEeGgGgGgGgHhHhIiIiIiIiIiIiJjKkkLlLlLlL"
-                            "lLlNnNnNnnNnOoOoOoOoRrRrRrSsSsSsSsTtTtTtUuUuUuUuUuUuWwYyYZzZzZzs";
-static_assert(sizeof PLAIN - 1 == 0x180 - 0xc0, "one letter for each");
 
 /* ---- numbers with check digits ---- */
 
@@ -160,46 +154,69 @@ static uint32_t next_point(const char **text)
     return c;
 }
 
-static const char *spelled(uint32_t c, char one[2])
+/* Sets *ret to static text in the SEPA character set. False: there is no equivalent. */
+static bool transliterate(uint32_t point, struct bytes *ret)
 {
     static const struct {
-        uint32_t point;
+        uint32_t first, last;
         const char *text;
-    } SPECIAL[] = {{'&', "+"},    {'_', "-"},    {0xc6, "AE"},  {0xdf, "ss"},  {0xe6, "ae"},
-                   {0x132, "IJ"}, {0x133, "ij"}, {0x152, "OE"}, {0x153, "oe"}, {0x218, "S"},
-                   {0x219, "s"},  {0x21a, "T"},  {0x21b, "t"},  {0x2013, "-"}, {0x2019, "'"}};
-    for (size_t i = 0; i < sizeof SPECIAL / sizeof *SPECIAL; i++) {
-        if (SPECIAL[i].point == c) {
-            return SPECIAL[i].text;
+    } PUNCTUATION[] = {
+        {'&', '&', "+"},       {'_', '_', "-"}, {'\t', '\r', " "},
+        {'"', '"', " "},       {'`', '`', "'"}, {0x00a0, 0x00a0, " "}, /* no-break space */
+        {0x00ad, 0x00ad, ""},                                          /* soft hyphen */
+        {0x00b4, 0x00b4, "'"}, /* acute accent, typed as an apostrophe */
+        {0x02b9, 0x02bf, "'"}, /* modifier letters, such as the okina */
+        {0x2000, 0x200a, " "}, /* spaces */
+        {0x200b, 0x200f, ""},  /* zero-width characters */
+        {0x2010, 0x2015, "-"}, /* hyphens and dashes */
+        {0x2018, 0x201b, "'"}, /* single quotation marks */
+        {0x201c, 0x201f, " "}, /* double quotation marks */
+        {0x202f, 0x202f, " "}, /* narrow no-break space */
+    };
+    const char *allowed = point > 0 && point < 0x80 ? strchr(SEPA_SIGNS, (int)point) : NULL;
+    if (allowed != NULL) {
+        *ret = bytes_of(allowed, 1);
+        return true;
+    }
+    for (size_t i = 0; i < sizeof PUNCTUATION / sizeof *PUNCTUATION; i++) {
+        if (point >= PUNCTUATION[i].first && point <= PUNCTUATION[i].last) {
+            *ret = bytes_text(PUNCTUATION[i].text);
+            return true;
         }
     }
-    if (c >= 0x300 && c < 0x370) { /* an accent that is stored apart */
-        return "";
-    }
-    one[0] = ' ';
-    one[1] = '\0';
-    if (c >= 0xc0 && c < 0x180) {
-        one[0] = PLAIN[c - 0xc0];
-    } else if (c > 0 && c < 0x80 && strchr(SEPA_SIGNS, (int)c) != NULL) {
-        one[0] = (char)c;
-    }
-    return one;
+    *ret = latin_base_letters(point);
+    return ret->size > 0 || latin_is_combining_mark(point);
 }
 
-void sepa_text(const char *text, char *ret, size_t size)
+bool sepa_text(const char *text, char *ret, size_t size)
 {
-    size_t used = 0;
     require(size > 0);
+    size_t used = 0;
+    bool complete = true;
     while (*text != '\0') {
-        char one[2];
-        for (const char *c = spelled(next_point(&text), one); *c != '\0' && used + 1 < size; c++) {
-            if (*c != ' ' || (used > 0 && ret[used - 1] != ' ')) {
-                ret[used++] = *c;
+        struct bytes spelling;
+        if (!transliterate(next_point(&text), &spelling)) {
+            spelling = bytes_text(" ");
+            complete = false;
+        }
+        for (size_t i = 0; i < spelling.size; i++) {
+            const char c = (char)spelling.data[i];
+            if (c == ' ' && (used == 0 || ret[used - 1] == ' ')) {
+                continue;
+            }
+            if (used + 1 < size) {
+                ret[used++] = c;
+            } else if (c != ' ') {
+                complete = false;
             }
         }
     }
-    used -= used > 0 && ret[used - 1] == ' ';
+    if (used > 0 && ret[used - 1] == ' ') {
+        used--;
+    }
+    require(used < size);
     ret[used] = '\0';
+    return complete;
 }
 
 const char *sepa_amount(int64_t cents, char ret[SEPA_AMOUNT_SIZE])

@@ -41,8 +41,9 @@ bool sepa_reference(const char *id, char ret[SEPA_ID_SIZE]);
 /* Whether a valid IBAN is of the European Economic Area. Elsewhere banks want an address. */
 bool sepa_in_eea(const char *iban);
 
-/* UTF-8 in the SEPA character set, cut to size - 1: accents go, other signs become a blank. */
-void sepa_text(const char *text, char *ret, size_t size);
+/* UTF-8 in the SEPA character set, cut to size - 1: accents go, other signs become a blank.
+ * False if the text was cut, or a character has no equivalent. */
+bool sepa_text(const char *text, char *ret, size_t size);
 
 /* The first day from this one on on which TARGET settles. */
 int32_t sepa_business_day(int32_t day);

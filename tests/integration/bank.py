@@ -4,6 +4,7 @@ and writes statements in the styles of several countries."""
 import datetime
 import json
 import os
+import re
 import zipfile
 from typing import Any
 
@@ -125,6 +126,10 @@ def lists(desk: Desk) -> None:
             done = desk.run("export", "--due", str(desk.day), "--out", desk.path("out"),
                             people=other, code=2)
             check(said in done.stderr, done.stderr.strip())
+    with open(other, "w", encoding="utf-8") as f:
+        f.write(re.sub("(?m)^home,[^,]*", "home,Nguyễn 紅", text))
+    done = desk.run("export", "--due", str(desk.day), "--dry-run", people=other)
+    check("bank files have only 'Nguyen' for home" in done.stderr, "an incomplete name is reported")
     for arguments, said in [(["--due", "2026-07-01"], "the first day for direct debits"),
                             (["--due", str(desk.day), "--except", "hmoe"], "knows it"),
                             (["--due", str(desk.day), "--out", desk.people], "Not a directory")]:

@@ -86,6 +86,31 @@ static void texts_come_into_the_character_set(void **state)
     assert_string_equal(sepa_amount(INT64_MIN, amount), "-92233720368547758.08");
 }
 
+static void names_are_complete_or_reported(void **state)
+{
+    static const struct {
+        const char *name, *expected;
+        bool complete;
+    } CASES[] = {
+        {"Nguyễn Thị Hồng", "Nguyen Thi Hong", true},
+        {"Nguye\u0302\u0303n Thi\u0323", "Nguyen Thi", true},
+        {"Đặng Phương", "Dang Phuong", true},
+        {"Ọláṣubọ\u1dc4 Ɗanjuma", "Olasubo Danjuma", true},
+        {"Məmmədov Lǚ Țiriac", "Mammadov Lu Tiriac", true},
+        {"GROẞ ǅemal Soﬁe", "GROSS Dzemal Sofie", true},
+        {"O\u02bcNeil\u2011Mül\u00adler", "O'Neil-Muller", true},
+        {"12345678901234567890 ", "12345678901234567890", true},
+        {"1234567890123456789ß", "1234567890123456789s", false},
+        {"Anna Иванова", "Anna", false},
+        {"M\ufffdller", "M ller", false},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        char text[21];
+        assert_int_equal(sepa_text(CASES[i].name, text, sizeof text), CASES[i].complete);
+        assert_string_equal(text, CASES[i].expected);
+    }
+}
+
 static void days_off_move_on(void **state)
 {
     static const char *const CASES[][2] = {
@@ -116,6 +141,7 @@ int main(void)
     const struct CMUnitTest tests[] = {cmocka_unit_test(numbers_are_read_or_refused),
                                        cmocka_unit_test(texts_come_into_the_character_set),
                                        cmocka_unit_test(creditor_references_have_check_digits),
+                                       cmocka_unit_test(names_are_complete_or_reported),
                                        cmocka_unit_test(days_off_move_on)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
