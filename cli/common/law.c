@@ -200,10 +200,26 @@ int law_file_close(struct law_file *file, int code)
     return code;
 }
 
+/* Whether the header of a released contract says that it replaces this version. */
+static bool replaces_version(const char *released, int64_t version)
+{
+    char header[256] = "";
+    char ending[40];
+    FILE *file = fopen(released, "re");
+    if (file == NULL) {
+        return false;
+    }
+    const size_t size = fread(header, 1, sizeof header - 1, file);
+    (void)fclose(file);
+    (void)snprintf(ending, sizeof ending, " replaces %lld\n", (long long)version);
+    return memmem(header, size, ending, strlen(ending)) != NULL;
+}
+
 /* The ledger rejects a version that skips its predecessor, but cannot say where that one is. */
 static void hint_skipped_version(struct session *s, const char *path,
                                  const struct rules_facts *next)
 {
+    static const char *const RELEASES[] = {"0.2", "0.3"};
     char released[PATH_MAX];
     char name[PATH_MAX];
     struct law deployed;
@@ -217,11 +233,14 @@ static void hint_skipped_version(struct session *s, const char *path,
         return;
     }
     const int64_t version = rules_program_facts(deployed.programs[0])->version;
-    if (version < next->replaces) {
-        complain(EXIT_REFUSED,
-                 "%s replaces version %lld, but the ledger has version %lld: deploy the versions "
-                 "in between first; that of release 0.2 is %s",
-                 path, (long long)next->replaces, (long long)version, released);
+    for (size_t i = 0; version < next->replaces && i < sizeof RELEASES / sizeof *RELEASES; i++) {
+        if (law_find_released(path, RELEASES[i], released) && replaces_version(released, version)) {
+            complain(EXIT_REFUSED,
+                     "%s replaces version %lld, but the ledger has version %lld: deploy the "
+                     "versions in between first; that of release %s is %s",
+                     path, (long long)next->replaces, (long long)version, RELEASES[i], released);
+            break;
+        }
     }
     law_done(&deployed);
 }

@@ -123,7 +123,9 @@ def names_released(bench: harness.Bench, release: str) -> None:
     for command in (["contract", "deploy"], ["propose", "contract"]):
         check(released in bench.run(*command, current, code=1).stderr,
               f"{' '.join(command)} names the contract of release {release}")
-    check(not bench.run("contract", "deploy", released).stderr, "which deploys without a hint")
+    notices = bench.run("contract", "deploy", released).stderr.splitlines()
+    check(all("market.access was left out" in line for line in notices),
+          "which deploys without a hint")
 
 
 def test(bench: harness.Bench, args: object) -> None:
@@ -140,6 +142,7 @@ def test(bench: harness.Bench, args: object) -> None:
         names_released(bench, "0.1")
         bench.raise_level()
         names_released(bench, "0.2")
+        names_released(bench, "0.3")
     bench.run("contract", "deploy", grown)
     harness.note("a ledger of level 2 takes the text that needs it")
 

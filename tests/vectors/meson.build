@@ -203,6 +203,13 @@ if get_option('b_sanitize') == 'none' # a judgement on texts
       timeout: 600,
     )
   endforeach
+  test(
+    'contracts_strangers',
+    python,
+    args: [files('contracts_strangers.py'), concordat, contracts_probe],
+    suite: 'vectors',
+    timeout: 600,
+  )
 endif
 
 # The delivered texts take over from the released ones on a ledger that has lived.
