@@ -1,0 +1,29 @@
+# All steps are in .ci/run, so that they also run locally and on other CI services.
+name: CI
+
+on:
+  push:
+    branches: [main]
+    tags: ["v*"]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  ci:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    container:
+      # Debian 12 with git, without which the checkout has no history.
+      image: buildpack-deps:bookworm-scm
+      # The fault tests mount file systems and create network namespaces.
+      options: --privileged --init --volume /dev:/dev
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # the upgrade tests build earlier releases
+          persist-credentials: false
+      # The checkout belongs to the runner's user, and the tests run as root.
+      - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run
