@@ -249,18 +249,18 @@ static void describe(const struct taking *t, const uint8_t ledger_id[32], struct
     memcpy(b->ledger_id, ledger_id, 32);
 }
 
-/* A stale copy is discarded, so that it cannot displace good backups or pass as the newest. */
+/* A stale copy is as old as its last block, so that it cannot silence the alarm backup-old. */
 static err freshness_check(const struct taking *t, struct backup *b, struct errtext *reterr)
 {
     const bool stale = b->height < t->ledger_height;
     b->current_ns = stale || t->ledger_seen_ns == 0 ? b->time_ns : t->ledger_seen_ns;
-    if (!stale || t->allow_stale) {
+    if (!stale || !t->require_current) {
         return err_ok();
     }
     return err_fail(reterr, ERR_CONFLICT,
                     "%s is stale: it ends at height %llu, but the ledger is at %llu, so no backup "
                     "was made. Its node is stopped, removed or behind (`concordat status`): back "
-                    "up a current node, or pass --allow-stale",
+                    "up a current node, or omit --require-current",
                     t->data, (unsigned long long)b->height, (unsigned long long)t->ledger_height);
 }
 

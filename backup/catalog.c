@@ -415,7 +415,8 @@ err backup_remove(const char *dir, struct errtext *reterr)
     return tree_unlink(&files, path, reterr);
 }
 
-err backups_prune(const char *folder, uint64_t keep, size_t *ret_erased, struct errtext *reterr)
+err backups_prune(const char *folder, uint64_t keep, uint64_t keep_above_height, size_t *ret_erased,
+                  struct errtext *reterr)
 {
     struct backup_names names;
     bool proved = false;
@@ -430,10 +431,11 @@ err backups_prune(const char *folder, uint64_t keep, size_t *ret_erased, struct 
         snprintf(dir, sizeof dir, "%s/%s", folder, names.list[i - 1]);
         backup_check_read(dir, &check);
         const bool erased = !failed(backup_read(dir, &b, NULL)) && b.purged_height < purged;
+        const bool surplus = keep > 0 && names.count - i >= keep && b.height <= keep_above_height;
         if (check.proved && !proved) {
             proved = true;
             purged = b.purged_height;
-        } else if (erased || (keep > 0 && names.count - i >= keep)) {
+        } else if (erased || surplus) {
             e = backup_remove(dir, reterr);
             *ret_erased += erased;
         }

@@ -98,8 +98,9 @@ err backup_check_write(const struct backup *b, const struct backup_check *check,
 err backup_remove(const char *dir, struct errtext *reterr) ERR_MUST_USE;
 
 /* Removes all but the newest `keep` (0: any number) and the newest that is proved; and all that
- * hold erased content of which a proved one is free, whose number *ret_erased is. */
-err backups_prune(const char *folder, uint64_t keep, size_t *ret_erased,
+ * hold erased content of which a proved one is free, whose number *ret_erased is. Backups beyond
+ * keep_above_height are exempt from `keep`. */
+err backups_prune(const char *folder, uint64_t keep, uint64_t keep_above_height, size_t *ret_erased,
                   struct errtext *reterr) ERR_MUST_USE;
 
 #endif

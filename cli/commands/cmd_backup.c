@@ -61,7 +61,9 @@ static const struct option BACKUP_OPTIONS[] = {
     {"keep", "N", "keep only the N newest backups and the newest verified one", false},
     {"key", "FILE", "encrypt the backup with this key (64 hexadecimal digits)", false},
     {"rate", "MIB", "limit copying to this many MiB per second; default: 64", false},
-    {"allow-stale", NULL, "keep the backup even if the node is behind the ledger", false},
+    {"require-current", NULL, "exit with 1 and keep no backup if the node is behind the ledger",
+     false},
+    {"allow-stale", NULL, "keep it with a warning instead (the default)", false},
     {NULL, NULL, NULL, false}};
 
 /* A state database that the node has open: read as it was at its last flush. Tables may go while it
@@ -240,7 +242,7 @@ static void asked_close(struct asked *a)
     mem_wipe(&a->key, sizeof a->key);
 }
 
-static void taken_tell(const struct given *g, const struct taken *t)
+static void taken_tell(const struct given *g, const struct taken *t, bool stale)
 {
     const struct backup *b = &t->backup;
     char time[SHOW_TIME_SIZE];
@@ -248,12 +250,13 @@ static void taken_tell(const struct given *g, const struct taken *t)
     show_time(b->time_ns, time);
     if (g->json) {
         show_json_line(json_pack(
-            "{s:s,s:s,s:o,s:I,s:o,s:I,s:I,s:I,s:I,s:I,s:I}", "backup", b->dir, "origin", b->origin,
-            "ledger_id", show_hex(bytes_of(b->ledger_id, 32)), "height", (json_int_t)b->height,
-            "time", show_time_json(b->time_ns), "checkpoint_height", (json_int_t)b->checkpoint,
-            "cosigned_size", (json_int_t)b->cosigned_size, "files", (json_int_t)b->file_count,
-            "bytes", (json_int_t)bytes, "written", (json_int_t)t->written, "shared",
-            (json_int_t)t->shared));
+            "{s:s,s:s,s:o,s:I,s:o,s:I,s:I,s:I,s:I,s:I,s:I,s:b,s:o}", "backup", b->dir, "origin",
+            b->origin, "ledger_id", show_hex(bytes_of(b->ledger_id, 32)), "height",
+            (json_int_t)b->height, "time", show_time_json(b->time_ns), "checkpoint_height",
+            (json_int_t)b->checkpoint, "cosigned_size", (json_int_t)b->cosigned_size, "files",
+            (json_int_t)b->file_count, "bytes", (json_int_t)bytes, "written",
+            (json_int_t)t->written, "shared", (json_int_t)t->shared, "stale", stale, "current_at",
+            show_time_json(b->current_ns)));
         return;
     }
     printf("%s: %s up to height %" PRIu64 ", %s\n", b->dir, b->origin, b->height, time);
@@ -276,6 +279,22 @@ static void taken_tell(const struct given *g, const struct taken *t)
            given_has(g, "key") ? " --key " : "", given_has(g, "key") ? given_value(g, "key") : "");
 }
 
+static void warn_stale(const char *data, const struct backup *b, uint64_t ledger_height)
+{
+    char age[64] = "it holds no block";
+    if (b->height > 0) {
+        const uint64_t age_ns = b->made_ns > b->time_ns ? b->made_ns - b->time_ns : 0;
+        const uint64_t minutes = age_ns / NS_PER_S / 60;
+        snprintf(age, sizeof age, "its last block is %" PRIu64 " h %" PRIu64 " min old",
+                 minutes / 60, minutes % 60);
+    }
+    (void)complain(EXIT_DONE,
+                   "warning: the backup of %s is stale: %s. It ends at height %" PRIu64
+                   ", but the ledger is at %" PRIu64 ". The node is stopped, removed or behind "
+                   "(`concordat status`): also back up a current node",
+                   data, age, b->height, ledger_height);
+}
+
 /* Twice what the node needs to take requests: it goes on writing. */
 static uint64_t reserve_of(const struct config *c)
 {
@@ -292,6 +311,11 @@ static int run_backup(const struct given *g)
         !given_number(g, "keep", 1, KEEP_MAX, &keep)) {
         return EXIT_USAGE;
     }
+    if (given_has(g, "require-current") && given_has(g, "allow-stale")) {
+        return complain(EXIT_USAGE,
+                        "--require-current and --allow-stale contradict each other: pass only one");
+    }
+    uint64_t ledger_height = 0;
     int code = asked_open(&a, g);
     if (code == EXIT_DONE) {
         struct taking t = {.folder = g->arguments[0],
@@ -306,17 +330,24 @@ static int run_backup(const struct given *g)
                            .rate = rate << 20,
                            .reserve = reserve_of(&a.config),
                            .key = given_has(g, "key") ? &a.key : NULL,
-                           .allow_stale = given_has(g, "allow-stale"),
+                           .require_current = given_has(g, "require-current"),
                            .silent = g->json};
         ledger_height_find(&a, &t);
+        ledger_height = t.ledger_height;
         err e = backup_take(&t, &taken, &a.why);
         code = failed(e) ? complain_err(e, &a.why) : EXIT_DONE;
     }
     if (code == EXIT_DONE) {
-        taken_tell(g, &taken);
+        const bool stale = taken.backup.height < ledger_height;
+        /* A stale backup must not displace one that holds more of the ledger. */
+        const uint64_t keep_above_height = stale ? taken.backup.height : UINT64_MAX;
+        taken_tell(g, &taken, stale);
+        if (stale) {
+            warn_stale(a.data, &taken.backup, ledger_height);
+        }
         backup_done(&taken.backup);
         size_t erased = 0;
-        err e = backups_prune(g->arguments[0], keep, &erased, &a.why);
+        err e = backups_prune(g->arguments[0], keep, keep_above_height, &erased, &a.why);
         if (erased > 0) {
             (void)complain(EXIT_DONE,
                            "older backups that were taken before an erasure, and are removed: %zu",
@@ -337,7 +368,7 @@ const struct command BACKUP = {
     "Run it on the node's machine. Each backup is a subdirectory of DIR with the\n"
     "latest agreed snapshot, the log after it, the genesis, signed tree heads and the\n"
     "access log. Backups are incremental: files already in DIR are not copied again.\n"
-    "The node is not modified. With a profile, the command fails if the node is behind\n"
+    "The node is not modified. With a profile, the command warns if the node is behind\n"
     "the ledger, and fetches the latest cosigned tree head so that the backup can be\n"
     "verified to its end. Backups that predate an erasure are deleted once a later\n"
     "one is verified.\n\n"

@@ -65,14 +65,24 @@ def take_snapshot(case):
 
 
 def stale_backup(case):
-    said = case.backup(case.backups, *case.config(), code=1).stderr
-    check("is stale" in said, f"a node that is behind is not backed up: {said.strip()}")
-    said = case.backup(case.backups, "--data", case.data, "--node", "removed", code=1).stderr
-    check("is stale" in said, "nor is one that the profile no longer lists")
-    equal(os.listdir(case.backups), ["lock"], "nothing is kept")
-    case.backup(case.path("stale"), *case.config(), "--allow-stale")
-    listed, = json.loads(case.backup("list", case.path("stale"), "--json").stdout)["backups"]
-    check(listed["current_at"] == listed["time"], "--allow-stale dates it by its last block")
+    folder = case.path("stale")
+    current = json.loads(case.backup(folder, *case.config(case.bench.nodes[1]), "--json").stdout)
+    done = case.backup(folder, *case.config(), "--keep", "1", "--json")
+    stale = json.loads(done.stdout)
+    check("is stale: its last block is 0 h" in done.stderr,
+          f"a stopped node is backed up, with its age: {done.stderr.strip()}")
+    check(stale["stale"] and not current["stale"], "--json marks it as stale")
+    case.backup(folder, *case.config(), "--keep", "1", "--allow-stale")
+    listed = json.loads(case.backup("list", folder, "--json").stdout)["backups"]
+    check([b["height"] for b in listed] == [current["height"], stale["height"]],
+          "it displaces a stale backup, but not one that reaches further")
+    check(listed[1]["current_at"] == listed[1]["time"], "it is dated by its last block")
+    case.backup("verify", folder)
+    said = case.backup(case.backups, "--data", case.data, "--node", "removed", "--require-current",
+                       code=1).stderr
+    check("is stale" in said and os.listdir(case.backups) == ["lock"],
+          "--require-current keeps nothing, also of a node that the profile no longer lists")
+    case.backup(case.backups, *case.config(), "--require-current", "--allow-stale", code=2)
 
 
 def damaged_log(case):
