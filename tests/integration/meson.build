@@ -160,6 +160,7 @@ foreach name, call : {
   'years': [files('years.py'), ['--rows', '500000', '--months', '12']],
   'compat': [files('compat.py'), []],
   'rolling_upgrade': [files('rolling_upgrade.py'), []],
+  'rolling_upgrade_0_2': [files('rolling_upgrade.py'), ['--release', '0.2']],
   'upgrade': [files('upgrade.py'), []], # builds the released commit first
 }
   foreach suffix : also_level1.contains(name) ? ['', '_level1'] : ['']

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A cluster of release 0.2 is upgraded node by node under load, and no request fails.
+"""A cluster of an earlier release is upgraded node by node under load, and no request fails.
 
 Snapshots travel in both directions between the releases, and one node is downgraded on the way.
 """
@@ -14,6 +14,7 @@ import restart
 import upgrade
 from harness import check, equal, wait_for
 
+RELEASES = {"0.2": ("f2ea034", 2), "0.3": ("d630bc42", 3)}  # commit and feature level
 CONTRACT = os.path.join(harness.ROOT, "contracts", "released", "0.2", "transfer.rules")
 COMPACTED, INSTALLED = "the log begins at entry", "the state is that of height"
 
@@ -44,9 +45,11 @@ def wait_logged(bench, names, words, times):
                  lambda log: log.count(words) >= count, 180)
 
 
-def return_late(bench, name, build):
+def return_late(bench, name, build, leader):
     """Stops a node until the others have compacted their logs, then starts it as `build`."""
     installed = bench.log(name).count(INSTALLED)
+    if bench.leader() != leader:
+        bench.run("node", "transfer", leader, profile=bench.officer())
     bench.kill(name, 15)
     wait_logged(bench, [other for other in bench.nodes if other != name], COMPACTED, 3)
     bench.lab.facts["concordatd"] = harness.lab_module.binary(build, "concordatd")
@@ -54,25 +57,29 @@ def return_late(bench, name, build):
     bench.start(name)
     bench.wait_well(180)
     check(bench.log(name).count(INSTALLED) > installed,
-          f"{name}, as {upgrade.version_of(build)}, installs a snapshot of the other release")
+          f"{name}, as {upgrade.version_of(build)}, installs a snapshot of {leader}")
 
 
 def replace_all(bench, old, new):
     first, second, last = bench.nodes
     before, now = upgrade.version_of(old), upgrade.version_of(new)
-    return_late(bench, first, new)
+    return_late(bench, first, new, leader=second)
     upgrade.check_versions(bench, {first: now, second: before, last: before}, 1)
-    upgrade.run_as(bench, second, new, 9)
-    upgrade.run_as(bench, last, new)
-    return_late(bench, last, old)
-    upgrade.check_refused(bench, "does not know level 3", "--draft")
-    upgrade.run_as(bench, last, new)
+    # These two snapshots are confirmed by one node of each release.
+    return_late(bench, second, old, leader=first)
+    return_late(bench, second, new, leader=first)
+    upgrade.run_as(bench, last, new, 9)
+    return_late(bench, last, old, leader=first)
+    if bench.level < 3:
+        upgrade.check_refused(bench, "does not know level 3", "--draft")
+    return_late(bench, last, new, leader=first)
     upgrade.check_versions(bench, dict.fromkeys(bench.nodes, now), 0)
 
 
 def main(bench, args):
-    """A rolling upgrade from release 0.2, and the raise to level 3."""
-    new, old = bench.build, upgrade.released("f2ea034")
+    """A rolling upgrade from --release, and the raise to level 3 if it ran at a lower one."""
+    commit, bench.level = RELEASES[args.release]
+    new, old = bench.build, upgrade.released(commit)
     bench.build = old
     bench.up(3, checkpoint_bytes=1 << 19, log_tail_bytes=1 << 18, log_segment_bytes=1 << 20)
     bench.build = new
@@ -82,7 +89,8 @@ def main(bench, args):
         load = pool.submit(run_load, bench, old, stop)
         try:
             replace_all(bench, old, new)
-            bench.raise_level()
+            if bench.level < 3:
+                bench.raise_level()
         finally:
             stop.set()
             acknowledged = load.result()
@@ -95,4 +103,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=2)
+    harness.main(main, strict_reads=False, release="0.3")
