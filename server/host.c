@@ -14,6 +14,7 @@
 #include "server/failure.h"
 #include "server/gossip.h"
 #include "server/host.h"
+#include "server/monitor/disk_probe.h"
 #include "server/parts.h"
 #include "server/request/apply.h"
 #include "server/request/submit.h"
@@ -610,6 +611,7 @@ void host_reopen(struct node *n, void (*between)(struct node *n))
     if (failed(e)) {
         die("the log was not opened again: %s", why.text);
     }
+    disk_probe_reopened(n);
     loop_post(n->loop, &n->state_task);
     loop_post(n->loop, &n->apply_task);
 }

@@ -27,6 +27,7 @@
 #include "server/members/levels.h"
 #include "server/monitor/addresses.h"
 #include "server/monitor/clock_skew.h"
+#include "server/monitor/disk_probe.h"
 #include "server/monitor/expiry.h"
 #include "server/monitor/metrics_port.h"
 #include "server/monitor/systemd.h"
@@ -233,6 +234,7 @@ static void each_second(struct loop_timer *timer)
     pace_second(&n->pace);
     progress_second(n);
     lost_tail_second(n);
+    disk_probe_second(n); /* after the sample, which must not count a probe that just began */
     disk_sample(n);
     scrub_second(n);
     gossip_send(n);
@@ -453,6 +455,7 @@ static err open_parts(struct node *n, struct errtext *reterr)
     TRY(credentials_open_links(n, &host, reterr));
     TRY(host_open(n, reterr));
     TRY(scrub_open(n, reterr));
+    TRY(disk_probe_open(n, reterr));
     TRY(open_server(n, reterr));
     TRY(metrics_port_open(n, reterr));
     n->signals[0] = loop_signal_new(n->loop, SIGTERM, on_signal, n);
@@ -521,6 +524,7 @@ void node_close(struct node *n)
     if (n->verify != NULL) {
         verify_drain(n->verify); /* its verdicts still meet a whole node */
     }
+    disk_probe_close(n);
     scrub_close(n);
     heads_close(n);
     checkpoint_drain(n);

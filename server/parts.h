@@ -176,6 +176,7 @@ struct node {
     struct leadership_asked leadership_asked;
     struct step_down step_down;
     struct progress_monitor progress;
+    struct disk_probe *disk_probe; /* owned */
 
     struct heads heads; /* heads.c */
     struct lies lies;   /* lies.c */

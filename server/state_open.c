@@ -4,6 +4,7 @@
 
 #include "crypto/random.h"
 #include "server/config/memory_limit.h"
+#include "server/monitor/disk_probe.h"
 #include "server/parts.h"
 #include "storage/dir.h"
 
@@ -28,5 +29,6 @@ err node_open_state(struct node *n, struct errtext *reterr)
         n->kv = NULL;
         return err_wrapf(reterr, e, "%s", path);
     }
+    disk_probe_reopened(n);
     return e;
 }

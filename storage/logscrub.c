@@ -26,6 +26,12 @@ void logscrub_range(const struct logstore *ls, uint64_t *ret_first, uint64_t *re
     *ret_end = ls->segment_newest;
 }
 
+bool logscrub_has_snapshot(const struct logstore *ls)
+{
+    require(ls != NULL);
+    return ls->snapshot.index > 0;
+}
+
 struct logscrub *logscrub_new(const struct logstore *ls, uint64_t segment)
 {
     require(segment >= ls->segment_first);

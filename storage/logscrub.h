@@ -11,6 +11,9 @@ struct logscrub;
 /* The closed segments are those from *ret_first on that are below *ret_end. Loop thread. */
 void logscrub_range(const struct logstore *ls, uint64_t *ret_first, uint64_t *ret_end);
 
+/* Whether the log has a snapshot file. Loop thread. */
+bool logscrub_has_snapshot(const struct logstore *ls);
+
 /* Prepares to read one of them; the caller's: logscrub_free. It refers to no store, so it may
  * outlive it. Loop thread. */
 struct logscrub *logscrub_new(const struct logstore *ls, uint64_t segment);

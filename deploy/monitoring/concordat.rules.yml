@@ -240,7 +240,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}other-disk: the named node came back with a different data directory; the others ignore it because it may have lost its votes and acknowledged entries"
-          remedy: "replace it: `concordat node replace`"
+          remedy: "if its disk was not mounted, mount it and restart the node; otherwise replace it: `concordat node replace`"
       - alert: ConcordatDiskCopied
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='disk-copied'}) == 1"
         for: 0s
@@ -295,7 +295,7 @@ groups:
         for: 0s
         labels: {severity: critical}
         annotations:
-          summary: "{{ with $labels.node }}{{ . }}: {{ end }}log-damaged: the scrub found corruption in this node's log; the alarm names the file"
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}log-damaged: a file of this node's log is corrupt or missing; the alarm names the file"
           remedy: "examine the disk (smartctl, dmesg) and keep the node running until its next snapshot, after which compaction or a restart removes the damage; or replace it while the others are healthy"
       - alert: ConcordatLogIncomplete
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='log-incomplete'}) == 1"

@@ -147,6 +147,8 @@ void members_disk(struct node *n, uint64_t from, struct bytes frame)
     if (p->other_disk) {
         alarm_other_disk(n, from);
         send_disk(n, from, FRAME_STRANGER, disk);
+    } else {
+        alarm_clear(n, ALARM_DISK, from);
     }
 }
 
@@ -254,7 +256,7 @@ void members_stranger(struct node *n, uint64_t from, struct bytes frame)
             why, sizeof why,
             "%zu of the %zu other nodes know node %llu with another disk: a node that has lost "
             "its data may not come back under its number, because it could vote twice; "
-            "replace it (`concordat node replace %llu`)",
+            "mount its disk, or if that is lost, replace it (`concordat node replace %llu`)",
             say_so, others, (unsigned long long)n->id, (unsigned long long)n->id);
         members_leave(n, why);
     }

@@ -129,7 +129,8 @@
     X(DISK, "other-disk", MEMBER,                                                                  \
       "the named node came back with a different data directory; the others ignore it because it " \
       "may have lost its votes and acknowledged entries",                                          \
-      "replace it: `concordat node replace`")                                                      \
+      "if its disk was not mounted, mount it and restart the node; otherwise replace it: "         \
+      "`concordat node replace`")                                                                  \
     X(COPY, "disk-copied", QUIET,                                                                  \
       "the named node runs on a copy of its data directory (a restored old copy, or a clone); "    \
       "the others ignore the copy, and it stops once half of them have notified it",               \
@@ -160,7 +161,7 @@
       "a node sends malformed frames; its link is closed each time",                               \
       "compare the versions of both nodes; if they are equal, stop that node and examine it")      \
     X(LOG_DAMAGED, "log-damaged", CAUSE,                                                           \
-      "the scrub found corruption in this node's log; the alarm names the file",                   \
+      "a file of this node's log is corrupt or missing; the alarm names the file",                 \
       "examine the disk (smartctl, dmesg) and keep the node running until its next snapshot, "     \
       "after which compaction or a restart removes the damage; or replace it while the others "    \
       "are healthy")                                                                               \

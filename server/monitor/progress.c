@@ -1,6 +1,7 @@
 #include "server/monitor/progress.h"
 
 #include "net/pool.h"
+#include "server/monitor/disk_probe.h"
 #include "server/parts.h"
 
 enum {
@@ -38,7 +39,7 @@ static void sample_own(struct node *n, const struct consensus_status *s)
     const struct heads *h = &n->heads;
     struct logstore_stats log;
     logstore_stats(n->log, &log);
-    sample(&own[PROGRESS_LOG], log.jobs_waiting > 0, log.syncs_count);
+    sample(&own[PROGRESS_LOG], log.jobs_waiting > 0 || disk_probe_is_pending(n), log.syncs_count);
     /* A block that takes long to compute does so on every node, and is no stall. Uncommitted
      * entries count, or a stalled leader would hide the stall of its successor. */
     bool due = s->applied < s->stored;

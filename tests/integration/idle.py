@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Three idle nodes: under one percent of a core together, and nothing written to disk."""
+"""Three idle nodes: under one percent of a core together, and no writes but the disk probe's."""
 import os
 import time
 
@@ -8,6 +8,8 @@ from harness import check
 
 SETTLE_S = 15       # after the last request: flushes and elections are over
 CPU_PERCENT = 1.0   # of one core, all nodes together
+PROBE_S = 5
+PROBE_PAGES = 4     # the file's own, and the file system's metadata
 
 
 def threads_of(pid):
@@ -72,8 +74,9 @@ def main(bench, args):
     for name in bench.nodes:
         a, b = before[name], after[name]
         changed = [f for f in {**a["files"], **b["files"]} if a["files"].get(f) != b["files"].get(f)]
-        check(not changed, f"{name}: no file changes while idle {changed or ''}".strip())
-        check(b["io"] == a["io"], f"{name}: {b['io'] - a['io']} bytes written while idle")
+        check(changed == ["log/probe"], f"{name}: only {changed} changes while idle")
+        allowed = (seconds // PROBE_S + 1) * PROBE_PAGES * os.sysconf("SC_PAGE_SIZE")
+        check(b["io"] - a["io"] <= allowed, f"{name}: {b['io'] - a['io']} bytes written while idle")
 
 
 if __name__ == "__main__":

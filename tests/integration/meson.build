@@ -147,6 +147,7 @@ foreach name, call : {
   'flood': [files('flood.py'), []],
   'schema': [files('schema.py'), []],
   'progress': [files('progress.py'), []],
+  'lost_files': [files('lost_files.py'), []],
   'scrub': [files('scrub.py'), []],
   'service': [files('service.py'), []],
   'slow_disk': [files('slow_disk.py'), []],

@@ -126,6 +126,14 @@ def disk_hangs(bench, victim):
     pay(bench, "--node", victim)
 
 
+def idle_disk_hangs(bench, victim):
+    bench.wait_level()
+    hang(bench, (victim, "log"))
+    expect(bench, bench.nodes, [("disk-stalled", victim)], 0)
+    hang(bench)
+    expect(bench, bench.nodes, [], 1)
+
+
 def snapshot_and_marker_hang(bench):
     leader, follower, healthy = roles(bench)
     hang(bench, (leader, "checkpoints"), (follower, "signed"))
@@ -169,6 +177,7 @@ def main(bench, _args):
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     relays = restart_with_faults(bench)
     try:
+        idle_disk_hangs(bench, roles(bench)[1])
         disk_hangs(bench, roles(bench)[0])
         disk_hangs(bench, roles(bench)[1])
         snapshot_and_marker_hang(bench)
