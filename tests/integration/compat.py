@@ -14,6 +14,7 @@ import time
 
 import harness
 import metrics
+import stored_files
 from harness import check, note
 
 HOUR = 3600
@@ -149,6 +150,12 @@ def same_answers(bench, said):
     check(len(said["asked"]) > 20, f"{len(said['asked'])} questions have the answers of that build")
 
 
+def same_files(bench, said):
+    for what, now in stored_files.read(bench).items():
+        wrong = lacks(said["stored"][what], now)
+        check(now and not wrong, f"{what}: {wrong or 'read as by that build'}")
+
+
 def same_commands(bench, said):
     """No command and no option of that release has gone."""
     for name, options in said["options"].items():
@@ -237,8 +244,8 @@ def later_versions(bench, name):
 
 def main(bench, args):
     """Opens the fixture of each release."""
-    del args
-    fixtures = sorted(glob.glob(os.path.join(harness.ROOT, "tests", "compat", "*.tar.xz")))
+    fixtures = sorted(glob.glob(os.path.join(harness.ROOT, "tests", "compat",
+                                             args.fixture + ".tar.xz")))
     check(fixtures, "there are fixtures")
     if harness.sanitized(bench.build):
         raise harness.Skip("a sanitizer and a clock both want to be loaded first")
@@ -265,7 +272,11 @@ def main(bench, args):
         same_answers(bench, said)
         if os.path.basename(path) in OLDER_LAYOUTS:
             new_layout(bench, said)
+        if "stored" in said:
+            same_files(bench, said)
         goes_on(bench, clock, said)
+        if "stored" in said:
+            stored_files.verify(bench, said)
         bench.down()
         later_versions(bench, bench.nodes[0])
         check(not bench.findings(), "no log tells of an internal error")
@@ -275,4 +286,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main)
+    harness.main(main, fixture="*")
