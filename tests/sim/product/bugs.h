@@ -29,14 +29,14 @@
     X(FALSE_REFUSAL, "false-refusal")         /* REFUSED is said where only UNKNOWN is true */     \
     X(LOST_UNKNOWN, "lost-unknown")           /* nobody is told when leadership is lost */         \
     X(PROMOTE_EARLY, "promote-early")         /* a standby gets its vote before it is level */     \
-    X(OLD_QUORUM, "old-quorum")       /* a new configuration is committed by the old one */        \
-    X(TWO_CHANGES, "two-changes")     /* a change is proposed while another is under way */        \
-    X(SELF_DEMOTED, "self-demoted")   /* a leader takes its own vote instead of handing over */    \
-    X(WIPED_VOTES, "wiped-votes")     /* a disk that is not the one it was is taken for it */      \
-    X(REMOVED_STAYS, "removed-stays") /* a removed node goes on for ever */                        \
-    X(JOINER_LOST, "joiner-lost")     /* one that joins waits for voters it does not know */       \
-    X(TABLE_UNHEARD, "table-unheard") /* the table that others tell is not listened to */          \
-    X(STATE_ERROR, "state-error")     /* an error of the state database is passed over */         \
+    X(OLD_QUORUM, "old-quorum")         /* a new configuration is committed by the old one */      \
+    X(TWO_CHANGES, "two-changes")       /* a change is proposed while another is under way */      \
+    X(SELF_DEMOTED, "self-demoted")     /* a leader takes its own vote instead of handing over */  \
+    X(WIPED_VOTES, "wiped-votes")       /* a disk that is not the one it was is taken for it */    \
+    X(REMOVED_STAYS, "removed-stays")   /* a removed node goes on for ever */                      \
+    X(JOINER_LOST, "joiner-lost")       /* one that joins waits for voters it does not know */     \
+    X(TABLE_UNHEARD, "table-unheard")   /* the table that others tell is not listened to */        \
+    X(STATE_ERROR, "state-error")       /* an error of the state database is passed over */        \
     X(HEAD_EARLY, "head-early")         /* a signed head leaves before its mark is durable */      \
     X(HEAD_FORGOTTEN, "head-forgotten") /* what was signed before a restart is not looked up */    \
     X(HEAD_ALONE, "head-alone")         /* what one node says is complete */                       \
@@ -49,18 +49,21 @@
     X(STALLED_COUNTS, "stalled-counts") /* every voter that responds counts as healthy */          \
     X(BYTES_IGNORED, "bytes-ignored")   /* only whole frames count as contact */                   \
     X(ENTRIES_REPEATED, "entries-repeated") /* entries in flight are sent with each heartbeat */   \
-    X(LEVEL_UNASKED, "level-unasked")   /* the level is raised without asking who knows it */      \
-    X(LEVEL_DEAF, "level-deaf")         /* who does not know the level is told the log */          \
+    X(INCOMPLETE_VOTES, "incomplete-votes") /* a node that lost its log tail votes at once */      \
+    X(TAIL_UNRESTORED, "tail-unrestored")   /* a leader resends nothing that was acknowledged */   \
+    X(SIGNATURES_IGNORED, "signatures-ignored") /* only running voters confirm a snapshot */       \
+    X(LEVEL_UNASKED, "level-unasked")     /* the level is raised without asking who knows it */    \
+    X(LEVEL_DEAF, "level-deaf")           /* who does not know the level is told the log */        \
     X(DECREE_UNSIGNED, "decree-unsigned") /* one institution alone may raise the level */          \
-    X(POORER_DISK, "poorer-disk")     /* a ledger goes on from a disk that reaches less far */     \
-    X(LOG_IGNORED, "log-ignored")     /* ... from the state of a disk, without the log's end */    \
-    X(FEW_RECOVER, "few-recover")     /* a recovery counts that too few have signed */             \
-    X(EPOCH_AGAIN, "epoch-again")     /* ... that begins no new epoch */                           \
+    X(POORER_DISK, "poorer-disk")         /* a ledger goes on from a disk that reaches less far */ \
+    X(LOG_IGNORED, "log-ignored")       /* ... from the state of a disk, without the log's end */  \
+    X(FEW_RECOVER, "few-recover")       /* a recovery counts that too few have signed */           \
+    X(EPOCH_AGAIN, "epoch-again")       /* ... that begins no new epoch */                         \
     X(OLD_NODES_STAY, "old-nodes-stay") /* ... that leaves the old nodes in */                     \
     X(OLD_HEADS, "old-heads")           /* ... that lets old nodes sign heads of new records */    \
-    X(CURSOR_BELIEVED, "cursor-believed") /* nobody looks what a watcher has seen */               \
-    X(VOTES_TWICE, "votes-twice")         /* a vote that is given again counts once more */        \
-    X(SETTINGS_FORGOTTEN, "settings-forgotten")   /* a node that starts has those of genesis */    \
+    X(CURSOR_BELIEVED, "cursor-believed")       /* nobody looks what a watcher has seen */         \
+    X(VOTES_TWICE, "votes-twice")               /* a vote that is given again counts once more */  \
+    X(SETTINGS_FORGOTTEN, "settings-forgotten") /* a node that starts has those of genesis */      \
     X(PROPOSALS_FORGOTTEN, "proposals-forgotten") /* ... and has no proposals of before */         \
     X(REVOKED_COUNTS, "revoked-counts")           /* what a revoked key signs is admitted */       \
     X(LEFT_COUNTS, "left-counts")                 /* who has left still counts in thresholds */    \

@@ -15,7 +15,7 @@
 #include "tests/sim/product/officer.h"
 #include "tests/sim/product/view.h"
 
-enum { TRIAL_EVERY = 16, RAFT_FRAME = 1, NEAR = 8 };
+enum { TRIAL_EVERY = 16, RAFT_FRAME = 1 };
 #define BEHIND_NS (6 * NS_PER_S) /* a round of catching up takes less */
 
 struct watched { /* a machine */
@@ -133,11 +133,21 @@ uint32_t check_members(const struct world *w)
     return view_end(&w->checker->committed)->members;
 }
 
-bool check_is_near(const struct machine *m)
+uint64_t check_signed_index(const struct machine *m)
 {
-    const struct view *committed = &m->checker->committed;
-    uint64_t has = view_last(&watched_of(m)->durable);
-    return has + NEAR >= view_last(committed) && has >= view_end(committed)->changed;
+    const uint64_t size = watched_of(m)->heads.largest;
+    return size == 0 ? 0 : model_index_of(m->model, size - 1);
+}
+
+void check_tail_lost(struct machine *m, uint64_t first)
+{
+    struct watched *t = watched_of(m);
+    if (t->durable.count >= t->lost.count) {
+        view_copy(&t->lost, &t->durable, t->durable.count);
+    }
+    if (first < t->durable.count) {
+        t->durable.count = (size_t)first;
+    }
 }
 
 void check_wiped(struct machine *m)

@@ -57,8 +57,11 @@ bool check_is_well(const struct world *w, struct errtext *ret);
 uint32_t check_voters(const struct world *w);
 uint32_t check_members(const struct world *w);
 
-/* Its disk has all but a few of the committed entries, and the configuration in force. */
-bool check_is_near(const struct machine *m);
+/* The entry with the last record that the machine has signed; 0: none. */
+uint64_t check_signed_index(const struct machine *m);
+
+/* Its log has lost the entries from this one on. */
+void check_tail_lost(struct machine *m, uint64_t first);
 
 /* The machine has an empty disk: nothing is expected to be there. */
 void check_wiped(struct machine *m);

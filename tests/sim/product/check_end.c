@@ -77,6 +77,9 @@ static const char *unwell(const struct machine *m)
     if (ledger_head(m->ledger).height != model_height(m->world->model)) {
         return "is behind";
     }
+    if (m->node->lost_tail) {
+        return "still abstains";
+    }
     bool uncovered = institutions_sign(m->world) && !heads_check_covers(m);
     return uncovered ? "has no signed head of all" : NULL;
 }

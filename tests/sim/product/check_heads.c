@@ -210,7 +210,11 @@ void heads_check_started(const struct machine *m)
 {
     uint64_t signed_size = m->node->heads.plan.signed_size;
     uint64_t applied = ledger_head(m->ledger).position;
-    if (applied < signed_size && !ledger_outdated(m->ledger)) {
+    if (m->node->lost_tail && !m->was_incomplete) {
+        violation(m->world, "node %llu abstains although its log is intact",
+                  (unsigned long long)m->id);
+    }
+    if (applied < signed_size && !ledger_outdated(m->ledger) && !m->was_incomplete) {
         violation(m->world, "node %llu starts with %llu records and had signed %llu",
                   (unsigned long long)m->id, (unsigned long long)applied,
                   (unsigned long long)signed_size);

@@ -9,6 +9,7 @@
 #include "tests/sim/product/check.h"
 #include "tests/sim/product/machine.h"
 #include "tests/sim/product/officer.h"
+#include "tests/sim/product/tails.h"
 
 #define TICK_NS (50 * NS_PER_MS)
 
@@ -32,7 +33,7 @@ static const uint32_t MOST[FAULT_COUNT] = {
     [FAULT_UPGRADE] = 1000000,                             /* the officers' pace */
     [FAULT_RECOVER] = 1000000,                             /* recover.c */
     [FAULT_COUNCIL] = 1000000, [FAULT_KEYS] = 1000000,     /* the institutions' pace */
-    [FAULT_JOIN] = 1000000,                                /**/
+    [FAULT_JOIN] = 1000000,    [FAULT_LOG_TAIL] = 30000,   /**/
 };
 
 const char *fault_name(enum sim_fault fault)
@@ -84,7 +85,7 @@ uint32_t faults_profile(const char *name)
     } PROFILES[] = {
         {"calm", ""},
         {"network", "delay,reset,partition,lost-call,pause"},
-        {"disks", "power,slow-disk,bad-disk,full-disk,rot,kill,bad-state,wipe,old-copy"},
+        {"disks", "power,slow-disk,bad-disk,full-disk,rot,kill,bad-state,wipe,old-copy,log-tail"},
         {"crashes", "kill,power,stop,pause"},
         {"members", "member,transfer,wipe,kill,power,partition,reset,stop"},
     };
@@ -198,34 +199,10 @@ static void rot_some(struct world *w)
     size_t at = (size_t)draw_below(&w->random, size);
     const uint8_t bit = (uint8_t)(1u << draw_below(&w->random, 8));
     bytes[at] ^= bit;
-    free(m->rotten_path);
-    m->rotten_path = m->rotten ? NULL : mem_text(oldest);
-    m->rotten_at = at;
-    m->rotten_bit = bit;
     m->rotten = true;
     m->disk_hurt = true;
     w->counts.rots++;
     trace(w, "%llu: a bit of %s flips at %zu", (unsigned long long)m->id, oldest, at);
-}
-
-bool faults_unrot(struct machine *m)
-{
-    const struct world *w = m->world;
-    bool late = false;
-    size_t size = 0;
-    for (uint32_t i = 0; i < w->nodes; i++) {
-        const bool votes = (officer_voters(w) & ~officer_hurt(w)) >> i & 1;
-        late = late || (votes && !check_is_near(w->machines[i]));
-    }
-    const bool one = m->rotten_path != NULL;
-    uint8_t *bytes = late && one ? disk_bytes(&m->disk, m->rotten_path, &size) : NULL;
-    if (bytes == NULL || m->rotten_at >= size) {
-        return false;
-    }
-    bytes[m->rotten_at] ^= m->rotten_bit;
-    m->rotten = false;
-    trace(w, "%llu: its disk is read right again", (unsigned long long)m->id);
-    return true;
 }
 
 static void jump_clock(struct world *w)
@@ -412,6 +389,9 @@ static void happen(struct world *w, enum sim_fault fault)
     case FAULT_OLD_COPY:
         old_copy(w);
         break;
+    case FAULT_LOG_TAIL:
+        tails_fault(w);
+        break;
     case FAULT_LOST_CALL: /* seam_grpc.c */
     case FAULT_MEMBER:    /* officer.c */
     case FAULT_TRANSFER:
@@ -430,13 +410,14 @@ static void happen(struct world *w, enum sim_fault fault)
 /* What came later has a stream of its own: so older seeds give the histories that they gave. */
 static uint64_t *stream_of(struct world *w, enum sim_fault f)
 {
-    return f == FAULT_OLD_COPY  ? &w->random_copy
-           : f == FAULT_UPGRADE ? &w->random_level
-           : f == FAULT_RECOVER ? &w->random_recover
-           : f == FAULT_COUNCIL ? &w->random_council
-           : f == FAULT_KEYS    ? &w->random_keys
-           : f == FAULT_JOIN    ? &w->random_join
-                                : &w->random;
+    return f == FAULT_OLD_COPY   ? &w->random_copy
+           : f == FAULT_UPGRADE  ? &w->random_level
+           : f == FAULT_RECOVER  ? &w->random_recover
+           : f == FAULT_COUNCIL  ? &w->random_council
+           : f == FAULT_KEYS     ? &w->random_keys
+           : f == FAULT_JOIN     ? &w->random_join
+           : f == FAULT_LOG_TAIL ? &w->random_tail
+                                 : &w->random;
 }
 
 static void on_tick(struct happening *event)
@@ -447,7 +428,8 @@ static void on_tick(struct happening *event)
         return;
     }
     for (enum sim_fault f = 0; f < FAULT_COUNT; f++) {
-        bool own = f == FAULT_MEMBER || f == FAULT_TRANSFER || f >= FAULT_UPGRADE;
+        bool own =
+            f == FAULT_MEMBER || f == FAULT_TRANSFER || (f >= FAULT_UPGRADE && f <= FAULT_JOIN);
         if (!own && draw_chance(stream_of(w, f), w->chance[f])) {
             happen(w, f);
         }

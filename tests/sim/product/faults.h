@@ -19,8 +19,4 @@ uint32_t faults_profile(const char *name);
 /* "rot": static text. */
 const char *fault_name(enum sim_fault fault);
 
-/* Damage was found, while another voter is far behind, who needs a checkpoint that a majority
- * confirms: it was a read that went wrong. False: it stays. */
-bool faults_unrot(struct machine *m);
-
 #endif

@@ -8,10 +8,12 @@
 #include "proto/service.h"
 #include "server/parts.h"
 #include "server/service/status.h"
+#include "tests/sim/product/check.h"
 #include "tests/sim/product/fixture.h"
 #include "tests/sim/product/model.h"
 #include "tests/sim/product/rpc.h"
 #include "tests/sim/product/signing.h"
+#include "tests/sim/product/tails.h"
 
 #define COMMIT_BOUND_NS (20 * NS_PER_S)
 #define DETECTED_NS (16 * NS_PER_S) /* after which every status must reflect a fault */
@@ -181,6 +183,7 @@ static void send_large(struct world *w, uint32_t healthy)
 struct claims {
     uint32_t failures_survived;
     uint64_t term;
+    bool has_quorum;
 };
 
 static void read_status(struct machine *m, void *arg)
@@ -190,6 +193,7 @@ static void read_status(struct machine *m, void *arg)
     struct arena a;
     arena_init(&a, 1 << 20);
     status_make(m->node, &a, &r);
+    c->has_quorum = c->has_quorum || r.health != HEALTH_NO_QUORUM;
     c->term = r.term > c->term ? r.term : c->term;
     if (r.failures_survived > c->failures_survived) {
         c->failures_survived = r.failures_survived;
@@ -256,6 +260,64 @@ static void run_failures(struct world *w, uint32_t healthy)
     expect_commits(w, healthy, 1, "status promised to survive these failures");
 }
 
+/* Crashes so many of the running machines, and returns them. */
+static uint32_t stop_some(struct world *w, uint32_t *running, uint32_t count)
+{
+    const uint32_t before = *running;
+    for (uint32_t i = 0; i < count; i++) {
+        struct machine *victim = take_victim(w, running);
+        victim->off = true;
+        machine_crash(victim, true);
+    }
+    return before & ~*running;
+}
+
+static void start_all(struct world *w, uint32_t set)
+{
+    for (uint32_t i = 0; i < w->nodes; i++) {
+        if ((set >> i & 1) != 0) {
+            w->machines[i]->off = false;
+            machine_start_after(w->machines[i], draw_below(&w->random, NS_PER_S));
+        }
+    }
+}
+
+/* Of the stopped machines, damages those where it can, and returns them. */
+static uint32_t damage_signed_tails(struct world *w, uint32_t stopped)
+{
+    uint32_t damaged = 0;
+    for (uint32_t i = 0; i < w->nodes; i++) {
+        struct machine *m = w->machines[i];
+        if ((stopped >> i & 1) != 0 && tails_damage(m, check_signed_index(m))) {
+            damaged |= UINT32_C(1) << i;
+        }
+    }
+    return damaged;
+}
+
+/* A bare majority commits, and all of it but one node fails just as the lagging rest returns. */
+static void run_lagging(struct world *w, uint32_t running)
+{
+    const uint32_t lagging = stop_some(w, &running, w->nodes / 2);
+    expect_commits(w, running, NS_PER_S * (2 + draw_below(&w->random, 15)), "a majority runs");
+    const uint32_t stopped = stop_some(w, &running, w->nodes / 2);
+    const uint32_t intact = running;
+    start_all(w, lagging);
+    w->counts.lagging_quorums++;
+    if (draw_below(&w->random, 2) == 0) {
+        (void)stop_some(w, &running, 1);
+        start_all(w, damage_signed_tails(w, stopped));
+        const uint64_t until_ns = w->now_ns + 6 * NS_PER_S; /* several elections */
+        while (w->now_ns < until_ns && world_step(w)) {
+        }
+        if (read_claims(w).has_quorum) {
+            violation(w, "status claims a quorum of lagging and damaged nodes");
+        }
+        start_all(w, intact);
+    }
+    expect_commits(w, intact | lagging, 1, "an undamaged majority is connected");
+}
+
 /* One link is up for over a second before its first frames, which state the peer's level. */
 static void start_slowly(struct world *w)
 {
@@ -274,7 +336,9 @@ void liveness_run(struct world *w)
     const uint32_t all = (UINT32_C(1) << w->nodes) - 1;
     start_slowly(w);
     expect_commits(w, all, 2 * NS_PER_S, "all nodes are healthy");
-    if (draw_below(&w->random, 5) == 0) {
+    if (w->options.lagging) {
+        run_lagging(w, all);
+    } else if (draw_below(&w->random, 5) == 0) {
         run_slow(w, all);
     } else {
         run_failures(w, all);

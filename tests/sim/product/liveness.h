@@ -2,7 +2,8 @@
  *
  *  1. A healthy, connected majority commits within a bound.
  *  2. If any node reports that the ledger survives N failures, it does when N are injected.
- *  3. Slow links, or equally slow disks, cause no election and no clock alarm. */
+ *  3. Slow links, or equally slow disks, cause no election and no clock alarm.
+ *  4. With --lagging: lagging voters and one intact log suffice; damaged logs do not. */
 #ifndef TESTS_SIM_PRODUCT_LIVENESS_H
 #define TESTS_SIM_PRODUCT_LIVENESS_H
 

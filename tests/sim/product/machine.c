@@ -13,10 +13,10 @@
 #include "tests/sim/product/check.h"
 #include "tests/sim/product/check_heads.h"
 #include "tests/sim/product/edge.h"
-#include "tests/sim/product/faults.h"
 #include "tests/sim/product/fixture.h"
 #include "tests/sim/product/officer.h"
 #include "tests/sim/product/releases.h"
+#include "tests/sim/product/tails.h"
 
 enum { CONFIG_ELECTION_MS = 1000, CONFIG_HEARTBEAT_MS = 100 };
 
@@ -417,6 +417,7 @@ static void on_turn(struct happening *event)
         return;
     }
     check_turn(m);
+    tails_turn(m);
     if (result.stopped) {
         ended(m);
     } else {
@@ -522,7 +523,7 @@ static void not_opened(struct machine *m, const struct opening *o)
     bool nobody = m->wiped && m->epoch > 1 && !m->joins &&
                   (err_is(o->e, ERR_INVALID) || err_is(o->e, ERR_NOT_FOUND));
     trace(w, "%llu cannot start: %s", (unsigned long long)m->id, o->why.text);
-    if (nobody || (damaged && !faults_unrot(m))) {
+    if (nobody || damaged) {
         m->ruined = true;
         w->counts.recognised += nobody;
         check_gone(m);
@@ -630,7 +631,6 @@ void machine_free(struct machine *m)
     }
     inputs_drop(m);
     free(m->bootstrap);
-    free(m->rotten_path);
     disk_done(&m->disk);
     kv_disk_free(m->kv_disk);
     backup_free(m->backup);

@@ -58,26 +58,25 @@ struct machine {
     uint64_t sync_ns;        /* how long a sync takes about */
     uint64_t stalled_until_ns;
     bool log_hangs, state_hangs, marker_hangs, snapshot_hangs; /* liveness.h */
-    uint64_t full_until_ns; /* its disk has no space until then */
-    bool disk_hurt;         /* a fault of its disk may stop the process */
-    bool rotten;            /* bits were flipped */
-    char *rotten_path;      /* owned: if it was one, where; else NULL */
-    size_t rotten_at;
-    uint8_t rotten_bit;
-    bool ruined;            /* it will not come back */
-    bool wiped;             /* it came back under its old number, and its disk had forgotten */
-    bool gone;              /* its node was removed, and it has stopped for that */
-    bool joins, joined;     /* it did not found the network; it was level once */
-    uint64_t handed_ns;     /* when it last handed over because its disk is slow; its own time */
-    size_t believed;        /* rows that this process took from others */
-    uint32_t met;           /* bit number: nodes whose disks it knows */
-    char *bootstrap;        /* owned: the node table that it joins with */
-    bool wants_table;       /* its log has asked the operator for one */
-    uint64_t kv_fault;      /* calls to the state database until one fails; 0: none does */
-    bool kv_fault_reads;    /* calls that read, else those that write */
-    bool old_release;       /* its release knows level 1 alone */
-    bool went_back;         /* ... and it had a newer one before */
-    uint64_t old_since_ns;  /* when it got the release that it has */
+    uint64_t full_until_ns;   /* its disk has no space until then */
+    bool disk_hurt;           /* a fault of its disk may stop the process */
+    bool rotten;              /* bits were flipped */
+    uint64_t tail_lost_until; /* tails.h: the committed entry that it must regain; 0: none */
+    bool was_incomplete;      /* its log has lost its tail at some time */
+    bool ruined;              /* it will not come back */
+    bool wiped;               /* it came back under its old number, and its disk had forgotten */
+    bool gone;                /* its node was removed, and it has stopped for that */
+    bool joins, joined;       /* it did not found the network; it was level once */
+    uint64_t handed_ns;       /* when it last handed over because its disk is slow; its own time */
+    size_t believed;          /* rows that this process took from others */
+    uint32_t met;             /* bit number: nodes whose disks it knows */
+    char *bootstrap;          /* owned: the node table that it joins with */
+    bool wants_table;         /* its log has asked the operator for one */
+    uint64_t kv_fault;        /* calls to the state database until one fails; 0: none does */
+    bool kv_fault_reads;      /* calls that read, else those that write */
+    bool old_release;         /* its release knows level 1 alone */
+    bool went_back;           /* ... and it had a newer one before */
+    uint64_t old_since_ns;    /* when it got the release that it has */
 
     /* process */
     struct node *node;

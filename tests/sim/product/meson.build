@@ -13,7 +13,7 @@ endforeach
 sim_sources = files(
   'backup.c', 'bootstrap.c', 'check.c', 'check_end.c', 'check_heads.c', 'client.c', 'council.c', 'council_book.c', 'deeds.c', 'directed.c', 'disk.c', 'faults.c', 'fixture.c', 'keepers.c', 'keyring.c', 'kv_store.c', 'machine.c', 'model.c', 'officer.c', 'polls.c', 'recover.c', 'releases.c', 'roster.c', 'seam_cert.c', 'seam_edge.c',
   'seam_grpc.c', 'seam_kv.c', 'seam_kv_peek.c', 'seam_log.c', 'seam_loop.c', 'seam_peer.c', 'seam_probe.c', 'seam_product.c',
-  'liveness.c', 'seeds.c', 'signing.c', 'sim.c', 'view.c', 'world.c',
+  'liveness.c', 'seeds.c', 'signing.c', 'sim.c', 'tails.c', 'view.c', 'world.c',
 )
 
 sim_product = executable(
@@ -39,6 +39,7 @@ foreach name : [
   'govern_nodes_remove_all', 'govern_recover_check', 'headkeys_set', 'logstore_peek',
   'recovery_source_furthest', 'watch_request_decode',
   'consensus_arriving', 'mesh_healthy_voters', 'slow_link_first_unsent', 'step_down_second',
+  'lost_tail_record', 'resend_acknowledged', 'signatures_confirm',
   'deed_quorum', 'govern_apply', 'govern_vote', 'ledger_institutions', 'request_check', 'settings_load',
 ]
   bug_wraps += '-Wl,--wrap=' + name
@@ -103,6 +104,23 @@ test(
   args: ['--liveness', '--level', '3', '--count', sim_sanitized ? '10' : '100'],
   suite: 'sim',
   timeout: 300,
+)
+
+# Voters stop, or lose their log tails, while the others lag.
+test(
+  'product_lagging',
+  sim_product,
+  args: ['--lagging', '--level', '3', '--count', sim_sanitized ? '6' : '40'],
+  suite: 'sim',
+  timeout: 300,
+)
+
+# A returning voter needs a snapshot whose other signer is down.
+test(
+  'product_snapshot_signer_down',
+  sim_product,
+  args: ['--level', '3', '--seed', '7310022'],
+  suite: 'sim',
 )
 
 # The leader's log and its successor's state hang at the same time.
@@ -232,6 +250,21 @@ foreach bug : sim_sanitized ? [] : ['stalled-leads', 'stalled-counts', 'bytes-ig
     'product_bug_' + bug,
     sim_bugs,
     args: ['--bug', bug, '--liveness', '--level', '2', '--count', '100'],
+    suite: 'sim',
+    timeout: 600,
+  )
+endforeach
+
+# Those of lagging voters and lost log tails.
+foreach bug : sim_sanitized ? [] : [
+  ['incomplete-votes', '--lagging'],
+  ['signatures-ignored', '--lagging'],
+  ['tail-unrestored', '--profile', 'disks'],
+]
+  test(
+    'product_bug_' + bug[0],
+    sim_bugs,
+    args: ['--level', '3', '--count', '100', '--bug'] + bug,
     suite: 'sim',
     timeout: 600,
   )

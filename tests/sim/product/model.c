@@ -607,3 +607,9 @@ void model_check_record(struct model *model, const struct watch_entry *entry)
                   (unsigned long long)entry->position, (unsigned long long)entry->height);
     }
 }
+
+uint64_t model_index_of(const struct model *model, uint64_t position)
+{
+    require(position < model->slot_count);
+    return model->levels[model->slots[position].height].raft_index;
+}

@@ -87,6 +87,9 @@ bool model_request_at(const struct model *model, uint64_t position, uint64_t *re
 /* The block that has this record; false: there is no such record any more. */
 bool model_block_of(const struct model *model, uint64_t position, uint8_t ret_hash[32]);
 
+/* The Raft index of the block that has this record. */
+uint64_t model_index_of(const struct model *model, uint64_t position);
+
 /* A client was told of a record. */
 void model_check_record(struct model *model, const struct watch_entry *entry);
 

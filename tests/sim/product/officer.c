@@ -14,6 +14,7 @@
 #include "tests/sim/product/releases.h"
 #include "tests/sim/product/rpc.h"
 #include "tests/sim/product/signing.h"
+#include "tests/sim/product/tails.h"
 
 enum {
     ATTEMPTS_MAX = 8,
@@ -123,15 +124,7 @@ static bool is_settled(const struct world *w)
 
 bool officer_may_lose(const struct world *w, const struct machine *m)
 {
-    uint32_t hurt = officer_hurt(w) | bit(m->number + 1);
-    /* Whoever is far behind needs a checkpoint that a majority confirms: that majority must be
-     * there without it. */
-    for (uint64_t id = 1; id <= w->nodes; id++) {
-        bool votes = ((officer_voters(w) & ~hurt) & bit(id)) != 0;
-        if (votes && !check_is_near(w->machines[id - 1])) {
-            return false;
-        }
-    }
+    uint32_t hurt = officer_hurt(w) | tails_lost(w) | bit(m->number + 1);
     return is_settled(w) && w->officer->request == 0 && has_quorum(officer_voters(w), hurt);
 }
 
@@ -295,8 +288,7 @@ void officer_help(struct world *w)
                       (m->wants_table || !knows_two_voters(w, m));
         if (!behind || j->behind_ns == 0) {
             j->behind_ns = behind ? w->now_ns : 0;
-        } else if ((m->wants_table ||
-                    (!j->helped && w->now_ns - j->behind_ns > HELPED_AFTER_NS)) &&
+        } else if ((m->wants_table || (!j->helped && w->now_ns - j->behind_ns > HELPED_AFTER_NS)) &&
                    officer_wish(w, i) != LEDGER_WISH_REMOVED) {
             trace(w, "node %llu is given a table", (unsigned long long)m->id);
             m->wants_table = false;
@@ -333,6 +325,9 @@ static bool is_safe(const struct sim_officer *o, enum member_what what, uint64_t
     const struct world *w = o->world;
     uint32_t voters = officer_voters(w);
     uint32_t hurt = officer_hurt(w);
+    if ((tails_lost(w) & ~hurt & officer_members(w)) != 0) {
+        return what == MEMBER_ADD; /* fewer voters might be unable to elect a leader */
+    }
     switch (what) {
     case MEMBER_ADD:
         return true;

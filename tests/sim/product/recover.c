@@ -68,7 +68,7 @@ static bool has_blocks(const struct machine *m)
 static bool is_sound(const struct machine *m)
 {
     return !m->ruined && !m->wiped && !m->rotten && !m->gone && m->life > 0 &&
-           (!m->joins || m->joined);
+           m->tail_lost_until == 0 && (!m->joins || m->joined);
 }
 
 static void burn(struct world *w, uint32_t set)

@@ -43,6 +43,7 @@ static const char HELP[] =
     "  --wrong-clock  the leader's clock becomes wrong; the ledger's time must not\n"
     "  --burn         twice all machines but one burn; the ledger must go on (with calm)\n"
     "  --liveness     hung disks, slow and cut links alone; a healthy majority must commit\n"
+    "  --lagging      voters stop or lose their log tails while the others lag\n"
     "  --trace        every step on standard output: the same bytes for the same seed\n"
     "  --minimise     finds fewer steps, nodes and faults with which the seed still fails, and\n"
     "                 prints the command\n"
@@ -149,6 +150,7 @@ static void history(const struct options *o, struct fixture *fixtures[], struct 
     w.random_council = w.random_member ^ UINT64_C(0x6969696969696969);
     w.random_keys = w.random_member ^ UINT64_C(0x9696969696969696);
     w.random_join = ~w.random_keys;
+    w.random_tail = ~w.random_level;
     arena_init(&w.signed_anew, SIGNED_BYTES_MAX);
     w.founders = o->nodes != 0 ? o->nodes : 3 + 2 * (uint32_t)(draw_below(&w.random, 8) / 3);
     w.nodes = w.begun = w.founders;
@@ -269,7 +271,8 @@ static bool take_flag(struct run *run, const char *name)
         fputs(HELP, stdout);
         exit(0);
     }
-    if (strcmp(name, "--liveness") == 0) {
+    if (strcmp(name, "--liveness") == 0 || strcmp(name, "--lagging") == 0) {
+        run->options.lagging = strcmp(name, "--lagging") == 0;
         run->options.liveness = true;
         run->options.off |= faults_profile("calm");
         return true;

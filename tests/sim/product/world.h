@@ -69,7 +69,8 @@ enum {
     X(RECOVER, "recover")     /* a majority of machines burns, and new ones take their place */    \
     X(COUNCIL, "council")     /* from level 2 on institutions vote on settings */                  \
     X(KEYS, "keys")           /* they exchange their keys, and lose some */                        \
-    X(JOIN, "join")           /* ... and let others join and leave */
+    X(JOIN, "join")           /* ... and let others join and leave */                              \
+    X(LOG_TAIL, "log-tail")   /* the last synced writes of a log are lost in a crash */
 
 enum sim_fault {
 #define SIM_FAULT_ENUM(name, text) FAULT_##name,
@@ -89,6 +90,7 @@ struct options {
     bool wrong_clock; /* the same */
     bool burn;        /* the same */
     bool liveness;    /* liveness.h */
+    bool lagging;     /* the same */
     bool expected;    /* a violation is what is looked for */
     uint64_t first;   /* seed of the first history of this run */
 };
@@ -135,6 +137,9 @@ struct sim_recovery;
     X(full_states, "state database refused: full")                                                 \
     X(busy_states, "state database busy")                                                          \
     X(rots, "bits flipped")                                                                        \
+    X(tails, "log tails lost")                                                                     \
+    X(tails_restored, "... and restored by a leader")                                              \
+    X(lagging_quorums, "voters stopped while the others lagged")                                   \
     X(disk_stops, "stopped by its own disk")                                                       \
     X(elections, "elections")                                                                      \
     X(blocks, "blocks")                                                                            \
@@ -222,8 +227,8 @@ struct world {
     uint64_t steps;    /* done */
     uint64_t sequence; /* of the next event: equal times run in order of making */
     uint64_t random, random_net, random_product, random_work, random_member, random_store,
-        random_copy, random_level, random_recover, random_council, random_keys,
-        random_join; /* streams of their own */
+        random_copy, random_level, random_recover, random_council, random_keys, random_join,
+        random_tail; /* streams of their own */
     struct happening **heap;
     size_t heap_count, heap_capacity;
     uint32_t founders; /* institutions, each with a node in the genesis */
