@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { codesOf, finish, recount, replay } from "./ballot_replay.mjs";
+import { expect } from "./expect.mjs";
 import { step } from "./journey.mjs";
 import { PHONE, play } from "./stage.mjs";
 
@@ -59,7 +60,7 @@ async function voteAgain(stage, page) {
   await page.press("ballot.cast");
   await page.sees("ballot.recorded");
   assert.equal(new Set(attempts).size, 1);
-  assert.notEqual(await trackerOn(page), first);
+  await expect.poll(() => trackerOn(page)).not.toBe(first);
   stage.ok("a second vote survives an outage and a reload with the same bytes");
   return trackerOn(page);
 }
@@ -96,7 +97,7 @@ async function result(stage, tracker) {
   await page.enter("ballot.code", ` ${code.replaceAll("-", " ")} `);
   await page.press("ballot.continue");
   await page.sees("ballot.counted");
-  assert.equal(await trackerOn(page), tracker);
+  await expect.poll(() => trackerOn(page)).toEqual(tracker);
   assert.match(recount((await page.saved("ballot.archive.save")).path, tracker), /from 7 of 12/);
   stage.ok("belenios-tool accepts the downloaded archive, with Chromium's ballots");
 }

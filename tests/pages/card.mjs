@@ -5,6 +5,7 @@ import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { altered, BAD_TOKENS, encode, sha256, verifyElsewhere } from "./card_tokens.mjs";
+import { expect } from "./expect.mjs";
 import { step } from "./journey.mjs";
 import { qrPicture, readPicture, scanImage } from "./qr.mjs";
 import { PHONE, play } from "./stage.mjs";
@@ -65,9 +66,9 @@ async function makeCard(stage, page, [child, own]) {
   return printed;
 }
 
-async function expect(page, verdict, why) {
-  const shown = await page.locator(".notice:focus .verdict strong").innerText();
-  assert.equal(shown, page.t(`check.${verdict}`), why);
+async function seesVerdict(page, verdict, why) {
+  const shown = page.locator(".notice:focus .verdict strong");
+  await expect(shown, why).toHaveText(page.t(`check.${verdict}`));
 }
 
 /** As a hand scanner does. */
@@ -75,7 +76,7 @@ async function scan(page, text, verdict, why) {
   await page.press("check.card.next");
   await page.enter("qr.typed", text);
   await page.keyboard.press("Enter");
-  await expect(page, verdict, why);
+  await seesVerdict(page, verdict, why);
 }
 
 /** In the page: a camera that is pointed at this picture. */
@@ -93,7 +94,7 @@ async function aimCamera(bytes) {
 async function receive(stage, desk, printed, onPhone) {
   await step(stage, desk, "check-card");
   await scanImage(desk, printed);
-  await expect(desk, "valid");
+  await seesVerdict(desk, "valid");
   for (const text of [CHILD.name, PARENT.name, "14 maart 2015", "Ouder"]) await desk.sees(text);
   await step(stage, desk, "check-valid");
   const saved = readFileSync((await desk.saved("check.save")).path, "utf8");
@@ -104,8 +105,8 @@ async function receive(stage, desk, printed, onPhone) {
   await desk.press("check.card.next");
   await desk.evaluate(aimCamera, [...onPhone]);
   await desk.press("qr.camera");
-  await expect(desk, "valid");
-  assert.ok(!(await desk.evaluate(() => window.camera.active)), "the camera is turned off");
+  await seesVerdict(desk, "valid");
+  await expect.poll(() => desk.evaluate("camera.active"), "the camera is turned off").toBe(false);
   stage.ok("the card is valid from paper and by camera; @sd-jwt and jose accept the saved tokens");
 }
 
@@ -166,7 +167,7 @@ async function badAnswers(stage, desk, card) {
   await desk.unroute("**/desk/credential");
   await desk.keyboard.type("https://kaart.example/\n"); // while "valid" is still shown
   await desk.sees("check.card.other");
-  await expect(desk, "card.other");
+  await seesVerdict(desk, "card.other");
   stage.ok("altered cards, bad tokens and a minority's yes are never valid");
 }
 
@@ -298,7 +299,7 @@ async function newSlip(stage, mother, card) {
   await register([random(16)]);
   await mother.press("card.all");
   await mother.sees("card.outdated");
-  assert.equal(await mother.control("card.show").count(), 0);
+  await expect(mother.control("card.show")).toHaveCount(0);
   await register(card.split("~").slice(1, 3));
   await mother.reload();
   await mother.control("card.show").waitFor();

@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { expect } from "./expect.mjs";
 import { anyEvent, complains, receipt, row, signedByTwo, within } from "./forms.mjs";
 import { play } from "./stage.mjs";
 
@@ -341,8 +342,9 @@ async function dismissed(b, proposer, confirmer) {
 async function amended(holder) {
   await ledger.submit(CARE, "amend", { id: "A", amount: "6000 EUR" });
   await holder.go("#/care");
-  const card = await holder.locator(".card", { hasText: "Budget of holder.a" }).innerText();
-  assert.deepEqual(card.match(/€[\d,.]+/g), ["€1,243.13", "€0.00"]);
+  const card = holder.locator(".card", { hasText: "Budget of holder.a" });
+  const amounts = async () => (await card.innerText()).match(/€[\d,.]+/g);
+  await expect.poll(amounts).toEqual(["€1,243.13", "€0.00"]);
   await holder.sees("care.budget.unknown", { funder: OFFICE });
   stage.ok("after a cut the holder sees no outdated amount");
 }

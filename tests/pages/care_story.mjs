@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { expect } from "./expect.mjs";
 import { comeBack, signUp, step } from "./journey.mjs";
 import { play } from "./stage.mjs";
 
@@ -131,7 +132,7 @@ async function firstMonth(bram, mother) {
     await bram.control("forms.check").click();
     await bram.control("care.sign.hand_over").waitFor();
     await leave();
-    assert.ok(await box(bram, dayOf(month, 18)).isChecked());
+    await expect(box(bram, dayOf(month, 18))).toBeChecked();
     await bram.sees("care.hours.total", { hours: "9 uur", count: 3 });
   }
   await look(bram, "08-calendar");
@@ -162,7 +163,7 @@ async function refusedInPart(bram, mother, father) {
   await bram.press("care.hours.for");
   await bram.press("care.hours.copy");
   await bram.sees("care.hours.total", { hours: "6 uur", count: 2 });
-  assert.ok(await box(bram, copied).isChecked());
+  await expect(box(bram, copied)).toBeChecked();
   await bram.press(box(bram, dayOf(month, 25)));
   await bram.press("care.hours.exceptions");
   await bram.enter(bram.getByRole("textbox", { name: dayName(dayOf(month, 25)) }), "4:30");
@@ -178,7 +179,7 @@ async function refusedInPart(bram, mother, father) {
   await home(bram);
   await bram.press(bram.locator("h3 a").first());
   await bram.sees("care:code.R11");
-  assert.equal(await bram.control("care:event.object").count(), 0);
+  await expect(bram.control("care:event.object")).toHaveCount(0);
   await look(bram, "13-why");
 
   await home(father);
@@ -332,7 +333,7 @@ async function budgets(office, parents) {
     await page.sees("care.recovery");
     await page.sees("care.payout.paid");
     await look(page, "28-after-cut");
-    assert.equal(await page.locator(".figure strong").innerText(), euros(left));
+    await expect(page.locator(".figure strong")).toHaveText(euros(left));
     texts.push(await page.locator("main").innerText());
   }
   assert.equal(texts[0], texts[1]);
@@ -349,7 +350,7 @@ async function predictedRefusal(mother, left) {
   await mother.press("forms.check");
   await mother.sees("care:code.R14");
   const primary = mother.locator("main .primary").filter({ visible: true });
-  assert.deepEqual(await primary.allInnerTexts(), [mother.t("forms.change")]);
+  await expect(primary).toHaveText([mother.t("forms.change")]);
   await look(mother, "29-refusal");
   stage.ok("after a predicted refusal, the primary button changes the claim");
 }
@@ -370,7 +371,7 @@ async function delegate(mother) {
   await look(mother, "32-mandates");
   const aunt = await byLetter(AUNT);
   await aunt.sees("care.budget", { holder: "Noor de Vries" });
-  assert.equal(await aunt.control("care.hours").count(), 0);
+  await expect(aunt.control("care.hours")).toHaveCount(0);
   stage.ok("a relative who may only view sees the budget, and no action");
 }
 

@@ -1,6 +1,5 @@
 // The case view on the ledger of `deploy/demo market`: trader, voter, council and an own contract.
 // The ledger starts three hours in the past and then catches up, so that auctions and votes close.
-import assert from "node:assert/strict";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,6 +7,7 @@ import { proposeValue } from "./cases_council.mjs";
 import { placeOrders, settle, useBank } from "./cases_market.mjs";
 import { ownContract } from "./cases_tutorial.mjs";
 import { castBallot, putMotion, readResult } from "./cases_vote.mjs";
+import { expect } from "./expect.mjs";
 import { BUILD } from "./lab.mjs";
 import { play } from "./stage.mjs";
 
@@ -38,7 +38,7 @@ async function deliveredViews(stage, page) {
   for (const name of names) {
     await page.go(`#/cases/${name}/check`);
     await page.sees(files.get(name).replace(".rules", ".ui.json"));
-    assert.deepEqual(await page.locator("main code").allTextContents(), [], name);
+    await expect(page.locator("main code"), name).toHaveText([]);
   }
   stage.ok(`the ${names.length} delivered views fit their contracts`);
 }

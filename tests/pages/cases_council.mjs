@@ -1,5 +1,6 @@
 // One institution proposes a new value in the page; another reads it as a sentence and agrees.
 import assert from "node:assert/strict";
+import { expect } from "./expect.mjs";
 import { step } from "./journey.mjs";
 
 const MARKET = "marche.canal";
@@ -28,7 +29,7 @@ export async function proposeValue(stage) {
   const other = await stage.staff({ lang: "fr", node: "energie", at });
   await other.sees("council.term", change);
   await other.sees("council.origin.policy");
-  assert.equal(await other.locator("code, pre").filter({ visible: true }).count(), 0);
+  await expect(other.locator("code, pre").filter({ visible: true })).toHaveCount(0);
   await step(stage, other, "council-sentence");
   await other.press("council.yes");
   await other.upload("council.vote.key", stage.path("energie/keys/governance.key"));

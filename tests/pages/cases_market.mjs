@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { link, rowsOf, signAndReturn } from "./cases_steps.mjs";
+import { expect } from "./expect.mjs";
 import { step } from "./journey.mjs";
 
 const MARKET = "marche.canal";
@@ -37,7 +38,7 @@ export async function placeOrders(stage, page, operator) {
   await page.press(rowsOf(page, "market:view.orders").last().getByRole("link"));
   await signAndReturn(page);
   await page.sees("48,20 €");
-  assert.equal(await rowsOf(page, "market:view.orders").count(), 3);
+  await expect(rowsOf(page, "market:view.orders")).toHaveCount(3);
   await step(stage, page, "market-orders");
   stage.ok("one order covers an hour, all of it or nothing; a part is cancelled from its row");
 

@@ -1,8 +1,8 @@
 // The tutorial's contract gets its pages from the tutorial's presentation file.
-import assert from "node:assert/strict";
 import { appendFileSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { link, signAndReturn, submit } from "./cases_steps.mjs";
+import { expect } from "./expect.mjs";
 
 const CONTRACT = "purse.village";
 
@@ -18,11 +18,11 @@ async function longList(stage, office) {
   await (await ledger.prepareMany(Array.from({ length: 1200 }, admit))).send();
   await office.press("cases.more");
   await office.sees("v1058");
-  assert.equal(await office.locator("tbody tr").count(), 60);
+  await expect(office.locator("tbody tr")).toHaveCount(60);
   await office.enter("cases.search.in", "V2199");
   await office.press("cases.search");
   await office.sees("v2199");
-  assert.equal(await office.locator("tbody tr").count(), 1);
+  await expect(office.locator("tbody tr")).toHaveCount(1);
   stage.ok("a long list is paged, and searched to its end");
 }
 
@@ -46,7 +46,7 @@ async function expressions(stage, page) {
   const named = Object.fromEntries(Object.keys(expected).map((text, at) => [`v${at}`, text]));
   await withView(page, [{ name: "values", let: named, facts: Object.keys(named) }]);
   await page.sees("Values");
-  assert.deepEqual(await page.locator("main dd").allTextContents(), Object.values(expected));
+  await expect(page.locator("main dd")).toHaveText(Object.values(expected));
   stage.ok("expressions compute exactly, and others' data count as absent");
 }
 
@@ -78,7 +78,7 @@ export async function ownContract(stage) {
   await submit(office);
   const ann = await stage.signIn("ann");
   await ann.sees("cases.attention.none");
-  assert.equal(await ann.locator("main a").count(), 0, "she has nothing to do yet");
+  await expect(ann.locator("main a"), "she has nothing to do yet").toHaveCount(0);
   await office.press(link(office, "Pay in"));
   await office.enter("arg.amount", "12");
   await submit(office);

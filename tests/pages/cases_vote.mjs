@@ -1,6 +1,7 @@
 // An open vote: the clerk puts a motion, the roll is imported, a member votes and reads the result.
 import assert from "node:assert/strict";
 import { link, rowsOf, signAndReturn, submit } from "./cases_steps.mjs";
+import { expect } from "./expect.mjs";
 import { step } from "./journey.mjs";
 
 const VOTES = "votes.canal";
@@ -57,7 +58,7 @@ export async function castBallot(stage, page) {
   await page.press("shell.back");
   await rowsOf(page, "vote:view.motions").filter({ hasText: "Oui" }).waitFor();
   assert.equal(await page.getByText(ROOF).count(), 0, "she is not on that roll");
-  assert.equal(await page.control("vote:event.put").count(), 0);
+  await expect(page.control("vote:event.put")).toHaveCount(0);
   await page.go("#/forms");
   await page.sees("forms.elsewhere");
   await page.press("cases.title");
@@ -70,9 +71,9 @@ export async function readResult(stage, page) {
   await page.press(link(page, BATTERY));
   await page.sees("vote:view.result");
   await page.sees("vote:choice.accepted");
-  assert.deepEqual(await page.locator(".figure strong").allTextContents(), ["1", "0", "1"]);
-  assert.equal(await rowsOf(page, "vote:view.ballots").count(), 2);
-  assert.equal(await page.control("vote:event.recast").count(), 0);
+  await expect(page.locator(".figure strong")).toHaveText(["1", "0", "1"]);
+  await expect(rowsOf(page, "vote:view.ballots")).toHaveCount(2);
+  await expect(page.control("vote:event.recast")).toHaveCount(0);
   await step(stage, page, "vote-result");
   stage.ok("after the close she reads the result and can recount it");
 }

@@ -7,6 +7,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fromBinary } from "@bufbuild/protobuf";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
+import { expect } from "./expect.mjs";
 import { play } from "./stage.mjs";
 
 const [OWN, GRID] = ["pmo.roquefort", "enedis"];
@@ -127,7 +128,7 @@ async function admit(stage, page, data) {
   await stage.run("import", "members", data.members, "--contract", TWIN, "--same-person", "*");
   await page.upload("community.list.file", data.members);
   await page.sees("community.taken");
-  assert.equal(await page.control("community.list.admit").count(), 0);
+  await expect(page.control("community.list.admit")).toHaveCount(0);
   for (const name of data.meters) {
     await page.press(page.getByLabel(page.t("community.ask.same-person", { name })));
   }
@@ -174,7 +175,7 @@ async function tamper(page, change) {
   await page.route("**/desk/import-readings", altered, { times: 1 });
   await page.press("community.check_again");
   await page.sees("community.mismatch");
-  assert.equal(await page.control("community.record").count(), 0);
+  await expect(page.control("community.record")).toHaveCount(0);
   await page.press("shell.again");
   await page.control("community.record").waitFor();
 }
@@ -244,7 +245,7 @@ async function bills(stage, page, data) {
     const row = page.locator(".community-gaps > li", { hasText: new RegExp(`^${meter} `) });
     return Number(digits((await row.locator(".community-lacks").textContent()).split("(")[0]));
   };
-  assert.equal((await lacking("c03")) - (await lacking("c01")), 8);
+  await expect.poll(async () => (await lacking("c03")) - (await lacking("c01"))).toBe(8);
   await closeMonth(stage, page, data, "community.close");
   await page.upload("community.people", data.people);
   await page.press("community.bills.make");
@@ -266,7 +267,7 @@ async function correct(stage, page, manager, data) {
   await page.upload("community.files", file);
   await page.sees("community.mapping.saved");
   await page.press(page.getByLabel(page.t("community.ask.leave-out", { name: "c999" })));
-  assert.equal(await page.field("community.ask.unit").count(), 0);
+  await expect(page.field("community.ask.unit")).toHaveCount(0);
   await page.press("community.check_again");
   await page.control("community.record.corrections").waitFor();
   const [, ...said] = /c02 +([\d.]+) -> ([\d.]+) kWh/.exec(
@@ -330,7 +331,8 @@ async function certificates(stage, page) {
   await page.press("community.tab.origin");
   const origin = await stage.grid.balance(PAGE, "origin", "c01");
   const row = page.getByRole("table", { name: PAGE }).getByRole("row", { name: /^c01 / });
-  assert.equal(BigInt(digits(await row.getByRole("cell").textContent())), (origin.count + 500n) / 1000n);
+  const kwh = async () => BigInt(digits(await row.getByRole("cell").textContent()));
+  await expect.poll(kwh).toBe((origin.count + 500n) / 1000n);
   await page.getByRole("table", { name: "energy.certificates" }).getByText("roofer").waitFor();
   await stage.audit(page, "community-origin");
   stage.ok("certificates are the ledger's");
@@ -432,7 +434,7 @@ async function smallForms(stage, page) {
   await page.control("community.save.file").waitFor();
   await page.press("community.orders.look");
   await fill("community.withdraw", "bank_withdraw", { "arg.who": "p01" });
-  assert.equal(await page.control("community.save.file").count(), 0);
+  await expect(page.control("community.save.file")).toHaveCount(0);
   stage.ok("VAT, reminders, one admission, a corrected price, a withdrawn transfer");
 }
 

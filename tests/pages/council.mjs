@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { expect } from "./expect.mjs";
 
 const CONTRACT = "solar.roquefort";
 const NOTE = 'A fairer fee <img src="x"> & a better price';
@@ -132,16 +133,15 @@ async function readAndTry(stage, page, number) {
   await page.sees("council.part.term", { name: "member_fee" });
   await page.sees("council.part.clause", { name: "1", title: "As agreed, the organiser admits" });
   const lines = told.difference.parts.flatMap((part) => part.lines.map((line) => line.slice(2)));
-  assert.deepEqual(
-    (await page.locator(".line code").allTextContents()).sort(),
-    lines.filter((line) => !line.startsWith("contract ")).sort(),
-  );
+  await expect
+    .poll(async () => (await page.locator(".line code").allTextContents()).sort())
+    .toEqual(lines.filter((line) => !line.startsWith("contract ")).sort());
   const wallets = told.trial.groups.find((group) => group.family === "wallet");
   assert.ok(wallets.parts[0].quanta < 0 && wallets.parts.at(-1).quanta > 0);
   await page.enter("council.trial.loss", "0,50");
   await page.press("council.trial.run");
   const losing = page.locator(".figure").filter({ hasText: /plus de 0,50/ });
-  assert.equal(await losing.locator("strong").textContent(), `${wallets.losing}`);
+  await expect(losing.locator("strong")).toHaveText(`${wallets.losing}`);
   await page.sees(euros("fr", wallets.total));
   await page.press("shell.figures");
   for (const { average } of wallets.parts) await page.sees(euros("fr", average));
@@ -196,7 +196,7 @@ export async function council(stage) {
   await page.sees("council.open.none");
   await page.press("council.decided");
   await page.sees("council.why.refused");
-  assert.match(await page.locator(".deed").first().textContent(), /^Version 2 of the contract/);
+  await expect(page.locator(".deed").first()).toHaveText(/^Version 2 of the contract/);
   await stage.audit(page, "council-decided");
   await page.go("#/council/99");
   await page.sees("council.none", { number: 99 });

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildSync } from "esbuild";
+import { expect } from "./expect.mjs";
 import { signUp, step } from "./journey.mjs";
 import { zoneFarFromMidnight } from "./lab.mjs";
 import { readQr, scanImage } from "./qr.mjs";
@@ -96,7 +97,7 @@ async function failover(stage, shop, customer) {
   await customer.go((await readQr(shop)).replace("/5.00", "/1.00"));
   await customer.press("my.pay.now");
   await shop.sees("till.differs");
-  assert.equal(await paid(shop).count(), 0);
+  await expect(paid(shop)).toHaveCount(0);
   await paid(customer).waitFor();
   await customer.go(await readQr(shop));
   await customer.sees("my.pay.review");
@@ -124,7 +125,7 @@ async function failover(stage, shop, customer) {
   for (const page of [customer, shop]) await paid(page).waitFor();
   await stage.start("ville");
   await dayTotal(shop, "79,50");
-  assert.equal(await shop.locator(".my-lines > li").count(), 5);
+  await expect(shop.locator(".my-lines > li")).toHaveCount(5);
   await shop.press("till.next");
   stage.ok("too little is not Paid, and each payment appears once although nodes are killed");
 }
@@ -160,7 +161,7 @@ async function refund(stage, shop, customer) {
 async function shops(stage, page) {
   await page.press("my.shops");
   await page.sees("Librairie La Vigie");
-  assert.equal(await page.locator(".my-lines > li").count(), 11);
+  await expect(page.locator(".my-lines > li")).toHaveCount(11);
   await step(stage, page, "currency-shops");
   await page.enter("till.shops.search", "epicerie");
   await page.press(page.getByRole("link", { name: "Épicerie Benali" }));

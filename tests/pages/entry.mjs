@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash, createPrivateKey, createPublicKey } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
+import { expect } from "./expect.mjs";
 import { PAGES } from "./lab.mjs";
 import { play } from "./stage.mjs";
 import { othersStayUnseen, PAY } from "./strangers.mjs";
@@ -60,7 +61,7 @@ async function signUp(stage) {
   const [own, ...others] = await keysOf(stage, LEA);
   assert.ok(own !== letter.key && others.length === 0, "the code's key has made way");
   assert.ok(!page.url().includes(letter.code));
-  assert.deepEqual(await page.evaluate(keptKeys), [false, false]);
+  await expect.poll(() => page.evaluate(keptKeys)).toEqual([false, false]);
 
   await page.press("keys.paper.make");
   await page.locator("[data-receipt]").waitFor();
@@ -133,7 +134,7 @@ async function admitSecond(stage, page, { letter, paper }) {
     await page.sees(answer);
   }
   await stage.audit(page, "entry-refused");
-  assert.deepEqual(await page.evaluate(keptKeys), []);
+  await expect.poll(() => page.evaluate(keptKeys)).toEqual([]);
   const sloppy = paper.toLowerCase().replaceAll("-", " ").replaceAll("0", "O").replaceAll("1", "l");
   await typeCode(page, ` ${LEA.toUpperCase()} `, ` ${sloppy}\u00a0`);
   await signedIn(page);
@@ -153,8 +154,8 @@ async function whoLooked(stage, page) {
     return told === 2 || page.press("looks.again");
   });
   await page.sees("looks.lacking", { institutions: "social" });
+  await expect(page.locator("tbody tr")).toHaveCount(1);
   const rows = await page.locator("tbody tr").allInnerTexts();
-  assert.equal(rows.length, 1, `${rows}`);
   assert.ok(rows[0].includes(page.t("looks.kind.balance")) && rows[0].includes("ville"), rows[0]);
   await stage.audit(page, "looks");
   await stage.start("social");
@@ -182,7 +183,7 @@ async function lostIsOut(stage, { page, session }) {
   const shown = async () => (await page.content()).match(new RegExp(`18,73|${LEA}`));
   assert.equal(await shown(), null);
   await stage.audit(page, "entry-ended");
-  assert.deepEqual(await page.evaluate(keptKeys), []);
+  await expect.poll(() => page.evaluate(keptKeys)).toEqual([]);
   await page.reload();
   await page.reach("entry.code.go");
   assert.equal(await shown(), null);
@@ -210,7 +211,7 @@ async function renewAndLeave(stage, page, paper) {
   await page.press("keys.end.go");
   await page.sees("entry.code.help");
   assert.deepEqual(await keysOf(stage, LEA), [next]);
-  assert.deepEqual(await page.evaluate(keptKeys), []);
+  await expect.poll(() => page.evaluate(keptKeys)).toEqual([]);
   stage.ok("a new second key ends the old one; a browser's key outlives signing out until removed");
 }
 
@@ -296,7 +297,7 @@ async function managersAndStaff(stage) {
   await signedIn(page);
   await page.press("shell.sign_out");
   await page.press("entry.token.title");
-  assert.deepEqual(await page.evaluate(keptKeys), []);
+  await expect.poll(() => page.evaluate(keptKeys)).toEqual([]);
   await page.enter("entry.token", ` ${stage.token} `);
   await page.press("entry.token.go");
   await signedIn(page);

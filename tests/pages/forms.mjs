@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { Amount } from "concordat";
+import { expect } from "./expect.mjs";
 
 const CONTRACT = "lab.forms";
 const SUBMIT = "**/concordat.v1.Ledger/Submit";
@@ -103,7 +104,7 @@ export async function anyEvent(stage, page, party) {
   await page.reload();
   await page.press("forms.title");
   await page.sees("Every type of argument");
-  assert.equal(await page.getByRole("link", { name: /^(Erase sheet|Remind|Set cap)$/ }).count(), 0);
+  await expect(page.getByRole("link", { name: /^(Erase sheet|Remind|Set cap)$/ })).toHaveCount(0);
   await stage.audit(page, "forms-all");
   await page.getByRole("link", { name: "Fill", exact: true }).press("Enter");
   const field = (label) => page.getByLabel(new RegExp(`^${label}( \\(optional\\))?$`)).first();

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { expect } from "./expect.mjs";
 import { ROOT } from "./lab.mjs";
 
 const TABS_MAX = 400;
@@ -99,7 +100,7 @@ const person = {
       await this.keyboard.type(parts[0]);
       if (parts.length === 2) await this.keyboard.press("ArrowRight");
       await this.keyboard.type(parts.slice(1).join(""));
-      return assert.equal(await field.inputValue(), text);
+      return expect(field).toHaveValue(text);
     }
     await this.keyboard.press("ControlOrMeta+A");
     await (text === "" ? this.keyboard.press("Delete") : this.keyboard.insertText(text));

@@ -2,6 +2,7 @@
 // --year: instead a household with 35,040 quarter-hours, whose year must show within --limit-ms.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { expect } from "./expect.mjs";
 import * as books from "./my_books.mjs";
 import { play } from "./stage.mjs";
 
@@ -134,7 +135,8 @@ async function accountAndBill(stage, ledger, page) {
   await page.sees("my.part.local.bought", { who: "p01" });
   await page.sees("my.part.fee.bought");
   const [{ total }] = await all(ledger.rows(SOLAR, "billed", ["2025-10-01", "c01"]));
-  assert.equal(digits(await page.locator(".figure strong").textContent()), -digits(total));
+  const figure = page.locator(".figure strong");
+  await expect.poll(async () => digits(await figure.textContent())).toBe(-digits(total));
   const position = BigInt(await page.locator("[data-receipt]").getAttribute("data-receipt"));
   assert.equal((await ledger.explain(position)).outcome.action, "close");
   await stage.audit(page, "my-entry");
@@ -151,7 +153,7 @@ async function accountAndBill(stage, ledger, page) {
   assert.deepEqual(amounts(path), amounts(own));
   await stage.audit(page, "my-bill");
   await page.emulateMedia({ media: "print" });
-  assert.match(await page.locator("main").innerText(), /\bc01\b/, "the paper says whose it is");
+  await expect(page.locator("main"), "whose paper").toContainText(/\bc01\b/, { useInnerText: true });
   await page.emulateMedia({ media: "screen" });
   await page.press("my.bills");
   await page.sees("mars 2025");
@@ -279,7 +281,7 @@ async function shop(stage, ledger) {
   for (let more = true; more; ) {
     const links = await page.locator(".my-lines a").evaluateAll((all) => all.map((a) => a.hash));
     shown.push(...new Set(links.map((link) => digits(link))));
-    assert.equal(await page.locator(".my-lines .good").count(), links.length);
+    await expect(page.locator(".my-lines .good")).toHaveCount(links.length);
     more = await page.control("my.older").isVisible();
     if (more) await page.press("my.older");
     if (more)
@@ -341,7 +343,7 @@ async function otherContracts(stage, ledger) {
     await office.locator("[data-receipt]").waitFor();
   }
   await paysOnce(ledger, "7.00 EUR", transfer, [books.OFFICE_BOOKS, "wallet", ["mill"]]);
-  assert.equal(await office.control("my.energy").count(), 0, "she sees meters, and has none");
+  await expect(office.control("my.energy"), "she sees meters, and has none").toHaveCount(0);
   stage.ok("shares and bills of the pair of contracts; an office's transfer");
 }
 

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { expect } from "./expect.mjs";
 
 const HOUR_NS = 3_600_000_000_000n;
 
@@ -123,10 +124,8 @@ export async function operator(stage) {
   await page.sees("operator.role.leader");
   await page.sees("operator.no_spare");
   await sameAlarms(stage, page);
-  assert.equal(
-    await page.evaluate(() => document.activeElement.textContent),
-    page.t("operator.hand.run"),
-  );
+  const focused = () => page.evaluate(() => document.activeElement.textContent);
+  await expect.poll(focused).toBe(page.t("operator.hand.run"));
   await page.bringToFront();
   await page.press(page.locator("[data-alarm=node-unreachable] button").first());
   await page.sees("shell.copied");

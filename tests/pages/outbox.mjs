@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fromBinary } from "@bufbuild/protobuf";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
+import { expect } from "./expect.mjs";
 import { withKeyboard } from "./keyboard.mjs";
 import { play } from "./stage.mjs";
 
@@ -40,10 +41,9 @@ const payment = (coins) => ({ to_who: SHOP, coins: `${coins} CIG`, memo: "" });
 const open = (lang) => stage.signIn(PAYER, { lang, at: PAY });
 const envelopeOf = (request) => Buffer.from(request.postDataJSON().envelope, "base64");
 const bodyOf = (bytes) => fromBinary(BodySchema, fromBinary(EnvelopeSchema, bytes).body);
-const value = (page, key) => page.field(key).inputValue();
 const stored = (page) => page.evaluate(() => JSON.stringify([sessionStorage, localStorage]));
 const click = (page, key) => page.control(key).click();
-const lacks = async (page, key) => assert.equal(await page.getByText(page.t(key)).count(), 0, key);
+const lacks = (page, key) => expect(page.getByText(page.t(key)), key).toHaveCount(0);
 
 async function timesPaid(coins) {
   let count = 0;
@@ -116,7 +116,7 @@ async function unanswered() {
   const minutes = (Number(bodyOf(await payInVain(page)).notAfterNs) / 1e6 - Date.now()) / 60_000;
   assert.ok(minutes > 3 && minutes < 5.1, `it expires in ${minutes} minutes`);
   await page.sees("outbox.sending");
-  assert.equal(await page.control("outbox.cancel").count(), 0);
+  await expect(page.control("outbox.cancel")).toHaveCount(0);
   await page.clock.setFixedTime(Date.now() + 3 * DAY_MS);
   await page.close();
   const later = await newTab(page);
@@ -154,7 +154,7 @@ async function expired() {
   await page.unrouteAll();
   await page.sees("outbox.not_paid");
   await assert.rejects(ledger.restore(bytes).send(), { name: "Expired" });
-  assert.equal(await value(page, "my.pay.amount"), "13");
+  await expect(page.field("my.pay.amount")).toHaveValue("13");
   await stage.audit(page, "outbox-expired");
   assert.equal(await timesPaid(13), 0);
   stage.ok("it is called not paid once the ledger confirms that, and a late copy is refused");
@@ -202,7 +202,8 @@ async function legacy() {
   await page.control("outbox.discard").waitFor({ state: "detached" });
   await page.reload();
   await page.sees("outbox.paid");
-  assert.deepEqual([await page.getByText(/of 15\.00/).count(), await timesPaid(15)], [0, 0]);
+  await expect(page.getByText(/of 15\.00/)).toHaveCount(0);
+  assert.equal(await timesPaid(15), 0);
   stage.ok("a request that an earlier release left without expiry is named, and not sent");
   return page;
 }
@@ -250,7 +251,8 @@ async function duplicates() {
   await winner.goBack();
   await names(winner, 19);
   await winner.sees("outbox.paid");
-  assert.deepEqual([await timesPaid(19), await value(winner, "my.pay.amount")], [2, ""]);
+  await expect(winner.field("my.pay.amount")).toHaveValue("");
+  assert.equal(await timesPaid(19), 2);
   stage.ok("a payment from another device is found on confirming, and can be repeated on purpose");
   return page;
 }
@@ -261,7 +263,7 @@ async function drafts() {
   await review(page, 21);
   for (const leave of [() => page.reload(), () => page.goBack(), () => click(page, "my.pay.change")]) {
     await leave();
-    assert.equal(await value(page, "my.pay.amount"), "21");
+    await expect(page.field("my.pay.amount")).toHaveValue("21");
     await click(page, "my.pay.next");
     await page.sees("my.pay.review");
   }
@@ -270,14 +272,14 @@ async function drafts() {
   await page.waitForURL("**/#/my");
   await click(page, "my.pay");
   await page.press("draft.discard");
-  assert.equal(await value(page, "my.pay.amount"), "");
+  await expect(page.field("my.pay.amount")).toHaveValue("");
 
   await page.go("#/forms/lab.forms/fill");
   const field = (label) => page.getByLabel(label, { exact: true });
   await field("Note").fill("herring");
   await field("Mark").fill("c0ffee5ec2e7");
   await page.reload();
-  assert.equal(await field("Note").inputValue(), "herring");
+  await expect(field("Note")).toHaveValue("herring");
   assert.doesNotMatch(await stored(page), /c0ffee5ec2e7/);
   const other = await newTab(page);
   await other.field("my.pay.memo").fill("mackerel");

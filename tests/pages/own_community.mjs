@@ -6,6 +6,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { appendFileSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { unzipSync } from "fflate";
+import { expect } from "./expect.mjs";
 import { PATIENCE_MS } from "./lab.mjs";
 import { play } from "./stage.mjs";
 
@@ -47,10 +48,7 @@ function october(path) {
 }
 
 async function german(stage, page, name) {
-  assert.deepEqual(
-    await page.locator("main [lang=en]").filter({ visible: true }).allInnerTexts(),
-    [],
-  );
+  await expect(page.locator("main [lang=en]").filter({ visible: true })).toHaveText([]);
   const lines = (await page.locator("main").innerText()).split("\n");
   assert.deepEqual(
     lines.filter((line) => ENGLISH.test(line)),
@@ -358,13 +356,13 @@ async function household(stage) {
     return (await cells.allTextContents()).join().replace(/\s/g, "");
   };
   // November, not billed: 8 of 32 kWh. October: 24. Both at 0.13 EUR with 19 % VAT.
-  assert.equal(await row("my.used.share"), "25%,75%");
-  assert.equal(await row("my.used.money"), "≈1,24€,3,71€");
+  await expect.poll(() => row("my.used.share")).toEqual("25%,75%");
+  await expect.poll(() => row("my.used.money")).toEqual("≈1,24€,3,71€");
   await page.press("my.saving.basis");
   await page.enter("my.saving.price", "0,30");
   await page.press("my.saving.apply");
   await page.sees("3,49");
-  assert.equal(await row("my.saving"), "≈1,16€,3,49€");
+  await expect.poll(() => row("my.saving")).toEqual("≈1,16€,3,49€");
   await page.sees("my.best_hours", { from: 12, to: 15 });
   await german(stage, page, "household-overview");
   for (const [day, local] of [["2022-11-04", "0,5"], ["2022-10-04", "1,5"]]) {

@@ -1,6 +1,7 @@
 // The sensor operator's journey, in French, after readings have come in over MQTT.
 import assert from "node:assert/strict";
 import { cosign, link, rowsOf, submit } from "./cases_steps.mjs";
+import { expect } from "./expect.mjs";
 import { signUp, step } from "./journey.mjs";
 import { play } from "./stage.mjs";
 
@@ -15,7 +16,7 @@ async function readings(stage) {
   await page.getByRole("img", { name: page.t("trigger:arg.value") }).waitFor();
   await page.press("shell.figures");
   await page.locator("tbody tr").nth(11).filter({ hasText: /112\s*80\s*50$/ }).waitFor();
-  assert.equal(await page.control("trigger:event.configure").count(), 0);
+  await expect(page.control("trigger:event.configure")).toHaveCount(0);
   await step(stage, page, "sensors-plot");
   await page.close();
   stage.ok("the sensor gateway sees a triggered sensor and all its readings");
@@ -29,13 +30,13 @@ async function approval(stage, contractor) {
   await rowsOf(page, "trigger:view.sensors").filter({ hasText: /Pont.*Déclenché.*112/ }).waitFor();
   await page.sees(/^50,00\s€/);
   await step(stage, page, "sensors-list");
-  assert.equal(await page.control("trigger:event.approve").count(), 0);
+  await expect(page.control("trigger:event.approve")).toHaveCount(0);
   await page.press("trigger:event.fund_budget");
   await page.enter("arg.amount", "500");
   await page.enter("trigger:arg.fund_budget.ref", "Conseil de juillet");
   await submit(page);
   await page.press("trigger:event.approve");
-  assert.equal(await rowsOf(contractor, "trigger:view.orders").count(), 1);
+  await expect(rowsOf(contractor, "trigger:view.orders")).toHaveCount(1);
   await cosign(stage, page, "annecy.controle", "sensors-approve");
   await page.go(HOME);
   await page.sees("trigger:view.held.empty");

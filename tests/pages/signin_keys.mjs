@@ -1,6 +1,7 @@
 // Passkeys and paper codes outlast cleared storage; `--visits N` clears it N times for each.
 import assert from "node:assert/strict";
 import { createHash, createPrivateKey, generateKeyPairSync } from "node:crypto";
+import { expect } from "./expect.mjs";
 import { comeBack, evict, openInvitation, step } from "./journey.mjs";
 
 const invite = (stage, party) => stage.json("party", "invite", party, "--as", "ville.officer");
@@ -72,7 +73,7 @@ async function signUp(stage, party) {
   await page.authenticator.verify(false);
   await page.press("passkey.sign_in");
   await page.sees("passkey.cancelled");
-  assert.equal(await page.control("entry.kept.go").count(), 0);
+  await expect(page.control("entry.kept.go")).toHaveCount(0);
   await step(stage, page, "signin-entry");
   await page.authenticator.verify(true);
   stage.ok("a passkey replaces the stored key; after signing out, only its user gets back in");

@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { parseArgs } from "node:util";
 import axe from "axe-core";
-import { chromium } from "playwright-core";
+import { chromium } from "playwright";
 import { withKeyboard } from "./keyboard.mjs";
 import { Lab, PATIENCE_MS } from "./lab.mjs";
 
