@@ -6,6 +6,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { expect } from "./expect.mjs";
 import { comeBack, signUp, step } from "./journey.mjs";
+import { PATIENCE_MS } from "./lab.mjs";
 import { play } from "./stage.mjs";
 
 const [CARE, DOCUMENTS] = ["rijnstad.pgb", "rijnstad.overeenkomsten"];
@@ -246,12 +247,42 @@ function checkAdvice(text) {
   assert.match(text, /Totaal\s.*300,00/);
 }
 
+/** The job carries the names and accounts of all clients. */
+async function listStaysAtItsInstitution(payer) {
+  const origins = new Set();
+  payer.on("request", (request) => {
+    if (request.url().includes("/desk/")) origins.add(new URL(request.url()).origin);
+  });
+  async function fails() {
+    const message = payer.getByText(payer.t("problem.job_away"));
+    await payer.press("community.orders.look");
+    await expect(message).toBeHidden();
+    await expect(async () => {
+      await payer.clock.fastForward(10_000); // the page retries for 30 seconds
+      await expect(message.or(payer.control("community.order"))).toBeVisible({ timeout: 1000 });
+    }).toPass({ timeout: PATIENCE_MS });
+    assert.deepEqual([...origins], [stage.url()]);
+    await expect(message).toBeVisible();
+    await payer.clock.setSystemTime(Date.now());
+  }
+  await payer.clock.install();
+  const busy = { status: 429, json: { reason: "BUSY" } };
+  await payer.route(`${stage.url()}/desk/bank-export`, (route) => route.fulfill(busy));
+  await fails();
+  await payer.unrouteAll();
+  await stage.kill("ville");
+  await fails();
+  await stage.start("ville");
+  stage.ok("with her gateway busy or its node down, the list goes to no other institution");
+}
+
 async function pay(bram, mother) {
   const payer = await enter("payer");
   await payer.press("care:title");
   await payer.sees(euros(300));
   await look(payer, "19-payer");
   await payer.press("care:event.bank-export");
+  await listStaysAtItsInstitution(payer);
   await payer.press("community.orders.look");
   await payer.press("community.order");
   const xml = readFileSync((await payer.saved("community.save.file")).path, "utf8");

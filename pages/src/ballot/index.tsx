@@ -7,6 +7,7 @@ import * as format from "../shell/format";
 import { Card, Notice, Page } from "../shell/layout";
 import { Loaded, useLoad, Waiting } from "../shell/load";
 import { Problem } from "../shell/problem";
+import { AtPublicAddress } from "../shell/public";
 import { site } from "../shell/site";
 import { t } from "../shell/words";
 import { Booth } from "./Booth";
@@ -116,6 +117,13 @@ function OneElection({ contract, id, code }: { contract: string; id: string; cod
 }
 
 function Vote({ path: [contract, id, code = ""] }: { path: string[] }) {
+  if (site().staff) {
+    return (
+      <Page title={t("ballot.title")}>
+        <AtPublicAddress />
+      </Page>
+    );
+  }
   if (contract === undefined || id === undefined) return <Elections />;
   return <OneElection key={`${contract}/${id}`} contract={contract} id={id} code={code} />;
 }

@@ -1,6 +1,8 @@
 /** The checks that need no account: mandate cards, certified documents and receipts. */
 import { type Area, href } from "../shell/area";
 import { Page, Tabs } from "../shell/layout";
+import { AtPublicAddress } from "../shell/public";
+import { site } from "../shell/site";
 import { t } from "../shell/words";
 import { CardCheck } from "./CardCheck";
 import { DocumentCheck } from "./DocumentCheck";
@@ -24,7 +26,7 @@ function Check({ path: [wanted] }: { path: string[] }) {
   return (
     <Page title={t(`check.${shown.name}.title`)} lead={t(`check.${shown.name}.help`)}>
       {tabs.length > 1 && <Tabs tabs={tabs} />}
-      <shown.View />
+      {site().staff && shown !== RECEIPT ? <AtPublicAddress /> : <shown.View />}
     </Page>
   );
 }

@@ -42,7 +42,9 @@ const TONES = { new: "good", changed: "warn", gone: "bad" } as const;
 
 function useDifference({ proposal: { number } }: Motion) {
   return useLoad(async (): Promise<Difference> => {
-    const work = await desk("proposal", { options: { number: `${number}` } });
+    // Every institution knows the proposal, so any gateway may describe it.
+    const nodes = visit().nodes.map(({ name }) => name);
+    const work = await desk("proposal", { options: { number: `${number}` } }, { nodes });
     if (work.exit !== 0) throw new Told(t("council.no_difference"), { cause: work.messages });
     return JSON.parse(work.output).difference ?? {};
   }, [number]);

@@ -1,7 +1,7 @@
 /** Has the command do a job at a gateway's desk (docs/GATEWAY.md). */
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import { type Ledger, Refused, Unavailable } from "concordat";
-import { site } from "./site";
+import { homeNodes, site } from "./site";
 import { visit } from "./visit";
 import { Told, t } from "./words";
 
@@ -16,6 +16,9 @@ export interface Work {
   messages: string;
   files: { name: string; content: Uint8Array }[];
 }
+
+/** No gateway that may be given the job can run it at present. */
+export class JobUnavailable extends Unavailable {}
 
 const EXIT_UNKNOWN = 3;
 
@@ -41,12 +44,16 @@ async function post(ledger: Ledger, node: string, call: Call, fresh = false) {
     // A node that has just come back may not have heard of a new key yet.
     throw error instanceof Refused && error.reason === "UNKNOWN_KEY" ? away(error.what) : error;
   });
+  const init = { headers: credentials, credentials: "same-origin", redirect: "error" } as const;
   // If this fails, the job's own response says why.
-  if (managed) await fetch(`${gateway}/manager/${managed}`, { headers: credentials }).catch(String);
+  if (managed) await fetch(`${gateway}/manager/${managed}`, init).catch(String);
   const headers = { "content-type": "application/json", ...credentials };
-  const response = await fetch(`${gateway}/desk/${job}`, { method: "POST", headers, body }).catch(
-    (error) => Promise.reject(away(error)),
-  );
+  const response = await fetch(`${gateway}/desk/${job}`, {
+    ...init,
+    method: "POST",
+    headers,
+    body,
+  }).catch((error) => Promise.reject(away(error)));
   const answer = await response.json().catch(() => ({}));
   if (response.ok && answer.exit === EXIT_UNKNOWN) throw away(answer.messages);
   if (response.ok && answer.exit !== undefined) return answer;
@@ -58,13 +65,16 @@ async function post(ledger: Ledger, node: string, call: Call, fresh = false) {
   throw new Refused(reason, message, `ask who runs ${gateway}`);
 }
 
-/** At the first of these nodes' gateways that does it; by default at any, this page's first. */
+/**
+ * Runs the job at the first of these nodes' gateways that can. A job's files, options and results
+ * hold personal data, so by default it stays within the institution that served this page.
+ */
 export async function desk(
   job: string,
   { options = {}, files = [] }: Order,
   where: { ledger?: Ledger; nodes?: string[] } = {},
 ): Promise<Work> {
-  const { ledger = visit().ledger, nodes = visit().nodes.map(({ name }) => name) } = where;
+  const { ledger = visit().ledger, nodes = homeNodes().map(({ name }) => name) } = where;
   const encoded = files.map(async ({ role, file }) => {
     const content = base64Encode(new Uint8Array(await file.arrayBuffer()));
     return { role, name: file.name, content };
@@ -85,7 +95,8 @@ export async function desk(
       }
     }
     const away = errors.find((error) => error instanceof Unavailable);
-    if (away === undefined || performance.now() > until) throw away ?? errors[0];
+    if (away === undefined) throw errors[0];
+    if (performance.now() > until) throw new JobUnavailable(away.what, "try again");
     await new Promise((resolve) => setTimeout(resolve, 500));
   }
 }

@@ -37,7 +37,7 @@ async function post(where: Where, path: string, body: string, fresh = false): Pr
   const signal = AbortSignal.timeout(ms + GRACE_MS);
   const { ok, status, answer } = await fetch(`${gateway}/${path}`, {
     ...{ method: "POST", headers, body, signal },
-    ...{ credentials: "omit", redirect: "error" },
+    ...{ credentials: "same-origin", redirect: "error" },
   })
     .then(async (got) => ({ ok: got.ok, status: got.status, answer: await got.json() }))
     .catch((error) => Promise.reject(new NoGateway(`${node}: ${error}`, "try again")));

@@ -10,6 +10,7 @@ import {
   Unavailable,
 } from "concordat";
 import type { ComponentChildren } from "preact";
+import { JobUnavailable } from "./desk";
 import { Notice } from "./layout";
 import { phraseOf } from "./presentation";
 import { isKeyRefused } from "./visit";
@@ -41,6 +42,7 @@ export function problemText(error: unknown): string {
     return rejectionText(outcome ?? {});
   }
   if (error instanceof OutcomeUnknown) return t(error.request ? "outbox.unknown" : "problem.away");
+  if (error instanceof JobUnavailable) return t("problem.job_away");
   if (error instanceof Unavailable) return t("problem.away");
   if (error instanceof OthersData) return t("problem.others");
   if (error instanceof NotFound) return t("problem.not_found");

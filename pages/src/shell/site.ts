@@ -63,6 +63,13 @@ export async function loadSite(): Promise<Site> {
   return loaded;
 }
 
+/** This gateway's node, and the others that are known to belong to its institution. */
+export function homeNodes(): Profile["nodes"] {
+  const { nodes } = site().profile;
+  const home = nodes[0]?.institution;
+  return home ? nodes.filter((node) => node.institution === home) : nodes.slice(0, 1);
+}
+
 /** Empty until the site is loaded. */
 export function institution(): Institution {
   return loaded?.institution ?? {};

@@ -7,11 +7,11 @@ import {
   Unavailable,
   WebCryptoSigner,
 } from "concordat";
-import { Contracts, type SchemaReply } from "concordat/proto/contracts";
+import { type Contract, Contracts, type SchemaReply } from "concordat/proto/contracts";
 import { Operator } from "concordat/proto/operator";
 import { askOnce, NoGateway } from "./once";
 import { matchPresentations } from "./presentation";
-import { site } from "./site";
+import { homeNodes, site } from "./site";
 import { forget, keep, recall } from "./store";
 
 /** A party by its key, or staff by a token; `abroad`: other institutions' gateways may see it. */
@@ -49,8 +49,7 @@ export const OWN = "own/";
 function profileOf(identity: Identity): Profile {
   const { profile } = site();
   if ("signer" in identity || identity.abroad) return profile;
-  const home = profile.nodes[0]?.institution;
-  return { ...profile, nodes: profile.nodes.filter(({ institution }) => institution === home) };
+  return { ...profile, nodes: homeNodes() };
 }
 
 function optionsOf(identity: Identity): { signer: Signer } | { token: string } {
@@ -100,6 +99,18 @@ export class Visit {
     );
   }
 
+  /** Every version of every contract. */
+  async contracts(): Promise<Contract[]> {
+    const all: Contract[] = [];
+    let pageToken: Uint8Array = new Uint8Array();
+    do {
+      const page = await this.ledger.call(Contracts.method.list, { pageToken });
+      all.push(...page.contracts);
+      pageToken = page.nextPageToken;
+    } while (pageToken.length > 0);
+    return all;
+  }
+
   /** Of all contracts, as they were when somebody first asked in this visit. */
   schemas(): Promise<SchemaReply[]> {
     this.#schemas ??= this.#askSchemas().catch((error) => {
@@ -110,7 +121,7 @@ export class Visit {
   }
 
   async #askSchemas(): Promise<SchemaReply[]> {
-    const { contracts } = await this.ledger.call(Contracts.method.list, {});
+    const contracts = await this.contracts();
     const names = [...new Set(contracts.map(({ name }) => name))];
     const schemas = await Promise.all(names.map((name) => this.ledger.schema(name)));
     schemas.forEach(matchPresentations);

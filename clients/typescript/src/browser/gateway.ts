@@ -94,7 +94,7 @@ export class Gateway implements Channel {
       method: "POST",
       headers: { "content-type": "application/json", ...credentials(session, this.token) },
       body: toJsonString(method.input, input),
-      credentials: "omit",
+      credentials: "same-origin", // for the session cookie of a sign-in proxy
       redirect: "error",
       signal,
     }).catch((error) => {
