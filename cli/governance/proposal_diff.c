@@ -287,6 +287,22 @@ static err policy_difference(struct session *s, const struct proposal_shown *p,
     return err_ok();
 }
 
+/* NULL if the ledger lacks that version: a contract's first deployment need not be version 1. */
+static err fetch_replaced(struct session *s, struct bytes name, uint64_t version,
+                          struct get_contract_reply **ret)
+{
+    const struct get_contract_request q = {.name = name, .version = version};
+    struct bytes answer;
+    get_contract_request_encode(&q, &s->request);
+    const err e = session_ask(s, METHOD_GET_CONTRACT, &answer);
+    if (err_is(e, ERR_DENIED) && strstr(s->why.text, "NOT_FOUND") != NULL) {
+        *ret = NULL;
+        return err_ok();
+    }
+    TRY(e);
+    return get_contract_reply_decode(answer, &s->arena, ret, &s->why);
+}
+
 static err contract_difference(struct session *s, const struct proposal_shown *p,
                                struct proposal_diff *ret)
 {
@@ -296,23 +312,21 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
     const uint64_t replaces = number_after(heading, "replaces");
     struct bytes old = bytes_of(NULL, 0);
     json_t *policy = NULL;
+    struct get_contract_reply *replaced = NULL;
     if (replaces != 0) {
-        const struct get_contract_request q = {.name = name, .version = replaces};
-        struct bytes answer;
-        struct get_contract_reply *r = NULL;
-        get_contract_request_encode(&q, &s->request);
-        TRY(session_ask(s, METHOD_GET_CONTRACT, &answer));
-        TRY(get_contract_reply_decode(answer, &s->arena, &r, &s->why));
-        old = r->text;
-        policy = r->policy.size > 0 ? json_null() : NULL;
+        TRY(fetch_replaced(s, name, replaces, &replaced));
+    }
+    if (replaced != NULL) {
+        old = replaced->text;
+        policy = replaced->policy.size > 0 ? json_null() : NULL;
     }
     if (proposal_argument(p, "policy").size > 0) {
         TRY(describe_policy(s, text, proposal_argument(p, "policy"), &policy));
     }
     ret->json = json_pack("{s:o,s:I,s:o,s:o,s:o*}", "contract", show_text(name), "version",
                           (json_int_t)number_after(heading, "version"), "replaces",
-                          replaces == 0 ? json_null() : json_integer((json_int_t)replaces), "parts",
-                          proposal_diff_of_texts(old, text), "policy", policy);
+                          replaced == NULL ? json_null() : json_integer((json_int_t)replaces),
+                          "parts", proposal_diff_of_texts(old, text), "policy", policy);
     json_object_set_new(ret->json, "provenance",
                         provenance_json(text, proposal_argument(p, "policy")));
     return err_ok();

@@ -1,9 +1,10 @@
 // Staff sign in through OpenID Connect, each with her own rights, among a thousand colleagues.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { randomUUID } from "node:crypto";
+import { generateKeyPairSync, randomUUID } from "node:crypto";
 import { appendFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { expect } from "./expect.mjs";
 import { withKeyboard } from "./keyboard.mjs";
 import { PATIENCE_MS } from "./lab.mjs";
 import { startServers } from "./sso_servers.mjs";
@@ -12,6 +13,52 @@ import { play } from "./stage.mjs";
 const COLLEAGUES = 1000;
 const CONTRACT = "transfer.roquefort";
 const STATUS = "/concordat.v1.Operator/Status";
+
+/** Takes single calls, the library's calls and a job, each through the proxy. */
+async function voteOnContract(stage, page) {
+  const keyOf = (institution) => stage.path(institution, "keys", "governance.key");
+  const source = join(stage.root, "contracts/vote.rules");
+  const { proposal } = await stage.json("propose", "contract", source, `--key=energie=${keyOf("energie")}`);
+  await page.press("operator.title");
+  await page.sees("operator.role.leader");
+  await page.press("council.title");
+  const job = page.waitForResponse("**/desk/proposal");
+  await page.press(page.locator(`main a[href="#/council/${proposal.number}"]`));
+  const { exit, messages } = await (await job).json();
+  assert.equal(exit, 0, messages);
+  await page.sees("council.do.contract"); // new here, although its text replaces an earlier version
+  await page.choose("council.vote.for", "ville");
+  await page.press("council.yes");
+  await page.upload("council.vote.key", keyOf("ville"));
+  await page.sees("council.vote.signs");
+  await page.press("council.vote.send");
+  await page.sees("council.vote.counted", { institution: "ville", ballot: page.t("council.yes") });
+  await expect(page.locator("[data-receipt]")).toBeVisible();
+  assert.equal((await stage.json("proposal", "show", proposal.number)).state, "executed");
+  stage.ok("she sees the nodes, reads a proposal and casts the deciding vote");
+}
+
+async function offerChecks(stage, config) {
+  const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+  const settings = [
+    "check_documents: [permits]",
+    "public_party: checker",
+    `public_party_key: ${await stage.party("checker")}`,
+    `credential_key: ${stage.scratch("credential.key", privateKey.export({ type: "pkcs8", format: "pem" }))}`,
+  ];
+  appendFileSync(config, `${settings.join("\n")}\n`);
+  await stage.kill("ville/gateway");
+  await stage.start("ville/gateway");
+}
+
+async function anonymousPages(stage, page) {
+  await page.go("#/vote");
+  await expect(page.control("shell.public.open")).toHaveAttribute("href", `${stage.url()}/#/vote`);
+  await page.press("check.title");
+  await expect(page.control("shell.public.open")).toHaveAttribute("href", `${stage.url()}/#/check`);
+  await page.press("council.title");
+  stage.ok("ballots and public checks lead to the public address, where she is anonymous");
+}
 
 await play(async (stage) => {
   const { url, issuer, map } = await startServers(stage.url());
@@ -69,6 +116,7 @@ await play(async (stage) => {
   const pay = () => office.submit(CONTRACT, "pay", payment);
   await pay();
 
+  await offerChecks(stage, config);
   mkdirSync(dir);
   appendFileSync(config, "token_dir: staff\n");
   await hire("ben");
@@ -86,6 +134,8 @@ await play(async (stage) => {
   await anna.locator(".who").getByText("anna").waitFor();
   await ben.locator(".who").getByText("ben").waitFor();
   stage.ok("the web UI notices the login");
+  await voteOnContract(stage, anna);
+  await anonymousPages(stage, anna);
 
   const accounts = [{ contract: CONTRACT, place: "wallet[lea]" }];
   const balances = ["/concordat.v1.Query/Balances", { accounts }];

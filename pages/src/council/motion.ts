@@ -14,6 +14,8 @@ export interface Motion {
   args: Record<string, string>;
   /** That it is about. */
   node: NodeRow | undefined;
+  /** Whether the ledger has the version that its contract replaces. A first deployment may name one. */
+  amends: boolean;
 }
 
 export const hex = (bytes: Uint8Array): string =>
@@ -40,19 +42,26 @@ export async function askMotions(which: { number?: bigint; ended?: boolean }): P
   } while (pageToken.length > 0);
   const named = proposals.some(({ action }) => action.startsWith("node_"));
   const nodes = named ? (await ledger.call(Operator.method.nodes, { ever: true })).nodes : [];
+  const deploys = proposals.some(({ action }) => action === "contract_deploy");
+  const contracts = deploys ? await visit().contracts() : [];
   return proposals.map((proposal) => {
     const args = argsOf(proposal);
-    return { proposal, args, node: nodes.find(({ id }) => `${id}` === args.node) };
+    const [, contract, , , replaces] = HEADING.exec(args.text ?? "") ?? [];
+    const amends = contracts.some(
+      ({ name, version }) => name === contract && `${version}` === replaces,
+    );
+    return { proposal, args, amends, node: nodes.find(({ id }) => `${id}` === args.node) };
   });
 }
 
 const HEADING =
   /^[ \t]*contract\s+(\S+)\s+version\s+(\d+)\s+effective\s+(\d{4}-\d\d-\d\d)(?:\s+replaces\s+(\d+))?/m;
 
-export function headingOf({ args }: Motion) {
+export function headingOf({ args, amends }: Motion) {
   const [, contract, version = "", effective = "", replaces = ""] =
     HEADING.exec(args.text ?? "") ?? [];
-  return contract === undefined ? undefined : { contract, version, effective, replaces };
+  if (contract === undefined) return undefined;
+  return { contract, version, effective, replaces: amends ? replaces : "" };
 }
 
 /** A name of the ledger's own, in words if the table has them. */
