@@ -76,6 +76,7 @@ SHAPE(check_names_request);
 
 static const struct shape_field FIELDS_check_names_reply[] = {
     F_ITEMS(check_names_reply, taken, taken_count),
+    F_ITEMS(check_names_reply, registered_only, registered_only_count),
 };
 SHAPE(check_names_reply);
 

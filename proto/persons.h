@@ -73,6 +73,8 @@ struct check_names_request {
 struct check_names_reply {
     struct bytes *taken;
     size_t taken_count;
+    struct bytes *registered_only;
+    size_t registered_only_count;
 };
 
 enum { CLASSIFY_RECORDS_MAX = 128 }; /* each may cost the read of a block */

@@ -94,7 +94,9 @@ static void report_unused(struct reading *r, const struct row *row, const struct
         const struct member_columns *m = &r->members;
         used |= r->numbered && (i == m->meter || i == m->price || i == m->side || i == m->since ||
                                 i == m->vat_rate);
-        if (!used) {
+        if (used && clean[0] != '\0') {
+            list_check_nul(&r->list, i);
+        } else if (!used) {
             find_notice(r->findings, at, bytes_of(NULL, 0),
                         "the column '%s' is not used on bills or in bank files", clean);
         }
@@ -204,7 +206,11 @@ static void take_rows(struct reading *r)
     struct list_notation notation = {0};
     (void)score_header(r, &l->header);
     check_single(r, &l->header, LIST_AT(l, &l->header));
+    const size_t errors = r->findings->fault_count;
     report_unused(r, &l->header, LIST_AT(l, &l->header));
+    if (r->findings->fault_count > errors) {
+        return; /* a cell that is cut short could name another person */
+    }
     if (l->count > PEOPLE_MAX) {
         find_fault(r->findings, LIST_AT(l, &l->rows[PEOPLE_MAX]), bytes_of(NULL, 0),
                    "more than %d people", PEOPLE_MAX);

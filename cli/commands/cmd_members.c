@@ -110,14 +110,48 @@ static err import(struct list_import *m, json_t *names, int *ret_code)
     return err_ok();
 }
 
+static json_t *skipped_json(const struct list_import *m)
+{
+    json_t *rows = json_array();
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        if (row->there) {
+            json_array_append_new(
+                rows, json_pack("{sI so*}", "line", (json_int_t)row->at.line, "recorded",
+                                m->by_state ? NULL : show_time_json(row->recorded_ns)));
+        }
+    }
+    return rows;
+}
+
+static void print_skipped(const struct list_import *m)
+{
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        if (!row->there) {
+            continue;
+        }
+        char time[SHOW_TIME_SIZE];
+        char *args = json_dumps(row->args, 0);
+        show_time(row->recorded_ns, time);
+        complain(EXIT_DONE, "%s:%llu: skipped, %s%s: %s", m->path, (unsigned long long)row->at.line,
+                 m->by_state ? "already admitted" : "recorded on ", m->by_state ? "" : time, args);
+        free(args);
+    }
+    if (m->there > 0 && !m->by_state) {
+        complain(EXIT_DONE,
+                 "if a skipped row is a new payment or restores an earlier value, import it with a "
+                 "new --batch LABEL; that records every row of the file, so first remove the rows "
+                 "that must not count again");
+    }
+}
+
 static void report_members(const struct list_import *m, json_t *names, bool check)
 {
     if (m->session->given->json) {
-        show_json_line(json_pack("{sI sI sI sI sO sO sO}", "members", (json_int_t)m->row_count,
-                                 "there", (json_int_t)m->there, "admitted", (json_int_t)m->accepted,
-                                 "rejected", (json_int_t)m->rejected, "taken", m->taken, "people",
-                                 json_object_get(names, "people"), "meters",
-                                 json_object_get(names, "meters")));
+        show_json_line(json_pack(
+            "{sI sI sI sI sO sO sO so}", "members", (json_int_t)m->row_count, "there",
+            (json_int_t)m->there, "admitted", (json_int_t)m->accepted, "rejected",
+            (json_int_t)m->rejected, "taken", m->taken, "people", json_object_get(names, "people"),
+            "meters", json_object_get(names, "meters"), "skipped_rows", skipped_json(m)));
     } else if (check) {
         printf("%zu would be admitted, %zu are there already\n",
                m->row_count - m->there - m->rejected, m->there);
@@ -130,11 +164,11 @@ static void report_members(const struct list_import *m, json_t *names, bool chec
 static void report_list(const struct list_import *m, bool check)
 {
     if (m->session->given->json) {
-        show_json_line(json_pack("{sI sI sI sI sO sO* sO*}", "events", (json_int_t)m->row_count,
+        show_json_line(json_pack("{sI sI sI sI sO sO* sO* so}", "events", (json_int_t)m->row_count,
                                  "skipped", (json_int_t)m->there, "accepted",
                                  (json_int_t)m->accepted, "rejected", (json_int_t)m->rejected,
                                  "taken", m->taken, "preview", check ? m->events : NULL, "mapping",
-                                 m->mapping));
+                                 m->mapping, "skipped_rows", skipped_json(m)));
         return;
     }
     show_plain_output();
@@ -167,6 +201,9 @@ static int run(const struct given *g)
     e = failed(e) ? e : import(&m, names, &code);
     (void)findings_report(&m.findings);
     if (!failed(e) && code != EXIT_USAGE && (g->json || json_array_size(m.taken) == 0)) {
+        if (!g->json) {
+            print_skipped(&m);
+        }
         if (members) {
             report_members(&m, names, check);
         } else {
@@ -192,8 +229,12 @@ const struct command IMPORT_LIST = {
     "are its items, grouped by the other arguments.\n\n"
     "All values are checked first (exit code 2), then events are submitted in order.\n"
     "Run it again after a rejection (exit code 1) or an interruption: accepted events\n"
-    "are skipped. A changed row or group is a new event. Request IDs hash the row\n"
-    "and survive erasure; a random, secret --batch prevents guessing.",
+    "are skipped and listed. A changed row or group is a new event. Give each\n"
+    "period's list and each correction, its own --batch, so equal rows count again.\n"
+    "Request IDs hash the row and survive erasure; a random, secret --batch prevents\n"
+    "guessing.\n\n"
+    "A unit or scale in the file, as in 'Heat in kWh', is applied or refused. Without\n"
+    "one, the argument's unit is assumed and printed.",
     OPTIONS,
     "  concordat import list roll.csv --contract city.tax --event assess --check \\\n"
     "      --column 'base=Taxable value' --arg kind=land\n"
@@ -212,8 +253,8 @@ const struct command IMPORT_MEMBERS = {
     "and --people. Otherwise the header names arguments of the admission event, such\n"
     "as `meter,price`. Other columns are not sent. Existing members are skipped. All\n"
     "rows are validated before anything is submitted.\n\n"
-    "Party names are global. If a name belongs to another contract or to a registered\n"
-    "party, nothing is submitted (exit code 1) until --same-person confirms it.",
+    "Party names are global. If a name belongs to another contract or institution,\n"
+    "nothing is submitted (exit code 1) until --same-person confirms it.",
     OPTIONS,
     "  concordat import members members.csv --contract solar.roquefort\n"
     "  concordat import members members.csv --contract solar.roquefort --same-person lea.martin\n"

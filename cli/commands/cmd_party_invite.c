@@ -404,8 +404,17 @@ static err invite_person(struct mailing *m, const struct person *p)
     struct session *s = &m->session;
     struct invitation v = {.party = p->cells[PEOPLE_PARTY], .officer = m->officer};
     struct submit_reply *r = NULL;
+    if (p->is_role) {
+        complain(EXIT_DONE, "%s:%llu: skipped, a role and not a member: %s", p->at.file,
+                 (unsigned long long)p->at.line, v.party);
+        return err_ok();
+    }
     arena_reset(&s->arena);
     TRY(ask_keys(s, &v));
+    if (v.known) {
+        complain(EXIT_DONE, "%s:%llu: skipped, already registered: %s", p->at.file,
+                 (unsigned long long)p->at.line, v.party);
+    }
     if (v.known || m->fd < 0) {
         ++*(v.known ? &m->skipped : &m->invited);
         return err_ok();
@@ -442,7 +451,7 @@ static int invite_all(const struct given *g, const struct people *people)
     e = failed(e) ? e
                   : open_letters(&m.session, g->arguments[0], given_value(g, "out"), &m.letters);
     for (size_t i = 0; i < people->count && !failed(e); i++) {
-        e = people->list[i].is_role ? e : invite_person(&m, &people->list[i]);
+        e = invite_person(&m, &people->list[i]);
     }
     e = failed(e) ? e : finish_letters(&m.letters);
     output_free(m.letters.output);

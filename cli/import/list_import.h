@@ -16,9 +16,10 @@ struct import_row {
     struct place at;
     json_t *args;
     struct law_event typed;
-    uint8_t content[32]; /* identifies the event across imports */
-    uint32_t attempt;    /* earlier requests for it that were rejected */
-    bool there;          /* already recorded */
+    uint8_t content[32];  /* identifies the event across imports */
+    uint32_t attempt;     /* earlier requests for it that were rejected */
+    bool there;           /* already recorded */
+    uint64_t recorded_ns; /* when; 0 if it was compared with the state */
 };
 
 struct list_import {

@@ -84,6 +84,7 @@ static err find_row(struct session *s, struct bytes owner, struct import_row *ro
         TRY(submit_reply_decode(answer, &s->arena, &r, &s->why));
         if (request_accepted(r)) {
             row->there = true;
+            row->recorded_ns = r->time_ns;
             return err_ok();
         }
     }
@@ -229,7 +230,10 @@ static err submit(struct list_import *m, struct request *request, const struct s
     TRY(submit_reply_decode(answer, &s->arena, &r, &s->why));
     for (size_t i = 0; i < r->outcome_count && i < request->body.event_count; i++) {
         if (check_outcome(m, request->rows[i], &r->outcomes[i])) {
-            ++*(r->duplicate && !m->by_state ? &m->there : &m->accepted);
+            struct import_row *row = request->rows[i];
+            row->there = r->duplicate && !m->by_state;
+            row->recorded_ns = r->time_ns;
+            ++*(row->there ? &m->there : &m->accepted);
         }
     }
     return err_ok();

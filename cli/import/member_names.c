@@ -39,6 +39,17 @@ static err ask(struct list_import *m, struct batch *b, struct bytes *ret)
     return err_fail(&s->why, ERR_UNSUPPORTED, "the nodes run an older release");
 }
 
+/* Registering a member before admitting her is an ordinary order of work. */
+static bool is_only_registered(const struct check_names_reply *r, struct bytes name)
+{
+    for (size_t i = 0; i < r->registered_only_count; i++) {
+        if (bytes_equal(r->registered_only[i], name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static err check_batch(struct list_import *m, struct batch *b)
 {
     struct check_names_reply *r = NULL;
@@ -48,6 +59,13 @@ static err check_batch(struct list_import *m, struct batch *b)
     for (size_t i = 0, next = 0; i < b->count && next < r->taken_count; i++) {
         if (bytes_equal(b->names[i], r->taken[next])) {
             const char *name = arena_text(&m->arena, r->taken[next++]);
+            if (is_only_registered(r, b->names[i])) {
+                complain(EXIT_DONE,
+                         "%s:%llu: your institution has already registered %s; that party will "
+                         "read this member's data",
+                         m->path, (unsigned long long)b->lines[i], name);
+                continue;
+            }
             json_array_append_new(m->taken, json_string(name));
             complain(EXIT_REFUSED,
                      "%s:%llu: the name %s is already in use outside %s; choose another name, or "

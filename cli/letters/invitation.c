@@ -115,6 +115,11 @@ err invitation_write_file(const struct invitation_letters *l, const char *path, 
         find_fault(f, &(struct place){.file = path}, bytes_of(NULL, 0),
                    "expected the columns party, code and address");
     }
+    for (uint32_t i = 0; i < list.header.count; i++) {
+        if (list_text_is(list_text(&list.header, i), "party|code|address|name")) {
+            list_check_nul(&list, i);
+        }
+    }
     for (size_t i = 0; i < list.count && f->fault_count == 0; i++) {
         const struct invitation_code code = read_row(&list, i, &a);
         if (!is_consistent(&code, &a)) {

@@ -146,6 +146,9 @@ static void read_options(struct reader *r)
         return;
     }
     check_header(r);
+    list_check_nul(l, r->columns[NAME]);
+    list_check_nul(l, r->columns[ABOUT]);
+    list_take_unit_row(l, r->columns[COST], bytes_text(r->currency));
     if (l->count == 0 || l->count > BALLOT_OPTIONS_MAX) {
         find_fault(l->findings, &file, bytes_text(""), "an election has 1 to %d options, not %zu",
                    BALLOT_OPTIONS_MAX, l->count);
@@ -157,7 +160,7 @@ static void read_options(struct reader *r)
         const struct bytes unit =
             list_heading_unit(list_text(&l->header, r->columns[COST]), HEADINGS[COST]);
         list_notation_infer(l, r->columns[COST], false, &r->notation);
-        r->notation.unit = unit.size > 0 ? unit : bytes_text(r->currency);
+        r->notation.unit = list_unit_find(l, r->columns[COST], bytes_text(r->currency), unit);
     }
     for (size_t i = 0; i < l->count; i++) {
         read_option(r, &l->rows[i]);
@@ -166,9 +169,7 @@ static void read_options(struct reader *r)
 
 json_t *ballot_options_read(const struct ballot_sheet *sheet, struct findings *f)
 {
-    struct reader r = {.list = {.path = "--budget", .findings = f},
-                       .notation.unit = bytes_text(""),
-                       .options = json_array()};
+    struct reader r = {.list = {.path = "--budget", .findings = f}, .options = json_array()};
     json_t *arguments = json_pack("{so}", "options", r.options);
     if (sheet->decimal != NULL) {
         r.notation.decimal =

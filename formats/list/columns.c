@@ -63,7 +63,7 @@ static struct list_field field_of(const struct row *header, struct list_argument
             if (open != NULL) {
                 char label[HEADING_MAX];
                 words_fold(bytes_of(text.data, (size_t)(open - text.data)), label);
-                f.notation.unit = list_heading_unit(text, label);
+                f.suffix = list_heading_unit(text, label);
             }
             assign(&f, i);
         }
@@ -78,7 +78,22 @@ static bool may_be_unit(const struct list_field *f, struct bytes text)
     enum { SYMBOL_BYTES_MAX = 4 };
     return text.size > 0 && f->field.kind == CELL_AMOUNT &&
            (f->field.optional || text.size <= SYMBOL_BYTES_MAX ||
-            bytes_equal(text, f->field.unit) || memchr(text.data, '/', text.size) != NULL);
+            bytes_equal(text, f->field.unit) || memchr(text.data, '/', text.size) != NULL ||
+            list_suffix_is_unit(text, f->field.unit));
+}
+
+/* Also finds the unit of "heat_kwh" and "heat/MWh". */
+static struct bytes heading_suffix(const struct list_field *f, struct bytes text, const char *names)
+{
+    for (size_t i = 1; i < text.size && i < HEADING_MAX; i++) {
+        const struct bytes rest = bytes_of(text.data + i + 1, text.size - i - 1);
+        if ((text.data[i] == '_' || text.data[i] == '/') &&
+            list_text_is(bytes_of(text.data, i), names) && list_is_unit(rest, f->field.unit) &&
+            !stated_unit_read(rest, f->field.unit).mismatch) {
+            return rest;
+        }
+    }
+    return list_heading_unit(text, names);
 }
 
 /* Tries translations of common names, and headings with a unit. */
@@ -93,9 +108,9 @@ static void match_loosely(const struct row *header, struct list_mapping *m, stru
     }
     for (uint32_t i = 0; i < header->count; i++) {
         const struct bytes text = list_text(header, i);
-        const struct bytes unit = list_heading_unit(text, names);
+        const struct bytes unit = heading_suffix(f, text, names);
         if (!is_mapped(m, i) && (list_text_is(text, names) || may_be_unit(f, unit))) {
-            f->notation.unit = unit;
+            f->suffix = unit;
             assign(f, i);
         }
     }
@@ -176,6 +191,29 @@ static void check_options(const struct list *l, const char *const *pairs,
     }
 }
 
+static bool has_units(const struct list_mapping *m, uint32_t column)
+{
+    for (const struct list_field *f = m->fields; f < m->fields + m->count; f++) {
+        if (f->notation.unit.by_row && f->notation.unit.unit_column == column) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void report_cells_without_heading(const struct list *l, const struct list_mapping *m)
+{
+    for (const struct row *row = l->rows; row < l->rows + l->count; row++) {
+        for (uint32_t i = 0; i < row->count && (l->workbook || i < l->header.count); i++) {
+            if (list_text(&l->header, i).size == 0 && row->cells[i].text.size > 0 &&
+                !has_units(m, i)) {
+                find_notice(l->findings, LIST_AT(l, row), row->cells[i].text,
+                            "this cell has no heading and is not sent to the ledger");
+            }
+        }
+    }
+}
+
 void list_mapping_report(const struct list *l, const struct list_options *options,
                          const struct list_mapping *m)
 {
@@ -191,8 +229,9 @@ void list_mapping_report(const struct list *l, const struct list_options *option
                        "another column means the same; rename the one that is not meant");
         }
     }
+    report_cells_without_heading(l, m);
     for (uint32_t i = 0; i < l->header.count; i++) {
-        if (!is_mapped(m, i) && list_text(&l->header, i).size > 0) {
+        if (!is_mapped(m, i) && !has_units(m, i) && list_text(&l->header, i).size > 0) {
             find_notice(l->findings, NULL, list_text(&l->header, i),
                         "these columns are not sent to the ledger");
         }

@@ -23,6 +23,7 @@ struct list_field {
     uint32_t column, duplicate; /* NO_COLUMN: none */
     const char *heading;        /* chosen by the user, or NULL */
     const char *constant;       /* or NULL */
+    struct bytes suffix;        /* what follows the name in its heading, which must be a unit */
     struct list_notation notation;
 };
 

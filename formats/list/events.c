@@ -81,7 +81,12 @@ static bool check_row(const struct conversion *c, const struct row *row, struct 
     if (!c->mapping.numbered) {
         return true;
     }
-    if (!member_name_read(l, row, m->number, c->contract, ret) || ret->is_role) {
+    if (!member_name_read(l, row, m->number, c->contract, ret)) {
+        return false;
+    }
+    if (ret->is_role) {
+        find_notice(l->findings, NULL, list_text(row, m->number),
+                    "these rows name roles, not members, and are skipped");
         return false;
     }
     if (m->meter != NO_COLUMN && number_blank(list_text(row, m->meter))) {
@@ -180,8 +185,25 @@ static void complete_notation(const struct list *l, struct list_field *f)
     const struct bytes heading = list_text(&l->header, f->column);
     list_notation_infer(l, f->column, list_text_is(heading, HEADINGS_SINCE_DAY_FIRST),
                         &f->notation);
-    if (f->notation.unit.size == 0) {
-        f->notation.unit = f->field.unit;
+}
+
+static void find_units(struct list *l, struct list_mapping *m)
+{
+    for (const struct list_field *f = m->fields; f < m->fields + m->count; f++) {
+        if (f->field.kind == CELL_AMOUNT) {
+            list_take_unit_row(l, f->column, f->field.unit);
+        }
+    }
+    for (struct list_field *f = m->fields; f < m->fields + m->count; f++) {
+        /* An integer argument named `thousands` counts thousands already. */
+        if (f->field.kind == CELL_AMOUNT ||
+            (f->field.kind == CELL_INT &&
+             stated_unit_read(f->field.name, f->field.unit).exponent == 0)) {
+            f->notation.unit = list_unit_find(l, f->column, f->field.unit, f->suffix);
+        }
+        if (f->column == NO_COLUMN) {
+            f->notation.unit.heading = f->field.name;
+        }
     }
 }
 
@@ -194,6 +216,7 @@ json_t *list_events(struct list *l, const struct list_schema *schema,
                            .events = json_array(),
                            .groups = json_object()};
     list_map(&l->header, schema, options, &c.mapping);
+    find_units(l, &c.mapping);
     list_mapping_report(l, options, &c.mapping);
     if (l->count > LIST_EVENTS_MAX) {
         find_fault(l->findings, LIST_AT(l, &l->rows[LIST_EVENTS_MAX]), bytes_of(NULL, 0),

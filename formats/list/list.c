@@ -19,16 +19,33 @@ static bool has_text_after_nul(struct bytes text)
     return false;
 }
 
+void list_check_nul(const struct list *l, uint32_t column)
+{
+    for (size_t i = 0; i < l->count; i++) {
+        const struct bytes text = list_text(&l->rows[i], column);
+        if (has_text_after_nul(text)) {
+            find_fault(l->findings, LIST_AT(l, &l->rows[i]), text,
+                       "this cell contains an invisible control character; enter it again");
+        }
+    }
+}
+
+struct loading {
+    struct list *list;
+    struct table table;
+};
+
 static bool keep_row(void *ctx, const struct row *row)
 {
-    struct list *l = ctx;
+    const struct loading *loading = ctx;
+    struct list *l = loading->list;
+    if (l->count == 0 && loading->table.sheet != NULL) {
+        l->sheet = arena_copy(&l->arena, bytes_text(loading->table.sheet));
+    }
     l->bytes += sizeof *row + (row->count * sizeof *row->cells);
     for (size_t i = 0; i < row->count; i++) {
         l->bytes += row->cells[i].text.size + ALLOCATION_OVERHEAD;
-        if (has_text_after_nul(row->cells[i].text)) {
-            find_fault(l->findings, LIST_AT(l, row), row->cells[i].text,
-                       "this cell contains an invisible control character; enter it again");
-        }
+        l->bytes += row->cells[i].format == NULL ? 0 : sizeof(struct number_format);
     }
     if (l->bytes > LIST_BYTES_MAX) {
         find_fault(l->findings, LIST_AT(l, row), bytes_of(NULL, 0),
@@ -39,6 +56,11 @@ static bool keep_row(void *ctx, const struct row *row)
     for (size_t i = 0; i < row->count; i++) {
         cells[i] = row->cells[i];
         cells[i].text = arena_copy(&l->arena, table_formula_text(cells[i].text));
+        if (cells[i].format != NULL) {
+            struct number_format *format = arena_new(&l->arena, 1, sizeof *format);
+            *format = *cells[i].format;
+            cells[i].format = format;
+        }
     }
     if (l->count % ROWS_STEP == 0) {
         l->rows = mem_resize(l->rows, l->count + ROWS_STEP, sizeof *l->rows);
@@ -49,13 +71,13 @@ static bool keep_row(void *ctx, const struct row *row)
 
 bool list_read(const char *path, struct findings *f, struct list *ret)
 {
-    struct table table = {0};
+    struct loading loading = {.list = ret};
     const size_t errors = f->fault_count;
     *ret = (struct list){.path = path, .findings = f};
     arena_init(&ret->arena, (size_t)3 * LIST_BYTES_MAX);
-    file_rows(path, &table, f, keep_row, ret);
-    ret->workbook = table.separator == '\0';
-    ret->date1904 = table.date1904;
+    file_rows(path, &loading.table, f, keep_row, &loading);
+    ret->workbook = loading.table.separator == '\0';
+    ret->date1904 = loading.table.date1904;
     return f->fault_count == errors;
 }
 
@@ -92,6 +114,17 @@ static bool is_total(const struct row *row)
     return list_text_is(list_text(row, 0), "total|totals|sum|summe|gesamt|somme|totaal");
 }
 
+static void keep_titles(struct list *l, size_t count)
+{
+    l->titles = arena_new(&l->arena, count + 1, sizeof *l->titles);
+    l->title_count = count;
+    for (size_t i = 0; i < count; i++) {
+        l->titles[i] = l->rows[i];
+        find_notice(l->findings, LIST_AT(l, &l->rows[i]), list_text(&l->rows[i], 0),
+                    "this row is above the header and is taken for a title");
+    }
+}
+
 bool list_find_header(struct list *l, list_score *score, void *ctx)
 {
     size_t best = 0;
@@ -108,12 +141,16 @@ bool list_find_header(struct list *l, list_score *score, void *ctx)
     }
     size_t kept = 0;
     l->header = l->rows[at];
+    keep_titles(l, at);
     for (size_t i = at + 1; i < l->count; i++) {
         const struct row row = l->rows[i];
         if (i + 1 == l->count && kept > 0 && is_total(&row)) {
             find_notice(l->findings, LIST_AT(l, &row), list_text(&row, 0),
                         "this row is skipped as a total");
-        } else if (!rows_equal(&row, &l->header)) {
+        } else if (rows_equal(&row, &l->header)) {
+            find_notice(l->findings, LIST_AT(l, &row), list_text(&row, 0),
+                        "this row repeats the header and is skipped");
+        } else {
             l->rows[kept++] = row;
         }
     }

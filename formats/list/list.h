@@ -13,7 +13,11 @@ enum {
 struct list {
     const char *path;
     struct findings *findings;
+    struct bytes sheet; /* its name; empty for CSV */
+    struct row *titles; /* the rows above the header */
+    size_t title_count;
     struct row header;
+    struct row units; /* see list_take_unit_row */
     struct row *rows; /* owned */
     size_t count;
     bool workbook, date1904;
@@ -28,8 +32,11 @@ bool list_read(const char *path, struct findings *f, struct list *ret);
 typedef size_t list_score(void *ctx, const struct row *row);
 
 /* Takes the first row with the best score as the header. Drops titles above it, repeated headers
- * and a final total. False if no row can be the header. */
+ * and a final total, each with a notice. False if no row can be the header. */
 bool list_find_header(struct list *l, list_score *score, void *ctx);
+
+/* Reports the cells of a column that a C string would cut short. Accepts NO_COLUMN. */
+void list_check_nul(const struct list *l, uint32_t column);
 
 /* Empty for NO_COLUMN. */
 struct bytes list_text(const struct row *row, uint32_t column);

@@ -123,6 +123,7 @@ bool member_points_read(const char *path, const char *contract, bool per_meter,
     if (found) {
         m.list.findings = f;
         m.columns = member_columns_find(&m.list.header);
+        list_check_nul(&m.list, m.columns.meter);
         map_init(&m.seen, 0, 0);
         ret->known = mem_new(m.list.count + 1, sizeof *ret->known);
         for (size_t i = 0; i < m.list.count; i++) {

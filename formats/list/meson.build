@@ -1,7 +1,10 @@
 list_dep = declare_dependency(
   link_with: static_library(
     'list',
-    files('columns.c', 'events.c', 'list.c', 'member_points.c', 'members.c', 'schema.c', 'values.c'),
+    files(
+      'columns.c', 'events.c', 'list.c', 'member_points.c', 'members.c', 'schema.c', 'units.c',
+      'values.c',
+    ),
     dependencies: [meter_dep, crypto_dep, jansson_dep],
   ),
   dependencies: [meter_dep, crypto_dep, jansson_dep],

@@ -201,6 +201,28 @@ static enum parsed parse_number(struct bytes text, bool typed, const struct list
     return number_parse(text, comma ? ',' : '.', &d) && print_decimal(d, ret) ? PARSED : NO_NUMBER;
 }
 
+/* False if the result has too many digits. */
+static bool scale_number(char number[DECIMAL_TEXT_MAX], int32_t exponent)
+{
+    struct decimal d;
+    if (exponent == 0) {
+        return true;
+    }
+    if (!decimal_parse(bytes_text(number), &d)) {
+        return false;
+    }
+    d.exponent += exponent;
+    return print_decimal(d, number);
+}
+
+/* Leaves the unit as it is written, for the caller's type check. */
+static json_t *verbatim_amount(const char *number, struct bytes unit)
+{
+    const struct bytes rest = skip(unit, EURO);
+    return json_sprintf("%s %s%.*s", number, rest.size < unit.size ? "EUR" : "", (int)rest.size,
+                        (const char *)rest.data);
+}
+
 static json_t *number_value(const struct list *l, const struct row *row, const struct cell *cell,
                             const struct list_argument *type, const struct list_notation *n)
 {
@@ -214,23 +236,36 @@ static json_t *number_value(const struct list *l, const struct row *row, const s
         return NULL;
     }
     if (type->kind == CELL_INT) {
-        return literal_value(parsed == PARSED && unit.size == 0 ? bytes_text(number) : cell->text);
+        const bool plain = parsed == PARSED && unit.size == 0;
+        if (plain && !scale_number(number, n->unit.column.exponent)) {
+            return text_value(cell->text);
+        }
+        return literal_value(plain ? bytes_text(number) : cell->text);
     }
     if (parsed == NO_NUMBER) {
         return text_value(cell->text);
     }
-    unit = unit.size == 0 ? n->unit : unit;
-    unit = bytes_equal(unit, bytes_text("%")) ? bytes_text("pct") : unit;
-    if (cell->number && !n->never_grouped && bytes_equal(unit, bytes_text("pct")) &&
+    const struct bytes expected = n->unit.expected;
+    if (expected.size == 0 ||
+        (unit.size > 0 && !bytes_equal(unit, expected) && !list_is_unit(unit, expected))) {
+        json_t *amount = verbatim_amount(number, unit);
+        return amount == NULL ? text_value(cell->text) : amount;
+    }
+    struct stated_unit stated;
+    if (!list_unit_of_cell(l, row, cell, unit, &n->unit, &stated)) {
+        return NULL;
+    }
+    const bool shows_percent = cell->format != NULL && strchr(cell->format->text, '%') != NULL;
+    if (cell->number && !shows_percent && !n->never_grouped && strcmp(stated.name, "pct") == 0 &&
         (strncmp(number, "0.", 2) == 0 || strcmp(number, "1") == 0)) {
         find_fault(l->findings, LIST_AT(l, row), cell->text,
                    "a workbook stores 20 percent as 0.2; enter this value as text, as in '20 pct'");
         return NULL;
     }
-    const struct bytes rest = skip(unit, EURO);
-    json_t *amount = json_sprintf("%s %s%.*s", number, rest.size < unit.size ? "EUR" : "",
-                                  (int)rest.size, (const char *)rest.data);
-    return amount == NULL ? text_value(cell->text) : amount;
+    return scale_number(number, stated.exponent)
+               ? json_sprintf("%s %s%s%s", number, stated.name, stated.per[0] == '\0' ? "" : "/",
+                              stated.per)
+               : text_value(cell->text);
 }
 
 static json_t *date_value(const struct list *l, const struct row *row, const struct cell *cell,

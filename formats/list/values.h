@@ -7,6 +7,7 @@
 
 #include "formats/list/list.h"
 #include "formats/list/schema.h"
+#include "formats/list/units.h"
 #include "rules/model/civil.h"
 
 /* How a column is written; ASK where that is unknown. */
@@ -14,7 +15,7 @@ struct list_notation {
     enum meter_dates dates;
     enum meter_decimal decimal;
     bool never_grouped; /* 1.250 and 1,250 are 1.25 */
-    struct bytes unit;  /* of numbers that have none */
+    struct list_unit unit;
 };
 
 /* Fills in what is unknown from the column's unambiguous cells. `day_first`: the language of the

@@ -258,6 +258,27 @@ static char most_often(struct bytes begin)
     return best;
 }
 
+static bool note_any_row(void *ctx, const struct row *row)
+{
+    *(bool *)ctx = true;
+    return false;
+}
+
+static void report_further_sheets(struct workbook *w, struct findings *f)
+{
+    struct findings quiet = {0};
+    for (size_t i = 1; i < workbook_sheets(w); i++) {
+        const struct table t = workbook_sheet(w, i);
+        bool has_rows = false;
+        table_each(&t, &quiet, note_any_row, &has_rows);
+        if (has_rows) {
+            find_notice(f, &(struct place){.file = t.source->name, .sheet = t.sheet},
+                        bytes_of(NULL, 0), "this sheet is skipped; only the first one is read");
+        }
+    }
+    findings_done(&quiet);
+}
+
 void file_rows(const char *path, struct table *t, struct findings *f, table_on_row *on_row,
                void *ctx)
 {
@@ -274,6 +295,7 @@ void file_rows(const char *path, struct table *t, struct findings *f, table_on_r
         if (w != NULL) {
             *t = workbook_sheet(w, 0);
             table_each(t, f, on_row, ctx);
+            report_further_sheets(w, f);
         }
     } else {
         source_recognise(&s);

@@ -89,12 +89,11 @@ void find_notice(struct findings *f, const struct place *at, struct bytes detail
                  ...)
 {
     char text[FINDING_TEXT_MAX];
-    uint64_t untold = 0;
     va_list args;
     va_start(args, fmt);
     vsnprintf(text, sizeof text, fmt, args);
     va_end(args);
-    add(&f->notices, &f->notice_count, &untold, at, detail, text);
+    add(&f->notices, &f->notice_count, &f->omitted_notices, at, detail, text);
 }
 
 /* "nov.csv:3:4: ", "nov.xlsx[Energiedaten]!C4: " */
@@ -148,6 +147,10 @@ void findings_print(const struct findings *f, const char *prefix, struct buf *ou
     require(prefix != NULL);
     for (size_t i = 0; i < f->notice_count; i++) {
         print(&f->notices[i], prefix, out);
+    }
+    if (f->omitted_notices > 0) {
+        buf_printf(out, "%sand %llu further notices of other kinds\n", prefix,
+                   (unsigned long long)f->omitted_notices);
     }
     for (size_t i = 0; i < f->fault_count; i++) {
         print(&f->faults[i], prefix, out);

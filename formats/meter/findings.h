@@ -29,6 +29,7 @@ struct findings {
     struct finding *faults, *notices; /* owned */
     size_t fault_count, notice_count;
     uint64_t untold; /* faults of further kinds */
+    uint64_t omitted_notices;
 };
 
 /* Adds a fault; detail is the text that stands there, or empty. The message says what is wrong and

@@ -9,29 +9,47 @@ enum { HAS_METERS = 1, HAS_SIDES = 2, HAS_CODES = 4, HAS_ALL = 7, IS_LOG = 8 };
 
 /* What a metercode is: the meter's total, its part by a participation factor, the allocation
  * (what the community covered, or left over), or none of these. */
-enum amount { AMOUNT_OTHER, AMOUNT_TOTAL, AMOUNT_FACTOR, AMOUNT_COVERED, AMOUNT_SURPLUS };
+enum amount {
+    AMOUNT_OTHER,
+    AMOUNT_TOTAL,
+    AMOUNT_FACTOR,
+    AMOUNT_COVERED,
+    AMOUNT_SURPLUS,
+    AMOUNT_REST
+};
 
 static bool begins(const char *text, const char *with)
 {
     return strncmp(text, with, strlen(with)) == 0;
 }
 
+/* Editions of the report differ in their spaces: "Energy direction", "Energydirection". */
+static void fold_label(struct bytes text, char ret[HEADING_MAX])
+{
+    size_t size = 0;
+    for (const char *at = words_fold(text, ret); *at != '\0'; at++) {
+        if (*at != ' ') {
+            ret[size++] = *at;
+        }
+    }
+    ret[size] = '\0';
+}
+
 static enum amount amount_of(struct bytes code)
 {
     char folded[HEADING_MAX];
-    words_fold(code, folded);
-    if (begins(folded, "gesamtverbrauch") ||
-        begins(folded, "gesamte gemeinschaftliche erzeugung")) {
+    fold_label(code, folded);
+    if (begins(folded, "gesamtverbrauch") || begins(folded, "gesamtegemeinschaftlicheerzeugung")) {
         return AMOUNT_TOTAL;
     }
     if (begins(folded, "eigendeckung")) {
         return strstr(folded, "erneuerb") == NULL ? AMOUNT_COVERED : AMOUNT_OTHER;
     }
-    if (strstr(folded, "uberschuss") != NULL) {
-        return AMOUNT_SURPLUS;
+    if (strstr(folded, "uberschuss") != NULL || strstr(folded, "ueberschuss") != NULL) {
+        return begins(folded, "rest") ? AMOUNT_REST : AMOUNT_SURPLUS;
     }
     bool part = begins(folded, "anteil");
-    return !part && words_have(folded, "teilnahmefaktor") ? AMOUNT_FACTOR : AMOUNT_OTHER;
+    return !part && strstr(folded, "teilnahmefaktor") != NULL ? AMOUNT_FACTOR : AMOUNT_OTHER;
 }
 
 /* The labels stand in any order: there is a value for every column but the first, and values[i] is
@@ -53,7 +71,9 @@ static void take_labels(struct layout *l, const struct row *row, uint32_t label)
         if (label == HAS_SIDES) {
             v->side = words_side(words_fold(text, folded));
         } else if (label == HAS_CODES) {
+            const struct stated_unit stated = stated_unit_read(text, bytes_text("Wh"));
             v->state = amount_of(text);
+            v->unit = stated_unit_is_empty(&stated) ? v->unit : words_energy_unit(&stated);
         } else if (text.size > 0) {
             free(v->meter);
             v->meter = mem_new(1, text.size + 1);
@@ -91,6 +111,39 @@ static void attach_allocation(struct layout *l, const struct value_column *part)
     }
 }
 
+/* Newer reports have the surplus after sharing in a second column, and may leave the first one
+ * empty or zero. It belongs to the meter's last group that starts before it. */
+static void attach_rest(struct layout *l, const struct value_column *rest)
+{
+    struct value_column *total = NULL;
+    for (struct value_column *v = l->values; v < l->values + l->value_count; v++) {
+        if ((v->state == AMOUNT_TOTAL || v->state == AMOUNT_FACTOR) && v->side == METER_PRODUCES &&
+            v->preferred_allocation == NO_COLUMN && strcmp(v->meter, rest->meter) == 0 &&
+            (total == NULL || (v < rest && total->allocation < v->column))) {
+            total = v;
+        }
+    }
+    if (total != NULL) {
+        total->preferred_allocation = rest->column;
+    }
+}
+
+/* A total and its parts are converted alike. */
+static bool has_one_unit(const struct layout *l)
+{
+    const struct unit *unit = NULL;
+    for (const struct value_column *v = l->values; v < l->values + l->value_count; v++) {
+        if (v->state == AMOUNT_OTHER || v->meter == NULL || strcmp(v->meter, "MM") == 0) {
+            continue;
+        }
+        if (v->unit == NULL || (unit != NULL && v->unit != unit)) {
+            return false;
+        }
+        unit = v->unit;
+    }
+    return true;
+}
+
 /* Keeps the columns that count; the others are parts of them, sums or qualities. */
 static void keep_totals(struct layout *l)
 {
@@ -115,6 +168,9 @@ static void keep_totals(struct layout *l)
         if (v->state == AMOUNT_COVERED || v->state == AMOUNT_SURPLUS) {
             attach_allocation(l, v);
             v->state = AMOUNT_OTHER;
+        } else if (v->state == AMOUNT_REST) {
+            attach_rest(l, v);
+            v->state = AMOUNT_OTHER;
         }
     }
     for (size_t i = 0; i < l->value_count; i++) {
@@ -137,11 +193,11 @@ const char EDA_FORMAT[] = "EDA workbook of a community";
 bool eda_heading(struct layout *l, const struct row *row)
 {
     char label[HEADING_MAX];
-    words_fold(row_text(row, 0), label);
-    uint32_t kind = strcmp(label, "meteringpointid") == 0    ? HAS_METERS
-                    : strcmp(label, "energy direction") == 0 ? HAS_SIDES
-                    : strcmp(label, "metercode") == 0        ? HAS_CODES
-                                                             : 0;
+    fold_label(row_text(row, 0), label);
+    uint32_t kind = strcmp(label, "meteringpointid") == 0   ? HAS_METERS
+                    : strcmp(label, "energydirection") == 0 ? HAS_SIDES
+                    : strcmp(label, "metercode") == 0       ? HAS_CODES
+                                                            : 0;
     if (kind != 0 && (l->state & kind) == 0) {
         take_labels(l, row, kind);
     }
@@ -150,6 +206,9 @@ bool eda_heading(struct layout *l, const struct row *row)
     /* eegfaktura's log of qualities repeats some rows of the sheet before it. */
     if (l->state != HAS_ALL || !data) {
         return false;
+    }
+    if (!has_one_unit(l)) {
+        l->refusal = "the meter codes state different or unknown units; ask for the report in kWh";
     }
     keep_totals(l);
     l->format = EDA_FORMAT;

@@ -257,6 +257,37 @@ static void keep_one_kind(struct layout *l, const struct row *row, bool wide)
     l->value_count = kept;
 }
 
+/* "Verbrauch Gesamt" beside "Verbrauch Hochtarif" is one meter's energy. Elsewhere such a column
+ * may be a running total or the sum of several meters. */
+static void take_tariff_totals(struct layout *l, const struct row *row)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < l->other_count; i++) {
+        const struct other_column other = l->others[i];
+        const struct bytes heading = bytes_text(other.heading);
+        char folded[HEADING_MAX];
+        const enum meter_side side = words_side(words_fold(heading, folded));
+        bool is_total = false;
+        bool many;
+        for (size_t k = 0; k < l->value_count && side != METER_ASK; k++) {
+            struct value_column *v = &l->values[k];
+            if (v->meter == NULL && v->side == side && quantity_is_total(heading) &&
+                quantity_is_tariff(row_text(row, v->column))) {
+                v->total = other.column;
+                is_total = true;
+            }
+        }
+        if (is_total) {
+            (void)layout_value(l, other.column, bytes_of(NULL, 0), side,
+                               words_unit(heading, &many));
+            free(other.heading);
+        } else {
+            l->others[kept++] = other;
+        }
+    }
+    l->other_count = kept;
+}
+
 static bool twice_timed(const struct layout *l, const struct row *row)
 {
     for (size_t i = 0; i < l->time_count; i++) {
@@ -395,6 +426,7 @@ bool plain_heading(struct layout *l, const struct row *row)
         return false;
     }
     plain_finish(l, row);
+    take_tariff_totals(l, row);
     l->refusal = twice_timed(l, row) ? TWO_TABLES : NULL;
     return l->value_count > 0;
 }

@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "formats/meter/number.h"
 #include "rules/model/civil.h"
 
 table_heading *const TABLE_FORMATS[] = {
@@ -80,8 +81,16 @@ struct value_column *layout_value(struct layout *l, uint32_t column, struct byte
                                .instead = NO_COLUMN,
                                .quality = NO_COLUMN,
                                .allocation = NO_COLUMN,
+                               .preferred_allocation = NO_COLUMN,
+                               .total = NO_COLUMN,
                                .minute = -1};
     return v;
+}
+
+uint32_t layout_allocation(const struct value_column *v, const struct row *row)
+{
+    return number_blank(row_text(row, v->preferred_allocation)) ? v->allocation
+                                                                : v->preferred_allocation;
 }
 
 void layout_other(struct layout *l, uint32_t column, struct bytes heading, bool told)

@@ -17,10 +17,12 @@ struct value_column {
     const struct unit *unit; /* NULL: not said */
     uint32_t instead;        /* where this column has a value, it counts */
     uint32_t quality;
-    uint32_t allocation; /* see take_allocation */
-    int32_t minute;      /* of the day, in tables with a row a day; else -1 */
-    bool negated;        /* written below zero */
-    uint32_t state;      /* of the format while it looks at the rows above the heading */
+    uint32_t allocation;           /* see take_allocation */
+    uint32_t preferred_allocation; /* replaces it in rows where this column has a value */
+    uint32_t total; /* of a tariff's column: it is read only where this one is empty */
+    int32_t minute; /* of the day, in tables with a row a day; else -1 */
+    bool negated;   /* written below zero */
+    uint32_t state; /* of the format while it looks at the rows above the heading */
 };
 
 /* A column that is not read. With numbers in it, it may be a misspelt meter. */
@@ -133,6 +135,9 @@ void meter_layout_done(struct layout *l);
 /* Adds a column of values; the id is copied (empty: none). Valid until the next one is added. */
 struct value_column *layout_value(struct layout *l, uint32_t column, struct bytes meter,
                                   enum meter_side side, const struct unit *unit);
+
+/* The column that has a value's allocation in this row, or NO_COLUMN. */
+uint32_t layout_allocation(const struct value_column *v, const struct row *row);
 
 /* Adds a column that is left out. */
 void layout_other(struct layout *l, uint32_t column, struct bytes heading, bool told);

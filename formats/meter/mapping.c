@@ -18,6 +18,7 @@ struct sample {
     enum mapping_field field; /* by the cell's content; MAPPING_FIELDS: none */
     struct moment moment;
     bool changes; /* since the previous row */
+    bool fraction;
 };
 
 struct survey {
@@ -79,6 +80,12 @@ static void keep_headings(struct mapping_proposal *p, const struct row *row)
     }
 }
 
+static bool has_fraction(struct bytes number)
+{
+    return number.size > 0 && (memchr(number.data, '.', number.size) != NULL ||
+                               memchr(number.data, ',', number.size) != NULL);
+}
+
 static bool survey_row(void *ctx, const struct row *row)
 {
     struct survey *s = ctx;
@@ -91,7 +98,8 @@ static bool survey_row(void *ctx, const struct row *row)
         const bool wants_time =
             found[MAPPING_DATE] > 0 && found[MAPPING_TIME] == 0 && i + 1 < count;
         const enum mapping_field field = classify(s, &row->cells[i], wants_time, &m);
-        s->samples[i] = (struct sample){field, m, m.s != s->samples[i].moment.s};
+        s->samples[i] = (struct sample){field, m, m.s != s->samples[i].moment.s,
+                                        has_fraction(row->cells[i].text)};
         found[field]++;
         filled += row->cells[i].text.size > 0;
         dated = dated || (field <= MAPPING_TIME && m.date);
@@ -129,12 +137,39 @@ static void propose_times(const struct survey *s, struct mapping_proposal *p)
     }
 }
 
+static bool names_money(const char *folded)
+{
+    static const char *const STEMS[] = {"price",  "preis",  "prix", "prijs",
+                                        "precio", "prezzo", "cost", "kosten"};
+    for (size_t i = 0; i < sizeof STEMS / sizeof *STEMS; i++) {
+        if (strstr(folded, STEMS[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* How likely a column of numbers has the readings. "A+" and "A-" are the usual symbols for imported
+ * and exported active energy. */
+static int rank_numbers(struct bytes heading, bool may_be_row_number)
+{
+    const struct stated_unit stated = stated_unit_read(heading, bytes_text("Wh"));
+    const int direction =
+        bytes_has_prefix(heading, bytes_text("A+")) - bytes_has_prefix(heading, bytes_text("A-"));
+    if (words_energy_unit(&stated) != NULL) {
+        return 6 + direction;
+    }
+    return may_be_row_number ? 1 : 3 + direction;
+}
+
 static enum mapping_field field_of_numbers(const char *heading)
 {
     char folded[HEADING_MAX];
     const enum column_kind kind = words_kind(words_fold(bytes_text(heading), folded));
     const enum meter_side side = words_side(folded);
-    if (kind == COLUMN_LEFT_OUT || quantity_of_heading(bytes_text(heading)) != QUANTITY_TOTAL) {
+    if (kind == COLUMN_LEFT_OUT || names_money(folded) ||
+        stated_unit_read(bytes_text(heading), bytes_text("Wh")).mismatch ||
+        quantity_of_heading(bytes_text(heading)) != QUANTITY_TOTAL) {
         return MAPPING_FIELDS;
     }
     if (side != METER_ASK) {
@@ -146,6 +181,7 @@ static enum mapping_field field_of_numbers(const char *heading)
 static void propose_columns(const struct survey *s, struct mapping_proposal *p)
 {
     int best[MAPPING_FIELDS] = {0};
+    bool undecided = false;
     bool wide = false;
     bool after_time = false;
     for (size_t i = 0; i < p->heading_count; i++) {
@@ -154,20 +190,25 @@ static void propose_columns(const struct survey *s, struct mapping_proposal *p)
         int score = 1;
         after_time = after_time || field == MAPPING_TIME;
         if (field == MAPPING_VALUE) {
-            bool many;
             wide = wide || plain_names_meter(s->take, heading);
             field = field_of_numbers(p->headings[i]);
-            score += after_time + 2 * (words_unit(heading, &many) != NULL);
+            score = rank_numbers(heading, !after_time && !s->samples[i].fraction);
         }
         if (field != MAPPING_FIELDS && score > best[field]) {
             best[field] = score;
             p->columns[field] = p->headings[i];
+        } else if (field >= MAPPING_VALUE && field != MAPPING_FIELDS && score == best[field]) {
+            p->columns[field] = NULL; /* either could be meant */
         }
     }
     if (wide || best[MAPPING_CONSUMPTION] + best[MAPPING_PRODUCTION] > 0) {
         p->columns[MAPPING_VALUE] = NULL;
     }
-    if (wide) {
+    /* One direction alone would look like a complete proposal. */
+    for (enum mapping_field f = MAPPING_CONSUMPTION; f <= MAPPING_PRODUCTION; f++) {
+        undecided |= best[f] > 0 && p->columns[f] == NULL;
+    }
+    if (wide || undecided) {
         p->columns[MAPPING_CONSUMPTION] = p->columns[MAPPING_PRODUCTION] = NULL;
     }
 }

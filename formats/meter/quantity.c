@@ -44,6 +44,18 @@ static const char KINDS[] =
     "zahlertyp metertype verbrauchsart category categorie kategorie register unit unite einheit "
     "eenheid direction sens richtung richting";
 
+static const char TARIFFS[] = "hochtarif niedertarif ht nt peak offpeak hp hc pleines creuses "
+                              "piek dal dagtarief nachttarief";
+static const char SCHEMES[] = "autoconsommation eigenverbrauch selbstverbrauch self zelfverbruik "
+                              "zelfconsumptie eigenverbruik";
+static const char NAMES[] =
+    "name surname lastname customer member owner tenant address street city "
+    "nom prenom client membre titulaire adresse rue ville commune nachname vorname familienname "
+    "kunde kundenname mitglied mieter teilnehmer strase strasse ort naam achternaam klant lid "
+    "adres "
+    "straat woonplaats";
+static const char SURNAME_PARTICLES[] = "van von de du";
+
 struct tally {
     size_t sources, foreign, partial, electric, kinds, unknown;
     bool produces, heating, reactive, including;
@@ -117,10 +129,54 @@ enum quantity quantity_of_heading(struct bytes text)
     return classify(count_words(text));
 }
 
+static bool has_any_word(struct bytes text, const char *list)
+{
+    char folded[HEADING_MAX];
+    char *rest = NULL;
+    words_fold(text, folded);
+    for (char *word = strtok_r(folded, " ", &rest); word != NULL;
+         word = strtok_r(NULL, " ", &rest)) {
+        if (words_have(list, word)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* "Van de Water", but not "von 1.3. bis 31.3. Gas". */
+static bool is_surname(struct bytes text)
+{
+    char folded[HEADING_MAX];
+    const bool dated = strpbrk(words_fold(text, folded), "0123456789") != NULL;
+    folded[strcspn(folded, " ")] = '\0';
+    return !dated && words_have(SURNAME_PARTICLES, folded);
+}
+
+bool quantity_is_total(struct bytes heading)
+{
+    return has_any_word(heading, WHOLE) && quantity_is_unqualified(heading);
+}
+
+bool quantity_is_tariff(struct bytes heading)
+{
+    return has_any_word(heading, TARIFFS);
+}
+
+bool quantity_may_be_scheme(struct bytes title)
+{
+    const struct tally t = count_words(title);
+    return classify(t) == QUANTITY_PARTIAL && t.partial == 1 && has_any_word(title, SCHEMES);
+}
+
+bool quantity_is_name_column(struct bytes heading)
+{
+    return has_any_word(heading, NAMES) && !quantity_is_announced(heading);
+}
+
 enum quantity quantity_of_label(struct bytes text)
 {
     const struct tally t = count_words(text);
-    return t.unknown > 0 ? QUANTITY_TOTAL : classify(t);
+    return t.unknown > 0 || is_surname(text) ? QUANTITY_TOTAL : classify(t);
 }
 
 bool quantity_is_unqualified(struct bytes text)

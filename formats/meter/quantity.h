@@ -27,4 +27,16 @@ bool quantity_is_doubtful(struct bytes text);
 /* Whether a heading announces the quantity of each row: "Type", "Sparte", "Unit". */
 bool quantity_is_announced(struct bytes heading);
 
+/* Whether a heading names a total and nothing else: "Verbrauch Gesamt". */
+bool quantity_is_total(struct bytes heading);
+
+/* Whether a heading names one period of a time-of-use tariff: "Verbrauch Hochtarif". */
+bool quantity_is_tariff(struct bytes heading);
+
+/* Whether a title may name the sharing scheme instead of a part: "Autoconsommation". */
+bool quantity_may_be_scheme(struct bytes title);
+
+/* Whether a heading announces names or addresses, in which "Wasser" is no quantity. */
+bool quantity_is_name_column(struct bytes heading);
+
 #endif

@@ -25,6 +25,7 @@ struct rows {
     /* The cell that is being read. */
     bool in_cell;
     enum kind kind;
+    const struct number_format *format;
     size_t column; /* from 0 */
     size_t begin;  /* in texts */
     struct bytes shared;
@@ -114,6 +115,7 @@ static void on_begin(struct xml *x, const char *name, const char **attributes)
     struct rows *r = x->ctx;
     if (strcmp(name, "c") == 0 && r->in_row) {
         begin_cell(x, xml_attribute(attributes, "r"), xml_attribute(attributes, "t"));
+        r->format = styles_format(r->reader->styles, xml_attribute(attributes, "s"));
     } else if (strcmp(name, "row") == 0) {
         begin_row(x, xml_attribute(attributes, "r"));
     } else if (strcmp(name, "rPh") == 0) {
@@ -154,11 +156,12 @@ static void end_cell(struct rows *r)
         return;
     }
     for (; r->count <= r->column; r->count++) {
-        r->cells[r->count] = (struct cell){bytes_of("", 0), (uint32_t)r->count + 1, false};
+        r->cells[r->count] = (struct cell){bytes_of("", 0), (uint32_t)r->count + 1, false, NULL};
         r->starts[r->count] = SIZE_MAX;
     }
     r->cells[r->column].text = bytes_of(shared ? r->shared.data : NULL, size);
     r->cells[r->column].number = r->kind == KIND_NUMBER && !formula;
+    r->cells[r->column].format = r->cells[r->column].number ? r->format : NULL;
     r->starts[r->column] = shared ? SIZE_MAX : r->begin;
 }
 

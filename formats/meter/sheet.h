@@ -2,6 +2,7 @@
 #ifndef FORMATS_METER_SHEET_H
 #define FORMATS_METER_SHEET_H
 
+#include "formats/meter/styles.h"
 #include "formats/meter/table.h"
 #include "formats/meter/texts.h"
 
@@ -11,6 +12,7 @@ struct sheet_reader {
     struct findings *findings;
     table_on_row *on_row;
     void *ctx;
+    const struct styles *styles;
 };
 
 /* Gives the rows of the sheet in a part of the archive; see table_each. Numbers are as stored,

@@ -7,10 +7,18 @@
 
 enum { TABLE_CELLS_MAX = 16384 }; /* a workbook has as many columns */
 
+/* What a workbook shows besides the digits of a number. */
+struct number_format {
+    char text[48]; /* "kWh" of the format 0.0 "kWh" */
+    int32_t shift; /* it shows the stored number times 10^shift: 2 for a percentage */
+    bool time;     /* it shows a date or a duration; the stored number counts days */
+};
+
 struct cell {
     struct bytes text; /* UTF-8, without quotes and blanks around it; empty: nothing there */
     uint32_t column;   /* for messages: see struct place */
     bool number;       /* a workbook's number: always a decimal point, exponents allowed */
+    const struct number_format *format; /* of such a number, or NULL */
 };
 
 struct row {

@@ -247,7 +247,7 @@ static bool is_used(const struct layout *l, uint32_t column)
     for (size_t i = 0; i < l->value_count; i++) {
         const struct value_column *v = &l->values[i];
         if (v->column == column || v->instead == column || v->quality == column ||
-            v->allocation == column) {
+            v->allocation == column || v->preferred_allocation == column) {
             return true;
         }
     }
@@ -303,9 +303,10 @@ static bool see_row(void *ctx, const struct row *row)
     bool whole = false;
     for (size_t i = 0; i < l->value_count; i++) {
         const struct value_column *v = &l->values[i];
-        if (v->allocation < row->count && !row->cells[v->allocation].number &&
-            row->cells[v->allocation].text.size > 0) {
-            number_see(&s->allocation_signs, row->cells[v->allocation].text);
+        const uint32_t allocation = layout_allocation(v, row);
+        if (allocation < row->count && !row->cells[allocation].number &&
+            row->cells[allocation].text.size > 0) {
+            number_see(&s->allocation_signs, row->cells[allocation].text);
         }
         if (v->column < row->count && row->cells[v->column].text.size > 0) {
             see_value(s, &row->cells[v->column]);
@@ -374,6 +375,7 @@ static void settle_units(struct tabular *s)
                          "for all");
         s->dry = true;
     }
+    s->unit_assumed = given == NULL && own != NULL && without > 0;
     for (size_t i = 0; i < l->value_count && l->plain; i++) {
         struct value_column *v = &l->values[i];
         v->unit = given != NULL ? given : v->unit == NULL ? own : v->unit;
@@ -450,6 +452,7 @@ static void free_series(struct tabular *s)
     free(s->asked);
     free(s->labels);
     map_done(&s->harmless);
+    map_done(&s->volume_meters);
     map_done(&s->by_key);
     findings_done(&s->quiet);
 }
@@ -469,6 +472,7 @@ void tabular_read(const struct table *t, struct layout *l, struct take *take,
     s.asked = mem_new(l->value_count, sizeof *s.asked);
     map_init(&s.by_key, 5, 6);
     map_init(&s.harmless, 5, 6);
+    map_init(&s.volume_meters, 5, 6);
     if (!tabular_screen_head(&s)) {
         free_series(&s);
         return;
@@ -481,7 +485,9 @@ void tabular_read(const struct table *t, struct layout *l, struct take *take,
         tabular_settle_clocks(&s);
         settle_numbers(&s);
     }
+    tabular_read_heading_units(&s);
     settle_units(&s);
+    tabular_check_title_units(&s);
     settle_others(&s);
     take->in_wh = l->values[0].unit != NULL && l->values[0].unit->mwh == 1000;
     tabular_take(&s);

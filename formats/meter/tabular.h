@@ -25,6 +25,7 @@ struct label_column {
     char heading[HEADING_MAX];
     bool announced; /* the heading says so */
     bool ignored;
+    bool names; /* of people or places */
 };
 
 struct tabular {
@@ -34,7 +35,12 @@ struct tabular {
     struct findings quiet;       /* of the first pass: the second tells the same */
     struct label_column *labels; /* owned; one per column */
     size_t label_count;
-    struct map harmless; /* labels that name no other quantity */
+    struct map harmless;      /* labels that name no other quantity */
+    struct map volume_meters; /* IDs of meters that have a row in cubic metres */
+    bool unit_assumed;        /* neither the file nor --unit states it */
+    /* The last pair that was found to agree. */
+    const struct number_format *agreed_format;
+    const struct unit *agreed_unit;
     /* Seen. */
     struct signs signs, allocation_signs;
     struct series *series; /* owned; SERIES_MAX */
@@ -109,6 +115,16 @@ bool tabular_screen_head(struct tabular *s);
 
 /* False: the row is of another quantity, and a finding says so. */
 bool tabular_screen_row(struct tabular *s, const struct row *row, struct findings *f);
+
+/* Completes the units of a plain table from its headings, and reports those it cannot apply. */
+void tabular_read_heading_units(struct tabular *s);
+
+/* Once the units are settled, these report another unit or scale: in the titles and the sheet's
+ * name, in a row without readings, and in or beside a reading's cell. */
+void tabular_check_title_units(struct tabular *s);
+void tabular_check_note_units(struct tabular *s, const struct row *row);
+void tabular_check_cell_unit(struct tabular *s, const struct row *row, uint32_t column,
+                             const struct unit *used);
 
 /* Whether --leave-out names this heading. */
 bool tabular_is_left_out(const struct tabular *s, const char *heading);

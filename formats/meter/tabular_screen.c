@@ -63,12 +63,31 @@ static bool screen_columns(struct tabular *s, const struct row *row)
     return good;
 }
 
+static void report_as_name(struct findings *f, const struct place *at, struct bytes text)
+{
+    find_notice(f, at, text, "this is taken for a name; the values are read as total electricity");
+}
+
+/* A title may name the scheme if the table says by itself whose energy it has, or which. */
+static enum quantity classify_title(struct tabular *s, const struct place *at, struct bytes text)
+{
+    const struct layout *l = s->layout;
+    const enum quantity q = quantity_of_label(text);
+    const bool described = l->meter != NO_COLUMN || l->side != NO_COLUMN ||
+                           l->values[0].meter != NULL || l->values[0].side != METER_ASK;
+    if (q == QUANTITY_PARTIAL && described && quantity_may_be_scheme(text)) {
+        report_as_name(s->take->findings, at, text);
+        return QUANTITY_TOTAL;
+    }
+    return q;
+}
+
 static bool screen_title(struct tabular *s, const struct row *row)
 {
     for (uint32_t i = 0; i < row->count; i++) {
-        const enum quantity q = quantity_of_label(row->cells[i].text);
+        const struct place at = tabular_place(s, row, i);
+        const enum quantity q = classify_title(s, &at, row->cells[i].text);
         if (q != QUANTITY_TOTAL) {
-            const struct place at = tabular_place(s, row, i);
             find_fault(s->take->findings, &at, row->cells[i].text,
                        "this title says that the values are %s; ask the grid operator for the "
                        "meter's total electricity, or correct the title",
@@ -87,6 +106,7 @@ static void find_label_columns(struct tabular *s, const struct row *row)
         struct label_column *c = &s->labels[i];
         (void)words_clean(row->cells[i].text, c->heading);
         c->announced = quantity_is_announced(row->cells[i].text);
+        c->names = quantity_is_name_column(row->cells[i].text);
         c->ignored = tabular_is_left_out(s, c->heading) || (i == s->layout->meter && !c->announced);
     }
 }
@@ -112,9 +132,10 @@ bool tabular_screen_head(struct tabular *s)
 {
     struct screening k = {.s = s};
     const char *sheet = s->table->sheet;
-    const enum quantity q = sheet == NULL ? QUANTITY_TOTAL : quantity_of_label(bytes_text(sheet));
+    const struct place at = {.file = s->table->source->name, .sheet = sheet};
+    const enum quantity q =
+        sheet == NULL ? QUANTITY_TOTAL : classify_title(s, &at, bytes_text(sheet));
     if (q != QUANTITY_TOTAL) {
-        const struct place at = {.file = s->table->source->name, .sheet = sheet};
         find_notice(s->take->findings, &at, bytes_of(NULL, 0),
                     "this sheet is left out: by its name it is %s", WHAT[q]);
         return false;
@@ -147,6 +168,46 @@ static bool has_production(const struct layout *l)
     return i < l->value_count;
 }
 
+/* A gas meter may have each interval in cubic metres and again in kWh. If another column tells the
+ * quantities apart, the ID may be a customer's instead. */
+static void remember_volume_meter(struct tabular *s, const struct row *row)
+{
+    const struct layout *l = s->layout;
+    const struct bytes id = row_text(row, l->meter);
+    if (id.size == 0 || s->volume_meters.count >= SERIES_MAX ||
+        map_get(&s->volume_meters, id) != NULL ||
+        strcmp(stated_unit_read(row_text(row, l->unit), bytes_text("m3")).name, "m3") != 0) {
+        return;
+    }
+    for (uint32_t i = 0; i < row->count && i < s->label_count; i++) {
+        if (i != l->unit && s->labels[i].announced && quantity_is_doubtful(row->cells[i].text)) {
+            return;
+        }
+    }
+    (void)map_put(&s->volume_meters, id, s);
+}
+
+static bool screen_meter(struct tabular *s, const struct row *row, struct findings *f)
+{
+    const struct bytes id = row_text(row, s->layout->meter);
+    if (s->volume_meters.count == 0 || id.size == 0 || map_get(&s->volume_meters, id) == NULL) {
+        return true;
+    }
+    const struct place at = tabular_place(s, row, s->layout->meter);
+    if (take_is_left_out(s->take, id)) {
+        take_left_out(s->take, id);
+        find_notice(f, &at, id, "the rows of this gas or heat meter are left out");
+    } else {
+        char clean[HEADING_MAX] = "";
+        (void)words_clean(id, clean);
+        find_fault(f, &at, id,
+                   "this meter also has rows in cubic metres, so it measures gas or heat; "
+                   "remove its rows, or give --leave-out %s",
+                   clean);
+    }
+    return false;
+}
+
 bool tabular_screen_row(struct tabular *s, const struct row *row, struct findings *f)
 {
     uint32_t doubtful = NO_COLUMN;
@@ -170,7 +231,13 @@ bool tabular_screen_row(struct tabular *s, const struct row *row, struct finding
             const struct place at = tabular_place(s, row, i);
             find_notice(f, &at, row->cells[i].text,
                         "this row is left out: by its column '%s' it is %s", c->heading, WHAT[q]);
+            remember_volume_meter(s, row);
             return false;
+        }
+        if (q != QUANTITY_TOTAL && c->names) {
+            const struct place at = tabular_place(s, row, i);
+            report_as_name(f, &at, row->cells[i].text);
+            continue;
         }
         doubtful = q != QUANTITY_TOTAL || c->announced ? i : doubtful;
     }
@@ -181,5 +248,5 @@ bool tabular_screen_row(struct tabular *s, const struct row *row, struct finding
                    "the column with --leave-out '%s' if it is no meter type",
                    s->labels[doubtful].heading);
     }
-    return doubtful == NO_COLUMN;
+    return doubtful == NO_COLUMN && screen_meter(s, row, f);
 }

@@ -166,6 +166,9 @@ static bool is_estimated(struct tabular *s, const struct row *row, const struct 
 {
     char folded[HEADING_MAX];
     uint32_t column = v->quality == NO_COLUMN ? s->layout->quality : v->quality;
+    if (column == NO_COLUMN && s->layout->columns > 0) {
+        column = (uint32_t)s->layout->columns; /* a remark without a heading */
+    }
     struct bytes text = row_text(row, column);
     return text.size > 0 && words_estimated(words_fold(text, folded));
 }
@@ -211,12 +214,21 @@ static void take_value(struct tabular *s, struct series *series, const struct ro
     uint32_t column = number_blank(instead) ? v->column : v->instead;
     struct decimal d;
     int64_t mwh;
+    if (!number_blank(row_text(row, v->total))) {
+        const struct place tariff = tabular_place(s, row, column);
+        find_notice(s->take->findings, &tariff, bytes_of(NULL, 0),
+                    "the columns of single tariffs are not read where the row has their total");
+        return;
+    }
     if (number_blank(row_text(row, column))) {
         take_remark(s->take, TAKE_BLANK);
         return;
     }
     struct place at = tabular_place(s, row, column);
     const struct unit *unit = unit_of(s, row, v);
+    if (unit != NULL) {
+        tabular_check_cell_unit(s, row, column, unit);
+    }
     bool good = read_number(s, row, column, &d);
     if (good && end == SLOT_UNREAL && d.digits != 0) {
         find_fault(s->take->findings, &at, row->cells[column].text,
@@ -234,7 +246,7 @@ static void take_value(struct tabular *s, struct series *series, const struct ro
     }
     note_step(s, row, slot->step_s);
     take_reading(s->take, point, slot->start_s, slot->step_s, mwh, is_estimated(s, row, v), &at);
-    read_allocation(s, row, v->allocation, unit, point, slot);
+    read_allocation(s, row, layout_allocation(v, row), unit, point, slot);
 }
 
 /* ---- rows ---- */
@@ -250,7 +262,11 @@ static bool whole_row(struct tabular *s, const struct row *row)
         return false;
     }
     for (size_t i = s->layout->columns; i < row->count && s->layout->columns > 0; i++) {
-        if (row->cells[i].text.size > 0) {
+        char folded[HEADING_MAX];
+        const bool estimate = i == s->layout->columns &&
+                              words_estimated(words_fold(row->cells[i].text, folded)) &&
+                              folded[0] > '9';
+        if (row->cells[i].text.size > 0 && !estimate) {
             at = tabular_place(s, row, (uint32_t)i);
             find_fault(s->take->findings, &at, row->cells[i].text,
                        "more cells than the heading has: a decimal comma where the comma "
@@ -315,6 +331,7 @@ static bool take_row(void *ctx, const struct row *row)
         }
         find_notice(s->take->findings, &at, first_text(row),
                     "this row is left out: a sum, a note or a heading");
+        tabular_check_note_units(s, row);
         return true;
     }
     if (!tabular_screen_row(s, row, s->take->findings)) {

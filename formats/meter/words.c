@@ -237,52 +237,41 @@ enum meter_side words_side(const char *folded)
     return consumes == produces ? METER_ASK : consumes ? METER_CONSUMES : METER_PRODUCES;
 }
 
-static bool is_letter(uint8_t c)
+const struct unit *words_energy_unit(const struct stated_unit *stated)
 {
-    return (c | 0x20) >= 'a' && (c | 0x20) <= 'z';
+    static const char *const NAMES[2][3] = {{"Wh", "kWh", "MWh"}, {"W", "kW", "MW"}};
+    const struct unit *unit = unit_read(bytes_text(stated->name));
+    if (unit == NULL || stated->ambiguous || stated->mismatch || stated->exponent % 3 != 0) {
+        return NULL;
+    }
+    const int32_t prefix = (unit->mwh > 1000) + (unit->mwh > 1000000) + stated->exponent / 3;
+    return prefix < 0 || prefix > 2 ? NULL : unit_read(bytes_text(NAMES[unit->power][prefix]));
 }
 
-/* The unit of a word; of "Wh" behind a lone "k", too. *ret_doubt: m is a thousandth, and people
- * mean a million by it. */
-static const struct unit *unit_of(struct bytes before, struct bytes word, bool *ret_doubt)
+/* Saved mappings record the layout, so only a symbol that is a word of its own takes part in
+ * recognizing one. tabular_read_heading_units applies the other spellings afterwards. */
+static bool has_unit_symbol(struct bytes heading)
 {
-    char joined[8];
-    if (before.size == 1 && (before.data[0] | 0x20) != 'c' && word.size <= 2) {
-        memcpy(joined, before.data, 1);
-        memcpy(joined + 1, word.data, word.size);
-        struct bytes both = bytes_of(joined, word.size + 1);
-        if (unit_read(both) != NULL) {
-            return unit_of(bytes_of(NULL, 0), both, ret_doubt);
+    char folded[HEADING_MAX];
+    for (const char *at = words_fold(heading, folded); *at != '\0';) {
+        const size_t size = strcspn(at, " 0123456789");
+        if (unit_read(bytes_of(at, size)) != NULL) {
+            return true;
         }
+        at += size > 0 ? size : 1;
     }
-    const struct unit *unit = unit_read(word);
-    *ret_doubt = *ret_doubt || (unit != NULL && word.data[0] == 'm' && word.data[1] == 'W');
-    return unit;
+    return false;
 }
 
 const struct unit *words_unit(struct bytes heading, bool *ret_many)
 {
-    const struct unit *found = NULL;
-    struct bytes before = {NULL, 0};
     *ret_many = false;
-    for (size_t i = 0; i < heading.size; i++) {
-        size_t begin = i;
-        while (i < heading.size && is_letter(heading.data[i])) {
-            i++;
-        }
-        struct bytes word = bytes_of(heading.data + begin, i - begin);
-        if (word.size == 0) {
-            continue;
-        }
-        bool joined = begin > 0 && heading.data[begin - 1] >= 0x80;
-        /* The W of "Wärmepumpe" is no unit. */
-        joined |= i < heading.size && heading.data[i] >= 0xc3 && heading.data[i] <= 0xc5;
-        const struct unit *unit = joined ? NULL : unit_of(before, word, ret_many);
-        *ret_many = *ret_many || (unit != NULL && found != NULL && unit != found);
-        found = unit == NULL ? found : unit;
-        before = word;
+    if (!has_unit_symbol(heading)) {
+        return NULL;
     }
-    return *ret_many ? NULL : found;
+    const struct stated_unit stated = stated_unit_read(heading, bytes_text("Wh"));
+    *ret_many = stated.ambiguous || stated.mismatch;
+    return words_energy_unit(&stated);
 }
 
 /* Words of the lists above that an English table may have, too. */
@@ -325,9 +314,9 @@ bool words_sum(const char *folded)
 
 bool words_estimated(const char *folded)
 {
-    static const char *const ESTIMATES[] = {"e",          "estimado",   "estimada", "estimated",
-                                            "estime",     "estimee",    "geschat",  "geschatzt",
-                                            "ersatzwert", "l2",         "l3",       "estimate",
-                                            "estimacion", "estimativa", NULL};
+    static const char *const ESTIMATES[] = {"e",          "estimado",   "estimada",    "estimated",
+                                            "estime",     "estimee",    "geschat",     "geschatzt",
+                                            "ersatzwert", "l2",         "l3",          "estimate",
+                                            "estimacion", "estimativa", "rechnerisch", NULL};
     return have_any(folded, ESTIMATES);
 }

@@ -5,6 +5,7 @@
 
 #include "formats/meter/decimal.h"
 #include "formats/meter/meter.h"
+#include "formats/meter/stated_unit.h"
 
 enum { HEADING_MAX = 160 }; /* longer ones are cut */
 
@@ -38,6 +39,9 @@ enum meter_side words_side(const char *folded);
 /* The unit that a heading names: "c01 (kWh)", "in kWh", "kwh". NULL: none, or more than one, which
  * sets *ret_many. */
 const struct unit *words_unit(struct bytes heading, bool *ret_many);
+
+/* The unit of readings that a statement amounts to: MWh for "in 1000 kWh". May be NULL. */
+const struct unit *words_energy_unit(const struct stated_unit *stated);
 
 /* Whether a heading has a French, German or Dutch word: without one, 04/11/2025 may be in April. */
 bool words_foreign(const char *folded);

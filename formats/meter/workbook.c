@@ -28,6 +28,7 @@ struct workbook {
     struct sheet *sheets;    /* owned */
     size_t sheet_count;
     struct texts shared;
+    struct styles styles;
     bool date1904;
 };
 
@@ -266,6 +267,10 @@ static err read_book(struct opening *o, struct errtext *reterr)
     if (texts != NULL) {
         e = texts_read(&w->shared, w->archive, texts->target, reterr);
     }
+    const struct relation *styles = find_type(o, "styles");
+    if (!failed(e) && styles != NULL && archive_has(w->archive, styles->target)) {
+        e = styles_read(&w->styles, w->archive, styles->target, reterr);
+    }
     return failed(e) && !err_is(e, ERR_FULL) ? damaged(e, reterr) : e;
 }
 
@@ -320,6 +325,7 @@ void workbook_free(struct workbook *w)
     }
     free(w->sheets);
     texts_done(&w->shared);
+    styles_done(&w->styles);
     archive_free(w->archive);
     free(w);
 }
@@ -346,5 +352,5 @@ void workbook_each(const struct table *t, struct findings *f, table_on_row *on_r
     require(w != NULL);
     require(t->index < w->sheet_count);
     sheet_each(t, w->archive, w->sheets[t->index].part, &w->shared,
-               &(struct sheet_reader){f, on_row, ctx});
+               &(struct sheet_reader){f, on_row, ctx, &w->styles});
 }

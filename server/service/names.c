@@ -1,5 +1,5 @@
 /* Persons.CheckNames: which names are in use outside a contract that is about to admit them. The
- * caller cannot find that out by reading, and learns one bit per name: never where it is used. */
+ * caller cannot find that out by reading, and never learns where a name is used. */
 #include "ledger/state/names.h"
 #include "base/name.h"
 #include "proto/persons.h"
@@ -37,6 +37,7 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
         }
     }
     c->reply.taken = arena_new(a, CHECK_NAMES_MAX, sizeof *c->reply.taken);
+    c->reply.registered_only = arena_new(a, CHECK_NAMES_MAX, sizeof *c->reply.registered_only);
     *ret = c;
     *ret_local = false;
     return err_ok();
@@ -186,6 +187,20 @@ static err search(const struct sight *who, const struct scope *in, struct bytes 
     return err_ok();
 }
 
+static bool is_admitting_institution(const struct checking *c, struct bytes institution)
+{
+    const struct rules_event_facts *event = find_event(c->who->node, c->q);
+    for (size_t i = 0; event != NULL && i < event->signer_count; i++) {
+        struct ledger_party signer;
+        if (ledger_party_find(c->who->node->ledger, event->signers[i], &signer) &&
+            bytes_equal(signer.institution, institution)) {
+            return true;
+        }
+    }
+    return event != NULL && event->anyone &&
+           bytes_equal(bytes_text(c->who->institution), institution);
+}
+
 /* One name in one contract. Reservations do not replace the search of other contracts: level 1
  * makes none, and neither does an event that anyone may sign. */
 static err piece(struct node *n, void *request, struct arena *a, bool *ret_more,
@@ -203,9 +218,10 @@ static err piece(struct node *n, void *request, struct arena *a, bool *ret_more,
         return make_scopes(n, c, a, reterr);
     }
     const struct bytes name = c->q->names[c->name];
+    const bool registered = ledger_party_find(n->ledger, name, &party);
     if (c->scope == c->own_count) {
         TRY(names_reserved(n->ledger, name, &found, reterr));
-        found = found || ledger_party_find(n->ledger, name, &party);
+        found = found || (registered && !is_admitting_institution(c, party.institution));
     }
     if (!found && c->scope < c->scope_count) {
         arena_init(&scratch, LEDGER_QUERY_ARENA_MAX);
@@ -217,6 +233,10 @@ static err piece(struct node *n, void *request, struct arena *a, bool *ret_more,
         c->reply.taken[c->reply.taken_count++] = name;
     }
     const bool finished = found || c->scope == c->scope_count;
+    if (finished && !found && registered) {
+        c->reply.taken[c->reply.taken_count++] = name;
+        c->reply.registered_only[c->reply.registered_only_count++] = name;
+    }
     c->name += finished;
     c->scope = finished ? 0 : c->scope + 1;
     return err_ok();

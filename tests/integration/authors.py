@@ -57,10 +57,10 @@ def right_form(bench: harness.Bench) -> None:
                 for command in ("submit", "simulate") for how in (typed, lines)]
         check(all(wanted in text for text in said), f"submit and simulate: {said[0].strip()}")
     table = write(bench, "members.csv",
-                  "who;since;price\nann;soon;\nbob;2026-01-01;12 ct/kWh\n")
+                  "who;since;price\nann;soon;\nbob;2026-01-01;12 beans/kWh\n")
     said_of_list = bench.run("import", "members", table, "--contract", CLUB, code=2).stderr
     check("members.csv:2: args.since: date expected" in said_of_list
-          and "members.csv:3: args.price: EUR/kWh expected; a number with its unit: 0.12 EUR/kWh"
+          and "members.csv:3: args.price: EUR/kWh expected; an amount is a number with its unit"
           in said_of_list, f"import members: {said_of_list}")
     equal(records(bench), before, "none of it was sent")
 

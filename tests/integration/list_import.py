@@ -3,6 +3,8 @@
 import json
 from pathlib import Path
 
+import openpyxl
+
 import harness
 from harness import check, equal
 from policy_commands import write
@@ -94,6 +96,62 @@ def repetitions(bench):
           "everything counted once")
 
 
+def skipped_rows(bench):
+    donate = importer(bench, "club", "donate")
+    donate("month;amount\nJanuary;120\nJanuary;80\n")
+    february = "month;amount\nFebruary;85\nFebruary;120\n"
+    [row] = donate(february)["skipped_rows"]
+    check(row["line"] == 3, "the row that equals last month's is named")
+    said = bench.run("import", "list", write(bench, "list.csv", february), "--contract=club",
+                     "--event=donate", profile=bench.role(OFFICE)).stderr
+    check(f'list.csv:3: skipped, recorded on {row["recorded"]}: {{"amount": "120 EUR"}}' in said
+          and "list.csv:2: skipped" in said and "--batch" in said, "with its time and the remedy")
+    fund = importer(bench, "club", "fund")
+    reports = [fund(f"who;amount\nida;{n}\n", "--as", OFFICE) for n in (3, 4, 3)]
+    check([len(r["skipped_rows"]) for r in reports] == [0, 0, 1], "so is a restored value")
+    said = donate("Gifts\namount;;note\n1;x;a\0b\namount;;note\n2\n", "--check")["stderr"]
+    for notice in ("taken for a title", "repeats the header", "has no heading", "EUR is assumed"):
+        check(notice in said, f"a notice says: {notice}")
+
+
+def workbooks(bench):
+    path = f"{bench.folder}/list.xlsx"
+
+    def save(rows, number_format, sheet="List"):
+        book = openpyxl.Workbook()
+        book.active.title = sheet
+        for row in rows:
+            book.active.append(row)
+        book.active.cell(len(rows), len(rows[-1])).number_format = number_format
+        book.create_sheet("More").append(["amount"])
+        book.save(path)
+
+    for heading, number_format, sheet, expected in (
+            ("Don en k€", "General", "List", "2500000 EUR"),
+            ("Don", "General", "en k€", "2500000 EUR"),
+            ("Don", '0.0\\ "k€"', "List", "2500000 EUR"),
+            ("Don", '#,##0.0, "k€"', "List", "2500 EUR"),
+            ("Don", '_-* #,##0.00\\ [$€-407]_-;[Red]-0', "List", "2500 EUR"),
+            ("Don", "[$CHF-807] 0", "List", None), ("Don", "0%", "List", None),
+            ("Don", "[h]:mm", "List", None), ("Don en k€", "#,##0,", "List", None),
+            ("Don en k€", '0 "€"', "List", None)):
+        save([[heading], [2500]], number_format, sheet)
+        done = bench.run("import", "list", path, "--contract=club", "--event=donate", "--check",
+                         f"--column=amount={heading}", code=0 if expected else 2,
+                         profile=bench.role(OFFICE))
+        check(f'"{expected}"' in done.stdout if expected else not done.stdout,
+              f"2500 under '{heading}' as {number_format} is {expected or 'refused'}")
+    check("[More]: this sheet is skipped" in done.stderr, "a second sheet is named")
+    save([["kind", "since", "free", "part"], ["land", "2026-03-01", 0, 1.5]], "0%")
+    done = bench.run("import", "list", path, "--contract=town.tax", "--event=set_rate", "--check",
+                     code=(0, 1), profile=bench.role(OFFICE))
+    check('"150 pct"' in done.stdout, "a percentage is read as it is shown")
+    for unit, code in (("Wh", 0), ("kWh", 2)):
+        save([["ts", "c01"], ["2025-11-04T09:00:00Z", 250]], f'0 "{unit}"')
+        done = bench.run("import", "readings", path, "--print", code=code)
+    check("number format" in done.stderr, "a reading's format must agree with its column")
+
+
 def other_events(bench):
     enrol = importer(bench, "club", "enrol")
     voters = "id,who\na,zoe\nb,zoe\na,ann\na,bob\n"
@@ -110,7 +168,7 @@ def other_events(bench):
 def main(bench, _args):
     bench.up(3, election_ms=3000, options=["--strict-reads"])
     bench.run("contract", "deploy", write(bench, "club.rules", CLUB))
-    for part in (repetitions, other_events, tax_roll):
+    for part in (repetitions, skipped_rows, other_events, tax_roll, workbooks):
         part(bench)
 
 

@@ -137,6 +137,11 @@ def bank_files(town):
     due = json.loads(bill.stdout)["bought"][0]["due"]
     export = ["bank", "export", HILL, "--people", people, "--only", "collect", "--json", "--out",
               str(town.folder), "--due"]
+    text = Path(people).read_text("utf-8")
+    town.write("people.csv", text.replace("Am Bach", "Am\0Bach"))
+    check("control character" in town.run(*export, due, "--dry-run", code=2).stderr,
+          "a NUL must not cut an address short")
+    town.write("people.csv", text.replace("-ID\n", "-ID;Hobby\n").replace(";\n", ";;a\0b\n"))
     early = str(datetime.date.today() + datetime.timedelta(7))
     check(f"of ida.berg that are not due until {due}" in
           town.run(*export, early, "--dry-run").stderr, "an early debit names the due date")
@@ -177,6 +182,13 @@ def names(town):
     equal(json.loads(done.stdout)["admitted"], 1, "a new price needs no second confirmation")
     check(taken("hill.rota", "who\nida.berg\nc01\nhill.c09\n") == taken(HILL, "meter\nhill.c09\n")
           == [], "linked contracts share their members")
+    for name in ("lea", "noor"):
+        town.person(name, "social.officer")
+    done = town.admit(HILL, "meter\nlea\n")
+    check(json.loads(done.stdout)["admitted"] == 1 and "already registered lea" in done.stderr,
+          "a party of the office's own institution is admitted, with a warning")
+    town.run("submit", "hill.club", "west", "--as", OFFICE, "--arg=who=noor", "--arg=fee=1 EUR")
+    check(taken(HILL, "meter\nnoor\n", code=1) == ["noor"], "unless another contract uses it")
     club = ["hill.club", "who;fee\nida.berg;1\n", "--event", "west"]
     equal(taken(*club, code=1), ["ida.berg"], "a common office alone is no link")
     check("OTHERS_DATA" in town.admit(*club, "--check", profile=household, code=1).stderr,

@@ -30,6 +30,13 @@ export async function putMotion(stage, clerk, keeper) {
   await step(stage, keeper, "vote-import");
   await keeper.press("forms.sign");
   await keeper.sees("community.recorded", { count: 1, all: 1 });
+  await keeper.upload("arg.list", stage.scratch("encore.csv", "who\ncanal.m2\ncanal.m3\n"));
+  await keeper.press("forms.check");
+  await keeper.sees("cases.job.skipped.again");
+  await keeper.getByText(/à l’identique le .*\d{4}\s: 2\./).waitFor();
+  await keeper.enter("cases.job.batch", "2e envoi");
+  await keeper.press("forms.check");
+  await keeper.sees("cases.job.rows", { count: 2 });
   await keeper.press("shell.back");
   await keeper.press("vote:event.freeze");
   await keeper.sees("vote:event.freeze.hint", { voters: 2 });

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { type Draft, draftOf, type Faults, read, type Shape, type Values } from "../forms/draft";
 import { Members } from "../forms/Fields";
 import { hintOf, labelOf } from "../forms/labels";
-import { Files, Form } from "../shell/controls";
+import { Field, Files, Form } from "../shell/controls";
 import type { Order } from "../shell/desk";
 import { Card } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
@@ -33,6 +33,7 @@ function JobForm(props: ActionProps & { typed: Shape[]; given: Values }) {
   const [draft, setDraft] = useState(() => draftOf(shape, props.given));
   const [faults, setFaults] = useState<Faults>(new Map());
   const [chosen, setChosen] = useState<Record<string, File[]>>({});
+  const [batch, setBatch] = useState("");
   const [order, setOrder] = useState<Order>();
   const implied: Record<string, Input> =
     action.job === LIST_IMPORT ? { list: { type: "file" } } : {};
@@ -49,10 +50,14 @@ function JobForm(props: ActionProps & { typed: Shape[]; given: Values }) {
     const files = Object.entries(chosen).flatMap(([role, all]) =>
       all.map((file) => ({ role, file })),
     );
-    setOrder({ files, options: optionsOf(props, values) });
+    setOrder({ files, options: { batch: batch.trim(), ...optionsOf(props, values) } });
   }
   function onDraft(next: Draft): void {
     setDraft(next);
+    setOrder(undefined);
+  }
+  function onBatch(label: string): void {
+    setBatch(label);
     setOrder(undefined);
   }
   function onFiles(role: string, files: File[]): void {
@@ -74,6 +79,14 @@ function JobForm(props: ActionProps & { typed: Shape[]; given: Values }) {
         <div class="form">
           <Members {...{ shape, draft, faults, onDraft }} at="" carry={[]} />
         </div>
+        {action.job === LIST_IMPORT && (
+          <Field
+            label={t("cases.job.batch")}
+            hint={t("cases.job.batch.hint")}
+            value={batch}
+            onValue={onBatch}
+          />
+        )}
       </Form>
       {order && <JobResult key={order} {...props} order={order} />}
     </Card>

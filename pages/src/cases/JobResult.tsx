@@ -26,13 +26,17 @@ import { FIRST_ROWS, type Line } from "./content";
 import { show } from "./display";
 import type { ActionProps } from "./EventAction";
 import { Lines } from "./SectionCard";
+import { type SkippedRow, SkippedRows } from "./SkippedRows";
 import { type Source, typed } from "./source";
 import type { Fields } from "./values";
 
 export const LIST_IMPORT = "import-list";
 
 type Options = Record<string, string>;
-type Result = Job<{ skipped?: number; taken?: string[]; missing?: string[] }, Fields>;
+type Result = Job<
+  { skipped?: number; skipped_rows?: SkippedRow[]; taken?: string[]; missing?: string[] },
+  Fields
+>;
 
 /** Any contract, in the form that the community's job screens take. */
 export function officeOf({ contract: name, schema }: Source): Community {
@@ -192,6 +196,7 @@ function Output({ job, lines, count }: { job: Result; lines: Line[]; count: numb
           : t(files.length > 0 ? "cases.job.files" : "cases.job.nothing")}{" "}
         {!!report?.skipped && t("cases.job.skipped")}
       </Notice>
+      <SkippedRows rows={report?.skipped_rows ?? []} />
       <Lines title={t("cases.preview")} lines={lines} />
       {count > lines.length && <p class="hint">{t("cases.job.first", { count: lines.length })}</p>}
       {requests.length > 0 && (

@@ -36,6 +36,8 @@ SHEET = """<worksheet><sheetData><row r="1"><c r="A1" t="s"><v>0</v></c><c r="C1
 SHARED = """<sst><si><t>ts</t></si><si><r><t>c01 </t></r><r><t>(kWh)</t></r></si></sst>"""
 BOOK = """<workbook><workbookPr date1904="1"/><sheets><sheet name="A" id="s"/></sheets>
 </workbook>"""
+STYLES = """<styleSheet><numFmts><numFmt numFmtId="164" formatCode='[$€-407]_-#,##0.0,"k"%;[h]'/>
+</numFmts><cellXfs><xf numFmtId="164"/></cellXfs></styleSheet>"""
 WIDE = """Datum;c01 [kWh];c02 [kWh]
 01.07.2025 00:00;0,125;1,5
 01.07.2025 00:15;0,25;
@@ -68,7 +70,7 @@ c01;2025-11-04;10:15;10:30;0,25;kWh
 SEEDS = {"documents": [SDAT, GREEN_BUTTON, MSCONS, EDA_RECORD],
          "curve": ["125/0.5,,0/0,1000000000000/0.001", "1/1," * 104],
          "table": ["\0" + t for t in (WIDE, LONG, DAYS, MSCONS, EDA_RECORD, R63, TWINS, UNKNOWN)],
-         "workbook": ["\0" + SHEET, "\1" + SHARED, "\2" + BOOK]}
+         "workbook": ["\0" + SHEET, "\1" + SHARED, "\2" + BOOK, "\4" + STYLES]}
 
 
 def main():

@@ -20,8 +20,9 @@ static const struct {
     {"xl/workbook.xml", "<workbook><sheets><sheet name=\"A\" id=\"s\"/></sheets></workbook>"},
     {"xl/_rels/workbook.xml.rels",
      "<Relationships><Relationship Id=\"s\" Type=\"" TYPE "worksheet\" Target=\"sheet.xml\"/>"
-     "<Relationship Id=\"t\" Type=\"" TYPE
-     "sharedStrings\" Target=\"shared.xml\"/></Relationships>"},
+     "<Relationship Id=\"t\" Type=\"" TYPE "sharedStrings\" Target=\"shared.xml\"/>"
+     "<Relationship Id=\"u\" Type=\"" TYPE "styles\" Target=\"styles.xml\"/></Relationships>"},
+    {"xl/styles.xml", "<styleSheet><cellXfs><xf/><xf numFmtId=\"9\"/></cellXfs></styleSheet>"},
 };
 enum { PART_COUNT = sizeof PARTS / sizeof *PARTS };
 

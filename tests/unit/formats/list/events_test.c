@@ -73,6 +73,53 @@ static void doubts_are_errors(void **state)
     }
 }
 
+static void stated_units_are_applied(void **state)
+{
+    static const char *const CASES[][2] = {
+        {"meter;heat_kwh\na;30\n", "a|30 kWh|"},
+        {"meter;heat/MWh\na;30\n", "a|30 MWh|"},
+        {"meter;Heat in Kilowattstunden\na;30\n", "a|30 kWh|"},
+        {"meter;Montant en k€\na;220,5\n", "a|220500 EUR|"},
+        {"meter;Betrag (in 1.000 €)\na;2\n", "a|2000 EUR|"},
+        {"meter;Preis (ct/kWh)\na;12,5\n", "a|0.125 EUR/kWh|"},
+        {"meter;care (min)\na;90\n", "a|90 min|"},
+        {"Angaben in MWh\nmeter;amount;heat\na;1;2\n", "a|1 EUR|2 MWh|"},
+        {"Montants en milliers d’euros\nmeter;amount;heat\na;1;2\n", "a|1000 EUR|2 Wh|"},
+        {"In thousands\nmeter;amount (EUR)\na;1\n", "a|1000 EUR|"},
+        {"Beträge in EUR\nmeter;price (ct/kWh)\na;9\n", "a|0.09 EUR/kWh|"},
+        {"Budget 2 Mio. EUR, Anlage 30 kW\nmeter;amount;heat\na;1;2\n", "a|1 EUR|2 Wh|"},
+        {";kWh\nmeter;heat\na;2\n", "a|2 kWh|"},
+        {"meter;amount;heat\n;TEUR;[kWh]\na;1;2\n", "a|1000 EUR|2 kWh|"},
+        {"meter;heat;Einheit\na;1;kWh\nb;2;MWh\n", "b|2 MWh|"},
+        {"meter;ME;amount;heat\na;kWh;1;2\n", "a|1 EUR|2 kWh|"},
+        {"meter;amount;Einheit\na;1;Top 4\n", "a|1 EUR|"},
+        {"meter;amount;heat (kWh)\na;3 k€;2 Wh\n", "a|3000 EUR|2 Wh|"},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        check(CASES[i][0], false, CASES[i][1]);
+    }
+}
+
+static void unclear_units_are_refused(void **state)
+{
+    static const char *const CASES[] = {
+        "meter;heat (m³)\na;1\n",
+        "meter;heat (sacks)\na;1\n",
+        "meter;amount;Währung\na;1;CHF\n",
+        "meter;heat (kWh)\n;MWh\na;1\n",
+        "meter;heat (kWh);unit\na;1;MWh\n",
+        "meter;heat;unit\na;1;m³\n",
+        "meter;heat;unit\na;1;kWh\nb;1;sacks\n",
+        "meter;amount (k€)\na;220 €\n",
+        "En k€\nmeter;amount (EUR)\na;1\n",
+        "In kWh\nIn MWh\nmeter;heat\na;1\n",
+        ";;k€\nmeter;amount;turnover\na;1;2\n",
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        check(CASES[i], true, "state one unit");
+    }
+}
+
 static void control_characters_are_refused(void **state)
 {
     static const char ROW[] = "b;T\0-2\n";
@@ -126,6 +173,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(values_are_converted),
         cmocka_unit_test(doubts_are_errors),
+        cmocka_unit_test(stated_units_are_applied),
+        cmocka_unit_test(unclear_units_are_refused),
         cmocka_unit_test(control_characters_are_refused),
         cmocka_unit_test(directions_implied_by_prices_are_reported),
         cmocka_unit_test(a_long_list_is_refused),

@@ -10,9 +10,10 @@
 static const char SAMPLE[] =
     "rules 1 contract hill version 1 effective 2026-01-01\n"
     "measure EUR to 0.01 measure Wh to 0.001 measure EUR/kWh to 0.00001 measure pct to 0.0001\n"
+    "measure h to 0.25\n"
     "party office = \"office\" record Part { no: int }\n"
     "on admit(meter: party, price?: EUR/kWh, since?: date, amount?: EUR, rate?: pct, n?: int,\n"
-    "    paid?: bool, kind?: \"Land\" | \"stay\", ref?: string(20))\n"
+    "    paid?: bool, kind?: \"Land\" | \"stay\", ref?: string(20), heat?: Wh, care?: h)\n"
     "    signed by office dated day(now, \"UTC\") { clause 1 \"a\" emit a { n: 1 } }\n"
     "on plan(who: party, parts: list<Part by no, max 3>)\n"
     "    signed by office dated day(now, \"UTC\") { clause 2 \"b\" emit b { n: 1 } }\n";

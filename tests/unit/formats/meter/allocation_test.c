@@ -61,6 +61,18 @@ static void a_producer_is_allocated_all_but_the_surplus(void **state)
         750000);
 }
 
+#define TWO_SURPLUSES                                                                              \
+    "MeteringpointID;AT1;AT1;AT1\nEnergy direction;GENERATION;GENERATION;GENERATION\n"             \
+    "Metercode;Gesamte gemeinschaftliche Erzeugung;Gemeinschaftsüberschuss;Restüberschuss\n"       \
+    "02.03.2026 11:00;1;"
+
+static void the_remaining_surplus_counts_where_it_has_a_value(void **state)
+{
+    assert_int_equal(allocated(TWO_SURPLUSES ";0,25\n", ""), 750000);
+    assert_int_equal(allocated(TWO_SURPLUSES "0;0,25\n", ""), 750000);
+    assert_int_equal(allocated(TWO_SURPLUSES "0,4;\n", ""), 600000);
+}
+
 static void a_later_delivery_replaces_the_allocation(void **state)
 {
     const char *early = RECORD("03", SERIES("1.9.0 G.01", "1") SERIES("2.9.0 G.03", "0.1"));
@@ -75,6 +87,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(tables),
+        cmocka_unit_test(the_remaining_surplus_counts_where_it_has_a_value),
         cmocka_unit_test(a_producer_is_allocated_all_but_the_surplus),
         cmocka_unit_test(a_later_delivery_replaces_the_allocation),
     };

@@ -52,7 +52,63 @@ class Case(unittest.TestCase):
         self.assertIn(cause, self.show(text, options, 2).stderr)
 
 
+def table(heading, first="0,5", second="0,25"):
+    return f"{heading}\n2025-11-04T09:00:00Z;{first}\n2025-11-04T09:15:00Z;{second}\n"
+
+
+class Units(Case):
+    def test_headings(self):
+        for heading in ("UsageKwh", "Kilowattstunden", "in 1000 Wh"):
+            self.reads(table(f"Start;{heading}"), usual("c01"),
+                       "--meter-id c01 --column time=Start --column value=2")
+        for heading in ("Verbrauch (kWh x 100)", "Verbrauch (Mcal)", "Verbrauch (kWh)\n;GWh"):
+            self.show(table(f"Start;{heading}"), "--meter-id c01 --unit kWh", 2)
+
+    def test_contradictions(self):
+        for text in (table("Start;c01 (kWh)\n;Wh"), table("in Tausend\nStart;c01 (kWh)"),
+                     table("Werte in kWh\nts;c01", 500, 250),
+                     table("ts;c01", 500, 250) + "Alle Werte in kWh\n",
+                     table("Start;c01 (kWh);Einheit", "1;GWh", "1;GWh"),
+                     table("Start;c01 (kWh);Jm", "1;Wh", "1;Wh")):
+            with self.subTest(text):
+                self.refuses(text, "unit or scale")
+        self.reads(table("Anlage 30 kW\nts;c01", 500, 250), usual("c01"))
+
+    def test_an_overridden_unit_is_reported(self):
+        self.assertIn("read as kWh", self.show(table("Start;c01 (Wh)"), "--unit kWh", 0).stderr)
+
+
 class Layouts(Case):
+    def test_eda_labels_and_units(self):
+        text = table(f"MeteringPoint Id;{AT}\nEnergydirection;CONSUMPTION\n"
+                     "Meter Code;Gesamtverbrauch lt. Messung [Wh]", 500, 250)
+        self.reads(text, usual("c" + AT))
+        self.refuses(text.replace("[Wh]", "[GJ]"), "unknown units")
+
+    def test_a_gas_meter_in_kwh(self):
+        text = (table("Start;Meter;Volume;Eenheid", "c01;0,5;kWh", "c01;0,25;kWh")
+                + table("", "c02;1,1;kWh", "c02;1,1;kWh") + table("", "c02;0,1;m³", "c02;0,1;m³"))
+        self.refuses(text, "cubic metres")
+        self.reads(text, usual("c01"), "--leave-out c02")
+
+    def test_an_estimate_without_a_heading(self):
+        text = table("Start;c01 (kWh);;", "0,5;;", "0,25;rechnerisch ermittelt;")
+        self.reads(text, usual("c01"))
+        self.assertIn("1 readings were estimated", self.show(text, "", 0).stderr)
+        self.refuses(text.replace("rechnerisch ermittelt", "7"), "more cells")
+
+    def test_a_total_beside_its_tariffs(self):
+        heading = "Start;Zählerstand Gesamt;Verbrauch Gesamt;Verbrauch HT;Verbrauch NT"
+        for rows in (("7;0,5;;", "8;0,25;;"), ("7;0,5;0,4;0,1", ";;;0,25")):
+            self.reads(table(heading, *rows), usual("c01"), "--meter-id c01 --unit kWh")
+
+    def test_names_are_no_quantities(self):
+        for heading, name in (("name", "Van de Water"), ("Kunde", "Wasser"), ("wie", "de Water")):
+            self.reads(table(f"Start;c01 (kWh);{heading}", f"0,5;{name}", f"0,25;{name}"),
+                       usual("c01"))
+        self.reads(table("Autoconsommation\nStart;c01 (kWh)"), usual("c01"))
+        self.refuses(table("Restnetzbezug\nStart;c01 (kWh)"), "only a part")
+
     def test_r63(self):
         text = R63 + r63("2025-11-04 10:15", 2000) + r63("2025-11-04 10:30", 1000)
         self.reads(text + r63("2025-11-04 10:15", 9, "PRI;CONS;VAr"), usual("c" + PRM))
@@ -143,6 +199,12 @@ class Mappings(Case):
     def test_a_subtotal_is_no_heading(self):
         self.reads(UNKNOWN.replace("\n2;", "\nTotal;;0,5;0\n2;"), usual("c01"),
                    ANSWERS + " --column time=2 --column value=3")
+
+    def test_only_a_certain_column_is_proposed(self):
+        options = "--unit kWh --stamped start --meter-id c01 --save-mapping m.yaml"
+        for heading in ("Od;SpotPrice;Ile", "Od;Cena;IleKwh", "Od;Cena EUR/kWh;Ile"):
+            self.reads(table(heading, "0,09;0,5", "0,08;0,25"), usual("c01"), options)
+        self.refuses(table("Od;Cena;Ile", "0,09;0,5", "0,08;0,25"), "--column value=", options)
 
     def test_mistakes(self):
         self.refuses(UNKNOWN, "FIELD=HEADING", "--column when=Czas")

@@ -1,5 +1,6 @@
 foreach name : [
-  'allocation', 'decimal', 'documents', 'meter', 'nights', 'quantity', 'source', 'workbook',
+  'allocation', 'decimal', 'documents', 'meter', 'nights', 'quantity', 'source', 'stated_unit',
+  'workbook',
 ]
   test(
     'meter_' + name,
