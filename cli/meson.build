@@ -44,7 +44,7 @@ cli_lib = static_library(
     'commands/cmd_trial_balance.c', 'commands/cmd_upgrade.c', 'commands/cmd_vote.c',
     'commands/cmd_watch.c', 'commands/command_table.c',
     'commands/cmd_party_export.c', 'commands/erase_party.c', 'commands/personal_data.c',
-    'common/alias.c',
+    'common/alias.c', 'common/contract_zone.c',
     'common/command.c', 'common/events.c', 'common/i18n.c', 'common/law.c', 'common/measures.c',
     'billing/counterparties.c', 'commands/cmd_directory.c',
     'common/fallback.c', 'common/key_source.c', 'common/pkcs11_key.c', 'common/pkcs11_token.c',

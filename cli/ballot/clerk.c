@@ -3,6 +3,7 @@
 #include <time.h>
 
 #include "cli/billing/bill_source.h"
+#include "cli/common/contract_zone.h"
 #include "cli/common/meter_options.h"
 #include "formats/ballot/code.h"
 #include "formats/ballot/options.h"
@@ -19,7 +20,8 @@ static bool parse_time(struct election *e, const char *text, struct civil_time *
     }
     const char *full = arena_printf(&e->arena, "%.10sT%s:00Z", text, text + DATE_SIZE + 1);
     return civil_time_parse(bytes_text(full), ret) == NUM_OK &&
-           zone_instant(source_zone(e->law.programs[0]), ret->seconds, &ret->seconds) == ZONE_ONCE;
+           zone_instant(contract_zone(e->law.programs[0]), ret->seconds, &ret->seconds) ==
+               ZONE_ONCE;
 }
 
 static err set_time(struct election *e, const char *name, json_t *args)

@@ -4,6 +4,7 @@
 
 #include "base/hex.h"
 #include "cli/common/profile_options.h"
+#include "clients/core/rows.h"
 #include "crypto/random.h"
 #include "formats/ballot/bel.h"
 #include "rules/host/lookup.h"
@@ -62,7 +63,7 @@ bool row_flag(const json_t *row, const char *name)
 /* ---- reading ---- */
 
 /* A new object with a row's fields, and by name those of its keys that callers need. */
-static json_t *flatten(const char *table, struct bytes json)
+static json_t *flatten(const char *table, const json_t *whole)
 {
     static const struct {
         const char *table, *name;
@@ -70,7 +71,6 @@ static json_t *flatten(const char *table, struct bytes json)
     } KEYS[] = {{"election", "id", 0},     {"option", "no", 1},      {"trustee", "who", 1},
                 {"roll", "credential", 1}, {"ballot", "tracker", 3}, {"discarded", "no", 1},
                 {"discarded", "seat", 2}};
-    json_t *whole = json_loadb((const char *)json.data, json.size, JSON_ALLOW_NUL, NULL);
     json_t *row = json_incref(json_object_get(whole, "row"));
     for (size_t i = 0; i < sizeof KEYS / sizeof *KEYS; i++) {
         if (strcmp(KEYS[i].table, table) == 0) {
@@ -78,37 +78,29 @@ static json_t *flatten(const char *table, struct bytes json)
                             json_array_get(json_object_get(whole, "key"), KEYS[i].index));
         }
     }
-    json_decref(whole);
     return row;
 }
 
 err election_rows(struct election *e, const char *table, json_t *keys, json_t **ret)
 {
-    struct session *s = e->s;
-    struct rows_reply *reply = NULL;
     json_t *place = json_pack("[ss*]", table, e->id);
     json_array_extend(place, keys);
-    struct rows_request q = {.contract = bytes_text(e->contract),
-                             .place = bytes_text(election_dump(e, place))};
+    const struct rows_query query = {.request = {.contract = bytes_text(e->contract),
+                                                 .place = bytes_text(election_dump(e, place))},
+                                     .view = ROWS_ALL,
+                                     .remedy =
+                                         "deploy the contract with the template's read policy"};
     json_decref(place);
     json_decref(keys);
     *ret = election_own(e, json_array());
-    for (bool more = true; more; q.page_token = buf_bytes(&s->token)) {
-        struct bytes answer;
-        rows_request_encode(&q, &s->request);
-        TRY(session_ask(s, METHOD_ROWS, &answer));
-        TRY(rows_reply_decode(answer, &s->arena, &reply, e->why));
-        if (reply->sifted) {
-            return err_fail(e->why, ERR_DENIED,
-                            "%s hides rows of '%s'; deploy it with the template's read policy",
-                            e->contract, table);
-        }
-        for (size_t i = 0; i < reply->row_count; i++) {
-            json_array_append_new(*ret, flatten(table, reply->rows[i].json));
-        }
-        e->ledger_size = reply->at.size;
-        more = session_next_page(s, reply->next_page_token);
+    struct rows rows;
+    arena_reset(&e->s->arena); /* a ballot box runs for days */
+    rows_open(&rows, e->s, &query);
+    while (rows_next(&rows)) {
+        json_array_append_new(*ret, flatten(table, rows.row.json));
     }
+    TRY(rows_close(&rows));
+    e->ledger_size = rows.ledger_size;
     return err_ok();
 }
 

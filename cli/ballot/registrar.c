@@ -5,6 +5,7 @@
 
 #include "cli/billing/bill_source.h"
 #include "cli/billing/contacts.h"
+#include "cli/common/contract_zone.h"
 #include "cli/common/i18n.h"
 #include "cli/common/meter_options.h"
 #include "cli/letters/invitation.h"
@@ -128,24 +129,24 @@ static err check_recorded(struct election *e, const json_t *credentials)
 
 /* ---- letters ---- */
 
-static const char *local_time(struct election *e, const struct voice *v, const char *field)
+static const char *local_time(struct election *e, const struct locale *locale, const char *field)
 {
-    const int64_t s = zone_local(source_zone(e->law.programs[0]), election_time(e->row, field));
-    return arena_printf(v->arena, "%s, %02d:%02d", voice_day(v, (int32_t)(s / DAY_S)),
+    const int64_t s = zone_local(contract_zone(e->law.programs[0]), election_time(e->row, field));
+    return arena_printf(locale->arena, "%s, %02d:%02d", locale_day(locale, (int32_t)(s / DAY_S)),
                         (int)(s % DAY_S / HOUR_S), (int)(s % HOUR_S / MINUTE_S));
 }
 
 static void compose(const struct registrar *r, struct document *d, const char *code)
 {
     struct election *e = r->e;
-    const char *site = arena_printf(d->voice.arena, "%s/#/vote", r->url);
+    const char *site = arena_printf(d->locale.arena, "%s/#/vote", r->url);
     document_title(d, row_string(e->row, "title"));
     document_text(d, STYLE_NORMAL, PHRASE_WITH(d, PHRASE_GREETING, d->recipient.name));
     document_text(d, STYLE_NORMAL,
-                  PHRASE_WITH(d, PHRASE_BALLOT_HOURS, local_time(e, &d->voice, "opens"),
-                              local_time(e, &d->voice, "closes")));
+                  PHRASE_WITH(d, PHRASE_BALLOT_HOURS, local_time(e, &d->locale, "opens"),
+                              local_time(e, &d->locale, "closes")));
     document_text(d, STYLE_NORMAL, document_phrase(d, PHRASE_BALLOT_SCAN));
-    document_panel(d, arena_printf(d->voice.arena, "%s/%s/%s/%s", site, e->contract, e->id, code),
+    document_panel(d, arena_printf(d->locale.arena, "%s/%s/%s/%s", site, e->contract, e->id, code),
                    NULL);
     DOCUMENT_ROW(d, STYLE_STRONG, document_phrase(d, PHRASE_WEBSITE), site);
     DOCUMENT_ROW(d, STYLE_CODE, document_phrase(d, PHRASE_CODE), code);

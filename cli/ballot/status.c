@@ -4,7 +4,7 @@
 
 #include "base/hex.h"
 #include "cli/common/show.h"
-#include "formats/bill/voice.h"
+#include "formats/text/locale.h"
 
 err election_list(struct election *e, json_t *all)
 {
@@ -178,7 +178,7 @@ static err add_tasks(struct election *e, json_t *tasks)
 
 static const char *plain(struct election *e, const json_t *row, const char *name)
 {
-    return voice_plain(&e->arena, row_string(row, name));
+    return locale_plain(&e->arena, row_string(row, name));
 }
 
 static const char *amount(struct election *e, int64_t count)
@@ -186,7 +186,7 @@ static const char *amount(struct election *e, int64_t count)
     const char *currency = plain(e, e->row, "currency");
     return currency[0] == '\0'
                ? arena_printf(&e->arena, "%lld seat%s", (long long)count, count == 1 ? "" : "s")
-               : arena_printf(&e->arena, "%s %s", voice_digits(&e->arena, count, 2, 2), currency);
+               : arena_printf(&e->arena, "%s %s", locale_digits(&e->arena, count, 2, 2), currency);
 }
 
 static void print_options(struct election *e)

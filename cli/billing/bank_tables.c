@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/progress.h"
 #include "cli/common/profile_options.h"
+#include "clients/core/rows.h"
 #include "clients/core/state_cache.h"
 #include "crypto/random.h"
 #include "formats/meter/decimal.h"
@@ -76,36 +77,26 @@ static bool has_table(const struct bank_tables *b, const char *name)
 err bank_tables_each_row(struct bank_tables *b, const char *table, bank_tables_on_row *take,
                          void *ctx)
 {
-    struct session *s = &b->session;
-    buf_clear(&s->token);
-    for (bool more = has_table(b, table); more;) {
-        struct bytes answer;
-        struct rows_reply *r;
-        struct rows_request q = {.contract = bytes_text(b->law.name),
-                                 .place = bytes_text(table),
-                                 .page_size = PAGE_SIZE_MAX,
-                                 .page_token = buf_bytes(&s->token)};
-        rows_request_encode(&q, &s->request);
-        TRY(session_ask(s, METHOD_ROWS, &answer));
-        TRY(rows_reply_decode(answer, &s->arena, &r, &s->why));
-        b->sifted = b->sifted || r->sifted;
-        if (r->sifted && bytes_has_prefix(q.place, bytes_text("bank_"))) {
-            /* A file or a match from some of the orders would look complete. */
-            return err_fail(&s->why, ERR_DENIED,
-                            "this profile may read only some rows of %s/%s; use one of the party "
-                            "that signs the bank events, or of its institution",
-                            b->law.name, table);
-        }
-        for (size_t i = 0; i < r->row_count; i++) {
-            struct bytes text = r->rows[i].json;
-            json_t *j = json_loadb((const char *)text.data, text.size, 0, NULL);
-            err e = take(b, ctx, json_object_get(j, "key"), json_object_get(j, "row"));
-            json_decref(j);
-            TRY(e);
-        }
-        more = session_next_page(s, r->next_page_token);
+    struct rows_query query = {.request = {.contract = bytes_text(b->law.name),
+                                           .place = bytes_text(table),
+                                           .page_size = PAGE_SIZE_MAX},
+                               .view = ROWS_VISIBLE};
+    if (!has_table(b, table)) {
+        return err_ok();
     }
-    return err_ok();
+    if (bytes_has_prefix(query.request.place, bytes_text("bank_"))) {
+        query.view = ROWS_ALL; /* a file or a match from some of the orders would look complete */
+        query.remedy = "use one of the party that signs the bank events, or of its institution";
+    }
+    struct rows rows;
+    err e = err_ok();
+    rows_open(&rows, &b->session, &query);
+    while (!failed(e) && rows_next(&rows)) {
+        e = take(b, ctx, rows.row.keys, rows.row.fields);
+    }
+    TRY(rows_close(&rows));
+    b->sifted = b->sifted || rows.partial;
+    return e;
 }
 
 static void *grown(void *array, size_t count, size_t size)

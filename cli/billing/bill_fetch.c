@@ -3,6 +3,7 @@
 #include "base/limits.h"
 #include "base/progress.h"
 #include "cli/billing/bill_tables.h"
+#include "cli/common/contract_zone.h"
 #include "proto/service.h"
 
 static const struct bill_tables *const BOOKS[] = {&BOOKS_WALLETS, &BOOKS_LINES};
@@ -23,20 +24,21 @@ static int32_t day_of(const struct bill_source *s, uint64_t time_ns)
 
 /* ---- energy ---- */
 
-static void on_supply(void *ctx, struct source_row *row)
+static void on_supply(void *ctx, struct table_row *row)
 {
     bill_add_supply(ctx,
                     &(struct bill_supply){field_text(row, "producer"), field_text(row, "member"),
                                           field_quantity(row, "energy")});
 }
 
-static void on_daily(void *ctx, struct source_row *row)
+static void on_daily(void *ctx, struct table_row *row)
 {
-    struct bill_month *m = ctx;
+    const struct bill_source *source = ctx;
+    struct bill_month *m = source->month;
     const int32_t day = field_day(row, "day");
     const bool made = strcmp(field_text(row, "side"), "made") == 0;
     const int64_t slots = field_int(row, "slots");
-    const int64_t gaps = source_day_slots(row->source, day) - slots;
+    const int64_t gaps = source_day_slots(source, day) - slots;
     if (day >= m->period && day < m->period + m->day_count && slots > 0) {
         struct bill_member *one = bill_member(m, field_text(row, "meter"));
         one->energy[made ? BILL_MADE : BILL_USED].days[day - m->period] =
@@ -58,10 +60,10 @@ static err read_energy(struct bill_source *s)
         TRY(law_load(s->session, owner, &other));
         p = other.programs[0];
     }
-    err e =
-        source_read(s, &(struct source_rows){p, "supply", s->period, true, on_supply, s->month});
+    err e = source_read(
+        s, &(struct table_scan){p, "supply", s->period, ROWS_OPTIONAL, on_supply, s->month});
     if (!failed(e)) {
-        e = source_read(s, &(struct source_rows){p, "daily", s->period, true, on_daily, s->month});
+        e = source_read(s, &(struct table_scan){p, "daily", s->period, ROWS_OPTIONAL, on_daily, s});
     }
     law_done(&other);
     return e;
@@ -100,7 +102,7 @@ static err take_posting(struct fetch *f, const struct posting *p, struct bill_mo
 {
     struct bill_source *s = &f->source;
     const int32_t day = day_of(s, p->time_ns);
-    if (num_abs(p->balance_quanta) >= BILL_NUMBER_MAX || num_abs(p->quanta) >= BILL_NUMBER_MAX) {
+    if (num_abs(p->balance_quanta) >= FIGURE_MAX || num_abs(p->quanta) >= FIGURE_MAX) {
         return err_fail(&s->session->why, ERR_INVALID, "record %llu: too large for a bill",
                         (unsigned long long)p->position);
     }
@@ -188,8 +190,8 @@ static err read_members(struct fetch *f, bool named)
         if (named ? one->wanted : may_see(f, one)) {
             e = read_accounts(f, one);
             one->wanted = !failed(e);
-            f->source.sifted = f->source.sifted || source_hidden(&f->source, e);
-            e = !named && source_hidden(&f->source, e) ? err_ok() : e;
+            f->source.sifted = f->source.sifted || session_is_hidden(f->source.session, e);
+            e = !named && session_is_hidden(f->source.session, e) ? err_ok() : e;
             e = failed(e) ? err_wrapf(&f->source.session->why, e, "the account of %s", one->party)
                           : e;
         }
@@ -199,7 +201,7 @@ static err read_members(struct fetch *f, bool named)
     return e;
 }
 
-static void on_asked(void *ctx, struct source_row *row)
+static void on_asked(void *ctx, struct table_row *row)
 {
     struct bill_member *one = bill_member_find(ctx, field_text(row, "who"));
     if (one != NULL) {
@@ -207,20 +209,27 @@ static void on_asked(void *ctx, struct source_row *row)
     }
 }
 
-static void on_batch(void *ctx, struct source_row *row)
+struct debit_dates {
+    struct bill_month *month;
+    struct map by_batch;
+};
+
+static void on_batch(void *ctx, struct table_row *row)
 {
+    struct debit_dates *dates = ctx;
     if (strcmp(field_text(row, "way"), "collect") == 0) {
-        int32_t *due = arena_new(&row->source->month->arena, 1, sizeof *due);
+        int32_t *due = arena_new(&dates->month->arena, 1, sizeof *due);
         *due = field_day(row, "due");
-        (void)map_put(ctx, bytes_text(field_text(row, "batch")), due);
+        (void)map_put(&dates->by_batch, bytes_text(field_text(row, "batch")), due);
     }
 }
 
-static void on_order(void *ctx, struct source_row *row)
+static void on_order(void *ctx, struct table_row *row)
 {
-    struct bill_month *m = row->source->month;
+    const struct debit_dates *dates = ctx;
+    struct bill_month *m = dates->month;
     struct bill_member *one = bill_member_find(m, field_text(row, "who"));
-    const int32_t *due = map_get(ctx, bytes_text(field_text(row, "batch")));
+    const int32_t *due = map_get(&dates->by_batch, bytes_text(field_text(row, "batch")));
     if (one == NULL || due == NULL || strcmp(field_text(row, "state"), "open") != 0) {
         return;
     }
@@ -238,21 +247,21 @@ static err read_debits(struct bill_source *s)
 {
     const bool sifted = s->sifted;
     bool any = false;
-    struct map dates;
+    struct debit_dates dates = {.month = s->month};
     for (size_t i = 0; i < s->month->member_count; i++) {
         any = any || s->month->members[i]->asked > 0;
     }
     if (!any) {
         return err_ok();
     }
-    map_init(&dates, 0, 0);
+    map_init(&dates.by_batch, 0, 0);
     err e = source_read(
-        s, &(struct source_rows){s->newest, "bank_batch", NULL, true, on_batch, &dates});
-    if (!failed(e) && dates.count > 0) {
+        s, &(struct table_scan){s->newest, "bank_batch", NULL, ROWS_OPTIONAL, on_batch, &dates});
+    if (!failed(e) && dates.by_batch.count > 0) {
         e = source_read(
-            s, &(struct source_rows){s->newest, "bank_item", NULL, true, on_order, &dates});
+            s, &(struct table_scan){s->newest, "bank_item", NULL, ROWS_OPTIONAL, on_order, &dates});
     }
-    map_done(&dates);
+    map_done(&dates.by_batch);
     s->sifted = sifted;
     return e;
 }
@@ -266,7 +275,8 @@ static err read_month(struct fetch *f)
     const char *organiser = source_party(s, "organiser");
     const bool named = m->member_count > 0;
     for (size_t i = 0; i < sizeof BOOKS / sizeof(struct bill_tables *); i++) {
-        f->books = source_has(s->newest, BOOKS[i]->table, BOOKS[i]->field) ? BOOKS[i] : f->books;
+        f->books =
+            program_has_field(s->newest, BOOKS[i]->table, BOOKS[i]->field) ? BOOKS[i] : f->books;
     }
     if (f->books == NULL) {
         return err_fail(&s->session->why, ERR_INVALID,
@@ -278,7 +288,8 @@ static err read_month(struct fetch *f)
     m->version = rules_program_facts(s->in_force)->version;
     TRY(f->books->read(s));
     TRY(read_energy(s));
-    TRY(source_read(s, &(struct source_rows){s->newest, "bank_asked", NULL, true, on_asked, m}));
+    TRY(source_read(
+        s, &(struct table_scan){s->newest, "bank_asked", NULL, ROWS_OPTIONAL, on_asked, m}));
     TRY(read_debits(s));
     TRY(read_members(f, named));
     if (s->sifted && !named) {
@@ -299,7 +310,7 @@ err bill_fetch(struct law *law, struct bill_month *m)
     map_init(&f.causes, 0, 0);
     map_init(&f.source.clauses, 0, 0);
     f.source.newest = law->programs[0];
-    f.source.zone = source_zone(f.source.newest);
+    f.source.zone = contract_zone(f.source.newest);
     err e = law_in_force(law, m->period, &f.source.in_force);
     if (!failed(e)) {
         e = read_month(&f);

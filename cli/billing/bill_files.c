@@ -3,9 +3,10 @@
 #include <stdio.h>
 
 #include "cli/common/document_output.h"
-#include "formats/bill/csv.h"
 #include "formats/bill/html.h"
-#include "formats/bill/xlsx.h"
+#include "formats/bill/sheets.h"
+#include "formats/text/csv.h"
+#include "formats/text/xlsx.h"
 #include "rules/model/civil.h"
 
 #define FILE_MAX ((size_t)1 << 30)
@@ -13,7 +14,7 @@
 struct writing {
     const struct given *given;
     const struct bill_month *month;
-    struct voice voice; /* its arena is emptied after each member and file */
+    struct locale locale; /* its arena is emptied after each member and file */
     struct buf content;
     struct errtext *why;
 };
@@ -32,7 +33,7 @@ static err write_content(struct writing *w, const char *path)
 static struct markup markup_for(struct writing *w, const struct bill_member *one)
 {
     const bool own = one != NULL && one->person.has_language;
-    return (struct markup){{own ? one->person.language : w->voice.language, w->voice.arena},
+    return (struct markup){{own ? one->person.language : w->locale.language, w->locale.arena},
                            &w->content};
 }
 
@@ -47,7 +48,7 @@ static err write_page(struct writing *w, const struct bill_member *whose, const 
         if (whose == NULL ? one->wanted : one == whose) {
             const struct markup own = markup_for(w, one);
             html_bill(&own, m, one);
-            arena_reset(w->voice.arena);
+            arena_reset(w->locale.arena);
         }
     }
     html_end(&page);
@@ -57,16 +58,16 @@ static err write_page(struct writing *w, const struct bill_member *whose, const 
 static err write_tables(struct writing *w, const char *xlsx, const char *csv)
 {
     struct sheet sheets[SHEETS];
-    sheets_make(&w->voice, w->month, sheets);
+    sheets_make(&w->locale, w->month, sheets);
     if (xlsx != NULL) {
-        TRY(xlsx_put(&w->voice, sheets, SHEETS, &w->content, w->why));
+        TRY(xlsx_put(&w->locale, sheets, SHEETS, &w->content, w->why));
         TRY(write_content(w, xlsx));
     }
     if (csv != NULL) {
-        csv_put(&w->voice, &sheets[SHEET_LINES], &w->content);
+        csv_put(&w->locale, &sheets[SHEET_LINES], &w->content);
         TRY(write_content(w, csv));
     }
-    arena_reset(w->voice.arena);
+    arena_reset(w->locale.arena);
     return err_ok();
 }
 
@@ -152,7 +153,7 @@ err bill_files_write(const struct given *g, const struct bill_month *m,
 {
     struct arena texts;
     struct arena names;
-    struct writing w = {.given = g, .month = m, .voice = {language, &texts}, .why = reterr};
+    struct writing w = {.given = g, .month = m, .locale = {language, &texts}, .why = reterr};
     arena_init(&texts, 4 * FILE_MAX);
     arena_init(&names, FILE_MAX);
     buf_init(&w.content, FILE_MAX);

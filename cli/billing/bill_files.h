@@ -4,7 +4,7 @@
 #define CLI_BILLING_BILL_FILES_H
 
 #include "cli/common/command.h"
-#include "formats/bill/voice.h"
+#include "formats/bill/text.h"
 
 /* Whether any is asked for. */
 bool bill_files_asked(const struct given *g);

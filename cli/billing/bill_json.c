@@ -10,23 +10,23 @@ static json_t *text(const char *words)
 
 static json_t *number(int64_t count)
 {
-    return count == BILL_UNKNOWN ? json_null() : json_integer(count);
+    return count == FIGURE_UNKNOWN ? json_null() : json_integer(count);
 }
 
 static json_t *unless_zero(int64_t count)
 {
-    return number(count == 0 ? BILL_UNKNOWN : count);
+    return number(count == 0 ? FIGURE_UNKNOWN : count);
 }
 
-static json_t *decimal(const struct voice *v, int64_t count, unsigned decimals)
+static json_t *decimal(const struct locale *locale, int64_t count, unsigned decimals)
 {
-    return text(count == BILL_UNKNOWN ? NULL : voice_digits(v->arena, count, decimals, 0));
+    return text(count == FIGURE_UNKNOWN ? NULL : locale_digits(locale->arena, count, decimals, 0));
 }
 
 static json_t *date(int32_t day)
 {
     char iso[CIVIL_DATE_TEXT_MAX];
-    return day == BILL_NO_DAY ? json_null() : json_stringn(iso, civil_day_print(day, iso));
+    return day == NO_DAY ? json_null() : json_stringn(iso, civil_day_print(day, iso));
 }
 
 static json_t *clause(const struct bill_clause *c)
@@ -34,7 +34,7 @@ static json_t *clause(const struct bill_clause *c)
     return text(c == NULL ? NULL : c->number);
 }
 
-static json_t *lines_json(const struct voice *v, const struct bill_line *lines, size_t count)
+static json_t *lines_json(const struct locale *locale, const struct bill_line *lines, size_t count)
 {
     static const char *const KINDS[] = {[BILL_LOCAL] = "local",
                                         [BILL_FEE] = "fee",
@@ -46,10 +46,10 @@ static json_t *lines_json(const struct voice *v, const struct bill_line *lines, 
         json_array_append_new(
             all, json_pack("{s:s,s:o,s:o,s:o,s:o,s:o,s:o,s:b,s:o,s:o}", "kind", KINDS[l->kind],
                            "producer", text(l->source), "mwh", number(l->energy), "eur_per_kwh",
-                           decimal(v, l->price, BILL_PRICE_DECIMALS), "net_cents", number(l->net),
-                           "vat_pct", decimal(v, l->rate, BILL_RATE_DECIMALS), "vat_cents",
+                           decimal(locale, l->price, PRICE_DECIMALS), "net_cents", number(l->net),
+                           "vat_pct", decimal(locale, l->rate, RATE_DECIMALS), "vat_cents",
                            number(l->tax), "reverse_charge", l->reverse, "clause",
-                           clause(l->clause), "why", text(voice_why(v, l))));
+                           clause(l->clause), "why", text(bill_text_why(locale, l))));
     }
     return all;
 }
@@ -76,8 +76,8 @@ static json_t *missing_json(uint32_t missing)
     return all;
 }
 
-static json_t *documents_json(const struct voice *v, const struct bill_document *const *documents,
-                              size_t count)
+static json_t *documents_json(const struct locale *locale,
+                              const struct bill_document *const *documents, size_t count)
 {
     static const char *const TITLES[] = {[BILL_INVOICE] = "invoice",
                                          [BILL_CREDIT_NOTE] = "credit_note",
@@ -95,8 +95,8 @@ static json_t *documents_json(const struct voice *v, const struct bill_document 
                            date(is->issued), "due", date(is->due), "net_cents", number(d->net),
                            "vat_cents", number(d->tax), "earlier_cents", number(is->earlier),
                            "gross_cents", number(is->gross), "lines",
-                           lines_json(v, d->lines, d->line_count), "undone",
-                           lines_json(v, d->undone, d->undone_count), "missing",
+                           lines_json(locale, d->lines, d->line_count), "undone",
+                           lines_json(locale, d->undone, d->undone_count), "missing",
                            missing_json(d->missing), "holds", !d->wrong));
     }
     return all;
@@ -117,7 +117,7 @@ static json_t *energy_json(const struct bill_month *m, const struct bill_energy 
                                                   number(d->substitutes), "gaps", number(d->gaps)));
         }
     }
-    return json_pack("{s:o,s:o,s:o}", "mwh", number(e->sum.read ? e->sum.energy : BILL_UNKNOWN),
+    return json_pack("{s:o,s:o,s:o}", "mwh", number(e->sum.read ? e->sum.energy : FIGURE_UNKNOWN),
                      "local_mwh", number(e->shared), "days", days);
 }
 
@@ -138,7 +138,8 @@ static json_t *account_json(const struct bill_account *a)
                      number(a->opening), "balance_cents", number(a->balance), "moves", moves);
 }
 
-json_t *bill_json(const struct voice *v, const struct bill_month *m, const struct bill_member *one)
+json_t *bill_json(const struct locale *locale, const struct bill_month *m,
+                  const struct bill_member *one)
 {
     static const char *const REMARKS[BILL_REMARKS] = {[BILL_WRONG] = "wrong",
                                                       [BILL_OPEN] = "open",
@@ -157,7 +158,7 @@ json_t *bill_json(const struct voice *v, const struct bill_month *m, const struc
     for (size_t at = 0; at < one->notice_count; at++) {
         const struct bill_notice *n = &one->notices[at];
         json_array_append_new(notices, json_pack("{s:s,s:o}", "code", REMARKS[n->remark], "text",
-                                                 text(voice_notice(v, n))));
+                                                 text(bill_text_notice(locale, n))));
     }
     for (size_t i = 0; i < one->account_count; i++) {
         json_array_append_new(accounts, account_json(&one->accounts[i]));
@@ -170,6 +171,6 @@ json_t *bill_json(const struct voice *v, const struct bill_month *m, const struc
                      "credit_cents", number(bill_credit(one)), "being_collected_cents",
                      number(one->asked), "used", energy_json(m, &one->energy[BILL_USED]), "made",
                      energy_json(m, &one->energy[BILL_MADE]), "bought",
-                     documents_json(v, one->bought, one->bought_count), "sold",
-                     documents_json(v, one->sold, one->sold_count), "accounts", accounts);
+                     documents_json(locale, one->bought, one->bought_count), "sold",
+                     documents_json(locale, one->sold, one->sold_count), "accounts", accounts);
 }

@@ -4,9 +4,10 @@
 
 #include <jansson.h>
 
-#include "formats/bill/voice.h"
+#include "formats/bill/text.h"
 
-/* A new object; its sentences are in the voice's language. */
-json_t *bill_json(const struct voice *v, const struct bill_month *m, const struct bill_member *one);
+/* A new object; its sentences are in the locale's language. */
+json_t *bill_json(const struct locale *locale, const struct bill_month *m,
+                  const struct bill_member *one);
 
 #endif

@@ -14,14 +14,14 @@ struct lines {
     size_t count;
 };
 
-static struct bill_key key_of(struct bill_month *m, struct source_row *row, const char *seller)
+static struct bill_key key_of(struct bill_month *m, struct table_row *row, const char *seller)
 {
     return (struct bill_key){bill_member(m, field_text(row, "payer"))->party,
                              bill_member(m, field_text(row, seller))->party, 0,
                              field_int(row, "revision")};
 }
 
-static void on_line(void *ctx, struct source_row *row)
+static void on_line(void *ctx, struct table_row *row)
 {
     struct lines *l = ctx;
     struct bill_month *m = l->source->month;
@@ -60,7 +60,7 @@ static void on_line(void *ctx, struct source_row *row)
     }
 }
 
-static void on_invoice(void *ctx, struct source_row *row)
+static void on_invoice(void *ctx, struct table_row *row)
 {
     const struct lines *l = ctx;
     struct bill_month *m = l->source->month;
@@ -77,14 +77,12 @@ static void on_invoice(void *ctx, struct source_row *row)
 }
 
 /* It covers the sellers of its revision, and those whose lines it took back. */
-static void on_document(void *ctx, struct source_row *row)
+static void on_document(void *ctx, struct table_row *row)
 {
     const struct lines *l = ctx;
     const char *payer = field_text(row, "payer");
-    struct bill_issue issue = {.joint = field_int(row, "no"),
-                               .issued = BILL_NO_DAY,
-                               .due = BILL_NO_DAY,
-                               .gross = BILL_UNKNOWN};
+    struct bill_issue issue = {
+        .joint = field_int(row, "no"), .issued = NO_DAY, .due = NO_DAY, .gross = FIGURE_UNKNOWN};
     const int64_t revision = field_int(row, "revision");
     struct map sellers;
     map_init(&sellers, 0, 0);
@@ -100,7 +98,7 @@ static void on_document(void *ctx, struct source_row *row)
     map_done(&sellers);
 }
 
-static void on_line_again(void *ctx, struct source_row *row)
+static void on_line_again(void *ctx, struct table_row *row)
 {
     struct lines *l = ctx;
     l->count--;
@@ -109,12 +107,13 @@ static void on_line_again(void *ctx, struct source_row *row)
 static err read_lines(struct bill_source *s)
 {
     struct lines l = {.source = s, .clause = source_clause_setting(s, "line", NULL)};
-    const bool joint_alone = !source_has(s->newest, "invoice", "seller");
-    const struct source_rows tables[] = {
-        {s->newest, "line", s->period, false, on_line, &l},
-        {s->newest, "invoice", s->period, joint_alone, on_invoice, &l},
-        {s->newest, "document", s->period, true, on_document, &l},
-        {s->newest, "line", s->period, false, on_line_again, &l},
+    const bool joint_alone = !program_has_field(s->newest, "invoice", "seller");
+    const struct table_scan tables[] = {
+        {s->newest, "line", s->period, ROWS_VISIBLE, on_line, &l},
+        {s->newest, "invoice", s->period, joint_alone ? ROWS_OPTIONAL : ROWS_VISIBLE, on_invoice,
+         &l},
+        {s->newest, "document", s->period, ROWS_OPTIONAL, on_document, &l},
+        {s->newest, "line", s->period, ROWS_VISIBLE, on_line_again, &l},
     };
     for (size_t i = 0; i < sizeof tables / sizeof *tables; i++) {
         TRY(source_read(s, &tables[i]));

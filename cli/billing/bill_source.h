@@ -6,6 +6,7 @@
 #include <jansson.h>
 
 #include "cli/common/law.h"
+#include "clients/core/rows.h"
 #include "formats/bill/bill.h"
 #include "rules/model/civil.h"
 
@@ -21,61 +22,22 @@ struct bill_source {
     bool sifted;        /* rows or accounts were hidden from the reader */
 };
 
-/* Valid during on_row. What is asked of it and is not as a bill needs it ends the reading. */
-struct source_row {
-    struct bill_source *source;
-    const struct table *table;
-    json_t *json;
-    const char *fault; /* the first such field */
-};
-
-struct source_rows {
-    const struct rules_program *program;
-    const char *table;
-    const char *prefix; /* its first keys; NULL: all rows */
-    bool optional;      /* a table that the text lacks, or the reader may not see, has no rows */
-    void (*on_row)(void *ctx, struct source_row *row);
-    void *ctx;
-};
-
 /* INVALID: no such table, or a row is not as needed. DENIED, TIMEOUT. */
-err source_read(struct bill_source *s, const struct source_rows *rows) ERR_MUST_USE;
+err source_read(struct bill_source *s, const struct table_scan *scan) ERR_MUST_USE;
 
 /* The same for one row of an existing table, given as {"key":[...],"row":{...}}. */
-err source_take_row(struct bill_source *s, const struct source_rows *rows,
+err source_take_row(struct bill_source *s, const struct table_scan *scan,
                     struct bytes json) ERR_MUST_USE;
 
-/* Whether a failure says that the reader may not see what was asked for. */
-bool source_hidden(const struct bill_source *s, err e);
-
-/* A key or field that must be there. Units are those of bill.h. */
-const char *field_text(struct source_row *row, const char *name);
-int64_t field_int(struct source_row *row, const char *name);
-int32_t field_day(struct source_row *row, const char *name);
-int64_t field_money(struct source_row *row, const char *name);
-int64_t field_quantity(struct source_row *row, const char *name);
-enum bill_kind field_kind(struct source_row *row);
-
-/* These may be absent: then false, 0, BILL_UNKNOWN. */
-bool field_has(const struct source_row *row, const char *name);
-bool field_true(const struct source_row *row, const char *name);
-int64_t field_count(struct source_row *row, const char *name);
-int64_t field_energy(struct source_row *row, const char *name);
-int64_t field_price(struct source_row *row, const char *name);
-int64_t field_rate(struct source_row *row, const char *name);
+/* The field `kind` of a line. */
+enum bill_kind field_kind(struct table_row *row);
 
 /* ---- the text ---- */
-
-/* Whether the table is there and has that key or field. */
-bool source_has(const struct rules_program *p, const char *table, const char *field);
 
 /* The contract whose table it is, and the party that the text calls so: in the month's arena;
  * NULL if there is none. */
 const char *source_owner(struct bill_source *s, const char *table);
 const char *source_party(struct bill_source *s, const char *name);
-
-/* The first zone that the text names; UTC if none. */
-struct civil_zone source_zone(const struct rules_program *p);
 
 /* The quarter-hours of a day: 96, unless the clocks change. */
 int64_t source_day_slots(const struct bill_source *s, int32_t day);

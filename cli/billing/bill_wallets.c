@@ -45,7 +45,7 @@ static void link_row(struct wallets *w, struct kept_row *r)
 }
 
 /* Rows come in the order of their revisions. */
-static void on_document(void *ctx, struct source_row *row)
+static void on_document(void *ctx, struct table_row *row)
 {
     struct wallets *w = ctx;
     struct bill_month *m = w->source->month;
@@ -73,7 +73,7 @@ static void on_document(void *ctx, struct source_row *row)
     link_row(w, r);
 }
 
-static void on_amended(void *ctx, struct source_row *row)
+static void on_amended(void *ctx, struct table_row *row)
 {
     struct wallets *w = ctx;
     if (field_day(row, "period") == w->source->month->period) {
@@ -124,13 +124,13 @@ static struct bill_line sum_alone(const char *payer, const char *seller, enum bi
 {
     return (struct bill_line){.key = {payer, seller, kind, 0},
                               .kind = kind,
-                              .energy = BILL_UNKNOWN,
-                              .price = BILL_UNKNOWN,
-                              .rate = BILL_UNKNOWN};
+                              .energy = FIGURE_UNKNOWN,
+                              .price = FIGURE_UNKNOWN,
+                              .rate = FIGURE_UNKNOWN};
 }
 
 /* The VAT of energy and fee is one amount; it stands with the energy. */
-static void on_invoiced(void *ctx, struct source_row *row)
+static void on_invoiced(void *ctx, struct table_row *row)
 {
     struct wallets *w = ctx;
     struct bill_line line =
@@ -150,7 +150,7 @@ static void on_invoiced(void *ctx, struct source_row *row)
     }
 }
 
-static void on_bought(void *ctx, struct source_row *row)
+static void on_bought(void *ctx, struct table_row *row)
 {
     struct wallets *w = ctx;
     const char *supplier = source_party(w->source, "supplier");
@@ -162,14 +162,14 @@ static void on_bought(void *ctx, struct source_row *row)
     }
 }
 
-static void on_surplus(void *ctx, struct source_row *row)
+static void on_surplus(void *ctx, struct table_row *row)
 {
     const struct wallets *w = ctx;
     bill_add_supply(w->source->month, &(struct bill_supply){field_text(row, "producer"), NULL,
                                                             field_quantity(row, "energy")});
 }
 
-static void on_closed(void *ctx, struct source_row *row)
+static void on_closed(void *ctx, struct table_row *row)
 {
     const struct wallets *w = ctx;
     w->source->month->closed = true;
@@ -178,14 +178,16 @@ static void on_closed(void *ctx, struct source_row *row)
 static err read_tables(struct wallets *w)
 {
     struct bill_source *s = w->source;
-    const bool sums_alone = !source_has(s->newest, "document", "seller");
-    const struct source_rows tables[] = {
-        {s->newest, "closed", s->period, true, on_closed, w},
-        {s->newest, "document", s->period, sums_alone, on_document, w},
-        {s->newest, "invoiced", s->period, !sums_alone, on_invoiced, w},
-        {s->newest, "bought", s->period, true, on_bought, w},
-        {s->newest, "surplus", s->period, true, on_surplus, w},
-        {s->newest, "amended", NULL, true, on_amended, w},
+    const bool sums_alone = !program_has_field(s->newest, "document", "seller");
+    const struct table_scan tables[] = {
+        {s->newest, "closed", s->period, ROWS_OPTIONAL, on_closed, w},
+        {s->newest, "document", s->period, sums_alone ? ROWS_OPTIONAL : ROWS_VISIBLE, on_document,
+         w},
+        {s->newest, "invoiced", s->period, sums_alone ? ROWS_VISIBLE : ROWS_OPTIONAL, on_invoiced,
+         w},
+        {s->newest, "bought", s->period, ROWS_OPTIONAL, on_bought, w},
+        {s->newest, "surplus", s->period, ROWS_OPTIONAL, on_surplus, w},
+        {s->newest, "amended", NULL, ROWS_OPTIONAL, on_amended, w},
     };
     for (size_t i = 0; i < sizeof tables / sizeof *tables; i++) {
         TRY(source_read(s, &tables[i]));

@@ -2,6 +2,7 @@
 
 #include <jansson.h>
 
+#include "clients/core/rows.h"
 #include "proto/methods.h"
 #include "proto/service.h"
 #include "rules/model/program.h"
@@ -25,52 +26,46 @@ static void take_party(struct counterparties_search *search, const json_t *value
     }
 }
 
-static void take_row(struct counterparties_search *search, const struct table *t, struct bytes text)
+static void take_row(struct counterparties_search *search, const struct table *t,
+                     const struct table_row *row)
 {
-    json_t *row = json_loadb((const char *)text.data, text.size, JSON_ALLOW_NUL, NULL);
     for (uint32_t i = 0; i < t->row->field_count; i++) {
         const struct field *f = &t->row->fields[i];
         if (!holds_parties(f->type)) {
             continue;
         }
-        const json_t *value = i < t->key_count
-                                  ? json_array_get(json_object_get(row, "key"), i)
-                                  : json_object_getn(json_object_get(row, "row"),
-                                                     (const char *)f->name.data, f->name.size);
+        const json_t *value =
+            i < t->key_count
+                ? json_array_get(row->keys, i)
+                : json_object_getn(row->fields, (const char *)f->name.data, f->name.size);
         take_party(search, value);
         for (size_t k = 0; k < json_array_size(value); k++) {
             take_party(search, json_array_get(value, k));
         }
     }
-    json_decref(row);
 }
 
+/* From the last row backwards, until a whole page finds nobody new. */
 static err search_table(struct law *law, const struct table *t,
                         struct counterparties_search *search)
 {
-    struct session *s = law->session;
-    buf_clear(&s->token);
-    for (bool more = true; more && search->missing > 0;) {
-        const size_t before = search->missing;
-        const struct rows_request q = {.contract = bytes_text(law->name),
-                                       .place = t->name,
-                                       .page_token = buf_bytes(&s->token),
-                                       .descending = true};
-        struct rows_reply *r = NULL;
-        struct bytes answer;
-        rows_request_encode(&q, &s->request);
-        const err e = session_ask(s, METHOD_ROWS, &answer);
-        if (failed(e)) {
-            return err_is(e, ERR_DENIED) ? err_ok() : e;
+    const struct rows_query query = {
+        .request = {.contract = bytes_text(law->name), .place = t->name, .descending = true},
+        .view = ROWS_VISIBLE};
+    size_t missing_before_page = search->missing;
+    struct rows rows;
+    rows_open(&rows, law->session, &query);
+    while (search->missing > 0 && rows_next(&rows)) {
+        take_row(search, t, &rows.row);
+        if (rows_page_ends(&rows)) {
+            if (search->missing == missing_before_page) {
+                break;
+            }
+            missing_before_page = search->missing;
         }
-        TRY(rows_reply_decode(answer, &s->arena, &r, &s->why));
-        for (size_t i = 0; i < r->row_count; i++) {
-            take_row(search, t, r->rows[i].json);
-        }
-        more = r->row_count == 0 || search->missing < before;
-        more = session_next_page(s, r->next_page_token) && more;
     }
-    return err_ok();
+    const err e = rows_close(&rows);
+    return err_is(e, ERR_DENIED) ? err_ok() : e;
 }
 
 err counterparties_find(struct law *law, struct counterparties_search *search)

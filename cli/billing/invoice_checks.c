@@ -81,7 +81,7 @@ void invoice_checks_print_missing(enum bill_mention mention, const char *parties
         [BILL_BUYER_ADDRESS] = "column 'address' or 'street'",
         [BILL_BUYER_VAT] = "column 'vat'"};
     complain(EXIT_DONE, "missing for a lawful invoice: %s (%s): %s",
-             voice_mention(&(struct voice){RULES_ENGLISH, NULL}, mention), REMEDIES[mention],
+             bill_text_mention(&(struct locale){RULES_ENGLISH, NULL}, mention), REMEDIES[mention],
              parties);
 }
 
@@ -99,7 +99,7 @@ static void report(struct checks *c, uint32_t problem, struct invoice_problems *
         invoice_checks_print_missing((enum bill_mention)problem, names);
     } else if (problem == WRONG_SUM) {
         complain(EXIT_DONE, "%s: %s", names,
-                 voice_word(&(struct voice){RULES_ENGLISH, NULL}, SAY_WRONG));
+                 locale_word(&(struct locale){RULES_ENGLISH, NULL}, SAY_WRONG));
     } else if (problem == NO_COUNTRY) {
         complain(EXIT_DONE, "no e-invoice without a code such as AT in the column 'country': %s",
                  names);

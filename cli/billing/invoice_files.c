@@ -5,11 +5,11 @@
 #include "cli/billing/bill_files.h"
 #include "cli/billing/invoice_checks.h"
 #include "cli/common/document_output.h"
-#include "formats/bill/csv.h"
-#include "formats/bill/xlsx.h"
 #include "formats/document/html.h"
 #include "formats/invoice/letter.h"
 #include "formats/invoice/register.h"
+#include "formats/text/csv.h"
+#include "formats/text/xlsx.h"
 #include "rules/model/civil.h"
 
 enum { FILE_BYTES_MAX = 1 << 30 };
@@ -17,7 +17,7 @@ enum { FILE_BYTES_MAX = 1 << 30 };
 struct writing {
     const struct given *given;
     const struct invoice_run *run;
-    struct voice voice; /* its arena is reset after each invoice */
+    struct locale locale; /* its arena is reset after each invoice */
     struct journal journal;
     struct document_output *output;
     struct buf content;
@@ -70,7 +70,7 @@ static err read_account(struct writing *w, const char *given)
             w->journal.numbers[i] = given + size + 1;
             return err_ok();
         }
-        keys = arena_printf(w->voice.arena, "%s %s", keys, key);
+        keys = arena_printf(w->locale.arena, "%s %s", keys, key);
     }
     return err_fail(&w->why, ERR_INVALID, "--account %s: expected NAME=NUMBER; the names are%s",
                     given, keys);
@@ -90,12 +90,12 @@ static void announce(const struct writing *w, const char *path)
 
 static err write_invoice(struct writing *w, const struct invoice *in)
 {
-    struct arena *a = w->voice.arena;
+    struct arena *a = w->locale.arena;
     const char *folder = given_value(w->given, "out");
     const char *xml = given_value(w->given, "xml");
     const char *stem = invoice_file_stem(a, w->run->period, in);
     struct document d;
-    invoice_letter(in, &w->voice, &d);
+    invoice_letter(in, &w->locale, &d);
     TRY(output_add(w->output, &d, stem));
     if (folder != NULL) {
         document_html_begin(&d, &w->content);
@@ -120,15 +120,15 @@ static err write_table(struct writing *w, const char *option, const char *suffix
     const char *const paths[] = {
         given_value(w->given, option),
         folder == NULL ? NULL
-                       : arena_printf(w->voice.arena, "%s/%s%s", folder, w->run->period, suffix)};
+                       : arena_printf(w->locale.arena, "%s/%s%s", folder, w->run->period, suffix)};
     for (size_t i = 0; i < sizeof paths / sizeof *paths; i++) {
         if (paths[i] == NULL) {
             continue;
         }
         if (count > 1) {
-            TRY(xlsx_put(&w->voice, sheets, count, &w->content, &w->why));
+            TRY(xlsx_put(&w->locale, sheets, count, &w->content, &w->why));
         } else {
-            csv_put(&w->voice, sheets, &w->content);
+            csv_put(&w->locale, sheets, &w->content);
         }
         TRY(save(w, paths[i]));
         announce(w, paths[i]);
@@ -139,9 +139,9 @@ static err write_table(struct writing *w, const char *option, const char *suffix
 static err write_tables(struct writing *w)
 {
     const struct invoice_run *run = w->run;
-    const struct sheet lines = register_lines(run->invoices, run->count, &w->voice);
-    const struct sheet journal = journal_sheet(&w->journal, &w->voice);
-    const struct sheet all[] = {register_documents(run->invoices, run->count, &w->voice), lines,
+    const struct sheet lines = register_lines(run->invoices, run->count, &w->locale);
+    const struct sheet journal = journal_sheet(&w->journal, &w->locale);
+    const struct sheet all[] = {register_documents(run->invoices, run->count, &w->locale), lines,
                                 journal};
     TRY(write_table(w, "xlsx", ".xlsx", all, sizeof all / sizeof *all));
     TRY(write_table(w, "csv", ".csv", &lines, 1));
@@ -157,7 +157,7 @@ static err write_all(struct writing *w)
                                        .mail = given_value(g, "mail"),
                                        .inputs = {given_value(g, "people")}};
     const char *since = given_value(g, "issued-since");
-    int32_t first = BILL_NO_DAY;
+    int32_t first = NO_DAY;
     if (since != NULL && civil_day_parse(bytes_text(since), &first) != NUM_OK) {
         return err_fail(&w->why, ERR_INVALID,
                         "--issued-since %s: expected a date such as 2026-07-01", since);
@@ -197,7 +197,7 @@ int invoice_files_write(const struct given *g, const struct invoice_run *run)
     struct arena arena;
     struct writing w = {.given = g,
                         .run = run,
-                        .voice = {run->language, &arena},
+                        .locale = {run->language, &arena},
                         .journal = {.invoices = run->invoices,
                                     .invoice_count = run->count,
                                     .payments = run->payments,

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "cli/common/contract_zone.h"
 #include "clients/core/state_cache.h"
 #include "rules/host/lookup.h"
 
@@ -54,14 +55,14 @@ static int32_t month_index(const struct seller *s, int32_t day)
 
 /* ---- rows ---- */
 
-typedef void row_handler(void *ctx, struct source_row *row);
+typedef void row_handler(void *ctx, struct table_row *row);
 
-/* month: the first key, or BILL_NO_DAY for all rows. */
+/* month: the first key, or NO_DAY for all rows. */
 static err read_rows(struct seller *s, const char *table, int32_t month, row_handler *on_row)
 {
     char key[CIVIL_DATE_TEXT_MAX];
-    struct source_rows rows = {s->source.newest, table, NULL, true, on_row, s};
-    if (month != BILL_NO_DAY) {
+    struct table_scan rows = {s->source.newest, table, NULL, ROWS_OPTIONAL, on_row, s};
+    if (month != NO_DAY) {
         civil_day_print(month, key);
         rows.prefix = key;
     }
@@ -70,13 +71,13 @@ static err read_rows(struct seller *s, const char *table, int32_t month, row_han
 }
 
 /* NULL if the field is absent. */
-static const char *copy_field(struct seller *s, struct source_row *row, const char *name)
+static const char *copy_field(struct seller *s, struct table_row *row, const char *name)
 {
     return field_has(row, name) ? arena_text(&s->month.arena, bytes_text(field_text(row, name)))
                                 : NULL;
 }
 
-static bool is_made(struct source_row *row)
+static bool is_made(struct table_row *row)
 {
     return strcmp(field_text(row, "side"), "made") == 0;
 }
@@ -91,7 +92,7 @@ static void *grow(struct seller *s, void *items, size_t count, size_t size)
     return count == 0 ? more : memcpy(more, items, count * size);
 }
 
-static void *find(const struct map *m, struct source_row *row, const char *field)
+static void *find(const struct map *m, struct table_row *row, const char *field)
 {
     return map_get(m, bytes_text(field_text(row, field)));
 }
@@ -116,7 +117,7 @@ static struct seller_member *add_member(struct seller *s, const char *party)
     return one;
 }
 
-static void on_point(void *ctx, struct source_row *row)
+static void on_point(void *ctx, struct table_row *row)
 {
     struct seller *s = ctx;
     struct seller_member *owner = add_member(s, field_text(row, "owner"));
@@ -135,14 +136,14 @@ static void on_point(void *ctx, struct source_row *row)
     (void)map_put(&s->meters, bytes_text(field_text(row, "meter")), *end);
 }
 
-static struct seller_period period_of(struct source_row *row, const char *start)
+static struct seller_period period_of(struct table_row *row, const char *start)
 {
     const int64_t months = field_int(row, "months");
     return (struct seller_period){field_day(row, start),
                                   months == 3 || months == SELLER_MONTHS_MAX ? (int32_t)months : 1};
 }
 
-static void on_closed(void *ctx, struct source_row *row)
+static void on_closed(void *ctx, struct table_row *row)
 {
     struct seller *s = ctx;
     const struct seller_period p = period_of(row, "start");
@@ -153,7 +154,7 @@ static void on_closed(void *ctx, struct source_row *row)
     }
 }
 
-static void on_document(void *ctx, struct source_row *row)
+static void on_document(void *ctx, struct table_row *row)
 {
     struct seller *s = ctx;
     struct seller_member *one = add_member(s, field_text(row, "who"));
@@ -186,7 +187,7 @@ static void on_document(void *ctx, struct source_row *row)
     s->document_count++;
 }
 
-static void on_line(void *ctx, struct source_row *row)
+static void on_line(void *ctx, struct table_row *row)
 {
     struct seller *s = ctx;
     const struct seller_member *one = find(&s->parties, row, "who");
@@ -216,7 +217,7 @@ static void on_line(void *ctx, struct source_row *row)
     d->lines[d->line_count++] = line;
 }
 
-static void on_daily(void *ctx, struct source_row *row)
+static void on_daily(void *ctx, struct table_row *row)
 {
     const struct seller *s = ctx;
     struct seller_meter *m = find(&s->meters, row, "meter");
@@ -231,7 +232,7 @@ static void on_daily(void *ctx, struct source_row *row)
     }
 }
 
-static void on_batch(void *ctx, struct source_row *row)
+static void on_batch(void *ctx, struct table_row *row)
 {
     struct seller *s = ctx;
     if (strcmp(field_text(row, "way"), "collect") == 0) {
@@ -241,7 +242,7 @@ static void on_batch(void *ctx, struct source_row *row)
     }
 }
 
-static void on_item(void *ctx, struct source_row *row)
+static void on_item(void *ctx, struct table_row *row)
 {
     const struct seller *s = ctx;
     struct seller_member *one = find(&s->parties, row, "who");
@@ -252,7 +253,7 @@ static void on_item(void *ctx, struct source_row *row)
     }
 }
 
-static void on_asked(void *ctx, struct source_row *row)
+static void on_asked(void *ctx, struct table_row *row)
 {
     const struct seller *s = ctx;
     struct seller_member *one = find(&s->parties, row, "who");
@@ -261,7 +262,7 @@ static void on_asked(void *ctx, struct source_row *row)
     }
 }
 
-static void on_entry(void *ctx, struct source_row *row)
+static void on_entry(void *ctx, struct table_row *row)
 {
     struct seller *s = ctx;
     const bool wanted =
@@ -303,7 +304,8 @@ static err take_change(struct seller *s, const struct rules_program *p,
     buf_put_text(&json, ",\"row\":");
     TRY(rules_row_print(p, c->table, c->row, &json));
     buf_put_u8(&json, '}');
-    const struct source_rows rows = {p, table, NULL, false, is_line ? on_line : on_document, s};
+    const struct table_scan rows = {p, table, NULL, ROWS_VISIBLE, is_line ? on_line : on_document,
+                                    s};
     return source_take_row(&s->source, &rows, buf_bytes(&json));
 }
 
@@ -373,7 +375,7 @@ static err draft_all(struct seller *s)
         n += p.months;
         for (size_t i = 0; i < s->member_count && seller_month(p, p.months) > effective; i++) {
             const err e = hidden ? err_ok() : seller_draft(s, p, s->members[i]);
-            hidden = hidden || source_hidden(&s->source, e);
+            hidden = hidden || session_is_hidden(s->source.session, e);
             s->members[i]->uncompared = hidden;
             TRY(hidden ? err_ok() : e);
         }
@@ -417,10 +419,10 @@ err seller_read(struct seller *s)
         TRY(read_rows(s, "line", month, on_line));
         TRY(read_rows(s, "daily", month, on_daily));
     }
-    TRY(read_rows(s, "bank_batch", BILL_NO_DAY, on_batch));
-    TRY(read_rows(s, "bank_item", BILL_NO_DAY, on_item));
-    TRY(read_rows(s, "bank_asked", BILL_NO_DAY, on_asked));
-    TRY(read_rows(s, "bank_entry", BILL_NO_DAY, on_entry));
+    TRY(read_rows(s, "bank_batch", NO_DAY, on_batch));
+    TRY(read_rows(s, "bank_item", NO_DAY, on_item));
+    TRY(read_rows(s, "bank_asked", NO_DAY, on_asked));
+    TRY(read_rows(s, "bank_entry", NO_DAY, on_entry));
     for (size_t i = 0; i < s->member_count; i++) {
         struct seller_member *one = s->members[i];
         TRY(read_balance(s, one));
@@ -434,7 +436,7 @@ err seller_read(struct seller *s)
 bool seller_is(const struct law *law)
 {
     return rules_program_event_find(law->programs[0], bytes_text(SELLER_EVENT)) != NULL &&
-           source_has(law->programs[0], "holding", "owner");
+           program_has_field(law->programs[0], "holding", "owner");
 }
 
 static int by_party(const void *a, const void *b)
@@ -453,7 +455,7 @@ err seller_open(struct law *law, struct seller_period period, struct seller *ret
                            .source = {.session = law->session,
                                       .month = &ret->month,
                                       .newest = law->programs[0],
-                                      .zone = source_zone(law->programs[0])}};
+                                      .zone = contract_zone(law->programs[0])}};
     if (year < YEAR_MIN || year > YEAR_MAX) {
         return err_fail(&law->session->why, ERR_INVALID, "expected a year from %d to %d", YEAR_MIN,
                         YEAR_MAX);
@@ -462,7 +464,7 @@ err seller_open(struct law *law, struct seller_period period, struct seller *ret
     const enum num_end end = civil_time_day(now, ret->source.zone, &ret->month.today);
     ret->month.today = end == NUM_OK ? ret->month.today : (int32_t)(now.seconds / DAY_S);
     TRY(law_in_force(law, period.first, &ret->source.in_force));
-    TRY(read_rows(ret, "point", BILL_NO_DAY, on_point));
+    TRY(read_rows(ret, "point", NO_DAY, on_point));
     const char *organiser = source_party(&ret->source, "organiser");
     const char *supplier = source_party(&ret->source, "supplier");
     ret->organiser = organiser == NULL ? "" : organiser;

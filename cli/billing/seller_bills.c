@@ -5,7 +5,7 @@
 #include "cli/billing/contacts.h"
 #include "cli/billing/invoice_files.h"
 #include "cli/common/show.h"
-#include "formats/bill/voice.h"
+#include "formats/bill/text.h"
 #include "formats/list/member_points.h"
 
 enum { NAMED_MAX = 5 };
@@ -206,14 +206,14 @@ static json_t *lines_json(struct arena *a, const struct invoice *in, bool undone
     for (const struct invoice_line *l = in->lines; l < in->lines + in->line_count; l++) {
         if (l->billed_before == undone) {
             json_array_append_new(
-                all, json_pack("{ss so so so so sI ss sI ss sb}", "kind", SELLER_ITEMS[l->item],
-                               "meter", text_json(l->meter), "text", text_json(l->text), "first",
-                               day_json(l->first == 0 ? in->first : l->first), "last",
-                               day_json(l->last == 0 ? in->last : l->last), "mwh", sign * l->energy,
-                               "eur_per_kwh", voice_digits(a, l->price, BILL_PRICE_DECIMALS, 0),
-                               "net_cents", sign * l->net, "vat_pct",
-                               voice_digits(a, l->rate, BILL_RATE_DECIMALS, 0), "reverse_charge",
-                               l->reverse));
+                all,
+                json_pack("{ss so so so so sI ss sI ss sb}", "kind", SELLER_ITEMS[l->item], "meter",
+                          text_json(l->meter), "text", text_json(l->text), "first",
+                          day_json(l->first == 0 ? in->first : l->first), "last",
+                          day_json(l->last == 0 ? in->last : l->last), "mwh", sign * l->energy,
+                          "eur_per_kwh", locale_digits(a, l->price, PRICE_DECIMALS, 0), "net_cents",
+                          sign * l->net, "vat_pct", locale_digits(a, l->rate, RATE_DECIMALS, 0),
+                          "reverse_charge", l->reverse));
         }
     }
     return all;
@@ -285,12 +285,12 @@ static json_t *statement_json(const struct output *o, const struct statement *st
 
 static const char *kwh(struct arena *a, const struct bill_day *e)
 {
-    return e->read ? voice_digits(a, bill_whole(e->local) / 1000, 3, 3) : "-";
+    return e->read ? locale_digits(a, bill_whole(e->local) / 1000, 3, 3) : "-";
 }
 
 static const char *eur(struct arena *a, int64_t cents)
 {
-    return voice_digits(a, cents, BILL_EUR_DECIMALS, BILL_EUR_DECIMALS);
+    return locale_digits(a, cents, EUR_DECIMALS, EUR_DECIMALS);
 }
 
 static void print_table(const struct output *o)

@@ -95,7 +95,7 @@ struct roll {
 static void roll_add(struct arena *a, struct roll *r, const char *party)
 {
     if (r->count++ < NAMED_MAX) {
-        r->names = joined(a, r->count == 1 ? "" : r->names, ", ", voice_plain(a, party));
+        r->names = joined(a, r->count == 1 ? "" : r->names, ", ", locale_plain(a, party));
     }
 }
 
@@ -119,7 +119,7 @@ static const struct bill_notice *notice_of(const struct bill_member *one, enum b
 /* Returns a bit for each remark that was made. */
 static uint32_t tell_notices(struct billing *b)
 {
-    const struct voice english = {RULES_ENGLISH, &b->texts};
+    const struct locale english = {RULES_ENGLISH, &b->texts};
     uint32_t made = 0;
     for (uint32_t remark = 0; remark < BILL_REMARKS; remark++) {
         const struct bill_notice *first = NULL;
@@ -136,7 +136,7 @@ static uint32_t tell_notices(struct billing *b)
         if (first != NULL) {
             made |= 1U << remark;
             complain(EXIT_DONE, "%s%s: %s", roll_text(&b->texts, &roll),
-                     alike ? "" : " (figures of the first)", voice_notice(&english, first));
+                     alike ? "" : " (figures of the first)", bill_text_notice(&english, first));
         }
     }
     return made;
@@ -181,7 +181,7 @@ static bool tell_missing(struct billing *b)
 
 static const char *figure(struct arena *a, bool known, int64_t count, unsigned decimals)
 {
-    return known ? voice_digits(a, count, decimals, decimals) : "-";
+    return known ? locale_digits(a, count, decimals, decimals) : "-";
 }
 
 static void print_member(struct arena *a, const struct bill_member *one)
@@ -192,16 +192,16 @@ static void print_member(struct arena *a, const struct bill_member *one)
     printf("%-18s %11s %11s %7s %10s %10s %11s  %.*s\n", one->party,
            figure(a, used->read, bill_whole(used->energy) / 1000, 3),
            figure(a, made->read, bill_whole(made->energy) / 1000, 3),
-           figure(a, share != BILL_UNKNOWN, share, 1),
-           figure(a, one->bought_count > 0, one->bought_gross, BILL_EUR_DECIMALS),
-           figure(a, one->sold_count > 0, one->sold_net, BILL_EUR_DECIMALS),
-           figure(a, true, bill_credit(one) - bill_owed(one), BILL_EUR_DECIMALS),
+           figure(a, share != FIGURE_UNKNOWN, share, 1),
+           figure(a, one->bought_count > 0, one->bought_gross, EUR_DECIMALS),
+           figure(a, one->sold_count > 0, one->sold_net, EUR_DECIMALS),
+           figure(a, true, bill_credit(one) - bill_owed(one), EUR_DECIMALS),
            (int)strcspn(one->person.name, "\n"), one->person.name);
 }
 
 static void print_members(struct billing *b)
 {
-    const struct voice voice = {b->language, &b->texts};
+    const struct locale locale = {b->language, &b->texts};
     if (!b->given->json) {
         printf("%-18s %11s %11s %7s %10s %10s %11s  %s\n", "PARTY", "USED KWH", "MADE KWH",
                "LOCAL %", "BOUGHT EUR", "SOLD EUR", "BALANCE EUR", "NAME");
@@ -209,7 +209,7 @@ static void print_members(struct billing *b)
     for (size_t i = 0; i < b->month.member_count; i++) {
         const struct bill_member *one = b->month.members[i];
         if (one->wanted && b->given->json) {
-            show_json_line(bill_json(&voice, &b->month, one));
+            show_json_line(bill_json(&locale, &b->month, one));
         } else if (one->wanted) {
             print_member(&b->texts, one);
         }

@@ -8,7 +8,7 @@
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
 #include "cli/import/list_import.h"
-#include "formats/bill/voice.h"
+#include "formats/bill/text.h"
 
 static const struct option OPTIONS[] = {
     {"member", "PARTY", "bill only this member; default: all", true},
@@ -95,8 +95,8 @@ static void report(struct closing *c, const struct given *g)
         printf("%s: %zu document%s %s: %s EUR invoiced, %s EUR credited to producers\n", period,
                c->seller.document_count, c->seller.document_count == 1 ? "" : "s",
                dry ? "to issue" : "issued",
-               voice_digits(a, c->gross[BILL_USED], BILL_EUR_DECIMALS, BILL_EUR_DECIMALS),
-               voice_digits(a, c->gross[BILL_MADE], BILL_EUR_DECIMALS, BILL_EUR_DECIMALS));
+               locale_digits(a, c->gross[BILL_USED], EUR_DECIMALS, EUR_DECIMALS),
+               locale_digits(a, c->gross[BILL_MADE], EUR_DECIMALS, EUR_DECIMALS));
     }
 }
 

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <time.h>
 
-#include "cli/billing/bill_source.h"
 #include "cli/billing/contacts.h"
+#include "cli/common/contract_zone.h"
 #include "cli/common/i18n.h"
 #include "cli/common/meter_options.h"
 #include "cli/common/show.h"
@@ -48,7 +48,7 @@ static void print_summary(const struct given *g, struct letters *l)
     output_print(l->output);
     printf("%zu letter%s", count, count == 1 ? "" : "s");
     if (l->total_cents != 0) {
-        printf(", %s EUR", voice_digits(&l->arena, l->total_cents, 2, 2));
+        printf(", %s EUR", locale_digits(&l->arena, l->total_cents, 2, 2));
     }
     const bool preview = count > 0 && json_array_size(output_files(l->output)) == 0;
     printf("%s\n", preview ? "; write them with --pdf FILE" : "");
@@ -73,7 +73,7 @@ static int write_invitations(const struct given *g, struct letters *l)
     err e = open_output(g, l);
     const struct invitation_letters letters = {.given = g,
                                                .people = &l->people,
-                                               .language = l->voice.language,
+                                               .language = l->locale.language,
                                                .date = l->date,
                                                .output = l->output};
     e = failed(e) ? e : invitation_write_file(&letters, g->arguments[1], &findings);
@@ -95,7 +95,7 @@ static err write_kind(const struct letter_kind *kind, struct letters *l)
                         "%s has no party '%s' to send %s letters: name another contract",
                         l->contract, kind->sender, kind->name);
     }
-    if (!given_has(g, "date") && civil_time_day(now, source_zone(program), &l->date) != NUM_OK) {
+    if (!given_has(g, "date") && civil_time_day(now, contract_zone(program), &l->date) != NUM_OK) {
         return err_fail(&l->session.why, ERR_INVALID, "the clock is out of range: use --date");
     }
     snprintf(l->sender, sizeof l->sender, "%.*s", (int)sender.size, (const char *)sender.data);
@@ -150,14 +150,14 @@ static int run(const struct given *g)
 {
     struct letters l = {.selection = g->argument_count > 2 ? g->arguments[2] : NULL};
     const char *date = given_value(g, "date");
-    if (!reader_language(given_value(g, "lang"), &l.voice.language)) {
+    if (!reader_language(given_value(g, "lang"), &l.locale.language)) {
         return complain(EXIT_USAGE, "--lang is en, fr, nl or de");
     }
     if (date != NULL && civil_day_parse(bytes_text(date), &l.date) != NUM_OK) {
         return complain(EXIT_USAGE, "--date %s: expected a date such as 2026-07-01", date);
     }
     arena_init(&l.arena, LETTER_BYTES_MAX);
-    l.voice.arena = &l.arena;
+    l.locale.arena = &l.arena;
     const int code = write_letters(g, &l);
     if (code == EXIT_DONE) {
         print_summary(g, &l);

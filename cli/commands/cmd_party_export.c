@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "cli/commands/personal_data.h"
+#include "clients/core/rows.h"
 #include "crypto/keyfile.h"
 #include "ledger/state/level.h"
 #include "proto/reason.h"
@@ -159,27 +160,20 @@ static err put_records(struct exporting *x)
 
 static err put_table(struct exporting *x, const json_t *table)
 {
-    struct session *s = x->s;
-    struct rows_request q = {.contract = part(table, 0), .place = part(table, 1)};
-    struct rows_reply *r = NULL;
+    const struct rows_query query = {
+        .request = {.contract = part(table, 0), .place = part(table, 1)}, .view = ROWS_VISIBLE};
     json_t *contract = json_array_get(table, 0);
     json_t *name = json_array_get(table, 1);
-    do {
-        struct bytes answer;
-        q.page_token = buf_bytes(&s->token);
-        rows_request_encode(&q, &s->request);
-        TRY(session_ask(s, METHOD_ROWS, &answer));
-        TRY(rows_reply_decode(answer, &s->arena, &r, &s->why));
-        for (size_t i = 0; i < r->row_count; i++) {
+    struct rows rows;
+    rows_open(&rows, x->s, &query);
+    while (rows_next(&rows)) {
+        if (set_has(x->rows, json_pack("[OOO]", contract, name, rows.row.keys))) {
             json_t *row = json_pack("{sO sO}", "contract", contract, "table", name);
-            json_object_update_new(row, show_parsed(r->rows[i].json));
-            if (set_has(x->rows, json_pack("[OOO]", contract, name, json_object_get(row, "key")))) {
-                put_line(x, "row", json_incref(row));
-            }
-            json_decref(row);
+            json_object_update(row, rows.row.json);
+            put_line(x, "row", row);
         }
-    } while (session_next_page(s, r->next_page_token));
-    return err_ok();
+    }
+    return rows_close(&rows);
 }
 
 static void put_account_line(struct exporting *x, const char *type, const json_t *account,

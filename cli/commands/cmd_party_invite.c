@@ -20,7 +20,7 @@
 #include "cli/letters/invitation.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
-#include "formats/bill/csv.h"
+#include "formats/text/csv.h"
 #include "proto/persons.h"
 
 enum {

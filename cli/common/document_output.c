@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/map.h"
 #include "base/mem.h"
 #include "cli/common/command.h"
 #include "formats/document/html.h"
@@ -154,7 +155,7 @@ err output_open(const struct output_paths *paths, struct document_output **ret, 
 static void note_file(struct document_output *o, const char *path)
 {
     if (path != NULL) {
-        json_array_append_new(o->files, json_string(voice_plain(&o->arena, path)));
+        json_array_append_new(o->files, json_string(locale_plain(&o->arena, path)));
     }
 }
 
@@ -210,7 +211,7 @@ static err add_to_html(struct document_output *o, const struct document *d)
 /* The PDF is in o->content. */
 static err save_mail(struct document_output *o, const struct document *d, const char *stem)
 {
-    struct arena *a = d->voice.arena;
+    struct arena *a = d->locale.arena;
     const struct mail m = {arena_printf(a, "%s.pdf", stem), buf_bytes(&o->content), time(NULL)};
     const bool reachable = mail_address_valid(d->recipient.email);
     if (reachable) {
@@ -241,7 +242,7 @@ static err save_separately(struct document_output *o, const struct document *d, 
         TRY(save_mail(o, d, stem));
     }
     if (o->paths.folder != NULL) {
-        const char *path = arena_printf(d->voice.arena, "%s/%s.pdf", o->paths.folder, stem);
+        const char *path = arena_printf(d->locale.arena, "%s/%s.pdf", o->paths.folder, stem);
         TRY(output_save(path, &o->content, NULL, o->why));
     }
     buf_clear(&o->content);

@@ -6,52 +6,47 @@
 #include <jansson.h>
 
 #include "base/limits.h"
+#include "clients/core/rows.h"
 #include "proto/service.h"
 
 enum { ROSTER_MAX = 65536 };
 
-static err read_member(struct session *s, struct bytes json, const struct intake_roster *from,
-                       struct arena *a, const char **ret)
+static void append(struct roster *roster, struct arena *a, const char *party)
 {
-    json_t *row = json_loadb((const char *)json.data, json.size, 0, NULL);
-    const char *party = json_string_value(json_array_get(json_object_get(row, "key"), from->meter));
-    err e = err_ok();
-    if (party == NULL) {
-        e = err_fail(&s->why, ERR_INVALID, "a row without a meter: %.200s",
-                     (const char *)json.data);
-    } else {
-        *ret = arena_text(a, bytes_text(party));
+    const bool is_full = (roster->count & (roster->count - 1)) == 0; /* 0 or a power of two */
+    if (is_full) {
+        const char **list = arena_new(a, 2 * roster->count + 1, sizeof *list);
+        for (size_t i = 0; i < roster->count; i++) {
+            list[i] = roster->list[i];
+        }
+        roster->list = list;
     }
-    json_decref(row);
-    return e;
+    roster->list[roster->count++] = arena_text(a, bytes_text(party));
 }
 
-static err read_page(struct session *s, const struct rows_request *q,
-                     const struct intake_roster *from, struct arena *a, struct roster *ret)
+static err read_table(struct session *s, const char *contract, const struct intake_roster *from,
+                      struct arena *a, struct roster *ret)
 {
-    struct bytes answer;
-    struct rows_reply *r;
-    rows_request_encode(q, &s->request);
-    TRY(session_ask(s, METHOD_ROWS, &answer));
-    TRY(rows_reply_decode(answer, &s->arena, &r, &s->why));
-    if (r->sifted && q->page_token.size == 0) {
-        session_warn_sifted(q->place);
+    const struct rows_query query = {
+        .request = {.contract = bytes_text(contract), .place = from->place}, .view = ROWS_VISIBLE};
+    struct rows rows;
+    rows_open(&rows, s, &query);
+    while (ret->count <= ROSTER_MAX && rows_next(&rows)) {
+        const char *party = json_string_value(json_array_get(rows.row.keys, from->meter));
+        if (party == NULL) {
+            field_reject(&rows.row, "meter");
+        } else {
+            append(ret, a, party);
+        }
     }
-    if (r->row_count > ROSTER_MAX - ret->count) {
+    TRY(rows_close(&rows));
+    if (rows.partial) {
+        session_warn_sifted(from->place);
+    }
+    if (ret->count > ROSTER_MAX) {
         return err_fail(&s->why, ERR_LIMIT, "more than %d meters in %.*s", ROSTER_MAX,
                         (int)from->place.size, (const char *)from->place.data);
     }
-    const char **list = arena_new(a, ret->count + r->row_count + 1, sizeof *list);
-    if (ret->count > 0) {
-        memcpy(list, ret->list, ret->count * sizeof *list);
-    }
-    ret->list = list;
-    for (size_t i = 0; i < r->row_count; i++) {
-        TRY(read_member(s, r->rows[i].json, from, a, &list[ret->count]));
-        ret->count++;
-    }
-    buf_clear(&s->token);
-    buf_put_bytes(&s->token, r->next_page_token);
     return err_ok();
 }
 
@@ -65,11 +60,8 @@ err roster_read(struct session *s, const char *contract, const struct intake_inl
 {
     *ret = (struct roster){.count = 0};
     for (size_t i = 0; i < INTAKE_ROSTERS_MAX; i++) {
-        struct rows_request q = {.contract = bytes_text(contract), .place = from->rosters[i].place};
-        buf_clear(&s->token);
-        for (bool more = q.place.size > 0; more; more = s->token.size > 0) {
-            q.page_token = buf_bytes(&s->token);
-            TRY(read_page(s, &q, &from->rosters[i], a, ret));
+        if (from->rosters[i].place.size > 0) {
+            TRY(read_table(s, contract, &from->rosters[i], a, ret));
         }
     }
     size_t rows = ret->count;

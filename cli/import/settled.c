@@ -8,25 +8,21 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "clients/core/rows.h"
 #include "proto/service.h"
 #include "rules/model/civil.h"
 
-enum { PAGE_ARENA = 64 << 20, PLACE_MAX = 4096 };
-
-struct stored {
-    int64_t start_s;
-    json_t *json; /* owned */
-};
+enum { PLACE_MAX = 4096 };
 
 /* A table, or the part of it before the start in its keys, read in order of time. */
 struct walk {
     char *place; /* owned: "reading", "made[\"p01\"]" */
     uint32_t start_key;
-    struct arena arena; /* of the page */
-    struct stored *rows;
-    size_t count, at;
-    struct buf token; /* of the next page */
-    bool begun, ended;
+    struct buf token; /* of the first page */
+    struct rows rows; /* at the first row after the slot */
+    json_t *slot;     /* owned: the rows of the slot that was asked for last; NULL: not begun */
+    int64_t slot_s;
+    bool ended;
 };
 
 struct settled {
@@ -40,15 +36,6 @@ struct settled {
 };
 
 /* ---- pages ---- */
-
-static void forget_page(struct walk *w)
-{
-    for (size_t i = 0; i < w->count; i++) {
-        json_decref(w->rows[i].json);
-    }
-    w->count = w->at = 0;
-    arena_reset(&w->arena);
-}
 
 static bool start_of(const struct walk *w, const json_t *row, int64_t *ret)
 {
@@ -76,74 +63,47 @@ static err first_token(const struct settled *s, struct walk *w, int64_t start_s)
     return rules_row_prefix(s->program, bytes_text(place), &w->token, &table, &s->session->why);
 }
 
-static err next_page(struct settled *s, struct walk *w)
+static err next_row(struct settled *s, struct walk *w)
 {
-    struct session *session = s->session;
-    struct bytes answer;
-    struct rows_reply *r;
-    struct rows_request q = {.contract = rules_program_facts(s->program)->contract,
-                             .place = bytes_text(w->place),
-                             .page_size = PAGE_SIZE_MAX,
-                             .page_token = buf_bytes(&w->token)};
-    buf_clear(&session->request);
-    rows_request_encode(&q, &session->request);
-    forget_page(w);
-    err e = client_ask(session->client, METHOD_ROWS, &session->request, &w->arena, &answer,
-                       &session->why);
-    buf_clear(&session->request);
-    TRY(e);
-    TRY(rows_reply_decode(answer, &w->arena, &r, &session->why));
-    if (r->sifted && !s->warned) {
-        session_warn_sifted(q.place);
+    w->ended = !rows_next(&w->rows);
+    if (w->rows.partial && !s->warned) {
+        session_warn_sifted(bytes_text(w->place));
         s->warned = true;
     }
-    w->rows = arena_new(&w->arena, r->row_count + 1, sizeof *w->rows);
-    for (size_t i = 0; i < r->row_count; i++) {
-        struct bytes json = r->rows[i].json;
-        struct stored *row = &w->rows[w->count++];
-        row->json = json_loadb((const char *)json.data, json.size, 0, NULL);
-        if (!start_of(w, row->json, &row->start_s)) {
-            return err_fail(&session->why, ERR_INVALID, "%s: a row without a time: %.200s",
-                            w->place, (const char *)json.data);
-        }
-    }
-    buf_clear(&w->token);
-    buf_put_bytes(&w->token, r->next_page_token);
-    w->ended = w->token.size == 0;
-    return err_ok();
+    return w->ended ? rows_close(&w->rows) : err_ok();
 }
 
-/* Whether the slot's rows go on in the next page. */
-static bool is_cut(const struct walk *w, int64_t start_s)
-{
-    return !w->ended && w->at < w->count && w->rows[w->count - 1].start_s == start_s;
-}
-
-/* Goes on to the first row that is not before the slot; then all of the slot is in the page. */
+/* Collects the rows of the slot in w->slot. */
 static err advance(struct settled *s, struct walk *w, int64_t start_s)
 {
-    if (!w->begun) {
-        w->begun = true;
+    if (w->slot == NULL) {
         TRY(first_token(s, w, start_s));
-        TRY(next_page(s, w));
+        const struct rows_query query = {
+            .request = {.contract = rules_program_facts(s->program)->contract,
+                        .place = bytes_text(w->place),
+                        .page_size = PAGE_SIZE_MAX,
+                        .page_token = buf_bytes(&w->token)},
+            .view = ROWS_VISIBLE};
+        w->slot = json_array();
+        rows_open(&w->rows, s->session, &query);
+        TRY(next_row(s, w));
     }
-    for (;;) {
-        while (w->at < w->count && w->rows[w->at].start_s < start_s) {
-            w->at++;
-        }
-        if (w->at < w->count || w->ended) {
+    if (start_s != w->slot_s) {
+        json_array_clear(w->slot);
+        w->slot_s = start_s;
+    }
+    while (!w->ended) {
+        int64_t row_s = 0;
+        if (!start_of(w, w->rows.row.json, &row_s)) {
+            field_reject(&w->rows.row, "start");
+        } else if (row_s > start_s) {
             break;
+        } else if (row_s == start_s) {
+            json_array_append(w->slot, w->rows.row.json);
         }
-        TRY(next_page(s, w));
+        TRY(next_row(s, w));
     }
-    if (is_cut(w, start_s)) {
-        TRY(first_token(s, w, start_s));
-        TRY(next_page(s, w));
-    }
-    return is_cut(w, start_s)
-               ? err_fail(&s->session->why, ERR_LIMIT, "%s: more than %d readings in one slot",
-                          w->place, PAGE_SIZE_MAX)
-               : err_ok();
+    return err_ok();
 }
 
 /* ---- places ---- */
@@ -187,7 +147,6 @@ static struct walk *walk_of(struct settled *s, const struct intake_record *r, co
         found->start_key = start_key;
         found->place = mem_new(1, place.size + 1);
         memcpy(found->place, place.data, place.size);
-        arena_init(&found->arena, PAGE_ARENA);
         buf_init(&found->token, 1 << 20);
     }
     buf_done(&place);
@@ -260,8 +219,9 @@ err settled_read(struct settled *s, const struct intake_inlet *inlet, const char
         return err_ok();
     }
     TRY(advance(s, w, start_s));
-    for (size_t i = w->at; i < w->count && w->rows[i].start_s == start_s; i++) {
-        const char *of = party_of(r, w->rows[i].json);
+    for (size_t i = 0; i < json_array_size(w->slot); i++) {
+        const json_t *row = json_array_get(w->slot, i);
+        const char *of = party_of(r, row);
         if (of == NULL || (party != NULL && strcmp(of, party) != 0)) {
             continue;
         }
@@ -269,7 +229,6 @@ err settled_read(struct settled *s, const struct intake_inlet *inlet, const char
             s->room = s->room == 0 ? 256 : 2 * s->room;
             s->found = mem_resize(s->found, s->room, sizeof *s->found);
         }
-        const json_t *row = w->rows[i].json;
         bool marked = json_is_true(json_object_get(json_object_get(row, "row"), INTAKE_MARK));
         s->found[count++] = (struct settled_reading){of, energy_of(r, row), marked};
     }
@@ -290,8 +249,11 @@ void settled_free(struct settled *s)
 {
     for (size_t i = 0; s != NULL && i < s->walk_count; i++) {
         struct walk *w = s->walks[i];
-        forget_page(w);
-        arena_done(&w->arena);
+        if (w->slot != NULL && !w->ended) {
+            const err e = rows_close(&w->rows);
+            require(!failed(e)); /* a failure ends the walk */
+        }
+        json_decref(w->slot);
         buf_done(&w->token);
         free(w->place);
         free(w);

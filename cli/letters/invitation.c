@@ -43,7 +43,7 @@ static void compose(struct document *d, const struct invitation_code *c)
     document_panel(d, link, NULL);
     if (link != NULL) {
         DOCUMENT_ROW(d, STYLE_STRONG, document_phrase(d, PHRASE_WEBSITE),
-                     arena_text(d->voice.arena, bytes_of(link, strcspn(link, "#"))));
+                     arena_text(d->locale.arena, bytes_of(link, strcspn(link, "#"))));
     }
     DOCUMENT_ROW(d, STYLE_STRONG, document_phrase(d, PHRASE_USER_NAME), c->party);
     DOCUMENT_ROW(d, STYLE_CODE, document_phrase(d, PHRASE_CODE), c->code);
@@ -59,9 +59,9 @@ void invitation_begin(const struct invitation_letters *l, const struct invitatio
     const struct contact sender = find_sender(l, a);
     struct contact recipient = contacts_find(l->people, code->party, a);
     recipient.name = recipient.name == NULL ? code->name : recipient.name;
-    document_init(d, &(struct voice){l->language, a}, &sender, &recipient);
-    document_fact(d, voice_word(&d->voice, SAY_DATE),
-                  voice_date(&d->voice, l->date == 0 ? local_today() : l->date));
+    document_init(d, &(struct locale){l->language, a}, &sender, &recipient);
+    document_fact(d, locale_word(&d->locale, LABEL_DATE),
+                  locale_date(&d->locale, l->date == 0 ? local_today() : l->date));
 }
 
 err invitation_write(const struct invitation_letters *l, const struct invitation_code *code)

@@ -2,6 +2,7 @@
 
 #include "cli/billing/contacts.h"
 #include "cli/common/document_output.h"
+#include "clients/core/rows.h"
 
 bool letters_selected(const struct given *g, const char *party)
 {
@@ -24,13 +25,20 @@ static bool has_address(const struct contact *c)
     return c->street[0] != '\0' || c->city[0] != '\0';
 }
 
+err letters_read(struct letters *l, struct table_scan scan)
+{
+    struct rows rows;
+    scan.program = l->law.programs[0];
+    return rows_for_each(&l->session, &scan, given_has(l->session.given, "local"), &rows);
+}
+
 struct document *letters_begin(struct letters *l, const char *party)
 {
     struct document *d = &l->document;
     const struct contact sender = contacts_find(&l->people, l->sender, &l->arena);
     const struct contact recipient = contacts_find(&l->people, party, &l->arena);
-    document_init(d, &l->voice, &sender, &recipient);
-    document_fact(d, voice_word(&d->voice, SAY_DATE), voice_date(&d->voice, l->date));
+    document_init(d, &l->locale, &sender, &recipient);
+    document_fact(d, locale_word(&d->locale, LABEL_DATE), locale_date(&d->locale, l->date));
     return d;
 }
 

@@ -9,6 +9,7 @@
 #include "formats/document/payment.h"
 
 struct document_output;
+struct table_scan;
 
 struct letters {
     struct session session; /* errors go to session.why */
@@ -22,7 +23,7 @@ struct letters {
     char sender[PEOPLE_CELL_MAX], first_unaddressed[PEOPLE_CELL_MAX];
     size_t unaddressed;
     struct arena arena;
-    struct voice voice;
+    struct locale locale;
     struct document document;
     struct document_output *output;
 };
@@ -39,6 +40,9 @@ extern const struct letter_kind LETTER_TAX_NOTICE, LETTER_TAX_REMINDER;
 /* Whether --to is absent or names this party. */
 bool letters_selected(const struct given *g, const char *party);
 bool letters_wanted(const struct letters *l, const char *party);
+
+/* Reads a table of the contract; scan.program is set here. */
+err letters_read(struct letters *l, struct table_scan scan) ERR_MUST_USE;
 
 /* Starts a letter with letterhead, address and date. It and its arena last until letters_end. */
 struct document *letters_begin(struct letters *l, const char *party);

@@ -1,7 +1,7 @@
 /* Remittance advices: which care claims each bank transfer pays. */
-#include "cli/billing/bill_source.h"
 #include "cli/billing/contacts.h"
 #include "cli/letters/letters.h"
+#include "clients/core/rows.h"
 
 enum { REMITTANCE_ARENA_MAX = 1 << 30 }; /* a million transfers take under a third */
 
@@ -18,8 +18,7 @@ struct transfer {
 
 struct remittance {
     struct letters *letters;
-    struct bill_month memory; /* only its arena */
-    struct bill_source source;
+    struct arena arena;
     struct transfer *first, **end;
     bool found_batch;
     /* Of the current letter. */
@@ -30,7 +29,7 @@ struct remittance {
     bool stands; /* neither withdrawn nor returned */
 };
 
-static void take_transfer(void *ctx, struct source_row *row)
+static void take_transfer(void *ctx, struct table_row *row)
 {
     struct remittance *r = ctx;
     const char *wanted = r->letters->selection;
@@ -44,7 +43,7 @@ static void take_transfer(void *ctx, struct source_row *row)
     if (!field_has(row, "payout") || !letters_wanted(r->letters, field_text(row, "who"))) {
         return;
     }
-    struct arena *a = &r->memory.arena;
+    struct arena *a = &r->arena;
     struct transfer *t = arena_new(a, 1, sizeof *t);
     *t = (struct transfer){.batch = arena_text(a, file),
                            .who = arena_text(a, bytes_text(field_text(row, "who"))),
@@ -54,7 +53,7 @@ static void take_transfer(void *ctx, struct source_row *row)
     r->end = &t->next;
 }
 
-static void take_progress(void *ctx, struct source_row *row)
+static void take_progress(void *ctx, struct table_row *row)
 {
     struct remittance *r = ctx;
     r->stands = strcmp(field_text(row, "state"), "failed") != 0;
@@ -63,12 +62,12 @@ static void take_progress(void *ctx, struct source_row *row)
 
 static void add_payout(struct remittance *r, int64_t no)
 {
-    struct payout *p = arena_new(&r->memory.arena, 1, sizeof *p);
+    struct payout *p = arena_new(&r->arena, 1, sizeof *p);
     *p = (struct payout){.next = r->unread, .no = no};
     r->unread = p;
 }
 
-static void take_carried(void *ctx, struct source_row *row)
+static void take_carried(void *ctx, struct table_row *row)
 {
     const int64_t earlier = field_int(row, "failed");
     if (earlier < field_int(row, "payout")) { /* an edited contract must not cause a loop */
@@ -76,33 +75,33 @@ static void take_carried(void *ctx, struct source_row *row)
     }
 }
 
-static void take_credit(void *ctx, struct source_row *row)
+static void take_credit(void *ctx, struct table_row *row)
 {
     struct remittance *r = ctx;
     struct document *d = r->document;
-    const struct voice *v = &d->voice;
-    struct arena *a = v->arena;
+    const struct locale *locale = &d->locale;
+    struct arena *a = locale->arena;
     const struct contact holder = contacts_find(&r->letters->people, field_text(row, "holder"), a);
     const int64_t cents = field_money(row, "amount");
     const int64_t minutes = field_int(row, "minutes");
     const char *client =
         arena_printf(a, "%s\n%s", contact_clean(a, &holder).name, field_text(row, "id"));
-    const char *period = arena_printf(a, "%s – %s", voice_date(v, field_day(row, "from")),
-                                      voice_date(v, field_day(row, "before") - 1));
+    const char *period = arena_printf(a, "%s – %s", locale_date(locale, field_day(row, "from")),
+                                      locale_date(locale, field_day(row, "before") - 1));
     const char *hours = arena_printf(a, "%d:%02d", (int)(minutes / 60), (int)(minutes % 60));
-    DOCUMENT_ROW(d, STYLE_NORMAL, client, period, hours, voice_money(v, cents));
+    DOCUMENT_ROW(d, STYLE_NORMAL, client, period, hours, locale_money(locale, cents));
     r->listed_cents += cents;
 }
 
 static err read_payout(struct remittance *r, const char *table, int64_t no,
-                       void (*on_row)(void *, struct source_row *))
+                       void (*on_row)(void *, struct table_row *))
 {
-    const struct source_rows rows = {.program = r->source.newest,
-                                     .table = table,
-                                     .prefix = voice_digits(&r->memory.arena, no, 0, 0),
-                                     .on_row = on_row,
-                                     .ctx = r};
-    return source_read(&r->source, &rows);
+    const struct table_scan rows = {.view = ROWS_VISIBLE,
+                                    .table = table,
+                                    .prefix = locale_digits(&r->arena, no, 0, 0),
+                                    .on_row = on_row,
+                                    .ctx = r};
+    return letters_read(r->letters, rows);
 }
 
 static err fail_hidden(struct letters *l)
@@ -135,19 +134,19 @@ static err put_claims(struct remittance *r, const struct transfer *t)
     }
     if (r->listed_cents != t->cents) {
         DOCUMENT_ROW(d, STYLE_NORMAL, document_phrase(d, PHRASE_REMITTANCE_OTHER),
-                     voice_money(&d->voice, t->cents - r->listed_cents));
+                     locale_money(&d->locale, t->cents - r->listed_cents));
     }
     DOCUMENT_ROW(d, STYLE_STRONG, document_phrase(d, PHRASE_REMITTANCE_TOTAL),
-                 voice_money(&d->voice, t->cents));
+                 locale_money(&d->locale, t->cents));
     return err_ok();
 }
 
 static err write_advice(struct remittance *r, const struct transfer *t)
 {
     struct letters *l = r->letters;
-    r->day = BILL_NO_DAY;
+    r->day = NO_DAY;
     TRY(read_payout(r, "payout", t->payout, take_progress));
-    if (r->day == BILL_NO_DAY) {
+    if (r->day == NO_DAY) {
         return fail_hidden(l);
     }
     if (!r->stands) {
@@ -158,24 +157,24 @@ static err write_advice(struct remittance *r, const struct transfer *t)
     document_title(d, document_phrase(d, PHRASE_REMITTANCE_TITLE));
     document_fact(d, document_phrase(d, PHRASE_REMITTANCE_BATCH), t->batch);
     document_text(d, STYLE_NORMAL,
-                  PHRASE_WITH(d, PHRASE_REMITTANCE_LEAD, voice_money(&d->voice, t->cents),
-                              voice_day(&d->voice, r->day)));
+                  PHRASE_WITH(d, PHRASE_REMITTANCE_LEAD, locale_money(&d->locale, t->cents),
+                              locale_day(&d->locale, r->day)));
     TRY(put_claims(r, t));
     document_text(d, STYLE_SMALL, document_phrase(d, PHRASE_REMITTANCE_NOTE));
     l->total_cents += t->cents;
-    return letters_end(l, arena_printf(d->voice.arena, "%s-%s", t->batch, t->who));
+    return letters_end(l, arena_printf(d->locale.arena, "%s-%s", t->batch, t->who));
 }
 
 static err write_selected(struct remittance *r)
 {
     struct letters *l = r->letters;
-    if (!source_has(r->source.newest, "credit", "payout")) {
+    if (!program_has_field(l->law.programs[0], "credit", "payout")) {
         return err_fail(&l->session.why, ERR_INVALID,
                         "%s is not made from the template care, version 3 or later", l->contract);
     }
-    const struct source_rows rows = {
-        .program = r->source.newest, .table = "bank_item", .on_row = take_transfer, .ctx = r};
-    TRY(source_read(&r->source, &rows));
+    const struct table_scan rows = {
+        .view = ROWS_VISIBLE, .table = "bank_item", .on_row = take_transfer, .ctx = r};
+    TRY(letters_read(r->letters, rows));
     if (l->selection != NULL && !r->found_batch) {
         return err_fail(&l->session.why, ERR_NOT_FOUND,
                         "%s has no batch '%s' that this profile may read", l->contract,
@@ -191,11 +190,9 @@ static err write_advices(struct letters *l)
 {
     struct remittance r = {.letters = l};
     r.end = &r.first;
-    r.source = (struct bill_source){
-        .session = &l->session, .month = &r.memory, .newest = l->law.programs[0]};
-    arena_init(&r.memory.arena, REMITTANCE_ARENA_MAX);
+    arena_init(&r.arena, REMITTANCE_ARENA_MAX);
     const err e = write_selected(&r);
-    arena_done(&r.memory.arena);
+    arena_done(&r.arena);
     return e;
 }
 

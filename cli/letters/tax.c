@@ -14,11 +14,11 @@ static const char *kind_of(const struct document *d, const struct tax_bill *b)
 static struct document *begin(struct letters *l, const struct tax_bill *b, enum phrase title)
 {
     struct document *d = letters_begin(l, b->payer);
-    const char *year = voice_digits(d->voice.arena, b->year, 0, 0);
+    const char *year = locale_digits(d->locale.arena, b->year, 0, 0);
     document_title(d, PHRASE_WITH(d, title, kind_of(d, b), year));
     document_fact(d, document_phrase(d, PHRASE_TAX_NUMBER), b->id);
-    if (b->issued != BILL_NO_DAY && b->issued != l->date) {
-        document_fact(d, document_phrase(d, PHRASE_TAX_ISSUED), voice_date(&d->voice, b->issued));
+    if (b->issued != NO_DAY && b->issued != l->date) {
+        document_fact(d, document_phrase(d, PHRASE_TAX_ISSUED), locale_date(&d->locale, b->issued));
     }
     document_fact(d, document_phrase(d, PHRASE_TAX_OBJECT), b->object);
     return d;
@@ -29,7 +29,7 @@ static void put_amount(struct document *d, enum document_style style, enum phras
                        int64_t cents)
 {
     if (cents != 0 || style == STYLE_STRONG) {
-        DOCUMENT_ROW(d, style, document_phrase(d, label), voice_money(&d->voice, cents));
+        DOCUMENT_ROW(d, style, document_phrase(d, label), locale_money(&d->locale, cents));
     }
 }
 
@@ -67,7 +67,7 @@ static const char *in_fours(struct arena *a, const char *text)
 static void put_payment(struct document *d, const struct tax_bill *b, struct payment p, bool debit)
 {
     char reference[SEPA_ID_SIZE];
-    p.reference = sepa_reference(b->id, reference) ? in_fours(d->voice.arena, reference) : b->id;
+    p.reference = sepa_reference(b->id, reference) ? in_fours(d->locale.arena, reference) : b->id;
     if (debit) {
         p.due = sepa_business_day(p.due);
         payment_put_debit(d, &p);
@@ -78,18 +78,19 @@ static void put_payment(struct document *d, const struct tax_bill *b, struct pay
 
 static void put_calculation(struct document *d, const struct tax_bill *b)
 {
-    const struct voice *v = &d->voice;
+    const struct locale *locale = &d->locale;
     if (b->supplements != NULL) {
         document_text(d, STYLE_NORMAL,
                       PHRASE_WITH(d, PHRASE_TAX_SUPPLEMENT, b->supplements, b->reason));
     }
     document_table(d, "lr");
-    if (b->base_day != BILL_NO_DAY) {
-        DOCUMENT_ROW(d, STYLE_NORMAL, PHRASE_WITH(d, PHRASE_TAX_BASE, voice_date(v, b->base_day)),
-                     voice_money(v, b->base));
+    if (b->base_day != NO_DAY) {
+        DOCUMENT_ROW(d, STYLE_NORMAL,
+                     PHRASE_WITH(d, PHRASE_TAX_BASE, locale_date(locale, b->base_day)),
+                     locale_money(locale, b->base));
         put_amount(d, STYLE_NORMAL, PHRASE_TAX_ALLOWANCE, -b->allowance);
         DOCUMENT_ROW(d, STYLE_NORMAL, document_phrase(d, PHRASE_TAX_RATE),
-                     arena_printf(v->arena, "× %s", voice_rate(v, b->rate)));
+                     arena_printf(locale->arena, "× %s", locale_rate(locale, b->rate)));
     }
     put_changes(d, b);
     put_amount(d, STYLE_STRONG, PHRASE_TAX_OPEN, b->open - b->being_debited);
@@ -104,8 +105,8 @@ static void put_schedule(struct document *d, const struct tax_bill *b)
     for (const struct tax_instalment *i = b->instalments; i != NULL; i = i->next) {
         const int64_t cents = due_through(b, i) - earlier;
         if (cents > 0) {
-            DOCUMENT_ROW(d, STYLE_NORMAL, voice_day(&d->voice, i->due),
-                         voice_money(&d->voice, cents));
+            DOCUMENT_ROW(d, STYLE_NORMAL, locale_day(&d->locale, i->due),
+                         locale_money(&d->locale, cents));
         }
         earlier += cents;
     }
@@ -122,7 +123,7 @@ static void put_next_payment(struct document *d, const struct tax_bill *b, int32
     }
     const bool overdue = i->due < today;
     put_payment(d, b,
-                (struct payment){.cents = due_through(b, i), .due = overdue ? BILL_NO_DAY : i->due},
+                (struct payment){.cents = due_through(b, i), .due = overdue ? NO_DAY : i->due},
                 !overdue && payment_has_mandate(d));
     if (b->instalments->next != NULL) {
         put_schedule(d, b);
@@ -131,15 +132,16 @@ static void put_next_payment(struct document *d, const struct tax_bill *b, int32
 
 static void put_objection(struct document *d, const struct tax_bill *b, int32_t today)
 {
-    const struct voice *v = &d->voice;
+    const struct locale *locale = &d->locale;
     const char *text = NULL;
-    if (b->answered != BILL_NO_DAY) {
+    if (b->answered != NO_DAY) {
         text = PHRASE_WITH(d, b->upheld ? PHRASE_TAX_UPHELD : PHRASE_TAX_REJECTED,
-                           voice_day(v, b->objected), voice_day(v, b->answered), b->answer);
-    } else if (b->objected != BILL_NO_DAY) {
-        text = PHRASE_WITH(d, PHRASE_TAX_OBJECTED, voice_day(v, b->objected));
+                           locale_day(locale, b->objected), locale_day(locale, b->answered),
+                           b->answer);
+    } else if (b->objected != NO_DAY) {
+        text = PHRASE_WITH(d, PHRASE_TAX_OBJECTED, locale_day(locale, b->objected));
     } else if (b->object_by >= today) {
-        text = PHRASE_WITH(d, PHRASE_TAX_MAY_OBJECT, voice_day(v, b->object_by));
+        text = PHRASE_WITH(d, PHRASE_TAX_MAY_OBJECT, locale_day(locale, b->object_by));
     }
     document_text(d, STYLE_NORMAL, text);
 }
@@ -151,17 +153,17 @@ static err write_notice(struct letters *l, const struct tax_bill *b)
     put_next_payment(d, b, l->date);
     put_objection(d, b, l->date);
     l->total_cents += due_through(b, NULL);
-    return letters_end(l, arena_printf(d->voice.arena, "notice-%s", b->id));
+    return letters_end(l, arena_printf(d->locale.arena, "notice-%s", b->id));
 }
 
 static err write_reminder(struct letters *l, const struct tax_bill *b)
 {
-    struct payment p = {.due = BILL_NO_DAY};
-    int32_t missed = BILL_NO_DAY;
+    struct payment p = {.due = NO_DAY};
+    int32_t missed = NO_DAY;
     for (const struct tax_instalment *i = b->instalments; i != NULL; i = i->next) {
-        if (i->pay_by != BILL_NO_DAY && due_through(b, i) > 0) {
+        if (i->pay_by != NO_DAY && due_through(b, i) > 0) {
             p.cents = due_through(b, i);
-            p.due = p.due == BILL_NO_DAY && i->pay_by >= l->date ? i->pay_by : p.due;
+            p.due = p.due == NO_DAY && i->pay_by >= l->date ? i->pay_by : p.due;
             missed = i->due;
         }
     }
@@ -169,7 +171,8 @@ static err write_reminder(struct letters *l, const struct tax_bill *b)
         return err_ok();
     }
     struct document *d = begin(l, b, PHRASE_TAX_REMINDER);
-    document_text(d, STYLE_NORMAL, PHRASE_WITH(d, PHRASE_TAX_MISSED, voice_day(&d->voice, missed)));
+    document_text(d, STYLE_NORMAL,
+                  PHRASE_WITH(d, PHRASE_TAX_MISSED, locale_day(&d->locale, missed)));
     document_table(d, "lr");
     put_changes(d, b);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_LATER, p.cents - due_through(b, NULL));
@@ -178,7 +181,7 @@ static err write_reminder(struct letters *l, const struct tax_bill *b)
     document_text(d, STYLE_NORMAL, document_phrase(d, PHRASE_TAX_CONSEQUENCES));
     put_objection(d, b, l->date);
     l->total_cents += p.cents;
-    return letters_end(l, arena_printf(d->voice.arena, "reminder-%s", b->id));
+    return letters_end(l, arena_printf(d->locale.arena, "reminder-%s", b->id));
 }
 
 /* A typing error would be on every letter, and only show in the missing QR code. */

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "cli/billing/bill_source.h"
+#include "clients/core/rows.h"
 #include "proto/service.h"
 
 #define ROLL_BYTES_MAX ((size_t)8 << 30) /* over 1 KiB for each timer that a contract can have */
@@ -16,8 +16,8 @@ enum { BILLS_PER_READ = BALANCES_MAX / PARTS };
 
 struct roll {
     struct letters *letters;
-    struct bill_month memory; /* only its arena is used */
-    const char *id;           /* the selection; NULL, 0 and BILL_NO_DAY select all */
+    struct arena arena;
+    const char *id; /* the selection; NULL, 0 and NO_DAY select all */
     int64_t year;
     int32_t since;
     struct tax_bill *first, **end;
@@ -42,17 +42,17 @@ static err parse_selection(struct roll *r)
     return err_ok();
 }
 
-static const char *text_of(struct roll *r, struct source_row *row, const char *name)
+static const char *text_of(struct roll *r, struct table_row *row, const char *name)
 {
-    return arena_text(&r->memory.arena, bytes_text(field_text(row, name)));
+    return arena_text(&r->arena, bytes_text(field_text(row, name)));
 }
 
-static int64_t money_or_zero(struct source_row *row, const char *name)
+static int64_t money_or_zero(struct table_row *row, const char *name)
 {
     return field_has(row, name) ? field_money(row, name) : 0;
 }
 
-static void take_bill(void *ctx, struct source_row *row)
+static void take_bill(void *ctx, struct table_row *row)
 {
     struct roll *r = ctx;
     if ((r->id != NULL && strcmp(r->id, field_text(row, "id")) != 0) ||
@@ -60,7 +60,7 @@ static void take_bill(void *ctx, struct source_row *row)
         !letters_wanted(r->letters, field_text(row, "payer"))) {
         return;
     }
-    struct tax_bill *b = arena_new(&r->memory.arena, 1, sizeof *b);
+    struct tax_bill *b = arena_new(&r->arena, 1, sizeof *b);
     *b = (struct tax_bill){.id = text_of(r, row, "id"),
                            .payer = text_of(r, row, "payer"),
                            .kind = text_of(r, row, "kind"),
@@ -69,18 +69,18 @@ static void take_bill(void *ctx, struct source_row *row)
                            .relieved = money_or_zero(row, "relieved"),
                            .fees = money_or_zero(row, "costs_paid"),
                            .penalties = money_or_zero(row, "penalty_paid")};
-    b->issued = b->object_by = b->base_day = b->objected = b->answered = BILL_NO_DAY;
+    b->issued = b->object_by = b->base_day = b->objected = b->answered = NO_DAY;
     map_put(&r->by_id, bytes_text(b->id), b);
     *r->end = b;
     r->end = &b->next;
 }
 
-static struct tax_bill *bill_of(const struct roll *r, struct source_row *row, const char *key)
+static struct tax_bill *bill_of(const struct roll *r, struct table_row *row, const char *key)
 {
     return map_get(&r->by_id, bytes_text(field_text(row, key)));
 }
 
-static void take_assessment(void *ctx, struct source_row *row)
+static void take_assessment(void *ctx, struct table_row *row)
 {
     struct tax_bill *b = bill_of(ctx, row, "id");
     if (b == NULL) {
@@ -100,7 +100,7 @@ static void take_assessment(void *ctx, struct source_row *row)
     b->object = text_of(ctx, row, "object");
 }
 
-static void take_instalment(void *ctx, struct source_row *row)
+static void take_instalment(void *ctx, struct table_row *row)
 {
     struct roll *r = ctx;
     struct tax_bill *b = bill_of(r, row, "id");
@@ -111,14 +111,14 @@ static void take_instalment(void *ctx, struct source_row *row)
     while (*end != NULL) {
         end = &(*end)->next;
     }
-    *end = arena_new(&r->memory.arena, 1, sizeof **end);
+    *end = arena_new(&r->arena, 1, sizeof **end);
     **end = (struct tax_instalment){.no = field_int(row, "no"),
                                     .amount = field_money(row, "amount"),
                                     .due = field_day(row, "due"),
-                                    .pay_by = BILL_NO_DAY};
+                                    .pay_by = NO_DAY};
 }
 
-static void take_dunning(void *ctx, struct source_row *row)
+static void take_dunning(void *ctx, struct table_row *row)
 {
     struct tax_bill *b = bill_of(ctx, row, "id");
     for (struct tax_instalment *i = b == NULL ? NULL : b->instalments; i != NULL; i = i->next) {
@@ -128,7 +128,7 @@ static void take_dunning(void *ctx, struct source_row *row)
     }
 }
 
-static void take_objection(void *ctx, struct source_row *row)
+static void take_objection(void *ctx, struct table_row *row)
 {
     struct tax_bill *b = bill_of(ctx, row, "id");
     if (b == NULL) {
@@ -142,7 +142,7 @@ static void take_objection(void *ctx, struct source_row *row)
     }
 }
 
-static void take_debit(void *ctx, struct source_row *row)
+static void take_debit(void *ctx, struct table_row *row)
 {
     struct tax_bill *b = bill_of(ctx, row, "who");
     if (b != NULL) {
@@ -152,28 +152,26 @@ static void take_debit(void *ctx, struct source_row *row)
 
 static err read_tables(struct roll *r)
 {
-    static const struct source_rows TABLES[] = {
-        {.table = "bill", .on_row = take_bill},
-        {.table = "assessment", .on_row = take_assessment},
-        {.table = "instalment", .on_row = take_instalment},
-        {.table = "dunning", .on_row = take_dunning},
-        {.table = "objection", .on_row = take_objection},
-        {.table = "bank_asked", .on_row = take_debit, .optional = true},
+    static const struct table_scan TABLES[] = {
+        {.table = "bill", .on_row = take_bill, .view = ROWS_VISIBLE},
+        {.table = "assessment", .on_row = take_assessment, .view = ROWS_VISIBLE},
+        {.table = "instalment", .on_row = take_instalment, .view = ROWS_VISIBLE},
+        {.table = "dunning", .on_row = take_dunning, .view = ROWS_VISIBLE},
+        {.table = "objection", .on_row = take_objection, .view = ROWS_VISIBLE},
+        {.table = "bank_asked", .on_row = take_debit, .view = ROWS_OPTIONAL},
     };
     struct letters *l = r->letters;
-    struct bill_source source = {.session = &l->session, .month = &r->memory};
     const struct rules_program *program = l->law.programs[0];
-    if (!source_has(program, "assessment", "object_by")) {
+    if (!program_has_field(program, "assessment", "object_by")) {
         return err_fail(&l->session.why, ERR_INVALID,
                         "%s is not made from the template tax, version 3 or later", l->contract);
     }
     const bool seeks = r->id != NULL && r->id[0] != '\0' && r->id[strspn(r->id, PLAIN_KEY)] == '\0';
     for (size_t i = 0; i < sizeof TABLES / sizeof *TABLES && (i == 0 || r->first != NULL); i++) {
-        struct source_rows rows = TABLES[i];
-        rows.program = program;
+        struct table_scan rows = TABLES[i];
         rows.prefix = seeks ? r->id : NULL;
         rows.ctx = r;
-        TRY(source_read(&source, &rows));
+        TRY(letters_read(r->letters, rows));
     }
     if (r->id != NULL && r->first == NULL) {
         return err_fail(&l->session.why, ERR_NOT_FOUND,
@@ -188,13 +186,13 @@ static bool is_selected(const struct roll *r, const struct tax_bill *b, bool rem
         return b->issued >= r->since;
     }
     /* A reminder's date is not stored, but its term ends one month later, less a day. */
-    int32_t month_later = BILL_NO_DAY;
-    if (r->since != BILL_NO_DAY &&
+    int32_t month_later = NO_DAY;
+    if (r->since != NO_DAY &&
         civil_day_add_months(r->since, 1, CIVIL_MISSING_DOWN, &month_later) != NUM_OK) {
         return false;
     }
     for (const struct tax_instalment *i = b->instalments; i != NULL; i = i->next) {
-        if (i->pay_by != BILL_NO_DAY && i->pay_by + 1 >= month_later) {
+        if (i->pay_by != NO_DAY && i->pay_by + 1 >= month_later) {
             return true;
         }
     }
@@ -220,7 +218,7 @@ static err read_debts(struct letters *l, struct tax_bill **bills, size_t count)
     TRY(balances_reply_decode(answer, &s->arena, &reply, &s->why));
     for (size_t i = 0; i < q.account_count; i++) {
         struct tax_bill *b = bills[i / PARTS];
-        if (i >= reply->balance_count || num_abs(reply->balances[i].quanta) >= BILL_NUMBER_MAX) {
+        if (i >= reply->balance_count || num_abs(reply->balances[i].quanta) >= FIGURE_MAX) {
             return err_fail(&s->why, ERR_INVALID, "the debt of bill '%s' is missing or too large",
                             b->id);
         }
@@ -258,12 +256,12 @@ static err write_all(struct roll *r, bool reminded,
 err tax_roll_each(struct letters *l, bool reminded,
                   err (*write)(struct letters *l, const struct tax_bill *b))
 {
-    struct roll r = {.letters = l, .since = BILL_NO_DAY};
+    struct roll r = {.letters = l, .since = NO_DAY};
     r.end = &r.first;
-    arena_init(&r.memory.arena, ROLL_BYTES_MAX);
+    arena_init(&r.arena, ROLL_BYTES_MAX);
     map_init(&r.by_id, 0, 0);
     const err e = write_all(&r, reminded, write);
     map_done(&r.by_id);
-    arena_done(&r.memory.arena);
+    arena_done(&r.arena);
     return e;
 }

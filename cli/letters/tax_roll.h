@@ -9,10 +9,10 @@ struct tax_instalment {
     struct tax_instalment *next;
     int64_t no, amount;
     int32_t due;
-    int32_t pay_by; /* the last day without a penalty; BILL_NO_DAY unless it was reminded */
+    int32_t pay_by; /* the last day without a penalty; NO_DAY unless it was reminded */
 };
 
-/* Days and texts that the ledger does not have are BILL_NO_DAY and NULL. */
+/* Days and texts that the ledger does not have are NO_DAY and NULL. */
 struct tax_bill {
     struct tax_bill *next;
     const char *id, *payer, *kind;

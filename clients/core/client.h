@@ -134,4 +134,9 @@ void client_set_deadline(struct client *c, uint64_t deadline_ns);
 err client_ask(struct client *c, const char *path, const struct buf *message, struct arena *a,
                struct bytes *ret_message, struct errtext *reterr) ERR_MUST_USE;
 
+/* The same. *ret_reason is always set: that of the node's refusal, or REASON_NONE. */
+err client_ask_with_reason(struct client *c, const char *path, const struct buf *message,
+                           struct arena *a, struct bytes *ret_message, enum reason *ret_reason,
+                           struct errtext *reterr) ERR_MUST_USE;
+
 #endif

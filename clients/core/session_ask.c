@@ -4,9 +4,19 @@
 
 err session_ask(struct session *s, const char *path, struct bytes *ret)
 {
-    err e = client_ask(s->client, path, &s->request, &s->arena, ret, &s->why);
+    return session_ask_into(s, path, &s->arena, ret);
+}
+
+err session_ask_into(struct session *s, const char *path, struct arena *a, struct bytes *ret)
+{
+    err e = client_ask_with_reason(s->client, path, &s->request, a, ret, &s->refusal, &s->why);
     buf_clear(&s->request);
     return e;
+}
+
+bool session_is_hidden(const struct session *s, err e)
+{
+    return err_is(e, ERR_DENIED) && s->refusal == REASON_OTHERS_DATA;
 }
 
 bool session_next_page(struct session *s, struct bytes token)

@@ -24,16 +24,24 @@ struct session {
     const char *registry;      /* the file of --registry, or NULL */
     struct profile profile;
     struct client *client;
-    struct arena arena; /* answers */
-    struct buf request; /* the message being sent */
-    struct buf token;   /* of the next page */
-    struct errtext why; /* of the last failure */
-    bool late;          /* `authority add` has taken an expired node (trust.h) */
+    struct arena arena;  /* answers */
+    struct buf request;  /* the message being sent */
+    struct buf token;    /* of the next page */
+    struct errtext why;  /* of the last failure */
+    enum reason refusal; /* of the last call, or REASON_NONE */
+    bool late;           /* `authority add` has taken an expired node (trust.h) */
     struct session_clock clock;
 };
 
 /* Sends s->request and gives the answer's bytes; clears the request. */
 err session_ask(struct session *s, const char *path, struct bytes *ret) ERR_MUST_USE;
+
+/* The same, with the answer in another arena. */
+err session_ask_into(struct session *s, const char *path, struct arena *a,
+                     struct bytes *ret) ERR_MUST_USE;
+
+/* Whether e, the result of the last call, says that the reader may not see what it asked for. */
+bool session_is_hidden(const struct session *s, err e);
 
 /* The level of the ledger, from 1. */
 err session_level(struct session *s, uint32_t *ret) ERR_MUST_USE;

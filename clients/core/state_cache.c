@@ -100,8 +100,7 @@ static err fetch(struct mirror *m, size_t table, struct bytes from, struct page 
     page->from = arena_copy(&page->arena, from);
     buf_clear(&s->request);
     rows_request_encode(&q, &s->request);
-    err e = client_ask(s->client, METHOD_ROWS, &s->request, &page->arena, &answer, &s->why);
-    buf_clear(&s->request);
+    err e = session_ask_into(s, METHOD_ROWS, &page->arena, &answer);
     TRY(e);
     TRY(rows_reply_decode(answer, &page->arena, &r, &s->why));
     m->sifted = m->sifted || r->sifted;
@@ -254,8 +253,7 @@ static err ask_balance(struct mirror *m, struct bytes place, int64_t *ret)
         .account = {.contract = rules_program_facts(m->program)->contract, .place = place}};
     buf_clear(&s->request);
     balance_request_encode(&q, &s->request);
-    err e = client_ask(s->client, METHOD_BALANCE, &s->request, &m->balance_arena, &answer, &s->why);
-    buf_clear(&s->request);
+    err e = session_ask_into(s, METHOD_BALANCE, &m->balance_arena, &answer);
     TRY(e);
     TRY(balance_reply_decode(answer, &m->balance_arena, &r, &s->why));
     *ret = r->quanta;
@@ -276,9 +274,7 @@ static void prefetch_flush(struct mirror *m)
     }
     buf_clear(&s->request);
     balances_request_encode(&q, &s->request);
-    err e =
-        client_ask(s->client, METHOD_BALANCES, &s->request, &m->balance_arena, &answer, &s->why);
-    buf_clear(&s->request);
+    err e = session_ask_into(s, METHOD_BALANCES, &m->balance_arena, &answer);
     e = failed(e) ? e : balances_reply_decode(answer, &m->balance_arena, &r, &s->why);
     for (size_t i = 0; !failed(e) && r->balance_count == p->count && i < p->count; i++) {
         if (r->balances[i].has_quanta) {

@@ -86,9 +86,8 @@ void bill_add_issue(struct bill_month *m, const struct bill_issue *issue)
 
 void bill_add_revision(struct bill_month *m, const struct bill_key *key)
 {
-    bill_add_issue(
-        m, &(struct bill_issue){
-               .key = *key, .issued = BILL_NO_DAY, .due = BILL_NO_DAY, .gross = BILL_UNKNOWN});
+    bill_add_issue(m, &(struct bill_issue){
+                          .key = *key, .issued = NO_DAY, .due = NO_DAY, .gross = FIGURE_UNKNOWN});
 }
 
 void bill_add_supply(struct bill_month *m, const struct bill_supply *supply)
@@ -114,21 +113,21 @@ static int128 rounded(int128 count, unsigned dropped)
 
 int128 bill_line_cost(const struct bill_line *line)
 {
-    require(line->energy != BILL_UNKNOWN);
-    require(line->price != BILL_UNKNOWN);
+    require(line->energy != FIGURE_UNKNOWN);
+    require(line->price != FIGURE_UNKNOWN);
     return (int128)line->energy * line->price;
 }
 
 int128 bill_line_tax(const struct bill_line *line)
 {
-    require(line->rate != BILL_UNKNOWN);
+    require(line->rate != FIGURE_UNKNOWN);
     return (int128)(line->net + line->with_net) * line->rate;
 }
 
 bool bill_net_holds(const struct bill_line *line)
 {
-    return line->energy == BILL_UNKNOWN || line->price == BILL_UNKNOWN ||
-           rounded(bill_line_cost(line), BILL_COST_DECIMALS - BILL_EUR_DECIMALS) == line->net;
+    return line->energy == FIGURE_UNKNOWN || line->price == FIGURE_UNKNOWN ||
+           rounded(bill_line_cost(line), BILL_COST_DECIMALS - EUR_DECIMALS) == line->net;
 }
 
 bool bill_tax_holds(const struct bill_line *line)
@@ -136,8 +135,8 @@ bool bill_tax_holds(const struct bill_line *line)
     if (line->reverse) {
         return line->tax == 0;
     }
-    return line->rate == BILL_UNKNOWN ||
-           rounded(bill_line_tax(line), BILL_TAX_DECIMALS - BILL_EUR_DECIMALS) ==
+    return line->rate == FIGURE_UNKNOWN ||
+           rounded(bill_line_tax(line), BILL_TAX_DECIMALS - EUR_DECIMALS) ==
                line->tax + line->with_tax;
 }
 
@@ -148,7 +147,7 @@ static size_t add_rate(struct bill_rate *rates, size_t count, const struct bill_
         at++;
     }
     if (at == BILL_RATES_MAX) {
-        rates[--at].rate = BILL_UNKNOWN;
+        rates[--at].rate = FIGURE_UNKNOWN;
     } else if (at == count) {
         rates[count++] = (struct bill_rate){.rate = l->rate, .reverse = l->reverse};
     }
@@ -171,7 +170,7 @@ size_t bill_rates(const struct bill_document *d, struct bill_rate ret[BILL_RATES
 
 int64_t bill_share(const struct bill_day *day)
 {
-    return day->energy <= 0 ? BILL_UNKNOWN : (day->local * 1000 + day->energy / 2) / day->energy;
+    return day->energy <= 0 ? FIGURE_UNKNOWN : (day->local * 1000 + day->energy / 2) / day->energy;
 }
 
 int64_t bill_whole(int64_t energy)
@@ -186,12 +185,12 @@ int64_t bill_rest(const struct bill_day *day)
 
 int64_t bill_price(const struct bill_document *d)
 {
-    const int64_t price = d->line_count == 0 ? BILL_UNKNOWN : d->lines[0].price;
+    const int64_t price = d->line_count == 0 ? FIGURE_UNKNOWN : d->lines[0].price;
     int64_t excise = 0;
     for (size_t i = 0; i < d->line_count; i++) {
         const struct bill_line *l = &d->lines[i];
-        if (l->price == BILL_UNKNOWN || (l->kind != BILL_EXCISE && l->price != price)) {
-            return BILL_UNKNOWN;
+        if (l->price == FIGURE_UNKNOWN || (l->kind != BILL_EXCISE && l->price != price)) {
+            return FIGURE_UNKNOWN;
         }
         excise = l->kind == BILL_EXCISE ? l->price : excise;
     }

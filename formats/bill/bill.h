@@ -10,23 +10,18 @@
  *   chain     the documents of one seller and payer; each charges the difference to the one before
  *   member    any party with a bill: consumer, producer, organiser, buyer of the surplus
  *
- * Units: energy in mWh, money in cents, prices in 0.00001 EUR/kWh, rates in 0.0001 %, days since
- * 1970. All are below BILL_NUMBER_MAX, so that sums fit. Texts live in the month's arena. */
+ * Units are those of formats/text/figures.h. Texts live in the month's arena. */
 #ifndef FORMATS_BILL_BILL_H
 #define FORMATS_BILL_BILL_H
 
 #include "base/arena.h"
 #include "base/map.h"
+#include "formats/text/figures.h"
 #include "rules/explain/explain.h"
 #include "rules/model/num.h"
 
-#define BILL_NUMBER_MAX INT64_C(10000000000000)
-#define BILL_UNKNOWN INT64_MIN /* the ledger does not hold it; not zero */
-#define BILL_NO_DAY INT32_MIN
-
 enum { BILL_DAYS_MAX = 31, BILL_ACCOUNTS_MAX = 2, BILL_RATES_MAX = 64 };
-enum { BILL_KWH_DECIMALS = 6, BILL_EUR_DECIMALS = 2, BILL_PRICE_DECIMALS = 5 };
-enum { BILL_RATE_DECIMALS = 4, BILL_COST_DECIMALS = 11, BILL_TAX_DECIMALS = 8 };
+enum { BILL_COST_DECIMALS = 11, BILL_TAX_DECIMALS = 8 };
 
 /* From the manager's list; "" where it says nothing. */
 struct bill_person {
@@ -56,7 +51,7 @@ struct bill_line {
     struct bill_key key;
     enum bill_kind kind;
     const char *source;          /* the producer whose energy a fee is for; NULL: none */
-    int64_t energy, price, rate; /* each may be BILL_UNKNOWN */
+    int64_t energy, price, rate; /* each may be FIGURE_UNKNOWN */
     bool fixed, reverse;         /* an amount for the month; the buyer owes the VAT */
     int64_t net, tax;
     int64_t with_net, with_tax;       /* of another line, if the VAT of both is rounded as one */
@@ -70,8 +65,8 @@ struct bill_issue {
     int64_t number, cites; /* 0: none */
     const char *cites_of;  /* in whose series; NULL: the seller's */
     int64_t joint;         /* number of a document of several sellers that it is part of, or 0 */
-    int32_t issued, due;   /* or BILL_NO_DAY */
-    int64_t gross;         /* below zero: a credit; BILL_UNKNOWN: what its lines give */
+    int32_t issued, due;   /* or NO_DAY */
+    int64_t gross;         /* below zero: a credit; FIGURE_UNKNOWN: what its lines give */
     int64_t earlier;       /* of its lines, what was charged before the ledger kept documents */
     int64_t substitutes;   /* for readings, in the whole community */
 };
@@ -269,7 +264,7 @@ bool bill_tax_holds(const struct bill_line *line);
 /* Net and VAT by rate; returns how many. Rates beyond BILL_RATES_MAX count as an unknown one. */
 size_t bill_rates(const struct bill_document *d, struct bill_rate ret[BILL_RATES_MAX]);
 
-/* Local energy in tenths of a per cent of all; BILL_UNKNOWN if there is none. */
+/* Local energy in tenths of a per cent of all; FIGURE_UNKNOWN if there is none. */
 int64_t bill_share(const struct bill_day *day);
 
 /* Energy to the nearest Wh. */
@@ -278,7 +273,7 @@ int64_t bill_whole(int64_t energy);
 /* What is not local, such that the three add up when each is shown in whole Wh. */
 int64_t bill_rest(const struct bill_day *day);
 
-/* The one price of a document's lines, with excise; BILL_UNKNOWN if there is not one. */
+/* The one price of a document's lines, with excise; FIGURE_UNKNOWN if there is not one. */
 int64_t bill_price(const struct bill_document *d);
 
 /* Of its accounts today, those below zero and those above; neither result is negative. */

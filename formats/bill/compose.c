@@ -81,7 +81,7 @@ static void add_lines(struct bill_document *d, const struct bill_line *lines, si
 {
     for (const struct bill_line *l = lines; count-- > 0; l++) {
         const bool sold = l->kind == BILL_LOCAL || l->kind == BILL_SURPLUS;
-        d->energy += sold && l->energy != BILL_UNKNOWN ? sign * l->energy : 0;
+        d->energy += sold && l->energy != FIGURE_UNKNOWN ? sign * l->energy : 0;
         d->net += sign * l->net;
         d->tax += sign * l->tax;
         d->excise += l->kind == BILL_EXCISE ? sign * l->net : 0;
@@ -105,10 +105,10 @@ static uint32_t missing(const struct bill_document *d)
         taxed |= l->rate > 0;
         exempt |= l->rate == 0 && !l->reverse;
         reverse |= l->reverse;
-        unpriced |= l->rate == BILL_UNKNOWN || (!l->fixed && l->price == BILL_UNKNOWN);
+        unpriced |= l->rate == FIGURE_UNKNOWN || (!l->fixed && l->price == FIGURE_UNKNOWN);
     }
     const bool lacks[BILL_MENTIONS] = {
-        [BILL_NUMBER] = d->issue.number == 0 || d->issue.issued == BILL_NO_DAY,
+        [BILL_NUMBER] = d->issue.number == 0 || d->issue.issued == NO_DAY,
         [BILL_PRICES] = unpriced,
         [BILL_SELLER_NAME] = seller->name[0] == '\0',
         [BILL_SELLER_ADDRESS] = seller->address[0] == '\0',
@@ -139,7 +139,7 @@ static void finish(struct bill_month *m, struct bill_document *d, const struct b
     add_lines(d, d->lines, d->line_count, 1);
     add_lines(d, d->undone, d->undone_count, -1);
     d->issue = issue != NULL ? *issue : d->issue;
-    d->issue.gross = d->issue.gross == BILL_UNKNOWN ? d->net + d->tax : d->issue.gross;
+    d->issue.gross = d->issue.gross == FIGURE_UNKNOWN ? d->net + d->tax : d->issue.gross;
     d->wrong |= d->issue.gross != d->net + d->tax - d->issue.earlier;
     const bool first = d->issue.number != 0 ? d->issue.cites == 0 : before == NULL;
     d->title = d->issue.gross < 0               ? BILL_CREDIT_NOTE
@@ -163,7 +163,7 @@ static void make_documents(struct bill_month *m)
         const struct bill_key *key = order < 0 ? &m->lines[line].key : &m->issues[issue].key;
         struct bill_document *d = &m->documents[m->document_count++];
         d->issue = (struct bill_issue){
-            .key = *key, .issued = BILL_NO_DAY, .due = BILL_NO_DAY, .gross = BILL_UNKNOWN};
+            .key = *key, .issued = NO_DAY, .due = NO_DAY, .gross = FIGURE_UNKNOWN};
         d->lines = order <= 0 ? &m->lines[line] : NULL;
         for (; line < m->line_count && key_order(&m->lines[line].key, key) == 0; line++) {
             d->line_count++;
@@ -248,8 +248,8 @@ static void count_billed(struct bill_month *m, struct map *flows, const struct b
                 flow_of(m, flows, l->key.seller, l->kind == BILL_LOCAL ? l->key.payer : NULL);
             f->payer = d->payer;
             f->has_billed = true;
-            f->unknown |= l->energy == BILL_UNKNOWN;
-            f->billed += l->energy == BILL_UNKNOWN ? 0 : l->energy;
+            f->unknown |= l->energy == FIGURE_UNKNOWN;
+            f->billed += l->energy == FIGURE_UNKNOWN ? 0 : l->energy;
         }
     }
 }
@@ -313,7 +313,7 @@ static int64_t issued_on(const struct bill_member *one, const struct bill_accoun
  * exactly what that day's documents say. */
 static void name_moves(const struct bill_member *one, struct bill_account *a)
 {
-    int32_t named = BILL_NO_DAY;
+    int32_t named = NO_DAY;
     for (struct bill_move *first = a->moves; first != NULL; first = first->next) {
         const int64_t wanted = first->day == named ? 0 : issued_on(one, a, first->day);
         int64_t sum = 0;

@@ -66,7 +66,7 @@ static const char STYLE[] =
     ".days td{padding-top:.2mm;padding-bottom:.2mm}\n";
 
 static const struct {
-    enum bill_word title, in_words, local, rest;
+    const struct translation *title, *in_words, *local, *rest;
 } SIDES[BILL_SIDES] = {
     [BILL_USED] = {SAY_CONSUMPTION, SAY_USED_IN_WORDS, SAY_FROM_COMMUNITY, SAY_FROM_SUPPLIER},
     [BILL_MADE] = {SAY_PRODUCTION, SAY_MADE_IN_WORDS, SAY_TO_COMMUNITY, SAY_SURPLUS},
@@ -74,13 +74,13 @@ static const struct {
 
 void html_begin(const struct markup *k, const struct bill_month *m, const struct bill_member *whose)
 {
-    const struct voice *v = &k->voice;
+    const struct locale *locale = &k->locale;
     PUT(k,
         "<!DOCTYPE html>\n<html lang=\"@\">\n<head>\n<meta charset=\"utf-8\">\n"
         "<meta http-equiv=\"Content-Security-Policy\" "
         "content=\"default-src 'none'; style-src 'unsafe-inline'\">\n"
         "<meta name=\"viewport\" content=\"width=720\">\n<title>@ – @</title>\n<style>\n",
-        voice_tag(v), SAID(v, SAY_HEADING, voice_month(v, m->period)),
+        locale_tag(locale), SAID(locale, SAY_HEADING, locale_month(locale, m->period)),
         whose == NULL ? m->contract : bill_name(whose));
     buf_put_text(k->out, STYLE);
     buf_put_text(k->out, "</style>\n</head>\n<body>\n");
@@ -93,68 +93,72 @@ void html_end(const struct markup *k)
 
 /* ---- the first sheet ---- */
 
-static const char *balance_in_words(const struct voice *v, int64_t balance)
+static const char *balance_in_words(const struct locale *locale, int64_t balance)
 {
-    return voice_word(v, balance < 0 ? SAY_TO_PAY : balance > 0 ? SAY_IN_CREDIT : SAY_NOTHING_DUE);
+    return locale_word(locale, balance < 0   ? SAY_TO_PAY
+                               : balance > 0 ? SAY_IN_CREDIT
+                                             : SAY_NOTHING_DUE);
 }
 
 static void put_figures(const struct markup *k, const struct bill_member *one)
 {
     static const char FIGURE[] = "<div><small>@</small><b>@</b></div>\n";
     static const char DUE[] = "<div class=\"due\"><small>@</small><b>@</b></div>\n";
-    const struct voice *v = &k->voice;
+    const struct locale *locale = &k->locale;
     const struct bill_day *used = &one->energy[BILL_USED].sum;
     const struct bill_day *sum = used->read ? used : &one->energy[BILL_MADE].sum;
     const int64_t owed = bill_owed(one);
     const int64_t credit = bill_credit(one);
     buf_put_text(k->out, "<div class=\"figures\">\n");
     if (sum->read) {
-        PUT(k, FIGURE, voice_word(v, SAY_LOCAL_SHARE), voice_share(v, bill_share(sum)));
+        PUT(k, FIGURE, locale_word(locale, SAY_LOCAL_SHARE), locale_share(locale, bill_share(sum)));
     }
     if (one->bought_count > 0) {
         const int32_t due = one->bought[0]->issue.due;
         PUT(k, "<div><small>@</small><b>@</b><small>@</small></div>\n",
-            voice_word(v, SAY_BOUGHT_GROSS), voice_money(v, one->bought_gross),
-            due == BILL_NO_DAY || owed == 0
+            locale_word(locale, SAY_BOUGHT_GROSS), locale_money(locale, one->bought_gross),
+            due == NO_DAY || owed == 0
                 ? ""
-                : SAID(v, SAY_PAIR, voice_word(v, SAY_DUE), voice_date(v, due)));
+                : SAID(locale, LABEL_PAIR, locale_word(locale, SAY_DUE), locale_date(locale, due)));
     }
     if (one->sold_count > 0) {
-        PUT(k, FIGURE, voice_word(v, SAY_SOLD_NET), voice_money(v, one->sold_net));
+        PUT(k, FIGURE, locale_word(locale, SAY_SOLD_NET), locale_money(locale, one->sold_net));
     }
     if (owed > 0 || credit == 0) {
-        PUT(k, DUE, balance_in_words(v, -owed), voice_money(v, owed));
+        PUT(k, DUE, balance_in_words(locale, -owed), locale_money(locale, owed));
     }
     if (credit > 0) {
-        PUT(k, DUE, balance_in_words(v, credit), voice_money(v, credit));
+        PUT(k, DUE, balance_in_words(locale, credit), locale_money(locale, credit));
     }
     buf_put_text(k->out, "</div>\n");
 }
 
-static void put_identifier(const struct markup *k, enum bill_word label, const char *id)
+static void put_identifier(const struct markup *k, const struct translation *label, const char *id)
 {
     if (id != NULL && id[0] != '\0') {
-        PUT(k, " @.", SAID(&k->voice, SAY_PAIR, voice_word(&k->voice, label), id));
+        PUT(k, " @.", SAID(&k->locale, LABEL_PAIR, locale_word(&k->locale, label), id));
     }
 }
 
 static void put_pre_notification(const struct markup *k, const struct bill_member *one,
                                  const struct bill_member *office)
 {
-    const struct voice *v = &k->voice;
-    PUT(k, "<p>@", SAID(v, SAY_COLLECTED, voice_money(v, one->asked)));
+    const struct locale *locale = &k->locale;
+    PUT(k, "<p>@", SAID(locale, SAY_COLLECTED, locale_money(locale, one->asked)));
     for (const struct bill_debit *d = one->debits; d != NULL; d = d->next) {
-        PUT(k, " @", SAID(v, SAY_DEBIT_ON, voice_money(v, d->amount), voice_day(v, d->due)));
+        PUT(k, " @",
+            SAID(locale, SAY_DEBIT_ON, locale_money(locale, d->amount),
+                 locale_day(locale, d->due)));
     }
-    put_identifier(k, SAY_MANDATE, one->person.mandate);
-    put_identifier(k, SAY_CREDITOR_ID, office == NULL ? NULL : office->person.creditor);
+    put_identifier(k, LABEL_MANDATE, one->person.mandate);
+    put_identifier(k, LABEL_CREDITOR_ID, office == NULL ? NULL : office->person.creditor);
     buf_put_text(k->out, "</p>\n");
 }
 
 static void put_head(const struct markup *k, const struct bill_month *m,
                      const struct bill_member *one)
 {
-    const struct voice *v = &k->voice;
+    const struct locale *locale = &k->locale;
     const struct bill_member *office = m->organiser;
     const int64_t to_transfer = bill_owed(one) - one->asked;
     buf_put_text(k->out, "<header><div>");
@@ -164,69 +168,71 @@ static void put_head(const struct markup *k, const struct bill_month *m,
     buf_put_text(k->out, "</div>\n");
     html_address(k, one);
     PUT(k, "</header>\n<h1>@</h1>\n<p class=\"small\">@ · @</p>\n",
-        SAID(v, SAY_HEADING, voice_month(v, m->period)), SAID(v, SAY_REFERENCE, one->party),
-        SAID(v, SAY_AS_OF, voice_day(v, m->today)));
+        SAID(locale, SAY_HEADING, locale_month(locale, m->period)),
+        SAID(locale, SAY_REFERENCE, one->party),
+        SAID(locale, SAY_AS_OF, locale_day(locale, m->today)));
     put_figures(k, one);
     if (one->asked > 0) {
         put_pre_notification(k, one, office);
     }
     if (to_transfer > 0 && office != NULL && office != one && office->person.iban[0] != '\0') {
         PUT(k, "<p>@</p>\n",
-            SAID(v, SAY_PAY_TO, voice_money(v, to_transfer), bill_name(office), office->person.iban,
-                 SAID(v, SAY_QUOTED, one->party)));
+            SAID(locale, SAY_PAY_TO, locale_money(locale, to_transfer), bill_name(office),
+                 office->person.iban, SAID(locale, SAY_QUOTED, one->party)));
     }
     for (size_t i = 0; i < one->notice_count; i++) {
-        PUT(k, "<p class=\"notice\">@</p>\n", voice_notice(v, &one->notices[i]));
+        PUT(k, "<p class=\"notice\">@</p>\n", bill_text_notice(locale, &one->notices[i]));
     }
 }
 
 static void put_energy(const struct markup *k, const struct bill_month *m,
                        const struct bill_energy *e, size_t side)
 {
-    const struct voice *v = &k->voice;
-    const char *title = voice_word(v, SIDES[side].title);
+    const struct locale *locale = &k->locale;
+    const char *title = locale_word(locale, SIDES[side].title);
     if (!e->sum.read) {
         if (e->shared != 0) {
             PUT(k, "<h2>@</h2>\n<p>@</p>\n", title,
-                SAID(v, SAY_PAIR, voice_word(v, SIDES[side].local), voice_kwh(v, e->shared)));
+                SAID(locale, LABEL_PAIR, locale_word(locale, SIDES[side].local),
+                     bill_text_kwh(locale, e->shared)));
         }
         return;
     }
     PUT(k, "<h2>@</h2>\n<p>@ @</p>\n<figure>\n", title,
-        SAID(v, SIDES[side].in_words, voice_kwh(v, e->sum.energy), voice_kwh(v, e->sum.local),
-             voice_kwh(v, bill_rest(&e->sum))),
-        voice_word(v, SAY_SHARING));
-    picture_put(k, m, e, SAID(v, SAY_BY_DAY, title));
+        SAID(locale, SIDES[side].in_words, bill_text_kwh(locale, e->sum.energy),
+             bill_text_kwh(locale, e->sum.local), bill_text_kwh(locale, bill_rest(&e->sum))),
+        locale_word(locale, SAY_SHARING));
+    picture_put(k, m, e, SAID(locale, SAY_BY_DAY, title));
     PUT(k,
         "<figcaption class=\"small\">@ @<i class=\"local\"></i>@<i "
         "class=\"rest\"></i>@</figcaption>"
         "\n</figure>\n",
-        e->sum.substitutes > 0 ? voice_word(v, SAY_MARK_SUBSTITUTE) : "",
-        e->whole_days < m->day_count ? voice_word(v, SAY_MARK_GAP) : "",
-        voice_word(v, SIDES[side].local), voice_word(v, SIDES[side].rest));
+        e->sum.substitutes > 0 ? locale_word(locale, SAY_MARK_SUBSTITUTE) : "",
+        e->whole_days < m->day_count ? locale_word(locale, SAY_MARK_GAP) : "",
+        locale_word(locale, SIDES[side].local), locale_word(locale, SIDES[side].rest));
 }
 
-static const char *energy_of(const struct voice *v, const struct bill_document *d)
+static const char *energy_of(const struct locale *locale, const struct bill_document *d)
 {
     const struct bill_line *first = d->line_count > 0 ? d->lines : d->undone;
     if (first == NULL || d->energy != 0) {
-        return voice_kwh(v, d->energy);
+        return bill_text_kwh(locale, d->energy);
     }
-    return first->kind == BILL_FEE ? voice_word(v, SAY_FEE_ALONE) : "";
+    return first->kind == BILL_FEE ? locale_word(locale, SAY_FEE_ALONE) : "";
 }
 
 static void put_documents(const struct markup *k, const struct bill_member *one, bool sold)
 {
-    const struct voice *v = &k->voice;
+    const struct locale *locale = &k->locale;
     const struct bill_document *const *all = sold ? one->sold : one->bought;
     const size_t count = sold ? one->sold_count : one->bought_count;
     struct bill_document sum = {0};
     if (count == 0) {
         return;
     }
-    PUT(k, "<h2>@</h2>\n", voice_word(v, sold ? SAY_SOLD : SAY_BOUGHT));
+    PUT(k, "<h2>@</h2>\n", locale_word(locale, sold ? SAY_SOLD : SAY_BOUGHT));
     if (sold) {
-        PUT(k, "<p class=\"small\">@</p>\n", voice_word(v, SAY_SOLD_IN_WORDS));
+        PUT(k, "<p class=\"small\">@</p>\n", locale_word(locale, SAY_SOLD_IN_WORDS));
     }
     HTML_TABLE(k, 2, SAY_DOCUMENT, sold ? SAY_BUYER : SAY_SELLER, SAY_ENERGY, SAY_PRICE, SAY_NET,
                SAY_VAT, SAY_GROSS);
@@ -235,9 +241,10 @@ static void put_documents(const struct markup *k, const struct bill_member *one,
         PUT(k,
             "<tr><td class=\"t\">@</td><td>@</td><td class=\"n\">@</td><td class=\"n\">@</td>"
             "<td class=\"n\">@</td><td class=\"n\">@</td><td class=\"n\">@</td></tr>\n",
-            voice_document(v, d), bill_name(sold ? d->payer : d->seller), energy_of(v, d),
-            voice_price(v, bill_price(d)), voice_money(v, d->net), voice_money(v, d->tax),
-            voice_money(v, d->net + d->tax));
+            bill_text_document(locale, d), bill_name(sold ? d->payer : d->seller),
+            energy_of(locale, d), bill_text_price(locale, bill_price(d)),
+            locale_money(locale, d->net), locale_money(locale, d->tax),
+            locale_money(locale, d->net + d->tax));
         sum.energy += d->energy;
         sum.net += d->net;
         sum.tax += d->tax;
@@ -247,11 +254,12 @@ static void put_documents(const struct markup *k, const struct bill_member *one,
         "<tr class=\"sum\"><td colspan=\"2\">@</td><td class=\"n\">@</td><td></td>"
         "<td class=\"n\">@</td><td class=\"n\">@</td><td class=\"n\">@</td></tr>\n"
         "</tbody></table>\n",
-        voice_word(v, SAY_TOTAL), sum.energy == 0 ? "" : voice_kwh(v, sum.energy),
-        voice_money(v, sum.net), voice_money(v, sum.tax), voice_money(v, sum.net + sum.tax));
+        locale_word(locale, SAY_TOTAL), sum.energy == 0 ? "" : bill_text_kwh(locale, sum.energy),
+        locale_money(locale, sum.net), locale_money(locale, sum.tax),
+        locale_money(locale, sum.net + sum.tax));
     if (sum.excise != 0) {
         PUT(k, "<p class=\"small\">@</p>\n",
-            SAID(v, SAY_OF_WHICH_EXCISE, voice_money(v, sum.excise)));
+            SAID(locale, SAY_OF_WHICH_EXCISE, locale_money(locale, sum.excise)));
     }
 }
 
@@ -261,24 +269,24 @@ static void put_account(const struct markup *k, const struct bill_month *m,
 {
     static const char ROW[] =
         "<tr class=\"@\"><td class=\"d\">@</td><td>@</td><td class=\"n\">@</td></tr>\n";
-    const struct voice *v = &k->voice;
+    const struct locale *locale = &k->locale;
     const int sign = a->balance > 0 ? 1 : -1;
     if (a->moves == NULL && a->balance == 0) {
         return;
     }
-    PUT(k, "<h2>@</h2>\n", voice_word(v, a->debts ? SAY_ACCOUNT : SAY_ACCOUNT_SALES));
-    HTML_TABLE(k, 2, SAY_DATE, SAY_DESCRIPTION, SAY_AMOUNT);
+    PUT(k, "<h2>@</h2>\n", locale_word(locale, a->debts ? SAY_ACCOUNT : SAY_ACCOUNT_SALES));
+    HTML_TABLE(k, 2, LABEL_DATE, SAY_DESCRIPTION, SAY_AMOUNT);
     if (a->opening != 0) {
-        PUT(k, ROW, "move", voice_date(v, m->period),
-            voice_word(v, a->opening < 0 ? SAY_OWED_BEFORE : SAY_CREDIT_BEFORE),
-            voice_money(v, sign * a->opening));
+        PUT(k, ROW, "move", locale_date(locale, m->period),
+            locale_word(locale, a->opening < 0 ? SAY_OWED_BEFORE : SAY_CREDIT_BEFORE),
+            locale_money(locale, sign * a->opening));
     }
     for (const struct bill_move *move = a->moves; move != NULL; move = move->next) {
-        PUT(k, ROW, "move", voice_date(v, move->day), voice_move(v, m, move),
-            voice_money(v, sign * move->amount));
+        PUT(k, ROW, "move", locale_date(locale, move->day), bill_text_move(locale, m, move),
+            locale_money(locale, sign * move->amount));
     }
-    PUT(k, ROW, "sum", voice_date(v, m->today), balance_in_words(v, a->balance),
-        voice_money(v, sign * a->balance));
+    PUT(k, ROW, "sum", locale_date(locale, m->today), balance_in_words(locale, a->balance),
+        locale_money(locale, sign * a->balance));
     buf_put_text(k->out, "</tbody></table>\n");
 }
 
@@ -287,36 +295,37 @@ static void put_account(const struct markup *k, const struct bill_month *m,
 static void put_day(const struct markup *k, const char *kind, const char *name,
                     const struct bill_day *day)
 {
-    const struct voice *v = &k->voice;
+    const struct locale *locale = &k->locale;
     if (!day->read) {
         PUT(k, "<tr><td>@</td><td class=\"n\">@</td><td colspan=\"3\"></td></tr>\n", name,
-            voice_word(v, SAY_NOT_READ));
+            locale_word(locale, SAY_NOT_READ));
         return;
     }
     PUT(k,
         "<tr class=\"@\"><td>@@@</td><td class=\"n\">@</td><td class=\"n\">@</td>"
         "<td class=\"n\">@</td><td class=\"n\">@</td></tr>\n",
         kind, name, day->substitutes > 0 ? " *" : "",
-        day->gaps > 0 ? arena_printf(v->arena, " (%s)", voice_word(v, SAY_PART_READ)) : "",
-        voice_kwh(v, day->energy), voice_kwh(v, day->local), voice_kwh(v, bill_rest(day)),
-        voice_share(v, bill_share(day)));
+        day->gaps > 0 ? arena_printf(locale->arena, " (%s)", locale_word(locale, SAY_PART_READ))
+                      : "",
+        bill_text_kwh(locale, day->energy), bill_text_kwh(locale, day->local),
+        bill_text_kwh(locale, bill_rest(day)), locale_share(locale, bill_share(day)));
 }
 
 static void put_days(const struct markup *k, const struct bill_month *m,
                      const struct bill_member *one, size_t side)
 {
     const struct bill_energy *e = &one->energy[side];
-    const struct voice *v = &k->voice;
+    const struct locale *locale = &k->locale;
     if (!e->sum.read) {
         return;
     }
     PUT(k, "<div class=\"days\"><h2>@ <small>@</small></h2>\n",
-        SAID(v, SAY_BY_DAY, voice_word(v, SIDES[side].title)), bill_name(one));
+        SAID(locale, SAY_BY_DAY, locale_word(locale, SIDES[side].title)), bill_name(one));
     HTML_TABLE(k, 1, SAY_DAY, SAY_ENERGY, SIDES[side].local, SIDES[side].rest, SAY_LOCAL_SHARE);
     for (int32_t i = 0; i < m->day_count; i++) {
-        put_day(k, "day", voice_date(v, m->period + i), &e->days[i]);
+        put_day(k, "day", locale_date(locale, m->period + i), &e->days[i]);
     }
-    put_day(k, "sum", voice_word(v, SAY_TOTAL), &e->sum);
+    put_day(k, "sum", locale_word(locale, SAY_TOTAL), &e->sum);
     buf_put_text(k->out, "</tbody></table></div>\n");
 }
 
@@ -338,7 +347,7 @@ static size_t add_clauses(const struct bill_clause **all, size_t count,
 static void put_sources(const struct markup *k, const struct bill_month *m,
                         const struct bill_member *one)
 {
-    const struct voice *v = &k->voice;
+    const struct locale *locale = &k->locale;
     const struct bill_clause *clauses[CLAUSES_MAX];
     size_t count = 0;
     for (size_t i = 0; i < one->bought_count; i++) {
@@ -349,21 +358,21 @@ static void put_sources(const struct markup *k, const struct bill_month *m,
     }
     buf_put_text(k->out, "<aside>\n");
     if (count > 0) {
-        PUT(k, "<h2>@</h2>\n", voice_word(v, SAY_CLAUSES));
+        PUT(k, "<h2>@</h2>\n", locale_word(locale, SAY_CLAUSES));
     }
     for (size_t i = 0; i < count; i++) {
         PUT(k, "<p class=\"small\">@</p>\n",
-            SAID(v, SAY_PAIR, SAID(v, SAY_CLAUSE, clauses[i]->number),
-                 SAID(v, SAY_QUOTED, clauses[i]->title)));
+            SAID(locale, LABEL_PAIR, SAID(locale, SAY_CLAUSE, clauses[i]->number),
+                 SAID(locale, SAY_QUOTED, clauses[i]->title)));
     }
     PUT(k, "<p class=\"small\">@</p>\n</aside>\n",
-        SAID(v, SAY_SOURCE, m->contract, voice_digits(v->arena, m->version, 0, 0),
-             voice_day(v, m->today), voice_number(v, m->records, 0, 0)));
+        SAID(locale, SAY_SOURCE, m->contract, locale_digits(locale->arena, m->version, 0, 0),
+             locale_day(locale, m->today), locale_number(locale, m->records, 0, 0)));
 }
 
 void html_bill(const struct markup *k, const struct bill_month *m, const struct bill_member *one)
 {
-    PUT(k, "<article lang=\"@\">\n", voice_tag(&k->voice));
+    PUT(k, "<article lang=\"@\">\n", locale_tag(&k->locale));
     put_head(k, m, one);
     for (size_t side = 0; side < BILL_SIDES; side++) {
         put_energy(k, m, &one->energy[side], side);

@@ -4,7 +4,8 @@
 #ifndef FORMATS_BILL_HTML_H
 #define FORMATS_BILL_HTML_H
 
-#include "formats/bill/markup.h"
+#include "formats/bill/text.h"
+#include "formats/text/markup.h"
 
 /* whose: for the page's title; NULL if it has several bills. */
 void html_begin(const struct markup *k, const struct bill_month *m,

@@ -2,7 +2,8 @@
 #ifndef FORMATS_BILL_HTML_DOCUMENT_H
 #define FORMATS_BILL_HTML_DOCUMENT_H
 
-#include "formats/bill/markup.h"
+#include "formats/bill/text.h"
+#include "formats/text/markup.h"
 
 void html_document(const struct markup *k, const struct bill_month *m,
                    const struct bill_document *d);
@@ -10,9 +11,10 @@ void html_document(const struct markup *k, const struct bill_month *m,
 /* Name and address. */
 void html_address(const struct markup *k, const struct bill_member *who);
 
-/* Opens a table and its body. Columns from `first_number` on are numbers; SAY_COUNT ends them. */
-void html_table(const struct markup *k, size_t first_number, const enum bill_word *headings);
+/* Opens a table and its body. Columns from `first_number` on are numbers; NULL ends them. */
+void html_table(const struct markup *k, size_t first_number,
+                const struct translation *const *headings);
 #define HTML_TABLE(k, first, ...)                                                                  \
-    html_table(k, first, (const enum bill_word[]){__VA_ARGS__, SAY_COUNT})
+    html_table(k, first, (const struct translation *const[]){__VA_ARGS__, NULL})
 
 #endif

@@ -62,7 +62,7 @@ void picture_put(const struct markup *k, const struct bill_month *m, const struc
         const int y = FOOT - height_of(energy, top);
         buf_printf(k->out, "<path d=\"M%d %dH%d\"/><text class=\"scale\" x=\"%d\" y=\"%d\">", LEFT,
                    y, WIDTH, LEFT - 12, y + 6);
-        PUT(k, "@</text>\n", voice_number(&k->voice, energy, BILL_KWH_DECIMALS, 0));
+        PUT(k, "@</text>\n", locale_number(&k->locale, energy, KWH_DECIMALS, 0));
     }
     for (int32_t i = 0; i < m->day_count; i++) {
         put_day(k, m, i, &e->days[i], top);

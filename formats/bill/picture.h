@@ -2,7 +2,8 @@
 #ifndef FORMATS_BILL_PICTURE_H
 #define FORMATS_BILL_PICTURE_H
 
-#include "formats/bill/markup.h"
+#include "formats/bill/text.h"
+#include "formats/text/markup.h"
 
 /* The colours are the page's: classes `local` and `rest`. label: for who cannot see it. */
 void picture_put(const struct markup *k, const struct bill_month *m, const struct bill_energy *e,

@@ -8,13 +8,13 @@ static const struct sheet_column MEMBERS[] = {
     {SAY_MONTH, SHEET_DATE},       {SAY_PARTY, SHEET_TEXT},         {SAY_NAME, SHEET_TEXT},
     {SAY_USED, SHEET_KWH},         {SAY_FROM_COMMUNITY, SHEET_KWH}, {SAY_MADE, SHEET_KWH},
     {SAY_TO_COMMUNITY, SHEET_KWH}, {SAY_BOUGHT_SUM, SHEET_EUR},     {SAY_SOLD_SUM, SHEET_EUR},
-    {SAY_SOLD_TAX, SHEET_EUR},     {SAY_DATE, SHEET_DATE},          {SAY_BALANCE, SHEET_EUR},
+    {SAY_SOLD_TAX, SHEET_EUR},     {LABEL_DATE, SHEET_DATE},        {SAY_BALANCE, SHEET_EUR},
     {SAY_REMARKS, SHEET_TEXT},
 };
 static const struct sheet_column DOCUMENTS[] = {
     {SAY_MONTH, SHEET_DATE},     {SAY_SERIES, SHEET_TEXT}, {SAY_NUMBER, SHEET_COUNT},
     {SAY_DOCUMENT, SHEET_TEXT},  {SAY_ISSUED, SHEET_DATE}, {SAY_DUE, SHEET_DATE},
-    {SAY_CORRECTS, SHEET_COUNT}, {SAY_SELLER, SHEET_TEXT}, {SAY_VAT_NUMBER, SHEET_TEXT},
+    {SAY_CORRECTS, SHEET_COUNT}, {SAY_SELLER, SHEET_TEXT}, {LABEL_VAT_NUMBER, SHEET_TEXT},
     {SAY_PARTY, SHEET_TEXT},     {SAY_BUYER, SHEET_TEXT},  {SAY_NET, SHEET_EUR},
     {SAY_VAT, SHEET_EUR},        {SAY_GROSS, SHEET_EUR},   {SAY_REMARKS, SHEET_TEXT},
 };
@@ -34,39 +34,21 @@ static const struct sheet_column DAYS[] = {
     {SAY_GAP_COUNT, SHEET_COUNT},
 };
 static const struct sheet_column ACCOUNTS[] = {
-    {SAY_ACCOUNT_NAME, SHEET_TEXT},  {SAY_NAME, SHEET_TEXT},    {SAY_DATE, SHEET_DATE},
+    {SAY_ACCOUNT_NAME, SHEET_TEXT},  {SAY_NAME, SHEET_TEXT},    {LABEL_DATE, SHEET_DATE},
     {SAY_DESCRIPTION, SHEET_TEXT},   {SAY_AMOUNT, SHEET_EUR},   {SAY_BALANCE, SHEET_EUR},
     {SAY_CLAUSE_NUMBER, SHEET_TEXT}, {SAY_RECORD, SHEET_COUNT},
 };
-
-const char *sheet_heading(const struct voice *v, const struct sheet_column *column)
-{
-    static const char *const UNITS[SHEET_TYPES] = {
-        [SHEET_EUR] = "EUR", [SHEET_KWH] = "kWh", [SHEET_PRICE] = "EUR/kWh"};
-    const char *word = voice_word(v, column->heading);
-    const char *unit = UNITS[column->type];
-    return unit == NULL ? word : arena_printf(v->arena, "%s (%s)", word, unit);
-}
-
-unsigned sheet_decimals(enum sheet_type type)
-{
-    static const unsigned DECIMALS[SHEET_TYPES] = {[SHEET_EUR] = BILL_EUR_DECIMALS,
-                                                   [SHEET_KWH] = BILL_KWH_DECIMALS,
-                                                   [SHEET_PRICE] = BILL_PRICE_DECIMALS,
-                                                   [SHEET_RATE] = BILL_RATE_DECIMALS + 2};
-    return DECIMALS[type];
-}
 
 /* ---- cells ---- */
 
 static struct sheet_cell number_if(bool known, int64_t count)
 {
-    return sheet_number(known ? count : BILL_UNKNOWN);
+    return sheet_number(known ? count : FIGURE_UNKNOWN);
 }
 
 static struct sheet_cell date(int32_t day)
 {
-    return number_if(day != BILL_NO_DAY, day);
+    return number_if(day != NO_DAY, day);
 }
 
 static struct sheet_cell clause(const struct bill_clause *c)
@@ -74,30 +56,19 @@ static struct sheet_cell clause(const struct bill_clause *c)
     return sheet_text(c == NULL ? "" : c->number);
 }
 
-void sheet_add_row(const struct voice *v, struct sheet *s, const struct sheet_cell *cells,
-                   size_t count)
-{
-    require(count == s->column_count);
-    struct sheet_row *row = arena_new(v->arena, 1, sizeof *row + count * sizeof *cells);
-    memcpy(row->cells, cells, count * sizeof *cells);
-    *(s->last == NULL ? &s->first : &s->last->next) = row;
-    s->last = row;
-    s->row_count++;
-}
-
 /* ---- rows ---- */
 
-static void add_member(const struct voice *v, const struct bill_month *m,
+static void add_member(const struct locale *locale, const struct bill_month *m,
                        const struct bill_member *one, struct sheet *s)
 {
     const struct bill_energy *used = &one->energy[BILL_USED];
     const struct bill_energy *made = &one->energy[BILL_MADE];
     const char *remarks = "";
     for (size_t i = 0; i < one->notice_count; i++) {
-        remarks = arena_printf(v->arena, "%s%s%s", remarks, i == 0 ? "" : " ",
-                               voice_notice(v, &one->notices[i]));
+        remarks = arena_printf(locale->arena, "%s%s%s", remarks, i == 0 ? "" : " ",
+                               bill_text_notice(locale, &one->notices[i]));
     }
-    SHEET_ROW(v, s, date(m->period), sheet_text(one->party), sheet_text(one->person.name),
+    SHEET_ROW(locale, s, date(m->period), sheet_text(one->party), sheet_text(one->person.name),
               number_if(used->sum.read, used->sum.energy),
               number_if(used->sum.read || used->shared != 0, used->shared),
               number_if(made->sum.read, made->sum.energy),
@@ -108,52 +79,55 @@ static void add_member(const struct voice *v, const struct bill_month *m,
               sheet_number(bill_credit(one) - bill_owed(one)), sheet_text(remarks));
 }
 
-static void add_line(const struct voice *v, const struct bill_month *m,
+static void add_line(const struct locale *locale, const struct bill_month *m,
                      const struct bill_document *d, size_t index, struct sheet *s)
 {
     const int64_t sign = index < d->line_count ? 1 : -1;
     const struct bill_line *l = sign > 0 ? &d->lines[index] : &d->undone[index - d->line_count];
-    const char *what = voice_line(v, m, l);
-    SHEET_ROW(v, s, date(m->period), sheet_text(d->seller->party),
-              number_if(d->issue.number != 0, d->issue.number), sheet_text(voice_title(v, d)),
-              date(d->issue.issued), sheet_text(d->seller->person.name),
-              sheet_text(d->payer->party), sheet_text(d->payer->person.name),
-              sheet_text(sign > 0 ? what : SAID(v, SAY_UNDONE, what)),
-              sheet_number(l->energy == BILL_UNKNOWN ? BILL_UNKNOWN : sign * l->energy),
+    const char *what = bill_text_line(locale, m, l);
+    SHEET_ROW(locale, s, date(m->period), sheet_text(d->seller->party),
+              number_if(d->issue.number != 0, d->issue.number),
+              sheet_text(bill_text_title(locale, d)), date(d->issue.issued),
+              sheet_text(d->seller->person.name), sheet_text(d->payer->party),
+              sheet_text(d->payer->person.name),
+              sheet_text(sign > 0 ? what : SAID(locale, SAY_UNDONE, what)),
+              sheet_number(l->energy == FIGURE_UNKNOWN ? FIGURE_UNKNOWN : sign * l->energy),
               sheet_number(l->price), sheet_number(sign * l->net), number_if(!l->reverse, l->rate),
               sheet_number(sign * l->tax), sheet_number(sign * (l->net + l->tax)),
-              clause(l->clause), sheet_text(l->reverse ? voice_word(v, SAY_REVERSE) : ""));
+              clause(l->clause), sheet_text(l->reverse ? locale_word(locale, SAY_REVERSE) : ""));
 }
 
-static void add_document(const struct voice *v, const struct bill_month *m,
+static void add_document(const struct locale *locale, const struct bill_month *m,
                          const struct bill_document *d, struct sheet all[SHEETS])
 {
     const struct bill_issue *is = &d->issue;
-    const char *remarks = d->wrong ? voice_word(v, SAY_WRONG) : voice_missing(v, d->missing);
+    const char *remarks =
+        d->wrong ? locale_word(locale, SAY_WRONG) : bill_text_missing(locale, d->missing);
     if (is->earlier != 0 && !d->wrong) {
-        remarks = arena_printf(
-            v->arena, "%s. %s",
-            SAID(v, SAY_PAIR, voice_word(v, SAY_EARLIER), voice_money(v, is->earlier)), remarks);
+        remarks = arena_printf(locale->arena, "%s. %s",
+                               SAID(locale, LABEL_PAIR, locale_word(locale, SAY_EARLIER),
+                                    locale_money(locale, is->earlier)),
+                               remarks);
     }
-    SHEET_ROW(v, &all[SHEET_DOCUMENTS], date(m->period), sheet_text(d->seller->party),
-              number_if(is->number != 0, is->number), sheet_text(voice_title(v, d)),
+    SHEET_ROW(locale, &all[SHEET_DOCUMENTS], date(m->period), sheet_text(d->seller->party),
+              number_if(is->number != 0, is->number), sheet_text(bill_text_title(locale, d)),
               date(is->issued), date(is->due), number_if(is->cites != 0, is->cites),
               sheet_text(d->seller->person.name), sheet_text(d->seller->person.vat),
               sheet_text(d->payer->party), sheet_text(d->payer->person.name), sheet_number(d->net),
               sheet_number(d->tax), sheet_number(d->net + d->tax), sheet_text(remarks));
     for (size_t i = 0; i < d->line_count + d->undone_count; i++) {
-        add_line(v, m, d, i, &all[SHEET_LINES]);
+        add_line(locale, m, d, i, &all[SHEET_LINES]);
     }
 }
 
-static void add_days(const struct voice *v, const struct bill_month *m,
+static void add_days(const struct locale *locale, const struct bill_month *m,
                      const struct bill_member *one, struct sheet *s)
 {
     for (int32_t i = 0; i < m->day_count; i++) {
         const struct bill_day *used = &one->energy[BILL_USED].days[i];
         const struct bill_day *made = &one->energy[BILL_MADE].days[i];
         if (used->read || made->read) {
-            SHEET_ROW(v, s, sheet_text(one->party), sheet_text(one->person.name),
+            SHEET_ROW(locale, s, sheet_text(one->party), sheet_text(one->person.name),
                       date(m->period + i), number_if(used->read, used->energy),
                       number_if(used->read, used->local), number_if(made->read, made->energy),
                       number_if(made->read, made->local),
@@ -163,26 +137,26 @@ static void add_days(const struct voice *v, const struct bill_month *m,
     }
 }
 
-static void add_account(const struct voice *v, const struct bill_month *m,
+static void add_account(const struct locale *locale, const struct bill_month *m,
                         const struct bill_member *one, const struct bill_account *a,
                         struct sheet *s)
 {
     int64_t balance = a->opening;
     if (balance != 0) {
-        SHEET_ROW(v, s, sheet_text(a->name), sheet_text(one->person.name), date(m->period),
-                  sheet_text(voice_word(v, SAY_OPENING)), sheet_number(balance),
+        SHEET_ROW(locale, s, sheet_text(a->name), sheet_text(one->person.name), date(m->period),
+                  sheet_text(locale_word(locale, SAY_OPENING)), sheet_number(balance),
                   sheet_number(balance), sheet_text(""), sheet_text(""));
     }
     for (const struct bill_move *move = a->moves; move != NULL; move = move->next) {
         balance += move->amount;
-        SHEET_ROW(v, s, sheet_text(a->name), sheet_text(one->person.name), date(move->day),
-                  sheet_text(voice_move(v, m, move)), sheet_number(move->amount),
+        SHEET_ROW(locale, s, sheet_text(a->name), sheet_text(one->person.name), date(move->day),
+                  sheet_text(bill_text_move(locale, m, move)), sheet_number(move->amount),
                   sheet_number(balance), clause(move->clause),
                   sheet_number((int64_t)move->position));
     }
 }
 
-void sheets_make(const struct voice *v, const struct bill_month *m, struct sheet ret[SHEETS])
+void sheets_make(const struct locale *locale, const struct bill_month *m, struct sheet ret[SHEETS])
 {
     const struct sheet empty[SHEETS] = {
         [SHEET_MEMBERS] = {SAY_MEMBERS, MEMBERS, .column_count = COUNT(MEMBERS)},
@@ -196,16 +170,16 @@ void sheets_make(const struct voice *v, const struct bill_month *m, struct sheet
         const struct bill_member *one = m->members[i];
         for (size_t k = 0; k < one->sold_count; k++) {
             if (one->wanted || one->sold[k]->payer->wanted) {
-                add_document(v, m, one->sold[k], ret);
+                add_document(locale, m, one->sold[k], ret);
             }
         }
         if (!one->wanted) {
             continue;
         }
-        add_member(v, m, one, &ret[SHEET_MEMBERS]);
-        add_days(v, m, one, &ret[SHEET_DAYS]);
+        add_member(locale, m, one, &ret[SHEET_MEMBERS]);
+        add_days(locale, m, one, &ret[SHEET_DAYS]);
         for (size_t k = 0; k < one->account_count; k++) {
-            add_account(v, m, one, &one->accounts[k], &ret[SHEET_ACCOUNTS]);
+            add_account(locale, m, one, &one->accounts[k], &ret[SHEET_ACCOUNTS]);
         }
     }
 }

@@ -3,8 +3,8 @@
 #include <ctype.h>
 
 #include "formats/bank/sepa.h"
-#include "formats/bill/voice.h"
 #include "formats/list/list.h"
+#include "formats/text/locale.h"
 
 /* Folded names and the vehicle codes of old postal addresses. Other countries need their code. */
 static const struct {
@@ -43,7 +43,7 @@ const char *contact_join_lines(struct arena *a, const char *text, const char *se
 
 static const char *clean(struct arena *a, const char *text, const char *line_break)
 {
-    return text == NULL ? "" : contact_join_lines(a, voice_plain(a, text), line_break);
+    return text == NULL ? "" : contact_join_lines(a, locale_plain(a, text), line_break);
 }
 
 struct contact contact_clean(struct arena *a, const struct contact *c)

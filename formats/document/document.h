@@ -13,9 +13,9 @@
 #ifndef FORMATS_DOCUMENT_DOCUMENT_H
 #define FORMATS_DOCUMENT_DOCUMENT_H
 
-#include "formats/bill/voice.h"
 #include "formats/document/contact.h"
 #include "formats/document/document_catalog.h"
+#include "formats/text/locale.h"
 
 enum { DOCUMENT_COLUMNS_MAX = 8 }; /* more do not fit across a page */
 
@@ -62,7 +62,7 @@ struct document_block {
 };
 
 struct document {
-    struct voice voice; /* for voice_money, voice_date and the like */
+    struct locale locale; /* for locale_money, locale_date and the like */
     const char *language, *title;
     struct contact sender, recipient;
     const char *letterhead, *return_address, *window, *footer; /* derived from the contacts */
@@ -73,9 +73,9 @@ struct document {
     const char *factur_x_date; /* YYYYMMDD */
 };
 
-/* Uses the recipient's language if she has one, else the voice's. Everything is allocated in the
- * voice's arena. */
-void document_init(struct document *d, const struct voice *v, const struct contact *sender,
+/* Uses the recipient's language if she has one, else the locale's. Everything is allocated in the
+ * locale's arena. */
+void document_init(struct document *d, const struct locale *locale, const struct contact *sender,
                    const struct contact *recipient);
 
 /* Also the subject of an e-mail. */

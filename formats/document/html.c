@@ -1,6 +1,6 @@
 #include "formats/document/html.h"
 
-#include "formats/bill/markup.h"
+#include "formats/text/markup.h"
 
 /* Follows the measures and colours of pdf_layout.c. */
 static const char STYLE_SHEET[] =
@@ -69,7 +69,7 @@ static void put_cells(const struct markup *k, const char *columns, const struct 
         } else {
             buf_printf(k->out, "<%s class=\"%c\">", tag, columns[i + missing]);
         }
-        PUT(k, "@", arena_text(k->voice.arena, first));
+        PUT(k, "@", arena_text(k->locale.arena, first));
         if (*rest != '\0') {
             PUT(k, " <small>@</small>", rest + 1);
         }
@@ -150,7 +150,7 @@ static void put_block(const struct markup *k, const struct document_block *b)
 
 void document_html_begin(const struct document *first, struct buf *out)
 {
-    const struct markup k = {first->voice, out};
+    const struct markup k = {first->locale, out};
     PUT(&k,
         "<!DOCTYPE html>\n<html lang=\"@\">\n<head>\n<meta charset=\"utf-8\">\n"
         "<meta http-equiv=\"Content-Security-Policy\" "
@@ -162,7 +162,7 @@ void document_html_begin(const struct document *first, struct buf *out)
 
 void document_html_add(const struct document *d, struct buf *out)
 {
-    const struct markup k = {d->voice, out};
+    const struct markup k = {d->locale, out};
     PUT(&k,
         "<article lang=\"@\">\n<header><b>@</b> <small>@</small></header>\n"
         "<div class=\"window@\"><address><small>@</small> @</address>\n",

@@ -83,7 +83,7 @@ static void put_content(struct buf *out, struct bytes content)
 
 static struct bytes body(const struct document *d)
 {
-    struct arena *a = d->voice.arena;
+    struct arena *a = d->locale.arena;
     struct buf text;
     buf_init_in(&text, a, SIZE_MAX / 2);
     buf_printf(&text, "%s\r\n\r\n%s\r\n\r\n", PHRASE_WITH(d, PHRASE_GREETING, d->recipient.name),
@@ -93,8 +93,9 @@ static struct bytes body(const struct document *d)
             continue;
         }
         for (const struct document_row *r = b->rows.first; r != NULL; r = r->next) {
-            const char *line =
-                r->count == 1 ? r->cells[0] : SAID(&d->voice, SAY_PAIR, r->cells[0], r->cells[1]);
+            const char *line = r->count == 1
+                                   ? r->cells[0]
+                                   : SAID(&d->locale, LABEL_PAIR, r->cells[0], r->cells[1]);
             buf_printf(&text, "%s\r\n", contact_join_lines(a, line, "\r\n"));
         }
         buf_put_text(&text, "\r\n");

@@ -5,7 +5,7 @@ document_catalog = custom_target(
 )
 
 pdf_module_dir = get_option('libdir') / 'concordat'
-pdf_deps = [base_dep, bill_dep.partial_dependency(sources: true)]
+pdf_deps = [base_dep, text_dep.partial_dependency(sources: true)]
 foreach name : ['pangocairo', 'cairo-pdf', 'libqpdf', 'lcms2']
   pdf_deps += dependency(name, include_type: 'system')
 endforeach
@@ -28,7 +28,7 @@ document_args = [
 if get_option('b_sanitize').contains('address')
   document_args += '-DPDF_SANITIZED'
 endif
-document_deps = [bank_dep, bill_dep, list_dep, sodium_dep, dependency('libqrencode')]
+document_deps = [bank_dep, text_dep, list_dep, sodium_dep, dependency('libqrencode')]
 document_lib = static_library(
   'document',
   files('contact.c', 'document.c', 'html.c', 'mail.c', 'payment.c', 'pdf.c'),

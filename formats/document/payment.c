@@ -15,7 +15,7 @@ static bool is_creditor_reference(const char *compact)
 /* Cut between characters. Letters stay as they are, because banks verify the payee's name. */
 static const char *epc_field(struct arena *a, const char *text, size_t size_max)
 {
-    const char *line = contact_join_lines(a, voice_plain(a, text), " ");
+    const char *line = contact_join_lines(a, locale_plain(a, text), " ");
     size_t size = strnlen(line, size_max);
     while (((uint8_t)line[size] & 0xc0) == 0x80) {
         size--;
@@ -26,7 +26,7 @@ static const char *epc_field(struct arena *a, const char *text, size_t size_max)
 /* EPC069-12, version 002, in UTF-8. NULL if a bank could not use it. */
 static const char *epc_payload(const struct document *d, const struct payment *p)
 {
-    struct arena *a = d->voice.arena;
+    struct arena *a = d->locale.arena;
     const char *reference =
         epc_field(a, p->reference == NULL ? "" : p->reference, SEPA_TEXT_SIZE - 1);
     char iban[SEPA_ID_SIZE];
@@ -64,7 +64,7 @@ static void put_recipient_account(struct document *d)
     const size_t size = strlen(iban);
     if (size > IBAN_SHOWN) {
         put_detail(d, document_phrase(d, PHRASE_YOUR_ACCOUNT),
-                   arena_printf(d->voice.arena, "%.*s •••• %s", IBAN_SHOWN, iban,
+                   arena_printf(d->locale.arena, "%.*s •••• %s", IBAN_SHOWN, iban,
                                 iban + size - IBAN_SHOWN));
     }
 }
@@ -73,8 +73,8 @@ static void put_sentence(struct document *d, const struct payment *p, enum phras
                          enum phrase undated)
 {
     DOCUMENT_ROW(d, STYLE_STRONG,
-                 PHRASE_WITH(d, p->due == BILL_NO_DAY ? undated : dated,
-                             voice_money(&d->voice, p->cents), voice_day(&d->voice, p->due)));
+                 PHRASE_WITH(d, p->due == NO_DAY ? undated : dated,
+                             locale_money(&d->locale, p->cents), locale_day(&d->locale, p->due)));
 }
 
 bool payment_has_mandate(const struct document *d)
@@ -88,8 +88,8 @@ void payment_put_debit(struct document *d, const struct payment *p)
     document_panel(d, NULL, NULL);
     put_sentence(d, p, PHRASE_DEBIT_ON, PHRASE_DEBIT);
     put_recipient_account(d);
-    put_detail(d, voice_word(&d->voice, SAY_MANDATE), d->recipient.mandate);
-    put_detail(d, voice_word(&d->voice, SAY_CREDITOR_ID), d->sender.creditor);
+    put_detail(d, locale_word(&d->locale, LABEL_MANDATE), d->recipient.mandate);
+    put_detail(d, locale_word(&d->locale, LABEL_CREDITOR_ID), d->sender.creditor);
     DOCUMENT_ROW(d, STYLE_SMALL, document_phrase(d, PHRASE_DEBIT_ADVICE));
 }
 
@@ -98,7 +98,7 @@ void payment_put_transfer(struct document *d, const struct payment *p)
     document_panel(d, epc_payload(d, p), document_phrase(d, PHRASE_SCAN_TO_PAY));
     put_sentence(d, p, PHRASE_TRANSFER_BY, PHRASE_TRANSFER);
     put_detail(d, document_phrase(d, PHRASE_PAYEE), d->sender.holder);
-    put_detail(d, "IBAN", contact_iban(d->voice.arena, &d->sender));
+    put_detail(d, "IBAN", contact_iban(d->locale.arena, &d->sender));
     put_detail(d, "BIC", d->sender.bic);
     put_detail(d, document_phrase(d, PHRASE_PAYMENT_REFERENCE), p->reference);
 }

@@ -6,7 +6,7 @@
 
 struct payment {
     int64_t cents;         /* above zero */
-    int32_t due;           /* or BILL_NO_DAY */
+    int32_t due;           /* or NO_DAY */
     const char *reference; /* free text, or an ISO 11649 creditor reference (RF...) */
 };
 

@@ -3,9 +3,9 @@
 #include <stdlib.h>
 
 #include "formats/bank/sepa.h"
-#include "formats/bill/markup.h"
 #include "formats/document/mail.h"
 #include "formats/document/payment.h"
+#include "formats/text/markup.h"
 #include "rules/model/civil.h"
 
 #define NAMESPACE "urn:un:unece:uncefact:data:standard:"
@@ -48,7 +48,7 @@ static void put(const struct writer *w, const char *element, const char *text)
 
 static const char *amount(const struct writer *w, int64_t cents)
 {
-    return voice_digits(w->arena, cents, BILL_EUR_DECIMALS, BILL_EUR_DECIMALS);
+    return locale_digits(w->arena, cents, EUR_DECIMALS, EUR_DECIMALS);
 }
 
 static const char *compact(const struct writer *w, const char *text)
@@ -99,7 +99,7 @@ static void put_category(const struct writer *w, int64_t rate, bool reverse)
     put(w, "CategoryCode", reverse ? "AE" : own);
     if (!w->outside_vat) {
         put(w, "RateApplicablePercent",
-            voice_digits(w->arena, reverse ? 0 : rate, BILL_RATE_DECIMALS, 0));
+            locale_digits(w->arena, reverse ? 0 : rate, RATE_DECIMALS, 0));
     }
 }
 
@@ -107,18 +107,18 @@ static void put_category(const struct writer *w, int64_t rate, bool reverse)
 static void put_line(const struct writer *w, size_t index)
 {
     const struct invoice_line *l = &w->in->lines[index];
-    const struct voice *v = &w->xml.voice;
+    const struct locale *locale = &w->xml.locale;
     const int64_t net = w->sign * l->net;
     const int64_t energy = w->sign * (l->price < 0 ? -l->energy : l->energy);
     const char *one = net < 0 ? "-1" : "1";
     put_raw(w, "<ram:IncludedSupplyChainTradeLineItem>\n");
     put_in(w, "AssociatedDocumentLineDocument", "LineID", arena_printf(w->arena, "%zu", index + 1));
     put_raw(w, "<ram:SpecifiedTradeProduct>");
-    put(w, "Name", invoice_line_name(v, l));
+    put(w, "Name", invoice_line_name(locale, l));
     put(w, "Description", l->meter);
     put_raw(w, "</ram:SpecifiedTradeProduct>\n<ram:SpecifiedLineTradeAgreement>");
     put_in(w, "NetPriceProductTradePrice", "ChargeAmount",
-           energy != 0 ? voice_digits(w->arena, llabs(l->price), BILL_PRICE_DECIMALS, 2)
+           energy != 0 ? locale_digits(w->arena, llabs(l->price), PRICE_DECIMALS, 2)
                        : amount(w, llabs(net)));
     PUT(&w->xml,
         "</ram:SpecifiedLineTradeAgreement>\n<ram:SpecifiedLineTradeDelivery>"
@@ -126,7 +126,7 @@ static void put_line(const struct writer *w, size_t index)
         "</ram:SpecifiedLineTradeDelivery>\n<ram:SpecifiedLineTradeSettlement>\n"
         "<ram:ApplicableTradeTax><ram:TypeCode>VAT</ram:TypeCode>\n",
         energy != 0 ? "KWH" : "C62",
-        energy != 0 ? voice_digits(w->arena, energy, BILL_KWH_DECIMALS, 3) : one);
+        energy != 0 ? locale_digits(w->arena, energy, KWH_DECIMALS, 3) : one);
     put_category(w, l->rate, l->reverse);
     put_raw(w, "</ram:ApplicableTradeTax>\n");
     if (l->first != 0) {
@@ -238,7 +238,7 @@ static void put_means(const struct writer *w, enum means means, const struct con
 
 static void put_taxes(const struct writer *w)
 {
-    const struct voice *v = &w->xml.voice;
+    const struct locale *locale = &w->xml.locale;
     const struct invoice_rates rates = invoice_rates(w->arena, w->in);
     for (const struct bill_rate *r = rates.list; r < rates.list + rates.count; r++) {
         put_raw(w, "<ram:ApplicableTradeTax>\n");
@@ -246,7 +246,7 @@ static void put_taxes(const struct writer *w)
         put(w, "TypeCode", "VAT");
         if (r->rate == 0) {
             put(w, "ExemptionReason",
-                r->reverse ? voice_word(v, SAY_REVERSE) : invoice_exemption(v, w->in));
+                r->reverse ? locale_word(locale, SAY_REVERSE) : invoice_exemption(locale, w->in));
         }
         put(w, "BasisAmount", amount(w, w->sign * r->net));
         put_category(w, r->rate, r->reverse);
@@ -334,9 +334,9 @@ bool factur_x_possible(struct arena *a, const struct invoice *in)
 void factur_x_attach(struct document *d, const struct invoice *in)
 {
     struct buf out;
-    buf_init_in(&out, d->voice.arena, SIZE_MAX / 2);
-    struct writer w = {.xml = {d->voice, &out},
-                       .arena = d->voice.arena,
+    buf_init_in(&out, d->locale.arena, SIZE_MAX / 2);
+    struct writer w = {.xml = {d->locale, &out},
+                       .arena = d->locale.arena,
                        .in = in,
                        .document = d,
                        .seller = in->self_billed ? &d->recipient : &d->sender,

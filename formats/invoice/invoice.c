@@ -76,11 +76,11 @@ static struct contact seller_of(struct arena *a, const struct invoice *in)
     return contact_clean(a, in->self_billed ? &in->member : &in->community);
 }
 
-const char *invoice_exemption(const struct voice *v, const struct invoice *in)
+const char *invoice_exemption(const struct locale *locale, const struct invoice *in)
 {
-    const struct contact seller = seller_of(v->arena, in);
+    const struct contact seller = seller_of(locale->arena, in);
     const bool household = in->self_billed && seller.vat[0] == '\0' && seller.note[0] == '\0';
-    return household ? voice_word(v, SAY_NOT_REGISTERED) : seller.note;
+    return household ? locale_word(locale, SAY_NOT_REGISTERED) : seller.note;
 }
 
 /* A street alone is not an address, but one cell may hold all of it. */
@@ -130,30 +130,30 @@ const char *invoice_vat_id(struct arena *a, const struct contact *c)
     return id[0] >= 'A' && id[1] >= 'A' ? id : "";
 }
 
-const char *invoice_kind(const struct voice *v, const struct invoice *in)
+const char *invoice_kind(const struct locale *locale, const struct invoice *in)
 {
     const int64_t gross = in->net + in->tax;
     if (in->self_billed) {
-        return voice_word(v, in->corrects == NULL ? SAY_SELF_BILLED : SAY_SELF_CORRECTION);
+        return locale_word(locale, in->corrects == NULL ? SAY_SELF_BILLED : SAY_SELF_CORRECTION);
     }
     if (gross < 0) {
-        return voice_word(v, SAY_CREDIT_NOTE);
+        return locale_word(locale, SAY_CREDIT_NOTE);
     }
     if (in->corrects == NULL) {
-        return voice_word(v, SAY_INVOICE);
+        return locale_word(locale, SAY_INVOICE);
     }
-    return voice_word(v, gross > 0 ? SAY_DEBIT_NOTE : SAY_CORRECTION);
+    return locale_word(locale, gross > 0 ? SAY_DEBIT_NOTE : SAY_CORRECTION);
 }
 
-const char *invoice_line_name(const struct voice *v, const struct invoice_line *l)
+const char *invoice_line_name(const struct locale *locale, const struct invoice_line *l)
 {
-    static const enum bill_word NAMES[INVOICE_ITEMS] = {[ITEM_ENERGY] = SAY_LOCAL_ENERGY,
-                                                        [ITEM_SURPLUS] = SAY_SURPLUS,
-                                                        [ITEM_ENERGY_FEE] = SAY_FEE,
-                                                        [ITEM_FIXED_FEE] = SAY_FIXED_FEE,
-                                                        [ITEM_CHARGE] = SAY_CHARGE};
-    const char *text = voice_plain(v->arena, l->text == NULL ? "" : l->text);
-    const char *name = contact_join_lines(v->arena, text, " ");
-    name = name[0] == '\0' ? voice_word(v, NAMES[l->item]) : name;
-    return l->billed_before ? SAID(v, SAY_UNDONE, name) : name;
+    static const struct translation *const NAMES[INVOICE_ITEMS] = {[ITEM_ENERGY] = SAY_LOCAL_ENERGY,
+                                                                   [ITEM_SURPLUS] = SAY_SURPLUS,
+                                                                   [ITEM_ENERGY_FEE] = SAY_FEE,
+                                                                   [ITEM_FIXED_FEE] = SAY_FIXED_FEE,
+                                                                   [ITEM_CHARGE] = SAY_CHARGE};
+    const char *text = locale_plain(locale->arena, l->text == NULL ? "" : l->text);
+    const char *name = contact_join_lines(locale->arena, text, " ");
+    name = name[0] == '\0' ? locale_word(locale, NAMES[l->item]) : name;
+    return l->billed_before ? SAID(locale, SAY_UNDONE, name) : name;
 }

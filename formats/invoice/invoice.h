@@ -6,6 +6,7 @@
 #ifndef FORMATS_INVOICE_INVOICE_H
 #define FORMATS_INVOICE_INVOICE_H
 
+#include "formats/bill/text.h"
 #include "formats/document/document.h"
 
 enum invoice_item {
@@ -89,9 +90,9 @@ const char *invoice_vat_id(struct arena *a, const struct contact *c);
 /* The legal details that the contacts lack: a bit for each enum bill_mention. */
 uint32_t invoice_missing(struct arena *a, const struct invoice *in);
 
-/* In the voice's language: "Credit note"; "Local energy"; why the seller charges no VAT, or "". */
-const char *invoice_kind(const struct voice *v, const struct invoice *in);
-const char *invoice_line_name(const struct voice *v, const struct invoice_line *l);
-const char *invoice_exemption(const struct voice *v, const struct invoice *in);
+/* In the locale's language: "Credit note"; "Local energy"; why the seller charges no VAT, or "". */
+const char *invoice_kind(const struct locale *locale, const struct invoice *in);
+const char *invoice_line_name(const struct locale *locale, const struct invoice_line *l);
+const char *invoice_exemption(const struct locale *locale, const struct invoice *in);
 
 #endif

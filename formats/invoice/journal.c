@@ -4,7 +4,7 @@
 
 static const struct {
     const char *key;
-    enum bill_word name;
+    const struct translation *name;
 } ACCOUNTS[JOURNAL_ACCOUNTS] = {
     [JOURNAL_BANK] = {"bank", SAY_BANK},
     [JOURNAL_MEMBERS] = {"members", SAY_MEMBERS},
@@ -18,7 +18,7 @@ static const struct {
 };
 
 static const struct sheet_column COLUMNS[] = {
-    {SAY_ENTRY, SHEET_COUNT},       {SAY_DATE, SHEET_DATE},          {SAY_DOCUMENT, SHEET_TEXT},
+    {SAY_ENTRY, SHEET_COUNT},       {LABEL_DATE, SHEET_DATE},        {SAY_DOCUMENT, SHEET_TEXT},
     {SAY_ACCOUNT_NAME, SHEET_TEXT}, {SAY_ACCOUNT_TITLE, SHEET_TEXT}, {SAY_PARTY, SHEET_TEXT},
     {SAY_NAME, SHEET_TEXT},         {SAY_DESCRIPTION, SHEET_TEXT},   {SAY_DEBIT, SHEET_EUR},
     {SAY_CREDIT, SHEET_EUR},        {SAY_RATE, SHEET_RATE},
@@ -31,7 +31,7 @@ struct entry {
 
 struct writer {
     const struct journal *journal;
-    const struct voice *voice;
+    const struct locale *locale;
     struct sheet sheet;
     const struct journal_payment *head;
     int64_t number;
@@ -50,12 +50,12 @@ static void post(struct writer *w, enum journal_account account, int64_t cents, 
     if (cents == 0) {
         return;
     }
-    SHEET_ROW(w->voice, &w->sheet, sheet_number(w->number), sheet_number(w->head->day),
-              sheet_text(w->head->reference),
-              sheet_text(number == NULL ? ACCOUNTS[account].key : number),
-              sheet_text(voice_word(w->voice, ACCOUNTS[account].name)), sheet_text(w->head->party),
-              sheet_text(w->head->name), sheet_text(text), sheet_number(cents > 0 ? cents : 0),
-              sheet_number(cents < 0 ? -cents : 0), sheet_number(rate));
+    SHEET_ROW(
+        w->locale, &w->sheet, sheet_number(w->number), sheet_number(w->head->day),
+        sheet_text(w->head->reference), sheet_text(number == NULL ? ACCOUNTS[account].key : number),
+        sheet_text(locale_word(w->locale, ACCOUNTS[account].name)), sheet_text(w->head->party),
+        sheet_text(w->head->name), sheet_text(text), sheet_number(cents > 0 ? cents : 0),
+        sheet_number(cents < 0 ? -cents : 0), sheet_number(rate));
 }
 
 static void post_invoice(struct writer *w, const struct invoice *in)
@@ -65,29 +65,30 @@ static void post_invoice(struct writer *w, const struct invoice *in)
                                                                [ITEM_ENERGY_FEE] = JOURNAL_FEES,
                                                                [ITEM_FIXED_FEE] = JOURNAL_FEES,
                                                                [ITEM_CHARGE] = JOURNAL_CHARGES};
-    const struct voice *v = w->voice;
-    const struct invoice_rates rates = invoice_rates(v->arena, in);
+    const struct locale *locale = w->locale;
+    const struct invoice_rates rates = invoice_rates(locale->arena, in);
     const int64_t sign = in->self_billed ? 1 : -1;
-    post(w, JOURNAL_MEMBERS, -sign * (in->net + in->tax), invoice_kind(v, in), BILL_UNKNOWN);
+    post(w, JOURNAL_MEMBERS, -sign * (in->net + in->tax), invoice_kind(locale, in), FIGURE_UNKNOWN);
     for (size_t i = 0; i < in->line_count; i++) {
         const struct invoice_line *l = &in->lines[i];
-        const char *name = invoice_line_name(v, l);
+        const char *name = invoice_line_name(locale, l);
         post(w, in->self_billed ? JOURNAL_PURCHASES : INCOME[l->item], sign * l->net,
-             l->reverse ? arena_printf(v->arena, "%s (%s)", name, voice_word(v, SAY_REVERSE))
-                        : name,
-             l->reverse ? BILL_UNKNOWN : l->rate);
+             l->reverse
+                 ? arena_printf(locale->arena, "%s (%s)", name, locale_word(locale, SAY_REVERSE))
+                 : name,
+             l->reverse ? FIGURE_UNKNOWN : l->rate);
     }
     for (size_t i = 0; i < rates.count; i++) {
         post(w, in->self_billed ? JOURNAL_INPUT_VAT : JOURNAL_OUTPUT_VAT, sign * rates.list[i].tax,
-             voice_word(v, SAY_VAT), rates.list[i].rate);
+             locale_word(locale, SAY_VAT), rates.list[i].rate);
     }
 }
 
 static void post_payment(struct writer *w, const struct journal_payment *p)
 {
-    const char *text = voice_word(w->voice, p->cents > 0 ? SAY_MONEY_IN : SAY_MONEY_OUT);
-    post(w, JOURNAL_BANK, p->cents, text, BILL_UNKNOWN);
-    post(w, p->is_vat ? JOURNAL_VAT_PAID : JOURNAL_MEMBERS, -p->cents, text, BILL_UNKNOWN);
+    const char *text = locale_word(w->locale, p->cents > 0 ? SAY_MONEY_IN : SAY_MONEY_OUT);
+    post(w, JOURNAL_BANK, p->cents, text, FIGURE_UNKNOWN);
+    post(w, p->is_vat ? JOURNAL_VAT_PAID : JOURNAL_MEMBERS, -p->cents, text, FIGURE_UNKNOWN);
 }
 
 static int by_date(const void *left, const void *right)
@@ -101,14 +102,14 @@ static int by_date(const void *left, const void *right)
     return invoices_first != 0 ? invoices_first : strverscmp(a->head.reference, b->head.reference);
 }
 
-struct sheet journal_sheet(const struct journal *j, const struct voice *v)
+struct sheet journal_sheet(const struct journal *j, const struct locale *locale)
 {
     struct writer w = {
         .journal = j,
-        .voice = v,
+        .locale = locale,
         .sheet = {SAY_JOURNAL, COLUMNS, .column_count = sizeof COLUMNS / sizeof *COLUMNS}};
     struct entry *entries =
-        arena_new(v->arena, j->invoice_count + j->payment_count + 1, sizeof *entries);
+        arena_new(locale->arena, j->invoice_count + j->payment_count + 1, sizeof *entries);
     size_t count = 0;
     for (size_t i = 0; i < j->invoice_count; i++) {
         const struct invoice *in = &j->invoices[i];

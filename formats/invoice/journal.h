@@ -35,7 +35,7 @@ struct journal {
 /* "output-vat". */
 const char *journal_account_key(enum journal_account account);
 
-/* Ordered by date and document, in the voice's arena. */
-struct sheet journal_sheet(const struct journal *j, const struct voice *v);
+/* Ordered by date and document, in the locale's arena. */
+struct sheet journal_sheet(const struct journal *j, const struct locale *locale);
 
 #endif

@@ -4,7 +4,7 @@
 
 #include "formats/invoice/invoice.h"
 
-/* Includes the e-invoice if factur_x_possible. Allocates in the voice's arena. */
-void invoice_letter(const struct invoice *in, const struct voice *v, struct document *ret);
+/* Includes the e-invoice if factur_x_possible. Allocates in the locale's arena. */
+void invoice_letter(const struct invoice *in, const struct locale *locale, struct document *ret);
 
 #endif

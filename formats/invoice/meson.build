@@ -1,6 +1,6 @@
 invoice_lib = static_library(
   'invoice',
   files('factur_x.c', 'invoice.c', 'journal.c', 'letter.c', 'register.c'),
-  dependencies: document_dep,
+  dependencies: [bill_dep, document_dep],
 )
-invoice_dep = declare_dependency(link_with: invoice_lib, dependencies: document_dep)
+invoice_dep = declare_dependency(link_with: invoice_lib, dependencies: [bill_dep, document_dep])

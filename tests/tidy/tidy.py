@@ -33,7 +33,7 @@ FOREIGN = {
     r"jansson\.h": ["cli/", "clients/", "backup/", "gateway/", "formats/list/", "tests/",
                     "formats/ballot/options.h"],
     r"expat\.h": ["formats/meter/", "tests/"],
-    r"zip\.h": ["formats/meter/", "formats/bill/xlsx.c", "tests/"],
+    r"zip\.h": ["formats/meter/", "formats/text/xlsx.c", "tests/"],
     r"(cairo.*|pango/.*|qpdf/.*|glib|lcms2)\.h": ["formats/document/pdf_"],
     r"qrencode\.h": ["formats/document/"],
     r"cmocka\.h": ["tests/"],

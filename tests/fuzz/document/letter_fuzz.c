@@ -27,8 +27,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                                .country = text,
                                .email = mail_address_valid(text) ? text : from.email,
                                .iban = text};
-    const struct payment payment = {.cents = 1, .due = BILL_NO_DAY, .reference = text};
-    document_init(&d, &(struct voice){RULES_ENGLISH, &a}, &from, &to);
+    const struct payment payment = {.cents = 1, .due = NO_DAY, .reference = text};
+    document_init(&d, &(struct locale){RULES_ENGLISH, &a}, &from, &to);
     document_title(&d, text);
     payment_put_transfer(&d, &payment);
     payment_put_debit(&d, &payment);

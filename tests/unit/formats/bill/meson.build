@@ -1,4 +1,4 @@
-foreach name : ['compose', 'render', 'voice']
+foreach name : ['compose', 'render', 'text']
   test(
     'bill_' + name,
     executable('bill_' + name + '_test', name + '_test.c', dependencies: [bill_dep, cmocka_dep]),

@@ -3,8 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "formats/bill/csv.h"
 #include "formats/bill/html.h"
+#include "formats/bill/sheets.h"
+#include "formats/text/csv.h"
 #include "tests/unit/formats/bill/sample.h"
 
 enum { TEXT_MAX = 1 << 20 };
@@ -61,8 +62,8 @@ static const char *page(struct rendering *r, const struct bill_member *one)
 static const char *lines(struct rendering *r)
 {
     struct sheet sheets[SHEETS];
-    sheets_make(&r->markup.voice, &r->month, sheets);
-    csv_put(&r->markup.voice, &sheets[SHEET_LINES], &r->out);
+    sheets_make(&r->markup.locale, &r->month, sheets);
+    csv_put(&r->markup.locale, &sheets[SHEET_LINES], &r->out);
     return taken(r);
 }
 

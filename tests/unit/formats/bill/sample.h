@@ -53,9 +53,9 @@ static inline void sample_person(struct bill_month *m, const char *party, const 
 /* from_p1: what p1 has supplied, as it stands. */
 static inline struct bill_member *sample_month(struct bill_month *m, int64_t from_p1)
 {
-    struct bill_line fee = sample_line("pmo", 1, BILL_UNKNOWN, 200, 40);
+    struct bill_line fee = sample_line("pmo", 1, FIGURE_UNKNOWN, 200, 40);
     fee.kind = BILL_FEE;
-    fee.price = BILL_UNKNOWN;
+    fee.price = FIGURE_UNKNOWN;
     fee.fixed = true;
     bill_init(m, JULY);
     m->contract = "energy.bill";

@@ -1,4 +1,4 @@
-#include "formats/bill/markup.h"
+#include "formats/text/markup.h"
 
 #include "base/require.h"
 
@@ -21,7 +21,7 @@ void markup_put(const struct markup *k, const char *form, const char *const *tex
     for (const char *sign; (sign = strchr(form, '@')) != NULL; form = sign + 1) {
         require(*texts != NULL);
         buf_put(k->out, form, (size_t)(sign - form));
-        put_escaped(k->out, voice_plain(k->voice.arena, *texts++));
+        put_escaped(k->out, locale_plain(k->locale.arena, *texts++));
     }
     require(*texts == NULL);
     buf_put_text(k->out, form);

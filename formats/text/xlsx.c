@@ -1,11 +1,11 @@
-#include "formats/bill/xlsx.h"
+#include "formats/text/xlsx.h"
 
 #include <assert.h>
 #include <zip.h>
 
 #include "base/require.h"
 #include "base/utf8.h"
-#include "formats/bill/markup.h"
+#include "formats/text/markup.h"
 
 #define XML "<?xml version=\"1.0\" encoding=\"UTF-8\" standalone=\"yes\"?>\n"
 #define SCHEMAS "http://schemas.openxmlformats.org/"
@@ -59,12 +59,12 @@ static void put_styles(struct buf *out)
 /* _x000D_ would be read as a character (ECMA-376 part 1, 22.9.2.19), so its sign is spelled so. */
 static void put_text(const struct markup *k, const char *given)
 {
-    const char *text = voice_plain(k->voice.arena, given);
+    const char *text = locale_plain(k->locale.arena, given);
     buf_put_text(k->out, " t=\"inlineStr\"><is><t xml:space=\"preserve\">");
     for (const char *sign; (sign = strstr(text, "_x")) != NULL; text = sign + 1) {
         const bool escape = strspn(sign + 2, "0123456789abcdefABCDEF") == 4 && sign[6] == '_';
         PUT(k, escape ? "@_x005F_" : "@_",
-            arena_text(k->voice.arena, bytes_of(text, (size_t)(sign - text))));
+            arena_text(k->locale.arena, bytes_of(text, (size_t)(sign - text))));
     }
     PUT(k, "@</t></is></c>", text);
 }
@@ -76,10 +76,10 @@ static void put_row(const struct markup *k, const struct sheet *s, const struct 
     for (size_t i = 0; i < s->column_count; i++) {
         const struct sheet_cell *cell = &row->cells[i];
         const enum sheet_type type = s->columns[i].type;
-        if (cell->number != BILL_UNKNOWN) {
+        if (cell->number != FIGURE_UNKNOWN) {
             const int64_t number = cell->number + (type == SHEET_DATE ? DAY_OF_1970 : 0);
             buf_printf(k->out, "<c r=\"%c%zu\" s=\"%d\"><v>%s</v></c>", (int)('A' + i), line,
-                       (int)type, voice_digits(k->voice.arena, number, sheet_decimals(type), 0));
+                       (int)type, locale_digits(k->locale.arena, number, sheet_decimals(type), 0));
         } else if (cell->text[0] != '\0') {
             buf_printf(k->out, "<c r=\"%c%zu\"", (int)('A' + i), line);
             put_text(k, cell->text);
@@ -88,10 +88,10 @@ static void put_row(const struct markup *k, const struct sheet *s, const struct 
     buf_put_text(k->out, "</row>\n");
 }
 
-static size_t width_of(const struct voice *v, const struct sheet *s, size_t column)
+static size_t width_of(const struct locale *locale, const struct sheet *s, size_t column)
 {
     const size_t filter = 2; /* room for its button */
-    size_t width = utf8_count(bytes_text(sheet_heading(v, &s->columns[column]))) + filter;
+    size_t width = utf8_count(bytes_text(sheet_heading(locale, &s->columns[column]))) + filter;
     for (const struct sheet_row *row = s->first; row != NULL; row = row->next) {
         const size_t size = strlen(row->cells[column].text);
         width = size > width ? size : width;
@@ -109,12 +109,12 @@ static void put_sheet(const struct markup *k, const struct sheet *s)
                              "</sheetViews><cols>");
     for (size_t i = 0; i < s->column_count; i++) {
         buf_printf(k->out, "<col min=\"%zu\" max=\"%zu\" width=\"%zu\" customWidth=\"1\"/>", i + 1,
-                   i + 1, width_of(&k->voice, s, i) + 2);
+                   i + 1, width_of(&k->locale, s, i) + 2);
     }
     buf_put_text(k->out, "</cols><sheetData>\n<row r=\"1\">");
     for (size_t i = 0; i < s->column_count; i++) {
         buf_printf(k->out, "<c r=\"%c1\" s=\"%d\"", (int)('A' + i), STYLE_HEADING);
-        put_text(k, sheet_heading(&k->voice, &s->columns[i]));
+        put_text(k, sheet_heading(&k->locale, &s->columns[i]));
     }
     buf_put_text(k->out, "</row>\n");
     for (const struct sheet_row *row = s->first; row != NULL; row = row->next) {
@@ -149,7 +149,7 @@ static void put_workbook(const struct markup *k, const struct sheet *sheets, siz
     buf_put_text(k->out, XML "<workbook xmlns=\"" MAIN "\" xmlns:r=\"" RELATION "\">"
                              "<bookViews><workbookView/></bookViews><sheets>");
     for (size_t i = 0; i < count; i++) {
-        PUT(k, "<sheet name=\"@\"", voice_word(&k->voice, sheets[i].name));
+        PUT(k, "<sheet name=\"@\"", locale_word(&k->locale, sheets[i].name));
         buf_printf(k->out, " sheetId=\"%zu\" r:id=\"rId%zu\"/>", i + 1, i + 1);
     }
     buf_put_text(k->out, "</sheets></workbook>");
@@ -178,7 +178,7 @@ static bool add_part(zip_t *zip, const struct markup *k, const char *name)
     if (k->out->overflow) {
         return false;
     }
-    const struct bytes kept = arena_copy(k->voice.arena, buf_bytes(k->out));
+    const struct bytes kept = arena_copy(k->locale.arena, buf_bytes(k->out));
     zip_source_t *source = zip_source_buffer(zip, kept.data, kept.size, 0);
     const zip_int64_t index = source == NULL ? -1 : zip_file_add(zip, name, source, 0);
     buf_clear(k->out);
@@ -190,10 +190,11 @@ static bool add_part(zip_t *zip, const struct markup *k, const char *name)
            zip_set_file_compression(zip, (zip_uint64_t)index, ZIP_CM_DEFLATE, 6) == 0;
 }
 
-static bool add_parts(zip_t *zip, const struct voice *v, const struct sheet *sheets, size_t count)
+static bool add_parts(zip_t *zip, const struct locale *locale, const struct sheet *sheets,
+                      size_t count)
 {
     struct buf part;
-    const struct markup k = {*v, &part};
+    const struct markup k = {*locale, &part};
     buf_init(&part, PART_MAX);
     put_types(&part, count);
     bool good = add_part(zip, &k, "[Content_Types].xml");
@@ -208,7 +209,7 @@ static bool add_parts(zip_t *zip, const struct voice *v, const struct sheet *she
     good = good && add_part(zip, &k, "xl/styles.xml");
     for (size_t i = 0; good && i < count; i++) {
         put_sheet(&k, &sheets[i]);
-        good = add_part(zip, &k, arena_printf(v->arena, "xl/worksheets/sheet%zu.xml", i + 1));
+        good = add_part(zip, &k, arena_printf(locale->arena, "xl/worksheets/sheet%zu.xml", i + 1));
     }
     buf_done(&part);
     return good;
@@ -227,7 +228,7 @@ static bool copy_out(zip_source_t *file, struct buf *out)
     return zip_source_close(file) == 0 && size == 0;
 }
 
-err xlsx_put(const struct voice *v, const struct sheet *sheets, size_t count, struct buf *out,
+err xlsx_put(const struct locale *locale, const struct sheet *sheets, size_t count, struct buf *out,
              struct errtext *reterr)
 {
     zip_source_t *file = zip_source_buffer_create(NULL, 0, 0, NULL);
@@ -238,7 +239,7 @@ err xlsx_put(const struct voice *v, const struct sheet *sheets, size_t count, st
         return err_fail(reterr, ERR_IO, "no workbook can be begun");
     }
     zip_source_keep(file); /* beyond the archive's end */
-    if (!add_parts(zip, v, sheets, count) || zip_close(zip) < 0) {
+    if (!add_parts(zip, locale, sheets, count) || zip_close(zip) < 0) {
         e = err_fail(reterr, ERR_IO, "the workbook cannot be made: %s", zip_strerror(zip));
         zip_discard(zip);
     } else if (!copy_out(file, out)) {

@@ -1,14 +1,14 @@
 /* Tables as a workbook (ECMA-376): numbers are numbers, days are dates, and a text is never a
  * formula. The same tables give the same bytes. */
-#ifndef FORMATS_BILL_XLSX_H
-#define FORMATS_BILL_XLSX_H
+#ifndef FORMATS_TEXT_XLSX_H
+#define FORMATS_TEXT_XLSX_H
 
 #include "base/buf.h"
 #include "base/err.h"
-#include "formats/bill/sheets.h"
+#include "formats/text/spreadsheet.h"
 
 /* Appends the file. LIMIT: it is larger than `out` may be; IO: libzip has failed. */
-err xlsx_put(const struct voice *v, const struct sheet *sheets, size_t count, struct buf *out,
+err xlsx_put(const struct locale *locale, const struct sheet *sheets, size_t count, struct buf *out,
              struct errtext *reterr) ERR_MUST_USE;
 
 #endif

@@ -1,16 +1,16 @@
 /* HTML and XML are written here alone, so that no text of a user becomes markup. */
-#ifndef FORMATS_BILL_MARKUP_H
-#define FORMATS_BILL_MARKUP_H
+#ifndef FORMATS_TEXT_MARKUP_H
+#define FORMATS_TEXT_MARKUP_H
 
 #include "base/buf.h"
-#include "formats/bill/voice.h"
+#include "formats/text/locale.h"
 
 struct markup {
-    struct voice voice;
+    struct locale locale;
     struct buf *out;
 };
 
-/* Appends the form, with the next text for each '@': plain (voice_plain) and escaped, so that it
+/* Appends the form, with the next text for each '@': plain (locale_plain) and escaped, so that it
  * can stand between tags or in double quotes. There are as many texts as signs. */
 void markup_put(const struct markup *k, const char *form, const char *const *texts);
 #define PUT(k, form, ...) markup_put(k, form, (const char *const[]){__VA_ARGS__, NULL})

@@ -1,10 +1,10 @@
-#include "formats/bill/csv.h"
+#include "formats/text/csv.h"
 
 #include "rules/model/civil.h"
 
 void csv_put_text(struct arena *a, const char *given, struct buf *out)
 {
-    const char *text = voice_plain(a, given);
+    const char *text = locale_plain(a, given);
     const bool quoted = text[strcspn(text, "\",;\n")] != '\0';
     const char first = text[strspn(text, " \n")];
     buf_put_text(out, quoted ? "\"" : "");
@@ -16,7 +16,8 @@ void csv_put_text(struct arena *a, const char *given, struct buf *out)
     buf_put_text(out, quoted ? "\"" : "");
 }
 
-static void put_number(const struct voice *v, enum sheet_type type, int64_t number, struct buf *out)
+static void put_number(const struct locale *locale, enum sheet_type type, int64_t number,
+                       struct buf *out)
 {
     char day[CIVIL_DATE_TEXT_MAX];
     if (type == SHEET_DATE) {
@@ -24,28 +25,28 @@ static void put_number(const struct voice *v, enum sheet_type type, int64_t numb
         return;
     }
     const bool rate = type == SHEET_RATE;
-    const unsigned decimals = rate ? BILL_RATE_DECIMALS : sheet_decimals(type);
-    for (const char *c = voice_digits(v->arena, number, decimals, rate ? 0 : decimals); *c != '\0';
-         c++) {
-        buf_put_u8(out, (uint8_t)(*c == '.' && v->language != RULES_ENGLISH ? ',' : *c));
+    const unsigned decimals = rate ? RATE_DECIMALS : sheet_decimals(type);
+    for (const char *c = locale_digits(locale->arena, number, decimals, rate ? 0 : decimals);
+         *c != '\0'; c++) {
+        buf_put_u8(out, (uint8_t)(*c == '.' && locale->language != RULES_ENGLISH ? ',' : *c));
     }
     buf_put_text(out, rate ? "%" : "");
 }
 
-void csv_put(const struct voice *v, const struct sheet *s, struct buf *out)
+void csv_put(const struct locale *locale, const struct sheet *s, struct buf *out)
 {
-    const char *between = v->language == RULES_ENGLISH ? "," : ";";
+    const char *between = locale->language == RULES_ENGLISH ? "," : ";";
     buf_put_text(out, "\xef\xbb\xbf");
     for (size_t i = 0; i < s->column_count; i++) {
-        csv_put_text(v->arena, sheet_heading(v, &s->columns[i]), out);
+        csv_put_text(locale->arena, sheet_heading(locale, &s->columns[i]), out);
         buf_put_text(out, i + 1 < s->column_count ? between : "\r\n");
     }
     for (const struct sheet_row *row = s->first; row != NULL; row = row->next) {
         for (size_t i = 0; i < s->column_count; i++) {
-            if (row->cells[i].number == BILL_UNKNOWN) {
-                csv_put_text(v->arena, row->cells[i].text, out);
+            if (row->cells[i].number == FIGURE_UNKNOWN) {
+                csv_put_text(locale->arena, row->cells[i].text, out);
             } else {
-                put_number(v, s->columns[i].type, row->cells[i].number, out);
+                put_number(locale, s->columns[i].type, row->cells[i].number, out);
             }
             buf_put_text(out, i + 1 < s->column_count ? between : "\r\n");
         }
