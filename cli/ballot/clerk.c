@@ -4,7 +4,7 @@
 
 #include "cli/billing/bill_source.h"
 #include "cli/common/contract_zone.h"
-#include "cli/common/meter_options.h"
+#include "cli/common/findings_report.h"
 #include "formats/ballot/code.h"
 #include "formats/ballot/options.h"
 

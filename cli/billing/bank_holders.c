@@ -4,7 +4,7 @@
 
 #include "base/mem.h"
 #include "base/name.h"
-#include "cli/common/meter_options.h"
+#include "cli/common/findings_report.h"
 #include "rules/rules.h"
 
 static void fault(struct findings *f, const struct person *p, enum people_column c, const char *why)

@@ -10,7 +10,7 @@
 #include "clients/core/rows.h"
 #include "clients/core/state_cache.h"
 #include "crypto/random.h"
-#include "formats/meter/decimal.h"
+#include "formats/table/decimal.h"
 #include "rules/host/intake.h"
 #include "rules/model/civil.h"
 

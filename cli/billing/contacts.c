@@ -1,6 +1,6 @@
 #include "cli/billing/contacts.h"
 
-#include "formats/meter/words.h"
+#include "formats/table/words.h"
 
 bool contacts_language(const char *cell, enum rules_language *ret)
 {

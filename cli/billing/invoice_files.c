@@ -4,7 +4,7 @@
 
 #include "cli/billing/bill_files.h"
 #include "cli/billing/invoice_checks.h"
-#include "cli/common/document_output.h"
+#include "cli/letters/document_output.h"
 #include "formats/document/html.h"
 #include "formats/invoice/letter.h"
 #include "formats/invoice/register.h"

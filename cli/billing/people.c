@@ -11,7 +11,7 @@
 
 #define PEOPLE_ARENA ((size_t)2 << 30)
 
-/* Folded (formats/meter/words.h). Of each column the English ones, then the others. */
+/* Folded (formats/table/words.h). Of each column the English ones, then the others. */
 static const char *const HEADINGS[PEOPLE_COLUMNS][2] = {
     [PEOPLE_PARTY] = {"party|member|who", "partie|membre|partei|mitglied|partij|lid"},
     [PEOPLE_NAME] = {"name", "nom|naam"},

@@ -4,7 +4,7 @@
 #define CLI_BILLING_PEOPLE_PARTS_H
 
 #include "cli/billing/people.h"
-#include "formats/meter/table.h"
+#include "formats/table/table.h"
 
 enum people_part {
     PART_FIRST_NAME,

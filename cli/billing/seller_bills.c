@@ -5,8 +5,8 @@
 #include "cli/billing/contacts.h"
 #include "cli/billing/invoice_files.h"
 #include "cli/common/show.h"
+#include "cli/import/member_points.h"
 #include "formats/bill/text.h"
-#include "formats/list/member_points.h"
 
 enum { NAMED_MAX = 5 };
 enum notice { NOTICE_OPEN, NOTICE_CORRECTED, NOTICE_GAPS, NOTICE_UNCOMPARED, NOTICES };

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "cli/billing/bank_mapping.h"
-#include "cli/common/meter_options.h"
+#include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 #include "formats/bank/csv.h"
 

@@ -11,9 +11,9 @@
 #include "cli/billing/invoice_checks.h"
 #include "cli/billing/invoice_files.h"
 #include "cli/billing/seller_bills.h"
+#include "cli/common/findings_report.h"
 #include "cli/common/i18n.h"
 #include "cli/common/law.h"
-#include "cli/common/meter_options.h"
 #include "cli/common/show.h"
 #include "rules/model/civil.h"
 

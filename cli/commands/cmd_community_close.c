@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "cli/billing/seller.h"
-#include "cli/common/meter_options.h"
+#include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
 #include "cli/import/list_import.h"

@@ -5,12 +5,12 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "cli/authoring/prompt.h"
+#include "cli/common/keygen.h"
 #include "cli/common/passphrase.h"
 #include "cli/common/person_profile.h"
 #include "cli/common/profile_options.h"
+#include "cli/common/prompt.h"
 #include "cli/common/show.h"
-#include "cli/genesis/keygen.h"
 #include "cli/governance/provenance_show.h"
 #include "cli/governance/templates.h"
 #include "crypto/keyfile.h"

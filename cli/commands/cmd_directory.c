@@ -10,7 +10,7 @@
 #include "base/name.h"
 #include "cli/billing/contacts.h"
 #include "cli/billing/counterparties.h"
-#include "cli/common/meter_options.h"
+#include "cli/common/findings_report.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
 #include "formats/bank/sepa.h"

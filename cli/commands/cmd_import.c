@@ -6,12 +6,12 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cli/common/meter_options.h"
 #include "cli/common/pipeline.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/import/import.h"
 #include "cli/import/mapping_file.h"
+#include "cli/import/meter_options.h"
 #include "cli/import/operator_shares.h"
 #include "rules/model/civil.h"
 

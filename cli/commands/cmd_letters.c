@@ -6,8 +6,8 @@
 
 #include "cli/billing/contacts.h"
 #include "cli/common/contract_zone.h"
+#include "cli/common/findings_report.h"
 #include "cli/common/i18n.h"
-#include "cli/common/meter_options.h"
 #include "cli/common/show.h"
 #include "cli/letters/invitation.h"
 #include "cli/letters/letters.h"

@@ -6,11 +6,11 @@
 #include <sys/stat.h>
 
 #include "cli/billing/bank_holders.h"
-#include "cli/common/meter_options.h"
+#include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
 #include "cli/import/member_list.h"
-#include "formats/list/member_points.h"
+#include "cli/import/member_points.h"
 
 enum { PREVIEW_ROWS = 10 };
 

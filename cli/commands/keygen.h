@@ -3,7 +3,7 @@
 #define CLI_COMMANDS_KEYGEN_H
 
 #include "cli/common/command.h"
-#include "cli/genesis/keygen.h"
+#include "cli/common/keygen.h"
 
 /* Honours --force, and prints each file as "WHAT: PATH" or as a line of JSON. */
 struct keygen keygen_given(const struct given *g);

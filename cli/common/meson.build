@@ -9,3 +9,32 @@ configure_file(
     'FALLBACK_SOURCE_SHA256': '"@0@"'.format(import('fs').hash(fallback_source, 'sha256')),
   },
 )
+cli_system_deps = []
+cli_args = [
+  '-DCONCORDAT_CONTRACTS="@0@"'.format(get_option('prefix') / share_dir / 'contracts'),
+]
+# Editing and history in `rules try`; without it the terminal's own line editing is all.
+edit_dep = dependency('libedit', required: false)
+if edit_dep.found()
+  cli_system_deps += edit_dep
+  cli_args += '-DHAVE_LIBEDIT'
+endif
+cli_system_deps += dependency('p11-kit-1', include_type: 'system')
+cli_common_deps = [
+  client_dep, list_dep, template_dep, cli_system_deps, declare_dependency(sources: cli_catalog),
+]
+cli_common_dep = declare_dependency(
+  link_with: static_library(
+    'cli_common',
+    files(
+      'alias.c', 'command.c', 'contract_zone.c', 'events.c', 'fallback.c', 'findings_report.c',
+      'i18n.c', 'key_source.c', 'keygen.c', 'law.c', 'measures.c', 'passphrase.c',
+      'person_profile.c', 'pipeline.c', 'pkcs11_key.c', 'pkcs11_token.c', 'policy_file.c',
+      'policy_show.c', 'profile_options.c', 'prompt.c', 'proofs.c', 'query_options.c',
+      'session.c', 'show.c', 'unsigned.c',
+    ),
+    c_args: cli_args,
+    dependencies: cli_common_deps,
+  ),
+  dependencies: cli_common_deps,
+)

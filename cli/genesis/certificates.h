@@ -2,7 +2,7 @@
 #ifndef CLI_GENESIS_CERTIFICATES_H
 #define CLI_GENESIS_CERTIFICATES_H
 
-#include "cli/genesis/keygen.h"
+#include "cli/common/keygen.h"
 #include "crypto/cert.h"
 
 enum { CERTIFICATE_DAYS = 825, CERTIFICATE_DAYS_MAX = 3650 };

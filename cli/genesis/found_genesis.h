@@ -3,8 +3,8 @@
 #ifndef CLI_GENESIS_FOUND_GENESIS_H
 #define CLI_GENESIS_FOUND_GENESIS_H
 
+#include "cli/common/keygen.h"
 #include "cli/genesis/founder.h"
-#include "cli/genesis/keygen.h"
 
 struct found_join {
     struct text_list founders, contracts; /* paths */

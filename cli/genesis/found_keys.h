@@ -2,8 +2,8 @@
 #ifndef CLI_GENESIS_FOUND_KEYS_H
 #define CLI_GENESIS_FOUND_KEYS_H
 
+#include "cli/common/keygen.h"
 #include "cli/genesis/founder.h"
-#include "cli/genesis/keygen.h"
 
 struct found_keys {
     struct keygen keygen;

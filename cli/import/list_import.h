@@ -8,7 +8,7 @@
 #include <jansson.h>
 
 #include "cli/common/law.h"
-#include "formats/meter/findings.h"
+#include "formats/table/findings.h"
 #include "proto/envelope.h"
 #include "rules/host/intake.h"
 

@@ -5,9 +5,9 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "cli/common/meter_options.h"
 #include "cli/common/proofs.h"
 #include "cli/common/show.h"
+#include "cli/import/meter_options.h"
 #include "formats/config/config_file.h"
 
 /* --without is not among them: a missing member must be confirmed each time. */

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "cli/common/meter_options.h"
+#include "cli/common/findings_report.h"
 #include "formats/meter/curve.h"
 #include "rules/host/lookup.h"
 #include "rules/model/civil.h"

@@ -4,7 +4,7 @@
 
 #include "cli/billing/people.h"
 #include "cli/common/command.h"
-#include "cli/common/document_output.h"
+#include "cli/letters/document_output.h"
 
 #define LETTER_OPTIONS                                                                             \
     {"pdf", "FILE", "write the letters to one PDF file for printing", false},                      \

@@ -1,7 +1,7 @@
 #include "cli/letters/letters.h"
 
 #include "cli/billing/contacts.h"
-#include "cli/common/document_output.h"
+#include "cli/letters/document_output.h"
 #include "clients/core/rows.h"
 
 bool letters_selected(const struct given *g, const char *party)

@@ -4,7 +4,7 @@
 
 #include <jansson.h>
 
-#include "formats/meter/findings.h"
+#include "formats/table/findings.h"
 
 struct ballot_sheet {
     const char *path;

@@ -11,7 +11,7 @@
 #include "formats/bank/camt_xml.h"
 #include "formats/bank/csv.h"
 #include "formats/bank/mt940.h"
-#include "formats/meter/archive.h"
+#include "formats/table/archive.h"
 #include "rules/model/civil.h"
 
 enum {

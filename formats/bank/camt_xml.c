@@ -5,7 +5,7 @@
 
 #include "base/mem.h"
 #include "formats/bank/statement.h"
-#include "formats/meter/decimal.h"
+#include "formats/table/decimal.h"
 #include "rules/model/civil.h"
 
 enum { NAME_CHARS_MAX = 31 };

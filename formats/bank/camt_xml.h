@@ -3,7 +3,7 @@
 #define FORMATS_BANK_CAMT_XML_H
 
 #include "formats/bank/camt.h"
-#include "formats/meter/xml.h"
+#include "formats/table/xml.h"
 
 struct camt_xml;
 

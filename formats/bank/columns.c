@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "formats/bank/statement.h"
-#include "formats/meter/table.h"
+#include "formats/table/table.h"
 
 /* Folded headings in English, German, French and Dutch, the most specific first. */
 static const struct {

@@ -2,7 +2,7 @@
 #ifndef FORMATS_BANK_COLUMNS_H
 #define FORMATS_BANK_COLUMNS_H
 
-#include "formats/meter/words.h"
+#include "formats/table/words.h"
 
 struct cell;
 

@@ -6,9 +6,9 @@
 
 #include "formats/bank/columns.h"
 #include "formats/bank/statement.h"
-#include "formats/meter/moment.h"
-#include "formats/meter/number.h"
-#include "formats/meter/workbook.h"
+#include "formats/table/moment.h"
+#include "formats/table/number.h"
+#include "formats/table/workbook.h"
 
 enum { DAY_S = 86400 };
 

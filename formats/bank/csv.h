@@ -3,7 +3,7 @@
 #define FORMATS_BANK_CSV_H
 
 #include "formats/bank/camt.h"
-#include "formats/meter/source.h"
+#include "formats/table/source.h"
 
 enum { CSV_TITLE_ROWS_MAX = 50 }; /* above the header */
 

@@ -1,5 +1,5 @@
-# meter/ lends the readers of XML, ZIP and tables, rules/ the calendar.
-bank_deps = [meter_dep, crypto_dep]
+# table/ provides the readers of XML, ZIP and tables, rules/ the calendar.
+bank_deps = [table_dep, crypto_dep]
 bank_lib = static_library(
   'bank',
   files(

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "formats/bank/statement.h"
-#include "formats/meter/words.h"
+#include "formats/table/words.h"
 #include "rules/model/civil.h"
 
 enum { LINE_CHARS = 65, SUBFIELD_CHARS = 27 }; /* at these widths banks wrap within a word */

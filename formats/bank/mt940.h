@@ -3,7 +3,7 @@
 #define FORMATS_BANK_MT940_H
 
 #include "formats/bank/camt.h"
-#include "formats/meter/source.h"
+#include "formats/table/source.h"
 
 enum { MT940_FIELD_MAX = 4096 }; /* bytes; SWIFT allows 390, and some banks twice as many */
 

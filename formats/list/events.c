@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "formats/meter/number.h"
+#include "formats/table/number.h"
 
 enum { METER_DIGITS_MIN = 11 }; /* a German market location; other countries have more */
 

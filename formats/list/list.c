@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "formats/meter/file.h"
+#include "formats/table/table_file.h"
 
 enum { ROWS_STEP = 1024, ALLOCATION_OVERHEAD = 16 };
 

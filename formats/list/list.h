@@ -3,7 +3,7 @@
 #define FORMATS_LIST_LIST_H
 
 #include "base/arena.h"
-#include "formats/meter/layout.h"
+#include "formats/table/row_lookup.h"
 
 enum {
     LIST_BYTES_MAX = 1 << 30, /* in memory: a million people with addresses and accounts */

@@ -5,7 +5,7 @@
 
 #include "crypto/sha256.h"
 #include "formats/list/values.h"
-#include "formats/meter/number.h"
+#include "formats/table/number.h"
 
 /* Too short for a surname, a meter number or an IBAN. */
 enum { NUMBER_BYTES_MAX = 12, NUMBER_LETTERS_MAX = 3 };

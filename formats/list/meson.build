@@ -2,10 +2,10 @@ list_dep = declare_dependency(
   link_with: static_library(
     'list',
     files(
-      'columns.c', 'events.c', 'list.c', 'member_points.c', 'members.c', 'schema.c', 'units.c',
+      'columns.c', 'events.c', 'list.c', 'members.c', 'schema.c', 'units.c',
       'values.c',
     ),
-    dependencies: [meter_dep, crypto_dep, jansson_dep],
+    dependencies: [table_dep, crypto_dep, jansson_dep],
   ),
-  dependencies: [meter_dep, crypto_dep, jansson_dep],
+  dependencies: [table_dep, crypto_dep, jansson_dep],
 )

@@ -3,7 +3,7 @@
 #include <ctype.h>
 #include <stdio.h>
 
-#include "formats/meter/number.h"
+#include "formats/table/number.h"
 
 enum { UNIT_TEXT_SIZE = (2 * STATED_NAME_SIZE) + 16 };
 

@@ -4,7 +4,7 @@
 #define FORMATS_LIST_UNITS_H
 
 #include "formats/list/list.h"
-#include "formats/meter/stated_unit.h"
+#include "formats/table/stated_unit.h"
 
 /* All zero for a value that is not in a column and has no default unit. */
 struct list_unit {

@@ -4,8 +4,8 @@
 #include <stdio.h>
 
 #include "formats/list/members.h"
-#include "formats/meter/moment.h"
-#include "formats/meter/number.h"
+#include "formats/table/moment.h"
+#include "formats/table/number.h"
 
 #define EURO "\xe2\x82\xac"
 

@@ -1,7 +1,7 @@
 #include "formats/meter/document.h"
 
 #include "base/require.h"
-#include "formats/meter/texts.h"
+#include "formats/table/texts.h"
 
 static size_t more_text(void *from, uint8_t *to, size_t size)
 {

@@ -2,9 +2,9 @@
 #ifndef FORMATS_METER_DOCUMENT_H
 #define FORMATS_METER_DOCUMENT_H
 
-#include "formats/meter/source.h"
 #include "formats/meter/take.h"
-#include "formats/meter/xml.h"
+#include "formats/table/source.h"
+#include "formats/table/xml.h"
 
 struct document_format {
     const char *name; /* "SDAT-CH E66" */

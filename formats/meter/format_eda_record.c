@@ -3,8 +3,8 @@
 #include <stdio.h>
 
 #include "formats/meter/document.h"
-#include "formats/meter/texts.h"
-#include "formats/meter/words.h"
+#include "formats/table/texts.h"
+#include "formats/table/words.h"
 #include "rules/model/civil.h"
 
 enum { TEXT_MAX = 80 };

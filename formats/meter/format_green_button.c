@@ -8,7 +8,7 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "formats/meter/document.h"
-#include "formats/meter/texts.h"
+#include "formats/table/texts.h"
 
 enum { LINK_MAX = 512, WORD_MAX = 40, NONE = 0 };
 

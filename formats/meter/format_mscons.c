@@ -5,8 +5,8 @@
 
 #include "base/mem.h"
 #include "formats/meter/document.h"
-#include "formats/meter/texts.h"
 #include "formats/meter/zone.h"
+#include "formats/table/texts.h"
 
 /* A text of 512 characters is the longest element; segments have some hundred. */
 enum { SEGMENT_MAX = 8192, BLOCK_BYTES = 64 << 10, WORD_MAX = 80 };

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "formats/meter/layout.h"
-#include "formats/meter/moment.h"
 #include "formats/meter/quantity.h"
 #include "formats/meter/tabular.h"
+#include "formats/table/moment.h"
 
 enum { ID_DIGITS_MIN = 6, ID_SIZE_MIN = 8 };
 

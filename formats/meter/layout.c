@@ -4,7 +4,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "formats/meter/number.h"
+#include "formats/table/number.h"
 #include "rules/model/civil.h"
 
 table_heading *const TABLE_FORMATS[] = {
@@ -106,36 +106,6 @@ void layout_meter(struct layout *l, struct bytes id)
 {
     free(l->meter_id);
     l->meter_id = copy(id);
-}
-
-struct bytes row_text(const struct row *row, uint32_t column)
-{
-    return column < row->count ? row->cells[column].text : bytes_of(NULL, 0);
-}
-
-static bool one_of(const char *folded, const char *headings)
-{
-    size_t size = strlen(folded);
-    while (size > 0 && headings != NULL) {
-        if (strncmp(headings, folded, size) == 0 &&
-            (headings[size] == '|' || headings[size] == '\0')) {
-            return true;
-        }
-        const char *end = strchr(headings, '|');
-        headings = end == NULL ? NULL : end + 1;
-    }
-    return false;
-}
-
-uint32_t row_find(const struct row *row, const char *headings)
-{
-    char folded[HEADING_MAX];
-    for (uint32_t i = 0; i < row->count; i++) {
-        if (one_of(words_fold(row->cells[i].text, folded), headings)) {
-            return i;
-        }
-    }
-    return NO_COLUMN;
 }
 
 static bool is_digit(char c)

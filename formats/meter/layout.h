@@ -4,10 +4,11 @@
 #ifndef FORMATS_METER_LAYOUT_H
 #define FORMATS_METER_LAYOUT_H
 
-#include "formats/meter/table.h"
-#include "formats/meter/words.h"
+#include "formats/meter/meter.h"
+#include "formats/table/row_lookup.h"
+#include "formats/table/table.h"
+#include "formats/table/words.h"
 
-#define NO_COLUMN UINT32_MAX
 enum { TIME_COLUMNS_MAX = 8 };
 
 struct value_column {
@@ -144,12 +145,6 @@ void layout_other(struct layout *l, uint32_t column, struct bytes heading, bool 
 
 /* The id of the whole table, copied. */
 void layout_meter(struct layout *l, struct bytes id);
-
-/* The column whose folded heading is one of the texts (separated by '|'), or NO_COLUMN. */
-uint32_t row_find(const struct row *row, const char *headings);
-
-/* The cell's text, empty beyond the row's end. */
-struct bytes row_text(const struct row *row, uint32_t column);
 
 /* An id in the file's name: the letters, then so many letters and digits ("AT", 31), or for ""
  * digits alone. Takes it as the table's meter; false: there is none. */

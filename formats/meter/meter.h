@@ -20,6 +20,7 @@
 #include "base/buf.h"
 #include "base/err.h"
 #include "formats/meter/mapping.h"
+#include "formats/table/notation.h"
 
 enum {
     METER_POINTS_MAX = 4096, /* of one call */
@@ -27,10 +28,7 @@ enum {
     METER_QUARTER_S = 900,
 };
 
-enum meter_side { METER_ASK, METER_CONSUMES, METER_PRODUCES };
 enum meter_stamped { METER_STAMPED_ASK, METER_STAMPED_START, METER_STAMPED_END };
-enum meter_dates { METER_DATES_ASK, METER_DATES_DMY, METER_DATES_MDY };
-enum meter_decimal { METER_DECIMAL_ASK, METER_DECIMAL_POINT, METER_DECIMAL_COMMA };
 
 /* A meter that somebody outside the files knows: the organiser's list, or the contract. */
 struct meter_known {

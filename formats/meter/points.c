@@ -3,9 +3,9 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "formats/meter/file.h"
 #include "formats/meter/layout.h"
 #include "formats/meter/take.h"
+#include "formats/table/table_file.h"
 
 struct reading_list {
     struct points_list *list;

@@ -9,7 +9,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "formats/meter/scratch.h"
+#include "formats/table/scratch.h"
 
 enum {
     RUN_RECORDS = 1 << 20,   /* 16 MiB */

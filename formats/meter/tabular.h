@@ -6,9 +6,9 @@
 
 #include "formats/meter/clock.h"
 #include "formats/meter/layout.h"
-#include "formats/meter/moment.h"
-#include "formats/meter/number.h"
 #include "formats/meter/take.h"
+#include "formats/table/moment.h"
+#include "formats/table/number.h"
 
 enum { HEAD_ROWS_MAX = 400, TABULAR_FACTS_MAX = 240, SERIES_MAX = 2 * METER_POINTS_MAX };
 

@@ -2,8 +2,8 @@
 #include <stdio.h>
 
 #include "base/require.h"
-#include "formats/meter/moment.h"
 #include "formats/meter/tabular.h"
+#include "formats/table/moment.h"
 
 enum { DAY_S = 86400, HOUR_S = 3600, CLOCKS_ASKED = 64, ROWS_SURE = 8 };
 

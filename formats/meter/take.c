@@ -6,7 +6,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
-#include "formats/meter/number.h"
+#include "formats/table/number.h"
 
 enum {
     ID_MAX = 80,

@@ -3,10 +3,10 @@
 #define FORMATS_METER_TAKE_H
 
 #include "base/map.h"
-#include "formats/meter/decimal.h"
-#include "formats/meter/findings.h"
 #include "formats/meter/meter.h"
 #include "formats/meter/sorter.h"
+#include "formats/table/decimal.h"
+#include "formats/table/findings.h"
 
 #define TAKE_NO_POINT UINT32_MAX
 #define TAKE_FIRST_S INT64_C(946684800) /* 2000-01-01: nothing is older */

@@ -13,8 +13,8 @@ Report = Callable[[str, int, str], None]
 LAYERS = [
     ["base"],
     ["crypto", "rules", "storage"],
-    ["proto", "net", "formats/config", "formats/meter", "formats/text", "formats/template"],
-    ["ledger", "consensus", "verify", "formats/bank", "formats/list", "formats/bill"],
+    ["proto", "net", "formats/config", "formats/table", "formats/text", "formats/template"],
+    ["ledger", "consensus", "verify", "formats/bank", "formats/list", "formats/bill", "formats/meter"],
     ["server", "audit", "clients/core", "formats/document", "formats/ballot"],
     ["backup", "clients/c", "formats/invoice"],
     ["cli", "gateway"],

@@ -8,7 +8,7 @@
 
 #include "base/require.h"
 #include "base/utf8.h"
-#include "formats/meter/workbook.h"
+#include "formats/table/workbook.h"
 
 #define TYPE "http://schemas.openxmlformats.org/officeDocument/2006/relationships/"
 

@@ -6,7 +6,7 @@
 #include "cli/billing/contacts.h"
 #include "cli/billing/invoice_files.h"
 #include "cli/commands/commands.h"
-#include "cli/common/meter_options.h"
+#include "cli/import/meter_options.h"
 
 #define TEXT(key) json_string_value(json_object_get(j, key))
 #define NUMBER(key) json_integer_value(json_object_get(j, key))

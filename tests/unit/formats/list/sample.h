@@ -3,9 +3,9 @@
 #define TESTS_UNIT_FORMATS_LIST_SAMPLE_H
 
 #include "base/require.h"
+#include "cli/import/member_points.h"
 #include "crypto/sha256.h"
 #include "formats/list/events.h"
-#include "formats/list/member_points.h"
 
 static const char SAMPLE[] =
     "rules 1 contract hill version 1 effective 2026-01-01\n"

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "formats/meter/decimal.h"
+#include "formats/table/decimal.h"
 
 static void numbers_become_mwh(void **state)
 {

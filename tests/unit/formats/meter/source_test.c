@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "formats/meter/source.h"
+#include "formats/table/source.h"
 
 static void write_file(char *path, const void *data, size_t size)
 {

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "formats/meter/stated_unit.h"
+#include "formats/table/stated_unit.h"
 
 /* The expected unit, a heading, and the unit and exponent that it states. */
 static const char *const CASES[][3] = {

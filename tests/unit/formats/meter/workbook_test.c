@@ -11,7 +11,7 @@
 #include <zip.h>
 
 #include "formats/meter/meter.h"
-#include "formats/meter/workbook.h"
+#include "formats/table/workbook.h"
 
 struct part {
     const char *name, *text;

@@ -1,0 +1,13 @@
+cli_governance_deps = [cli_common_dep]
+cli_governance_dep = declare_dependency(
+  link_with: static_library(
+    'cli_governance',
+    files(
+      'address_check.c', 'backtest.c', 'deployment.c', 'govern.c', 'node_change.c',
+      'proposal_diff.c', 'proposals.c', 'provenance_show.c', 'template_upgrades.c', 'templates.c',
+    ),
+    c_args: cli_args,
+    dependencies: cli_governance_deps,
+  ),
+  dependencies: cli_governance_deps,
+)
