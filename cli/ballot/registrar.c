@@ -3,12 +3,12 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "apps/common/letters/invitation.h"
+#include "apps/common/people/contacts.h"
 #include "cli/billing/bill_source.h"
-#include "cli/billing/contacts.h"
 #include "cli/common/contract_zone.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/i18n.h"
-#include "cli/letters/invitation.h"
 #include "crypto/keyfile.h"
 #include "formats/ballot/code.h"
 

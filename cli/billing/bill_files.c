@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "cli/letters/document_output.h"
+#include "apps/common/letters/document_output.h"
 #include "formats/bill/html.h"
 #include "formats/bill/sheets.h"
 #include "formats/text/csv.h"

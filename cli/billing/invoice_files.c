@@ -2,9 +2,9 @@
 
 #include <stdio.h>
 
+#include "apps/common/letters/document_output.h"
 #include "cli/billing/bill_files.h"
 #include "cli/billing/invoice_checks.h"
-#include "cli/letters/document_output.h"
 #include "formats/document/html.h"
 #include "formats/invoice/letter.h"
 #include "formats/invoice/register.h"

@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "cli/billing/contacts.h"
+#include "apps/common/people/contacts.h"
 #include "cli/billing/invoice_files.h"
 #include "cli/common/show.h"
 #include "cli/import/member_points.h"

@@ -2,7 +2,7 @@
 #ifndef CLI_BILLING_SELLER_BILLS_H
 #define CLI_BILLING_SELLER_BILLS_H
 
-#include "cli/billing/people.h"
+#include "apps/common/people/people.h"
 #include "cli/billing/seller.h"
 
 /* Prints notices, writes the files, and prints the table or JSON. Call it after seller_read.

@@ -4,10 +4,10 @@
 #include <stdio.h>
 #include <strings.h>
 
+#include "apps/common/people/contacts.h"
 #include "cli/billing/bill_fetch.h"
 #include "cli/billing/bill_files.h"
 #include "cli/billing/bill_json.h"
-#include "cli/billing/contacts.h"
 #include "cli/billing/invoice_checks.h"
 #include "cli/billing/invoice_files.h"
 #include "cli/billing/seller_bills.h"

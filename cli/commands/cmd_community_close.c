@@ -3,11 +3,11 @@
 
 #include <stdio.h>
 
+#include "apps/common/lists/list_import.h"
 #include "cli/billing/seller.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
-#include "cli/import/list_import.h"
 #include "formats/bill/text.h"
 
 static const struct option OPTIONS[] = {

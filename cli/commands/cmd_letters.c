@@ -4,13 +4,13 @@
 #include <stdio.h>
 #include <time.h>
 
-#include "cli/billing/contacts.h"
+#include "apps/common/letters/invitation.h"
+#include "apps/common/letters/letters.h"
+#include "apps/common/people/contacts.h"
 #include "cli/common/contract_zone.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/i18n.h"
 #include "cli/common/show.h"
-#include "cli/letters/invitation.h"
-#include "cli/letters/letters.h"
 #include "rules/host/lookup.h"
 
 enum { LETTER_BYTES_MAX = 1 << 30 };

@@ -16,9 +16,9 @@
 #ifndef CLI_IMPORT_H
 #define CLI_IMPORT_H
 
+#include "apps/common/lists/list_import.h"
 #include "cli/common/unsigned.h"
 #include "cli/import/allocation.h"
-#include "cli/import/list_import.h"
 #include "cli/import/settled.h"
 #include "cli/import/slots.h"
 #include "cli/import/summary.h"
@@ -79,16 +79,16 @@ struct import {
     struct law *law;
     struct plan *plan;
     struct meter *meter;
-    const char **arguments; /* of each intake */
-    struct signers signers; /* one; none when only checking */
-    uint64_t rate;          /* readings a second at most; 0: as fast as the nodes answer */
+    const char **arguments;  /* of each intake */
+    struct signers signers;  /* one; none when only checking */
+    uint64_t rate;           /* readings a second at most; 0: as fast as the nodes answer */
     const char *unsigned_as; /* not NULL: this party's requests are kept, and not sent */
     struct unsigned_requests unsent;
     struct summary summary;
     struct allocation allocation;
     bool by_operator;        /* see operator_shares.h; there are no units then */
     struct list_import days; /* its events */
-    struct unit *units; /* owned */
+    struct unit *units;      /* owned */
     size_t unit_count, unit_room;
     struct mirror *mirror;
     struct import_counts counts;

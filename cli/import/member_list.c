@@ -5,6 +5,7 @@
 #include "clients/core/state_cache.h"
 #include "formats/list/schema.h"
 #include "formats/meter/take.h"
+#include "rules/host/intake.h"
 
 /* Whether a field would only get the time of now instead of that of the first admission. */
 static bool is_clock(const json_t *arguments, const json_t *value, const json_t *old)

@@ -2,7 +2,7 @@
 #ifndef CLI_IMPORT_MEMBER_LIST_H
 #define CLI_IMPORT_MEMBER_LIST_H
 
-#include "cli/import/list_import.h"
+#include "apps/common/lists/list_import.h"
 
 /* Evaluates every row against the contract's state: marks those that would change nothing, and
  * reports those that would be rejected. DENIED, TIMEOUT. */

@@ -1,6 +1,6 @@
 /* Remittance advices: which care claims each bank transfer pays. */
-#include "cli/billing/contacts.h"
-#include "cli/letters/letters.h"
+#include "apps/common/letters/letters.h"
+#include "apps/common/people/contacts.h"
 #include "clients/core/rows.h"
 
 enum { REMITTANCE_ARENA_MAX = 1 << 30 }; /* a million transfers take under a third */

@@ -1,5 +1,5 @@
 /* Tax notices and reminders. */
-#include "cli/billing/contacts.h"
+#include "apps/common/people/contacts.h"
 #include "cli/letters/tax_roll.h"
 #include "formats/bank/sepa.h"
 

@@ -3,7 +3,7 @@
 #ifndef CLI_LETTERS_TAX_ROLL_H
 #define CLI_LETTERS_TAX_ROLL_H
 
-#include "cli/letters/letters.h"
+#include "apps/common/letters/letters.h"
 
 struct tax_instalment {
     struct tax_instalment *next;

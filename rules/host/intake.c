@@ -411,22 +411,6 @@ static bool is_taken(const struct intake *in, struct bytes name)
     return taken;
 }
 
-size_t intake_arguments(const struct rules_program *program, struct bytes event, struct arena *a,
-                        const struct intake_other **ret)
-{
-    const struct event *e = program_event(program, event);
-    uint32_t count = e == NULL ? 0 : e->arg_count;
-    struct intake_other *list = arena_new(a, (size_t)count + 1, sizeof *list);
-    for (uint32_t i = 0; i < count; i++) {
-        struct buf type;
-        buf_init_in(&type, a, RULES_TEXT_MAX);
-        type_print(e->args[i].type, program->env.registry, &type);
-        list[i] = (struct intake_other){e->args[i].name, buf_bytes(&type), e->args[i].optional};
-    }
-    *ret = list;
-    return count;
-}
-
 static void take_others(struct search *s)
 {
     const struct intake_other *all;
@@ -500,52 +484,4 @@ bool intake_number(const struct rules_program *program, const struct intake *in,
     }
     *ret = (int64_t)eval(m, in->next).as.number;
     return true;
-}
-
-/* ---- rows that arguments name ---- */
-
-static bool take_place(const struct event *e, const struct stmt *set, struct intake_place *ret)
-{
-    const struct place *to = &set->to;
-    *ret = (struct intake_place){.table = to->name, .key_count = to->key_count};
-    bool named = to->kind == PLACE_ROW && to->key_count <= INTAKE_KEYS_MAX;
-    for (uint32_t i = 0; named && i < to->key_count; i++) {
-        const struct node *key = to->keys[i];
-        named = key->kind == NODE_SLOT && key->slot < e->arg_count;
-        ret->keys[i] = named ? e->args[key->slot].name : ret->keys[i];
-    }
-    return named;
-}
-
-/* Blocks are as deep as the parser allows. */
-static void find_places(const struct event *e, const struct block *block, struct arena *a,
-                        struct intake_place **list, size_t *count)
-{
-    for (size_t i = 0; block != NULL && i < block->count; i++) {
-        const struct stmt *at = block->at[i];
-        struct intake_place place;
-        if (at->kind == STMT_SET && take_place(e, at, &place)) {
-            struct intake_place *more = arena_new(a, *count + 1, sizeof place);
-            if (*count > 0) {
-                memcpy(more, *list, *count * sizeof place);
-            }
-            more[(*count)++] = place;
-            *list = more;
-        }
-        find_places(e, at->body, a, list, count);
-        find_places(e, at->other, a, list, count);
-    }
-}
-
-size_t intake_places(const struct rules_program *program, struct bytes event, struct arena *a,
-                     const struct intake_place **ret)
-{
-    const struct event *e = program_event(program, event);
-    struct intake_place *list = NULL;
-    size_t count = 0;
-    if (e != NULL) {
-        find_places(e, e->body, a, &list, &count);
-    }
-    *ret = list;
-    return count;
 }

@@ -11,9 +11,10 @@
 #ifndef RULES_HOST_INTAKE_H
 #define RULES_HOST_INTAKE_H
 
+#include "rules/host/event_shape.h"
 #include "rules/rules.h"
 
-enum { INTAKE_INLETS_MAX = 2, INTAKE_ROSTERS_MAX = 2, INTAKE_KEYS_MAX = 8 };
+enum { INTAKE_INLETS_MAX = 2, INTAKE_ROSTERS_MAX = 2 };
 
 /* The optional bool by which a record of a list, and its row, mark a substitute for a reading. */
 #define INTAKE_MARK "substitute"
@@ -48,12 +49,6 @@ struct intake_inlet {
     struct intake_record record;
 };
 
-/* An argument. */
-struct intake_other {
-    struct bytes name, type; /* "zone", "party" */
-    bool optional;
-};
-
 struct node;
 
 struct intake {
@@ -76,21 +71,6 @@ size_t intake_find(const struct rules_program *program, struct arena *a, const s
 
 /* Whether `by` can correct what `first` settled: it counts, and has the same lists. */
 bool intake_may_correct(const struct intake *first, const struct intake *by);
-
-/* All arguments of an event, in its order; in the arena. */
-size_t intake_arguments(const struct rules_program *program, struct bytes event, struct arena *a,
-                        const struct intake_other **ret);
-
-/* A row that an event may write, named by its arguments: point[side, meter]. */
-struct intake_place {
-    struct bytes table;
-    uint32_t key_count;
-    struct bytes keys[INTAKE_KEYS_MAX]; /* arguments */
-};
-
-/* All such rows of an event; in the arena. What admits a member writes one. */
-size_t intake_places(const struct rules_program *program, struct bytes event, struct arena *a,
-                     const struct intake_place **ret);
 
 /* The number that the next event of a slot must have, from the state. False: it cannot be computed
  * there (no `number`, or a fault). The arena needs RULES_APPLY_ARENA_MAX. */

@@ -18,7 +18,7 @@ foreach folder, parts : {
   'meter': [['workbook', 'documents', 'table', 'curve'], [meter_dep], []],
   'list': [
     ['events'], [list_dep, crypto_dep],
-    files('../../cli/billing/people.c', '../../cli/billing/people_parts.c'),
+    files('../../apps/common/people/people.c', '../../apps/common/people/people_parts.c'),
   ],
   'net': [['frame', 'http', 'session', 'wire'], [net_dep], files('../unit/net/echo.c')],
   'proto': [

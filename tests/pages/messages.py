@@ -6,7 +6,7 @@ import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-FOLDERS = ["cli", "formats", "base", "rules"]
+FOLDERS = ["apps", "cli", "formats", "base", "rules"]
 STRING = r'"(?:[^"\\\n]|\\.)*"'
 TOKEN = re.compile(rf"/\*.*?\*/|'(?:[^'\\]|\\.)+'|(?:{STRING}\s*)+|\w+|\S", re.S)
 

@@ -9,6 +9,9 @@ from collections.abc import Callable, Iterator
 
 Report = Callable[[str, int, str], None]
 
+# Those with C code. They share a row, so none may use another.
+APPLICATIONS = ["apps/ballot", "apps/care", "apps/energy", "apps/tax"]
+
 # Lowest first. A component may use those of earlier rows, but not its neighbours.
 LAYERS = [
     ["base"],
@@ -17,7 +20,11 @@ LAYERS = [
     ["ledger", "consensus", "verify", "formats/bank", "formats/list", "formats/bill", "formats/meter"],
     ["server", "audit", "clients/core", "formats/document", "formats/ballot"],
     ["backup", "clients/c", "formats/invoice"],
-    ["cli", "gateway"],
+    ["cli/common", "gateway"],
+    ["cli/governance"],
+    ["apps/common"],
+    APPLICATIONS,
+    ["cli"],
 ]
 
 # Lowest first; "." is the component's own folder. A folder may use those before it.
@@ -25,7 +32,8 @@ SUBFOLDERS = {
     "rules": [".", "model", "syntax", "eval", "typecheck", "access", "explain", "host", "tools"],
     "ledger": [".", "tables", "state", "query", "trust", "governance", "apply"],
     "server": ["members", "checkpoint", "heads", "access", "service", "request"],
-    "cli": ["common", "governance", "genesis", "recovery", "authoring", "import", "billing",
+    "apps/common": [".", "people", "lists", "bank", "letters"],
+    "cli": ["genesis", "recovery", "authoring", "import", "billing",
             "letters", "ballot", "commands", "."],
     "gateway": ["json", "http", "jobs", "."],
 }
@@ -69,7 +77,7 @@ def may_use(user: str, used: str) -> bool:
         return user in (SERVER_MAIN, SERVER_NODE)
     (component, rank), (other, other_rank) = FOLDERS[source], FOLDERS[target]
     if component != other:
-        return LAYER[other] < LAYER[component]
+        return LAYER[other] < LAYER[component] and other != "gateway"  # a program of its own
     return other_rank <= rank or source in SERVER_ROOT or target in SERVER_ROOT
 
 

@@ -13,7 +13,7 @@ import sys
 import layers
 
 # The CLI and the libraries that were split from it share its bans.
-CLI = ["cli/", "clients/core/", "backup/", "base/progress.", "storage/tempdir."]
+CLI = ["apps/", "cli/", "clients/core/", "backup/", "base/progress.", "storage/tempdir."]
 LEGACY_LIST = "tests/tidy/legacy_files.txt"
 
 # Foreign header -> where it may be included (folder or file prefixes).
@@ -30,7 +30,7 @@ FOREIGN = {
     r"llhttp\.h": ["gateway/http/http1_parser.c"],
     r"zlib\.h": ["gateway/site.c"],
     r"histedit\.h": ["cli/common/prompt.c"],
-    r"jansson\.h": ["cli/", "clients/", "backup/", "gateway/", "formats/list/", "tests/",
+    r"jansson\.h": ["apps/", "cli/", "clients/", "backup/", "gateway/", "formats/list/", "tests/",
                     "formats/ballot/options.h"],
     r"expat\.h": ["formats/table/", "tests/"],
     r"zip\.h": ["formats/table/", "formats/text/xlsx.c", "tests/"],

@@ -3,7 +3,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "cli/billing/people.h"
+#include "apps/common/people/people.h"
 #include "tests/unit/formats/list/sample.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

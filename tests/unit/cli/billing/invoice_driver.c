@@ -2,8 +2,8 @@
  * Usage: invoice_driver bill FILE PERIOD [OPTION...]. Keys and units are those of invoice.h. */
 #include <jansson.h>
 
+#include "apps/common/people/contacts.h"
 #include "base/require.h"
-#include "cli/billing/contacts.h"
 #include "cli/billing/invoice_files.h"
 #include "cli/commands/commands.h"
 #include "cli/import/meter_options.h"

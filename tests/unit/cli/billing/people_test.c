@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "cli/billing/people.h"
+#include "apps/common/people/people.h"
 #include "tests/unit/formats/meter/try.h"
 
 struct example {

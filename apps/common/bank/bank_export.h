@@ -1,0 +1,35 @@
+/* Records bank orders for the amounts due under a contract, and writes their SEPA files. */
+#ifndef APPS_COMMON_BANK_BANK_EXPORT_H
+#define APPS_COMMON_BANK_BANK_EXPORT_H
+
+#include "apps/common/bank/bank_tables.h"
+#include "formats/bank/pain.h"
+
+struct bank_export_options {
+    const char *folder;                        /* for the files */
+    const char *people;                        /* path of the list of people, for messages */
+    const char *only;                          /* "collect" or "pay"; NULL: both */
+    const char *text;                          /* remittance text; NULL: the contract's name */
+    const char *except[OPTION_VALUES_MAX + 1]; /* names to skip; ended by NULL */
+    enum pain_edition edition;
+    int32_t due, today;
+    bool dry;    /* record no orders */
+    bool writes; /* write the files of recorded orders, and that of --unsigned */
+    bool json;   /* the command's output is JSON */
+};
+
+struct bank_export_report {
+    json_t *batches;   /* written, or planned by a dry run */
+    json_t *left;      /* due but not ordered, with the reason */
+    json_t *open;      /* ordered earlier and on no statement yet */
+    json_t *uncovered; /* NULL unless the transfers exceed the money received */
+    bool refused;      /* the ledger did not accept an order */
+};
+
+/* The caller frees *ret, also on failure. The error message is in tables->session.why. */
+err bank_export_run(struct bank_tables *tables, const struct bank_export_options *options,
+                    struct bank_export_report *ret) ERR_MUST_USE;
+
+void bank_export_report_done(struct bank_export_report *report);
+
+#endif

@@ -1,0 +1,19 @@
+/* The column mapping of `bank import`: its options, its YAML file and its report. */
+#ifndef APPS_COMMON_BANK_BANK_MAPPING_H
+#define APPS_COMMON_BANK_BANK_MAPPING_H
+
+#include "apps/common/bank/bank_tables.h"
+#include "formats/bank/columns.h"
+
+/* Reads --mapping, then --column and --dates, which override it. INVALID. */
+err bank_mapping_load(struct bank_tables *b, struct columns *ret) ERR_MUST_USE;
+
+/* After the files were read without faults: writes --save-mapping, or shows a mapping that is not
+ * confirmed yet. INVALID if `required` and it is not confirmed. */
+err bank_mapping_confirm(struct bank_tables *b, const struct columns *c,
+                         bool required) ERR_MUST_USE;
+
+/* NULL if no table was read. */
+json_t *bank_mapping_json(struct bank_tables *b, const struct columns *c);
+
+#endif

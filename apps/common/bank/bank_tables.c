@@ -1,0 +1,606 @@
+#include "apps/common/bank/bank_tables.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "base/mem.h"
+#include "base/progress.h"
+#include "cli/common/profile_options.h"
+#include "clients/core/rows.h"
+#include "clients/core/state_cache.h"
+#include "crypto/random.h"
+#include "formats/table/decimal.h"
+#include "rules/host/event_shape.h"
+#include "rules/model/civil.h"
+
+#define BOOKS_ARENA ((size_t)4 << 30)
+enum { GROWTH = 1024, KEYS_MAX = 3, REQUEST_EVENTS = 500 };
+
+static const char *const EVENTS[] = {"bank_order", "bank_received", "bank_paid", "bank_withdraw"};
+
+/* ---- texts ---- */
+
+const char *bank_tables_amount(struct bank_tables *b, int64_t cents)
+{
+    char text[SEPA_AMOUNT_SIZE];
+    return arena_printf(&b->arena, "%s EUR", sepa_amount(cents, text));
+}
+
+const char *bank_tables_day(struct bank_tables *b, int32_t day)
+{
+    char *text = arena_new(&b->arena, 1, CIVIL_DATE_TEXT_MAX);
+    civil_day_print(day, text);
+    return text;
+}
+
+static struct bytes text_in(const json_t *value)
+{
+    return session_text(json_string_value(value));
+}
+
+static bool cents_in(const json_t *value, int64_t *ret)
+{
+    const char *text = json_is_string(value) ? json_string_value(value) : "";
+    size_t size = strcspn(text, " ");
+    struct decimal d;
+    bool rounded = false;
+    if (strcmp(text + size, " EUR") != 0 || !decimal_parse(bytes_of(text, size), &d) ||
+        !decimal_to_mwh(d, 100, ret, &rounded) || rounded || *ret > 1000 * SEPA_CENTS_MAX) {
+        return false;
+    }
+    *ret = d.negative ? -*ret : *ret;
+    return true;
+}
+
+static err misfit(struct bank_tables *b, const char *table)
+{
+    return err_fail(
+        &b->session.why, ERR_INVALID,
+        "%s: the table %s has other fields than docs/how-to/use/bank-files.md specifies",
+        b->law.name, table);
+}
+
+/* ---- rows ---- */
+
+static bool has_table(const struct bank_tables *b, const char *name)
+{
+    const struct rules_program *p = b->law.programs[0];
+    for (size_t i = 0; i < rules_program_facts(p)->table_count; i++) {
+        if (bytes_equal(rules_program_table(p, i)->name, bytes_text(name))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+err bank_tables_each_row(struct bank_tables *b, const char *table, bank_tables_on_row *take,
+                         void *ctx)
+{
+    struct rows_query query = {.request = {.contract = bytes_text(b->law.name),
+                                           .place = bytes_text(table),
+                                           .page_size = PAGE_SIZE_MAX},
+                               .view = ROWS_VISIBLE};
+    if (!has_table(b, table)) {
+        return err_ok();
+    }
+    if (bytes_has_prefix(query.request.place, bytes_text("bank_"))) {
+        query.view = ROWS_ALL; /* a file or a match from some of the orders would look complete */
+        query.remedy = "use one of the party that signs the bank events, or of its institution";
+    }
+    struct rows rows;
+    err e = err_ok();
+    rows_open(&rows, &b->session, &query);
+    while (!failed(e) && rows_next(&rows)) {
+        e = take(b, ctx, rows.row.keys, rows.row.fields);
+    }
+    TRY(rows_close(&rows));
+    b->sifted = b->sifted || rows.partial;
+    return e;
+}
+
+static void *grown(void *array, size_t count, size_t size)
+{
+    return count % GROWTH == 0 ? mem_resize(array, count + GROWTH, size) : array;
+}
+
+err bank_tables_item(struct bank_tables *b, const json_t *key, const json_t *row,
+                     struct match_order *ret)
+{
+    struct bytes state = text_in(json_object_get(row, "state"));
+    const json_t *holder = json_object_get(row, "holder");
+    const json_t *ref = json_object_get(row, "ref");
+    *ret =
+        (struct match_order){.batch = arena_text(&b->arena, text_in(json_array_get(key, 0))),
+                             .who = arena_text(&b->arena, text_in(json_array_get(key, 1))),
+                             .state = bytes_equal(state, bytes_text("open"))     ? MATCH_OPEN
+                                      : bytes_equal(state, bytes_text("booked")) ? MATCH_BOOKED
+                                                                                 : MATCH_WITHDRAWN,
+                             .ref = arena_text(&b->arena, text_in(ref))};
+    ret->holder = json_is_string(holder) ? arena_text(&b->arena, text_in(holder)) : ret->who;
+    bool fits = state.size > 0 && cents_in(json_object_get(row, "amount"), &ret->cents);
+    return fits && ret->cents > 0 ? err_ok() : misfit(b, "bank_item");
+}
+
+static err take_item(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
+{
+    struct match_order o;
+    TRY(bank_tables_item(b, key, row, &o));
+    b->orders = grown(b->orders, b->order_count, sizeof o);
+    b->orders[b->order_count++] = o;
+    return err_ok();
+}
+
+/* Removes the suffix of a part from the name and returns its number; 0 if there is none. */
+static uint32_t cut_part(char *name)
+{
+    char *mark = strchr(name, '~');
+    if (mark == NULL || strspn(mark + 1, "0123456789") != 4 || mark[5] != '\0') {
+        return 0;
+    }
+    *mark = '\0';
+    return (uint32_t)strtoul(mark + 1, NULL, 10);
+}
+
+/* Both tables come in the order of the batches' names. Rows of a batch are never added or
+ * removed, so their numbers stay, even if another part is recorded later. */
+static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
+{
+    size_t *next = ctx;
+    struct civil_time made;
+    const char *part = arena_text(&b->arena, text_in(json_array_get(key, 0)));
+    char *name = arena_text(&b->arena, bytes_text(part));
+    const uint32_t first_no = cut_part(name) * BANK_PART_ORDERS_MAX;
+    struct bank_tables_batch one = {
+        .name = name,
+        .collects = bytes_equal(text_in(json_object_get(row, "way")), bytes_text("collect")),
+        .first = *next};
+    if (!rules_day_parse(text_in(json_object_get(row, "due")), &one.due) ||
+        civil_time_parse(text_in(json_object_get(row, "made")), &made) != NUM_OK) {
+        return misfit(b, "bank_batch");
+    }
+    one.made_s = made.seconds;
+    for (; *next < b->order_count && strcmp(b->orders[*next].batch, part) == 0; (*next)++) {
+        struct match_order *o = &b->orders[*next];
+        o->batch = name;
+        o->part = part;
+        o->no = first_no + (uint32_t)++one.count;
+        o->id = arena_printf(&b->arena, "%s-%u", one.name, o->no);
+        o->due = one.due;
+        o->cents = one.collects ? o->cents : -o->cents;
+    }
+    struct bank_tables_batch *last = b->batch_count == 0 ? NULL : &b->batches[b->batch_count - 1];
+    if (last != NULL && strcmp(last->name, name) == 0 && last->collects == one.collects &&
+        last->due == one.due) {
+        last->count += one.count;
+        return err_ok();
+    }
+    b->batches = grown(b->batches, b->batch_count, sizeof one);
+    b->batches[b->batch_count++] = one;
+    return err_ok();
+}
+
+err bank_tables_read_orders(struct bank_tables *b)
+{
+    size_t next = 0;
+    b->order_count = b->batch_count = 0;
+    TRY(bank_tables_each_row(b, "bank_item", take_item, NULL));
+    TRY(bank_tables_each_row(b, "bank_batch", take_batch, &next));
+    return next == b->order_count ? err_ok()
+                                  : err_fail(&b->session.why, ERR_DENIED,
+                                             "this profile does not see all orders of %s; take "
+                                             "one of the institution that signs them",
+                                             b->law.name);
+}
+
+const struct bank_tables_batch *bank_tables_batch(const struct bank_tables *b, const char *name)
+{
+    for (size_t i = 0; i < b->batch_count; i++) {
+        if (strcmp(b->batches[i].name, name) == 0) {
+            return &b->batches[i];
+        }
+    }
+    return NULL;
+}
+
+static err take_booking(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
+{
+    struct match_booking one = {.ref = arena_text(&b->arena, text_in(json_array_get(key, 0))),
+                                .who = arena_text(&b->arena, text_in(json_object_get(row, "who"))),
+                                .undone = json_is_true(json_object_get(row, "undone"))};
+    if (!cents_in(json_object_get(row, "amount"), &one.cents) ||
+        !rules_day_parse(text_in(json_object_get(row, "booked")), &one.day)) {
+        return misfit(b, "bank_entry");
+    }
+    b->bookings = grown(b->bookings, b->booking_count, sizeof one);
+    b->bookings[b->booking_count++] = one;
+    return err_ok();
+}
+
+err bank_tables_read_bookings(struct bank_tables *b)
+{
+    b->booking_count = 0;
+    return bank_tables_each_row(b, "bank_entry", take_booking, NULL);
+}
+
+/* ---- who is known ---- */
+
+struct search {
+    struct map found;
+    bool wanted[KEYS_MAX];
+    const char *fields; /* as the table declares them, if one of them is a party; else NULL */
+};
+
+static void add_known(struct bank_tables *b, struct search *s, struct bytes who)
+{
+    if (who.size > 0 && map_put(&s->found, who, b) == NULL) {
+        b->known = grown(b->known, b->known_count, sizeof *b->known);
+        b->known[b->known_count++] = arena_text(&b->arena, who);
+    }
+}
+
+static bool is_party(const char *fields, const char *name)
+{
+    size_t size = strlen(name);
+    for (const char *at = fields; (at = strstr(at + 1, name)) != NULL;) {
+        if (strchr("{ ", at[-1]) != NULL &&
+            (strncmp(at + size, ": party", 7) == 0 || strncmp(at + size, "?: party", 8) == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static err take_names(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
+{
+    struct search *s = ctx;
+    for (size_t i = 0; i < KEYS_MAX; i++) {
+        if (s->wanted[i]) {
+            add_known(b, s, text_in(json_array_get(key, i)));
+        }
+    }
+    const char *name;
+    json_t *value;
+    json_object_foreach((json_t *)row, name, value)
+    {
+        if (s->fields != NULL && is_party(s->fields, name)) {
+            add_known(b, s, text_in(value));
+        }
+    }
+    return err_ok();
+}
+
+/* Which keys and fields have the type of `who`. False: none, or the table is a long one, of
+ * instants or of many keys. */
+static bool find_names(struct bank_tables *b, const struct rules_table_facts *t, struct search *s)
+{
+    const char *at = strchr(arena_text(&b->arena, t->signature), '[');
+    bool any = false;
+    memset(s->wanted, 0, sizeof s->wanted);
+    for (size_t i = 0; i < t->key_count; i++) {
+        at = at == NULL ? NULL : strstr(at, ": ");
+        if (at == NULL || i == KEYS_MAX || strncmp(at + 2, "timestamp", 9) == 0) {
+            return false;
+        }
+        at += 2;
+        s->wanted[i] = bytes_equal(bytes_of(at, strcspn(at, ",]")), bytes_text(b->who_type));
+        any |= s->wanted[i];
+    }
+    s->fields = at == NULL || strcmp(b->who_type, "party") != 0 ? NULL : strchr(at, '{');
+    s->fields = s->fields != NULL && strstr(s->fields, ": party") != NULL ? s->fields : NULL;
+    return (any || s->fields != NULL) && bytes_equal(t->owner, bytes_text(b->law.name)) &&
+           !bytes_equal(t->name, bytes_text("bank_entry")) &&
+           !bytes_equal(t->name, bytes_text("receipt"));
+}
+
+/* Those of the list, and those whom lines `party NAME = "..."` name. */
+static void add_parties(struct bank_tables *b, struct search *s)
+{
+    const char *text = arena_text(&b->arena, rules_program_facts(b->law.programs[0])->text);
+    for (size_t i = 0; i < b->holders.people.count; i++) {
+        add_known(b, s, bytes_text(b->holders.list[i].party));
+    }
+    while ((text = strstr(text + 1, "\nparty ")) != NULL) {
+        const char *quote = text + 1 + strcspn(text + 1, "\"\n");
+        if (*quote == '"') {
+            add_known(b, s, bytes_of(quote + 1, strcspn(quote + 1, "\"")));
+        }
+    }
+}
+
+static int by_text(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+err bank_tables_read_known(struct bank_tables *b)
+{
+    const struct rules_program *p = b->law.programs[0];
+    struct search s;
+    err e = err_ok();
+    map_init(&s.found, 0, 0);
+    b->known_count = 0;
+    if (strcmp(b->who_type, "party") == 0) {
+        add_parties(b, &s);
+    }
+    /* Other text keys of a tax contract, such as the taxed object, are not bills. */
+    const bool only_bills =
+        strcmp(b->who_type, "party") != 0 && has_table(b, "bill") && has_table(b, "taxed");
+    for (size_t i = 0; i < rules_program_facts(p)->table_count && !failed(e); i++) {
+        const struct rules_table_facts *t = rules_program_table(p, i);
+        if ((!only_bills || bytes_equal(t->name, bytes_text("bill"))) && find_names(b, t, &s)) {
+            e = bank_tables_each_row(b, arena_text(&b->arena, t->name), take_names, &s);
+            e = err_is(e, ERR_DENIED) ? err_ok() : e; /* closed to who keeps the money */
+        }
+    }
+    if (b->known_count > 1) {
+        qsort(b->known, b->known_count, sizeof *b->known, by_text);
+    }
+    map_done(&s.found);
+    return e;
+}
+
+/* ---- events ---- */
+
+const char *bank_tables_argument(struct bank_tables *b, const char *event, const char *name)
+{
+    const struct intake_other *list;
+    size_t count = intake_arguments(b->law.programs[0], bytes_text(event), &b->arena, &list);
+    for (size_t i = 0; i < count; i++) {
+        if (bytes_equal(list[i].name, bytes_text(name))) {
+            return arena_text(&b->arena, list[i].type);
+        }
+    }
+    return NULL;
+}
+
+err bank_tables_type(struct bank_tables *b, const char *action, const json_t *args,
+                     struct law_event *ret)
+{
+    char *json = json_dumps(args, JSON_COMPACT);
+    *ret = (struct law_event){.action = bytes_text(action), .json = session_text(json)};
+    err e = mirror_type_event(&b->law, ret, &b->arena);
+    ret->json = bytes_of(NULL, 0);
+    free(json);
+    return e;
+}
+
+/* NULL: the contract does not name exactly one. */
+static const char *signer_of(struct bank_tables *b, const char *action)
+{
+    const char *as = given_value(b->session.given, "as");
+    const struct rules_event_facts *e =
+        rules_program_event_find(b->law.programs[0], bytes_text(action));
+    return as != NULL || e == NULL || e->signer_count != 1 ? as
+                                                           : arena_text(&b->arena, e->signers[0]);
+}
+
+/* A passphrase is asked once. */
+static err find_key(struct bank_tables *b, const char *party, struct signers *ret)
+{
+    size_t i = 0;
+    while (i < b->keys.count && strcmp(b->keys.list[i].party, party) != 0) {
+        i++;
+    }
+    if (i == b->keys.count) {
+        TRY(signers_add_party(&b->keys, &b->session.profile, party, &b->session.why));
+    }
+    *ret = (struct signers){.list = {b->keys.list[i]}, .count = 1};
+    return err_ok();
+}
+
+/* One request that is being filled. */
+struct parcel {
+    struct event events[REQUEST_EVENTS];
+    struct bank_tables_event *of[REQUEST_EVENTS];
+    struct request_fill fill;
+    bool atomic;
+};
+
+static void take_outcome(struct bank_tables *b, const struct event_outcome *o,
+                         struct bank_tables_event *e)
+{
+    struct bytes why = o->end == END_FAULT ? o->kind : o->text;
+    if (o->end != END_ACCEPTED) {
+        e->refusal = arena_printf(&b->arena, "refused by clause %s of the contract: %s",
+                                  arena_text(&b->arena, o->clause), arena_text(&b->arena, why));
+    }
+}
+
+static err send_parcel(struct bank_tables *b, struct parcel *p)
+{
+    struct session *s = &b->session;
+    struct signers signer = {0};
+    struct buf wire;
+    struct bytes answer;
+    struct submit_reply *r;
+    struct body body = {.events = p->events, .event_count = p->fill.events, .atomic = p->atomic};
+    if (p->fill.events == 0) {
+        return err_ok();
+    }
+    p->fill = (struct request_fill){0};
+    const char *party = signer_of(b, p->of[0]->action);
+    if (party == NULL) {
+        return err_fail(&s->why, ERR_INVALID, "no signer: give --as PARTY");
+    }
+    body.on_behalf = bytes_text(party);
+    memcpy(body.ledger_id, s->profile.ledger_id, sizeof body.ledger_id);
+    random_bytes(body.request_id, sizeof body.request_id);
+    random_bytes(body.salt, sizeof body.salt);
+    if (given_has(s->given, "unsigned")) {
+        return unsigned_add(&b->unsent, &b->law, &body);
+    }
+    TRY(find_key(b, party, &signer));
+    buf_init(&wire, GRPC_MESSAGE_BYTES_MAX);
+    request_sign(&body, &signer, &wire);
+    submit_request_encode(&(struct submit_request){.envelope = buf_bytes(&wire)}, &s->request);
+    buf_done(&wire);
+    err e = session_ask(s, METHOD_SUBMIT, &answer);
+    if (err_is(e, ERR_TIMEOUT)) {
+        return err_wrapf(&s->why, e, "not known what was recorded; run the same command again");
+    }
+    TRY(e);
+    TRY(submit_reply_decode(answer, &s->arena, &r, &s->why));
+    if (r->outcome_count != body.event_count) {
+        return err_fail(&s->why, ERR_DENIED, "the ledger did not evaluate the request's events");
+    }
+    for (size_t i = 0; i < r->outcome_count; i++) {
+        take_outcome(b, &r->outcomes[i], p->of[i]);
+    }
+    return err_ok();
+}
+
+static bool same_signer(struct bank_tables *b, const char *action, const char *other)
+{
+    return bytes_equal(session_text(signer_of(b, action)), session_text(signer_of(b, other)));
+}
+
+/* One event, or several that stand and fall together. */
+static err pack(struct bank_tables *b, struct parcel *p, struct bank_tables_event *events,
+                size_t count)
+{
+    struct law_event *typed = arena_new(&b->arena, count, sizeof *typed);
+    struct event *ready = arena_new(&b->arena, count, sizeof *ready);
+    struct request_fill alone = {0};
+    for (size_t i = 0; i < count; i++) {
+        err e = bank_tables_type(b, events[i].action, events[i].args, &typed[i]);
+        ready[i] = (struct event){.contract = bytes_text(b->law.name),
+                                  .action = typed[i].action,
+                                  .args = typed[i].args,
+                                  .has_legal_date = typed[i].has_legal,
+                                  .legal_date = typed[i].has_legal ? typed[i].legal : 0};
+        if (!failed(e) && !request_fill_add(&alone, &ready[i], &typed[i].bound)) {
+            e = err_fail(&b->session.why, ERR_INVALID,
+                         "too many shares for one request of this contract");
+        }
+        if (err_is(e, ERR_INVALID)) {
+            for (size_t k = 0; k < count; k++) {
+                events[k].refusal = arena_printf(&b->arena, "%s", b->session.why.text);
+            }
+            return err_ok();
+        }
+        TRY(e);
+    }
+    if (p->fill.events > 0 && (p->atomic || count > 1 || p->fill.events == REQUEST_EVENTS ||
+                               !same_signer(b, events->action, p->of[0]->action))) {
+        TRY(send_parcel(b, p));
+    }
+    p->atomic = count > 1;
+    for (size_t i = 0; i < count; i++) {
+        if (!request_fill_add(&p->fill, &ready[i], &typed[i].bound)) {
+            TRY(send_parcel(b, p));
+            (void)request_fill_add(&p->fill, &ready[i], &typed[i].bound);
+        }
+        p->events[p->fill.events - 1] = ready[i];
+        p->of[p->fill.events - 1] = &events[i];
+    }
+    return err_ok();
+}
+
+err bank_tables_send(struct bank_tables *b, struct bank_tables_event *events, size_t count)
+{
+    struct parcel *p = mem_new(1, sizeof *p);
+    struct progress progress;
+    err e = err_ok();
+    size_t done = 0;
+    progress_begin(&progress, "events", count, b->session.given->json);
+    while (done < count && !failed(e)) {
+        size_t together = 1;
+        while (events[done + together - 1].with_next) {
+            together++;
+        }
+        e = pack(b, p, &events[done], together);
+        done += together;
+        progress_show(&progress, done - p->fill.events, "");
+    }
+    e = failed(e) ? e : send_parcel(b, p);
+    progress_end(&progress, done, "");
+    e = failed(e) ? e : unsigned_write(&b->unsent, &b->session);
+    for (size_t i = 0; i < count; i++) {
+        json_decref(events[i].args);
+        events[i].args = NULL;
+    }
+    free(p);
+    return e;
+}
+
+/* ---- its life ---- */
+
+static err find_own(struct bank_tables *b)
+{
+    const struct given *g = b->session.given;
+    const char *party = given_value(g, "own");
+    b->own = party == NULL ? NULL : holders_find(&b->holders, party);
+    for (size_t i = 0; i < sizeof EVENTS / sizeof *EVENTS && !given_has(g, "own"); i++) {
+        const char *signer = signer_of(b, EVENTS[i]);
+        party = party == NULL ? signer : party;
+        b->own = b->own != NULL || signer == NULL ? b->own : holders_find(&b->holders, signer);
+    }
+    return b->own != NULL ? err_ok()
+                          : err_fail(&b->session.why, ERR_INVALID,
+                                     "%s: which account is the contract's? Add a row for %s with "
+                                     "name and IBAN, or name another row: --own PARTY",
+                                     given_value(g, "people"), party == NULL ? "who signs" : party);
+}
+
+static err fit(struct bank_tables *b)
+{
+    for (size_t i = 0; i < sizeof EVENTS / sizeof *EVENTS && b->who_type == NULL; i++) {
+        b->who_type = bank_tables_argument(b, EVENTS[i], "who");
+    }
+    if (b->who_type == NULL || !has_table(b, "bank_entry")) {
+        return err_fail(&b->session.why, ERR_INVALID,
+                        "%s has no clauses for a bank; add them in its next version (see "
+                        "docs/how-to/use/bank-files.md)",
+                        b->law.name);
+    }
+    return err_ok();
+}
+
+static bool wants_people(const struct given *g)
+{
+    const struct option *o = g->command->options;
+    while (o->name != NULL && strcmp(o->name, "people") != 0) {
+        o++;
+    }
+    return o->name != NULL;
+}
+
+int bank_tables_open(const struct given *g, struct bank_tables *ret)
+{
+    const char *people = given_value(g, "people");
+    *ret = (struct bank_tables){0};
+    if (wants_people(g) && people == NULL) {
+        return complain(EXIT_USAGE, "%s needs --people FILE, the list with names and IBANs",
+                        g->command->name);
+    }
+    int code = people == NULL || holders_read(people, g->arguments[0], &ret->holders)
+                   ? session_open(g, &ret->session)
+                   : EXIT_USAGE;
+    if (code != EXIT_DONE) {
+        holders_done(&ret->holders);
+        return code;
+    }
+    arena_init(&ret->arena, BOOKS_ARENA);
+    err e = law_load(&ret->session, g->arguments[0], &ret->law);
+    if (!failed(e)) {
+        holders_bind_roles(&ret->holders, ret->law.programs[0]);
+    }
+    e = failed(e) ? e : fit(ret);
+    e = failed(e) || people == NULL ? e : find_own(ret);
+    return failed(e) ? bank_tables_close(ret, e, EXIT_DONE) : EXIT_DONE;
+}
+
+int bank_tables_close(struct bank_tables *b, err e, int code)
+{
+    free(b->batches);
+    free(b->orders);
+    free(b->bookings);
+    free(b->known);
+    holders_done(&b->holders);
+    signers_done(&b->keys);
+    unsigned_done(&b->unsent);
+    law_done(&b->law);
+    arena_done(&b->arena);
+    return failed(e) ? session_fail(&b->session, e) : session_close(&b->session, code);
+}

@@ -1,0 +1,112 @@
+/* Access to the contract tables and events that `concordat bank` uses (docs/BANK.md). */
+#ifndef APPS_COMMON_BANK_BANK_TABLES_H
+#define APPS_COMMON_BANK_BANK_TABLES_H
+
+#include <jansson.h>
+
+#include "apps/common/bank/bank_holders.h"
+#include "cli/common/law.h"
+#include "cli/common/unsigned.h"
+#include "clients/core/request.h"
+#include "formats/bank/match.h"
+
+/* For option tables. */
+#define BANK_PEOPLE_OPTIONS                                                                        \
+    {"people", "FILE",                                                                             \
+     "people list (party, name, iban, mandate, signed); never sent to a\n"                         \
+     "node",                                                                                       \
+     false},                                                                                       \
+    {                                                                                              \
+        "own", "PARTY", "party whose row has the contract's bank account; default: the signer",    \
+            false                                                                                  \
+    }
+#define BANK_SIGNER_OPTION                                                                         \
+    {"as", "PARTY", "signing party; default: the one that the contract names", false}
+
+/* One bank_order takes a bounded list, so the contract records a large batch in parts: NAME,
+ * NAME~0001 and so on. No SEPA identifier contains '~', so older releases refuse to write such a
+ * part as a file of its own, which the bank would execute a second time. */
+#define BANK_PART_FORMAT "%s~%04zu"
+enum {
+    BANK_PARTS_MAX = 10000,        /* four digits */
+    BANK_PART_ORDERS_MAX = 1000,   /* order numbers reserved for each part */
+    BANK_BATCH_ORDERS_MAX = 999999 /* banks take six digits in NbOfTxs */
+};
+
+/* One file, with all its parts. */
+struct bank_tables_batch {
+    const char *name;
+    bool collects;
+    int32_t due;
+    int64_t made_s;
+    size_t first, count; /* orders */
+};
+
+struct bank_tables {
+    struct session session;
+    struct law law;
+    struct arena arena;
+    struct signers keys; /* read so far */
+    struct unsigned_requests unsent;
+    struct holders holders;
+    const struct sepa_holder *own;
+    const char *who_type; /* "party", "string(40)" */
+    /* The arrays are owned; their texts are in the arena. */
+    struct bank_tables_batch *batches;
+    struct match_order *orders;
+    struct match_booking *bookings;
+    const char **known;
+    size_t batch_count, order_count, booking_count, known_count;
+    bool sifted; /* `known` may lack names from rows that the profile may not read */
+};
+
+struct bank_tables_event {
+    const char *action;
+    json_t *args;        /* bank_tables_send takes the reference */
+    bool with_next;      /* both or none */
+    const char *refusal; /* set by bank_tables_send; NULL: accepted */
+};
+
+/* Opens the session, fetches the contract of the first argument and reads --people, if the command
+ * has that option. Returns the exit code; unless it is EXIT_DONE it was said why and nothing is
+ * owned. */
+int bank_tables_open(const struct given *g, struct bank_tables *ret);
+
+/* Frees all; says the failure and returns its exit code, or else the given one. */
+int bank_tables_close(struct bank_tables *b, err e, int code);
+
+/* The type of an event's argument, as the text writes it; NULL: there is no such one. */
+const char *bank_tables_argument(struct bank_tables *b, const char *event, const char *name);
+
+/* Calls `take` for every row of a table, if the contract has that table. */
+typedef err bank_tables_on_row(struct bank_tables *b, void *ctx, const json_t *key,
+                               const json_t *row);
+err bank_tables_each_row(struct bank_tables *b, const char *table, bank_tables_on_row *take,
+                         void *ctx) ERR_MUST_USE;
+
+/* Each call reads again. A party is known if the list, the contract or its tables name it. */
+err bank_tables_read_orders(struct bank_tables *b) ERR_MUST_USE;
+err bank_tables_read_bookings(struct bank_tables *b) ERR_MUST_USE;
+err bank_tables_read_known(struct bank_tables *b) ERR_MUST_USE;
+
+/* Who, holder and amount, without its sign, of a row of bank_item. INVALID: it is none. */
+err bank_tables_item(struct bank_tables *b, const json_t *key, const json_t *row,
+                     struct match_order *ret) ERR_MUST_USE;
+
+/* NULL: not among the batches that were read. */
+const struct bank_tables_batch *bank_tables_batch(const struct bank_tables *b, const char *name);
+
+/* Types an event by the contract's text. INVALID with the reason. */
+err bank_tables_type(struct bank_tables *b, const char *action, const json_t *args,
+                     struct law_event *ret) ERR_MUST_USE;
+
+/* Signs and enters events in their order. TIMEOUT: what became of some is not known. With
+ * --unsigned it writes that file instead. */
+err bank_tables_send(struct bank_tables *b, struct bank_tables_event *events,
+                     size_t count) ERR_MUST_USE;
+
+/* "12.50 EUR" and "2026-07-01", in the arena. */
+const char *bank_tables_amount(struct bank_tables *b, int64_t cents);
+const char *bank_tables_day(struct bank_tables *b, int32_t day);
+
+#endif

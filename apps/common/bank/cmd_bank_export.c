@@ -1,0 +1,255 @@
+/* concordat bank export, bank withdraw: what is due becomes orders, and orders become files. */
+#include "apps/common/commands.h"
+
+#include <stdio.h>
+
+#include "apps/common/bank/bank_export.h"
+#include "cli/common/show.h"
+
+enum { AHEAD_DAYS_MAX = 366 };
+
+static const struct option EXPORT_OPTIONS[] = {
+    BANK_PEOPLE_OPTIONS,
+    {"due", "DAY",
+     "execution date; a bank holiday or weekend moves it to the next\n"
+     "business day",
+     false},
+    {"out", "DIR", "output directory; default: the current directory", false},
+    {"only", "collect|pay", "export only direct debits or only transfers", false},
+    {"except", "WHO", "create no order for this party", true},
+    {"text", "TEXT", "remittance text on bank statements; default: the contract's name", false},
+    {"edition", "2019|2009",
+     "2019, the default: pain.008.001.08 and pain.001.001.09;\n"
+     "2009: pain.008.001.02 and pain.001.001.03",
+     false},
+    {"dry-run", NULL, "show the orders without recording or writing anything", false},
+    UNSIGNED_OPTION,
+    BANK_SIGNER_OPTION,
+    REGISTRY_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+/* ---- options ---- */
+
+static bool take_options(const struct given *g, struct bank_export_options *x)
+{
+    const char *due = given_value(g, "due");
+    const char *only = given_value(g, "only");
+    const char *edition = given_value(g, "edition");
+    struct rules_time now = rules_time_of_ns(clock_system().wall_ns(NULL));
+    *x = (struct bank_export_options){.people = given_value(g, "people"),
+                                      .only = only,
+                                      .text = given_value(g, "text"),
+                                      .json = g->json};
+    for (size_t i = 0; i < g->value_count; i++) {
+        x->except[i] = given_each(g, "except", i);
+    }
+    x->dry = given_has(g, "dry-run") || given_has(g, "unsigned");
+    x->writes = !x->dry || given_has(g, "unsigned");
+    x->folder = given_has(g, "out") ? given_value(g, "out") : ".";
+    x->edition = edition != NULL && strcmp(edition, "2009") == 0 ? PAIN_2009 : PAIN_2019;
+    (void)rules_day_in_zone(now, "Europe/Berlin", &x->today); /* TARGET's clock */
+    if (due == NULL || !rules_day_parse(bytes_text(due), &x->due)) {
+        complain(EXIT_USAGE, "when shall the money move? Give --due DAY, as 2026-08-17");
+    } else if (x->due > x->today + AHEAD_DAYS_MAX) {
+        complain(EXIT_USAGE, "--due %s: more than a year ahead", due);
+    } else if (only != NULL && strcmp(only, "collect") != 0 && strcmp(only, "pay") != 0) {
+        complain(EXIT_USAGE, "--only %s: collect or pay is expected", only);
+    } else if (edition != NULL && x->edition != PAIN_2009 && strcmp(edition, "2019") != 0) {
+        complain(EXIT_USAGE, "--edition %s: 2019 or 2009 is expected", edition);
+    } else {
+        x->due = sepa_business_day(x->due);
+        return true;
+    }
+    return false;
+}
+
+/* ---- the report ---- */
+
+static const char *field(const json_t *object, const char *name)
+{
+    const char *text = json_string_value(json_object_get(object, name));
+    return text == NULL ? "" : text;
+}
+
+static void print_batch(const json_t *batch, const char *name, const char *remark)
+{
+    size_t count = json_array_size(json_object_get(batch, "orders"));
+    printf("%s: %zu %s%s over %s, due %s%s\n", name, count,
+           strcmp(field(batch, "way"), "pay") == 0 ? "transfer" : "direct debit",
+           count == 1 ? "" : "s", field(batch, "sum"), field(batch, "due"), remark);
+}
+
+static void print_report(const struct bank_export_report *x, bool dry)
+{
+    size_t i;
+    size_t k;
+    json_t *one;
+    json_t *order;
+    json_array_foreach(x->batches, i, one)
+    {
+        bool fresh = json_is_true(json_object_get(one, "new"));
+        print_batch(one, field(one, dry && fresh ? "batch" : "file"),
+                    fresh ? "" : "; ordered before: send it only if the bank does not have it");
+        json_array_foreach(json_object_get(one, "orders"), k, order)
+        {
+            printf("  %-24s %16s  %s\n", field(order, "who"), field(order, "amount"),
+                   field(order, "name"));
+        }
+    }
+    json_array_foreach(x->left, i, one)
+    {
+        printf("not ordered: %s %s %s: %s\n", field(one, "who"),
+               strcmp(field(one, "way"), "pay") == 0 ? "is owed" : "owes", field(one, "amount"),
+               field(one, "why"));
+    }
+    json_array_foreach(x->open, i, one)
+    {
+        print_batch(one, field(one, "batch"), "; ordered before, and on no statement yet");
+    }
+    if (json_array_size(x->batches) == 0) {
+        printf("nothing to order\n");
+    } else if (dry) {
+        printf("nothing was recorded\n");
+    }
+}
+
+static int run_export(const struct given *g)
+{
+    struct bank_export_options options;
+    struct bank_export_report report;
+    struct bank_tables tables;
+    int code = take_options(g, &options) ? bank_tables_open(g, &tables) : EXIT_USAGE;
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    err e = bank_export_run(&tables, &options, &report);
+    if (!failed(e) && g->json) {
+        show_json_line(json_pack("{s:s,s:b,s:O,s:O,s:O,s:O*}", "due",
+                                 bank_tables_day(&tables, options.due), "dry_run", options.dry,
+                                 "batches", report.batches, "left", report.left, "open",
+                                 report.open, "uncovered", report.uncovered));
+    } else if (!failed(e)) {
+        print_report(&report, options.dry);
+    }
+    code = report.refused ? EXIT_REFUSED : EXIT_DONE;
+    bank_export_report_done(&report);
+    return bank_tables_close(&tables, e, code);
+}
+
+const struct command BANK_EXPORT = {
+    "bank export",
+    "CONTRACT",
+    1,
+    1,
+    "Order due payments and write the SEPA files\n\n"
+    "Writes direct debits (pain.008) and transfers (pain.001). The contract\n"
+    "determines what is due and records each order, so nothing is ordered twice, even\n"
+    "on another day or computer. The same --due writes the same files again. Parties\n"
+    "without an IBAN or a mandate are listed.",
+    EXPORT_OPTIONS,
+    "  due=$(date -d '+14 days' +%F)\n"
+    "  concordat bank export solar.roquefort --people people.csv --due $due --dry-run\n"
+    "  concordat bank export solar.roquefort --people people.csv --due $due --out bank \\\n"
+    "      --only collect --text 'Electricite juillet'\n",
+    run_export};
+
+/* ---- withdraw ---- */
+
+static const struct option WITHDRAW_OPTIONS[] = {
+    BANK_SIGNER_OPTION, REGISTRY_OPTION, SESSION_OPTIONS, {NULL, NULL, NULL, false}};
+
+/* Marks the orders that the arguments name; without any, all that are open. */
+static err choose(struct bank_tables *b, const struct bank_tables_batch *batch, bool *ret)
+{
+    const struct given *g = b->session.given;
+    const struct match_order *orders = b->orders + batch->first;
+    for (size_t k = 0; k < batch->count; k++) {
+        ret[k] = g->argument_count == 2 && orders[k].state == MATCH_OPEN;
+    }
+    for (size_t i = 2; i < g->argument_count; i++) {
+        size_t k = 0;
+        while (k < batch->count && strcmp(orders[k].who, g->arguments[i]) != 0 &&
+               strcmp(orders[k].id, g->arguments[i]) != 0) {
+            k++;
+        }
+        if (k == batch->count) {
+            return err_fail(&b->session.why, ERR_INVALID, "%s has no order for %s", batch->name,
+                            g->arguments[i]);
+        }
+        if (orders[k].state == MATCH_BOOKED) {
+            return err_fail(&b->session.why, ERR_DENIED,
+                            "the bank has carried out the order for %s; its return comes with a "
+                            "statement",
+                            orders[k].who);
+        }
+        ret[k] = orders[k].state == MATCH_OPEN;
+    }
+    return err_ok();
+}
+
+static err withdraw(struct bank_tables *b, int *ret_code)
+{
+    const struct given *g = b->session.given;
+    TRY(bank_tables_read_orders(b));
+    const struct bank_tables_batch *batch = bank_tables_batch(b, g->arguments[1]);
+    if (batch == NULL) {
+        return err_fail(&b->session.why, ERR_INVALID,
+                        "no batch %s; a batch has the name of its file, without .xml",
+                        g->arguments[1]);
+    }
+    bool *chosen = arena_new(&b->arena, batch->count + 1, sizeof *chosen);
+    struct bank_tables_event *events = arena_new(&b->arena, batch->count + 1, sizeof *events);
+    size_t count = 0;
+    size_t refused = 0;
+    TRY(choose(b, batch, chosen));
+    for (size_t k = 0; k < batch->count; k++) {
+        if (chosen[k]) {
+            events[count++] = (struct bank_tables_event){
+                .action = "bank_withdraw",
+                .args = json_pack("{s:s,s:s}", "batch", b->orders[batch->first + k].part, "who",
+                                  b->orders[batch->first + k].who)};
+        }
+    }
+    TRY(bank_tables_send(b, events, count));
+    for (size_t i = 0; i < count; i++) {
+        if (events[i].refusal != NULL) {
+            refused++;
+            *ret_code = complain(EXIT_REFUSED, "%s", events[i].refusal);
+        }
+    }
+    if (g->json) {
+        show_json_line(json_pack("{s:s,s:I,s:I}", "batch", batch->name, "withdrawn",
+                                 (json_int_t)(count - refused), "refused", (json_int_t)refused));
+    } else {
+        printf("%s: %zu withdrawn, which the next export orders again; delete the batch's file\n",
+               batch->name, count - refused);
+    }
+    return err_ok();
+}
+
+static int run_withdraw(const struct given *g)
+{
+    struct bank_tables b;
+    int code = bank_tables_open(g, &b);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    err e = withdraw(&b, &code);
+    return bank_tables_close(&b, e, code);
+}
+
+const struct command BANK_WITHDRAW = {
+    "bank withdraw",
+    "CONTRACT BATCH [WHO...]",
+    2,
+    ARGUMENTS_MAX,
+    "Withdraw orders that the bank refused or never received\n\n"
+    "The amounts become due again. Without WHO, all open orders of the batch are\n"
+    "withdrawn.\n\n"
+    "Warning: the bank is not notified. Withdraw only orders that it will not\n"
+    "execute.",
+    WITHDRAW_OPTIONS,
+    "  concordat bank withdraw solar.roquefort DD260817-1-3FA9C1 c07\n",
+    run_withdraw};

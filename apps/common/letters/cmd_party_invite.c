@@ -1,0 +1,515 @@
+/* concordat party invite: a code with which a person signs up in the pages. docs/PAGES.md has its
+ * form, and pages/src/entry/code.ts reads it. */
+#include "apps/common/commands.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "apps/common/letters/invitation.h"
+#include "apps/common/people/contacts.h"
+#include "base/hex.h"
+#include "base/mem.h"
+#include "base/name.h"
+#include "cli/common/findings_report.h"
+#include "cli/common/i18n.h"
+#include "cli/common/profile_options.h"
+#include "cli/common/show.h"
+#include "cli/governance/govern.h"
+#include "crypto/random.h"
+#include "crypto/sha256.h"
+#include "formats/text/csv.h"
+#include "proto/persons.h"
+
+enum {
+    SECRET_SYMBOLS = 26, /* of five bits each */
+    CHECK_SYMBOLS = 4,
+    GROUP_SYMBOLS = 5,
+    CODE_SIZE = (SECRET_SYMBOLS + CHECK_SYMBOLS) / GROUP_SYMBOLS * (GROUP_SYMBOLS + 1),
+    KEYS_NEEDED = 2, /* the code's, and then the browser's beside it */
+};
+
+static const char SYMBOLS[] = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"; /* Crockford's base 32 */
+
+static const struct option OPTIONS[] = {
+    {"as", "OFFICER",
+     "signer: an officer in the profile (ville.anna) or an institution\n"
+     "(ville)",
+     false},
+    {"lost", NULL, "revoke all of the party's existing keys and invitation codes", false},
+    {"url", "URL", "URL of the web UI; default: the gateway of the officer's institution", false},
+    {"people", "FILE", "people list with the party's address, for the letter", false},
+    {"contract", "NAME", "contract of a list with member numbers", false},
+    LETTER_OPTIONS,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+struct invitation {
+    const char *party, *officer;
+    char code[CODE_SIZE];
+    uint8_t key[SIGN_PUBLIC_SIZE];
+    bool known, lost;
+    struct keys_reply had;
+};
+
+static void hash_lines(const char *const *lines, size_t count, uint8_t ret[SHA256_SIZE])
+{
+    struct sha256 hash;
+    sha256_init(&hash);
+    for (size_t i = 0; i < count; i++) {
+        sha256_add_bytes(&hash, bytes_text(lines[i]));
+        sha256_add(&hash, "\n", 1);
+    }
+    sha256_end(&hash, ret);
+}
+
+static void make_code(const struct profile *p, struct invitation *v)
+{
+    char symbols[SECRET_SYMBOLS + CHECK_SYMBOLS] = {0};
+    char id[2 * sizeof p->ledger_id + 1];
+    uint8_t bytes[SHA256_SIZE];
+    random_bytes(bytes, SECRET_SYMBOLS);
+    for (size_t i = 0; i < SECRET_SYMBOLS; i++) {
+        symbols[i] = SYMBOLS[bytes[i] % 32];
+    }
+    hex_encode(bytes_of(p->ledger_id, sizeof p->ledger_id), id);
+    hash_lines((const char *[]){"concordat/code/v1", id, v->party, symbols}, 4, bytes);
+    struct sign_key *key = sign_key_from_seed(bytes);
+    sign_key_public(key, v->key);
+    sign_key_free(key);
+    hash_lines((const char *[]){"concordat/code-check/v1", "once", symbols}, 3, bytes);
+    for (size_t i = 0; i < CHECK_SYMBOLS; i++) {
+        symbols[SECRET_SYMBOLS + i] = SYMBOLS[bytes[i] % 32];
+    }
+    memset(v->code, '-', sizeof v->code);
+    for (size_t i = 0; i < sizeof symbols; i++) {
+        v->code[i + i / GROUP_SYMBOLS] = symbols[i];
+    }
+    v->code[CODE_SIZE - 1] = '\0';
+    mem_wipe(symbols, sizeof symbols);
+}
+
+/* With closed books a name that nobody has is refused like one of others. Both are taken for new,
+ * and the ledger says which it is. */
+static err ask_keys(struct session *s, struct invitation *v)
+{
+    struct keys_reply *r = NULL;
+    struct bytes answer;
+    keys_request_encode(&(struct keys_request){bytes_text(v->party)}, &s->request);
+    const err e = session_ask(s, METHOD_KEYS, &answer);
+    if (err_is(e, ERR_NOT_FOUND) || err_is(e, ERR_DENIED)) {
+        return err_ok();
+    }
+    TRY(e);
+    TRY(keys_reply_decode(answer, &s->arena, &r, &s->why));
+    v->known = true;
+    v->had = *r;
+    return err_ok();
+}
+
+static struct event key_event(struct session *s, const char *action, const char *party,
+                              const uint8_t key[SIGN_PUBLIC_SIZE])
+{
+    struct buf args;
+    buf_init_in(&args, &s->arena, ARGS_BYTES_MAX);
+    rules_args_put_text(&args, "party", bytes_text(party));
+    rules_args_put_octets(&args, "key", bytes_of(key, SIGN_PUBLIC_SIZE));
+    return (struct event){
+        .contract = bytes_text("ledger"), .action = bytes_text(action), .args = buf_bytes(&args)};
+}
+
+/* Ends the lost keys, then registers the code's; the answer is the last, or the first no. */
+static err enter(struct session *s, const struct invitation *v, struct submit_reply **ret)
+{
+    const size_t ended = v->lost ? v->had.key_count : 0;
+    struct signers signers = {.count = 0};
+    err e = signers_add_party(&signers, &s->profile, v->officer, &s->why);
+    for (size_t i = 0; i <= ended && !failed(e); i++) {
+        const struct event event =
+            i < ended ? key_event(s, "key_revoke", v->party, v->had.keys[i].public_key)
+                      : key_event(s, v->known ? "key_add" : "party_add", v->party, v->key);
+        struct body body;
+        govern_body(&s->profile, &event, v->officer, &body);
+        e = govern_send(s, &body, &signers, ret);
+        if (!failed(e) && request_code(*ret) != EXIT_DONE) {
+            break;
+        }
+    }
+    signers_done(&signers);
+    return e;
+}
+
+/* NULL: the profile names no gateway. */
+static const char *address_of(struct session *s, const struct invitation *v)
+{
+    const char *institution = v->officer + strlen("ledger.");
+    const struct bytes own = bytes_of(institution, strcspn(institution, "."));
+    const char *url = NULL;
+    for (size_t i = 0; i < s->profile.written_count; i++) {
+        const struct profile_node *n = &s->profile.written[i];
+        if (n->gateway != NULL && (url == NULL || bytes_equal(session_text(n->institution), own))) {
+            url = n->gateway;
+        }
+    }
+    url = given_has(s->given, "url") ? given_value(s->given, "url") : url;
+    if (url == NULL) {
+        return NULL;
+    }
+    const size_t size = strlen(url);
+    return arena_printf(&s->arena, "%s%s#/join/%s/%s", url,
+                        size > 0 && url[size - 1] == '/' ? "" : "/", v->party, v->code);
+}
+
+static void show(struct session *s, const struct invitation *v)
+{
+    const char *address = address_of(s, v);
+    const size_t ended = v->lost ? v->had.key_count : 0;
+    const size_t others = v->had.key_count - ended;
+    char key[SIGN_PUBLIC_TEXT_SIZE];
+    sign_public_print(v->key, key);
+    if (s->given->json) {
+        show_json(json_pack("{ss ss ss? ss sb sI sI}", "party", v->party, "code", v->code,
+                            "address", address, "key", key, "new", !v->known, "keys_ended",
+                            (json_int_t)ended, "other_keys", (json_int_t)others));
+        return;
+    }
+    printf("name     %s%s\ncode     %s\naddress  %s\n\n", v->party, v->known ? "" : " (new)",
+           v->code, address != NULL ? address : "none: the profile names no gateway; see --url");
+    printf("The code admits one browser, of whoever has it. To take it back:\n"
+           "  concordat key revoke %s --key %s --as %s\n",
+           v->party, key, given_value(s->given, "as"));
+    if (ended > 0) {
+        printf("Keys that were ended: %zu.\n", ended);
+    } else if (others > 0) {
+        printf("Other keys that still count: %zu. --lost ends them.\n", others);
+    }
+}
+
+static int invite(struct session *s, struct invitation *v)
+{
+    struct submit_reply *r = NULL;
+    err e = ask_keys(s, v);
+    if (failed(e)) {
+        return complain_err(e, &s->why);
+    }
+    if (v->lost && !v->known) {
+        return complain(EXIT_REFUSED, "--lost: your institution has no party %s; check the name",
+                        v->party);
+    }
+    if (!v->lost && v->had.key_count + KEYS_NEEDED > PARTY_KEYS_MAX) {
+        return complain(EXIT_REFUSED,
+                        "%s has %zu of %d keys, and signing up needs %d more; --lost ends them all",
+                        v->party, v->had.key_count, PARTY_KEYS_MAX, KEYS_NEEDED);
+    }
+    make_code(&s->profile, v);
+    e = enter(s, v, &r);
+    if (failed(e)) {
+        return complain_err(e, &s->why);
+    }
+    if (request_code(r) == EXIT_DONE) {
+        show(s, v);
+    } else {
+        show_reply(r, s->given->json);
+    }
+    return request_code(r);
+}
+
+static bool wants_letters(const struct given *g)
+{
+    return given_has(g, "pdf") || given_has(g, "html");
+}
+
+/* Before any code exists, so that a wrong path wastes none. The caller frees l->output. */
+static err open_letters(struct session *s, const char *list, const char *codes,
+                        struct invitation_letters *l)
+{
+    const struct given *g = s->given;
+    const struct output_paths paths = {
+        .pdf = given_value(g, "pdf"), .html = given_value(g, "html"), .inputs = {list, codes}};
+    l->given = g;
+    if (!reader_language(given_value(g, "lang"), &l->language)) {
+        return err_fail(&s->why, ERR_INVALID, "--lang is en, fr, nl or de");
+    }
+    return output_open(&paths, &l->output, &s->why);
+}
+
+static err write_letter(struct session *s, struct invitation_letters *l, const struct invitation *v)
+{
+    const char *institution = v->officer + strlen("ledger.");
+    const struct invitation_code code = {v->party, v->code, address_of(s, v), NULL};
+    l->sender = arena_text(&s->arena, bytes_of(institution, strcspn(institution, ".")));
+    return wants_letters(s->given) ? invitation_write(l, &code) : err_ok();
+}
+
+static err finish_letters(const struct invitation_letters *l)
+{
+    TRY(output_finish(l->output));
+    if (!l->given->json) {
+        output_print(l->output);
+    }
+    return err_ok();
+}
+
+static int invite_with_letter(struct session *s, struct invitation *v)
+{
+    const char *list = given_value(s->given, "people");
+    struct findings findings = {0};
+    struct people people = {0};
+    struct invitation_letters letters = {.people = &people};
+    if (list != NULL) {
+        people_read(list, given_value(s->given, "contract"), &people, &findings);
+        contacts_check(&people, &findings);
+    }
+    int code = findings_report(&findings) ? EXIT_DONE : EXIT_USAGE;
+    if (code == EXIT_DONE && list != NULL && people_find(&people, v->party) == NULL) {
+        code = complain(EXIT_USAGE, "%s has no row for %s; check the name", list, v->party);
+    }
+    err e = open_letters(s, list, NULL, &letters);
+    code = code == EXIT_DONE && !failed(e) ? invite(s, v) : code;
+    if (code == EXIT_DONE && !failed(e)) {
+        e = write_letter(s, &letters, v);
+        e = failed(e) ? e : finish_letters(&letters);
+    }
+    output_free(letters.output);
+    people_done(&people);
+    return failed(e) ? complain_err(e, &s->why) : code;
+}
+
+/* On failure the session is not open. */
+static int open_as_officer(const struct given *g, struct session *s)
+{
+    const char *url = given_value(g, "url");
+    uint32_t level = 0;
+    if (given_value(g, "as") == NULL) {
+        return complain(EXIT_USAGE, "%s needs --as OFFICER", g->command->name);
+    }
+    if (url != NULL && strncmp(url, "https://", 8) != 0 && strncmp(url, "http://", 7) != 0) {
+        return complain(EXIT_USAGE, "--url %s: it begins with https://", url);
+    }
+    const int code = session_open(g, s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    const err e = session_level(s, &level);
+    if (!failed(e) && level < 2) {
+        return session_close(s, complain(EXIT_REFUSED,
+                                         "a person signs in from level 2 of the ledger on; see "
+                                         "`concordat upgrade --help`"));
+    }
+    return failed(e) ? session_fail(s, e) : EXIT_DONE;
+}
+
+static int run(const struct given *g)
+{
+    struct invitation v = {.party = g->arguments[0], .lost = given_has(g, "lost")};
+    struct session s;
+    if (!name_party_valid(bytes_text(v.party)) || name_party_reserved(bytes_text(v.party))) {
+        return complain(EXIT_USAGE, "'%s' is no name of a person or an office, as lea.martin is",
+                        v.party);
+    }
+    int code = open_as_officer(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    v.officer = govern_party(&s.profile, given_value(g, "as"));
+    code = invite_with_letter(&s, &v);
+    mem_wipe(v.code, sizeof v.code);
+    return session_close(&s, code);
+}
+
+const struct command PARTY_INVITE = {
+    "party invite",
+    "PARTY",
+    1,
+    1,
+    "Create an invitation code for the web UI\n\n"
+    "A new party is registered with the officer's institution; an existing party gets\n"
+    "an additional key. The code represents that key, which is revoked once a browser\n"
+    "signs up with it. It is printed once and not stored. Requires feature level 2.\n\n"
+    "Warning: an unused code is equivalent to a password. Deliver it in person or by\n"
+    "letter: --pdf writes one with a QR code.",
+    OPTIONS,
+    "  concordat party invite lea.martin --as ville.anna\n"
+    "  concordat party invite lea.martin --as ville.anna --pdf lea.pdf --lang fr\n"
+    "  concordat party invite lea.martin --as ville.anna --lost\n",
+    run};
+
+/* ---- a list ---- */
+
+static const char CODES_HEADER[] = "\xef\xbb\xbf"
+                                   "party,name,code,address\r\n";
+
+static const struct option LIST_OPTIONS[] = {
+    {"as", "OFFICER", "signer: an officer or institution in the profile", false},
+    {"contract", "NAME", "contract of a list with member numbers", false},
+    {"out", "FILE", "append the codes to this CSV file, created with mode 0600", false},
+    {"check", NULL, "count the invitations without creating them", false},
+    {"url", "URL", "URL of the web UI; default: the gateway of the officer's institution", false},
+    LETTER_OPTIONS,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+struct mailing {
+    struct session session;
+    const char *officer;
+    struct invitation_letters letters;
+    int fd; /* -1 with --check */
+    size_t invited, skipped, rejected;
+};
+
+static err append(struct mailing *m, struct bytes text)
+{
+    if (write(m->fd, text.data, text.size) != (ssize_t)text.size || fsync(m->fd) != 0) {
+        return err_fail(&m->session.why, ERR_IO, "cannot write to --out: %s", strerror(errno));
+    }
+    return err_ok();
+}
+
+static err open_codes(struct mailing *m, const char *path)
+{
+    char start[sizeof CODES_HEADER] = "";
+    m->fd = open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+    if (m->fd < 0) {
+        return err_fail(&m->session.why, ERR_IO, "%s: %s", path, strerror(errno));
+    }
+    if (pread(m->fd, start, sizeof start - 1, 0) == 0) {
+        return append(m, bytes_text(CODES_HEADER));
+    }
+    return strcmp(start, CODES_HEADER) == 0
+               ? err_ok()
+               : err_fail(&m->session.why, ERR_INVALID,
+                          "%s has other content; choose another --out", path);
+}
+
+static err save_code(struct mailing *m, const struct invitation *v, const char *name)
+{
+    struct arena *a = &m->session.arena;
+    const char *address = address_of(&m->session, v);
+    struct buf line;
+    buf_init_in(&line, a, ARGS_BYTES_MAX);
+    buf_printf(&line, "%s,", v->party);
+    csv_put_text(a, name, &line);
+    buf_printf(&line, ",%s,", v->code);
+    csv_put_text(a, address == NULL ? "" : address, &line);
+    buf_put_text(&line, "\r\n");
+    return append(m, buf_bytes(&line));
+}
+
+static err invite_person(struct mailing *m, const struct person *p)
+{
+    struct session *s = &m->session;
+    struct invitation v = {.party = p->cells[PEOPLE_PARTY], .officer = m->officer};
+    struct submit_reply *r = NULL;
+    if (p->is_role) {
+        complain(EXIT_DONE, "%s:%llu: skipped, a role and not a member: %s", p->at.file,
+                 (unsigned long long)p->at.line, v.party);
+        return err_ok();
+    }
+    arena_reset(&s->arena);
+    TRY(ask_keys(s, &v));
+    if (v.known) {
+        complain(EXIT_DONE, "%s:%llu: skipped, already registered: %s", p->at.file,
+                 (unsigned long long)p->at.line, v.party);
+    }
+    if (v.known || m->fd < 0) {
+        ++*(v.known ? &m->skipped : &m->invited);
+        return err_ok();
+    }
+    make_code(&s->profile, &v);
+    err e = enter(s, &v, &r);
+    if (!failed(e) && request_code(r) == EXIT_DONE) {
+        m->invited++;
+        e = save_code(m, &v, p->cells[PEOPLE_NAME]);
+    } else if (!failed(e)) {
+        m->rejected++;
+        complain(EXIT_REFUSED, "%s:%llu: %s: %s", p->at.file, (unsigned long long)p->at.line,
+                 v.party, r->outcome_count == 0 ? "" : arena_text(&s->arena, r->outcomes[0].text));
+    }
+    if (failed(e)) {
+        e = err_wrapf(&s->why, e, "%s got no code; use `party invite` for this person", v.party);
+    } else if (request_code(r) == EXIT_DONE) {
+        e = write_letter(s, &m->letters, &v);
+    }
+    mem_wipe(v.code, sizeof v.code);
+    return e;
+}
+
+static int invite_all(const struct given *g, const struct people *people)
+{
+    struct mailing m = {.letters = {.people = people}, .fd = -1};
+    const bool check = given_has(g, "check");
+    const int code = open_as_officer(g, &m.session);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    m.officer = govern_party(&m.session.profile, given_value(g, "as"));
+    err e = check ? err_ok() : open_codes(&m, given_value(g, "out"));
+    e = failed(e) ? e
+                  : open_letters(&m.session, g->arguments[0], given_value(g, "out"), &m.letters);
+    for (size_t i = 0; i < people->count && !failed(e); i++) {
+        e = invite_person(&m, &people->list[i]);
+    }
+    e = failed(e) ? e : finish_letters(&m.letters);
+    output_free(m.letters.output);
+    if (failed(e) && m.invited > 0 && wants_letters(g) && !check) {
+        complain(EXIT_DONE, "the letters are incomplete; `letters invitation %s` writes them again",
+                 given_value(g, "out"));
+    }
+    if (m.fd >= 0) {
+        (void)close(m.fd);
+    }
+    if (failed(e)) {
+        return session_fail(&m.session, e);
+    }
+    if (g->json) {
+        show_json_line(json_pack("{sI sI sI}", "invited", (json_int_t)m.invited, "skipped",
+                                 (json_int_t)m.skipped, "rejected", (json_int_t)m.rejected));
+    } else {
+        printf("%zu %s, %zu rejected, %zu already registered\n", m.invited,
+               check ? "to invite" : "invited", m.rejected, m.skipped);
+    }
+    return session_close(&m.session, m.rejected > 0 ? EXIT_REFUSED : EXIT_DONE);
+}
+
+static int run_list(const struct given *g)
+{
+    struct findings findings = {0};
+    struct people people;
+    if (!given_has(g, "out") && !given_has(g, "check")) {
+        return complain(EXIT_USAGE,
+                        "import invitations needs --out FILE for the codes, or --check");
+    }
+    people_read(g->arguments[0], given_value(g, "contract"), &people, &findings);
+    for (size_t i = 0; i < people.count; i++) {
+        const struct bytes party = bytes_text(people.list[i].cells[PEOPLE_PARTY]);
+        if (!name_party_valid(party) || name_party_reserved(party)) {
+            find_fault(&findings, &people.list[i].at, party,
+                       "expected a party name such as lea.martin");
+        }
+    }
+    if (wants_letters(g)) {
+        contacts_check(&people, &findings);
+    }
+    const int code = findings_report(&findings) ? invite_all(g, &people) : EXIT_USAGE;
+    people_done(&people);
+    return code;
+}
+
+const struct command IMPORT_INVITATIONS = {
+    "import invitations",
+    "FILE",
+    1,
+    1,
+    "Create invitation codes for a list of people\n\n"
+    "FILE is a member list, or any list with a column `party`. Each person is invited\n"
+    "as by `party invite`. Registered parties are skipped, so the command can be\n"
+    "repeated. --pdf writes a letter with a QR code for each new code. Unused codes\n"
+    "are passwords: delete the files after delivering them.",
+    LIST_OPTIONS,
+    "  concordat import invitations members.csv --contract solar.sonnental \\\n"
+    "      --as ville.anna --out codes.csv --pdf letters.pdf\n",
+    run_list};

@@ -1,0 +1,338 @@
+#include "apps/common/letters/document_output.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/map.h"
+#include "base/mem.h"
+#include "cli/common/command.h"
+#include "formats/document/html.h"
+#include "formats/document/mail.h"
+#include "formats/document/pdf.h"
+
+enum { CONTENT_BYTES_MAX = 1 << 30 };
+
+/* Documents with the same problem. */
+struct affected {
+    size_t count;
+    const char *first; /* its recipient's party */
+};
+
+struct document_output {
+    struct output_paths paths;
+    struct errtext *why;
+    const struct pdf_writer *writer;
+    struct pdf *volume;
+    int html_fd;
+    size_t count, volume_count;
+    struct affected no_font, no_email;
+    struct map stems;
+    struct buf content, message;
+    struct arena arena;
+    json_t *files;
+};
+
+/* ---- files ---- */
+
+const char *output_stem(struct arena *a, const char *name)
+{
+    struct buf stem;
+    buf_init_in(&stem, a, CONTENT_BYTES_MAX);
+    for (const char *c = name; *c != '\0'; c++) {
+        if (isalnum((uint8_t)*c) || (c > name && strchr("._-", *c) != NULL)) {
+            buf_put_u8(&stem, (uint8_t)*c);
+        } else {
+            buf_printf(&stem, "%%%02X", (unsigned)(uint8_t)*c);
+        }
+    }
+    return arena_text(a, buf_bytes(&stem));
+}
+
+err output_make_folder(const char *path, struct errtext *reterr)
+{
+    return path == NULL || mkdir(path, 0700) == 0 || errno == EEXIST
+               ? err_ok()
+               : err_fail(reterr, ERR_IO, "cannot make %s: %s", path, strerror(errno));
+}
+
+static err cannot_write(const char *path, struct errtext *reterr)
+{
+    return err_fail(reterr, ERR_IO, "cannot write %s: %s", path, strerror(errno));
+}
+
+static err check_not_input(const char *path, const char *input, struct errtext *reterr)
+{
+    struct stat a;
+    struct stat b;
+    if (input != NULL && stat(path, &a) == 0 && stat(input, &b) == 0 && S_ISREG(a.st_mode) &&
+        a.st_dev == b.st_dev && a.st_ino == b.st_ino) {
+        return err_fail(reterr, ERR_INVALID, "%s is the list of people: name another file", path);
+    }
+    return err_ok();
+}
+
+static int create_file(const char *path)
+{
+    return open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+}
+
+static err drain(int fd, const char *path, struct buf *content, struct errtext *reterr)
+{
+    if (content->overflow) {
+        return err_fail(reterr, ERR_LIMIT, "%s would be too large: name fewer members", path);
+    }
+    for (size_t at = 0; at < content->size;) {
+        const ssize_t size = write(fd, content->data + at, content->size - at);
+        if (size < 0 && errno != EINTR) {
+            return cannot_write(path, reterr);
+        }
+        at += size < 0 ? 0 : (size_t)size;
+    }
+    buf_clear(content);
+    return err_ok();
+}
+
+static err drain_and_close(int fd, const char *path, struct buf *content, struct errtext *reterr)
+{
+    const err e = drain(fd, path, content, reterr);
+    return close(fd) == 0 || failed(e) ? e : cannot_write(path, reterr);
+}
+
+err output_save(const char *path, struct buf *content, const char *input, struct errtext *reterr)
+{
+    TRY(check_not_input(path, input, reterr));
+    const int fd = create_file(path);
+    return fd < 0 ? cannot_write(path, reterr) : drain_and_close(fd, path, content, reterr);
+}
+
+/* ---- documents ---- */
+
+static err check_path(struct document_output *o, const char *path)
+{
+    struct stat status;
+    if (path == NULL) {
+        return err_ok();
+    }
+    for (size_t i = 0; i < OUTPUT_INPUTS_MAX; i++) {
+        TRY(check_not_input(path, o->paths.inputs[i], o->why));
+    }
+    const bool exists = stat(path, &status) == 0;
+    if (exists && S_ISDIR(status.st_mode)) {
+        errno = EISDIR;
+        return cannot_write(path, o->why);
+    }
+    const char *needed = exists ? path : dirname(arena_text(&o->arena, bytes_text(path)));
+    return access(needed, W_OK) == 0 ? err_ok() : cannot_write(path, o->why);
+}
+
+err output_open(const struct output_paths *paths, struct document_output **ret, struct errtext *why)
+{
+    struct document_output *o = mem_new(1, sizeof *o);
+    *o =
+        (struct document_output){.paths = *paths, .why = why, .html_fd = -1, .files = json_array()};
+    *ret = o;
+    map_init(&o->stems, 0, 0);
+    buf_init(&o->content, CONTENT_BYTES_MAX);
+    buf_init(&o->message, CONTENT_BYTES_MAX);
+    arena_init(&o->arena, CONTENT_BYTES_MAX);
+    if (paths->folder != NULL || paths->pdf != NULL || paths->mail != NULL) {
+        TRY(pdf_load(&o->writer, why));
+    }
+    TRY(output_make_folder(paths->folder, why));
+    TRY(output_make_folder(paths->mail, why));
+    TRY(check_path(o, paths->pdf));
+    return check_path(o, paths->html);
+}
+
+static void note_file(struct document_output *o, const char *path)
+{
+    if (path != NULL) {
+        json_array_append_new(o->files, json_string(locale_plain(&o->arena, path)));
+    }
+}
+
+static void note_problem(struct document_output *o, struct affected *a, const struct document *d)
+{
+    if (a->count++ == 0) {
+        a->first = arena_text(&o->arena, bytes_text(d->recipient.party));
+    }
+}
+
+static const char *volume_path(struct document_output *o, size_t number)
+{
+    const char *path = o->paths.pdf;
+    const char *dot = strrchr(path, '.');
+    const char *end = dot != NULL && strcasecmp(dot, ".pdf") == 0 ? dot : path + strlen(path);
+    return number == 1
+               ? path
+               : arena_printf(&o->arena, "%.*s-%zu%s", (int)(end - path), path, number, end);
+}
+
+static err finish_volume(struct document_output *o)
+{
+    const char *path = volume_path(o, ++o->volume_count);
+    TRY(o->writer->finish(o->volume, &o->content, o->why));
+    o->writer->destroy(o->volume);
+    o->volume = NULL;
+    note_file(o, path);
+    return output_save(path, &o->content, NULL, o->why);
+}
+
+static err add_to_volume(struct document_output *o, const struct document *d)
+{
+    o->volume = o->volume == NULL ? o->writer->create() : o->volume;
+    if (!o->writer->add(o->volume, d)) {
+        note_problem(o, &o->no_font, d);
+    }
+    return o->count % OUTPUT_VOLUME_MAX == 0 ? finish_volume(o) : err_ok();
+}
+
+static err add_to_html(struct document_output *o, const struct document *d)
+{
+    if (o->html_fd < 0) {
+        o->html_fd = create_file(o->paths.html);
+        if (o->html_fd < 0) {
+            return cannot_write(o->paths.html, o->why);
+        }
+        document_html_begin(d, &o->content);
+    }
+    document_html_add(d, &o->content);
+    return drain(o->html_fd, o->paths.html, &o->content, o->why);
+}
+
+/* The PDF is in o->content. */
+static err save_mail(struct document_output *o, const struct document *d, const char *stem)
+{
+    struct arena *a = d->locale.arena;
+    const struct mail m = {arena_printf(a, "%s.pdf", stem), buf_bytes(&o->content), time(NULL)};
+    const bool reachable = mail_address_valid(d->recipient.email);
+    if (reachable) {
+        mail_put(d, &m, &o->message);
+    } else {
+        note_problem(o, &o->no_email, d);
+        buf_put_bytes(&o->message, m.pdf);
+    }
+    /* A file of an earlier run would be sent too, perhaps to an address that was removed. */
+    (void)unlink(arena_printf(a, "%s/%s.%s", o->paths.mail, stem, reachable ? "pdf" : "eml"));
+    return output_save(arena_printf(a, "%s/%s.%s", o->paths.mail, stem, reachable ? "eml" : "pdf"),
+                       &o->message, NULL, o->why);
+}
+
+static err save_separately(struct document_output *o, const struct document *d, const char *stem)
+{
+    if (map_put(&o->stems, bytes_text(stem), o) != NULL) {
+        return err_fail(o->why, ERR_EXISTS, "two documents have the file name %s; use --pdf", stem);
+    }
+    struct pdf *pdf = o->writer->create();
+    if (!o->writer->add(pdf, d) && o->paths.pdf == NULL) {
+        note_problem(o, &o->no_font, d);
+    }
+    const err e = o->writer->finish(pdf, &o->content, o->why);
+    o->writer->destroy(pdf);
+    TRY(e);
+    if (o->paths.mail != NULL) {
+        TRY(save_mail(o, d, stem));
+    }
+    if (o->paths.folder != NULL) {
+        const char *path = arena_printf(d->locale.arena, "%s/%s.pdf", o->paths.folder, stem);
+        TRY(output_save(path, &o->content, NULL, o->why));
+    }
+    buf_clear(&o->content);
+    return err_ok();
+}
+
+err output_add(struct document_output *o, const struct document *d, const char *stem)
+{
+    if (o->paths.mail != NULL && !mail_address_valid(d->sender.email)) {
+        return err_fail(o->why, ERR_INVALID,
+                        "e-mails need a sender: give %s one address in the column 'email'",
+                        d->sender.party);
+    }
+    o->count++;
+    if (o->paths.folder != NULL || o->paths.mail != NULL) {
+        TRY(save_separately(o, d, stem));
+    }
+    if (o->paths.pdf != NULL) {
+        TRY(add_to_volume(o, d));
+    }
+    return o->paths.html == NULL ? err_ok() : add_to_html(o, d);
+}
+
+err output_finish(struct document_output *o)
+{
+    const int html_fd = o->html_fd;
+    if (o->volume != NULL) {
+        TRY(finish_volume(o));
+    }
+    const char *next = o->paths.pdf != NULL ? volume_path(o, o->volume_count + 1) : "";
+    if (access(next, F_OK) == 0) {
+        complain(EXIT_DONE, "%s is left from an earlier run; do not print it again", next);
+    }
+    if (html_fd >= 0) {
+        o->html_fd = -1;
+        document_html_end(&o->content);
+        TRY(drain_and_close(html_fd, o->paths.html, &o->content, o->why));
+    }
+    if (o->count > 0) {
+        note_file(o, o->paths.html);
+        note_file(o, o->paths.folder);
+        note_file(o, o->paths.mail);
+    }
+    if (o->no_font.count > 0) {
+        complain(EXIT_DONE,
+                 "documents with characters that no installed font has: %zu, the first for %s; "
+                 "install fonts-noto",
+                 o->no_font.count, o->no_font.first);
+    }
+    if (o->no_email.count > 0) {
+        complain(EXIT_DONE,
+                 "documents without a valid e-mail address: %zu, the first for %s; "
+                 "send their PDF files by post",
+                 o->no_email.count, o->no_email.first);
+    }
+    return err_ok();
+}
+
+size_t output_count(const struct document_output *o)
+{
+    return o->count;
+}
+
+json_t *output_files(const struct document_output *o)
+{
+    return o->files;
+}
+
+void output_print(const struct document_output *o)
+{
+    for (size_t i = 0; i < json_array_size(o->files); i++) {
+        printf("written: %s\n", json_string_value(json_array_get(o->files, i)));
+    }
+}
+
+void output_free(struct document_output *o)
+{
+    if (o == NULL) {
+        return;
+    }
+    if (o->volume != NULL) {
+        o->writer->destroy(o->volume);
+    }
+    if (o->html_fd >= 0) {
+        (void)close(o->html_fd);
+    }
+    json_decref(o->files);
+    map_done(&o->stems);
+    buf_done(&o->content);
+    buf_done(&o->message);
+    arena_done(&o->arena);
+    free(o);
+}

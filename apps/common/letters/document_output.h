@@ -1,0 +1,57 @@
+/* Writes a stream of documents to files. They hold personal data, so they get mode 0600. */
+#ifndef APPS_COMMON_LETTERS_DOCUMENT_OUTPUT_H
+#define APPS_COMMON_LETTERS_DOCUMENT_OUTPUT_H
+
+#include <jansson.h>
+
+#include "base/err.h"
+#include "formats/document/document.h"
+
+/* A PDF is built in memory. Further documents go to NAME-2.pdf, NAME-3.pdf and so on. */
+enum { OUTPUT_VOLUME_MAX = 1000, OUTPUT_INPUTS_MAX = 2 };
+
+/* Each may be NULL. */
+struct output_paths {
+    const char *folder;                    /* one PDF per document */
+    const char *pdf, *html;                /* all documents, for printing */
+    const char *mail;                      /* a folder with one e-mail per document, or its PDF */
+    const char *inputs[OUTPUT_INPUTS_MAX]; /* files that must not be overwritten */
+};
+
+struct document_output;
+
+/* Checks the paths, but changes no file before the first document. Later errors also go to `why`.
+ * The caller frees *ret, also after a failure. INVALID, IO. */
+err output_open(const struct output_paths *paths, struct document_output **ret,
+                struct errtext *why) ERR_MUST_USE;
+
+/* `stem` is from output_stem. INVALID: e-mail needs the sender's address. EXISTS: the stem was
+ * used before. IO. */
+err output_add(struct document_output *o, const struct document *d, const char *stem) ERR_MUST_USE;
+
+/* Completes the files, and prints warnings on standard error. IO. */
+err output_finish(struct document_output *o) ERR_MUST_USE;
+
+/* The number of documents added. */
+size_t output_count(const struct document_output *o);
+
+/* The files and folders written, as an array that the output owns. */
+json_t *output_files(const struct document_output *o);
+
+/* Prints "written: PATH" for each of them. */
+void output_print(const struct document_output *o);
+
+/* Accepts NULL. */
+void output_free(struct document_output *o);
+
+/* A portable file name: other characters than letters, digits and "._-" are percent-encoded. */
+const char *output_stem(struct arena *a, const char *name);
+
+/* Creates a folder unless it is NULL or exists. IO. */
+err output_make_folder(const char *path, struct errtext *reterr) ERR_MUST_USE;
+
+/* Writes a whole file and clears the buffer. INVALID: the file is `input`. LIMIT, IO. */
+err output_save(const char *path, struct buf *content, const char *input,
+                struct errtext *reterr) ERR_MUST_USE;
+
+#endif

@@ -1,0 +1,78 @@
+/* Imports a list (formats/list) as events of a contract.
+ *
+ * A repeated import sends only what is new. Admissions are compared with the contract's state
+ * (member_list.h); any other event is recognised by a request ID derived from its content. */
+#ifndef APPS_COMMON_LISTS_LIST_IMPORT_H
+#define APPS_COMMON_LISTS_LIST_IMPORT_H
+
+#include <jansson.h>
+
+#include "cli/common/law.h"
+#include "formats/table/findings.h"
+#include "proto/envelope.h"
+#include "rules/host/event_shape.h"
+
+struct import_row {
+    struct place at;
+    json_t *args;
+    struct law_event typed;
+    uint8_t content[32];  /* identifies the event across imports */
+    uint32_t attempt;     /* earlier requests for it that were rejected */
+    bool there;           /* already recorded */
+    uint64_t recorded_ns; /* when; 0 if it was compared with the state */
+};
+
+struct list_import {
+    struct session *session;
+    struct law *law;
+    struct arena arena;
+    struct findings findings; /* with any error, nothing may be sent */
+    const char *path;         /* NULL after list_import_begin */
+    struct bytes event;
+    const struct rules_event_facts *facts;
+    const struct intake_other *arguments;
+    size_t argument_count;
+    bool admits;    /* the event writes a row whose key is a party argument */
+    bool by_state;  /* rows are compared with the contract's state */
+    json_t *events; /* owned; holds the rows' args */
+    struct import_row *rows;
+    size_t args_size, row_count, there, accepted, rejected;
+    json_t *taken;   /* owned; see member_list_check_names */
+    json_t *mapping; /* owned; the headings and each argument's column, or NULL */
+};
+
+/* Reads the command's file, chooses the event and type-checks every row. `members`: without
+ * --event, the admission that fits the columns best is chosen. Free *ret either way. */
+err list_import_read(struct law *law, bool members, struct list_import *ret) ERR_MUST_USE;
+
+/* Starts an import whose events are computed instead of read. The event must exist, and repeating
+ * it must be harmless. */
+void list_import_begin(struct law *law, const char *event, struct list_import *ret);
+
+/* Adds such an event, and takes the reference to args. A rejection names the label. */
+err list_import_add(struct list_import *m, const char *label, int32_t legal_day,
+                    json_t *args) ERR_MUST_USE;
+
+/* How many requests list_import_submit needs for them. */
+size_t list_import_request_count(struct list_import *m);
+
+/* Whether the contract names each meter apart from its owner; see list_schema_names_meters. */
+bool list_import_names_meters(const struct law *law);
+
+/* Reports why the contract rejects a row. */
+void list_import_reject(struct list_import *m, const struct import_row *row, struct bytes clause,
+                        struct bytes why);
+
+/* Marks the rows that an earlier import has recorded. */
+err list_import_find_recorded(struct list_import *m) ERR_MUST_USE;
+
+/* Evaluates the new rows at a node without recording them. */
+err list_import_simulate(struct list_import *m) ERR_MUST_USE;
+
+/* Submits the new rows in order, or writes them to the file of --unsigned. */
+err list_import_submit(struct list_import *m) ERR_MUST_USE;
+
+/* Accepts an all-zero struct. */
+void list_import_done(struct list_import *m);
+
+#endif

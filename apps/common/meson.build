@@ -1,0 +1,15 @@
+office_deps = [cli_governance_dep, document_dep]
+office_dep = declare_dependency(
+  link_with: static_library(
+    'office',
+    files(
+      'bank/bank_due.c', 'bank/bank_export.c', 'bank/bank_holders.c', 'bank/bank_mapping.c',
+      'bank/bank_tables.c', 'bank/cmd_bank_export.c', 'bank/cmd_bank_import.c',
+      'letters/cmd_party_invite.c', 'letters/document_output.c', 'letters/invitation.c',
+      'letters/letters.c', 'lists/list_import.c', 'lists/list_submit.c', 'people/cmd_directory.c',
+      'people/contacts.c', 'people/counterparties.c', 'people/people.c', 'people/people_parts.c',
+    ),
+    dependencies: office_deps,
+  ),
+  dependencies: office_deps,
+)

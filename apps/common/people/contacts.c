@@ -1,0 +1,60 @@
+#include "apps/common/people/contacts.h"
+
+#include "formats/table/words.h"
+
+bool contacts_language(const char *cell, enum rules_language *ret)
+{
+    static const char *const NAMES[RULES_LANGUAGES] = {
+        [RULES_ENGLISH] = "en english anglais engels englisch",
+        [RULES_FRENCH] = "fr french francais frans franzosisch",
+        [RULES_DUTCH] = "nl dutch neerlandais nederlands niederlandisch",
+        [RULES_GERMAN] = "de german allemand duits deutsch"};
+    char folded[HEADING_MAX];
+    folded[strcspn(words_fold(bytes_text(cell), folded), " ")] = '\0';
+    for (int l = 0; l < RULES_LANGUAGES && folded[0] != '\0'; l++) {
+        if (words_have(NAMES[l], folded)) {
+            *ret = (enum rules_language)l;
+            return true;
+        }
+    }
+    return false;
+}
+
+void contacts_check(const struct people *p, struct findings *f)
+{
+    enum rules_language language;
+    for (size_t i = 0; i < p->count; i++) {
+        const char *cell = p->list[i].cells[PEOPLE_LANGUAGE];
+        if (cell[0] != '\0' && !contacts_language(cell, &language)) {
+            find_fault(f, &p->list[i].at, bytes_text(cell),
+                       "a bill's language is en, fr, nl or de");
+        }
+    }
+}
+
+struct contact contacts_find(const struct people *p, const char *party, struct arena *a)
+{
+    const struct person *person = p->count == 0 ? NULL : people_find(p, party);
+    if (person == NULL) {
+        return (struct contact){.party = arena_text(a, bytes_text(party))};
+    }
+    const char *const *c = person->cells;
+    struct contact contact = {.party = c[PEOPLE_PARTY],
+                              .name = c[PEOPLE_NAME],
+                              .street =
+                                  arena_printf(a, "%s\n%s", c[PEOPLE_ADDRESS], c[PEOPLE_STREET]),
+                              .postcode = c[PEOPLE_POSTCODE],
+                              .city = c[PEOPLE_CITY],
+                              .country = c[PEOPLE_COUNTRY],
+                              .email = c[PEOPLE_EMAIL],
+                              .vat = c[PEOPLE_VAT],
+                              .registration = c[PEOPLE_REGISTER],
+                              .note = c[PEOPLE_NOTE],
+                              .holder = c[PEOPLE_HOLDER],
+                              .iban = c[PEOPLE_IBAN],
+                              .bic = c[PEOPLE_BIC],
+                              .mandate = c[PEOPLE_MANDATE],
+                              .creditor = c[PEOPLE_CREDITOR]};
+    contact.has_language = contacts_language(c[PEOPLE_LANGUAGE], &contact.language);
+    return contact;
+}

@@ -1,0 +1,83 @@
+#include "apps/common/people/counterparties.h"
+
+#include <jansson.h>
+
+#include "clients/core/rows.h"
+#include "proto/methods.h"
+#include "proto/service.h"
+#include "rules/model/program.h"
+
+struct bytes counterparties_declared(const struct law *law, size_t index)
+{
+    const struct rules_program *p = law->programs[0];
+    return index < p->party_count ? p->parties[index]->text : bytes_text("");
+}
+
+/* Only the type counts: anybody can write another's party name into a text. */
+static bool holds_parties(const struct type *t)
+{
+    return (t->kind == TYPE_LIST ? t->item : t)->kind == TYPE_PARTY;
+}
+
+static void take_party(struct counterparties_search *search, const json_t *value)
+{
+    if (json_is_string(value) && search->found(search->ctx, json_string_value(value))) {
+        search->missing--;
+    }
+}
+
+static void take_row(struct counterparties_search *search, const struct table *t,
+                     const struct table_row *row)
+{
+    for (uint32_t i = 0; i < t->row->field_count; i++) {
+        const struct field *f = &t->row->fields[i];
+        if (!holds_parties(f->type)) {
+            continue;
+        }
+        const json_t *value =
+            i < t->key_count
+                ? json_array_get(row->keys, i)
+                : json_object_getn(row->fields, (const char *)f->name.data, f->name.size);
+        take_party(search, value);
+        for (size_t k = 0; k < json_array_size(value); k++) {
+            take_party(search, json_array_get(value, k));
+        }
+    }
+}
+
+/* From the last row backwards, until a whole page finds nobody new. */
+static err search_table(struct law *law, const struct table *t,
+                        struct counterparties_search *search)
+{
+    const struct rows_query query = {
+        .request = {.contract = bytes_text(law->name), .place = t->name, .descending = true},
+        .view = ROWS_VISIBLE};
+    size_t missing_before_page = search->missing;
+    struct rows rows;
+    rows_open(&rows, law->session, &query);
+    while (search->missing > 0 && rows_next(&rows)) {
+        take_row(search, t, &rows.row);
+        if (rows_page_ends(&rows)) {
+            if (search->missing == missing_before_page) {
+                break;
+            }
+            missing_before_page = search->missing;
+        }
+    }
+    const err e = rows_close(&rows);
+    return err_is(e, ERR_DENIED) ? err_ok() : e;
+}
+
+err counterparties_find(struct law *law, struct counterparties_search *search)
+{
+    const struct rules_program *p = law->programs[0];
+    for (size_t i = 0; i < p->table_count; i++) {
+        const struct table *t = p->tables[i];
+        bool relevant = false;
+        for (uint32_t k = 0; k < t->row->field_count && !t->uses; k++) {
+            relevant = relevant || holds_parties(t->row->fields[k].type);
+        }
+        TRY(relevant ? search_table(law, t, search) : err_ok());
+    }
+    return err_ok();
+}

@@ -1,0 +1,268 @@
+#include "apps/common/people/people.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+#include "apps/common/people/people_parts.h"
+#include "base/mem.h"
+#include "formats/list/members.h"
+#include "formats/list/values.h"
+#include "rules/host/lookup.h"
+
+#define PEOPLE_ARENA ((size_t)2 << 30)
+
+/* Folded (formats/table/words.h). Of each column the English ones, then the others. */
+static const char *const HEADINGS[PEOPLE_COLUMNS][2] = {
+    [PEOPLE_PARTY] = {"party|member|who", "partie|membre|partei|mitglied|partij|lid"},
+    [PEOPLE_NAME] = {"name", "nom|naam"},
+    [PEOPLE_HOLDER] = {"account holder", "titulaire|kontoinhaber|rekeninghouder"},
+    [PEOPLE_ADDRESS] = {"address|address 1|address1|address line 1",
+                        "adresse|adresse 1|anschrift|adres|adres 1|adresregel 1"},
+    [PEOPLE_STREET] = {"street|street name",
+                       "rue|voie|strase|strasse|str|strase nr|strase hausnummer|strase und "
+                       "hausnummer|straat|straatnaam|straat en huisnummer"},
+    [PEOPLE_POSTCODE] = {"postcode|postal code|zip", "code postal|cp|plz|postleitzahl"},
+    [PEOPLE_CITY] = {"city|town", "ville|commune|ort|stadt|plaats|woonplaats"},
+    [PEOPLE_COUNTRY] = {"country", "pays|land"},
+    [PEOPLE_VAT] = {"vat|vat number|vat id",
+                    "tva|numero de tva|n tva|ust id|ust idnr|uid|btw|btw nummer|btw id"},
+    [PEOPLE_REGISTER] = {"register", "siren|siret|handelsregister|firmenbuch|zvr|kvk|kvk nummer"},
+    [PEOPLE_LANGUAGE] = {"language|lang", "langue|sprache|taal"},
+    [PEOPLE_NOTE] = {"note", "mention|hinweis|vermelding"},
+    [PEOPLE_VISIBLE] = {"visible to",
+                        "visible par|visible pour|sichtbar fur|sichtbar fuer|zichtbaar voor"},
+    [PEOPLE_EMAIL] = {"email|e mail|mail|email address|e mail address",
+                      "courriel|adresse e mail|adresse mail|e mail adresse|e mailadres|emailadres"},
+    [PEOPLE_IBAN] = {"iban", "rekeningnummer"},
+    [PEOPLE_BIC] = {"bic|swift", "code bic"},
+    [PEOPLE_MANDATE] = {"mandate|mandate id|mandate reference",
+                        "mandat|rum|reference du mandat|mandatsreferenz|machtiging|"
+                        "machtigingskenmerk|mandaat"},
+    [PEOPLE_SIGNED] = {"signed|mandate date|date of signature",
+                       "signe le|date de signature|date du mandat|mandatsdatum|unterschrieben|"
+                       "getekend|datum machtiging|datum ondertekening"},
+    [PEOPLE_CREDITOR] = {"creditor|creditor id|creditor identifier",
+                         "ics|identifiant creancier|glaubiger id|glaeubiger id|incassant id"},
+};
+
+struct reading {
+    struct people *people;
+    struct findings *findings;
+    const char *contract;
+    struct list list;
+    struct member_columns members;
+    enum meter_dates dates;
+    uint32_t columns[PEOPLE_COLUMNS];
+    struct people_parts parts;
+    bool numbered, foreign;
+};
+
+static uint32_t find_column(struct reading *r, const struct row *row, enum people_column c)
+{
+    uint32_t english = row_find(row, HEADINGS[c][0]);
+    uint32_t other = row_find(row, HEADINGS[c][1]);
+    r->foreign |= other != NO_COLUMN;
+    return english != NO_COLUMN ? english : other;
+}
+
+/* A second column of a kind would be left out unseen, and may be the one that is meant. */
+static void check_single(struct reading *r, const struct row *row, const struct place *at)
+{
+    for (uint32_t i = 0; i < row->count; i++) {
+        struct row one = {.cells = &row->cells[i], .count = 1};
+        for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
+            if (c != PEOPLE_EMAIL && find_column(r, &one, c) == 0 && r->columns[c] != i) {
+                find_fault(r->findings, at, row->cells[i].text,
+                           "another column means the same; rename the one that is not meant");
+            }
+        }
+    }
+}
+
+/* No list of headings is complete, and an unknown column may be part of a name or an address. */
+static void report_unused(struct reading *r, const struct row *row, const struct place *at)
+{
+    for (uint32_t i = 0; i < row->count; i++) {
+        char clean[HEADING_MAX] = "";
+        bool used = words_clean(row->cells[i].text, clean).size == 0;
+        for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
+            used |= r->columns[c] == i;
+        }
+        for (enum people_part p = 0; p < PEOPLE_PARTS; p++) {
+            used |= r->parts.columns[p] == i;
+        }
+        const struct member_columns *m = &r->members;
+        used |= r->numbered && (i == m->meter || i == m->price || i == m->side || i == m->since ||
+                                i == m->vat_rate);
+        if (used && clean[0] != '\0') {
+            list_check_nul(&r->list, i);
+        } else if (!used) {
+            find_notice(r->findings, at, bytes_of(NULL, 0),
+                        "the column '%s' is not used on bills or in bank files", clean);
+        }
+    }
+}
+
+static size_t score_header(void *ctx, const struct row *row)
+{
+    struct reading *r = ctx;
+    size_t found = 0;
+    r->foreign = false;
+    for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
+        r->columns[c] = find_column(r, row, c);
+    }
+    r->members = member_columns_find(row);
+    r->numbered = r->columns[PEOPLE_PARTY] == NO_COLUMN;
+    if (r->numbered) {
+        r->columns[PEOPLE_PARTY] = r->members.number;
+    }
+    for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
+        r->people->has[c] = r->columns[c] != NO_COLUMN;
+        found += r->people->has[c];
+    }
+    found += people_parts_find(row, r->columns, &r->parts);
+    return r->people->has[PEOPLE_PARTY] ? found : 0;
+}
+
+static const char *cell_text(struct reading *r, const struct row *row, enum people_column c)
+{
+    struct bytes text = list_text(row, r->columns[c]);
+    char day[CIVIL_DATE_TEXT_MAX];
+    if (text.size > PEOPLE_CELL_MAX) {
+        find_fault(r->findings, LIST_AT(&r->list, row), text, "a cell has at most %d bytes",
+                   PEOPLE_CELL_MAX);
+        return "";
+    }
+    if (c == PEOPLE_SIGNED && text.size > 0 &&
+        list_date(&r->list, &row->cells[r->columns[c]], r->dates, day)) {
+        text = bytes_text(day);
+    }
+    char *copy = arena_text(&r->people->arena, text);
+    for (char *letter = copy; c == PEOPLE_PARTY && *letter != '\0'; letter++) {
+        *letter = (char)tolower((unsigned char)*letter);
+    }
+    return copy;
+}
+
+/* A member has a row for each meter. Each may repeat her details or leave them out. */
+static void merge(struct findings *f, struct person *first, const struct person *again)
+{
+    for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
+        if (first->cells[c][0] == '\0') {
+            first->cells[c] = again->cells[c];
+        } else if (again->cells[c][0] != '\0' && strcmp(first->cells[c], again->cells[c]) != 0) {
+            find_fault(f, &again->at, bytes_text(again->cells[c]),
+                       "an earlier row of this member has a different value");
+        }
+    }
+}
+
+static void add_person(struct reading *r, const struct person *one)
+{
+    struct people *p = r->people;
+    const struct bytes party = bytes_text(one->cells[PEOPLE_PARTY]);
+    struct person *first = map_get(&p->by_party, party);
+    if (first == NULL) {
+        p->list[p->count] = *one;
+        p->has_roles |= one->is_role;
+        (void)map_put(&p->by_party, party, &p->list[p->count++]);
+    } else if (r->numbered) {
+        merge(r->findings, first, one);
+    } else {
+        find_fault(r->findings, &one->at, party, "this party is in the list twice");
+    }
+}
+
+static void take_row(struct reading *r, const struct row *row)
+{
+    struct arena *a = &r->people->arena;
+    struct person one = {.at = *LIST_AT(&r->list, row)};
+    struct member_name name;
+    bool blank = true;
+    for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
+        one.cells[c] = cell_text(r, row, c);
+    }
+    people_parts_join(&r->parts, row, a, &one, r->findings);
+    for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
+        blank = blank && one.cells[c][0] == '\0';
+    }
+    if (one.cells[PEOPLE_PARTY][0] == '\0') {
+        if (!blank) {
+            find_fault(r->findings, &one.at, bytes_text(one.cells[PEOPLE_NAME]),
+                       "this row names no party");
+        }
+    } else if (!r->numbered) {
+        add_person(r, &one);
+    } else if (member_name_read(&r->list, row, r->members.number, r->contract, &name)) {
+        one.cells[PEOPLE_PARTY] = arena_text(a, bytes_text(name.text));
+        one.is_role = name.is_role;
+        add_person(r, &one);
+    }
+}
+
+static void take_rows(struct reading *r)
+{
+    const struct list *l = &r->list;
+    struct list_notation notation = {0};
+    (void)score_header(r, &l->header);
+    check_single(r, &l->header, LIST_AT(l, &l->header));
+    const size_t errors = r->findings->fault_count;
+    report_unused(r, &l->header, LIST_AT(l, &l->header));
+    if (r->findings->fault_count > errors) {
+        return; /* a cell that is cut short could name another person */
+    }
+    if (l->count > PEOPLE_MAX) {
+        find_fault(r->findings, LIST_AT(l, &l->rows[PEOPLE_MAX]), bytes_of(NULL, 0),
+                   "more than %d people", PEOPLE_MAX);
+        return;
+    }
+    list_notation_infer(l, r->columns[PEOPLE_SIGNED], r->foreign, &notation);
+    r->dates = notation.dates;
+    r->people->list = mem_new(l->count + 1, sizeof *r->people->list);
+    for (size_t i = 0; i < l->count; i++) {
+        take_row(r, &l->rows[i]);
+    }
+}
+
+void people_read(const char *path, const char *contract, struct people *ret, struct findings *f)
+{
+    struct reading r = {.people = ret, .findings = f, .contract = contract};
+    *ret = (struct people){0};
+    arena_init(&ret->arena, PEOPLE_ARENA);
+    map_init(&ret->by_party, 0, 0);
+    const bool readable = list_read(path, f, &r.list);
+    if (readable && list_find_header(&r.list, score_header, &r)) {
+        take_rows(&r);
+    } else if (readable) {
+        find_fault(f, &(struct place){.file = path}, bytes_of(NULL, 0),
+                   "no row has the headings of a list of people, as: party,name,iban");
+    }
+    list_done(&r.list);
+}
+
+void people_bind_roles(struct people *p, const struct rules_program *program)
+{
+    for (size_t i = 0; i < p->count && p->has_roles; i++) {
+        struct person *one = &p->list[i];
+        const struct bytes role = bytes_text(one->cells[PEOPLE_PARTY]);
+        const struct bytes party = rules_party_in_role(program, role);
+        if (one->is_role && party.size > 0 && map_get(&p->by_party, party) == NULL) {
+            (void)map_remove(&p->by_party, role);
+            one->cells[PEOPLE_PARTY] = arena_text(&p->arena, party);
+            (void)map_put(&p->by_party, bytes_text(one->cells[PEOPLE_PARTY]), one);
+        }
+    }
+}
+
+const struct person *people_find(const struct people *p, const char *party)
+{
+    return map_get(&p->by_party, bytes_text(party));
+}
+
+void people_done(struct people *p)
+{
+    free(p->list);
+    map_done(&p->by_party);
+    arena_done(&p->arena);
+    *p = (struct people){0};
+}

@@ -1,0 +1,68 @@
+/* The manager's list of people: who a party is, where she lives, and her bank account. It stays
+ * with the manager; nothing of it goes to a ledger.
+ *
+ * A table as people save it (CSV or a workbook). Columns are found by their headings, in English,
+ * French, German or Dutch; other columns get a notice, and rows above the heading are skipped. */
+#ifndef APPS_COMMON_PEOPLE_PEOPLE_H
+#define APPS_COMMON_PEOPLE_PEOPLE_H
+
+#include "base/arena.h"
+#include "base/map.h"
+#include "formats/table/findings.h"
+
+enum { PEOPLE_MAX = 1000000, PEOPLE_CELL_MAX = 400 };
+
+enum people_column {
+    PEOPLE_PARTY, /* in small letters */
+    PEOPLE_NAME,
+    PEOPLE_ADDRESS,
+    PEOPLE_STREET,
+    PEOPLE_POSTCODE,
+    PEOPLE_CITY,
+    PEOPLE_COUNTRY,
+    PEOPLE_VAT,
+    PEOPLE_REGISTER,
+    PEOPLE_LANGUAGE,
+    PEOPLE_NOTE,
+    PEOPLE_VISIBLE, /* who else may see the name in the web UI */
+    PEOPLE_EMAIL,
+    PEOPLE_IBAN,
+    PEOPLE_BIC,
+    PEOPLE_MANDATE,
+    PEOPLE_SIGNED, /* the mandate's day: YYYY-MM-DD if the cell leaves no doubt, else as it is */
+    PEOPLE_CREDITOR,
+    PEOPLE_HOLDER, /* of the bank account, if the list names one */
+    PEOPLE_COLUMNS,
+};
+
+struct person {
+    const char *cells[PEOPLE_COLUMNS]; /* "": blank, or no such column */
+    struct place at;                   /* of the row */
+    bool is_role;                      /* the party is named by its role; see people_bind_roles */
+};
+
+struct people {
+    struct person *list; /* owned; in the order of the file */
+    size_t count;
+    bool has[PEOPLE_COLUMNS]; /* the file has this column */
+    bool has_roles;
+    struct map by_party;
+    struct arena arena;
+};
+
+/* Reads a list; what is wrong with it goes to the findings. The caller frees *ret either way.
+ * A member list (formats/list/members.h) needs its contract, which may otherwise be NULL. */
+void people_read(const char *path, const char *contract, struct people *ret, struct findings *f);
+
+struct rules_program;
+
+/* Replaces roles such as "organiser" by the parties that have them in the contract. */
+void people_bind_roles(struct people *p, const struct rules_program *program);
+
+/* NULL: not in the list. */
+const struct person *people_find(const struct people *p, const char *party);
+
+/* Accepts an all-zero struct. */
+void people_done(struct people *p);
+
+#endif

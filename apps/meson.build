@@ -1,0 +1,3 @@
+# Each application is a library that links the shared office code, and no other application.
+subdir('common')
+apps_deps = [office_dep]
