@@ -1,3 +1,6 @@
 # Each application is a library that links the shared office code, and no other application.
 subdir('common')
 apps_deps = [office_dep]
+
+subdir('ballot')
+apps_deps += ballot_app_dep

@@ -1,4 +1,5 @@
 /* All commands, in the order of the overview, and the titles in it. */
+#include "apps/ballot/commands.h"
 #include "apps/common/commands.h"
 #include "cli/commands/commands.h"
 

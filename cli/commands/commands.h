@@ -28,8 +28,6 @@ extern const struct command SETTING_LIST;
 extern const struct command NODE_LIST, NODE_ADD, NODE_PROMOTE, NODE_DEMOTE, NODE_REMOVE,
     NODE_REPLACE, NODE_UPDATE, NODE_TRANSFER;
 extern const struct command SIGN, SUBMIT, IMPORT_READINGS, IMPORT_MEMBERS, SIMULATE, EXPLAIN;
-extern const struct command BALLOT_NEW, BALLOT_ROLL, BALLOT_KEYS, BALLOT_STATUS, BALLOT_CAST;
-extern const struct command BALLOT_COUNT, BALLOT_EXPORT, BALLOT_SERVE;
 extern const struct command CERTIFY;
 extern const struct command RECEIPT_GET, RECEIPT_VERIFY, RECEIPT_SHOW, POLICY, STATEMENT_VERIFY;
 extern const struct command CONSISTENCY_GET, CONSISTENCY_VERIFY;

@@ -18,7 +18,7 @@ LAYERS = [
     ["crypto", "rules", "storage"],
     ["proto", "net", "formats/config", "formats/table", "formats/text", "formats/template"],
     ["ledger", "consensus", "verify", "formats/bank", "formats/list", "formats/bill", "formats/meter"],
-    ["server", "audit", "clients/core", "formats/document", "formats/ballot"],
+    ["server", "audit", "clients/core", "formats/document"],
     ["backup", "clients/c", "formats/invoice"],
     ["cli/common", "gateway"],
     ["cli/governance"],
@@ -33,8 +33,9 @@ SUBFOLDERS = {
     "ledger": [".", "tables", "state", "query", "trust", "governance", "apply"],
     "server": ["members", "checkpoint", "heads", "access", "service", "request"],
     "apps/common": [".", "people", "lists", "bank", "letters"],
+    "apps/ballot": ["format", "election", "."],
     "cli": ["genesis", "recovery", "authoring", "import", "billing",
-            "letters", "ballot", "commands", "."],
+            "letters", "commands", "."],
     "gateway": ["json", "http", "jobs", "."],
 }
 

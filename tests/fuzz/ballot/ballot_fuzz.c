@@ -1,9 +1,9 @@
 /* Target: ballot_parse and ballot_verify. The input is an election's fingerprint, then a ballot.
  * Mutations cannot pass the signature, so points and scalars are also read directly. A short
  * input is two scalars. */
+#include "apps/ballot/format/group.h"
+#include "apps/ballot/format/tally.h"
 #include "base/require.h"
-#include "formats/ballot/group.h"
-#include "formats/ballot/tally.h"
 
 #define GENERATOR "6666666666666666666666666666666666666666666666666666666666666658"
 

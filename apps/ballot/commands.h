@@ -1,0 +1,10 @@
+/* The commands of secret ballots; cli/commands/command_table.c lists them. */
+#ifndef APPS_BALLOT_COMMANDS_H
+#define APPS_BALLOT_COMMANDS_H
+
+#include "cli/common/command.h"
+
+extern const struct command BALLOT_NEW, BALLOT_ROLL, BALLOT_KEYS, BALLOT_COUNT, BALLOT_STATUS,
+    BALLOT_EXPORT, BALLOT_CAST, BALLOT_SERVE;
+
+#endif

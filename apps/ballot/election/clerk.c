@@ -1,0 +1,125 @@
+#include "apps/ballot/election/roles.h"
+
+#include <time.h>
+
+#include "apps/ballot/format/code.h"
+#include "apps/ballot/format/options.h"
+#include "cli/common/contract_zone.h"
+#include "cli/common/findings_report.h"
+
+#define ID_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789-_"
+
+enum { TURNOUT_MIN = 5, DATE_SIZE = 10, LOCAL_TIME_SIZE = 16 };
+
+/* RFC 3339, or a time in the contract's zone that its clocks show exactly once. */
+static bool parse_time(struct election *e, const char *text, struct civil_time *ret)
+{
+    if (strlen(text) != LOCAL_TIME_SIZE || strchr(" T", text[DATE_SIZE]) == NULL) {
+        return civil_time_parse(bytes_text(text), ret) == NUM_OK;
+    }
+    const char *full = arena_printf(&e->arena, "%.10sT%s:00Z", text, text + DATE_SIZE + 1);
+    return civil_time_parse(bytes_text(full), ret) == NUM_OK &&
+           zone_instant(contract_zone(e->law.programs[0]), ret->seconds, &ret->seconds) ==
+               ZONE_ONCE;
+}
+
+static err set_time(struct election *e, const char *name, json_t *args)
+{
+    struct civil_time moment = {.seconds = time(NULL)};
+    char text[CIVIL_TIME_TEXT_MAX];
+    const char *given = given_value(e->g, name);
+    if (given != NULL &&
+        (!parse_time(e, given, &moment) || moment.seconds < 0 || !civil_time_valid(moment))) {
+        return err_fail(e->why, ERR_INVALID,
+                        "--%s %s: expected an unambiguous time, such as '2027-06-30 20:00' or "
+                        "2027-06-30T20:00:00+02:00",
+                        name, given);
+    }
+    moment.nanos = 0;
+    civil_time_print(moment, text);
+    json_object_set_new(args, name, json_string(text));
+    return err_ok();
+}
+
+static json_t *each_given(const struct given *g, const char *name)
+{
+    json_t *all = json_array();
+    for (size_t i = 0; given_each(g, name, i) != NULL; i++) {
+        json_array_append_new(all, json_string(given_each(g, name, i)));
+    }
+    return all;
+}
+
+static bool set_numbers(const struct given *g, json_t *args)
+{
+    const uint64_t options = json_array_size(json_object_get(args, "options"));
+    uint64_t seats = 1;
+    uint64_t least = 0;
+    uint64_t votes = 1;
+    uint64_t turnout = TURNOUT_MIN;
+    if (!given_number(g, "seats", 1, options, &seats)) {
+        return false;
+    }
+    uint64_t most = given_has(g, "budget") ? options : seats;
+    if (!given_number(g, "max", 1, options, &most) || !given_number(g, "min", 0, most, &least) ||
+        !given_number(g, "min-votes", 0, ELECTION_VOTERS_MAX, &votes) ||
+        !given_number(g, "min-turnout", TURNOUT_MIN, ELECTION_VOTERS_MAX, &turnout)) {
+        return false;
+    }
+    json_object_update_missing_new(args, json_pack("{sI sI sI sI sI}", "budget", (json_int_t)seats,
+                                                   "least", (json_int_t)least, "most",
+                                                   (json_int_t)most, "min_votes", (json_int_t)votes,
+                                                   "min_turnout", (json_int_t)turnout));
+    return true;
+}
+
+static err check_usage(struct election *e)
+{
+    const struct given *g = e->g;
+    const char *decimal = given_value(g, "decimal");
+    if (!given_has(g, "title") || !given_has(g, "closes") || !given_has(g, "box") ||
+        given_each(g, "trustee", 2) == NULL) {
+        return err_fail(e->why, ERR_INVALID,
+                        "give --title, --closes, at least three --trustee and at least one --box");
+    }
+    if (given_has(g, "budget") && given_has(g, "seats")) {
+        return err_fail(e->why, ERR_INVALID, "give either --budget or --seats");
+    }
+    if (decimal != NULL && strcmp(decimal, "point") != 0 && strcmp(decimal, "comma") != 0) {
+        return err_fail(e->why, ERR_INVALID, "--decimal is point or comma");
+    }
+    if (e->id[0] == '\0' || e->id[strspn(e->id, ID_CHARACTERS)] != '\0') {
+        return err_fail(e->why, ERR_INVALID, "'%s': an election's name has only a-z, 0-9, - and _",
+                        e->id);
+    }
+    return err_ok();
+}
+
+err clerk_create(struct election *e)
+{
+    const struct given *g = e->g;
+    const struct ballot_sheet sheet = {g->arguments[2], given_value(g, "budget"),
+                                       given_value(g, "decimal")};
+    struct findings findings = {0};
+    json_t *existing = NULL;
+    char uuid[] = BALLOT_UUID_PATTERN;
+    TRY(check_usage(e));
+    json_t *args = election_own(e, ballot_options_read(&sheet, &findings));
+    if (!findings_report(&findings) || !set_numbers(g, args)) {
+        return err_fail(e->why, ERR_INVALID, "no election was created");
+    }
+    TRY(election_sign_in(e, "clerk"));
+    TRY(set_time(e, "opens", args));
+    TRY(set_time(e, "closes", args));
+    TRY(election_rows(e, "election", NULL, &existing));
+    if (json_array_size(existing) > 0) {
+        return err_fail(e->why, ERR_EXISTS, "the election %s exists and cannot be changed", e->id);
+    }
+    ballot_code_fill(uuid);
+    json_object_update_new(
+        args, json_pack("{ss ss ss sb sI so so}", "uuid", uuid, "title", given_value(g, "title"),
+                        "rule", given_has(g, "rule") ? given_value(g, "rule") : "skip", "meeting",
+                        given_has(g, "meeting"), "start", (json_int_t)e->ledger_size, "trustees",
+                        each_given(g, "trustee"), "boxes", each_given(g, "box")));
+    return election_submit(e, "create", json_incref(args));
+}

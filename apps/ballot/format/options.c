@@ -1,0 +1,189 @@
+#include "apps/ballot/format/options.h"
+
+#include <stdlib.h>
+
+#include "apps/ballot/format/ballot.h"
+#include "formats/list/values.h"
+
+#define DIGITS "0123456789"
+
+enum { NAME_BYTES_MAX = 200, ABOUT_BYTES_MAX = 600, CURRENCY_SIZE = 3 }; /* as in the contract */
+enum { AMOUNT_DIGITS_MAX = 11 }; /* sums stay exact in JavaScript */
+enum column { NAME, COST, ABOUT, COLUMNS };
+
+static const char *const HEADINGS[COLUMNS] = {
+    [NAME] =
+        ("name|title|project|project name|candidate|option|nom|titre|intitule|projet|"
+         "nom du projet|candidat|naam|titel|projectnaam|kandidaat|projekt|projektname|kandidat"),
+    [COST] = "cost|costs|amount|budget|cout|montant|kosten|bedrag|betrag",
+    [ABOUT] = "description|about|descriptif|beschrijving|omschrijving|beschreibung",
+};
+
+struct reader {
+    struct list list;
+    struct list_notation notation;
+    uint32_t columns[COLUMNS];
+    char currency[CURRENCY_SIZE + 1];
+    json_t *options;
+};
+
+static bool heads(const struct cell *cell, enum column c)
+{
+    return list_text_is(cell->text, HEADINGS[c]) ||
+           (c == COST && list_heading_unit(cell->text, HEADINGS[c]).size > 0);
+}
+
+static size_t score_header(void *ctx, const struct row *row)
+{
+    struct reader *r = ctx;
+    size_t found = 0;
+    for (enum column c = 0; c < COLUMNS; c++) {
+        r->columns[c] = NO_COLUMN;
+        for (uint32_t i = 0; i < row->count; i++) {
+            r->columns[c] = heads(&row->cells[i], c) ? i : r->columns[c];
+        }
+        found += r->columns[c] != NO_COLUMN;
+    }
+    return r->columns[NAME] != NO_COLUMN ? found : 0;
+}
+
+static void check_header(struct reader *r)
+{
+    const struct row *header = &r->list.header;
+    struct findings *f = r->list.findings;
+    (void)score_header(r, header);
+    for (uint32_t i = 0; i < header->count; i++) {
+        const struct bytes text = header->cells[i].text;
+        enum column c = 0;
+        while (c < COLUMNS && !heads(&header->cells[i], c)) {
+            c++;
+        }
+        if (c == COLUMNS && text.size > 0) {
+            find_notice(f, LIST_AT(&r->list, header), bytes_text(""),
+                        "the column '%.*s' is not on the ballot", (int)text.size,
+                        (const char *)text.data);
+        } else if (c < COLUMNS && r->columns[c] != i) {
+            find_fault(f, LIST_AT(&r->list, header), text,
+                       "another column means the same; rename the one that is not meant");
+        }
+    }
+    if ((r->columns[COST] != NO_COLUMN) != (r->currency[0] != '\0')) {
+        find_fault(f, LIST_AT(&r->list, header), bytes_text(""),
+                   "a column 'cost' and --budget go together; without both, options fill --seats");
+    }
+}
+
+/* "12.5 EUR" in hundredths, or -1. The first amount sets the currency. */
+static int64_t parse_amount(const char *text, char currency[CURRENCY_SIZE + 1])
+{
+    const size_t digits = strspn(text, DIGITS);
+    if (digits == 0 || digits > AMOUNT_DIGITS_MAX) {
+        return -1;
+    }
+    int64_t hundredths = 100 * strtoll(text, NULL, 10);
+    const char *at = text + digits + (text[digits] == '.');
+    for (int64_t weight = 10; weight > 0 && *at >= '0' && *at <= '9'; weight /= 10) {
+        hundredths += weight * (*at++ - '0');
+    }
+    at += strspn(at, "0 ");
+    if (strlen(at) != CURRENCY_SIZE || strspn(at, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != CURRENCY_SIZE ||
+        (currency[0] != '\0' && strcmp(currency, at) != 0)) {
+        return -1;
+    }
+    memcpy(currency, at, CURRENCY_SIZE + 1);
+    return hundredths;
+}
+
+static int64_t read_amount(struct reader *r, const struct row *row, uint32_t column)
+{
+    const struct cell blank = {.text = bytes_text("")};
+    const struct cell *cell = column < row->count ? &row->cells[column] : &blank;
+    const struct list_argument type = {.kind = CELL_AMOUNT};
+    json_t *value = list_value(&r->list, row, cell, &type, &r->notation);
+    const int64_t amount =
+        json_is_string(value) ? parse_amount(json_string_value(value), r->currency) : -1;
+    json_decref(value);
+    if (amount < 0) {
+        find_fault(r->list.findings, LIST_AT(&r->list, row), cell->text,
+                   "expected an amount such as 1200 %s", r->currency[0] ? r->currency : "EUR");
+    }
+    return amount;
+}
+
+static void read_option(struct reader *r, const struct row *row)
+{
+    const struct bytes name = list_text(row, r->columns[NAME]);
+    const struct bytes about = list_text(row, r->columns[ABOUT]);
+    const size_t no = json_array_size(r->options);
+    if (name.size == 0 || name.size > NAME_BYTES_MAX || about.size > ABOUT_BYTES_MAX) {
+        find_fault(r->list.findings, LIST_AT(&r->list, row), name,
+                   "an option has a name of 1 to %d bytes and a description of at most %d",
+                   NAME_BYTES_MAX, ABOUT_BYTES_MAX);
+        return;
+    }
+    for (const struct row *earlier = r->list.rows; earlier < row; earlier++) {
+        if (bytes_equal(name, list_text(earlier, r->columns[NAME]))) {
+            find_fault(r->list.findings, LIST_AT(&r->list, row), name,
+                       "two options have this name; voters must be able to distinguish them");
+        }
+    }
+    const int64_t cost = r->columns[COST] == NO_COLUMN ? 1 : read_amount(r, row, r->columns[COST]);
+    json_t *option = json_pack("{sI ss% sI}", "no", (json_int_t)no, "name", name.data, name.size,
+                               "cost", (json_int_t)cost);
+    if (about.size > 0) {
+        json_object_set_new(option, "about", json_stringn((const char *)about.data, about.size));
+    }
+    json_array_append_new(r->options, option);
+}
+
+static void read_options(struct reader *r)
+{
+    struct list *l = &r->list;
+    const struct place file = {.file = l->path};
+    if (!list_find_header(l, score_header, r)) {
+        find_fault(l->findings, &file, bytes_text(""),
+                   "expected the column name, and optionally cost and description");
+        return;
+    }
+    check_header(r);
+    list_check_nul(l, r->columns[NAME]);
+    list_check_nul(l, r->columns[ABOUT]);
+    list_take_unit_row(l, r->columns[COST], bytes_text(r->currency));
+    if (l->count == 0 || l->count > BALLOT_OPTIONS_MAX) {
+        find_fault(l->findings, &file, bytes_text(""), "an election has 1 to %d options, not %zu",
+                   BALLOT_OPTIONS_MAX, l->count);
+    }
+    if (l->findings->fault_count > 0) {
+        return;
+    }
+    if (r->columns[COST] != NO_COLUMN) {
+        const struct bytes unit =
+            list_heading_unit(list_text(&l->header, r->columns[COST]), HEADINGS[COST]);
+        list_notation_infer(l, r->columns[COST], false, &r->notation);
+        r->notation.unit = list_unit_find(l, r->columns[COST], bytes_text(r->currency), unit);
+    }
+    for (size_t i = 0; i < l->count; i++) {
+        read_option(r, &l->rows[i]);
+    }
+}
+
+json_t *ballot_options_read(const struct ballot_sheet *sheet, struct findings *f)
+{
+    struct reader r = {.list = {.path = "--budget", .findings = f}, .options = json_array()};
+    json_t *arguments = json_pack("{so}", "options", r.options);
+    if (sheet->decimal != NULL) {
+        r.notation.decimal =
+            strcmp(sheet->decimal, "comma") == 0 ? METER_DECIMAL_COMMA : METER_DECIMAL_POINT;
+    }
+    if (sheet->budget != NULL) {
+        const struct cell typed = {.text = bytes_text(sheet->budget)};
+        const struct row row = {.cells = &typed, .count = 1};
+        json_object_set_new(arguments, "budget", json_integer(read_amount(&r, &row, 0)));
+    }
+    json_object_set_new(arguments, "currency", json_string(r.currency));
+    if (f->fault_count == 0 && list_read(sheet->path, f, &r.list)) {
+        read_options(&r);
+    }
+    list_done(&r.list);
+    return arguments;
+}
