@@ -4,3 +4,6 @@ apps_deps = [office_dep]
 
 subdir('ballot')
 apps_deps += ballot_app_dep
+
+subdir('tax')
+apps_deps += tax_app_dep

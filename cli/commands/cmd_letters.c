@@ -7,6 +7,7 @@
 #include "apps/common/letters/invitation.h"
 #include "apps/common/letters/letters.h"
 #include "apps/common/people/contacts.h"
+#include "apps/tax/tax.h"
 #include "cli/common/contract_zone.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/i18n.h"

@@ -35,7 +35,6 @@ struct letter_kind {
 };
 
 extern const struct letter_kind LETTER_REMITTANCE;
-extern const struct letter_kind LETTER_TAX_NOTICE, LETTER_TAX_REMINDER;
 
 /* Whether --to is absent or names this party. */
 bool letters_selected(const struct given *g, const char *party);

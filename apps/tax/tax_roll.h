@@ -1,7 +1,7 @@
 /* The bills of a contract made from the template `tax`, as far as the profile may read them.
  * Units are those of formats/bill/bill.h. */
-#ifndef CLI_LETTERS_TAX_ROLL_H
-#define CLI_LETTERS_TAX_ROLL_H
+#ifndef APPS_TAX_TAX_ROLL_H
+#define APPS_TAX_TAX_ROLL_H
 
 #include "apps/common/letters/letters.h"
 

@@ -1,4 +1,4 @@
-#include "cli/letters/tax_roll.h"
+#include "apps/tax/tax_roll.h"
 
 #include <stdlib.h>
 

@@ -1,6 +1,7 @@
 /* Tax notices and reminders. */
+#include "apps/tax/tax.h"
 #include "apps/common/people/contacts.h"
-#include "cli/letters/tax_roll.h"
+#include "apps/tax/tax_roll.h"
 #include "formats/bank/sepa.h"
 
 static const char *kind_of(const struct document *d, const struct tax_bill *b)

@@ -1,0 +1,11 @@
+tax_app_deps = [office_dep]
+tax_app_dep = declare_dependency(
+  link_with: static_library(
+    'tax_app',
+    files(
+      'tax.c', 'tax_roll.c',
+    ),
+    dependencies: tax_app_deps,
+  ),
+  dependencies: tax_app_deps,
+)
