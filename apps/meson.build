@@ -7,3 +7,6 @@ apps_deps += ballot_app_dep
 
 subdir('tax')
 apps_deps += tax_app_dep
+
+subdir('care')
+apps_deps += care_app_dep

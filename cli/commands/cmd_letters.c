@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "apps/care/remittance.h"
 #include "apps/common/letters/invitation.h"
 #include "apps/common/letters/letters.h"
 #include "apps/common/people/contacts.h"

@@ -34,8 +34,6 @@ struct letter_kind {
     err (*write)(struct letters *l);
 };
 
-extern const struct letter_kind LETTER_REMITTANCE;
-
 /* Whether --to is absent or names this party. */
 bool letters_selected(const struct given *g, const char *party);
 bool letters_wanted(const struct letters *l, const char *party);

@@ -1,4 +1,5 @@
 /* Remittance advices: which care claims each bank transfer pays. */
+#include "apps/care/remittance.h"
 #include "apps/common/letters/letters.h"
 #include "apps/common/people/contacts.h"
 #include "clients/core/rows.h"
