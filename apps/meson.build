@@ -10,3 +10,6 @@ apps_deps += tax_app_dep
 
 subdir('care')
 apps_deps += care_app_dep
+
+subdir('energy')
+apps_deps += energy_app_dep

@@ -30,7 +30,7 @@ def command_rows(path: Path) -> Iterator[list[str]]:
 
 def bill_rows() -> Iterator[list[str]]:
     """`concordat bill` repeats the notices on its bills, which are already translated."""
-    catalog = (HERE.parent / "formats/bill/words.tsv").read_text(encoding="utf-8")
+    catalog = (HERE.parent / "apps/energy/bill/words.tsv").read_text(encoding="utf-8")
     for title in ("notices", "what an invoice lacks"):
         section = catalog.split(f"# ---- {title} ----\n")[1].split("\n#")[0]
         for line in section.strip().split("\n"):

@@ -1,5 +1,5 @@
 /* The bills of a contract made from the template `tax`, as far as the profile may read them.
- * Units are those of formats/bill/bill.h. */
+ * Units are those of apps/energy/bill/bill.h. */
 #ifndef APPS_TAX_TAX_ROLL_H
 #define APPS_TAX_TAX_ROLL_H
 

@@ -1,6 +1,7 @@
 /* All commands, in the order of the overview, and the titles in it. */
 #include "apps/ballot/commands.h"
 #include "apps/common/commands.h"
+#include "apps/energy/commands.h"
 #include "cli/commands/commands.h"
 
 #include <stddef.h>

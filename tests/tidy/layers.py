@@ -17,9 +17,9 @@ LAYERS = [
     ["base"],
     ["crypto", "rules", "storage"],
     ["proto", "net", "formats/config", "formats/table", "formats/text", "formats/template"],
-    ["ledger", "consensus", "verify", "formats/bank", "formats/list", "formats/bill", "formats/meter"],
+    ["ledger", "consensus", "verify", "formats/bank", "formats/list"],
     ["server", "audit", "clients/core", "formats/document"],
-    ["backup", "clients/c", "formats/invoice"],
+    ["backup", "clients/c"],
     ["cli/common", "gateway"],
     ["cli/governance"],
     ["apps/common"],
@@ -34,8 +34,8 @@ SUBFOLDERS = {
     "server": ["members", "checkpoint", "heads", "access", "service", "request"],
     "apps/common": [".", "people", "lists", "bank", "letters"],
     "apps/ballot": ["format", "election", "."],
-    "cli": ["genesis", "recovery", "authoring", "import", "billing",
-            "letters", "commands", "."],
+    "apps/energy": ["meter", "bill", "invoice", "import", "billing", "."],
+    "cli": ["genesis", "recovery", "authoring", "commands", "."],
     "gateway": ["json", "http", "jobs", "."],
 }
 

@@ -1,9 +1,9 @@
 /* Target: curve_parse. Shares stay within the energy, and a printed curve reads back the same. */
 #include <string.h>
 
+#include "apps/energy/meter/curve.h"
 #include "base/arena.h"
 #include "base/require.h"
-#include "formats/meter/curve.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -1,11 +1,12 @@
-/* Targets: the formats of formats/meter/document.h. Each reads what it knows by its beginning. */
+/* Targets: the formats of apps/energy/meter/document.h. Each reads what it knows by its
+ * beginning. */
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "apps/energy/meter/document.h"
 #include "base/require.h"
-#include "formats/meter/document.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -83,7 +83,7 @@ test(
   executable(
     'rules_intake_test',
     'host/intake_test.c',
-    dependencies: [rules_dep, crypto_dep, cmocka_dep],
+    dependencies: [energy_app_dep, cmocka_dep],
   ),
   args: meson.project_source_root() / 'contracts',
   suite: 'unit',

@@ -3,10 +3,10 @@
 #include <jansson.h>
 
 #include "apps/common/people/contacts.h"
+#include "apps/energy/billing/invoice_files.h"
+#include "apps/energy/import/meter_options.h"
 #include "base/require.h"
-#include "cli/billing/invoice_files.h"
 #include "cli/commands/commands.h"
-#include "cli/import/meter_options.h"
 
 #define TEXT(key) json_string_value(json_object_get(j, key))
 #define NUMBER(key) json_integer_value(json_object_get(j, key))

@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "formats/bill/html.h"
-#include "formats/bill/sheets.h"
+#include "apps/energy/bill/html.h"
+#include "apps/energy/bill/sheets.h"
 #include "formats/text/csv.h"
 #include "tests/unit/formats/bill/sample.h"
 

@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-#include "formats/bill/bill.h"
+#include "apps/energy/bill/bill.h"
 
 enum { JULY = 20635, ISSUED = JULY + 33, FULL = 200000 };
 

@@ -1,5 +1,5 @@
 /* Each language's way to write numbers and days, and the table of words. */
-#include "formats/bill/text.h"
+#include "apps/energy/bill/text.h"
 
 #include "tests/unit/formats/bill/sample.h"
 

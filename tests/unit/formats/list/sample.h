@@ -2,8 +2,8 @@
 #ifndef TESTS_UNIT_FORMATS_LIST_SAMPLE_H
 #define TESTS_UNIT_FORMATS_LIST_SAMPLE_H
 
+#include "apps/energy/import/member_points.h"
 #include "base/require.h"
-#include "cli/import/member_points.h"
 #include "crypto/sha256.h"
 #include "formats/list/events.h"
 

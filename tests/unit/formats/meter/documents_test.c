@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "formats/meter/document.h"
+#include "apps/energy/meter/document.h"
 
 enum { POINTS = 16 };
 

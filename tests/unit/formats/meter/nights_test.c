@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "formats/meter/zone.h"
+#include "apps/energy/meter/zone.h"
 #include "tests/unit/formats/meter/try.h"
 
 enum { QUARTER_S = 900, HOUR_S = 3600 };

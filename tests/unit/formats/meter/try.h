@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "formats/meter/meter.h"
+#include "apps/energy/meter/meter.h"
 
 #define TRY_NOW UINT64_C(1800000000) /* January 2027 */
 

@@ -10,7 +10,7 @@
 #include <cmocka.h>
 #include <zip.h>
 
-#include "formats/meter/meter.h"
+#include "apps/energy/meter/meter.h"
 #include "formats/table/workbook.h"
 
 struct part {

@@ -1,8 +1,8 @@
 /* What the delivered contracts want of meter readings, and the same under other names. */
 #include "helper.h"
 
-#include "rules/host/intake.h"
-#include "rules/host/intake_days.h"
+#include "apps/energy/import/intake.h"
+#include "apps/energy/import/intake_days.h"
 
 /* argv[1] is the folder of contracts. */
 static const char *folder;

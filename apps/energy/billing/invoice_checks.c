@@ -1,0 +1,142 @@
+#include "apps/energy/billing/invoice_checks.h"
+
+#include "cli/common/command.h"
+#include "formats/bank/sepa.h"
+
+enum { NAMED_MAX = 5, TEXT_BYTES_MAX = 1 << 30 };
+
+/* These follow the values of enum bill_mention. */
+enum { WRONG_SUM = BILL_MENTIONS, NO_COUNTRY, BAD_IBAN, BAD_CREDITOR, PROBLEMS };
+
+struct parties {
+    struct map seen;
+    const char *names; /* the first few */
+};
+
+struct checks {
+    struct parties with[PROBLEMS];
+    struct arena names, scratch;
+};
+
+static void note(struct checks *c, uint32_t problem, const struct contact *who)
+{
+    struct parties *p = &c->with[problem];
+    if (map_put(&p->seen, bytes_text(who->party), p) == NULL && p->seen.count <= NAMED_MAX) {
+        p->names = p->names == NULL ? arena_printf(&c->names, "%s", who->party)
+                                    : arena_printf(&c->names, "%s, %s", p->names, who->party);
+    }
+}
+
+static void check_contacts(struct checks *c, const struct invoice *in)
+{
+    const struct contact community = contact_clean(&c->scratch, &in->community);
+    const struct contact member = contact_clean(&c->scratch, &in->member);
+    char id[SEPA_ID_SIZE];
+    if (invoice_country(&c->scratch, in, &community)[0] == '\0') {
+        note(c, NO_COUNTRY, &community);
+    } else if (invoice_country(&c->scratch, in, &member)[0] == '\0') {
+        note(c, NO_COUNTRY, &member);
+    }
+    if (sepa_iban(community.iban, id) != NULL) {
+        note(c, BAD_IBAN, &community);
+    }
+    if ((member.iban[0] != '\0' || member.mandate[0] != '\0') &&
+        sepa_iban(member.iban, id) != NULL) {
+        note(c, BAD_IBAN, &member);
+    }
+    if (member.mandate[0] != '\0' && sepa_creditor(community.creditor, id) != NULL) {
+        note(c, BAD_CREDITOR, &community);
+    }
+}
+
+static void check_invoice(struct checks *c, const struct invoice *in, bool has_people)
+{
+    if (!invoice_adds_up(&c->scratch, in)) {
+        note(c, WRONG_SUM, &in->member);
+    }
+    if (!has_people) {
+        return;
+    }
+    const uint32_t missing = invoice_missing(&c->scratch, in);
+    for (uint32_t mention = 0; mention < BILL_MENTIONS; mention++) {
+        const bool of_buyer = mention >= BILL_BUYER_NAME;
+        if ((missing >> mention & 1) != 0) {
+            note(c, mention, of_buyer == in->self_billed ? &in->community : &in->member);
+        }
+    }
+    check_contacts(c, in);
+}
+
+void invoice_checks_print_missing(enum bill_mention mention, const char *parties)
+{
+    static const char *const REMEDIES[BILL_MENTIONS] = {
+        [BILL_NUMBER] = "the version that billed this month kept none",
+        [BILL_PRICES] = "the version that billed this month kept none",
+        [BILL_SELLER_NAME] = "column 'name'",
+        [BILL_SELLER_ADDRESS] = "column 'address' or 'street'",
+        [BILL_SELLER_VAT] = "column 'vat'",
+        [BILL_SELLER_REGISTRATION] = "column 'register'",
+        [BILL_EXEMPTION] = "column 'note'",
+        [BILL_BUYER_NAME] = "column 'name'",
+        [BILL_BUYER_ADDRESS] = "column 'address' or 'street'",
+        [BILL_BUYER_VAT] = "column 'vat'"};
+    complain(EXIT_DONE, "missing for a lawful invoice: %s (%s): %s",
+             bill_text_mention(&(struct locale){RULES_ENGLISH, NULL}, mention), REMEDIES[mention],
+             parties);
+}
+
+static void report(struct checks *c, uint32_t problem, struct invoice_problems *found)
+{
+    const struct parties *p = &c->with[problem];
+    const char *names = p->names;
+    if (p->seen.count > NAMED_MAX) {
+        names = arena_printf(&c->names, "%s and %zu more", names, p->seen.count - NAMED_MAX);
+    }
+    found->wrong |= problem == WRONG_SUM;
+    found->no_country |= problem == NO_COUNTRY;
+    found->incomplete |= problem != WRONG_SUM && problem != NO_COUNTRY;
+    if (problem < BILL_MENTIONS) {
+        invoice_checks_print_missing((enum bill_mention)problem, names);
+    } else if (problem == WRONG_SUM) {
+        complain(EXIT_DONE, "%s: %s", names,
+                 locale_word(&(struct locale){RULES_ENGLISH, NULL}, SAY_WRONG));
+    } else if (problem == NO_COUNTRY) {
+        complain(EXIT_DONE, "no e-invoice without a code such as AT in the column 'country': %s",
+                 names);
+    } else if (problem == BAD_IBAN) {
+        complain(EXIT_DONE, "payment instructions need a valid IBAN in the column 'iban': %s",
+                 names);
+    } else {
+        complain(EXIT_DONE, "direct debits need a valid identifier in the column 'creditor': %s",
+                 names);
+    }
+}
+
+struct invoice_problems invoice_checks_report(const struct invoice *all, size_t count,
+                                              bool has_people)
+{
+    struct invoice_problems found = {.incomplete = count > 0 && !has_people};
+    struct checks c = {0};
+    arena_init(&c.names, TEXT_BYTES_MAX);
+    arena_init(&c.scratch, TEXT_BYTES_MAX);
+    for (uint32_t problem = 0; problem < PROBLEMS; problem++) {
+        map_init(&c.with[problem].seen, 0, 0);
+    }
+    if (found.incomplete) {
+        complain(EXIT_DONE, "missing for a lawful invoice: names and addresses: --people FILE");
+    }
+    for (size_t i = 0; i < count; i++) {
+        found.draft |= all[i].draft;
+        check_invoice(&c, &all[i], has_people);
+        arena_reset(&c.scratch);
+    }
+    for (uint32_t problem = 0; problem < PROBLEMS; problem++) {
+        if (c.with[problem].names != NULL) {
+            report(&c, problem, &found);
+        }
+        map_done(&c.with[problem].seen);
+    }
+    arena_done(&c.names);
+    arena_done(&c.scratch);
+    return found;
+}

@@ -1,0 +1,489 @@
+#include "apps/energy/billing/seller.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "cli/common/contract_zone.h"
+#include "clients/core/state_cache.h"
+#include "rules/host/lookup.h"
+
+enum { ROW_JSON_MAX = 1 << 16, DAY_S = 86400, YEAR_MIN = 2000, YEAR_MAX = 2200 };
+
+const char *const SELLER_ITEMS[INVOICE_ITEMS] = {[ITEM_ENERGY] = "local",
+                                                 [ITEM_SURPLUS] = "surplus",
+                                                 [ITEM_ENERGY_FEE] = "fee",
+                                                 [ITEM_FIXED_FEE] = "fixed",
+                                                 [ITEM_CHARGE] = "charge"};
+
+/* ---- periods ---- */
+
+bool seller_period_parse(const char *text, struct seller_period *ret)
+{
+    const size_t size = strlen(text);
+    char day[32];
+    ret->months = size == 4 ? SELLER_MONTHS_MAX : 1;
+    if (size == 7 && text[4] == '-' && (text[5] == 'Q' || text[5] == 'q')) {
+        ret->months = 3;
+        (void)snprintf(day, sizeof day, "%.4s-%02d-01", text, (3 * (text[6] - '1')) + 1);
+    } else {
+        (void)snprintf(day, sizeof day, "%.7s%s-01", text, size == 4 ? "-01" : "");
+    }
+    return (size == 4 || size == 7 || strcmp(text, day) == 0) &&
+           civil_day_parse(bytes_text(day), &ret->first) == NUM_OK;
+}
+
+const char *seller_period_text(struct arena *a, struct seller_period p)
+{
+    const struct civil_date d = civil_day_split(p.first);
+    if (p.months == 3) {
+        return arena_printf(a, "%04d-Q%d", d.year, (d.month + 2) / 3);
+    }
+    return p.months == 1 ? arena_printf(a, "%04d-%02d", d.year, d.month)
+                         : arena_printf(a, "%04d", d.year);
+}
+
+int32_t seller_month(struct seller_period p, int32_t n)
+{
+    return civil_day_month(p.first + (31 * n)); /* overshoots by at most a week in a year */
+}
+
+static int32_t month_index(const struct seller *s, int32_t day)
+{
+    return civil_day_split(day).month - civil_day_split(s->period.first).month;
+}
+
+/* ---- rows ---- */
+
+typedef void row_handler(void *ctx, struct table_row *row);
+
+/* month: the first key, or NO_DAY for all rows. */
+static err read_rows(struct seller *s, const char *table, int32_t month, row_handler *on_row)
+{
+    char key[CIVIL_DATE_TEXT_MAX];
+    struct table_scan rows = {s->source.newest, table, NULL, ROWS_OPTIONAL, on_row, s};
+    if (month != NO_DAY) {
+        civil_day_print(month, key);
+        rows.prefix = key;
+    }
+    arena_reset(&s->source.session->arena);
+    return source_read(&s->source, &rows);
+}
+
+/* NULL if the field is absent. */
+static const char *copy_field(struct seller *s, struct table_row *row, const char *name)
+{
+    return field_has(row, name) ? arena_text(&s->month.arena, bytes_text(field_text(row, name)))
+                                : NULL;
+}
+
+static bool is_made(struct table_row *row)
+{
+    return strcmp(field_text(row, "side"), "made") == 0;
+}
+
+/* Returns an array with room for one more item. */
+static void *grow(struct seller *s, void *items, size_t count, size_t size)
+{
+    if ((count & (count - 1)) != 0) {
+        return items;
+    }
+    void *more = arena_new(&s->month.arena, (2 * count) + 1, size);
+    return count == 0 ? more : memcpy(more, items, count * size);
+}
+
+static void *find(const struct map *m, struct table_row *row, const char *field)
+{
+    return map_get(m, bytes_text(field_text(row, field)));
+}
+
+/* NULL if --member excludes the party. */
+static struct seller_member *add_member(struct seller *s, const char *party)
+{
+    const struct given *g = s->source.session->given;
+    struct seller_member *one = map_get(&s->parties, bytes_text(party));
+    bool wanted = !given_has(g, "member");
+    for (size_t i = 0; given_each(g, "member", i) != NULL; i++) {
+        wanted = wanted || strcmp(given_each(g, "member", i), party) == 0;
+    }
+    if (one == NULL && wanted) {
+        one = arena_new(&s->month.arena, 1, sizeof *one);
+        one->party = arena_text(&s->month.arena, bytes_text(party));
+        (void)map_put(&s->parties, bytes_text(party), one);
+        s->members = (struct seller_member **)grow(s, (void *)s->members, s->member_count,
+                                                   sizeof(struct seller_member *));
+        s->members[s->member_count++] = one;
+    }
+    return one;
+}
+
+static void on_point(void *ctx, struct table_row *row)
+{
+    struct seller *s = ctx;
+    struct seller_member *owner = add_member(s, field_text(row, "owner"));
+    if (owner == NULL) {
+        return;
+    }
+    struct seller_meter **end = &owner->meters;
+    while (*end != NULL) {
+        end = &(*end)->next;
+    }
+    *end = arena_new(&s->month.arena, 1, sizeof **end);
+    **end = (struct seller_meter){.name = copy_field(s, row, "meter"),
+                                  .made = is_made(row),
+                                  .since = field_day(row, "since"),
+                                  .until = field_day(row, "until")};
+    (void)map_put(&s->meters, bytes_text(field_text(row, "meter")), *end);
+}
+
+static struct seller_period period_of(struct table_row *row, const char *start)
+{
+    const int64_t months = field_int(row, "months");
+    return (struct seller_period){field_day(row, start),
+                                  months == 3 || months == SELLER_MONTHS_MAX ? (int32_t)months : 1};
+}
+
+static void on_closed(void *ctx, struct table_row *row)
+{
+    struct seller *s = ctx;
+    const struct seller_period p = period_of(row, "start");
+    s->period = p.months > s->period.months ? p : s->period;
+    const int32_t index = month_index(s, p.first);
+    if (index >= 0) {
+        s->closed[index] = p;
+    }
+}
+
+static void on_document(void *ctx, struct table_row *row)
+{
+    struct seller *s = ctx;
+    struct seller_member *one = add_member(s, field_text(row, "who"));
+    if (one == NULL) {
+        return;
+    }
+    const struct seller_period p = period_of(row, "period");
+    struct seller_document *d = arena_new(&s->month.arena, 1, sizeof *d);
+    d->invoice = (struct invoice){.self_billed = is_made(row),
+                                  .draft = s->drafting,
+                                  .number = s->drafting ? NULL : copy_field(s, row, "number"),
+                                  .corrects = copy_field(s, row, "cites"),
+                                  .issued = field_day(row, "issued"),
+                                  .due = field_day(row, "due"),
+                                  .first = p.first,
+                                  .last = seller_month(p, p.months) - 1,
+                                  .net = field_money(row, "net"),
+                                  .tax = field_money(row, "tax"),
+                                  .contract = s->law->name};
+    d->revision = field_int(row, "revision");
+    d->standing = field_money(row, "standing");
+    d->payout = field_money(row, "payout");
+    struct seller_document **end = &one->documents;
+    for (; *end != NULL; end = &(*end)->next) {
+        if ((*end)->invoice.first == p.first && (*end)->invoice.self_billed == is_made(row)) {
+            d->previous = *end;
+        }
+    }
+    *end = d;
+    s->document_count++;
+}
+
+static void on_line(void *ctx, struct table_row *row)
+{
+    struct seller *s = ctx;
+    const struct seller_member *one = find(&s->parties, row, "who");
+    struct seller_document *d = one == NULL ? NULL : one->documents;
+    while (d != NULL &&
+           (d->invoice.first != field_day(row, "period") ||
+            d->invoice.self_billed != is_made(row) || d->revision != field_int(row, "revision"))) {
+        d = d->next;
+    }
+    if (d == NULL) {
+        return;
+    }
+    struct invoice_line line = {.item = ITEM_CHARGE,
+                                .text = copy_field(s, row, "text"),
+                                .meter = copy_field(s, row, "meter"),
+                                .first = field_day(row, "first"),
+                                .last = field_day(row, "last"),
+                                .energy = field_quantity(row, "energy"),
+                                .price = field_price(row, "price"),
+                                .net = field_money(row, "net"),
+                                .rate = field_rate(row, "rate"),
+                                .reverse = field_true(row, "reverse")};
+    for (enum invoice_item i = 0; i < INVOICE_ITEMS; i++) {
+        line.item = strcmp(field_text(row, "kind"), SELLER_ITEMS[i]) == 0 ? i : line.item;
+    }
+    d->lines = grow(s, d->lines, d->line_count, sizeof line);
+    d->lines[d->line_count++] = line;
+}
+
+static void on_daily(void *ctx, struct table_row *row)
+{
+    const struct seller *s = ctx;
+    struct seller_meter *m = find(&s->meters, row, "meter");
+    const int32_t day = field_day(row, "day");
+    const int32_t index = month_index(s, day);
+    if (m != NULL && index >= 0 && field_int(row, "slots") > 0) {
+        m->months[index].read = true;
+        m->months[index].energy += field_quantity(row, "energy");
+        m->months[index].local += field_quantity(row, "local");
+        m->whole_days += day >= m->since && day < m->until &&
+                         field_int(row, "slots") >= source_day_slots(&s->source, day);
+    }
+}
+
+static void on_batch(void *ctx, struct table_row *row)
+{
+    struct seller *s = ctx;
+    if (strcmp(field_text(row, "way"), "collect") == 0) {
+        int32_t *due = arena_new(&s->month.arena, 1, sizeof *due);
+        *due = field_day(row, "due");
+        (void)map_put(&s->batches, bytes_text(field_text(row, "batch")), due);
+    }
+}
+
+static void on_item(void *ctx, struct table_row *row)
+{
+    const struct seller *s = ctx;
+    struct seller_member *one = find(&s->parties, row, "who");
+    const int32_t *due = find(&s->batches, row, "batch");
+    if (one != NULL && due != NULL && strcmp(field_text(row, "state"), "open") == 0) {
+        one->debit = field_money(row, "amount");
+        one->debit_day = *due;
+    }
+}
+
+static void on_asked(void *ctx, struct table_row *row)
+{
+    const struct seller *s = ctx;
+    struct seller_member *one = find(&s->parties, row, "who");
+    if (one != NULL) {
+        one->asked = field_money(row, "amount");
+    }
+}
+
+static void on_entry(void *ctx, struct table_row *row)
+{
+    struct seller *s = ctx;
+    const bool wanted =
+        !given_has(s->source.session->given, "member") || find(&s->parties, row, "who") != NULL;
+    const int32_t day = field_day(row, "booked");
+    if (wanted && day >= s->period.first && day < seller_month(s->period, s->period.months)) {
+        s->payments = grow(s, s->payments, s->payment_count, sizeof *s->payments);
+        s->payments[s->payment_count++] = (struct journal_payment){
+            .party = copy_field(s, row, "who"),
+            .is_vat = bytes_equal(rules_party_in_role(s->source.newest, bytes_text("tax_office")),
+                                  bytes_text(field_text(row, "who"))),
+            .reference = copy_field(s, row, "ref"),
+            .day = day,
+            .cents = field_money(row, "amount")};
+    }
+}
+
+/* ---- drafts ---- */
+
+json_t *seller_arguments(struct seller_period period, const char *party)
+{
+    char first[CIVIL_DATE_TEXT_MAX];
+    civil_day_print(period.first, first);
+    return json_pack("{ss si ss}", "period", first, "months", period.months, "who", party);
+}
+
+static err take_change(struct seller *s, const struct rules_program *p,
+                       const struct rules_row_change *c, struct arena *a)
+{
+    const char *table = arena_text(a, rules_program_table(p, c->table)->name);
+    const bool is_line = strcmp(table, "line") == 0;
+    struct buf json;
+    if (c->removed || (!is_line && strcmp(table, "document") != 0)) {
+        return err_ok();
+    }
+    buf_init_in(&json, a, ROW_JSON_MAX);
+    buf_put_text(&json, "{\"key\":");
+    TRY(rules_key_print(p, c->key, &json));
+    buf_put_text(&json, ",\"row\":");
+    TRY(rules_row_print(p, c->table, c->row, &json));
+    buf_put_u8(&json, '}');
+    const struct table_scan rows = {p, table, NULL, ROWS_VISIBLE, is_line ? on_line : on_document,
+                                    s};
+    return source_take_row(&s->source, &rows, buf_bytes(&json));
+}
+
+/* A draft's amounts depend on no balance, and a member may not read the community's. */
+static int64_t no_balance(void *ctx, struct bytes account)
+{
+    return 0;
+}
+
+static err evaluate(struct seller *s, struct law_event *typed, struct arena *a)
+{
+    struct rules_store store = *mirror_store(s->mirror);
+    struct rules_out out;
+    TRY(law_type_event(s->law, typed, a));
+    struct rules_event event = {.name = typed->action,
+                                .signers = typed->facts->signers,
+                                .signer_count = typed->facts->signer_count,
+                                .now = rules_time_of_ns(clock_system().wall_ns(NULL)),
+                                .args = typed->args};
+    if (s->month.today <= typed->legal) {
+        event.now.seconds = (((int64_t)typed->legal + 1) * DAY_S) + (DAY_S / 2);
+    }
+    store.balance = no_balance;
+    rules_apply(typed->program, &event, &store, a, &out);
+    TRY(mirror_failure(s->mirror));
+    if (out.end != RULES_ACCEPTED) {
+        return err_fail(&s->source.session->why, ERR_DENIED, "clause %s: %s%s",
+                        arena_text(a, out.clause), arena_text(a, out.why),
+                        rules_fault_name(out.fault));
+    }
+    s->drafting = true;
+    for (size_t i = 0; i < out.row_count; i++) {
+        TRY(take_change(s, typed->program, &out.rows[i], a));
+    }
+    return err_ok();
+}
+
+err seller_draft(struct seller *s, struct seller_period period, const struct seller_member *member)
+{
+    json_t *args = seller_arguments(period, member->party);
+    char *json = json_dumps(args, JSON_COMPACT);
+    struct law_event typed = {.action = bytes_text(SELLER_EVENT),
+                              .json = session_text(json),
+                              .has_legal = true,
+                              .legal = seller_month(period, period.months) - 1};
+    struct arena a;
+    arena_init(&a, RULES_APPLY_ARENA_MAX);
+    const err e = evaluate(s, &typed, &a);
+    arena_done(&a);
+    free(json);
+    json_decref(args);
+    return e;
+}
+
+/* The period may have been billed in shorter ones; its open months then count singly. */
+static err draft_all(struct seller *s)
+{
+    const int32_t effective = rules_program_facts(s->source.in_force)->effective;
+    bool divided = false;
+    bool hidden = false;
+    for (int32_t n = 0; n < s->period.months; n++) {
+        divided = divided || s->closed[n].months > 0;
+    }
+    for (int32_t n = 0; n < s->period.months;) {
+        struct seller_period p = {seller_month(s->period, n), divided ? 1 : s->period.months};
+        p = s->closed[n].months > 0 ? s->closed[n] : p;
+        n += p.months;
+        for (size_t i = 0; i < s->member_count && seller_month(p, p.months) > effective; i++) {
+            const err e = hidden ? err_ok() : seller_draft(s, p, s->members[i]);
+            hidden = hidden || session_is_hidden(s->source.session, e);
+            s->members[i]->uncompared = hidden;
+            TRY(hidden ? err_ok() : e);
+        }
+    }
+    return err_ok();
+}
+
+/* ---- the period ---- */
+
+static err read_balance(struct seller *s, struct seller_member *one)
+{
+    const struct rules_store *store = mirror_store(s->mirror);
+    const char *place = arena_printf(&s->month.arena, "wallet[\"%s\"]", one->party);
+    struct buf key;
+    size_t family = 0;
+    buf_init_in(&key, &s->month.arena, ROW_JSON_MAX);
+    TRY(rules_account_key(s->source.newest, bytes_text(place), &key, &family,
+                          &s->source.session->why));
+    one->balance = store->balance(store->ctx, buf_bytes(&key));
+    return mirror_failure(s->mirror);
+}
+
+static bool has_gaps(const struct seller *s, const struct seller_meter *m)
+{
+    const int32_t effective = rules_program_facts(s->source.in_force)->effective;
+    const int32_t end = seller_month(s->period, s->period.months);
+    int32_t days = 0;
+    for (int32_t day = s->period.first; day < end && day < s->month.today; day++) {
+        days += day >= effective && day >= m->since && day < m->until;
+    }
+    return m->whole_days < days;
+}
+
+err seller_read(struct seller *s)
+{
+    TRY(read_rows(s, "closed", s->period.first, on_closed));
+    for (int32_t n = 0; n < s->period.months; n++) {
+        const int32_t month = seller_month(s->period, n);
+        TRY(read_rows(s, "closed", month, on_closed));
+        TRY(read_rows(s, "document", month, on_document));
+        TRY(read_rows(s, "line", month, on_line));
+        TRY(read_rows(s, "daily", month, on_daily));
+    }
+    TRY(read_rows(s, "bank_batch", NO_DAY, on_batch));
+    TRY(read_rows(s, "bank_item", NO_DAY, on_item));
+    TRY(read_rows(s, "bank_asked", NO_DAY, on_asked));
+    TRY(read_rows(s, "bank_entry", NO_DAY, on_entry));
+    for (size_t i = 0; i < s->member_count; i++) {
+        struct seller_member *one = s->members[i];
+        TRY(read_balance(s, one));
+        for (const struct seller_meter *m = one->meters; m != NULL; m = m->next) {
+            one->gaps = one->gaps || has_gaps(s, m);
+        }
+    }
+    return draft_all(s);
+}
+
+bool seller_is(const struct law *law)
+{
+    return rules_program_event_find(law->programs[0], bytes_text(SELLER_EVENT)) != NULL &&
+           program_has_field(law->programs[0], "holding", "owner");
+}
+
+static int by_party(const void *a, const void *b)
+{
+    return strcmp((*(const struct seller_member *const *)a)->party,
+                  (*(const struct seller_member *const *)b)->party);
+}
+
+err seller_open(struct law *law, struct seller_period period, struct seller *ret)
+{
+    const struct civil_time now = {.seconds = (int64_t)(clock_system().wall_ns(NULL) / NS_PER_S)};
+    const int32_t year = civil_day_split(period.first).year;
+    *ret = (struct seller){.law = law,
+                           .period = period,
+                           .mirror = mirror_new(law->session, law->programs[0]),
+                           .source = {.session = law->session,
+                                      .month = &ret->month,
+                                      .newest = law->programs[0],
+                                      .zone = contract_zone(law->programs[0])}};
+    if (year < YEAR_MIN || year > YEAR_MAX) {
+        return err_fail(&law->session->why, ERR_INVALID, "expected a year from %d to %d", YEAR_MIN,
+                        YEAR_MAX);
+    }
+    bill_init(&ret->month, period.first);
+    const enum num_end end = civil_time_day(now, ret->source.zone, &ret->month.today);
+    ret->month.today = end == NUM_OK ? ret->month.today : (int32_t)(now.seconds / DAY_S);
+    TRY(law_in_force(law, period.first, &ret->source.in_force));
+    TRY(read_rows(ret, "point", NO_DAY, on_point));
+    const char *organiser = source_party(&ret->source, "organiser");
+    const char *supplier = source_party(&ret->source, "supplier");
+    ret->organiser = organiser == NULL ? "" : organiser;
+    ret->partial = ret->source.sifted;
+    if (supplier != NULL && !ret->partial) {
+        (void)add_member(ret, supplier);
+    }
+    if (ret->member_count > 1) {
+        qsort((void *)ret->members, ret->member_count, sizeof(struct seller_member *), by_party);
+    }
+    return err_ok();
+}
+
+void seller_done(struct seller *s)
+{
+    mirror_free(s->mirror);
+    map_done(&s->parties);
+    map_done(&s->meters);
+    map_done(&s->batches);
+    bill_done(&s->month);
+    *s = (struct seller){0};
+}

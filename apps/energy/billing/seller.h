@@ -1,0 +1,98 @@
+/* A billing period of a contract in which the community is the seller (contracts/community.rules).
+ *
+ * Drafts come from evaluating the contract's own closing event locally, so nothing here computes an
+ * amount. Units are those of apps/energy/bill/bill.h. */
+#ifndef APPS_ENERGY_BILLING_SELLER_H
+#define APPS_ENERGY_BILLING_SELLER_H
+
+#include "apps/energy/billing/bill_source.h"
+#include "apps/energy/invoice/journal.h"
+
+#define SELLER_EVENT "close_part"
+
+enum { SELLER_MONTHS_MAX = 12 };
+
+/* A calendar month, quarter or year. */
+struct seller_period {
+    int32_t first, months;
+};
+
+/* Reads "2026-07", "2026-07-01", "2026-Q3" or "2026". */
+bool seller_period_parse(const char *text, struct seller_period *ret);
+const char *seller_period_text(struct arena *a, struct seller_period p);
+
+/* The first day of its month n, from 0; with n = p.months, the day after the period. */
+int32_t seller_month(struct seller_period p, int32_t n);
+
+/* The contract's name of each enum invoice_item. */
+extern const char *const SELLER_ITEMS[INVOICE_ITEMS];
+
+struct seller_document {
+    struct invoice invoice; /* as recorded: without contacts, lines, usage and payment */
+    struct invoice_line *lines;
+    size_t line_count;
+    int64_t revision, standing, payout;
+    const struct seller_document *previous; /* the one that it corrects, or NULL */
+    struct seller_document *next;
+};
+
+struct seller_meter {
+    const char *name;
+    bool made;
+    int32_t since, until;
+    int32_t whole_days;
+    struct bill_day months[SELLER_MONTHS_MAX];
+    struct seller_meter *next;
+};
+
+struct seller_member {
+    const char *party;
+    struct seller_meter *meters;
+    struct seller_document *documents; /* issued ones, then drafts */
+    int64_t balance, asked;            /* today; asked: direct debits under way */
+    int64_t debit;                     /* the last of those, due on debit_day */
+    int32_t debit_day;
+    bool gaps;       /* a meter lacks readings */
+    bool uncompared; /* the reader may not see all that a draft needs */
+};
+
+struct seller {
+    struct law *law;
+    struct seller_period period;
+    const char *organiser;
+    struct seller_member **members; /* in order of party; with --member, only those */
+    struct journal_payment *payments;
+    size_t member_count, document_count, payment_count;
+    struct map parties;      /* the members by name */
+    bool partial;            /* the reader does not see all members */
+    struct bill_month month; /* has the arena of all the above, and today's date */
+    /* private */
+    struct bill_source source;
+    struct seller_period closed[SELLER_MONTHS_MAX]; /* by their first month */
+    struct map meters, batches;
+    struct mirror *mirror;
+    bool drafting;
+};
+
+/* Whether the contract has this model. */
+bool seller_is(const struct law *law);
+
+/* Reads the members and their meters. The law outlives *ret, which the caller frees either way. */
+err seller_open(struct law *law, struct seller_period period, struct seller *ret) ERR_MUST_USE;
+
+/* Reads documents, energy, balances and payments, and adds the drafts. If the period was billed as
+ * part of a longer one, it becomes that one. */
+err seller_read(struct seller *s) ERR_MUST_USE;
+
+/* Adds the documents that closing a period would issue to the member, even if it is not over yet.
+ * DENIED: the contract would reject it, or data is hidden. */
+err seller_draft(struct seller *s, struct seller_period period,
+                 const struct seller_member *member) ERR_MUST_USE;
+
+/* The arguments of SELLER_EVENT, a new object. */
+json_t *seller_arguments(struct seller_period period, const char *party);
+
+/* Accepts an all-zero struct. */
+void seller_done(struct seller *s);
+
+#endif

@@ -1,0 +1,401 @@
+#include "apps/energy/billing/seller_bills.h"
+
+#include <stdio.h>
+
+#include "apps/common/people/contacts.h"
+#include "apps/energy/bill/text.h"
+#include "apps/energy/billing/invoice_files.h"
+#include "apps/energy/import/member_points.h"
+#include "cli/common/show.h"
+
+enum { NAMED_MAX = 5 };
+enum notice { NOTICE_OPEN, NOTICE_CORRECTED, NOTICE_GAPS, NOTICE_UNCOMPARED, NOTICES };
+
+static const struct {
+    const char *code, *text;
+} NOTICE_TEXTS[NOTICES] = {
+    {"open", "not billed yet; close the period"},
+    {"corrected", "the amounts have changed since they were billed; close the period again"},
+    {"gaps", "readings are missing on some days"},
+    {"uncompared", "this profile cannot check whether the documents are up to date"},
+};
+
+/* One party's part of the output. Arrays of two are by enum bill_side. */
+struct statement {
+    const struct seller_member *member;
+    struct contact contact;
+    const struct invoice *invoices;
+    size_t count;
+    struct bill_day energy[BILL_SIDES];
+    int64_t net[BILL_SIDES], gross[BILL_SIDES];
+    bool notices[NOTICES];
+};
+
+struct output {
+    const struct given *given;
+    const struct seller *seller;
+    struct arena *arena;
+    const char *period;
+    struct contact community;
+    struct map numbers; /* the meter number of each pseudonym */
+    struct invoice *invoices;
+    struct statement *statements;
+    size_t invoice_count, count;
+};
+
+/* ---- invoices ---- */
+
+/* `import members` has reported any errors in the list. */
+static void read_numbers(struct output *o)
+{
+    const char *path = given_value(o->given, "people");
+    struct points_list points = {0};
+    struct findings unused = {0};
+    if (path != NULL) {
+        (void)member_points_read(path, o->seller->law->name, true, &points, &unused);
+    }
+    for (size_t i = 0; i < points.count; i++) {
+        (void)map_put(&o->numbers, bytes_text(points.known[i].point),
+                      arena_text(o->arena, bytes_text(points.known[i].id)));
+    }
+    points_done(&points);
+    findings_done(&unused);
+}
+
+static const char *meter_number(const struct output *o, const char *name)
+{
+    const char *number = name == NULL ? NULL : map_get(&o->numbers, bytes_text(name));
+    return number == NULL ? name : number;
+}
+
+static void set_lines(const struct output *o, const struct seller_document *d, struct invoice *in)
+{
+    const size_t before = d->previous == NULL ? 0 : d->previous->line_count;
+    struct invoice_line *lines = arena_new(o->arena, d->line_count + before + 1, sizeof *lines);
+    for (size_t i = 0; i < d->line_count; i++) {
+        lines[in->line_count++] = d->lines[i];
+    }
+    for (size_t i = 0; i < before; i++) {
+        struct invoice_line *l = &lines[in->line_count++];
+        *l = d->previous->lines[i];
+        l->billed_before = true;
+        l->energy = -l->energy;
+        l->net = -l->net;
+    }
+    for (struct invoice_line *l = lines; l < lines + in->line_count; l++) {
+        l->meter = meter_number(o, l->meter);
+        if (l->first == in->first && l->last == in->last) {
+            l->first = l->last = 0;
+        }
+    }
+    in->lines = lines;
+}
+
+static struct bill_day energy_between(const struct seller *s, const struct seller_meter *m,
+                                      int32_t first, int32_t last)
+{
+    struct bill_day sum = {0};
+    for (int32_t n = 0; n < s->period.months; n++) {
+        if (seller_month(s->period, n) >= first && seller_month(s->period, n) <= last) {
+            sum.read = sum.read || m->months[n].read;
+            sum.energy += m->months[n].energy;
+            sum.local += m->months[n].local;
+        }
+    }
+    return sum;
+}
+
+/* The readings are today's, so they are left out once they differ from the document's lines. */
+static void set_usage(const struct output *o, const struct seller_member *one, struct invoice *in)
+{
+    size_t count = 0;
+    int64_t difference = 0;
+    for (const struct seller_meter *m = one->meters; m != NULL; m = m->next) {
+        count++;
+    }
+    struct invoice_usage *usage = arena_new(o->arena, count + 1, sizeof *usage);
+    for (const struct seller_meter *m = one->meters; m != NULL; m = m->next) {
+        const struct bill_day sum = energy_between(o->seller, m, in->first, in->last);
+        if (m->made == in->self_billed && sum.read) {
+            usage[in->usage_count++] = (struct invoice_usage){
+                .meter = meter_number(o, m->name), .total = sum.energy, .local = sum.local};
+            difference += sum.local;
+        }
+    }
+    for (const struct invoice_line *l = in->lines; l < in->lines + in->line_count; l++) {
+        difference -= l->item == ITEM_ENERGY && !l->billed_before ? l->energy : 0;
+    }
+    in->usage = usage;
+    in->usage_count = difference == 0 ? in->usage_count : 0;
+}
+
+/* Of an invoice and a credit note that were issued together, only one asks for a payment or
+ * announces a transfer. */
+static void set_payment(const struct seller_member *one, const struct seller_document *d,
+                        struct invoice *in)
+{
+    const int64_t credited = (in->self_billed ? 1 : -1) * (in->net + in->tax);
+    const int64_t standing = d->payout > 0 ? d->payout : d->standing;
+    for (const struct seller_document *x = one->documents; x != NULL; x = x->next) {
+        if (x != d && x->invoice.first == in->first && x->revision == d->revision &&
+            in->self_billed != (standing >= 0)) {
+            in->settled_with = x->invoice.number;
+            return;
+        }
+    }
+    in->carried = standing - credited;
+    in->keeps_credit = d->payout == 0;
+    in->debit_day = one->debit == -standing && one->debit_day >= in->issued ? one->debit_day : 0;
+}
+
+static void add_statement(struct output *o, const struct seller_member *one, struct contact contact)
+{
+    struct statement st = {
+        .member = one,
+        .contact = contact,
+        .invoices = o->invoices + o->invoice_count,
+        .notices = {
+            [NOTICE_GAPS] = one->gaps && !one->uncompared, [NOTICE_UNCOMPARED] = one->uncompared}};
+    for (const struct seller_document *d = one->documents; d != NULL; d = d->next) {
+        st.notices[d->previous == NULL ? NOTICE_OPEN : NOTICE_CORRECTED] |= d->invoice.draft;
+        if (d->invoice.draft && !given_has(o->given, "draft")) {
+            continue;
+        }
+        struct invoice *in = &o->invoices[o->invoice_count++];
+        *in = d->invoice;
+        in->community = o->community;
+        in->member = contact;
+        set_lines(o, d, in);
+        set_usage(o, one, in);
+        if (!in->draft) {
+            set_payment(one, d, in);
+        }
+        st.count++;
+        st.net[in->self_billed] += in->net;
+        st.gross[in->self_billed] += in->net + in->tax;
+    }
+    for (const struct seller_meter *m = one->meters; m != NULL; m = m->next) {
+        const struct bill_day sum = energy_between(o->seller, m, INT32_MIN, INT32_MAX);
+        st.energy[m->made].read |= sum.read;
+        st.energy[m->made].energy += sum.energy;
+        st.energy[m->made].local += sum.local;
+    }
+    if (one->documents != NULL || st.energy[BILL_USED].read || st.energy[BILL_MADE].read ||
+        one->gaps) {
+        o->statements[o->count++] = st;
+    }
+}
+
+/* ---- JSON ---- */
+
+static json_t *text_json(const char *text)
+{
+    return text == NULL || text[0] == '\0' ? json_null() : show_text(bytes_text(text));
+}
+
+static json_t *day_json(int32_t day)
+{
+    char text[CIVIL_DATE_TEXT_MAX];
+    return json_stringn(text, civil_day_print(day, text));
+}
+
+static json_t *lines_json(struct arena *a, const struct invoice *in, bool undone)
+{
+    const json_int_t sign = undone ? -1 : 1;
+    json_t *all = json_array();
+    for (const struct invoice_line *l = in->lines; l < in->lines + in->line_count; l++) {
+        if (l->billed_before == undone) {
+            json_array_append_new(
+                all,
+                json_pack("{ss so so so so sI ss sI ss sb}", "kind", SELLER_ITEMS[l->item], "meter",
+                          text_json(l->meter), "text", text_json(l->text), "first",
+                          day_json(l->first == 0 ? in->first : l->first), "last",
+                          day_json(l->last == 0 ? in->last : l->last), "mwh", sign * l->energy,
+                          "eur_per_kwh", locale_digits(a, l->price, PRICE_DECIMALS, 0), "net_cents",
+                          sign * l->net, "vat_pct", locale_digits(a, l->rate, RATE_DECIMALS, 0),
+                          "reverse_charge", l->reverse));
+        }
+    }
+    return all;
+}
+
+static const char *kind_of(const struct invoice *in)
+{
+    if (in->net + in->tax < 0) {
+        return "credit_note";
+    }
+    if (in->corrects == NULL) {
+        return "invoice";
+    }
+    return in->net + in->tax > 0 ? "debit_note" : "correction";
+}
+
+static json_t *documents_json(const struct output *o, const struct statement *st, bool sold)
+{
+    json_t *all = json_array();
+    for (const struct invoice *in = st->invoices; in < st->invoices + st->count; in++) {
+        if (in->self_billed == sold) {
+            json_array_append_new(
+                all, json_pack("{ss sb so so so so sI sI sI sI so so so}", "kind", kind_of(in),
+                               "draft", in->draft, "number", text_json(in->number), "cites",
+                               text_json(in->corrects), "issued", day_json(in->issued), "due",
+                               day_json(in->due), "net_cents", (json_int_t)in->net, "vat_cents",
+                               (json_int_t)in->tax, "gross_cents", (json_int_t)in->net + in->tax,
+                               "payable_cents",
+                               (json_int_t)(in->settled_with == NULL ? invoice_payable(in) : 0),
+                               "file", text_json(invoice_file_stem(o->arena, o->period, in)),
+                               "lines", lines_json(o->arena, in, false), "undone",
+                               lines_json(o->arena, in, true)));
+        }
+    }
+    return all;
+}
+
+static json_t *energy_json(const struct bill_day *e)
+{
+    return e->read ? json_pack("{sI sI}", "mwh", (json_int_t)e->energy, "local_mwh",
+                               (json_int_t)e->local)
+                   : json_null();
+}
+
+static json_t *statement_json(const struct output *o, const struct statement *st)
+{
+    const struct seller *s = o->seller;
+    const json_int_t balance = st->member->balance;
+    json_t *notices = json_array();
+    for (size_t i = 0; i < NOTICES; i++) {
+        if (st->notices[i]) {
+            json_array_append_new(notices, json_pack("{ss ss}", "code", NOTICE_TEXTS[i].code,
+                                                     "text", NOTICE_TEXTS[i].text));
+        }
+    }
+    return json_pack(
+        "{ss so si so ss so so sI sI sI sI sI sI so so so so}", "contract", s->law->name, "period",
+        day_json(s->period.first), "months", s->period.months, "today", day_json(s->month.today),
+        "party", st->member->party, "name", text_json(st->contact.name), "notices", notices,
+        "bought_gross_cents", (json_int_t)st->gross[BILL_USED], "sold_net_cents",
+        (json_int_t)st->net[BILL_MADE], "sold_gross_cents", (json_int_t)st->gross[BILL_MADE],
+        "owed_cents", balance < 0 ? -balance : 0, "credit_cents", balance > 0 ? balance : 0,
+        "being_collected_cents", (json_int_t)st->member->asked, "used",
+        energy_json(&st->energy[BILL_USED]), "made", energy_json(&st->energy[BILL_MADE]), "bought",
+        documents_json(o, st, false), "sold", documents_json(o, st, true));
+}
+
+/* ---- the terminal ---- */
+
+static const char *kwh(struct arena *a, const struct bill_day *e)
+{
+    return e->read ? locale_digits(a, bill_whole(e->local) / 1000, 3, 3) : "-";
+}
+
+static const char *eur(struct arena *a, int64_t cents)
+{
+    return locale_digits(a, cents, EUR_DECIMALS, EUR_DECIMALS);
+}
+
+static void print_table(const struct output *o)
+{
+    struct arena *a = o->arena;
+    int width = (int)strlen("PARTY");
+    for (size_t i = 0; i < o->count; i++) {
+        const int size = (int)strlen(o->statements[i].member->party);
+        width = size > width ? size : width;
+    }
+    printf("%-*s %11s %11s %13s %13s %12s  NAME\n", width, "PARTY", "BOUGHT KWH", "SOLD KWH",
+           "INVOICED EUR", "CREDITED EUR", "BALANCE EUR");
+    for (const struct statement *st = o->statements; st < o->statements + o->count; st++) {
+        const char *name = st->contact.name == NULL ? "" : st->contact.name;
+        printf("%-*s %11s %11s %13s %13s %12s  %.*s\n", width, st->member->party,
+               kwh(a, &st->energy[BILL_USED]), kwh(a, &st->energy[BILL_MADE]),
+               eur(a, st->gross[BILL_USED]), eur(a, st->gross[BILL_MADE]),
+               eur(a, st->member->balance), (int)strcspn(name, "\n"), name);
+    }
+}
+
+/* Returns whether it concerns anybody. */
+static bool report_notice(const struct output *o, enum notice notice)
+{
+    const char *names = "";
+    size_t count = 0;
+    for (const struct statement *st = o->statements; st < o->statements + o->count; st++) {
+        if (st->notices[notice] && count++ < NAMED_MAX) {
+            names =
+                arena_printf(o->arena, "%s%s%s", names, count == 1 ? "" : ", ", st->member->party);
+        }
+    }
+    if (count > NAMED_MAX) {
+        names = arena_printf(o->arena, "%s and %zu more", names, count - NAMED_MAX);
+    }
+    if (count > 0) {
+        complain(EXIT_DONE, "%s: %s", names, NOTICE_TEXTS[notice].text);
+    }
+    return count > 0;
+}
+
+static int check(const struct output *o)
+{
+    const char *contract = o->seller->law->name;
+    bool pending = false;
+    for (size_t i = 0; given_each(o->given, "member", i) != NULL; i++) {
+        const char *party = given_each(o->given, "member", i);
+        if (map_get(&o->seller->parties, bytes_text(party)) == NULL) {
+            return complain(EXIT_REFUSED, "%s has nothing of '%s' for %s: is that its party?",
+                            contract, party, o->period);
+        }
+    }
+    bool any = false;
+    for (const struct statement *st = o->statements; st < o->statements + o->count; st++) {
+        any = any || st->member->documents != NULL || st->energy[BILL_USED].read ||
+              st->energy[BILL_MADE].read;
+    }
+    if (!any) {
+        return complain(EXIT_REFUSED, "%s has no energy and no bill of %s that this profile sees",
+                        contract, o->period);
+    }
+    for (enum notice n = 0; n < NOTICES; n++) {
+        pending = (report_notice(o, n) && n <= NOTICE_CORRECTED) || pending;
+    }
+    if (pending && given_has(o->given, "strict")) {
+        return complain(EXIT_REFUSED, "these bills are not ready to be sent: nothing is written");
+    }
+    return EXIT_DONE;
+}
+
+int seller_bills_show(const struct given *g, struct seller *s, const struct people *people,
+                      enum rules_language language)
+{
+    struct arena *a = &s->month.arena;
+    struct output o = {.given = g,
+                       .seller = s,
+                       .arena = a,
+                       .period = seller_period_text(a, s->period),
+                       .community = contacts_find(people, s->organiser, a),
+                       .invoices = arena_new(a, s->document_count + 1, sizeof(struct invoice)),
+                       .statements = arena_new(a, s->member_count + 1, sizeof(struct statement))};
+    read_numbers(&o);
+    for (size_t i = 0; i < s->member_count; i++) {
+        add_statement(&o, s->members[i], contacts_find(people, s->members[i]->party, a));
+    }
+    map_done(&o.numbers);
+    for (size_t i = 0; i < s->payment_count; i++) {
+        s->payments[i].name = contacts_find(people, s->payments[i].party, a).name;
+    }
+    const struct invoice_run run = {.period = o.period,
+                                    .language = language,
+                                    .invoices = o.invoices,
+                                    .count = o.invoice_count,
+                                    .payments = s->payments,
+                                    .payment_count = s->payment_count};
+    if (!g->json) {
+        show_plain_output();
+    }
+    int code = check(&o);
+    code = code == EXIT_DONE ? invoice_files_write(g, &run) : code;
+    for (size_t i = 0; code == EXIT_DONE && g->json && i < o.count; i++) {
+        show_json_line(statement_json(&o, &o.statements[i]));
+    }
+    if (code == EXIT_DONE && !g->json && !invoice_files_asked(g)) {
+        print_table(&o);
+    }
+    return code;
+}

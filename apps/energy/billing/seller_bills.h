@@ -1,0 +1,13 @@
+/* `concordat bill` for a contract in which the community is the seller. */
+#ifndef APPS_ENERGY_BILLING_SELLER_BILLS_H
+#define APPS_ENERGY_BILLING_SELLER_BILLS_H
+
+#include "apps/common/people/people.h"
+#include "apps/energy/billing/seller.h"
+
+/* Prints notices, writes the files, and prints the table or JSON. Call it after seller_read.
+ * Returns the exit code. */
+int seller_bills_show(const struct given *g, struct seller *s, const struct people *people,
+                      enum rules_language language);
+
+#endif

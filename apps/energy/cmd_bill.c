@@ -1,0 +1,380 @@
+/* concordat bill: a month of an energy community, for households and for the accountant. */
+#include "apps/energy/commands.h"
+
+#include <stdio.h>
+#include <strings.h>
+
+#include "apps/common/people/contacts.h"
+#include "apps/energy/billing/bill_fetch.h"
+#include "apps/energy/billing/bill_files.h"
+#include "apps/energy/billing/bill_json.h"
+#include "apps/energy/billing/invoice_checks.h"
+#include "apps/energy/billing/invoice_files.h"
+#include "apps/energy/billing/seller_bills.h"
+#include "cli/common/findings_report.h"
+#include "cli/common/i18n.h"
+#include "cli/common/law.h"
+#include "cli/common/show.h"
+#include "rules/model/civil.h"
+
+enum { TEXTS_MAX = 1 << 30, NAMED_MAX = 5 };
+
+static const struct option OPTIONS[] = {
+    {"member", "PARTY", "only this member's bill; default: all that the profile may read", true},
+    {"people", "FILE", "people list with names, addresses and VAT numbers (CSV or .xlsx)", false},
+    {"lang", "LANGUAGE", "language if the list gives none: en, fr, nl or de; default: LANG", false},
+    {"out", "DIR", "write each bill and the tables to this directory", false},
+    {"html", "FILE", "write all bills to one printable HTML file", false},
+    {"xlsx", "FILE", "write a workbook for accounting", false},
+    {"csv", "FILE", "write the line items of all documents", false},
+    {"pdf", "FILE", "write all invoices to one PDF file for printing", false},
+    {"mail", "DIR", "write one e-mail (.eml) per invoice to this directory", false},
+    {"xml", "DIR", "write the EN 16931 e-invoices to this directory", false},
+    {"issued-since", "DATE", "skip invoices issued before this day; tables stay complete", false},
+    {"journal", "FILE", "write a double-entry journal (CSV)", false},
+    {"account", "NAME=NUMBER", "number of a journal account, such as sales=4000", true},
+    {"draft", NULL, "add the documents that `community close` would issue now", false},
+    {"strict", NULL,
+     "write nothing and exit with 1 unless the bills are final and have\n"
+     "all legally required details",
+     false},
+    LOCAL_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+struct billing {
+    const struct given *given;
+    struct seller_period period;
+    struct bill_month month;
+    struct people people;
+    struct arena texts;
+    enum rules_language language;
+};
+
+/* ---- what was given ---- */
+
+static bool read_people(struct billing *b, const char *path)
+{
+    struct findings findings = {0};
+    people_read(path, b->given->arguments[0], &b->people, &findings);
+    contacts_check(&b->people, &findings);
+    return findings_report(&findings);
+}
+
+static const char *joined(struct arena *a, const char *first, const char *sign, const char *second)
+{
+    return arena_printf(a, "%s%s%s", first, *first != '\0' && *second != '\0' ? sign : "", second);
+}
+
+static void take_person(struct arena *a, const struct person *from, struct bill_person *to)
+{
+    const char *const *c = from->cells;
+    const char *street = joined(a, c[PEOPLE_ADDRESS], "\n", c[PEOPLE_STREET]);
+    const char *town = joined(a, c[PEOPLE_POSTCODE], " ", c[PEOPLE_CITY]);
+    *to = (struct bill_person){.name = c[PEOPLE_NAME],
+                               .address = street[0] == '\0' ? "" : joined(a, street, "\n", town),
+                               .country = c[PEOPLE_COUNTRY],
+                               .vat = c[PEOPLE_VAT],
+                               .registration = c[PEOPLE_REGISTER],
+                               .iban = c[PEOPLE_IBAN],
+                               .note = c[PEOPLE_NOTE],
+                               .mandate = c[PEOPLE_MANDATE],
+                               .creditor = c[PEOPLE_CREDITOR]};
+    to->has_language = contacts_language(c[PEOPLE_LANGUAGE], &to->language);
+}
+
+/* ---- what the manager is told ---- */
+
+/* Parties of which one thing is said: the first few by name. */
+struct roll {
+    const char *names;
+    size_t count;
+};
+
+static void roll_add(struct arena *a, struct roll *r, const char *party)
+{
+    if (r->count++ < NAMED_MAX) {
+        r->names = joined(a, r->count == 1 ? "" : r->names, ", ", locale_plain(a, party));
+    }
+}
+
+static const char *roll_text(struct arena *a, const struct roll *r)
+{
+    return r->count <= NAMED_MAX
+               ? r->names
+               : arena_printf(a, "%s and %zu more", r->names, r->count - NAMED_MAX);
+}
+
+static const struct bill_notice *notice_of(const struct bill_member *one, enum bill_remark remark)
+{
+    for (size_t i = 0; i < one->notice_count && one->wanted; i++) {
+        if (one->notices[i].remark == remark) {
+            return &one->notices[i];
+        }
+    }
+    return NULL;
+}
+
+/* Returns a bit for each remark that was made. */
+static uint32_t tell_notices(struct billing *b)
+{
+    const struct locale english = {RULES_ENGLISH, &b->texts};
+    uint32_t made = 0;
+    for (uint32_t remark = 0; remark < BILL_REMARKS; remark++) {
+        const struct bill_notice *first = NULL;
+        struct roll roll = {0};
+        bool alike = true;
+        for (size_t i = 0; i < b->month.member_count; i++) {
+            const struct bill_notice *n = notice_of(b->month.members[i], (enum bill_remark)remark);
+            if (n != NULL) {
+                first = first == NULL ? n : first;
+                alike = alike && n->first == first->first && n->second == first->second;
+                roll_add(&b->texts, &roll, b->month.members[i]->party);
+            }
+        }
+        if (first != NULL) {
+            made |= 1U << remark;
+            complain(EXIT_DONE, "%s%s: %s", roll_text(&b->texts, &roll),
+                     alike ? "" : " (figures of the first)", bill_text_notice(&english, first));
+        }
+    }
+    return made;
+}
+
+/* Whether it is for this party to mend, in a document that is shown. */
+static bool lacks(const struct bill_member *one, enum bill_mention mention)
+{
+    const bool buyer = mention >= BILL_BUYER_NAME;
+    for (size_t i = 0; i < (buyer ? one->bought_count : one->sold_count); i++) {
+        const struct bill_document *d = buyer ? one->bought[i] : one->sold[i];
+        if ((d->missing >> mention & 1) != 0 && (d->payer->wanted || d->seller->wanted)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether anything is missing. */
+static bool tell_missing(struct billing *b)
+{
+    const bool listed = given_value(b->given, "people") != NULL;
+    bool any = false;
+    for (uint32_t k = 0; k < BILL_MENTIONS; k++) {
+        const enum bill_mention mention = (enum bill_mention)k;
+        struct roll roll = {0};
+        for (size_t i = 0; i < b->month.member_count; i++) {
+            if (lacks(b->month.members[i], mention)) {
+                roll_add(&b->texts, &roll, b->month.members[i]->party);
+            }
+        }
+        any = any || roll.count > 0;
+        if (roll.count > 0 && (listed || mention < BILL_SELLER_NAME)) {
+            invoice_checks_print_missing(mention, roll_text(&b->texts, &roll));
+        }
+    }
+    if (any && !listed) {
+        complain(EXIT_DONE, "missing for a lawful invoice: names and addresses: --people FILE");
+    }
+    return any;
+}
+
+static const char *figure(struct arena *a, bool known, int64_t count, unsigned decimals)
+{
+    return known ? locale_digits(a, count, decimals, decimals) : "-";
+}
+
+static void print_member(struct arena *a, const struct bill_member *one)
+{
+    const struct bill_day *used = &one->energy[BILL_USED].sum;
+    const struct bill_day *made = &one->energy[BILL_MADE].sum;
+    const int64_t share = bill_share(used->read ? used : made);
+    printf("%-18s %11s %11s %7s %10s %10s %11s  %.*s\n", one->party,
+           figure(a, used->read, bill_whole(used->energy) / 1000, 3),
+           figure(a, made->read, bill_whole(made->energy) / 1000, 3),
+           figure(a, share != FIGURE_UNKNOWN, share, 1),
+           figure(a, one->bought_count > 0, one->bought_gross, EUR_DECIMALS),
+           figure(a, one->sold_count > 0, one->sold_net, EUR_DECIMALS),
+           figure(a, true, bill_credit(one) - bill_owed(one), EUR_DECIMALS),
+           (int)strcspn(one->person.name, "\n"), one->person.name);
+}
+
+static void print_members(struct billing *b)
+{
+    const struct locale locale = {b->language, &b->texts};
+    if (!b->given->json) {
+        printf("%-18s %11s %11s %7s %10s %10s %11s  %s\n", "PARTY", "USED KWH", "MADE KWH",
+               "LOCAL %", "BOUGHT EUR", "SOLD EUR", "BALANCE EUR", "NAME");
+    }
+    for (size_t i = 0; i < b->month.member_count; i++) {
+        const struct bill_member *one = b->month.members[i];
+        if (one->wanted && b->given->json) {
+            show_json_line(bill_json(&locale, &b->month, one));
+        } else if (one->wanted) {
+            print_member(&b->texts, one);
+        }
+        arena_reset(&b->texts);
+    }
+}
+
+/* ---- the command ---- */
+
+/* Who has nothing in the month gets no bill. By name, an account that is not empty is enough. */
+static int choose(struct billing *b)
+{
+    const bool named = given_value(b->given, "member") != NULL;
+    const char *const *said = b->given->arguments;
+    size_t count = 0;
+    for (size_t i = 0; i < b->month.member_count; i++) {
+        struct bill_member *one = b->month.members[i];
+        bool any = one->bought_count + one->sold_count > 0;
+        for (size_t side = 0; side < BILL_SIDES; side++) {
+            any = any || one->energy[side].sum.read || one->energy[side].shared != 0;
+        }
+        for (size_t k = 0; named && k < one->account_count; k++) {
+            any = any || one->accounts[k].balance != 0 || one->accounts[k].moves != NULL;
+        }
+        if (named && one->wanted && !any) {
+            return complain(EXIT_REFUSED, "%s has nothing of '%s' for %s: is that its party?",
+                            said[0], one->party, said[1]);
+        }
+        one->wanted = one->wanted && any;
+        count += one->wanted;
+    }
+    return count > 0 ? EXIT_DONE
+                     : complain(EXIT_REFUSED,
+                                "%s has no energy and no bill of %s that this "
+                                "profile sees",
+                                said[0], said[1]);
+}
+
+static int present(struct billing *b)
+{
+    const uint32_t not_final = 1U << BILL_WRONG | 1U << BILL_OPEN | 1U << BILL_CHANGED |
+                               1U << BILL_REPRICED | 1U << BILL_UNBILLED;
+    struct errtext why;
+    if (invoice_files_refuse(b->given)) {
+        return EXIT_USAGE;
+    }
+    const uint32_t remarks = tell_notices(b);
+    const bool missing = tell_missing(b);
+    if (given_has(b->given, "strict") && (missing || (remarks & not_final) != 0)) {
+        return complain(EXIT_REFUSED, "these bills are not ready to be sent: nothing is written");
+    }
+    if (!b->given->json) {
+        show_plain_output();
+    }
+    const err e = bill_files_write(b->given, &b->month, b->language, &why);
+    if (failed(e)) {
+        return complain_err(e, &why);
+    }
+    if (b->given->json || !bill_files_asked(b->given)) {
+        print_members(b);
+    }
+    return (remarks & 1U << BILL_WRONG) != 0 ? EXIT_REFUSED : EXIT_DONE;
+}
+
+static int bill_as_seller(struct billing *b, struct law *law, err *ret)
+{
+    struct seller seller;
+    *ret = seller_open(law, b->period, &seller);
+    *ret = failed(*ret) ? *ret : seller_read(&seller);
+    if (!failed(*ret) && seller.period.months != b->period.months && !b->given->json) {
+        complain(EXIT_DONE, "%s was billed as part of %s, which is shown", b->given->arguments[1],
+                 seller_period_text(&b->texts, seller.period));
+    }
+    if (!failed(*ret) && seller.partial && !given_has(b->given, "member")) {
+        session_note_sifted(
+            "bills of other members are missing; the organiser's profile reads all");
+    }
+    const int code =
+        failed(*ret) ? EXIT_DONE : seller_bills_show(b->given, &seller, &b->people, b->language);
+    seller_done(&seller);
+    return code;
+}
+
+static int bill_month(struct billing *b, struct law *law, err *ret)
+{
+    const struct given *g = b->given;
+    struct bill_month *m = &b->month;
+    const char *list = given_value(g, "people");
+    if (b->period.months != 1 || given_has(g, "draft")) {
+        return complain(EXIT_USAGE, "quarters, years and --draft need a contract from the template "
+                                    "`community`; a month is written 2026-07");
+    }
+    for (size_t i = 0; given_each(g, "member", i) != NULL; i++) {
+        bill_member(m, given_each(g, "member", i))->wanted = true;
+    }
+    *ret = bill_fetch(law, m);
+    if (failed(*ret)) {
+        return EXIT_DONE;
+    }
+    for (size_t i = 0; list != NULL && i < m->member_count; i++) {
+        const struct person *person = people_find(&b->people, m->members[i]->party);
+        if (person != NULL) {
+            take_person(&m->arena, person, &m->members[i]->person);
+        }
+    }
+    bill_compose(m);
+    const int code = choose(b);
+    return code == EXIT_DONE ? present(b) : code;
+}
+
+static int make_bills(struct billing *b)
+{
+    const struct given *g = b->given;
+    struct law law = {0};
+    struct session s;
+    if (given_has(g, "people") && !read_people(b, given_value(g, "people"))) {
+        return EXIT_USAGE;
+    }
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    err e = law_load(&s, g->arguments[0], &law);
+    if (!failed(e)) {
+        people_bind_roles(&b->people, law.programs[0]);
+        code = seller_is(&law) ? bill_as_seller(b, &law, &e) : bill_month(b, &law, &e);
+    }
+    law_done(&law);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+}
+
+static int run_bill(const struct given *g)
+{
+    struct billing b = {.given = g};
+    if (!seller_period_parse(g->arguments[1], &b.period)) {
+        return complain(EXIT_USAGE,
+                        "a month is written 2026-07, not '%s'; a quarter 2026-Q3, a year 2026",
+                        g->arguments[1]);
+    }
+    if (!reader_language(given_value(g, "lang"), &b.language)) {
+        return complain(EXIT_USAGE, "--lang is en, fr, nl or de");
+    }
+    bill_init(&b.month, b.period.first);
+    arena_init(&b.texts, TEXTS_MAX);
+    const int code = make_bills(&b);
+    arena_done(&b.texts);
+    people_done(&b.people);
+    bill_done(&b.month);
+    return code;
+}
+
+const struct command BILL = {
+    "bill",
+    "CONTRACT PERIOD",
+    2,
+    2,
+    "Produce an energy community's bills\n\n"
+    "PERIOD is a month (2026-07); for the template `community`, also a quarter\n"
+    "(2026-Q3) or a year. Amounts come from the ledger, names from --people. Without\n"
+    "an output option, prints one line (or JSON object) per member. Reports missing\n"
+    "invoice details and whether the period is not yet billed or was corrected since.\n"
+    "Exits with 1 if a ledger amount does not match the quantities behind it.",
+    OPTIONS,
+    "  concordat bill solar.roquefort 2026-07\n"
+    "  concordat bill solar.sonnental 2026-Q3 --people members.csv --draft --pdf draft.pdf\n"
+    "  concordat bill solar.roquefort 2026-07 --people people.csv --lang fr --out bills --strict\n"
+    "  concordat bill energy.bill 2026-07 --member c01 --html c01.html\n",
+    run_bill};

@@ -1,0 +1,141 @@
+/* concordat community close: issues the invoices and credit notes of a period. */
+#include "apps/energy/commands.h"
+
+#include <stdio.h>
+
+#include "apps/common/lists/list_import.h"
+#include "apps/energy/bill/text.h"
+#include "apps/energy/billing/seller.h"
+#include "cli/common/findings_report.h"
+#include "cli/common/show.h"
+#include "cli/common/unsigned.h"
+
+static const struct option OPTIONS[] = {
+    {"member", "PARTY", "bill only this member; default: all", true},
+    {"dry-run", NULL, "show the totals without issuing anything", false},
+    {"as", "PARTY", "signing party; default: the one that the contract names", false},
+    UNSIGNED_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+struct closing {
+    struct law law;
+    struct seller seller;
+    struct list_import parts;
+    int64_t gross[BILL_SIDES];
+};
+
+static err check(struct closing *c)
+{
+    const struct seller *s = &c->seller;
+    struct session *session = c->law.session;
+    const struct given *g = session->given;
+    if (s->partial) {
+        return err_fail(&session->why, ERR_DENIED,
+                        "this profile does not read all members; use that of %s", s->organiser);
+    }
+    for (size_t i = 0; given_each(g, "member", i) != NULL; i++) {
+        if (map_get(&s->parties, bytes_text(given_each(g, "member", i))) == NULL) {
+            return err_fail(&session->why, ERR_INVALID, "--member %s: %s has no such member",
+                            given_each(g, "member", i), c->law.name);
+        }
+    }
+    if (s->month.today < seller_month(s->period, s->period.months) && !given_has(g, "dry-run")) {
+        return err_fail(&session->why, ERR_DENIED, "%s is not over yet", g->arguments[1]);
+    }
+    return err_ok();
+}
+
+static err close_period(struct closing *c, struct session *session, struct seller_period period)
+{
+    const struct given *g = session->given;
+    TRY(law_load(session, g->arguments[0], &c->law));
+    if (!seller_is(&c->law)) {
+        return err_fail(&session->why, ERR_INVALID,
+                        "%s is not made from the community template; for the solar template, run "
+                        "`concordat submit %s close --as PARTY --arg period=YYYY-MM-01`",
+                        c->law.name, c->law.name);
+    }
+    TRY(seller_open(&c->law, period, &c->seller));
+    TRY(check(c));
+    list_import_begin(&c->law, SELLER_EVENT, &c->parts);
+    for (size_t i = 0; i < c->seller.member_count; i++) {
+        const struct seller_member *one = c->seller.members[i];
+        TRY(seller_draft(&c->seller, period, one));
+        for (const struct seller_document *d = one->documents; d != NULL; d = d->next) {
+            c->gross[d->invoice.self_billed] += d->invoice.net + d->invoice.tax;
+        }
+        if (one->documents != NULL) {
+            TRY(list_import_add(&c->parts, one->party, seller_month(period, period.months) - 1,
+                                seller_arguments(period, one->party)));
+        }
+    }
+    return given_has(g, "dry-run") ? err_ok() : list_import_submit(&c->parts);
+}
+
+static void report(struct closing *c, const struct given *g)
+{
+    struct arena *a = &c->seller.month.arena;
+    const char *period = seller_period_text(a, c->seller.period);
+    const bool dry = given_has(g, "dry-run") || given_has(g, "unsigned");
+    if (g->json) {
+        show_json_line(json_pack("{ss ss sI sI sI sI sI sb}", "contract", c->law.name, "period",
+                                 period, "parties", (json_int_t)c->parts.row_count, "documents",
+                                 (json_int_t)c->seller.document_count, "invoiced_cents",
+                                 (json_int_t)c->gross[BILL_USED], "credited_cents",
+                                 (json_int_t)c->gross[BILL_MADE], "rejected",
+                                 (json_int_t)c->parts.rejected, "dry_run", dry));
+    } else if (c->parts.rejected > 0) {
+        printf("%s: %zu parties billed, %zu rejected\n", period, c->parts.accepted,
+               c->parts.rejected);
+    } else if (c->seller.document_count == 0) {
+        printf("%s: nothing to bill\n", period);
+    } else {
+        printf("%s: %zu document%s %s: %s EUR invoiced, %s EUR credited to producers\n", period,
+               c->seller.document_count, c->seller.document_count == 1 ? "" : "s",
+               dry ? "to issue" : "issued",
+               locale_digits(a, c->gross[BILL_USED], EUR_DECIMALS, EUR_DECIMALS),
+               locale_digits(a, c->gross[BILL_MADE], EUR_DECIMALS, EUR_DECIMALS));
+    }
+}
+
+static int run(const struct given *g)
+{
+    struct closing c = {.gross = {0}};
+    struct seller_period period;
+    struct session s;
+    if (!seller_period_parse(g->arguments[1], &period)) {
+        return complain(EXIT_USAGE, "a period is written 2026-07, 2026-Q3 or 2026, not '%s'",
+                        g->arguments[1]);
+    }
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    const err e = close_period(&c, &s, period);
+    code = findings_report(&c.parts.findings) ? EXIT_DONE : EXIT_REFUSED;
+    if (!failed(e)) {
+        report(&c, g);
+    }
+    list_import_done(&c.parts);
+    seller_done(&c.seller);
+    law_done(&c.law);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+}
+
+const struct command COMMUNITY_CLOSE = {
+    "community close",
+    "CONTRACT PERIOD",
+    2,
+    2,
+    "Issue an energy community's invoices and credit notes\n\n"
+    "PERIOD is a month (2026-07), a quarter (2026-Q3) or a year (2026). Each member\n"
+    "gets one invoice and each producer one credit note, unless the amount is zero.\n"
+    "Documents cannot be deleted: check them first with `bill --draft`.\n\n"
+    "Run it again after an interruption, or after a correction of readings, prices or\n"
+    "charges. It issues only what is missing, and notes for the differences.",
+    OPTIONS,
+    "  concordat community close solar.sonnental 2026-07 --dry-run\n"
+    "  concordat community close solar.sonnental 2026-Q3\n",
+    run};

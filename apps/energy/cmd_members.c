@@ -1,0 +1,262 @@
+/* concordat import members, import list: the rows of a list as events of a contract. */
+#include "apps/energy/commands.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "apps/common/bank/bank_holders.h"
+#include "apps/energy/import/member_list.h"
+#include "apps/energy/import/member_points.h"
+#include "cli/common/findings_report.h"
+#include "cli/common/show.h"
+#include "cli/common/unsigned.h"
+
+enum { PREVIEW_ROWS = 10 };
+
+static const struct option OPTIONS[] = {
+    {"contract", "NAME", "contract that receives the events", false},
+    {"event", "NAME", "event of each row; for members, default: the one that fits", false},
+    {"as", "PARTY", "signing party; default: the one that the contract names", true},
+    {"column", "NAME=HEADING", "read this argument from the column with that heading", true},
+    {"arg", "NAME=VALUE", "use this value in every row", true},
+    {"dates", "dmy|mdy", "order of day and month in dates such as 04/11/2025", false},
+    {"decimal", "point|comma", "decimal separator, for ambiguous numbers such as 1.250", false},
+    {"split", NULL, "send several events if the rows exceed a list argument's size", false},
+    {"batch", "LABEL", "record rows again that were imported under another label", false},
+    {"check", NULL, "show what would be done without submitting", false},
+    {"same-person", "NAME",
+     "confirm that a name in use elsewhere in the ledger is the same\n"
+     "person; '*' confirms every name of the list",
+     true},
+    UNSIGNED_OPTION,
+    REGISTRY_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+/* A list without meter numbers need not be a valid people list, but may serve as one. A pipe
+ * cannot be read again. */
+static void check_accounts(struct list_import *m)
+{
+    struct people people = {0};
+    struct findings unused = {0};
+    struct stat file;
+    if (stat(m->path, &file) == 0 && S_ISREG(file.st_mode)) {
+        people_read(m->path, m->law->name, &people, &unused);
+        holders_check(&people, &m->findings);
+    }
+    people_done(&people);
+    findings_done(&unused);
+}
+
+/* Checks a member list for its later uses too, and appends the name behind each pseudonym. */
+static void check_member_list(struct list_import *m, const json_t *pseudonyms)
+{
+    json_t *names = json_object_get(pseudonyms, "people");
+    json_t *meters = json_object_get(pseudonyms, "meters");
+    struct points_list points;
+    struct people people = {0};
+    if (member_points_read(m->path, m->law->name, list_import_names_meters(m->law), &points,
+                           &m->findings)) {
+        people_read(m->path, m->law->name, &people, &m->findings);
+        people_bind_roles(&people, m->law->programs[0]);
+        holders_check(&people, &m->findings);
+    } else {
+        check_accounts(m);
+    }
+    for (size_t i = 0; i < people.count; i++) {
+        const char *const *cells = people.list[i].cells;
+        json_array_append_new(names, json_pack("{ss so}", "party", cells[PEOPLE_PARTY], "name",
+                                               show_text(bytes_text(cells[PEOPLE_NAME]))));
+    }
+    for (size_t i = 0; i < points.count; i++) {
+        json_array_append_new(meters, json_pack("{ss so}", "party", points.known[i].point, "meter",
+                                                show_text(bytes_text(points.known[i].id))));
+    }
+    people_done(&people);
+    points_done(&points);
+}
+
+static err import(struct list_import *m, json_t *names, int *ret_code)
+{
+    const struct given *g = m->session->given;
+    *ret_code = EXIT_USAGE;
+    if (m->by_state && m->findings.fault_count == 0) {
+        check_member_list(m, names);
+    }
+    if (m->by_state) {
+        TRY(member_list_compare(m));
+    }
+    if (m->findings.fault_count > 0) {
+        return err_ok();
+    }
+    if (!m->by_state) {
+        TRY(list_import_find_recorded(m));
+    }
+    if (m->admits) {
+        TRY(member_list_check_names(m));
+    }
+    *ret_code = EXIT_REFUSED;
+    if (json_array_size(m->taken) > 0) {
+        return err_ok();
+    }
+    if (!given_has(g, "check") || given_has(g, "unsigned")) {
+        TRY(list_import_submit(m));
+    } else if (!m->by_state) {
+        TRY(list_import_simulate(m));
+    }
+    *ret_code = m->rejected > 0 ? EXIT_REFUSED : EXIT_DONE;
+    return err_ok();
+}
+
+static json_t *skipped_json(const struct list_import *m)
+{
+    json_t *rows = json_array();
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        if (row->there) {
+            json_array_append_new(
+                rows, json_pack("{sI so*}", "line", (json_int_t)row->at.line, "recorded",
+                                m->by_state ? NULL : show_time_json(row->recorded_ns)));
+        }
+    }
+    return rows;
+}
+
+static void print_skipped(const struct list_import *m)
+{
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        if (!row->there) {
+            continue;
+        }
+        char time[SHOW_TIME_SIZE];
+        char *args = json_dumps(row->args, 0);
+        show_time(row->recorded_ns, time);
+        complain(EXIT_DONE, "%s:%llu: skipped, %s%s: %s", m->path, (unsigned long long)row->at.line,
+                 m->by_state ? "already admitted" : "recorded on ", m->by_state ? "" : time, args);
+        free(args);
+    }
+    if (m->there > 0 && !m->by_state) {
+        complain(EXIT_DONE,
+                 "if a skipped row is a new payment or restores an earlier value, import it with a "
+                 "new --batch LABEL; that records every row of the file, so first remove the rows "
+                 "that must not count again");
+    }
+}
+
+static void report_members(const struct list_import *m, json_t *names, bool check)
+{
+    if (m->session->given->json) {
+        show_json_line(json_pack(
+            "{sI sI sI sI sO sO sO so}", "members", (json_int_t)m->row_count, "there",
+            (json_int_t)m->there, "admitted", (json_int_t)m->accepted, "rejected",
+            (json_int_t)m->rejected, "taken", m->taken, "people", json_object_get(names, "people"),
+            "meters", json_object_get(names, "meters"), "skipped_rows", skipped_json(m)));
+    } else if (check) {
+        printf("%zu would be admitted, %zu are there already\n",
+               m->row_count - m->there - m->rejected, m->there);
+    } else {
+        printf("%zu admitted, %zu refused, %zu were there already\n", m->accepted, m->rejected,
+               m->there);
+    }
+}
+
+static void report_list(const struct list_import *m, bool check)
+{
+    if (m->session->given->json) {
+        show_json_line(json_pack("{sI sI sI sI sO sO* sO* so}", "events", (json_int_t)m->row_count,
+                                 "skipped", (json_int_t)m->there, "accepted",
+                                 (json_int_t)m->accepted, "rejected", (json_int_t)m->rejected,
+                                 "taken", m->taken, "preview", check ? m->events : NULL, "mapping",
+                                 m->mapping, "skipped_rows", skipped_json(m)));
+        return;
+    }
+    show_plain_output();
+    for (size_t i = 0; check && i < m->row_count && i < PREVIEW_ROWS; i++) {
+        char *args = json_dumps(m->rows[i].args, 0);
+        printf("line %llu: %s\n", (unsigned long long)m->rows[i].at.line, args);
+        free(args);
+    }
+    printf("%zu %s, %zu rejected, %zu already recorded\n", m->row_count - m->there - m->rejected,
+           check ? "to submit" : "accepted", m->rejected, m->there);
+}
+
+static int run(const struct given *g)
+{
+    struct session s;
+    struct law law = {0};
+    struct list_import m = {0};
+    const bool members = g->command == &IMPORT_MEMBERS;
+    const bool check = given_has(g, "unsigned") || given_has(g, "check");
+    if (!given_has(g, "contract")) {
+        return complain(EXIT_USAGE, "%s needs --contract NAME", g->command->name);
+    }
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    json_t *names = json_pack("{s[] s[]}", "people", "meters");
+    err e = law_load(&s, given_value(g, "contract"), &law);
+    e = failed(e) ? e : list_import_read(&law, members, &m);
+    e = failed(e) ? e : import(&m, names, &code);
+    (void)findings_report(&m.findings);
+    if (!failed(e) && code != EXIT_USAGE && (g->json || json_array_size(m.taken) == 0)) {
+        if (!g->json) {
+            print_skipped(&m);
+        }
+        if (members) {
+            report_members(&m, names, check);
+        } else {
+            report_list(&m, check);
+        }
+    } else if (!failed(e) && g->json && m.mapping != NULL) {
+        show_json_line(json_pack("{sO}", "mapping", m.mapping));
+    }
+    json_decref(names);
+    list_import_done(&m);
+    law_done(&law);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+}
+
+const struct command IMPORT_LIST = {
+    "import list",
+    "FILE",
+    1,
+    1,
+    "Submit one event for each row of a list\n\n"
+    "FILE is CSV or a workbook of at most 100,000 rows. Its header names arguments of\n"
+    "--event; other columns are not sent. If a list argument has no column, the rows\n"
+    "are its items, grouped by the other arguments.\n\n"
+    "All values are checked first (exit code 2), then events are submitted in order.\n"
+    "Run it again after a rejection (exit code 1) or an interruption: accepted events\n"
+    "are skipped and listed. A changed row or group is a new event. Give each\n"
+    "period's list and each correction, its own --batch, so equal rows count again.\n"
+    "Request IDs hash the row and survive erasure; a random, secret --batch prevents\n"
+    "guessing.\n\n"
+    "A unit or scale in the file, as in 'Heat in kWh', is applied or refused. Without\n"
+    "one, the argument's unit is assumed and printed.",
+    OPTIONS,
+    "  concordat import list roll.csv --contract city.tax --event assess --check \\\n"
+    "      --column 'base=Taxable value' --arg kind=land\n"
+    "  concordat import list voters.xlsx --contract city.vote --event enrol \\\n"
+    "      --arg id=budget --split\n",
+    run};
+
+const struct command IMPORT_MEMBERS = {
+    "import members",
+    "FILE",
+    1,
+    1,
+    "Import community members and producers from a list\n\n"
+    "FILE is CSV or a workbook with one row per meter. With a column `Member number`,\n"
+    "member 17 becomes the party CONTRACT.m17, and the same file serves as --points\n"
+    "and --people. Otherwise the header names arguments of the admission event, such\n"
+    "as `meter,price`. Other columns are not sent. Existing members are skipped. All\n"
+    "rows are validated before anything is submitted.\n\n"
+    "Party names are global. If a name belongs to another contract or institution,\n"
+    "nothing is submitted (exit code 1) until --same-person confirms it.",
+    OPTIONS,
+    "  concordat import members members.csv --contract solar.roquefort\n"
+    "  concordat import members members.csv --contract solar.roquefort --same-person lea.martin\n"
+    "  concordat import members members.xlsx --contract solar.keys --check\n",
+    run};

@@ -1,0 +1,388 @@
+/* The first pass of an import: chooses the action for each time slot. */
+#include "apps/energy/import/import.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/limits.h"
+#include "base/mem.h"
+#include "base/require.h"
+#include "rules/model/civil.h"
+
+enum { EVENT_JSON_MAX = 4 << 20, NAMES_MAX = 160 };
+
+/* Why an event cannot even be made; each is a fault in the end. */
+struct judging {
+    struct import *im;
+    struct import_reasons untyped;
+    struct import_reason before; /* the contract's first day */
+};
+
+void import_reason(struct import_reasons *list, struct bytes clause, struct bytes text,
+                   int64_t start_s)
+{
+    struct import_reason one = {.count = 1, .first_start_s = start_s, .last_start_s = start_s};
+    snprintf(one.clause, sizeof one.clause, "%.*s", (int)clause.size, (const char *)clause.data);
+    snprintf(one.text, sizeof one.text, "%.*s", (int)text.size, (const char *)text.data);
+    for (size_t i = 0; i < list->count; i++) {
+        struct import_reason *r = &list->list[i];
+        if (strcmp(r->clause, one.clause) == 0 && strcmp(r->text, one.text) == 0) {
+            r->count++;
+            r->last_start_s = start_s;
+            return;
+        }
+    }
+    if (list->count < IMPORT_REASONS_MAX) {
+        list->list[list->count++] = one;
+    }
+}
+
+/* ---- typing ---- */
+
+err import_type(struct import *im, const struct slot_event *e, struct arena *a,
+                struct law_event *ret)
+{
+    struct buf json;
+    /* `dated` is the zone's day of the start: no need to try the event for it. */
+    *ret = (struct law_event){
+        .action = e->intake->event, .has_legal = e->intake->zone.size > 0, .legal = e->day};
+    buf_init(&json, EVENT_JSON_MAX);
+    slot_event_json(e, im->arguments[e->intake - im->plan->intakes], &json);
+    ret->json = buf_bytes(&json);
+    err r = json.overflow ? err_fail(&im->session->why, ERR_LIMIT, "too many readings in one slot")
+                          : law_type_event(im->law, ret, a);
+    ret->json = bytes_of("", 0);
+    buf_done(&json);
+    return r;
+}
+
+/* ---- settled readings ---- */
+
+static int compare_values(const void *a, const void *b)
+{
+    const struct slot_value *x = a;
+    const struct slot_value *y = b;
+    int order = strcmp(x->party, y->party);
+    return order != 0 ? order : (x->inlet > y->inlet) - (x->inlet < y->inlet);
+}
+
+/* A reading that confirms a substitute is a change, where the contract keeps the mark. */
+static bool differs(const struct slot_value *v, const struct settled_reading *settled)
+{
+    const struct intake_inlet *in = v->inlet->in;
+    return v->mwh != settled->mwh ||
+           (in->marks && in->record.marks && v->substitute != settled->substitute);
+}
+
+/* Puts the settled readings of one inlet where the files have none. */
+static void merge_inlet(struct import *im, const struct plan_inlet *inlet,
+                        const struct settled_reading *list, size_t count, struct import_compared *c)
+{
+    size_t had = c->count;
+    for (size_t i = 0; i < count; i++) {
+        struct slot_value key = {.inlet = inlet, .party = list[i].party};
+        const struct slot_value *v = bsearch(&key, im->merged, had, sizeof key, compare_values);
+        c->settled = true;
+        c->unknown |= list[i].mwh == SETTLED_UNKNOWN;
+        if (v == NULL) {
+            im->merged = mem_resize(im->merged, c->count + 1, sizeof key);
+            im->merged[c->count++] = (struct slot_value){inlet, list[i].party, list[i].mwh,
+                                                         SLOT_NO_POINT, list[i].substitute};
+        } else if (differs(v, &list[i])) {
+            c->same = false;
+        }
+    }
+}
+
+/* How many values the event itself has in an inlet. */
+static size_t count_in(const struct slot_event *e, const struct plan_inlet *inlet)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < e->count; i++) {
+        count += e->values[i].inlet == inlet;
+    }
+    return count;
+}
+
+err import_merge(struct import *im, const struct slot_event *e, struct import_compared *ret)
+{
+    struct import_compared c = {.same = true, .count = e->count};
+    bool whole_slot = e->intake->inlets[0].list.size > 0;
+    im->merged = mem_resize(im->merged, e->count + 1, sizeof *im->merged);
+    memcpy(im->merged, e->values, e->count * sizeof *im->merged);
+    for (size_t i = 0; i < im->plan->inlet_count; i++) {
+        const struct plan_inlet *inlet = &im->plan->inlets[i];
+        const struct settled_reading *list;
+        size_t count;
+        if (inlet->intake != e->intake) {
+            continue;
+        }
+        TRY(settled_read(im->settled, inlet->in, whole_slot ? NULL : e->values[0].party, e->start_s,
+                         &list, &count));
+        size_t had = c.count;
+        merge_inlet(im, inlet, list, count, &c);
+        /* What the files have and the ledger has not: as many fewer were found again. */
+        c.same = c.same && count_in(e, inlet) + (c.count - had) == count;
+        qsort(im->merged, c.count, sizeof *im->merged, compare_values);
+    }
+    c.values = im->merged;
+    *ret = c;
+    return err_ok();
+}
+
+/* ---- what becomes of a settled slot ---- */
+
+err import_try(struct import *im, const struct slot_event *e, bool *ret_accepted,
+               struct import_reasons *reasons)
+{
+    struct arena args;
+    struct arena a;
+    struct law_event typed;
+    struct rules_out out;
+    arena_init(&args, IMPORT_ARENA);
+    arena_init(&a, RULES_APPLY_ARENA_MAX);
+    err r = import_type(im, e, &args, &typed);
+    r = failed(r) ? r : mirror_try(im->mirror, im->law, &typed, &a, &out);
+    *ret_accepted = !failed(r) && out.end == RULES_ACCEPTED;
+    if (!failed(r) && out.end != RULES_ACCEPTED) {
+        bool fault = out.end == RULES_FAULT;
+        import_reason(reasons, out.clause,
+                      fault ? bytes_text(rules_fault_name(out.fault)) : out.why, e->start_s);
+    }
+    arena_done(&a);
+    arena_done(&args);
+    return r;
+}
+
+/* Finds the event and the number that correct a slot; else it is kept, with the contract's
+ * reason. */
+static err find_correction(struct import *im, const struct slot_event *e,
+                           const struct import_compared *c, struct unit *ret)
+{
+    bool any = false;
+    ret->state = UNIT_KEPT;
+    for (size_t i = 0; i < im->plan->intake_count && ret->state == UNIT_KEPT; i++) {
+        const struct intake *by = &im->plan->intakes[i];
+        struct slot_event correction = {.intake = by,
+                                        .start_s = e->start_s,
+                                        .day = e->day,
+                                        .values = c->values,
+                                        .count = c->count};
+        struct arena a;
+        bool accepted = false;
+        if (!intake_may_correct(e->intake, by)) {
+            continue;
+        }
+        arena_init(&a, RULES_APPLY_ARENA_MAX);
+        bool counted = intake_number(im->law->programs[0], by, e->start_s, mirror_store(im->mirror),
+                                     &a, &correction.number);
+        arena_done(&a);
+        TRY(mirror_failure(im->mirror));
+        if (counted) {
+            any = true;
+            TRY(import_try(im, &correction, &accepted, &im->kept));
+        }
+        if (accepted) {
+            ret->state = UNIT_CORRECT;
+            ret->intake = (uint8_t)i;
+            ret->number = (uint32_t)correction.number;
+        }
+    }
+    if (!any) {
+        import_reason(&im->kept, bytes_text(""),
+                      bytes_text("the contract has no event that corrects a settled slot"),
+                      e->start_s);
+    }
+    return err_ok();
+}
+
+/* Rows of this slot are still at hand: this asks nobody. */
+static err note_changes(struct import *im, const struct slot_event *e)
+{
+    for (size_t i = 0; i < im->plan->inlet_count; i++) {
+        const struct plan_inlet *inlet = &im->plan->inlets[i];
+        const char *party = inlet->in->list.size > 0 ? NULL : e->values[0].party;
+        const struct settled_reading *list;
+        size_t count;
+        size_t at = 0;
+        if (inlet->intake != e->intake) {
+            continue;
+        }
+        TRY(settled_read(im->settled, inlet->in, party, e->start_s, &list, &count));
+        for (size_t k = 0; k < e->count; k++) {
+            const struct slot_value *v = &e->values[k];
+            while (v->inlet == inlet && at < count && strcmp(list[at].party, v->party) < 0) {
+                at++;
+            }
+            bool there = at < count && strcmp(list[at].party, v->party) == 0;
+            if (v->inlet == inlet && (!there || differs(v, &list[at]))) {
+                summary_change(&im->summary, &im->slots, v, there ? list[at].mwh : -1);
+            }
+        }
+    }
+    return err_ok();
+}
+
+/* ---- a slot that is new ---- */
+
+/* Members whose readings the contract wants in every slot, but which this one lacks. False: there
+ * are such; they are told. */
+static bool is_whole(struct import *im, const struct slot_event *e)
+{
+    char names[NAMES_MAX] = "";
+    size_t size = 0;
+    for (size_t i = 0; i < im->plan->inlet_count; i++) {
+        const struct plan_inlet *inlet = &im->plan->inlets[i];
+        size_t at = 0;
+        if (inlet->intake != e->intake || !inlet->in->whole) {
+            continue;
+        }
+        for (size_t k = 0; k < inlet->roster.count; k++) {
+            const char *party = inlet->roster.list[k];
+            while (at < e->count &&
+                   (e->values[at].inlet != inlet || strcmp(e->values[at].party, party) < 0)) {
+                at++;
+            }
+            bool there = at < e->count && strcmp(e->values[at].party, party) == 0;
+            if (!there && roster_counts(&inlet->roster, k, e->day) && size < sizeof names - 80) {
+                size += (size_t)snprintf(names + size, sizeof names - size, "%s%.64s",
+                                         size == 0 ? "no reading of " : ", ", party);
+            }
+        }
+    }
+    if (size > 0) {
+        import_reason(&im->waits, bytes_text(""), bytes_text(names), e->start_s);
+    }
+    return size == 0;
+}
+
+/* Counts requests as they will be cut. */
+static void count_request(struct import *im, const struct slot_event *e,
+                          const struct law_event *typed, bool is_new)
+{
+    struct event event = {.contract = bytes_text(im->law->name),
+                          .action = e->intake->event,
+                          .args = typed->args,
+                          .has_legal_date = typed->has_legal,
+                          .legal_date = typed->legal};
+    if ((im->fill.events > 0 && typed->legal != im->fill_legal) ||
+        !request_fill_add(&im->fill, &event, &typed->bound)) {
+        im->fill = (struct request_fill){0};
+        im->fill_new = false;
+        (void)request_fill_add(&im->fill, &event, &typed->bound);
+    }
+    im->fill_legal = typed->legal;
+    im->counts.planned += is_new && !im->fill_new;
+    im->fill_new |= is_new;
+}
+
+static err judge_event(struct judging *j, const struct slot_event *e)
+{
+    struct import *im = j->im;
+    struct law_event typed;
+    struct import_compared c;
+    struct unit unit = {.start_s = (uint32_t)e->start_s, .readings = (uint16_t)e->count};
+    arena_reset(&im->arena);
+    err r = import_type(im, e, &im->arena, &typed);
+    if (err_is(r, ERR_INVALID) || err_is(r, ERR_LIMIT)) {
+        import_reason(&j->untyped, bytes_text(""), bytes_text(im->session->why.text), e->start_s);
+        return err_ok();
+    }
+    TRY(r);
+    if (typed.has_legal && rules_pick((const struct rules_program *const *)im->law->programs,
+                                      im->law->count, typed.legal) == NULL) {
+        j->before.first_start_s = j->before.count == 0 ? e->start_s : j->before.first_start_s;
+        j->before.last_start_s = e->start_s;
+        j->before.count++;
+        return err_ok();
+    }
+    TRY(import_merge(im, e, &c));
+    allocation_add(&im->allocation, &im->slots, c.values, c.count);
+    if (!c.settled) {
+        unit.state = is_whole(im, e) ? UNIT_NEW : UNIT_WAITS;
+    } else if (c.unknown) {
+        unit.state = UNIT_KNOWN;
+    } else if (c.same) {
+        unit.state = UNIT_SAME;
+    } else {
+        TRY(find_correction(im, e, &c, &unit));
+        TRY(note_changes(im, e));
+    }
+    unit.was = unit.state;
+    count_request(im, e, &typed, unit.state == UNIT_NEW);
+    if (im->unit_count == im->unit_room) {
+        im->unit_room = im->unit_room == 0 ? 4096 : 2 * im->unit_room;
+        im->units = mem_resize(im->units, im->unit_room, sizeof unit);
+    }
+    im->units[im->unit_count++] = unit;
+    return err_ok();
+}
+
+/* ---- all ---- */
+
+static void time_text(int64_t start_s, char ret[CIVIL_TIME_TEXT_MAX])
+{
+    civil_time_print((struct civil_time){.seconds = start_s}, ret);
+}
+
+static void tell_faults(struct judging *j)
+{
+    struct plan *p = j->im->plan;
+    const struct law *law = j->im->law;
+    char first[CIVIL_TIME_TEXT_MAX];
+    char last[CIVIL_TIME_TEXT_MAX];
+    p->untyped = j->untyped.count > 0;
+    p->rejected |= j->before.count > 0;
+    for (size_t i = 0; i < j->untyped.count; i++) {
+        const struct import_reason *r = &j->untyped.list[i];
+        time_text(r->first_start_s, first);
+        plan_fault(p, "%s does not take %zu slots, the first %s: %s", law->name, r->count, first,
+                   r->text);
+    }
+    if (j->before.count > 0) {
+        char day[CIVIL_DATE_TEXT_MAX];
+        const struct rules_facts *f = rules_program_facts(law->programs[law->count - 1]);
+        rules_day_print(f->effective, day);
+        time_text(j->before.first_start_s, first);
+        time_text(j->before.last_start_s, last);
+        plan_fault(p,
+                   "%s begins on %s: %zu slots are from before that day (%s to %s); take them out "
+                   "of the files",
+                   law->name, day, j->before.count, first, last);
+    }
+}
+
+void import_note_outside(struct import *im)
+{
+    if (im->slots.outside > 0) {
+        plan_notice(im->plan,
+                    "%llu readings are from before or after their member's time in %s and are left "
+                    "out",
+                    (unsigned long long)im->slots.outside, im->law->name);
+    }
+}
+
+err import_judge(struct import *im)
+{
+    struct judging *j = mem_new(1, sizeof *j);
+    struct slot_event e;
+    err r = err_ok();
+    j->im = im;
+    arena_init(&im->arena, IMPORT_ARENA);
+    summary_init(&im->summary, im->plan, im->meter);
+    import_begin(im);
+    while (!failed(r) && slots_next(&im->slots)) {
+        im->counts.slots++;
+        im->counts.readings += im->slots.count;
+        summary_slot(&im->summary, &im->slots);
+        while (!failed(r) && slots_event(&im->slots, &e)) {
+            r = judge_event(j, &e);
+        }
+    }
+    import_note_outside(im);
+    allocation_finish(&im->allocation, im->plan);
+    tell_faults(j);
+    free(j);
+    return r;
+}

@@ -1,0 +1,188 @@
+#include "apps/energy/import/member_list.h"
+
+#include <string.h>
+
+#include "apps/energy/import/intake.h"
+#include "apps/energy/meter/take.h"
+#include "clients/core/state_cache.h"
+#include "formats/list/schema.h"
+
+/* Whether a field would only get the time of now instead of that of the first admission. */
+static bool is_clock(const json_t *arguments, const json_t *value, const json_t *old)
+{
+    const char *text = json_string_value(value);
+    const char *before = json_string_value(old);
+    int32_t day = 0;
+    int32_t was = 0;
+    int32_t today = (int32_t)(clock_system().wall_ns(NULL) / NS_PER_S / 86400);
+    const char *name;
+    json_t *given;
+    json_object_foreach((json_t *)arguments, name, given)
+    {
+        if (json_equal(given, (json_t *)value)) {
+            return false;
+        }
+    }
+    return text != NULL && before != NULL && strlen(text) >= 10 && strlen(before) >= 10 &&
+           rules_day_parse(bytes_of(text, 10), &day) &&
+           rules_day_parse(bytes_of(before, 10), &was) && day >= today - 1 && day <= today + 1;
+}
+
+static json_t *row_json(const struct rules_program *p, size_t table, struct bytes row)
+{
+    struct buf json;
+    buf_init(&json, 1 << 20);
+    json_t *object = failed(rules_row_print(p, table, row, &json))
+                         ? NULL
+                         : json_loadb((const char *)json.data, json.size, 0, NULL);
+    buf_done(&json);
+    return object;
+}
+
+/* Whether an accepted event would leave the state as it is. */
+static bool changes_nothing(struct list_import *m, const struct rules_store *store,
+                            const struct rules_out *out, const json_t *arguments)
+{
+    bool same = out->posting_count + out->schedule_count + out->emit_count == 0;
+    for (size_t i = 0; i < out->row_count && same; i++) {
+        const struct rules_row_change *c = &out->rows[i];
+        struct bytes before;
+        same = !c->removed && store->get(store->ctx, c->key, &before);
+        json_t *old = same ? row_json(m->law->programs[0], c->table, before) : NULL;
+        json_t *new = same ? row_json(m->law->programs[0], c->table, c->row) : NULL;
+        const char *name;
+        json_t *value;
+        json_object_foreach(new, name, value)
+        {
+            const json_t *was = json_object_get(old, name);
+            same = same && (json_equal(value, was) || is_clock(arguments, value, was));
+        }
+        same = same && json_object_size(old) == json_object_size(new);
+        json_decref(old);
+        json_decref(new);
+    }
+    return same;
+}
+
+/* Whether a row that the arguments name is there, with what they say. */
+static bool is_there(struct list_import *m, const struct rules_store *store, json_t *arguments)
+{
+    const struct rules_program *p = m->law->programs[0];
+    const struct intake_place *places;
+    size_t count = intake_places(p, m->event, &m->arena, &places);
+    bool there = false;
+    for (size_t i = 0; i < count && !there; i++) {
+        struct buf text;
+        struct buf key;
+        struct bytes row;
+        size_t table;
+        buf_init_in(&text, &m->arena, 1 << 16);
+        buf_init_in(&key, &m->arena, 1 << 16);
+        buf_put_bytes(&text, places[i].table);
+        for (uint32_t k = 0; k < places[i].key_count; k++) {
+            const char *name = arena_text(&m->arena, places[i].keys[k]);
+            const char *value = json_string_value(json_object_get(arguments, name));
+            buf_printf(&text, "%s\"%s\"", k == 0 ? "[" : ", ", value == NULL ? "" : value);
+        }
+        buf_put_text(&text, "]");
+        if (failed(rules_row_prefix(p, buf_bytes(&text), &key, &table, &m->session->why)) ||
+            !store->get(store->ctx, buf_bytes(&key), &row)) {
+            continue;
+        }
+        json_t *fields = row_json(p, table, row);
+        const char *name;
+        json_t *value;
+        there = true;
+        json_object_foreach(fields, name, value)
+        {
+            json_t *given = json_object_get(arguments, name);
+            there = there && (given == NULL || json_equal(given, value));
+        }
+        json_decref(fields);
+    }
+    return there;
+}
+
+static bool lacks_more_than_days(const struct list_import *m, const json_t *arguments)
+{
+    bool lacks = false;
+    for (size_t i = 0; i < m->argument_count; i++) {
+        const struct intake_other *a = &m->arguments[i];
+        lacks |= !bytes_equal(a->type, bytes_text("date")) &&
+                 json_object_getn(arguments, (const char *)a->name.data, a->name.size) == NULL;
+    }
+    return lacks;
+}
+
+/* In a table of those that consume, p01 would be a mistake, if an argument that makes it a producer
+ * is left out. */
+static bool is_astray(struct list_import *m, const struct rules_out *out, const json_t *arguments)
+{
+    const struct intake *list;
+    const char *name;
+    json_t *value;
+    bool produces = false;
+    bool used = false;
+    json_object_foreach((json_t *)arguments, name, value)
+    {
+        const char *text = json_string_value(value);
+        const char *dot = text == NULL ? NULL : strrchr(text, '.');
+        text = dot == NULL ? text : dot + 1; /* without a community's prefix: hill.p01 */
+        produces |= text != NULL && text[0] == 'p' && take_own_id(bytes_text(text));
+    }
+    produces = produces && lacks_more_than_days(m, arguments);
+    size_t count = produces ? intake_find(m->law->programs[0], &m->arena, &list) : 0;
+    for (size_t i = 0; i < count; i++) {
+        for (size_t k = 0; k < list[i].inlet_count; k++) {
+            const struct intake_inlet *in = &list[i].inlets[k];
+            for (size_t r = 0; r < out->row_count; r++) {
+                used |=
+                    in->side == INTAKE_USED &&
+                    bytes_equal(in->rosters[0].place,
+                                rules_program_table(m->law->programs[0], out->rows[r].table)->name);
+            }
+        }
+    }
+    return used;
+}
+
+static err compare_row(struct list_import *m, struct mirror *mirror, struct import_row *row,
+                       struct arena *a)
+{
+    const struct rules_store *store = mirror_store(mirror);
+    struct rules_out out;
+    TRY(mirror_try(mirror, m->law, &row->typed, a, &out));
+    const bool accepted = out.end == RULES_ACCEPTED;
+    /* An owner's row says nothing about this meter, and such a contract accepts a repetition. */
+    row->there = accepted ? changes_nothing(m, store, &out, row->args)
+                          : !list_schema_names_meters(m->facts) && is_there(m, store, row->args);
+    m->there += row->there;
+    if (!row->there && !accepted) {
+        list_import_reject(m, row, out.clause, out.why);
+    } else if (!row->there && is_astray(m, &out, row->args)) {
+        find_fault(&m->findings, &row->at, bytes_of(NULL, 0),
+                   "a point that produces would be admitted among those that consume; fill in "
+                   "what the contract wants of producers");
+    }
+    return err_ok();
+}
+
+err member_list_compare(struct list_import *m)
+{
+    struct mirror *mirror = mirror_new(m->session, m->law->programs[0]);
+    struct arena a;
+    err e = err_ok();
+    mirror_set_signer(mirror, given_value(m->session->given, "as"));
+    arena_init(&a, RULES_APPLY_ARENA_MAX);
+    for (size_t i = 0; i < m->row_count && !failed(e); i++) {
+        e = compare_row(m, mirror, &m->rows[i], &a);
+        arena_reset(&a);
+    }
+    if (mirror_sifted(mirror)) {
+        session_note_sifted("existing members may be taken for new ones; use the profile of the "
+                            "party that admits members");
+    }
+    arena_done(&a);
+    mirror_free(mirror);
+    return e;
+}

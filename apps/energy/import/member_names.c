@@ -1,0 +1,142 @@
+/* Party names are global: whoever holds the key of a name reads its data in every contract. So a
+ * list may bring in a name that is used elsewhere only after the manager has confirmed it. */
+#include <string.h>
+
+#include "apps/energy/import/member_list.h"
+#include "proto/methods.h"
+#include "proto/persons.h"
+
+struct batch {
+    struct bytes names[CHECK_NAMES_MAX];
+    uint64_t lines[CHECK_NAMES_MAX];
+    size_t count;
+};
+
+static bool is_confirmed(const struct given *g, const char *name)
+{
+    const char *value;
+    for (size_t i = 0; (value = given_each(g, "same-person", i)) != NULL; i++) {
+        if (strcmp(value, "*") == 0 || strcasecmp(value, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* UNSUPPORTED: no node that answers has the call. */
+static err ask(struct list_import *m, struct batch *b, struct bytes *ret)
+{
+    struct session *s = m->session;
+    const struct check_names_request q = {bytes_text(m->law->name), m->event, b->names, b->count};
+    for (size_t i = 0; i < s->profile.node_count; i++) {
+        check_names_request_encode(&q, &s->request);
+        const err e = session_ask(s, METHOD_CHECK_NAMES, ret);
+        if (!failed(e) || strstr(s->why.text, "unknown method") == NULL) {
+            return e;
+        }
+        client_rotate(s->client);
+    }
+    return err_fail(&s->why, ERR_UNSUPPORTED, "the nodes run an older release");
+}
+
+/* Registering a member before admitting her is an ordinary order of work. */
+static bool is_only_registered(const struct check_names_reply *r, struct bytes name)
+{
+    for (size_t i = 0; i < r->registered_only_count; i++) {
+        if (bytes_equal(r->registered_only[i], name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static err check_batch(struct list_import *m, struct batch *b)
+{
+    struct check_names_reply *r = NULL;
+    struct bytes answer = {NULL, 0};
+    TRY(ask(m, b, &answer));
+    TRY(check_names_reply_decode(answer, &m->session->arena, &r, &m->session->why));
+    for (size_t i = 0, next = 0; i < b->count && next < r->taken_count; i++) {
+        if (bytes_equal(b->names[i], r->taken[next])) {
+            const char *name = arena_text(&m->arena, r->taken[next++]);
+            if (is_only_registered(r, b->names[i])) {
+                complain(EXIT_DONE,
+                         "%s:%llu: your institution has already registered %s; that party will "
+                         "read this member's data",
+                         m->path, (unsigned long long)b->lines[i], name);
+                continue;
+            }
+            json_array_append_new(m->taken, json_string(name));
+            complain(EXIT_REFUSED,
+                     "%s:%llu: the name %s is already in use outside %s; choose another name, or "
+                     "confirm with --same-person %s",
+                     m->path, (unsigned long long)b->lines[i], name, m->law->name, name);
+        }
+    }
+    b->count = 0;
+    return err_ok();
+}
+
+/* Each party of a row to be sent, with its first line. */
+static json_t *new_parties(const struct list_import *m)
+{
+    json_t *parties = json_object();
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        for (size_t i = 0; i < m->argument_count && !row->there; i++) {
+            const struct intake_other *a = &m->arguments[i];
+            const char *name = json_string_value(
+                json_object_getn(row->args, (const char *)a->name.data, a->name.size));
+            if (name != NULL && bytes_equal(a->type, bytes_text("party")) &&
+                json_object_get(parties, name) == NULL) {
+                json_object_set_new(parties, name, json_integer((json_int_t)row->at.line));
+            }
+        }
+    }
+    return parties;
+}
+
+static err check_all(struct list_import *m, json_t *parties)
+{
+    struct batch b = {.count = 0};
+    const char *name;
+    json_t *line;
+    json_object_foreach(parties, name, line)
+    {
+        if (!is_confirmed(m->session->given, name)) {
+            b.lines[b.count] = (uint64_t)json_integer_value(line);
+            b.names[b.count++] = bytes_text(name);
+        }
+        if (b.count == CHECK_NAMES_MAX) {
+            TRY(check_batch(m, &b));
+        }
+    }
+    return b.count == 0 ? err_ok() : check_batch(m, &b);
+}
+
+err member_list_check_names(struct list_import *m)
+{
+    json_t *parties = new_parties(m);
+    err e = check_all(m, parties);
+    json_decref(parties);
+    if (err_is(e, ERR_UNSUPPORTED)) {
+        complain(EXIT_DONE,
+                 "warning: %s and cannot check whether these names are in use elsewhere; make "
+                 "sure that they are unique in the ledger",
+                 m->session->why.text);
+        e = err_ok();
+    } else if (err_is(e, ERR_DENIED) && m->facts->anyone) {
+        complain(EXIT_DONE, "warning: this profile cannot check whether these names are in use "
+                            "elsewhere; make sure that they are the right people");
+        e = err_ok();
+    } else if (err_is(e, ERR_DENIED)) {
+        e = err_wrapf(&m->session->why, e,
+                      "this profile cannot check whether the names are in use elsewhere; use the "
+                      "signer's profile, or confirm all names with --same-person '*'");
+    }
+    if (json_array_size(m->taken) > 0) {
+        complain(EXIT_REFUSED,
+                 "nothing was sent: whoever holds the key of such a name could read this member's "
+                 "data. A prefix of your own, as in mytown.c01, keeps names unique");
+    }
+    return e;
+}

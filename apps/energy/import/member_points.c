@@ -1,0 +1,137 @@
+#include "apps/energy/import/member_points.h"
+
+#include <sys/stat.h>
+
+#include "base/map.h"
+#include "base/mem.h"
+#include "formats/list/members.h"
+#include "formats/list/values.h"
+#include "formats/table/number.h"
+
+struct meters {
+    struct list list;
+    struct member_columns columns;
+    bool per_meter;
+    struct map seen; /* the first row of each meter and of each member, by direction */
+};
+
+static enum meter_side side_of(const struct meters *m, const struct row *row)
+{
+    const struct bytes text = list_text(row, m->columns.side);
+    if (text.size == 0 && m->columns.price == NO_COLUMN) {
+        return METER_ASK;
+    }
+    if (text.size == 0) {
+        return number_blank(list_text(row, m->columns.price)) ? METER_CONSUMES : METER_PRODUCES;
+    }
+    const enum meter_side side = member_side(text);
+    if (side == METER_ASK) {
+        find_fault(m->list.findings, LIST_AT(&m->list, row), text,
+                   "consumption or production is expected");
+    }
+    return side;
+}
+
+static void check_repeated(struct meters *m, struct row *row, const struct meter_known *k)
+{
+    struct list *l = &m->list;
+    char id[HEADING_MAX];
+    const char *meter =
+        arena_printf(&l->arena, "%d/%s", (int)k->side, words_fold(bytes_text(k->id), id));
+    const char *member = arena_printf(&l->arena, "%d:%s", (int)k->side, k->point);
+    const struct row *earlier = map_put(&m->seen, bytes_text(member), row);
+    const struct bytes price = list_text(row, m->columns.price);
+    if (map_put(&m->seen, bytes_text(meter), row) != NULL || (m->per_meter && earlier != NULL)) {
+        find_fault(l->findings, LIST_AT(l, row), bytes_text(k->id),
+                   "this meter is there twice for the same direction");
+    } else if (earlier != NULL && !bytes_equal(list_text(earlier, m->columns.price), price)) {
+        find_fault(l->findings, LIST_AT(l, row), price,
+                   "an earlier row of this member has a different value");
+    } else if (earlier != NULL) {
+        find_notice(l->findings, LIST_AT(l, row), bytes_text(k->id),
+                    "a member's second meter in one direction counts as a replacement; if both "
+                    "are in use, number the rows separately, as 17a and 17b");
+    }
+}
+
+/* A contract has one first day for both directions of a party. */
+static void check_first_day(struct meters *m, struct row *row, const char *party)
+{
+    const struct row *earlier = map_put(&m->seen, bytes_text(party), row);
+    const struct bytes day = list_text(row, m->columns.since);
+    if (earlier != NULL && !bytes_equal(list_text(earlier, m->columns.since), day)) {
+        find_notice(m->list.findings, LIST_AT(&m->list, row), day,
+                    "a member's meters share one first day; for a meter that joins later, use a "
+                    "number of its own, such as 17b");
+    }
+}
+
+/* Meter numbers are often typed in groups. */
+static char *without_spaces(struct bytes text)
+{
+    char *id = mem_new(text.size + 1, 1);
+    for (size_t i = 0, size = 0; i < text.size; i++) {
+        if (text.data[i] != ' ') {
+            id[size++] = (char)text.data[i];
+        }
+    }
+    return id;
+}
+
+static void add_meter(struct meters *m, struct row *row, const char *contract,
+                      struct points_list *to)
+{
+    const struct list *l = &m->list;
+    const struct bytes id = list_text(row, m->columns.meter);
+    struct member_name name;
+    if (number_blank(id) || !member_name_read(l, row, m->columns.number, contract, &name) ||
+        !list_check_digits(l, row, id)) {
+        return;
+    }
+    if (name.is_role) {
+        find_fault(l->findings, LIST_AT(l, row), id, "a meter needs a row with a member number");
+        return;
+    }
+    if (m->per_meter) {
+        member_name_add_meter(l, row, &m->columns, &name);
+    }
+    to->known[to->count] = (struct meter_known){
+        .id = without_spaces(id), .side = side_of(m, row), .point = mem_text(name.text)};
+    check_first_day(m, row, to->known[to->count].point);
+    check_repeated(m, row, &to->known[to->count++]);
+}
+
+static size_t score_header(void *ctx, const struct row *row)
+{
+    const struct member_columns c = member_columns_find(row);
+    /* A plain meter mapping has party names in its second column, under any heading. */
+    const bool mapping = c.meter == 0 && c.number == 1 && row->count == 2U + (c.side != NO_COLUMN);
+    return !mapping && c.number != NO_COLUMN && c.meter != NO_COLUMN && c.party == NO_COLUMN;
+}
+
+bool member_points_read(const char *path, const char *contract, bool per_meter,
+                        struct points_list *ret, struct findings *f)
+{
+    struct findings unused = {0};
+    struct meters m = {.per_meter = per_meter};
+    struct stat file;
+    *ret = (struct points_list){0};
+    /* A pipe could not be read again as another kind of list. */
+    const bool found = stat(path, &file) == 0 && S_ISREG(file.st_mode) &&
+                       list_read(path, &unused, &m.list) &&
+                       list_find_header(&m.list, score_header, NULL);
+    if (found) {
+        m.list.findings = f;
+        m.columns = member_columns_find(&m.list.header);
+        list_check_nul(&m.list, m.columns.meter);
+        map_init(&m.seen, 0, 0);
+        ret->known = mem_new(m.list.count + 1, sizeof *ret->known);
+        for (size_t i = 0; i < m.list.count; i++) {
+            add_meter(&m, &m.list.rows[i], contract, ret);
+        }
+        map_done(&m.seen);
+    }
+    list_done(&m.list);
+    findings_done(&unused);
+    return found;
+}

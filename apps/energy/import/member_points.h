@@ -1,0 +1,13 @@
+/* The meter mapping of a member list (members.h). */
+#ifndef APPS_ENERGY_IMPORT_MEMBER_POINTS_H
+#define APPS_ENERGY_IMPORT_MEMBER_POINTS_H
+
+#include "apps/energy/meter/points.h"
+#include "formats/table/findings.h"
+
+/* Reads the meters of a member list. False, without findings, if the file is not one.
+ * per_meter: each gets its own name, not its owner's. The caller frees *ret either way. */
+bool member_points_read(const char *path, const char *contract, bool per_meter,
+                        struct points_list *ret, struct findings *f);
+
+#endif

@@ -1,0 +1,458 @@
+#include "apps/energy/import/plan.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/limits.h"
+#include "base/mem.h"
+#include "base/require.h"
+#include "clients/core/state_cache.h"
+
+enum { PLAN_ARENA = 64 << 20 };
+
+/* What --event was before contracts were read: it still decides where several events would do. */
+static const char FORMER_EVENT[] = "metering";
+
+#define TEXT(b) (int)(b).size, (const char *)(b).data
+
+/* ---- what people are told ---- */
+
+static void add_line(struct buf *lines, const char *fmt, va_list ap)
+{
+    char text[4096];
+    vsnprintf(text, sizeof text, fmt, ap);
+    buf_put_text(lines, text);
+    buf_put_u8(lines, '\n');
+}
+
+void plan_fault(struct plan *p, const char *fmt, ...)
+{
+    va_list ap;
+    va_start(ap, fmt);
+    add_line(&p->faults, fmt, ap);
+    va_end(ap);
+    p->fault_count++;
+}
+
+void plan_notice(struct plan *p, const char *fmt, ...)
+{
+    va_list ap;
+    va_start(ap, fmt);
+    add_line(&p->notices, fmt, ap);
+    va_end(ap);
+}
+
+/* ---- events ---- */
+
+static struct bytes given_text(const struct given *g, const char *option, struct bytes otherwise)
+{
+    const char *value = given_value(g, option);
+    return value == NULL ? otherwise : bytes_text(value);
+}
+
+/* The names that the command line gives win over those of the text. */
+static void rename_intake(const struct given *g, struct intake *in)
+{
+    in->start = given_text(g, "start", in->start);
+    for (size_t i = 0; i < in->inlet_count; i++) {
+        struct intake_inlet *inlet = &in->inlets[i];
+        inlet->meter = given_text(g, "meter", inlet->meter);
+        inlet->energy = given_text(g, "energy", inlet->energy);
+        if (bytes_equal(inlet->list, given_text(g, "made", bytes_text("")))) {
+            inlet->side = INTAKE_MADE;
+        } else if (bytes_equal(inlet->list, given_text(g, "used", bytes_text("")))) {
+            inlet->side = INTAKE_USED;
+        }
+    }
+}
+
+/* Two intakes that would both take the same points. */
+static bool compete(const struct intake *a, const struct intake *b)
+{
+    for (size_t i = 0; i < a->inlet_count; i++) {
+        for (size_t k = 0; k < b->inlet_count; k++) {
+            if (a->inlets[i].side == b->inlets[k].side) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static err choose_events(struct plan *p)
+{
+    const struct given *g = p->session->given;
+    struct bytes event = given_text(g, "event", bytes_text(""));
+    const struct intake *first = NULL;
+    bool former = false;
+    bool several = false;
+    for (size_t i = 0; i < p->intake_count; i++) {
+        const struct intake *in = &p->intakes[i];
+        if (!in->corrects && first != NULL) {
+            several |= compete(first, in);
+        }
+        first = in->corrects || first != NULL ? first : in;
+        former |= !in->corrects && bytes_equal(in->event, bytes_text(FORMER_EVENT));
+    }
+    if (event.size == 0 && several && !former) {
+        return err_fail(&p->session->why, ERR_INVALID,
+                        "several events of %s take readings; which one? Give --event %.*s or "
+                        "another",
+                        p->law->name, TEXT(first->event));
+    }
+    event = event.size == 0 && several ? bytes_text(FORMER_EVENT) : event;
+    size_t kept = 0;
+    for (size_t i = 0; i < p->intake_count; i++) {
+        struct intake *in = &p->intakes[i];
+        if (in->corrects || event.size == 0 || bytes_equal(in->event, event)) {
+            p->intakes[kept++] = *in;
+        }
+    }
+    p->intake_count = kept;
+    return err_ok();
+}
+
+/* By the names of the text, whatever the command line calls them. */
+static struct intake_days *days_of(struct plan *p, const struct intake *in, size_t inlet)
+{
+    const struct intake *found;
+    (void)intake_find(p->law->programs[0], &p->arena, &found);
+    while (!bytes_equal(found->event, in->event)) {
+        found++;
+    }
+    return intake_days_find(p->law->programs[0], found, inlet, &p->arena);
+}
+
+static err add_inlets(struct plan *p)
+{
+    for (size_t i = 0; i < p->intake_count; i++) {
+        const struct intake *in = &p->intakes[i];
+        for (size_t k = 0; k < in->inlet_count && !in->corrects; k++) {
+            struct plan_inlet *inlet = &p->inlets[p->inlet_count++];
+            inlet->intake = in;
+            inlet->in = &in->inlets[k];
+            inlet->made = in->inlets[k].side == INTAKE_MADE ||
+                          (in->inlets[k].side == INTAKE_EITHER && k == 0);
+            TRY(roster_read(p->session, p->law->name, inlet->in, &p->arena, &inlet->roster));
+            inlet->days = days_of(p, in, k);
+            p->known_count += inlet->roster.count;
+        }
+        if (in->zone.size > 0 && p->zone == NULL) {
+            p->zone = arena_text(&p->arena, in->zone);
+        }
+    }
+    p->zone = p->zone == NULL ? "UTC" : p->zone;
+    return err_ok();
+}
+
+/* The direction that the contract gives a point of the list; ASK: both, or none. */
+static enum meter_side side_of(const struct plan *p, const char *party)
+{
+    enum meter_side side = METER_ASK;
+    for (size_t i = 0; i < p->inlet_count; i++) {
+        const struct plan_inlet *inlet = &p->inlets[i];
+        if (roster_find(&inlet->roster, party) != ROSTER_NONE) {
+            enum meter_side own = inlet->made ? METER_PRODUCES : METER_CONSUMES;
+            if (side != METER_ASK && side != own) {
+                return METER_ASK;
+            }
+            side = own;
+        }
+    }
+    return side;
+}
+
+void plan_know(struct plan *p, const struct points_list *list)
+{
+    p->known = arena_new(&p->arena, p->known_count + list->count + 1, sizeof *p->known);
+    p->known_count = 0;
+    for (size_t i = 0; i < p->inlet_count; i++) {
+        const struct plan_inlet *inlet = &p->inlets[i];
+        for (size_t k = 0; k < inlet->roster.count; k++) {
+            p->known[p->known_count++] = (struct meter_known){
+                .id = inlet->roster.list[k], .side = inlet->made ? METER_PRODUCES : METER_CONSUMES};
+        }
+    }
+    for (size_t i = 0; i < list->count; i++) {
+        struct meter_known one = list->known[i];
+        one.side = one.side == METER_ASK ? side_of(p, one.point) : one.side;
+        p->known[p->known_count++] = one;
+    }
+}
+
+err plan_open(struct session *s, struct law *law, struct plan *ret)
+{
+    const struct intake *found;
+    *ret = (struct plan){.session = s, .law = law};
+    arena_init(&ret->arena, PLAN_ARENA);
+    buf_init(&ret->faults, PLAN_TOLD_MAX);
+    buf_init(&ret->notices, PLAN_TOLD_MAX);
+    ret->intake_count = intake_find(law->programs[0], &ret->arena, &found);
+    if (ret->intake_count > PLAN_INTAKES_MAX) {
+        return err_fail(&s->why, ERR_LIMIT, "%s has more than %d events that take readings",
+                        law->name, PLAN_INTAKES_MAX);
+    }
+    ret->intakes = arena_new(&ret->arena, ret->intake_count + 1, sizeof *ret->intakes);
+    for (size_t i = 0; i < ret->intake_count; i++) {
+        ret->intakes[i] = found[i];
+        rename_intake(s->given, &ret->intakes[i]);
+    }
+    TRY(choose_events(ret));
+    TRY(add_inlets(ret));
+    if (ret->inlet_count == 0) {
+        const char *event = given_value(s->given, "event");
+        return err_fail(&s->why, ERR_INVALID,
+                        "%s%s%s takes no meter readings: that is an event with a timestamp and "
+                        "lists of meters with their energy",
+                        law->name, event == NULL ? "" : " ", event == NULL ? "" : event);
+    }
+    return err_ok();
+}
+
+void plan_done(struct plan *p)
+{
+    for (size_t i = 0; i < p->inlet_count; i++) {
+        free(p->inlets[i].roster.counts);
+    }
+    arena_done(&p->arena);
+    buf_done(&p->faults);
+    buf_done(&p->notices);
+    *p = (struct plan){.session = NULL};
+}
+
+int32_t plan_day(const struct plan *p, int64_t start_s)
+{
+    int32_t day = 0;
+    bool known = rules_day_in_zone((struct rules_time){.seconds = start_s}, p->zone, &day);
+    require(known); /* slots begin in 2000, and the contract has compiled with this zone */
+    return day;
+}
+
+/* ---- points ---- */
+
+/* The contract's name of a meter: what a list of points or Concordat's own form says; else its id,
+ * whose letters are small in a contract. */
+static const char *party_of(struct plan *p, const struct meter_point *m)
+{
+    bool plain = m->name[0] != '\0' && strcmp(m->name + 1, m->id) == 0;
+    char *party = arena_text(&p->arena, bytes_text(plain ? m->id : m->name));
+    for (char *c = party; *c != '\0'; c++) {
+        *c = (char)(*c >= 'A' && *c <= 'Z' ? *c + 32 : *c);
+    }
+    return party;
+}
+
+static struct plan_inlet *find_inlet(struct plan *p, const char *party, bool made, bool swapped)
+{
+    struct plan_inlet *open = NULL;
+    for (size_t i = 0; i < p->inlet_count; i++) {
+        struct plan_inlet *inlet = &p->inlets[i];
+        bool pair = inlet->intake->inlet_count == 2;
+        if ((inlet->made ^ (pair && swapped)) != made) {
+            continue;
+        }
+        if (roster_find(&inlet->roster, party) != ROSTER_NONE) {
+            return inlet;
+        }
+        open = inlet->in->rosters[0].place.size == 0 ? inlet : open;
+    }
+    return open;
+}
+
+/* Which of two lists is the producers' is a guess from their sizes; the files know better. */
+static void check_sides(struct plan *p, const struct meter *m)
+{
+    const struct given *g = p->session->given;
+    size_t as_said = 0;
+    size_t swapped = 0;
+    for (size_t i = 0; i < meter_point_count(m); i++) {
+        const struct meter_point *point = meter_point_at(m, i);
+        const char *party = party_of(p, point);
+        as_said += find_inlet(p, party, point->produces, false) != NULL;
+        swapped += find_inlet(p, party, point->produces, true) != NULL;
+    }
+    for (size_t i = 0; i < p->inlet_count; i++) {
+        bool pair = p->inlets[i].intake->inlet_count == 2;
+        if (swapped > as_said && pair && !given_has(g, "made") && !given_has(g, "used")) {
+            p->inlets[i].made = !p->inlets[i].made;
+        }
+    }
+}
+
+static bool is_named(const struct given *g, const char *option, const char *a, const char *b)
+{
+    const char *name;
+    for (size_t i = 0; (name = given_each(g, option, i)) != NULL; i++) {
+        if (strcasecmp(name, a) == 0 || strcasecmp(name, b) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void tell_stranger(struct plan *p, const struct meter_point *m, const char *party)
+{
+    const char *does = m->produces ? "produces" : "consumes";
+    if (is_named(p->session->given, "leave-out", m->id, m->name)) {
+        plan_notice(p, "%s is left out, as --leave-out says", m->name);
+    } else if (m->sum_mwh == 0) {
+        plan_notice(p, "%s is left out: nothing but zeros, and %s has no such meter that %s",
+                    m->name, p->law->name, does);
+    } else if (find_inlet(p, party, !m->produces, false) != NULL) {
+        p->rejected = true;
+        plan_fault(p,
+                   "%s %s by the files, but %s has it among those that %s; admit it there too, "
+                   "or give --leave-out %s",
+                   m->name, does, p->law->name, m->produces ? "consume" : "produce", m->id);
+    } else {
+        p->rejected = true;
+        plan_fault(p,
+                   "%s is not in %s: admit it, name its point in a list (--points FILE), or "
+                   "give --leave-out %s",
+                   m->name, p->law->name, m->id);
+    }
+}
+
+static int compare_points(const void *a, const void *b)
+{
+    const struct plan_point *x = a;
+    const struct plan_point *y = b;
+    int order = strcmp(x->party, y->party);
+    return order != 0 ? order : (x->inlet > y->inlet) - (x->inlet < y->inlet);
+}
+
+/* ---- members ---- */
+
+static const struct plan_point *find_point(const struct plan *p, const struct plan_inlet *inlet,
+                                           const char *party)
+{
+    struct plan_point key = {.inlet = (struct plan_inlet *)inlet, .party = party};
+    return bsearch(&key, p->points, p->point_count, sizeof key, compare_points);
+}
+
+/* Noon of UTC lies in that day of any zone, or half a day beside it. */
+static int64_t instant_of(const struct plan *p, int32_t day)
+{
+    int64_t noon_s = (int64_t)day * 86400 + 43200;
+    return noon_s + (int64_t)(day - plan_day(p, noon_s)) * 43200;
+}
+
+static err ask_days(struct plan *p, struct plan_inlet *inlet, int32_t first, int32_t last)
+{
+    struct roster *r = &inlet->roster;
+    struct arena a;
+    struct mirror *mirror = mirror_new(p->session, p->law->programs[0]);
+    struct bytes *meters = arena_new(&p->arena, r->count + 1, sizeof *meters);
+    err e = err_ok();
+    for (size_t i = 0; i < r->count; i++) {
+        meters[i] = bytes_text(r->list[i]);
+    }
+    r->first_day = first;
+    r->day_count = (size_t)(last - first) + 1;
+    r->counts = mem_new(r->day_count, (r->count + 1) * sizeof *r->counts);
+    arena_init(&a, RULES_APPLY_ARENA_MAX);
+    for (int32_t day = first; day <= last && !failed(e); day++) {
+        struct intake_day one = {day, instant_of(p, day), mirror_store(mirror)};
+        intake_days_ask(inlet->days, &one, meters, r->count, &a,
+                        &r->counts[(size_t)(day - first) * r->count]);
+        e = mirror_failure(mirror);
+    }
+    arena_done(&a);
+    mirror_free(mirror);
+    return e;
+}
+
+static bool ever_counts(const struct roster *r, size_t member, int32_t first, int32_t last)
+{
+    while (first <= last && !roster_counts(r, member, first)) {
+        first++;
+    }
+    return first <= last;
+}
+
+/* An inlet that gets nothing at all is not what the files are about, if it is an event of its
+ * own. */
+static void find_missing(struct plan *p, int32_t first, int32_t last)
+{
+    const struct given *g = p->session->given;
+    p->missing = arena_new(&p->arena, p->known_count + 1, sizeof *p->missing);
+    for (size_t i = 0; i < p->inlet_count; i++) {
+        const struct plan_inlet *inlet = &p->inlets[i];
+        for (size_t k = 0; k < inlet->roster.count; k++) {
+            const char *party = inlet->roster.list[k];
+            bool counts = ever_counts(&inlet->roster, k, first, last) &&
+                          (inlet->points > 0 || inlet->intake->inlet_count == 2);
+            if (counts && find_point(p, inlet, party) == NULL &&
+                !is_named(g, "without", party, party)) {
+                p->missing[p->missing_count++] = party;
+            }
+        }
+    }
+}
+
+static void check_without(struct plan *p)
+{
+    const char *name;
+    for (size_t i = 0; (name = given_each(p->session->given, "without", i)) != NULL; i++) {
+        bool known = false;
+        bool there = false;
+        for (size_t k = 0; k < p->inlet_count; k++) {
+            known |= roster_find(&p->inlets[k].roster, name) != ROSTER_NONE;
+            there |= find_point(p, &p->inlets[k], name) != NULL;
+        }
+        if (there) {
+            plan_notice(p, "%s is in the files; its readings count, whatever --without says", name);
+        } else if (!known) {
+            plan_fault(p, "--without %s: %s has no such member", name, p->law->name);
+        }
+    }
+}
+
+err plan_points(struct plan *p, const struct meter *m)
+{
+    int64_t first_s = INT64_MAX;
+    int64_t last_s = INT64_MIN;
+    check_sides(p, m);
+    p->points = arena_new(&p->arena, meter_point_count(m) + 1, sizeof *p->points);
+    for (size_t i = 0; i < meter_point_count(m); i++) {
+        const struct meter_point *point = meter_point_at(m, i);
+        const char *party = party_of(p, point);
+        struct plan_inlet *inlet = find_inlet(p, party, point->produces, false);
+        if (point->count == 0) {
+            continue;
+        }
+        first_s = point->first_s < first_s ? point->first_s : first_s;
+        last_s = point->last_s > last_s ? point->last_s : last_s;
+        if (inlet == NULL || is_named(p->session->given, "leave-out", point->id, point->name)) {
+            tell_stranger(p, point, party);
+            continue;
+        }
+        inlet->points++;
+        p->points[p->point_count++] =
+            (struct plan_point){.inlet = inlet,
+                                .party = party,
+                                .member = roster_find(&inlet->roster, party),
+                                .meter = (uint32_t)i};
+    }
+    qsort(p->points, p->point_count, sizeof *p->points, compare_points);
+    for (size_t i = 1; i < p->point_count; i++) {
+        if (compare_points(&p->points[i - 1], &p->points[i]) == 0) {
+            plan_fault(p, "two meters of the files are %s: %s and %s; --leave-out one of them",
+                       p->points[i].party, meter_point_at(m, p->points[i - 1].meter)->id,
+                       meter_point_at(m, p->points[i].meter)->id);
+        }
+    }
+    check_without(p);
+    if (first_s > last_s) {
+        return err_ok();
+    }
+    for (size_t i = 0; i < p->inlet_count; i++) {
+        if (p->inlets[i].days != NULL) {
+            TRY(ask_days(p, &p->inlets[i], plan_day(p, first_s), plan_day(p, last_s)));
+        }
+    }
+    find_missing(p, plan_day(p, first_s), plan_day(p, last_s));
+    return err_ok();
+}

@@ -1,0 +1,159 @@
+#include "apps/energy/invoice/invoice.h"
+
+#include "formats/bank/sepa.h"
+
+enum { RATE_ONE = 1000000 }; /* 100 % */
+enum { POSTCODE_DIGITS_MIN = 4 };
+
+static int64_t tax_on(int64_t net, int64_t rate)
+{
+    const int128 exact = (int128)net * rate;
+    return (int64_t)((exact + (exact < 0 ? -RATE_ONE : RATE_ONE) / 2) / RATE_ONE);
+}
+
+struct invoice_rates invoice_rates(struct arena *a, const struct invoice *in)
+{
+    struct invoice_rates r = {arena_new(a, in->line_count + 1, sizeof *r.list), 0};
+    int64_t *before = arena_new(a, in->line_count + 1, sizeof *before);
+    for (size_t i = 0; i < in->line_count; i++) {
+        const struct invoice_line *l = &in->lines[i];
+        const int64_t rate = l->reverse ? 0 : l->rate;
+        size_t k = 0;
+        while (k < r.count && (r.list[k].rate != rate || r.list[k].reverse != l->reverse)) {
+            k++;
+        }
+        if (k == r.count) {
+            r.list[r.count++] = (struct bill_rate){.rate = rate, .reverse = l->reverse};
+        }
+        before[k] += l->billed_before ? l->net : 0;
+        r.list[k].net += l->net;
+        r.list[k].tax = tax_on(r.list[k].net - before[k], rate) + tax_on(before[k], rate);
+    }
+    return r;
+}
+
+bool invoice_adds_up(struct arena *a, const struct invoice *in)
+{
+    const struct invoice_rates rates = invoice_rates(a, in);
+    int64_t net = 0;
+    int64_t tax = 0;
+    for (size_t i = 0; i < rates.count; i++) {
+        net += rates.list[i].net;
+        tax += rates.list[i].tax;
+    }
+    return net == in->net && tax == in->tax;
+}
+
+int64_t invoice_payable(const struct invoice *in)
+{
+    return (in->self_billed ? -1 : 1) * (in->net + in->tax) - in->carried;
+}
+
+const char *invoice_reference(struct arena *a, const struct invoice *in)
+{
+    return in->reference != NULL ? in->reference
+                                 : arena_printf(a, "%s %s", in->member.party, in->number);
+}
+
+int32_t invoice_debit_day(const struct invoice *in)
+{
+    return sepa_business_day(in->debit_day != 0 ? in->debit_day : in->due);
+}
+
+const char *invoice_country(struct arena *a, const struct invoice *in, const struct contact *c)
+{
+    const struct contact own = contact_clean(a, c);
+    const char *code = contact_country(a, &own);
+    if (code[0] != '\0' || own.country[0] != '\0') {
+        return code;
+    }
+    const struct contact community = contact_clean(a, &in->community);
+    return contact_country(a, &community);
+}
+
+static struct contact seller_of(struct arena *a, const struct invoice *in)
+{
+    return contact_clean(a, in->self_billed ? &in->member : &in->community);
+}
+
+const char *invoice_exemption(const struct locale *locale, const struct invoice *in)
+{
+    const struct contact seller = seller_of(locale->arena, in);
+    const bool household = in->self_billed && seller.vat[0] == '\0' && seller.note[0] == '\0';
+    return household ? locale_word(locale, SAY_NOT_REGISTERED) : seller.note;
+}
+
+/* A street alone is not an address, but one cell may hold all of it. */
+static bool has_address(const struct contact *c)
+{
+    bool has_town = c->city[0] != '\0' || strpbrk(c->street, ",\n") != NULL;
+    for (const char *at = c->street; *at != '\0' && !has_town; at++) {
+        has_town = strspn(at, "0123456789") >= POSTCODE_DIGITS_MIN;
+    }
+    return c->street[0] != '\0' && has_town;
+}
+
+uint32_t invoice_missing(struct arena *a, const struct invoice *in)
+{
+    const struct contact seller = seller_of(a, in);
+    const struct contact buyer = contact_clean(a, in->self_billed ? &in->community : &in->member);
+    const bool business = !in->self_billed || seller.vat[0] != '\0';
+    const bool french = strcmp(invoice_country(a, in, &seller), "FR") == 0;
+    bool taxed = false;
+    bool exempt = false;
+    bool reverse = false;
+    for (size_t i = 0; i < in->line_count; i++) {
+        taxed |= in->lines[i].rate > 0;
+        exempt |= in->lines[i].rate == 0 && !in->lines[i].reverse;
+        reverse |= in->lines[i].reverse;
+    }
+    const bool lacks[BILL_MENTIONS] = {
+        [BILL_SELLER_NAME] = strcmp(seller.name, seller.party) == 0,
+        [BILL_SELLER_ADDRESS] = !has_address(&seller),
+        [BILL_SELLER_VAT] = (taxed || reverse) && seller.vat[0] == '\0',
+        [BILL_SELLER_REGISTRATION] = french && business && seller.registration[0] == '\0',
+        [BILL_EXEMPTION] = exempt && business && seller.note[0] == '\0',
+        [BILL_BUYER_NAME] = strcmp(buyer.name, buyer.party) == 0,
+        [BILL_BUYER_ADDRESS] = !has_address(&buyer),
+        [BILL_BUYER_VAT] = reverse && invoice_vat_id(a, &buyer)[0] == '\0'};
+    uint32_t missing = 0;
+    for (uint32_t i = 0; i < BILL_MENTIONS; i++) {
+        missing |= (uint32_t)lacks[i] << i;
+    }
+    return missing;
+}
+
+const char *invoice_vat_id(struct arena *a, const struct contact *c)
+{
+    char *id = arena_new(a, SEPA_ID_SIZE, 1);
+    sepa_compact(c->vat, id);
+    return id[0] >= 'A' && id[1] >= 'A' ? id : "";
+}
+
+const char *invoice_kind(const struct locale *locale, const struct invoice *in)
+{
+    const int64_t gross = in->net + in->tax;
+    if (in->self_billed) {
+        return locale_word(locale, in->corrects == NULL ? SAY_SELF_BILLED : SAY_SELF_CORRECTION);
+    }
+    if (gross < 0) {
+        return locale_word(locale, SAY_CREDIT_NOTE);
+    }
+    if (in->corrects == NULL) {
+        return locale_word(locale, SAY_INVOICE);
+    }
+    return locale_word(locale, gross > 0 ? SAY_DEBIT_NOTE : SAY_CORRECTION);
+}
+
+const char *invoice_line_name(const struct locale *locale, const struct invoice_line *l)
+{
+    static const struct translation *const NAMES[INVOICE_ITEMS] = {[ITEM_ENERGY] = SAY_LOCAL_ENERGY,
+                                                                   [ITEM_SURPLUS] = SAY_SURPLUS,
+                                                                   [ITEM_ENERGY_FEE] = SAY_FEE,
+                                                                   [ITEM_FIXED_FEE] = SAY_FIXED_FEE,
+                                                                   [ITEM_CHARGE] = SAY_CHARGE};
+    const char *text = locale_plain(locale->arena, l->text == NULL ? "" : l->text);
+    const char *name = contact_join_lines(locale->arena, text, " ");
+    name = name[0] == '\0' ? locale_word(locale, NAMES[l->item]) : name;
+    return l->billed_before ? SAID(locale, SAY_UNDONE, name) : name;
+}

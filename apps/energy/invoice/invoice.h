@@ -1,0 +1,98 @@
+/* An invoice, credit note or debit note between an energy community and one member.
+ *
+ * Units are those of figures.h: mWh, cents, 0.00001 EUR/kWh, 0.0001 %, days since 1970.
+ * Amounts are positive when the buyer owes them to the seller. Zero or NULL omits an optional
+ * field. The struct owns nothing. */
+#ifndef APPS_ENERGY_INVOICE_INVOICE_H
+#define APPS_ENERGY_INVOICE_INVOICE_H
+
+#include "apps/energy/bill/text.h"
+#include "formats/document/document.h"
+
+enum invoice_item {
+    ITEM_ENERGY,     /* shared within the community */
+    ITEM_SURPLUS,    /* not used within the community */
+    ITEM_ENERGY_FEE, /* per kWh */
+    ITEM_FIXED_FEE,  /* per period */
+    ITEM_CHARGE,     /* one-off */
+    INVOICE_ITEMS,
+};
+
+struct invoice_line {
+    enum invoice_item item;
+    const char *text;      /* optional; replaces the item's name */
+    const char *meter;     /* optional */
+    int32_t first, last;   /* optional: days of supply, if not the whole period */
+    int64_t energy, price; /* both 0 for a lump sum; energy has the sign of net */
+    int64_t net;
+    int64_t rate;       /* of VAT; at 0 the seller's note gives the reason */
+    bool reverse;       /* the buyer owes the VAT */
+    bool billed_before; /* in a correction: takes back a line of the corrected document */
+};
+
+/* For information: energy of one meter or month. */
+struct invoice_usage {
+    const char *meter; /* optional */
+    int32_t month;     /* optional: its first day */
+    int64_t total;     /* consumed, or produced if self-billed; 0 if unknown */
+    int64_t local;     /* of that, shared within the community */
+};
+
+struct invoice {
+    struct contact community, member;
+    bool self_billed;     /* the member sells, and the community issues the document */
+    bool draft;           /* no number, payment instructions, e-invoice, e-mail or journal entry */
+    const char *number;   /* "SON-2026-00017" */
+    const char *corrects; /* optional: the number of the corrected document */
+    int32_t issued, due;
+    int32_t first, last; /* days of supply */
+    const struct invoice_line *lines;
+    size_t line_count;
+    int64_t net, tax; /* as recorded; invoice_adds_up compares them with the lines */
+    /* The member's balance before this document, to be settled with it. Positive: her credit. */
+    int64_t carried;
+    const char *settled_with; /* optional: the number of the document that asks for payment */
+    bool keeps_credit;        /* a remaining credit is carried forward, not paid out */
+    int32_t debit_day;        /* optional: of the direct debit; default: the due date */
+    const char *reference;    /* for transfers; default: the member's party and the number */
+    const struct invoice_usage *usage;
+    size_t usage_count;
+    const char *contract; /* optional */
+};
+
+/* The lines at one VAT rate. Tax is net times rate, rounded half away from zero. Lines that were
+ * billed before are rounded separately, so that a correction takes back exactly their tax. */
+struct invoice_rates {
+    struct bill_rate *list;
+    size_t count;
+};
+
+struct invoice_rates invoice_rates(struct arena *a, const struct invoice *in);
+
+/* Whether net and tax are the sums of invoice_rates. */
+bool invoice_adds_up(struct arena *a, const struct invoice *in);
+
+/* What the member has to pay after `carried`. Negative: her credit. */
+int64_t invoice_payable(const struct invoice *in);
+
+/* The text for a transfer. */
+const char *invoice_reference(struct arena *a, const struct invoice *in);
+
+/* The TARGET business day on which a direct debit is collected. */
+int32_t invoice_debit_day(const struct invoice *in);
+
+/* The ISO code of a contact's country, which defaults to the community's. "" if unknown. */
+const char *invoice_country(struct arena *a, const struct invoice *in, const struct contact *c);
+
+/* A clean contact's VAT identifier without separators. "" for none, or a national tax number. */
+const char *invoice_vat_id(struct arena *a, const struct contact *c);
+
+/* The legal details that the contacts lack: a bit for each enum bill_mention. */
+uint32_t invoice_missing(struct arena *a, const struct invoice *in);
+
+/* In the locale's language: "Credit note"; "Local energy"; why the seller charges no VAT, or "". */
+const char *invoice_kind(const struct locale *locale, const struct invoice *in);
+const char *invoice_line_name(const struct locale *locale, const struct invoice_line *l);
+const char *invoice_exemption(const struct locale *locale, const struct invoice *in);
+
+#endif

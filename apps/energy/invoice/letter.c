@@ -1,0 +1,224 @@
+#include "apps/energy/invoice/letter.h"
+
+#include <stdlib.h>
+
+#include "apps/energy/invoice/factur_x.h"
+#include "formats/document/payment.h"
+#include "rules/model/civil.h"
+
+static const char *word(const struct document *d, const struct translation *w)
+{
+    return locale_word(&d->locale, w);
+}
+
+static const char *days(const struct locale *locale, int32_t first, int32_t last)
+{
+    return arena_printf(locale->arena, "%s – %s", locale_date(locale, first),
+                        locale_date(locale, last));
+}
+
+/* "July 2026", "July 2026 – September 2026", or else the days. */
+static const char *period(const struct locale *locale, int32_t first, int32_t last)
+{
+    if (civil_day_split(first).day != 1 || civil_day_split(last + 1).day != 1) {
+        return days(locale, first, last);
+    }
+    return last - first < BILL_DAYS_MAX
+               ? locale_month(locale, first)
+               : arena_printf(locale->arena, "%s – %s", locale_month(locale, first),
+                              locale_month(locale, last));
+}
+
+static void put_head(struct document *d, const struct invoice *in)
+{
+    const struct locale *locale = &d->locale;
+    const char *kind = invoice_kind(locale, in);
+    document_title(d, in->draft ? SAID(locale, LABEL_PAIR, word(d, SAY_DRAFT), kind)
+                                : arena_printf(locale->arena, "%s %s", kind, in->number));
+    document_fact(d, word(d, SAY_ISSUED), in->draft ? "" : locale_date(locale, in->issued));
+    document_fact(d, word(d, SAY_PERIOD), days(locale, in->first, in->last));
+    document_fact(d, word(d, SAY_DUE),
+                  in->draft || in->net + in->tax <= 0 ? "" : locale_date(locale, in->due));
+    document_fact(d, document_phrase(d, PHRASE_MEMBER), d->recipient.party);
+    document_fact(d, document_phrase(d, PHRASE_YOUR_VAT), d->recipient.vat);
+    document_fact(d, word(d, LABEL_REGISTRATION), d->recipient.registration);
+    document_text(d, STYLE_NOTICE, in->draft ? document_phrase(d, PHRASE_DRAFT) : "");
+    document_text(d, STYLE_NOTICE, invoice_adds_up(locale->arena, in) ? "" : word(d, SAY_WRONG));
+    document_text(d, STYLE_NOTICE, bill_text_missing(locale, invoice_missing(locale->arena, in)));
+    const enum phrase lead = in->self_billed ? PHRASE_SELF_BILLED_LEAD : PHRASE_INVOICE_LEAD;
+    document_text(d, STYLE_NORMAL,
+                  PHRASE_WITH(d, in->corrects != NULL ? PHRASE_CORRECTION_LEAD : lead,
+                              period(locale, in->first, in->last), in->corrects));
+}
+
+/* The total is 0 unless it is known for every meter. */
+static struct bill_day total_usage(const struct invoice *in)
+{
+    struct bill_day sum = {.read = true};
+    for (size_t i = 0; i < in->usage_count; i++) {
+        sum.read = sum.read && in->usage[i].total >= in->usage[i].local;
+        sum.energy += in->usage[i].total;
+        sum.local += in->usage[i].local;
+    }
+    sum.energy = sum.read ? sum.energy : 0;
+    return sum;
+}
+
+/* With three decimals, a headline figure is easily misread as thousands. */
+static const char *rounded_kwh(const struct locale *locale, int64_t mwh)
+{
+    const int64_t tenth = 100000;
+    return arena_printf(locale->arena, "%s\u00a0kWh",
+                        locale_number(locale, (mwh + tenth / 2) / tenth, 1, 1));
+}
+
+static void put_figures(struct document *d, const struct invoice *in)
+{
+    const struct bill_day sum = total_usage(in);
+    if (sum.energy <= 0) {
+        return;
+    }
+    document_figures(d);
+    DOCUMENT_ROW(d, STYLE_NORMAL, word(d, in->self_billed ? SAY_PRODUCTION : SAY_CONSUMPTION),
+                 rounded_kwh(&d->locale, sum.energy));
+    DOCUMENT_ROW(d, STYLE_NORMAL, word(d, in->self_billed ? SAY_TO_COMMUNITY : SAY_FROM_COMMUNITY),
+                 rounded_kwh(&d->locale, sum.local));
+    DOCUMENT_ROW(d, STYLE_NORMAL, word(d, SAY_LOCAL_SHARE),
+                 locale_share(&d->locale, bill_share(&sum)));
+}
+
+static const char *details(const struct locale *locale, const char *meter, const char *when)
+{
+    const char *lines = arena_printf(locale->arena, "%s\n%s", meter == NULL ? "" : meter, when);
+    return contact_join_lines(locale->arena, lines, " · ");
+}
+
+static void put_line(struct document *d, const struct invoice *in, const struct invoice_line *l)
+{
+    const struct locale *locale = &d->locale;
+    const bool partial = l->first != 0 && (l->first != in->first || l->last != in->last);
+    const bool metered = l->energy != 0;
+    const char *more = details(locale, l->meter, partial ? period(locale, l->first, l->last) : "");
+    const char *name = arena_printf(locale->arena, "%s%s%s", invoice_line_name(locale, l),
+                                    more[0] == '\0' ? "" : "\n", more);
+    DOCUMENT_ROW(d, STYLE_NORMAL, name, metered ? bill_text_kwh(locale, l->energy) : "",
+                 metered ? bill_text_price(locale, l->price) : "",
+                 locale_rate(locale, l->reverse || l->rate == 0 ? FIGURE_UNKNOWN : l->rate),
+                 locale_money(locale, l->net));
+}
+
+static void put_carried(struct document *d, const struct invoice *in)
+{
+    const struct locale *locale = &d->locale;
+    const int64_t payable = invoice_payable(in);
+    const struct translation *const result = payable > 0 ? SAY_TO_PAY : SAY_IN_CREDIT;
+    DOCUMENT_ROW(d, STYLE_NORMAL,
+                 document_phrase(d, in->carried > 0 ? PHRASE_CARRIED_CREDIT : PHRASE_CARRIED_DEBT),
+                 locale_money(locale, in->self_billed ? in->carried : -in->carried));
+    DOCUMENT_ROW(d, STYLE_STRONG, word(d, payable == 0 ? SAY_NOTHING_DUE : result),
+                 locale_money(locale, llabs(payable)));
+}
+
+static void put_amounts(struct document *d, const struct invoice *in)
+{
+    const struct locale *locale = &d->locale;
+    const struct invoice_rates rates = invoice_rates(locale->arena, in);
+    bool taxed = false;
+    document_table(d, "lrrrr");
+    DOCUMENT_ROW(d, STYLE_HEADING, word(d, SAY_DESCRIPTION), word(d, SAY_ENERGY),
+                 word(d, SAY_PRICE), word(d, SAY_VAT), word(d, SAY_NET));
+    for (size_t i = 0; i < in->line_count; i++) {
+        put_line(d, in, &in->lines[i]);
+        taxed |= in->lines[i].rate > 0 && !in->lines[i].reverse;
+    }
+    if (taxed) {
+        DOCUMENT_ROW(d, STYLE_NORMAL, word(d, SAY_TOTAL_NET), locale_money(locale, in->net));
+    }
+    for (const struct bill_rate *r = rates.list; r < rates.list + rates.count; r++) {
+        const char *net = locale_money(locale, r->net);
+        if (r->rate > 0) {
+            DOCUMENT_ROW(d, STYLE_NORMAL,
+                         SAID(locale, SAY_VAT_ON, locale_rate(locale, r->rate), net),
+                         locale_money(locale, r->tax));
+        } else if (r->reverse) {
+            DOCUMENT_ROW(d, STYLE_NORMAL,
+                         arena_printf(locale->arena, "%s (%s)", word(d, SAY_REVERSE), net), "");
+        } else if (rates.count > 1) {
+            DOCUMENT_ROW(d, STYLE_NORMAL, PHRASE_WITH(d, PHRASE_NO_VAT_ON, net), "");
+        }
+    }
+    DOCUMENT_ROW(d, STYLE_STRONG, word(d, taxed ? SAY_TOTAL_GROSS : SAY_TOTAL),
+                 locale_money(locale, in->net + in->tax));
+    if (in->carried != 0 && in->settled_with == NULL) {
+        put_carried(d, in);
+    }
+    if (in->self_billed) {
+        document_text(d, STYLE_SMALL, taxed ? d->recipient.note : invoice_exemption(locale, in));
+    }
+}
+
+static void put_payment(struct document *d, const struct invoice *in)
+{
+    const int64_t payable = invoice_payable(in);
+    const char *sentence = NULL;
+    if (in->settled_with != NULL) {
+        sentence = PHRASE_WITH(d, PHRASE_SETTLED_WITH, in->settled_with);
+    } else if (payable > 0 && payment_has_mandate(d)) {
+        payment_put_debit(d, &(struct payment){payable, invoice_debit_day(in), NULL});
+    } else if (payable > 0) {
+        const char *reference = invoice_reference(d->locale.arena, in);
+        payment_put_transfer(d, &(struct payment){payable, in->due, reference});
+    } else if (payable < 0 && !in->keeps_credit) {
+        payment_put_payout(d, &(struct payment){-payable, NO_DAY, NULL});
+    } else {
+        sentence = PHRASE_WITH(d, payable < 0 ? PHRASE_CREDIT_KEPT : PHRASE_NOTHING_TO_PAY,
+                               locale_money(&d->locale, -payable));
+    }
+    if (sentence != NULL) {
+        document_panel(d, NULL, NULL);
+        DOCUMENT_ROW(d, STYLE_STRONG, sentence);
+    }
+}
+
+static void put_usage(struct document *d, const struct invoice *in)
+{
+    const struct locale *locale = &d->locale;
+    document_text(d, STYLE_HEADING, word(d, in->self_billed ? SAY_PRODUCTION : SAY_CONSUMPTION));
+    document_table(d, "lrrr");
+    DOCUMENT_ROW(d, STYLE_HEADING, word(d, in->usage[0].meter != NULL ? SAY_METER : SAY_MONTH),
+                 word(d, SAY_ENERGY),
+                 word(d, in->self_billed ? SAY_TO_COMMUNITY : SAY_FROM_COMMUNITY),
+                 word(d, SAY_LOCAL_SHARE));
+    for (const struct invoice_usage *u = in->usage; u < in->usage + in->usage_count; u++) {
+        const bool known = u->total >= u->local;
+        const bool dated = u->month != 0 && in->last - in->first >= BILL_DAYS_MAX;
+        const struct bill_day sum = {.read = true, .energy = u->total, .local = u->local};
+        const char *name =
+            arena_printf(locale->arena, "%s\n%s", dated ? locale_month(locale, u->month) : "",
+                         u->meter == NULL ? "" : u->meter);
+        DOCUMENT_ROW(d, STYLE_NORMAL, contact_join_lines(locale->arena, name, "\n"),
+                     bill_text_kwh(locale, known ? u->total : FIGURE_UNKNOWN),
+                     bill_text_kwh(locale, u->local),
+                     locale_share(locale, known ? bill_share(&sum) : FIGURE_UNKNOWN));
+    }
+}
+
+void invoice_letter(const struct invoice *in, const struct locale *locale, struct document *ret)
+{
+    document_init(ret, locale, &in->community, &in->member);
+    put_head(ret, in);
+    put_figures(ret, in);
+    put_amounts(ret, in);
+    if (!in->draft) {
+        put_payment(ret, in);
+    }
+    document_text(ret, STYLE_SMALL,
+                  in->self_billed ? SAID(&ret->locale, SAY_ISSUED_FOR, ret->sender.name)
+                                  : ret->sender.note);
+    if (in->usage_count > 1) {
+        put_usage(ret, in);
+    }
+    if (factur_x_possible(locale->arena, in)) {
+        factur_x_attach(ret, in);
+    }
+}

@@ -1,0 +1,69 @@
+#include "apps/energy/invoice/register.h"
+
+static const struct sheet_column DOCUMENTS[] = {
+    {SAY_NUMBER, SHEET_TEXT},   {SAY_DOCUMENT, SHEET_TEXT},     {SAY_ISSUED, SHEET_DATE},
+    {SAY_DUE, SHEET_DATE},      {SAY_CORRECTS, SHEET_TEXT},     {SAY_PARTY, SHEET_TEXT},
+    {SAY_NAME, SHEET_TEXT},     {LABEL_VAT_NUMBER, SHEET_TEXT}, {SAY_FIRST_DAY, SHEET_DATE},
+    {SAY_LAST_DAY, SHEET_DATE}, {SAY_NET, SHEET_EUR},           {SAY_VAT, SHEET_EUR},
+    {SAY_GROSS, SHEET_EUR},
+};
+static const struct sheet_column LINES[] = {
+    {SAY_NUMBER, SHEET_TEXT},    {SAY_DOCUMENT, SHEET_TEXT},    {SAY_PARTY, SHEET_TEXT},
+    {SAY_NAME, SHEET_TEXT},      {SAY_DESCRIPTION, SHEET_TEXT}, {SAY_METER, SHEET_TEXT},
+    {SAY_FIRST_DAY, SHEET_DATE}, {SAY_LAST_DAY, SHEET_DATE},    {SAY_ENERGY, SHEET_KWH},
+    {SAY_PRICE, SHEET_PRICE},    {SAY_NET, SHEET_EUR},          {SAY_RATE, SHEET_RATE},
+    {SAY_REMARKS, SHEET_TEXT},
+};
+
+static struct sheet_cell number_of(const struct locale *locale, const struct invoice *in)
+{
+    return sheet_text(in->draft ? locale_word(locale, SAY_DRAFT) : in->number);
+}
+
+static struct sheet_cell number_if(bool known, int64_t number)
+{
+    return sheet_number(known ? number : FIGURE_UNKNOWN);
+}
+
+struct sheet register_documents(const struct invoice *all, size_t count,
+                                const struct locale *locale)
+{
+    struct sheet s = {SAY_DOCUMENTS, DOCUMENTS,
+                      .column_count = sizeof DOCUMENTS / sizeof *DOCUMENTS};
+    for (size_t i = 0; i < count; i++) {
+        const struct invoice *in = &all[i];
+        const int64_t sign = in->self_billed ? -1 : 1;
+        SHEET_ROW(locale, &s, number_of(locale, in), sheet_text(invoice_kind(locale, in)),
+                  number_if(!in->draft, in->issued), number_if(!in->draft, in->due),
+                  sheet_text(in->corrects), sheet_text(in->member.party),
+                  sheet_text(in->member.name), sheet_text(in->member.vat), sheet_number(in->first),
+                  sheet_number(in->last), sheet_number(sign * in->net),
+                  sheet_number(sign * in->tax), sheet_number(sign * (in->net + in->tax)));
+    }
+    return s;
+}
+
+static void add_line(struct sheet *s, const struct locale *locale, const struct invoice *in,
+                     const struct invoice_line *l)
+{
+    const int64_t sign = in->self_billed ? -1 : 1;
+    SHEET_ROW(locale, s, number_of(locale, in), sheet_text(invoice_kind(locale, in)),
+              sheet_text(in->member.party), sheet_text(in->member.name),
+              sheet_text(invoice_line_name(locale, l)), sheet_text(l->meter),
+              sheet_number(l->first != 0 ? l->first : in->first),
+              sheet_number(l->first != 0 ? l->last : in->last),
+              number_if(l->energy != 0, sign * l->energy), number_if(l->energy != 0, l->price),
+              sheet_number(sign * l->net), number_if(!l->reverse, l->rate),
+              sheet_text(l->reverse ? locale_word(locale, SAY_REVERSE) : ""));
+}
+
+struct sheet register_lines(const struct invoice *all, size_t count, const struct locale *locale)
+{
+    struct sheet s = {SAY_LINES, LINES, .column_count = sizeof LINES / sizeof *LINES};
+    for (size_t i = 0; i < count; i++) {
+        for (size_t k = 0; k < all[i].line_count; k++) {
+            add_line(&s, locale, &all[i], &all[i].lines[k]);
+        }
+    }
+    return s;
+}

@@ -1,0 +1,13 @@
+/* The invoice register, as tables in the locale's arena. Purchases are negative, so that a column's
+ * sum is the community's result. */
+#ifndef APPS_ENERGY_INVOICE_REGISTER_H
+#define APPS_ENERGY_INVOICE_REGISTER_H
+
+#include "apps/energy/bill/sheets.h"
+#include "apps/energy/invoice/invoice.h"
+
+struct sheet register_documents(const struct invoice *all, size_t count,
+                                const struct locale *locale);
+struct sheet register_lines(const struct invoice *all, size_t count, const struct locale *locale);
+
+#endif

@@ -1,0 +1,22 @@
+subdir('meter')
+subdir('bill')
+subdir('invoice')
+energy_app_deps = [office_dep, meter_dep, invoice_dep]
+energy_app_dep = declare_dependency(
+  link_with: static_library(
+    'energy_app',
+    files(
+      'billing/bill_fetch.c', 'billing/bill_files.c', 'billing/bill_json.c',
+      'billing/bill_lines.c', 'billing/bill_source.c', 'billing/bill_wallets.c',
+      'billing/invoice_checks.c', 'billing/invoice_files.c', 'billing/seller.c',
+      'billing/seller_bills.c', 'cmd_bill.c', 'cmd_community_close.c', 'cmd_community_new.c',
+      'cmd_import.c', 'cmd_members.c', 'import/allocation.c', 'import/classify.c',
+      'import/import.c', 'import/intake.c', 'import/intake_days.c', 'import/mapping_file.c',
+      'import/member_list.c', 'import/member_names.c', 'import/member_points.c',
+      'import/meter_options.c', 'import/operator_shares.c', 'import/plan.c', 'import/roster.c',
+      'import/settled.c', 'import/slots.c', 'import/summary.c',
+    ),
+    dependencies: energy_app_deps,
+  ),
+  dependencies: energy_app_deps,
+)

@@ -1,0 +1,38 @@
+/* Readings sorted by slot and point in a fixed amount of memory: full buffers are sorted, written
+ * to a temporary file without a name, and merged when they are read. */
+#ifndef APPS_ENERGY_METER_SORTER_H
+#define APPS_ENERGY_METER_SORTER_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/err.h"
+
+struct record {
+    uint32_t quarter; /* quarter-hours since 1970 */
+    uint16_t point;
+    uint16_t file : 15; /* which file said it, from 0 */
+    uint16_t estimated : 1;
+    int64_t mwh;
+};
+
+struct sorter;
+
+/* The caller frees it. */
+struct sorter *sorter_new(void);
+
+/* Accepts NULL. */
+void sorter_free(struct sorter *s);
+
+void sorter_put(struct sorter *s, struct record r);
+
+/* Ends the putting. IO: the temporary file could not be written. */
+err sorter_finish(struct sorter *s, struct errtext *reterr) ERR_MUST_USE;
+
+/* The next record in order of quarter, point, file; false after the last. */
+bool sorter_next(struct sorter *s, struct record *ret);
+
+/* Goes back to the first. */
+void sorter_rewind(struct sorter *s);
+
+#endif

@@ -1,0 +1,189 @@
+/* Compares the unit in which a table's readings are read with everything that the table states. */
+#include "apps/energy/meter/tabular.h"
+#include "formats/table/stated_unit.h"
+
+static void report_conflict(struct tabular *s, const struct place *at, struct bytes text)
+{
+    find_fault(s->take->findings, at, text,
+               "this unit or scale is unclear, unsupported or contradicted; state one of Wh, kWh, "
+               "MWh, W, kW or MW in the heading, and no other");
+    s->dry = true;
+}
+
+static bool is_overridden(const struct tabular *s)
+{
+    return s->layout->plain && s->take->options->unit != NULL;
+}
+
+static void report_unused(struct tabular *s, const struct place *at, struct bytes text,
+                          const struct unit *used)
+{
+    find_notice(s->take->findings, at, text, "this unit is not applied; the numbers are read as %s",
+                used->name);
+}
+
+static void take_heading(struct tabular *s, const struct row *row, struct value_column *v)
+{
+    struct bytes text = row_text(row, v->column);
+    const struct place at = tabular_place(s, row, v->column);
+    const uint8_t *id = v->meter == NULL || text.size == 0
+                            ? NULL
+                            : memmem(text.data, text.size, v->meter, strlen(v->meter));
+    if (id != NULL) { /* a meter's name and its label are free text */
+        const size_t end = (size_t)(id - text.data) + strlen(v->meter);
+        text = bytes_of(text.data + end, text.size - end);
+    }
+    const struct stated_unit stated = stated_unit_read(text, bytes_text("Wh"));
+    const struct unit *unit = words_energy_unit(&stated);
+    if (stated_unit_is_empty(&stated)) {
+        return;
+    }
+    bool doubtful_symbol; /* "mWh", which --unit may decide */
+    (void)words_unit(text, &doubtful_symbol);
+    if (is_overridden(s) && stated.exponent == 0 && !stated.mismatch &&
+        (unit != NULL || doubtful_symbol)) {
+        const struct unit *given = unit_read(bytes_text(s->take->options->unit));
+        if (unit != given) {
+            report_unused(s, &at, text, given);
+        }
+    } else if (unit == NULL || (v->unit != NULL && v->unit != unit) ||
+               (is_overridden(s) && unit != unit_read(bytes_text(s->take->options->unit)))) {
+        report_conflict(s, &at, text);
+    } else {
+        v->unit = unit;
+    }
+}
+
+/* An allocation is converted like its reading. */
+static void check_allocation(struct tabular *s, const struct row *row, const struct value_column *v)
+{
+    const struct bytes text = row_text(row, v->allocation);
+    const struct stated_unit stated = stated_unit_read(text, bytes_text("Wh"));
+    const struct unit *used =
+        is_overridden(s) ? unit_read(bytes_text(s->take->options->unit)) : v->unit;
+    const struct unit *unit = words_energy_unit(&stated);
+    if (used != NULL && !stated_unit_is_empty(&stated) &&
+        (unit == NULL || (unit != used && unit != v->unit))) {
+        const struct place at = tabular_place(s, row, v->allocation);
+        report_conflict(s, &at, text);
+    }
+}
+
+static bool take_heading_row(void *ctx, const struct row *row)
+{
+    struct tabular *s = ctx;
+    struct layout *l = s->layout;
+    if (row->line >= l->heading_line && row->line <= l->line) {
+        for (size_t i = 0; i < l->value_count; i++) {
+            take_heading(s, row, &l->values[i]);
+            check_allocation(s, row, &l->values[i]);
+        }
+    }
+    return row->line < l->line;
+}
+
+void tabular_read_heading_units(struct tabular *s)
+{
+    if (s->layout->plain) {
+        table_each(s->table, &s->quiet, take_heading_row, s);
+    }
+}
+
+/* A title may be about something else, so it yields to a heading or --unit unless it has a scale.
+ * `binding`: the text is in a column of readings, below its heading. */
+static void check_title(struct tabular *s, const struct place *at, struct bytes text,
+                        const struct unit *used, bool binding)
+{
+    const struct stated_unit stated = stated_unit_read_title(text, bytes_text("Wh"));
+    if (used == NULL || stated_unit_is_empty(&stated) || words_energy_unit(&stated) == used) {
+        return;
+    }
+    if (s->unit_assumed || stated.exponent != 0 || (binding && !is_overridden(s))) {
+        report_conflict(s, at, text);
+    } else {
+        report_unused(s, at, text, used);
+    }
+}
+
+void tabular_check_note_units(struct tabular *s, const struct row *row)
+{
+    const struct layout *l = s->layout;
+    for (uint32_t i = 0; i < row->count; i++) {
+        const struct place at = tabular_place(s, row, i);
+        const struct value_column *own = NULL;
+        struct decimal d;
+        for (size_t k = 0; k < l->value_count; k++) {
+            own = l->values[k].column == i ? &l->values[k] : own;
+        }
+        const struct bytes next = row_text(row, i + 1);
+        const bool labels_number = number_parse(next, '.', &d) || number_parse(next, ',', &d);
+        if (!labels_number) {
+            check_title(s, &at, row->cells[i].text, (own != NULL ? own : l->values)->unit,
+                        own != NULL && row->line > l->line &&
+                            unit_read(row->cells[i].text) != NULL);
+        }
+    }
+}
+
+static bool check_title_row(void *ctx, const struct row *row)
+{
+    struct tabular *s = ctx;
+    if (row->line < s->layout->heading_line) {
+        tabular_check_note_units(s, row);
+    }
+    return row->line < s->layout->heading_line;
+}
+
+void tabular_check_title_units(struct tabular *s)
+{
+    const struct place at = {.file = s->table->source->name, .sheet = s->table->sheet};
+    if (!s->layout->plain) {
+        return;
+    }
+    if (at.sheet != NULL) {
+        check_title(s, &at, bytes_text(at.sheet), s->layout->values[0].unit, false);
+    }
+    table_each(s->table, &s->quiet, check_title_row, s);
+}
+
+static bool format_agrees(const struct number_format *format, const struct unit *used)
+{
+    struct stated_unit stated = stated_unit_read(bytes_text(format->text), bytes_text("Wh"));
+    stated.exponent += format->shift;
+    return !format->time && (stated_unit_is_empty(&stated) || words_energy_unit(&stated) == used);
+}
+
+static bool label_agrees(struct bytes text, const struct unit *used)
+{
+    if (text.size == 0 || unit_read(text) == used) {
+        return true;
+    }
+    const struct stated_unit stated = stated_unit_read(text, bytes_text("Wh"));
+    return stated.other_words || stated_unit_is_empty(&stated) ||
+           words_energy_unit(&stated) == used;
+}
+
+void tabular_check_cell_unit(struct tabular *s, const struct row *row, uint32_t column,
+                             const struct unit *used)
+{
+    const struct number_format *format = row->cells[column].format;
+    const struct place at = tabular_place(s, row, column);
+    const struct bytes label = row_text(row, s->layout->unit);
+    const struct bytes next = row_text(row, column + 1);
+    if (format != NULL && (format != s->agreed_format || used != s->agreed_unit)) {
+        if (!format_agrees(format, used)) {
+            find_fault(s->take->findings, &at, row->cells[column].text,
+                       "this cell's number format shows a time, or another unit or scale; format "
+                       "it as a plain number and state the unit in the heading");
+            return;
+        }
+        s->agreed_format = format;
+        s->agreed_unit = used;
+    }
+    if (!label_agrees(label, used)) {
+        report_conflict(s, &at, label);
+    } else if (next.size > 1 && next.data[0] > '9' && unit_read(next) != NULL &&
+               unit_read(next) != used) {
+        report_conflict(s, &at, next); /* a column of units under an unknown heading */
+    }
+}
