@@ -22,10 +22,9 @@ import ballot_voter  # type: ignore[import]
 import case_reads
 import harness  # type: ignore[import]
 
-STORIES = Path(harness.ROOT, "deploy/stories")
-sys.path.append(str(STORIES))
-import _ballots  # type: ignore[import]  # noqa: E402
-import _story  # type: ignore[import]  # noqa: E402
+sys.path.append(harness.ROOT)
+from apps.ballot.election import CONTRACT, INSTITUTIONS, OBSERVER, Election, found  # noqa: E402
+from apps.common.demo import Story, execute  # noqa: E402
 
 OPTIONS, CHOICES, SAMPLE = 10, 3, 30
 Figure = dict[str, object]
@@ -39,10 +38,10 @@ def commands_cpu_s() -> float:
 class Run:
     def __init__(self, story: Any, voters: int) -> None:
         self.story, self.voters = story, voters
-        self.election = _ballots.Election(story, "bench")
+        self.election = Election(story, "bench")
         lab = harness.lab_module.Lab(str(story.folder))
         lab.load()
-        self.nodes = [lab.pid(name) for name in _ballots.INSTITUTIONS]
+        self.nodes = [lab.pid(name) for name in INSTITUTIONS]
         self.figures: list[Figure] = []
         self.sample: list[str] = []
         self.votes = [0] * OPTIONS
@@ -82,7 +81,7 @@ class Run:
                     print(ballot, file=file)
 
     def post(self, job: str, **fields: object) -> Any:
-        body = json.dumps({"contract": _ballots.CONTRACT, "id": self.election.name, **fields})
+        body = json.dumps({"contract": CONTRACT, "id": self.election.name, **fields})
         request = urllib.request.Request(f"{self.story.url()}/desk/ballot-{job}", body.encode(),
                                          {"content-type": "application/json"})
         with urllib.request.urlopen(request, timeout=60) as response:
@@ -116,8 +115,8 @@ class Run:
         """`verify-ballot`, less a run that stops before the proofs, at an unknown credential."""
         folder = self.election.folder / "tool"
         folder.mkdir()
-        rows = self.story.run("rows", _ballots.CONTRACT, "message[bench,4,1]", "--json",
-                              party=_ballots.OBSERVER)
+        rows = self.story.run("rows", CONTRACT, "message[bench,4,1]", "--json",
+                              party=OBSERVER)
         trustees = "".join(json.loads(line)["row"]["text"] for line in rows.splitlines())
         roll = [json.loads(ballot)["credential"] for ballot in self.sample]
         (folder / "trustees.json").write_bytes(bytes.fromhex(trustees))
@@ -156,15 +155,15 @@ class Run:
                   node_mib=max(peaks) / 1024,
                   command_mib=resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss / 1024)
         self.story.lab("stop", "social")
-        used = _story.execute("du", "-sk", self.story.folder / "social").split()[0]
+        used = execute("du", "-sk", self.story.folder / "social").split()[0]
         self.note("a node's disk, with its log", "{mib:.0f} MiB", mib=int(used) / 1024)
 
 
 def suite_ballot(outer: Any, args: argparse.Namespace) -> Iterator[Figure]:
-    story = _story.Story(STORIES / "ballot", Path(outer.folder, "ballot"),
-                         Path(args.build).resolve(), ["--no-pages"])
+    story = Story(Path(harness.ROOT, "apps/ballot/demo"), Path(outer.folder, "ballot"),
+                  Path(args.build).resolve(), ["--no-pages"])
     try:
-        _ballots.found(story, public_jobs_per_s=1000)
+        found(story, public_jobs_per_s=1000)
         run = Run(story, args.voters)
         for step in run.prepare, run.cast, run.count, run.download, run.resources:
             step()

@@ -396,9 +396,9 @@ class Demo:
 
 def list_stories() -> str:
     lines = ["", "other uses, as deploy/demo STORY [--help]:"]
-    for path in sorted(pathlib.Path(ROOT, "deploy", "stories").glob("[a-z]*.py")):
+    for path in sorted(pathlib.Path(ROOT, "apps").glob("*/story.py")):
         summary = ast.get_docstring(ast.parse(path.read_bytes())) or ""
-        lines.append(f"  {path.stem:10} " + summary.partition("\n")[0])
+        lines.append(f"  {path.parent.name:10} " + summary.partition("\n")[0])
     return "\n".join(lines)
 
 

@@ -15,8 +15,9 @@ from typescript_package import harness
 from harness import check, equal
 from templates import new
 
-sys.path.insert(0, f"{harness.ROOT}/deploy/stories")
-from _sensors import HOST, Broker, Process, Receiver, reserve_port, wait_for  # noqa: E402
+sys.path.insert(0, harness.ROOT)
+from apps.sensors.services import (  # noqa: E402
+    HOST, Broker, Process, Receiver, reserve_port, wait_for)
 
 CONTRACT, CITY, GATEWAY, FIRM = "bikes.town", "pmo.roquefort", "town.gateway", "town.buses"
 PLACES = [f"p{n}" for n in range(9)]

@@ -27,7 +27,7 @@ from concordat.schema import AMOUNT, BOOL, INT, PARTY, TIMESTAMP, Schema  # noqa
 from concordat.values import Time  # noqa: E402
 from concordat.wire import METHODS  # noqa: E402
 
-SAMPLE = Path(python_package.ROOT, "deploy/stories/sensors/bridge.yaml").read_text()
+SAMPLE = Path(python_package.ROOT, "apps/sensors/demo/bridge.yaml").read_text()
 NOON, PARIS = Time.from_ns(1782907200 * 10**9), {"zone": ZoneInfo("Europe/Paris")}
 READ = [
     *((TIMESTAMP, {}, text, NOON) for text in (

@@ -16,9 +16,9 @@ from pathlib import Path
 from harness import wait_for
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "deploy/stories"))
-import documents  # noqa: E402
-from _story import Story  # noqa: E402
+sys.path.insert(0, str(ROOT))
+from apps.documents import story as documents  # noqa: E402
+from apps.common.demo import Story  # noqa: E402
 
 BUILD = Path(os.environ.get("CONCORDAT_BUILD", ROOT / "build")).resolve()
 REGISTER, ISSUER, TYPE = documents.REGISTER, documents.ISSUER, documents.TYPE
@@ -175,7 +175,7 @@ def no_answer(story, seal):
 
 def main():
     with tempfile.TemporaryDirectory(prefix="concordat-checks-") as folder:
-        story = Story(ROOT / "deploy/stories/documents", Path(folder, "lab"), BUILD,
+        story = Story(ROOT / "apps/documents/demo", Path(folder, "lab"), BUILD,
                       ["--no-pages", "--head-interval-ms=100"])
         try:
             documents.set_up(story)

@@ -18,10 +18,11 @@ from harness import wait_for
 
 ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(os.environ.get("CONCORDAT_BUILD", ROOT / "build")).resolve()
-sys.path += [str(ROOT / "deploy/stories"), str(ROOT / "docs/examples")]
+sys.path += [str(ROOT), str(ROOT / "docs/examples")]
 import recount  # noqa: E402
-from _ballots import CLERK, CONTRACT, INSTITUTIONS, OBSERVER, Election, found  # noqa: E402
-from _story import Failure, Story  # noqa: E402
+from apps.ballot.election import (  # noqa: E402
+    CLERK, CONTRACT, INSTITUTIONS, OBSERVER, Election, found)
+from apps.common.demo import Failure, Story  # noqa: E402
 
 VOTES = [[1, 1, 0], [1, 0, 0], [1, 0, 1], [0, 1, 0], [1, 1, 0], [0, 0, 1]]
 # belenios-tool may accept these. Refusing more is safe: all that we accept passes a recount.
@@ -301,7 +302,7 @@ def main():
         sys.exit(77)
     with tempfile.TemporaryDirectory(prefix="concordat-ballot-") as folder:
         Path(folder, "clock").write_text("0".ljust(20))
-        story = Story(ROOT / "deploy/stories/ballot", Path(folder, "lab"), BUILD, [
+        story = Story(ROOT / "apps/ballot/demo", Path(folder, "lab"), BUILD, [
             "--no-pages", "--head-interval-ms=100", f"--env=CLOCK={folder}/clock",
             f"--env=LD_PRELOAD={BUILD}/tests/faulty/wrong_clock.so",
             f"--env=ASAN_OPTIONS={os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0"])

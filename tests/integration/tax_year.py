@@ -14,8 +14,8 @@ import play_bank
 from decades import Clock
 from harness import check, equal
 
-sys.path.insert(0, f"{harness.ROOT}/deploy/stories")
-from _story import Story  # noqa: E402
+sys.path.insert(0, harness.ROOT)
+from apps.common.demo import Story  # noqa: E402
 
 TAX, OFFICE, LEA = "taxes.annecy", "annecy.fisc", "annecy.c1001"
 YEAR = datetime.date.today().year + 1
@@ -27,7 +27,7 @@ class City:
         self.bench, self.clock = bench, Clock(bench.build, bench.folder)
         self.set_clock("04-14")
         bench.up(3, election_ms=3000)
-        files = Path(harness.ROOT, "deploy/stories/tax")
+        files = Path(harness.ROOT, "apps/tax/demo")
         self.story = Story(files, Path(bench.lab.folder), Path(bench.build).resolve(), [])
         self.story.register(OFFICE, LEA, "annecy.conseil", "annecy.controle")
         self.story.deploy("tax")

@@ -57,6 +57,7 @@ def new_files(root, since):
         names -= set(git(root, "ls-tree", "-r", "-z", "--name-only", since))
     with contextlib.suppress(FileNotFoundError), open(os.path.join(root, LEGACY)) as f:
         names -= set(f.read().splitlines())
+    names = {n for n in names if not os.path.islink(os.path.join(root, n))}
     return sorted(n for n in names if os.path.isfile(os.path.join(root, n)))
 
 
@@ -165,7 +166,7 @@ class Lint:
         self.check("flake8", "--isolated", "--max-line-length", COLUMNS, *files)
         folders = {}
         for name in files:
-            if not name.startswith("tests/"):
+            if not name.startswith(("tests/", "apps/")):
                 folders.setdefault(os.path.dirname(name), []).append(name)
         # Programs of two folders may share a name, which one run of mypy refuses. Older modules
         # have no types to offer; foreign ones count as absent, as only some machines have them.
@@ -173,6 +174,9 @@ class Lint:
                    "--scripts-are-modules", "--cache-dir=/dev/null"]
         for programs in folders.values():
             self.check("mypy", *options, *programs)
+        if package := [name for name in files if name.startswith("apps/")]:
+            self.check("mypy", *options, "--explicit-package-bases", "--follow-imports=silent",
+                       *package)
 
     def shell(self, files):
         self.check("shellcheck", "-f", "gcc", "-x", "-P", "SCRIPTDIR", *files)

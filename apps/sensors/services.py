@@ -14,7 +14,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from _story import Failure
+from apps.common.demo import Failure
 
 HOST = "127.0.0.1"
 WAIT_SECONDS = 180

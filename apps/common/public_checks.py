@@ -2,7 +2,7 @@
 import datetime
 from collections.abc import Sequence
 
-from _story import Story, execute
+from apps.common.demo import Story, execute
 
 
 def enable_checks(story: Story, setting: str, contract: str, signers: Sequence[str]) -> None:

@@ -1,7 +1,7 @@
 """What every `deploy/demo STORY` shares: a strict lab, rendered contracts and one key per role.
 
-A story is a program NAME.py in this directory that ends with `main(set_up, __doc__)`. Its settings
-and lists are in the directory NAME. Browser tests start from the same program, with --json.
+A story is a module apps/NAME/story.py that ends with `main(set_up, __doc__)`. Its settings and
+lists are in apps/NAME/demo. Browser tests start from the same program, with --json.
 """
 import argparse
 import contextlib
@@ -122,7 +122,7 @@ class Story:
         self.write("profile.json", json.dumps(profile, indent=2))
 
     def deploy(self, template: str, settings: str | Path | None = None) -> Path:
-        """Renders a delivered contract with a settings file, by default STORY/TEMPLATE.yaml."""
+        """Renders a delivered contract with a settings file, by default demo/TEMPLATE.yaml."""
         source = self.files / (settings or f"{template}.yaml")
         self.step(f"Deploy the template {template} with the settings in {source}")
         if self.zone_override:
@@ -206,8 +206,9 @@ def report(story: Story, args: argparse.Namespace) -> None:
 
 
 def main(set_up: Callable[[Story], None], description: str | None) -> None:
-    files = Path(sys.argv[0]).resolve().with_suffix("")
-    args = parse_arguments(files.name, description)
+    name = Path(sys.argv[0]).stem
+    files = ROOT / "apps" / name / "demo"
+    args = parse_arguments(name, description)
     folder = (args.dir or Path(tempfile.mkdtemp(prefix="concordat-demo-"))).resolve()
     story = Story(files, folder, args.build.resolve(), args.lab_option)
     story.zone_override = args.zone

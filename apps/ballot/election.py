@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from _story import Story, execute
+from apps.common.demo import Story, execute
 
 CONTRACT = "votes.lac"
 CLERK, REGISTRAR, OBSERVER = "greffe.lac", "registre.lac", "observateur.lac"

@@ -1,0 +1,119 @@
+"""Parents get their child's care paid from a personal budget.
+
+The invented town of Rijnstad has its own care scheme. Samira and Jeroen act for their child Noor.
+A care organisation's hours await their approval, the caregiver Els has yet to send last month's,
+and another holder's claim awaits two officers.
+"""
+import secrets
+from datetime import date, timedelta
+
+from apps.common.demo import Failure, Story, main
+from apps.common.public_checks import enable_checks
+
+CARE, MANDATES, RECOVERY = "rijnstad.pgb", "rijnstad.machtigingen", "rijnstad.terugvordering"
+DOCUMENTS, REGISTERS = "rijnstad.overeenkomsten", "rijnstad.registers"
+OFFICE, CITY = "rijnstad.zorgkantoor", "rijnstad.gemeente"
+COURT, PAYER = "rijnstad.rechtbank", "rijnstad.betaalkantoor"
+OFFICER, CITY_OFFICER = "rijnstad.m14", "rijnstad.m27"
+# The ledger holds pseudonyms; demo/people.csv has the names.
+NOOR, MOTHER, FATHER, DAAN = "p-7c41e9", "p-19af03", "p-e6527b", "p-b20d58"
+ELS, LINDE = "z-5d90a1", "z-82be14"
+TERMS = {ELS: ("informal", "22.50 EUR/h", "guidance"), LINDE: ("formal", "48.00 EUR/h", "day_care")}
+YEAR = timedelta(days=365)
+
+
+def month(story: Story, offset: int) -> date:
+    today = story.today()
+    year, index = divmod(12 * today.year + today.month - 1 + offset, 12)
+    return date(year, index + 1, 1)
+
+
+def set_up_office(story: Story) -> None:
+    for template in ("mandates", "documents", "care-office", "care", "care-recovery"):
+        story.deploy(template)
+    story.step("Enter maximum rates and officers, and import the budgets")
+    for kind, rate in (("informal", "24.00 EUR/h"), ("formal", "60.00 EUR/h")):
+        story.submit([OFFICE, CITY], REGISTERS, "set_cap", law="Wlz", kind=kind, rate=rate,
+                     since=month(story, -12))
+    for institution, officer in ((OFFICE, OFFICER), (CITY, CITY_OFFICER)):
+        story.submit(institution, REGISTERS, "appoint", who=officer, until=story.today() + YEAR)
+    common = [f"since={month(story, -2)}", f"before={month(story, 10)}", "any_period=false",
+              "short=partial", "late=hold", "hours=cut"]
+    story.run("import", "list", story.files / "budgets.csv", "--contract", CARE, "--event", "grant",
+              "--as", OFFICE, *(f"--arg={value}" for value in common), party=OFFICE)
+    for contract, owner in ((CARE, PAYER), (RECOVERY, PAYER), (DOCUMENTS, OFFICE)):
+        story.store_list(contract, owner, story.files / "people.csv")
+    story.configure_gateway(institution_name="Zorgkantoor Rijnstad",
+                            institution_address="Voorbeeldstraat 1, 1234 AB Rijnstad",
+                            institution_phone="000 123 45 67",
+                            institution_email="pgb@rijnstad.example")
+
+
+def entitle_city(story: Story) -> None:
+    story.submit([CITY, COURT], MANDATES, "entitle", type="parent", who=CITY, since=story.today(),
+                 until=story.today() + YEAR)
+
+
+def attest_parents(story: Story) -> None:
+    story.step("Record, once, who Noor's parents are")
+    try:
+        entitle_city(story)
+    except Failure:
+        entitle_city(story)  # its first day must be today, and midnight may have passed
+    for parent in (MOTHER, FATHER):
+        story.submit(CITY, MANDATES, "attest", id=secrets.token_hex(8), type="parent", holder=NOOR,
+                     agent=parent, scope="approve", since=month(story, -12), until=month(story, 60),
+                     may_pass_on=True, evidence=secrets.token_hex(32))
+    enable_checks(story, "check_mandates", MANDATES, [CITY, COURT])
+    story.submit([CITY, COURT], MANDATES, "appoint", task="identify", who=OFFICER,
+                 until=story.today() + YEAR)
+
+
+def agree(story: Story, signer: str, holder: str, caregiver: str, label: str) -> str:
+    kind, rate, care = TERMS[caregiver]
+    name, since = f"{secrets.token_hex(6)} {label}", month(story, -2)
+    story.submit(signer, DOCUMENTS, "register", id=name, no=1, type="agreement", since=since,
+                 seal=secrets.token_hex(32), ward=holder)
+    story.submit(OFFICE, DOCUMENTS, "agree", id=name, no=1, holder=holder, caregiver=caregiver,
+                 kind=kind, rate=rate, functions=[care], minutes=30 * 60, top_up=False, since=since)
+    return name
+
+
+def hand_over(story: Story, caregiver: str, agreement: str, offset: int,
+              weekdays: set[int]) -> dict[str, object]:
+    """Sends three hours for each of these weekdays, and returns the arguments of their claim."""
+    _, rate, care = TERMS[caregiver]
+    since, before = month(story, offset), month(story, offset + 1)
+    days = (since + timedelta(days=n) for n in range((before - since).days))
+    lines = [{"day": day, "minutes": 180, "rate": rate, "care": care}
+             for day in days if day.isoweekday() in weekdays]
+    sheet = {"agreement_id": agreement, "since": since, "lines": lines}
+    story.submit(caregiver, CARE, "hand_over", **sheet)
+    return {**sheet, "before": before, "handed_over": story.today(), "no": 1, "attempt": 1}
+
+
+def set_up(story: Story) -> None:
+    story.found("Europe/Amsterdam", managers=[OFFICE, CITY, PAYER])
+    story.register(OFFICE, CITY, COURT, PAYER, OFFICER, CITY_OFFICER)
+    set_up_office(story)
+    story.register(MOTHER, FATHER, DAAN, ELS, LINDE)
+    attest_parents(story)
+    story.step("Approve three agreements and claim their first month")
+    at_home = agree(story, MOTHER, NOOR, ELS, "Na school")
+    day_care = agree(story, MOTHER, NOOR, LINDE, "Zaterdagen")
+    other = agree(story, DAAN, DAAN, LINDE, "Vrijdagen")
+    for signer, budget, claim in ((MOTHER, "B-1041", hand_over(story, ELS, at_home, -2, {1, 4})),
+                                  (FATHER, "B-1041", hand_over(story, LINDE, day_care, -2, {6})),
+                                  (DAAN, "B-1042", hand_over(story, LINDE, other, -2, {5}))):
+        story.submit(signer, CARE, "submit", budget_id=budget, **claim)
+    hand_over(story, LINDE, day_care, -1, {6})
+    for role, party in (("parent", MOTHER), ("second parent", FATHER), ("caregiver", ELS),
+                        ("officer", OFFICER), ("second officer", CITY_OFFICER), ("office", OFFICE),
+                        ("payer", PAYER)):
+        story.invite(role, party)
+    story.link("receptionist", "#/check/card", "social")
+    story.facts["months"] = [month(story, offset) for offset in (-2, -1, 0)]
+
+
+if __name__ == "__main__":
+    main(set_up, __doc__)

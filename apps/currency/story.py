@@ -1,0 +1,51 @@
+"""A local currency: a shop's till, a customer, the board and the report for the city."""
+import csv
+
+from apps.common.demo import Story, main
+
+CONTRACT, BOARD, AUDITOR = "monnaie.galet", "galet.bureau", "galet.controle"
+
+
+def add_measure(story: Story, line: str) -> None:
+    ville, energie = (f"--key={name}={story.folder / name}/keys/governance.key"
+                      for name in ("ville", "energie"))
+    story.run("propose", "action", "measure_add", "--arg", f"line={line}", ville)
+    story.run("vote", "1", "yes", energie)
+
+
+def trade(story: Story, residents: list[str], shops: list[str]) -> None:
+    story.step("Residents change euros and spend them, and shops pay each other")
+    for resident in residents:
+        story.submit(BOARD, CONTRACT, "buy", ref=resident, who=resident, paid="200 EUR")
+    for number, shop in enumerate(shops):
+        story.submit(residents[number % len(residents)], CONTRACT, "pay",
+                     to_who=shop, coins=f"{60 - 4 * number} GAL", memo="")
+    for shop, supplier in zip(shops, shops[1:]):
+        story.submit(shop, CONTRACT, "pay", to_who=supplier, coins="20 GAL", memo="")
+    story.submit(shops[1], CONTRACT, "redeem", coins="25 GAL")
+
+
+def set_up(story: Story) -> None:
+    people = story.files / "members.csv"
+    rows = list(csv.DictReader(people.read_text(encoding="utf-8").splitlines(), delimiter=";"))
+    residents, shops = ([row["party"] for row in rows if row["kind"] == kind]
+                        for kind in ("private", "business"))
+    story.found("Europe/Paris")
+    add_measure(story, "measure GAL to 0.01")
+    story.register(BOARD, AUDITOR, *residents, *shops)
+    story.deploy("local")
+    story.store_list(CONTRACT, BOARD, people)
+    story.configure_gateway(institution_name="Ville de Saint-Aubin")
+    for row in rows:
+        if row["kind"]:
+            details = {key: row[key] for key in ("kind", "category") if row[key]}
+            story.submit(BOARD, CONTRACT, "admit", who=row["party"], **details)
+    trade(story, residents, shops)
+    story.invite("shop", shops[0])
+    story.invite("customer", residents[0])
+    story.invite("board", BOARD)
+    story.invite("auditor", AUDITOR)
+
+
+if __name__ == "__main__":
+    main(set_up, __doc__)

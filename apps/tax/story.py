@@ -1,0 +1,40 @@
+"""A city collects its property tax: rate, roll, notices, instalments and an objection."""
+from apps.common.demo import Story, main
+
+CONTRACT = "taxes.annecy"
+OFFICE, COUNCIL, CONTROLLER = "annecy.fisc", "annecy.conseil", "annecy.controle"
+
+
+def set_up(story: Story) -> None:
+    people = story.files / "people.csv"
+    story.found("Europe/Paris")
+    story.configure_gateway(institution_name="Régie des impôts d’Annecy",
+                            institution_iban="FR4900000000000000000000001")
+    story.register(OFFICE, COUNCIL, CONTROLLER)
+    story.deploy("tax")
+    story.store_list(CONTRACT, OFFICE, people)
+
+    story.step("The council sets the rate for the whole year")
+    story.facts["new_year"] = new_year = story.today().replace(month=1, day=1)
+    story.submit([COUNCIL, OFFICE], CONTRACT, "set_rate", kind="land", since=new_year,
+                 part="31 pct", free="200 EUR")
+
+    story.step(f"The office imports {story.files / 'roll.csv'}")
+    story.run("import", "list", story.files / "roll.csv", "--contract", CONTRACT, "--event=assess",
+              "--arg=kind=land", f"--arg=base_day={new_year}", party=OFFICE)
+
+    story.facts["notices"] = notices = story.folder / "notices.pdf"
+    story.step(f"It prints the notices to {notices}")
+    story.run("letters", "tax-notice", CONTRACT, "--people", people, "--lang=fr", "--pdf", notices,
+              party=OFFICE)
+
+    story.step("It enters an objection that came by letter")
+    story.submit(OFFICE, CONTRACT, "object", id="TF-1004", grounds="J’ai vendu ce garage en mars.")
+    story.invite("taxpayer", "annecy.c1001")
+    story.invite("office", OFFICE)
+    story.invite("controller", CONTROLLER)
+    story.invite("council", COUNCIL)
+
+
+if __name__ == "__main__":
+    main(set_up, __doc__)
