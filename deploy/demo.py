@@ -6,10 +6,12 @@ contracts/solar.rules, imports a month of readings, kills the leader in the midd
 month and shows a household's bill. It ends with the address of the pages and that household's code;
 at a terminal they stay up until you press Enter. Everything it starts it stops, unless you say
 --keep.
+
+Here each producer sells to each household. For a community that sends one invoice to each member,
+with PDF files and direct debits, start with `deploy/demo energy`.
 """
 import argparse
 import ast
-import csv
 import datetime
 import json
 import os
@@ -24,20 +26,21 @@ import time
 import zoneinfo
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+sys.path.insert(0, ROOT)
+from apps.common.demo import Failure, store_list  # noqa: E402
+from apps.energy.demo import people  # noqa: E402
+from apps.energy.demo.readings import (  # noqa: E402
+    generate, import_and_kill_leader, instant, month_bounds, survey, wait_for_agreement)
+
 LAB = os.path.join(ROOT, "deploy", "lab")
 CONTRACT, ORGANISER, GRID = "solar.roquefort", "pmo.roquefort", "enedis"
 ZONE = zoneinfo.ZoneInfo("Europe/Paris")  # as the contract says
-CONSUMERS, PRODUCERS = 28, 6
 EPILOG = """examples:
   deploy/demo                        with generated readings of last month
   deploy/demo --data november.xlsx   with yours, as the grid operator gives them or as a table
   deploy/demo --data november/*.csv  one file a meter
   deploy/demo --keep                 leaves the nodes running and says how to use them
 """
-
-
-class Failure(Exception):
-    """Something a person must read; ends the program with code 1."""
 
 
 def say(text=""):
@@ -55,89 +58,6 @@ def run(*command, quiet=False):
             sys.stderr.write(re.sub(r"(?m)^\[\d+/\d+\] .*\n", "", done.stdout))
         raise Failure(f"`{' '.join(command)}` ended with code {done.returncode}")
     return done.stdout
-
-
-# ---- readings ----
-
-class Numbers:
-    """The same numbers on every machine (a linear congruence, Knuth's constants)."""
-
-    def __init__(self, seed):
-        self.state = seed
-
-    def below(self, limit):
-        self.state = (self.state * 6364136223846793005 + 1442695040888963407) % 2**64
-        return (self.state >> 33) % limit
-
-
-# Use of a household in a quarter-hour, in Wh, for each hour of a day.
-HOME = [28, 24, 22, 22, 24, 32, 62, 96, 84, 60, 54, 62, 92, 80, 58, 54, 62, 90, 142, 160, 138, 104, 70, 42]
-SHOP = [12, 12, 12, 12, 14, 24, 60, 120, 190, 220, 225, 220, 190, 205, 220, 215, 200, 170, 110, 50, 24, 16, 12, 12]
-
-
-def month_bounds(day):
-    first = day.replace(day=1)
-    following = (first + datetime.timedelta(days=32)).replace(day=1)
-    return first, following
-
-
-def instant(day):
-    return int(datetime.datetime(day.year, day.month, day.day, tzinfo=ZONE).timestamp())
-
-
-def generate(path):
-    """Last month, quarter-hour by quarter-hour: 28 consumers, 6 producers; integers in mWh."""
-    last_of_month = datetime.datetime.now(ZONE).date().replace(day=1) - datetime.timedelta(days=1)
-    first, following = month_bounds(last_of_month)
-    points = [f"c{i:02d}" for i in range(1, CONSUMERS + 1)] + \
-             [f"p{i:02d}" for i in range(1, PRODUCERS + 1)]
-    numbers = Numbers(20220701)
-    size = {p: 600 + numbers.below(900) for p in points}  # in thousandths of the usual one
-    with open(path, "w", encoding="utf-8") as f:
-        f.write("ts," + ",".join(points) + "\n")
-        clouds = 700
-        for ts in range(instant(first), instant(following), 900):
-            when = datetime.datetime.fromtimestamp(ts, ZONE)
-            minute = when.hour * 60 + when.minute
-            if minute == 0:
-                clouds = 250 + numbers.below(750)
-            # A parabola between seven and nineteen o'clock with its top at one kilowatt-hour.
-            sun = max(0, (minute - 420) * (1140 - minute)) * 1000000 // (360 * 360)
-            row = [str(ts)]
-            for p in points:
-                noise = 800 + numbers.below(400)
-                if p[0] == "p":
-                    mwh = sun * clouds // 1000 * size[p] // 1000 * noise // 1000
-                else:
-                    shape = SHOP if p in ("c07", "c19") else HOME
-                    mwh = shape[when.hour] * size[p] * noise // 1000
-                row.append(f"{mwh // 1000}.{mwh % 1000:03d}".rstrip("0").rstrip("."))
-            f.write(",".join(row) + "\n")
-
-
-def survey(cli, paths, listing):
-    """Points, first and last time, number of slots, as `concordat import readings` reads the files.
-
-    Meters with a real id become c01, c02, ... and p01, p02, ...; the list that says so is written for
-    the import. It stays with the organiser: the ledger need not know real ids."""
-    done = subprocess.run([cli, "import", "readings", *paths, "--print"], text=True,
-                          stdout=subprocess.PIPE)
-    if done.returncode != 0:
-        raise Failure("the files cannot be read as they are; see above")
-    rows = list(csv.DictReader(done.stdout.splitlines()))
-    names = sorted({row["point"] for row in rows})
-    points = [n for n in names if re.fullmatch(r"[cp][0-9]{1,7}", n)]
-    with open(listing, "w", encoding="utf-8") as f:
-        f.write("id,point\n")
-        for name in names:
-            if name not in points:
-                number = 1 + sum(p[0] == name[0] for p in points)
-                points.append(f"{name[0]}{number:02d}")
-                f.write(f"{name[1:]},{points[-1]}\n")
-    times = {row["ts_utc"] for row in rows}
-    first, last = (int(datetime.datetime.fromisoformat(t.replace("Z", "+00:00")).timestamp())
-                   for t in (min(times), max(times)))
-    return sorted(points), first, last, len(times)
 
 
 def write_contract(path, first_day):
@@ -170,16 +90,11 @@ class Demo:
         self.lab = os.path.join(self.folder, "lab")
         self.cli = os.path.join(args.build, "cli", "concordat")
         self.listing = os.path.join(self.folder, "points.csv")
+        self.people = os.path.join(self.folder, "people.csv")
 
     def concordat(self, *arguments, quiet=False):
         return run(self.cli, *arguments, "--profile", os.path.join(self.lab, "profile.json"),
                    quiet=quiet)
-
-    def status(self):
-        done = subprocess.run([self.cli, "status", "--json", "--profile",
-                               os.path.join(self.lab, "profile.json")],
-                              capture_output=True, text=True)
-        return done.returncode, json.loads(done.stdout) if done.stdout else None
 
     def build(self):
         if not os.path.exists(os.path.join(self.args.build, "build.ninja")):
@@ -196,10 +111,15 @@ class Demo:
         paths = self.args.data
         if not paths:
             paths = [os.path.join(self.folder, "readings.csv")]
-            generate(paths[0])
+            generate(paths[0], ZONE)
             say("these readings are GENERATED: an invented community, not anybody's data")
-        self.points, self.first, self.last, self.slots = survey(self.cli, paths,
-                                                                   self.listing)
+        found = survey(self.cli, paths)
+        self.points, self.slots = found.points, len(found.starts)
+        self.first, self.last = found.starts[0], found.starts[-1]
+        # This list stays with the organiser: the ledger need not know real ids.
+        with open(self.listing, "w", encoding="utf-8") as f:
+            f.write("id,point\n")
+            f.writelines(f"{meter},{point}\n" for point, meter in found.ids.items())
         day = datetime.datetime.fromtimestamp
         say(f"{' '.join(paths)}: {self.slots} slots of {len(self.points)} points, "
             f"{day(self.first, ZONE):%Y-%m-%d %H:%M} to {day(self.last, ZONE):%Y-%m-%d %H:%M}")
@@ -229,55 +149,20 @@ class Demo:
         command = [self.cli, "import", "readings", *paths, "--contract", CONTRACT, "--as", GRID,
                    *(["--points", self.listing] if os.path.getsize(self.listing) > 10 else []),
                    "--profile", os.path.join(self.lab, "profile.json")]
-        begin = self.status()[1]["size"]
-        process = subprocess.Popen(command)
-        killed = None
-        try:
-            while process.poll() is None and not killed:
-                time.sleep(0.1)
-                _, facts = self.status()
-                if facts and facts["size"] - begin > self.slots // 4:
-                    leaders = [n["name"] for n in facts["nodes"] if n["role"] == "leader"]
-                    killed = leaders[0] if leaders and process.poll() is None else None
-            if killed:
-                say(f"\n-- {facts['size'] - begin} of {self.slots} slots are recorded; now the "
-                    f"leader dies: kill -9 {killed}")
-                run(LAB, "kill", killed, "--dir", self.lab, quiet=True)
-                time.sleep(3)
-                say(f"\n-- {killed} comes back; the import went on with the others meanwhile")
-                run(LAB, "start", killed, "--dir", self.lab, quiet=True)
-            if process.wait() != 0:
-                raise Failure("the import did not end well")
-        finally:
-            if process.poll() is None:
-                process.kill()
-                process.wait()
-        if not killed:
-            say("(the import was over before the leader could be killed)")
+        if not import_and_kill_leader(command, pathlib.Path(self.lab), self.slots,
+                                      lambda text: say(f"\n-- {text}")):
+            raise Failure("the import did not end well")
 
-    def wait_level(self, seconds=60):
-        names = ("ville", "energie", "social")
-        deadline = time.time() + seconds
-        heads = {}
-        while time.time() < deadline:
-            for name in names:
-                done = subprocess.run(
-                    [self.cli, "status", "--json", "--node", name, "--profile",
-                     os.path.join(self.lab, "profile.json")], capture_output=True, text=True)
-                facts = json.loads(done.stdout) if done.stdout else {}
-                heads[name] = (facts.get("height"), facts.get("digest"))
-            if len(set(heads.values())) == 1 and heads["ville"][0]:
-                say(f"all three nodes: height {heads['ville'][0]}, digest {heads['ville'][1]}")
-                return
-            time.sleep(0.3)
-        raise Failure(f"the nodes do not agree: {heads}")
+    def wait_level(self):
+        height, digest = wait_for_agreement(self.cli, pathlib.Path(self.lab))
+        say(f"all three nodes: height {height}, digest {digest}")
 
     def close(self):
         day, _ = month_bounds(datetime.datetime.fromtimestamp(self.first, ZONE).date())
         closed = []
-        while instant(day) <= self.last:
+        while instant(day, ZONE) <= self.last:
             _, following = month_bounds(day)
-            if instant(following) > time.time():
+            if instant(following, ZONE) > time.time():
                 say(f"{day:%Y-%m} is not over yet and stays open")
             else:
                 self.concordat("submit", CONTRACT, "close", "--as", ORGANISER, "--arg",
@@ -286,15 +171,19 @@ class Demo:
             day = following
         return closed
 
+    def list_people(self):
+        """Names, addresses and bank accounts are not on the ledger; these are invented."""
+        parties = {"organiser": ORGANISER, "supplier": "supplier.surplus",
+                   "tax_office": "tax.office"}
+        rows = [{"party": parties[role], **row} for role, row in people.roles().items()]
+        rows += [{"party": point, **row} for point, (_, row) in people.members(self.points).items()]
+        people.write(self.people, rows)
+        store_list(pathlib.Path(self.lab, "ville"), CONTRACT, ORGANISER, pathlib.Path(self.people))
+        say(f"invented names and bank accounts, for --people and the pages: {self.people}")
+
     def bill(self, household, month):
-        """Names and addresses are not on the ledger; these are invented."""
-        people = os.path.join(self.folder, "people.csv")
         page = os.path.join(self.args.build, "demo-bill.html")
-        with open(people, "w", encoding="utf-8") as f:
-            f.write("party,name,address,vat,register,note\n")
-            for n, party in enumerate([ORGANISER, "supplier.surplus", *self.points], 1):
-                f.write(f"{party},Example {party},{n} Example Street,FR{n:011d},{n:09d},Example\n")
-        command = ["bill", CONTRACT, month, "--member", household, "--people", people]
+        command = ["bill", CONTRACT, month, "--member", household, "--people", self.people]
         self.concordat(*command)
         self.concordat(*command, "--html", page, quiet=True)
         say(f"to read and print, with the reason for each line: {os.path.relpath(page)}")
@@ -362,6 +251,7 @@ class Demo:
         self.deploy()
         step("Admit members and producers")
         self.admit()
+        self.list_people()
         step("Import the readings, signed by the grid operator")
         self.load(paths)
         self.wait_level()

@@ -24,6 +24,8 @@ PROGRAMS = ("cli/concordat", "server/concordatd", "gateway/concordat-gateway")
 GATEWAY_START_SECONDS = 60
 LAST_SAFE_TIME = datetime.time(23, 59, 45)
 
+AddOptions = Callable[[argparse.ArgumentParser], None]
+
 
 class Failure(Exception):
     """An error for the user; the program exits with code 1."""
@@ -38,6 +40,17 @@ def execute(*command: str | Path) -> str:
     return done.stdout
 
 
+def short_path(path: Path) -> str:
+    return str(path.relative_to(Path.cwd()) if path.is_relative_to(Path.cwd()) else path)
+
+
+def store_list(institution: Path, contract: str, owner: str, path: Path) -> None:
+    """Puts a people list into the gateway's directory, as if its owner had uploaded it."""
+    folder = institution / "gateway/directory" / contract
+    folder.mkdir(parents=True, exist_ok=True)
+    shutil.copy(path, folder / f"{owner}.csv")
+
+
 class Story:
     """A lab of three institutions: ville, energie and social."""
 
@@ -45,7 +58,9 @@ class Story:
         self.files = files
         self.folder = folder
         self.build = build
-        self.roles: dict[str, dict[str, str]] = {}
+        self.cli = build / PROGRAMS[0]
+        self.args = argparse.Namespace()  # the command line, if main() runs the story
+        self.roles: dict[str, dict[str, str]] = {}  # a "hint" is printed below the "address"
         self.facts: dict[str, Any] = {}  # added to the output of --json
         self.zone_override: str | None = None
         self._lab_options = lab_options
@@ -53,6 +68,9 @@ class Story:
 
     def step(self, text: str) -> None:
         print(f"== {text}", file=sys.stderr, flush=True)
+
+    def detail(self, text: str) -> None:
+        print(f"   {text}", file=sys.stderr, flush=True)
 
     def today(self) -> datetime.date:
         """Waits out a day's last seconds, so that the next request is recorded on this date."""
@@ -104,7 +122,7 @@ class Story:
     def run(self, *arguments: str | Path, party: str | None = None) -> str:
         """Runs `concordat` with the party's own profile, or the lab's, which has every key."""
         home = self.folder / f"as-{party}" if party else self.folder
-        return execute(self.build / PROGRAMS[0], *arguments, "--profile", home / "profile.json")
+        return execute(self.cli, *arguments, "--profile", home / "profile.json")
 
     def query(self, *arguments: str | Path, party: str | None = None) -> Any:
         return json.loads(self.run(*arguments, "--json", party=party))
@@ -121,13 +139,17 @@ class Story:
             profile["parties"][party] = f"parties/{party}.key"
         self.write("profile.json", json.dumps(profile, indent=2))
 
-    def deploy(self, template: str, settings: str | Path | None = None) -> Path:
+    def deploy(self, template: str, settings: str | Path | None = None,
+               effective: datetime.date | None = None) -> Path:
         """Renders a delivered contract with a settings file, by default demo/TEMPLATE.yaml."""
         source = self.files / (settings or f"{template}.yaml")
-        self.step(f"Deploy the template {template} with the settings in {source}")
+        self.step(f"Deploy the template {template} with the settings in {short_path(source)}")
+        text = source.read_text(encoding="utf-8")
         if self.zone_override:
-            text = source.read_text(encoding="utf-8")
-            source = self.write(source.name, re.sub(r"(?m)^zone:.*", f"zone: {self._zone}", text))
+            text = re.sub(r"(?m)^zone:.*", f"zone: {self._zone}", text)
+        if effective:
+            text += f"effective: {effective}\n"
+        source = self.write(source.name, text)
         rendered = self.folder / f"{source.stem}.rules"
         self.run("contract", "new", ROOT / "contracts" / f"{template}.rules",
                  "--settings", source, "--out", rendered)
@@ -144,11 +166,8 @@ class Story:
                           party=names[0] if len(names) == 1 else None)
 
     def store_list(self, contract: str, owner: str, path: Path, institution: str = "ville") -> None:
-        """Puts a people list into the gateway's directory, as if its owner had uploaded it."""
         self.run("directory", "check", path, "--contract", contract, "--owner", owner)
-        folder = self.folder / institution / "gateway/directory" / contract
-        folder.mkdir(parents=True, exist_ok=True)
-        shutil.copy(path, folder / f"{owner}.csv")
+        store_list(self.folder / institution, contract, owner, path)
 
     def invite(self, role: str, party: str, institution: str = "ville") -> None:
         """Lists a role whose address holds an invitation. The party need not be registered."""
@@ -160,9 +179,12 @@ class Story:
         self.roles[role] = {"address": f"{self.url(institution)}/{page}"}
 
 
-def parse_arguments(name: str, description: str | None) -> argparse.Namespace:
+def parse_arguments(name: str, description: str | None,
+                    add_options: AddOptions | None) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog=f"deploy/demo {name}", description=description,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
+    if add_options:
+        add_options(parser)
     parser.add_argument("--keep", action="store_true", help="leave the nodes running")
     parser.add_argument("--json", action="store_true",
                         help="print the roles and their addresses as JSON; implies --keep")
@@ -196,6 +218,8 @@ def report(story: Story, args: argparse.Namespace) -> None:
     width = max(map(len, story.roles), default=0)
     for role, entry in story.roles.items():
         print(f"  {role:{width}}  {entry['address']}")
+        if "hint" in entry:
+            print(f"  {'':{width}}  {entry['hint']}")
     if args.keep:
         print(f"\nStop and remove the ledger with: deploy/lab down --dir {story.folder}")
     elif sys.stdin.isatty() and sys.stdout.isatty():
@@ -205,12 +229,14 @@ def report(story: Story, args: argparse.Namespace) -> None:
         print("\nNot a terminal, so the ledger stops now; --keep leaves it running.")
 
 
-def main(set_up: Callable[[Story], None], description: str | None) -> None:
+def main(set_up: Callable[[Story], None], description: str | None,
+         add_options: AddOptions | None = None) -> None:
     name = Path(sys.argv[0]).stem
     files = ROOT / "apps" / name / "demo"
-    args = parse_arguments(name, description)
+    args = parse_arguments(name, description, add_options)
     folder = (args.dir or Path(tempfile.mkdtemp(prefix="concordat-demo-"))).resolve()
     story = Story(files, folder, args.build.resolve(), args.lab_option)
+    story.args = args
     story.zone_override = args.zone
     for number in (signal.SIGHUP, signal.SIGTERM):  # closing the terminal stops the nodes
         signal.signal(number, signal.default_int_handler)

@@ -12,6 +12,7 @@ foreach name : [
   'my',
   'community',
   'currency',
+  'energy',
   'entry',
   'signin',
   'outbox',

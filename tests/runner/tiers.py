@@ -63,7 +63,7 @@ FULL_ONLY = [
     "rolling_upgrade_0_2",                    # CI upgrades from the latest release
     "catchup", "years", "persons_cost",       # costs at size
     "bench_city",                             # the benchmark, at a tiny scale
-    "demo",                                   # CI runs its steps in other tests
+    "demo", "real_community_demo",            # CI runs their steps in other tests
     "decades", "slow_disk", "idle",           # minutes of waiting
 ]
 
@@ -79,7 +79,7 @@ APPLICATIONS = [
     # demos
     "demo", "public_checks", "secret_ballot", "tax_year", "pages_ballot", "pages_card",
     "pages_care_story", "pages_cases", "pages_currency", "pages_documents", "pages_sensors",
-    "pages_tax",
+    "pages_tax", "demo_energy*", "pages_energy",
     # guides
     "guide_*", "tutorial_*", "clients_page", "contract_tutorial", "founding", "personal_data",
 ]

@@ -1,0 +1,171 @@
+"""An energy community bills its members: from meter files to invoices and direct debits.
+
+Three institutions import two months of readings while their leader is killed. The first month is
+invoiced, debited and paid. The second is invoiced, and left for the manager to collect in the web
+UI. Names, prices and the bank are invented, also with --data.
+
+The documents stay in BUILD/demo-energy until the next run; with --dir, they are in DIR/documents.
+
+examples:
+  deploy/demo energy
+  deploy/demo energy --data november/*.csv --keep
+"""
+import argparse
+import json
+import shutil
+from datetime import date, datetime
+from decimal import Decimal
+from pathlib import Path
+from zoneinfo import ZoneInfo
+
+from apps.common.demo import Failure, Story, main, short_path
+from apps.energy.demo import bank, people, readings
+
+CONTRACT, MANAGER = "solar.roq", "roq.office"
+ZONE = "Europe/Paris"
+# What the importer asks for when a file is ambiguous.
+FILE_OPTIONS = ("unit", "stamped", "dates", "decimal", "step", "steps", "meter-id", "column",
+                "mapping", "leave-out")
+
+
+def add_options(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("--data", metavar="FILE", nargs="+", type=Path,
+                        help="your grid operator's files instead of generated readings")
+    for name in FILE_OPTIONS:
+        parser.add_argument(f"--{name}", action="append", default=[], dest=name, metavar="VALUE",
+                            help="for --data, as in `concordat import readings`")
+
+
+class Community:
+    """The manager's work, done with her key alone."""
+
+    def __init__(self, story: Story, survey: readings.Survey) -> None:
+        self.story = story
+        self.survey = survey
+        self.members = people.members(survey.points)
+        self.out = story.folder / "documents" if story.args.dir else story.build / "demo-energy"
+        self.people = self.out / "members.csv"
+        self.due: str | None = None  # of the latest invoices
+        self.debtors: list[str] = []  # who got them
+
+    def admit(self) -> None:
+        producers = sum(point.startswith("p") for point in self.members)
+        self.story.step(f"Admit {len(self.members) - producers} households and "
+                        f"{producers} producers")
+        rows = [{"member number": role, **row} for role, row in people.roles().items()]
+        for point, (number, row) in self.members.items():
+            row = {"member number": str(number), **row, "meter": self.survey.ids.get(point, point)}
+            if point.startswith("p"):
+                row["price"] = f"0.{10 + number % 4}"
+            rows.append(row)
+        shutil.rmtree(self.out, ignore_errors=True)
+        self.out.mkdir()
+        people.write(self.people, rows)
+        self.story.run("import", "members", self.people, "--contract", CONTRACT, party=MANAGER)
+        self.story.store_list(CONTRACT, MANAGER, self.people)
+
+    def import_readings(self, source: list[str | Path]) -> None:
+        story, log = self.story, self.out / "import.log"
+        command: list[str | Path] = [
+            story.cli, "import", "readings", *source, "--contract", CONTRACT, "--as", MANAGER,
+            "--points", self.people, "--profile", story.folder / f"as-{MANAGER}/profile.json"]
+        with log.open("w", encoding="utf-8") as file:
+            if not readings.import_and_kill_leader(command, story.folder, len(self.survey.starts),
+                                                   story.detail, file):
+                raise Failure(f"the import failed:\n{log.read_text(encoding='utf-8')}")
+        height, digest = readings.wait_for_agreement(story.cli, story.folder)
+        story.detail(f"all three nodes agree: height {height}, digest {digest[:16]}")
+        if story.args.data:
+            story.detail(f"totals, gaps and unread columns: {short_path(log)}")
+
+    def bill(self, month: date) -> None:
+        period = f"{month:%Y-%m}"
+        self.story.run("community", "close", CONTRACT, period, party=MANAGER)
+        output = self.story.run("bill", CONTRACT, period, "--people", self.people, "--strict",
+                                "--out", self.out / period, "--json", party=MANAGER)
+        bills = [json.loads(line) for line in output.splitlines()]
+        buyers = [bill for bill in bills if bill["bought"]]
+        total = Decimal(sum(bill["bought_gross_cents"] for bill in buyers)) / 100
+        self.story.step(f"Bill {period}: {len(buyers)} invoices for {total:.2f} EUR, and "
+                        f"{sum(len(bill['sold']) for bill in bills)} credit notes for producers")
+        if buyers:
+            [invoice] = buyers[0]["bought"]
+            self.due, self.debtors = invoice["due"], [bill["party"] for bill in buyers]
+            self.story.detail(f"{buyers[0]['name']}, {Decimal(invoice['gross_cents']) / 100:.2f} "
+                              f"EUR: {short_path(self.out / period / invoice['file'])}.pdf")
+
+    def collect(self, excepted: list[str]) -> None:
+        if self.debtors == excepted:
+            return
+        story = self.story
+        export = story.query("bank", "export", CONTRACT, "--people", self.people, "--only=collect",
+                             f"--due={self.due}", "--out", self.out,
+                             *(f"--except={party}" for party in excepted), party=MANAGER)
+        files = sorted(self.out.glob("DD*.xml"))
+        debits = sum(len(batch["orders"]) for batch in export["batches"])
+        story.step(f"Order {debits} direct debits, due on {export['batches'][0]['due']}")
+        for file in files:
+            story.detail(short_path(file))
+        story.step("Book a simulated bank's statement of that day")
+        statement = self.out / "statement.xml"
+        statement.write_text(bank.statement_for(files), encoding="utf-8")
+        story.run("bank", "import", CONTRACT, statement, "--people", self.people, party=MANAGER)
+        story.detail(f"bank and ledger agree: {short_path(statement)}")
+
+    def settle(self, months: list[date]) -> None:
+        """Leaves the manager the last month to collect or, of a single month, one household."""
+        if len(months) == 1:
+            self.bill(months[0])
+            self.collect(excepted=self.debtors[:1])
+        elif months:
+            for month in months[:-1]:
+                self.bill(month)
+            self.collect(excepted=[])
+            self.bill(months[-1])
+
+    def invite(self) -> None:
+        story = self.story
+        for role, prefix, task in (("household", "c", "sees her energy and downloads her invoice"),
+                                   ("producer", "p", "sees what its roof has earned")):
+            points = [point for point in self.members if point.startswith(prefix)]
+            if points:
+                number, row = self.members[points[0]]
+                story.invite(role, f"{CONTRACT}.m{number}")
+                story.roles[role]["hint"] = f"{row['name']} {task}"
+        story.invite("manager", MANAGER)
+        story.roles["manager"]["hint"] = "collects the unpaid invoices and pays the producers"
+        story.link("operator", "#/operator")
+        story.roles["operator"]["hint"] = f"signs in with the token in {story.folder}/gateway.token"
+
+
+def set_up(story: Story) -> None:
+    zone = ZoneInfo(story.zone_override or ZONE)
+    story.found(ZONE, managers=[MANAGER])
+    paths = story.args.data or [story.folder / "readings.csv"]
+    if not story.args.data:
+        readings.generate(paths[0], zone, months=2)
+    source = [*paths, *(f"--{name}={value}" for name in FILE_OPTIONS
+                        for value in getattr(story.args, name))]
+    if story.zone_override:
+        source.append(f"--zone={story.zone_override}")
+    survey = readings.survey(story.cli, source, quiet=True)
+    days = sorted({datetime.fromtimestamp(start, zone).date() for start in survey.starts})
+    months = sorted({day.replace(day=1) for day in days})
+
+    story.configure_gateway(institution_name="Ville de Roquefort")
+    story.register(MANAGER)
+    story.deploy("community", effective=months[0])
+    community = Community(story, survey)
+    community.admit()
+    story.step(f"Import {'your' if story.args.data else 'generated'} readings, "
+               f"{days[0]} to {days[-1]}")
+    community.import_readings(source)
+    if months[-1] == story.today().replace(day=1):
+        story.detail(f"{months.pop():%Y-%m} is not over, so it is not billed yet")
+    community.settle(months)
+    community.invite()
+    story.facts.update(documents=community.out, months=months)
+
+
+if __name__ == "__main__":
+    main(set_up, __doc__, add_options)

@@ -1,0 +1,69 @@
+// With only the links of `deploy/demo energy`: a household and a producer download their
+// documents, the manager produces the bank file, and the operator sees the nodes.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { signUp, step } from "./journey.mjs";
+import { play } from "./stage.mjs";
+
+const DESKTOP = { viewport: { width: 1100, height: 800 } };
+
+/** The text of the last month's PDF file. */
+async function download(stage, role) {
+  const page = await signUp(stage, stage.story.roles[role], DESKTOP);
+  const style = { month: "long", year: "numeric", timeZone: "UTC" };
+  const name = new Date(stage.story.months.at(-1)).toLocaleDateString("en-GB", style);
+  await page.getByRole("link", { name }).first().waitFor();
+  await step(stage, page, `${role}-overview`);
+  await page.press("my.bills");
+  await page.getByRole("heading", { level: 1, name: page.t("my.bills") }).waitFor();
+  await page.press(page.getByRole("link", { name }));
+  const { path } = await page.saved("my.bill.pdf");
+  await step(stage, page, `${role}-bill`);
+  await page.context().close();
+  return execFileSync("pdftotext", ["-layout", path, "-"], { encoding: "utf8" });
+}
+
+/** The transactions of the debit file, made with the form's defaults. */
+async function collect(stage) {
+  const page = await signUp(stage, stage.story.roles.manager, DESKTOP);
+  await page.control("community.step.collect").waitFor();
+  await step(stage, page, "manager-month");
+  await page.press("community.step.collect");
+  await page.press("community.orders.look");
+  await page.press("community.order");
+  await page.sees("community.upload");
+  const file = readFileSync((await page.saved("community.save.file")).path, "utf8");
+  await page.context().close();
+  assert.match(file, /pain\.008/);
+  return file.split("<DrctDbtTxInf>").slice(1);
+}
+
+async function operate(stage) {
+  const { address, hint } = stage.story.roles.operator;
+  const page = await stage.visit({ at: new URL(address).hash });
+  await page.press("entry.token.title");
+  await page.enter("entry.token", readFileSync(hint.split(" in ").at(-1), "utf8").trim());
+  await page.press("entry.token.go");
+  for (const node of ["energie", "social"]) await page.sees(node);
+}
+
+await play(
+  async (stage) => {
+    const invoice = await download(stage, "household");
+    assert.match(invoice, /Soleil de Roquefort.*Léa Martin.*Invoice FA-.*IBAN: FR76/s);
+    const [, amount] = invoice.match(/We will collect €([\d.]+) by SEPA direct debit/);
+    assert.match(await download(stage, "producer"), /AF-\d{4}-\d{4}/);
+    stage.ok(`the household has its invoice for ${amount} EUR, and the producer its credit note`);
+
+    const debits = await collect(stage);
+    assert.equal(debits.length, 28);
+    const hers = debits.find((debit) => debit.includes("Lea Martin"));
+    assert.ok(hers.includes(`"EUR">${amount}<`), hers);
+    stage.ok("the manager's bank file debits that amount, and all other households");
+
+    await operate(stage);
+    stage.ok("the operator sees the nodes");
+  },
+  { story: "energy" },
+);
