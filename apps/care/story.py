@@ -2,8 +2,11 @@
 
 The invented town of Rijnstad has its own care scheme. Samira and Jeroen act for their child Noor.
 A care organisation's hours await their approval, the caregiver Els has yet to send last month's,
-and another holder's claim awaits two officers.
+and another holder's claim awaits two officers. A receptionist can check Jeroen's mandate card.
 """
+import base64
+import hashlib
+import json
 import secrets
 from datetime import date, timedelta
 
@@ -54,19 +57,45 @@ def entitle_city(story: Story) -> None:
                  until=story.today() + YEAR)
 
 
-def attest_parents(story: Story) -> None:
+def attest_parents(story: Story) -> dict[str, str]:
+    """Returns the ID of each parent's mandate."""
     story.step("Record, once, who Noor's parents are")
     try:
         entitle_city(story)
     except Failure:
         entitle_city(story)  # its first day must be today, and midnight may have passed
-    for parent in (MOTHER, FATHER):
-        story.submit(CITY, MANDATES, "attest", id=secrets.token_hex(8), type="parent", holder=NOOR,
+    mandates = {parent: secrets.token_hex(8) for parent in (MOTHER, FATHER)}
+    for parent, mandate in mandates.items():
+        story.submit(CITY, MANDATES, "attest", id=mandate, type="parent", holder=NOOR,
                      agent=parent, scope="approve", since=month(story, -12), until=month(story, 60),
                      may_pass_on=True, evidence=secrets.token_hex(32))
     enable_checks(story, "check_mandates", MANDATES, [CITY, COURT])
     story.submit([CITY, COURT], MANDATES, "appoint", task="identify", who=OFFICER,
                  until=story.today() + YEAR)
+    return mandates
+
+
+def base64url(data: bytes) -> str:
+    return base64.urlsafe_b64encode(data).decode().rstrip("=")
+
+
+def identify(story: Story, party: str, name: str) -> tuple[str, str]:
+    """Returns the disclosure of the name, and its digest (docs/reference/credentials.md)."""
+    disclosure = base64url(json.dumps([secrets.token_urlsafe(16), "name", name]).encode())
+    digest = base64url(hashlib.sha256(disclosure.encode()).digest())
+    story.submit(OFFICER, MANDATES, "identify", person=party, digests=[digest])
+    return disclosure, digest
+
+
+def make_card(story: Story, mandate: str) -> str:
+    """Returns the text of the card's QR code."""
+    story.step("Identify Noor and Jeroen, and make his mandate card")
+    child, child_digest = identify(story, NOOR, "Noor de Vries")
+    father, father_digest = identify(story, FATHER, "Jeroen de Vries")
+    secret = secrets.token_bytes(16)
+    story.submit(FATHER, MANDATES, "make_card", id=mandate, hash=hashlib.sha256(secret).hexdigest(),
+                 holder_digest=child_digest, agent_digest=father_digest)
+    return f"concordat-card:1:{base64url(secret)}~{child}~{father}~"
 
 
 def agree(story: Story, signer: str, holder: str, caregiver: str, label: str) -> str:
@@ -97,7 +126,8 @@ def set_up(story: Story) -> None:
     story.register(OFFICE, CITY, COURT, PAYER, OFFICER, CITY_OFFICER)
     set_up_office(story)
     story.register(MOTHER, FATHER, DAAN, ELS, LINDE)
-    attest_parents(story)
+    mandates = attest_parents(story)
+    story.facts["card"] = card = make_card(story, mandates[FATHER])
     story.step("Approve three agreements and claim their first month")
     at_home = agree(story, MOTHER, NOOR, ELS, "Na school")
     day_care = agree(story, MOTHER, NOOR, LINDE, "Zaterdagen")
@@ -112,6 +142,7 @@ def set_up(story: Story) -> None:
                         ("payer", PAYER)):
         story.invite(role, party)
     story.link("receptionist", "#/check/card", "social")
+    story.roles["receptionist"]["hint"] = f"pastes this card, as a hand scanner would: {card}"
     story.facts["months"] = [month(story, offset) for offset in (-2, -1, 0)]
 
 

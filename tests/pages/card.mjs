@@ -319,8 +319,20 @@ async function cancel(stage, mother, desk, card) {
   stage.ok("a cancelled card is not valid");
 }
 
+async function suppliedCard(stage) {
+  const { address, hint } = stage.story.roles.receptionist;
+  const desk = await stage.visit({ ...DUTCH, node: "social", at: new URL(address).hash });
+  await desk.enter("qr.typed", hint.split(" ").at(-1));
+  await desk.keyboard.press("Enter");
+  await expect(desk, "valid");
+  for (const name of ["Noor de Vries", "Jeroen de Vries"]) await desk.sees(name);
+  await desk.context().close();
+  stage.ok("the card that the demo prints is valid");
+}
+
 await play(
   async (stage) => {
+    await suppliedCard(stage);
     const officer = await stage.signIn(OFFICER, DUTCH);
     const mother = await stage.signIn(MOTHER, DUTCH);
     const desk = await stage.visit({ ...DUTCH, node: "social", at: "#/check" });
