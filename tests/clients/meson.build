@@ -28,14 +28,27 @@ foreach name : ['trust_chain', 'typescript_vectors', 'typescript_ledger']
   )
 endforeach
 
-# The wheel; whichever test comes first builds it.
+# From level 2, with a raise between two recoveries.
 test(
-  'python_vectors',
+  'trust_chain_raised',
   find_program('/usr/bin/python3', 'python3'),
-  args: [files('python_vectors.py'), meson.project_build_root()],
-  suite: 'vectors',
-  timeout: 0,
+  args: [files('trust_chain.py'), '--level', '2'],
+  suite: 'integration',
+  depends: [concordat, concordatd, concordat_gateway],
+  env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
+  timeout: 1200,
 )
+
+# The wheel; whichever test comes first builds it.
+foreach name : ['python_vectors', 'python_majorities']
+  test(
+    name,
+    find_program('/usr/bin/python3', 'python3'),
+    args: [files(name + '.py'), meson.project_build_root()],
+    suite: 'vectors',
+    timeout: 0,
+  )
+endforeach
 
 test(
   'library_reads',

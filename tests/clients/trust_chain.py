@@ -276,4 +276,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, clients="cli,python,node", level=2)
+    harness.main(main, clients="cli,python,node")

@@ -45,7 +45,7 @@ def main(bench, _args):
             [f"{tools}/tsc", "--strict", "--noEmit", "--target", "es2022", *lookup, "types.mts"],
             folder)
     vectors = os.path.join(harness.ROOT, "clients", "vectors")
-    for name in ("vectors", "answers"):
+    for name in ("vectors", "answers", "majorities"):
         run(name, ["node", f"{name}.mjs"], folder, VECTORS=vectors)
 
 

@@ -280,6 +280,21 @@ def payments(c):
           "it is deducted from the next invoice")
 
 
+def journals(c):
+    bank = play_bank.Bank(play_bank.iban("FR", 99))
+    days = ["2022-10-31", "2022-11-01", "2022-11-30", "2022-12-01"]
+    for day in days:
+        bank.receive(datetime.date.fromisoformat(day), 77777, "", c.party(1))
+    c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt")), "--people", c.list)
+    for month in "2022-10", "2022-11", "2022-12":
+        path = c.home / f"journal-{month}.csv"
+        c.bills(month, "--journal", path, "--lang", "en")
+        rows = list(csv.DictReader(path.read_text("utf-8-sig").splitlines()))
+        equal(sorted(row["Date"] for row in rows if row["Debit (EUR)"] == "777.77"),
+              [day for day in days if day.startswith(month)],
+              f"the journal of {month} has only that month's payments")
+
+
 def mistakes(c):
     text = c.list.read_text("utf-8")
     header, *rows = text.splitlines()
@@ -319,6 +334,7 @@ def main(bench, args):
     if args.data != "real":
         household(bench, monthly)
         mistakes(monthly)
+        journals(monthly)
         payments(quarterly)
     switch_to_operator(quarterly)
 

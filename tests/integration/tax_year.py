@@ -111,6 +111,10 @@ def summer(city, reference):
     [order] = city.work.glob("bank/*.xml")
     equal([debit.cents for debit in city.bank.take(str(order))], [99681, 48980, 7905],
           "one file debits what is due from those with a mandate")
+    [notice] = city.letters("tax-notice", "bill:TF-1002")
+    says(notice, "-996,81", "À payer 0,00")
+    check("RUM-1002" not in notice and notice.count("996,81") == 2,  # the tax, and its debit
+          "a notice does not ask again for what is being debited")
     city.go("06-04")
     day, account = datetime.date(YEAR, 5, 28), play_bank.iban("FR", 9)
     city.bank.receive(day, 10000, account, f"taxe {reference[:4].lower()} tf10 01 merci")

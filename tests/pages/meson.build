@@ -20,6 +20,7 @@ foreach name : [
   'policies',
   'sensors',
   'tax',
+  'unit',
 ]
   test(
     'pages_' + name,

@@ -59,7 +59,7 @@ QUICK = [
 FULL_ONLY = [
     "product_bug_*", "driver_without_*",      # planted bugs: they test the simulators
     "chaos_5", "community_5", "community_7",  # CI runs them with three nodes
-    "*_level1",                               # CI runs them at the default level
+    "*_level1", "trust_chain_raised",         # CI runs them at the default level
     "rolling_upgrade_0_2",                    # CI upgrades from the latest release
     "catchup", "years", "persons_cost",       # costs at size
     "bench_city",                             # the benchmark, at a tiny scale

@@ -332,3 +332,10 @@ test(
   args: clients_vectors,
   suite: 'vectors',
 )
+
+test(
+  'ballot_trustees',
+  find_program('python3'),
+  args: [files('ballot_trustees.py'), concordat],
+  suite: 'vectors',
+)

@@ -120,9 +120,10 @@ def pages(path):
     return [" ".join(page.split()) for page in text.split("\f")[:-1]]
 
 
-def qr_code(path):
+def qr_code(path, code=0):
     run("pdftoppm", "-gray", "-r", "150", "-singlefile", path, "page")
-    return run("zbarimg", "-q", "--nodbus", "--raw", "--oneshot", "-Sbinary", "page.pgm").stdout
+    return run("zbarimg", "-q", "--nodbus", "--raw", "--oneshot", "-Sbinary", "page.pgm",
+               code=code).stdout
 
 
 def values(number, path):
@@ -157,6 +158,14 @@ class Invoices(Documents):
         self.assertEqual(len(pages(file_of(2))), 1)
         self.assertEqual(qr_code(file_of(2)).split("\n"), [
             "BCD", "002", "1", "SCT", "", OFFICE["name"], IBAN, "EUR16.10", "", "", "bob G-2026-2"])
+
+    def test_qr_code_needs_a_bic_outside_the_eea(self):
+        swiss = OFFICE | dict(iban="CH9300762011623852957")
+        bill(INVOICES[1:2], "--pdf", "bic.pdf", people=[swiss | dict(bic="UBSWCHZH"), *PEOPLE[1:]])
+        self.assertEqual(qr_code("bic.pdf").split("\n")[4], "UBSWCHZH")
+        bill(INVOICES[1:2], "--pdf", "no-bic.pdf", people=[swiss, *PEOPLE[1:]])
+        self.has(pages("no-bic.pdf")[0], "Please transfer", "CH93 0076")
+        self.assertEqual(qr_code("no-bic.pdf", code=4), "")  # zbarimg found none
 
     def test_creditor_reference_has_its_own_field(self):
         for given, fields in [("RF18 5390 0754 7034", ["RF18539007547034"]),

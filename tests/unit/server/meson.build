@@ -20,6 +20,17 @@ foreach path : [
   )
 endforeach
 
+test(
+  'server_majority',
+  executable(
+    'server_majority_test',
+    'majority_test.c',
+    link_args: ['-Wl,--wrap=consensus_status,--wrap=heads_wake,--wrap=signatures_confirm'],
+    dependencies: [server_dep, cmocka_dep],
+  ),
+  suite: 'unit',
+)
+
 # Checkpoints of a real ledger.
 test(
   'server_checkpoint',

@@ -37,7 +37,7 @@ static int down(void **state)
 static struct plan governed(const char *action, struct bytes args, size_t signers)
 {
     return (struct plan){.actions = {{"ledger", action, NULL, args}},
-                         .signers = {KEY_GOVERN_VILLE, KEY_GOVERN_SOCIAL},
+                         .signers = {KEY_GOVERN_VILLE, KEY_GOVERN_SOCIAL, KEY_GOVERN_ENERGIE},
                          .signer_count = signers,
                          .on_behalf = "ledger.ville",
                          .id = 1};
@@ -238,6 +238,24 @@ static void a_recovery_needs_a_majority_of_valid_keys(void **state)
     json_decref(anchor.key_changes);
 }
 
+static void a_recovery_needs_three_of_four_institutions(void **state)
+{
+    struct world *w = *state;
+    struct trust_anchor anchor = {
+        .ledger_id = ledger_id(w->ledger), .epoch = 1, .key_changes = json_array()};
+    struct genesis *g = NULL;
+    struct errtext why;
+    buf_init_in(&anchor.charter, &w->arena, POLICY_BYTES_MAX);
+    assert_false(failed(genesis_decode(buf_bytes(&w->genesis), &w->arena, &g, &why)));
+    assert_false(failed(ledger_charter_founded(g, anchor.ledger_id, &anchor.charter, &why)));
+    buf_printf(&anchor.charter, "# authority water %064d\n", 0);
+    assert_true(err_is(recovery_link_follow(&anchor, g, document(w, 2, 2), &why), ERR_DENIED));
+    assert_non_null(strstr(why.text, "only 2 of 4"));
+    assert_false(failed(recovery_link_follow(&anchor, g, document(w, 2, 3), &why)));
+    assert_non_null(strstr(world_text(w, buf_bytes(&anchor.charter)), "group majority 3 "));
+    json_decref(anchor.key_changes);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -248,6 +266,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(old_revocations_are_sent_without_their_additions, up, down),
         cmocka_unit_test_setup_teardown(a_snapshot_cannot_restore_an_erased_trace, up, down),
         cmocka_unit_test_setup_teardown(a_recovery_needs_a_majority_of_valid_keys, up, down),
+        cmocka_unit_test_setup_teardown(a_recovery_needs_three_of_four_institutions, up, down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

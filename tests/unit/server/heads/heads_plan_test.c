@@ -221,6 +221,36 @@ static void test_complete_needs_institutions_of_the_same_root(void **state)
     assert_int_equal(heads_plan_ripe(&p), 0);
 }
 
+static void test_two_of_four_institutions_decide_nothing(void **state)
+{
+    static const struct heads_signer ROWS[] = {
+        {.id = 1, .institution = 0, .counts = true},
+        {.id = 2, .institution = 1, .counts = true},
+        {.id = 3, .institution = 2, .counts = true},
+        {.id = 4, .institution = 3, .counts = true},
+    };
+    struct heads_plan p;
+    (void)state;
+    begin(&p, 1);
+    heads_plan_signers(&p, ROWS, 4, 4);
+    heads_plan_reached(&p, 6, START);
+    sign(&p, 5, START);
+    hear(&p, 2, 5, 0, START);
+    judge(&p);
+    assert_int_equal(heads_plan_ripe(&p), 0);
+    hear(&p, 3, 5, 0, START);
+    judge(&p);
+    assert_int_equal(heads_plan_ripe(&p), 5);
+
+    hear(&p, 2, 6, 1, START);
+    hear(&p, 3, 6, 1, START);
+    judge(&p);
+    assert_int_equal(heads_plan_standing(&p), HEADS_DISPUTED);
+    hear(&p, 4, 6, 1, START);
+    judge(&p);
+    assert_int_equal(heads_plan_standing(&p), HEADS_ALONE);
+}
+
 static void test_alone(void **state)
 {
     struct heads_plan p;
@@ -437,6 +467,7 @@ int main(void)
         cmocka_unit_test(test_others_are_not_signed_for_while_the_leader_speaks),
         cmocka_unit_test(test_without_leader_they_take_turns),
         cmocka_unit_test(test_complete_needs_institutions_of_the_same_root),
+        cmocka_unit_test(test_two_of_four_institutions_decide_nothing),
         cmocka_unit_test(test_alone),
         cmocka_unit_test(test_complete_heads_speak_for_smaller_ones),
         cmocka_unit_test(test_contradicted_signs_unasked),

@@ -1,0 +1,57 @@
+// Claim periods, copied hours, budget forecasts and a community's calendar.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Amount } from "concordat";
+import { showScheme } from "pages/care/contracts";
+import { copyEntries, forecast, nextMonth, overlap, periodsOf } from "pages/care/months";
+import { addMonths, daysOf, ranges } from "pages/community/calendar";
+
+const JANUARY = { from: "2024-01-01", before: "2024-02-01" };
+const FEBRUARY = { from: "2024-02-01", before: "2024-03-01" };
+const periods = (...args) => periodsOf(...args).map(({ from, before }) => `${from} ${before}`);
+
+test("months follow each other across leap days and years", () => {
+  assert.deepEqual(["2024-01-31", "2024-12-31"].map(nextMonth), ["2024-02-01", "2025-01-01"]);
+  assert.equal(addMonths("2024-01", -1), "2023-12");
+  assert.deepEqual([daysOf("2023-02").length, daysOf("2024-02").length], [28, 29]);
+  assert.equal(overlap(JANUARY, FEBRUARY), false);
+  assert.equal(overlap(JANUARY, { ...FEBRUARY, from: "2024-01-31" }), true);
+});
+
+test("a month can be claimed once it is over", () => {
+  assert.deepEqual(periods([{ from: "2024-02-01" }], "2024-02-29"), []);
+  assert.deepEqual(periods([{ from: "2024-02-01" }], "2024-03-01"), ["2024-02-01 2024-03-01"]);
+});
+
+test("a new version of the agreement splits the month, and its end ends the list", () => {
+  const versions = [{ from: "2024-01-10" }, { from: "2024-02-15", until: "2024-02-29" }];
+  assert.deepEqual(periods(versions, "2024-06-01"), [
+    "2024-02-15 2024-03-01",
+    "2024-02-01 2024-02-15",
+    "2024-01-10 2024-02-01",
+  ]);
+});
+
+test("all of last year is still offered in spring", () => {
+  assert.equal(periods([{ from: "2020-01-01" }], "2025-04-30").at(-1), "2024-01-01 2024-02-01");
+});
+
+test("copied hours keep their weekday", () => {
+  const thursdays = ["04", "11", "18", "25"].map((day, minutes) => ({ day: `2024-01-${day}`, minutes }));
+  const copied = copyEntries(thursdays, JANUARY, FEBRUARY).map(({ day, minutes }) => `${day.slice(5)} ${minutes}`);
+  assert.deepEqual(copied, ["02-01 0", "02-08 1", "02-15 2", "02-22 3", "02-29 0"]);
+});
+
+test("a budget runs out on the first day that it cannot pay", () => {
+  showScheme({}, { families: [{ measure: "EUR" }] });
+  const budget = { before: "2025-01-01" };
+  const [paid, own] = [new Amount("310.00 EUR"), new Amount("0.00 EUR")];
+  const claims = [{ ...JANUARY, agreement: "a", status: "approved", taken: paid, paid, own }];
+  assert.deepEqual(forecast(budget, 10_000n, claims, [{ id: "a" }]), { runsOut: "2024-02-11" });
+  assert.deepEqual(forecast(budget, 10_000n, claims, [{ id: "a", until: "2024-02-10" }]), {});
+  assert.equal(forecast(budget, 10_000n, claims, [{ id: "b" }]), undefined);
+});
+
+test("consecutive days are joined", () => {
+  assert.equal(ranges([1, 2, 3, 7].map((day) => `2024-01-0${day}`)), "1–\u20603, 7");
+});
