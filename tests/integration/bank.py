@@ -284,8 +284,9 @@ def solar(bench: Any) -> None:
 def main(bench: Any, _args: object) -> None:
     bench.up(3)
     solar(bench)
-    check(bench.json("trial-balance", profile=bench.officer())["balanced"], "the books balance")
+    bench.auditor()
+    check(bench.trial_balance()["balanced"], "the books balance")
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False)
+    harness.main(main)

@@ -141,13 +141,14 @@ def tax(bench: Any, clock: Any) -> None:
 
 def main(bench: Any, _args: object) -> None:
     clock = Clock(bench.build, bench.folder)
-    bench.up(3)
+    bench.up(3, parties=SIGNERS)
     deploy(bench)
     for contract in (market, trigger, local, solar_bill, care):
         contract(bench)
     tax(bench, clock)
-    check(bench.json("trial-balance", profile=bench.officer())["balanced"], "the books balance")
+    bench.auditor()
+    check(bench.trial_balance()["balanced"], "the books balance")
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False)
+    harness.main(main)

@@ -51,7 +51,7 @@ def currency(bench):
 
 def main(bench, _args):
     clock = Clock(bench.build, bench.folder)
-    bench.up(3)
+    bench.up(3, parties=HOMES)
     currency(bench)
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "tax.rules"))
     office = register(bench, "tax.office", "council.dam")
@@ -110,4 +110,4 @@ def main(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False)
+    harness.main(main)

@@ -291,26 +291,14 @@ def letters(care):
                   "a node tells it in the same words, of the trace whose hash is recorded")
 
 
-def close_books(bench, number, value):
-    """Two of three institutions vote for it."""
-    keys = [f"{name}={bench.lab.path(name, 'keys', 'governance.key')}" for name in bench.nodes]
-    bench.run("propose", "action", "setting_change", "--arg", "name=closed_books", "--arg",
-              f"value={value}", "--key", keys[0])
-    bench.run("vote", str(number), "yes", "--key", keys[1])
-
-
 def own_reasons(bench):
     """With closed books a holder reads why her claims were refused or cut, and of nobody else."""
-    close_books(bench, 2, "true")
-    bench.wait_level()
     folder = os.path.join(bench.folder, "holder.h")
     said = bench.json("party", "profile", "holder.h", "--dir", folder)
     shutil.copy(os.path.join(bench.folder, "holder.h.key"), said["key"])
     out = bench.run("rows", CARE, "reason", "--json", profile=os.path.join(folder, "profile.json"))
     keys = [json.loads(line)["key"] for line in out.stdout.splitlines()]
     check(keys == [["AG-h/1/1", "R14"], ["AG-h/1/2", "R14"]], f"the holder reads her reasons: {keys}")
-    close_books(bench, 3, "false")
-    bench.wait_level()
 
 
 def deploy_timer(care):
@@ -385,14 +373,14 @@ def crowd_wakes(care, crowd, late):
 
 def main(bench, _args):
     """Claims through the command, on real nodes."""
-    bench.up(3)
+    bench.up(3, parties=("auditor", OFFICE, CITY, COURT, PAYER, *PEOPLE))
     care = Care(bench)
-    close_books(bench, 1, "false")
     register_parties(bench)
     deploy_timer(care)
     wake = wind_timer(care, 1)
     dated_by_a_row(care)
     deploy(care)
+    bench.auditor()
     prepare(care)
     approved_and_cut(care)
     ended_and_cured(care)
@@ -402,9 +390,9 @@ def main(bench, _args):
     own_reasons(bench)
     timer_while_down(care, wake)
     bench.wait_level()
-    totals = bench.json("trial-balance")["totals"]
+    totals = bench.trial_balance()["totals"]
     check(totals and all(t["sum"] == 0 for t in totals), "every family sums to zero")
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False)
+    harness.main(main)

@@ -252,6 +252,7 @@ def main(bench, args):
     slots = sum(1 for _ in read_wide(path))
     bench.up(args.nodes)
     bench.run("contract", "deploy", harness.contract_for(bench.folder))
+    bench.auditor(CONTRACT)
     admit_all(bench, bench.folder)
     report, seconds = run_import(bench, path, args.faults)
     print(f"imported in {seconds:.1f} s: {report}")
@@ -281,5 +282,5 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False, nodes=3, faults=False, data="generated", days=7,
+    harness.main(main, nodes=3, faults=False, data="generated", days=7,
                  dump="", same_as="")

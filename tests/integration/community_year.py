@@ -367,6 +367,7 @@ def main(bench: harness.Bench, args: argparse.Namespace) -> None:
     go(FIRST - ONE_DAY)
     bench.up(3)
     bench.run("contract", "deploy", harness.contract_for(bench.folder, zone=ZONE.key))
+    bench.auditor(CONTRACT, today=FIRST)
     year = Year(bench, days, meters)
     end = (days[-1].replace(day=28) + 4 * ONE_DAY).replace(day=20)
     for today in (FIRST + n * ONE_DAY for n in range((end - FIRST).days + 1)):
@@ -377,6 +378,7 @@ def main(bench: harness.Bench, args: argparse.Namespace) -> None:
                 method(*arguments)
             year.trial_balance(today)
             if today.day == 20:
+                bench.auditor(CONTRACT, today=today)  # a grant lasts less than the test
                 print(f"{today}: the bank holds {euros(year.bank.balance())}", flush=True)
     wallets = {who: bench.json("balance", f"{CONTRACT}/wallet[{who}]")["quanta"]
                for who in year.ibans}
@@ -390,4 +392,4 @@ def main(bench: harness.Bench, args: argparse.Namespace) -> None:
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False, year=False, data="generated")
+    harness.main(main, year=False, data="generated")

@@ -4,6 +4,7 @@ Each test is a program: harness.main(test) gives it a Lab and ends with 0, 1 or 
 """
 import argparse
 import contextlib
+import datetime
 import importlib.machinery
 import importlib.util
 import json
@@ -132,13 +133,15 @@ class Bench:
         self.expected = None  # words in a log that the test itself has caused
         self.level = lab_module.default_level(self.cli)  # at which ledgers are founded
         self.strict_reads = False
+        self.auditor_profile = None
 
-    def up(self, nodes=3, election_ms=1000, options=(), apart=True, **keys):
+    def up(self, nodes=3, election_ms=1000, options=(), apart=True, parties=(), **keys):
+        """parties: those that the test will register; the clients' certificates name them."""
         options = [*options, "--level", str(self.level), *(["--apart"] if apart else [])]
         if self.level > lab_module.default_level(self.cli):
             options.append("--draft")
         if self.strict_reads and self.level >= 3:
-            options.append("--strict-reads")
+            options += ["--strict-reads", *(f"--manager={party}" for party in parties)]
         command = [os.path.join(ROOT, "deploy", "lab"), "up", "--nodes", str(nodes), "--build",
                    self.build, "--dir", self.lab.folder, "--election-ms", str(election_ms), *options,
                    *[f"--set={key}={value}" for key, value in keys.items()]]
@@ -195,6 +198,40 @@ class Bench:
             json.dump(profile, f)
         return f.name
 
+    def auditor(self, *contracts, today=None):
+        """A profile that reads these contracts whole, by default all that are deployed. The
+        institutions vote for its grants. trial_balance() then uses it."""
+        if self.level < 3:
+            return self.officer()
+        if not self.auditor_profile:
+            self.auditor_profile = self.register_auditor()
+        until = (today or datetime.date.today()) + datetime.timedelta(days=300)
+        for contract in contracts or sorted({c["name"] for c in self.lines("contract", "list")}):
+            keys = [f"--key={name}={self.lab.path(name, 'keys', 'governance.key')}"
+                    for name in self.nodes]
+            proposal = self.json("propose", "action", "sight_grant", "--arg=party=auditor",
+                                 f"--arg=contract={contract}", "--arg=place=*",
+                                 f"--arg=until={until}", keys[0])["proposal"]
+            for key in keys[1:len(keys) // 2 + 1]:
+                self.run("vote", str(proposal["number"]), "yes", key)
+        return self.auditor_profile
+
+    def register_auditor(self):
+        home = self.nodes[0]
+        folder = self.lab.path(home, "auditor")
+        self.run("keygen", "client", "auditor", "--party", "auditor", "--dir", folder,
+                 "--institution-dir", self.lab.path(home, "keys"))
+        self.run("keygen", "party", "auditor", "--out", f"{folder}/party.key")
+        self.run("party", "add", "auditor", "--key", f"{folder}/party.key.pub", "--as",
+                 f"{home}.officer")
+        with open(self.lab.profile, encoding="utf-8") as f:
+            profile = json.load(f)
+        profile.update(cert=f"{folder}/client.crt", key=f"{folder}/client.key", parties={},
+                       governance={}, officers={})
+        with open(self.lab.path("auditor.json"), "w", encoding="utf-8") as f:
+            json.dump(profile, f)
+        return f.name
+
     def role(self, party):
         """The profile of one of the lab's parties: its own key and no other, with a plain client
         certificate of the institution that registered it."""
@@ -218,10 +255,13 @@ class Bench:
         return {"cert": f"{folder}/client.crt", "key": f"{folder}/client.key"}
 
     def trial_balance(self, *options, node=None):
-        """Of all accounts, so by an officer at the node of its institution: a client's trial balance
-        leaves out the families that it does not see whole."""
+        """Of all accounts, so by the auditor or by an officer at the node of its institution: a
+        client's trial balance leaves out the families that it does not see whole."""
         node = node or self.nodes[0]
-        return self.json("trial-balance", "--node", node, *options, profile=self.officer(node=node))
+        profile = self.auditor_profile or self.officer(node=node)
+        trial = self.json("trial-balance", "--node", node, *options, profile=profile)
+        assert not (self.auditor_profile and trial.get("sifted")), "the auditor lacks a grant"
+        return trial
 
     def json(self, *arguments, **options):
         return json.loads(self.run(*arguments, "--json", **options).stdout)

@@ -125,12 +125,11 @@ def height(bench):
 
 
 def state(bench, contract, tables, accounts):
-    """As an officer sees it: no party reads all of these."""
-    own, officer = ("--node", bench.nodes[0]), bench.officer()
-    found = {t: bench.lines("rows", contract, t, *own, profile=officer) for t in tables}
+    """As an auditor sees it: no party reads all of these."""
+    auditor = bench.auditor(contract)
+    found = {t: bench.lines("rows", contract, t, profile=auditor) for t in tables}
     for account in accounts:
-        found[account] = bench.json("balance", f"{contract}/{account}", *own,
-                                    profile=officer)["quanta"]
+        found[account] = bench.json("balance", f"{contract}/{account}", profile=auditor)["quanta"]
     return found
 
 
@@ -421,7 +420,8 @@ def shares(bench, files):
     path = files.write("shares.csv", first)
     _, said = load(bench, "test.shares", path, code=1)
     check("sight_grant" in said, "a grid operator that cannot read the meters is told the remedy")
-    books.agree(bench, 1, "sight_grant", party="enedis", contract="test.shares", place="*",
+    number = len(bench.lines("proposals", "--all")) + 1
+    books.agree(bench, number, "sight_grant", party="enedis", contract="test.shares", place="*",
                 until=str(datetime.date.today() + datetime.timedelta(days=30)))
     bench.wait_level()
     report, said = load(bench, "test.shares", path)
@@ -508,4 +508,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False)
+    harness.main(main)

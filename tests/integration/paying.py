@@ -64,18 +64,18 @@ def try_many(bench):
 
 
 def test(bench, _args):
-    bench.up(3)
-    officer = bench.officer()
+    bench.up(3, parties=(OFFICE, BOARD))
     register(bench, OFFICE, "ville")
     register(bench, BOARD, "social")
     deploy(bench)
+    auditor = bench.auditor(BONUS, MONEY)
     try_many(bench)
     bench.run("submit", MONEY, "admit", "--as", BOARD, "--arg", "who=ann")
 
     def enter(words, clauses, gone, wallet, what):
         code = 1 if any(clauses) else 0
         outcomes = bench.json("submit", *words, code=code)["outcomes"]
-        books = [bench.json("balance", place, profile=officer)["quanta"] for place in
+        books = [bench.json("balance", place, profile=auditor)["quanta"] for place in
                  (f"{BONUS}/gone", f"{MONEY}/wallet[ann]", f"{MONEY}/from_bonus")]
         check([o.get("clause", "") for o in outcomes] == clauses and
               books == [gone, wallet, -wallet], f"{what}: {books}")
@@ -102,4 +102,4 @@ def test(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(test, strict_reads=False)
+    harness.main(test)

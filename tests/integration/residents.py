@@ -63,15 +63,15 @@ def documents(register):
     register.submit(CITY, "register", type="permit", since=day, **real)
 
     def verify(document, code):
-        return register.submit("bob", "verify", "simulate", code=code, on_day=day, known=day,
+        """Submitted: strict reads refuse a dry run on other people's documents."""
+        return register.submit("bob", "verify", code=code, on_day=day, known=day,
                                issued_by=CITY, **document)
     check("OTHER ISSUER" in verify(forged, 1), "a resident's file is not the city's permit")
     check("accepted" in verify(real, 0), "the city's permit is valid under the same id")
     register.submit(CITY, "change", id="PERMIT-42", no=1, what="revoke", from_day=day,
                     reason="error")
     check("REVOKED" in verify(real, 1), "and the city revokes it by that id")
-    entry, = register.bench.lines("watch", "--action", "change", "--node", "ville",
-                                  profile=register.bench.officer())
+    entry, = register.bench.lines("watch", "--action", "change", profile=register.profile(CITY))
     changed, = (effect[4] for effect in entry["effects"] if effect[0] == "emit")
     check((changed["id"], changed["issuer"]) == ("PERMIT-42", CITY), "which the event names")
 
@@ -108,4 +108,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False)
+    harness.main(main)
