@@ -77,6 +77,7 @@ void session_warn_sifted(struct bytes place)
                    "this profile sees only some rows of '%.*s', so what is said of the ledger may "
                    "be wrong; use one of the party that signs readings, or of its institution. "
                    "If the table comes from another contract, that party needs a grant on the "
-                   "contract it imports into: `concordat propose action sight_grant`, place '*'",
+                   "contract it imports into (under strict reads, on the other one): "
+                   "`concordat propose action sight_grant`, place '*'",
                    (int)place.size, (const char *)place.data);
 }

@@ -420,8 +420,9 @@ def shares(bench, files):
     path = files.write("shares.csv", first)
     _, said = load(bench, "test.shares", path, code=1)
     check("sight_grant" in said, "a grid operator that cannot read the meters is told the remedy")
+    # Under strict reads, the grant is on the contract that owns the tables.
     number = len(bench.lines("proposals", "--all")) + 1
-    books.agree(bench, number, "sight_grant", party="enedis", contract="test.shares", place="*",
+    books.agree(bench, number, "sight_grant", party="enedis", contract="test.keys", place="*",
                 until=str(datetime.date.today() + datetime.timedelta(days=30)))
     bench.wait_level()
     report, said = load(bench, "test.shares", path)
