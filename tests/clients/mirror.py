@@ -92,6 +92,11 @@ class Copy:
             return self.select("next_position from concordat_mirror")[0][0] > position
         wait_for(reached, f"{self.name} at {position}", seconds=180)
 
+    def execute(self, statement):
+        with (contextlib.nullcontext(self.server) if self.server
+              else contextlib.closing(sqlite3.connect(self.target, isolation_level=None))) as db:
+            db.execute(statement)
+
     def select(self, query):
         def plain(value):
             if isinstance(value, str) and self.server:
@@ -163,6 +168,28 @@ def types(ledger, copies, draw):
     return len(sent)
 
 
+def whole_requests(ledger, copies):
+    """The database refuses the last record of a request that spans several replies."""
+    sent = send(ledger, [lend()] * 300)
+    for copy in copies:
+        copy.execute("alter table concordat_mirror drop column last_contact")  # as in release 0.3
+        copy.execute(f"insert into concordat_records (position) values ({sent[-1].position})")
+        copy.run(code=1)
+        copy.execute(f"delete from concordat_records where position = {sent[-1].position}")
+        query = f"count(*) from concordat_records where position >= {sent[0].position}"
+        check(copy.select(query) == [(0,)], f"{copy.name} holds no part of a request")
+        copy.run()
+        check(copy.select(query) == [(len(sent),)], "and then all of it")
+    return len(sent)
+
+
+def idle_contact(copies):
+    query = "last_contact, next_position from concordat_mirror"
+    for copy, [before] in [(copy, copy.select(query)) for copy in copies]:
+        wait_for(lambda: copy.select(query)[0][0] > before[0], "a later contact", seconds=180)
+        check(copy.select(query)[0][1] == before[1], f"{copy.name} records contact while idle")
+
+
 def undeclared_event(bench):
     """Another party's request for an event that does not exist must not stop a complete mirror."""
     from concordat import KeyFile, Ledger, request, wire
@@ -197,7 +224,8 @@ def crashes(bench, ledger, copies, draw, rounds):
             upgrade(bench)
         # The first node is the one that a new mirror reads from.
         victim = draw.choice(bench.nodes) if round_ % 2 else bench.nodes[0]
-        sent = send(ledger, [random_event(draw) for _ in range(400)])
+        sent = [outcome for _ in range(4)
+                for outcome in send(ledger, [random_event(draw) for _ in range(100)])]
         size += len(sent)
         with ThreadPoolExecutor() as pool:
             crashed = [pool.submit(crash, copy, draw.choice(sent).position, draw.random() / 50)
@@ -295,8 +323,10 @@ def main(bench, args):
         for copy in copies:
             stack.callback(copy.kill)
         undeclared_event(bench)
-        size = types(ledger, copies, draw) + crashes(bench, ledger, copies, draw, args.rounds)
+        size = types(ledger, copies, draw) + whole_requests(ledger, copies)
+        size += crashes(bench, ledger, copies, draw, args.rounds)
         compare(ledger, copies, size, "after the crashes")
+        idle_contact(copies)
         size += erasure(bench, ledger, copies) + takeover(ledger, copies)
         partial_view(bench, copies[0])
         recovery(bench, ledger, copies)

@@ -6,6 +6,7 @@
     Mirror(Ledger("profile.json"), "ledger.db", "transfer.roquefort").run()
 
 Each batch of records commits together with its position, so every record is applied exactly once.
+A batch ends between requests, so a query never sees a part of one.
 """
 from __future__ import annotations
 
@@ -13,14 +14,17 @@ import contextlib
 import os
 import secrets
 import threading
-from collections.abc import Iterable
+import time
+from collections.abc import Generator, Iterable, Iterator
 
+from .answers import Entry
 from .errors import Refused
 from .ledger import Ledger, names
 from .mirror_database import Database, MirrorError, connect
+from .mirror_tables import sortable_time
 from .mirror_writer import Writer, create_tables, drop_tables
 from .typecheck import typechecked
-from .values import check_flags
+from .values import NS_PER_S, check_flags
 from .watch import Reader, Watch
 from .wire import Message
 
@@ -29,6 +33,16 @@ __all__ = ["Mirror", "MirrorError"]
 FORMAT = 1
 REVISION = 3  # of a node's reads: from it on, a node says whether it has filtered a contract
 REBUILD = "rebuild the mirror with --rebuild (in Python: rebuild=True)"
+HEARTBEAT_S = 5.0  # between updates of last_contact while no records arrive
+
+
+def start_of_last_request(entries: list[Entry]) -> int:
+    """The index from which the entries belong to a request that may have further events."""
+    start = len(entries)
+    while (start > 0 and entries[start - 1].kind != "timer"
+           and entries[start - 1].request_hash == entries[-1].request_hash):
+        start -= 1
+    return start
 
 
 @typechecked
@@ -48,6 +62,7 @@ class Mirror:
         self._stopped = threading.Event()
         self._watch: Watch | None = None
         self._owner = secrets.token_hex(8)
+        self._writing = threading.RLock()  # the heartbeat shares the connection
 
     def run(self, *, follow: bool = False, rebuild: bool = False) -> int:
         """Copies what was committed before this call, and returns the next position.
@@ -65,14 +80,15 @@ class Mirror:
                 from_position=position, digest=digest, follow=follow)
             try:
                 if not self._stopped.is_set():
-                    self._copy(db, self._watch._reader)
+                    with self._heartbeat(db, self._watch._reader):
+                        position = self._copy(db, self._watch._reader)
             except Refused as error:
                 if error.reason != "RECORDS_REPLACED":
                     raise
                 self._set(db, state="replaced")
                 raise Refused(error.reason, "the ledger was recovered without records that the "
                               "mirror holds", REBUILD) from error
-            return self._watch.next_position
+            return position
 
     def stop(self) -> None:
         """Makes run() return after its current transaction; from any thread."""
@@ -84,6 +100,9 @@ class Mirror:
         db.execute("create table if not exists concordat_mirror (format bigint, ledger_id text, "
                    "contracts text, partial boolean, state text, next_position bigint, "
                    "digest text, owner text)")
+        columns = db.execute("select * from concordat_mirror limit 0").description
+        if all(column[0] != "last_contact" for column in columns):  # release 0.3 has none
+            db.execute("alter table concordat_mirror add column last_contact text")
         rows = db.execute(f"select next_position, digest, {', '.join(self._settings)} "
                           "from concordat_mirror").fetchall()
         if rebuild or not rows:
@@ -111,8 +130,9 @@ class Mirror:
     def _set(self, db: Database, **values: object) -> bool:
         """False: a mirror that started later owns the database."""
         changes = ", ".join(f"{name} = ?" for name in values)
-        return bool(db.execute(f"update concordat_mirror set {changes} where owner = ?",
-                               *values.values(), self._owner).rowcount)
+        with self._writing:
+            return bool(db.execute(f"update concordat_mirror set {changes} where owner = ?",
+                                   *values.values(), self._owner).rowcount)
 
     def _check_complete(self, db: Database, reply: Message) -> None:
         if reply.contracts_sifted and not self._partial:
@@ -122,23 +142,66 @@ class Mirror:
                 "name only contracts that it reads completely (--contract), obtain a grant, or "
                 "accept a partial mirror with --partial (in Python: partial=True)")
 
-    def _copy(self, db: Database, reader: Reader) -> None:
-        writer = Writer(db, self._ledger, reader.versions, self._contracts, self._partial)
-        fresh = reader.cursor.position == 0
+    @contextlib.contextmanager
+    def _heartbeat(self, db: Database, reader: Reader) -> Iterator[None]:
+        """An idle watch gets no replies, so this records the health checks of its connection."""
+        def beat() -> None:
+            while not ended.wait(HEARTBEAT_S):
+                if reader.link and reader.link.well_at:
+                    age_ns = int((time.monotonic() - reader.link.well_at) * NS_PER_S)
+                    contact = sortable_time(time.time_ns() - age_ns)
+                    with self._writing, contextlib.suppress(db.error):  # the next batch reports it
+                        db.execute("update concordat_mirror set last_contact = ? where owner = ? "
+                                   "and last_contact < ?", contact, self._owner, contact)
+
+        ended = threading.Event()
+        thread = threading.Thread(target=beat, name="concordat", daemon=True)
+        thread.start()
+        try:
+            yield
+        finally:
+            ended.set()
+            thread.join()
+
+    def _batches(self, db: Database,
+                 reader: Reader) -> Generator[tuple[list[Entry], int, bytes, str], None, None]:
+        """Whole requests, with the position, digest and state to store after them."""
+        held: list[Entry] = []
+        position, digest = reader.cursor.position, reader.cursor.digest
         with contextlib.closing(reader.replies(REVISION)) as replies:
             for reply in replies:
                 self._check_complete(db, reply)
-                state = "current" if reply.next_position >= reply.size else "loading"
-                with db.transaction():
+                held.extend(map(reader.entry, reply.entries))
+                reader.cursor.move(reply.next_position, reply.digest)
+                is_current = reply.next_position >= reply.size
+                count = len(held) if is_current else start_of_last_request(held)
+                whole, held = held[:count], held[count:]
+                if not held:
+                    position, digest = reply.next_position, reply.digest
+                elif whole:
+                    position, digest = whole[-1].position + 1, whole[-1].digest
+                yield whole, position, digest, "current" if is_current else "loading"
+        if held and not reader.stop.is_set():  # a watch that ends by itself ends with a block
+            yield held, reader.cursor.position, reader.cursor.digest, "loading"
+
+    def _copy(self, db: Database, reader: Reader) -> int:
+        """Returns the position that the database has reached."""
+        writer = Writer(db, self._ledger, reader.versions, self._contracts, self._partial)
+        position = reader.cursor.position
+        fresh = position == 0
+        with contextlib.closing(self._batches(db, reader)) as batches:
+            for entries, position, digest, state in batches:
+                with self._writing, db.transaction():
                     if fresh:  # not earlier: a refused rebuild must leave the old tables
                         self._create(db, writer)
-                    if not self._set(db, state=state, next_position=reply.next_position,
-                                     digest=reply.digest.hex()):
+                    if not self._set(db, state=state, next_position=position, digest=digest.hex(),
+                                     last_contact=sortable_time(time.time_ns())):
                         raise MirrorError("another mirror has taken over this database",
                                           "run one mirror per database")
-                    for entry in reply.entries:
-                        writer.write(reader.entry(entry))
-                reader.cursor.move(reply.next_position, reply.digest)
+                    for entry in entries:
+                        writer.write(entry)
                 if fresh or writer.has_erased:
-                    db.purge()
+                    with self._writing:
+                        db.purge()
                 fresh = writer.has_erased = False
+        return position

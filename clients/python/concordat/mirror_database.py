@@ -60,7 +60,7 @@ class SQLite(Database):
             with contextlib.suppress(FileExistsError):  # it will hold personal data
                 os.close(os.open(path, os.O_CREAT | os.O_EXCL | os.O_WRONLY, 0o600))
             self.connection = sqlite3.connect(os.path.abspath(path), timeout=LOCK_WAIT_S,
-                                              isolation_level=None)
+                                              isolation_level=None, check_same_thread=False)
             # A power loss may undo the last transactions, but together with their position.
             for setting in ("journal_mode = wal", "synchronous = normal", "secure_delete = on"):
                 self.execute(f"pragma {setting}").fetchall()

@@ -187,6 +187,7 @@ class Reader:
         self.cursor, self.end = cursor, end  # end: None for ever
         self.stop = threading.Event()
         self.call: Any = None
+        self.link: Link | None = None  # of that call
         self.heard = False
         self.start = cursor.position
         self.sifted: bool | None = None
@@ -240,7 +241,7 @@ class Reader:
         cursor, request, chunks = self.cursor, self.request, Chunks()
         request.from_position, request.digest = cursor.position, cursor.digest
         check_sight(link, request, deadline)
-        self.call = link.stream(WATCH, request, deadline)
+        self.call, self.link = link.stream(WATCH, request, deadline), link
         try:
             while not self.stop.is_set() and (reply := link.receive(self.call)) is not None:
                 check_revision(link.node, request, reply)
