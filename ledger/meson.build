@@ -3,7 +3,7 @@ ledger_lib = static_library(
   files(
     'apply/admit.c', 'apply/apply.c', 'apply/apply_stub.c', 'apply/decree.c', 'apply/explain.c',
     'apply/open.c', 'apply/read_observer.c', 'apply/rebuild.c', 'apply/simulate.c',
-    'apply/apply_timers.c', 'apply/voidblock.c',
+    'apply/apply_timers.c', 'apply/retry.c', 'apply/voidblock.c',
     'governance/govern.c', 'governance/govern_contracts.c', 'governance/govern_erase_list.c',
     'governance/govern_erase.c', 'governance/govern_grants.c',
     'governance/govern_institutions.c', 'governance/govern_names.c', 'governance/govern_nodes.c',

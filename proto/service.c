@@ -42,6 +42,7 @@ SHAPE_DEFINE(at, concordat__v1__at__descriptor);
 static const struct shape_field FIELDS_submit_request[] = {
     F_VALUE(submit_request, envelope),
     F_VALUE(submit_request, wait),
+    F_VALUE(submit_request, match_events),
 };
 SHAPE(submit_request, concordat__v1__submit_request__descriptor);
 

@@ -42,6 +42,7 @@ enum wait { WAIT_COMMITTED, WAIT_COSIGNED };
 struct submit_request {
     struct bytes envelope;
     enum wait wait; /* or a number that only a newer client knows */
+    bool match_events;
 };
 
 struct submit_reply {

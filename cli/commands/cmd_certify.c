@@ -205,8 +205,9 @@ static err record(struct certifying *c)
     struct submit_reply *reply = NULL;
     struct explain_reply *explained = NULL;
     struct bytes answer;
-    submit_request_encode(&(struct submit_request){c->certificate.request, WAIT_COSIGNED},
-                          &s->request);
+    const struct submit_request submit = {.envelope = c->certificate.request,
+                                          .wait = WAIT_COSIGNED};
+    submit_request_encode(&submit, &s->request);
     TRY(session_ask(s, METHOD_SUBMIT, &answer));
     TRY(submit_reply_decode(answer, &s->arena, &reply, &s->why));
     if (reply->outcome_count == 1 && !request_accepted(reply)) {

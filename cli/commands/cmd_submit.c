@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "base/hex.h"
 #include "cli/common/events.h"
@@ -19,8 +20,8 @@ static const struct option OPTIONS[] = {
     {"as", "PARTY", "signing party; the first one owns the request", true},
     EVENTS_OPTIONS,
     {"request-id", "HEX",
-     "idempotency key (16 bytes): repeating the command submits the same\n"
-     "request",
+     "idempotency key (16 bytes): repeating the command returns the first\n"
+     "result, even with another key",
      false},
     {"save", "FILE", "save the submitted request, for verifying its receipt", false},
     {"receipt", "FILE", "wait for a cosigned tree head and write the receipt to this file", false},
@@ -44,12 +45,14 @@ struct submitting {
 static err keep_receipt(struct session *s, struct bytes envelope, struct submit_reply *r)
 {
     const char *path = given_value(s->given, "receipt");
-    const struct submit_request q = {.envelope = envelope, .wait = WAIT_COSIGNED};
+    const struct submit_request q = {
+        .envelope = envelope, .wait = WAIT_COSIGNED, .match_events = true};
     struct submit_reply *cosigned = NULL;
     struct bytes answer;
     if (path == NULL || r->outcome_count == 0) {
         return err_ok();
     }
+    client_enforce_deadline(s->client);
     submit_request_encode(&q, &s->request);
     err e = session_ask(s, METHOD_SUBMIT, &answer);
     e = failed(e) ? e : submit_reply_decode(answer, &s->arena, &cosigned, &s->why);
@@ -61,20 +64,57 @@ static err keep_receipt(struct session *s, struct bytes envelope, struct submit_
                    "the request is recorded, but not cosigned yet, so %s was not written; fetch it "
                    "later with `concordat receipt get --position %llu`",
                    path, (unsigned long long)r->outcomes[0].position);
+    return proofs_remove_stale(path, &s->why);
+}
+
+/* Writes the file of --save, and returns what it held before. */
+static err save_request(struct session *s, struct bytes envelope, struct bytes *ret_previous)
+{
+    const char *path = given_value(s->given, "save");
+    struct stat file;
+    struct buf previous;
+    buf_init_in(&previous, &s->arena, ENVELOPE_BYTES_MAX);
+    if (stat(path, &file) != 0 || !S_ISREG(file.st_mode) ||
+        failed(keyfile_read_public(path, &previous, &s->why))) {
+        buf_clear(&previous);
+    }
+    *ret_previous = buf_bytes(&previous);
+    return proofs_write(path, envelope, &s->why);
+}
+
+static bool is_recorded_as(struct bytes envelope, const struct submit_reply *r)
+{
+    uint8_t hash[sizeof r->request_hash];
+    envelope_request_hash(envelope, hash);
+    return memcmp(hash, r->request_hash, sizeof hash) == 0;
+}
+
+/* A receipt verifies only against the recorded bytes, so a retry must not replace them. */
+static err restore_recorded(struct session *s, struct bytes previous, const struct submit_reply *r)
+{
+    const char *path = given_value(s->given, "save");
+    if (previous.size > 0 && is_recorded_as(previous, r)) {
+        return proofs_write(path, previous, &s->why);
+    }
+    (void)complain(EXIT_DONE,
+                   "warning: %s holds a retry that was signed again; verify the receipt with the "
+                   "request that was first submitted",
+                   path);
     return err_ok();
 }
 
 static err send_envelope(struct session *s, struct bytes envelope, const struct body *body,
                          int *code)
 {
-    struct submit_request q = {.envelope = envelope};
+    struct submit_request q = {.envelope = envelope, .match_events = true};
+    struct bytes previous = {0};
     const char *save = given_value(s->given, "save");
     struct submit_reply *r;
     struct bytes answer;
     char id[2 * REQUEST_ID_SIZE + 1];
     hex_encode(bytes_of(body->request_id, REQUEST_ID_SIZE), id);
     if (save != NULL) {
-        TRY(proofs_write(save, envelope, &s->why));
+        TRY(save_request(s, envelope, &previous));
     }
     submit_request_encode(&q, &s->request);
     err e = session_ask(s, METHOD_SUBMIT, &answer);
@@ -88,6 +128,9 @@ static err send_envelope(struct session *s, struct bytes envelope, const struct 
     }
     TRY(e);
     TRY(submit_reply_decode(answer, &s->arena, &r, &s->why));
+    if (save != NULL && !is_recorded_as(envelope, r)) {
+        TRY(restore_recorded(s, previous, r));
+    }
     TRY(keep_receipt(s, envelope, r));
     if (s->given->json) {
         json_t *j = show_reply_json(r);
@@ -242,7 +285,8 @@ const struct command SUBMIT = {
     "Submit events and print their outcomes\n\n"
     "Argument types come from the deployed contract. Exits with 1 if an event is\n"
     "rejected, and with 3 if the outcome is unknown. If only the cosignatures for\n"
-    "--receipt are missing, it prints the outcome and a warning.",
+    "--receipt are missing at the deadline, it prints the outcome and a warning, and\n"
+    "removes an earlier file of that name.",
     OPTIONS,
     "  concordat submit solar.roquefort admit --as pmo.roquefort --arg meter=c01\n"
     "  concordat submit solar.roquefort admit --as pmo.roquefort --arg meter=p01 \\\n"

@@ -3,8 +3,8 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
-
 
 static err io(const char *path, struct errtext *reterr)
 {
@@ -35,6 +35,19 @@ err proofs_write(const char *path, struct bytes content, struct errtext *reterr)
         err e = io(path, reterr);
         (void)unlink(beside);
         return e;
+    }
+    return err_ok();
+}
+
+err proofs_remove_stale(const char *path, struct errtext *reterr)
+{
+    struct stat file;
+    if (path == NULL || stat(path, &file) != 0 || !S_ISREG(file.st_mode)) {
+        return err_ok();
+    }
+    if (unlink(path) != 0) {
+        return err_fail(reterr, ERR_IO, "%s is left from an earlier run, and cannot be removed: %s",
+                        path, strerror(errno));
     }
     return err_ok();
 }

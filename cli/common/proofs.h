@@ -9,6 +9,10 @@
  * replaced at the end. IO. */
 err proofs_write(const char *path, struct bytes content, struct errtext *reterr) ERR_MUST_USE;
 
+/* Removes the output of an earlier run, if this run has nothing to replace it with. Leaves anything
+ * but a regular file, and accepts NULL. IO. */
+err proofs_remove_stale(const char *path, struct errtext *reterr) ERR_MUST_USE;
+
 /* Fetches the statement that q asks for (page_token is ignored) and writes it to the file; how many
  * institutions closed its end. What session_ask says; CONFLICT: run it again; LIMIT, IO. */
 err proofs_statement(struct session *s, const struct prove_statement_request *q, const char *path,

@@ -22,14 +22,14 @@ static const struct {
     enum concordat_kind kind;
     const char *remedy;
 } REFUSALS[] = {
-    {REASON_EXPIRED, CONCORDAT_EXPIRED, "it can never enter: prepare a new request"},
+    {REASON_EXPIRED, CONCORDAT_EXPIRED,
+     "it can never enter: prepare a new request with the same id"},
     {REASON_UNKNOWN_KEY, CONCORDAT_UNKNOWN_PARTY,
      "an institution registers the party with this key: `concordat party add`"},
     {REASON_KEY_REVOKED, CONCORDAT_REFUSED, "sign with a key in force: `concordat key add`"},
     {REASON_NOT_A_SIGNER, CONCORDAT_REFUSED,
      "each party that the request names signs with its own key: concordat_request_sign"},
-    {REASON_REQUEST_ID_REUSED, CONCORDAT_REUSED_ID,
-     "use a new request id for different content; concordat_outcome_of returns the first outcome"},
+    {REASON_REQUEST_ID_REUSED, CONCORDAT_REUSED_ID, REMEDY_REUSED_ID},
     {REASON_WRONG_LEDGER, CONCORDAT_REFUSED,
      "the profile's \"ledger_id\" must be the one that `concordat status` shows"},
     {REASON_TOO_LARGE, CONCORDAT_REFUSED, "put fewer events into one request"},

@@ -38,4 +38,8 @@ bool error_unless_text(struct concordat_error **error, const char *text, const c
 /* No member is set that only a later library knows. */
 bool error_unless_zero(struct concordat_error **error, const void *const reserved[], size_t size);
 
+#define REMEDY_REUSED_ID                                                                           \
+    "check the first request with concordat_outcome_of: a retry under a new request id would be "  \
+    "recorded twice"
+
 #endif

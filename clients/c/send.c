@@ -118,25 +118,27 @@ static struct submit_reply *settle(struct concordat_request *r, struct concordat
 static struct submit_reply *submit(struct concordat_request *r, struct concordat_error **error)
 {
     struct connection *c = &r->ledger->connection;
-    const struct submit_request q = {.envelope = buf_bytes(&r->wire)};
+    const struct submit_request q = {.envelope = buf_bytes(&r->wire), .match_events = true};
     struct submit_reply *reply = NULL;
     uint8_t hash[32];
     submit_request_encode(&q, &c->s.request);
-    if (failed(ask(c, METHOD_SUBMIT, &reply))) {
-        r->doubt |= c->setbacks.doubt || c->setbacks.end == CLIENT_ANSWERED;
-        if (c->setbacks.end != CLIENT_REFUSED) {
-            connection_fail(c, CONNECTION_SENDS, error);
-            return NULL;
-        }
-        if ((reply = settle(r, error)) == NULL) {
-            return NULL;
-        }
+    if (!failed(ask(c, METHOD_SUBMIT, &reply))) {
+        r->doubt = true;
+        return reply;
+    }
+    r->doubt |= c->setbacks.doubt || c->setbacks.end == CLIENT_ANSWERED;
+    if (c->setbacks.end != CLIENT_REFUSED) {
+        connection_fail(c, CONNECTION_SENDS, error);
+        return NULL;
+    }
+    if ((reply = settle(r, error)) == NULL) {
+        return NULL;
     }
     r->doubt = true;
     request_hash(r->envelope->body_bytes, hash);
     if (memcmp(hash, reply->request_hash, sizeof hash) != 0) {
         const struct error_facts facts = {.kind = CONCORDAT_REUSED_ID,
-                                          .remedy = "give other content another id",
+                                          .remedy = REMEDY_REUSED_ID,
                                           .reason = reason_name(REASON_REQUEST_ID_REUSED)};
         error_set(error, &facts, "this id was answered in block %llu for another request",
                   (unsigned long long)reply->height);

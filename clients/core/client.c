@@ -68,6 +68,7 @@ struct client {
     struct op ops[CLIENT_CALLS_MAX];
     size_t op_count;
     uint64_t deadline_ns, progress_ns, resent;
+    bool enforces_deadline;
     uint64_t silence_ns, busy, pumped_ns;
     struct changes changes;
     uint64_t trusted_ns; /* when certificates and keys were last read */
@@ -538,7 +539,7 @@ static uint64_t pump(struct client *c)
 {
     uint64_t now = loop_update_now(c->loop);
     uint64_t wait = 200 * NS_PER_MS;
-    if (c->silence_ns > 0) {
+    if (c->silence_ns > 0 || c->enforces_deadline) {
         watch_calls(c, now);
     }
     c->pumped_ns = now;
@@ -651,6 +652,11 @@ void client_set_silence(struct client *c, uint64_t silence_ns)
     require(c->silence_ns > 0);
     require(silence_ns > LIFE_ASK_NS);
     c->silence_ns = silence_ns;
+}
+
+void client_enforce_deadline(struct client *c)
+{
+    c->enforces_deadline = true;
 }
 
 void client_set_deadline(struct client *c, uint64_t deadline_ns)

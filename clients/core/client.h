@@ -128,6 +128,10 @@ void client_set_silence(struct client *c, uint64_t silence_ns);
 /* Changes deadline_ns; above 0. */
 void client_set_deadline(struct client *c, uint64_t deadline_ns);
 
+/* From now on the deadline also ends an attempt that is under way. For calls that a node holds
+ * until something happens. */
+void client_enforce_deadline(struct client *c);
+
 /* One unary call to its end; the answer is copied into the arena. TIMEOUT: no answer (the outcome
  * of a request is then not known). NOT_FOUND comes as DENIED, so that it exits as refused; INVALID:
  * BAD_REQUEST; DENIED: refused otherwise. */

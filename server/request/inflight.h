@@ -25,6 +25,7 @@ struct waiter {
     struct inflight *request;  /* NULL: held by deferred_refusals.c, later by receipts.c */
     void (*forget)(struct waiter *w); /* request NULL: its client is gone */
     bool cosigned;             /* the client wants the receipt */
+    bool match_events;         /* as in SubmitRequest */
     struct grpc_call_ref call; /* peer == 0 */
     uint64_t peer, token;      /* peer != 0: node id and its token */
 };

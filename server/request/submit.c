@@ -9,6 +9,7 @@
 #include "base/require.h"
 #include "base/utf8.h"
 #include "crypto/random.h"
+#include "ledger/apply/retry.h"
 #include "proto/block.h"
 #include "proto/envelope.h"
 #include "proto/service.h"
@@ -78,11 +79,21 @@ static void take_out(struct node *n, struct inflight *r)
     inflight_take(&n->inflight, r);
 }
 
+/* Events can be compared only once this node has applied the other request of the same id. Until
+ * then, a client that asks for the comparison is told to retry. */
+static struct refusal postpone_match(const struct waiter *w, const struct refusal *r)
+{
+    return w->match_events && r->reason == REASON_REQUEST_ID_REUSED
+               ? refusal_of(REASON_BUSY, "another request of this id is being recorded")
+               : *r;
+}
+
 void submit_refuse(struct node *n, struct inflight *r, const struct refusal *refusal)
 {
     take_out(n, r);
     for (struct waiter *w = r->waiters; w != NULL; w = w->next) {
-        submit_refuse_waiter(n, w, refusal);
+        const struct refusal no = postpone_match(w, refusal);
+        submit_refuse_waiter(n, w, &no);
     }
     inflight_free(r);
 }
@@ -315,6 +326,7 @@ static bool admit(struct node *n, struct bytes envelope, struct waiter w,
         return true;
     }
     if (r != NULL) {
+        *no = postpone_match(&w, no);
         return false;
     }
     if (a->end == LEDGER_ADMIT_REFUSED) {
@@ -335,6 +347,26 @@ static bool admit(struct node *n, struct bytes envelope, struct waiter w,
            !lies_refuse(n, governance, no) && take_on(n, a, envelope, w, no);
 }
 
+/* Replaces the refusal of a retry that was signed again with the recorded result. */
+static void match_retry(struct node *n, struct bytes envelope, struct arena *a,
+                        struct ledger_admission *admission)
+{
+    const enum reason reason = admission->refusal.reason;
+    struct errtext why = {""};
+    if (admission->end != LEDGER_ADMIT_REFUSED ||
+        (reason != REASON_REQUEST_ID_REUSED && reason != REASON_EXPIRED)) {
+        return;
+    }
+    const err e = ledger_match_retry(n->ledger, envelope, a, &admission->answer, &why);
+    if (!failed(e)) {
+        admission->end = LEDGER_ADMIT_ANSWERED;
+    } else if (!err_is(e, ERR_NOT_FOUND)) {
+        admission->refusal.reason = REASON_UNKNOWN_OUTCOME;
+        (void)snprintf(admission->refusal.text, sizeof admission->refusal.text,
+                       "cannot read the recorded request of this id: %.150s", why.text);
+    }
+}
+
 void submit_judge(struct node *n, struct bytes envelope, struct waiter w, bool whole)
 {
     struct arena a;
@@ -346,8 +378,8 @@ void submit_judge(struct node *n, struct bytes envelope, struct waiter w, bool w
         return;
     }
     if (n->progress.blocked && n->role != CONSENSUS_LEADER) {
-        no = refusal_of(REASON_NO_LEADER, "this node cannot %s; ask another one",
-                        n->progress.cause);
+        no =
+            refusal_of(REASON_NO_LEADER, "this node cannot %s; ask another one", n->progress.cause);
         submit_refuse_waiter(n, &w, &no);
         return;
     }
@@ -355,6 +387,9 @@ void submit_judge(struct node *n, struct bytes envelope, struct waiter w, bool w
     /* Expiry is judged by the ledger's own time: a copy that is committed already and not applied
      * here must not be told that it never can be. */
     ledger_admit(n->ledger, envelope, ledger_head(n->ledger).time_ns, &a, &admission);
+    if (w.match_events) {
+        match_retry(n, envelope, &a, &admission);
+    }
     if (!admit(n, envelope, w, &admission, &no) &&
         (whole || !doubts_about(no.reason) || !doubts_hold(n, envelope, w, &no))) {
         submit_refuse_waiter(n, &w, &no);
@@ -395,7 +430,8 @@ void submit_call(struct grpc_call *call, struct bytes message)
     } else {
         submit_judge(n, request->envelope,
                      (struct waiter){.call = grpc_call_ref_of(call),
-                                     .cosigned = request->wait == WAIT_COSIGNED},
+                                     .cosigned = request->wait == WAIT_COSIGNED,
+                                     .match_events = request->match_events},
                      false);
     }
     arena_done(&a);

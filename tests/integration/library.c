@@ -119,6 +119,8 @@ static void a_request_is_recorded_once(struct concordat_ledger *l)
     GOOD(done->outcomes[0]->position == done->position && same(done->outcomes[0]->action, "pay"));
     GOOD(sent(copy(l, r)) == SENT_DUPLICATE);
     GOOD(sent(payment(l, "creditor=mill", "amount=12.340 EUR", ID("first"))) == SENT_DUPLICATE);
+    const struct concordat_options other_bytes = {.id = "first", .not_after_ns = INT64_MAX};
+    GOOD(sent(payment(l, "creditor=mill", "amount=12.34 EUR", &other_bytes)) == SENT_DUPLICATE);
     FAILS(sent(payment(l, "creditor=mill", "amount=12.35 EUR", ID("first"))), CONCORDAT_REUSED_ID,
           "a new request id");
     GOOD(has(l, "mill", "12.34 EUR") && has(l, "nobody", "0.00 EUR"));

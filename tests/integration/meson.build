@@ -129,6 +129,7 @@ foreach name, call : {
   'recover_plan': [files('recover_plan.py'), []],
   'raised': [files('raised.py'), []],
   'reading': [files('reading.py'), []],
+  'retries': [files('retries.py'), []],
   'partial_views': [files('partial_views.py'), []],
   'partial_views_level_1': [files('partial_views.py'), ['--level', '1']],
   'real_community': [files('community.py'), ['--nodes', '3', '--data', 'real']],

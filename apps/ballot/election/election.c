@@ -303,7 +303,9 @@ static err transmit(struct election *e, const struct submission *what, struct ar
     buf_init_in(&wire, a, ELECTION_TEXT_MAX);
     TRY(sign(e, what, a, &wire));
     const enum wait wait = what->receipt != NULL ? WAIT_COSIGNED : WAIT_COMMITTED;
-    submit_request_encode(&(struct submit_request){buf_bytes(&wire), wait}, &e->s->request);
+    const struct submit_request q = {
+        .envelope = buf_bytes(&wire), .wait = wait, .match_events = true};
+    submit_request_encode(&q, &e->s->request);
     TRY(session_ask(e->s, METHOD_SUBMIT, &answer));
     TRY(submit_reply_decode(answer, a, &reply, e->why));
     if (reply->outcome_count != 1) {

@@ -276,6 +276,9 @@ err output_finish(struct document_output *o)
     if (access(next, F_OK) == 0) {
         complain(EXIT_DONE, "%s is left from an earlier run; do not print it again", next);
     }
+    if (o->count == 0 && o->paths.html != NULL && access(o->paths.html, F_OK) == 0) {
+        complain(EXIT_DONE, "%s is left from an earlier run; do not print it again", o->paths.html);
+    }
     if (html_fd >= 0) {
         o->html_fd = -1;
         document_html_end(&o->content);

@@ -225,7 +225,8 @@ static err submit(struct list_import *m, struct request *request, const struct s
     request_salt(signers->list[0].key, &request->body);
     buf_init_in(&wire, &s->arena, GRPC_MESSAGE_BYTES_MAX);
     request_sign(&request->body, signers, &wire);
-    submit_request_encode(&(struct submit_request){.envelope = buf_bytes(&wire)}, &s->request);
+    const struct submit_request q = {.envelope = buf_bytes(&wire), .match_events = true};
+    submit_request_encode(&q, &s->request);
     TRY(session_ask(s, METHOD_SUBMIT, &answer));
     TRY(submit_reply_decode(answer, &s->arena, &r, &s->why));
     for (size_t i = 0; i < r->outcome_count && i < request->body.event_count; i++) {

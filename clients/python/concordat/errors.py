@@ -112,10 +112,11 @@ class NoQuorum(OutcomeUnknown):
 REGISTER = "an officer registers a party's key with `concordat party add`"
 UPGRADE = "upgrade the nodes to the release of this library"
 REFUSALS: dict[str, tuple[type[Refused], str]] = {
-    "EXPIRED": (Expired, "it can never enter: prepare a new request with a later not_after"),
+    "EXPIRED": (Expired, "it can never enter: prepare a new request with the same id and a later "
+                         "not_after"),
     "UNKNOWN_KEY": (UnknownParty, REGISTER),
-    "REQUEST_ID_REUSED": (ReusedId, "ledger.outcome(id) tells what became of the first request; "
-                                    "a new one needs another id"),
+    "REQUEST_ID_REUSED": (ReusedId, "check the first request with ledger.outcome(id): a retry "
+                                    "under another id would be recorded twice"),
     "OTHERS_DATA": (OthersData, "use the profile of an institution or person whom it concerns, or "
                                 "have the institutions grant sight of it"),
     "NOT_FOUND": (NotFound, "check the name, id or position"),

@@ -50,8 +50,8 @@ class Event:
 class Options:
     """How a request is made.
 
-    id: 16 bytes, or the application's own text. The same id and content give the same request, in
-        any process and language, and it is recorded once. Default: a random one.
+    id: 16 bytes, or the application's own text. The same id and events are recorded once, from
+        any process and with any key of the party. Default: a random one.
     as_: whose request it is; default: the Ledger's.
     signers: who signs besides: names of parties in the profile, or signers.
     legal_date: the day whose rules apply; default: what the contract says.
@@ -136,7 +136,7 @@ class Request:
 
     @property
     def hash(self) -> Bytes:
-        """The request_hash of its records and receipts."""
+        """The request_hash of its records and receipts, unless it retries one with other bytes."""
         return self._hash
 
     @property
@@ -187,7 +187,8 @@ class Request:
         method = METHODS["Ledger/Submit"]
         earlier, self._in_doubt = self._in_doubt, True  # also if it is interrupted
         try:
-            return done_of(tries.ask(method, method.request(envelope=self._bytes)))
+            return done_of(tries.ask(method, method.request(envelope=self._bytes,
+                                                            match_events=True)))
         except Unavailable as error:
             text = f"it is not known what became of {self!r}: {error.text}"
             if tries.lacks_quorum():

@@ -91,11 +91,14 @@ export class NoQuorum extends OutcomeUnknown {}
 export const REGISTER = "have its institution register the key with `concordat party add`";
 
 const REFUSALS: Record<string, [typeof Refused, string]> = {
-  EXPIRED: [Expired, "make a new request with a later notAfter: this one can never enter"],
+  EXPIRED: [
+    Expired,
+    "make a new request with the same id and a later notAfter: this one can never enter",
+  ],
   UNKNOWN_KEY: [UnknownParty, REGISTER],
   REQUEST_ID_REUSED: [
     ReusedId,
-    "use another id for other content; ledger.outcome(id) tells what became of the first",
+    "check the first request with ledger.outcome(id): a retry under another id would be recorded twice",
   ],
   OTHERS_DATA: [
     OthersData,

@@ -116,10 +116,9 @@ export class Request {
     checkOptions(options, ["timeout", "receipt", "signal"]);
     const { caller, schemas } = abortable(this.#context, options);
     const attempts = new Attempts(caller, options.timeout ?? caller.seconds);
-    const fields = { envelope: this.bytes, wait: Wait.COMMITTED };
-    const reply = await caller
-      .call(Ledger.method.submit, fields, attempts)
-      .catch((error) => this.#settle(error, attempts));
+    const reply = await this.#submit(Wait.COMMITTED, attempts).catch((error) =>
+      this.#settle(error, attempts),
+    );
     this.#doubt = true;
     const done = doneOf(reply);
     for (const outcome of done.outcomes)
@@ -128,6 +127,18 @@ export class Request {
     const no = rejected(done);
     if (no !== undefined) throw no;
     return done;
+  }
+
+  async #submit(wait: Wait, attempts: Attempts): Promise<SubmitReply> {
+    const { caller } = attempts;
+    const fields = { envelope: this.bytes, wait };
+    try {
+      return await caller.call(Ledger.method.submit, { ...fields, matchEvents: true }, attempts);
+    } catch (error) {
+      // Older nodes ignore an unknown field, but older gateways refuse it.
+      if (!messageOf(error).includes("has no field `matchEvents`")) throw error;
+      return caller.call(Ledger.method.submit, fields, attempts);
+    }
   }
 
   get #name() {
@@ -140,9 +151,8 @@ export class Request {
    */
   async #receipt(attempts: Attempts): Promise<string | undefined> {
     const { caller } = attempts;
-    const fields = { envelope: this.bytes, wait: Wait.COSIGNED };
     try {
-      const { receipt } = await caller.call(Ledger.method.submit, fields, attempts);
+      const { receipt } = await this.#submit(Wait.COSIGNED, attempts);
       return receipt || (await caller.call(Ledger.method.getReceipt, this.#name, attempts)).receipt;
     } catch {
       return undefined;

@@ -50,6 +50,12 @@ test("a refusal after an unknown end is final only if it holds for every copy", 
   await assert.rejects(requestOf(denied, []).send(), { name: "OutcomeUnknown" });
 });
 
+test("a gateway of an earlier release gets the request without matchEvents", async () => {
+  const unknown = new Miss("SubmitRequest has no field `matchEvents`", { status: 3 });
+  const gateway = (_method, { matchEvents }) => (matchEvents ? unknown : DONE);
+  assert.equal((await requestOf(ledgerOf(gateway)).send()).position, 7n);
+});
+
 test("missing cosignatures do not make the outcome unknown", async () => {
   const node = (_method, { wait }) => (wait === Wait.COSIGNED ? "silence" : DONE);
   const done = await requestOf(ledgerOf(node)).send({ receipt: true, timeout: 1 });

@@ -21,6 +21,9 @@ test("an id is recorded once, and the command makes the same bytes", async () =>
   assert.equal((await ledger.outcome(request.id)).position, first.position);
   const again = await pay("once", "12.50 EUR", { id: "invoice 1" });
   assert.deepEqual([again.duplicate, again.position], [true, first.position]);
+  const otherBytes = { id: "invoice 1", notAfter: new Date("2200-01-01") };
+  const retried = await pay("once", "12.50 EUR", otherBytes);
+  assert.deepEqual([retried.duplicate, retried.position], [true, first.position]);
   const id = Buffer.from(request.id).toString("hex");
   const words = ["debtor=anna", "creditor=once", "amount=12.50 EUR"].flatMap((w) => ["--arg", w]);
   const more = ["--as", "anna", "--request-id", id, "--save", path("saved")];
