@@ -214,6 +214,36 @@ def mistakes(town):
             second.stop()
 
 
+def second_chances(town, running):
+    """Another bridge, with a shared subscription and at first a misspelt field."""
+    def start(*change):
+        bridge = town.bridge_with("shared", *change)
+        running.callback(bridge.stop)
+        bridge.start()
+        bridge.wait_log("subscribed")
+        return bridge
+
+    town.config = town.config.partition("webhooks:")[0].replace("town/+", "$share/bridges/town/+")
+    messages = town.messages("new", [1, 2, 3])
+    array = messages[0][0], b"[%s, %s]" % (messages[0][1], messages[1][1])
+    bridge = start("f_cnt", "fcnt")
+    town.broker.publish([array, (array[0], b"last")])
+    bridge.wait_log("field fcnt: missing", 2)
+    bridge.wait_log("not JSON")  # so the array has left the queue
+    bridge.stop(9)
+    bridge = start()
+    bridge.wait_log("not the gateway", 2)
+    town.bench.run("submit", CONTRACT, "install", "--as", CITY, "--arg=id=bike.new",
+                   f"--arg=gateway={GATEWAY}", "--arg=most=999", f"--arg=contractor={FIRM}")
+    town.broker.publish(messages[:1])
+    bridge.wait_log("accepted message")
+    harness.note("a rejected message is accepted when it is published again")
+    bridge.stop(9)
+    start().wait_log("submitting 2 messages again")
+    town.broker.publish(messages[::2])
+    town.recorded("new", 3)
+
+
 def main(bench, args):
     found(bench)
     with contextlib.ExitStack() as running:
@@ -239,6 +269,15 @@ def main(bench, args):
         values = [e.args["value"] for e in ledger.watch(CONTRACT, actions="count", follow=False)]
     check(len(values) == 8 * (len(PLACES) + 1) + 2, "duplicates leave no record")
     check(3 not in values, "small counts never reach the ledger")
+    with contextlib.ExitStack() as running:
+        running.callback(town.broker.stop)
+        town.broker.start()
+        second_chances(town, running)
+    with Ledger(town.folder / GATEWAY / "profile.json") as ledger:
+        ends = [(e.args["seq"], e.accepted) for e in ledger.watch(
+            CONTRACT, actions="count", follow=False) if e.args["id"] == "bike.new"]
+    check(ends == [(1, False), (2, False), (1, True), (2, True), (3, True)],
+          "failed messages are kept across restarts, and accepted once")
 
 
 if __name__ == "__main__":

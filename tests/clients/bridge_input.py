@@ -21,14 +21,17 @@ ARGS = parser.parse_args()
 sys.path.insert(0, python_package.wheel(ARGS.build))
 from concordat import BadArgument, ProfileError  # noqa: E402
 from concordat.bridge_config import read_config  # noqa: E402
-from concordat.bridge_mapping import Input, Source, to_arguments  # noqa: E402
-from concordat.bridge_queue import Queue  # noqa: E402
+from concordat.bridge_dead_letters import DeadLetters  # noqa: E402
+from concordat.bridge_mapping import Input, Source, split, to_arguments  # noqa: E402
+from concordat.bridge_queue import Queue, Queued  # noqa: E402
 from concordat.schema import AMOUNT, BOOL, INT, PARTY, TIMESTAMP, Schema  # noqa: E402
 from concordat.values import Time  # noqa: E402
 from concordat.wire import METHODS  # noqa: E402
 
 SAMPLE = Path(python_package.ROOT, "apps/sensors/demo/bridge.yaml").read_text()
 NOON, PARIS = Time.from_ns(1782907200 * 10**9), {"zone": ZoneInfo("Europe/Paris")}
+BY_NAME, BY_INDEX = (Input("#", "e", {"x": Source(field=path)}) for path in ("a", "0.a"))
+ARRAY = ' [{"a": 0.10, "b": "}{é"} ,\n{"a": {}}]'
 READ = [
     *((TIMESTAMP, {}, text, NOON) for text in (
         "1782907200", "1782907200000", '"1782907200"', "1.7829072e9", '"2026-07-01T12:00:00.000Z"',
@@ -39,6 +42,9 @@ READ = [
     (INT, {"zero_below": 5}, "-1", -1),
     *((INT, {"interval": 900}, text, 1981008) for text in ("1782907198", "1782907203")),
     (AMOUNT, {"unit": "Wh"}, "0.1", "0.1 Wh"), (PARTY, {"prefix": "s."}, '"A8F1"', "s.a8f1"),
+    *((AMOUNT, {"unit": "Wh", "decimals": 1}, text, f"{rounded} Wh") for text, rounded in (
+        ("20.700000762939453", "20.7"), ("0.25", "0.3"), ("-0.25", "-0.3"), ("-1e-9", "0.0"))),
+    (INT, {"decimals": 0}, "11.9999", 12),
     (BOOL, {}, '"false"', False),
 ]
 REFUSED = [
@@ -98,6 +104,8 @@ class Test(unittest.TestCase):
                 ("inputs", "input", "did you mean 'inputs'"),
                 ("t: heure", "seq: n", ":11: .*twice"),
                 ("annecy/+/", "annecy/#/", "filter"), ("level: 2", "level: 4", "no level 4"),
+                ("annecy/+/", "$share/+/", "GROUP/FILTER"),
+                ("annecy/+/", "$share/group/", "no level 2"),
                 ("mqtt://", "mqtt://u:p@", "without a user"), ("http:", "ftp:", "https://HOST"),
                 (":1883", ":1883\n  ca_file: ca", "need mqtts"),
                 ("  url", "\turl", ":4: .*spaces")):
@@ -113,9 +121,31 @@ class Test(unittest.TestCase):
         for _ in range(ARGS.rounds):
             with contextlib.suppress(ProfileError):
                 self.config(mutated(chance, SAMPLE))
+            with contextlib.suppress(BadArgument):
+                split(BY_NAME, mutated(chance, ARRAY))
             for kind, options, text, _ in READ + REFUSED:
                 with contextlib.suppress(BadArgument):
                     convert(kind, options, mutated(chance, text))
+
+    def test_arrays(self):
+        for encoding in "utf-8", "utf-8-sig", "utf-16":
+            self.assertEqual(split(BY_NAME, ARRAY.encode(encoding)),
+                             ['{"a": 0.10, "b": "}{é"}'.encode(), b'{"a": {}}'])
+        for input_, payload in (BY_INDEX, ARRAY.encode()), (BY_NAME, b"[]"), (BY_NAME, b"[{}, 1]"):
+            self.assertEqual(split(input_, payload), [payload])
+        self.assertRaisesRegex(BadArgument, "over 1000", split, BY_NAME, b"[{}%s]" % (b",{}" * 1000))
+
+    def test_dead_letters_are_bounded(self):
+        def kept():
+            return [message.topic for message in next(DeadLetters(str(self.folder)).batches())]
+        dead_letters = DeadLetters(str(self.folder), messages_max=3, bytes_max=100)
+        with self.assertLogs("concordat.bridge", "ERROR") as logged:
+            for topic in "abccd":
+                dead_letters.put(Queued(0, 0, topic, bytes(8)), "why")
+            self.assertEqual(kept(), ["b", "c", "d"])
+            dead_letters.put(Queued(0, 0, "e", bytes(88)), "why")
+            self.assertEqual(kept(), ["d", "e"])
+        self.assertEqual(len(logged.output), 3)
 
     def test_a_full_queue_refuses_and_recovers(self):
         queue = Queue(str(self.folder), bytes_max=150000)

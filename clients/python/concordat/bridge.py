@@ -1,6 +1,7 @@
 """`python3 -m concordat bridge`: MQTT messages become events, and emitted events webhooks.
 
     broker > Subscriber > Queue > Submitter > ledger > Sender > receiver
+                                      > DeadLetters, submitted again at the next start
 
 Each stage has a thread, and releases an item only once the next stage has it. The process can
 therefore be killed at any moment: request IDs and idempotency keys absorb what is repeated.
@@ -11,6 +12,7 @@ from collections.abc import Callable
 from queue import SimpleQueue
 
 from .bridge_config import Config
+from .bridge_dead_letters import DeadLetters
 from .bridge_mqtt import Subscriber
 from .bridge_queue import Queue
 from .bridge_retry import retry
@@ -54,5 +56,5 @@ class Bridge:
             self._start(sender.run, retry("ledger", Unavailable, sender.open))
         if self._submitter:
             retry("ledger", Unavailable, self._submitter.check)
-            self._start(self._submitter.run, queue)
+            self._start(self._submitter.run, queue, DeadLetters(self._config.state))
         raise self._failures.get()

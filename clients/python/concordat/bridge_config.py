@@ -173,7 +173,8 @@ def read_broker(section: Section) -> Broker:
 def read_source(args: Section, name: str) -> Source:
     if args.nodes[name].id == "scalar":
         return Source(field=args.text(name))
-    section = args.section(name, "field topic_level value prefix unit zone interval zero_below")
+    section = args.section(name,
+                           "field topic_level value prefix unit zone interval zero_below decimals")
     if len(section.nodes.keys() & {"field", "topic_level", "value"}) != 1:
         raise args.error(name, "exactly one of field, topic_level and value is expected")
     try:
@@ -184,17 +185,22 @@ def read_source(args: Section, name: str) -> Source:
                   topic_level=section.number("topic_level", 1, 100), zone=zone,
                   prefix=section.text("prefix", ""), unit=section.text("unit", ""),
                   interval=section.number("interval", 1, 10**9),
-                  zero_below=section.number("zero_below", 1, 10**9))
+                  zero_below=section.number("zero_below", 1, 10**9),
+                  decimals=section.number("decimals", 0, 18) if "decimals" in section.nodes
+                  else None)
 
 
 def read_input(section: Section) -> Input:
     args = section.section("args", None)
     topic = section.matching("topic", TOPIC_FILTER, "a filter such as city/+/counts")
-    sources = {name: read_source(args, name) for name in args.nodes}
-    for name, source in sources.items():
-        if source.topic_level > len(topic.split("/")) and not topic.endswith("#"):
-            raise args.error(name, f"{topic} has no level {source.topic_level}")
-    return Input(topic, section.text("event"), sources)
+    input_ = Input(topic, section.text("event"),
+                   {name: read_source(args, name) for name in args.nodes})
+    if input_.filter.split("/")[0] == "$share":
+        raise section.error("topic", f"$share/GROUP/FILTER is expected, not {shown(topic)}")
+    for name, source in input_.args.items():
+        if source.topic_level > len(input_.filter.split("/")) and not topic.endswith("#"):
+            raise args.error(name, f"{input_.filter} has no level {source.topic_level}")
+    return input_
 
 
 def read_webhook(section: Section, profile: str) -> Webhook:

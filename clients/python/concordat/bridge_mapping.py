@@ -5,7 +5,7 @@ import json
 import re
 from dataclasses import dataclass
 from datetime import datetime, tzinfo
-from decimal import Decimal
+from decimal import ROUND_HALF_UP, Context, Decimal
 from typing import Any
 
 from .errors import BadArgument
@@ -14,6 +14,9 @@ from .schema import AMOUNT, BOOL, INT, PARTY, STRING, TIMESTAMP, Schema, nearest
 from .values import NS_PER_S, Time, parse_time_ns, shown, to_time_ns
 
 PAYLOAD_BYTES_MAX = 64 << 10
+ITEMS_MAX = 1000  # of an array of readings
+SHARED_PREFIX = re.compile(r"^\$share/[^/+#]+/(?=.)")  # MQTT 5.0, 4.8.2
+ROUNDING = Context(prec=50, rounding=ROUND_HALF_UP)
 NUMBER = re.compile(r"-?[0-9]{1,19}(\.[0-9]{1,30})?")
 TIME = re.compile(r"(.{10})[Tt ]([0-9:.]{8,18}) ?(?:([Zz]|UTC)|([+-][0-9]{2}):?([0-9]{2})?)?")
 # Between the years 2001 and 2286, the number of digits determines the unit of a Unix time.
@@ -23,7 +26,7 @@ FIX = "correct the sender or the input's args"
 
 @dataclass(frozen=True)
 class Source:
-    """Where one argument comes from. Empty and zero mean not set."""
+    """Where one argument comes from. The defaults mean not set."""
 
     field: str = ""
     topic_level: int = 0
@@ -33,6 +36,7 @@ class Source:
     zone: tzinfo | None = None
     interval: int = 0
     zero_below: int = 0
+    decimals: int | None = None
 
 
 @dataclass(frozen=True)
@@ -40,6 +44,11 @@ class Input:
     topic: str
     event: str
     args: dict[str, Source]
+
+    @property
+    def filter(self) -> str:
+        """Messages of a shared subscription arrive without its prefix."""
+        return SHARED_PREFIX.sub("", self.topic)
 
 
 def check_input(input_: Input, schema: Schema) -> None:
@@ -52,9 +61,10 @@ def check_input(input_: Input, schema: Schema) -> None:
         kind = declared[name].type.kind
         applies = {"prefix": kind in (PARTY, STRING), "unit": kind == AMOUNT,
                    "zone": kind == TIMESTAMP or source.interval > 0, "interval": kind == INT,
-                   "zero_below": kind == INT}
+                   "zero_below": kind == INT,
+                   "decimals": kind == AMOUNT or (kind == INT and not source.decimals)}
         for option, allowed in applies.items():
-            if getattr(source, option) and not allowed:
+            if getattr(source, option) != getattr(Source, option) and not allowed:
                 raise schema.bad(path, f"{option} does not apply to this argument's type")
     for name, arg in declared.items():
         if not arg.optional and name not in input_.args:
@@ -68,6 +78,24 @@ def parse(payload: bytes) -> Any:
         return json.loads(payload, parse_float=Decimal, object_pairs_hook=unique)
     except (ValueError, ArithmeticError, RecursionError) as error:
         raise BadArgument("", f"not JSON: {shown(str(error))}", "correct the sender") from None
+
+
+def split(input_: Input, payload: bytes) -> list[bytes]:
+    """The objects of an array, each as it was written, unless the input addresses them by index."""
+    steps = [source.field.partition(".")[0] for source in input_.args.values() if source.field]
+    items = parse(payload)
+    if (not isinstance(items, list) or {type(item) for item in items} != {dict}
+            or not steps or any(step.isdecimal() for step in steps)):
+        return [payload]
+    if len(items) > ITEMS_MAX:
+        raise BadArgument("", f"an array of over {ITEMS_MAX} objects", "send smaller messages")
+    text = payload.decode(json.detect_encoding(payload), "surrogatepass")
+    decoder, parts, end = json.JSONDecoder(), [], 0
+    for _ in items:
+        start = text.index("{", end)
+        _, end = decoder.raw_decode(text, start)
+        parts.append(text[start:end].encode(errors="surrogatepass"))
+    return parts
 
 
 def look_up(value: Any, path: str) -> Any:
@@ -121,6 +149,8 @@ def convert(value: object, source: Source, kind: int, path: str) -> object:
         step = source.interval * NS_PER_S
         return (to_time(value, source.zone, path).ns + step // 2) // step
     number = to_number(value)
+    if number is not None and source.decimals is not None:
+        number = ROUNDING.plus(ROUNDING.quantize(number, Decimal(10) ** -source.decimals))
     if kind == INT and number is not None:
         if number != int(number):
             raise BadArgument(path, f"{number:.30} is not a whole number", FIX)
