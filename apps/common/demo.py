@@ -152,7 +152,7 @@ class Story:
         source = self.write(source.name, text)
         rendered = self.folder / f"{source.stem}.rules"
         self.run("contract", "new", ROOT / "contracts" / f"{template}.rules",
-                 "--settings", source, "--out", rendered)
+                 "--settings", source, "--out", rendered, "--strict")
         self.run("contract", "deploy", rendered)
         return rendered
 

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/limits.h"
+#include "cli/common/policy_file.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/governance/provenance_show.h"
@@ -16,6 +17,7 @@ static const struct option OPTIONS[] = {
     {"settings", "FILE", "your settings, in YAML", false},
     {"out", "FILE", "write NAME.rules, and the read policy NAME.access beside it", false},
     {"force", NULL, "overwrite these files", false},
+    STRICT_OPTION,
     {"replaces", "FILE", "render the version after this one, keeping its past values", false},
     {"effective", "DATE", "first day of the new version; default: from the settings", false},
     {"offline", NULL, "do not fetch measures and feature level from the profile's ledger", false},
@@ -60,11 +62,12 @@ static void report(const struct given *g, struct template_input *in,
     json_t *warnings = template_report_warnings(in, built);
     const char *example = template_example_text(in, built);
     if (g->json) {
-        show_json_line(json_pack("{s:s,s:I,s:o,s:o?,s:O,s:o}", "contract",
+        show_json_line(json_pack("{s:s,s:I,s:o,s:o?,s:O,s:o,s:o}", "contract",
                                  built->output.source.name, "version", version, "file",
                                  show_text(bytes_text(path)), "policy_file",
                                  policy_path == NULL ? NULL : show_text(bytes_text(policy_path)),
-                                 "warnings", warnings, "example", show_text(bytes_text(example))));
+                                 "warnings", warnings, "example", show_text(bytes_text(example)),
+                                 "violations", provenance_violations_json(built->violations)));
     } else {
         printf("%s\nWrote %s version %lld to %s%s%s\nNext: concordat propose contract %s\n",
                example, built->output.source.name, (long long)version, path,
@@ -85,6 +88,9 @@ static err write_files(const struct given *g, struct template_input *in,
             arena_printf(&in->arena, "%.*s.access", (int)(strrchr(path, '.') - path), path);
         TRY(check_overwrite(g, policy_path, source->policy, &in->arena, reterr));
         TRY(keyfile_write_public(policy_path, source->policy, reterr));
+    } else if (policy_file_beside(path, &in->arena) != NULL) {
+        complain(EXIT_DONE, "warning: %s is not from this template, but will be proposed with %s",
+                 policy_file_beside(path, &in->arena), path);
     }
     TRY(keyfile_write_public(path, source->text, reterr));
     report(g, in, built, policy_path);
@@ -99,6 +105,7 @@ static err render(const struct given *g, struct template_input *in, struct errte
         TRY(template_file_read(given_value(g, "replaces"), &in->arena, &previous, reterr));
     }
     err e = template_build(&in->from, &in->settings, previous, &in->env, &built, reterr);
+    e = failed(e) ? e : template_check_strict(g, &in->from, &built, reterr);
     e = failed(e) ? err_wrapf(reterr, e, "%s",
                               given_value(g, given_has(g, "settings") ? "settings" : "replaces"))
                   : write_files(g, in, &built, reterr);
@@ -152,7 +159,7 @@ const struct command CONTRACT_NEW = {
     "nothing.",
     OPTIONS,
     "  concordat contract new solar --print-settings > hill.yaml\n"
-    "  concordat contract new solar --settings hill.yaml --out hill.rules\n"
+    "  concordat contract new solar --settings hill.yaml --out hill.rules --strict\n"
     "  concordat contract new solar --settings hill.yaml --replaces hill.rules \\\n"
     "      --effective $(date -d '+2 months' +%Y-%m-01) --out hill-2.rules\n",
     run};

@@ -172,6 +172,7 @@ static const struct option UPGRADES_OPTIONS[] = {
     {"settings", "FILE", "settings to change from that day; with a name, in that contract only",
      false},
     {"contract", "NAME", "upgrade only this contract", true},
+    STRICT_OPTION,
     {"replace-policy", NULL, "also replace read policies that are not the template's", false},
     {"dry-run", NULL, "list what would be proposed; needs no key", false},
     {"closes", "DATE", "end of voting; default: in two weeks", false},

@@ -18,6 +18,16 @@ json_t *provenance_settings_json(const struct template_settings *settings, struc
     return list;
 }
 
+json_t *provenance_violations_json(const struct violation *first)
+{
+    json_t *list = json_array();
+    for (const struct violation *v = first; v != NULL; v = v->next) {
+        json_array_append_new(list, json_pack("{s:s,s:s,s:s}", "key", v->key, "value", v->value,
+                                              "condition", v->condition));
+    }
+    return list;
+}
+
 json_t *provenance_json(struct bytes contract, struct bytes policy)
 {
     struct arena a;
@@ -33,6 +43,7 @@ json_t *provenance_json(struct bytes contract, struct bytes policy)
                       (json_int_t)p.template_version, "template_hash", p.template_hash, "settings",
                       provenance_settings_json(&p.rendered.settings, &a), "merged_signers",
                       p.rendered.merged_signers, "policy", policy.size == 0 ? "none" : origin));
+        json_object_set_new(j, "violations", provenance_violations_json(p.violations));
     }
     arena_done(&a);
     return j;
@@ -53,6 +64,12 @@ static void print_verified(const json_t *p, const struct reader *r)
     for (size_t i = 0; i < json_array_size(settings); i++) {
         const json_t *s = json_array_get(settings, i);
         printf("  %s: %s\n", text_of(s, "key"), text_of(s, "value"));
+    }
+    const json_t *violations = json_object_get(p, "violations");
+    for (size_t i = 0; i < json_array_size(violations); i++) {
+        const json_t *v = json_array_get(violations, i);
+        printf("%s\n", TOLD(r, WORD_TEMPLATE_VIOLATION, text_of(v, "key"), text_of(v, "value"),
+                            text_of(v, "condition")));
     }
     if (text_of(p, "merged_signers")[0] != '\0') {
         printf("%s\n", TOLD(r, WORD_TEMPLATE_SIGNERS, text_of(p, "merged_signers")));

@@ -16,4 +16,8 @@ bool provenance_print(const json_t *provenance, const struct reader *r);
 /* A new array of {"key", "value"}, with "comment" where there is one. */
 json_t *provenance_settings_json(const struct template_settings *settings, struct arena *a);
 
+/* [{"key", "value", "condition"}] */
+struct violation;
+json_t *provenance_violations_json(const struct violation *first);
+
 #endif

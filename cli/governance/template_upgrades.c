@@ -121,13 +121,25 @@ static void schedule(struct planner *p, const struct template_source *next,
     u->args = buf_bytes(&args);
 }
 
+static void warn_of_values(const struct planner *p, const struct template_build *built)
+{
+    const char *contract = built->output.source.name;
+    const char *fault = template_example_fault(&p->from, built);
+    for (const struct violation *v = built->violations; v != NULL; v = v->next) {
+        complain(EXIT_DONE, "warning: %s: %s", contract, violation_text(v, p->from.arena));
+    }
+    if (fault != NULL) {
+        complain(EXIT_DONE, "warning: %s: %s", contract, fault);
+    }
+}
+
 static void plan_upgrade(struct planner *p, const struct get_contract_reply *deployed,
                          const struct template_header *header, struct template_upgrade *u)
 {
     struct template_build built;
     struct errtext why;
-    const err e =
-        template_build(&p->from, &p->in->settings, deployed->text, &p->in->env, &built, &why);
+    err e = template_build(&p->from, &p->in->settings, deployed->text, &p->in->env, &built, &why);
+    e = failed(e) ? e : template_check_strict(p->session->given, &p->from, &built, &why);
     const unsigned long long version = deployed->contract.version;
     u->state = UPGRADE_FAILED;
     if (built.unchanged) {
@@ -141,6 +153,7 @@ static void plan_upgrade(struct planner *p, const struct get_contract_reply *dep
                     "`contract new --replaces` and `propose contract --policy`";
     } else {
         u->detail = arena_printf(&p->in->arena, "version %llu", version + 1);
+        warn_of_values(p, &built);
         schedule(p, &built.output.source, u);
     }
     template_close(&built.compiled);

@@ -1,6 +1,7 @@
 #include "cli/governance/templates.h"
 
 #include <ctype.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/limits.h"
@@ -39,6 +40,23 @@ static const char *name_of(const char *path, struct arena *a)
     return name;
 }
 
+/* Reads NAME.conditions, if it is beside NAME.rules. */
+static err read_conditions(const char *template_path, struct arena *a, struct bytes *ret,
+                           struct errtext *reterr)
+{
+    const char *dot = strrchr(template_path, '.');
+    if (dot == NULL || strcmp(dot, ".rules") != 0) {
+        return err_ok();
+    }
+    const char *path =
+        arena_printf(a, "%.*s.conditions", (int)(dot - template_path), template_path);
+    struct stat file;
+    if (stat(path, &file) != 0 || file.st_size == 0) {
+        return err_ok();
+    }
+    return policy_file_read(path, a, ret, reterr); /* it normalizes what editors add */
+}
+
 static err find_source(const char *name, struct arena *a, struct template_source *ret,
                        struct errtext *reterr)
 {
@@ -60,6 +78,7 @@ static err find_source(const char *name, struct arena *a, struct template_source
     delivered = template_by_hash(template_hash(text, a));
     *ret = delivered != NULL ? *delivered
                              : (struct template_source){.name = name_of(name, a), .text = text};
+    TRY(read_conditions(name, a, &ret->conditions, reterr));
     const char *policy = policy_file_beside(name, a);
     return policy == NULL ? err_ok() : policy_file_read(policy, a, &ret->policy, reterr);
 }
@@ -120,12 +139,35 @@ void template_input_close(struct template_input *in)
     arena_done(&in->arena);
 }
 
+const char *template_example_fault(const struct contract_template *from,
+                                   const struct template_build *built)
+{
+    struct buf unused;
+    buf_init_in(&unused, from->arena, CONTRACT_BYTES_MAX);
+    return template_example(from, built, &unused);
+}
+
+err template_check_strict(const struct given *g, const struct contract_template *from,
+                          const struct template_build *built, struct errtext *reterr)
+{
+    if (!given_has(g, "strict")) {
+        return err_ok();
+    }
+    const char *problem = built->violations != NULL ? violation_text(built->violations, from->arena)
+                                                    : template_example_fault(from, built);
+    return problem == NULL ? err_ok() : err_fail(reterr, ERR_INVALID, "%s", problem);
+}
+
 json_t *template_report_warnings(struct template_input *in, const struct template_build *built)
 {
     json_t *warnings = json_array();
     struct buf text;
     buf_init_in(&text, &in->arena, CONTRACT_BYTES_MAX);
     template_warnings(&in->from, built, &text);
+    const char *fault = template_example_fault(&in->from, built);
+    if (fault != NULL) {
+        buf_printf(&text, "%s\n", fault);
+    }
     if (built->output.source.policy.size > 0 && in->env.level < LEVEL_3) {
         buf_put_text(&text, "the read policy will be left out: it needs feature level 3\n");
     }
@@ -141,7 +183,7 @@ const char *template_example_text(struct template_input *in, const struct templa
 {
     struct buf text;
     buf_init_in(&text, &in->arena, CONTRACT_BYTES_MAX);
-    template_example(&in->from, built, &text);
+    (void)template_example(&in->from, built, &text);
     char *example = arena_text(&in->arena, buf_bytes(&text));
     example[utf8_make_plain(example, text.size)] = '\0';
     return example;

@@ -7,6 +7,11 @@
 #include "cli/common/session.h"
 #include "formats/template/build.h"
 
+/* For option tables. */
+#define STRICT_OPTION                                                                              \
+    {"strict", NULL, "fail if a term violates the template's conditions or its example faults",    \
+     false}
+
 struct template_input {
     struct arena arena;
     struct rules_registry *registry, *default_registry;
@@ -31,6 +36,14 @@ void template_input_close(struct template_input *in);
 /* Reads a file that is not empty and no larger than a contract. */
 err template_file_read(const char *path, struct arena *a, struct bytes *ret,
                        struct errtext *reterr) ERR_MUST_USE;
+
+/* A warning if the worked example faults, otherwise NULL. */
+const char *template_example_fault(const struct contract_template *from,
+                                   const struct template_build *built);
+
+/* With --strict: INVALID for the first violated condition, or a fault of the worked example. */
+err template_check_strict(const struct given *g, const struct contract_template *from,
+                          const struct template_build *built, struct errtext *reterr) ERR_MUST_USE;
 
 /* Prints the warnings about a rendered contract, and returns them as a new array. */
 json_t *template_report_warnings(struct template_input *in, const struct template_build *built);

@@ -139,6 +139,7 @@ err template_build(const struct contract_template *t, const struct template_sett
     }
     TRY_GOTO(e, done, template_open(&ret->output.source, env, t->arena, &ret->compiled, reterr));
     TRY_GOTO(e, done, template_test(&ret->compiled, reterr));
+    TRY_GOTO(e, done, template_violations(t, &ret->output, &ret->violations, reterr));
     if (old.program != NULL) {
         e = rules_successor_check(old.program, ret->compiled.program, reterr);
     }

@@ -2,11 +2,12 @@
 #ifndef FORMATS_TEMPLATE_BUILD_H
 #define FORMATS_TEMPLATE_BUILD_H
 
-#include "formats/template/render.h"
+#include "formats/template/conditions.h"
 
 struct template_build {
     struct template_output output;
     struct contract_template compiled; /* close it, even after a failure */
+    struct violation *violations;      /* they do not fail the build */
     bool unchanged; /* same template and values as before; also set if only the date is refused */
 };
 

@@ -20,13 +20,15 @@ def main(folder: Path, output: Path, depfile: Path) -> None:
     sources = current + sorted(folder.glob("released/*/*.rules"), reverse=True)
     rows = "".join(
         f'{{"{path.stem}", {initializer(path)},\n'
-        f' {initializer(path.with_suffix(".access"))}, true}},\n' for path in sources)
+        f' {initializer(path.with_suffix(".access"))},\n'
+        f' {initializer(folder / (path.stem + ".conditions"))}, true}},\n' for path in sources)
     output.write_text(
         '#include "formats/template/template.h"\n'
         f"const struct template_source TEMPLATES[] = {{\n{rows}}};\n"
         f"const size_t TEMPLATES_CURRENT = {len(current)}, TEMPLATES_COUNT = {len(sources)};\n",
         encoding="ascii")
-    inputs = [folder, folder / "released", *sources, *sorted(folder.rglob("*.access"))]
+    inputs = [folder, folder / "released", *sources, *sorted(folder.rglob("*.access")),
+              *sorted(folder.glob("*.conditions"))]
     names = " ".join(str(path).replace(" ", "\\ ") for path in inputs)
     depfile.write_text(f"{output}: {names}\n", encoding="utf-8")
 

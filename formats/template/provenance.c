@@ -36,6 +36,9 @@ void template_provenance(struct bytes contract, struct arena *a, struct provenan
     if (!failed(template_open(source, &env, a, &t, NULL)) &&
         !failed(template_render(&t, &header.settings, version_of(&tokens), &ret->rendered, NULL)) &&
         bytes_equal(ret->rendered.source.text, contract)) {
+        if (failed(template_violations(&t, &ret->rendered, &ret->violations, NULL))) {
+            ret->violations = NULL; /* the contract does not compile, so it cannot be deployed */
+        }
         ret->status = PROVENANCE_VERIFIED;
         ret->template_name = source->name;
         ret->template_hash = arena_text(a, bytes_text(header.hash));

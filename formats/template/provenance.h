@@ -2,7 +2,7 @@
 #ifndef FORMATS_TEMPLATE_PROVENANCE_H
 #define FORMATS_TEMPLATE_PROVENANCE_H
 
-#include "formats/template/render.h"
+#include "formats/template/conditions.h"
 
 enum provenance_status {
     PROVENANCE_NONE,     /* it names no template */
@@ -18,6 +18,7 @@ struct provenance {
     const char *template_name, *template_hash;
     int64_t template_version;
     struct template_output rendered;
+    struct violation *violations;
 };
 
 void template_provenance(struct bytes contract, struct arena *a, struct provenance *ret);

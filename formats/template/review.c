@@ -33,11 +33,15 @@ void template_warnings(const struct contract_template *t, const struct template_
                    (int)size, line);
         line += size + 1;
     }
+    for (const struct violation *v = built->violations; v != NULL; v = v->next) {
+        buf_printf(out, "%s\n", violation_text(v, t->arena));
+    }
 }
 
 struct example {
     const struct contract_template *contract;
     struct buf *out;
+    const char *fault;
     size_t event_count, account_count;
     struct {
         struct bytes key;
@@ -67,6 +71,11 @@ static bool on_event(void *to, const struct rules_event *event, const struct rul
     struct example *x = to;
     buf_printf(x->out, "  %.*s%s ", BYTES_ARG(event->name), event->timer ? " (timer)" : "");
     (void)rules_args_to_json(x->contract->program, event->name, event->args, x->out);
+    if (result->end == RULES_FAULT) {
+        x->fault = arena_printf(x->contract->arena,
+                                "the worked example faults with these settings: %s in event %.*s",
+                                rules_fault_name(result->fault), BYTES_ARG(event->name));
+    }
     if (result->end != RULES_ACCEPTED) {
         buf_printf(x->out, ": not accepted with these settings: %s%s\n",
                    arena_text(x->contract->arena, result->why), rules_fault_name(result->fault));
@@ -80,7 +89,7 @@ static bool on_event(void *to, const struct rules_event *event, const struct rul
     return ++x->event_count < EXAMPLE_EVENTS_MAX;
 }
 
-static void run_example(const struct contract_template *contract, struct buf *out)
+static const char *run_example(const struct contract_template *contract, struct buf *out)
 {
     const struct rules_program *p = contract->program;
     struct example x = {.contract = contract, .out = out};
@@ -98,18 +107,20 @@ static void run_example(const struct contract_template *contract, struct buf *ou
             buf_put_u8(out, '\n');
         }
     }
+    return x.fault;
 }
 
-void template_example(const struct contract_template *t, const struct template_build *built,
-                      struct buf *out)
+const char *template_example(const struct contract_template *t, const struct template_build *built,
+                             struct buf *out)
 {
     const struct rules_program *rendered = built->compiled.program;
     struct template_settings settings = {.count = 0};
     struct template_source source = {.name = t->source.name};
     struct contract_template contract = {0};
     struct errtext why;
+    const char *fault = NULL;
     if (t->program->test_count == 0) {
-        return;
+        return NULL;
     }
     /* A test has fixed times, so it keeps the template's zone and dates. Each term gets the value
      * that it has on the user's effective date. */
@@ -128,7 +139,8 @@ void template_example(const struct contract_template *t, const struct template_b
         failed(template_open(&source, &rendered->env, t->arena, &contract, &why))) {
         buf_printf(out, "The template's example does not fit these settings: %s\n", why.text);
     } else {
-        run_example(&contract, out);
+        fault = run_example(&contract, out);
     }
     template_close(&contract);
+    return fault;
 }

@@ -4,13 +4,15 @@
 
 #include "formats/template/build.h"
 
-/* Sample values that remain, merged signatures, and measures that the ledger must add. */
+/* Sample values that remain, merged signatures, measures that the ledger must add, and violated
+ * conditions. */
 void template_warnings(const struct contract_template *t, const struct template_build *built,
                        struct buf *out);
 
 /* The first events of the template's first test, run with the user's parties, currency and terms,
- * and the resulting changes of balances. Nothing if the template has no test. */
-void template_example(const struct contract_template *t, const struct template_build *built,
-                      struct buf *out);
+ * and the resulting changes of balances. Nothing if the template has no test. Returns a warning if
+ * an event faults, otherwise NULL. */
+const char *template_example(const struct contract_template *t, const struct template_build *built,
+                             struct buf *out);
 
 #endif

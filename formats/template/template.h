@@ -12,6 +12,7 @@ enum { TEMPLATE_ARENA_MAX = 512 << 20, TEMPLATE_NAME_MAX = 64 };
 struct template_source {
     const char *name;          /* the file's stem */
     struct bytes text, policy; /* the policy may be empty */
+    struct bytes conditions;   /* on its terms; may be empty */
     bool delivered;
 };
 

@@ -133,7 +133,8 @@ class Test(unittest.TestCase):
                              ['{"a": 0.10, "b": "}{é"}'.encode(), b'{"a": {}}'])
         for input_, payload in (BY_INDEX, ARRAY.encode()), (BY_NAME, b"[]"), (BY_NAME, b"[{}, 1]"):
             self.assertEqual(split(input_, payload), [payload])
-        self.assertRaisesRegex(BadArgument, "over 1000", split, BY_NAME, b"[{}%s]" % (b",{}" * 1000))
+        self.assertRaisesRegex(BadArgument, "over 1000", split, BY_NAME,
+                               b"[{}%s]" % (b",{}" * 1000))
 
     def test_dead_letters_are_bounded(self):
         def kept():

@@ -32,11 +32,11 @@ def refusal(call, *args):
 
 def library(old, new):
     first = pay(old, "invoice").send()
-    for options in ({}, {"not_after": "2200-01-01T00:00:00Z"}, {"not_after": "2001-01-01T00:00:00Z"},
-                    {"legal_date": "2200-01-01"}):
+    for options in ({}, {"not_after": "2200-01-01T00:00:00Z"},
+                    {"not_after": "2001-01-01T00:00:00Z"}, {"legal_date": "2200-01-01"}):
         again = pay(new, "invoice", **options).send()
         check(again.duplicate and again.outcomes == first.outcomes
-              and again.request_hash == first.request_hash, f"the next key, {options}: first result")
+              and again.request_hash == first.request_hash, f"next key, {options}: first result")
     for other in {"amount": "11 EUR"}, {"atomic": True}:
         check(refusal(pay(new, "invoice", **other).send) == "REQUEST_ID_REUSED", f"not so {other}")
     envelope = pay(new, "invoice").bytes
@@ -66,7 +66,6 @@ def command(bench):
     Path("receipt").write_text("of an earlier request")
     began = time.monotonic()
     done = bench.run(*submit, "--receipt=receipt", "--deadline=1")
-    harness.note(f"{time.monotonic() - began}")
     check("not cosigned yet" in done.stderr and not Path("receipt").exists(),
           "an earlier receipt is removed")
     check(time.monotonic() - began < 10, "the deadline ends the wait before the call times out")

@@ -70,6 +70,9 @@ def community(bench):
     submit(bench, "admit", meter="home")
     change = "--settings", write(bench, "vat.yaml", "terms: {vat: 10 pct}")
     equal(upgrade(bench, "solar", *change, "--dry-run"), (["ready"], []), "a dry run only lists")
+    wrong = "--settings", write(bench, "wrong.yaml", "terms: {vat: 200 pct}")
+    equal(upgrade(bench, "solar", *wrong, "--strict", code=1), (["failed"], []),
+          "--strict proposes no value outside the template's limits")
     _, numbers = upgrade(bench, "solar", *change)
     check("terms.vat: 19 pct, 10 pct from 2024-02-01" in show(bench, *numbers)[1],
           "an upgrade to the current template is verified, and keeps the old rate")
@@ -82,8 +85,12 @@ def community(bench):
 
 
 def warnings(bench):
-    number = propose(bench, new(bench, "tax", "town.tax", parties={"controller": "tax.office"}))
-    check("without a second person" in show(bench, number)[1], "voters see merged signatures")
+    number = propose(bench, new(bench, f"{RELEASED}/tax.rules", "town.tax",
+                                parties={"controller": "tax.office"}, terms={"penalty": "200 %"}))
+    origin, text = show(bench, number)
+    check("without a second person" in text, "voters see merged signatures")
+    check("terms.penalty: 200 pct violates" in text and len(origin["violations"]) == 1,
+          "and a value outside the limits, even with an earlier release's template")
     bench.run("withdraw", number, *key(bench, "ville"))
     path = Path(new(bench, "transfer", "forged"))
     clean = path.read_text("utf-8")

@@ -102,6 +102,8 @@ async function approve(stage, manager, { at, code }) {
     await page.sees(text);
   await german(stage, page, "setup-provenance");
   const number = page.url().split("/").at(-1);
+  await page.go(at.replace("/0.12/", "/12/"));
+  await page.getByText("energy_price <= highest_price").waitFor();
   await page.go(at.replace(/ed25519.*/, `ed25519:${"A".repeat(43)}=`));
   await page.sees("setup.taken");
   await page.context().close();

@@ -164,6 +164,52 @@ def zone_and_currency():
     assert re.search(r"wallet\[bakery\] +-6.54 CHF", done.stdout), done.stdout  # 7.85 / 1.2
 
 
+def violations(template, terms, *more, **settings):
+    done = new(template, {"name": "a", "terms": terms, **settings}, "--json", *more)
+    found = [f"{v['key']}: {v['value']}" for v in json.loads(done.stdout)["violations"]]
+    assert all(f"warning: {one} violates" in done.stderr for one in found), done.stderr
+    return [one.removeprefix("terms.") for one in found]
+
+
+def conditions():
+    for term, value in (("energy_price", "14 EUR/kWh"), ("energy_price", "-0.14 EUR/kWh"),
+                        ("vat", "200 pct"), ("payment_days", "-30")):
+        assert violations("community", {term: value}) == [f"{term}: {value}"]
+    raised = {"energy_price": "14 SEK/kWh", "highest_price": "14 SEK/kWh"}
+    assert not violations("community", raised, measures={"EUR": "SEK"})
+    dated = {"vat": ["100 pct", "101 pct from 2031-01-01", "0 pct from 2032-01-01"]}
+    assert violations("solar", dated) == ["vat: 101 pct from 2031-01-01"]
+    assert not violations("solar", dated, effective="2032-01-01")
+    refused("terms.vat: 101 pct", "solar", {"name": "a", "terms": dated}, "--strict")
+    setup = "community new c --no-key --country=AT --effective=2030-01-01 --price=14".split()
+    assert "highest_price: 0.5" in run(*setup, "--strict", codes=(2,)).stderr
+    assert not Path("c").exists()
+    assert "terms.energy_price: 14 EUR/kWh violates" in run(*setup).stderr
+
+    own = write("own.rules", SMALL.replace("note: note", "n: 1 / days"))
+    assert "warning: the worked example faults" in new(own, "{name: a, terms: {days: 0}}").stderr
+    refused("divide in event ask", own, "{name: a, terms: {days: 0}}", "--strict")
+    write("own.conditions", "\ufeff// limits\r\n\r\nfee <= 9 EUR || !open  // why\r\ndays > 1")
+    assert violations(own, {"fee": "10 EUR", "days": 1}) == ["fee: 10 EUR", "days: 1"]
+    assert "out.access is not from this template" in new(own, "name: a").stderr
+    for wrong in "fees > 0 EUR", "fee > 0", "days", "days > (", 'open)} test "x" { then (true':
+        write("own.conditions", wrong)
+        refused("own.conditions", own, "name: a")
+
+
+def delivered_conditions():
+    """The defaults of every release meet them, and no number may be negative."""
+    for path in (ROOT / "contracts").glob("released/*/*.rules"):
+        assert not violations(path, {}), path
+    for path in (ROOT / "contracts").glob("*.rules"):
+        assert not violations(path.stem, {}, "--strict"), path
+        numbers = re.findall(r"(?m)^(?:term|parameter) (\w+): (\S+) *= \d", read(path))
+        terms = {name: f"-1 {unit}".removesuffix(" int") for name, unit in numbers}
+        done = new(path.stem, {"name": "a", "terms": terms})
+        named = " ".join(line for line in done.stderr.splitlines() if "violates" in line)
+        assert all(re.search(rf"\b{name}: -1", named) for name in terms), (path, named)
+
+
 def stable_output():
     """Voters on other releases must render the same bytes."""
     done = new(ROOT / "contracts/released/0.2/tax.rules",
@@ -235,6 +281,8 @@ def main():
     stable_output()
     upgrades()
     saved_forms()
+    conditions()
+    delivered_conditions()
     paths = sorted((ROOT / "contracts").glob("*.rules"))
     for path in paths:
         same_results(path)

@@ -7,6 +7,7 @@ import { desk } from "../shell/desk";
 import * as format from "../shell/format";
 import { visit } from "../shell/visit";
 import { Told, t } from "../shell/words";
+import type { Violation } from "./provenance";
 import { termSentences } from "./terms";
 
 /** Leaves the other institutions at least a full day to vote. */
@@ -57,5 +58,7 @@ export async function amend(schema: SchemaReply, term: string, value: string, ef
   }));
   const lines = [...declarationOf(before, term, "-"), ...declarationOf(text, term, "+")];
   const deploy = toBinary(ArgsSchema, create(ArgsSchema, { args }));
-  return { text, deploy, lines, sentences: termSentences(schema, lines, effective) };
+  const { violations }: { violations: Violation[] } = JSON.parse(work.output);
+  const sentences = termSentences(schema, lines, effective);
+  return { text, deploy, lines, sentences, template, violations };
 }

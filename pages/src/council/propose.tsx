@@ -27,6 +27,7 @@ import { visit } from "../shell/visit";
 import { Told, t, type Word } from "../shell/words";
 import { amend } from "./amend";
 import { askMotions } from "./motion";
+import { Violations } from "./provenance";
 import { termLabel } from "./terms";
 import { explainRefusal } from "./vote";
 
@@ -43,7 +44,8 @@ type Amendment = Awaited<ReturnType<typeof amend>> & {
 const termsOf = ({ terms }: SchemaReply) =>
   terms.filter(({ parameter, type }) => !parameter && type && KINDS.includes(type.kind));
 
-function Signing({ contract, text, deploy, lines, sentences, note, closes }: Amendment) {
+function Signing(amendment: Amendment) {
+  const { contract, text, deploy, lines, sentences, note, closes } = amendment;
   const institution = site().profile.nodes[0]?.institution ?? "";
   const [keys, setKeys] = useState<CryptoKeyPair>();
   async function open(): Promise<void> {
@@ -79,6 +81,7 @@ function Signing({ contract, text, deploy, lines, sentences, note, closes }: Ame
       <div class="amendment" role="status">
         {sentences.join(" ") || <pre>{lines.join("\n")}</pre>}
       </div>
+      <Violations template={amendment.template} violations={amendment.violations} />
       <p>{t("council.propose.signs", { institution, time: format.time(closes) })}</p>
       <KeyFileField label={t("council.vote.key")} onKeys={setKeys} />
       <Confirm of={confirmation} label={t("event.ledger.propose")} />

@@ -9,6 +9,11 @@ export interface Setting {
   value: string;
 }
 
+/** A value that violates a condition of its template. */
+export interface Violation extends Setting {
+  condition: string;
+}
+
 export type Origin =
   | { status: "modified" | "unknown" | "none"; has_tests: boolean }
   | {
@@ -16,6 +21,7 @@ export type Origin =
       template: string;
       template_version: number;
       settings: Setting[];
+      violations?: Violation[];
       merged_signers?: string;
       policy: "template" | "custom" | "none";
     };
@@ -31,15 +37,32 @@ function shown({ key, value }: Setting): string {
     );
 }
 
+function label(template: string, key: string): string {
+  const word = `council.origin.${key}`;
+  return templateLabel(template, key) ?? (isWord(word) ? t(word) : key);
+}
+
+export function Violations(props: { template: string; violations: Violation[] }) {
+  return (
+    <>
+      {props.violations.map((one) => {
+        const term = label(props.template, one.key);
+        return (
+          <Notice tone="warn" key={one.condition}>
+            <p>{t("council.origin.violation", { term, value: shown(one) })}</p>
+            <code>{one.condition}</code>
+          </Notice>
+        );
+      })}
+    </>
+  );
+}
+
 export function Settings({ template, settings }: { template: string; settings: Setting[] }) {
-  function label(key: string): string {
-    const word = `council.origin.${key}`;
-    return templateLabel(template, key) ?? (isWord(word) ? t(word) : key);
-  }
   return (
     <Facts
       items={settings.map((one) => [
-        label(one.key),
+        label(template, one.key),
         templateLabel(template, `choice.${one.value.replaceAll('"', "")}`) ?? shown(one),
       ])}
     />
@@ -55,6 +78,7 @@ export function Provenance({ origin, folded }: { origin: Origin | undefined; fol
   return (
     <>
       <Notice tone="good">{t("council.origin.verified", { template, version })}</Notice>
+      <Violations template={template} violations={origin.violations ?? []} />
       <details open={!folded}>
         <summary>{t("council.settings")}</summary>
         <Settings template={template} settings={settings} />

@@ -6,7 +6,7 @@ import { ArgsSchema } from "concordat/proto/rules";
 import { useState } from "preact/hooks";
 import { messagesOf } from "../community/job";
 import { askMotions, headingOf } from "../council/motion";
-import { type Setting, Settings } from "../council/provenance";
+import { type Setting, Settings, type Violation, Violations } from "../council/provenance";
 import { KeyFileField } from "../entry/KeyFileField";
 import { heldKeys } from "../entry/registry";
 import { Confirm, useConfirmation } from "../outbox/Confirm";
@@ -31,6 +31,13 @@ const COUNTRIES: Record<string, { country: string }> = {
   "Europe/Paris": { country: "FR" },
 };
 
+interface Report {
+  contract: string;
+  manager: string;
+  settings: Setting[];
+  violations: Violation[];
+}
+
 async function render(application: Application) {
   const options = { ...COUNTRIES[application.options.zone], ...application.options };
   const [work, { events }] = await Promise.all([
@@ -41,9 +48,7 @@ async function render(application: Application) {
   if (work.exit !== 0) {
     throw new Told(t("setup.refused", { why: messagesOf(work).map(translate).join("; ") }));
   }
-  const report: { contract: string; manager: string; settings: Setting[] } = JSON.parse(
-    work.output,
-  );
+  const report: Report = JSON.parse(work.output);
   const argument = (name: string, ending: string) => {
     const file = work.files.find((one) => one.name.endsWith(ending));
     const value = new TextDecoder().decode(file?.content);
@@ -195,6 +200,7 @@ export function Institution({ path }: { path: string[] }) {
       {(rendered) => (
         <>
           <Card title={t("setup.review")}>
+            <Violations template={templateOf(rendered.options)} violations={rendered.violations} />
             <Settings template={templateOf(rendered.options)} settings={rendered.settings} />
           </Card>
           <Steps of={rendered} />

@@ -29,4 +29,5 @@ WORDS = [" from 2028-01-01", "---", "&a ", "*a", "//", " term x: int = 1", "%", 
 
 Path(sys.argv[2], "settings").write_text(SETTINGS)
 Path(sys.argv[2], "header").write_text(HEADER)
+Path(sys.argv[2], "conditions").write_text("fee > 2 EUR || !open  // why\n1 / days < size(note)\n")
 Path(sys.argv[2] + ".dict").write_text("".join(f'"{word}"\n' for word in WORDS))

@@ -1,5 +1,5 @@
-/* Target: settings files and the headers of rendered contracts. Accepted settings add no
- * declaration, and the header renders the same bytes again. */
+/* Target: settings files, conditions, and the headers of rendered contracts. Accepted settings add
+ * no declaration, and the header renders the same bytes again. */
 #include "base/require.h"
 #include "crypto/sha256.h"
 #include "formats/template/build.h"
@@ -27,6 +27,22 @@ static void check_built(const struct contract_template *t, const struct template
     require(bytes_equal(again.source.text, p->facts.text));
 }
 
+static void try_as_conditions(struct bytes input, const struct rules_env *env, struct arena *a)
+{
+    const struct template_source source = {
+        .name = "a", .text = bytes_text(TEXT), .conditions = input};
+    const struct template_settings settings = {{setting_of(SETTING_NAME, "", "b", a)}, 1};
+    struct contract_template t;
+    struct template_build built;
+    struct errtext why;
+    require(!failed(template_open(&source, env, a, &t, &why)));
+    if (!failed(template_build(&t, &settings, bytes_text(""), env, &built, &why))) {
+        check_built(&t, &built);
+    }
+    template_close(&built.compiled);
+    template_close(&t);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -39,6 +55,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct errtext why;
     struct arena a;
     arena_init(&a, TEMPLATE_ARENA_MAX);
+    try_as_conditions(bytes_of(data, size), &env, &a);
     template_provenance(bytes_of(data, size), &a, &provenance);
     if (!failed(template_settings_parse(bytes_of(data, size), &a, &settings, &why))) {
         struct contract_template t;
