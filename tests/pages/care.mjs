@@ -21,6 +21,7 @@ const [OFFICE, CITY, PAYER] = ["zorgkantoor.midden", "gemeente.dam", "betaalkant
 const COURT = "rechtbank.midden";
 const OFFICERS = { "officer.z1": OFFICE, "officer.g1": CITY };
 const PEOPLE = ["holder.a", "holder.b", "holder.d", "parent.d", "carer.b"];
+const PARTIES = [OFFICE, CITY, COURT, PAYER, "checker", ...Object.keys(OFFICERS), ...PEOPLE];
 const ZONE = "Europe/Amsterdam";
 
 const today = () => new Intl.DateTimeFormat("sv", { timeZone: ZONE }).format(new Date());
@@ -91,8 +92,7 @@ async function send(page, action) {
 }
 
 async function deploy() {
-  const parties = [OFFICE, CITY, COURT, PAYER, ...Object.keys(OFFICERS), ...PEOPLE];
-  for (const party of parties) await stage.party(party);
+  for (const party of PARTIES) await stage.party(party);
   for (const name of ["mandates", "documents", "care-office", "care"]) {
     const folder = name === "care" ? "contracts/released/0.2" : "contracts";
     const whole = readFileSync(join(stage.root, folder, `${name}.rules`), "utf8");
@@ -104,7 +104,8 @@ async function deploy() {
   // The pages must pick the register that the care contract uses.
   await stage.run("contract", "deploy", join(stage.root, "contracts/mandates.rules"));
   // Only to check the results: no party may read the accounts `held` and `spent`.
-  ledger = await stage.ledger(OFFICE, await stage.officer());
+  await grantSight("checker");
+  ledger = await stage.ledger(OFFICE);
 }
 
 async function masterData() {
@@ -397,6 +398,5 @@ async function way(given) {
 
 await play(way, {
   options: { full: { type: "boolean" } },
-  lab: ["--zone", ZONE],
-  strictReads: false,
+  lab: ["--zone", ZONE, ...PARTIES.map((party) => `--manager=${party}`)],
 });
