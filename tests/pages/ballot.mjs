@@ -24,6 +24,11 @@ async function fromLetter(stage) {
   const page = await stage.visit({ lang: "fr", at: address.hash, viewport: PHONE });
   const sent = [];
   page.on("request", (call) => sent.push(call.url(), call.postData(), Object.keys(call.headers())));
+  await page.context().addCookies([{ name: "login", value: "anna", url: stage.url() }]);
+  const cookies = [];
+  page.on("response", (response) => {
+    if (response.url().includes("/desk/")) cookies.push(response.request().headerValue("cookie").catch(String));
+  });
   await tick(page, "Fontaines");
   await page.sees("ballot.limits");
   await step(stage, page, "ballot-choose");
@@ -36,6 +41,7 @@ async function fromLetter(stage) {
   const stored = await page.evaluate(() => JSON.stringify([localStorage, sessionStorage]));
   const secrets = new RegExp(`${codesOf(stage, "centre")[11]}|authorization|cookie|session`);
   assert.doesNotMatch([page.url(), stored, sent].join(), secrets);
+  assert.deepEqual(new Set(await Promise.all(cookies)), new Set([null]));
   stage.ok("scan, choose, review, cast: four steps, and the code stays in memory");
   return page;
 }
