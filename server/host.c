@@ -11,6 +11,7 @@
 #include "ledger/state/level.h"
 #include "server/checkpoint/migration.h"
 #include "server/checkpoint/scrub.h"
+#include "server/checkpoint/triggers.h"
 #include "server/failure.h"
 #include "server/gossip.h"
 #include "server/host.h"
@@ -147,7 +148,8 @@ static void log_wakes_loop(void *ctx) /* writer thread */
 static void host_send(void *ctx, uint64_t to, struct packet *p)
 {
     struct node *n = ctx;
-    if (!members_speaks_to(n, to) || (n->step_down.silent && n->role == CONSENSUS_LEADER)) {
+    if (!members_speaks_to(n, to) || triggers_delay_replication(n, to) ||
+        (n->step_down.silent && n->role == CONSENSUS_LEADER)) {
         packet_free(p);
         return;
     }

@@ -14,7 +14,7 @@ server_lib = static_library(
     'checkpoint/checkpoint_work.c', 'checkpoint/manifest.c', 'checkpoint/migration.c',
     'checkpoint/migration_work.c', 'checkpoint/purge.c', 'checkpoint/purged.c',
     'checkpoint/repair.c', 'checkpoint/scrub.c', 'checkpoint/signatures.c',
-    'checkpoint/trusted_charter.c',
+    'checkpoint/triggers.c', 'checkpoint/trusted_charter.c',
     'config/check.c', 'config/config.c', 'config/fd_limit.c', 'config/genesis_files.c',
     'config/memory_limit.c',
     'heads/attest.c',

@@ -10,12 +10,16 @@
 #include "base/require.h"
 #include "server/checkpoint/checkpoint_work.h"
 #include "server/checkpoint/signatures.h"
+#include "server/checkpoint/triggers.h"
 #include "server/host.h"
 #include "server/parts.h"
 
 /* Of all log ever written, between two checkpoints: so accounts, rows and requests are read through
  * 8 times a byte of log at most, however many they have become. */
 enum { CHECKPOINT_SHARE = 8, PACE_STEPS = 8 };
+
+/* How long an added node waits for agreement on its snapshot; older releases do not take one. */
+#define JOIN_AGREE_NS (10 * NS_PER_S)
 
 enum { BULK_THREADS = 1, CHUNK_THREADS = 1, CHUNK_JOBS_MAX = SERVE_QUEUE_MAX + FETCH_WINDOW + 2 };
 
@@ -156,6 +160,7 @@ struct take_job {
     struct node *node;
     struct manifest *before; /* owned: of the last one of the same store, or NULL */
     struct manifest *made;
+    bool urgent; /* an added node waits for it */
     err result;
     struct errtext why;
 };
@@ -183,7 +188,7 @@ static void examine_run(struct pool_job *job) /* worker */
     struct checkpoint_paths p = checkpoint_paths_of(t->node);
     struct checkpoints *k = &t->node->checkpoints;
     const struct work_known known = {t->before, k->sections};
-    p.rests = k->bulk;
+    p.rests = t->urgent ? NULL : k->bulk;
     t->result = work_finish(&p, &k->mark, &known, &t->made, &t->why);
 }
 
@@ -202,6 +207,9 @@ static void examine_done(struct pool_job *job)
         log_info("checkpoint at height %llu: %u files, %llu bytes", llu(id->height),
                  t->made->file_count, llu(t->made->total_bytes));
         n->checkpoints.described = id->index;
+        if (id->index == n->checkpoints.join_index) {
+            n->checkpoints.join_deadline_ns = loop_now_ns(n->loop) + JOIN_AGREE_NS;
+        }
         checkpoint_add(n, t->made, true);
     }
     take_end(n);
@@ -250,6 +258,7 @@ static void copy_done(struct pool_job *job)
     } else if (!k->closing) {
         struct take_job *next = take_job_new(n, examine_run, examine_done);
         next->before = described_before(n);
+        next->urgent = k->mark.index == k->join_index;
         if (!failed(pool_submit(k->bulk, &next->job))) {
             k->taking = TAKING_EXAMINE;
             free(t);
@@ -303,18 +312,24 @@ static unsigned rests_at(uint64_t done, uint64_t unit)
     return left < POOL_REST ? (unsigned)left : POOL_REST;
 }
 
-void checkpoint_applied(struct node *n, const struct ledger_result *r, uint64_t bytes_before)
+void checkpoint_applied(struct node *n, const struct ledger_result *r,
+                        const struct ledger_head *before)
 {
+    const uint64_t bytes_before = before->log_bytes;
     uint64_t unit = unit_at(n, bytes_before);
     uint64_t after = ledger_head(n->ledger).log_bytes;
     struct checkpoints *k = &n->checkpoints;
     require(after > bytes_before);
-    const bool marker = purge_applied(n, r) && k->taking == TAKING_NOTHING;
-    const bool due = marker || after / unit > bytes_before / unit;
+    const bool added = r->nodes_changed && triggers_node_added(n->ledger);
+    const bool extra = purge_applied(n, r) || added || triggers_daily(n->ledger, before);
+    const bool due = (extra && k->taking == TAKING_NOTHING) || after / unit > bytes_before / unit;
     if (due && !k->closing && !purge_holds_checkpoints(n)) {
         start_copy(n);
     } else if (k->taking == TAKING_EXAMINE) {
         pool_pace(k->bulk, rests_at(after % unit, unit));
+    }
+    if (added && k->taking != TAKING_NOTHING) {
+        k->join_index = k->mark.index; /* an earlier one in progress serves as well */
     }
 }
 
@@ -447,13 +462,15 @@ void checkpoint_heard(struct node *n, uint64_t from, struct bytes frame)
 /* ---- cutting the log ---- */
 
 /* How many entries up to index the tail for slow followers has: none that may hold what was
- * erased. Cost: a step an entry. */
-static uint32_t trailing_to(const struct node *n, uint64_t index)
+ * erased. Without entry 1, Raft sends an empty node the snapshot. Cost: a step an entry. */
+static uint32_t trailing_to(struct node *n, uint64_t index)
 {
+    const uint64_t first = triggers_any_node_empty(n) ? 2 : 1;
     uint64_t bytes = 0;
     uint32_t count = 0;
     struct logstore_info info;
-    while (count < UINT32_MAX && !failed(logstore_peek(n->log, index - count, &info))) {
+    while (count < UINT32_MAX && index - count >= first &&
+           !failed(logstore_peek(n->log, index - count, &info))) {
         bytes += info.size;
         if (bytes > n->config.log_tail_bytes || info.sealed) {
             break;
@@ -538,6 +555,9 @@ void checkpoint_judge(struct node *n)
 void checkpoint_recorded(struct node *n, uint64_t index, uint64_t log_first)
 {
     n->checkpoints.cutting = 0;
+    if (index >= n->checkpoints.join_index) {
+        n->checkpoints.join_index = 0;
+    }
     log_info("the checkpoint of entry %llu is agreed upon; the log begins at entry %llu now",
              llu(index), llu(log_first));
     loop_post(n->loop, &n->checkpoints.fetch.task); /* judges again, outside of the driver */

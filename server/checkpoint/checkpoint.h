@@ -10,7 +10,7 @@
  *           checkpoint_bytes of log, doubled until it is a CHECKPOINT_SHARE of all log that the
  *           ledger ever had, since each one reads the whole state through. Apply pauses for a
  *           moment, until the state is set apart; a worker flushes and copies it (files are
- *           linked) and makes digest and sums from the copy.
+ *           linked) and makes digest and sums from the copy. triggers.h adds further blocks.
  * Agreement. Each node tells the others the state digests of its newest checkpoints. Only one that
  *           a majority of the voters, this node included, has with the same digest is offered
  *           through Raft, served to others, and cuts the log.
@@ -34,6 +34,7 @@
 #include "storage/logstore.h"
 
 struct node;
+struct ledger_head;
 struct ledger_result;
 struct checkpoint_paths;
 
@@ -132,6 +133,8 @@ struct checkpoints {
     struct consensus_mark mark;       /* of the one being taken; conf is owned */
     struct checkpoint_told told[NODES_MAX];
     uint64_t cutting;              /* index handed to the driver whose job is not done; 0: none */
+    uint64_t join_index;           /* of the snapshot that an added node waits for; 0: none */
+    uint64_t join_deadline_ns;     /* once it is taken: the end of that wait */
     struct signatures *signatures; /* owned */
     struct serve serve;
     struct fetch fetch;
@@ -148,8 +151,9 @@ err checkpoint_open(struct node *n, struct errtext *reterr) ERR_MUST_USE;
 void checkpoint_drain(struct node *n);
 void checkpoint_close(struct node *n);
 
-/* A block was applied; before it the ledger's blocks had that many bytes. May pause apply. */
-void checkpoint_applied(struct node *n, const struct ledger_result *r, uint64_t bytes_before);
+/* A block was applied; `before` is the head that it followed. May pause apply. */
+void checkpoint_applied(struct node *n, const struct ledger_result *r,
+                        const struct ledger_head *before);
 /* The state is about to be another one: the next checkpoint is read through. The workers rest. */
 void checkpoint_forget(struct node *n);
 

@@ -184,7 +184,7 @@ static void follow_settings(struct node *n)
 
 static void finish_block(struct node *n)
 {
-    uint64_t bytes_before = ledger_head(n->ledger).log_bytes;
+    const struct ledger_head before = ledger_head(n->ledger);
     const struct ledger_result *r = ledger_apply_finish(n->ledger);
     if (r == NULL) {
         node_fail_as_leader(n, "the state cannot be written: %s", ledger_failure(n->ledger));
@@ -192,7 +192,7 @@ static void finish_block(struct node *n)
     }
     gossip_note(n, &r->head);
     entry_applied(n);
-    checkpoint_applied(n, r, bytes_before);
+    checkpoint_applied(n, r, &before);
     submit_settle(n, r);
     reads_reached(n);
     lane_written(n);

@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """A returning node installs a snapshot by its stored signatures while a signer is down."""
 import pathlib
+import shutil
 import signal
 import time
 
 import harness
+import members
 from harness import check, wait_for
 
 INSTALLED = "the state is that of height"
@@ -41,6 +43,16 @@ def compact(bench, running):
              "compaction")
 
 
+def erase(bench, running):
+    """An erasure makes the running nodes take a snapshot and drop all log before it."""
+    purged = "nothing that was erased up to"
+    before = {name: bench.log(name).count(purged) for name in running}
+    pay(bench)
+    bench.run("erase", str(bench.status(bench.leader())[1]["size"] - 1))
+    wait_for(lambda: all(bench.log(n).count(purged) > before[n] for n in running),
+             "compaction")
+
+
 def stop(bench, *names, how=signal.SIGKILL):
     for name in names:
         bench.kill(name, how)
@@ -49,6 +61,17 @@ def stop(bench, *names, how=signal.SIGKILL):
 def start(bench, *names):
     for name in names:
         bench.start(name)
+
+
+def rotate_head_key(bench, name):
+    keys = bench.lab.path(name, "next")
+    bench.run("keygen", "node", name, "--institution-dir", bench.lab.path(name, "keys"),
+              "--dir", keys, "--host", "127.0.0.1")
+    bench.run("node", "update", name, "--head-key", f"{keys}/head.key.pub")
+    pay(bench, "--receipt", f"{keys}/receipt", "--node", name)
+    stop(bench, name, how=signal.SIGTERM)
+    shutil.copy(f"{keys}/head.key", bench.lab.path(name, "node"))
+    start(bench, name)
 
 
 def returns(bench, name, text):
@@ -95,6 +118,19 @@ def too_few_signatures(bench):
              "new signatures")
 
 
+def missed_changes(bench):
+    a, b, c = bench.nodes
+    stop(bench, c)
+    standby = members.Machine(bench, b, f"{b}.2")
+    bench.run("node", "add", standby.name, "--institution", b, *standby.said())
+    rotate_head_key(bench, b)
+    erase(bench, [a, b])
+    stop(bench, b)
+    returns(bench, c, "a node installs a snapshot that is signed with a key it has never seen")
+    check(bench.log(c).count("verified the change of keys") == 2,
+          "it has followed the chain of trust through the added node and the key rotation")
+
+
 def main(bench, _args):
     """Three voters, of which two run at a time."""
     bench.up(3, checkpoint_bytes=INTERVAL, log_tail_bytes=0)
@@ -102,6 +138,7 @@ def main(bench, _args):
     bench.wait_level()
     signer_down(bench)
     too_few_signatures(bench)
+    missed_changes(bench)
 
 
 if __name__ == "__main__":
