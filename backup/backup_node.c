@@ -12,6 +12,7 @@
 #include "audit/heads.h"
 #include "base/limits.h"
 #include "base/mem.h"
+#include "crypto/snapshot_note.h"
 #include "ledger/trust/attestations.h"
 #include "server/checkpoint/manifest.h"
 #include "server/heads/heads_store.h"
@@ -134,6 +135,9 @@ static err checkpoint_files_open(struct opening *o)
     if (o->ret->checkpoint.size == 0) {
         return err_fail(o->reterr, ERR_AGAIN, "%s/%s is not there", o->data, name);
     }
+    char note[64];
+    snprintf(note, sizeof note, "checkpoints/%016" PRIx64 "/" SNAPSHOT_NOTE_FILE, o->index);
+    TRY(small_read(o, note, NOTE_BYTES_MAX, &o->ret->signatures));
     err e = manifest_decode(buf_bytes(&o->ret->checkpoint), &m, o->reterr);
     if (failed(e)) {
         return err_wrapf(o->reterr, e, "%s/%s", o->data, name);
@@ -269,6 +273,7 @@ static void files_init(struct node_files *n)
 {
     *n = (struct node_files){0};
     buf_init(&n->checkpoint, MANIFEST_BYTES_MAX);
+    buf_init(&n->signatures, NOTE_BYTES_MAX);
     buf_init(&n->term, LOG_ROOT_FILE_BYTES);
     buf_init(&n->snapshot, LOG_SNAPSHOT_HEAD_BYTES + LOG_MANIFEST_BYTES_MAX + 4);
     buf_init(&n->attestations, ATTESTATIONS_BYTES_MAX);
@@ -282,6 +287,7 @@ void node_files_close(struct node_files *n)
     }
     free(n->files);
     buf_done(&n->checkpoint);
+    buf_done(&n->signatures);
     buf_done(&n->term);
     buf_done(&n->snapshot);
     buf_done(&n->attestations);

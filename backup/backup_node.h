@@ -29,6 +29,7 @@ struct node_files {
     struct node_file *files; /* owned, with their descriptors */
     size_t count, room;
     struct buf checkpoint;     /* its manifest; empty: there is none yet */
+    struct buf signatures;     /* of that snapshot; may be empty */
     uint64_t height;           /* of the checkpoint; 0: none */
     struct buf term, snapshot; /* small files of the log; snapshot may be empty */
     struct buf attestations;   /* may be empty */

@@ -13,6 +13,7 @@
 #include "backup/backup_node.h"
 #include "base/clock.h"
 #include "base/limits.h"
+#include "crypto/snapshot_note.h"
 #include "ledger/state/stored.h"
 #include "ledger/trust/attestations.h"
 #include "proto/block.h"
@@ -89,6 +90,7 @@ static err small_files_put(struct copying *c, const struct taking *t, const stru
         {LAYOUT_GENESIS, t->genesis},
         {LAYOUT_GENESIS_SIG, t->signatures},
         {"checkpoint", buf_bytes(&n->checkpoint)},
+        {SNAPSHOT_NOTE_FILE, buf_bytes(&n->signatures)},
         {ATTESTATIONS_FILE, buf_bytes(&n->attestations)},
         {"signed", buf_bytes(&n->marked)},
         {"log/term", buf_bytes(&n->term)},

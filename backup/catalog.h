@@ -1,7 +1,7 @@
 /* A directory of backups, and the manifest that marks a backup as complete.
  *
  *   DIR/2026-12-22T03-10-00.000Z/              one backup, laid out as a node's data directory
- *       state/, log/, looks/, checkpoint, signed, heads, genesis, genesis.sig
+ *       state/, log/, looks/, checkpoint, signatures, signed, heads, genesis, genesis.sig
  *       backup.json                            the manifest: required, and written last
  *   DIR/2026-12-22T03-10-00.000Z.checked.json  result of its latest verification
  *   DIR/new/                                   a backup in progress, or an interrupted one

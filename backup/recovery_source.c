@@ -8,6 +8,7 @@
 #include "audit/heads.h"
 #include "backup/catalog.h"
 #include "backup/recovery_copy.h"
+#include "backup/signed_snapshot.h"
 #include "base/limits.h"
 #include "base/progress.h"
 #include "consensus/objects.h"
@@ -20,6 +21,8 @@
 #include "storage/dir.h"
 #include "storage/logstore.h"
 #include "storage/tree.h"
+
+#define REPLAY_DIR "computed" /* in the scratch directory */
 
 static bool is_there(const char *dir, const char *name)
 {
@@ -418,6 +421,34 @@ static err export_open(struct recovery_source *s, bool silent, struct errtext *r
     return err_ok();
 }
 
+err recovery_source_use_snapshot(const struct recovery_source *s, const char *scratch,
+                                 struct bytes policy, uint64_t *ret_height, struct errtext *reterr)
+{
+    char backup[BACKUP_PATH_MAX];
+    char work[SCRATCH_PATH_SIZE];
+    struct finding finding;
+    const char *source = s->dir;
+    if (s->base != NULL) {
+        source = failed(backups_newest(s->base, backup, NULL)) ? s->base : backup;
+    }
+    *ret_height = 0;
+    if (s->replay != NULL || !signed_snapshot_exists(source)) {
+        return err_ok();
+    }
+    TRY(scratch_join(work, scratch, REPLAY_DIR, reterr));
+    const struct signed_snapshot_options options = {.source = source,
+                                                    .work = work,
+                                                    .policy = policy,
+                                                    .ledger_id = ledger_id(s->ledger),
+                                                    .silent = true};
+    TRY(signed_snapshot_restore(&options, &finding, reterr));
+    if (finding.kind != FINDING_NONE) {
+        return err_fail(reterr, ERR_CORRUPT, "%s: %s", source, finding.text);
+    }
+    *ret_height = signed_snapshot_base(work);
+    return err_ok();
+}
+
 err recovery_source_compute(struct recovery_source *s, const char *scratch, bool silent,
                             struct errtext *reterr)
 {
@@ -428,7 +459,7 @@ err recovery_source_compute(struct recovery_source *s, const char *scratch, bool
         return err_ok();
     }
     TRY(scratch_join(blocks, scratch, "blocks", reterr));
-    TRY(scratch_join(work, scratch, "computed", reterr));
+    TRY(scratch_join(work, scratch, REPLAY_DIR, reterr));
     TRY(kv_checkpoint(s->kv, blocks, &marked, reterr)); /* all of it, and nobody writes it */
     state_close(s);
     TRY(dir_remove(s->copy, reterr));

@@ -58,6 +58,13 @@ void recovery_source_combine(struct recovery_source sources[], size_t count, boo
 err recovery_source_compute(struct recovery_source *s, const char *scratch, bool silent,
                             struct errtext *reterr) ERR_MUST_USE;
 
+/* Makes recovery_source_compute start from the source's signed snapshot (signed_snapshot.h), and
+ * returns its height; 0: there is none. The policy may be empty. CORRUPT: it does not verify. IO,
+ * FULL. */
+err recovery_source_use_snapshot(const struct recovery_source *s, const char *scratch,
+                                 struct bytes policy, uint64_t *ret_height,
+                                 struct errtext *reterr) ERR_MUST_USE;
+
 /* Frees everything but the copy; accepts an all-zero struct. */
 void recovery_source_close(struct recovery_source *s);
 

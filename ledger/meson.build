@@ -11,7 +11,7 @@ ledger_lib = static_library(
     'governance/govern_restore.c', 'governance/govern_schema.c', 'governance/govern_settings.c',
     'governance/govern_timers.c', 'governance/proposals.c', 'governance/request.c',
     'query/backtest.c', 'query/backtest_groups.c', 'query/committed.c',
-    'query/examine.c', 'query/origin.c',
+    'query/examine.c', 'query/history_check.c', 'query/origin.c',
     'query/prove.c', 'query/query.c', 'query/query_list.c', 'query/schema.c', 'query/trial.c',
     'state/contracts.c', 'state/days.c', 'state/dedup.c', 'state/erasures.c', 'state/grants.c',
     'state/headkeys.c', 'state/identity.c', 'state/institutions.c', 'state/level.c',

@@ -131,13 +131,14 @@ static void audit_tell(const struct replaying *r, const struct ledger_erasures *
     uint64_t alone = result.head.position - result.cosigned_size;
     if (r->given->json) {
         show_json_line(json_pack(
-            "{s:b,s:s,s:o,s:o,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:o}", "ok", 1, "source",
+            "{s:b,s:s,s:o,s:o,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:o,s:I}", "ok", 1, "source",
             kind_name(r), "origin", show_text(ledger_origin(replay_ledger(r->replay))), "ledger_id",
             show_hex(id), "founded", result.founded, "height", (json_int_t)result.head.height,
             "size", (json_int_t)result.head.position, "blocks", (json_int_t)result.blocks,
             "records", (json_int_t)result.records, "heads", (json_int_t)result.heads,
             "cosigned_size", (json_int_t)result.cosigned_size, "digest",
-            show_hex(bytes_of(result.head.digest, 32)), "erased", erased_json(erased)));
+            show_hex(bytes_of(result.head.digest, 32)), "erased", erased_json(erased),
+            "snapshot_height", (json_int_t)r->snapshot_height));
         return;
     }
     struct bytes origin = ledger_origin(replay_ledger(r->replay));
@@ -147,6 +148,10 @@ static void audit_tell(const struct replaying *r, const struct ledger_erasures *
     hex_encode(id, hex);
     printf("  ledger id        %s%s\n", hex,
            result.founded ? "" : "; the founders' signatures are not there");
+    if (r->snapshot_height > 0) {
+        printf("  started from     the signed snapshot at height %" PRIu64 "\n",
+               r->snapshot_height);
+    }
     printf("  computed again   %" PRIu64 " blocks, %" PRIu64 " records\n", result.blocks,
            result.records);
     printf("  stands at        height %" PRIu64 ", %" PRIu64 " records\n", result.head.height,
@@ -204,6 +209,7 @@ const struct command AUDIT = {
     "  concordat audit ./export-2026 --policy policy.txt\n"
     "  concordat audit /var/lib/concordat --from /var/tmp/audit\n"
     "  concordat audit /var/backups/concordat\n"
+    "  concordat audit /var/backups/concordat --from-snapshot --policy policy.txt\n"
     "  concordat audit ville --json\n",
     run_audit};
 
@@ -263,10 +269,11 @@ static int run_export(const struct given *g)
     }
     if (code == EXIT_DONE && g->json) {
         struct replay_result result = replay_result(r.replay);
-        show_json_line(json_pack("{s:b,s:s,s:I,s:I,s:I,s:I}", "ok", 1, "dir", dir, "size",
+        show_json_line(json_pack("{s:b,s:s,s:I,s:I,s:I,s:I,s:I}", "ok", 1, "dir", dir, "size",
                                  (json_int_t)result.head.position, "height",
                                  (json_int_t)result.head.height, "files", (json_int_t)sink.files,
-                                 "bytes", (json_int_t)sink.bytes));
+                                 "bytes", (json_int_t)sink.bytes, "snapshot_height",
+                                 (json_int_t)r.snapshot_height));
     } else if (code == EXIT_DONE) {
         printf("%s: %" PRIu64 " records in %" PRIu64 " files, %" PRIu64
                " bytes; open %s/index.html, "

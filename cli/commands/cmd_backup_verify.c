@@ -99,14 +99,19 @@ static void proved_tell(const struct replaying *r, const struct backup *b,
     char time[SHOW_TIME_SIZE];
     show_time(check->time_ns, time);
     if (r->given->json) {
-        show_json_line(json_pack(
-            "{s:b,s:s,s:s,s:o,s:I,s:I,s:o,s:I}", "proved", 1, "backup", b->dir, "origin", b->origin,
-            "ledger_id", show_hex(bytes_of(b->ledger_id, 32)), "height", (json_int_t)check->height,
-            "size", (json_int_t)check->size, "time", show_time_json(check->time_ns),
-            "records_after", (json_int_t)(head.position - check->size)));
+        show_json_line(json_pack("{s:b,s:s,s:s,s:o,s:I,s:I,s:o,s:I,s:I}", "proved", 1, "backup",
+                                 b->dir, "origin", b->origin, "ledger_id",
+                                 show_hex(bytes_of(b->ledger_id, 32)), "height",
+                                 (json_int_t)check->height, "size", (json_int_t)check->size, "time",
+                                 show_time_json(check->time_ns), "records_after",
+                                 (json_int_t)(head.position - check->size), "snapshot_height",
+                                 (json_int_t)r->snapshot_height));
         return;
     }
     printf("%s: proved\n", b->dir);
+    if (r->snapshot_height > 0) {
+        printf("  from     the signed snapshot at height %" PRIu64 "\n", r->snapshot_height);
+    }
     printf("  reaches  height %" PRIu64 ", record %" PRIu64 ", %s\n", check->height,
            check->size - 1, time);
     if (head.position > check->size) {
@@ -136,7 +141,8 @@ static int verdict(struct replaying *r, const struct backup *b)
     struct backup_check check = {.is = true, .at_ns = clock_wall_ns(&clock)};
     struct errtext why;
     int code = EXIT_DONE;
-    if (r->finding.kind == FINDING_COSIGNATURE && r->policy.size > 0) {
+    /* Before the replay, the finding is about the snapshot's signatures: the data may be sound. */
+    if (r->finding.kind == FINDING_COSIGNATURE && (r->policy.size > 0 || r->replay == NULL)) {
         replaying_tell(r); /* perhaps it is the policy of another ledger: nothing is noted */
         return EXIT_REFUSED;
     }
@@ -221,6 +227,7 @@ const struct command BACKUP_VERIFY = {
     VERIFY_OPTIONS,
     "  concordat backup verify /var/backups/concordat\n"
     "  concordat backup verify /mnt/backup --scratch /var/tmp --ledger-id a5d60b33...\n"
+    "  concordat backup verify /mnt/backup --from-snapshot\n"
     "  concordat backup verify /mnt/backup --from /var/cache/proof   # verify incrementally\n",
     run_verify};
 

@@ -11,6 +11,7 @@
 #include "base/mem.h"
 #include "cli/common/show.h"
 #include "cli/recovery/recovery_begin.h"
+#include "crypto/keyfile.h"
 #include "storage/dir.h"
 #include "storage/tree.h"
 
@@ -65,6 +66,7 @@ struct start {
     size_t count;
     char scratch[SCRATCH_PATH_SIZE]; /* beside the new directory: on its disk */
     struct checkpoint_id id;         /* of the state that the node begins with */
+    uint64_t snapshot_height;        /* where the replay started */
     struct errtext why;
 };
 
@@ -74,10 +76,11 @@ static void start_tell(const struct start *s, const char *data)
     char digest[65];
     hex_encode(bytes_of(id->state_digest, 32), digest);
     if (s->given->json) {
-        show_json_line(json_pack("{s:b,s:o,s:i,s:I,s:I,s:s}", "ok", 1, "data",
+        show_json_line(json_pack("{s:b,s:o,s:i,s:I,s:I,s:s,s:I}", "ok", 1, "data",
                                  show_text(bytes_text(data)), "epoch",
                                  (int)s->document.recovery.epoch, "height", (json_int_t)id->height,
-                                 "records", (json_int_t)id->position, "state_digest", digest));
+                                 "records", (json_int_t)id->position, "state_digest", digest,
+                                 "snapshot_height", (json_int_t)s->snapshot_height));
         return;
     }
     printf("%s: epoch %u begins at block %" PRIu64 " with %" PRIu64 " records\n"
@@ -155,6 +158,26 @@ static void access_logs_merge(struct start *s, const char *data)
     }
 }
 
+static err use_snapshot(struct start *s, const struct recovery_source *source)
+{
+    const char *path = given_value(s->given, "policy");
+    struct buf policy;
+    buf_init(&policy, POLICY_BYTES_MAX);
+    err e = path == NULL ? err_ok() : keyfile_read_public(path, &policy, &s->why);
+    if (!failed(e) && path != NULL && policy.size == 0) {
+        e = err_fail(&s->why, ERR_INVALID, "%s: the policy file is empty", path);
+    }
+    if (!failed(e)) {
+        e = recovery_source_use_snapshot(source, s->scratch, buf_bytes(&policy),
+                                         &s->snapshot_height, &s->why);
+    }
+    buf_done(&policy);
+    if (!failed(e) && s->snapshot_height == 0) {
+        (void)complain(EXIT_DONE, "the source has no signed snapshot; replaying from genesis");
+    }
+    return e;
+}
+
 static err start_run(struct start *s, const char *data)
 {
     struct recovery_source *source = NULL;
@@ -164,6 +187,9 @@ static err start_run(struct start *s, const char *data)
     }
     recovery_source_combine(s->sources, s->count, s->given->json);
     TRY(source_choose(s, &source));
+    if (given_has(s->given, "from-snapshot")) {
+        TRY(use_snapshot(s, source));
+    }
     const struct recovery_place place = {.data = data,
                                          .scratch = s->scratch,
                                          .trust = given_has(s->given, "trust"),
@@ -183,6 +209,12 @@ static int run_start(const struct given *g)
     struct start s = {.given = g, .count = g->argument_count - 1};
     if (data == NULL || data[0] == '\0') {
         return complain(EXIT_USAGE, "recover start needs --data DIR");
+    }
+    if (given_has(g, "from-snapshot") && given_has(g, "trust")) {
+        return complain(EXIT_USAGE, "--trust verifies nothing; omit it to use --from-snapshot");
+    }
+    if (given_has(g, "policy") && !given_has(g, "from-snapshot")) {
+        return complain(EXIT_USAGE, "--policy verifies a signed snapshot; add --from-snapshot");
     }
     arena_init(&a, (size_t)8 * ENVELOPE_ARENA_MAX);
     err e = recovery_file_read(g->arguments[0], &a, &s.document, &s.why);
@@ -212,6 +244,8 @@ static int run_start(const struct given *g)
 static const struct option START_OPTIONS[] = {
     {"data", "DIR", "data directory to create for a node named in the document", false},
     {"no-access-log", NULL, "do not copy the access logs of the sources to the new node", false},
+    {"from-snapshot", NULL, "replay only the blocks after the source's signed snapshot", false},
+    {"policy", "FILE", "trust policy for that snapshot; default: the chain of trust", false},
     {"trust", NULL,
      "trust the balances and tables of SOURCE instead of replaying its\n"
      "blocks, for very large ledgers",

@@ -8,11 +8,13 @@
 
 #include "audit/heads.h"
 #include "backup/catalog.h"
+#include "backup/signed_snapshot.h"
 #include "base/hex.h"
 #include "base/limits.h"
 #include "cli/common/show.h"
 #include "cli/recovery/archive.h"
 #include "crypto/keyfile.h"
+#include "crypto/snapshot_note.h"
 #include "ledger/state/stored.h"
 #include "ledger/state/tree.h"
 #include "storage/dir.h"
@@ -157,6 +159,32 @@ static bool options_read(struct replaying *r, struct replay_options *ret)
     return !failed(hex_decode(bytes_text(id), ret->ledger_id, sizeof(ret->ledger_id)));
 }
 
+/* A work directory that has a state resumes from it, which keeps an earlier replay unbroken. */
+static err start_from_snapshot(struct replaying *r, const struct replay_options *replay)
+{
+    if (!given_has(r->given, "from-snapshot") || is_there(r->work, "state")) {
+        return err_ok();
+    }
+    if (given_has(r->given, "policy") && r->policy.size == 0) {
+        return err_fail(&r->why, ERR_INVALID, "%s: the policy file is empty",
+                        given_value(r->given, "policy"));
+    }
+    if (r->kind != REPLAYING_BACKUP || !signed_snapshot_exists(r->name)) {
+        (void)complain(EXIT_DONE, "the source has no signed snapshot; replaying from genesis");
+        return err_ok();
+    }
+    const struct signed_snapshot_options options = {
+        .source = r->name,
+        .work = r->work,
+        .policy = buf_bytes(&r->policy),
+        .ledger_id = replay->has_ledger_id ? replay->ledger_id : NULL,
+        .silent = r->given->json,
+    };
+    TRY(signed_snapshot_restore(&options, &r->finding, &r->why));
+    r->state_verified = r->kept[0] != '\0' && is_there(r->kept, SNAPSHOT_NOTE_FILE);
+    return err_ok();
+}
+
 int replaying_run(struct replaying *r)
 {
     struct replay_options options;
@@ -166,8 +194,13 @@ int replaying_run(struct replaying *r)
     if (!options_read(r, &options)) {
         return complain(EXIT_USAGE, "--ledger-id: 64 hexadecimal digits");
     }
+    err e = start_from_snapshot(r, &options);
+    if (failed(e) || r->finding.kind != FINDING_NONE) {
+        return failed(e) ? complain_err(e, &r->why) : EXIT_DONE;
+    }
+    r->snapshot_height = signed_snapshot_base(r->work);
     scratch_graceful(true);
-    err e = replay_open(&options, r->source, &r->replay, &r->finding, &r->why);
+    e = replay_open(&options, r->source, &r->replay, &r->finding, &r->why);
     if (!failed(e) && r->replay != NULL && r->log_follows &&
         ledger_head(replay_ledger(r->replay)).height > r->kept_height) {
         e = err_fail(&r->why, ERR_INVALID,
@@ -216,7 +249,7 @@ err replaying_state(struct replaying *r)
     struct stored_difference difference;
     struct kv_options options = {.read_only = true};
     struct kv *theirs = NULL;
-    if (r->state[0] == '\0') {
+    if (r->state[0] == '\0' || r->state_verified) {
         return err_ok();
     }
     ledger_kv_families(&options);

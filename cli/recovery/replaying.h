@@ -9,9 +9,11 @@
 /* Options of both; put them before SESSION_OPTIONS. */
 #define REPLAYING_OPTIONS                                                                          \
     {"from", "DIR", "keep the verified state in DIR and resume from it next time", false},         \
+        {"from-snapshot", NULL, "replay only the blocks after the source's signed snapshot",       \
+         false},                                                                                   \
         {"policy", "FILE",                                                                         \
          "independently obtained trust policy that the latest tree head must\n"                    \
-         "satisfy",                                                                                \
+         "satisfy, and the snapshot with --from-snapshot",                                         \
          false},                                                                                   \
     {                                                                                              \
         "ledger-id", "HEX", "expected ledger ID, obtained independently", false                    \
@@ -33,6 +35,8 @@ struct replaying {
     struct buf policy;
     uint64_t until_size;         /* where to stop; 0: at the end */
     uint64_t kept_height;        /* of its state */
+    uint64_t snapshot_height;    /* where the work directory started; 0: at the genesis */
+    bool state_verified;         /* the source's state is the signed snapshot itself */
     char tail[4096];             /* where the log behind the state is replayed; "": in work */
     bool log_follows;            /* the policy judges the end of the log, which comes later */
     struct replay_result before; /* what an earlier replay of this run checked */

@@ -18,3 +18,6 @@ wrong_clock = shared_module('wrong_clock', 'clock.c', name_prefix: '', override_
 
 # Syncs that do not return (tests/integration/progress.py).
 hung_disk = shared_module('hung_disk', 'hung_disk.c', name_prefix: '')
+
+# Changes a balance in a snapshot (tests/integration/from_snapshot.py).
+forge_balance = executable('forge_balance', 'forge_balance.c', dependencies: ledger_dep)

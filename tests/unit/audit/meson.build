@@ -1,4 +1,4 @@
-foreach name : ['audit', 'export', 'forged', 'golden']
+foreach name : ['audit', 'export', 'forged', 'golden', 'history']
   test(
     name == 'audit' ? 'audit' : 'audit_' + name,
     executable(
