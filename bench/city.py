@@ -5,10 +5,10 @@ import dataclasses
 import io
 import itertools
 import os
+import resource
 import time
 import traceback
 from collections.abc import Callable, Iterator
-from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any
 from unittest import mock
@@ -78,48 +78,98 @@ def workload(city: City) -> Iterator[Step]:
     yield "check", check
 
 
-def maintenance(city: City) -> Iterator[Step]:
+def add_node(city: City, name: str) -> Any:
+    machine = members.Machine(city.bench, "ville", name)
+    city.bench.run("node", "add", name, "--institution", "ville", *machine.said())
+    return machine
+
+
+def catch_up(city: City, machine: Any) -> Figure:
+    """Starts a node, and returns its CPU time when it has all blocks."""
+    bench, name = city.bench, machine.name
+
+    def height() -> int:
+        time.sleep(0.5)  # each status starts a process
+        expect("the new node runs", bool(bench.lab.pid(name)), True)
+        return int((bench.status(name)[1] or {}).get("height") or 0)
+
+    machine.start()
+    city.wait("blocks of the new node", height, city.head().height, MAINTENANCE_S)
+    fields = measure.read(f"/proc/{bench.lab.pid(name)}/stat").rpartition(")")[2].split()
+    this_run = bench.log(name).rpartition(" starts with ")[2]
+    return {"cpu_s": (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK"),
+            "from_snapshot": "the state is that of height" in this_run}
+
+
+def absent_node(city: City) -> Any:
+    """An empty node always gets a snapshot. One that stops before the load replays the log."""
+    machine = add_node(city, "ville.replay")
+    catch_up(city, machine)
+    city.bench.kill(machine.name, 15)
+    members.forget(city.bench, machine.name)
+    return machine
+
+
+def maintenance(city: City, absent: Any) -> Iterator[Step]:
+    replay_cpu_s: dict[str, float] = {}
     bench, backups = city.bench, os.path.join(city.bench.folder, "backups")
 
     def restart() -> Figure:
         follower = min(set(bench.nodes) - {bench.leader()})
         return {**suites.restarts(bench, follower, 9), "rss_peak_mb": measure.Cost(bench).peak}
 
-    def backup() -> None:
+    def backup() -> Figure:
         bench.run("backup", backups, "--config", bench.lab.path("ville", "node.yaml"),
                   timeout=MAINTENANCE_S)
+        return {}
 
-    def verify() -> None:
-        bench.run("backup", "verify", backups, "--scratch", bench.folder, "--ledger-id",
-                  city.town.ledger_id, timeout=MAINTENANCE_S)
+    def verify(*options: str) -> Figure:
+        before = resource.getrusage(resource.RUSAGE_CHILDREN)
+        result = bench.json("backup", "verify", backups, "--scratch", bench.folder, "--ledger-id",
+                            city.town.ledger_id, *options, timeout=MAINTENANCE_S)
+        after = resource.getrusage(resource.RUSAGE_CHILDREN)
+        expect("verified from a snapshot", result["snapshot_height"] > 0, bool(options))
+        cpu_s = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+        return {"cpu_s": round(cpu_s, 2), "from_snapshot": bool(options)}
 
-    def join() -> None:
-        machine = members.Machine(bench, "ville", "ville.2")
-        bench.run("node", "add", machine.name, "--institution", "ville", *machine.said())
-        machine.start()
+    def join_by_replay() -> Figure:
+        figure = catch_up(city, absent)
+        with contextlib.redirect_stdout(io.StringIO()):
+            members.remove(bench, absent.name)
+        return figure
 
-        def height() -> int:
-            time.sleep(0.5)  # each status starts a process
-            expect("the new node runs", bool(bench.lab.pid(machine.name)), True)
-            return int((bench.status(machine.name)[1] or {}).get("height") or 0)
-
-        city.wait("blocks of the new node", height, city.head().height, MAINTENANCE_S)
-        bench.run("node", "promote", machine.name, "--wait")
+    def join() -> Figure:
+        figure = catch_up(city, add_node(city, "ville.2"))
+        expect("the new node installed a snapshot", figure["from_snapshot"], True)
+        bench.run("node", "promote", "ville.2", "--wait")
         measure.level(bench)
+        return figure
 
-    def timed(work: Callable[[], None]) -> Figure:
+    def timed(work: Callable[[], Figure]) -> Figure:
         began = time.monotonic()
-        work()
+        figure = work()
         seconds = round(time.monotonic() - began, 2)
-        return {"seconds": seconds, "summary": f"{seconds} s",
+        return {**figure, "seconds": seconds, "summary": f"{seconds} s",
                 "rss_peak_mb": measure.Cost(bench).peak}
 
+    def compared(task: str, work: Callable[[], Figure]) -> Figure:
+        figure = timed(work)
+        figure["summary"] += f", {figure['cpu_s']} s of CPU"
+        if not figure["from_snapshot"]:
+            replay_cpu_s[task] = figure["cpu_s"]
+        elif task in replay_cpu_s:
+            figure["share_of_replay"] = round(figure["cpu_s"] / replay_cpu_s[task], 3)
+            figure["summary"] += f", {figure['share_of_replay']:.0%} of replay"
+        else:  # the log has outgrown log_tail_bytes
+            figure["summary"] += ", from a snapshot; replay was not measured"
+        return figure
+
+    yield "node joins by replay", partial(compared, "join", join_by_replay)
     yield "restart after SIGKILL", restart
+    yield "node joins", partial(compared, "join", join)
     yield "backup", partial(timed, backup)
-    with ThreadPoolExecutor(1) as pool:  # each of the two replays the ledger on one core
-        verification = pool.submit(timed, verify)
-        yield "node joins", partial(timed, join)
-        yield "backup verification", verification.result
+    yield "backup verification", partial(compared, "verify", verify)
+    yield "verification, snapshot", partial(compared, "verify", partial(verify, "--from-snapshot"))
 
 
 def attempt(city: City, name: str, step: Callable[[], Figure]) -> Figure:
@@ -143,7 +193,8 @@ def run(outer: Any, args: argparse.Namespace) -> Iterator[Figure]:
         try:
             with contextlib.redirect_stdout(io.StringIO()):  # the test helpers print their checks
                 city = City(bench, decades.Clock(args.build, bench.folder), args)
-            for name, step in itertools.chain(workload(city), maintenance(city)):
+                absent = absent_node(city)
+            for name, step in itertools.chain(workload(city), maintenance(city, absent)):
                 yield attempt(city, name, step)
         finally:
             bench.down()
