@@ -405,5 +405,5 @@ async function test(stage) {
 
 await play(test, {
   options: { year: { type: "boolean" }, "limit-ms": { type: "string" } },
-  strictReads: false,
+  lab: ["--manager=flat1"], // the test reads her shares, which the office may not
 });
