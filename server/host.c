@@ -538,8 +538,8 @@ err host_open(struct node *n, struct errtext *reterr)
     if (empty && (applied > 0 || (founder && r->term > 1))) {
         return err_fail(reterr, ERR_CORRUPT,
                         "%s/log is empty although this node has voted or holds blocks: a node "
-                        "whose log is lost may not come back under its number; restore it or "
-                        "replace the node",
+                        "whose log is lost may not come back under its number; put the "
+                        "original back (never an older copy), or replace the node",
                         n->config.data);
     }
     if (empty && founder) { /* a crash may have come between its two writes: then once more */

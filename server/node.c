@@ -351,9 +351,7 @@ static err open_state(struct node *n, struct errtext *reterr)
     log_error("%s", reterr->text);
     err restored = install_restore(n, r, &why);
     if (failed(restored)) {
-        return err_wrapf(reterr, e,
-                         "no checkpoint can replace the state (%s): restore a backup, or "
-                         "replace this node",
+        return err_wrapf(reterr, e, "no checkpoint can replace the state (%s): replace this node",
                          why.text);
     }
     return node_open_state(n, reterr);

@@ -235,6 +235,7 @@ def main(bench, args):
     """Takes, proves and damages backups of a lab's follower."""
     del args
     folder = os.path.join(bench.folder, "backups", "of-node")
+    harness.wait_for(lambda: time.time() % 86400 < 86340, "midnight UTC, which takes a snapshot")
     bench.up(3, 500, checkpoint_bytes=snapshot.CHECKPOINT, log_tail_bytes=snapshot.TAIL,
              log_segment_bytes=snapshot.SEGMENT)
     name_backups(bench, folder)
