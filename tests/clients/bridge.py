@@ -3,6 +3,7 @@
 late, swapped or malformed, and the broker, bridge, receiver and nodes restart."""
 import contextlib
 import json
+import os
 import random
 import subprocess
 import sys
@@ -202,7 +203,8 @@ def mistakes(town):
             ("seq:", "sequ:", ["--check"], 2, "did you mean 'seq'"),
             ("reorder_s: 1", "state: bridge.state", [], 1, "its own writable state")):
         done = subprocess.run(town.command("second", old, changed) + options, text=True,
-                              capture_output=True, env={"PYTHONPATH": town.wheel}, timeout=180)
+                              capture_output=True, env=os.environ | {"PYTHONPATH": town.wheel},
+                              timeout=180)
         check(done.returncode == code and words in done.stdout + done.stderr, words)
     for old, changed, words in (("file: password", "file: wrong", "ot authori"),
                                 ("ca_file: tls.crt", "", "CERTIFICATE_VERIFY_FAILED")):
