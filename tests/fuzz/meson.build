@@ -16,10 +16,7 @@ foreach folder, parts : {
     ['apply', 'attestations', 'erase_list', 'folded', 'inputs', 'recovery'], [ledger_world_dep], [],
   ],
   'meter': [['workbook', 'documents', 'table', 'curve'], [meter_dep], []],
-  'list': [
-    ['events'], [list_dep, crypto_dep],
-    files('../../apps/common/people/people.c', '../../apps/common/people/people_parts.c'),
-  ],
+  'list': [['events'], [energy_app_dep], []],
   'net': [['frame', 'http', 'session', 'wire'], [net_dep], files('../unit/net/echo.c')],
   'proto': [
     ['envelope', 'block', 'record', 'genesis', 'service', 'chunks'], [proto_dep, protobuf_c_dep], [],
