@@ -48,7 +48,8 @@ gateway_lib = static_library(
     'node_trust.c', 'response.c', 'route.c', 'settings.c', 'site.c', 'upstream.c', 'watch.c',
     'presentations.c',
     'http/http1_parser.c', 'http/proxies.c', 'http/web.c', 'http/web_http1.c', 'http/web_http2.c',
-    'ballot_jobs.c', 'branding.c', 'jobs/arguments.c', 'jobs/directory.c', 'jobs/process.c', 'jobs/sandbox.c', 'jobs/table.c',
+    'ballot_jobs.c', 'branding.c', 'jobs/arguments.c', 'jobs/directory.c', 'jobs/messages.c',
+    'jobs/process.c', 'jobs/sandbox.c', 'jobs/table.c',
   ),
   c_args: [
     '-DINSTALLED_COMMAND="@0@"'.format(get_option('prefix') / get_option('bindir') / 'concordat'),

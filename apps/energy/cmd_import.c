@@ -88,7 +88,9 @@ static int run_print(struct mapping_file *mapping)
         struct buf sums;
         buf_init(&sums, PLAN_TOLD_MAX);
         meter_tell_points(m, "concordat: ", &sums);
-        meter_say(&sums);
+        if (sums.size > 0) {
+            fwrite(sums.data, 1, sums.size, stderr);
+        }
         buf_done(&sums);
         print_readings(m);
     }
@@ -247,16 +249,6 @@ static void check_signer(struct plan *p)
     }
 }
 
-static void say_lines(struct buf *lines)
-{
-    buf_put_u8(lines, 0);
-    for (char *at = (char *)lines->data; *at != '\0';) {
-        size_t size = strcspn(at, "\n");
-        complain(EXIT_DONE, "%.*s", (int)size, at);
-        at += size + (at[size] == '\n');
-    }
-}
-
 /* ---- the import ---- */
 
 /* Who signed the requests of an earlier run. */
@@ -306,9 +298,9 @@ static err prepare(struct import *im, struct meter_given *given, struct mapping_
             show_table(im);
         }
     }
-    say_lines(&p->notices);
+    plan_write_messages(&p->notices);
     check_missing(p);
-    say_lines(&p->faults);
+    plan_write_messages(&p->faults);
     *ret_good = p->fault_count == 0;
     return err_ok();
 }

@@ -9,9 +9,9 @@
 #include <unistd.h>
 
 #include "base/require.h"
-#include "base/utf8.h"
 #include "base/version.h"
 #include "cli/common/alias.h"
+#include "cli/common/findings_report.h"
 #include "cli/common/passphrase.h"
 
 const struct option COMMON_OPTIONS[] = {
@@ -30,17 +30,13 @@ const struct option COMMON_OPTIONS[] = {
 
 int complain(int code, const char *fmt, ...)
 {
-    char *text = NULL;
+    struct message message;
     va_list ap;
-    fflush(stdout);
     va_start(ap, fmt);
-    int size = vasprintf(&text, fmt, ap);
+    message_init(&message, SIZE_MAX, fmt, ap);
     va_end(ap);
-    require(size >= 0);
-    fputs("concordat: ", stderr);
-    fwrite(text, 1, utf8_make_plain(text, (size_t)size), stderr); /* of nodes and files, too */
-    fputc('\n', stderr);
-    free(text);
+    findings_write_message(&message);
+    message_done(&message);
     return code;
 }
 

@@ -1,19 +1,162 @@
 #include "cli/common/findings_report.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
-enum { REPORT_BYTES_MAX = 1 << 20 };
+#include <jansson.h>
+
+#include "base/mem.h"
+#include "base/require.h"
+#include "base/utf8.h"
+
+enum { LINE_BYTES_MAX = 1 << 20, CHARACTER_BYTES_MAX = 4, RECORD_SEPARATOR = 0x1e };
+
+static bool wants_records(void)
+{
+    const char *form = getenv("CONCORDAT_MESSAGES");
+    return form != NULL && strcmp(form, "json-seq") == 0;
+}
+
+/* Of the first character; 0 if it is not UTF-8. */
+static size_t character_size(struct bytes text)
+{
+    for (size_t size = 1; size <= CHARACTER_BYTES_MAX && size <= text.size; size++) {
+        if (utf8_valid(bytes_of(text.data, size))) {
+            return size;
+        }
+    }
+    return 0;
+}
+
+/* A message may quote any bytes, or be cut within a character. Those become U+FFFD. */
+static json_t *lossy_string(struct bytes text)
+{
+    static const char REPLACEMENT[] = "\xef\xbf\xbd";
+    char *valid = mem_new(text.size + 1, strlen(REPLACEMENT));
+    char *end = valid;
+    for (size_t at = 0; at < text.size;) {
+        const size_t size = character_size(bytes_of(text.data + at, text.size - at));
+        if (size == 0) {
+            end = mempcpy(end, REPLACEMENT, strlen(REPLACEMENT));
+            at++;
+        } else {
+            end = mempcpy(end, text.data + at, size);
+            at += size;
+        }
+    }
+    json_t *string = json_stringn(valid, (size_t)(end - valid));
+    free(valid);
+    return string;
+}
+
+/* The caller frees the result. */
+static char *plain_copy(const char *text)
+{
+    char *copy = mem_text(text);
+    copy[utf8_make_plain(copy, strlen(copy))] = '\0';
+    return copy;
+}
+
+static void set_text(json_t *object, const char *key, const char *text)
+{
+    if (text != NULL && text[0] != '\0') {
+        json_object_set_new(object, key, lossy_string(bytes_text(text)));
+    }
+}
+
+static void set_number(json_t *object, const char *key, uint64_t number)
+{
+    if (number > 0) {
+        json_object_set_new(object, key, json_integer((json_int_t)number));
+    }
+}
+
+static json_t *message_record(const struct message *m, struct bytes line)
+{
+    json_t *arguments = json_array();
+    for (size_t i = 0; i < m->argument_count; i++) {
+        char *argument = plain_copy(m->arguments[i]);
+        json_array_append_new(arguments, lossy_string(bytes_text(argument)));
+        free(argument);
+    }
+    json_t *options = json_array();
+    for (size_t i = 0; i < m->option_count; i++) {
+        json_t *option = json_pack("{ss}", "name", m->options[i].name);
+        set_text(option, "value", m->options[i].value);
+        json_array_append_new(options, option);
+    }
+    return json_pack("{so ss so so}", "text", lossy_string(line), "format", m->format, "arguments",
+                     arguments, "options", options);
+}
+
+static json_t *finding_record(const struct finding *f, struct bytes line)
+{
+    json_t *record = message_record(&f->message, line);
+    if (f->first.file != NULL) {
+        struct buf place;
+        buf_init(&place, LINE_BYTES_MAX);
+        finding_print_place(f, &place);
+        json_object_set_new(record, "place", lossy_string(buf_bytes(&place)));
+        buf_done(&place);
+    }
+    set_text(record, "file", f->first.file);
+    set_text(record, "sheet", f->sheet);
+    set_number(record, "line", f->first.line);
+    set_number(record, "column", f->first.column);
+    set_text(record, "detail", f->detail);
+    if (f->count > 1) {
+        set_number(record, "count", f->count);
+        set_number(record, "last_line", f->last.line);
+    }
+    return record;
+}
+
+/* Frees the record. */
+static void write_record(json_t *record)
+{
+    char *json = json_dumps(record, JSON_COMPACT);
+    require(json != NULL);
+    fprintf(stderr, "%c%s\n", RECORD_SEPARATOR, json);
+    free(json);
+    json_decref(record);
+}
+
+void findings_write_message(const struct message *m)
+{
+    char *line = plain_copy(m->text); /* it may quote nodes and files */
+    fflush(stdout);
+    if (wants_records()) {
+        write_record(message_record(m, bytes_text(line)));
+    } else {
+        fprintf(stderr, "concordat: %s\n", line);
+    }
+    free(line);
+}
+
+static void write_finding(void *context, const struct finding *f)
+{
+    struct buf *line = context;
+    buf_clear(line);
+    finding_print(f, line);
+    if (wants_records()) {
+        write_record(finding_record(f, buf_bytes(line)));
+    } else {
+        fprintf(stderr, "concordat: %.*s\n", (int)line->size, (const char *)line->data);
+    }
+}
+
+void findings_write(const struct findings *f)
+{
+    struct buf line;
+    buf_init(&line, LINE_BYTES_MAX);
+    findings_each(f, &line, write_finding);
+    buf_done(&line);
+}
 
 bool findings_report(struct findings *f)
 {
-    struct buf text;
     const bool good = f->fault_count == 0;
-    buf_init(&text, REPORT_BYTES_MAX);
-    findings_print(f, "concordat: ", &text);
-    if (text.size > 0) {
-        fwrite(text.data, 1, text.size, stderr);
-    }
-    buf_done(&text);
+    findings_write(f);
     findings_done(f);
     return good;
 }

@@ -201,11 +201,13 @@ static bool check_header(struct reader *r)
             find_fault(f, at, bytes_text(c->given[i]),
                        "the table has no such column; choose another with --column %s=HEADING",
                        columns_field_name(i));
+            findings_suggest(f, "column", NULL);
             valid = false;
         } else if (c->ambiguous[i]) {
             find_fault(f, at, bytes_text(c->headings[c->at[i] - 1]),
                        "several columns have this heading; choose one with --column %s=NUMBER",
                        columns_field_name(i));
+            findings_suggest(f, "column", NULL);
             valid = false;
         }
     }
@@ -213,6 +215,7 @@ static bool check_header(struct reader *r)
         find_fault(f, at, bytes_of(NULL, 0),
                    "not camt or MT940, and no columns for date and amount were recognized; for a "
                    "table, give --column date=HEADING --column amount=HEADING, or their numbers");
+        findings_suggest(f, "column", NULL);
     }
     return valid && r->first_line > 0;
 }
@@ -296,6 +299,7 @@ static void apply_direction(struct reader *r, const struct row *row, const struc
                            "no amount has a sign; if this marks a debit, give --column "
                            "direction=%zu, otherwise --column direction=",
                            i + 1);
+                findings_suggest(r->camt->findings, "column", NULL);
             }
         }
     }
@@ -381,6 +385,7 @@ static void check_row(struct reader *r, const struct row *row, const struct plac
     } else if (r->columns->dates_found == METER_DATES_ASK && moment_doubtful(date)) {
         find_fault(f, at, date,
                    "the order of day and month is ambiguous; give --dates dmy or --dates mdy");
+        findings_suggest(f, "dates", NULL);
     }
     if (currency.size > 0 && !is_one_of(currency, "eur euro") &&
         !bytes_equal(currency, bytes_text("€"))) {

@@ -71,11 +71,11 @@ static const struct match_word *word_on(const struct match *m, const char *ref)
 
 /* ---- results ---- */
 
-static void leave(struct match *m, const struct line *l, const char *why)
+static void leave(struct match *m, const struct line *l, const char *cause)
 {
-    match_leave(m, l,
-                arena_printf(&m->arena, "%s; --assign '%s=WHO' books it, --skip '%s' does not", why,
-                             l->ref, l->ref));
+    const char *why = arena_printf(
+        &m->arena, "%s; --assign '%s=WHO' books it, --skip '%s' does not", cause, l->ref, l->ref);
+    match_leave(m, l, why)->cause = arena_text(&m->arena, bytes_text(cause));
 }
 
 /* An order that was withdrawn and carried out all the same is money like any other. */
@@ -387,11 +387,12 @@ static void take_receipt(struct match *m, const struct line *l)
     if (who == NULL) {
         leave(m, l, why);
     } else if (o != NULL && l->day >= o->due && l->day <= o->due + LATE_DAYS) {
-        match_leave(m, l,
-                    arena_printf(&m->arena,
-                                 "the file does not say whether this is the direct debit %s or a "
-                                 "transfer by %s; give --assign '%s=...' with one of the two",
-                                 o->id, who, l->ref));
+        const char *question =
+            arena_printf(&m->arena,
+                         "the file does not say whether this is the direct debit %s or a "
+                         "transfer by %s; give --assign '%s=...' with one of the two",
+                         o->id, who, l->ref);
+        match_leave(m, l, question)->debit_of = o->id;
     } else {
         match_book_unless_twin(m, l, who, true);
     }

@@ -47,7 +47,9 @@ struct match_step {
 struct match_left {
     struct match_booking booking; /* who: NULL */
     const struct camt_payment *payment;
-    const char *why;          /* and the remedy */
+    const char *why;      /* and the remedy */
+    const char *cause;    /* `why` without the general remedy, or NULL if it has a specific one */
+    const char *debit_of; /* the direct debit order that it may carry out, or NULL */
     const char *duplicate_of; /* the reference that it may repeat, or NULL */
     const char *return_of;    /* the order or batch that it may return, or NULL */
 };

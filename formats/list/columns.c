@@ -224,6 +224,8 @@ void list_mapping_report(const struct list *l, const struct list_options *option
             find_fault(l->findings, NULL, f->field.name,
                        "these arguments have no column; add one, or give --column NAME=HEADING or "
                        "--arg NAME=VALUE");
+            findings_suggest(l->findings, "column", NULL);
+            findings_suggest(l->findings, "arg", NULL);
         } else if (f->duplicate != NO_COLUMN) {
             find_fault(l->findings, LIST_AT(l, &l->header), list_text(&l->header, f->duplicate),
                        "another column means the same; rename the one that is not meant");

@@ -233,6 +233,7 @@ static json_t *number_value(const struct list *l, const struct row *row, const s
     if (parsed == AMBIGUOUS) {
         find_fault(l->findings, LIST_AT(l, row), cell->text,
                    "this number may have decimals or thousands; give --decimal point or comma");
+        findings_suggest(l->findings, "decimal", NULL);
         return NULL;
     }
     if (type->kind == CELL_INT) {
@@ -276,6 +277,7 @@ static json_t *date_value(const struct list *l, const struct row *row, const str
         find_fault(l->findings, LIST_AT(l, row), cell->text,
                    "the order of day and month is unclear; write YYYY-MM-DD, or give --dates dmy "
                    "or mdy");
+        findings_suggest(l->findings, "dates", NULL);
         return NULL;
     }
     return list_date(l, cell, order, day) ? json_string(day) : text_value(cell->text);

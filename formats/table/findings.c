@@ -11,7 +11,7 @@ static bool same(const struct finding *f, const struct place *at, const char *te
 {
     const char *sheet = at->sheet == NULL ? "" : at->sheet;
     return f->first.file == at->file && strncmp(f->sheet, sheet, sizeof f->sheet - 1) == 0 &&
-           strcmp(f->text, text) == 0;
+           strcmp(f->message.text, text) == 0;
 }
 
 /* The detail as it may be printed: control characters become blanks, long texts are cut at a
@@ -43,9 +43,16 @@ static void add_name(struct finding *f, struct bytes name)
     }
 }
 
-static void add(struct finding **list, size_t *count, uint64_t *untold, const struct place *at,
-                struct bytes detail, const char *text)
+/* Returns the message of a new finding, or NULL if the finding is only counted. */
+__attribute__((format(printf, 6, 0))) static struct message *
+add(struct finding **list, size_t *count, uint64_t *untold, const struct place *at,
+    struct bytes detail, const char *fmt, va_list args)
 {
+    char text[FINDING_TEXT_MAX];
+    va_list copy;
+    va_copy(copy, args);
+    vsnprintf(text, sizeof text, fmt, copy);
+    va_end(copy);
     struct place nowhere = {0};
     struct place place = at == NULL ? nowhere : *at;
     for (size_t i = *count; i-- > 0;) {
@@ -56,53 +63,52 @@ static void add(struct finding **list, size_t *count, uint64_t *untold, const st
             if (place.file == NULL) {
                 add_name(f, detail);
             }
-            return;
+            return NULL;
         }
     }
     if (*count == FINDINGS_MAX) {
         (*untold)++;
-        return;
+        return NULL;
     }
     if (*list == NULL) {
         *list = mem_new(FINDINGS_MAX, sizeof **list);
     }
     struct finding *f = &(*list)[(*count)++];
     *f = (struct finding){.first = place, .last = place, .count = 1};
-    snprintf(f->text, sizeof f->text, "%s", text);
+    message_init(&f->message, sizeof text - 1, fmt, args);
     copy_detail(f->detail, sizeof f->detail, detail);
     copy_detail(f->sheet, sizeof f->sheet, bytes_text(place.sheet == NULL ? "" : place.sheet));
     f->first.sheet = f->last.sheet = NULL;
+    return &f->message;
 }
 
 void find_fault(struct findings *f, const struct place *at, struct bytes detail, const char *fmt,
                 ...)
 {
-    char text[FINDING_TEXT_MAX];
     va_list args;
     va_start(args, fmt);
-    vsnprintf(text, sizeof text, fmt, args);
+    f->latest = add(&f->faults, &f->fault_count, &f->untold, at, detail, fmt, args);
     va_end(args);
-    add(&f->faults, &f->fault_count, &f->untold, at, detail, text);
 }
 
 void find_notice(struct findings *f, const struct place *at, struct bytes detail, const char *fmt,
                  ...)
 {
-    char text[FINDING_TEXT_MAX];
     va_list args;
     va_start(args, fmt);
-    vsnprintf(text, sizeof text, fmt, args);
+    f->latest = add(&f->notices, &f->notice_count, &f->omitted_notices, at, detail, fmt, args);
     va_end(args);
-    add(&f->notices, &f->notice_count, &f->omitted_notices, at, detail, text);
 }
 
-/* "nov.csv:3:4: ", "nov.xlsx[Energiedaten]!C4: " */
-static void print_place(const struct finding *f, struct buf *out)
+void findings_suggest(struct findings *f, const char *option, const char *value)
+{
+    message_suggest(f->latest, option, value);
+}
+
+void finding_print_place(const struct finding *f, struct buf *out)
 {
     const struct place *p = &f->first;
-    if (p->file == NULL) {
-        return;
-    }
+    require(p->file != NULL);
     buf_put_text(out, p->file);
     if (f->sheet[0] != '\0') {
         char letters[8];
@@ -121,17 +127,18 @@ static void print_place(const struct finding *f, struct buf *out)
             buf_printf(out, ":%u", p->column);
         }
     }
-    buf_put_text(out, ": ");
 }
 
-static void print(const struct finding *f, const char *prefix, struct buf *out)
+void finding_print(const struct finding *f, struct buf *out)
 {
-    buf_put_text(out, prefix);
-    print_place(f, out);
+    if (f->first.file != NULL) {
+        finding_print_place(f, out);
+        buf_put_text(out, ": ");
+    }
     if (f->detail[0] != '\0') {
         buf_printf(out, "'%s': ", f->detail);
     }
-    buf_put_text(out, f->text);
+    buf_put_text(out, f->message.text);
     if (f->count > 1) {
         buf_printf(out, " (%llu times", (unsigned long long)f->count);
         if (f->last.line > f->first.line) {
@@ -139,30 +146,65 @@ static void print(const struct finding *f, const char *prefix, struct buf *out)
         }
         buf_put_u8(out, ')');
     }
-    buf_put_u8(out, '\n');
+}
+
+__attribute__((format(printf, 3, 4))) static void
+visit_summary(void *context, finding_visitor *on_finding, const char *fmt, ...)
+{
+    struct finding summary = {.count = 1};
+    va_list args;
+    va_start(args, fmt);
+    message_init(&summary.message, FINDING_TEXT_MAX - 1, fmt, args);
+    va_end(args);
+    on_finding(context, &summary);
+    message_done(&summary.message);
+}
+
+void findings_each(const struct findings *f, void *context, finding_visitor *on_finding)
+{
+    for (size_t i = 0; i < f->notice_count; i++) {
+        on_finding(context, &f->notices[i]);
+    }
+    if (f->omitted_notices > 0) {
+        visit_summary(context, on_finding, "and %llu further notices of other kinds",
+                      (unsigned long long)f->omitted_notices);
+    }
+    for (size_t i = 0; i < f->fault_count; i++) {
+        on_finding(context, &f->faults[i]);
+    }
+    if (f->untold > 0) {
+        visit_summary(context, on_finding, "and %llu further faults of other kinds",
+                      (unsigned long long)f->untold);
+    }
+}
+
+struct printer {
+    const char *prefix;
+    struct buf *out;
+};
+
+static void print_line(void *context, const struct finding *f)
+{
+    const struct printer *p = context;
+    buf_put_text(p->out, p->prefix);
+    finding_print(f, p->out);
+    buf_put_u8(p->out, '\n');
 }
 
 void findings_print(const struct findings *f, const char *prefix, struct buf *out)
 {
     require(prefix != NULL);
-    for (size_t i = 0; i < f->notice_count; i++) {
-        print(&f->notices[i], prefix, out);
-    }
-    if (f->omitted_notices > 0) {
-        buf_printf(out, "%sand %llu further notices of other kinds\n", prefix,
-                   (unsigned long long)f->omitted_notices);
-    }
-    for (size_t i = 0; i < f->fault_count; i++) {
-        print(&f->faults[i], prefix, out);
-    }
-    if (f->untold > 0) {
-        buf_printf(out, "%sand %llu further faults of other kinds\n", prefix,
-                   (unsigned long long)f->untold);
-    }
+    findings_each(f, &(struct printer){prefix, out}, print_line);
 }
 
 void findings_done(struct findings *f)
 {
+    for (size_t i = 0; i < f->fault_count; i++) {
+        message_done(&f->faults[i].message);
+    }
+    for (size_t i = 0; i < f->notice_count; i++) {
+        message_done(&f->notices[i].message);
+    }
     free(f->faults);
     free(f->notices);
     *f = (struct findings){0};

@@ -6,6 +6,7 @@
 
 #include "base/buf.h"
 #include "base/bytes.h"
+#include "formats/table/message.h"
 
 enum { FINDINGS_MAX = 200, FINDING_TEXT_MAX = 400 }; /* of each kind; more are counted */
 
@@ -18,9 +19,9 @@ struct place {
 };
 
 struct finding {
-    char text[FINDING_TEXT_MAX]; /* what, and the remedy */
-    char detail[160];            /* the first cell's text; of findings without a place, all names */
-    char sheet[64];              /* "": none */
+    struct message message; /* what, and the remedy */
+    char detail[160];       /* the first cell's text; of findings without a place, all names */
+    char sheet[64];         /* "": none */
     struct place first, last;
     uint64_t count;
 };
@@ -30,6 +31,7 @@ struct findings {
     size_t fault_count, notice_count;
     uint64_t untold; /* faults of further kinds */
     uint64_t omitted_notices;
+    struct message *latest; /* NULL if the latest finding was only counted */
 };
 
 /* Adds a fault; detail is the text that stands there, or empty. The message says what is wrong and
@@ -40,6 +42,21 @@ void find_fault(struct findings *f, const struct place *at, struct bytes detail,
 /* The same for what is only told. */
 void find_notice(struct findings *f, const struct place *at, struct bytes detail, const char *fmt,
                  ...) __attribute__((format(printf, 4, 5)));
+
+/* Names an option that may resolve the finding just added; see message_suggest. The web UI takes
+ * its questions from these, never from the text. */
+void findings_suggest(struct findings *f, const char *option, const char *value);
+
+typedef void finding_visitor(void *context, const struct finding *f);
+
+/* Visits the notices, then the faults, each followed by a finding that counts any omitted ones. */
+void findings_each(const struct findings *f, void *context, finding_visitor *on_finding);
+
+/* Appends "nov.csv:3:4" or "nov.xlsx[Energiedaten]!C4". The finding must have a file. */
+void finding_print_place(const struct finding *f, struct buf *out);
+
+/* Appends place, detail, message and count, without a line feed. */
+void finding_print(const struct finding *f, struct buf *out);
 
 /* Appends a line each, faults last, where people look first: "PREFIXnov.csv:3:4: what: 'x' (12
  * times, the last in line 99)". */

@@ -107,20 +107,3 @@ err directory_store(const struct directory_use *d, const char *owner, struct err
     log_info("directory: %s stored a list for %s", owner, d->contract);
     return dir_sync(folder, reterr);
 }
-
-void directory_redact(struct buf *messages)
-{
-    static const char MARK[] = DIRECTORY_COPIES "/";
-    size_t kept = 0;
-    for (size_t at = 0; at < messages->size;) {
-        const uint8_t *line = messages->data + at;
-        const uint8_t *end = memchr(line, '\n', messages->size - at);
-        const size_t size = end == NULL ? messages->size - at : (size_t)(end - line) + 1;
-        if (memmem(line, size, MARK, sizeof MARK - 1) == NULL) {
-            memmove(messages->data + kept, line, size);
-            kept += size;
-        }
-        at += size;
-    }
-    messages->size = kept;
-}

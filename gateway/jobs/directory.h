@@ -34,7 +34,4 @@ err directory_copy_all(const struct directory_use *d, int folder,
 err directory_store(const struct directory_use *d, const char *owner,
                     struct errtext *reterr) ERR_MUST_USE;
 
-/* Removes the lines that mention a copy: a finding quotes other people's cells. */
-void directory_redact(struct buf *messages);
-
 #endif

@@ -22,6 +22,7 @@
 #include "base/log.h"
 #include "crypto/keyfile.h"
 #include "gateway/http/limits.h"
+#include "gateway/jobs/messages.h"
 #include "gateway/jobs/sandbox.h"
 #include "gateway/json/json.h"
 #include "storage/dir.h"
@@ -91,6 +92,7 @@ static char **make_environment(const struct job_process *w, struct place *p)
     *at++ = arena_printf(a, "HOME=%s/tmp", p->path);
     *at++ = arena_printf(a, "TMPDIR=%s/tmp", p->path);
     *at++ = arena_printf(a, "LC_ALL=C.UTF-8");
+    *at++ = arena_printf(a, "CONCORDAT_MESSAGES=json-seq");
     for (size_t i = 0; i < sizeof KEPT / sizeof *KEPT; i++) {
         const char *value = getenv(KEPT[i]);
         if (value != NULL) {
@@ -240,17 +242,14 @@ static err too_much(struct errtext *reterr)
                     DESK_ANSWER_BYTES_MAX >> 20, DESK_FILES_MAX);
 }
 
-enum file_form { AS_BASE64, AS_TEXT, AS_REDACTED_TEXT };
+enum file_form { AS_BASE64, AS_TEXT };
 
 static err put_file(const char *path, enum file_form form, struct buf *ret, struct errtext *reterr)
 {
     struct buf content;
     buf_init(&content, DESK_ANSWER_BYTES_MAX);
     err e = keyfile_read_public(path, &content, reterr);
-    if (form == AS_REDACTED_TEXT) {
-        directory_redact(&content);
-    }
-    if (!failed(e) && form != AS_BASE64) {
+    if (!failed(e) && form == AS_TEXT) {
         json_put_quoted(ret, buf_bytes(&content));
     } else if (!failed(e)) {
         buf_put_text(ret, "\"");
@@ -260,6 +259,18 @@ static err put_file(const char *path, enum file_form form, struct buf *ret, stru
             buf_added(ret, base64_length(content.size));
         }
         buf_put_text(ret, "\"");
+    }
+    buf_done(&content);
+    return err_is(e, ERR_LIMIT) || ret->overflow ? too_much(reterr) : e;
+}
+
+static err put_messages(const char *path, bool redact, struct buf *ret, struct errtext *reterr)
+{
+    struct buf content;
+    buf_init(&content, DESK_ANSWER_BYTES_MAX);
+    const err e = keyfile_read_public(path, &content, reterr);
+    if (!failed(e)) {
+        job_messages_put(buf_bytes(&content), redact, ret);
     }
     buf_done(&content);
     return err_is(e, ERR_LIMIT) || ret->overflow ? too_much(reterr) : e;
@@ -298,9 +309,8 @@ static err put_answer(const struct job *job, struct place *p, int code, struct b
     char *const roots[] = {arena_printf(&p->arena, "%s/work/out", p->path), NULL};
     buf_printf(ret, "{\"exit\":%d,\"output\":", code);
     TRY(put_file(inside(p, "output"), AS_TEXT, ret, reterr));
-    buf_put_text(ret, ",\"messages\":");
-    TRY(put_file(inside(p, "messages"), job_takes(job, JOB_OWNER) ? AS_REDACTED_TEXT : AS_TEXT, ret,
-                 reterr));
+    buf_put_text(ret, ",");
+    TRY(put_messages(inside(p, "messages"), job_takes(job, JOB_OWNER), ret, reterr));
     buf_put_text(ret, ",\"files\":[");
     FTS *walk = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, by_name);
     if (walk == NULL) {

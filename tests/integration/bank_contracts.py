@@ -135,7 +135,8 @@ def tax(bench: Any, clock: Any) -> None:
         check(done["withdrawn"] == count, f"{count} withdrawn by the name of the file")
     settle(desk, {name: 3000 for name in bills} | {"W-000": -500}, "bank_in")
     desk.bank.receive(desk.next_day(), 100, play_bank.iban("NL", 1), "afval")
-    check("names nothing" in desk.book(desk.statement(), code=1)["left"][0]["why"],
+    left = desk.book(desk.statement(), code=1)["left"][0]
+    check("names nothing" in left["cause"] and left["why"].startswith(left["cause"] + "; --assign"),
           "without the number of a bill nothing is booked")
 
 

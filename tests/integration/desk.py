@@ -259,7 +259,8 @@ def answers(town: Town, gateway: Gateway) -> None:
                            "lea"] and seen["mode"] == 0o700 and
           "OF_THE_GATEWAY" not in seen["environment"], "the command line is the table's")
     made = {"name": "more/made.bin", "content": base64.b64encode(bytes(range(256))).decode()}
-    check(done == {"exit": 5, "messages": "\ufffd said", "files": [made]}, "and all is answered")
+    check(done == {"exit": 5, "messages": "\ufffd said", "findings": [{"text": "\ufffd said"}],
+                   "files": [made]}, "and all is answered")
     check(post(gateway, "key-add", lea, key("ed25519:flood")).brief() == (413, "TOO_LARGE") and
           post(gateway, "key-add", lea, key("ed25519:crash")).status == 500 and not left_behind(),
           "a job that says too much, or dies")

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { link, rowsOf, signAndReturn, submit } from "./cases_steps.mjs";
 import { expect } from "./expect.mjs";
 import { step } from "./journey.mjs";
+import { reword } from "./reword.mjs";
 
 const VOTES = "votes.canal";
 const BATTERY = "Faut-il acheter une batterie commune ?";
@@ -21,8 +22,11 @@ export async function putMotion(stage, clerk, keeper) {
   await keeper.press(link(keeper, ROOF));
   await keeper.press("vote:event.import-list");
   const list = "Liste 2027\nSociétaire;Rue\ncanal.m2;Quai Nord\ncanal.m3;Quai Sud\n";
+  const restore = await reword(keeper, "import-list");
   await keeper.upload("arg.list", stage.scratch("liste.csv", list));
   await keeper.press("forms.check");
+  await keeper.sees("cases.columns.missing");
+  await restore();
   await keeper.choose("vote:arg.who", "Sociétaire");
   await step(stage, keeper, "vote-columns");
   await keeper.press("community.mapping.confirm");

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { fromBinary } from "@bufbuild/protobuf";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
 import { expect } from "./expect.mjs";
+import { reword } from "./reword.mjs";
 import { play } from "./stage.mjs";
 
 const [OWN, GRID] = ["pmo.roquefort", "enedis"];
@@ -188,11 +189,16 @@ async function importReadings(stage, page, data) {
     dropped.items.add(new File([text], "month.csv"));
     return dropped;
   }, read(file));
+  const restore = await reword(page, "import-readings");
   await page.field("community.files").dispatchEvent("drop", { dataTransfer });
   await page.sees("community.asks");
   await stage.audit(page, "community-questions");
   await answer(page);
   await page.control("community.record").waitFor();
+  await expect(page.field("community.ask.stamped")).toHaveCount(0);
+  await expect(page.getByLabel(page.t("community.ask.leave-out", { name: "nobody" }))).toHaveCount(0);
+  await restore();
+  stage.ok("reworded messages leave the questions unchanged");
 
   const table = (await stage.run(...command(file, PAGE, "--check"))).split("\n");
   const lines = table.filter((line) => line.startsWith(MONTH)).map((line) => line.split(/ +/));
@@ -264,8 +270,11 @@ async function bills(stage, page, data) {
 async function correct(stage, page, manager, data) {
   const higher = (meter, slot) => (meter === "c02" && slot === 48 ? 950 : undefined);
   const file = meterFile(stage, "corrected.csv", data, higher);
+  const restore = await reword(page, "import-readings", { keepFormats: true });
   await page.upload("community.files", file);
   await page.sees("community.mapping.saved");
+  await expect(page.locator(".community-lines")).toContainText(`c999 n’est pas dans ${PAGE}`);
+  await restore();
   await page.press(page.getByLabel(page.t("community.ask.leave-out", { name: "c999" })));
   await expect(page.field("community.ask.unit")).toHaveCount(0);
   await page.press("community.check_again");

@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 """Checks pages/messages against the C sources: every finding about a user's file is translated,
-and every translated message still exists."""
+every translated message still exists, and a file whose faults name an option also suggests it."""
 import re
 import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 FOLDERS = ["apps", "cli", "formats", "base", "rules"]
+ASKED = {"column", "dates", "decimal", "leave-out", "meter-id", "plausible", "points", "stamped",
+         "step", "steps", "unit", "zone"}
 STRING = r'"(?:[^"\\\n]|\\.)*"'
 TOKEN = re.compile(rf"/\*.*?\*/|'(?:[^'\\]|\\.)+'|(?:{STRING}\s*)+|\w+|\S", re.S)
 
@@ -32,6 +34,13 @@ def literals(path):
         before = token
 
 
+def unsuggested_options(found):
+    """Of the options that pages ask for, those that a file's faults name only in their text."""
+    faults = " ".join(text for text, call, _ in found if call in ("find_fault", "plan_fault"))
+    suggested = {text for text, call, _ in found if call.endswith("_suggest")}
+    return sorted(ASKED.intersection(re.findall(r"--([a-z-]+)", faults)) - suggested)
+
+
 def main():
     rows = {line.split("\t")[0]: path.name for path in (ROOT / "pages/messages").glob("*.tsv")
             for line in path.read_text().split("# Composed at run time")[0].splitlines()[1:]
@@ -39,7 +48,10 @@ def main():
     known = "\n".join(rows)
     texts, problems = [], []
     for path in sorted(path for folder in FOLDERS for path in (ROOT / folder).rglob("*.[ch]")):
-        for text, call, index in literals(path):
+        found = list(literals(path))
+        for option in unsuggested_options(found):
+            problems.append(f"{path.relative_to(ROOT)}: --{option} needs findings_suggest")
+        for text, call, index in found:
             texts.append(text)
             is_finding = call in ("find_fault", "find_notice") and index == 3
             if is_finding and re.search(r"\b[a-z]+ [a-z]+", text) and text not in known:

@@ -306,6 +306,12 @@ static json_t *make_report(struct importing *u)
         if (m->left[i].duplicate_of != NULL) {
             json_object_set_new(j, "duplicate_of", json_string(m->left[i].duplicate_of));
         }
+        if (m->left[i].cause != NULL) {
+            json_object_set_new(j, "cause", json_string(m->left[i].cause));
+        }
+        if (m->left[i].debit_of != NULL) {
+            json_object_set_new(j, "debit_of", json_string(m->left[i].debit_of));
+        }
         if (m->left[i].return_of != NULL) {
             json_object_set_new(j, "return_of", json_string(m->left[i].return_of));
         }

@@ -80,6 +80,8 @@ static err find_event(struct list_import *m, bool members, struct search *s)
         find_fault(&m->findings, &(struct place){.file = m->path}, bytes_of(NULL, 0),
                    "no header was found; it needs a column 'Member number', or the arguments of %s",
                    signatures);
+        findings_suggest(&m->findings, "column", NULL);
+        findings_suggest(&m->findings, "arg", NULL);
     } else if (score_header(s, &s->list.header) > 0 && s->best == NULL) {
         find_fault(&m->findings, LIST_AT(&s->list, &s->list.header), bytes_of(NULL, 0),
                    "these columns fit several events; choose one with --event: %s", signatures);

@@ -6,6 +6,7 @@
 #include "apps/energy/import/meter_options.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "cli/common/findings_report.h"
 #include "cli/common/proofs.h"
 #include "cli/common/show.h"
 #include "formats/config/config_file.h"
@@ -300,15 +301,11 @@ bool mapping_file_read_meter(struct mapping_file *f, struct meter_options *o, st
 {
     const char *path = given_value(&f->given, "save-mapping");
     struct errtext why;
-    struct buf findings;
     if (failed(open_files(f, o, ret, &why))) {
         complain(EXIT_USAGE, "%s", why.text);
         return false;
     }
-    buf_init(&findings, OUTPUT_MAX);
-    meter_tell(*ret, "concordat: ", &findings);
-    meter_say(&findings);
-    buf_done(&findings);
+    findings_write(meter_findings(*ret));
     if (meter_proposal(*ret) != NULL) {
         if (given_has(&f->given, "column") || given_has(&f->given, "mapping")) {
             complain(EXIT_USAGE, "the mapping does not match the headings of this table");

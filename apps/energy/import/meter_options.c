@@ -1,13 +1,10 @@
 #include "apps/energy/import/meter_options.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "apps/energy/import/member_points.h"
 #include "base/clock.h"
 #include "cli/common/findings_report.h"
-
-enum { TOLD_MAX = 1 << 20 };
 
 /* The number of the word that an option says, from 1; 0: it is not there. False: another word. */
 static bool word_of(const struct given *g, const char *option, const char *first,
@@ -23,13 +20,6 @@ static bool word_of(const struct given *g, const char *option, const char *first
     return true;
 }
 
-void meter_say(const struct buf *told)
-{
-    if (told->size > 0) {
-        fwrite(told->data, 1, told->size, stderr);
-    }
-}
-
 static bool read_points(const char *path, const char *contract, struct points_list *ret)
 {
     struct findings findings = {0};
@@ -37,12 +27,9 @@ static bool read_points(const char *path, const char *contract, struct points_li
         findings_done(&findings); /* meter_given_members reports them */
         return true;
     }
-    struct buf told;
-    buf_init(&told, TOLD_MAX);
-    size_t faults = points_read(path, ret, "concordat: ", &told);
-    meter_say(&told);
-    buf_done(&told);
-    return faults == 0;
+    findings_done(&findings);
+    points_read(path, ret, &findings);
+    return findings_report(&findings);
 }
 
 bool meter_given_members(const struct given *g, bool per_meter, struct meter_given *m)

@@ -48,9 +48,6 @@ bool meter_given_read(const struct given *g, struct meter_given *ret);
  * member_points_read does. False: an error was printed. */
 bool meter_given_members(const struct given *g, bool per_meter, struct meter_given *m);
 
-/* Findings for people, on standard error. */
-void meter_say(const struct buf *told);
-
 /* Accepts an all-zero struct. */
 void meter_given_done(struct meter_given *m);
 

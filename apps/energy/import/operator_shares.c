@@ -228,10 +228,12 @@ static void report_unusable(struct merger *m, const struct slot_value *v, bool m
     }
     civil_time_print((struct civil_time){.seconds = m->im->slots.start_s}, time);
     if (missing) {
-        plan_fault(p,
-                   "%s has no allocation at %s; use the grid operator's report with the members' "
-                   "shares, or give --column allocation=HEADING",
-                   id, time);
+        struct message *fault = plan_fault(
+            p,
+            "%s has no allocation at %s; use the grid operator's report with the members' "
+            "shares, or give --column allocation=HEADING",
+            id, time);
+        message_suggest(fault, "column", NULL);
     } else {
         plan_fault(p, "%s is allocated more than was metered at %s; ask the grid operator", id,
                    time);

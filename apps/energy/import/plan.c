@@ -8,9 +8,10 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "cli/common/findings_report.h"
 #include "clients/core/state_cache.h"
 
-enum { PLAN_ARENA = 64 << 20 };
+enum { PLAN_ARENA = 64 << 20, PLAN_MESSAGES_MAX = 10000, PLAN_MESSAGE_BYTES_MAX = 4095 };
 
 /* What --event was before contracts were read: it still decides where several events would do. */
 static const char FORMER_EVENT[] = "metering";
@@ -19,28 +20,51 @@ static const char FORMER_EVENT[] = "metering";
 
 /* ---- what people are told ---- */
 
-static void add_line(struct buf *lines, const char *fmt, va_list ap)
+/* Returns NULL if the list is full. */
+__attribute__((format(printf, 2, 0))) static struct message *
+add_message(struct plan_messages *list, const char *fmt, va_list ap)
 {
-    char text[4096];
-    vsnprintf(text, sizeof text, fmt, ap);
-    buf_put_text(lines, text);
-    buf_put_u8(lines, '\n');
+    if (list->count == PLAN_MESSAGES_MAX) {
+        return NULL;
+    }
+    if (list->items == NULL) {
+        list->items = mem_new(PLAN_MESSAGES_MAX, sizeof *list->items);
+    }
+    struct message *message = &list->items[list->count++];
+    message_init(message, PLAN_MESSAGE_BYTES_MAX, fmt, ap);
+    return message;
 }
 
-void plan_fault(struct plan *p, const char *fmt, ...)
+static void free_messages(struct plan_messages *list)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        message_done(&list->items[i]);
+    }
+    free(list->items);
+}
+
+void plan_write_messages(const struct plan_messages *list)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        findings_write_message(&list->items[i]);
+    }
+}
+
+struct message *plan_fault(struct plan *p, const char *fmt, ...)
 {
     va_list ap;
     va_start(ap, fmt);
-    add_line(&p->faults, fmt, ap);
+    struct message *fault = add_message(&p->faults, fmt, ap);
     va_end(ap);
     p->fault_count++;
+    return fault;
 }
 
 void plan_notice(struct plan *p, const char *fmt, ...)
 {
     va_list ap;
     va_start(ap, fmt);
-    add_line(&p->notices, fmt, ap);
+    add_message(&p->notices, fmt, ap);
     va_end(ap);
 }
 
@@ -187,8 +211,6 @@ err plan_open(struct session *s, struct law *law, struct plan *ret)
     const struct intake *found;
     *ret = (struct plan){.session = s, .law = law};
     arena_init(&ret->arena, PLAN_ARENA);
-    buf_init(&ret->faults, PLAN_TOLD_MAX);
-    buf_init(&ret->notices, PLAN_TOLD_MAX);
     ret->intake_count = intake_find(law->programs[0], &ret->arena, &found);
     if (ret->intake_count > PLAN_INTAKES_MAX) {
         return err_fail(&s->why, ERR_LIMIT, "%s has more than %d events that take readings",
@@ -217,8 +239,8 @@ void plan_done(struct plan *p)
         free(p->inlets[i].roster.counts);
     }
     arena_done(&p->arena);
-    buf_done(&p->faults);
-    buf_done(&p->notices);
+    free_messages(&p->faults);
+    free_messages(&p->notices);
     *p = (struct plan){.session = NULL};
 }
 
@@ -302,16 +324,21 @@ static void tell_stranger(struct plan *p, const struct meter_point *m, const cha
                     m->name, p->law->name, does);
     } else if (find_inlet(p, party, !m->produces, false) != NULL) {
         p->rejected = true;
-        plan_fault(p,
-                   "%s %s by the files, but %s has it among those that %s; admit it there too, "
-                   "or give --leave-out %s",
-                   m->name, does, p->law->name, m->produces ? "consume" : "produce", m->id);
+        struct message *fault =
+            plan_fault(p,
+                       "%s %s by the files, but %s has it among those that %s; admit it there too, "
+                       "or give --leave-out %s",
+                       m->name, does, p->law->name, m->produces ? "consume" : "produce", m->id);
+        message_suggest(fault, "leave-out", m->id);
     } else {
         p->rejected = true;
-        plan_fault(p,
-                   "%s is not in %s: admit it, name its point in a list (--points FILE), or "
-                   "give --leave-out %s",
-                   m->name, p->law->name, m->id);
+        struct message *fault =
+            plan_fault(p,
+                       "%s is not in %s: admit it, name its point in a list (--points FILE), or "
+                       "give --leave-out %s",
+                       m->name, p->law->name, m->id);
+        message_suggest(fault, "points", NULL);
+        message_suggest(fault, "leave-out", m->id);
     }
 }
 
@@ -439,9 +466,13 @@ err plan_points(struct plan *p, const struct meter *m)
     qsort(p->points, p->point_count, sizeof *p->points, compare_points);
     for (size_t i = 1; i < p->point_count; i++) {
         if (compare_points(&p->points[i - 1], &p->points[i]) == 0) {
-            plan_fault(p, "two meters of the files are %s: %s and %s; --leave-out one of them",
-                       p->points[i].party, meter_point_at(m, p->points[i - 1].meter)->id,
-                       meter_point_at(m, p->points[i].meter)->id);
+            const char *first = meter_point_at(m, p->points[i - 1].meter)->id;
+            const char *second = meter_point_at(m, p->points[i].meter)->id;
+            struct message *fault =
+                plan_fault(p, "two meters of the files are %s: %s and %s; --leave-out one of them",
+                           p->points[i].party, first, second);
+            message_suggest(fault, "leave-out", first);
+            message_suggest(fault, "leave-out", second);
         }
     }
     check_without(p);

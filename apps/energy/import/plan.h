@@ -31,6 +31,11 @@ struct plan_point {
     uint32_t meter;           /* number of the point in the files */
 };
 
+struct plan_messages {
+    struct message *items; /* owned */
+    size_t count;
+};
+
 struct plan {
     struct session *session;
     struct law *law;
@@ -46,7 +51,7 @@ struct plan {
     size_t known_count;
     const char **missing; /* members that the files lack altogether, not named by --without */
     size_t missing_count;
-    struct buf faults, notices; /* lines for people */
+    struct plan_messages faults, notices;
     size_t fault_count;
     bool rejected; /* a fault is one for which the ledger would reject the readings: exit code 1 */
     bool untyped;  /* a fault is one of the arguments' types: exit code 2 in any case */
@@ -67,9 +72,14 @@ err plan_points(struct plan *p, const struct meter *m) ERR_MUST_USE;
 /* Accepts an all-zero struct. */
 void plan_done(struct plan *p);
 
-/* A line for people, without prefix and line feed: a fault stops the import. */
-void plan_fault(struct plan *p, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/* A line for people, without prefix and line feed: a fault stops the import. The result is for
+ * message_suggest. */
+struct message *plan_fault(struct plan *p, const char *fmt, ...)
+    __attribute__((format(printf, 2, 3)));
 void plan_notice(struct plan *p, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+
+/* Writes them to standard error. */
+void plan_write_messages(const struct plan_messages *list);
 
 /* The contract's day of an instant. */
 int32_t plan_day(const struct plan *p, int64_t start_s);

@@ -152,6 +152,7 @@ static void judge(struct check *c, const struct check_point *p, bool *every_larg
         find_fault(c->findings, NULL, name_of(p),
                    "these look like readings of a register, which counts on: the energy of each "
                    "step is expected, or power; --plausible says that they are right");
+        findings_suggest(c->findings, "plausible", NULL);
     }
     if (!p->point->produces && p->max_mwh > 0) { /* a dead meter tells nothing */
         (*consumers)++;
@@ -177,11 +178,15 @@ static void tell_sizes(struct check *c)
         find_fault(c->findings, NULL, none,
                    "every consumer takes more than 100 kW at times: are the numbers Wh or W under "
                    "another unit? Give --unit Wh, or --plausible if they are right");
+        findings_suggest(c->findings, "unit", NULL);
+        findings_suggest(c->findings, "plausible", NULL);
     }
     if (consumers > 0 && every_small && decimals) {
         find_fault(c->findings, NULL, none,
                    "no consumer ever takes 10 Wh, and there are decimals: are the numbers kWh? "
                    "Give --unit kWh, or --plausible if they are right");
+        findings_suggest(c->findings, "unit", NULL);
+        findings_suggest(c->findings, "plausible", NULL);
     }
 }
 
@@ -196,6 +201,8 @@ void check_finish(struct check *c)
                        "has steps of %u minutes beside steps of others that are shorter; --steps "
                        "split counts each in equal parts, --plausible leaves them as they are",
                        p->apart * 15);
+            findings_suggest(c->findings, "steps", NULL);
+            findings_suggest(c->findings, "plausible", NULL);
         }
         if (p->point->count > 0) {
             tell_gaps(c, p);

@@ -147,8 +147,10 @@ bool mapped_heading(struct layout *l, const struct row *row)
     if (ambiguous) {
         l->refusal = "a heading occurs twice, or a column is mapped twice; give each field its own "
                      "column number, as in --column value=3";
+        l->refusal_option = "column";
     } else if (l->value_count == 0) {
         l->refusal = "no column of readings is mapped; give --column value=HEADING";
+        l->refusal_option = "column";
     }
     return true;
 }

@@ -46,22 +46,23 @@ struct title_hints {
 struct take;
 
 struct layout {
-    const struct take *take;  /* knows the meters of the contract and of --points; may be NULL */
-    const char *path;         /* of the file */
-    const char *file;         /* its name without folders */
-    const char *sheet;        /* NULL: text */
-    const char *format;       /* for people */
-    const char *refusal;      /* it was recognised and has no readings: why, and what to do */
-    uint64_t line;            /* of the heading's last row */
-    uint64_t heading_line;    /* the same, without a row of units below it */
-    uint64_t near_line;       /* not 0: a row with a time and no values looks like a heading */
-    size_t columns;           /* of the heading, without empty ones at its end */
-    bool with_data;           /* the heading was complete only with the first row of readings */
-    const char *zone;         /* of times without an offset; NULL: ask the options */
-    enum column_kind stamped; /* COLUMN_START, COLUMN_END; COLUMN_TIME: whole days tell */
-    int64_t step_s;           /* 0: the rows tell */
-    bool hours;               /* the time is the number of the day's hour that ends */
-    uint32_t date, time;      /* columns; the same one if a cell has both */
+    const struct take *take;    /* knows the meters of the contract and of --points; may be NULL */
+    const char *path;           /* of the file */
+    const char *file;           /* its name without folders */
+    const char *sheet;          /* NULL: text */
+    const char *format;         /* for people */
+    const char *refusal;        /* it was recognised and has no readings: why, and what to do */
+    const char *refusal_option; /* that may resolve it, or NULL */
+    uint64_t line;              /* of the heading's last row */
+    uint64_t heading_line;      /* the same, without a row of units below it */
+    uint64_t near_line;         /* not 0: a row with a time and no values looks like a heading */
+    size_t columns;             /* of the heading, without empty ones at its end */
+    bool with_data;             /* the heading was complete only with the first row of readings */
+    const char *zone;           /* of times without an offset; NULL: ask the options */
+    enum column_kind stamped;   /* COLUMN_START, COLUMN_END; COLUMN_TIME: whole days tell */
+    int64_t step_s;             /* 0: the rows tell */
+    bool hours;                 /* the time is the number of the day's hour that ends */
+    uint32_t date, time;        /* columns; the same one if a cell has both */
     uint32_t end_date, end_time;
     uint32_t summer; /* 1: the time is summer time, 0: winter time */
     uint32_t meter, side, unit, quality;

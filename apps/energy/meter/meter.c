@@ -379,9 +379,9 @@ size_t meter_faults(const struct meter *m)
     return m->findings.fault_count;
 }
 
-void meter_tell(const struct meter *m, const char *prefix, struct buf *out)
+const struct findings *meter_findings(const struct meter *m)
 {
-    findings_print(&m->findings, prefix, out);
+    return &m->findings;
 }
 
 void meter_tell_points(const struct meter *m, const char *prefix, struct buf *out)

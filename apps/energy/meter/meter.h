@@ -20,6 +20,7 @@
 #include "apps/energy/meter/mapping.h"
 #include "base/buf.h"
 #include "base/err.h"
+#include "formats/table/findings.h"
 #include "formats/table/notation.h"
 
 enum {
@@ -93,8 +94,8 @@ void meter_free(struct meter *m);
 /* Groups of faults; 0: the readings may be used. */
 size_t meter_faults(const struct meter *m);
 
-/* Appends all findings, a line each: faults, then notices, each beginning with prefix. */
-void meter_tell(const struct meter *m, const char *prefix, struct buf *out);
+/* Valid until meter_free. */
+const struct findings *meter_findings(const struct meter *m);
 
 /* Appends a line a point: readings, first and last slot, sum. */
 void meter_tell_points(const struct meter *m, const char *prefix, struct buf *out);

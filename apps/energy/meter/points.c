@@ -93,7 +93,7 @@ static bool take_row(void *ctx, const struct row *row)
     return true;
 }
 
-size_t points_read(const char *path, struct points_list *ret, const char *prefix, struct buf *out)
+void points_read(const char *path, struct points_list *ret, struct findings *ret_findings)
 {
     struct reading_list r = {.list = ret, .point = 1, .side = 2};
     *ret = (struct points_list){0};
@@ -102,10 +102,7 @@ size_t points_read(const char *path, struct points_list *ret, const char *prefix
         struct place at = {.file = path};
         find_fault(&r.findings, &at, bytes_of(NULL, 0), "there is no meter in this list");
     }
-    size_t faults = r.findings.fault_count;
-    findings_print(&r.findings, prefix, out);
-    findings_done(&r.findings);
-    return faults;
+    *ret_findings = r.findings;
 }
 
 void points_done(struct points_list *l)

@@ -17,9 +17,8 @@ struct points_list {
     size_t count;
 };
 
-/* Reads a list. Faults are appended to out, a line each, beginning with prefix; returns how many
- * kinds there are. The caller frees *ret either way. */
-size_t points_read(const char *path, struct points_list *ret, const char *prefix, struct buf *out);
+/* Reads a list. The caller frees *ret and *ret_findings, also after a fault. */
+void points_read(const char *path, struct points_list *ret, struct findings *ret_findings);
 
 /* Accepts an all-zero struct. */
 void points_done(struct points_list *l);

@@ -342,6 +342,7 @@ static void settle_numbers(struct tabular *s)
                                                            : NUMBER_POINT;
     if (sign == NUMBER_UNCLEAR || sign == NUMBER_BOTH) {
         find_fault(s->take->findings, &at, bytes_of(NULL, 0), "%s", REASONS[sign]);
+        findings_suggest(s->take->findings, "decimal", NULL);
         s->dry = true;
     }
     s->decimal = sign == NUMBER_COMMA ? ',' : '.';
@@ -373,6 +374,7 @@ static void settle_units(struct tabular *s)
                          "'c01 (kWh)', or give --unit kWh"
                        : "only some headings say their unit: write it in all, or give --unit kWh "
                          "for all");
+        findings_suggest(s->take->findings, "unit", NULL);
         s->dry = true;
     }
     s->unit_assumed = given == NULL && own != NULL && without > 0;
@@ -404,6 +406,9 @@ static void settle_others(struct tabular *s)
                        "like c02 or 'c02 (kWh)'; --leave-out '%.*s' if it is no meter",
                        (int)heading.size, (const char *)heading.data, (int)heading.size,
                        (const char *)heading.data);
+            char *name = memcpy(mem_new(1, heading.size + 1), heading.data, heading.size);
+            findings_suggest(s->take->findings, "leave-out", name);
+            free(name);
         } else if (heading.size > 0 && ++unread <= UNREAD_NAMED_MAX) {
             take_left_out(s->take, bytes_text(o->heading));
             find_notice(s->take->findings, &at, none, "'%.*s': this column is not read",
@@ -464,6 +469,9 @@ void tabular_read(const struct table *t, struct layout *l, struct take *take,
     struct place at = {.file = t->source->name, .sheet = t->sheet, .line = l->line};
     if (l->refusal != NULL) {
         find_fault(take->findings, &at, bytes_of(NULL, 0), "%s: %s", l->format, l->refusal);
+        if (l->refusal_option != NULL) {
+            findings_suggest(take->findings, l->refusal_option, NULL);
+        }
         return;
     }
     take->judged = l->plain;

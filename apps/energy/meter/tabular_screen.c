@@ -204,6 +204,7 @@ static bool screen_meter(struct tabular *s, const struct row *row, struct findin
                    "this meter also has rows in cubic metres, so it measures gas or heat; "
                    "remove its rows, or give --leave-out %s",
                    clean);
+        findings_suggest(f, "leave-out", clean);
     }
     return false;
 }
@@ -247,6 +248,7 @@ bool tabular_screen_row(struct tabular *s, const struct row *row, struct finding
                    "this row may not be a meter's total electricity: remove such rows, or ignore "
                    "the column with --leave-out '%s' if it is no meter type",
                    s->labels[doubtful].heading);
+        findings_suggest(f, "leave-out", s->labels[doubtful].heading);
     }
     return doubtful == NO_COLUMN && screen_meter(s, row, f);
 }

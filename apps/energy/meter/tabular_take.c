@@ -43,6 +43,7 @@ static uint32_t make_point(struct tabular *s, const struct row *row, const struc
         find_fault(s->take->findings, &at, bytes_of(NULL, 0),
                    "whose meter is it? Neither the file nor its name has the id; give --meter-id "
                    "ID");
+        findings_suggest(s->take->findings, "meter-id", NULL);
         return TAKE_NO_POINT;
     }
     if (short_id(s, id)) {
@@ -145,6 +146,7 @@ static bool to_mwh(struct tabular *s, const struct row *row, uint32_t column,
             s->take->findings, &at, text,
             "%s is power, and no other row shows how long it lasted: give --step 15, 30 or 60",
             unit->name);
+        findings_suggest(s->take->findings, "step", NULL);
         return false;
     }
     int64_t factor = unit->power ? unit->mwh / (3600 / step_s) : unit->mwh;
@@ -235,6 +237,7 @@ static void take_value(struct tabular *s, struct series *series, const struct ro
                    "the clock leapt over this hour that night, so no reading can be there: are the "
                    "times UTC or always winter time? Give --zone UTC or --zone +01:00, or ask for "
                    "the file with local times");
+        findings_suggest(s->take->findings, "zone", NULL);
     }
     if (!good || end != SLOT_GOOD) {
         return;

@@ -171,6 +171,7 @@ void tabular_settle_dates(struct tabular *s)
         find_fault(s->take->findings, &at, bytes_of(NULL, 0),
                    "is the day or the month first in dates like 04/11/2025? Every date fits both; "
                    "give --dates dmy or --dates mdy");
+        findings_suggest(s->take->findings, "dates", NULL);
         s->dry = true;
     }
 }
@@ -188,6 +189,7 @@ static void ask_twice(struct tabular *s, int64_t hour_s)
                "file does not show which rows are of which: save it with offsets (+02:00, +01:00), "
                "or if its clock never changes, give that: --zone +01:00",
                (int)(hour_s % DAY_S / HOUR_S));
+    findings_suggest(s->take->findings, "zone", NULL);
     s->dry = true;
 }
 
@@ -212,11 +214,13 @@ static void ask_days(struct tabular *s)
         find_fault(s->take->findings, &at, bytes_of(NULL, 0),
                    "are these times the start or the end of each step? No complete day shows "
                    "which; give --stamped start or --stamped end");
+        findings_suggest(s->take->findings, "stamped", NULL);
         s->dry = true;
     } else if (l->stamped == COLUMN_START && l->own && ends > starts) {
         find_fault(s->take->findings, &at, bytes_of(NULL, 0),
                    "ts is the start of a quarter-hour, and these days run from 00:15 to 00:00, as "
                    "ends do: give --stamped end, or --stamped start if it is right so");
+        findings_suggest(s->take->findings, "stamped", NULL);
         s->dry = true;
     }
     l->stamped = l->stamped == COLUMN_TIME && ends > starts ? COLUMN_END : l->stamped;
@@ -251,6 +255,7 @@ static void ask_sums(struct tabular *s)
                        s->layout->step_s == METER_QUARTER_S
                            ? "this format has quarter-hours"
                            : "readings have steps of 15, 30 or 60");
+            findings_suggest(s->take->findings, "step", NULL);
             s->dry = true;
             return;
         }
@@ -446,9 +451,11 @@ enum slot_end tabular_slot(struct tabular *s, struct series *series, const struc
     int64_t fixed = l->step_s > 0 ? l->step_s : s->take->options->step_s;
     ret->step_s = fixed > 0 ? fixed : said > 0 ? said : row_step(s, series, shown_s);
     if (s->ends && ret->step_s == 0 && end == SLOT_GOOD && shown_s % METER_QUARTER_S == 0) {
-        return bad_time(
+        (void)bad_time(
             s, row, l->date,
             "how long is the step that ends here? No other row shows it; give --step 15, 30 or 60");
+        findings_suggest(s->take->findings, "step", NULL);
+        return SLOT_BAD;
     }
     ret->start_s -= s->ends ? ret->step_s : 0;
     return end;

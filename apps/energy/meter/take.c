@@ -134,6 +134,9 @@ static enum meter_side ask_side(struct take *t, struct bytes id, const struct pl
                           "are known of it; name the direction in the heading or a column"
                         : "does this meter consume or produce? Add a column with the direction, or "
                           "give --points FILE, a list with lines like 'ID,c01' and 'ID,p01'");
+    if (!consumes) {
+        findings_suggest(t->findings, "points", NULL);
+    }
     return METER_ASK;
 }
 

@@ -17,6 +17,7 @@ import { Recording } from "../community/recording";
 import { labelOf } from "../forms/labels";
 import { Choice, Form, save } from "../shell/controls";
 import type { Order } from "../shell/desk";
+import { suggests } from "../shell/findings";
 import * as format from "../shell/format";
 import { Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
@@ -151,7 +152,7 @@ function Meters({
   onAnswer(answer: Options): void;
 }) {
   const [ticked, setTicked] = useState<Answers>({});
-  const questions = questionsOf(job.messages, job.report?.missing ?? []).filter(
+  const questions = questionsOf(job.findings, job.report?.missing ?? []).filter(
     ({ about }) => about,
   );
   async function answer(): Promise<void> {
@@ -178,18 +179,19 @@ function Meters({
 }
 
 function Output({ job, lines, count }: { job: Result; lines: Line[]; count: number }) {
-  const { exit, messages, files, requests, report } = job;
-  if (job.mapping && messages.some((line) => /no header was found|have no column/.test(line))) {
+  const { exit, findings, files, requests, report } = job;
+  // Only an argument without a column can be resolved by --arg.
+  if (job.mapping && suggests(findings, "arg")) {
     return (
       <Notice tone="warn" live="status">
         {t("cases.columns.missing")}
       </Notice>
     );
   }
-  if (exit !== 0) return <Said tone="bad" title={t("community.faults")} lines={messages} />;
+  if (exit !== 0) return <Said tone="bad" title={t("community.faults")} lines={findings} />;
   return (
     <>
-      {messages.length > 0 && <Said tone="warn" title={t("community.warnings")} lines={messages} />}
+      {findings.length > 0 && <Said tone="warn" title={t("community.warnings")} lines={findings} />}
       <Notice tone="info" live="status">
         {count > 0
           ? t("cases.job.rows", { count: format.number(count) })
@@ -224,7 +226,7 @@ export function JobResult(props: ActionProps & { order: Order }) {
     <>
       <Ambiguities
         options={["dates", "decimal", "unit", "stamped", "zone", "step", "steps", "plausible"]}
-        messages={load.value?.job.messages}
+        findings={load.value?.job.findings}
         value={answers}
         onValue={setAnswers}
       />

@@ -6,7 +6,7 @@ import { Card, Notice, Table } from "../shell/layout";
 import { language, t } from "../shell/words";
 import type { Community } from "./contract";
 import { Invoices } from "./invoices";
-import { filesOf, linesOf, messagesOf } from "./job";
+import { filesOf, linesOf } from "./job";
 import { PeopleField, Person, Said, useList } from "./parts";
 
 const ALL = "all.html";
@@ -61,7 +61,7 @@ export function Bills({ of, month, isDraft }: { of: Community; month: string; is
     setMade({ people, work: await desk(of.isSeller ? "invoices" : "bills", order) });
   }
   const work = made?.people === people ? made?.work : undefined;
-  const lines = work ? messagesOf(work) : [];
+  const lines = work?.findings ?? [];
   const none = work?.files.length === 0;
   return (
     <Card title={t(isDraft ? "community.drafts" : "community.bills")}>

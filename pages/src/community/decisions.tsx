@@ -12,6 +12,10 @@ export interface Unmatched {
   iban: string;
   text: string;
   why: string;
+  /** `why` without its advice for the command line. */
+  cause?: string;
+  /** The direct debit order that the entry may carry out. */
+  debit_of?: string;
   duplicate_of?: string | null;
   /** The order or batch that the entry may return. */
   return_of?: string;
@@ -93,11 +97,10 @@ function Shares({ parties, value, onValue }: Props) {
 }
 
 export function Decide(props: Props & { entry: Unmatched; batches: string[] }) {
-  const { ref, day, amount, name, iban, text, why, duplicate_of: twin } = props.entry;
+  const { ref, day, amount, name, iban, text, why, cause, duplicate_of: twin } = props.entry;
   const order = props.entry.return_of;
   const [choice = ""] = props.value.split("\n");
-  // The reason may name an order as the answer.
-  const suggested = /whether this is the direct debit (\S+)/.exec(why)?.slice(1) ?? [];
+  const suggested = props.entry.debit_of ? [props.entry.debit_of] : [];
   const batches = props.batches.filter((batch) => batch !== order);
   const choices = [
     ["", t("community.decide.later")],
@@ -119,7 +122,7 @@ export function Decide(props: Props & { entry: Unmatched; batches: string[] }) {
         onValue={props.onValue}
       />
       <p class="hint community-why">
-        {!props.entry.isSettled && <Message line={why.replace(/; --assign .* does not$/, "")} />}
+        {!props.entry.isSettled && <Message line={{ text: cause ?? why }} />}
       </p>
       {choice === SPLIT && <Shares {...props} />}
     </div>

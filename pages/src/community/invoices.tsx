@@ -4,10 +4,11 @@ import { useState } from "preact/hooks";
 import { type Bill, euros } from "../my/bills";
 import { Action, Choice, save } from "../shell/controls";
 import { desk, type Order, type Work } from "../shell/desk";
+import type { Finding } from "../shell/findings";
 import { Notice, Table } from "../shell/layout";
 import { translate } from "../shell/messages";
 import { Told, t, type Word } from "../shell/words";
-import { linesOf, messagesOf } from "./job";
+import { linesOf } from "./job";
 import { Person, Said, shortDay } from "./parts";
 
 /** Keeps a job's response within the gateway's limit. */
@@ -22,24 +23,24 @@ const LABELS: Record<string, Word> = {
 async function filesFor(job: string, { options, files }: Order, parties: string[]) {
   const work = await desk(job, { options: { ...options, member: parties.join("\n") }, files });
   if (work.exit !== 0) {
-    const why = messagesOf(work).map(translate).join(" · ");
+    const why = work.findings.map(translate).join(" · ");
     throw new Told(`${t("community.bills.not")} ${why}`);
   }
   return work;
 }
 
 /** Returns the warnings, such as for members without an e-mail address. */
-async function saveArchive(order: Order, parties: string[]): Promise<string[]> {
+async function saveArchive(order: Order, parties: string[]): Promise<Finding[]> {
   const entries: Record<string, Uint8Array> = {};
-  const warnings: string[] = [];
+  const warnings = new Map<string, Finding>();
   for (let at = 0; at < parties.length; at += MEMBERS_PER_JOB) {
     const work = await filesFor("invoice-mail", order, parties.slice(at, at + MEMBERS_PER_JOB));
     for (const { name, content } of work.files)
       if (!name.endsWith(".html")) entries[name] = content;
-    warnings.push(...messagesOf(work));
+    for (const finding of work.findings) warnings.set(finding.text, finding);
   }
   save(`${order.options?.month}.zip`, zipSync(entries, { level: 0 }));
-  return [...new Set(warnings)];
+  return [...warnings.values()];
 }
 
 /** After a correction, only the newest documents are mailed by default. */
@@ -47,7 +48,7 @@ function Mailing(props: { order: Order; documents: { party: string; issued: stri
   const { order, documents } = props;
   const days = [...new Set(documents.flatMap(({ issued }) => issued ?? []))].sort();
   const [since, setSince] = useState(days.at(-1) ?? "");
-  const [warnings, setWarnings] = useState<string[]>([]);
+  const [warnings, setWarnings] = useState<Finding[]>([]);
   async function run(): Promise<void> {
     const parties = documents.flatMap(({ party, issued }) =>
       issued && issued >= since ? party : [],

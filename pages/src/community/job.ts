@@ -1,5 +1,6 @@
 /** What a job of the desk has found, and the requests that it gives to be signed. */
 import { desk, type Order, type Work } from "../shell/desk";
+import type { Finding } from "../shell/findings";
 import type { Visit } from "../shell/visit";
 import { Told, t } from "../shell/words";
 import type { Community } from "./contract";
@@ -28,7 +29,7 @@ export interface Job<Report, Args> {
   report: Report | undefined;
   /** Of a table in no known layout. */
   mapping?: Mapping;
-  messages: string[];
+  findings: Finding[];
   files: Work["files"];
   requests: Unsigned<Args>[];
   events: Event<Args>[];
@@ -38,10 +39,6 @@ const REQUESTS = "requests.jsonl";
 
 export function linesOf(text: string): string[] {
   return text.split("\n").filter((line) => line.trim() !== "");
-}
-
-export function messagesOf(work: Work): string[] {
-  return linesOf(work.messages).map((line) => line.replace(/^concordat: /, ""));
 }
 
 export function filesOf(role: string, files: (File | undefined)[]) {
@@ -75,7 +72,7 @@ export async function runJob<Report, Args>(
     exit: work.exit,
     report: Object.keys(report).length === 0 ? undefined : report,
     mapping,
-    messages: messagesOf(work),
+    findings: work.findings,
     files: work.files.filter(({ name }) => name !== REQUESTS),
     requests,
     events,

@@ -1,6 +1,7 @@
 /** The columns of a table in an unknown layout: confirmed once, then kept in this browser. */
 import { useState } from "preact/hooks";
 import { Action, Choice, Form } from "../shell/controls";
+import { type Finding, suggests } from "../shell/findings";
 import { Facts } from "../shell/layout";
 import { forget, keep, recall } from "../shell/store";
 import { t } from "../shell/words";
@@ -77,7 +78,7 @@ const hasColumns = ({ columns }: Mapping) => Object.keys(columns).length > 0;
 /** With `files`, answers are also saved for layouts that need no mapping. */
 export function useMapping(kind: keyof typeof FIELDS, contract: string, files?: File[]) {
   const [mapping, setMapping] = useState<Mapping>();
-  const [doubts, setDoubts] = useState<string[]>([]);
+  const [doubts, setDoubts] = useState<Finding[]>([]);
   const fields = FIELDS[kind];
   const nameOf = ({ headings }: Mapping) => `mapping/${JSON.stringify([kind, contract, headings])}`;
   const confirmed = mapping?.confirmed ? mapping : undefined;
@@ -94,18 +95,18 @@ export function useMapping(kind: keyof typeof FIELDS, contract: string, files?: 
   /** Applies what is saved for a job's layout, or shows its proposal. True: it must run again. */
   async function offer(job: {
     exit: number;
-    messages: string[];
+    findings: Finding[];
     mapping?: Mapping;
   }): Promise<boolean> {
-    const { exit, messages, mapping: proposal } = job;
+    const { exit, findings, mapping: proposal } = job;
     if (proposal && !proposal.confirmed && !(mapping && hasColumns(mapping))) {
-      setDoubts(messages.filter((line) => line.includes("--column ")));
+      setDoubts(findings.filter((finding) => suggests([finding], "column")));
       setMapping((await recall<Mapping>(nameOf(proposal))) ?? proposal);
       return true;
     }
     const known = await saved();
     const needed = Object.entries(known?.answers ?? {}).filter(
-      ([name]) => !(name in options) && messages.some((line) => line.includes(`--${name} `)),
+      ([name]) => !(name in options) && suggests(findings, name),
     );
     if (!known || exit === 0 || needed.length === 0) return false;
     setMapping({ ...known, reused: { ...known.reused, ...Object.fromEntries(needed) } });

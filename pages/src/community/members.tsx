@@ -144,13 +144,13 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
     <>
       <Ambiguities
         options={["dates", "decimal"]}
-        messages={load.value?.messages}
+        findings={load.value?.findings}
         value={answers}
         onValue={setAnswers}
       />
       <Loaded load={load} waiting={t("community.reading")}>
-        {({ report, messages, events, requests, dropped, hasNames }) => {
-          if (!report) return <Said tone="bad" title={t("community.faults")} lines={messages} />;
+        {({ report, findings, events, requests, dropped, hasNames }) => {
+          if (!report) return <Said tone="bad" title={t("community.faults")} lines={findings} />;
           if (report.taken?.length) {
             return (
               <Taken names={report.taken} onConfirmed={(more) => setSame([...same, ...more])} />
@@ -158,8 +158,8 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
           }
           return (
             <>
-              {messages.length > 0 && (
-                <Said tone="warn" title={t("community.warnings")} lines={messages} />
+              {findings.length > 0 && (
+                <Said tone="warn" title={t("community.warnings")} lines={findings} />
               )}
               <Notice tone="info" live="status">
                 <p>{t("community.list.says", { fresh: events.length, there: report.there })}</p>

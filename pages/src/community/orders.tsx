@@ -87,7 +87,9 @@ function Fresh({ of, asked, batches }: { of: Community; asked: Asked; batches: B
   const load = useLoad(async () => {
     const job = await exportOf(of, asked);
     if (job.report) return { job, all: job.report.batches };
-    throw new Told(t("community.faults"), { cause: job.messages.join(" ") });
+    throw new Told(t("community.faults"), {
+      cause: job.findings.map(({ text }) => text).join(" "),
+    });
   }, [asked]);
   // Amounts are the ledger's of the moment of ordering: a payment may have come in between.
   return (
@@ -151,7 +153,7 @@ function Left({ left }: { left: Report["left"] }) {
         columns={[
           { head: t("arg.name"), cell: (one) => withName(one.who) },
           { head: t("community.what"), cell: (one) => t(`community.way.${one.way}`) },
-          { head: t("community.why"), cell: (one) => <Message line={one.why} /> },
+          { head: t("community.why"), cell: (one) => <Message line={{ text: one.why }} /> },
           { head: t("community.amount"), cell: (one) => money(one.amount), figures: true },
         ]}
       />
@@ -250,14 +252,14 @@ export function Ordering({
           />
         </Fold>
       </Form>
-      {current && current.job.messages.length > 0 && current.job.report && (
-        <Said tone="warn" title={t("community.warnings")} lines={current.job.messages} />
+      {current && current.job.findings.length > 0 && current.job.report && (
+        <Said tone="warn" title={t("community.warnings")} lines={current.job.findings} />
       )}
       {current &&
         (current.job.report ? (
           <Due key={current} of={of} {...current} report={current.job.report} />
         ) : (
-          <Said tone="bad" title={t("community.faults")} lines={current.job.messages} />
+          <Said tone="bad" title={t("community.faults")} lines={current.job.findings} />
         ))}
     </Card>
   );

@@ -6,6 +6,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { storedList, storeList } from "../directory/list";
 import { currentPath, href } from "../shell/area";
 import { Action, Files } from "../shell/controls";
+import type { Finding } from "../shell/findings";
 import * as format from "../shell/format";
 import { Notice, type Tone } from "../shell/layout";
 import { useLoad, Waiting } from "../shell/load";
@@ -25,7 +26,7 @@ export function Fold({ title, children }: { title: string; children: ComponentCh
 }
 
 /** The command's messages, under a sentence that sums them up. */
-export function Said(props: { tone: Tone; title: string; lines: string[] }) {
+export function Said(props: { tone: Tone; title: string; lines: Finding[] }) {
   return (
     <Notice tone={props.tone} live={props.tone === "bad" ? "alert" : "status"}>
       <p>{props.title}</p>
@@ -34,12 +35,12 @@ export function Said(props: { tone: Tone; title: string; lines: string[] }) {
   );
 }
 
-export function Message({ line }: { line: string }) {
+export function Message({ line }: { line: Finding }) {
   const text = translate(line);
-  return <span lang={text === line ? "en" : undefined}>{text}</span>;
+  return <span lang={text === line.text ? "en" : undefined}>{text}</span>;
 }
 
-export function Lines({ lines }: { lines: string[] }) {
+export function Lines({ lines }: { lines: Finding[] }) {
   if (lines.length === 0) return null;
   return (
     <ul class="community-lines">

@@ -58,12 +58,12 @@ function Outcome({
   isClosed: boolean;
   onDone(): void;
 }) {
-  const { report, messages, requests } = job;
-  if (!report) return <Said tone="bad" title={t("community.faults")} lines={messages} />;
+  const { report, findings, requests } = job;
+  if (!report) return <Said tone="bad" title={t("community.faults")} lines={findings} />;
 
   return (
     <>
-      {messages.length > 0 && <Said tone="warn" title={t("community.warnings")} lines={messages} />}
+      {findings.length > 0 && <Said tone="warn" title={t("community.warnings")} lines={findings} />}
       {report.documents === 0 ? (
         <Notice tone={isClosed ? "good" : "info"} live="status">
           {t(isClosed ? "community.period.closed" : "community.period.empty", {

@@ -238,8 +238,9 @@ export function Allocated({ events }: ReadingsJob) {
 export function Preview({ of, report }: { of: Community; report: Report }) {
   const lines = report.members.filter(({ readings, missing }) => readings + missing > 0);
   const left = [...report.not_sent, ...report.waiting, ...report.reasons];
-  const told = ({ count, clause, why }: Reason) =>
-    `${count} × ${clause && `clause ${clause}: `}${why}`;
+  const told = ({ count, clause, why }: Reason) => ({
+    text: `${count} × ${clause && `clause ${clause}: `}${why}`,
+  });
   return (
     <>
       {[...new Set(lines.map(({ month }) => month))].map((month) => (

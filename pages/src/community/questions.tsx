@@ -1,5 +1,6 @@
-/** Where files can be read in two ways, the command's message names the option that settles it. */
+/** Where files can be read in two ways, the command's finding suggests the option that settles it. */
 import { Choice, Field } from "../shell/controls";
+import { type Finding, suggestedValues, suggests } from "../shell/findings";
 import { isWord, t } from "../shell/words";
 
 export interface Question {
@@ -23,24 +24,14 @@ const CHOICES: Record<string, string[]> = {
   "meter-id": [],
 };
 
-const STRANGERS = [
-  /give --leave-out (.+)$/,
-  /--leave-out '(.+)' if it is no meter/,
-  /: (.+) and (.+); --leave-out one of them/,
-];
-
 export const idOf = ({ option, about = "" }: Question) => `${option} ${about}`;
 
-export function questionsOf(messages: string[], missing: string[]): Question[] {
-  const named = messages.flatMap((line) => line.match(/(?<=--)[a-z-]+/g) ?? []);
-  const strangers = messages.flatMap((line) =>
-    STRANGERS.flatMap((pattern) => pattern.exec(line)?.slice(1) ?? []),
-  );
+export function questionsOf(findings: Finding[], missing: string[]): Question[] {
   return [
     ...Object.keys(CHOICES)
-      .filter((option) => named.includes(option))
+      .filter((option) => suggests(findings, option))
       .map((option) => ({ option })),
-    ...[...new Set(strangers)].map((about) => ({ option: "leave-out", about })),
+    ...suggestedValues(findings, "leave-out").map((about) => ({ option: "leave-out", about })),
     ...missing.map((about) => ({ option: "without", about })),
   ];
 }
@@ -65,16 +56,15 @@ export function describeAnswer([option, value]: [string, string]): [string, stri
   return [word(`community.ask.${option}`, option), word(`community.ask.${option}.${value}`, value)];
 }
 
-/** Asks for those of a job's options that its messages name. */
+/** Asks for those of a job's options that its findings suggest. */
 export function Ambiguities(props: {
   options: string[];
-  messages: string[] | undefined;
+  findings: Finding[] | undefined;
   value: Record<string, string>;
   onValue(value: Record<string, string>): void;
 }) {
-  const { messages = [], value } = props;
-  const isAsked = (option: string) =>
-    option in value || messages.some((line) => line.includes(`--${option} `));
+  const { findings = [], value } = props;
+  const isAsked = (option: string) => option in value || suggests(findings, option);
   return (
     <>
       {props.options.filter(isAsked).map((option) => (

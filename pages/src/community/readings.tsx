@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import { href } from "../shell/area";
 import { Command, Files, Form } from "../shell/controls";
 import { namesOf, useDraft } from "../shell/drafts";
+import { suggests } from "../shell/findings";
 import * as format from "../shell/format";
 import { Card, Facts, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
@@ -36,19 +37,19 @@ async function readFiles(
     !points ||
     !isStored(points) ||
     job.report ||
-    !job.messages.some((line) => line.startsWith(points.name))
+    !job.findings.some(({ file }) => file === points.name)
   )
     return job;
   // A stored list need not have meters, if the files name the members themselves.
   const without = await readFiles(of, options, files);
-  return without.messages.some((line) => line.includes("--points"))
-    ? { ...without, messages: [...job.messages, ...without.messages] }
+  return suggests(without.findings, "points")
+    ? { ...without, findings: [...job.findings, ...without.findings] }
     : without;
 }
 
 function askedIn(job: ReadingsJob): Question[] {
   return isFaulty(job) && job.mapping?.confirmed !== false
-    ? questionsOf(job.messages, job.report?.missing ?? [])
+    ? questionsOf(job.findings, job.report?.missing ?? [])
     : [];
 }
 
@@ -121,7 +122,7 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
     return job;
   }, [given, shares, points, columns.confirmed]);
   const faulty = load.value !== undefined && isFaulty(load.value);
-  const messages = load.value?.messages ?? [];
+  const findings = load.value?.findings ?? [];
   const asks = load.value && askedIn(load.value).some((question) => !given[idOf(question)]);
   async function again(): Promise<void> {
     const asked = questions.map(idOf);
@@ -131,17 +132,17 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
   return (
     <>
       <Columns state={columns} />
-      {faulty && !asks && <Said tone="bad" title={t("community.faults")} lines={messages} />}
+      {faulty && !asks && <Said tone="bad" title={t("community.faults")} lines={findings} />}
       {asks && (
         <Notice tone="warn" live="status">
           <p>{t("community.asks")}</p>
           <details>
             <summary>{t("community.taken_for")}</summary>
-            <Lines lines={messages} />
+            <Lines lines={findings} />
           </details>
         </Notice>
       )}
-      {faulty && !points && messages.some((line) => line.includes("--points")) && (
+      {faulty && !points && suggests(findings, "points") && (
         <Notice tone="info">
           <p>{t("community.points.wanted")}</p>
         </Notice>
@@ -169,14 +170,14 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
                 onValue={setShares}
               />
             )}
-            {!faulty && job.report && job.messages.length > 0 && (
+            {!faulty && job.report && job.findings.length > 0 && (
               <>
                 <h3>{t("community.taken_for")}</h3>
-                <Lines lines={job.messages} />
+                <Lines lines={job.findings} />
               </>
             )}
             {!faulty && !job.report && (
-              <Said tone="bad" title={t("community.faults")} lines={job.messages} />
+              <Said tone="bad" title={t("community.faults")} lines={job.findings} />
             )}
             {!faulty && job.report && isChecked && (
               <ToRecord

@@ -157,7 +157,7 @@ function Check({ of, people, files, payers, onDone }: Props & { files: File[] })
       <Columns state={columns} />
       <Ambiguities
         options={["dates"]}
-        messages={load.value?.messages}
+        findings={load.value?.findings}
         value={answers}
         onValue={setAnswers}
       />
@@ -176,11 +176,11 @@ function Check({ of, people, files, payers, onDone }: Props & { files: File[] })
         </Form>
       )}
       <Loaded load={load} waiting={t("community.reading")}>
-        {({ report, messages, requests }) =>
+        {({ report, findings, requests }) =>
           report ? (
             <>
-              {messages.length > 0 && (
-                <Said tone="warn" title={t("community.warnings")} lines={messages} />
+              {findings.length > 0 && (
+                <Said tone="warn" title={t("community.warnings")} lines={findings} />
               )}
               <Entries title={t("community.to_book")} rows={report.booked} />
               <Entries title={t("community.ledger_only")} rows={report.ledger_only} />
@@ -195,7 +195,7 @@ function Check({ of, people, files, payers, onDone }: Props & { files: File[] })
               )}
             </>
           ) : (
-            <Said tone="bad" title={t("community.faults")} lines={messages} />
+            <Said tone="bad" title={t("community.faults")} lines={findings} />
           )
         }
       </Loaded>

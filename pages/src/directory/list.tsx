@@ -14,10 +14,9 @@ export { hasDirectory } from "../shell/names";
 
 const ERRORS_SHOWN = 5;
 
-export async function translatedMessages({ messages }: Work): Promise<string[]> {
+export async function translatedMessages({ findings }: Work): Promise<string[]> {
   await loadMessages();
-  const lines = messages.split("\n").filter(Boolean);
-  return lines.map((line) => translate(line.replace(/^concordat: /, "")));
+  return findings.map(translate);
 }
 
 /** Replaces the stored list. Throws Told, and keeps the old list, if the file has errors. */

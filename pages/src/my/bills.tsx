@@ -7,7 +7,7 @@ import { desk, type Work } from "../shell/desk";
 import * as format from "../shell/format";
 import { Card, Figure, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
-import { loadMessages, translate } from "../shell/messages";
+import { loadMessages, translateText } from "../shell/messages";
 import { loadNames, useNames } from "../shell/names";
 import { visit } from "../shell/visit";
 import { language, Told, t } from "../shell/words";
@@ -232,7 +232,7 @@ function Whole({ contract, bill, files }: Awaited<ReturnType<typeof billOf>>) {
       </p>
       {notices.map(({ code, text }) => (
         <Notice key={code} tone={code === "wrong" ? "bad" : "info"}>
-          {translate(text).replace(/^./, (letter) => letter.toUpperCase())}
+          {translateText(text).replace(/^./, (letter) => letter.toUpperCase())}
         </Notice>
       ))}
       <Card>

@@ -4,7 +4,6 @@ import { base64Decode } from "@bufbuild/protobuf/wire";
 import { NotFound, OthersData, Refused, WebCryptoSigner } from "concordat";
 import { ArgsSchema } from "concordat/proto/rules";
 import { useState } from "preact/hooks";
-import { messagesOf } from "../community/job";
 import { askMotions, headingOf } from "../council/motion";
 import { type Setting, Settings, type Violation, Violations } from "../council/provenance";
 import { KeyFileField } from "../entry/KeyFileField";
@@ -46,7 +45,7 @@ async function render(application: Application) {
     loadMessages(),
   ]);
   if (work.exit !== 0) {
-    throw new Told(t("setup.refused", { why: messagesOf(work).map(translate).join("; ") }));
+    throw new Told(t("setup.refused", { why: work.findings.map(translate).join("; ") }));
   }
   const report: Report = JSON.parse(work.output);
   const argument = (name: string, ending: string) => {

@@ -1,6 +1,8 @@
 /** Has the command do a job at a gateway's desk (docs/GATEWAY.md). */
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import { type Ledger, Refused, Unavailable } from "concordat";
+import type { Finding } from "./findings";
+import { findingsOfText } from "./messages";
 import { homeNodes, site } from "./site";
 import { visit } from "./visit";
 import { Told, t } from "./words";
@@ -14,11 +16,15 @@ export interface Work {
   exit: number;
   output: string;
   messages: string;
+  findings: Finding[];
   files: { name: string; content: Uint8Array }[];
 }
 
 /** No gateway that may be given the job can run it at present. */
 export class JobUnavailable extends Unavailable {}
+
+/** The job is for managers, and the visitor is none at this gateway. */
+export class NotManager extends Refused {}
 
 const EXIT_UNKNOWN = 3;
 
@@ -27,6 +33,8 @@ interface Call {
   body: string;
   /** A contract that names the caller as a signer, which makes her a manager. */
   managed: string | undefined;
+  /** With the visitor's own session, which is denied a job only if she is no manager. */
+  isOwnSession: boolean;
 }
 
 async function managedBy(party: string): Promise<string | undefined> {
@@ -62,7 +70,10 @@ async function post(ledger: Ledger, node: string, call: Call, fresh = false) {
   if (response.status === 404) throw new Told(t("problem.no_desk"), { cause: message });
   if (response.status === 413) throw new Refused("TOO_LARGE", message, "send less");
   if (response.status === 429 || response.status >= 500 || !reason) throw away(message);
-  throw new Refused(reason, message, `ask who runs ${gateway}`);
+  const remedy = `ask who runs ${gateway}`;
+  if (call.isOwnSession && response.status === 403 && reason === "DENIED")
+    throw new NotManager(reason, message, remedy);
+  throw new Refused(reason, message, remedy);
 }
 
 /**
@@ -81,14 +92,20 @@ export async function desk(
   });
   const body = JSON.stringify({ options, files: await Promise.all(encoded) });
   const managed = where.ledger ? undefined : await managedBy(visit().party);
+  const isOwnSession = !where.ledger && Boolean(visit().party);
   const until = performance.now() + 30_000;
   for (;;) {
     const errors: unknown[] = [];
     for (const node of nodes) {
       try {
-        const work = await post(ledger, node, { job, body, managed });
+        const work = await post(ledger, node, { job, body, managed, isOwnSession });
         const made: { name: string; content: string }[] = work.files ?? [];
-        return { ...work, files: made.map((f) => ({ ...f, content: base64Decode(f.content) })) };
+        const findings = work.findings ?? findingsOfText(work.messages);
+        return {
+          ...work,
+          findings,
+          files: made.map((f) => ({ ...f, content: base64Decode(f.content) })),
+        };
       } catch (error) {
         if (!(error instanceof Unavailable || error instanceof Told)) throw error;
         errors.push(error);

@@ -1,5 +1,6 @@
-/** Translates what a command prints, by matching it against the formats in pages/messages. */
+/** Translates a command's messages with the formats in pages/messages. For display only. */
 import { LANGUAGES } from "../gen/words";
+import type { Finding } from "./findings";
 import * as format from "./format";
 import { phraseOf } from "./presentation";
 import { fetchJson } from "./site";
@@ -17,6 +18,8 @@ interface Format {
 const LINE_LENGTH_MAX = 2000;
 /** Longest first, so that a message wins over a phrase within it. */
 let formats: Format[] = [];
+/** By the format of a finding. */
+const catalog = new Map<string, Format>();
 
 function compile(texts: string[]): Format {
   const [english = ""] = texts;
@@ -37,29 +40,67 @@ export async function loadMessages(): Promise<void> {
   const size = ({ literals }: Format) => literals.join("").length;
   const rows = await fetchJson<string[][]>("messages.json");
   formats = rows.map(compile).sort((a, b) => size(b) - size(a));
+  for (const entry of formats) catalog.set(entry.literals.join("%s"), entry);
 }
 
-/** A line may join several messages. Quoted text comes from the user's file and stays as it is. */
-export function translate(line: string): string {
+/** Quoted values come from the user's file and stay as they are. Others may be messages. */
+function fill({ literals, texts }: Format, values: string[]): string {
+  const value = (index: number) => {
+    const given = values[index] ?? "";
+    // In three of the languages, 12.000 kWh would be twelve thousand.
+    if (literals[index + 1]?.startsWith(" kWh"))
+      return given.replace(".", format.number(0.5).charAt(1));
+    return literals[index]?.endsWith("'") ? given : translateText(given);
+  };
+  const text = texts[LANGUAGES.indexOf(language())] ?? "";
+  return text.replace(/\{(\d+)\}/g, (_, number) => value(number - 1));
+}
+
+function translateFormat(english: string, values: string[]): string {
+  const entry = catalog.get(english);
+  if (entry) return fill(entry, values);
+  const rest = [...values];
+  return translateText(english.replace(/%s/g, () => rest.shift() ?? ""));
+}
+
+function repetitions({ count, line = 0, last_line: last = 0 }: Finding): string {
+  if (count === undefined) return "";
+  const parts = [translateFormat("%s times", [`${count}`])];
+  if (last > line) parts.push(translateFormat("the last in line %s", [`${last}`]));
+  return ` (${parts.join(", ")})`;
+}
+
+export function translate(finding: Finding): string {
+  if (language() === "en") return finding.text;
+  if (finding.format === undefined) return translateText(finding.text);
+  const { place, detail } = finding;
+  const message = translateFormat(finding.format, finding.arguments ?? []);
+  return (
+    [place, detail && `'${detail}'`, message].filter(Boolean).join(": ") + repetitions(finding)
+  );
+}
+
+/**
+ * For text that arrives without its format, such as a node's reason or a nested error: finds the
+ * formats that match it. A line may join several messages.
+ */
+export function translateText(line: string): string {
   if (language() === "en" || line === "" || line.length > LINE_LENGTH_MAX) return line;
   const phrase = phraseOf(undefined, line);
   if (phrase !== line) return phrase;
-  for (const { literals, pattern, texts } of formats) {
-    const found = literals.every((part) => line.includes(part)) && pattern.exec(line);
+  for (const entry of formats) {
+    const found = entry.literals.every((part) => line.includes(part)) && entry.pattern.exec(line);
     if (!found) continue;
     const [, before = "", ...values] = found;
     const after = values.pop() ?? "";
-    const value = (index: number) => {
-      const given = values[index] ?? "";
-      // In three of the languages, 12.000 kWh would be twelve thousand.
-      if (literals[index + 1]?.startsWith(" kWh"))
-        return given.replace(".", format.number(0.5).charAt(1));
-      return literals[index]?.endsWith("'") ? given : translate(given);
-    };
-    const text = texts[LANGUAGES.indexOf(language())] ?? line;
     const [, place = "", cell = ""] = /^(.*?)('.*': )?$/.exec(before) ?? [];
-    const message = text.replace(/\{(\d+)\}/g, (_, number) => value(number - 1));
-    return translate(place) + cell + message + translate(after);
+    return translateText(place) + cell + fill(entry, values) + translateText(after);
   }
   return line;
+}
+
+/** A gateway of 0.3 or earlier sends only text, which is shown but raises no questions. */
+export function findingsOfText(messages = ""): Finding[] {
+  const lines = messages.split("\n").filter((line) => line.trim() !== "");
+  return lines.map((line) => ({ text: line.replace(/^concordat: /, "") }));
 }

@@ -10,7 +10,7 @@ import {
   Unavailable,
 } from "concordat";
 import type { ComponentChildren } from "preact";
-import { JobUnavailable } from "./desk";
+import { JobUnavailable, NotManager } from "./desk";
 import { Notice } from "./layout";
 import { phraseOf } from "./presentation";
 import { isKeyRefused } from "./visit";
@@ -48,7 +48,7 @@ export function problemText(error: unknown): string {
   if (error instanceof NotFound) return t("problem.not_found");
   if (error instanceof NotProved) return t("problem.not_proved");
   if (isKeyRefused(error)) return t("problem.key");
-  if (error instanceof Refused && error.what.includes("`managers`")) return t("problem.managers");
+  if (error instanceof NotManager) return t("problem.managers");
   if (error instanceof Refused && error.reason === "DENIED") return t("problem.denied");
   if (error instanceof Refused && error.reason === "TOO_LARGE") return t("problem.too_large");
   return t("problem.other");

@@ -57,7 +57,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     }
     if (!failed(meter_open(paths, 1, &o, &m, &why))) {
         buf_init(&told, 1 << 20);
-        meter_tell(m, "", &told);
+        findings_print(meter_findings(m), "", &told);
         buf_done(&told);
         if (meter_faults(m) == 0) {
             look(m);

@@ -102,6 +102,9 @@ static const char *import_once(const char *xml)
     }
     for (size_t i = 0; i < m.left_count; i++) {
         buf_printf(&out, "left %s: %s", m.left[i].booking.ref, m.left[i].why);
+        if (m.left[i].debit_of != NULL) {
+            buf_printf(&out, " [debit of %s]", m.left[i].debit_of);
+        }
     }
     for (size_t i = 0; i < ORDERS; i++) {
         books.orders[i].ref = kept(books.orders[i].ref);
@@ -159,6 +162,12 @@ static void a_batch_is_found_however_it_is_shown(void **state)
             import(SHOWN[k], "");
         }
     }
+}
+
+static void a_possible_debit_names_its_order(void **state)
+{
+    const char *result = import_once("Date,Amount,Description\n2026-08-17,10.00,c01\n");
+    assert_non_null(strstr(result, "[debit of DD1-1]"));
 }
 
 static void a_sum_alone_is_no_proof(void **state)
@@ -571,6 +580,7 @@ int main(void)
         cmocka_unit_test_setup(a_file_that_was_sent_twice_is_told, begin),
         cmocka_unit_test_setup(returns_undo_and_fees_are_borne, begin),
         cmocka_unit_test_setup(a_return_may_stand_before_its_transfer, begin),
+        cmocka_unit_test_setup(a_possible_debit_names_its_order, begin),
         cmocka_unit_test(unproven_returns_are_questions),
         cmocka_unit_test(proven_returns_are_booked_once),
         cmocka_unit_test(a_possible_return_is_answered_each_way),

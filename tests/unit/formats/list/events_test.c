@@ -24,7 +24,7 @@ static void check(const char *text, bool refused, const char *expected)
                        json_is_string(value) ? json_string_value(value) : json);
         free(json);
     }
-    const char *got = f.fault_count > 0 ? f.faults[0].text : values;
+    const char *got = f.fault_count > 0 ? f.faults[0].message.text : values;
     if (refused ? strstr(got, expected) == NULL : strcmp(got, expected) != 0) {
         fail_msg("%.200s gives: %s", text, got);
     }
@@ -133,7 +133,7 @@ static void control_characters_are_refused(void **state)
     assert_int_equal(fclose(file), 0);
     json_decref(sample_events(path, bytes_text("admit"), &(struct list_options){0}, &f));
     assert_int_equal(f.fault_count, 1);
-    assert_non_null(strstr(f.faults[0].text, "control character"));
+    assert_non_null(strstr(f.faults[0].message.text, "control character"));
     assert_int_equal(f.faults[0].first.line, 3);
     try_remove(path);
     findings_done(&f);

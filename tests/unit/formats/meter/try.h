@@ -52,7 +52,7 @@ static inline char *try_files(const char *const *paths, size_t count,
     }
     buf_init(&out, sizeof text - 1);
     if (meter_faults(m) > 0) {
-        meter_tell(m, "FAULT ", &out);
+        findings_print(meter_findings(m), "FAULT ", &out);
     } else {
         struct meter_reading r;
         while (meter_next(m, &r)) {

@@ -9,11 +9,13 @@
 #include <unistd.h>
 
 #include <cmocka.h>
+#include <jansson.h>
 
 #include "base/buf.h"
 #include "crypto/keyfile.h"
 #include "gateway/http/limits.h"
 #include "gateway/jobs/arguments.h"
+#include "gateway/jobs/messages.h"
 #include "storage/dir.h"
 
 static const struct job JOB = {"all",
@@ -210,15 +212,39 @@ static void stored_lists(void **state)
     arena_done(&a);
 }
 
+static void expect_messages(const char *errors, bool redact, const char *text, const char *findings)
+{
+    struct buf out;
+    buf_init(&out, 1000);
+    buf_put_text(&out, "{");
+    job_messages_put(bytes_text(errors), redact, &out);
+    buf_put_text(&out, "}");
+    json_t *reply = json_loadb((const char *)out.data, out.size, 0, NULL);
+    assert_non_null(reply);
+    char *actual = json_dumps(json_object_get(reply, "findings"), JSON_COMPACT);
+    assert_string_equal(json_string_value(json_object_get(reply, "messages")), text);
+    assert_string_equal(actual, findings);
+    free(actual);
+    json_decref(reply);
+    buf_done(&out);
+}
+
+static void records_become_text_and_findings(void **state)
+{
+    (void)state;
+    expect_messages("", false, "", "[]");
+    expect_messages(
+        "plain\n\n\036{\"text\":\".lists/a\",\"line\":3}\n\036{", false,
+        "plain\n\nconcordat: .lists/a\n\036{",
+        "[{\"text\":\"plain\"},{\"text\":\".lists/a\",\"line\":3},{\"text\":\"\\u001E{\"}]");
+}
+
 static void findings_are_redacted(void **state)
 {
-    struct buf messages;
     (void)state;
-    buf_init(&messages, 200);
-    buf_put_text(&messages, "concordat: .lists/a.csv:3: 'Ann'\nkept\n.lists/a.csv:4: 'Bob'");
-    directory_redact(&messages);
-    assert_true(bytes_equal(buf_bytes(&messages), bytes_text("kept\n")));
-    buf_done(&messages);
+    expect_messages("\036{\"text\":\"Ann\\nLee\",\"file\":\".lists/a.csv\"}\n"
+                    "kept\n.lists/a.csv:4: 'Bob'",
+                    true, "kept\n", "[{\"text\":\"kept\"}]");
 }
 
 int main(void)
@@ -228,6 +254,7 @@ int main(void)
         cmocka_unit_test(refusals),
         cmocka_unit_test(most_files),
         cmocka_unit_test(stored_lists),
+        cmocka_unit_test(records_become_text_and_findings),
         cmocka_unit_test(findings_are_redacted),
         cmocka_unit_test(rows_of_the_table),
     };

@@ -1,0 +1,40 @@
+/* A message that keeps its parts, so that a program can translate it and act on it without parsing
+ * English. */
+#ifndef FORMATS_TABLE_MESSAGE_H
+#define FORMATS_TABLE_MESSAGE_H
+
+#include <stdarg.h>
+#include <stddef.h>
+
+enum {
+    MESSAGE_OPTIONS_MAX = 4,        /* no message offers more alternatives */
+    MESSAGE_VALUE_BYTES_MAX = 4096, /* of an option; longer than any ID or real heading */
+};
+
+/* A command-line option that may resolve what a message reports. */
+struct message_option {
+    const char *name; /* static, without dashes */
+    char *value;      /* NULL: the user chooses it, or the option is a flag */
+};
+
+/* Owns its strings. */
+struct message {
+    char *text;
+    char *format;     /* with "%s" in place of each conversion */
+    char **arguments; /* as they are printed */
+    size_t argument_count;
+    struct message_option options[MESSAGE_OPTIONS_MAX];
+    size_t option_count;
+};
+
+/* Formats as vsnprintf does, and cuts the text and each argument to size_max bytes. */
+void message_init(struct message *m, size_t size_max, const char *fmt, va_list args)
+    __attribute__((format(printf, 3, 0)));
+
+/* Adds an option, unless m is NULL or the value (copied, may be NULL) is too long. */
+void message_suggest(struct message *m, const char *option, const char *value);
+
+/* Accepts an all-zero struct. */
+void message_done(struct message *m);
+
+#endif
