@@ -15,9 +15,10 @@
 #include "cli/common/i18n.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
+#include "formats/text/name_list.h"
 #include "rules/model/civil.h"
 
-enum { TEXTS_MAX = 1 << 30, NAMED_MAX = 5 };
+enum { TEXTS_MAX = 1 << 30 };
 
 static const struct option OPTIONS[] = {
     {"member", "PARTY", "only this member's bill; default: all that the profile may read", true},
@@ -86,26 +87,6 @@ static void take_person(struct arena *a, const struct person *from, struct bill_
 
 /* ---- what the manager is told ---- */
 
-/* Parties of which one thing is said: the first few by name. */
-struct roll {
-    const char *names;
-    size_t count;
-};
-
-static void roll_add(struct arena *a, struct roll *r, const char *party)
-{
-    if (r->count++ < NAMED_MAX) {
-        r->names = joined(a, r->count == 1 ? "" : r->names, ", ", locale_plain(a, party));
-    }
-}
-
-static const char *roll_text(struct arena *a, const struct roll *r)
-{
-    return r->count <= NAMED_MAX
-               ? r->names
-               : arena_printf(a, "%s and %zu more", r->names, r->count - NAMED_MAX);
-}
-
 static const struct bill_notice *notice_of(const struct bill_member *one, enum bill_remark remark)
 {
     for (size_t i = 0; i < one->notice_count && one->wanted; i++) {
@@ -123,19 +104,20 @@ static uint32_t tell_notices(struct billing *b)
     uint32_t made = 0;
     for (uint32_t remark = 0; remark < BILL_REMARKS; remark++) {
         const struct bill_notice *first = NULL;
-        struct roll roll = {0};
+        struct name_list parties = {0};
         bool alike = true;
         for (size_t i = 0; i < b->month.member_count; i++) {
             const struct bill_notice *n = notice_of(b->month.members[i], (enum bill_remark)remark);
             if (n != NULL) {
                 first = first == NULL ? n : first;
                 alike = alike && n->first == first->first && n->second == first->second;
-                roll_add(&b->texts, &roll, b->month.members[i]->party);
+                name_list_add(&parties, locale_plain(&b->texts, b->month.members[i]->party),
+                              &b->texts);
             }
         }
         if (first != NULL) {
             made |= 1U << remark;
-            complain(EXIT_DONE, "%s%s: %s", roll_text(&b->texts, &roll),
+            complain(EXIT_DONE, "%s%s: %s", name_list_text(&parties, &b->texts),
                      alike ? "" : " (figures of the first)", bill_text_notice(&english, first));
         }
     }
@@ -162,15 +144,16 @@ static bool tell_missing(struct billing *b)
     bool any = false;
     for (uint32_t k = 0; k < BILL_MENTIONS; k++) {
         const enum bill_mention mention = (enum bill_mention)k;
-        struct roll roll = {0};
+        struct name_list parties = {0};
         for (size_t i = 0; i < b->month.member_count; i++) {
             if (lacks(b->month.members[i], mention)) {
-                roll_add(&b->texts, &roll, b->month.members[i]->party);
+                name_list_add(&parties, locale_plain(&b->texts, b->month.members[i]->party),
+                              &b->texts);
             }
         }
-        any = any || roll.count > 0;
-        if (roll.count > 0 && (listed || mention < BILL_SELLER_NAME)) {
-            invoice_checks_print_missing(mention, roll_text(&b->texts, &roll));
+        any = any || parties.count > 0;
+        if (parties.count > 0 && (listed || mention < BILL_SELLER_NAME)) {
+            invoice_checks_print_missing(mention, name_list_text(&parties, &b->texts));
         }
     }
     if (any && !listed) {

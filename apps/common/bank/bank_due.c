@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { NAMED_MAX = 5 };
+#include "formats/text/name_list.h"
 
 struct debtor {
     const char *who;
@@ -58,20 +58,15 @@ static void report(struct bank_tables *b, struct debtor *list, size_t count, int
 {
     qsort(list, count, sizeof *list, latest_first);
     for (size_t from = 0, to = 0; from < count && list[from].due > day; from = to) {
-        const char *names = list[from].who;
-        for (to = from + 1; to < count && list[to].due == list[from].due; to++) {
-            if (to - from < NAMED_MAX) {
-                names = arena_printf(&b->arena, "%s, %s", names, list[to].who);
-            }
-        }
-        if (to - from > NAMED_MAX) {
-            names = arena_printf(&b->arena, "%s and %zu more", names, to - from - NAMED_MAX);
+        struct name_list names = {0};
+        for (to = from; to < count && list[to].due == list[from].due; to++) {
+            name_list_add(&names, list[to].who, &b->arena);
         }
         const char *due = bank_tables_day(b, list[from].due);
         complain(EXIT_DONE,
                  "warning: the direct debit on %s collects invoices of %s that are not due until "
                  "%s; use --due %s, after `concordat bank withdraw` if it is already ordered",
-                 bank_tables_day(b, day), names, due, due);
+                 bank_tables_day(b, day), name_list_text(&names, &b->arena), due, due);
     }
 }
 

@@ -2,15 +2,16 @@
 
 #include "cli/common/command.h"
 #include "formats/bank/sepa.h"
+#include "formats/text/name_list.h"
 
-enum { NAMED_MAX = 5, TEXT_BYTES_MAX = 1 << 30 };
+enum { TEXT_BYTES_MAX = 1 << 30 };
 
 /* These follow the values of enum bill_mention. */
 enum { WRONG_SUM = BILL_MENTIONS, NO_COUNTRY, BAD_IBAN, BAD_CREDITOR, PROBLEMS };
 
 struct parties {
     struct map seen;
-    const char *names; /* the first few */
+    struct name_list names;
 };
 
 struct checks {
@@ -21,9 +22,8 @@ struct checks {
 static void note(struct checks *c, uint32_t problem, const struct contact *who)
 {
     struct parties *p = &c->with[problem];
-    if (map_put(&p->seen, bytes_text(who->party), p) == NULL && p->seen.count <= NAMED_MAX) {
-        p->names = p->names == NULL ? arena_printf(&c->names, "%s", who->party)
-                                    : arena_printf(&c->names, "%s, %s", p->names, who->party);
+    if (map_put(&p->seen, bytes_text(who->party), p) == NULL) {
+        name_list_add(&p->names, who->party, &c->names);
     }
 }
 
@@ -87,11 +87,7 @@ void invoice_checks_print_missing(enum bill_mention mention, const char *parties
 
 static void report(struct checks *c, uint32_t problem, struct invoice_problems *found)
 {
-    const struct parties *p = &c->with[problem];
-    const char *names = p->names;
-    if (p->seen.count > NAMED_MAX) {
-        names = arena_printf(&c->names, "%s and %zu more", names, p->seen.count - NAMED_MAX);
-    }
+    const char *names = name_list_text(&c->with[problem].names, &c->names);
     found->wrong |= problem == WRONG_SUM;
     found->no_country |= problem == NO_COUNTRY;
     found->incomplete |= problem != WRONG_SUM && problem != NO_COUNTRY;
@@ -131,7 +127,7 @@ struct invoice_problems invoice_checks_report(const struct invoice *all, size_t 
         arena_reset(&c.scratch);
     }
     for (uint32_t problem = 0; problem < PROBLEMS; problem++) {
-        if (c.with[problem].names != NULL) {
+        if (c.with[problem].names.count > 0) {
             report(&c, problem, &found);
         }
         map_done(&c.with[problem].seen);

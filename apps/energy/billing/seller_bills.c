@@ -7,8 +7,8 @@
 #include "apps/energy/billing/invoice_files.h"
 #include "apps/energy/import/member_points.h"
 #include "cli/common/show.h"
+#include "formats/text/name_list.h"
 
-enum { NAMED_MAX = 5 };
 enum notice { NOTICE_OPEN, NOTICE_CORRECTED, NOTICE_GAPS, NOTICE_UNCOMPARED, NOTICES };
 
 static const struct {
@@ -315,21 +315,17 @@ static void print_table(const struct output *o)
 /* Returns whether it concerns anybody. */
 static bool report_notice(const struct output *o, enum notice notice)
 {
-    const char *names = "";
-    size_t count = 0;
+    struct name_list parties = {0};
     for (const struct statement *st = o->statements; st < o->statements + o->count; st++) {
-        if (st->notices[notice] && count++ < NAMED_MAX) {
-            names =
-                arena_printf(o->arena, "%s%s%s", names, count == 1 ? "" : ", ", st->member->party);
+        if (st->notices[notice]) {
+            name_list_add(&parties, st->member->party, o->arena);
         }
     }
-    if (count > NAMED_MAX) {
-        names = arena_printf(o->arena, "%s and %zu more", names, count - NAMED_MAX);
+    if (parties.count > 0) {
+        complain(EXIT_DONE, "%s: %s", name_list_text(&parties, o->arena),
+                 NOTICE_TEXTS[notice].text);
     }
-    if (count > 0) {
-        complain(EXIT_DONE, "%s: %s", names, NOTICE_TEXTS[notice].text);
-    }
-    return count > 0;
+    return parties.count > 0;
 }
 
 static int check(const struct output *o)
