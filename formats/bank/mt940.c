@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "base/require.h"
 #include "formats/bank/statement.h"
 #include "formats/table/words.h"
 #include "rules/model/civil.h"
@@ -16,7 +17,11 @@ struct reader {
     char tag[4];
     char field[MT940_FIELD_MAX + 2]; /* each line ends in '\n' */
     size_t size;
-    bool own, named, opened, in_entry, stopped;
+    bool has_account;  /* the statement has a :25: */
+    bool own_account;  /* statements of other accounts are skipped */
+    bool in_statement; /* between the opening and the closing balance */
+    bool in_entry;     /* `entry` and `payment` are not added yet */
+    bool stopped;
     struct camt_statement statement;
     struct camt_entry entry;
     struct camt_payment payment;
@@ -24,7 +29,7 @@ struct reader {
 
 /* ---- values ---- */
 
-static size_t digits(const char *text)
+static size_t count_digits(const char *text)
 {
     return strspn(text, "0123456789");
 }
@@ -44,9 +49,9 @@ static bool make_day(int32_t year, const char *text, int32_t *ret)
     return civil_day_make(d, ret) == NUM_OK;
 }
 
-static bool take_day(const char **at, int32_t *ret)
+static bool parse_day(const char **at, int32_t *ret)
 {
-    if (digits(*at) < 6 || !make_day(2000 + two_digits(*at), *at + 2, ret)) {
+    if (count_digits(*at) < 6 || !make_day(2000 + two_digits(*at), *at + 2, ret)) {
         return false;
     }
     *at += 6;
@@ -54,15 +59,22 @@ static bool take_day(const char **at, int32_t *ret)
 }
 
 /* The booking date has no year: it is the one nearest to the value date. */
-static bool take_booking_day(const char **at, int32_t *day)
+static bool parse_booking_day(const char **at, int32_t *day)
 {
     const struct civil_date value = civil_day_split(*day);
-    const int32_t ahead = two_digits(*at) - value.month;
+    const int32_t months_ahead = two_digits(*at) - value.month;
+    int32_t year = value.year;
+    if (months_ahead < -6) {
+        year++;
+    } else if (months_ahead > 6) {
+        year--;
+    }
+    const bool valid = make_day(year, *at, day);
     *at += 4;
-    return make_day(value.year + (ahead < -6) - (ahead > 6), *at - 4, day);
+    return valid;
 }
 
-static bool take_cents(const char **at, int64_t *ret)
+static bool parse_cents(const char **at, int64_t *ret)
 {
     const char *p = *at;
     int64_t cents = 0;
@@ -72,20 +84,28 @@ static bool take_cents(const char **at, int64_t *ret)
     if (p == *at || cents > STATEMENT_CENTS_MAX) {
         return false;
     }
-    p += *p == ',' || *p == '.';
-    for (int64_t worth = 10; worth > 0 && isdigit((unsigned char)*p); worth /= 10) {
-        cents += worth * (*p++ - '0');
+    if (*p == ',' || *p == '.') {
+        p++;
     }
+    for (int64_t place_value = 10; place_value > 0 && isdigit((unsigned char)*p);
+         place_value /= 10) {
+        cents += place_value * (*p++ - '0');
+    }
+    require(cents >= 0);
     *at = p;
     *ret = cents;
     return !isdigit((unsigned char)*p) && *p != ',' && *p != '.';
 }
 
-static int take_sign(const char **at)
+/* 1 for a credit, -1 for a debit, 0 if there is no such mark. */
+static int parse_sign(const char **at)
 {
-    const int sign = (**at == 'C') - (**at == 'D');
-    *at += sign != 0;
-    return sign;
+    const char mark = **at;
+    if (mark != 'C' && mark != 'D') {
+        return 0;
+    }
+    (*at)++;
+    return mark == 'C' ? 1 : -1;
 }
 
 static struct bytes first_line(const char *text)
@@ -93,11 +113,14 @@ static struct bytes first_line(const char *text)
     return statement_trim(bytes_of(text, strcspn(text, "\n")));
 }
 
-static size_t characters(const char *text, size_t size)
+static size_t count_characters(const char *text, size_t size)
 {
     size_t count = 0;
     for (size_t i = 0; i < size; i++) {
-        count += ((unsigned char)text[i] & 0xc0) != 0x80;
+        const bool continuation = ((unsigned char)text[i] & 0xc0) == 0x80;
+        if (!continuation) {
+            count++;
+        }
     }
     return count;
 }
@@ -107,9 +130,10 @@ static size_t characters(const char *text, size_t size)
 static void join_lines(char *text, bool structured)
 {
     char *to = text;
-    for (const char *at = text; *at != '\0'; at += *at != '\0') {
+    const char *at = text;
+    while (*at != '\0') {
         const size_t size = strcspn(at, "\n");
-        const size_t width = characters(at, size);
+        const size_t width = count_characters(at, size);
         const bool wrapped = width == LINE_CHARS || (at == text && width == LINE_CHARS - 4);
         memmove(to, at, size);
         to += size;
@@ -117,56 +141,86 @@ static void join_lines(char *text, bool structured)
         while (!wrapped && to > text && to[-1] == ' ') {
             to--;
         }
-        if (!structured && !wrapped && *at != '\0') {
+        if (*at == '\0') {
+            break;
+        }
+        at++;
+        if (!structured && !wrapped) {
             *to++ = ' ';
         }
+        require(to <= at);
     }
     *to = '\0';
 }
 
-/* The German layout: a transaction code (GVC), then ?20 to ?29 and ?60 to ?63 for the remittance
- * text, ?31 for the account, and ?32 and ?33 for the name. */
-static void take_subfields(struct camt_payment *p, const char *field)
+struct subfield_text {
+    char text[MT940_FIELD_MAX + 2];
+    size_t size;
+};
+
+/* A subfield of full width continues in the next one without a space. */
+static void append_subfield(struct subfield_text *to, const char *text, size_t size)
 {
-    char texts[3][MT940_FIELD_MAX + 2] = {"", "", ""};
-    size_t sizes[3] = {0};
+    require(to->size + size + 2 <= sizeof to->text);
+    memcpy(to->text + to->size, text, size);
+    to->size += size;
+    if (count_characters(text, size) < SUBFIELD_CHARS) {
+        to->text[to->size++] = ' ';
+    }
+    to->text[to->size] = '\0';
+}
+
+/* The German layout: a transaction code (GVC), then ?20 to ?29 and ?60 to ?63 for the remittance
+ * text, ?31 or ?38 for the account, and ?32 and ?33 for the name. */
+static void parse_subfields(struct camt_payment *p, const char *field)
+{
+    struct subfield_text remittance = {0};
+    struct subfield_text name = {0};
+    struct subfield_text account = {0};
+    const char separator = field[3];
     const char code[4] = {field[0], field[1], field[2], '\0'};
-    p->ordered |= words_have("171 174 191 192 196", code);
-    p->returned |= words_have("108 109 159", code);
-    p->fee |= words_have("805 808", code);
+    if (words_have("171 174 191 192 196", code)) {
+        p->ordered = true;
+    }
+    if (words_have("108 109 159", code)) {
+        p->returned = true;
+    }
+    if (words_have("805 808", code)) {
+        p->fee = true;
+    }
     for (const char *at = field + 3; *at != '\0';) {
-        const int32_t no = two_digits(at + 1);
-        const char *from = at += 3;
-        while (*at != '\0' && (*at != field[3] || digits(at + 1) < 2)) {
+        const int32_t number = two_digits(at + 1);
+        at += 3;
+        const char *from = at;
+        while (*at != '\0' && (*at != separator || count_digits(at + 1) < 2)) {
             at++;
         }
         const size_t size = (size_t)(at - from);
-        const size_t kind = no / 10 == 2 || no / 10 == 6 ? 0 : no == 32 || no == 33 ? 1 : 2;
-        if (kind < 2 || no == 31 || no == 38) {
-            sizes[2] = 0;
-            memcpy(texts[kind] + sizes[kind], from, size);
-            sizes[kind] += size;
-            if (characters(from, size) < SUBFIELD_CHARS) {
-                texts[kind][sizes[kind]++] = ' ';
-            }
-            texts[kind][sizes[kind]] = '\0';
+        if (number / 10 == 2 || number / 10 == 6) {
+            append_subfield(&remittance, from, size);
+        } else if (number == 32 || number == 33) {
+            append_subfield(&name, from, size);
+        } else if (number == 31 || number == 38) {
+            account.size = 0;
+            append_subfield(&account, from, size);
         }
     }
-    if (sepa_iban(texts[2], p->iban) != NULL) {
+    if (sepa_iban(account.text, p->iban) != NULL) {
         p->iban[0] = '\0';
     }
-    KEEP(p->name, statement_trim(bytes_text(texts[1])));
-    statement_remittance(p, bytes_text(texts[0]));
+    KEEP(p->name, statement_trim(bytes_text(name.text)));
+    statement_remittance(p, bytes_text(remittance.text));
 }
 
-static void take_details(struct reader *r)
+static void parse_details(struct reader *r)
 {
     const char *f = r->field;
-    const bool subfields = digits(f) == 3 && strspn(f + 3, "?~>") == 1 && digits(f + 4) >= 2;
+    const bool subfields =
+        count_digits(f) == 3 && strspn(f + 3, "?~>") == 1 && count_digits(f + 4) >= 2;
     r->payment.untyped = !subfields && f[0] != '/';
     join_lines(r->field, !r->payment.untyped);
     if (subfields) {
-        take_subfields(&r->payment, f);
+        parse_subfields(&r->payment, f);
     } else {
         statement_remittance(&r->payment, bytes_text(f));
     }
@@ -184,58 +238,68 @@ static int64_t supplementary_cents(const char *details, const char *code)
     }
     at += strlen(code);
     int64_t cents = 0;
-    return take_cents(&at, &cents) ? cents : 0;
+    return parse_cents(&at, &cents) ? cents : 0;
 }
 
 /* :61: is value date, [booking date], [R]C or [R]D, [funds code], amount, type, the customer's
  * reference, [//the bank's reference], and on a second line sometimes the other account, or the
  * original amount and the charges. */
-static bool take_entry(struct reader *r)
+static bool parse_entry(struct reader *r)
 {
     const char *at = r->field;
     struct camt_payment *p = &r->payment;
     char iban[SEPA_ID_SIZE];
-    char second[2 * SEPA_ID_SIZE];
+    char second_line[2 * SEPA_ID_SIZE];
     *p = (struct camt_payment){.untyped = true};
-    r->entry = (struct camt_entry){.value_dated = digits(at) != 10};
-    if (!take_day(&at, &r->entry.day) ||
-        (!r->entry.value_dated && !take_booking_day(&at, &r->entry.day))) {
+    r->entry = (struct camt_entry){.value_dated = count_digits(at) != 10};
+    if (!parse_day(&at, &r->entry.day) ||
+        (!r->entry.value_dated && !parse_booking_day(&at, &r->entry.day))) {
         return false;
     }
     at += strspn(at, " ");
     p->returned = *at == 'R';
-    at += p->returned;
-    const int sign = take_sign(&at) * (p->returned ? -1 : 1);
-    at += isupper((unsigned char)*at) != 0;
-    if (sign == 0 || !take_cents(&at, &p->cents) || strcspn(at, "\n") < 4) {
+    if (p->returned) {
+        at++;
+    }
+    int sign = parse_sign(&at);
+    if (p->returned) {
+        sign = -sign;
+    }
+    if (isupper((unsigned char)*at)) {
+        at++; /* the funds code */
+    }
+    if (sign == 0 || !parse_cents(&at, &p->cents) || strcspn(at, "\n") < 4) {
         return false;
     }
     p->cents *= sign;
     p->fee = strncmp(at + 1, "CHG", 3) == 0 || strncmp(at + 1, "COM", 3) == 0;
-    p->returned |= strncmp(at + 1, "RTI", 3) == 0;
+    if (strncmp(at + 1, "RTI", 3) == 0) {
+        p->returned = true;
+    }
     p->ordered = sign > 0 && strncmp(at + 1, "DDT", 3) == 0;
     at += 4;
     const char *end = at + strcspn(at, "\n");
     const char *slashes = memmem(at, (size_t)(end - at), "//", 2);
-    KEEP(p->message, statement_trim(bytes_of(at, (size_t)((slashes ? slashes : end) - at))));
+    const char *reference_end = slashes != NULL ? slashes : end;
+    KEEP(p->message, statement_trim(bytes_of(at, (size_t)(reference_end - at))));
     if (slashes != NULL && slashes + strcspn(slashes, "0123456789") < end) {
         KEEP(r->entry.bank_ref, first_line(slashes + 2));
     }
-    KEEP(second, statement_trim(bytes_text(end)));
-    if (sepa_iban(second, iban) == NULL) {
+    KEEP(second_line, statement_trim(bytes_text(end)));
+    if (sepa_iban(second_line, iban) == NULL) {
         memcpy(p->iban, iban, sizeof iban);
     }
-    p->instructed = supplementary_cents(second, "/OCMT/EUR");
-    p->charges = supplementary_cents(second, "/CHGS/EUR");
+    p->instructed = supplementary_cents(second_line, "/OCMT/EUR");
+    p->charges = supplementary_cents(second_line, "/CHGS/EUR");
     r->in_entry = true;
     return true;
 }
 
-static bool take_balance(struct reader *r, int64_t *ret, int32_t *ret_day)
+static bool parse_balance(struct reader *r, int64_t *ret, int32_t *ret_day)
 {
     const char *at = r->field;
-    const int sign = take_sign(&at);
-    if (sign == 0 || !take_day(&at, ret_day) || first_line(at).size < 4) {
+    const int sign = parse_sign(&at);
+    if (sign == 0 || !parse_day(&at, ret_day) || first_line(at).size < 4) {
         return false;
     }
     if (strncmp(at, "EUR", 3) != 0) {
@@ -243,60 +307,84 @@ static bool take_balance(struct reader *r, int64_t *ret, int32_t *ret_day)
         r->stopped = true;
     }
     at += 3;
-    const bool valid = take_cents(&at, ret);
+    const bool valid = parse_cents(&at, ret);
     *ret *= sign;
     return valid;
 }
 
-static bool is(const struct reader *r, const char *tag)
+static bool tag_is(const struct reader *r, const char *tag)
 {
     return strncmp(r->tag, tag, 2) == 0;
 }
 
-static bool take_own_field(struct reader *r)
+static bool parse_own_field(struct reader *r)
 {
     struct camt_statement *s = &r->statement;
-    if (is(r, "60")) {
+    if (tag_is(r, "60")) {
         s->at = r->at;
         s->first = r->camt->entry_count;
-        r->opened = true;
-        return take_balance(r, &s->opening, &s->opening_day);
+        r->in_statement = true;
+        return parse_balance(r, &s->opening, &s->opening_day);
     }
-    if (is(r, "62")) {
-        r->opened = false;
-        if (!take_balance(r, &s->closing, &s->closing_day)) {
+    if (tag_is(r, "62")) {
+        r->in_statement = false;
+        if (!parse_balance(r, &s->closing, &s->closing_day)) {
             return false;
         }
-        r->stopped |= !statement_add(r->camt, *s);
-    } else if (is(r, "86") && r->in_entry) {
-        take_details(r);
+        if (!statement_add(r->camt, *s)) {
+            r->stopped = true;
+        }
+    } else if (tag_is(r, "86") && r->in_entry) {
+        parse_details(r);
+    } else if (tag_is(r, "61")) {
+        return parse_entry(r);
     }
-    return !is(r, "61") || take_entry(r);
+    return true;
+}
+
+/* Whether a closing or an opening balance should have preceded the current field. */
+static bool balance_is_missing(const struct reader *r)
+{
+    if (r->in_statement) {
+        return tag_is(r, "20") || tag_is(r, "25") || tag_is(r, "60");
+    }
+    return r->own_account && (tag_is(r, "61") || tag_is(r, "62"));
+}
+
+static void reject_field(struct reader *r, const char *tag)
+{
+    find_fault(r->camt->findings, &r->at, first_line(r->field),
+               "the MT940 field :%s: is missing or invalid; download the statement again", tag);
+    r->stopped = true;
 }
 
 static void end_field(struct reader *r)
 {
+    require(r->size < sizeof r->field);
     r->field[r->size] = '\0';
-    if (r->in_entry && (is(r, "61") || is(r, "62"))) {
+    if (r->in_entry && (tag_is(r, "61") || tag_is(r, "62"))) {
         r->in_entry = false;
-        r->stopped |= !statement_add_single(r->camt, &r->at, r->entry, &r->payment);
+        if (!statement_add_single(r->camt, &r->at, r->entry, &r->payment)) {
+            r->stopped = true;
+        }
     }
-    if (r->opened ? is(r, "20") || is(r, "25") || is(r, "60")
-                  : r->own && (is(r, "61") || is(r, "62"))) {
+    if (balance_is_missing(r)) {
         r->statement.at = r->at;
-        statement_lacks_balance(r->camt, &r->statement, r->opened);
+        statement_lacks_balance(r->camt, &r->statement, r->in_statement);
         r->stopped = true;
-    } else if (is(r, "20")) {
+    } else if (tag_is(r, "20")) {
         KEEP(r->statement.id, first_line(r->field));
-        r->own = r->named = false;
-    } else if (is(r, "25")) {
-        r->own = statement_is_own(r->camt, first_line(r->field));
-        r->named = first_line(r->field).size > 0;
-    } else if (r->own ? !take_own_field(r) : !r->named && is(r, "60")) {
-        find_fault(r->camt->findings, &r->at, first_line(r->field),
-                   "the MT940 field :%s: is missing or invalid; download the statement again",
-                   r->own ? r->tag : "25");
-        r->stopped = true;
+        r->own_account = false;
+        r->has_account = false;
+    } else if (tag_is(r, "25")) {
+        r->own_account = statement_is_own(r->camt, first_line(r->field));
+        r->has_account = first_line(r->field).size > 0;
+    } else if (r->own_account) {
+        if (!parse_own_field(r)) {
+            reject_field(r, r->tag);
+        }
+    } else if (!r->has_account && tag_is(r, "60")) {
+        reject_field(r, "25");
     }
     r->tag[0] = '\0';
     r->size = 0;
@@ -314,11 +402,14 @@ static size_t tag_size(const struct reader *r, const char *line)
         return 0;
     }
     memcpy(tag, line + 1, size);
-    const bool in_text = r->in_entry && is(r, "86");
-    return !in_text || words_have("60F 60M 61 62F 62M 86 NS", tag) ? size : 0;
+    const bool in_text = r->in_entry && tag_is(r, "86");
+    if (in_text && !words_have("60F 60M 61 62F 62M 86 NS", tag)) {
+        return 0;
+    }
+    return size;
 }
 
-static void take_line(struct reader *r, const char *line)
+static void parse_line(struct reader *r, const char *line)
 {
     const char *block = line[0] == '{' ? strstr(line, "{4:") : NULL;
     const char *text = block != NULL ? block + 3 : line + strspn(line, " \t");
@@ -346,12 +437,17 @@ static void take_line(struct reader *r, const char *line)
 
 bool mt940_known(struct bytes begin)
 {
-    for (size_t i = 0, column = 0; i + 4 < begin.size; i++) {
-        if (column == 0 && memcmp(begin.data + i, ":25:", 4) == 0) {
+    bool at_line_start = true;
+    for (size_t i = 0; i + 4 < begin.size; i++) {
+        if (at_line_start && memcmp(begin.data + i, ":25:", 4) == 0) {
             return true;
         }
         const uint8_t c = begin.data[i];
-        column = c == '\n' || c == '\r' ? 0 : column + (c > ' ');
+        if (c == '\n' || c == '\r') {
+            at_line_start = true;
+        } else if (c > ' ') {
+            at_line_start = false;
+        }
     }
     return bytes_has_prefix(begin, bytes_text(":20:"));
 }
@@ -363,26 +459,28 @@ void mt940_read(struct camt *c, struct source *s, const char *name)
     uint8_t chunk[4096];
     char line[2 * MT940_FIELD_MAX] = "";
     size_t size = 0;
-    size_t got = 0;
-    uint8_t last = 0;
+    size_t chunk_size = 0;
+    uint8_t previous = 0;
     source_rewind(s);
-    while (!r.stopped && (got = source_text(s, chunk, sizeof chunk)) > 0) {
-        for (size_t i = 0; i < got && !r.stopped; last = chunk[i++]) {
-            if (chunk[i] == '\r' || (chunk[i] == '\n' && last != '\r') || size + 1 == sizeof line) {
+    while (!r.stopped && (chunk_size = source_text(s, chunk, sizeof chunk)) > 0) {
+        for (size_t i = 0; i < chunk_size && !r.stopped; i++) {
+            if (chunk[i] == '\r' || (chunk[i] == '\n' && previous != '\r') ||
+                size + 1 == sizeof line) {
                 line[size] = '\0';
-                take_line(&r, line);
+                parse_line(&r, line);
                 size = 0;
             } else if (chunk[i] >= ' ' || chunk[i] == '\t') {
                 line[size++] = (char)chunk[i];
             }
+            previous = chunk[i];
         }
     }
     line[size] = '\0';
     if (!r.stopped) {
-        take_line(&r, line);
+        parse_line(&r, line);
         end_field(&r);
     }
-    if (!r.stopped && r.opened) {
+    if (!r.stopped && r.in_statement) {
         statement_lacks_balance(c, &r.statement, true);
     }
 }
