@@ -7,10 +7,11 @@
 #include "apps/common/people/contacts.h"
 #include "apps/energy/billing/bill_fetch.h"
 #include "apps/energy/billing/bill_files.h"
+#include "apps/energy/billing/bill_invoices.h"
 #include "apps/energy/billing/bill_json.h"
 #include "apps/energy/billing/invoice_checks.h"
-#include "apps/energy/billing/invoice_files.h"
 #include "apps/energy/billing/seller_bills.h"
+#include "apps/energy/cmd_bill.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/i18n.h"
 #include "cli/common/law.h"
@@ -50,10 +51,51 @@ struct billing {
     struct bill_month month;
     struct people people;
     struct arena texts;
-    enum rules_language language;
+    struct bill_options options;
+    struct payments payments;
 };
 
 /* ---- what was given ---- */
+
+static const char *const *option_values(const struct given *g, const char *name, struct arena *a,
+                                        size_t *ret_count)
+{
+    const char **values = (const char **)arena_new(a, g->value_count + 1, sizeof *values);
+    size_t count = 0;
+    for (; given_each(g, name, count) != NULL; count++) {
+        values[count] = given_each(g, name, count);
+    }
+    *ret_count = count;
+    return values;
+}
+
+struct member_filter cmd_bill_members(const struct given *g, struct arena *a)
+{
+    struct member_filter filter = {0};
+    filter.parties = option_values(g, "member", a, &filter.count);
+    return filter;
+}
+
+struct bill_options cmd_bill_options(const struct given *g, struct arena *a)
+{
+    struct bill_options options = {.members = cmd_bill_members(g, a),
+                                   .people = given_value(g, "people"),
+                                   .out = given_value(g, "out"),
+                                   .mail = given_value(g, "mail"),
+                                   .xml = given_value(g, "xml"),
+                                   .html = given_value(g, "html"),
+                                   .xlsx = given_value(g, "xlsx"),
+                                   .csv = given_value(g, "csv"),
+                                   .pdf = given_value(g, "pdf"),
+                                   .journal = given_value(g, "journal"),
+                                   .issued_since = given_value(g, "issued-since"),
+                                   .draft = given_has(g, "draft"),
+                                   .strict = given_has(g, "strict"),
+                                   .local = given_has(g, "local"),
+                                   .json = g->json};
+    options.accounts = option_values(g, "account", a, &options.account_count);
+    return options;
+}
 
 static bool read_people(struct billing *b, const char *path)
 {
@@ -184,7 +226,7 @@ static void print_member(struct arena *a, const struct bill_member *one)
 
 static void print_members(struct billing *b)
 {
-    const struct locale locale = {b->language, &b->texts};
+    const struct locale locale = {b->options.language, &b->texts};
     if (!b->given->json) {
         printf("%-18s %11s %11s %7s %10s %10s %11s  %s\n", "PARTY", "USED KWH", "MADE KWH",
                "LOCAL %", "BOUGHT EUR", "SOLD EUR", "BALANCE EUR", "NAME");
@@ -236,32 +278,62 @@ static int present(struct billing *b)
     const uint32_t not_final = 1U << BILL_WRONG | 1U << BILL_OPEN | 1U << BILL_CHANGED |
                                1U << BILL_REPRICED | 1U << BILL_UNBILLED;
     struct errtext why;
-    if (invoice_files_refuse(b->given)) {
-        return EXIT_USAGE;
+    const struct bill_options *options = &b->options;
+    const bool invoices = bill_options_need_invoices(options);
+    if (!invoices && (options->issued_since != NULL || options->account_count > 0)) {
+        return complain(EXIT_USAGE,
+                        "for this contract, --issued-since needs --pdf, --mail or --xml, "
+                        "and --account needs --journal");
     }
     const uint32_t remarks = tell_notices(b);
-    const bool missing = tell_missing(b);
-    if (given_has(b->given, "strict") && (missing || (remarks & not_final) != 0)) {
+    bool missing = false;
+    if (options->strict || !invoices) { /* invoices report their own missing details */
+        missing = tell_missing(b);
+    }
+    if (options->strict && (missing || (remarks & not_final) != 0)) {
         return complain(EXIT_REFUSED, "these bills are not ready to be sent: nothing is written");
     }
     if (!b->given->json) {
         show_plain_output();
     }
-    const err e = bill_files_write(b->given, &b->month, b->language, &why);
+    if (invoices) {
+        const int code = bill_invoices_write(options, &b->month, &b->people, &b->payments);
+        /* A wrong amount fails the command, but its files are still written for inspection. */
+        const bool only_wrong = code == EXIT_REFUSED && !bill_options_for_sending(options);
+        if (code != EXIT_DONE && !only_wrong) {
+            return code;
+        }
+    }
+    const err e = bill_files_write(options, &b->month, &why);
     if (failed(e)) {
         return complain_err(e, &why);
     }
-    if (b->given->json || !bill_files_asked(b->given)) {
+    if (b->given->json || !bill_options_write_files(options)) {
         print_members(b);
     }
     return (remarks & 1U << BILL_WRONG) != 0 ? EXIT_REFUSED : EXIT_DONE;
 }
 
+static err read_payments(struct billing *b, struct law *law, struct seller_period period)
+{
+    const struct payment_query query = {.first = period.first,
+                                        .end = seller_month(period, period.months),
+                                        .options = &b->options,
+                                        .people = &b->people};
+    return payments_read(law, &query, &b->month, &b->payments);
+}
+
+static err read_seller(struct billing *b, struct law *law, struct seller *seller)
+{
+    TRY(seller_open(law, b->period, &b->options, seller));
+    TRY(seller_read(seller));
+    return read_payments(b, law, seller->period);
+}
+
 static int bill_as_seller(struct billing *b, struct law *law, err *ret)
 {
     struct seller seller;
-    *ret = seller_open(law, b->period, &seller);
-    *ret = failed(*ret) ? *ret : seller_read(&seller);
+    *ret = read_seller(b, law, &seller);
     if (!failed(*ret) && seller.period.months != b->period.months && !b->given->json) {
         complain(EXIT_DONE, "%s was billed as part of %s, which is shown", b->given->arguments[1],
                  seller_period_text(&b->texts, seller.period));
@@ -270,8 +342,9 @@ static int bill_as_seller(struct billing *b, struct law *law, err *ret)
         session_note_sifted(
             "bills of other members are missing; the organiser's profile reads all");
     }
-    const int code =
-        failed(*ret) ? EXIT_DONE : seller_bills_show(b->given, &seller, &b->people, b->language);
+    const int code = failed(*ret)
+                         ? EXIT_DONE
+                         : seller_bills_show(&b->options, &seller, &b->people, &b->payments);
     seller_done(&seller);
     return code;
 }
@@ -288,7 +361,10 @@ static int bill_month(struct billing *b, struct law *law, err *ret)
     for (size_t i = 0; given_each(g, "member", i) != NULL; i++) {
         bill_member(m, given_each(g, "member", i))->wanted = true;
     }
-    *ret = bill_fetch(law, m);
+    *ret = bill_fetch(law, &b->options, m);
+    if (!failed(*ret) && b->options.journal != NULL) {
+        *ret = read_payments(b, law, b->period);
+    }
     if (failed(*ret)) {
         return EXIT_DONE;
     }
@@ -318,7 +394,7 @@ static int make_bills(struct billing *b)
     err e = law_load(&s, g->arguments[0], &law);
     if (!failed(e)) {
         people_bind_roles(&b->people, law.programs[0]);
-        code = seller_is(&law) ? bill_as_seller(b, &law, &e) : bill_month(b, &law, &e);
+        code = seller_supports(&law) ? bill_as_seller(b, &law, &e) : bill_month(b, &law, &e);
     }
     law_done(&law);
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
@@ -332,10 +408,13 @@ static int run_bill(const struct given *g)
                         "a month is written 2026-07, not '%s'; a quarter 2026-Q3, a year 2026",
                         g->arguments[1]);
     }
-    if (!reader_language(given_value(g, "lang"), &b.language)) {
+    enum rules_language language;
+    if (!reader_language(given_value(g, "lang"), &language)) {
         return complain(EXIT_USAGE, "--lang is en, fr, nl or de");
     }
     bill_init(&b.month, b.period.first);
+    b.options = cmd_bill_options(g, &b.month.arena);
+    b.options.language = language;
     arena_init(&b.texts, TEXTS_MAX);
     const int code = make_bills(&b);
     arena_done(&b.texts);

@@ -6,6 +6,7 @@ openpyxl reads the workbook back, and chromium prints a page. `--members 150 --p
 import collections
 import csv
 import datetime
+import email
 import html.parser
 import json
 import os
@@ -13,10 +14,13 @@ import random
 import re
 import shutil
 import subprocess
+import tempfile
 import time
 import zoneinfo
 from decimal import Decimal
+from pathlib import Path
 from typing import Any
+from xml.etree import ElementTree
 
 import books
 import harness
@@ -32,6 +36,7 @@ ZONE = zoneinfo.ZoneInfo("Europe/Paris")
 OFFICE, GRID, SUPPLIER = "pmo.roquefort", "enedis", "supplier.surplus"
 SOLAR, KEYS, SHARES, PAIR = "sun.one", "sun.keys", "sun.shares", "sun.bill"
 RELEASED = "144274c555e06aa4674c2a91a243688be3b4f308"
+IBAN = "FR1420041010050500013M02606"
 ODD_NAME = '=1+1 <script>alert("&")</script> _x0041_ Müller'
 
 
@@ -85,15 +90,16 @@ class Community:
         with open(self.path("people.csv"), "w", encoding="cp1252", newline="") as f:
             out = csv.writer(f, delimiter=";")
             out.writerow(["Membre", "Nom", "Rue", "Code postal", "Ville", "N° TVA", "SIREN",
-                          "Langue", "IBAN", "Mention", "RUM", "ICS"])
+                          "Langue", "IBAN", "Mention", "RUM", "ICS", "E-mail"])
             for party in [*self.members, *self.producers, OFFICE, SUPPLIER]:
                 sells = party.startswith("p")
                 out.writerow([party.upper(), ODD_NAME if party == "c02" else f"Société {party}",
                               "1 rue de l'Église", "12250", "Roquefort",
                               "FR00000000000" * (sells or party == SUPPLIER), "000000000" * sells,
                               {"c02": "Deutsch", "c03": "nl"}.get(party, ""),
-                              "FR00 0000" * (party == OFFICE), "Sans escompte" * sells,
-                              "M-" + party, "FR72ZZZ123456" * (party == OFFICE)])
+                              IBAN * (party in (OFFICE, "c03")), "Sans escompte" * sells,
+                              "M-c03" * (party == "c03"), "FR72ZZZ123456" * (party == OFFICE),
+                              party + "@example.org"])
         return f.name
 
     def deploy(self, shipped: str, name: str, version: int = 1, words: Any = ()) -> None:
@@ -208,6 +214,7 @@ def check_files(town: Community, contract: str, bills: Json) -> None:
     print(f"{len(bills)} bills of {contract} in {time.monotonic() - began:.2f} s")
     stem = os.path.join(town.path(contract), town.month)
     check_tables(town, bills, stem)
+    equal(len(os.listdir(town.path(contract))), len(bills) + 2, "--out has pages and two tables")
     page, owed = Page(stem + "-c02.html"), bills["c02"]["owed_cents"]
     check(ODD_NAME in page.text and not page.tags["script"], "a name is no markup")
     check(f"Zu zahlen {owed // 100},{owed % 100:02d} €" in page.text and "Klausel" in page.text
@@ -221,6 +228,67 @@ def check_files(town: Community, contract: str, bills: Json) -> None:
     row = next(line.split() for line in table.splitlines() if line.startswith("c02 "))
     check(Decimal(row[6]) * 100 == -owed and len(table.splitlines()) == len(bills) + 1,
           "and so can the terminal:\n" + table[:900])
+
+
+def to_cents(text: str) -> int:
+    return int(Decimal(text.replace(",", ".")) * 100)
+
+
+def xml_text(file: Path, path: str) -> str:
+    return ElementTree.parse(file).findtext(".//{*}" + path.replace("/", "/{*}"), "")
+
+
+def check_invoice(file: Path, contract: str, document: Json) -> int:
+    """Compares an e-invoice with the ledger's document, and returns the cents that it requests."""
+    seller, gross = document["seller"], document["gross_cents"]
+    expected = {
+        "ExchangedDocument/ID": f"{contract}/{seller}/{document['number']}",
+        "SellerTradeParty/ID": seller, "BuyerTradeParty/ID": document["payer"],
+        "IssuerAssignedID": contract,
+        "InvoiceReferencedDocument/IssuerAssignedID":
+            f"{contract}/{seller}/{document['cites']}" if document["cites"] else "",
+        "GrandTotalAmount": f"{abs(gross) / 100:.2f}",
+        "CalculatedAmount": f"{abs(document['vat_cents']) / 100:.2f}",
+        "PayeeTradeParty/Name": f"Société {OFFICE}" if seller != OFFICE and gross >= 0 else ""}
+    found = {path: xml_text(file, path) for path in expected}
+    assert found == expected, (found, expected)
+    return to_cents(xml_text(file, "DuePayableAmount")) if gross > 0 else 0
+
+
+def check_journal(file: Path, bills: Json) -> None:
+    entries: collections.Counter[str] = collections.Counter()
+    members: collections.Counter[str] = collections.Counter()
+    with open(file, encoding="utf-8-sig", newline="") as f:
+        _, *rows = csv.reader(f, delimiter=";")
+    for entry, _, _, account, _, party, _, _, debit, credit, _ in rows:
+        cents = to_cents(credit) - to_cents(debit)
+        entries[entry] += cents
+        if account in ("members", "fees"):
+            members[OFFICE if account == "fees" else party] += cents
+    check("Lokale Energie" not in {row[7] for row in rows}, "the journal has one language")
+    equal(set(entries.values()), {0}, "each journal entry balances")
+    equal(dict(members), {p: b["credit_cents"] - b["owed_cents"] for p, b in bills.items()},
+          "the journal gives each party's balance in the ledger")
+
+
+def check_invoices(town: Community, contract: str, bills: Json) -> None:
+    out = Path(tempfile.mkdtemp(prefix="invoices-", dir=town.bench.folder))
+    town.run(contract, "--people", town.people, "--strict", f"--out={out}", f"--pdf={out}/all.pdf",
+             f"--xml={out}", f"--mail={out}/mail", f"--journal={out}/journal.csv", timeout=1800)
+    equal({party: sum(check_invoice(out / f"{town.month}-{party}-{d['seller']}-{d['number']}.xml",
+                                    contract, d) for d in bill["bought"])
+           for party, bill in bills.items()},
+          {p: max(0, b["owed_cents"] - b["being_collected_cents"]) for p, b in bills.items()},
+          "the e-invoices of all sellers request a buyer's debt once")
+    text = " ".join(word for pdf in out.glob("*-c01-*.pdf") for word in
+                    subprocess.check_output(["pdftotext", "-raw", pdf, "-"], text=True).split())
+    equal(sum(map(to_cents, re.findall(r"virer (\d+,\d\d) €", text))), bills["c01"]["owed_cents"],
+          "so do the PDFs")
+    check("Vendeur Société p01, 1 rue" in text, "a PDF names its seller")
+    mails = [email.message_from_bytes(path.read_bytes()) for path in out.glob("mail/*-c01-*.eml")]
+    equal(["c01@example.org" in mail["To"] for mail in mails], [True] * len(bills["c01"]["bought"]),
+          "each invoice has an e-mail to its buyer")
+    check_journal(out / "journal.csv", bills)
 
 
 def check_sight(town: Community, contract: str, bills: Json, profiles: Json) -> None:
@@ -298,8 +366,7 @@ def solar(town: Community, profiles: Json) -> None:
     text = Page(os.path.join(town.path(SOLAR), town.month + "-c03.html")).text
     check(all(part in text for part in ("op 5 januari 2099", "M-c03", "FR72ZZZ123456")),
           "the bill is a SEPA pre-notification")
-    check("--html" in town.run(SOLAR, "--pdf", town.path("all.pdf"), code=2).stderr,
-          "an unsupported format is refused")
+    check_invoices(town, SOLAR, bills)
     check_sight(town, SOLAR, bills, profiles)
     check_print(town, os.path.join(town.path(SOLAR), town.month + "-c01.html"))
     town.enter(SOLAR, "correct_price", OFFICE,
@@ -364,6 +431,7 @@ def pair(town: Community, profiles: Json) -> None:
     check(all(m["cause"] == "this_month" for b in bills.values() for a in b["accounts"]
               for m in a["moves"]), "each posting is found in the documents")
     check_files(town, PAIR, bills)
+    check_invoices(town, PAIR, bills)
     page = Page(os.path.join(town.path(PAIR), f"{town.month}-{SUPPLIER}.html"))
     check("Autoliquidation" in page.text and "Total TTC 1,30 €" in page.text, "reverse charge")
     check_sight(town, PAIR, bills, profiles)
@@ -395,6 +463,28 @@ def other_months(town: Community) -> None:
           "92 quarter-hours are all of the day on which summer time begins")
 
 
+def two_months(town: Community) -> None:
+    """Each month costs 12.60 EUR, and the household has paid 10 EUR."""
+    name = "sun.two"
+    before = (town.first - datetime.timedelta(days=1)).replace(day=1)
+    town.deploy("solar.rules", name, words={str(town.first): str(before)})
+    town.enter(name, "admit", OFFICE, {"meter": "c01"}, {"meter": "p01", "price": "0.10 EUR/kWh"})
+    town.enter(name, "metering", GRID, *(
+        {"start": f"{month}T12:00:00Z", "made": [{"meter": "p01", "energy": "100 kWh"}],
+         "used": [{"meter": "c01", "energy": "100 kWh"}]} for month in (before, town.first)))
+    for month in (before, town.first):
+        town.enter(name, "close", OFFICE, {"period": month})
+    town.enter(name, "bank_received", OFFICE,
+               {"ref": "r1", "who": "c01", "amount": "10 EUR", "booked": town.first})
+    requested = []
+    for month in (before, town.first):
+        folder = town.path(f"two-{month}")
+        town.bench.run("bill", name, str(month), "--people", town.people, "--xml", folder)
+        requested.append(sum(to_cents(xml_text(path, "DuePayableAmount"))
+                             for path in Path(folder).glob("*-c01-*")))
+    equal(requested, [260, 1260], "no month requests the debt of another")
+
+
 def released_solar(town: Community, text: str) -> None:
     """A month that the released text closed, and that today's closes again."""
     name = "sun.old"
@@ -415,6 +505,8 @@ def released_solar(town: Community, text: str) -> None:
     check([(d["kind"], d["earlier_cents"], d["gross_cents"]) for d in bill["bought"]] ==
           [("credit_note", 1200, -240), ("credit_note", 60, -12)] and not codes(bill) and
           bill["bought_gross_cents"] == bill["owed_cents"] == 1008, "its notes say what it had")
+    check("use --html" in town.run(name, "--pdf", town.path("old.pdf"), code=2).stderr,
+          "a month without VAT rates has no PDF")
 
 
 def released_pair(town: Community, text: str) -> None:
@@ -452,6 +544,9 @@ def mistakes(town: Community) -> None:
     check("the seller's VAT number (column 'vat'): p01" in said.stderr and
           "buyer" not in said.stderr and "Il manque" in Page(town.path("one.html")).text,
           "what an invoice lacks is said to the manager and on the page")
+    town.run(SOLAR, "--people", f.name, "--mail", town.path("unsent"),
+             "--html", town.path("unsent.html"), code=1)
+    equal(list(Path(town.bench.folder).glob("unsent*")), [], "incomplete invoices are not sent")
     for words, code, options in (("list of people", 2, ("--people", f.name, "--csv", f.name)),
                                  ("nothing of 'c1'", 1, ("--member", "c1")),
                                  ("cannot write", 2, ("--xlsx", town.path("no/such.xlsx"))),
@@ -464,6 +559,8 @@ def mistakes(town: Community) -> None:
     bill = town.bills("sun.odd", code=1)["c01"]
     check(codes(bill) == {"wrong"} and bill["bought"][0]["net_cents"] == 11,
           "an amount that its figures do not give is shown as the ledger has it, and said")
+    said = town.run("sun.odd", "--people", town.people, "--xml", town.path("odd"), code=1)
+    check("nothing is written" in said.stderr, "it gets no e-invoice")
 
 
 def test(bench: Any, args: Any) -> None:
@@ -479,6 +576,7 @@ def test(bench: Any, args: Any) -> None:
     if args.producers == 2:
         pair(town, profiles)
         other_months(town)
+        two_months(town)
         released(town)
         mistakes(town)
 

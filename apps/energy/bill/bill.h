@@ -182,6 +182,13 @@ struct bill_debit {
     struct bill_debit *next;
 };
 
+/* An invoice or debit note of another month. */
+struct bill_charge {
+    int32_t period, issued;
+    int64_t gross;
+    struct bill_charge *next;
+};
+
 struct bill_member {
     const char *party;
     struct bill_person person;
@@ -190,9 +197,10 @@ struct bill_member {
     struct bill_energy energy[BILL_SIDES];
     struct bill_account accounts[BILL_ACCOUNTS_MAX];
     size_t account_count;
-    int64_t asked;             /* direct debits under way */
-    struct bill_debit *debits; /* those whose date the reader may see */
-    /* ---- by bill_compose ---- */
+    int64_t asked;                     /* direct debits under way */
+    struct bill_debit *debits;         /* those whose date the reader may see */
+    struct bill_charge *other_charges; /* issued since this month began; read only for invoices */
+                                       /* ---- by bill_compose ---- */
     const struct bill_document **bought, **sold; /* by revision and seller; by number */
     size_t bought_count, sold_count;
     int64_t bought_gross, sold_net, sold_tax;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "apps/energy/bill/mandatory.h"
 #include "base/mem.h"
 #include "base/require.h"
 
@@ -89,41 +90,35 @@ static void add_lines(struct bill_document *d, const struct bill_line *lines, si
     }
 }
 
+/* Any address counts, even without a town: the exit code of `bill --strict` depends on it. */
+static struct mandatory_party known_details(const struct bill_person *p)
+{
+    return (struct mandatory_party){.name = p->name[0] != '\0',
+                                    .address = p->address[0] != '\0',
+                                    .vat = p->vat[0] != '\0',
+                                    .registration = p->registration[0] != '\0',
+                                    .note = p->note[0] != '\0'};
+}
+
 static uint32_t missing(const struct bill_document *d)
 {
     const struct bill_person *seller = &d->seller->person;
-    const struct bill_person *buyer = &d->payer->person;
     const bool french = strcasecmp(seller->country, "FR") == 0 ||
                         strcasecmp(seller->country, "France") == 0 ||
                         strncasecmp(seller->vat, "FR", 2) == 0;
-    bool taxed = d->tax != 0;
-    bool exempt = false;
-    bool reverse = false;
-    bool unpriced = false;
+    struct mandatory_facts facts = {.seller = known_details(seller),
+                                    .buyer = known_details(&d->payer->person),
+                                    .french_seller = french,
+                                    .unnumbered = d->issue.number == 0 || d->issue.issued == NO_DAY,
+                                    .taxed = d->tax != 0};
     for (size_t i = 0; i < d->line_count; i++) {
         const struct bill_line *l = &d->lines[i];
-        taxed |= l->rate > 0;
-        exempt |= l->rate == 0 && !l->reverse;
-        reverse |= l->reverse;
-        unpriced |= l->rate == FIGURE_UNKNOWN || (!l->fixed && l->price == FIGURE_UNKNOWN);
+        mandatory_add_line(&facts, l->rate, l->reverse);
+        if (!l->fixed && l->price == FIGURE_UNKNOWN) {
+            facts.unpriced = true;
+        }
     }
-    const bool lacks[BILL_MENTIONS] = {
-        [BILL_NUMBER] = d->issue.number == 0 || d->issue.issued == NO_DAY,
-        [BILL_PRICES] = unpriced,
-        [BILL_SELLER_NAME] = seller->name[0] == '\0',
-        [BILL_SELLER_ADDRESS] = seller->address[0] == '\0',
-        [BILL_SELLER_VAT] = (taxed || reverse) && seller->vat[0] == '\0',
-        [BILL_SELLER_REGISTRATION] = french && seller->registration[0] == '\0',
-        [BILL_EXEMPTION] = exempt && seller->note[0] == '\0',
-        [BILL_BUYER_NAME] = buyer->name[0] == '\0',
-        [BILL_BUYER_ADDRESS] = buyer->address[0] == '\0',
-        [BILL_BUYER_VAT] = reverse && buyer->vat[0] == '\0',
-    };
-    uint32_t bits = 0;
-    for (uint32_t i = 0; i < BILL_MENTIONS; i++) {
-        bits |= (uint32_t)lacks[i] << i;
-    }
-    return bits;
+    return mandatory_missing(&facts);
 }
 
 /* issue: NULL if the ledger has lines alone. before: the revision before in its chain, or NULL. */

@@ -1,7 +1,10 @@
 bill_catalog = custom_target(input: 'words.tsv', output: 'bill_catalog.h', command: catalog_command)
 bill_lib = static_library(
   'bill',
-  files('bill.c', 'compose.c', 'html.c', 'html_document.c', 'picture.c', 'sheets.c', 'text.c'),
+  files(
+    'bill.c', 'compose.c', 'html.c', 'html_document.c', 'mandatory.c', 'picture.c',
+    'sheets.c', 'text.c',
+  ),
   bill_catalog,
   include_directories: root_inc,
   dependencies: text_dep,

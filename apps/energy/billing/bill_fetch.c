@@ -9,6 +9,7 @@
 static const struct bill_tables *const BOOKS[] = {&BOOKS_WALLETS, &BOOKS_LINES};
 
 struct fetch {
+    const struct bill_options *options;
     struct bill_source source;
     const struct bill_tables *books;
     struct map causes; /* by clause: enum bill_cause */
@@ -130,7 +131,7 @@ static err read_account(struct fetch *f, struct bill_account *a, const char *pla
         .account = {.contract = bytes_text(s->month->contract), .place = bytes_text(place)},
         .from_position = f->before,
         .page_size = PAGE_SIZE_MAX,
-        .local = given_has(session->given, "local")};
+        .local = s->local};
     (void)session_next_page(session, bytes_text(""));
     for (bool more = true; more;) {
         struct bytes answer;
@@ -184,7 +185,7 @@ static err read_members(struct fetch *f, bool named)
     struct bill_month *m = f->source.month;
     struct progress progress;
     err e = err_ok();
-    progress_begin(&progress, "accounts", m->member_count, f->source.session->given->json);
+    progress_begin(&progress, "accounts", m->member_count, f->options->json);
     for (size_t i = 0; i < m->member_count && !failed(e); i++) {
         struct bill_member *one = m->members[i];
         if (named ? one->wanted : may_see(f, one)) {
@@ -266,6 +267,21 @@ static err read_debits(struct bill_source *s)
     return e;
 }
 
+static void on_charge(void *ctx, struct table_row *row)
+{
+    struct bill_month *m = ctx;
+    struct bill_member *payer = bill_member_find(m, field_text(row, "payer"));
+    const int32_t period = field_day(row, "period");
+    const int32_t issued = field_day(row, "issued");
+    const int64_t gross = field_money(row, "gross");
+    if (payer == NULL || period == m->period || issued < m->period || gross <= 0) {
+        return;
+    }
+    struct bill_charge *charge = arena_new(&m->arena, 1, sizeof *charge);
+    *charge = (struct bill_charge){period, issued, gross, payer->other_charges};
+    payer->other_charges = charge;
+}
+
 /* ---- all of it ---- */
 
 static err read_month(struct fetch *f)
@@ -292,6 +308,11 @@ static err read_month(struct fetch *f)
         s, &(struct table_scan){s->newest, "bank_asked", NULL, ROWS_OPTIONAL, on_asked, m}));
     TRY(read_debits(s));
     TRY(read_members(f, named));
+    if (bill_options_need_invoices(f->options)) {
+        /* After the balances, so that a month billed in between is not requested twice. */
+        TRY(source_read(s, &(struct table_scan){s->newest, f->books->documents, NULL, ROWS_OPTIONAL,
+                                                on_charge, m}));
+    }
     if (s->sifted && !named) {
         session_note_sifted("bills and figures of other members may be missing; the organiser's "
                             "profile reads the whole month");
@@ -301,10 +322,12 @@ static err read_month(struct fetch *f)
     return err_ok();
 }
 
-err bill_fetch(struct law *law, struct bill_month *m)
+err bill_fetch(struct law *law, const struct bill_options *options, struct bill_month *m)
 {
     char period[CIVIL_DATE_TEXT_MAX];
-    struct fetch f = {.source = {.session = law->session, .month = m, .period = period}};
+    struct fetch f = {
+        .options = options,
+        .source = {.session = law->session, .month = m, .period = period, .local = options->local}};
     civil_day_print(m->period, period);
     m->contract = arena_text(&m->arena, bytes_text(law->name));
     map_init(&f.causes, 0, 0);

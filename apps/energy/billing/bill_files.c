@@ -12,22 +12,16 @@
 #define FILE_MAX ((size_t)1 << 30)
 
 struct writing {
-    const struct given *given;
+    const struct bill_options *options;
     const struct bill_month *month;
     struct locale locale; /* its arena is emptied after each member and file */
     struct buf content;
     struct errtext *why;
 };
 
-bool bill_files_asked(const struct given *g)
-{
-    return given_value(g, "out") != NULL || given_value(g, "html") != NULL ||
-           given_value(g, "xlsx") != NULL || given_value(g, "csv") != NULL;
-}
-
 static err write_content(struct writing *w, const char *path)
 {
-    return output_save(path, &w->content, given_value(w->given, "people"), w->why);
+    return output_save(path, &w->content, w->options->people, w->why);
 }
 
 static struct markup markup_for(struct writing *w, const struct bill_member *one)
@@ -91,7 +85,7 @@ static const char *path_in(struct arena *a, const char *stem, const char *party)
 static err write_folder(struct writing *w, const char *folder, struct arena *names)
 {
     const struct bill_month *m = w->month;
-    const bool all = given_value(w->given, "member") == NULL;
+    const bool all = w->options->members.count == 0;
     char day[CIVIL_DATE_TEXT_MAX];
     size_t pages = 0;
     civil_day_print(m->period, day);
@@ -108,7 +102,7 @@ static err write_folder(struct writing *w, const char *folder, struct arena *nam
         TRY(write_tables(w, arena_printf(names, "%s.xlsx", stem),
                          arena_printf(names, "%s.csv", stem)));
     }
-    if (!w->given->json) {
+    if (!w->options->json) {
         printf("written: %s-*.html (%zu)%s\n", stem, pages,
                all ? arena_printf(names, ", %s.xlsx, %s.csv", stem, stem) : "");
     }
@@ -128,9 +122,8 @@ static const struct bill_member *only_one(const struct bill_month *m)
 
 static err write_all(struct writing *w, struct arena *names)
 {
-    const char *folder = given_value(w->given, "out");
-    const char *const paths[] = {given_value(w->given, "html"), given_value(w->given, "xlsx"),
-                                 given_value(w->given, "csv")};
+    const char *folder = w->options->out;
+    const char *const paths[] = {w->options->html, w->options->xlsx, w->options->csv};
     if (folder != NULL) {
         TRY(write_folder(w, folder, names));
     }
@@ -140,7 +133,7 @@ static err write_all(struct writing *w, struct arena *names)
     if (paths[1] != NULL || paths[2] != NULL) {
         TRY(write_tables(w, paths[1], paths[2]));
     }
-    for (size_t i = 0; i < sizeof paths / sizeof *paths && !w->given->json; i++) {
+    for (size_t i = 0; i < sizeof paths / sizeof *paths && !w->options->json; i++) {
         if (paths[i] != NULL) {
             printf("written: %s\n", paths[i]);
         }
@@ -148,12 +141,13 @@ static err write_all(struct writing *w, struct arena *names)
     return err_ok();
 }
 
-err bill_files_write(const struct given *g, const struct bill_month *m,
-                     enum rules_language language, struct errtext *reterr)
+err bill_files_write(const struct bill_options *options, const struct bill_month *m,
+                     struct errtext *reterr)
 {
     struct arena texts;
     struct arena names;
-    struct writing w = {.given = g, .month = m, .locale = {language, &texts}, .why = reterr};
+    struct writing w = {
+        .options = options, .month = m, .locale = {options->language, &texts}, .why = reterr};
     arena_init(&texts, 4 * FILE_MAX);
     arena_init(&names, FILE_MAX);
     buf_init(&w.content, FILE_MAX);

@@ -4,14 +4,11 @@
 #define APPS_ENERGY_BILLING_BILL_FILES_H
 
 #include "apps/energy/bill/text.h"
-#include "cli/common/command.h"
+#include "apps/energy/billing/bill_options.h"
 
-/* Whether any is asked for. */
-bool bill_files_asked(const struct given *g);
-
-/* A member's page is in its own language, if it has one; all else in `language`. Unless --json is
- * given it says what was written. IO, LIMIT; INVALID: one would replace the list of people. */
-err bill_files_write(const struct given *g, const struct bill_month *m,
-                     enum rules_language language, struct errtext *reterr) ERR_MUST_USE;
+/* A member's page is in its own language, if it has one; all else in that of the options. Without
+ * JSON it says what was written. IO, LIMIT; INVALID: one would replace the list of people. */
+err bill_files_write(const struct bill_options *options, const struct bill_month *m,
+                     struct errtext *reterr) ERR_MUST_USE;
 
 #endif

@@ -125,4 +125,5 @@ static err read_lines(struct bill_source *s)
     return err_ok();
 }
 
-const struct bill_tables BOOKS_LINES = {"line", "payee", "settle", "ar", "ap", read_lines};
+const struct bill_tables BOOKS_LINES = {"line", "payee", "invoice", "settle",
+                                        "ar",   "ap",    read_lines};

@@ -6,6 +6,18 @@ enum { SLOT_S = 900 };
 
 /* ---- rows ---- */
 
+void *source_grow(struct arena *a, void *items, size_t count, size_t size)
+{
+    if (count == 0) {
+        return arena_new(a, 1, size);
+    }
+    const bool full = (count & (count - 1)) == 0; /* the capacity is a power of two */
+    if (!full) {
+        return items;
+    }
+    return memcpy(arena_new(a, 2 * count, size), items, count * size);
+}
+
 enum bill_kind field_kind(struct table_row *row)
 {
     const char *word = field_text(row, "kind");
@@ -30,7 +42,7 @@ err source_take_row(struct bill_source *s, const struct table_scan *scan, struct
 err source_read(struct bill_source *s, const struct table_scan *scan)
 {
     struct rows rows;
-    TRY(rows_for_each(s->session, scan, given_has(s->session->given, "local"), &rows));
+    TRY(rows_for_each(s->session, scan, s->local, &rows));
     s->sifted = s->sifted || rows.partial;
     if (rows.time_ns != 0) {
         s->time_ns = rows.time_ns;

@@ -19,6 +19,7 @@ struct bill_source {
     struct civil_zone zone;
     struct map clauses; /* by number, in the month's arena */
     uint64_t time_ns;   /* of the last answer */
+    bool local;         /* a follower may answer */
     bool sifted;        /* rows or accounts were hidden from the reader */
 };
 
@@ -28,6 +29,9 @@ err source_read(struct bill_source *s, const struct table_scan *scan) ERR_MUST_U
 /* The same for one row of an existing table, given as {"key":[...],"row":{...}}. */
 err source_take_row(struct bill_source *s, const struct table_scan *scan,
                     struct bytes json) ERR_MUST_USE;
+
+/* Makes room for one more item in an array that only this function has allocated. */
+void *source_grow(struct arena *a, void *items, size_t count, size_t size);
 
 /* The field `kind` of a line. */
 enum bill_kind field_kind(struct table_row *row);

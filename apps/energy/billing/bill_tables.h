@@ -7,6 +7,7 @@
 
 struct bill_tables {
     const char *table, *field;   /* by which they are known */
+    const char *documents;       /* the table with `payer`, `issued` and `gross` */
     const char *event;           /* that bills */
     const char *debts, *credits; /* families of accounts; may be the same */
     err (*read)(struct bill_source *s);

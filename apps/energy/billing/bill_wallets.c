@@ -224,5 +224,5 @@ static err read_wallets(struct bill_source *s)
     return e;
 }
 
-const struct bill_tables BOOKS_WALLETS = {"invoiced", "fee",    "close",
+const struct bill_tables BOOKS_WALLETS = {"invoiced", "fee",    "document",  "close",
                                           "wallet",   "wallet", read_wallets};

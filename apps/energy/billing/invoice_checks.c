@@ -29,13 +29,15 @@ static void note(struct checks *c, uint32_t problem, const struct contact *who)
 
 static void check_contacts(struct checks *c, const struct invoice *in)
 {
-    const struct contact community = contact_clean(&c->scratch, &in->community);
-    const struct contact member = contact_clean(&c->scratch, &in->member);
+    const struct contact community = contact_clean(&c->scratch, invoice_issuer(in));
+    const struct contact member = contact_clean(&c->scratch, invoice_recipient(in));
     char id[SEPA_ID_SIZE];
     if (invoice_country(&c->scratch, in, &community)[0] == '\0') {
         note(c, NO_COUNTRY, &community);
     } else if (invoice_country(&c->scratch, in, &member)[0] == '\0') {
         note(c, NO_COUNTRY, &member);
+    } else if (invoice_country(&c->scratch, in, &in->seller)[0] == '\0') {
+        note(c, NO_COUNTRY, &in->seller);
     }
     if (sepa_iban(community.iban, id) != NULL) {
         note(c, BAD_IBAN, &community);
@@ -52,7 +54,7 @@ static void check_contacts(struct checks *c, const struct invoice *in)
 static void check_invoice(struct checks *c, const struct invoice *in, bool has_people)
 {
     if (!invoice_adds_up(&c->scratch, in)) {
-        note(c, WRONG_SUM, &in->member);
+        note(c, WRONG_SUM, invoice_recipient(in));
     }
     if (!has_people) {
         return;
@@ -61,7 +63,7 @@ static void check_invoice(struct checks *c, const struct invoice *in, bool has_p
     for (uint32_t mention = 0; mention < BILL_MENTIONS; mention++) {
         const bool of_buyer = mention >= BILL_BUYER_NAME;
         if ((missing >> mention & 1) != 0) {
-            note(c, mention, of_buyer == in->self_billed ? &in->community : &in->member);
+            note(c, mention, of_buyer ? &in->buyer : &in->seller);
         }
     }
     check_contacts(c, in);

@@ -3,10 +3,10 @@
 #include <stdio.h>
 
 #include "apps/common/letters/document_output.h"
-#include "apps/energy/billing/bill_files.h"
 #include "apps/energy/billing/invoice_checks.h"
 #include "apps/energy/invoice/letter.h"
 #include "apps/energy/invoice/register.h"
+#include "cli/common/command.h"
 #include "formats/document/html.h"
 #include "formats/text/csv.h"
 #include "formats/text/xlsx.h"
@@ -15,7 +15,7 @@
 enum { FILE_BYTES_MAX = 1 << 30 };
 
 struct writing {
-    const struct given *given;
+    const struct bill_options *options;
     const struct invoice_run *run;
     struct locale locale; /* its arena is reset after each invoice */
     struct journal journal;
@@ -24,40 +24,18 @@ struct writing {
     struct errtext why;
 };
 
-/* The first option given that only invoices of the community support, or NULL. */
-static const char *own_option(const struct given *g)
-{
-    static const char *const NAMES[] = {"pdf", "xml", "mail", "journal", NULL};
-    const char *const *name = NAMES;
-    while (*name != NULL && !given_has(g, *name)) {
-        name++;
-    }
-    return *name;
-}
-
-bool invoice_files_asked(const struct given *g)
-{
-    return bill_files_asked(g) || own_option(g) != NULL;
-}
-
-bool invoice_files_refuse(const struct given *g)
-{
-    const char *name = given_has(g, "account") ? "account" : own_option(g);
-    name = given_has(g, "issued-since") ? "issued-since" : name;
-    if (name != NULL) {
-        complain(EXIT_USAGE,
-                 "--%s needs a contract from the template `community`; use --html or --xlsx", name);
-    }
-    return name != NULL;
-}
-
 const char *invoice_file_stem(struct arena *a, const char *period, const struct invoice *in)
 {
     char first[CIVIL_DATE_TEXT_MAX];
     civil_day_print(in->first, first);
     const char *kind = in->self_billed ? "credit" : "invoice";
-    const char *id = in->draft ? arena_printf(a, "draft-%s-%.7s", kind, first) : in->number;
-    return output_stem(a, arena_printf(a, "%s-%s-%s", period, in->member.party, id));
+    const char *id = in->number;
+    if (in->draft) {
+        id = arena_printf(a, "draft-%s-%.7s", kind, first);
+    } else if (in->short_number != NULL) {
+        id = in->short_number;
+    }
+    return output_stem(a, arena_printf(a, "%s-%s-%s", period, invoice_recipient(in)->party, id));
 }
 
 static err read_account(struct writing *w, const char *given)
@@ -78,12 +56,12 @@ static err read_account(struct writing *w, const char *given)
 
 static err save(struct writing *w, const char *path)
 {
-    return output_save(path, &w->content, given_value(w->given, "people"), &w->why);
+    return output_save(path, &w->content, w->options->people, &w->why);
 }
 
 static void announce(const struct writing *w, const char *path)
 {
-    if (path != NULL && !w->given->json) {
+    if (path != NULL && !w->options->json) {
         printf("written: %s\n", path);
     }
 }
@@ -91,13 +69,13 @@ static void announce(const struct writing *w, const char *path)
 static err write_invoice(struct writing *w, const struct invoice *in)
 {
     struct arena *a = w->locale.arena;
-    const char *folder = given_value(w->given, "out");
-    const char *xml = given_value(w->given, "xml");
+    const char *folder = w->options->out;
+    const char *xml = w->options->xml;
     const char *stem = invoice_file_stem(a, w->run->period, in);
     struct document d;
     invoice_letter(in, &w->locale, &d);
     TRY(output_add(w->output, &d, stem));
-    if (folder != NULL) {
+    if (folder != NULL && !w->run->only_pdf_in_out) {
         document_html_begin(&d, &w->content);
         document_html_add(&d, &w->content);
         document_html_end(&w->content);
@@ -113,14 +91,15 @@ static err write_invoice(struct writing *w, const struct invoice *in)
 
 /* Several sheets are a workbook. The tables in --out cover the whole period, so the invoices of
  * some members do not replace them. */
-static err write_table(struct writing *w, const char *option, const char *suffix,
+static err write_table(struct writing *w, const char *path, const char *suffix,
                        const struct sheet *sheets, size_t count)
 {
-    const char *folder = given_has(w->given, "member") ? NULL : given_value(w->given, "out");
+    const bool in_folder = w->options->members.count == 0 && !w->run->only_pdf_in_out;
+    const char *folder = in_folder ? w->options->out : NULL;
     const char *const paths[] = {
-        given_value(w->given, option),
-        folder == NULL ? NULL
-                       : arena_printf(w->locale.arena, "%s/%s%s", folder, w->run->period, suffix)};
+        path, folder == NULL
+                  ? NULL
+                  : arena_printf(w->locale.arena, "%s/%s%s", folder, w->run->period, suffix)};
     for (size_t i = 0; i < sizeof paths / sizeof *paths; i++) {
         if (paths[i] == NULL) {
             continue;
@@ -143,68 +122,68 @@ static err write_tables(struct writing *w)
     const struct sheet journal = journal_sheet(&w->journal, &w->locale);
     const struct sheet all[] = {register_documents(run->invoices, run->count, &w->locale), lines,
                                 journal};
-    TRY(write_table(w, "xlsx", ".xlsx", all, sizeof all / sizeof *all));
-    TRY(write_table(w, "csv", ".csv", &lines, 1));
-    return write_table(w, "journal", "-journal.csv", &journal, 1);
+    TRY(write_table(w, w->options->xlsx, ".xlsx", all, sizeof all / sizeof *all));
+    TRY(write_table(w, w->options->csv, ".csv", &lines, 1));
+    return write_table(w, w->options->journal, "-journal.csv", &journal, 1);
 }
 
 static err write_all(struct writing *w)
 {
-    const struct given *g = w->given;
-    const struct output_paths paths = {.folder = given_value(g, "out"),
-                                       .pdf = given_value(g, "pdf"),
-                                       .html = given_value(g, "html"),
-                                       .mail = given_value(g, "mail"),
-                                       .inputs = {given_value(g, "people")}};
-    const char *since = given_value(g, "issued-since");
+    const struct bill_options *options = w->options;
+    const struct output_paths paths = {.folder = options->out,
+                                       .pdf = options->pdf,
+                                       .html = options->html,
+                                       .mail = options->mail,
+                                       .inputs = {options->people}};
+    const char *since = options->issued_since;
     int32_t first = NO_DAY;
     if (since != NULL && civil_day_parse(bytes_text(since), &first) != NUM_OK) {
         return err_fail(&w->why, ERR_INVALID,
                         "--issued-since %s: expected a date such as 2026-07-01", since);
     }
-    for (size_t i = 0; given_each(g, "account", i) != NULL; i++) {
-        TRY(read_account(w, given_each(g, "account", i)));
+    for (size_t i = 0; i < options->account_count; i++) {
+        TRY(read_account(w, options->accounts[i]));
     }
     TRY(output_open(&paths, &w->output, &w->why));
-    TRY(output_make_folder(given_value(g, "xml"), &w->why));
+    TRY(output_make_folder(options->xml, &w->why));
     for (size_t i = 0; i < w->run->count; i++) {
         if (w->run->invoices[i].issued >= first) {
             TRY(write_invoice(w, &w->run->invoices[i]));
         }
     }
     TRY(output_finish(w->output));
-    if (!g->json) {
+    if (!options->json) {
         const size_t count = output_count(w->output);
         printf("%zu document%s\n", count, count == 1 ? "" : "s");
         output_print(w->output);
     }
-    announce(w, given_value(g, "xml"));
+    announce(w, options->xml);
     return write_tables(w);
 }
 
-int invoice_files_write(const struct given *g, const struct invoice_run *run)
+int invoice_files_write(const struct bill_options *options, const struct invoice_run *run)
 {
     const struct invoice_problems found =
-        invoice_checks_report(run->invoices, run->count, given_has(g, "people"));
-    const bool to_send = given_has(g, "strict") || given_has(g, "mail") || given_has(g, "xml");
+        invoice_checks_report(run->invoices, run->count, options->people != NULL);
+    const bool to_send = bill_options_for_sending(options);
     if ((to_send && (found.draft || found.wrong || found.incomplete)) ||
-        (given_has(g, "xml") && found.no_country)) {
+        (options->xml != NULL && found.no_country)) {
         if (found.draft) {
             complain(EXIT_DONE, "drafts cannot be sent: close the period first");
         }
         return complain(EXIT_REFUSED, "these bills are not ready to be sent: nothing is written");
     }
     struct arena arena;
-    struct writing w = {.given = g,
+    struct writing w = {.options = options,
                         .run = run,
-                        .locale = {run->language, &arena},
+                        .locale = {options->language, &arena},
                         .journal = {.invoices = run->invoices,
                                     .invoice_count = run->count,
                                     .payments = run->payments,
                                     .payment_count = run->payment_count}};
     arena_init(&arena, SIZE_MAX / 2);
     buf_init(&w.content, FILE_BYTES_MAX);
-    const err e = invoice_files_asked(g) ? write_all(&w) : err_ok();
+    const err e = bill_options_write_files(options) ? write_all(&w) : err_ok();
     output_free(w.output);
     buf_done(&w.content);
     arena_done(&arena);

@@ -2,29 +2,23 @@
 #ifndef APPS_ENERGY_BILLING_INVOICE_FILES_H
 #define APPS_ENERGY_BILLING_INVOICE_FILES_H
 
+#include "apps/energy/billing/bill_options.h"
 #include "apps/energy/invoice/journal.h"
-#include "cli/common/command.h"
 
 struct invoice_run {
-    const char *period; /* "2026-07", "2026-Q3" or "2026": the start of file names */
-    enum rules_language language;
+    const char *period;   /* "2026-07", "2026-Q3" or "2026": the start of file names */
+    bool only_pdf_in_out; /* the caller writes its own pages and tables there */
     const struct invoice *invoices;
     size_t count;
     const struct journal_payment *payments; /* of the period, for the journal */
     size_t payment_count;
 };
 
-/* Whether any option asks for a file. */
-bool invoice_files_asked(const struct given *g);
-
-/* For other contracts: prints an error and returns true if an option needs such invoices. */
-bool invoice_files_refuse(const struct given *g);
-
 /* The name of an invoice's files in --out and --mail, without the extension. */
 const char *invoice_file_stem(struct arena *a, const char *period, const struct invoice *in);
 
 /* Reports missing legal details and wrong sums, applies --strict, and writes the files. Returns the
  * exit code. */
-int invoice_files_write(const struct given *g, const struct invoice_run *run);
+int invoice_files_write(const struct bill_options *options, const struct invoice_run *run);
 
 #endif

@@ -4,17 +4,16 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "base/require.h"
 #include "cli/common/contract_zone.h"
 #include "clients/core/state_cache.h"
 #include "rules/host/lookup.h"
 
 enum { ROW_JSON_MAX = 1 << 16, DAY_S = 86400, YEAR_MIN = 2000, YEAR_MAX = 2200 };
 
-const char *const SELLER_ITEMS[INVOICE_ITEMS] = {[ITEM_ENERGY] = "local",
-                                                 [ITEM_SURPLUS] = "surplus",
-                                                 [ITEM_ENERGY_FEE] = "fee",
-                                                 [ITEM_FIXED_FEE] = "fixed",
-                                                 [ITEM_CHARGE] = "charge"};
+const char *const SELLER_ITEMS[INVOICE_ITEMS] = {
+    [ITEM_ENERGY] = "local",    [ITEM_SURPLUS] = "surplus", [ITEM_ENERGY_FEE] = "fee",
+    [ITEM_FIXED_FEE] = "fixed", [ITEM_CHARGE] = "charge",   [ITEM_EXCISE] = "excise"};
 
 /* ---- periods ---- */
 
@@ -22,12 +21,15 @@ bool seller_period_parse(const char *text, struct seller_period *ret)
 {
     const size_t size = strlen(text);
     char day[32];
-    ret->months = size == 4 ? SELLER_MONTHS_MAX : 1;
-    if (size == 7 && text[4] == '-' && (text[5] == 'Q' || text[5] == 'q')) {
+    if (size == 4) {
+        ret->months = SELLER_MONTHS_MAX;
+        (void)snprintf(day, sizeof day, "%.4s-01-01", text);
+    } else if (size == 7 && text[4] == '-' && (text[5] == 'Q' || text[5] == 'q')) {
         ret->months = 3;
         (void)snprintf(day, sizeof day, "%.4s-%02d-01", text, (3 * (text[6] - '1')) + 1);
     } else {
-        (void)snprintf(day, sizeof day, "%.7s%s-01", text, size == 4 ? "-01" : "");
+        ret->months = 1;
+        (void)snprintf(day, sizeof day, "%.7s-01", text);
     }
     return (size == 4 || size == 7 || strcmp(text, day) == 0) &&
            civil_day_parse(bytes_text(day), &ret->first) == NUM_OK;
@@ -39,12 +41,16 @@ const char *seller_period_text(struct arena *a, struct seller_period p)
     if (p.months == 3) {
         return arena_printf(a, "%04d-Q%d", d.year, (d.month + 2) / 3);
     }
-    return p.months == 1 ? arena_printf(a, "%04d-%02d", d.year, d.month)
-                         : arena_printf(a, "%04d", d.year);
+    if (p.months == 1) {
+        return arena_printf(a, "%04d-%02d", d.year, d.month);
+    }
+    return arena_printf(a, "%04d", d.year);
 }
 
 int32_t seller_month(struct seller_period p, int32_t n)
 {
+    require(n >= 0);
+    require(n <= SELLER_MONTHS_MAX);
     return civil_day_month(p.first + (31 * n)); /* overshoots by at most a week in a year */
 }
 
@@ -73,48 +79,35 @@ static err read_rows(struct seller *s, const char *table, int32_t month, row_han
 /* NULL if the field is absent. */
 static const char *copy_field(struct seller *s, struct table_row *row, const char *name)
 {
-    return field_has(row, name) ? arena_text(&s->month.arena, bytes_text(field_text(row, name)))
-                                : NULL;
+    if (!field_has(row, name)) {
+        return NULL;
+    }
+    return arena_text(&s->month.arena, bytes_text(field_text(row, name)));
 }
 
-static bool is_made(struct table_row *row)
+static bool is_production(struct table_row *row)
 {
     return strcmp(field_text(row, "side"), "made") == 0;
 }
 
-/* Returns an array with room for one more item. */
-static void *grow(struct seller *s, void *items, size_t count, size_t size)
+static void *lookup_by_field(const struct map *map, struct table_row *row, const char *field)
 {
-    if ((count & (count - 1)) != 0) {
-        return items;
-    }
-    void *more = arena_new(&s->month.arena, (2 * count) + 1, size);
-    return count == 0 ? more : memcpy(more, items, count * size);
+    return map_get(map, bytes_text(field_text(row, field)));
 }
 
-static void *find(const struct map *m, struct table_row *row, const char *field)
-{
-    return map_get(m, bytes_text(field_text(row, field)));
-}
-
-/* NULL if --member excludes the party. */
+/* NULL if the filter excludes the party. */
 static struct seller_member *add_member(struct seller *s, const char *party)
 {
-    const struct given *g = s->source.session->given;
-    struct seller_member *one = map_get(&s->parties, bytes_text(party));
-    bool wanted = !given_has(g, "member");
-    for (size_t i = 0; given_each(g, "member", i) != NULL; i++) {
-        wanted = wanted || strcmp(given_each(g, "member", i), party) == 0;
+    struct seller_member *member = map_get(&s->parties, bytes_text(party));
+    if (member == NULL && member_filter_accepts(&s->filter, party)) {
+        member = arena_new(&s->month.arena, 1, sizeof *member);
+        member->party = arena_text(&s->month.arena, bytes_text(party));
+        (void)map_put(&s->parties, bytes_text(party), member);
+        s->members = (struct seller_member **)source_grow(
+            &s->month.arena, (void *)s->members, s->member_count, sizeof(struct seller_member *));
+        s->members[s->member_count++] = member;
     }
-    if (one == NULL && wanted) {
-        one = arena_new(&s->month.arena, 1, sizeof *one);
-        one->party = arena_text(&s->month.arena, bytes_text(party));
-        (void)map_put(&s->parties, bytes_text(party), one);
-        s->members = (struct seller_member **)grow(s, (void *)s->members, s->member_count,
-                                                   sizeof(struct seller_member *));
-        s->members[s->member_count++] = one;
-    }
-    return one;
+    return member;
 }
 
 static void on_point(void *ctx, struct table_row *row)
@@ -130,7 +123,7 @@ static void on_point(void *ctx, struct table_row *row)
     }
     *end = arena_new(&s->month.arena, 1, sizeof **end);
     **end = (struct seller_meter){.name = copy_field(s, row, "meter"),
-                                  .made = is_made(row),
+                                  .made = is_production(row),
                                   .since = field_day(row, "since"),
                                   .until = field_day(row, "until")};
     (void)map_put(&s->meters, bytes_text(field_text(row, "meter")), *end);
@@ -139,15 +132,20 @@ static void on_point(void *ctx, struct table_row *row)
 static struct seller_period period_of(struct table_row *row, const char *start)
 {
     const int64_t months = field_int(row, "months");
-    return (struct seller_period){field_day(row, start),
-                                  months == 3 || months == SELLER_MONTHS_MAX ? (int32_t)months : 1};
+    struct seller_period period = {field_day(row, start), 1};
+    if (months == 3 || months == SELLER_MONTHS_MAX) {
+        period.months = (int32_t)months;
+    }
+    return period;
 }
 
 static void on_closed(void *ctx, struct table_row *row)
 {
     struct seller *s = ctx;
     const struct seller_period p = period_of(row, "start");
-    s->period = p.months > s->period.months ? p : s->period;
+    if (p.months > s->period.months) {
+        s->period = p;
+    }
     const int32_t index = month_index(s, p.first);
     if (index >= 0) {
         s->closed[index] = p;
@@ -157,13 +155,13 @@ static void on_closed(void *ctx, struct table_row *row)
 static void on_document(void *ctx, struct table_row *row)
 {
     struct seller *s = ctx;
-    struct seller_member *one = add_member(s, field_text(row, "who"));
-    if (one == NULL) {
+    struct seller_member *member = add_member(s, field_text(row, "who"));
+    if (member == NULL) {
         return;
     }
     const struct seller_period p = period_of(row, "period");
     struct seller_document *d = arena_new(&s->month.arena, 1, sizeof *d);
-    d->invoice = (struct invoice){.self_billed = is_made(row),
+    d->invoice = (struct invoice){.self_billed = is_production(row),
                                   .draft = s->drafting,
                                   .number = s->drafting ? NULL : copy_field(s, row, "number"),
                                   .corrects = copy_field(s, row, "cites"),
@@ -177,9 +175,9 @@ static void on_document(void *ctx, struct table_row *row)
     d->revision = field_int(row, "revision");
     d->standing = field_money(row, "standing");
     d->payout = field_money(row, "payout");
-    struct seller_document **end = &one->documents;
+    struct seller_document **end = &member->documents;
     for (; *end != NULL; end = &(*end)->next) {
-        if ((*end)->invoice.first == p.first && (*end)->invoice.self_billed == is_made(row)) {
+        if ((*end)->invoice.first == p.first && (*end)->invoice.self_billed == is_production(row)) {
             d->previous = *end;
         }
     }
@@ -190,11 +188,14 @@ static void on_document(void *ctx, struct table_row *row)
 static void on_line(void *ctx, struct table_row *row)
 {
     struct seller *s = ctx;
-    const struct seller_member *one = find(&s->parties, row, "who");
-    struct seller_document *d = one == NULL ? NULL : one->documents;
-    while (d != NULL &&
-           (d->invoice.first != field_day(row, "period") ||
-            d->invoice.self_billed != is_made(row) || d->revision != field_int(row, "revision"))) {
+    const struct seller_member *member = lookup_by_field(&s->parties, row, "who");
+    if (member == NULL) {
+        return;
+    }
+    struct seller_document *d = member->documents;
+    while (d != NULL && (d->invoice.first != field_day(row, "period") ||
+                         d->invoice.self_billed != is_production(row) ||
+                         d->revision != field_int(row, "revision"))) {
         d = d->next;
     }
     if (d == NULL) {
@@ -211,24 +212,33 @@ static void on_line(void *ctx, struct table_row *row)
                                 .rate = field_rate(row, "rate"),
                                 .reverse = field_true(row, "reverse")};
     for (enum invoice_item i = 0; i < INVOICE_ITEMS; i++) {
-        line.item = strcmp(field_text(row, "kind"), SELLER_ITEMS[i]) == 0 ? i : line.item;
+        if (strcmp(field_text(row, "kind"), SELLER_ITEMS[i]) == 0) {
+            line.item = i;
+        }
     }
-    d->lines = grow(s, d->lines, d->line_count, sizeof line);
+    d->lines = source_grow(&s->month.arena, d->lines, d->line_count, sizeof line);
     d->lines[d->line_count++] = line;
+}
+
+static bool meter_is_active(const struct seller_meter *meter, int32_t day)
+{
+    return day >= meter->since && day < meter->until;
 }
 
 static void on_daily(void *ctx, struct table_row *row)
 {
     const struct seller *s = ctx;
-    struct seller_meter *m = find(&s->meters, row, "meter");
+    struct seller_meter *meter = lookup_by_field(&s->meters, row, "meter");
     const int32_t day = field_day(row, "day");
     const int32_t index = month_index(s, day);
-    if (m != NULL && index >= 0 && field_int(row, "slots") > 0) {
-        m->months[index].read = true;
-        m->months[index].energy += field_quantity(row, "energy");
-        m->months[index].local += field_quantity(row, "local");
-        m->whole_days += day >= m->since && day < m->until &&
-                         field_int(row, "slots") >= source_day_slots(&s->source, day);
+    if (meter != NULL && index >= 0 && field_int(row, "slots") > 0) {
+        meter->months[index].read = true;
+        meter->months[index].energy += field_quantity(row, "energy");
+        meter->months[index].local += field_quantity(row, "local");
+        if (meter_is_active(meter, day) &&
+            field_int(row, "slots") >= source_day_slots(&s->source, day)) {
+            meter->whole_days++;
+        }
     }
 }
 
@@ -242,41 +252,23 @@ static void on_batch(void *ctx, struct table_row *row)
     }
 }
 
-static void on_item(void *ctx, struct table_row *row)
+static void on_bank_item(void *ctx, struct table_row *row)
 {
     const struct seller *s = ctx;
-    struct seller_member *one = find(&s->parties, row, "who");
-    const int32_t *due = find(&s->batches, row, "batch");
-    if (one != NULL && due != NULL && strcmp(field_text(row, "state"), "open") == 0) {
-        one->debit = field_money(row, "amount");
-        one->debit_day = *due;
+    struct seller_member *member = lookup_by_field(&s->parties, row, "who");
+    const int32_t *due = lookup_by_field(&s->batches, row, "batch");
+    if (member != NULL && due != NULL && strcmp(field_text(row, "state"), "open") == 0) {
+        member->debit = field_money(row, "amount");
+        member->debit_day = *due;
     }
 }
 
-static void on_asked(void *ctx, struct table_row *row)
+static void on_pending_debit(void *ctx, struct table_row *row)
 {
     const struct seller *s = ctx;
-    struct seller_member *one = find(&s->parties, row, "who");
-    if (one != NULL) {
-        one->asked = field_money(row, "amount");
-    }
-}
-
-static void on_entry(void *ctx, struct table_row *row)
-{
-    struct seller *s = ctx;
-    const bool wanted =
-        !given_has(s->source.session->given, "member") || find(&s->parties, row, "who") != NULL;
-    const int32_t day = field_day(row, "booked");
-    if (wanted && day >= s->period.first && day < seller_month(s->period, s->period.months)) {
-        s->payments = grow(s, s->payments, s->payment_count, sizeof *s->payments);
-        s->payments[s->payment_count++] = (struct journal_payment){
-            .party = copy_field(s, row, "who"),
-            .is_vat = bytes_equal(rules_party_in_role(s->source.newest, bytes_text("tax_office")),
-                                  bytes_text(field_text(row, "who"))),
-            .reference = copy_field(s, row, "ref"),
-            .day = day,
-            .cents = field_money(row, "amount")};
+    struct seller_member *member = lookup_by_field(&s->parties, row, "who");
+    if (member != NULL) {
+        member->asked = field_money(row, "amount");
     }
 }
 
@@ -289,8 +281,8 @@ json_t *seller_arguments(struct seller_period period, const char *party)
     return json_pack("{ss si ss}", "period", first, "months", period.months, "who", party);
 }
 
-static err take_change(struct seller *s, const struct rules_program *p,
-                       const struct rules_row_change *c, struct arena *a)
+static err add_draft_row(struct seller *s, const struct rules_program *p,
+                         const struct rules_row_change *c, struct arena *a)
 {
     const char *table = arena_text(a, rules_program_table(p, c->table)->name);
     const bool is_line = strcmp(table, "line") == 0;
@@ -315,7 +307,7 @@ static int64_t no_balance(void *ctx, struct bytes account)
     return 0;
 }
 
-static err evaluate(struct seller *s, struct law_event *typed, struct arena *a)
+static err evaluate_closing(struct seller *s, struct law_event *typed, struct arena *a)
 {
     struct rules_store store = *mirror_store(s->mirror);
     struct rules_out out;
@@ -338,7 +330,7 @@ static err evaluate(struct seller *s, struct law_event *typed, struct arena *a)
     }
     s->drafting = true;
     for (size_t i = 0; i < out.row_count; i++) {
-        TRY(take_change(s, typed->program, &out.rows[i], a));
+        TRY(add_draft_row(s, typed->program, &out.rows[i], a));
     }
     return err_ok();
 }
@@ -353,11 +345,27 @@ err seller_draft(struct seller *s, struct seller_period period, const struct sel
                               .legal = seller_month(period, period.months) - 1};
     struct arena a;
     arena_init(&a, RULES_APPLY_ARENA_MAX);
-    const err e = evaluate(s, &typed, &a);
+    const err e = evaluate_closing(s, &typed, &a);
     arena_done(&a);
     free(json);
     json_decref(args);
     return e;
+}
+
+/* Once a draft needs data that is hidden from the reader, no further one is attempted. */
+static err draft_members(struct seller *s, struct seller_period period, bool *hidden)
+{
+    for (size_t i = 0; i < s->member_count; i++) {
+        if (!*hidden) {
+            const err e = seller_draft(s, period, s->members[i]);
+            *hidden = session_is_hidden(s->source.session, e);
+            if (failed(e) && !*hidden) {
+                return e;
+            }
+        }
+        s->members[i]->uncompared = *hidden;
+    }
+    return err_ok();
 }
 
 /* The period may have been billed in shorter ones; its open months then count singly. */
@@ -367,17 +375,18 @@ static err draft_all(struct seller *s)
     bool divided = false;
     bool hidden = false;
     for (int32_t n = 0; n < s->period.months; n++) {
-        divided = divided || s->closed[n].months > 0;
+        if (s->closed[n].months > 0) {
+            divided = true;
+        }
     }
     for (int32_t n = 0; n < s->period.months;) {
         struct seller_period p = {seller_month(s->period, n), divided ? 1 : s->period.months};
-        p = s->closed[n].months > 0 ? s->closed[n] : p;
+        if (s->closed[n].months > 0) {
+            p = s->closed[n];
+        }
         n += p.months;
-        for (size_t i = 0; i < s->member_count && seller_month(p, p.months) > effective; i++) {
-            const err e = hidden ? err_ok() : seller_draft(s, p, s->members[i]);
-            hidden = hidden || session_is_hidden(s->source.session, e);
-            s->members[i]->uncompared = hidden;
-            TRY(hidden ? err_ok() : e);
+        if (seller_month(p, p.months) > effective) {
+            TRY(draft_members(s, p, &hidden));
         }
     }
     return err_ok();
@@ -385,28 +394,30 @@ static err draft_all(struct seller *s)
 
 /* ---- the period ---- */
 
-static err read_balance(struct seller *s, struct seller_member *one)
+static err read_balance(struct seller *s, struct seller_member *member)
 {
     const struct rules_store *store = mirror_store(s->mirror);
-    const char *place = arena_printf(&s->month.arena, "wallet[\"%s\"]", one->party);
+    const char *place = arena_printf(&s->month.arena, "wallet[\"%s\"]", member->party);
     struct buf key;
     size_t family = 0;
     buf_init_in(&key, &s->month.arena, ROW_JSON_MAX);
     TRY(rules_account_key(s->source.newest, bytes_text(place), &key, &family,
                           &s->source.session->why));
-    one->balance = store->balance(store->ctx, buf_bytes(&key));
+    member->balance = store->balance(store->ctx, buf_bytes(&key));
     return mirror_failure(s->mirror);
 }
 
-static bool has_gaps(const struct seller *s, const struct seller_meter *m)
+static bool has_gaps(const struct seller *s, const struct seller_meter *meter)
 {
     const int32_t effective = rules_program_facts(s->source.in_force)->effective;
     const int32_t end = seller_month(s->period, s->period.months);
     int32_t days = 0;
     for (int32_t day = s->period.first; day < end && day < s->month.today; day++) {
-        days += day >= effective && day >= m->since && day < m->until;
+        if (day >= effective && meter_is_active(meter, day)) {
+            days++;
+        }
     }
-    return m->whole_days < days;
+    return meter->whole_days < days;
 }
 
 err seller_read(struct seller *s)
@@ -420,20 +431,22 @@ err seller_read(struct seller *s)
         TRY(read_rows(s, "daily", month, on_daily));
     }
     TRY(read_rows(s, "bank_batch", NO_DAY, on_batch));
-    TRY(read_rows(s, "bank_item", NO_DAY, on_item));
-    TRY(read_rows(s, "bank_asked", NO_DAY, on_asked));
-    TRY(read_rows(s, "bank_entry", NO_DAY, on_entry));
+    TRY(read_rows(s, "bank_item", NO_DAY, on_bank_item));
+    TRY(read_rows(s, "bank_asked", NO_DAY, on_pending_debit));
     for (size_t i = 0; i < s->member_count; i++) {
-        struct seller_member *one = s->members[i];
-        TRY(read_balance(s, one));
-        for (const struct seller_meter *m = one->meters; m != NULL; m = m->next) {
-            one->gaps = one->gaps || has_gaps(s, m);
+        struct seller_member *member = s->members[i];
+        TRY(read_balance(s, member));
+        for (const struct seller_meter *meter = member->meters; meter != NULL;
+             meter = meter->next) {
+            if (has_gaps(s, meter)) {
+                member->gaps = true;
+            }
         }
     }
     return draft_all(s);
 }
 
-bool seller_is(const struct law *law)
+bool seller_supports(const struct law *law)
 {
     return rules_program_event_find(law->programs[0], bytes_text(SELLER_EVENT)) != NULL &&
            program_has_field(law->programs[0], "holding", "owner");
@@ -445,15 +458,18 @@ static int by_party(const void *a, const void *b)
                   (*(const struct seller_member *const *)b)->party);
 }
 
-err seller_open(struct law *law, struct seller_period period, struct seller *ret)
+err seller_open(struct law *law, struct seller_period period, const struct bill_options *options,
+                struct seller *ret)
 {
     const struct civil_time now = {.seconds = (int64_t)(clock_system().wall_ns(NULL) / NS_PER_S)};
     const int32_t year = civil_day_split(period.first).year;
     *ret = (struct seller){.law = law,
                            .period = period,
+                           .filter = options->members,
                            .mirror = mirror_new(law->session, law->programs[0]),
                            .source = {.session = law->session,
                                       .month = &ret->month,
+                                      .local = options->local,
                                       .newest = law->programs[0],
                                       .zone = contract_zone(law->programs[0])}};
     if (year < YEAR_MIN || year > YEAR_MAX) {
@@ -461,8 +477,9 @@ err seller_open(struct law *law, struct seller_period period, struct seller *ret
                         YEAR_MAX);
     }
     bill_init(&ret->month, period.first);
-    const enum num_end end = civil_time_day(now, ret->source.zone, &ret->month.today);
-    ret->month.today = end == NUM_OK ? ret->month.today : (int32_t)(now.seconds / DAY_S);
+    if (civil_time_day(now, ret->source.zone, &ret->month.today) != NUM_OK) {
+        ret->month.today = (int32_t)(now.seconds / DAY_S);
+    }
     TRY(law_in_force(law, period.first, &ret->source.in_force));
     TRY(read_rows(ret, "point", NO_DAY, on_point));
     const char *organiser = source_party(&ret->source, "organiser");
@@ -472,6 +489,7 @@ err seller_open(struct law *law, struct seller_period period, struct seller *ret
     if (supplier != NULL && !ret->partial) {
         (void)add_member(ret, supplier);
     }
+    require(ret->member_count == ret->parties.count);
     if (ret->member_count > 1) {
         qsort((void *)ret->members, ret->member_count, sizeof(struct seller_member *), by_party);
     }

@@ -5,8 +5,9 @@
 #ifndef APPS_ENERGY_BILLING_SELLER_H
 #define APPS_ENERGY_BILLING_SELLER_H
 
+#include "apps/energy/billing/bill_options.h"
 #include "apps/energy/billing/bill_source.h"
-#include "apps/energy/invoice/journal.h"
+#include "apps/energy/invoice/invoice.h"
 
 #define SELLER_EVENT "close_part"
 
@@ -59,10 +60,10 @@ struct seller_member {
 struct seller {
     struct law *law;
     struct seller_period period;
+    struct member_filter filter;
     const char *organiser;
-    struct seller_member **members; /* in order of party; with --member, only those */
-    struct journal_payment *payments;
-    size_t member_count, document_count, payment_count;
+    struct seller_member **members; /* in order of party; those that the filter accepts */
+    size_t member_count, document_count;
     struct map parties;      /* the members by name */
     bool partial;            /* the reader does not see all members */
     struct bill_month month; /* has the arena of all the above, and today's date */
@@ -75,12 +76,14 @@ struct seller {
 };
 
 /* Whether the contract has this model. */
-bool seller_is(const struct law *law);
+bool seller_supports(const struct law *law);
 
-/* Reads the members and their meters. The law outlives *ret, which the caller frees either way. */
-err seller_open(struct law *law, struct seller_period period, struct seller *ret) ERR_MUST_USE;
+/* Reads the members and their meters. Law and options outlive *ret, which the caller frees
+ * either way. */
+err seller_open(struct law *law, struct seller_period period, const struct bill_options *options,
+                struct seller *ret) ERR_MUST_USE;
 
-/* Reads documents, energy, balances and payments, and adds the drafts. If the period was billed as
+/* Reads documents, energy and balances, and adds the drafts. If the period was billed as
  * part of a longer one, it becomes that one. */
 err seller_read(struct seller *s) ERR_MUST_USE;
 

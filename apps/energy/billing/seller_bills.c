@@ -6,6 +6,7 @@
 #include "apps/energy/bill/text.h"
 #include "apps/energy/billing/invoice_files.h"
 #include "apps/energy/import/member_points.h"
+#include "base/require.h"
 #include "cli/common/show.h"
 #include "formats/text/name_list.h"
 
@@ -32,7 +33,7 @@ struct statement {
 };
 
 struct output {
-    const struct given *given;
+    const struct bill_options *options;
     const struct seller *seller;
     struct arena *arena;
     const char *period;
@@ -48,7 +49,7 @@ struct output {
 /* `import members` has reported any errors in the list. */
 static void read_numbers(struct output *o)
 {
-    const char *path = given_value(o->given, "people");
+    const char *path = o->options->people;
     struct points_list points = {0};
     struct findings unused = {0};
     if (path != NULL) {
@@ -144,6 +145,7 @@ static void set_payment(const struct seller_member *one, const struct seller_doc
         }
     }
     in->carried = standing - credited;
+    require(invoice_payable(in) == -standing);
     in->keeps_credit = d->payout == 0;
     in->debit_day = one->debit == -standing && one->debit_day >= in->issued ? one->debit_day : 0;
 }
@@ -158,13 +160,14 @@ static void add_statement(struct output *o, const struct seller_member *one, str
             [NOTICE_GAPS] = one->gaps && !one->uncompared, [NOTICE_UNCOMPARED] = one->uncompared}};
     for (const struct seller_document *d = one->documents; d != NULL; d = d->next) {
         st.notices[d->previous == NULL ? NOTICE_OPEN : NOTICE_CORRECTED] |= d->invoice.draft;
-        if (d->invoice.draft && !given_has(o->given, "draft")) {
+        if (d->invoice.draft && !o->options->draft) {
             continue;
         }
+        require(o->invoice_count < o->seller->document_count);
         struct invoice *in = &o->invoices[o->invoice_count++];
         *in = d->invoice;
-        in->community = o->community;
-        in->member = contact;
+        in->seller = in->self_billed ? contact : o->community;
+        in->buyer = in->self_billed ? o->community : contact;
         set_lines(o, d, in);
         set_usage(o, one, in);
         if (!in->draft) {
@@ -332,8 +335,8 @@ static int check(const struct output *o)
 {
     const char *contract = o->seller->law->name;
     bool pending = false;
-    for (size_t i = 0; given_each(o->given, "member", i) != NULL; i++) {
-        const char *party = given_each(o->given, "member", i);
+    for (size_t i = 0; i < o->options->members.count; i++) {
+        const char *party = o->options->members.parties[i];
         if (map_get(&o->seller->parties, bytes_text(party)) == NULL) {
             return complain(EXIT_REFUSED, "%s has nothing of '%s' for %s: is that its party?",
                             contract, party, o->period);
@@ -351,17 +354,17 @@ static int check(const struct output *o)
     for (enum notice n = 0; n < NOTICES; n++) {
         pending = (report_notice(o, n) && n <= NOTICE_CORRECTED) || pending;
     }
-    if (pending && given_has(o->given, "strict")) {
+    if (pending && o->options->strict) {
         return complain(EXIT_REFUSED, "these bills are not ready to be sent: nothing is written");
     }
     return EXIT_DONE;
 }
 
-int seller_bills_show(const struct given *g, struct seller *s, const struct people *people,
-                      enum rules_language language)
+int seller_bills_show(const struct bill_options *options, struct seller *s,
+                      const struct people *people, const struct payments *payments)
 {
     struct arena *a = &s->month.arena;
-    struct output o = {.given = g,
+    struct output o = {.options = options,
                        .seller = s,
                        .arena = a,
                        .period = seller_period_text(a, s->period),
@@ -373,24 +376,23 @@ int seller_bills_show(const struct given *g, struct seller *s, const struct peop
         add_statement(&o, s->members[i], contacts_find(people, s->members[i]->party, a));
     }
     map_done(&o.numbers);
-    for (size_t i = 0; i < s->payment_count; i++) {
-        s->payments[i].name = contacts_find(people, s->payments[i].party, a).name;
-    }
     const struct invoice_run run = {.period = o.period,
-                                    .language = language,
+
                                     .invoices = o.invoices,
                                     .count = o.invoice_count,
-                                    .payments = s->payments,
-                                    .payment_count = s->payment_count};
-    if (!g->json) {
+                                    .payments = payments->list,
+                                    .payment_count = payments->count};
+    if (!options->json) {
         show_plain_output();
     }
     int code = check(&o);
-    code = code == EXIT_DONE ? invoice_files_write(g, &run) : code;
-    for (size_t i = 0; code == EXIT_DONE && g->json && i < o.count; i++) {
+    if (code == EXIT_DONE) {
+        code = invoice_files_write(options, &run);
+    }
+    for (size_t i = 0; code == EXIT_DONE && options->json && i < o.count; i++) {
         show_json_line(statement_json(&o, &o.statements[i]));
     }
-    if (code == EXIT_DONE && !g->json && !invoice_files_asked(g)) {
+    if (code == EXIT_DONE && !options->json && !bill_options_write_files(options)) {
         print_table(&o);
     }
     return code;

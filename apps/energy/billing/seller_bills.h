@@ -3,11 +3,12 @@
 #define APPS_ENERGY_BILLING_SELLER_BILLS_H
 
 #include "apps/common/people/people.h"
+#include "apps/energy/billing/payments.h"
 #include "apps/energy/billing/seller.h"
 
 /* Prints notices, writes the files, and prints the table or JSON. Call it after seller_read.
  * Returns the exit code. */
-int seller_bills_show(const struct given *g, struct seller *s, const struct people *people,
-                      enum rules_language language);
+int seller_bills_show(const struct bill_options *options, struct seller *s,
+                      const struct people *people, const struct payments *payments);
 
 #endif

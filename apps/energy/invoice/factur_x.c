@@ -279,6 +279,10 @@ static void put_settlement(const struct writer *w)
     put(w, "CreditorReferenceID", means == MEANS_DEBIT ? compact(w, d->sender.creditor) : NULL);
     put(w, "PaymentReference", invoice_reference(w->arena, in));
     put(w, "InvoiceCurrencyCode", "EUR");
+    /* A payee is named only if it differs from the seller (BR-17). */
+    if (invoice_is_third_party(in) && member_pays(w) && strcmp(payee->name, w->seller->name) != 0) {
+        put_in(w, "PayeeTradeParty", "Name", payee->name);
+    }
     put_means(w, means, payee);
     put_taxes(w);
     put_period(w, in->first, in->last);
@@ -327,20 +331,22 @@ static void put_invoice(const struct writer *w)
 bool factur_x_possible(struct arena *a, const struct invoice *in)
 {
     return !in->draft && in->line_count > 0 && invoice_adds_up(a, in) &&
-           invoice_missing(a, in) == 0 && invoice_country(a, in, &in->community)[0] != '\0' &&
-           invoice_country(a, in, &in->member)[0] != '\0';
+           invoice_missing(a, in) == 0 && invoice_country(a, in, &in->seller)[0] != '\0' &&
+           invoice_country(a, in, &in->buyer)[0] != '\0';
 }
 
 void factur_x_attach(struct document *d, const struct invoice *in)
 {
+    const struct contact seller = contact_clean(d->locale.arena, &in->seller);
+    const struct contact buyer = contact_clean(d->locale.arena, &in->buyer);
     struct buf out;
     buf_init_in(&out, d->locale.arena, SIZE_MAX / 2);
     struct writer w = {.xml = {d->locale, &out},
                        .arena = d->locale.arena,
                        .in = in,
                        .document = d,
-                       .seller = in->self_billed ? &d->recipient : &d->sender,
-                       .buyer = in->self_billed ? &d->sender : &d->recipient,
+                       .seller = &seller,
+                       .buyer = &buyer,
                        .sign = in->net + in->tax < 0 ? -1 : 1};
     w.outside_vat = w.seller->vat[0] == '\0' && w.seller->registration[0] == '\0';
     put_invoice(&w);

@@ -1,9 +1,28 @@
 #include "apps/energy/invoice/invoice.h"
 
+#include "apps/energy/bill/mandatory.h"
 #include "formats/bank/sepa.h"
 
 enum { RATE_ONE = 1000000 }; /* 100 % */
 enum { POSTCODE_DIGITS_MIN = 4 };
+
+const struct contact *invoice_issuer(const struct invoice *in)
+{
+    if (in->agent != NULL) {
+        return in->agent;
+    }
+    return in->self_billed ? &in->buyer : &in->seller;
+}
+
+const struct contact *invoice_recipient(const struct invoice *in)
+{
+    return in->self_billed ? &in->seller : &in->buyer;
+}
+
+bool invoice_is_third_party(const struct invoice *in)
+{
+    return in->agent != NULL && strcmp(in->agent->party, in->seller.party) != 0;
+}
 
 static int64_t tax_on(int64_t net, int64_t rate)
 {
@@ -27,7 +46,11 @@ struct invoice_rates invoice_rates(struct arena *a, const struct invoice *in)
         }
         before[k] += l->billed_before ? l->net : 0;
         r.list[k].net += l->net;
-        r.list[k].tax = tax_on(r.list[k].net - before[k], rate) + tax_on(before[k], rate);
+        if (in->tax_by_line) {
+            r.list[k].tax += l->tax;
+        } else {
+            r.list[k].tax = tax_on(r.list[k].net - before[k], rate) + tax_on(before[k], rate);
+        }
     }
     return r;
 }
@@ -41,7 +64,7 @@ bool invoice_adds_up(struct arena *a, const struct invoice *in)
         net += rates.list[i].net;
         tax += rates.list[i].tax;
     }
-    return net == in->net && tax == in->tax;
+    return net == in->net && tax == in->tax && !in->miscalculated;
 }
 
 int64_t invoice_payable(const struct invoice *in)
@@ -51,8 +74,9 @@ int64_t invoice_payable(const struct invoice *in)
 
 const char *invoice_reference(struct arena *a, const struct invoice *in)
 {
-    return in->reference != NULL ? in->reference
-                                 : arena_printf(a, "%s %s", in->member.party, in->number);
+    return in->reference != NULL
+               ? in->reference
+               : arena_printf(a, "%s %s", invoice_recipient(in)->party, in->number);
 }
 
 int32_t invoice_debit_day(const struct invoice *in)
@@ -67,18 +91,13 @@ const char *invoice_country(struct arena *a, const struct invoice *in, const str
     if (code[0] != '\0' || own.country[0] != '\0') {
         return code;
     }
-    const struct contact community = contact_clean(a, &in->community);
+    const struct contact community = contact_clean(a, invoice_issuer(in));
     return contact_country(a, &community);
-}
-
-static struct contact seller_of(struct arena *a, const struct invoice *in)
-{
-    return contact_clean(a, in->self_billed ? &in->member : &in->community);
 }
 
 const char *invoice_exemption(const struct locale *locale, const struct invoice *in)
 {
-    const struct contact seller = seller_of(locale->arena, in);
+    const struct contact seller = contact_clean(locale->arena, &in->seller);
     const bool household = in->self_billed && seller.vat[0] == '\0' && seller.note[0] == '\0';
     return household ? locale_word(locale, SAY_NOT_REGISTERED) : seller.note;
 }
@@ -93,34 +112,30 @@ static bool has_address(const struct contact *c)
     return c->street[0] != '\0' && has_town;
 }
 
+static struct mandatory_party known_details(const struct contact *c)
+{
+    return (struct mandatory_party){.name = strcmp(c->name, c->party) != 0,
+                                    .address = has_address(c),
+                                    .vat = c->vat[0] != '\0',
+                                    .registration = c->registration[0] != '\0',
+                                    .note = c->note[0] != '\0'};
+}
+
 uint32_t invoice_missing(struct arena *a, const struct invoice *in)
 {
-    const struct contact seller = seller_of(a, in);
-    const struct contact buyer = contact_clean(a, in->self_billed ? &in->community : &in->member);
-    const bool business = !in->self_billed || seller.vat[0] != '\0';
-    const bool french = strcmp(invoice_country(a, in, &seller), "FR") == 0;
-    bool taxed = false;
-    bool exempt = false;
-    bool reverse = false;
+    const struct contact seller = contact_clean(a, &in->seller);
+    const struct contact buyer = contact_clean(a, &in->buyer);
+    struct mandatory_facts facts = {.seller = known_details(&seller),
+                                    .buyer = known_details(&buyer),
+                                    .french_seller =
+                                        strcmp(invoice_country(a, in, &seller), "FR") == 0,
+                                    .private_seller = in->self_billed && seller.vat[0] == '\0'};
+    /* A national tax number is not enough for a reverse charge. */
+    facts.buyer.vat = invoice_vat_id(a, &buyer)[0] != '\0';
     for (size_t i = 0; i < in->line_count; i++) {
-        taxed |= in->lines[i].rate > 0;
-        exempt |= in->lines[i].rate == 0 && !in->lines[i].reverse;
-        reverse |= in->lines[i].reverse;
+        mandatory_add_line(&facts, in->lines[i].rate, in->lines[i].reverse);
     }
-    const bool lacks[BILL_MENTIONS] = {
-        [BILL_SELLER_NAME] = strcmp(seller.name, seller.party) == 0,
-        [BILL_SELLER_ADDRESS] = !has_address(&seller),
-        [BILL_SELLER_VAT] = (taxed || reverse) && seller.vat[0] == '\0',
-        [BILL_SELLER_REGISTRATION] = french && business && seller.registration[0] == '\0',
-        [BILL_EXEMPTION] = exempt && business && seller.note[0] == '\0',
-        [BILL_BUYER_NAME] = strcmp(buyer.name, buyer.party) == 0,
-        [BILL_BUYER_ADDRESS] = !has_address(&buyer),
-        [BILL_BUYER_VAT] = reverse && invoice_vat_id(a, &buyer)[0] == '\0'};
-    uint32_t missing = 0;
-    for (uint32_t i = 0; i < BILL_MENTIONS; i++) {
-        missing |= (uint32_t)lacks[i] << i;
-    }
-    return missing;
+    return mandatory_missing(&facts);
 }
 
 const char *invoice_vat_id(struct arena *a, const struct contact *c)
@@ -147,13 +162,14 @@ const char *invoice_kind(const struct locale *locale, const struct invoice *in)
 
 const char *invoice_line_name(const struct locale *locale, const struct invoice_line *l)
 {
-    static const struct translation *const NAMES[INVOICE_ITEMS] = {[ITEM_ENERGY] = SAY_LOCAL_ENERGY,
-                                                                   [ITEM_SURPLUS] = SAY_SURPLUS,
-                                                                   [ITEM_ENERGY_FEE] = SAY_FEE,
-                                                                   [ITEM_FIXED_FEE] = SAY_FIXED_FEE,
-                                                                   [ITEM_CHARGE] = SAY_CHARGE};
-    const char *text = locale_plain(locale->arena, l->text == NULL ? "" : l->text);
-    const char *name = contact_join_lines(locale->arena, text, " ");
+    static const struct translation *const NAMES[INVOICE_ITEMS] = {
+        [ITEM_ENERGY] = SAY_LOCAL_ENERGY, [ITEM_SURPLUS] = SAY_SURPLUS, [ITEM_ENERGY_FEE] = SAY_FEE,
+        [ITEM_FIXED_FEE] = SAY_FIXED_FEE, [ITEM_CHARGE] = SAY_CHARGE,   [ITEM_EXCISE] = SAY_EXCISE};
+    const char *text = l->text == NULL ? "" : l->text;
+    if (l->producer != NULL) {
+        text = SAID(locale, SAY_FEE_ON, l->producer);
+    }
+    const char *name = contact_join_lines(locale->arena, locale_plain(locale->arena, text), " ");
     name = name[0] == '\0' ? locale_word(locale, NAMES[l->item]) : name;
     return l->billed_before ? SAID(locale, SAY_UNDONE, name) : name;
 }

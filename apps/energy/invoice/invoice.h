@@ -1,4 +1,7 @@
-/* An invoice, credit note or debit note between an energy community and one member.
+/* An invoice, credit note or debit note of any energy contract.
+ *
+ * The community issues it and handles the money; a member receives it. The community is the seller,
+ * the buyer (self-billing), or an agent that bills in the name of each seller.
  *
  * Units are those of figures.h: mWh, cents, 0.00001 EUR/kWh, 0.0001 %, days since 1970.
  * Amounts are positive when the buyer owes them to the seller. Zero or NULL omits an optional
@@ -15,16 +18,19 @@ enum invoice_item {
     ITEM_ENERGY_FEE, /* per kWh */
     ITEM_FIXED_FEE,  /* per period */
     ITEM_CHARGE,     /* one-off */
+    ITEM_EXCISE,
     INVOICE_ITEMS,
 };
 
 struct invoice_line {
     enum invoice_item item;
     const char *text;      /* optional; replaces the item's name */
+    const char *producer;  /* optional: on whose energy a fee is charged */
     const char *meter;     /* optional */
     int32_t first, last;   /* optional: days of supply, if not the whole period */
     int64_t energy, price; /* both 0 for a lump sum; energy has the sign of net */
     int64_t net;
+    int64_t tax;        /* only if the invoice has tax_by_line */
     int64_t rate;       /* of VAT; at 0 the seller's note gives the reason */
     bool reverse;       /* the buyer owes the VAT */
     bool billed_before; /* in a correction: takes back a line of the corrected document */
@@ -39,17 +45,22 @@ struct invoice_usage {
 };
 
 struct invoice {
-    struct contact community, member;
-    bool self_billed;     /* the member sells, and the community issues the document */
-    bool draft;           /* no number, payment instructions, e-invoice, e-mail or journal entry */
-    const char *number;   /* "SON-2026-00017" */
-    const char *corrects; /* optional: the number of the corrected document */
+    struct contact seller, buyer;
+    const struct contact *agent; /* optional; may be the seller or the buyer too */
+    bool self_billed;            /* the member sells, and the community issues the document */
+    bool draft;         /* no number, payment instructions, e-invoice, e-mail or journal entry */
+    const char *number; /* "SON-2026-00017" */
+    const char *short_number; /* optional: for file names */
+    const char *corrects;     /* optional: the number of the corrected document */
     int32_t issued, due;
     int32_t first, last; /* days of supply */
     const struct invoice_line *lines;
     size_t line_count;
-    int64_t net, tax; /* as recorded; invoice_adds_up compares them with the lines */
-    /* The member's balance before this document, to be settled with it. Positive: her credit. */
+    int64_t net, tax;   /* as recorded; invoice_adds_up compares them with the lines */
+    bool tax_by_line;   /* the contract rounds VAT per line, not per rate */
+    bool miscalculated; /* a line is known not to match its quantity, price and rate */
+    /* The member's balance before this document, to be settled with it. Positive: her credit.
+ * With an agent: the part of this document that is paid, offset or being debited. */
     int64_t carried;
     const char *settled_with; /* optional: the number of the document that asks for payment */
     bool keeps_credit;        /* a remaining credit is carried forward, not paid out */
@@ -60,8 +71,16 @@ struct invoice {
     const char *contract; /* optional */
 };
 
-/* The lines at one VAT rate. Tax is net times rate, rounded half away from zero. Lines that were
- * billed before are rounded separately, so that a correction takes back exactly their tax. */
+/* The community, and the member. */
+const struct contact *invoice_issuer(const struct invoice *in);
+const struct contact *invoice_recipient(const struct invoice *in);
+
+/* Whether an agent issues it for another seller than itself. */
+bool invoice_is_third_party(const struct invoice *in);
+
+/* The lines at one VAT rate. Without tax_by_line, tax is net times rate, rounded half away from
+ * zero. Lines that were billed before are rounded separately, so that a correction takes back
+ * exactly their tax. */
 struct invoice_rates {
     struct bill_rate *list;
     size_t count;
@@ -69,7 +88,7 @@ struct invoice_rates {
 
 struct invoice_rates invoice_rates(struct arena *a, const struct invoice *in);
 
-/* Whether net and tax are the sums of invoice_rates. */
+/* Whether net and tax are the sums of invoice_rates, and no line is miscalculated. */
 bool invoice_adds_up(struct arena *a, const struct invoice *in);
 
 /* What the member has to pay after `carried`. Negative: her credit. */

@@ -15,6 +15,8 @@ enum journal_account {
     JOURNAL_OUTPUT_VAT,
     JOURNAL_INPUT_VAT,
     JOURNAL_VAT_PAID,
+    JOURNAL_SELLERS_VAT, /* collected as their agent */
+    JOURNAL_EXCISE,
     JOURNAL_ACCOUNTS,
 };
 

@@ -51,6 +51,26 @@ static void put_head(struct document *d, const struct invoice *in)
                               period(locale, in->first, in->last), in->corrects));
 }
 
+static void put_identifier(struct document *d, const struct translation *label, const char *id)
+{
+    if (id[0] != '\0') {
+        DOCUMENT_ROW(d, STYLE_NORMAL, word(d, label), id);
+    }
+}
+
+/* For a seller who is not in the letterhead. */
+static void put_seller(struct document *d, const struct invoice *in)
+{
+    struct arena *a = d->locale.arena;
+    const struct contact seller = contact_clean(a, &in->seller);
+    const char *lines =
+        arena_printf(a, "%s\n%s", seller.name, contact_address(a, &seller, &d->recipient));
+    document_panel(d, NULL, NULL);
+    DOCUMENT_ROW(d, STYLE_NORMAL, word(d, SAY_SELLER), contact_join_lines(a, lines, ", "));
+    put_identifier(d, LABEL_VAT_NUMBER, seller.vat);
+    put_identifier(d, LABEL_REGISTRATION, seller.registration);
+}
+
 /* The total is 0 unless it is known for every meter. */
 static struct bill_day total_usage(const struct invoice *in)
 {
@@ -112,8 +132,9 @@ static void put_carried(struct document *d, const struct invoice *in)
     const struct locale *locale = &d->locale;
     const int64_t payable = invoice_payable(in);
     const struct translation *const result = payable > 0 ? SAY_TO_PAY : SAY_IN_CREDIT;
+    const enum phrase balance = in->carried > 0 ? PHRASE_CARRIED_CREDIT : PHRASE_CARRIED_DEBT;
     DOCUMENT_ROW(d, STYLE_NORMAL,
-                 document_phrase(d, in->carried > 0 ? PHRASE_CARRIED_CREDIT : PHRASE_CARRIED_DEBT),
+                 in->agent != NULL ? word(d, SAY_COVERED) : document_phrase(d, balance),
                  locale_money(locale, in->self_billed ? in->carried : -in->carried));
     DOCUMENT_ROW(d, STYLE_STRONG, word(d, payable == 0 ? SAY_NOTHING_DUE : result),
                  locale_money(locale, llabs(payable)));
@@ -168,6 +189,9 @@ static void put_payment(struct document *d, const struct invoice *in)
     } else if (payable > 0) {
         const char *reference = invoice_reference(d->locale.arena, in);
         payment_put_transfer(d, &(struct payment){payable, in->due, reference});
+    } else if (in->agent != NULL) { /* she may still owe other sellers */
+        sentence = SAID(&d->locale, payable < 0 ? SAY_CREDITED : SAY_NOTHING_LEFT,
+                        locale_money(&d->locale, -payable));
     } else if (payable < 0 && !in->keeps_credit) {
         payment_put_payout(d, &(struct payment){-payable, NO_DAY, NULL});
     } else {
@@ -203,18 +227,32 @@ static void put_usage(struct document *d, const struct invoice *in)
     }
 }
 
+static void put_small_print(struct document *d, const struct invoice *in)
+{
+    if (in->agent != NULL && invoice_payable(in) > 0) {
+        document_text(d, STYLE_SMALL, SAID(&d->locale, SAY_COLLECTS_FOR_ALL, d->sender.name));
+    }
+    if (!in->self_billed) {
+        document_text(d, STYLE_SMALL, contact_clean(d->locale.arena, &in->seller).note);
+    }
+    if (in->self_billed || invoice_is_third_party(in)) {
+        document_text(d, STYLE_SMALL, SAID(&d->locale, SAY_ISSUED_FOR, d->sender.name));
+    }
+}
+
 void invoice_letter(const struct invoice *in, const struct locale *locale, struct document *ret)
 {
-    document_init(ret, locale, &in->community, &in->member);
+    document_init(ret, locale, invoice_issuer(in), invoice_recipient(in));
     put_head(ret, in);
+    if (invoice_is_third_party(in)) {
+        put_seller(ret, in);
+    }
     put_figures(ret, in);
     put_amounts(ret, in);
     if (!in->draft) {
         put_payment(ret, in);
     }
-    document_text(ret, STYLE_SMALL,
-                  in->self_billed ? SAID(&ret->locale, SAY_ISSUED_FOR, ret->sender.name)
-                                  : ret->sender.note);
+    put_small_print(ret, in);
     if (in->usage_count > 1) {
         put_usage(ret, in);
     }

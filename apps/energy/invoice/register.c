@@ -35,9 +35,9 @@ struct sheet register_documents(const struct invoice *all, size_t count,
         const int64_t sign = in->self_billed ? -1 : 1;
         SHEET_ROW(locale, &s, number_of(locale, in), sheet_text(invoice_kind(locale, in)),
                   number_if(!in->draft, in->issued), number_if(!in->draft, in->due),
-                  sheet_text(in->corrects), sheet_text(in->member.party),
-                  sheet_text(in->member.name), sheet_text(in->member.vat), sheet_number(in->first),
-                  sheet_number(in->last), sheet_number(sign * in->net),
+                  sheet_text(in->corrects), sheet_text(invoice_recipient(in)->party),
+                  sheet_text(invoice_recipient(in)->name), sheet_text(invoice_recipient(in)->vat),
+                  sheet_number(in->first), sheet_number(in->last), sheet_number(sign * in->net),
                   sheet_number(sign * in->tax), sheet_number(sign * (in->net + in->tax)));
     }
     return s;
@@ -48,7 +48,7 @@ static void add_line(struct sheet *s, const struct locale *locale, const struct 
 {
     const int64_t sign = in->self_billed ? -1 : 1;
     SHEET_ROW(locale, s, number_of(locale, in), sheet_text(invoice_kind(locale, in)),
-              sheet_text(in->member.party), sheet_text(in->member.name),
+              sheet_text(invoice_recipient(in)->party), sheet_text(invoice_recipient(in)->name),
               sheet_text(invoice_line_name(locale, l)), sheet_text(l->meter),
               sheet_number(l->first != 0 ? l->first : in->first),
               sheet_number(l->first != 0 ? l->last : in->last),

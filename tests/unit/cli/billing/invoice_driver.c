@@ -4,9 +4,10 @@
 
 #include "apps/common/people/contacts.h"
 #include "apps/energy/billing/invoice_files.h"
-#include "apps/energy/import/meter_options.h"
+#include "apps/energy/cmd_bill.h"
+#include "apps/energy/commands.h"
 #include "base/require.h"
-#include "cli/commands/commands.h"
+#include "cli/common/findings_report.h"
 
 #define TEXT(key) json_string_value(json_object_get(j, key))
 #define NUMBER(key) json_integer_value(json_object_get(j, key))
@@ -38,8 +39,10 @@ static void read_lines(const json_t *list, struct arena *a, struct invoice *in)
 
 static struct invoice read_invoice(const json_t *j, const struct people *people, struct arena *a)
 {
-    struct invoice in = {.community = contacts_find(people, "office", a),
-                         .member = contacts_find(people, TEXT("party"), a),
+    const struct contact community = contacts_find(people, "office", a);
+    const struct contact member = contacts_find(people, TEXT("party"), a);
+    struct invoice in = {.seller = FLAG("self_billed") ? member : community,
+                         .buyer = FLAG("self_billed") ? community : member,
                          .self_billed = FLAG("self_billed"),
                          .draft = FLAG("draft"),
                          .number = TEXT("number"),
@@ -82,7 +85,8 @@ static int run(const struct given *g)
                                                                    .is_vat = FLAG("is_vat")};
         }
     }
-    const int code = findings_report(&findings) ? invoice_files_write(g, &r) : EXIT_USAGE;
+    const struct bill_options options = cmd_bill_options(g, &a);
+    const int code = findings_report(&findings) ? invoice_files_write(&options, &r) : EXIT_USAGE;
     people_done(&people);
     arena_done(&a);
     json_decref(all);

@@ -1,0 +1,227 @@
+#include "apps/energy/billing/bill_invoices.h"
+
+#include "apps/common/people/contacts.h"
+#include "apps/energy/billing/invoice_files.h"
+#include "apps/energy/billing/seller.h"
+#include "base/require.h"
+
+struct conversion {
+    struct bill_month *month;
+    const struct people *people;
+    struct contact organiser;
+    struct invoice *invoices;
+    size_t count;
+};
+
+/* ---- documents ---- */
+
+/* Early contract versions recorded only sums. Their documents, and the notes that reverse them,
+ * cannot be split by VAT rate. */
+static bool is_itemized(const struct bill_document *d)
+{
+    for (size_t i = 0; i < d->undone_count; i++) {
+        if (d->undone[i].rate == FIGURE_UNKNOWN) {
+            return false;
+        }
+    }
+    return (d->missing & (1U << BILL_NUMBER | 1U << BILL_PRICES)) == 0 && d->issue.earlier == 0;
+}
+
+static struct contact contact_of(const struct conversion *c, const struct bill_member *member)
+{
+    struct contact contact = contacts_find(c->people, member->party, &c->month->arena);
+    contact.party = member->party;
+    return contact;
+}
+
+static struct invoice_line convert_line(const struct conversion *c, const struct bill_line *from)
+{
+    static const enum invoice_item ITEMS[] = {[BILL_LOCAL] = ITEM_ENERGY,
+                                              [BILL_FEE] = ITEM_ENERGY_FEE,
+                                              [BILL_EXCISE] = ITEM_EXCISE,
+                                              [BILL_SURPLUS] = ITEM_SURPLUS};
+    struct invoice_line line = {.item = ITEMS[from->kind],
+                                .net = from->net,
+                                .tax = from->tax,
+                                .rate = from->rate,
+                                .reverse = from->reverse};
+    if (from->source != NULL) {
+        line.producer = bill_name(bill_member_find(c->month, from->source));
+    }
+    if (from->energy != FIGURE_UNKNOWN && from->price != FIGURE_UNKNOWN) {
+        line.energy = from->energy;
+        line.price = from->price;
+    }
+    return line;
+}
+
+static void set_lines(const struct conversion *c, const struct bill_document *d, struct invoice *in)
+{
+    struct invoice_line *lines =
+        arena_new(&c->month->arena, d->line_count + d->undone_count, sizeof *lines);
+    for (size_t i = 0; i < d->line_count; i++) {
+        lines[in->line_count++] = convert_line(c, &d->lines[i]);
+    }
+    for (size_t i = 0; i < d->undone_count; i++) {
+        struct invoice_line line = convert_line(c, &d->undone[i]);
+        line.billed_before = true;
+        line.energy = -line.energy;
+        line.net = -line.net;
+        line.tax = -line.tax;
+        lines[in->line_count++] = line;
+    }
+    in->lines = lines;
+}
+
+/* The series as on the HTML bill, then the number in it. */
+static const char *full_number(struct bill_month *month, const char *seller, int64_t number)
+{
+    return arena_printf(&month->arena, "%s/%s/%lld", month->contract, seller, (long long)number);
+}
+
+static struct invoice convert_document(const struct conversion *c, const struct bill_document *d)
+{
+    struct bill_month *month = c->month;
+    const struct bill_issue *issue = &d->issue;
+    const char *seller = d->seller->party;
+    struct invoice in = {
+        .seller = contact_of(c, d->seller),
+        .buyer = contact_of(c, d->payer),
+        .agent = &c->organiser,
+        .number = full_number(month, seller, issue->number),
+        .short_number = arena_printf(&month->arena, "%s-%lld", seller, (long long)issue->number),
+        .issued = issue->issued,
+        .due = issue->due,
+        .first = month->period,
+        .last = month->period + month->day_count - 1,
+        .net = d->net,
+        .tax = d->tax,
+        .tax_by_line = true,
+        .miscalculated = d->wrong,
+        .keeps_credit = true,
+        /* Not the number: it names the seller, whom `bank import` could take for the payer. */
+        .reference = d->payer->party,
+        .contract = month->contract};
+    if (issue->cites != 0) {
+        in.corrects =
+            full_number(month, issue->cites_of != NULL ? issue->cites_of : seller, issue->cites);
+    }
+    set_lines(c, d, &in);
+    require(d->wrong || invoice_adds_up(&month->arena, &in));
+    return in;
+}
+
+/* ---- what each invoice requests ---- */
+
+/* What other months have charged the buyer since. Within a day, earlier months come first. */
+static int64_t charged_later(const struct bill_member *buyer, const struct invoice *in)
+{
+    int64_t cents = 0;
+    for (const struct bill_charge *c = buyer->other_charges; c != NULL; c = c->next) {
+        if (c->issued > in->issued || (c->issued == in->issued && c->period > in->first)) {
+            cents += c->gross;
+        }
+    }
+    return cents;
+}
+
+/* Payments, credits and pending debits cover the oldest invoices first, so the remaining debt
+ * belongs to the newest. The invoices are in order of issue. */
+static void allocate_debt(const struct bill_member *buyer, int64_t debt, struct invoice *invoices,
+                          size_t count)
+{
+    int64_t requested = 0;
+    for (size_t i = count; i > 0; i--) {
+        struct invoice *in = &invoices[i - 1];
+        const int64_t gross = in->net + in->tax;
+        if (gross <= 0) {
+            continue;
+        }
+        const int64_t unpaid = debt - requested - charged_later(buyer, in);
+        if (unpaid <= 0) {
+            in->carried = gross;
+        } else if (unpaid < gross) {
+            in->carried = gross - unpaid;
+        }
+        require(invoice_payable(in) >= 0);
+        require(invoice_payable(in) <= gross);
+        requested += invoice_payable(in);
+    }
+    require(requested == 0 || requested <= debt);
+}
+
+/* Moves the last invoice before those of later days: a seller may bill late. */
+static void order_by_issue(struct invoice *invoices, size_t count)
+{
+    for (size_t i = count - 1; i > 0 && invoices[i - 1].issued > invoices[i].issued; i--) {
+        const struct invoice later = invoices[i - 1];
+        invoices[i - 1] = invoices[i];
+        invoices[i] = later;
+    }
+}
+
+/* False if a document is not itemized. */
+static bool add_purchases(struct conversion *c, const struct bill_member *buyer)
+{
+    struct invoice *invoices = c->invoices + c->count;
+    size_t count = 0;
+    for (size_t i = 0; i < buyer->bought_count; i++) {
+        const struct bill_document *d = buyer->bought[i];
+        if (!is_itemized(d)) {
+            return false;
+        }
+        if (d->line_count + d->undone_count > 0) {
+            invoices[count++] = convert_document(c, d);
+            order_by_issue(invoices, count);
+        }
+    }
+    int64_t debt = bill_owed(buyer) - buyer->asked;
+    if (buyer == c->month->organiser) {
+        debt = 0; /* it would pay into its own bank account */
+    }
+    allocate_debt(buyer, debt, invoices, count);
+    c->count += count;
+    require(c->count <= c->month->document_count);
+    return true;
+}
+
+int bill_invoices_write(const struct bill_options *options, struct bill_month *month,
+                        const struct people *people, const struct payments *payments)
+{
+    const char *period =
+        seller_period_text(&month->arena, (struct seller_period){month->period, 1});
+    if (month->organiser == NULL) {
+        return complain(EXIT_USAGE,
+                        "%s has no party `organiser` to issue invoices; use --html or --xlsx",
+                        month->contract);
+    }
+    struct conversion c = {
+        .month = month,
+        .people = people,
+
+        .invoices = arena_new(&month->arena, month->document_count + 1, sizeof(struct invoice))};
+    c.organiser = contact_of(&c, month->organiser);
+    for (size_t i = 0; i < month->member_count; i++) {
+        if (month->members[i]->wanted && !add_purchases(&c, month->members[i])) {
+            return complain(EXIT_USAGE,
+                            "the version of %s that first billed %s recorded no invoice numbers "
+                            "or VAT rates; use --html or --xlsx",
+                            month->contract, period);
+        }
+    }
+    /* bill_files.c writes the pages and tables of these contracts. */
+    struct bill_options outputs = *options;
+    outputs.html = NULL;
+    outputs.xlsx = NULL;
+    outputs.csv = NULL;
+    if (options->pdf == NULL) {
+        outputs.out = NULL;
+    }
+    const struct invoice_run run = {.period = period,
+                                    .only_pdf_in_out = true,
+                                    .invoices = c.invoices,
+                                    .count = c.count,
+                                    .payments = payments->list,
+                                    .payment_count = payments->count};
+    return invoice_files_write(&outputs, &run);
+}

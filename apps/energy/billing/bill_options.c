@@ -1,0 +1,30 @@
+#include "apps/energy/billing/bill_options.h"
+
+#include <string.h>
+
+bool member_filter_accepts(const struct member_filter *filter, const char *party)
+{
+    for (size_t i = 0; i < filter->count; i++) {
+        if (strcmp(filter->parties[i], party) == 0) {
+            return true;
+        }
+    }
+    return filter->count == 0;
+}
+
+bool bill_options_need_invoices(const struct bill_options *options)
+{
+    return options->pdf != NULL || options->mail != NULL || options->xml != NULL ||
+           options->journal != NULL;
+}
+
+bool bill_options_for_sending(const struct bill_options *options)
+{
+    return options->strict || options->mail != NULL || options->xml != NULL;
+}
+
+bool bill_options_write_files(const struct bill_options *options)
+{
+    return options->out != NULL || options->html != NULL || options->xlsx != NULL ||
+           options->csv != NULL || bill_options_need_invoices(options);
+}
