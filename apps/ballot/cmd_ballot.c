@@ -9,6 +9,43 @@
 
 enum ending { THEN_EXIT, THEN_STATUS };
 
+static struct election_options read_options(const struct given *g)
+{
+    struct election_options options = {.as = given_value(g, "as"),
+                                       .node = given_value(g, "node"),
+                                       .title = given_value(g, "title"),
+                                       .budget = given_value(g, "budget"),
+                                       .rule = given_value(g, "rule"),
+                                       .decimal = given_value(g, "decimal"),
+                                       .opens = given_value(g, "opens"),
+                                       .closes = given_value(g, "closes"),
+                                       .seats = given_value(g, "seats"),
+                                       .min = given_value(g, "min"),
+                                       .max = given_value(g, "max"),
+                                       .min_votes = given_value(g, "min-votes"),
+                                       .min_turnout = given_value(g, "min-turnout"),
+                                       .codes = given_value(g, "codes"),
+                                       .pdf = given_value(g, "pdf"),
+                                       .html = given_value(g, "html"),
+                                       .url = given_value(g, "url"),
+                                       .lang = given_value(g, "lang"),
+                                       .secret = given_value(g, "secret"),
+                                       .trustees = given_all(g, "trustee"),
+                                       .boxes = given_all(g, "box"),
+                                       .from = given_all(g, "from"),
+                                       .to = given_all(g, "to"),
+                                       .contracts = given_all(g, "contract"),
+                                       .meeting = given_has(g, "meeting"),
+                                       .json = g->json};
+    if (g->command == &BALLOT_SERVE) {
+        options.job = g->arguments[0];
+        options.file = g->arguments[1];
+    } else if (g->argument_count > 2) {
+        options.file = g->arguments[2];
+    }
+    return options;
+}
+
 static int run(const struct given *g, err (*work)(struct election *e), enum ending ending)
 {
     const struct session_policy policy = {.silence_ns = 3 * CLIENT_ATTEMPT_NS};
@@ -18,7 +55,8 @@ static int run(const struct given *g, err (*work)(struct election *e), enum endi
     if (code != EXIT_DONE) {
         return code;
     }
-    election_init(&e, &s);
+    const struct election_options options = read_options(g);
+    election_init(&e, &s, &options);
     e.contract = g->arguments[0];
     e.id = g->argument_count > 1 ? g->arguments[1] : NULL;
     err result = work(&e);

@@ -57,44 +57,24 @@ struct billing {
 
 /* ---- what was given ---- */
 
-static const char *const *option_values(const struct given *g, const char *name, struct arena *a,
-                                        size_t *ret_count)
+struct bill_options cmd_bill_options(const struct given *g)
 {
-    const char **values = (const char **)arena_new(a, g->value_count + 1, sizeof *values);
-    size_t count = 0;
-    for (; given_each(g, name, count) != NULL; count++) {
-        values[count] = given_each(g, name, count);
-    }
-    *ret_count = count;
-    return values;
-}
-
-struct member_filter cmd_bill_members(const struct given *g, struct arena *a)
-{
-    struct member_filter filter = {0};
-    filter.parties = option_values(g, "member", a, &filter.count);
-    return filter;
-}
-
-struct bill_options cmd_bill_options(const struct given *g, struct arena *a)
-{
-    struct bill_options options = {.members = cmd_bill_members(g, a),
-                                   .people = given_value(g, "people"),
-                                   .out = given_value(g, "out"),
-                                   .mail = given_value(g, "mail"),
-                                   .xml = given_value(g, "xml"),
-                                   .html = given_value(g, "html"),
-                                   .xlsx = given_value(g, "xlsx"),
-                                   .csv = given_value(g, "csv"),
-                                   .pdf = given_value(g, "pdf"),
-                                   .journal = given_value(g, "journal"),
-                                   .issued_since = given_value(g, "issued-since"),
-                                   .draft = given_has(g, "draft"),
-                                   .strict = given_has(g, "strict"),
-                                   .local = given_has(g, "local"),
-                                   .json = g->json};
-    options.accounts = option_values(g, "account", a, &options.account_count);
-    return options;
+    return (struct bill_options){.members = given_all(g, "member"),
+                                 .accounts = given_all(g, "account"),
+                                 .people = given_value(g, "people"),
+                                 .out = given_value(g, "out"),
+                                 .mail = given_value(g, "mail"),
+                                 .xml = given_value(g, "xml"),
+                                 .html = given_value(g, "html"),
+                                 .xlsx = given_value(g, "xlsx"),
+                                 .csv = given_value(g, "csv"),
+                                 .pdf = given_value(g, "pdf"),
+                                 .journal = given_value(g, "journal"),
+                                 .issued_since = given_value(g, "issued-since"),
+                                 .draft = given_has(g, "draft"),
+                                 .strict = given_has(g, "strict"),
+                                 .local = given_has(g, "local"),
+                                 .json = g->json};
 }
 
 static bool read_people(struct billing *b, const char *path)
@@ -280,7 +260,7 @@ static int present(struct billing *b)
     struct errtext why;
     const struct bill_options *options = &b->options;
     const bool invoices = bill_options_need_invoices(options);
-    if (!invoices && (options->issued_since != NULL || options->account_count > 0)) {
+    if (!invoices && (options->issued_since != NULL || options->accounts.count > 0)) {
         return complain(EXIT_USAGE,
                         "for this contract, --issued-since needs --pdf, --mail or --xml, "
                         "and --account needs --journal");
@@ -413,7 +393,7 @@ static int run_bill(const struct given *g)
         return complain(EXIT_USAGE, "--lang is en, fr, nl or de");
     }
     bill_init(&b.month, b.period.first);
-    b.options = cmd_bill_options(g, &b.month.arena);
+    b.options = cmd_bill_options(g);
     b.options.language = language;
     arena_init(&b.texts, TEXTS_MAX);
     const int code = make_bills(&b);

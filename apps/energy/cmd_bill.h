@@ -5,10 +5,7 @@
 #include "apps/energy/billing/bill_options.h"
 #include "cli/common/command.h"
 
-/* Each --member. The result refers to `g` and the arena. */
-struct member_filter cmd_bill_members(const struct given *g, struct arena *a);
-
-/* Likewise for all options but --lang. */
-struct bill_options cmd_bill_options(const struct given *g, struct arena *a);
+/* All options but --lang. The result refers to `g`. */
+struct bill_options cmd_bill_options(const struct given *g);
 
 #endif

@@ -6,7 +6,6 @@
 #include "apps/common/lists/list_import.h"
 #include "apps/energy/bill/text.h"
 #include "apps/energy/billing/seller.h"
-#include "apps/energy/cmd_bill.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
@@ -20,10 +19,7 @@ static const struct option OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-enum { OPTION_BYTES_MAX = 1 << 20 };
-
 struct closing {
-    struct arena arena;
     struct law law;
     struct seller seller;
     struct list_import parts;
@@ -61,7 +57,7 @@ static err close_period(struct closing *c, struct session *session, struct selle
                         "`concordat submit %s close --as PARTY --arg period=YYYY-MM-01`",
                         c->law.name, c->law.name);
     }
-    const struct bill_options options = {.members = cmd_bill_members(g, &c->arena)};
+    const struct bill_options options = {.members = given_all(g, "member")};
     TRY(seller_open(&c->law, period, &options, &c->seller));
     TRY(check(c));
     list_import_begin(&c->law, SELLER_EVENT, &c->parts);
@@ -118,7 +114,6 @@ static int run(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
-    arena_init(&c.arena, OPTION_BYTES_MAX);
     const err e = close_period(&c, &s, period);
     code = findings_report(&c.parts.findings) ? EXIT_DONE : EXIT_REFUSED;
     if (!failed(e)) {
@@ -127,7 +122,6 @@ static int run(const struct given *g)
     list_import_done(&c.parts);
     seller_done(&c.seller);
     law_done(&c.law);
-    arena_done(&c.arena);
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
 }
 

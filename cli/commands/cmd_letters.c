@@ -73,7 +73,8 @@ static int write_invitations(const struct given *g, struct letters *l)
         return complain(EXIT_USAGE, "an invitation code is a password: print it with --pdf");
     }
     err e = open_output(g, l);
-    const struct invitation_letters letters = {.given = g,
+    const struct invitation_letters letters = {.from = given_all(g, "from"),
+                                               .to = l->to,
                                                .people = &l->people,
                                                .language = l->locale.language,
                                                .date = l->date,
@@ -150,7 +151,9 @@ static int write_letters(const struct given *g, struct letters *l)
 
 static int run(const struct given *g)
 {
-    struct letters l = {.selection = g->argument_count > 2 ? g->arguments[2] : NULL};
+    struct letters l = {.selection = g->argument_count > 2 ? g->arguments[2] : NULL,
+                        .to = given_all(g, "to"),
+                        .local = given_has(g, "local")};
     const char *date = given_value(g, "date");
     if (!reader_language(given_value(g, "lang"), &l.locale.language)) {
         return complain(EXIT_USAGE, "--lang is en, fr, nl or de");

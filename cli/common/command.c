@@ -12,6 +12,7 @@
 #include "base/version.h"
 #include "cli/common/alias.h"
 #include "cli/common/findings_report.h"
+#include "cli/common/option_values.h"
 #include "cli/common/passphrase.h"
 
 const struct option COMMON_OPTIONS[] = {
@@ -241,7 +242,33 @@ bool given_has(const struct given *g, const char *name)
 bool given_number(const struct given *g, const char *name, uint64_t least, uint64_t most,
                   uint64_t *number)
 {
-    const char *text = given_value(g, name);
+    return option_number(given_value(g, name), name, least, most, number);
+}
+
+struct option_values given_all(const struct given *g, const char *name)
+{
+    struct option_values values = {0};
+    for (size_t i = 0; i < g->value_count; i++) {
+        if (strcmp(g->values[i].option->name, name) == 0) {
+            values.items[values.count++] = g->values[i].value;
+        }
+    }
+    return values;
+}
+
+bool option_selects(const struct option_values *values, const char *value)
+{
+    for (size_t i = 0; i < values->count; i++) {
+        if (strcmp(values->items[i], value) == 0) {
+            return true;
+        }
+    }
+    return values->count == 0;
+}
+
+bool option_number(const char *text, const char *name, uint64_t least, uint64_t most,
+                   uint64_t *number)
+{
     char *end = NULL;
     if (text == NULL) {
         return true;

@@ -134,7 +134,7 @@ err bulletin_export(struct election *e)
     struct board_count count = {.tally = ""};
     struct bel out;
     TRY(election_load(e));
-    const char *path = e->g->arguments[2];
+    const char *path = e->settings->file;
     FILE *file = fopen(path, "wxe");
     if (file == NULL) {
         return err_fail(e->why, ERR_INVALID, "cannot create %s: %s", path, strerror(errno));
@@ -147,7 +147,7 @@ err bulletin_export(struct election *e)
         return failed(closed) ? closed : written;
     }
     const bool complete = row_string(e->row, "archive")[0] != '\0';
-    if (e->g->json) {
+    if (e->settings->json) {
         show_json_line(json_pack("{ss sI sO sb}", "sha256", bel_digest(&out).hex, "counted",
                                  (json_int_t)count.counted, "discarded", count.discarded,
                                  "has_result", complete));

@@ -123,7 +123,7 @@ static err cast_lines(struct election *e, FILE *file)
         TRY(box_cast(e, buf_bytes(&line), false, answer));
         const bool taken = json_object_get(answer, "refused") == NULL;
         refused += !taken;
-        if (e->g->json) {
+        if (e->settings->json) {
             show_json_line(json_incref(answer));
         } else {
             printf("line %zu: %s %s\n", number, taken ? "tracker" : "refused:",
@@ -131,7 +131,7 @@ static err cast_lines(struct election *e, FILE *file)
         }
     }
     if (ferror(file)) {
-        return err_fail(e->why, ERR_INVALID, "%s: %s", e->g->arguments[2], strerror(errno));
+        return err_fail(e->why, ERR_INVALID, "%s: %s", e->settings->file, strerror(errno));
     }
     return refused == 0 ? err_ok() : err_fail(e->why, ERR_DENIED, "ballots refused: %zu", refused);
 }
@@ -139,9 +139,9 @@ static err cast_lines(struct election *e, FILE *file)
 err box_cast_file(struct election *e)
 {
     TRY(box_sign_in(e));
-    FILE *file = fopen(e->g->arguments[2], "re");
+    FILE *file = fopen(e->settings->file, "re");
     if (file == NULL) {
-        return err_fail(e->why, ERR_INVALID, "%s: %s", e->g->arguments[2], strerror(errno));
+        return err_fail(e->why, ERR_INVALID, "%s: %s", e->settings->file, strerror(errno));
     }
     const err result = cast_lines(e, file);
     (void)fclose(file);

@@ -23,11 +23,10 @@ static bool parse_time(struct election *e, const char *text, struct civil_time *
                ZONE_ONCE;
 }
 
-static err set_time(struct election *e, const char *name, json_t *args)
+static err set_time(struct election *e, const char *name, const char *given, json_t *args)
 {
     struct civil_time moment = {.seconds = time(NULL)};
     char text[CIVIL_TIME_TEXT_MAX];
-    const char *given = given_value(e->g, name);
     if (given != NULL &&
         (!parse_time(e, given, &moment) || moment.seconds < 0 || !civil_time_valid(moment))) {
         return err_fail(e->why, ERR_INVALID,
@@ -41,29 +40,31 @@ static err set_time(struct election *e, const char *name, json_t *args)
     return err_ok();
 }
 
-static json_t *each_given(const struct given *g, const char *name)
+static json_t *values_json(const struct option_values *values)
 {
     json_t *all = json_array();
-    for (size_t i = 0; given_each(g, name, i) != NULL; i++) {
-        json_array_append_new(all, json_string(given_each(g, name, i)));
+    for (size_t i = 0; i < values->count; i++) {
+        json_array_append_new(all, json_string(values->items[i]));
     }
     return all;
 }
 
-static bool set_numbers(const struct given *g, json_t *args)
+static bool set_numbers(const struct election_options *settings, json_t *args)
 {
     const uint64_t options = json_array_size(json_object_get(args, "options"));
     uint64_t seats = 1;
     uint64_t least = 0;
     uint64_t votes = 1;
     uint64_t turnout = TURNOUT_MIN;
-    if (!given_number(g, "seats", 1, options, &seats)) {
+    if (!option_number(settings->seats, "seats", 1, options, &seats)) {
         return false;
     }
-    uint64_t most = given_has(g, "budget") ? options : seats;
-    if (!given_number(g, "max", 1, options, &most) || !given_number(g, "min", 0, most, &least) ||
-        !given_number(g, "min-votes", 0, ELECTION_VOTERS_MAX, &votes) ||
-        !given_number(g, "min-turnout", TURNOUT_MIN, ELECTION_VOTERS_MAX, &turnout)) {
+    uint64_t most = settings->budget != NULL ? options : seats;
+    if (!option_number(settings->max, "max", 1, options, &most) ||
+        !option_number(settings->min, "min", 0, most, &least) ||
+        !option_number(settings->min_votes, "min-votes", 0, ELECTION_VOTERS_MAX, &votes) ||
+        !option_number(settings->min_turnout, "min-turnout", TURNOUT_MIN, ELECTION_VOTERS_MAX,
+                       &turnout)) {
         return false;
     }
     json_object_update_missing_new(args, json_pack("{sI sI sI sI sI}", "budget", (json_int_t)seats,
@@ -75,14 +76,14 @@ static bool set_numbers(const struct given *g, json_t *args)
 
 static err check_usage(struct election *e)
 {
-    const struct given *g = e->g;
-    const char *decimal = given_value(g, "decimal");
-    if (!given_has(g, "title") || !given_has(g, "closes") || !given_has(g, "box") ||
-        given_each(g, "trustee", 2) == NULL) {
+    const struct election_options *settings = e->settings;
+    const char *decimal = settings->decimal;
+    if (settings->title == NULL || settings->closes == NULL || settings->boxes.count == 0 ||
+        settings->trustees.count < 3) {
         return err_fail(e->why, ERR_INVALID,
                         "give --title, --closes, at least three --trustee and at least one --box");
     }
-    if (given_has(g, "budget") && given_has(g, "seats")) {
+    if (settings->budget != NULL && settings->seats != NULL) {
         return err_fail(e->why, ERR_INVALID, "give either --budget or --seats");
     }
     if (decimal != NULL && strcmp(decimal, "point") != 0 && strcmp(decimal, "comma") != 0) {
@@ -97,29 +98,28 @@ static err check_usage(struct election *e)
 
 err clerk_create(struct election *e)
 {
-    const struct given *g = e->g;
-    const struct ballot_sheet sheet = {g->arguments[2], given_value(g, "budget"),
-                                       given_value(g, "decimal")};
+    const struct election_options *settings = e->settings;
+    const struct ballot_sheet sheet = {settings->file, settings->budget, settings->decimal};
     struct findings findings = {0};
     json_t *existing = NULL;
     char uuid[] = BALLOT_UUID_PATTERN;
     TRY(check_usage(e));
     json_t *args = election_own(e, ballot_options_read(&sheet, &findings));
-    if (!findings_report(&findings) || !set_numbers(g, args)) {
+    if (!findings_report(&findings) || !set_numbers(settings, args)) {
         return err_fail(e->why, ERR_INVALID, "no election was created");
     }
     TRY(election_sign_in(e, "clerk"));
-    TRY(set_time(e, "opens", args));
-    TRY(set_time(e, "closes", args));
+    TRY(set_time(e, "opens", settings->opens, args));
+    TRY(set_time(e, "closes", settings->closes, args));
     TRY(election_rows(e, "election", NULL, &existing));
     if (json_array_size(existing) > 0) {
         return err_fail(e->why, ERR_EXISTS, "the election %s exists and cannot be changed", e->id);
     }
     ballot_code_fill(uuid);
     json_object_update_new(
-        args, json_pack("{ss ss ss sb sI so so}", "uuid", uuid, "title", given_value(g, "title"),
-                        "rule", given_has(g, "rule") ? given_value(g, "rule") : "skip", "meeting",
-                        given_has(g, "meeting"), "start", (json_int_t)e->ledger_size, "trustees",
-                        each_given(g, "trustee"), "boxes", each_given(g, "box")));
+        args, json_pack("{ss ss ss sb sI so so}", "uuid", uuid, "title", settings->title, "rule",
+                        settings->rule != NULL ? settings->rule : "skip", "meeting",
+                        settings->meeting, "start", (json_int_t)e->ledger_size, "trustees",
+                        values_json(&settings->trustees), "boxes", values_json(&settings->boxes)));
     return election_submit(e, "create", json_incref(args));
 }

@@ -11,9 +11,9 @@
 
 enum { PART_SIZE = 4096, ARENA_BYTES_MAX = 1 << 30 };
 
-void election_init(struct election *e, struct session *s)
+void election_init(struct election *e, struct session *s, const struct election_options *settings)
 {
-    *e = (struct election){.s = s, .g = s->given, .why = &s->why, .owned = json_array()};
+    *e = (struct election){.s = s, .settings = settings, .why = &s->why, .owned = json_array()};
     arena_init(&e->arena, ARENA_BYTES_MAX);
 }
 
@@ -247,7 +247,7 @@ err election_message(struct election *e, enum trustee_step step, int64_t seat, c
 
 err election_sign_in(struct election *e, const char *role)
 {
-    const char *party = given_has(e->g, "as") ? given_value(e->g, "as") : e->s->profile.party;
+    const char *party = e->settings->as != NULL ? e->settings->as : e->s->profile.party;
     if (role != NULL) {
         TRY(election_load_contract(e));
         const char *named = election_party(e, role);

@@ -5,6 +5,7 @@
 
 #include <jansson.h>
 
+#include "apps/ballot/election/options.h"
 #include "apps/ballot/format/ballot.h"
 #include "cli/common/law.h"
 #include "clients/core/request.h"
@@ -27,7 +28,7 @@ enum trustee_step {
 
 struct election {
     struct session *s;
-    const struct given *g;
+    const struct election_options *settings;
     struct errtext *why;
     const char *contract, *id;
     json_t *row;                /* of the table `election` */
@@ -39,7 +40,7 @@ struct election {
     json_t *owned;
 };
 
-void election_init(struct election *e, struct session *s);
+void election_init(struct election *e, struct session *s, const struct election_options *settings);
 void election_done(struct election *e);
 
 /* Takes over a reference, which may be NULL, and returns it. */

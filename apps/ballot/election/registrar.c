@@ -123,7 +123,7 @@ static err check_recorded(struct election *e, const json_t *credentials)
     return row_integer(e->row, "voters") == 0 || json_array_size(rows) == 1
                ? err_ok()
                : err_fail(e->why, ERR_INVALID, "the roll of %s was made from other codes than %s",
-                          e->id, given_value(e->g, "codes"));
+                          e->id, e->settings->codes);
 }
 
 /* ---- letters ---- */
@@ -180,15 +180,15 @@ static err write_letter(struct registrar *r, const char *voter)
 
 static err write_letters(struct registrar *r)
 {
-    const struct given *g = r->e->g;
-    for (size_t i = 0; given_each(g, "to", i) != NULL; i++) {
-        TRY(write_letter(r, find_voter(r, given_each(g, "to", i))));
+    const struct election_options *settings = r->e->settings;
+    for (size_t i = 0; settings->to.items[i] != NULL; i++) {
+        TRY(write_letter(r, find_voter(r, settings->to.items[i])));
     }
-    for (size_t i = 0; i < r->people.count && !given_has(g, "to"); i++) {
+    for (size_t i = 0; i < r->people.count && settings->to.count == 0; i++) {
         TRY(voter_at(r, i) == NULL ? err_ok() : write_letter(r, voter_at(r, i)));
     }
     TRY(output_finish(r->letters.output));
-    if (!g->json) {
+    if (!settings->json) {
         output_print(r->letters.output);
     }
     return err_ok();
@@ -197,11 +197,10 @@ static err write_letters(struct registrar *r)
 static err print_letters(struct registrar *r)
 {
     struct election *e = r->e;
-    const struct given *g = e->g;
-    const struct output_paths paths = {.pdf = given_value(g, "pdf"),
-                                       .html = given_value(g, "html"),
-                                       .inputs = {g->arguments[2], given_value(g, "codes")}};
-    const char *url = given_value(g, "url");
+    const struct election_options *settings = e->settings;
+    const struct output_paths paths = {
+        .pdf = settings->pdf, .html = settings->html, .inputs = {settings->file, settings->codes}};
+    const char *url = settings->url;
     if (paths.pdf == NULL && paths.html == NULL) {
         complain(EXIT_DONE, "no letters were written; repeat the command with --pdf and --url");
         return err_ok();
@@ -210,7 +209,7 @@ static err print_letters(struct registrar *r)
         return err_fail(e->why, ERR_INVALID, "letters need --url, as in https://vote.example.org");
     }
     r->url = arena_text(&e->arena, bytes_of(url, strlen(url) - (url[strlen(url) - 1] == '/')));
-    if (!reader_language(given_value(g, "lang"), &r->letters.language)) {
+    if (!reader_language(settings->lang, &r->letters.language)) {
         return err_fail(e->why, ERR_INVALID, "--lang is en, fr, nl or de");
     }
     r->letters.sender = e->signers.list[0].party;
@@ -222,11 +221,11 @@ static err enrol(struct registrar *r)
 {
     struct election *e = r->e;
     struct findings findings = {0};
-    const char *path = given_value(e->g, "codes");
+    const char *path = e->settings->codes;
     if (path == NULL) {
         return err_fail(e->why, ERR_INVALID, "give --codes FILE, which keeps the secret codes");
     }
-    people_read(e->g->arguments[2], e->contract, &r->people, &findings);
+    people_read(e->settings->file, e->contract, &r->people, &findings);
     contacts_check(&r->people, &findings);
     if (!findings_report(&findings)) {
         return err_fail(
@@ -250,7 +249,7 @@ static err enrol(struct registrar *r)
 
 err registrar_enrol(struct election *e)
 {
-    struct registrar r = {.e = e, .letters.given = e->g};
+    struct registrar r = {.e = e, .letters.from = e->settings->from};
     r.letters.people = &r.people;
     const err result = enrol(&r);
     output_free(r.letters.output);

@@ -21,7 +21,7 @@ static err serve_list(struct election *e, json_t *answer)
 {
     json_t *all = json_array();
     json_object_set_new(answer, "elections", all);
-    for (size_t i = 0; (e->contract = given_each(e->g, "contract", i)) != NULL; i++) {
+    for (size_t i = 0; (e->contract = e->settings->contracts.items[i]) != NULL; i++) {
         TRY(election_list(e, all));
     }
     return err_ok();
@@ -107,7 +107,7 @@ static err dispatch(struct election *e, const char *job, const json_t *request, 
     if (status && json_object_size(request) == 0) {
         return serve_list(e, answer);
     }
-    for (size_t i = 0; (e->contract = given_each(e->g, "contract", i)) != NULL; i++) {
+    for (size_t i = 0; (e->contract = e->settings->contracts.items[i]) != NULL; i++) {
         if (strcmp(e->contract, row_string(request, "contract")) == 0) {
             break;
         }
@@ -129,10 +129,10 @@ static err dispatch(struct election *e, const char *job, const json_t *request, 
 err box_serve(struct election *e)
 {
     const json_t *request =
-        election_own(e, json_load_file(e->g->arguments[1], JSON_REJECT_DUPLICATES, NULL));
+        election_own(e, json_load_file(e->settings->file, JSON_REJECT_DUPLICATES, NULL));
     json_t *answer = election_own(e, json_object());
     e->id = NULL;
-    const err result = dispatch(e, e->g->arguments[0], request, answer);
+    const err result = dispatch(e, e->settings->job, request, answer);
     TRY(err_is(result, ERR_NOT_FOUND) ? refuse(answer, "unknown", "there is no such election here")
                                       : result);
     show_json_line(json_incref(answer));

@@ -234,7 +234,7 @@ static err show_list(struct election *e)
 {
     json_t *all = election_own(e, json_array());
     TRY(election_list(e, all));
-    if (e->g->json) {
+    if (e->settings->json) {
         show_json_line(json_pack("{sO}", "elections", all));
         return err_ok();
     }
@@ -258,7 +258,7 @@ err election_show(struct election *e)
     json_t *tasks = election_own(e, json_array());
     TRY(election_load(e));
     TRY(add_tasks(e, tasks));
-    if (e->g->json) {
+    if (e->settings->json) {
         json_t *all = election_describe(e);
         json_object_set(all, "next", tasks);
         show_json_line(json_incref(all));

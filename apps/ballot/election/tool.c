@@ -129,12 +129,12 @@ static err find_seat(struct tool *t)
 
 err tool_session(struct election *e, err (*work)(struct tool *t))
 {
-    struct tool t = {.e = e, .key_path = given_value(e->g, "secret")};
+    struct tool t = {.e = e, .key_path = e->settings->secret};
     struct errtext why;
     if (t.key_path == NULL) {
         return err_fail(e->why, ERR_INVALID, "give --secret FILE, your key for this election");
     }
-    if (!given_has(e->g, "node")) {
+    if (e->settings->node == NULL) {
         return err_fail(e->why, ERR_INVALID,
                         "give --node with your own institution's node; a trustee trusts no other");
     }

@@ -229,7 +229,8 @@ static err open_letters(struct session *s, const char *list, const char *codes,
     const struct given *g = s->given;
     const struct output_paths paths = {
         .pdf = given_value(g, "pdf"), .html = given_value(g, "html"), .inputs = {list, codes}};
-    l->given = g;
+    l->json = g->json;
+    l->from = given_all(g, "from");
     if (!reader_language(given_value(g, "lang"), &l->language)) {
         return err_fail(&s->why, ERR_INVALID, "--lang is en, fr, nl or de");
     }
@@ -247,7 +248,7 @@ static err write_letter(struct session *s, struct invitation_letters *l, const s
 static err finish_letters(const struct invitation_letters *l)
 {
     TRY(output_finish(l->output));
-    if (!l->given->json) {
+    if (!l->json) {
         output_print(l->output);
     }
     return err_ok();

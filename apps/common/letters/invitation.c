@@ -19,9 +19,8 @@ static int32_t local_today(void)
 static struct contact find_sender(const struct invitation_letters *l, struct arena *a)
 {
     const char *lines = "";
-    for (size_t i = 0; given_each(l->given, "from", i) != NULL; i++) {
-        lines =
-            arena_printf(a, "%s%.*s\n", lines, PEOPLE_CELL_MAX, given_each(l->given, "from", i));
+    for (size_t i = 0; i < l->from.count; i++) {
+        lines = arena_printf(a, "%s%.*s\n", lines, PEOPLE_CELL_MAX, l->from.items[i]);
     }
     if (lines[0] == '\0') {
         const struct contact organiser = contacts_find(l->people, "organiser", a);
@@ -129,7 +128,7 @@ err invitation_write_file(const struct invitation_letters *l, const char *path, 
     }
     for (size_t i = 0; i < list.count && f->fault_count == 0 && !failed(e); i++) {
         const struct invitation_code code = read_row(&list, i, &a);
-        e = letters_selected(l->given, code.party) ? invitation_write(l, &code) : e;
+        e = option_selects(&l->to, code.party) ? invitation_write(l, &code) : e;
     }
     arena_done(&a);
     list_done(&list);

@@ -4,7 +4,7 @@
 
 #include "apps/common/letters/document_output.h"
 #include "apps/common/people/people.h"
-#include "cli/common/command.h"
+#include "cli/common/option_values.h"
 
 #define LETTER_OPTIONS                                                                             \
     {"pdf", "FILE", "write the letters to one PDF file for printing", false},                      \
@@ -16,12 +16,14 @@
     }
 
 struct invitation_letters {
-    const struct given *given; /* with LETTER_OPTIONS */
+    struct option_values from; /* the sender's name and address lines */
+    struct option_values to;   /* selects rows in invitation_write_file */
     const struct people *people;
     enum rules_language language;
     int32_t date;       /* 0: today */
     const char *sender; /* unless --from or the list's organiser names one; may be NULL */
     struct document_output *output;
+    bool json; /* the written files are not listed */
 };
 
 struct invitation_code {

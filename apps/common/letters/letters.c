@@ -4,20 +4,9 @@
 #include "apps/common/people/contacts.h"
 #include "clients/core/rows.h"
 
-bool letters_selected(const struct given *g, const char *party)
-{
-    size_t i = 0;
-    for (const char *to; (to = given_each(g, "to", i)) != NULL; i++) {
-        if (strcmp(to, party) == 0) {
-            return true;
-        }
-    }
-    return i == 0;
-}
-
 bool letters_wanted(const struct letters *l, const char *party)
 {
-    return letters_selected(l->session.given, party);
+    return option_selects(&l->to, party);
 }
 
 static bool has_address(const struct contact *c)
@@ -29,7 +18,7 @@ err letters_read(struct letters *l, struct table_scan scan)
 {
     struct rows rows;
     scan.program = l->law.programs[0];
-    return rows_for_each(&l->session, &scan, given_has(l->session.given, "local"), &rows);
+    return rows_for_each(&l->session, &scan, l->local, &rows);
 }
 
 struct document *letters_begin(struct letters *l, const char *party)

@@ -5,6 +5,7 @@
 
 #include "apps/common/people/people.h"
 #include "cli/common/law.h"
+#include "cli/common/option_values.h"
 #include "cli/common/session.h"
 #include "formats/document/payment.h"
 
@@ -15,8 +16,10 @@ struct letters {
     struct session session; /* errors go to session.why */
     const char *contract;
     struct law law;
-    const char *selection; /* the command's third argument, such as a year, or NULL */
-    int32_t date;          /* --date, or today in the contract's time zone */
+    const char *selection;   /* the command's third argument, such as a year, or NULL */
+    int32_t date;            /* --date, or today in the contract's time zone */
+    struct option_values to; /* the recipients; empty: all */
+    bool local;              /* a follower may answer */
     struct people people;
     int64_t total_cents; /* a kind adds each letter's amount, for the summary */
     /* Private. */
@@ -35,7 +38,6 @@ struct letter_kind {
 };
 
 /* Whether --to is absent or names this party. */
-bool letters_selected(const struct given *g, const char *party);
 bool letters_wanted(const struct letters *l, const char *party);
 
 /* Reads a table of the contract; scan.program is set here. */

@@ -1,17 +1,5 @@
 #include "apps/energy/billing/bill_options.h"
 
-#include <string.h>
-
-bool member_filter_accepts(const struct member_filter *filter, const char *party)
-{
-    for (size_t i = 0; i < filter->count; i++) {
-        if (strcmp(filter->parties[i], party) == 0) {
-            return true;
-        }
-    }
-    return filter->count == 0;
-}
-
 bool bill_options_need_invoices(const struct bill_options *options)
 {
     return options->pdf != NULL || options->mail != NULL || options->xml != NULL ||

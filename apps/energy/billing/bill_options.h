@@ -1,27 +1,19 @@
-/* What a billing run covers and writes. The structs own nothing. */
+/* What a billing run covers and writes. The struct owns nothing. */
 #ifndef APPS_ENERGY_BILLING_BILL_OPTIONS_H
 #define APPS_ENERGY_BILLING_BILL_OPTIONS_H
 
+#include "cli/common/option_values.h"
 #include "rules/explain/explain.h"
-
-/* The members to bill; empty: all. */
-struct member_filter {
-    const char *const *parties;
-    size_t count;
-};
-
-bool member_filter_accepts(const struct member_filter *filter, const char *party);
 
 /* Texts are NULL if absent. */
 struct bill_options {
-    struct member_filter members;
+    struct option_values members;                  /* empty: all */
     const char *people;                            /* the path of the people list */
     enum rules_language language;                  /* for those who have none in the list */
     const char *out, *mail, *xml;                  /* directories */
     const char *html, *xlsx, *csv, *pdf, *journal; /* files */
     const char *issued_since;                      /* a date, not validated */
-    const char *const *accounts;                   /* NAME=NUMBER, not validated */
-    size_t account_count;
+    struct option_values accounts;                 /* NAME=NUMBER, not validated */
     bool draft, strict, json;
     bool local; /* a follower may answer */
 };

@@ -141,8 +141,8 @@ static err write_all(struct writing *w)
         return err_fail(&w->why, ERR_INVALID,
                         "--issued-since %s: expected a date such as 2026-07-01", since);
     }
-    for (size_t i = 0; i < options->account_count; i++) {
-        TRY(read_account(w, options->accounts[i]));
+    for (size_t i = 0; i < options->accounts.count; i++) {
+        TRY(read_account(w, options->accounts.items[i]));
     }
     TRY(output_open(&paths, &w->output, &w->why));
     TRY(output_make_folder(options->xml, &w->why));

@@ -18,7 +18,7 @@ static void on_entry(void *ctx, struct table_row *row)
     const char *party = field_text(row, "who");
     const int32_t day = field_day(row, "booked");
     if (day < r->query->first || day >= r->query->end ||
-        !member_filter_accepts(&r->query->options->members, party)) {
+        !option_selects(&r->query->options->members, party)) {
         return;
     }
     r->found.list = source_grow(r->arena, r->found.list, r->found.count, sizeof *r->found.list);

@@ -99,7 +99,7 @@ static void *lookup_by_field(const struct map *map, struct table_row *row, const
 static struct seller_member *add_member(struct seller *s, const char *party)
 {
     struct seller_member *member = map_get(&s->parties, bytes_text(party));
-    if (member == NULL && member_filter_accepts(&s->filter, party)) {
+    if (member == NULL && option_selects(&s->filter, party)) {
         member = arena_new(&s->month.arena, 1, sizeof *member);
         member->party = arena_text(&s->month.arena, bytes_text(party));
         (void)map_put(&s->parties, bytes_text(party), member);

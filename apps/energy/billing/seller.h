@@ -60,7 +60,7 @@ struct seller_member {
 struct seller {
     struct law *law;
     struct seller_period period;
-    struct member_filter filter;
+    struct option_values filter;
     const char *organiser;
     struct seller_member **members; /* in order of party; those that the filter accepts */
     size_t member_count, document_count;
@@ -78,8 +78,7 @@ struct seller {
 /* Whether the contract has this model. */
 bool seller_supports(const struct law *law);
 
-/* Reads the members and their meters. Law and options outlive *ret, which the caller frees
- * either way. */
+/* Reads the members and their meters. The law outlives *ret, which the caller frees either way. */
 err seller_open(struct law *law, struct seller_period period, const struct bill_options *options,
                 struct seller *ret) ERR_MUST_USE;
 

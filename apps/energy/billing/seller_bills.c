@@ -336,7 +336,7 @@ static int check(const struct output *o)
     const char *contract = o->seller->law->name;
     bool pending = false;
     for (size_t i = 0; i < o->options->members.count; i++) {
-        const char *party = o->options->members.parties[i];
+        const char *party = o->options->members.items[i];
         if (map_get(&o->seller->parties, bytes_text(party)) == NULL) {
             return complain(EXIT_REFUSED, "%s has nothing of '%s' for %s: is that its party?",
                             contract, party, o->period);

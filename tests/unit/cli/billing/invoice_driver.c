@@ -85,7 +85,7 @@ static int run(const struct given *g)
                                                                    .is_vat = FLAG("is_vat")};
         }
     }
-    const struct bill_options options = cmd_bill_options(g, &a);
+    const struct bill_options options = cmd_bill_options(g);
     const int code = findings_report(&findings) ? invoice_files_write(&options, &r) : EXIT_USAGE;
     people_done(&people);
     arena_done(&a);
