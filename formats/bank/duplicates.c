@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "formats/bank/match_payer.h"
+#include "formats/bank/match_steps.h"
 #include "formats/bank/returns.h"
 
 enum { REUSE_DAYS = 20 }; /* the same reference and amount within them may be the same entry */
@@ -67,6 +68,13 @@ static void add_bookings(struct search *s)
         v->cents += b->cents;
         v->booked = true;
     }
+    for (size_t i = 0; i < s->match->order_count; i++) {
+        const struct match_order *o = &s->match->orders[i];
+        struct movement *v = o->state == MATCH_BOOKED ? duplicates_find(s->match, o->ref) : NULL;
+        if (v != NULL && v->cents == o->cents) {
+            v->order = o;
+        }
+    }
 }
 
 static enum start find_start(const struct match *m, const struct camt_statement *s)
@@ -111,12 +119,57 @@ static const char *unused_spare(struct match *m, const struct camt_entry *e)
     return ref;
 }
 
+static const struct match_order *order_of(const struct match *m, const struct camt_entry *e)
+{
+    const char *id = m->camt->payments[e->first].end_to_end;
+    return e->count == 1 ? match_find_id(&m->by_id, bytes_text(id)) : NULL;
+}
+
+/* Whether an entry that names the order `o` is another payment than `known`. The user may have
+ * assigned it to a different order if its own was not open or had another amount. */
+static bool orders_differ(const struct match_order *o, const struct movement *known)
+{
+    return o != NULL && known->order != NULL && o != known->order &&
+           (!known->booked || (o->state == MATCH_OPEN && o->cents == known->cents));
+}
+
+/* Whether `known` is booked as a return, although the order `o` has not been returned. */
+static bool returns_another(struct match *m, const struct match_order *o,
+                            const struct movement *known)
+{
+    if (o == NULL || (o->cents > 0) == (known->cents > 0)) {
+        return false;
+    }
+    const struct match_booking *b = match_booked(m, known->ref);
+    const struct match_booking *original = match_booked(m, o->ref);
+    const bool corrected = match_booked(m, match_ref(m, known->ref, "u", 1)) != NULL;
+    return b != NULL && b->undone && !corrected && (original == NULL || !original->undone);
+}
+
+/* Each file numbers its equal entries from 1, so orders may share a spare reference. */
+static struct movement *find_spare(const struct search *s, const struct camt_entry *e,
+                                   const struct match_order *o)
+{
+    struct movement *spare = duplicates_find(s->match, e->spare);
+    if (spare == NULL || spare->order == NULL || spare->order == o) {
+        return spare;
+    }
+    struct movement *own =
+        o != NULL && o->state == MATCH_BOOKED ? duplicates_find(s->match, o->ref) : NULL;
+    if (own != NULL && own->day == e->day && own->cents == e->cents &&
+        own->statement != s->statement) {
+        return own;
+    }
+    return orders_differ(o, spare) || spare->statement == s->statement ? NULL : spare;
+}
+
 /* Some banks use a reference again; then the spare one counts. */
 static struct movement *identify(struct search *s, const struct camt_entry *e)
 {
     struct match *m = s->match;
     struct movement *v = strcmp(e->ref, e->spare) == 0 ? NULL : duplicates_find(m, e->ref);
-    struct movement *spare = duplicates_find(m, e->spare);
+    const struct match_order *order = order_of(m, e);
+    struct movement *spare = find_spare(s, e, order);
     const bool near =
         v != NULL && v->entry == NULL && v->cents == e->cents && abs(v->day - e->day) <= REUSE_DAYS;
     /* A payment that is entered by hand is dated after the bank's day. */
@@ -127,7 +180,8 @@ static struct movement *identify(struct search *s, const struct camt_entry *e)
     const bool later = s->start == START_AFTER_BOOKINGS && e->day == s->first->opening_day;
     const bool by_spare =
         v != NULL || strcmp(e->ref, e->spare) == 0 || s->statement->format == CAMT_053;
-    if (spare != NULL && by_spare &&
+    const bool other_return = spare != NULL && by_spare && returns_another(m, order, spare);
+    if (spare != NULL && by_spare && !other_return &&
         !(later && (spare->booked || spare->statement == s->statement))) {
         return spare;
     }
@@ -136,6 +190,10 @@ static struct movement *identify(struct search *s, const struct camt_entry *e)
     struct movement *fresh = add(s, ref, e->day, payer_of(m, e));
     fresh->cents = e->cents;
     fresh->doubt = near ? v : NULL;
+    fresh->order = order;
+    if (other_return) {
+        fresh->doubt = spare;
+    }
     return fresh;
 }
 
@@ -213,6 +271,10 @@ bool duplicates_possible(const struct movement *a, const struct movement *b)
             }
         }
     }
+    /* Balances outweigh a booking's order, which may have been chosen by party and amount. */
+    if (!a->booked && orders_differ(a->order, b) && !(b->booked && a->certain)) {
+        return false;
+    }
     return !has_bank_ref(a) || !has_bank_ref(b) || a->statement->format != b->statement->format;
 }
 
@@ -285,7 +347,7 @@ static void pair_by_payer(struct search *s, struct group *g, struct movement *v)
         struct movement *known = g->known[k];
         if (known->who != NULL && strcmp(known->who, v->who) == 0 &&
             duplicates_possible(v, known)) {
-            if (overlap(v, known)) {
+            if (overlap(v, known) && !returns_another(s->match, v->order, known)) {
                 merge(s, v, known);
             } else {
                 v->doubt = known;

@@ -27,6 +27,7 @@ struct movement {
     bool from_start, whole_day;             /* how much of its day a statement lists */
     const struct camt_entry *entry;         /* the most detailed one; NULL: only in the ledger */
     const struct camt_statement *statement; /* the first that lists it */
+    const struct match_order *order;        /* that it is booked as, or names; may be NULL */
     struct listing *listings;
     struct movement *doubt; /* of which it may be a duplicate */
 };

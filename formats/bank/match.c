@@ -1,6 +1,5 @@
 #include "formats/bank/match.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 
 #include "base/mem.h"
@@ -34,24 +33,13 @@ static void index_books(struct match *m)
     match_payer_index(m);
 }
 
-/* Banks may give an id back in another letter case. */
-static struct match_order *find_id(const struct map *in, struct bytes id)
-{
-    char capitals[SEPA_ID_SIZE];
-    struct match_order *o = map_get(in, id);
-    for (size_t i = 0; i < id.size && id.size < sizeof capitals; i++) {
-        capitals[i] = (char)toupper(id.data[i]);
-    }
-    return o != NULL || id.size >= sizeof capitals ? o : map_get(in, bytes_of(capitals, id.size));
-}
-
 /* The id in its own field, or as a word of the text. */
 static struct match_order *find_named(const struct map *in, const char *id, const char *text)
 {
-    struct match_order *o = find_id(in, bytes_text(id));
+    struct match_order *o = match_find_id(in, bytes_text(id));
     for (const char *at = text; o == NULL && *at != '\0'; at += *at != '\0') {
         struct bytes word = bytes_of(at, strcspn(at, " /+:,;"));
-        o = find_id(in, word);
+        o = match_find_id(in, word);
         at += word.size;
     }
     return o;
@@ -118,8 +106,10 @@ static void take_fee(struct match *m, const struct line *l)
     }
 }
 
-/* What a return cost beyond the amount that it took back. */
-static void take_rest(struct match *m, struct line l, int64_t returned)
+/* What a return cost beyond the amount that it took back. `inherited`, which may be NULL,
+ * applies unless the user has decided on the fee itself. */
+static void take_rest(struct match *m, struct line l, int64_t returned,
+                      const struct match_word *inherited)
 {
     require(l.cents <= returned); /* a fee is never a credit */
     l.cents -= returned;
@@ -128,6 +118,7 @@ static void take_rest(struct match *m, struct line l, int64_t returned)
         return;
     }
     const struct match_word *w = word_on(m, l.ref);
+    w = w != NULL ? w : inherited;
     if (take_split(m, &l, w)) {
         return;
     }
@@ -135,6 +126,9 @@ static void take_rest(struct match *m, struct line l, int64_t returned)
     if (booked != NULL) {
         if (w != NULL && w->to != NULL && booked->cents == l.cents) {
             match_correct(m, l, w->to);
+        } else if (w != NULL && w->to != NULL) {
+            match_leave(m, &l,
+                        "this reference is booked with another amount; compare with the bank");
         }
         return;
     }
@@ -148,17 +142,29 @@ static void take_rest(struct match *m, struct line l, int64_t returned)
     }
 }
 
+/* The likelier answer comes first. */
 static void ask_return(struct match *m, const struct line *l, const struct match_order *o)
 {
-    char ordered[SEPA_AMOUNT_SIZE];
-    char difference[SEPA_AMOUNT_SIZE];
-    const char *why = arena_printf(
-        &m->arena,
-        "it refers to the order %s of %s for %s, but the bank does not state a return with charges "
-        "of %s; if the order was returned, give --assign '%s=%s', otherwise --assign '%s=WHO' or "
-        "--skip '%s'",
-        o->id, o->who, sepa_amount(llabs(o->cents), ordered),
-        sepa_amount(llabs(o->cents + l->cents), difference), l->ref, o->id, l->ref, l->ref);
+    char texts[2][SEPA_AMOUNT_SIZE];
+    const int64_t fee_cents = llabs(o->cents + l->cents);
+    const char *ordered = sepa_amount(llabs(o->cents), texts[0]);
+    const char *fee = sepa_amount(fee_cents, texts[1]);
+    const char *why = NULL;
+    if (return_is_claimed(l->payment) && fee_cents <= RETURN_UNSTATED_CHARGES_CENTS_MAX) {
+        why = arena_printf(
+            &m->arena,
+            "it refers to the order %s of %s for %s, but the bank does not state a return with "
+            "charges of %s; --assign '%s=%s' makes the whole order due again and books a fee of "
+            "%s; if it was not returned, give --assign '%s=WHO' or --skip '%s'",
+            o->id, o->who, ordered, fee, l->ref, o->id, fee, l->ref, l->ref);
+    } else {
+        why = arena_printf(&m->arena,
+                           "it refers to the order %s of %s for %s, but the bank does not state a "
+                           "return with charges of %s; for a refund or other payment, give "
+                           "--assign '%s=%s' (or another party) or --skip '%s'; --assign '%s=%s' "
+                           "makes the whole order due again and books a fee of %s",
+                           o->id, o->who, ordered, fee, l->ref, o->who, l->ref, l->ref, o->id, fee);
+    }
     match_leave(m, l, why)->return_of = o->id;
 }
 
@@ -184,7 +190,7 @@ static void take_return(struct match *m, const struct line *l, const struct matc
     } else {
         int64_t returned = -b->cents;
         match_undo(m, *l, b);
-        take_rest(m, *l, returned);
+        take_rest(m, *l, returned, NULL);
     }
 }
 
@@ -212,7 +218,7 @@ static struct match_order *find_returned(const struct match *m, const struct lin
 
 /* ---- orders ---- */
 
-/* Of several with the same party and amount, the earliest. */
+/* Of several with the same party and amount, the one that it names, or else the earliest. */
 static struct match_order *find_open(const struct match *m, const struct line *l, const char *who)
 {
     struct match_order *found = NULL;
@@ -224,6 +230,9 @@ static struct match_order *find_open(const struct match *m, const struct line *l
         }
         if (found != NULL && strcmp(found->who, o->who) != 0) {
             return NULL;
+        }
+        if (o == l->movement->order) {
+            return o;
         }
         found = found == NULL || o->due < found->due ? o : found;
     }
@@ -406,7 +415,7 @@ static void take_unnamed(struct match *m, const struct line *l)
     bool ordered = p->ordered || p->mandate[0] != '\0';
     struct match_order *batch =
         find_named(&m->by_batch, p->batch, p->ordered || p->iban[0] == '\0' ? p->text : "");
-    batch = batch != NULL ? batch : find_id(&m->by_batch, bytes_text(p->message));
+    batch = batch != NULL ? batch : match_find_id(&m->by_batch, bytes_text(p->message));
     bool named = p->end_to_end[0] != '\0';
     struct match_order *o = !named && (ordered || l->cents < 0) ? find_open(m, l, NULL) : NULL;
     struct match_order *like = batch == NULL && p->iban[0] == '\0' ? find_batch(m, l) : NULL;
@@ -463,16 +472,83 @@ static void take_word(struct match *m, const struct line *l, const char *to)
     }
 }
 
+static bool is_return_with_fee(const struct line *l, const struct match_booking *b)
+{
+    return b != NULL && b->undone && l->cents < b->cents && (l->cents > 0) == (b->cents > 0);
+}
+
+/* Whether the payment is booked as this order, or as its return. */
+static bool is_booked_as(struct match *m, const struct line *l, const struct match_order *o)
+{
+    const struct match_booking *b = match_current(m, l->ref);
+    b = b != NULL ? b : match_current(m, line_of_order(m, l, o).ref);
+    if (b == NULL || o->state == MATCH_OPEN || strcmp(b->who, o->who) != 0) {
+        return false;
+    }
+    const struct match_booking *original = match_booked(m, o->ref);
+    return b->cents == o->cents ||
+           (b->cents == -o->cents && b->undone && original != NULL && original->undone);
+}
+
+/* A return cannot be undone. If its party also bears the fee, she is credited with exactly the
+ * payment, as if it had been assigned to her at first. */
+static void reassign_return(struct match *m, const struct line *l, const struct match_booking *b,
+                            const struct match_word *w)
+{
+    if (strcmp(b->who, w->to) != 0) {
+        match_leave(
+            m, l,
+            arena_printf(
+                &m->arena,
+                "it is booked as a return for %s and cannot go to another party; if it was a "
+                "partial refund, give --assign '%s=%s'; --assign '%s=WHO' moves only the fee",
+                b->who, l->ref, b->who, match_ref(m, l->ref, "f", 0)));
+        return;
+    }
+    /* take_word books such a payment as a return, and a repeated command must change nothing. */
+    const bool stays_return =
+        l->payment->instructed == llabs(b->cents) && return_is_proven(l->payment, -b->cents);
+    m->there++;
+    take_rest(m, *l, b->cents, stays_return ? NULL : w);
+}
+
+/* Corrects the booking, or says why it cannot. False: it is the order or batch that `w` names. */
+static bool reassign(struct match *m, const struct line *l, const struct match_word *w)
+{
+    const struct match_booking *b = match_booked(m, l->ref);
+    bool to_party = true;
+    for (size_t i = 0; i < m->order_count; i++) {
+        const struct match_order *o = &m->orders[i];
+        if (strcmp(o->id, w->to) == 0 || strcmp(o->batch, w->to) == 0) {
+            if (is_booked_as(m, l, o)) {
+                return false;
+            }
+            to_party = false;
+        }
+    }
+    if (to_party && b != NULL && b->cents == l->cents) {
+        match_correct(m, *l, w->to);
+    } else if (to_party && is_return_with_fee(l, b)) {
+        reassign_return(m, l, b, w);
+    } else {
+        match_leave(m, l,
+                    arena_printf(&m->arena,
+                                 "it is already booked in another way and cannot be assigned to "
+                                 "%s; omit this --assign, or assign a single payment to a party",
+                                 w->to));
+    }
+    return true;
+}
+
 static void take_booked(struct match *m, const struct line *l, const struct match_word *w)
 {
     const struct match_booking *b = match_booked(m, l->ref);
-    if (b != NULL && b->cents == l->cents && w != NULL && w->to != NULL &&
-        map_get(&m->by_batch, bytes_text(w->to)) == NULL &&
-        map_get(&m->by_id, bytes_text(w->to)) == NULL) {
-        match_correct(m, *l, w->to);
-    } else if (b != NULL && b->undone && l->cents < b->cents) {
+    if (w != NULL && w->to != NULL && reassign(m, l, w)) {
+        return;
+    }
+    if (is_return_with_fee(l, b)) {
         m->there++;
-        take_rest(m, *l, b->cents);
+        take_rest(m, *l, b->cents, NULL);
     } else if (b == NULL || l->whole || b->cents == l->cents) {
         m->there++;
     } else {
@@ -568,7 +644,7 @@ static size_t add_lines(struct match *m, const struct movement *v, struct line *
 
 static bool is_return(const struct match *m, const struct line *l)
 {
-    const struct match_order *o = find_id(&m->by_id, bytes_text(l->payment->end_to_end));
+    const struct match_order *o = match_find_id(&m->by_id, bytes_text(l->payment->end_to_end));
     return return_is_claimed(l->payment) || (o != NULL && (o->cents > 0) != (l->cents > 0));
 }
 

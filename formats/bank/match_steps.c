@@ -1,5 +1,6 @@
 #include "formats/bank/match_steps.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 
 #include "base/mem.h"
@@ -14,6 +15,16 @@ const char *match_ref(struct match *m, const char *ref, const char *mark, uint32
 {
     return arena_printf(&m->arena, "%s%s%s%.0u", ref, strchr(ref, '#') == NULL ? "#" : "", mark,
                         no);
+}
+
+struct match_order *match_find_id(const struct map *in, struct bytes id)
+{
+    char capitals[SEPA_ID_SIZE];
+    struct match_order *o = map_get(in, id);
+    for (size_t i = 0; i < id.size && id.size < sizeof capitals; i++) {
+        capitals[i] = (char)toupper(id.data[i]);
+    }
+    return o != NULL || id.size >= sizeof capitals ? o : map_get(in, bytes_of(capitals, id.size));
 }
 
 struct match_booking *match_booked(const struct match *m, const char *ref)
@@ -70,6 +81,12 @@ static struct match_booking *last_correction(struct match *m, const char *ref, u
     }
     *ret_next = no;
     return b;
+}
+
+const struct match_booking *match_current(struct match *m, const char *ref)
+{
+    uint32_t next = 0;
+    return last_correction(m, ref, &next);
 }
 
 void match_correct(struct match *m, struct line l, const char *to)

@@ -19,6 +19,9 @@ struct line {
 /* REF#<mark><no>, in m's arena; 0 is not printed. */
 const char *match_ref(struct match *m, const char *ref, const char *mark, uint32_t no);
 
+/* Looks in m->by_id or m->by_batch. Banks may give an id back in another letter case. */
+struct match_order *match_find_id(const struct map *in, struct bytes id);
+
 /* A booking of the ledger or of an earlier step, or NULL. */
 struct match_booking *match_booked(const struct match *m, const char *ref);
 void match_remember(struct match *m, const struct match_booking *b);
@@ -27,6 +30,9 @@ void match_remember(struct match *m, const struct match_booking *b);
 struct match_step *match_book(struct match *m, const struct line *l, const char *who);
 struct match_step *match_undo(struct match *m, struct line l, struct match_booking *b);
 struct match_left *match_leave(struct match *m, const struct line *l, const char *why);
+
+/* The booking of a reference after all its corrections, or NULL. */
+const struct match_booking *match_current(struct match *m, const char *ref);
 
 /* Assigns a booked payment to another party. */
 void match_correct(struct match *m, struct line l, const char *to);

@@ -135,6 +135,15 @@ static err check_known(struct bank_tables *b, const char *who, bool or_order)
                           "neither the list nor the contract knows '%s'; nothing was booked", who);
 }
 
+/* Two formats may have different references for one payment. */
+static bool words_conflict(const struct match_word *a, const struct match_word *b)
+{
+    if (a->alias == NULL || b->alias == NULL || strcmp(a->alias, b->alias) != 0) {
+        return false;
+    }
+    return a->to == NULL || b->to == NULL ? a->to != b->to : strcmp(a->to, b->to) != 0;
+}
+
 static err check_words(struct importing *u)
 {
     const struct match *m = &u->match;
@@ -153,6 +162,11 @@ static err check_words(struct importing *u)
         for (const struct match_word *other = m->words; other < w; other++) {
             if (strcmp(other->ref, w->ref) == 0) {
                 return err_fail(&u->books.session.why, ERR_INVALID, "'%s' is given twice", w->ref);
+            }
+            if (words_conflict(other, w)) {
+                return err_fail(&u->books.session.why, ERR_INVALID,
+                                "'%s' and '%s' are the same payment; decide on only one of them",
+                                other->ref, w->ref);
             }
         }
     }

@@ -338,6 +338,77 @@ static void a_possible_return_is_answered_each_way(void **state)
     import(xml, "");
 }
 
+static void a_mistaken_return_is_corrected(void **state)
+{
+    const char *xml = CREDIT("2", ONE(ID("CT1-1")));
+    begin_booked();
+    const char *question = import_once(xml);
+    assert_non_null(strstr(question, "=p02'"));
+    assert_non_null(strstr(strstr(question, "=p02'"), "=CT1-1'"));
+    assert_non_null(strstr(question, "a fee of 5.00"));
+    say("RETURN01", "CT1-1");
+    import(xml, "RETURN01 p02 700 undoes PAYOUT01;RETURN01#f home -500;");
+    say("RETURN01", "CT1-1");
+    import(xml, "");
+    say("RETURN01", "c01");
+    import(xml, "left RETURN01: it is booked as a return for p02");
+    say("RETURN01", "p02");
+    import(xml, "RETURN01#fu1 home 500 undoes RETURN01#f;RETURN01#fr1 p02 -500;");
+    assert_int_equal(total("p02"), -700 + 200);
+    assert_int_equal(total("home"), 0);
+
+    say("RETURN02", "c01");
+    import(ALONE(OUT("13"), "21", "RETURN02", ONE(RETURNED ORIGINAL("10"))),
+           "RETURN02 c01 -1000 undoes BATCH001#1;RETURN02#f home -300;");
+}
+
+static void no_assignment_is_ignored(void **state)
+{
+    const char *refund = CREDIT("2", ONE(ID("CT1-1")));
+    begin_booked();
+    say("RETURN01", "p02");
+    import(refund, "RETURN01 p02 200;");
+    say("RETURN01", "CT1-1");
+    import(refund, "left RETURN01: it is already booked in another way");
+    say("BATCH001", "c01");
+    import(DEBITS, "left BATCH001: it is already booked in another way");
+    say("BATCH001", "CT1");
+    import(DEBITS, "left BATCH001: it is already booked in another way");
+    say("BATCH001", "DD1");
+    import(DEBITS, "");
+}
+
+#define WITH_IDS(rows) "Date;Amount;End-to-end ID\n" rows
+#define PAYOUT(id) "17.08.2026;-7;" id "\n"
+
+static void another_order_is_another_payment(void **state)
+{
+    static const char *const FILES[] = {
+        WITH_IDS(PAYOUT("CT2-1")),
+        WITH_IDS(PAYOUT("CT1-1") PAYOUT("CT2-1")),
+        WITH_IDS(PAYOUT("ct2-1") PAYOUT("CT1-1")),
+        WITH_IDS(PAYOUT("CT1-1")) "\f" WITH_IDS(PAYOUT("CT2-1")),
+    };
+    const size_t count = sizeof FILES / sizeof *FILES;
+    for (size_t i = 0; i < count; i++) {
+        begin(state);
+        books.orders[1] = books.orders[0];
+        books.orders[1].batch = "CT2";
+        books.orders[1].id = "CT2-1";
+        import(WITH_IDS(PAYOUT("CT1-1")), "260817D700-00e3b0-1@ p02 -700 CT1;");
+        import(FILES[i], "260817D700-00e3b0-2@ p02 -700 CT2;");
+        for (size_t k = 0; k < count; k++) {
+            import(FILES[k], "");
+        }
+    }
+    import(WITH_IDS("20.08.2026;7;CT1-1"),
+           "260820C700-00e3b0-1@ p02 700 undoes 260817D700-00e3b0-1@;");
+    import(WITH_IDS("20.08.2026;7;CT2-1"), "left 260820C700-00e3b0-2@: 260820C700-00e3b0-1@ has");
+    books.word = (struct match_word){.ref = "260820C700-00e3b0-2@", .distinct = true};
+    import(WITH_IDS("20.08.2026;7;CT2-1"),
+           "260820C700-00e3b0-2@ p02 700 undoes 260817D700-00e3b0-2@;");
+}
+
 static void a_batch_is_returned_only_in_full(void **state)
 {
     const char *xml = DEBIT("30", TAG(RvslInd, "true") DETAILS(BATCH("DD1")));
@@ -584,6 +655,9 @@ int main(void)
         cmocka_unit_test(unproven_returns_are_questions),
         cmocka_unit_test(proven_returns_are_booked_once),
         cmocka_unit_test(a_possible_return_is_answered_each_way),
+        cmocka_unit_test(a_mistaken_return_is_corrected),
+        cmocka_unit_test(no_assignment_is_ignored),
+        cmocka_unit_test(another_order_is_another_payment),
         cmocka_unit_test(a_batch_is_returned_only_in_full),
         cmocka_unit_test_setup(transfers_of_members_are_not_guessed, begin),
         cmocka_unit_test_setup(a_person_assigns_skips_and_corrects, begin),
