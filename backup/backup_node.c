@@ -34,8 +34,7 @@ struct opening {
     struct errtext *reterr;
     uint64_t index;         /* of the last entry in the checkpoint; 0: there is none */
     uint64_t segment_first; /* the oldest that counts */
-    uint64_t position;      /* records in the checkpoint */
-    bool patient;           /* waits until the node has signed them */
+    bool patient;           /* waits until the node has signed the checkpoint */
 };
 
 /* What is gone was removed by the node meanwhile. */
@@ -143,7 +142,7 @@ static err checkpoint_files_open(struct opening *o)
         return err_wrapf(o->reterr, e, "%s/%s", o->data, name);
     }
     o->ret->height = m->id.height;
-    o->position = m->id.position;
+    o->ret->position = m->id.position;
     e = state_files_open(o, m);
     manifest_free(m);
     return e;
@@ -306,7 +305,7 @@ static err mark_read(struct opening *o)
         TRY(heads_mark_decode(buf_bytes(marked), &note, o->reterr));
         o->ret->marked_size = head_size(note, &o->ret->marked_size) ? o->ret->marked_size : 0;
     }
-    return o->patient && o->ret->marked_size < o->position
+    return o->patient && o->ret->marked_size < o->ret->position
                ? err_fail(o->reterr, ERR_AGAIN, "%s: its checkpoint is not signed yet", o->data)
                : err_ok();
 }

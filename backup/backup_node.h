@@ -31,6 +31,7 @@ struct node_files {
     struct buf checkpoint;     /* its manifest; empty: there is none yet */
     struct buf signatures;     /* of that snapshot; may be empty */
     uint64_t height;           /* of the checkpoint; 0: none */
+    uint64_t position;         /* records in the checkpoint */
     struct buf term, snapshot; /* small files of the log; snapshot may be empty */
     struct buf attestations;   /* may be empty */
     struct buf marked;         /* data/signed; may be empty */

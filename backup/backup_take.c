@@ -178,6 +178,60 @@ static err log_check(struct backup *b, const char *dir, struct errtext *reterr)
     return failed(e) || is || b->checkpoint == 0 ? e : state_block_find(b, dir, reterr);
 }
 
+/* The height of a record according to the node's state; 0 if that cannot tell. */
+static uint64_t record_height(const char *data, uint64_t position)
+{
+    char path[BACKUP_PATH_MAX + 8];
+    struct kv_options options = {.read_only = true};
+    struct kv *kv = NULL;
+    struct ledger_record found;
+    struct errtext why;
+    struct buf value;
+    (void)snprintf(path, sizeof path, "%s/state", data);
+    ledger_kv_families(&options);
+    if (failed(kv_open(path, &options, &kv, &why))) {
+        return 0;
+    }
+    buf_init(&value, ROW_BYTES_MAX);
+    const uint64_t height =
+        failed(stored_record(kv, position, &value, &found, &why)) ? 0 : found.record.height;
+    buf_done(&value);
+    kv_close(kv);
+    return height;
+}
+
+static bool ends_before_record(const char *data, const struct backup *b, uint64_t position)
+{
+    const uint64_t height = record_height(data, position);
+    if (height > 0) {
+        return b->height < height;
+    }
+    /* A node that noticed the loss has rolled its state back (server/lost_tail.h). */
+    char marker[BACKUP_PATH_MAX + 16];
+    (void)snprintf(marker, sizeof marker, "%s/log-incomplete", data);
+    return access(marker, F_OK) == 0;
+}
+
+/* A copy without all records that its node has signed could never be verified. */
+static err signed_head_check(const struct taking *t, const struct node_files *n,
+                             const struct backup *b, struct errtext *reterr)
+{
+    const bool empty = b->height == b->checkpoint;
+    const bool current = t->ledger_height > 0 && b->height >= t->ledger_height;
+    if (current || n->marked_size <= n->position) {
+        return err_ok();
+    }
+    if (!empty && !ends_before_record(t->data, b, n->marked_size - 1)) {
+        return err_ok();
+    }
+    return err_fail(
+        reterr, ERR_CORRUPT,
+        "%s/log %s: it lacks some of the %llu records that this node signed, so no backup was "
+        "made. Back up another node, and see `concordat status` for this one",
+        t->data, empty ? "is missing or empty" : "has lost its end",
+        (unsigned long long)n->marked_size);
+}
+
 /* A disk that the backup fills would stop the node that shares it. */
 static err room_check(const struct copying *c, const struct taking *t, const struct node_files *n,
                       struct errtext *reterr)
@@ -293,6 +347,7 @@ static err take(const struct taking *t, const struct backup *before, const uint8
     backup_init(&ret->backup, dir);
     copying_begin(&c, &ret->backup, before, t->rate);
     err e = copy_all(&c, t, &files, reterr);
+    e = failed(e) ? e : signed_head_check(t, &files, &ret->backup, reterr);
     progress_end(&c.progress, (size_t)(c.moved >> 20), "");
     node_files_close(&files);
     copying_end(&c);

@@ -208,6 +208,10 @@ static int run_verify(const struct given *g)
     err e = newest_read(g, &b, &why);
     e = failed(e) ? e : ledger_check(g, &b, &why);
     const int code = failed(e) ? complain_err(e, &why) : prove(g, &b, copy);
+    if (code != EXIT_DONE && b.dir[0] != '\0') {
+        (void)fflush(stdout);
+        complain(code, "the backup %s is not verified", b.dir);
+    }
     backup_done(&b);
     return copy[0] != '\0' && failed(dir_remove(copy, &why)) ? complain(code, "%s", why.text)
                                                              : code;

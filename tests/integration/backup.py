@@ -54,6 +54,7 @@ def first_backup(bench, node, folder):
     check(proved["proved"] and proved["size"] > 0,
           f"it is proved up to record {proved['size'] - 1}")
     equal(content_of(made["backup"]), before, "the proof has not touched it")
+    return shutil.copytree(f"{made['backup']}/log", f"{bench.folder}/old-log")
 
 
 def node_tells(bench, node, folder):
@@ -143,6 +144,8 @@ def damaged(bench, backup):
     missing = copy_of(backup, "missing")
     os.unlink(os.path.join(missing, name))
     is_refused(bench, missing, f"{name} is missing")
+    check(f"{missing} is not verified" in bench.run("backup", "verify", missing, code=1).stderr,
+          "the backup that failed is named")
     interrupted = copy_of(backup, "interrupted")
     os.unlink(os.path.join(interrupted, "backup.json"))
     is_refused(bench, interrupted, "interrupted")
@@ -215,6 +218,25 @@ def leaves_node(bench, node, folder):
     check(verify(bench, folder)["proved"], "and that backup is proved by the heads on its disk")
 
 
+def lost_log(bench, node, folder, old_log):
+    """The stopped node's log is an earlier copy, then the empty one that a failed start leaves."""
+    log = os.path.join(bench.lab.path(node, "data"), "log")
+
+    def refuses(words):
+        before = sorted(os.listdir(folder))
+        done = bench.run("backup", folder, "--data", os.path.dirname(log), code=(1, 2))
+        check(words in done.stderr and sorted(os.listdir(folder)) == before, done.stderr.strip())
+
+    shutil.rmtree(log)
+    shutil.copytree(old_log, log)
+    refuses("log has lost its end")
+    shutil.rmtree(log)
+    refuses("it has no log")
+    bench.start(node)
+    wait_for(lambda: "log is empty" in bench.log(node), "the node refuses to start")
+    refuses("log is missing")
+
+
 def keeps(bench, node, folder):
     take(bench, node, folder, "--keep", "1")
     left = bench.json("backup", "list", folder)["backups"]
@@ -241,7 +263,7 @@ def main(bench, args):
     name_backups(bench, folder)
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     node = [n for n in bench.nodes if n != bench.leader()][0]
-    first_backup(bench, node, folder)
+    old_log = first_backup(bench, node, folder)
     node_tells(bench, node, folder)
     under_load(bench, node, folder)
     interrupted_one(bench, node, folder)
@@ -254,6 +276,7 @@ def main(bench, args):
     told = [line for n in bench.nodes for line in bench.log(n).splitlines()
             if "alarm:" in line and ("damaged" in line or "copy" in line or "another" in line)]
     check(not told, f"no node takes it for damage or for a copy of its disk {told or ''}".strip())
+    lost_log(bench, node, folder, old_log)
 
 
 if __name__ == "__main__":
