@@ -271,8 +271,12 @@ static bool see_date_heading(void *ctx, const struct row *row)
 
 static void see_value(struct tabular *s, const struct cell *cell)
 {
+    struct bytes number = cell->text;
+    const struct unit *unit = tabular_strip_unit(&number);
+    s->cell_unit = s->cell_unit != NULL ? s->cell_unit : unit;
+    s->bare_numbers = s->bare_numbers || (unit == NULL && !number_blank(number));
     if (!cell->number) {
-        number_see(&s->signs, cell->text);
+        number_see(&s->signs, number);
     }
 }
 
@@ -282,6 +286,9 @@ static void see_others(struct tabular *s, const struct row *row)
         struct other_column *o = &s->layout->others[i];
         struct bytes text = row_text(row, o->column);
         struct decimal d;
+        if (s->cell_unit != NULL) {
+            (void)tabular_strip_unit(&text);
+        }
         o->numbers = o->numbers || number_parse(text, '.', &d) || number_parse(text, ',', &d);
     }
 }
@@ -358,7 +365,7 @@ static void settle_units(struct tabular *s)
         s->take->options->unit == NULL ? NULL : unit_read(bytes_text(s->take->options->unit));
     /* ts,c01 is Wh; ts,point,value is not known. */
     bool points = l->values[0].meter != NULL;
-    const struct unit *own = l->own && points ? unit_read(bytes_text("Wh")) : NULL;
+    const struct unit *own = l->own && points ? unit_read(bytes_text("Wh")) : tabular_title_unit(s);
     size_t without = 0;
     struct place at = {.file = s->table->source->name, .sheet = s->table->sheet, .line = l->line};
     for (size_t i = 0; i < l->value_count; i++) {
@@ -437,9 +444,10 @@ static void tell_facts(const struct tabular *s, char facts[TABULAR_FACTS_MAX])
                  (unsigned long long)s->step_line);
     }
     snprintf(facts, TABULAR_FACTS_MAX, "%s, steps of %s%s named by their %s, %s%s%s",
-             unit != NULL       ? unit->name
-             : s->layout->plain ? "units by row"
-                                : "kWh",
+             unit != NULL                   ? unit->name
+             : !s->layout->plain            ? "kWh"
+             : s->layout->unit != NO_COLUMN ? "units by row"
+                                            : "unknown unit",
              STEPS[s->steps], change, s->ends ? "end" : "start",
              s->local ? "times of " : "times with their offset", s->local ? s->zone_name : "",
              s->table->sheet != NULL ? ""

@@ -37,7 +37,7 @@ struct tabular {
     size_t label_count;
     struct map harmless;      /* labels that name no other quantity */
     struct map volume_meters; /* IDs of meters that have a row in cubic metres */
-    bool unit_assumed;        /* neither the file nor --unit states it */
+    bool unit_assumed;        /* it is the default, or only a title states it */
     /* The last pair that was found to agree. */
     const struct number_format *agreed_format;
     const struct unit *agreed_unit;
@@ -46,6 +46,8 @@ struct tabular {
     struct series *series; /* owned; SERIES_MAX */
     size_t series_count;
     struct map by_key;
+    const struct unit *cell_unit; /* of the first reading like "0,6 kWh", or NULL */
+    bool bare_numbers;            /* some reading has no unit in its cell */
     uint64_t rows, fractions;
     bool local;    /* some time has no offset */
     bool doubtful; /* a date like 04/11/2025 */
@@ -116,7 +118,13 @@ bool tabular_screen_head(struct tabular *s);
 /* False: the row is of another quantity, and a finding says so. */
 bool tabular_screen_row(struct tabular *s, const struct row *row, struct findings *f);
 
-/* Completes the units of a plain table from its headings, and reports those it cannot apply. */
+/* Removes the unit from a reading like "0,6 kWh" and returns it; NULL if there is none. */
+const struct unit *tabular_strip_unit(struct bytes *text);
+
+/* The unit of energy that a title of a plain table states, or NULL. */
+const struct unit *tabular_title_unit(struct tabular *s);
+
+/* Completes the units of a plain table from cells and headings; reports those it cannot apply. */
 void tabular_read_heading_units(struct tabular *s);
 
 /* Once the units are settled, these report another unit or scale: in the titles and the sheet's

@@ -115,8 +115,9 @@ static bool read_number(struct tabular *s, const struct row *row, uint32_t colum
 {
     const struct cell *cell = &row->cells[column];
     struct place at = tabular_place(s, row, column);
-    bool good =
-        cell->number ? decimal_parse(cell->text, ret) : number_parse(cell->text, s->decimal, ret);
+    struct bytes number = cell->text;
+    (void)tabular_strip_unit(&number); /* tabular_check_cell_unit compares it */
+    bool good = cell->number ? decimal_parse(number, ret) : number_parse(number, s->decimal, ret);
     if (good && cell->number) {
         *ret = decimal_of_sheet(*ret);
     }

@@ -22,6 +22,23 @@ static void report_unused(struct tabular *s, const struct place *at, struct byte
                 used->name);
 }
 
+const struct unit *tabular_strip_unit(struct bytes *text)
+{
+    size_t end = text->size;
+    while (end > 0 && (text->data[end - 1] < '0' || text->data[end - 1] > '9')) {
+        end--;
+    }
+    if (end == 0 || end == text->size) {
+        return NULL;
+    }
+    const struct bytes suffix = bytes_of(text->data + end, text->size - end);
+    const struct stated_unit stated = stated_unit_read(suffix, bytes_text("Wh"));
+    const bool has_sign = memchr(suffix.data, '-', suffix.size) != NULL;
+    const struct unit *unit = stated.other_words || has_sign ? NULL : words_energy_unit(&stated);
+    text->size = unit != NULL ? end : text->size;
+    return unit;
+}
+
 static void take_heading(struct tabular *s, const struct row *row, struct value_column *v)
 {
     struct bytes text = row_text(row, v->column);
@@ -84,9 +101,56 @@ static bool take_heading_row(void *ctx, const struct row *row)
 
 void tabular_read_heading_units(struct tabular *s)
 {
-    if (s->layout->plain) {
-        table_each(s->table, &s->quiet, take_heading_row, s);
+    struct layout *l = s->layout;
+    if (!l->plain) {
+        return;
     }
+    for (size_t i = 0; i < l->value_count; i++) {
+        if (l->values[i].unit == NULL && l->unit == NO_COLUMN && !s->bare_numbers) {
+            l->values[i].unit = s->cell_unit;
+        }
+    }
+    table_each(s->table, &s->quiet, take_heading_row, s);
+}
+
+/* As "Total in kWh" does in the cell before an amount. */
+static bool labels_number(const struct row *row, uint32_t column)
+{
+    const struct bytes next = row_text(row, column + 1);
+    struct decimal d;
+    return number_parse(next, '.', &d) || number_parse(next, ',', &d);
+}
+
+struct title_search {
+    uint64_t heading_line;
+    const struct unit *unit;
+};
+
+static bool search_title_row(void *ctx, const struct row *row)
+{
+    struct title_search *search = ctx;
+    if (row->line >= search->heading_line) {
+        return false;
+    }
+    for (uint32_t i = 0; i < row->count; i++) {
+        const struct stated_unit stated =
+            stated_unit_read_title(row->cells[i].text, bytes_text("Wh"));
+        const struct unit *unit = words_energy_unit(&stated);
+        /* Power in a title is often the size of the plant. */
+        if (unit != NULL && !unit->power && !labels_number(row, i)) {
+            search->unit = unit;
+        }
+    }
+    return true;
+}
+
+const struct unit *tabular_title_unit(struct tabular *s)
+{
+    struct title_search search = {.heading_line = s->layout->heading_line};
+    if (s->layout->plain) {
+        table_each(s->table, &s->quiet, search_title_row, &search);
+    }
+    return search.unit;
 }
 
 /* A title may be about something else, so it yields to a heading or --unit unless it has a scale.
@@ -111,13 +175,10 @@ void tabular_check_note_units(struct tabular *s, const struct row *row)
     for (uint32_t i = 0; i < row->count; i++) {
         const struct place at = tabular_place(s, row, i);
         const struct value_column *own = NULL;
-        struct decimal d;
         for (size_t k = 0; k < l->value_count; k++) {
             own = l->values[k].column == i ? &l->values[k] : own;
         }
-        const struct bytes next = row_text(row, i + 1);
-        const bool labels_number = number_parse(next, '.', &d) || number_parse(next, ',', &d);
-        if (!labels_number) {
+        if (!labels_number(row, i)) {
             check_title(s, &at, row->cells[i].text, (own != NULL ? own : l->values)->unit,
                         own != NULL && row->line > l->line &&
                             unit_read(row->cells[i].text) != NULL);
@@ -180,7 +241,11 @@ void tabular_check_cell_unit(struct tabular *s, const struct row *row, uint32_t 
         s->agreed_format = format;
         s->agreed_unit = used;
     }
-    if (!label_agrees(label, used)) {
+    struct bytes number = row->cells[column].text;
+    const struct unit *own = tabular_strip_unit(&number);
+    if (own != NULL && own != used) {
+        report_conflict(s, &at, row->cells[column].text);
+    } else if (!label_agrees(label, used)) {
         report_conflict(s, &at, label);
     } else if (next.size > 1 && next.data[0] > '9' && unit_read(next) != NULL &&
                unit_read(next) != used) {

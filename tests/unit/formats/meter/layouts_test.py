@@ -74,6 +74,22 @@ class Units(Case):
                 self.refuses(text, "unit or scale")
         self.reads(table("Anlage 30 kW\nts;c01", 500, 250), usual("c01"))
 
+    def test_cells(self):
+        for heading in ("Start;c01", "ts;c01", "Start;c01 (kWh)"):
+            self.reads(table(heading, "0,5 kWh", "0,25\u00a0kWh"), usual("c01"))
+        partly = table("Start;c01", "0,5kWh")
+        self.refuses(partly, "--unit kWh")
+        self.reads(partly, usual("c01"), "--unit kWh")
+        self.refuses(partly, "unit or scale", "--unit Wh")
+        for cell in ("250 Wh", "1 mWh", "1 kvarh", "1 m³", "1- kWh", "1 kWh/m²"):
+            self.refuses(table("Start;c01", "0,5 kWh", cell), cell)
+
+    def test_titles(self):
+        self.reads(table("Readings October in kWh\nStart;c01"), usual("c01"))
+        self.refuses(table("in kWh\nin Wh\nStart;c01"), "unit or scale")
+        for title in ("Total in kWh;12", "Plant size in kW", "Price in ct/kWh", "Battery 10 kWh"):
+            self.refuses(table(f"{title}\nStart;c01"), "unknown unit")
+
     def test_an_overridden_unit_is_reported(self):
         self.assertIn("read as kWh", self.show(table("Start;c01 (Wh)"), "--unit kWh", 0).stderr)
 
