@@ -359,6 +359,10 @@ static void report(struct setup *s)
                    setting_display(&settings->list[i], a));
         }
         print_next_steps(s);
+        (void)fflush(stdout); /* the warnings have scrolled away, so they come last again */
+        for (size_t i = 0; i < json_array_size(warnings); i++) {
+            complain(EXIT_DONE, "warning: %s", json_string_value(json_array_get(warnings, i)));
+        }
     }
     json_decref(warnings);
 }

@@ -139,6 +139,16 @@ def second_community(bench):
     return c
 
 
+def mistyped_price(bench):
+    said = subprocess.run(
+        [bench.cli, "community", "new", "bach", "--dir", f"{bench.folder}/bach", "--country=AT",
+         "--title=Bach", "--effective=2022-10-01", "--vat=20", "--price=14", "--fee=0",
+         "--monthly-fee=1", "--profile", bench.role("enedis")], stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False).stdout
+    last = said.splitlines()[-1]
+    check("warning" in last, f"the output ends with the warning: {last}")
+
+
 def separation(bench, first, second):
     home, member = f"{bench.folder}/home", f"{first.contract}.m2"
     bench.run("party", "profile", member, "--dir", home)
@@ -187,6 +197,7 @@ def invitations(bench, c):
 def main(bench, args):
     readings = real_october() if args.data == "real" else SMALL
     bench.up(3, election_ms=3000, options=["--strict-reads"])
+    mistyped_price(bench)
     first = first_community(bench, readings)
     if args.data != "real":
         separation(bench, first, second_community(bench))
