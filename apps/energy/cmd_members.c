@@ -93,6 +93,7 @@ static err import(struct list_import *m, json_t *names, int *ret_code)
     }
     if (!m->by_state) {
         TRY(list_import_find_recorded(m));
+        list_import_report_replaced(m);
     }
     if (m->admits) {
         TRY(member_list_check_names(m));

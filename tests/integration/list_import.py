@@ -17,9 +17,11 @@ contract club version 1 effective 2026-01-01
 measure EUR to 0.01
 party office = "{OFFICE}"
 party auditor = "enedis"
+party ann = "club.m1"
 record Voter {{ who: party }}
 table roll [id: string(8), who: party] {{ inside: bool }}
 table funded [who: party] {{ amount: EUR }}
+table extra [who: party, no: int] {{ text: string(20), amount: EUR }}
 account cash: EUR
 on donate(amount: EUR) signed by office dated day(now, "UTC") {{
   clause 1 "Nothing in the state identifies a donation"
@@ -32,6 +34,16 @@ on spend(amount: EUR) signed by office and auditor dated day(now, "UTC") {{
 on enrol(id: string(8), voters: list<Voter by who, max 2>) signed by office dated day(now, "UTC") {{
   clause 3 "Enrolling"
   for v in voters {{ set roll[id, v.who] = {{ inside: true }} }}
+}}
+on charge(who: party, text: string(20), amount: EUR) signed by office dated day(now, "UTC") {{
+  clause 5 "The key is computed"
+  require who == ann else "not a member"
+  let free = [1, 2, 3].filter(n, !has(extra[who, n]) || extra[who, n].text == text)
+  set extra[who, free[0]] = {{ text: text, amount: amount }}
+}}
+on pledge(amount: EUR) signed by office dated day(now, "UTC") {{
+  clause 6 "Amounts add up in one row"
+  add amount to funded[office].amount
 }}
 on fund(who: party, amount: EUR) signed by anyone as funder dated day(now, "UTC") {{
   clause 4 "The signer matters"
@@ -114,6 +126,21 @@ def skipped_rows(bench):
         check(notice in said, f"a notice says: {notice}")
 
 
+def replaced_rows(bench):
+    charge = importer(bench, "club", "charge")
+    rows = "who;text;amount\nclub.m1;Key;4\nclub.m1;Repair;30\nclub.m1;Repair;12\nclub.m1;Key;4\n"
+    for options in (["--check"], [], ["--check"]):
+        said = charge(rows, *options)["stderr"]
+        check("line 4 replaces line 3" in said and "changes nothing" in said
+              and said.count("replaces") == 1 and "separate" not in said, "replaced rows are named")
+    check("line 6 replaces line 2" in charge(rows + "club.m1;Key;9\n")["stderr"],
+          "also one that was recorded before")
+    said = importer(bench, "club", "pledge")("amount\n5\n5\n7\n")["stderr"]
+    check("replace" not in said and "separate event" in said, "rows that add up are not")
+    check("club.m1" in charge("who;text;amount\n1;Key;4\n", code=1)["stderr"],
+          "a member number gets a hint")
+
+
 def workbooks(bench):
     path = f"{bench.folder}/list.xlsx"
 
@@ -168,7 +195,7 @@ def other_events(bench):
 def main(bench, _args):
     bench.up(3, election_ms=3000, options=["--strict-reads"])
     bench.run("contract", "deploy", write(bench, "club.rules", CLUB))
-    for part in (repetitions, skipped_rows, other_events, tax_roll, workbooks):
+    for part in (repetitions, skipped_rows, replaced_rows, other_events, tax_roll, workbooks):
         part(bench)
 
 

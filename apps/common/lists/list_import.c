@@ -283,10 +283,28 @@ bool list_import_names_meters(const struct law *law)
     return admit != NULL && list_schema_names_meters(admit);
 }
 
+/* A member list names people by number, but other lists need the party. */
+static void hint_at_party_names(struct list_import *m, const struct import_row *row)
+{
+    for (size_t i = 0; i < m->argument_count; i++) {
+        const struct intake_other *argument = &m->arguments[i];
+        const char *value = json_string_value(
+            json_object_getn(row->args, (const char *)argument->name.data, argument->name.size));
+        if (bytes_equal(argument->type, bytes_text("party")) && value != NULL && value[0] != '\0' &&
+            value[strspn(value, "0123456789")] == '\0') {
+            find_notice(&m->findings, &row->at, bytes_text(value),
+                        "if this is a member number, write the party's full name, such as %s.m1 "
+                        "for member 1",
+                        m->law->name);
+        }
+    }
+}
+
 void list_import_reject(struct list_import *m, const struct import_row *row, struct bytes clause,
                         struct bytes why)
 {
     const char *reason = arena_text(&m->arena, why);
+    hint_at_party_names(m, row);
     if (clause.size == 0) {
         find_fault(&m->findings, &row->at, bytes_of(NULL, 0), "%s", reason);
     } else {

@@ -18,6 +18,8 @@ struct import_row {
     struct law_event typed;
     uint8_t content[32];  /* identifies the event across imports */
     uint32_t attempt;     /* earlier requests for it that were rejected */
+    bool repeats;         /* it equals an earlier row */
+    bool replaces;        /* it does not count in addition to an earlier row */
     bool there;           /* already recorded */
     uint64_t recorded_ns; /* when; 0 if it was compared with the state */
 };
@@ -68,6 +70,14 @@ err list_import_find_recorded(struct list_import *m) ERR_MUST_USE;
 
 /* Evaluates the new rows at a node without recording them. */
 err list_import_simulate(struct list_import *m) ERR_MUST_USE;
+
+/* Evaluates as many of these new rows as fit one request, at least one. Appends the effects of
+ * each to the empty array `ret`; null if it is rejected or they are withheld. */
+err list_import_effects(struct list_import *m, struct import_row *rows, size_t count,
+                        json_t *ret) ERR_MUST_USE;
+
+/* Reports the rows that overwrite or repeat an earlier one. After list_import_find_recorded. */
+void list_import_report_replaced(struct list_import *m);
 
 /* Submits the new rows in order, or writes them to the file of --unsigned. */
 err list_import_submit(struct list_import *m) ERR_MUST_USE;

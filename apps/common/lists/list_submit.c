@@ -55,8 +55,7 @@ static void identify_rows(struct list_import *m)
         struct sha256 hash;
         sha256_init(&hash);
         if (equal != NULL) {
-            find_notice(&m->findings, &row->at, bytes_of(NULL, 0),
-                        "this row equals an earlier one and is a separate event");
+            row->repeats = true;
             sha256_add(&hash, equal->content, sizeof equal->content);
         } else {
             sha256_add(&hash, prefix, strlen(prefix) + 1);
@@ -109,14 +108,15 @@ err list_import_find_recorded(struct list_import *m)
 }
 
 /* Takes up to `most` new rows from *next on. The request is empty if none is left. */
-static err next_request(struct list_import *m, size_t *next, uint32_t most, struct request *ret)
+static err fill_request(struct list_import *m, struct import_row *rows, size_t count, size_t *next,
+                        uint32_t most, struct request *ret)
 {
     struct request_fill fill = {0};
     struct body *body = &ret->body;
     *body = (struct body){.events = ret->events};
     arena_reset(&m->session->arena);
-    for (; *next < m->row_count && body->event_count < most; (*next)++) {
-        struct import_row *row = &m->rows[*next];
+    for (; *next < count && body->event_count < most; (*next)++) {
+        struct import_row *row = &rows[*next];
         const struct event event = {.contract = bytes_text(m->law->name),
                                     .action = m->event,
                                     .args = row->typed.args,
@@ -136,6 +136,11 @@ static err next_request(struct list_import *m, size_t *next, uint32_t most, stru
     random_bytes(body->request_id, sizeof body->request_id);
     random_bytes(body->salt, sizeof body->salt);
     return body->event_count == 0 ? err_ok() : find_owner(m, &body->on_behalf);
+}
+
+static err next_request(struct list_import *m, size_t *next, uint32_t most, struct request *ret)
+{
+    return fill_request(m, m->rows, m->row_count, next, most, ret);
 }
 
 size_t list_import_request_count(struct list_import *m)
@@ -160,12 +165,21 @@ static bool check_outcome(struct list_import *m, const struct import_row *row,
     return o->end == END_ACCEPTED;
 }
 
-static err simulate(struct list_import *m, const struct request *request)
+static uint32_t dry_run_rows_max(const struct list_import *m)
+{
+    const int64_t fit = SIMULATE_STEPS_MAX / (m->facts->bound.steps + 1);
+    if (fit == 0) {
+        return 1;
+    }
+    return fit < SIMULATE_DETAILS_MAX ? (uint32_t)fit : SIMULATE_DETAILS_MAX;
+}
+
+static err dry_run(struct list_import *m, const struct request *request,
+                   struct simulate_reply **ret)
 {
     struct session *s = m->session;
     struct assumed_signer signers[SIGNATURES_MAX] = {{request->body.on_behalf}};
     struct simulate_request q = {.signers = signers, .signer_count = 1};
-    struct simulate_reply *r = NULL;
     struct bytes answer = {0};
     struct buf body;
     for (; q.signer_count < m->facts->signer_count && q.signer_count < SIGNATURES_MAX;
@@ -177,7 +191,38 @@ static err simulate(struct list_import *m, const struct request *request)
     q.body = buf_bytes(&body);
     simulate_request_encode(&q, &s->request);
     TRY(session_ask(s, METHOD_SIMULATE, &answer));
-    TRY(simulate_reply_decode(answer, &s->arena, &r, &s->why));
+    return simulate_reply_decode(answer, &s->arena, ret, &s->why);
+}
+
+err list_import_effects(struct list_import *m, struct import_row *rows, size_t count, json_t *ret)
+{
+    struct request request;
+    struct simulate_reply *r = NULL;
+    size_t next = 0;
+    TRY(fill_request(m, rows, count, &next, dry_run_rows_max(m), &request));
+    TRY(dry_run(m, &request, &r));
+    for (size_t i = 0; i < r->event_count; i++) {
+        const struct simulated *event = &r->events[i];
+        if (!event->timer) {
+            json_t *effects =
+                json_loadb((const char *)event->effects.data, event->effects.size, 0, NULL);
+            const bool withheld =
+                effects == NULL || (event->sifted && json_array_size(effects) == 0);
+            json_array_append(ret, withheld || event->outcome.end != END_ACCEPTED ? json_null()
+                                                                                  : effects);
+            json_decref(effects);
+        }
+    }
+    if (next == 0 || json_array_size(ret) != next) {
+        return err_fail(&m->session->why, ERR_INVALID, "the dry run is incomplete");
+    }
+    return err_ok();
+}
+
+static err simulate(struct list_import *m, const struct request *request)
+{
+    struct simulate_reply *r = NULL;
+    TRY(dry_run(m, request, &r));
     for (size_t i = 0, row = 0; i < r->event_count && row < request->body.event_count; i++) {
         if (!r->events[i].timer) {
             (void)check_outcome(m, request->rows[row++], &r->events[i].outcome);
@@ -188,8 +233,7 @@ static err simulate(struct list_import *m, const struct request *request)
 
 err list_import_simulate(struct list_import *m)
 {
-    const int64_t fit = SIMULATE_STEPS_MAX / (m->facts->bound.steps + 1);
-    const uint32_t most = fit < SIMULATE_DETAILS_MAX ? (uint32_t)fit : SIMULATE_DETAILS_MAX;
+    const uint32_t most = dry_run_rows_max(m);
     struct request request;
     size_t next = 0;
     for (;;) {
