@@ -243,6 +243,9 @@ static err load_document(const struct config_value *root, bool first, void *targ
         return config_value_refuse(root, "a second document is not read; remove the line");
     }
     if (root->node->type != YAML_MAPPING_NODE) {
+        if (s->not_a_mapping != NULL) {
+            return FAIL_AT(root, "%s", s->not_a_mapping);
+        }
         if (s->program == NULL) {
             return FAIL_AT(root, "%s", "expected 'key: value' lines");
         }

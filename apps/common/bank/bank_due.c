@@ -15,23 +15,6 @@ struct search {
     size_t payer_key;
 };
 
-/* The position of `payer` or `who` among the keys of a table of invoices; false for others. */
-static bool find_payer_key(const char *signature, size_t *ret)
-{
-    const char *payer = strstr(signature, "payer: party");
-    payer = payer != NULL ? payer : strstr(signature, "who: party");
-    const char *fields = strchr(signature, '{');
-    if (payer == NULL || fields == NULL || payer > fields || strstr(fields, "due: date") == NULL ||
-        strstr(fields, "gross: ") == NULL) {
-        return false;
-    }
-    *ret = 0;
-    for (const char *at = signature; at < payer; at++) {
-        *ret += *at == ',';
-    }
-    return true;
-}
-
 static err take_invoice(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     const struct search *s = ctx;
@@ -85,7 +68,7 @@ err bank_warn_early(struct bank_tables *b, const struct match_order *debits, siz
     for (size_t i = 0; i < rules_program_facts(p)->table_count && !failed(e); i++) {
         const struct rules_table_facts *t = rules_program_table(p, i);
         if (bytes_equal(t->owner, bytes_text(b->law.name)) &&
-            find_payer_key(arena_text(&b->arena, t->signature), &s.payer_key)) {
+            bank_schema_payer_key(&b->schema, t->name, &s.payer_key)) {
             e = bank_tables_each_row(b, arena_text(&b->arena, t->name), take_invoice, &s);
         }
     }
@@ -100,7 +83,7 @@ err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfe
 {
     int64_t balance = 0;
     int64_t ordered = 0;
-    if (bank_tables_argument(b, "bank_received", "amount") == NULL) {
+    if (!b->schema.receives) {
         return err_ok(); /* the account is funded outside the contract */
     }
     const err e = bank_tables_read_bookings(b);

@@ -38,9 +38,8 @@ static const char *way_of(bool collects)
 static bool is_wanted(struct bank_export *x, bool collects)
 {
     const char *only = x->options->only;
-    const char *ways = bank_tables_argument(x->tables, "bank_order", "way");
-    return (only == NULL || strcmp(only, way_of(collects)) == 0) && ways != NULL &&
-           strstr(ways, way_of(collects)) != NULL;
+    const bool accepted = collects ? x->tables->schema.collects : x->tables->schema.pays;
+    return accepted && (only == NULL || strcmp(only, way_of(collects)) == 0);
 }
 
 static bool is_excepted(const struct bank_export *x, const char *who)
@@ -434,10 +433,8 @@ static err write_all(struct bank_export *x)
 static err export_all(struct bank_export *x)
 {
     struct bank_tables *b = x->tables;
-    const char *whom = bank_tables_argument(b, "bank_order", "whom");
-    const char *most = whom == NULL ? NULL : strstr(whom, "max ");
-    x->list_max = most == NULL ? 0 : strtoul(most + 4, NULL, 10);
-    x->list_max = x->list_max < BANK_PART_ORDERS_MAX ? x->list_max : BANK_PART_ORDERS_MAX;
+    x->list_max =
+        b->schema.orders_max < BANK_PART_ORDERS_MAX ? b->schema.orders_max : BANK_PART_ORDERS_MAX;
     if (x->list_max == 0) {
         return err_fail(&b->session.why, ERR_INVALID,
                         "%s orders nothing from a bank: it has no bank_order as in "

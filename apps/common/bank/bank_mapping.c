@@ -18,15 +18,12 @@ static err load_file(struct bank_tables *b, const char *path, const char *values
                                       .offset = f * sizeof *values,
                                       .kind = CONFIG_TEXT};
     }
-    const struct config_schema schema = {.program = "concordat bank import",
+    const struct config_schema schema = {.not_a_mapping =
+                                             "not a mapping; --save-mapping writes one",
                                          .keys = keys,
                                          .key_count = BANK_FIELDS + 1,
                                          .flat = true};
-    const err e = config_file_load(&schema, path, values, &b->arena, &b->session.why);
-    return failed(e) && strstr(b->session.why.text, "--example-config") != NULL
-               ? err_fail(&b->session.why, ERR_INVALID,
-                          "%s: not a mapping; --save-mapping writes one", path)
-               : e;
+    return config_file_load(&schema, path, values, &b->arena, &b->session.why);
 }
 
 static err take_column(struct bank_tables *b, const char *text, const char *values[BANK_FIELDS])

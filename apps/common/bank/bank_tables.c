@@ -11,13 +11,10 @@
 #include "clients/core/state_cache.h"
 #include "crypto/random.h"
 #include "formats/table/decimal.h"
-#include "rules/host/event_shape.h"
 #include "rules/model/civil.h"
 
 #define BOOKS_ARENA ((size_t)4 << 30)
-enum { GROWTH = 1024, KEYS_MAX = 3, REQUEST_EVENTS = 500 };
-
-static const char *const EVENTS[] = {"bank_order", "bank_received", "bank_paid", "bank_withdraw"};
+enum { GROWTH = 1024, REQUEST_EVENTS = 500 };
 
 /* ---- texts ---- */
 
@@ -227,8 +224,7 @@ err bank_tables_read_bookings(struct bank_tables *b)
 
 struct search {
     struct map found;
-    bool wanted[KEYS_MAX];
-    const char *fields; /* as the table declares them, if one of them is a party; else NULL */
+    struct bank_name_columns columns; /* of the table being read */
 };
 
 static void add_known(struct bank_tables *b, struct search *s, struct bytes who)
@@ -239,72 +235,37 @@ static void add_known(struct bank_tables *b, struct search *s, struct bytes who)
     }
 }
 
-static bool is_party(const char *fields, const char *name)
-{
-    size_t size = strlen(name);
-    for (const char *at = fields; (at = strstr(at + 1, name)) != NULL;) {
-        if (strchr("{ ", at[-1]) != NULL &&
-            (strncmp(at + size, ": party", 7) == 0 || strncmp(at + size, "?: party", 8) == 0)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static err take_names(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     struct search *s = ctx;
-    for (size_t i = 0; i < KEYS_MAX; i++) {
-        if (s->wanted[i]) {
+    for (size_t i = 0; i < BANK_NAME_KEYS_MAX; i++) {
+        if (s->columns.keys[i]) {
             add_known(b, s, text_in(json_array_get(key, i)));
         }
     }
-    const char *name;
-    json_t *value;
-    json_object_foreach((json_t *)row, name, value)
-    {
-        if (s->fields != NULL && is_party(s->fields, name)) {
-            add_known(b, s, text_in(value));
-        }
+    for (size_t i = 0; i < s->columns.field_count; i++) {
+        add_known(b, s, text_in(json_object_get(row, s->columns.fields[i])));
     }
     return err_ok();
 }
 
-/* Which keys and fields have the type of `who`. False: none, or the table is a long one, of
- * instants or of many keys. */
+/* Whether the table is searched for names; if so, it sets the columns. */
 static bool find_names(struct bank_tables *b, const struct rules_table_facts *t, struct search *s)
 {
-    const char *at = strchr(arena_text(&b->arena, t->signature), '[');
-    bool any = false;
-    memset(s->wanted, 0, sizeof s->wanted);
-    for (size_t i = 0; i < t->key_count; i++) {
-        at = at == NULL ? NULL : strstr(at, ": ");
-        if (at == NULL || i == KEYS_MAX || strncmp(at + 2, "timestamp", 9) == 0) {
-            return false;
-        }
-        at += 2;
-        s->wanted[i] = bytes_equal(bytes_of(at, strcspn(at, ",]")), bytes_text(b->who_type));
-        any |= s->wanted[i];
-    }
-    s->fields = at == NULL || strcmp(b->who_type, "party") != 0 ? NULL : strchr(at, '{');
-    s->fields = s->fields != NULL && strstr(s->fields, ": party") != NULL ? s->fields : NULL;
-    return (any || s->fields != NULL) && bytes_equal(t->owner, bytes_text(b->law.name)) &&
+    return bytes_equal(t->owner, bytes_text(b->law.name)) &&
            !bytes_equal(t->name, bytes_text("bank_entry")) &&
-           !bytes_equal(t->name, bytes_text("receipt"));
+           !bytes_equal(t->name, bytes_text("receipt")) &&
+           bank_schema_name_columns(&b->schema, t->name, &b->arena, &s->columns);
 }
 
-/* Those of the list, and those whom lines `party NAME = "..."` name. */
+/* Those of the people list, and those with a role in the contract. */
 static void add_parties(struct bank_tables *b, struct search *s)
 {
-    const char *text = arena_text(&b->arena, rules_program_facts(b->law.programs[0])->text);
     for (size_t i = 0; i < b->holders.people.count; i++) {
         add_known(b, s, bytes_text(b->holders.list[i].party));
     }
-    while ((text = strstr(text + 1, "\nparty ")) != NULL) {
-        const char *quote = text + 1 + strcspn(text + 1, "\"\n");
-        if (*quote == '"') {
-            add_known(b, s, bytes_of(quote + 1, strcspn(quote + 1, "\"")));
-        }
+    for (size_t i = 0; i < b->schema.party_count; i++) {
+        add_known(b, s, b->schema.parties[i]);
     }
 }
 
@@ -320,12 +281,12 @@ err bank_tables_read_known(struct bank_tables *b)
     err e = err_ok();
     map_init(&s.found, 0, 0);
     b->known_count = 0;
-    if (strcmp(b->who_type, "party") == 0) {
+    if (b->schema.who_is_party) {
         add_parties(b, &s);
     }
     /* Other text keys of a tax contract, such as the taxed object, are not bills. */
     const bool only_bills =
-        strcmp(b->who_type, "party") != 0 && has_table(b, "bill") && has_table(b, "taxed");
+        !b->schema.who_is_party && has_table(b, "bill") && has_table(b, "taxed");
     for (size_t i = 0; i < rules_program_facts(p)->table_count && !failed(e); i++) {
         const struct rules_table_facts *t = rules_program_table(p, i);
         if ((!only_bills || bytes_equal(t->name, bytes_text("bill"))) && find_names(b, t, &s)) {
@@ -341,18 +302,6 @@ err bank_tables_read_known(struct bank_tables *b)
 }
 
 /* ---- events ---- */
-
-const char *bank_tables_argument(struct bank_tables *b, const char *event, const char *name)
-{
-    const struct intake_other *list;
-    size_t count = intake_arguments(b->law.programs[0], bytes_text(event), &b->arena, &list);
-    for (size_t i = 0; i < count; i++) {
-        if (bytes_equal(list[i].name, bytes_text(name))) {
-            return arena_text(&b->arena, list[i].type);
-        }
-    }
-    return NULL;
-}
 
 err bank_tables_type(struct bank_tables *b, const char *action, const json_t *args,
                      struct law_event *ret)
@@ -531,8 +480,8 @@ static err find_own(struct bank_tables *b)
     const struct given *g = b->session.given;
     const char *party = given_value(g, "own");
     b->own = party == NULL ? NULL : holders_find(&b->holders, party);
-    for (size_t i = 0; i < sizeof EVENTS / sizeof *EVENTS && !given_has(g, "own"); i++) {
-        const char *signer = signer_of(b, EVENTS[i]);
+    for (size_t i = 0; i < BANK_EVENT_COUNT && !given_has(g, "own"); i++) {
+        const char *signer = signer_of(b, BANK_EVENTS[i]);
         party = party == NULL ? signer : party;
         b->own = b->own != NULL || signer == NULL ? b->own : holders_find(&b->holders, signer);
     }
@@ -545,10 +494,8 @@ static err find_own(struct bank_tables *b)
 
 static err fit(struct bank_tables *b)
 {
-    for (size_t i = 0; i < sizeof EVENTS / sizeof *EVENTS && b->who_type == NULL; i++) {
-        b->who_type = bank_tables_argument(b, EVENTS[i], "who");
-    }
-    if (b->who_type == NULL || !has_table(b, "bank_entry")) {
+    b->schema = bank_schema_of(b->law.programs[0], &b->arena);
+    if (b->schema.who == NULL || !has_table(b, "bank_entry")) {
         return err_fail(&b->session.why, ERR_INVALID,
                         "%s has no clauses for a bank; add them in its next version (see "
                         "docs/how-to/use/bank-files.md)",

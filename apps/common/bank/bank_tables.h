@@ -5,6 +5,7 @@
 #include <jansson.h>
 
 #include "apps/common/bank/bank_holders.h"
+#include "apps/common/bank/bank_schema.h"
 #include "cli/common/law.h"
 #include "cli/common/unsigned.h"
 #include "clients/core/request.h"
@@ -50,7 +51,7 @@ struct bank_tables {
     struct unsigned_requests unsent;
     struct holders holders;
     const struct sepa_holder *own;
-    const char *who_type; /* "party", "string(40)" */
+    struct bank_schema schema;
     /* The arrays are owned; their texts are in the arena. */
     struct bank_tables_batch *batches;
     struct match_order *orders;
@@ -74,9 +75,6 @@ int bank_tables_open(const struct given *g, struct bank_tables *ret);
 
 /* Frees all; says the failure and returns its exit code, or else the given one. */
 int bank_tables_close(struct bank_tables *b, err e, int code);
-
-/* The type of an event's argument, as the text writes it; NULL: there is no such one. */
-const char *bank_tables_argument(struct bank_tables *b, const char *event, const char *name);
 
 /* Calls `take` for every row of a table, if the contract has that table. */
 typedef err bank_tables_on_row(struct bank_tables *b, void *ctx, const json_t *key,

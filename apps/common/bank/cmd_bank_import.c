@@ -209,7 +209,7 @@ static err book(struct importing *u)
     m->holder_count = b->holders.people.count;
     m->known = b->known;
     m->known_count = b->known_count;
-    m->holders_pay = strcmp(b->who_type, "party") == 0;
+    m->holders_pay = b->schema.who_is_party;
     m->fees = given_value(b->session.given, "fees");
     match_run(m);
     TRY(check_words(u));

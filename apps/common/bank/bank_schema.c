@@ -1,0 +1,112 @@
+#include "apps/common/bank/bank_schema.h"
+
+#include "base/require.h"
+#include "rules/model/program.h"
+
+const char *const BANK_EVENTS[BANK_EVENT_COUNT] = {"bank_order", "bank_received", "bank_paid",
+                                                   "bank_withdraw"};
+
+static const struct field *find_field(const struct field *fields, size_t count, const char *name)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (bytes_equal(fields[i].name, bytes_text(name))) {
+            return &fields[i];
+        }
+    }
+    return NULL;
+}
+
+static bool has_kind(const struct field *f, enum type_kind kind)
+{
+    return f != NULL && f->type->kind == kind;
+}
+
+/* NULL if there is no such event or argument. */
+static const struct type *argument_type(const struct rules_program *p, const char *event,
+                                        const char *name)
+{
+    const struct event *e = program_event(p, bytes_text(event));
+    const struct field *f = e == NULL ? NULL : find_field(e->args, e->arg_count, name);
+    return f == NULL ? NULL : f->type;
+}
+
+static bool has_word(const struct type *t, const char *word)
+{
+    for (size_t i = 0; t != NULL && i < t->word_count; i++) {
+        if (bytes_equal(t->words[i], bytes_text(word))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct bank_schema bank_schema_of(const struct rules_program *p, struct arena *a)
+{
+    const struct type *way = argument_type(p, "bank_order", "way");
+    const struct type *whom = argument_type(p, "bank_order", "whom");
+    struct bytes *parties = arena_new(a, p->party_count + 1, sizeof *parties);
+    for (size_t i = 0; i < p->party_count; i++) {
+        parties[i] = p->parties[i]->text;
+    }
+    struct bank_schema s = {
+        .program = p,
+        .collects = has_word(way, "collect"),
+        .pays = has_word(way, "pay"),
+        .receives = argument_type(p, "bank_received", "amount") != NULL,
+        .orders_max = whom != NULL && whom->kind == TYPE_LIST ? whom->list_max : 0,
+        .parties = parties,
+        .party_count = p->party_count,
+    };
+    for (size_t i = 0; i < BANK_EVENT_COUNT && s.who == NULL; i++) {
+        s.who = argument_type(p, BANK_EVENTS[i], "who");
+    }
+    s.who_is_party = s.who != NULL && s.who->kind == TYPE_PARTY;
+    return s;
+}
+
+bool bank_schema_name_columns(const struct bank_schema *s, struct bytes table, struct arena *a,
+                              struct bank_name_columns *ret)
+{
+    const struct table *t = program_table(s->program, table);
+    require(t != NULL);
+    require(s->who != NULL);
+    if (t->key_count > BANK_NAME_KEYS_MAX) {
+        return false;
+    }
+    const struct field *columns = t->row->fields;
+    bool any_key = false;
+    *ret = (struct bank_name_columns){0};
+    for (size_t i = 0; i < t->key_count; i++) {
+        if (has_kind(&columns[i], TYPE_TIMESTAMP)) {
+            return false;
+        }
+        ret->keys[i] = type_equal(columns[i].type, s->who);
+        any_key = any_key || ret->keys[i];
+    }
+    ret->fields = arena_new(a, (size_t)t->row->field_count + 1, sizeof *ret->fields);
+    for (size_t i = t->key_count; i < t->row->field_count; i++) {
+        if (s->who_is_party && has_kind(&columns[i], TYPE_PARTY)) {
+            ret->fields[ret->field_count++] = arena_text(a, columns[i].name);
+        }
+    }
+    return any_key || ret->field_count > 0;
+}
+
+bool bank_schema_payer_key(const struct bank_schema *s, struct bytes table, size_t *ret)
+{
+    const struct table *t = program_table(s->program, table);
+    require(t != NULL);
+    const struct field *keys = t->row->fields;
+    const struct field *fields = keys + t->key_count;
+    const size_t field_count = t->row->field_count - t->key_count;
+    const struct field *payer = find_field(keys, t->row->field_count, "payer");
+    if (!has_kind(payer, TYPE_PARTY)) {
+        payer = find_field(keys, t->key_count, "who");
+    }
+    if (!has_kind(payer, TYPE_PARTY) || payer >= fields) {
+        return false;
+    }
+    *ret = (size_t)(payer - keys);
+    return has_kind(find_field(fields, field_count, "due"), TYPE_DATE) &&
+           has_kind(find_field(fields, field_count, "gross"), TYPE_AMOUNT);
+}

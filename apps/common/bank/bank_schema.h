@@ -1,0 +1,41 @@
+/* What the bank commands need to know about a contract, from its compiled types. */
+#ifndef APPS_COMMON_BANK_BANK_SCHEMA_H
+#define APPS_COMMON_BANK_BANK_SCHEMA_H
+
+#include "rules/rules.h"
+
+enum { BANK_EVENT_COUNT = 4 };
+extern const char *const BANK_EVENTS[BANK_EVENT_COUNT];
+
+struct type;
+
+/* It refers to the program and the arena. */
+struct bank_schema {
+    const struct rules_program *program;
+    const struct type *who;      /* of the bank events' `who`; NULL: there are no bank clauses */
+    bool who_is_party;           /* otherwise an identifier, such as that of a tax bill */
+    bool collects, pays;         /* the ways that bank_order accepts */
+    bool receives;               /* bank_received takes an amount */
+    size_t orders_max;           /* in one bank_order; 0: there is no such event */
+    const struct bytes *parties; /* those with a role in the contract */
+    size_t party_count;
+};
+
+struct bank_schema bank_schema_of(const struct rules_program *p, struct arena *a);
+
+/* The columns of a table that can name a `who`. */
+enum { BANK_NAME_KEYS_MAX = 3 };
+struct bank_name_columns {
+    bool keys[BANK_NAME_KEYS_MAX];
+    const char **fields; /* in the arena */
+    size_t field_count;
+};
+
+/* False if the table has none, or is too long to scan: it has many keys or a timestamp key. */
+bool bank_schema_name_columns(const struct bank_schema *s, struct bytes table, struct arena *a,
+                              struct bank_name_columns *ret);
+
+/* The position of `payer` or `who` among the keys of a table of invoices; false for others. */
+bool bank_schema_payer_key(const struct bank_schema *s, struct bytes table, size_t *ret);
+
+#endif
