@@ -120,6 +120,19 @@ void conn_abort(struct conn *conn, const char *reason)
     loop_post(conn->options.loop, &conn->task);
 }
 
+void conn_fail(struct conn *conn, enum net_failure failure, const char *reason)
+{
+    if (conn->state != CONN_DEAD && conn->state != CONN_LINGER) {
+        conn->failure = failure;
+    }
+    conn_abort(conn, reason);
+}
+
+enum net_failure conn_failure(const struct conn *conn)
+{
+    return conn->failure;
+}
+
 static void update_interest(struct conn *c)
 {
     if (c->io == NULL || c->state == CONN_DEAD || c->state == CONN_DIALING) {
@@ -211,6 +224,7 @@ static void fail_tls(struct conn *c, const struct errtext *why)
     if (c->state == CONN_DEAD || c->state == CONN_LINGER) {
         return;
     }
+    c->failure = tls_failure(c->tls);
     set_reason(c, why->text);
     linger(c);
 }
@@ -434,11 +448,11 @@ static void on_timer(struct loop_timer *timer)
     struct conn *c = timer->ctx;
     switch (c->state) {
     case CONN_DIALING:
-        conn_abort(c, "connecting took too long");
+        conn_fail(c, NET_FAILURE_TIMEOUT, "connecting took too long");
         break;
     case CONN_SILENT:
     case CONN_HANDSHAKE:
-        conn_abort(c, "the TLS handshake took too long");
+        conn_fail(c, NET_FAILURE_TIMEOUT, "the TLS handshake took too long");
         break;
     case CONN_OPEN:
         if (conn_out_size(c) > 0) {

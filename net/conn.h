@@ -106,6 +106,10 @@ void conn_close(struct conn *conn);
 /* Ends at the end of this turn without sending the rest; on_close(reason). reason is copied. */
 void conn_abort(struct conn *conn, const char *reason);
 
+/* The same with a cause, which conn_failure returns in on_close. The first cause is kept. */
+void conn_fail(struct conn *conn, enum net_failure failure, const char *reason);
+enum net_failure conn_failure(const struct conn *conn);
+
 /* Frees the connection at once without on_close; not from inside its own callbacks. For owners
  * that are being torn down. */
 void conn_free(struct conn *conn);

@@ -39,6 +39,7 @@ struct conn {
     char address[ADDRESS_TEXT_SIZE];
     char origin[ADDRESS_TEXT_SIZE];
     char reason[256];
+    enum net_failure failure;
     uint64_t received_ns, sent_ns, received_bytes, sent_bytes;
     bool read_paused, write_blocked, write_ended, input_ended, entered;
 };

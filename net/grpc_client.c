@@ -47,6 +47,7 @@ struct grpc_channel {
     size_t calls;
     struct loop_timer connecting, tick;
     char reason[256];
+    enum net_failure failure;
     bool up, down;
 };
 
@@ -396,7 +397,7 @@ static void on_conn_open(struct conn *conn, void *ctx)
     struct grpc_channel *ch = ctx;
     const char *refusal = judge_peer(ch, conn_peer(conn));
     if (refusal != NULL) {
-        conn_abort(conn, refusal);
+        conn_fail(conn, NET_FAILURE_PEER_UNTRUSTED, refusal);
         return;
     }
     struct h2_options o = {.role = H2_CLIENT, .events = &client_events, .ctx = ch};
@@ -465,6 +466,7 @@ static void on_conn_close(struct conn *conn, void *ctx, const char *reason)
         snprintf(ch->reason, sizeof(ch->reason), "%s",
                  reason[0] != '\0' ? reason : "the connection was closed");
     }
+    ch->failure = conn_failure(conn);
     ch->conn = NULL;
     ch->up = false;
     ch->down = true;
@@ -488,7 +490,7 @@ static const struct conn_events channel_events = {
 static void on_connecting(struct loop_timer *timer)
 {
     struct grpc_channel *ch = timer->ctx;
-    conn_abort(ch->conn, "connecting took too long");
+    conn_fail(ch->conn, NET_FAILURE_TIMEOUT, "connecting took too long");
 }
 
 static void on_tick(struct loop_timer *timer)
@@ -588,6 +590,11 @@ struct loop *grpc_channel_loop(const struct grpc_channel *channel)
 const char *grpc_channel_reason(const struct grpc_channel *channel)
 {
     return channel->down ? channel->reason : "";
+}
+
+enum net_failure grpc_channel_failure(const struct grpc_channel *channel)
+{
+    return channel->failure;
 }
 
 size_t grpc_channel_calls(const struct grpc_channel *channel)

@@ -80,6 +80,7 @@ struct loop *grpc_channel_loop(const struct grpc_channel *channel);
 
 /* Why it is down ("" while it is not). */
 const char *grpc_channel_reason(const struct grpc_channel *channel);
+enum net_failure grpc_channel_failure(const struct grpc_channel *channel);
 
 /* Calls started and not ended, also those that wait for room (streams the server allows). */
 size_t grpc_channel_calls(const struct grpc_channel *channel);

@@ -16,16 +16,14 @@ err grpc_channel_wait(struct grpc_channel *channel, struct errtext *reterr)
     if (grpc_channel_is_up(channel)) {
         return err_ok();
     }
-    const char *reason = grpc_channel_reason(channel);
-    enum err_code code = ERR_IO;
-    bool wrong_server =
-        strncmp(reason, "the server is ", 14) == 0 || strncmp(reason, "the server's ", 13) == 0;
-    if (wrong_server || strstr(reason, "refused: ") != NULL) {
-        code = ERR_DENIED;
-    } else if (strstr(reason, "too long") != NULL) {
-        code = ERR_TIMEOUT;
-    }
-    return err_fail(reterr, code, "%s", reason);
+    static const enum err_code CODES[] = {
+        [NET_FAILURE_OTHER] = ERR_IO,
+        [NET_FAILURE_TIMEOUT] = ERR_TIMEOUT,
+        [NET_FAILURE_PEER_UNTRUSTED] = ERR_DENIED,
+        [NET_FAILURE_PEER_ALERT] = ERR_DENIED,
+    };
+    const enum err_code code = CODES[grpc_channel_failure(channel)];
+    return err_fail(reterr, code, "%s", grpc_channel_reason(channel));
 }
 
 struct waiting_unary {

@@ -123,6 +123,7 @@ static err fail_session(struct tls *t, int why, struct errtext *reterr)
     unsigned long code = ERR_peek_error();
     ERR_clear_error();
     if (t->refusal.text[0] != '\0') {
+        t->failure = NET_FAILURE_PEER_UNTRUSTED;
         return err_fail(reterr, ERR_DENIED, "refused: %s", t->refusal.text);
     }
     if (why != SSL_ERROR_SSL) {
@@ -132,12 +133,19 @@ static err fail_session(struct tls *t, int why, struct errtext *reterr)
     int number = ERR_GET_REASON(code);
     const char *text = reason != NULL ? reason : "unknown reason";
     if (number >= SSL_AD_REASON_OFFSET) {
+        t->failure = NET_FAILURE_PEER_ALERT;
         return err_fail(reterr, ERR_DENIED, "the other side refused: %s", text);
     }
     if (number == SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE) {
+        t->failure = NET_FAILURE_PEER_UNTRUSTED;
         return err_fail(reterr, ERR_DENIED, "refused: no certificate was shown");
     }
     return err_fail(reterr, ERR_INVALID, "TLS: %s", text);
+}
+
+enum net_failure tls_failure(const struct tls *tls)
+{
+    return tls->failure;
 }
 
 static void take_alpn(struct tls *t)

@@ -16,6 +16,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "crypto/identity.h"
+#include "net/failure.h"
 
 struct tls_ctx;
 struct tls;
@@ -102,6 +103,9 @@ err tls_start(struct tls *tls, struct errtext *reterr) ERR_MUST_USE;
  * error the tls is only fit for tls_free. */
 err tls_feed(struct tls *tls, struct bytes cipher, void (*on_plain)(void *ctx, struct bytes plain),
              void *ctx, struct errtext *reterr) ERR_MUST_USE;
+
+/* Why tls_start or tls_feed failed. */
+enum net_failure tls_failure(const struct tls *tls);
 
 /* Encrypts plaintext into out. Only when tls_is_open. INVALID when the session is broken. */
 err tls_write(struct tls *tls, struct bytes plain) ERR_MUST_USE;

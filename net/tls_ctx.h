@@ -37,6 +37,7 @@ struct tls {
     uint8_t *leaf, *spki, *root;  /* owned by OpenSSL's allocator */
     struct errtext refusal;       /* why we refused the other side's certificate, or "" */
     char alpn[TLS_ALPN_WIRE_MAX]; /* what was agreed, a text */
+    enum net_failure failure;
     bool has_peer, open, ended, broken;
 };
 

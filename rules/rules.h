@@ -109,10 +109,15 @@ struct rules_env {
     uint32_t level;
 };
 
+/* The compile errors that tools tell apart. */
+enum rules_cause { RULES_CAUSE_OTHER, RULES_CAUSE_UNKNOWN_NAME, RULES_CAUSE_OPEN_PARENTHESIS };
+
 struct rules_diag {
     uint32_t line, column; /* from 1; the column counts code points */
     char message[256];
     char source[256]; /* the line, cut if it is longer */
+    enum rules_cause cause;
+    char name[128]; /* UNKNOWN_NAME: that name */
 };
 
 struct rules_program;

@@ -225,8 +225,27 @@ static err do_quit(struct trying *t, const char *text)
     return err_ok();
 }
 
+/* A line that is no command was taken for an expression, and the compiler speaks of that.
+ * meant: it begins like a step or an expression. */
+static err reword_failure(struct trying *t, err e, const struct rules_diag *diag, const char *text,
+                          bool meant)
+{
+    const bool unknown = diag->cause == RULES_CAUSE_UNKNOWN_NAME;
+    if (!meant && strpbrk(text, "([") == NULL &&
+        (unknown || diag->cause == RULES_CAUSE_OPEN_PARENTHESIS)) {
+        return err_fail(&t->why, e.code,
+                        "'%.60s' is not understood; 'events' and 'help' tell what can be typed",
+                        text);
+    }
+    if (unknown) {
+        return err_fail(&t->why, e.code, "%s; a party or a text stands in quotes: \"%s\"",
+                        diag->message, diag->name);
+    }
+    return e;
+}
+
 /* given, then, or an expression. A term by itself is asked for today. */
-static err do_typed(struct trying *t, const char *text)
+static err do_typed(struct trying *t, const char *text, bool meant)
 {
     struct sandbox *s = &t->box;
     struct rules_interactive typed;
@@ -239,7 +258,7 @@ static err do_typed(struct trying *t, const char *text)
     const err e =
         rules_interactive_read(s->run, bytes_text(asked), s->now, &t->arena, &typed, &t->why);
     if (failed(e)) {
-        return show_named(t, text) ? err_ok() : e;
+        return show_named(t, text) ? err_ok() : reword_failure(t, e, &typed.diag, text, meant);
     }
     if (typed.kind == RULES_INTERACTIVE_GIVEN) {
         TRY(sandbox_play(s, arena_text(&t->arena, typed.json), &t->why));
@@ -400,23 +419,6 @@ static const struct {
     {"load", do_load, false},
 };
 
-/* A line that is no command was taken for an expression, and the compiler speaks of that. */
-static err reword_failure(struct trying *t, err e, const char *text, bool meant)
-{
-    static const char UNKNOWN[] = "there is no '";
-    const char *why = arena_printf(&t->arena, "%s", t->why.text);
-    const bool unknown = strncmp(why, UNKNOWN, sizeof UNKNOWN - 1) == 0;
-    if (!meant && strpbrk(text, "([") == NULL && (unknown || strstr(why, "')' is exp") == why)) {
-        return err_fail(&t->why, e.code,
-                        "'%.60s' is not understood; 'events' and 'help' tell what can be typed",
-                        text);
-    }
-    const char *name = why + (unknown ? sizeof UNKNOWN - 1 : 0);
-    return !unknown ? e
-                    : err_fail(&t->why, e.code, "%s; a party or a text stands in quotes: \"%.*s\"",
-                               why, (int)strcspn(name, "'"), name);
-}
-
 /* An event may be called like a command: then it has arguments, or `when` before it. */
 static err do_line(struct trying *t, const char *text)
 {
@@ -444,8 +446,7 @@ static err do_line(struct trying *t, const char *text)
     if (!step && ((event && !place) || named)) {
         return do_event(t, text);
     }
-    const err e = do_typed(t, text);
-    return failed(e) ? reword_failure(t, e, text, step || place) : e;
+    return do_typed(t, text, step || place);
 }
 
 /* One line, and those that follow while brackets are open; false at the end. */

@@ -195,8 +195,7 @@ static err put_statement(struct exporting *x, const json_t *account, struct byte
         q.page_token = buf_bytes(&s->token);
         statement_request_encode(&q, &s->request);
         const err e = session_ask(s, METHOD_STATEMENT, &answer);
-        if (err_is(e, ERR_DENIED) && q.page_token.size == 0 &&
-            strstr(s->why.text, reason_name(REASON_OTHERS_DATA)) != NULL) {
+        if (session_is_hidden(s, e) && q.page_token.size == 0) {
             return err_ok(); /* the other side of a transfer */
         }
         TRY(e);

@@ -145,7 +145,9 @@ static void on_done(void *ctx, const struct client_result *r)
     struct watching *w = ctx;
     w->done = true;
     w->turned_away = w->heard ? 0 : w->turned_away;
-    w->turned_away += strstr(r->text, reason_name(REASON_OTHERS_DATA)) != NULL;
+    if (r->refusal.reason == REASON_OTHERS_DATA) {
+        w->turned_away++;
+    }
     w->end = w->turned_away >= w->s->profile.node_count ? CLIENT_REFUSED : r->end;
     if (w->end != CLIENT_ANSWERED) {
         w->e = failed(w->e)

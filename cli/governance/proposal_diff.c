@@ -295,7 +295,7 @@ static err fetch_replaced(struct session *s, struct bytes name, uint64_t version
     struct bytes answer;
     get_contract_request_encode(&q, &s->request);
     const err e = session_ask(s, METHOD_GET_CONTRACT, &answer);
-    if (err_is(e, ERR_DENIED) && strstr(s->why.text, "NOT_FOUND") != NULL) {
+    if (session_is_not_found(s, e)) {
         *ret = NULL;
         return err_ok();
     }

@@ -53,18 +53,6 @@ uint64_t connection_now_ns(void)
 
 /* ---- what the client tells ---- */
 
-/* In the words of net/tls.c and net/grpc_client.c. */
-static bool refuses_ours(const char *text)
-{
-    return strstr(text, ": the other side refused: ") != NULL;
-}
-
-static bool refuses_theirs(const char *text)
-{
-    return strstr(text, ": refused: ") != NULL || strstr(text, ": the server is a") != NULL ||
-           strstr(text, ": the server's certificate") != NULL;
-}
-
 /* Twice, because between the first and the second the client has learned whom to trust. */
 static bool all_refuse_handshakes(const struct connection *c)
 {
@@ -101,7 +89,9 @@ static bool on_setback(void *ctx, const struct client_setback *one)
     all->no_leader |= one->reason == REASON_NO_LEADER;
     all->doubt |=
         one->reached && (one->reason == REASON_NONE || one->reason == REASON_UNKNOWN_OUTCOME);
-    if (!one->reached && (refuses_ours(one->text) || refuses_theirs(one->text))) {
+    if (!one->reached &&
+        (one->failure == NET_FAILURE_PEER_ALERT || one->failure == NET_FAILURE_PEER_UNTRUSTED)) {
+        all->failure = one->failure;
         all->nodes[one->node].handshakes++;
         snprintf(all->handshake, sizeof all->handshake, "%s", one->text);
     }
@@ -261,7 +251,7 @@ bool connection_fail(struct connection *c, enum connection_purpose purpose,
     }
     if (!doubt && answering == 0 && all->handshake[0] != '\0') {
         return ERROR_SET(error, CONCORDAT_CERTIFICATE_ERROR,
-                         refuses_ours(all->handshake) ? REMEDY_OWN : REMEDY_NODES, "%s",
+                         all->failure == NET_FAILURE_PEER_ALERT ? REMEDY_OWN : REMEDY_NODES, "%s",
                          all->handshake);
     }
     if (purpose != CONNECTION_READS && all->end == CLIENT_UNKNOWN &&

@@ -17,6 +17,7 @@ struct setbacks {
     bool no_leader;
     bool doubt;                      /* the message may have had an effect that nobody told */
     char handshake[CLIENT_TEXT_MAX]; /* the last of those */
+    enum net_failure failure;        /* its cause */
     enum client_end end;             /* of the last call */
     char reason[64];                 /* REFUSED */
 };

@@ -37,6 +37,7 @@ struct link {
     bool asked;             /* for a sign of life */
     uint8_t own[SHA256_SIZE]; /* the client's certificate that it was opened with */
     char reason[CLIENT_TEXT_MAX];
+    enum net_failure failure; /* of the last channel */
     struct login login; /* of a profile without a certificate */
 };
 
@@ -190,6 +191,8 @@ static bool may_go_on(struct op *op)
     const struct client_observer *o = &op->client->observer;
     op->setback.node = (size_t)(op->link - op->client->links);
     op->setback.text = op->last;
+    op->setback.failure =
+        op->link->channel == NULL ? op->link->failure : grpc_channel_failure(op->link->channel);
     return o->on_setback == NULL || o->on_setback(o->ctx, &op->setback);
 }
 
@@ -205,8 +208,13 @@ static void op_again(struct op *op, const char *why, bool busy)
     }
     op->attempts++;
     if (!may_go_on(op) || op->call.on_message != NULL || is_last(op)) {
-        struct client_result r = {CLIENT_UNKNOWN,       {NULL, 0},   "", op->last,
-                                  op->link->node->name, op->attempts};
+        struct client_result r = {CLIENT_UNKNOWN,
+                                  {NULL, 0},
+                                  "",
+                                  op->last,
+                                  op->link->node->name,
+                                  op->attempts,
+                                  {.reason = op->setback.reason}};
         op_end(op, &r);
         return;
     }
@@ -265,8 +273,8 @@ static const char *text_of(const struct op *op, const struct grpc_result *r)
 
 static void end_given_up(struct op *op)
 {
-    struct client_result r = {CLIENT_UNKNOWN,       {NULL, 0},       "", op->last,
-                              op->link->node->name, op->attempts + 1};
+    struct client_result r = {CLIENT_UNKNOWN,       {NULL, 0},        "", op->last,
+                              op->link->node->name, op->attempts + 1, {0}};
     snprintf(op->last, sizeof op->last, "%s: no answer in %llu s", op->link->node->name,
              (unsigned long long)((op->client->deadline_ns + NS_PER_S - 1) / NS_PER_S));
     (void)may_go_on(op);
@@ -328,8 +336,8 @@ static void on_end(void *ctx, const struct grpc_result *r)
     if (reason == REASON_SESSION_ENDED) {
         login_forget(&op->link->login, LOGIN_OPEN);
     }
-    struct client_result result = {CLIENT_ANSWERED, r->message,           reason_text,
-                                   r->text,         op->link->node->name, op->attempts + 1};
+    struct client_result result = {CLIENT_ANSWERED,      r->message,       reason_text, r->text,
+                                   op->link->node->name, op->attempts + 1, {0}};
     char why[CLIENT_TEXT_MAX];
     switch (judge(op, r, reason, has_reason)) {
     case VERDICT_ANSWERED:
@@ -337,6 +345,7 @@ static void on_end(void *ctx, const struct grpc_result *r)
         break;
     case VERDICT_REFUSED:
         result.end = CLIENT_REFUSED;
+        result.refusal = (struct client_refusal){reason, r->status == GRPC_UNIMPLEMENTED};
         op_end(op, &result);
         break;
     case VERDICT_AGAIN:
@@ -361,7 +370,7 @@ static void on_stream_message(void *ctx, struct grpc_client_call *call, struct b
 static void on_state(void *ctx, struct grpc_channel *channel, bool up, const char *reason)
 {
     struct link *link = ctx;
-    (void)channel;
+    link->failure = grpc_channel_failure(channel);
     link->was_up = link->was_up || up;
     if (!up) {
         link->broken = true;
@@ -397,6 +406,7 @@ static bool link_open(struct link *link, struct errtext *reterr)
     }
     o.tls = c->trust.tls;
     link->was_up = false;
+    link->failure = NET_FAILURE_OTHER;
     memcpy(link->own, c->trust.own, sizeof link->own);
     if (failed(grpc_channel_open(&o, &link->channel, reterr))) {
         snprintf(link->reason, sizeof link->reason, "%.300s", reterr->text);
@@ -419,8 +429,12 @@ static bool has_session(struct op *op)
     if (state == LOGIN_OPENING) {
         op->due_ns = loop_now_ns(c->loop) + NS_PER_MS;
     } else if (state == LOGIN_FAILED && l->refused != REASON_NONE && last) {
-        op_end(op, &(struct client_result){CLIENT_REFUSED, {NULL, 0}, reason_name(l->refused),
-                                           l->why.text, node, op->attempts + 1});
+        op_end(op, &(struct client_result){.end = CLIENT_REFUSED,
+                                           .reason = reason_name(l->refused),
+                                           .text = l->why.text,
+                                           .node = node,
+                                           .attempts = op->attempts + 1,
+                                           .refusal = {.reason = l->refused}});
     } else if (state == LOGIN_FAILED) {
         snprintf(text, sizeof text, "%s: %.300s", node, l->why.text);
         op_again(op, text, false);
@@ -472,7 +486,7 @@ static bool is_overdue(const struct op *op)
 static void expire(struct op *op)
 {
     if (is_overdue(op)) {
-        struct client_result r = {CLIENT_UNKNOWN, {NULL, 0}, "", op->last, "", op->attempts};
+        struct client_result r = {CLIENT_UNKNOWN, {NULL, 0}, "", op->last, "", op->attempts, {0}};
         op_end(op, &r);
     }
 }

@@ -21,6 +21,7 @@
 #include "base/buf.h"
 #include "base/clock.h"
 #include "clients/core/profile.h"
+#include "net/failure.h"
 #include "net/grpc_status.h"
 #include "proto/reason.h"
 
@@ -37,6 +38,7 @@ struct client_setback {
     bool reached;       /* the message may have got there */
     bool answered;      /* the node itself has said it */
     enum reason reason; /* that it gave, or NONE */
+    enum net_failure failure;
     const char *text;
 };
 
@@ -61,6 +63,12 @@ struct client_options {
 
 enum client_end { CLIENT_ANSWERED, CLIENT_REFUSED, CLIENT_UNKNOWN };
 
+/* Why a node did not serve a call. Decide by this, never by the text. */
+struct client_refusal {
+    enum reason reason; /* REASON_NONE: it gave none */
+    bool unimplemented; /* gRPC status UNIMPLEMENTED: its release lacks the method */
+};
+
 struct client_result {
     enum client_end end;
     struct bytes message; /* ANSWERED: view until on_done returns */
@@ -68,6 +76,8 @@ struct client_result {
     const char *text;     /* why not: of the node, or of the connection */
     const char *node;     /* who said it */
     unsigned attempts;    /* how often it was sent */
+    /* REFUSED; also UNKNOWN, if a stream ended for a reason that another node may not have. */
+    struct client_refusal refusal;
 };
 
 struct client_call {
@@ -138,9 +148,9 @@ void client_enforce_deadline(struct client *c);
 err client_ask(struct client *c, const char *path, const struct buf *message, struct arena *a,
                struct bytes *ret_message, struct errtext *reterr) ERR_MUST_USE;
 
-/* The same. *ret_reason is always set: that of the node's refusal, or REASON_NONE. */
+/* The same. *ret_refusal is always set; it is zero unless the call was refused. */
 err client_ask_with_reason(struct client *c, const char *path, const struct buf *message,
-                           struct arena *a, struct bytes *ret_message, enum reason *ret_reason,
-                           struct errtext *reterr) ERR_MUST_USE;
+                           struct arena *a, struct bytes *ret_message,
+                           struct client_refusal *ret_refusal, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

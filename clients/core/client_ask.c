@@ -9,7 +9,7 @@ struct asking {
     struct bytes message;
     bool done;
     err e;
-    enum reason reason;
+    struct client_refusal refusal;
     struct errtext *reterr;
 };
 
@@ -22,7 +22,7 @@ static void on_asked(void *ctx, const struct client_result *r)
         a->message = arena_copy(a->arena, r->message);
         break;
     case CLIENT_REFUSED:
-        (void)reason_parse(bytes_text(r->reason), &a->reason);
+        a->refusal = r->refusal;
         a->e = err_fail(a->reterr, strcmp(r->reason, "BAD_REQUEST") == 0 ? ERR_INVALID : ERR_DENIED,
                         "refused by %s: %s%s%.300s", r->node, r->reason,
                         r->reason[0] == '\0' ? "" : ": ", r->text);
@@ -37,13 +37,13 @@ static void on_asked(void *ctx, const struct client_result *r)
 err client_ask(struct client *c, const char *path, const struct buf *message, struct arena *a,
                struct bytes *ret_message, struct errtext *reterr)
 {
-    enum reason reason;
-    return client_ask_with_reason(c, path, message, a, ret_message, &reason, reterr);
+    struct client_refusal refusal;
+    return client_ask_with_reason(c, path, message, a, ret_message, &refusal, reterr);
 }
 
 err client_ask_with_reason(struct client *c, const char *path, const struct buf *message,
-                           struct arena *a, struct bytes *ret_message, enum reason *ret_reason,
-                           struct errtext *reterr)
+                           struct arena *a, struct bytes *ret_message,
+                           struct client_refusal *ret_refusal, struct errtext *reterr)
 {
     struct asking asking = {.arena = a, .e = err_ok(), .reterr = reterr};
     require(!message->overflow);
@@ -56,6 +56,6 @@ err client_ask_with_reason(struct client *c, const char *path, const struct buf 
     if (!failed(asking.e)) {
         *ret_message = asking.message;
     }
-    *ret_reason = asking.reason;
+    *ret_refusal = asking.refusal;
     return asking.e;
 }

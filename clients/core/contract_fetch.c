@@ -252,7 +252,7 @@ static err reach_back(struct law *law, int32_t day)
             return err_ok();
         }
         err e = fetch(law, (uint64_t)f->replaces);
-        law->whole = err_is(e, ERR_DENIED) && strstr(law->session->why.text, "NOT_FOUND") != NULL;
+        law->whole = session_is_not_found(law->session, e);
         if (!law->whole) {
             TRY(e);
         }

@@ -16,7 +16,12 @@ err session_ask_into(struct session *s, const char *path, struct arena *a, struc
 
 bool session_is_hidden(const struct session *s, err e)
 {
-    return err_is(e, ERR_DENIED) && s->refusal == REASON_OTHERS_DATA;
+    return err_is(e, ERR_DENIED) && s->refusal.reason == REASON_OTHERS_DATA;
+}
+
+bool session_is_not_found(const struct session *s, err e)
+{
+    return err_is(e, ERR_DENIED) && s->refusal.reason == REASON_NOT_FOUND;
 }
 
 bool session_next_page(struct session *s, struct bytes token)

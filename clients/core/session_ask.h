@@ -28,7 +28,7 @@ struct session {
     struct buf request;  /* the message being sent */
     struct buf token;    /* of the next page */
     struct errtext why;  /* of the last failure */
-    enum reason refusal; /* of the last call, or REASON_NONE */
+    struct client_refusal refusal; /* of the last call */
     bool late;           /* `authority add` has taken an expired node (trust.h) */
     struct session_clock clock;
 };
@@ -42,6 +42,9 @@ err session_ask_into(struct session *s, const char *path, struct arena *a,
 
 /* Whether e, the result of the last call, says that the reader may not see what it asked for. */
 bool session_is_hidden(const struct session *s, err e);
+
+/* Whether the last call failed with e because the ledger has no such object. */
+bool session_is_not_found(const struct session *s, err e);
 
 /* The level of the ledger, from 1. */
 err session_level(struct session *s, uint32_t *ret) ERR_MUST_USE;

@@ -89,6 +89,7 @@ static bool reword_as_unit(struct compile *c, const struct token *t, bool certai
     } else {
         return false;
     }
+    c->diag->cause = RULES_CAUSE_OTHER;
     return true;
 }
 

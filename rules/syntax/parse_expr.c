@@ -18,6 +18,9 @@ bool parse_take(struct parser *x, const char *text)
 void parse_expect(struct parser *x, const char *text, const char *where)
 {
     if (!parse_take(x, text)) {
+        if (text[0] == ')') {
+            x->c->diag->cause = RULES_CAUSE_OPEN_PARENTHESIS;
+        }
         compile_fail(x->c, x->at, "'%s' is expected here, %s", text, where);
     }
 }

@@ -27,7 +27,8 @@ static bool is_step(struct bytes text)
 
 /* An expression of any type stands in a step as the only item of a list. */
 static err compile_typed(const struct rules_program *p, struct bytes text,
-                         struct rules_program **ret, struct errtext *reterr)
+                         struct rules_program **ret, struct rules_diag *ret_diag,
+                         struct errtext *reterr)
 {
     struct buf whole;
     struct rules_diag diag;
@@ -42,6 +43,7 @@ static err compile_typed(const struct rules_program *p, struct bytes text,
         const size_t size =
             for_files == NULL ? strlen(diag.message) : (size_t)(for_files - diag.message);
         e = err_fail(reterr, ERR_INVALID, "%.*s", (int)size, diag.message);
+        *ret_diag = diag;
     }
     buf_done(&whole);
     return e;
@@ -141,7 +143,8 @@ err rules_interactive_read(struct rules_run *run, struct bytes text, struct rule
 {
     const struct rules_program *base = run_program(run);
     struct rules_program *p = NULL;
-    TRY(compile_typed(base, text, &p, reterr));
+    *ret = (struct rules_interactive){0};
+    TRY(compile_typed(base, text, &p, &ret->diag, reterr));
     const struct test *test = p->tests[p->test_count - 1];
     const bool one = p->test_count == base->test_count + 1 && test->count == 1;
     const struct node *expression = one && !is_step(text) ? expression_of(test->steps[0]) : NULL;

@@ -21,6 +21,7 @@ struct rules_interactive {
     struct bytes json;
     bool holds;               /* THEN */
     struct rules_time moment; /* WAIT */
+    struct rules_diag diag;   /* after a failure; zero unless the compiler refused the text */
 };
 
 /* Evaluates one step, or else an expression, on the state of the run, which does not change.

@@ -1,6 +1,7 @@
 /* Expressions: names, fields, rows, items, terms, lists, records, round (sections 5.2 to 5.4). */
 #include "rules/typecheck/check.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "base/limits.h"
@@ -228,6 +229,8 @@ static struct node *check_name(struct checker *k, struct node *n)
                      BYTES_ARG(name), BYTES_ARG(name),
                      program_definition(k->p, name)->arg_count > 0 ? "…" : "");
     }
+    k->c->diag->cause = RULES_CAUSE_UNKNOWN_NAME;
+    (void)snprintf(k->c->diag->name, sizeof k->c->diag->name, "%.*s", BYTES_ARG(name));
     compile_fail(k->c, n->token, "there is no '%.*s' here", BYTES_ARG(name));
 }
 

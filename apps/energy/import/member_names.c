@@ -31,7 +31,7 @@ static err ask(struct list_import *m, struct batch *b, struct bytes *ret)
     for (size_t i = 0; i < s->profile.node_count; i++) {
         check_names_request_encode(&q, &s->request);
         const err e = session_ask(s, METHOD_CHECK_NAMES, ret);
-        if (!failed(e) || strstr(s->why.text, "unknown method") == NULL) {
+        if (!s->refusal.unimplemented) {
             return e;
         }
         client_rotate(s->client);

@@ -40,7 +40,8 @@ export class Schemas {
       return await this.caller.call(Contracts.method.schema, fields);
     } catch (error) {
       if (!(error instanceof NotFound)) throw error;
-      if (day !== undefined && error.what.includes("in force")) {
+      if (day !== undefined) {
+        await this.ask(contract, 0n, undefined, local); // throws if the contract itself is unknown
         throw new BadArgument("legalDate", error.what, "date the event within the contract's time");
       }
       throw new UnknownContract(error.what, "`concordat contract list` shows those of this ledger");

@@ -162,3 +162,12 @@ test("a signal ends a waiting call, and leaves a sent request in doubt", async (
     await assert.rejects(call(ledgerOf(silent), controller.signal), { name });
   }
 });
+
+test("an unknown contract and a date before it are told apart in any wording", async () => {
+  const ledger = ledgerOf((_method, { contract, legalOpt }) =>
+    contract === "known" && !legalOpt?.case ? {} : no("NOT_FOUND"),
+  );
+  const early = { legalDate: "2000-01-01" };
+  await assert.rejects(ledger.schema("known", early), { name: "BadArgument" });
+  await assert.rejects(ledger.schema("other", early), { name: "UnknownContract" });
+});

@@ -1,4 +1,5 @@
 /** Party names are global: one that is in use elsewhere is admitted only once it is confirmed. */
+import { Refused } from "concordat";
 import { Persons } from "concordat/proto/persons";
 import { useState } from "preact/hooks";
 import { Form, type FormProps } from "../forms/Form";
@@ -33,7 +34,7 @@ async function isTaken(contract: string, name: string): Promise<boolean> {
     const asked = { contract, action: "admit", names: [name] };
     return (await visit().ledger.call(Persons.method.checkNames, asked)).taken.length > 0;
   } catch (error) {
-    if (`${error}`.includes("unknown method")) return false; // a node of an older release
+    if (error instanceof Refused && error.reason === "OUTDATED") return false;
     throw error;
   }
 }

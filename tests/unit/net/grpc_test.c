@@ -425,13 +425,14 @@ static void test_freed_channel_cancels_calls(void **state)
 }
 
 static void expect_no_channel(struct world *w, struct grpc_channel_options o, enum err_code code,
-                              const char *says)
+                              enum net_failure failure, const char *says)
 {
     struct errtext why = {""};
     struct grpc_channel *ch = NULL;
     assert_false(failed(grpc_channel_open(&o, &ch, &why)));
     err e = grpc_channel_wait(ch, &why);
     assert_true(err_is(e, code));
+    assert_int_equal(grpc_channel_failure(ch), failure);
     assert_non_null(strstr(why.text, says));
     grpc_channel_free(ch);
 }
@@ -442,20 +443,20 @@ static void test_wrong_identities(void **state)
     start_server(w);
     struct grpc_channel_options o = channel_options(w);
     o.institution = "autre";
-    expect_no_channel(w, o, ERR_DENIED, "another institution");
+    expect_no_channel(w, o, ERR_DENIED, NET_FAILURE_PEER_UNTRUSTED, "another institution");
     o.institution = "ville";
     o.name = "n2";
-    expect_no_channel(w, o, ERR_DENIED, "another node");
+    expect_no_channel(w, o, ERR_DENIED, NET_FAILURE_PEER_UNTRUSTED, "another node");
     o.name = NULL;
     struct tls_ctx *none = pki_ctx(false, &w->ca, NULL);
     o.tls = none;
-    expect_no_channel(w, o, ERR_DENIED, "certificate required");
+    expect_no_channel(w, o, ERR_DENIED, NET_FAILURE_PEER_ALERT, "certificate required");
     struct tls_ctx *foreign = pki_ctx(false, &w->ca, &w->stranger);
     o.tls = foreign;
-    expect_no_channel(w, o, ERR_DENIED, "unknown ca");
+    expect_no_channel(w, o, ERR_DENIED, NET_FAILURE_PEER_ALERT, "unknown ca");
     struct tls_ctx *suspicious = pki_ctx(false, &w->foreign, &w->client);
     o.tls = suspicious;
-    expect_no_channel(w, o, ERR_DENIED, "certificate");
+    expect_no_channel(w, o, ERR_DENIED, NET_FAILURE_PEER_UNTRUSTED, "certificate");
     tls_ctx_free(none);
     tls_ctx_free(foreign);
     tls_ctx_free(suspicious);
@@ -468,7 +469,7 @@ static void test_closed_port_and_silent_port(void **state)
     start_server(w);
     grpc_server_free(w->echo.server);
     w->echo.server = NULL;
-    expect_no_channel(w, channel_options(w), ERR_IO, "refused");
+    expect_no_channel(w, channel_options(w), ERR_IO, NET_FAILURE_OTHER, "refused");
     /* A TLS client at a cleartext server: neither says anything the other understands. */
     w->options.loop = w->loop;
     assert_false(failed(grpc_server_new(&w->options, &w->echo.server, NULL)));
