@@ -117,6 +117,18 @@ static const struct shape_field FIELDS_schema_term[] = {
 };
 SHAPE(schema_term);
 
+static const struct shape_field FIELDS_schema_role[] = {
+    F_VALUE(schema_role, name),
+    F_VALUE(schema_role, party),
+};
+SHAPE(schema_role);
+
+static const struct shape_field FIELDS_schema_names[] = {
+    F_LIST(schema_names, roles, role_count, &SHAPE_schema_role),
+    F_ITEMS(schema_names, emitted_events, emitted_event_count),
+};
+SHAPE(schema_names);
+
 static const struct shape_field FIELDS_schema_reply[] = {
     F_INNER(schema_reply, at, &SHAPE_at),
     F_INNER(schema_reply, contract, &SHAPE_contract_info),
@@ -129,6 +141,7 @@ static const struct shape_field FIELDS_schema_reply[] = {
     F_LIST(schema_reply, terms, term_count, &SHAPE_schema_term),
     F_LIST(schema_reply, records, record_count, &SHAPE_schema_record),
     F_LIST(schema_reply, measures, measure_count, &SHAPE_schema_measure),
+    F_LIST(schema_reply, names, names_count, &SHAPE_schema_names),
 };
 SHAPE(schema_reply);
 

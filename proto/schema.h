@@ -145,6 +145,16 @@ struct schema_term {
     bool parameter;
 };
 
+struct schema_role {
+    struct bytes name, party;
+};
+
+struct schema_names {
+    const struct schema_role *roles;
+    const struct bytes *emitted_events;
+    size_t role_count, emitted_event_count;
+};
+
 struct schema_reply {
     struct at at;
     struct contract_info contract;
@@ -159,6 +169,8 @@ struct schema_reply {
     const struct schema_record *records;
     const struct schema_measure *measures;
     size_t event_count, table_count, family_count, term_count, record_count, measure_count;
+    const struct schema_names *names;
+    size_t names_count; /* 1 if present, else 0 */
 };
 
 err schema_request_decode(struct bytes wire, struct arena *a, struct schema_request **ret,

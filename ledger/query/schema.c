@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "base/map.h"
 #include "base/require.h"
 #include "rules/model/builtin.h"
 #include "rules/model/canon.h"
@@ -225,6 +226,59 @@ static struct schema_event event_of(const struct rules_program *p, const struct 
     s.clauses = clauses;
     s.title = count == 0 ? bytes_text("") : clauses[0].title;
     return s;
+}
+
+/* ---- roles and emitted events ---- */
+
+/* Appends the names that are not yet in `seen`. The parser limits the depth of the recursion. */
+static void add_emitted(const struct block *b, struct map *seen, struct bytes *list, size_t *count)
+{
+    for (size_t i = 0; b != NULL && i < b->count; i++) {
+        struct stmt *s = b->at[i];
+        if (s->kind == STMT_EMIT && map_put(seen, s->name, s) == NULL) {
+            list[(*count)++] = s->name;
+        }
+        add_emitted(s->body, seen, list, count);
+        add_emitted(s->other, seen, list, count);
+    }
+}
+
+static size_t count_emits(const struct block *b)
+{
+    size_t count = 0;
+    for (size_t i = 0; b != NULL && i < b->count; i++) {
+        if (b->at[i]->kind == STMT_EMIT) {
+            count++;
+        }
+        count += count_emits(b->at[i]->body) + count_emits(b->at[i]->other);
+    }
+    return count;
+}
+
+void schema_add_names(const struct rules_program *p, struct arena *a, struct schema_reply *s)
+{
+    struct schema_role *roles = arena_new(a, p->party_count + 1, sizeof *roles);
+    for (size_t i = 0; i < p->party_count; i++) {
+        roles[i] = (struct schema_role){p->parties[i]->name, p->parties[i]->text};
+    }
+    size_t statements = 0;
+    for (size_t i = 0; i < p->event_count; i++) {
+        statements += count_emits(p->events[i]->body);
+    }
+    struct bytes *emitted = arena_new(a, statements + 1, sizeof *emitted);
+    size_t count = 0;
+    struct map seen;
+    map_init(&seen, 0, 0);
+    for (size_t i = 0; i < p->event_count; i++) {
+        add_emitted(p->events[i]->body, &seen, emitted, &count);
+    }
+    map_done(&seen);
+    require(count <= statements);
+
+    struct schema_names *names = arena_new(a, 1, sizeof *names);
+    *names = (struct schema_names){roles, emitted, p->party_count, count};
+    s->names = names;
+    s->names_count = 1;
 }
 
 /* ---- what it keeps ---- */

@@ -12,6 +12,9 @@
 err schema_of_program(const struct rules_program *p, struct arena *a, struct schema_reply *ret,
                       struct errtext *reterr) ERR_MUST_USE;
 
+/* Adds the roles and emitted events, which schema_of_program leaves out. */
+void schema_add_names(const struct rules_program *p, struct arena *a, struct schema_reply *s);
+
 /* The reserved contract `ledger`, with the actions that a ledger at that level takes. */
 void schema_of_governance(uint32_t level, struct arena *a, struct schema_reply *ret);
 

@@ -106,6 +106,7 @@ static void describe(const struct node *n, const struct schema_request *q, int32
         *no = refusal_of(REASON_TOO_LARGE, "%s", why.text);
         return;
     }
+    schema_add_names(compiled.program, a, ret);
     ret->contract.height = c->height;
     ret->latest_version = v.at[v.count - 1].version;
     add_until(v, c, ret);
@@ -126,7 +127,10 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
     } else if (!bytes_equal(q->contract, bytes_text(GOVERNANCE_CONTRACT))) {
         describe(n, q, today, a, &r, no);
     } else {
+        static const struct schema_names NO_NAMES = {0};
         schema_of_governance(ledger_level(n->ledger), a, &r);
+        r.names = &NO_NAMES;
+        r.names_count = 1;
         r.latest_version = r.contract.version;
         if (q->version > r.latest_version) {
             *no = refusal_of(REASON_NOT_FOUND, "'ledger' has version 1 alone");

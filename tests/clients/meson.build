@@ -16,7 +16,7 @@ test(
 )
 
 # The npm package; whichever comes first builds it.
-foreach name : ['trust_chain', 'typescript_vectors', 'typescript_ledger']
+foreach name : ['reformatted', 'trust_chain', 'typescript_vectors', 'typescript_ledger']
   test(
     name,
     find_program('/usr/bin/python3', 'python3'),

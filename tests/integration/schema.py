@@ -206,7 +206,8 @@ class Node:
         """What the node tells, which is what the command prints."""
         told: Json = self.ask(contract)
         same = copy.deepcopy(told)
-        for name in ("at", "today", "until_date", "latest_version"):
+        check("names" in told, "names are present even if empty, unlike with an older node")
+        for name in ("at", "today", "until_date", "latest_version", "names"):
             same.pop(name, None)
         for name in ("height", "text_size", *(("text_hash", "code_hash") * (contract == "ledger"))):
             same["contract"].pop(name, None)

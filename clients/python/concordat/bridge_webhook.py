@@ -6,7 +6,6 @@ import hmac
 import http.client
 import json
 import os
-import re
 import time
 from collections import Counter
 from collections.abc import Iterator
@@ -16,6 +15,7 @@ from .bridge_config import Config, Webhook
 from .bridge_retry import Backoff, log
 from .errors import BadArgument, Unavailable
 from .ledger import Ledger
+from .older_nodes import emitted_events
 from .schema import nearest
 from .values import time_text
 from .watch import Watch
@@ -53,10 +53,11 @@ class Sender:
         self._name = f"webhook {webhook.name}"
 
     def check(self) -> None:
-        """A misspelt event would never be delivered. Schemas do not list emitted events."""
-        self._ledger.schema(self._contract)
-        source = self._ledger.call("Contracts/Get", {"name": self._contract}).text.decode()
-        emitted = sorted(set(re.findall(r"\bemit\s+(\w+)", source)))
+        """A misspelt event would never be delivered."""
+        latest = self._ledger.schema(self._contract).latest_version
+        schema = self._ledger.call("Contracts/Schema",
+                                   {"contract": self._contract, "version": latest})
+        emitted = sorted(emitted_events(self._ledger, schema))
         for event in self._webhook.events:
             if event not in emitted:
                 raise BadArgument(self._name, f"{self._contract} does not emit {event}"

@@ -36,6 +36,7 @@ import { Query } from "./gen/concordat/v1/query_pb.js";
 import { Health } from "./gen/grpc/health/v1/health_pb.js";
 import { isObject } from "./json.js";
 import { type Listing, listing } from "./listing.js";
+import { rolesInSource } from "./older-nodes.js";
 import { type Args, type Event, type Options, prepare, restore } from "./prepare.js";
 import type { Profile } from "./profile.js";
 import * as reads from "./reads.js";
@@ -175,6 +176,17 @@ export class BaseLedger {
   ): Promise<SchemaReply> {
     const { schemas } = this.#with(options, "legalDate");
     return schemas.ask(contract, 0n, legalDay(options.legalDate), false);
+  }
+
+  /** The party that has each role in the contract version of that schema. */
+  async roles(schema: SchemaReply, options: Abortable = {}): Promise<Record<string, string>> {
+    const { caller } = this.#with(options);
+    if (schema.names) {
+      return Object.fromEntries(schema.names.roles.map(({ name, party }) => [name, party]));
+    }
+    const { name = "", version = 0n } = schema.contract ?? {};
+    const { text } = await caller.call(Contracts.method.get, { name, version });
+    return rolesInSource(new TextDecoder().decode(text));
   }
 
   async balance(

@@ -15,16 +15,18 @@ export function showScheme(scheme: Scheme, { families }: SchemaReply): void {
   ({ care: CARE, mandates: MANDATES, documents: DOCUMENTS, recovery: RECOVERY } = scheme);
 }
 
-async function usedBy({ ledger }: Visit, name: string): Promise<string[]> {
-  const { text } = await ledger.call(Contracts.method.get, { name });
-  const code = new TextDecoder().decode(text).replace(/"[^"\n]*"|\/\/.*/g, "");
-  return [...code.matchAll(/\buses\s[^}]*\}\s*from\s+([\w.]+)/g)].map(([, used = ""]) => used);
+/** The contracts whose tables the latest version uses. */
+async function usedBy(visitor: Visit, contract: string): Promise<string[]> {
+  const today = (await visitor.schemas()).find((schema) => schema.contract?.name === contract);
+  const version = today?.latestVersion;
+  const { tables } = await visitor.ledger.call(Contracts.method.schema, { contract, version });
+  return tables.map(({ owner }) => owner).filter((owner) => owner !== "");
 }
 
 export async function schemesOf(visitor: Visit): Promise<Scheme[]> {
   const names = (await visitor.schemas()).map(({ contract }) => contract?.name ?? "");
   const all = (template: string, among = names) => among.filter((one) => isKindOf(template, one));
-  // Sources are large, so they are read only if there is a choice.
+  // Without a choice, all of these contracts belong together.
   const isAmbiguous = ["mandates", "documents", "care-office"].some((one) => all(one).length > 1);
   const uses = async (name: string) => (isAmbiguous ? usedBy(visitor, name) : names);
   const recoveries = all("care-recovery");

@@ -1,6 +1,6 @@
 /** The built-in names and functions of expressions. */
 import { type Json, Time } from "concordat";
-import { Contracts, type SchemaReply } from "concordat/proto/contracts";
+import type { SchemaReply } from "concordat/proto/contracts";
 import { hex } from "../forms/codecs";
 import { dateOf } from "../forms/days";
 import { site } from "../shell/site";
@@ -17,14 +17,9 @@ const RANGE_MAX = 4096;
 
 const headers = new WeakMap<SchemaReply, Record<string, string>>();
 
-/** By role. The schema has no roles, so they come from the source text. */
+/** By role. They are cached because an older node sends the whole source for them. */
 export async function headerParties(schema: SchemaReply): Promise<Record<string, string>> {
-  if (!headers.has(schema)) {
-    const { name, version } = schema.contract ?? {};
-    const { text } = await visit().ledger.call(Contracts.method.get, { name, version });
-    const found = new TextDecoder().decode(text).matchAll(/^\s*party\s+(\w+)\s*=\s*"([^"]+)"/gm);
-    headers.set(schema, Object.fromEntries(Array.from(found, (match) => match.slice(1))));
-  }
+  if (!headers.has(schema)) headers.set(schema, await visit().ledger.roles(schema));
   return headers.get(schema) ?? {};
 }
 

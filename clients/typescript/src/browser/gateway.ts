@@ -1,6 +1,7 @@
 /** The way to a node through concordat-gateway: JSON by fetch, and server-sent events. */
 import { type DescMethod, fromJsonString, type Message, toJsonString } from "@bufbuild/protobuf";
 import { type Channel, Miss, missOf, type Replies, statusMiss } from "../link.js";
+import { fieldRefusedByGateway } from "../older-nodes.js";
 
 /** Connect's names of the gRPC statuses that the library tells apart; 2 is UNKNOWN. */
 const STATUS: Record<string, number> = {
@@ -105,8 +106,7 @@ export class Gateway implements Channel {
     if (response.ok) return response;
     const told: Failure | null = await response.json().catch(() => null);
     const error = { message: `HTTP ${response.status}`, ...told };
-    // An older gateway refuses these fields, which a node would ignore.
-    const field = /has no field `(chunks|requests)`/.exec(error.message)?.[1];
+    const field = fieldRefusedByGateway(error.message);
     if (field && Reflect.get(input, field)) {
       return this.#post(method, { ...input, [field]: false }, session, signal);
     }
