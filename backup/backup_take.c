@@ -35,7 +35,7 @@ enum {
 /* ---- what there is ---- */
 
 /* The newest backup here, if its files may be used again: what a check found damaged is copied
- * anew. *ret is freed by the caller in any case. */
+ * again. *ret is freed by the caller in any case. */
 static err before_read(const struct taking *t, const uint8_t ledger_id[32], struct backup *ret,
                        bool *ret_usable, struct errtext *reterr)
 {

@@ -6,7 +6,7 @@
 
 #include "base/err.h"
 
-/* Copies the files of `from` into the directory `to`, which is made anew. silent: no progress on
+/* Copies the files of `from` into the directory `to`, which is recreated. silent: no progress on
  * standard error. FULL: there is no room; IO. */
 err survivor_copy(const char *from, const char *to, bool silent,
                   struct errtext *reterr) ERR_MUST_USE;

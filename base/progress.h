@@ -1,4 +1,4 @@
-/* Progress of a long step, on standard error. On a terminal one line that is written anew:
+/* Progress of a long step, on standard error. On a terminal one line that is rewritten:
  *
  *      37 %  123456 of 333333 readings, 4500/s, 47 s left
  *

@@ -94,26 +94,3 @@ void packet_free(struct packet *p)
     consensus_snapshot_unref(&p->snapshot);
     free(p);
 }
-
-const char *packet_name(const struct packet *p)
-{
-    switch (p->kind) {
-    case PACKET_APPEND:
-        return "append";
-    case PACKET_APPEND_RESULT:
-        return "append result";
-    case PACKET_VOTE:
-        return "vote";
-    case PACKET_VOTE_RESULT:
-        return "vote result";
-    case PACKET_INSTALL:
-        return "install";
-    case PACKET_TIMEOUT_NOW:
-        return "timeout now";
-    case PACKET_READ:
-        return "read";
-    case PACKET_READ_ACK:
-        return "read ack";
-    }
-    return "?";
-}

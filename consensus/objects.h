@@ -98,9 +98,6 @@ void packet_encode(const struct packet *p, struct buf *ret);
 /* Size of its frame in bytes, exactly. */
 size_t packet_size(const struct packet *p);
 
-/* Name of the kind, for people: static text. */
-const char *packet_name(const struct packet *p);
-
 /* Frees a packet; accepts NULL. */
 void packet_free(struct packet *p);
 

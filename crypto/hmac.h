@@ -1,4 +1,4 @@
-/* HMAC-SHA-256 (RFC 2104), for what a process hands out and later believes. Any thread. */
+/* HMAC-SHA-256 (RFC 2104), for what a process hands out and later verifies. Any thread. */
 #ifndef CRYPTO_HMAC_H
 #define CRYPTO_HMAC_H
 

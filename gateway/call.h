@@ -23,7 +23,7 @@ struct call {
     const char *allow;     /* the methods of HTTP that its path takes */
     struct caller *caller; /* once it is admitted; NULL: a token has no limits */
     struct upstream *uplink;
-    struct token *token; /* held; the one that it bears, or NULL */
+    struct token *token; /* held; the one that it carries, or NULL */
     struct job_queue_task *task;
     char *session;        /* owned; NULL: none */
     char *party;          /* owned: who opens a session, or is checked as a manager */

@@ -4,8 +4,8 @@
  *      web        < answer (Connect, events)  < watch (a slow reader is a position) <
  *                   route > site (the pages), desk > work (the command, in a process) > node
  *
- * It decides nothing about rights: a call reaches the node with the session that it bears, over a
- * connection without a certificate, or with the certificate of the token that it bears. */
+ * It decides nothing about rights: a call reaches the node with the session that it has, over a
+ * connection without a certificate, or with the certificate of the token that it has. */
 #ifndef GATEWAY_GATEWAY_H
 #define GATEWAY_GATEWAY_H
 

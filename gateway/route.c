@@ -154,7 +154,7 @@ static bool take_session(struct call *c)
     return true;
 }
 
-/* False: it bears a token that is none of ours. Other schemes are a proxy's affair. */
+/* False: it carries a token that is none of ours. Other schemes are a proxy's affair. */
 static bool find_token(const struct gateway *g, const struct web_exchange *x, struct token **ret)
 {
     struct bytes header;

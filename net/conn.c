@@ -650,11 +650,6 @@ uint64_t conn_received_bytes(const struct conn *conn)
     return conn->received_bytes;
 }
 
-uint64_t conn_sent_bytes(const struct conn *conn)
-{
-    return conn->sent_bytes;
-}
-
 bool conn_is_open(const struct conn *conn)
 {
     return conn->state == CONN_OPEN;

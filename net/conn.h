@@ -130,7 +130,6 @@ uint64_t conn_sent_ns(const struct conn *conn);
 
 /* Bytes over the wire since the beginning. */
 uint64_t conn_received_bytes(const struct conn *conn);
-uint64_t conn_sent_bytes(const struct conn *conn);
 
 bool conn_is_open(const struct conn *conn);
 

@@ -66,10 +66,10 @@ enum grpc_refusal {
 
 /* The answer to a plain HTTP GET on the same port. */
 struct grpc_page {
-    unsigned status;   /* of HTTP: 200, 404, ... */
-    const char *type;  /* content-type; static */
-    const char *cache; /* cache-control; static */
-    struct buf body;   /* initialised, at most message_bytes_max; empty at first */
+    unsigned status;              /* of HTTP: 200, 404, ... */
+    const char *type;             /* content-type; static */
+    const char *cache;            /* cache-control; static */
+    struct buf body;              /* initialised, at most message_bytes_max; empty at first */
     const struct grpc_call *call; /* that asks for it: for its headers */
 };
 
@@ -169,11 +169,6 @@ const char *grpc_call_address(const struct grpc_call *call);
  * NOT_FOUND. The view lives as long as the call. */
 err grpc_call_metadata(const struct grpc_call *call, const char *name,
                        struct bytes *ret_value) ERR_MUST_USE;
-
-/* The decoded bytes of a "-bin" header (the first when several are joined by commas) in ret, of
- * size_max bytes. NOT_FOUND, INVALID (not base64), LIMIT. */
-err grpc_call_metadata_bin(const struct grpc_call *call, const char *name, uint8_t *ret,
-                           size_t size_max, size_t *ret_size) ERR_MUST_USE;
 
 /* Adds a trailer to the answer; name lower-case and static, value printable ASCII, copied. At
  * most GRPC_TRAILERS_MAX of GRPC_TRAILER_BYTES_MAX; beyond that it is left out. */

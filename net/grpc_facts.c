@@ -58,14 +58,6 @@ err grpc_call_metadata(const struct grpc_call *call, const char *name, struct by
     return found ? err_ok() : (err){ERR_NOT_FOUND};
 }
 
-err grpc_call_metadata_bin(const struct grpc_call *call, const char *name, uint8_t *ret,
-                           size_t size_max, size_t *ret_size)
-{
-    struct bytes text;
-    TRY(grpc_call_metadata(call, name, &text));
-    return grpc_bin_decode(text, ret, size_max, ret_size);
-}
-
 void grpc_call_trailer(struct grpc_call *call, const char *name, const char *value)
 {
     require(name != NULL);

@@ -463,11 +463,6 @@ bool h2_has_settings(const struct h2 *h2)
     return h2->has_settings;
 }
 
-bool h2_is_shutting_down(const struct h2 *h2)
-{
-    return h2->shutting_down;
-}
-
 bool h2_got_goaway(const struct h2 *h2)
 {
     return h2->got_goaway;

@@ -93,8 +93,7 @@ unsigned h2_pings_unanswered(const struct h2 *h2);
 
 size_t h2_stream_count(const struct h2 *h2);
 bool h2_has_settings(const struct h2 *h2); /* the other side's SETTINGS have come */
-bool h2_is_shutting_down(const struct h2 *h2);
-bool h2_got_goaway(const struct h2 *h2); /* the other side begins no more */
+bool h2_got_goaway(const struct h2 *h2);   /* the other side begins no more */
 
 /* When the header block that is now being received began; 0: none is. ns */
 uint64_t h2_headers_since_ns(const struct h2 *h2);
@@ -142,7 +141,6 @@ bool h2_stream_headers_overflow(const struct h2_stream *stream);
 void h2_stream_set_user(struct h2_stream *stream, void *user);
 void *h2_stream_user(const struct h2_stream *stream);
 uint32_t h2_stream_id(const struct h2_stream *stream);
-bool h2_stream_remote_ended(const struct h2_stream *stream);
 
 /* The first open stream after this one (NULL: the first), or NULL. */
 struct h2_stream *h2_next_stream(struct h2 *h2, struct h2_stream *after);

@@ -288,11 +288,6 @@ uint32_t h2_stream_id(const struct h2_stream *stream)
     return stream->id;
 }
 
-bool h2_stream_remote_ended(const struct h2_stream *stream)
-{
-    return stream->remote_ended;
-}
-
 struct h2_stream *h2_next_stream(struct h2 *h2, struct h2_stream *after)
 {
     struct h2_stream *s = after == NULL ? h2->streams.next : after->next;

@@ -84,9 +84,6 @@ struct tls_ctx *tls_ctx_ref(struct tls_ctx *ctx);
 /* Gives a reference back; accepts NULL. */
 void tls_ctx_free(struct tls_ctx *ctx);
 
-/* Unix seconds until which the own certificate is valid; 0 without one. */
-uint64_t tls_ctx_not_after_s(const struct tls_ctx *ctx);
-
 /* Starts one side of a connection; server_name: SNI of a client (NULL: none). out takes the
  * ciphertext; it is not owned and outlives the tls. */
 struct tls *tls_new(struct tls_ctx *ctx, const char *server_name, struct buf *out);

@@ -292,11 +292,6 @@ void tls_ctx_free(struct tls_ctx *ctx)
     free(ctx);
 }
 
-uint64_t tls_ctx_not_after_s(const struct tls_ctx *ctx)
-{
-    return ctx->not_after_s;
-}
-
 /* ---- the other side's certificate ---- */
 
 int tls_forgive(int ok, X509_STORE_CTX *store)
@@ -391,7 +386,7 @@ static bool judge(struct tls *t, X509_STORE_CTX *store, bool known)
 /* The CAs in the order in which an issuer is looked for: first those that may certify for the
  * institution which the certificate names. Each institution chooses the names of its authorities,
  * and none may stand in the way of another one by choosing the same. */
-static STACK_OF(X509) *trusted_for(const struct tls_ctx *c, const X509 *leaf)
+static STACK_OF(X509) * trusted_for(const struct tls_ctx *c, const X509 *leaf)
 {
     struct identity id;
     STACK_OF(X509) *all = sk_X509_new_null();
@@ -413,9 +408,8 @@ static STACK_OF(X509) *trusted_for(const struct tls_ctx *c, const X509 *leaf)
 static bool is_known(const struct tls_ctx *c, X509 *leaf)
 {
     uint8_t *spki = NULL;
-    int size = c->known == NULL || leaf == NULL
-                   ? 0
-                   : i2d_X509_PUBKEY(X509_get_X509_PUBKEY(leaf), &spki);
+    int size =
+        c->known == NULL || leaf == NULL ? 0 : i2d_X509_PUBKEY(X509_get_X509_PUBKEY(leaf), &spki);
     bool known = size > 0 && c->known(c->accept_ctx, bytes_of(spki, (size_t)size));
     OPENSSL_free(spki);
     return known;

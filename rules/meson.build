@@ -8,7 +8,7 @@ rules_lib = static_library(
     'eval/eval.c', 'eval/eval_call.c', 'eval/exec.c', 'eval/exec_effect.c', 'eval/machine.c',
     'eval/missing.c', 'eval/overlay.c', 'eval/specialize.c',
     'explain/explain.c', 'explain/explain_amount.c', 'explain/explain_words.c',
-    'host/compiler.c', 'host/expr.c', 'host/event_shape.c', 'host/lookup.c',
+    'host/compiler.c', 'host/event_shape.c', 'host/lookup.c',
     'host/named_effects.c', 'host/query.c',
     'model/args.c', 'model/canon.c', 'model/civil.c', 'model/digits.c',
     'model/input.c', 'model/json.c', 'model/num.c', 'model/order.c', 'model/place.c',

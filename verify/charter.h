@@ -1,5 +1,5 @@
 /* From one charter to the next, checked from texts alone: who takes part in a ledger, told by
- * somebody who need not be believed (ledger/trust/charter.h says what stands in a charter).
+ * somebody who need not be trusted (ledger/trust/charter.h says what stands in a charter).
  *
  *   the charter one has --> a checkpoint that its majority has cosigned --> a record of the
  *     reserved contract `ledger` in it --> its text hash is the seal of the charter that is told

@@ -146,7 +146,7 @@ static uint32_t tell_notices(struct billing *b)
     return made;
 }
 
-/* Whether it is for this party to mend, in a document that is shown. */
+/* Whether it is for this party to fix, in a document that is shown. */
 static bool lacks(const struct bill_member *one, enum bill_mention mention)
 {
     const bool buyer = mention >= BILL_BUYER_NAME;

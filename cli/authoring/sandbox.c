@@ -14,7 +14,7 @@
 
 enum {
     OUT_BYTES_MAX = 256 << 20,
-    TICKS_MAX = 200, /* of RULES_TIMERS_MAX timers each: a timer may schedule itself for ever */
+    TICKS_MAX = 200, /* of RULES_TIMERS_MAX timers each: a timer may schedule itself endlessly */
 };
 
 void sandbox_time(const struct sandbox *s, struct rules_time time, char ret[SANDBOX_TIME_SIZE])

@@ -1,5 +1,5 @@
 /* Where a watch goes on. The file is the same for the libraries of all languages
- * (docs/CLIENTS.md, "Cursor files"). */
+ * (docs/how-to/use/watch-the-ledger.md). */
 #ifndef CLIENTS_C_CHECKPOINT_H
 #define CLIENTS_C_CHECKPOINT_H
 

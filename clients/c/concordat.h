@@ -297,7 +297,7 @@ enum concordat_record_kind {
     CONCORDAT_RECORD_GOVERNANCE,
 };
 
-/* What the ledger says for ever about one event. */
+/* The final outcome of one event. */
 struct concordat_record {
     uint64_t position, height, time_ns;
     enum concordat_record_kind kind;
@@ -328,7 +328,7 @@ struct concordat_watch_options {
     const char *const *actions; /* NULL: all */
     uint64_t from_position;     /* unless the checkpoint is there */
     const char *checkpoint;     /* a file that keeps the place, for one watch at a time; or NULL */
-    bool until_now;             /* end at what is recorded; else go on for ever */
+    bool until_now;             /* end at what is recorded; else keep following */
     /* Of the record before from_position (CONCORDAT_HASH_SIZE bytes), or NULL. The watch is refused
      * with RECORDS_REPLACED if a recovery has lost that record. */
     const uint8_t *digest;
@@ -375,7 +375,7 @@ char *concordat_receipt(struct concordat_ledger *ledger, uint64_t position,
                         struct concordat_error **error);
 char *concordat_policy(struct concordat_ledger *ledger, struct concordat_error **error);
 
-/* The record that a receipt proves to whoever believes the policy. Needs no ledger. */
+/* The record that a receipt proves to whoever trusts the policy. Needs no ledger. */
 struct concordat_record *concordat_verify_receipt(const char *receipt, const char *policy,
                                                   struct concordat_error **error);
 

@@ -1,5 +1,5 @@
 /* A watch. Its connection is its own and is read only when nothing is left to hand out, so
- * a slow program holds one turn of messages, and the node waits. A stream that ends is begun anew
+ * a slow program holds one turn of messages, and the node waits. A stream that ends is restarted
  * behind the last entry.
  *
  *   stream --> inbox --> reply --> entry --the next call--> place --> checkpoint */

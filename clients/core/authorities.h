@@ -3,7 +3,7 @@
  * exchanged:
  *
  *   an answer says that they changed, or a node has a certificate by nobody known --> nodes are
- *     asked for them (trust_refresh.h), each by itself, and believed if they prove it --> the file
+ *     asked for them (trust_refresh.h), each by itself, and trusted if they prove it --> the file
  *
  * A new authority counts for the nodes of its institution alone. What the profile itself names goes
  * on counting until the ledger ends it.
@@ -48,7 +48,7 @@ void authorities_init(struct authorities *a);
 void authorities_done(struct authorities *a);
 
 /* Reads the file beside a profile. Without one, or if it is of another ledger or no use, there are
- * none: then the ledger tells them anew. */
+ * none: then the ledger sends them again. */
 void authorities_read(const char *profile, const uint8_t ledger_id[32], struct authorities *ret);
 
 /* Writes it. What cannot be written is learned again by the next command. */

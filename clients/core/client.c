@@ -619,11 +619,6 @@ void client_trust(struct client *c)
     trust_again(&c->trust);
 }
 
-const struct authorities *client_told(const struct client *c)
-{
-    return &c->trust.told;
-}
-
 /* Whether the nodes have other authorities than this client, or those that it has were never
  * proved. */
 static bool has_news(const struct client *c)

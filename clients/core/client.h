@@ -116,9 +116,6 @@ uint64_t client_resent(const struct client *c);
 /* How often a node said that it has too much to do at present. */
 uint64_t client_busy(const struct client *c);
 
-/* Whom the ledger has told to certify, as far as this client knows (clients/core/authorities.h). */
-const struct authorities *client_told(const struct client *c);
-
 /* Learns others, if the nodes have any (clients/core/trust_refresh.h): client_turn does so by
  * itself, so that what runs for long goes on, and a command that ends does it for the next one.
  * Nothing else moves meanwhile. changed: the caller has just changed them, and waits until that is

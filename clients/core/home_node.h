@@ -1,8 +1,8 @@
 /* Guards against silently filtered results. With read access control on, a node gives another
  * institution's officer only a client's view, and lists and watches may not indicate this
- * (docs/PRIVACY.md). Such a node's status is therefore checked before the call and again after its
- * data, since the setting can change in between. Data is delivered only once the node confirms that
- * access control is off. Runs on the channel's thread. */
+ * (docs/reference/permissions.md). Such a node's status is therefore checked before the call and
+ * again after its data, since the setting can change in between. Data is delivered only once the
+ * node confirms that access control is off. Runs on the channel's thread. */
 #ifndef CLIENTS_CORE_HOME_NODE_H
 #define CLIENTS_CORE_HOME_NODE_H
 

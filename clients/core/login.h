@@ -38,7 +38,7 @@ enum login_state login_step(struct login *l, struct grpc_channel *channel, const
 /* Takes the session of a profile that has one. It is never renewed. */
 void login_take(struct login *l, const struct profile *p);
 
-/* The next step begins anew if the login is in that state. */
+/* The next step starts over if the login is in that state. */
 void login_forget(struct login *l, enum login_state state);
 
 #endif

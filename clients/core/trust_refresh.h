@@ -31,7 +31,7 @@ enum learning_end {
 };
 
 /* Asks node after node until one proves later authorities than *known, and puts them in its place
- * and into the file beside the profile. Which node was not believed, and why, is told to the
+ * and into the file beside the profile. Which node was not trusted, and why, is told to the
  * profile's host. */
 enum learning_end learning_run(const struct learning_ask *ask, struct authorities *known);
 

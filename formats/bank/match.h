@@ -83,7 +83,7 @@ struct match {
     struct match_word *words;
     size_t order_count, booking_count, holder_count, known_count, word_count;
     bool holders_pay; /* `who` is a party, so an IBAN tells it; not so of a bill */
-    const char *fees; /* who bears the bank's fees; NULL: they are left */
+    const char *fees; /* who pays the bank's fees; NULL: they are left */
     bool skips_fees;  /* they are not the contract's money */
 
     /* Results; owned. */

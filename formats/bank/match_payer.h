@@ -1,4 +1,4 @@
-/* Whose a payment is that bears no id of an order (formats/bank/match.h). */
+/* Whose a payment is that has no id of an order (formats/bank/match.h). */
 #ifndef FORMATS_BANK_MATCH_PAYER_H
 #define FORMATS_BANK_MATCH_PAYER_H
 
@@ -7,7 +7,7 @@
 /* Fills by_name and by_party. */
 void match_payer_index(struct match *m);
 
-/* Whether the payment bears the mandate of the order's holder or, without any, her IBAN. */
+/* Whether the payment has the mandate of the order's holder or, without any, her IBAN. */
 bool match_payer_holds(const struct match *m, const struct camt_payment *p,
                        const struct match_order *o);
 

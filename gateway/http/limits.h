@@ -17,7 +17,7 @@ enum {
 
     CALL_SESSION_BYTES_MAX = 512,  /* a node's have under 150 */
     CALL_TIMEOUT_MS = 120000,      /* of a unary call that names none: a trial takes long */
-    CALL_TIMEOUT_MS_MAX = 600000,  /* so that no call keeps its place for ever */
+    CALL_TIMEOUT_MS_MAX = 600000,  /* so that no call holds its slot indefinitely */
     CALL_HEALTH_MS = 5000,         /* as long as a connection may take */
     CALLER_SESSIONS_MAX = 16,      /* known by their party: the newest, one for each window */
     CALLERS_PERSONS_MAX = 1 << 17, /* 500 bytes each; further ones count by their address */

@@ -1,4 +1,4 @@
-/* The proxies whose X-Forwarded-For is believed. Pure. */
+/* The proxies whose X-Forwarded-For is trusted. Pure. */
 #ifndef GATEWAY_HTTP_PROXIES_H
 #define GATEWAY_HTTP_PROXIES_H
 

@@ -1,5 +1,5 @@
 /* Proposals: what several institutions decide, in the ledger itself, from level 2 on. One is opened
- * with the action that it asks for, is voted on, and ends once, for ever:
+ * with the action that it asks for, is voted on, and ends exactly once:
  *
  *   OPEN --the votes reach the threshold--> EXECUTED, in the same record; FAILED if the action is
  *    |                                      not possible any more

@@ -1,5 +1,5 @@
 /* Levels: what apply decides is a function of the blocks and of the level in force, never of the
- * build. Level 1 is that of the first release, word for word, for ever.
+ * build. Level 1 is that of the first release, and never changes.
  *
  *   genesis (its level) --> blocks --> a decree raises the level --> blocks, judged by the new one
  *

@@ -1,6 +1,6 @@
 /* Certificates that count no more, from level 2 on: an institution ends those of its own clients
  * and officers before their time. A certificate is named by the SHA-256 of its DER; it counts from
- * the next block on, for ever.
+ * the next block on, permanently.
  *
  * Stored in FAMILY_META under "revoked/", institution, 00, 32 hash: u8 version, u64 height. Loop
  * only. */

@@ -370,14 +370,6 @@ void accounts_rollback(struct accounts *a)
     a->undo_count = 0;
 }
 
-void accounts_keep(struct accounts *a)
-{
-    require(a != NULL);
-    require(a->undo_on);
-    a->undo_on = false;
-    a->undo_count = 0;
-}
-
 /* ---- recording ---- */
 
 void accounts_wait(struct accounts *a, struct ledger_account *account, uint64_t since)

@@ -142,7 +142,6 @@ void accounts_move(struct accounts *a, const struct rules_posting *posting);
 /* Moves after the mark can be taken back. */
 void accounts_mark(struct accounts *a);
 void accounts_rollback(struct accounts *a);
-void accounts_keep(struct accounts *a);
 
 /* The record that postings come from. */
 struct posting_source {

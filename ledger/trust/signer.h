@@ -14,7 +14,7 @@ struct signer {
     uint64_t node;
     const uint8_t *key;   /* 32 bytes */
     unsigned number;      /* of the node's keys, from 1 */
-    uint64_t from, until; /* sizes at which it counts; UINT64_MAX: for ever */
+    uint64_t from, until; /* sizes at which it counts; UINT64_MAX: no end */
 };
 
 /* Appends a key in its vkey form: as that of a log, or of a witness. INVALID: a name that no key

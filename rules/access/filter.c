@@ -48,7 +48,7 @@ bool rules_filter_allows_event(const struct rules_book *b, size_t event,
     return false;
 }
 
-/* ---- what bears a party of theirs ---- */
+/* ---- what refers to a party of theirs ---- */
 
 static bool bears(const struct type *type, const struct raw *value, const struct rules_reader *who);
 

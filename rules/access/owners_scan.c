@@ -103,7 +103,7 @@ static void scan_keys(struct scan *s, const struct field *keys, uint32_t count)
     }
 }
 
-/* Where only keys bear parties: a row is read as far as the last of them. */
+/* Where only keys name parties: a row is read as far as the last of them. */
 static void scan_first_keys(struct scan s, const struct field *keys, uint32_t count)
 {
     for (uint32_t i = 0; i < count && (i == 0 ? take(&s, '[') : next(&s)); i++) {

@@ -198,7 +198,7 @@ static struct rules_viewer viewer_of(const struct rules_program *p, const struct
                                  .events = events};
 }
 
-/* ---- what bears a party ---- */
+/* ---- what refers to a party ---- */
 
 static bool bears_party(const struct type *type)
 {

@@ -23,7 +23,7 @@ struct rules_viewer {
 struct rules_rights {
     const struct rules_viewer *viewers; /* in the order of their declaration */
     size_t viewer_count;
-    /* By index in the program: whether a row, or an account, may bear a party. */
+    /* By index in the program: whether a row, or an account, may refer to a party. */
     const bool *table_bears, *family_bears;
 };
 

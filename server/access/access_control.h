@@ -132,7 +132,7 @@ void sight_answer(const struct sight *s, struct bytes on_behalf, struct bytes re
  * is noted. */
 bool sight_blocks(const struct sight *s);
 
-/* ---- notes of what was shown, for each party that it bears ---- */
+/* ---- notes of what was shown, for each party that it refers to ---- */
 
 struct contract_view;
 void sight_note_item(const struct contract_view *v, enum look_kind kind,

@@ -25,7 +25,7 @@ void sessions_open_call(struct grpc_call *call, struct bytes message);
 /* Whether the method is one of these two, which anybody may call. */
 bool sessions_is_door(const struct grpc_method *method);
 
-/* Whether the call bears a session. One that this node did not make is a person's without a name,
+/* Whether the call has a session. One that this node did not make is a person's without a name,
  * which has ended. */
 bool sessions_find(const struct grpc_call *call, struct pass *ret);
 

@@ -191,7 +191,7 @@ static void log_await(struct node *n)
         p->job = (struct pool_job){.run = rest_run, .done = rest_done};
         p->phase = failed(pool_submit(n->checkpoints.bulk, &p->job)) ? PURGE_LOG : PURGE_REST;
     } else if (purge_holds_checkpoints(n) || !logstore_is_sealed(n->log)) {
-        state_begin(n); /* more was erased meanwhile, or the log was opened anew */
+        state_begin(n); /* more was erased meanwhile, or the log was reopened */
     } else if (!cut && loop_now_ns(n->loop) >= p->next_ns) {
         marker_ask(n);
     }

@@ -6,8 +6,8 @@
  * meaning the days of EXPIRY_STEPS. Two rows may share a name when one alarm asks for different
  * things at different times.
  *
- *   FIGURES  it is computed anew for each status, in server/service/status.c, and never raised
- *   CAUSE    whoever raised it clears it once the cause is gone; else the node starts anew
+ *   FIGURES  it is recomputed for each status, in server/service/status.c, and never raised
+ *   CAUSE    whoever raised it clears it once the cause is gone; else the node restarts
  *   MEMBER   the same, or the node concerned has left the ledger's table
  *   QUIET    the same, or it was not raised again for ALARM_CLOCK_NS */
 #ifndef SERVER_MONITOR_ALARM_LIST_H

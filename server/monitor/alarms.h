@@ -48,7 +48,7 @@ void alarm_expire(struct node *n);
 const char *alarm_fill(struct arena *a, const char *text, const char *word, struct bytes name);
 /* "void-block"; a static text. */
 const char *alarm_name(enum alarm_code code);
-/* What mends it, for the node concerned; NULL: nobody knows which it is. */
+/* What fixes it, for the node concerned; NULL: nobody knows which it is. */
 const char *alarm_remedy(enum alarm_code code, const struct ledger_node *about, struct arena *a);
 /* The alarm of that name, the first if there are two; ALARM_COUNT: only a newer node knows it. */
 enum alarm_code alarm_of_name(const char *name);

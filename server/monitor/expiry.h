@@ -1,5 +1,5 @@
 /* What ends on a day that is known, authorities and certificates: who has to act is told in good
- * time, and anew at each step of EXPIRY_STEPS (server/monitor/alarm_list.h). */
+ * time, and again at each step of EXPIRY_STEPS (server/monitor/alarm_list.h). */
 #ifndef SERVER_MONITOR_EXPIRY_H
 #define SERVER_MONITOR_EXPIRY_H
 

@@ -32,7 +32,7 @@ struct astray {
 /* This one is given up; nothing if it was not forwarded. */
 void astray_add(struct astray *a, const struct inflight *r, uint64_t now_ns);
 
-/* The other node has answered the token, or was reached anew. */
+/* The other node has answered the token, or has reconnected. */
 void astray_answered(struct astray *a, uint64_t token);
 void astray_link(struct astray *a, uint64_t to);
 

@@ -69,7 +69,7 @@ static uint64_t block_stamp(struct node *n, uint64_t last_ns)
 }
 
 /* A timer of a contract is due, and nothing under way will fire it. By the clock that the block
- * will bear: by a clock that is ahead of it the block would come too early, and be proposed again
+ * will have: by a clock that is ahead of it the block would come too early, and be proposed again
  * and again. */
 static bool timer_due(struct node *n)
 {

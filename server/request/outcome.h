@@ -1,12 +1,12 @@
 /* GetOutcome: what became of a request.
  *
- *   read > recorded: that is the answer, for ever
+ *   read > recorded: that is the final answer
  *        > nothing, or a void copy: has any node a copy on its way? REQUEST_ASK to all
  *            > one has: a little later the same again; at last UNKNOWN_OUTCOME, never NOT_FOUND
  *            > none has: read once more, for what was recorded meanwhile; then NOT_FOUND is true
  *
  * A void copy is treated like none, because one with other signatures may still be recorded.
- * Who hears NOT_FOUND may send the order anew under another id: a copy that is recorded afterwards
+ * Who hears NOT_FOUND may resend the order under another id: a copy that is recorded afterwards
  * would be a second payment. Left is a copy that has not reached any node yet, or lies at one that
  * does not answer: the text names those nodes, and not_after_ns of the request bounds it. Loop
  * thread. */

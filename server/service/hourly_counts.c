@@ -12,7 +12,7 @@ static err start_of(struct hours *h, const struct ledger *l, uint64_t from_ns, u
                     struct errtext *reterr)
 {
     struct hour_start *known = &h->known[from_ns / HOUR_NS % HOURS_TOLD];
-    /* A node that lags, or mends its state, has still to get records of earlier hours. */
+    /* A node that lags, or fixes its state, has still to get records of earlier hours. */
     const bool final = from_ns <= ledger_head(l).time_ns;
     if (final && known->from_ns == from_ns) {
         *ret = known->position;

@@ -148,7 +148,7 @@ def mail(sender, name, receivers):
 
 
 def found(desks):
-    """docs/FOUNDING.md without a terminal."""
+    """docs/how-to/operate/bootstrap.md without a terminal."""
     first = desks[0]
     for desk in desks:
         parties = "".join(f" --party {party}" for party in PARTIES[desk.name])

@@ -1,6 +1,6 @@
-"""The rule of docs/PRIVACY.md a second time, over what the town has entered, and random reads that
-must agree with it. Nothing here comes from a node: what each event touches is read off the texts.
-"""
+"""The rule of docs/reference/permissions.md a second time, over what the town has entered, and
+random reads that must agree with it. Nothing here comes from a node: what each event touches is
+read off the texts."""
 import collections
 import json
 

@@ -1,4 +1,4 @@
-"""The table of calls and roles in docs/PRIVACY.md, cell by cell, at each of three nodes.
+"""The calls and roles in docs/reference/permissions.md, cell by cell, at each of three nodes.
 
 Columns: no certificate | lea, by her key | the city's client | its officer | the court, appointed
 for payments and blocks | a node's certificate | another ledger's client.

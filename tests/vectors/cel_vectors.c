@@ -12,7 +12,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/sha256.h"
-#include "rules/host/expr.h"
+#include "tests/reference/expr.h"
 #include "tests/vectors/cel_select.h"
 
 enum { NAMES_MAX = 8, VALUE_DEPTH_MAX = 8 };

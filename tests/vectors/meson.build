@@ -54,7 +54,7 @@ test(
   'cel_vectors',
   executable(
     'cel_vectors',
-    'cel_vectors.c', 'cel_select.c', 'cel_textproto.c',
+    'cel_vectors.c', 'cel_select.c', 'cel_textproto.c', '../reference/expr.c',
     dependencies: [rules_dep, crypto_dep],
   ),
   suite: 'vectors',

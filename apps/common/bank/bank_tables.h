@@ -1,4 +1,4 @@
-/* Access to the contract tables and events that `concordat bank` uses (docs/BANK.md). */
+/* Access to the contract tables and events that `concordat bank` uses (docs/reference/bank.md). */
 #ifndef APPS_COMMON_BANK_BANK_TABLES_H
 #define APPS_COMMON_BANK_BANK_TABLES_H
 

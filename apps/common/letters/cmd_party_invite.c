@@ -1,5 +1,5 @@
-/* concordat party invite: a code with which a person signs up in the pages. docs/PAGES.md has its
- * form, and pages/src/entry/code.ts reads it. */
+/* concordat party invite: a code with which a person signs up in the pages.
+ * docs/internals/web-ui.md has its form, and pages/src/entry/code.ts reads it. */
 #include "apps/common/commands.h"
 
 #include <errno.h>

@@ -1,4 +1,4 @@
-/* A member's bill for programs (docs/BILLS.md). */
+/* A member's bill for programs (docs/reference/bills.md). */
 #ifndef APPS_ENERGY_BILLING_BILL_JSON_H
 #define APPS_ENERGY_BILLING_BILL_JSON_H
 

@@ -1,5 +1,5 @@
 /* The table that people look at before anything is sent: what each member used or made in each
- * month, what is missing or hard to believe, and what differs from what is settled. */
+ * month, what is missing or implausible, and what differs from what is settled. */
 #ifndef APPS_ENERGY_IMPORT_SUMMARY_H
 #define APPS_ENERGY_IMPORT_SUMMARY_H
 

@@ -1,4 +1,4 @@
-"""Who certifies for the institutions, learned from a node that need not be believed.
+"""Who certifies for the institutions, learned from a node that need not be trusted.
 
 The ledger's id is the hash of its founding document, which gives the first charter; a receipt under
 one charter proves the next (docs/reference/formats/attestations.md).
@@ -105,7 +105,7 @@ def next_charter(known: Policy, height: int, ledger_id: bytes, reply: Message) -
 
 
 def learn(ask: Callable[[Method, Message], Message], ledger_id: bytes, known: Told) -> Told:
-    """Later authorities, or the known ones. ValueError: the node is not believed."""
+    """Later authorities, or the known ones. ValueError: the node is not trusted."""
     fetch, step = METHODS["Archive/Genesis"], METHODS["Operator/Charter"]
 
     @functools.cache

@@ -1,4 +1,4 @@
-"""The legal date that an event must bear, where it is not the day on which it is recorded."""
+"""The legal date that an event must carry, where it is not the day on which it is recorded."""
 from __future__ import annotations
 
 import json

@@ -296,7 +296,7 @@ class Ledger:
         checkpoint: a file that keeps how far they are handled, and goes before from_position.
         checkpoint_every: save it after this many entries, when idle and at the end.
         requests: False omits party, request_id and args, and records shown only to their signer.
-        follow: go on for ever; else end behind all that was committed at this call.
+        follow: keep following; else end behind all that was committed at this call.
         """
         check_flags(follow=follow, requests=requests)
         if type(checkpoint_every) is not int or checkpoint_every < 1:

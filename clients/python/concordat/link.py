@@ -29,7 +29,7 @@ CHANNEL = [
     ("grpc.enable_retries", 0),
     ("grpc.enable_http_proxy", 0),
     ("grpc.default_authority", "concordat"),
-    ("grpc.keepalive_time_ms", 30_000),  # for a watch whose reader is busy; nodes bear one in 9 s
+    ("grpc.keepalive_time_ms", 30_000),  # for a watch whose reader is busy; nodes allow one in 9 s
 ]
 
 

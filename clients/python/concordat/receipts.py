@@ -117,9 +117,9 @@ def prove(receipt: str, policy: Policy) -> tuple[Record, Checkpoint]:
 
 @typechecked
 def verify_receipt(receipt: str | bytes, policy: str | bytes) -> Record:
-    """The record that a receipt proves to whoever believes the policy; no node is asked.
+    """The record that a receipt proves to whoever trusts the policy; no node is asked.
 
-    Both are texts, not paths. Take the policy from somebody you believe, not from whom you doubt.
+    Both are texts, not paths. Take the policy from somebody you trust, not from whom you doubt.
     """
     try:
         texts = [t if isinstance(t, str) else str(t, "utf-8") for t in (receipt, policy)]

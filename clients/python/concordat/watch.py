@@ -27,7 +27,7 @@ WATCH = METHODS["Ledger/Watch"]
 
 
 def filter_hash(request: Message) -> str:
-    """The same in all libraries (docs/CLIENTS.md, "Cursor files")."""
+    """The same in all libraries (docs/how-to/use/watch-the-ledger.md)."""
     lists = {"contract": [request.contract, *request.contracts], "action": request.actions,
              "end": request.ends, "account": request.accounts, "party": request.parties}
     lines = {f"{kind} {item}\n".encode() for kind, items in lists.items() for item in items if item}
@@ -184,7 +184,7 @@ class Reader:
     def __init__(self, nodes: Nodes, versions: Versions, request: Message, cursor: Cursor,
                  end: int | None) -> None:
         self.nodes, self.versions, self.request = nodes, versions, request
-        self.cursor, self.end = cursor, end  # end: None for ever
+        self.cursor, self.end = cursor, end  # end: None keeps following
         self.stop = threading.Event()
         self.call: Any = None
         self.link: Link | None = None  # of that call

@@ -113,7 +113,7 @@ export class Attempts {
     return new Limit(Math.min(this.leftMs, ATTEMPT_MS * 2 ** this.#round), this.wanted);
   }
 
-  /** A stream has been served until now: its patience begins anew. */
+  /** A stream has been served until now: its timeout restarts. */
   served(): void {
     this.#last.clear();
     this.#count = 0;

@@ -1,4 +1,4 @@
-/** Where a watch goes on (docs/CLIENTS.md, "Cursor files"). */
+/** Where a watch goes on (docs/how-to/use/watch-the-ledger.md). */
 import { compare, fromHex, hex, utf8 } from "./bytes.js";
 import { sha256 } from "./crypto.js";
 import { checkTypes, messageOf, ProfileError } from "./errors.js";

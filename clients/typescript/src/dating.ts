@@ -1,4 +1,4 @@
-/** The legal date that an event must bear (SchemaLegalDate). Undefined: the ledger's own day. */
+/** The legal date that an event must carry (SchemaLegalDate). Undefined: the ledger's own day. */
 import { toBinary } from "@bufbuild/protobuf";
 import type { Context } from "./context.js";
 import { jsonOf } from "./done.js";

@@ -70,7 +70,7 @@ export class Request {
     this.#doubt = sentBefore;
   }
 
-  /** 16 bytes. With `party` it is answered once and for ever. */
+  /** 16 bytes. With `party` it is the idempotency key. */
   get id(): Uint8Array {
     return Uint8Array.from(this.#body.requestId);
   }

@@ -78,13 +78,13 @@ export class Schemas {
     if (!this.#kept.get(contract)?.all.has(version)) this.#kept.delete(contract);
   }
 
-  /** Reads a contract's schemas anew, as they are by the word of a majority. */
+  /** Reads a contract's schemas again, as they are by the word of a majority. */
   fresh(contract: string): (which: Version) => Promise<SchemaReply> {
     this.#kept.delete(contract);
     return (which) => this.#get(contract, which, false);
   }
 
-  /** Does the work again with fresh schemas before it believes that the caller is wrong. */
+  /** Does the work again with fresh schemas before it concludes that the caller is wrong. */
   async use<T>(
     contract: string,
     work: (schemaOf: (which: Version) => Promise<SchemaReply>) => Promise<T>,

@@ -49,7 +49,7 @@ export interface WatchOptions {
   checkpointEvery?: number | undefined;
   /** False omits party, requestId and args, and records that are shown only to their signer. */
   requests?: boolean | undefined;
-  /** False: end behind all that was committed when it began. Default: go on for ever. */
+  /** False: end behind all that was committed when it began. Default: keep following. */
   follow?: boolean | undefined;
   /** Seconds without any node that serves, until Unavailable; default: the ledger's. */
   timeout?: number | undefined;

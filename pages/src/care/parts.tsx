@@ -30,7 +30,7 @@ export interface Screen {
   path: string[];
 }
 
-/** Asks once: a screen is made anew for each address. */
+/** Asks once: a screen is recreated for each address. */
 export function Asked<T>(props: { ask(): Promise<T>; children(value: T): ComponentChildren }) {
   return <Loaded load={useLoad(props.ask, [])}>{props.children}</Loaded>;
 }

@@ -45,7 +45,7 @@ export function filesOf(role: string, files: (File | undefined)[]) {
   return files.flatMap((file) => (file ? [{ role, file }] : []));
 }
 
-/** The desk is one institution's program: its requests are believed no further than this. */
+/** The desk is one institution's program: its requests are trusted no further than this. */
 export function insist(holds: boolean, what: string): void {
   if (!holds) throw new Told(t("community.mismatch"), { cause: what });
 }

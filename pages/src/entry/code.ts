@@ -1,4 +1,4 @@
-/** Codes, which stand for keys: docs/PAGES.md has their form, apps/common/letters/cmd_party_invite.c makes some. */
+/** Codes, which stand for keys: docs/internals/web-ui.md has their form, apps/common/letters/cmd_party_invite.c makes some. */
 import { WebCryptoSigner } from "concordat";
 import { site } from "../shell/site";
 import { Told, t } from "../shell/words";

@@ -105,7 +105,7 @@ export function Bills({ held }: { held: Holdings }) {
   );
 }
 
-/** docs/BILLS.md, "For programs". */
+/** docs/reference/bills.md. */
 interface BillLine {
   kind: "local" | "fee" | "excise" | "surplus" | "fixed" | "charge";
   producer?: string | null;

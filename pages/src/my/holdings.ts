@@ -139,7 +139,7 @@ async function find(visitor: Visit): Promise<Holdings> {
   return { meters: meters.flat(), accounts, billers, ways };
 }
 
-/** While this stays the same, no screen has to load anew. */
+/** While this stays the same, no screen has to reload. */
 function outline({ meters, accounts, ways }: Holdings): string {
   return JSON.stringify([
     meters.map(({ schema, last, sides, points }) => [nameOf(schema), last, sides, points]),

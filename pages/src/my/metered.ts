@@ -101,7 +101,7 @@ export function sumOf(days: readonly Sum[]): Sum {
   };
 }
 
-/** A day's readings and sums; sums that were kept from before a correction are asked anew. */
+/** A day's readings and sums; sums that were kept from before a correction are read again. */
 export async function dayAt(meter: Meter, day: string) {
   const [readings, kept] = await Promise.all([readingsOf(meter, day), daysOf(meter, day)]);
   const sum = sumOf(kept);

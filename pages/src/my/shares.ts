@@ -2,7 +2,7 @@
  * The neighbours' share of each quarter-hour of a day.
  *
  * A contract with the table `cell` keeps it. In one without, it cannot be computed from what a
- * member sees, as the community's sums bear no party. But each record shows her own row of `daily`
+ * member sees, as the community's sums name no party. But each record shows her own row of `daily`
  * as it left it, and what that row gains is the share that the record's quarter-hour first had.
  */
 import { Amount, type Entry, type Time, type WatchOptions } from "concordat";

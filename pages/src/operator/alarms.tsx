@@ -1,4 +1,4 @@
-/** What needs an operator, and what mends it. Texts and remedies are the nodes' own. */
+/** What needs an operator, and what fixes it. Texts and remedies are the nodes' own. */
 import { Refused } from "concordat";
 import type { Alarm, StatusReply } from "concordat/proto/operator";
 import { Command } from "../shell/controls";
@@ -37,7 +37,7 @@ function Remedy({ text }: { text: string }) {
 function Raised({ alarm, clockNs }: { alarm: Alarm; clockNs: bigint }) {
   const { code, node, text, remedy, sinceNs } = alarm;
   const title = `operator.alarm.${code}`;
-  // One that follows from figures is made anew for each answer, and has no beginning.
+  // One that follows from figures is recreated for each answer, and has no beginning.
   const age = msOf(clockNs - sinceNs);
   return (
     <section class={`card alarm ${code === "no-quorum" ? "bad" : "warn"}`} data-alarm={code}>

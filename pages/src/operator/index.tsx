@@ -1,4 +1,4 @@
-/** One screen for a phone at night: whether the ledger is well, and what mends it. */
+/** One screen for a phone at night: whether the ledger is well, and what fixes it. */
 import "./operator.css";
 import { Refused, Time } from "concordat";
 import { Health, type StatusReply } from "concordat/proto/operator";

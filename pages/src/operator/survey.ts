@@ -74,7 +74,7 @@ export function useSurvey(running: boolean): Survey | undefined {
   return survey;
 }
 
-/** The browser's time, anew each second. */
+/** The browser's time, updated each second. */
 export function useNow(): number {
   const [, setTicks] = useState(0);
   useEffect(() => {

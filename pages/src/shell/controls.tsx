@@ -180,7 +180,7 @@ export function Files(props: Labelled & { multiple?: boolean; onFiles(files: Fil
             type="file"
             multiple={props.multiple}
             onClick={(e) => {
-              e.currentTarget.value = ""; // so that a mended file of the same name counts
+              e.currentTarget.value = ""; // so that a corrected file of the same name counts
             }}
             onChange={(e) => take(e.currentTarget.files)}
             onDrop={drop}

@@ -30,7 +30,6 @@ foreach path : [
   'grown', 'limits', 'versions',
   'access/filter', 'access/policy', 'access/rights', 'access/trace_filter',
   'eval/apply',
-  'host/expr',
   'model/args', 'model/direct', 'model/program',
 ]
   name = path.split('/')[-1]
@@ -44,6 +43,15 @@ foreach path : [
     suite: 'unit',
   )
 endforeach
+test(
+  'rules_expr',
+  executable(
+    'rules_expr_test',
+    'host/expr_test.c', '../../reference/expr.c',
+    dependencies: [rules_dep, crypto_dep, cmocka_dep],
+  ),
+  suite: 'unit',
+)
 test(
   'rules_messages',
   executable(

@@ -59,7 +59,7 @@ export class Beside {
     this.#path = profile && `${profile}.${ending}`;
   }
 
-  /** What is missing, damaged or another ledger's is learned anew. */
+  /** What is missing, damaged or another ledger's is fetched again. */
   read(): Record<string, unknown> {
     try {
       const told = this.#path && parseJson(readFileSync(this.#path, "utf8"));

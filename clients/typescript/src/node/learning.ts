@@ -1,4 +1,4 @@
-/** Who certifies for the institutions, from a node that need not be believed (clients/core/trust_refresh.h). */
+/** Who certifies for the institutions, from a node that need not be trusted (clients/core/trust_refresh.h). */
 import { createHash, X509Certificate } from "node:crypto";
 import { text } from "../bytes.js";
 import type { Caller } from "../caller.js";

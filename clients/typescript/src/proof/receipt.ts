@@ -76,7 +76,7 @@ function textOf(given: string | Uint8Array, what: string): string {
 }
 
 /**
- * The record that a receipt proves to whoever trusts the policy, which must bear its seal. Both are
+ * The record that a receipt proves to whoever trusts the policy, which must have its seal. Both are
  * the content of their files. Throws NotProved.
  */
 export async function verifyReceipt(

@@ -1,5 +1,5 @@
 /* Expressions alone, as the conformance tests of CEL ask them (section 16). */
-#include "rules/host/expr.h"
+#include "tests/reference/expr.h"
 
 #include <string.h>
 
