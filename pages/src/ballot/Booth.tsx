@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Action, Form, save } from "../shell/controls";
 import { Notice } from "../shell/layout";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import {
   cast,
   dropPending,
@@ -52,7 +52,7 @@ function Choose(props: Selection & { onChosen(chosen: number[]): void; onDone():
     props.onChosen(chosen.includes(no) ? others : [...others, no]);
   }
   async function finish(): Promise<void> {
-    if (chosen.length < least || chosen.length > most) throw new Told(rule);
+    if (chosen.length < least || chosen.length > most) throw new UserError(rule);
     props.onDone();
   }
   return (

@@ -1,7 +1,7 @@
 /** An election as the booth sees it, and what a voter can do with it. */
 import * as format from "../shell/format";
 import { site } from "../shell/site";
-import { isWord, Told, t, type Word } from "../shell/words";
+import { isWord, t, UserError, type Word } from "../shell/words";
 import { askAny, askMajority, Refusal } from "./gateways";
 
 type Before = "setup" | "lapsed" | "upcoming";
@@ -61,7 +61,7 @@ async function translated<T>(work: Promise<T>, otherwise: Word = "ballot.undecid
     return await work;
   } catch (cause) {
     const word = cause instanceof Refusal ? `ballot.refused.${cause.reason}` : "";
-    throw new Told(t(isWord(word) ? word : otherwise), { cause });
+    throw new UserError(t(isWord(word) ? word : otherwise), { cause });
   }
 }
 
@@ -92,7 +92,7 @@ export async function identify(election: Election, typed: string): Promise<Voter
   const code = symbols.replace(/^(.{5})(.{6})(.{5})/, "$1-$2-$3-");
   const credential = (await belenios()).credentialOf(election.uuid, code);
   const { enrolled, tracker } = await translated(track(election, credential));
-  if (!enrolled) throw new Told(t("ballot.refused.roll"));
+  if (!enrolled) throw new UserError(t("ballot.refused.roll"));
   return { code, credential, tracker };
 }
 
@@ -114,7 +114,7 @@ export async function cast(election: Election, voter: Voter): Promise<Voter> {
   const request = { contract: election.contract, id: election.id, ballot };
   await translated(askAny(gateways(), "ballot-cast", request), "ballot.unconfirmed");
   const { tracker } = await translated(track(election, voter.credential), "ballot.unconfirmed");
-  if (tracker !== (await belenios()).hash(ballot)) throw new Told(t("ballot.mismatch"));
+  if (tracker !== (await belenios()).hash(ballot)) throw new UserError(t("ballot.mismatch"));
   dropPending(voter);
   return { ...voter, tracker, ballot };
 }
@@ -124,7 +124,7 @@ export async function fetchReceipt({ contract, id }: Election, ballot: string): 
   const request = { contract, id, ballot, receipt: true };
   const asked = askAny<{ receipt: string }>(gateways(), "ballot-cast", request);
   const { receipt } = await translated(asked);
-  if (!receipt) throw new Told(t("ballot.undecided"));
+  if (!receipt) throw new UserError(t("ballot.undecided"));
   return receipt;
 }
 
@@ -141,6 +141,6 @@ export async function fetchArchive({ contract, id, archive }: Election): Promise
     parts.push(new Blob([data]));
     cursor = part.cursor;
   }
-  if (hash.hex() !== archive) throw new Told(t("ballot.archive.wrong"));
+  if (hash.hex() !== archive) throw new UserError(t("ballot.archive.wrong"));
   return new Blob(parts);
 }

@@ -1,11 +1,12 @@
 /** Makes a card from the identity slips of the representative and the represented person. */
+
 import { useRef, useState } from "preact/hooks";
 import { secretName } from "../check/contracts";
 import { digestOf, randomBytes, sha256 } from "../check/token";
-import { hex } from "../forms/codecs";
 import { Send } from "../outbox/Send";
 import { Scanner } from "../qr/Scanner";
 import { href } from "../shell/area";
+import { hex } from "../shell/hex";
 import { Card, Facts, Notice } from "../shell/layout";
 import { knownName } from "../shell/names";
 import { keep } from "../shell/store";

@@ -10,7 +10,7 @@ import { Card, Notice, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { type Person as Listed, optionsOf } from "../shell/names";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { type Slip, writeSlip } from "./formats";
 import { loadPeople } from "./mandates";
 import { Person } from "./People";
@@ -33,10 +33,11 @@ async function appointments(): Promise<Deployed[]> {
 
 function slipOf(party: string, typedName: string, born: string, today: string): Slip {
   const name = typedName.normalize().replace(/\s+/g, " ").trim();
-  if (!party || !name) throw new Told(t("identify.missing"));
-  if (name.length > NAME_LENGTH_MAX) throw new Told(t("identify.long", { count: NAME_LENGTH_MAX }));
+  if (!party || !name) throw new UserError(t("identify.missing"));
+  if (name.length > NAME_LENGTH_MAX)
+    throw new UserError(t("identify.long", { count: NAME_LENGTH_MAX }));
   const birthdate = born.trim() === "" ? undefined : typedDay(born);
-  if (birthdate && birthdate > today) throw new Told(t("identify.future"));
+  if (birthdate && birthdate > today) throw new UserError(t("identify.future"));
   const disclosures = [makeDisclosure("name", name)];
   if (birthdate) disclosures.push(makeDisclosure("birthdate", birthdate));
   return { party, name, birthdate, disclosures };

@@ -1,13 +1,14 @@
 /** A representative's mandate cards: list, make, show and cancel. */
+
 import { useState } from "preact/hooks";
 import { contractsWith, rows } from "../check/contracts";
 import { isOffered, MANDATE } from "../check/quorum";
-import { hex } from "../forms/codecs";
 import { choiceOf } from "../forms/labels";
 import { Send } from "../outbox/Send";
 import { type Area, href } from "../shell/area";
 import { Field } from "../shell/controls";
 import * as format from "../shell/format";
+import { hex } from "../shell/hex";
 import { Card, Facts, Notice, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { knownName } from "../shell/names";

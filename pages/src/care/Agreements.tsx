@@ -6,7 +6,7 @@ import * as format from "../shell/format";
 import { Card } from "../shell/layout";
 import { labelKeys } from "../shell/presentation";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { type Agreement, one, type Paper, rows } from "./books";
 import { CARE, DOCUMENTS } from "./contracts";
 import type { Dossier } from "./dossier";
@@ -23,7 +23,7 @@ function labelCodec(): Codec {
   const prefix = newId();
   function read(text: string): string {
     if (new TextEncoder().encode(text).length <= LABEL_BYTES_MAX) return `${prefix} ${text}`;
-    throw new Told(t("forms.text.long", { count: LABEL_BYTES_MAX }));
+    throw new UserError(t("forms.text.long", { count: LABEL_BYTES_MAX }));
   }
   return { read, write: labelIn, label: t("care.label"), hint: t("care.label.hint") };
 }

@@ -3,7 +3,7 @@ import { href } from "../shell/area";
 import * as format from "../shell/format";
 import { Badge, Card, Notice, Table } from "../shell/layout";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { asReviewer, type Claim, isOpen, numbersOf, type Standing, waiting } from "./books";
 import { CARE, OFFICE } from "./contracts";
 import { hoursCodec, period } from "./durations";
@@ -68,7 +68,7 @@ export function Waiting({ standing }: Screen) {
 
 async function reviewed(id: string): Promise<Case> {
   const found = await asReviewer((ledger) => caseOf(id, ledger));
-  if (found === undefined) throw new Told(t("care.unknown"));
+  if (found === undefined) throw new UserError(t("care.unknown"));
   return found;
 }
 
@@ -115,7 +115,7 @@ export function Confirm({ path: [id = ""] }: Screen) {
   async function ask() {
     const found = await reviewed(id);
     const { from, pay } = found.claim;
-    if (pay === undefined) throw new Told(t("care.confirm.nothing"));
+    if (pay === undefined) throw new UserError(t("care.confirm.nothing"));
     return {
       above: <File found={found} mayDiffer />,
       legalDate: from,

@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact";
 import { labelOf } from "../forms/labels";
 import { Action, Choice, Field, Form } from "../shell/controls";
 import { Restored, type SavedDraft } from "../shell/drafts";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import type { Entry } from "./books";
 import { Calendar, dayName, totalOf } from "./Calendar";
 import { CARE } from "./contracts";
@@ -45,10 +45,10 @@ function read(typed: Typed, span: Period): { entries: Entry[]; problem?: string 
     const work = { ...typed, ...typed.days[day] };
     try {
       const minutes = typedMinutes(work.hours);
-      if (minutes === 0n || minutes > DAY_MINUTES_MAX) throw new Told(t("care.hours.range"));
+      if (minutes === 0n || minutes > DAY_MINUTES_MAX) throw new UserError(t("care.hours.range"));
       entries.push({ day, minutes, rate: span.terms.rate, care: agreed(span, work.care) });
     } catch (error) {
-      if (!(error instanceof Told)) throw error;
+      if (!(error instanceof UserError)) throw error;
       const field = typed.days[day]?.hours === undefined ? t("care.hours.usual") : dayName(day);
       return { entries, problem: `${field}: ${error.message}` };
     }
@@ -121,7 +121,7 @@ export function HoursForm(props: {
     draft.edit({ days: ticked ? others : { ...days, [day]: {} } });
   }
   async function check(): Promise<void> {
-    if (problem) throw new Told(problem);
+    if (problem) throw new UserError(problem);
     props.onEntries(entries);
   }
   return (

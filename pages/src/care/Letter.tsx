@@ -6,7 +6,7 @@ import * as format from "../shell/format";
 import { Contact } from "../shell/institution";
 import { Card, Notice, Page, Table } from "../shell/layout";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import type { Claim, Line, Reason, Standing } from "./books";
 import { follows, isOpen, lastDay, rows, rowsIfDeclared } from "./books";
 import { CARE } from "./contracts";
@@ -175,7 +175,7 @@ async function letterOf(standing: Standing, id: string) {
     mandatesHeld(standing.today),
     paymentsOf([{ id }]),
   ]);
-  if (found === undefined) throw new Told(t("care.unknown"));
+  if (found === undefined) throw new UserError(t("care.unknown"));
   const { claim } = found;
   const sheet = (await timesheetsOf(claim.agreement)).find((it) => it.claim === id);
   const later = claims.findLast((other) => follows(other.id, id));

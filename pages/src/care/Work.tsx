@@ -6,7 +6,7 @@ import { desk } from "../shell/desk";
 import * as format from "../shell/format";
 import { Card, Facts } from "../shell/layout";
 import { visit } from "../shell/visit";
-import { language, Told, t } from "../shell/words";
+import { language, t, UserError } from "../shell/words";
 import { Terms } from "./Agreements";
 import { type Agreement, lastDay, rowsIfDeclared, type Standing, sum } from "./books";
 import { Claims } from "./Claims";
@@ -95,7 +95,7 @@ async function loadIncome() {
 async function saveAdvice(batch: string, payer: string): Promise<void> {
   const options = { contract: CARE, selection: batch, lang: language(), "list-of": payer };
   const { files, messages } = await desk("remittance", { options });
-  if (files[0] === undefined) throw new Told(t("care.advice.failed"), { cause: messages });
+  if (files[0] === undefined) throw new UserError(t("care.advice.failed"), { cause: messages });
   save(`${batch}.pdf`, files[0].content);
 }
 

@@ -6,7 +6,7 @@ import { addDays, dateOf } from "../forms/days";
 import { gather } from "../shell/load";
 import { site } from "../shell/site";
 import { type Visit, visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { CARE, CURRENCY, type Scheme } from "./contracts";
 
 export function sum(amounts: Amount[]): Amount {
@@ -166,7 +166,7 @@ export async function isFiltered(place: string, key: string, contract = CARE): P
 
 export async function one<T>(contract: string, table: string, keys: Key[], by?: Ledger) {
   const [row] = await rows<T>(contract, table, keys, by);
-  if (row === undefined) throw new Told(t("care.unknown"));
+  if (row === undefined) throw new UserError(t("care.unknown"));
   return row;
 }
 
@@ -282,7 +282,7 @@ export async function asReviewer<T>(read: (ledger: Ledger) => Promise<T>): Promi
     if (!(cause instanceof Refused) || !["DENIED", "OTHERS_DATA"].includes(cause.reason)) {
       throw cause;
     }
-    throw new Told(t("care.no_grant"), { cause });
+    throw new UserError(t("care.no_grant"), { cause });
   } finally {
     ledger.close();
   }

@@ -2,7 +2,7 @@
 import { type Codec, dayCodec } from "../forms/codecs";
 import { addDays, typedDay } from "../forms/days";
 import * as format from "../shell/format";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { monthOf, nextMonth } from "./months";
 
 export function hours(minutes: bigint): string {
@@ -22,18 +22,18 @@ export function typedMinutes(typed: string): bigint {
   const text = typed.toLowerCase().replace(/\s/g, "");
   const [, whole, mark, rest = ""] =
     /^(\d{1,3})(?:([:hu.,])(\d\d?)?)?(?:h|u|min)?$/.exec(text) ?? [];
-  if (whole === undefined) throw new Told(t("care.hours.bad"));
+  if (whole === undefined) throw new UserError(t("care.hours.bad"));
   const readings = new Set<bigint>();
   if (rest === "" || /^[0-5]\d$/.test(rest)) readings.add(BigInt(rest));
   const hundredths = BigInt(rest.padEnd(2, "0"));
   if (mark === "." || mark === ",") {
-    if (hundredths % 5n !== 0n) throw new Told(t("care.hours.bad"));
+    if (hundredths % 5n !== 0n) throw new UserError(t("care.hours.bad"));
     readings.add((hundredths * 60n) / 100n);
   }
   const [one, other] = [...readings].map((minutes) => BigInt(whole) * 60n + minutes);
-  if (one === undefined) throw new Told(t("care.hours.bad"));
+  if (one === undefined) throw new UserError(t("care.hours.bad"));
   if (other === undefined) return one;
-  throw new Told(t("forms.which", { one: hours(other), other: hours(one) }));
+  throw new UserError(t("forms.which", { one: hours(other), other: hours(one) }));
 }
 
 export function hoursCodec(label = t("care.field.hours")): Codec {

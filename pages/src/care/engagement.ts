@@ -1,5 +1,5 @@
 /** One agreement with its timesheets and claims, as far as the visitor may read them. */
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import type { Agreement, Budget, Claim, Entry, Line, Timesheet } from "./books";
 import { isAlive, numbersOf, rows, rowsIfDeclared, type Standing } from "./books";
 import { CARE, DOCUMENTS } from "./contracts";
@@ -45,7 +45,7 @@ export async function engagementOf(id: string, { today }: Standing): Promise<Eng
     rows<Budget>(CARE, "budget"),
   ]);
   const terms = versions.at(-1);
-  if (terms === undefined) throw new Told(t("care.unknown"));
+  if (terms === undefined) throw new UserError(t("care.unknown"));
   const claims = all.filter(({ agreement }) => agreement === id).sort(byPeriod);
   return {
     terms,

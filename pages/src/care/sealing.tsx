@@ -1,10 +1,11 @@
 /** Of a signed paper, the ledger gets only a salted hash. */
-import { hex } from "../forms/codecs";
+
 import type { Values } from "../forms/draft";
 import type { FormProps } from "../forms/Form";
 import type { Told } from "../forms/told";
 import { Files, save } from "../shell/controls";
-import { Told as Complaint, t } from "../shell/words";
+import { hex } from "../shell/hex";
+import { t, UserError } from "../shell/words";
 import { tell } from "./parts";
 
 const DOMAIN = "concordat/document/v1\n";
@@ -19,8 +20,8 @@ export function sealing(name: string, required: boolean) {
   const salt = random(32);
   let paper: File | undefined;
   async function complete(args: Values): Promise<Values> {
-    if (required && !paper) throw new Complaint(t("care.paper.missing"));
-    if (paper && paper.size > PAPER_BYTES_MAX) throw new Complaint(t("problem.too_large"));
+    if (required && !paper) throw new UserError(t("care.paper.missing"));
+    if (paper && paper.size > PAPER_BYTES_MAX) throw new UserError(t("problem.too_large"));
     const sealed = await new Blob([DOMAIN, salt, paper ?? ""]).arrayBuffer();
     return { ...args, [name]: new Uint8Array(await crypto.subtle.digest("SHA-256", sealed)) };
   }

@@ -4,7 +4,7 @@ import type { Values } from "../forms/draft";
 import { Form } from "../forms/Form";
 import { type Told as Outcome, written } from "../forms/told";
 import { Loaded, useLoad } from "../shell/load";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { cellsOf } from "./display";
 import type { Action } from "./format";
 import { inputsOf, shapeFor } from "./inputs";
@@ -34,8 +34,8 @@ async function formOf({ scope, action }: ActionProps) {
   async function expand(form: Values): Promise<Values[]> {
     const filled = scope.with({ form });
     const items = each ? await arrayOf(await filled.value(each), EVENTS_MAX + 1) : [undefined];
-    if (items.length === 0) throw new Told(t("cases.each.none"));
-    if (items.length > EVENTS_MAX) throw new Told(t("cases.each.many", { count: EVENTS_MAX }));
+    if (items.length === 0) throw new UserError(t("cases.each.none"));
+    if (items.length > EVENTS_MAX) throw new UserError(t("cases.each.many", { count: EVENTS_MAX }));
     const events = items.map(async (it) => {
       const values = { ...form, ...(await filled.with({ it }).record(set)) };
       return Object.fromEntries(args.map(({ name }) => [name, values[name]]));

@@ -8,7 +8,7 @@ import type { Order } from "../shell/desk";
 import { Card } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { loadMessages } from "../shell/messages";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { BANK_JOBS, Bank } from "./Bank";
 import type { ActionProps } from "./EventAction";
 import { actionName, type Input } from "./format";
@@ -45,7 +45,7 @@ function JobForm(props: ActionProps & { typed: Shape[]; given: Values }) {
     setFaults(found);
     if (found.size > 0) return;
     const [missing] = roles.find(([role, { optional }]) => !optional && !chosen[role]) ?? [];
-    if (missing) throw new Told(t("cases.file.missing", { label: labelOf(where, missing) }));
+    if (missing) throw new UserError(t("cases.file.missing", { label: labelOf(where, missing) }));
     const values = { ...form, ...(await scope.with({ form }).record(action.set)) };
     const files = Object.entries(chosen).flatMap(([role, all]) =>
       all.map((file) => ({ role, file })),

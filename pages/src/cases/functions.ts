@@ -1,8 +1,9 @@
 /** The built-in names and functions of expressions. */
+
 import { type Json, Time } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
-import { hex } from "../forms/codecs";
 import { dateOf } from "../forms/days";
+import { hex } from "../shell/hex";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { language } from "../shell/words";

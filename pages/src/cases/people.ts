@@ -1,7 +1,7 @@
 /** Parties by their names in the gateway's directory. */
 import type { Codec } from "../forms/codecs";
 import { knownName, knownPeople, loadNames, optionsOf, reloadNames } from "../shell/names";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 
 const CHOICES_MAX = 1000;
 /** A new row can make a name visible, so an unknown party is looked up again, but not this soon. */
@@ -38,8 +38,8 @@ export async function personCodec(contract: string): Promise<Codec | undefined> 
   function read(text: string): string {
     const found = people.filter(({ party, name }) => party === text || compare(name, text) === 0);
     const [one, other] = found.map(({ party }) => party);
-    if (one === undefined) throw new Told(t("directory.missing"));
-    if (other !== undefined) throw new Told(t("forms.which", { one, other }));
+    if (one === undefined) throw new UserError(t("directory.missing"));
+    if (other !== undefined) throw new UserError(t("forms.which", { one, other }));
     return one;
   }
   return { read, write: String, show };

@@ -1,6 +1,6 @@
 /** Addresses within a contract: pairs of section and row, then possibly an action's name. */
 import type { Key } from "concordat";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { type Cell, cellsOf } from "./display";
 import type { Action, Section } from "./format";
 import type { Scope } from "./scope";
@@ -52,12 +52,13 @@ export async function resolve(scope: Scope, view: Section[], pairs: string[]): P
     const [name, key = ""] = pairs.slice(at);
     const section = target.sections.find((one) => one.name === name);
     const outer = section && sectionScope(target.scope, section);
-    if (!section || !outer || !(await outer.holds(section.if))) throw new Told(t("cases.gone"));
+    if (!section || !outer || !(await outer.holds(section.if)))
+      throw new UserError(t("cases.gone"));
     if (key === NO_ROW) {
       return { ...target, scope: outer, sections: [], actions: section.actions ?? [] };
     }
     const row = await findRow(await outer.value(section.rows), key);
-    if (row === undefined) throw new Told(t("cases.gone"));
+    if (row === undefined) throw new UserError(t("cases.gone"));
     const inner = outer.with(row as Fields).define(section.let);
     const cells = await cellsOf(inner, section.name, section.columns);
     const { details = [], row_actions: actions = [] } = section;

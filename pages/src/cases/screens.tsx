@@ -8,7 +8,7 @@ import { BackLink } from "../shell/back";
 import { Card, Facts, Page, Tabs } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { useNames } from "../shell/names";
-import { language, Told, t } from "../shell/words";
+import { language, t, UserError } from "../shell/words";
 import { Attention, attentionOf } from "./Attention";
 import {
   buttonsOf,
@@ -134,7 +134,7 @@ export function ActionPage({ of, path }: Props) {
     await ledgerSize(); // sets the clock
     const { scope, actions, cells } = await resolve(rootScope(of), of.view, pairs);
     const action = actions.find((one) => actionName(one) === event && !one.link);
-    if (!action || !(await isOffered(scope, action))) throw new Told(t("cases.gone"));
+    if (!action || !(await isOffered(scope, action))) throw new UserError(t("cases.gone"));
     return { scope, action, cells, hint: await sentence(scope, `event.${event}.hint`) };
   }, [language()]);
   const name = path.join("/");

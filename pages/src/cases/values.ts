@@ -1,7 +1,8 @@
 /** The values of expressions and their operators. Undefined is an absent value. */
+
 import { Amount, Time } from "concordat";
-import { hex } from "../forms/codecs";
 import { addDays } from "../forms/days";
+import { hex } from "../shell/hex";
 
 export type Fields = Record<string, unknown>;
 export type List = Iterable<unknown> | AsyncIterable<unknown>;

@@ -1,11 +1,12 @@
 /** The receptionist's check. Gateways get the card's secret, never its names. */
+
 import { Amount } from "concordat";
 import { useLayoutEffect, useState } from "preact/hooks";
 import { type CardText, disclose, type Pair, readCard, readSlip } from "../card/formats";
 import { factsOf } from "../card/People";
-import { hex } from "../forms/codecs";
 import { Scanner } from "../qr/Scanner";
 import * as format from "../shell/format";
+import { hex } from "../shell/hex";
 import { Card, Facts } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { templateLabel } from "../shell/presentation";

@@ -1,29 +1,30 @@
 /** Checks a file against its certificate. Gateways get only the salted hash. */
+
 import { useState } from "preact/hooks";
 import { isCertificate, readCertificate, sealOf } from "../documents/certificate";
 import type { State } from "../documents/register";
-import { hex } from "../forms/codecs";
 import { addDays } from "../forms/days";
 import { Files } from "../shell/controls";
 import * as format from "../shell/format";
+import { hex } from "../shell/hex";
 import { Card, Facts } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { site } from "../shell/site";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { type Confirmed, checkedContracts, DOCUMENT, poll, type Tally } from "./quorum";
 import { Confirmations, Undecided, Verdict } from "./Verdict";
 
 async function judge(first: File, second: File): Promise<Tally | { is: "altered" }> {
   const [file, proof] = (await isCertificate(second)) ? [first, second] : [second, first];
   if (!(await isCertificate(proof))) {
-    throw new Told(t("check.document.no_certificate", { name: second.name }));
+    throw new UserError(t("check.document.no_certificate", { name: second.name }));
   }
-  if (await isCertificate(file)) throw new Told(t("check.document.no_file"));
+  if (await isCertificate(file)) throw new UserError(t("check.document.no_file"));
   const { salt, ledger, contract, seal } = await readCertificate(proof);
   if (hex(await sealOf(salt, file)) !== seal) return { is: "altered" };
   const isOurs = ledger === site().profile.ledger_id;
   if (!isOurs || !(await checkedContracts(DOCUMENT)).includes(contract)) {
-    throw new Told(t("check.document.elsewhere"));
+    throw new UserError(t("check.document.elsewhere"));
   }
   return poll({ ...DOCUMENT, contract, options: { seal }, sub: seal });
 }

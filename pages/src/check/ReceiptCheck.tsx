@@ -5,13 +5,13 @@ import { Card, Facts } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { Proved, prove } from "../shell/receipt";
 import { currentVisit } from "../shell/visit";
-import { Told, t, type Word } from "../shell/words";
+import { t, UserError, type Word } from "../shell/words";
 
 /** A slip with the files is no reason to doubt the institutions. */
 async function textOf(file: File, mark: RegExp, other: Word): Promise<string> {
   const text = await file.text();
-  if (!mark.test(text)) throw new Told(t(other, { name: file.name }));
-  if (text.includes("\r\n")) throw new Told(t("check.edited", { name: file.name }));
+  if (!mark.test(text)) throw new UserError(t(other, { name: file.name }));
+  if (text.includes("\r\n")) throw new UserError(t("check.edited", { name: file.name }));
   return text;
 }
 

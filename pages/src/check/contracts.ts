@@ -1,7 +1,8 @@
 /** For the signed-in screens that make what the public checks verify. */
+
 import type { Key } from "concordat";
-import { hex } from "../forms/codecs";
 import { dateOf } from "../forms/days";
+import { hex } from "../shell/hex";
 import { gather } from "../shell/load";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";

@@ -1,12 +1,9 @@
 /** Days as "2026-07-01" and months as "2026-07", in the contract's zone. */
+import { addDays } from "../forms/days";
 import { dayOf } from "../my/calendar";
 import type { Community } from "./contract";
 
 const at = (day: string) => new Date(`${day}T00:00:00Z`);
-
-export function addDays(day: string, count: number): string {
-  return new Date(at(day).getTime() + count * 86_400_000).toISOString().slice(0, 10);
-}
 
 export function addMonths(month: string, count: number): string {
   const first = at(`${month}-01`);

@@ -1,7 +1,7 @@
 /** What the manager decides about a bank entry that was not matched. */
 import { Choice, Field } from "../shell/controls";
 import * as format from "../shell/format";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { Message, money, shortDay, withName } from "./parts";
 
 export interface Unmatched {
@@ -42,12 +42,12 @@ function splitOptions(ref: string, decision: Decision): string[] {
   return sharesOf(decision)
     .filter(({ who, amount }) => who || amount)
     .map(({ who, amount }) => {
-      if (!who || !amount) throw new Told(t("community.split.incomplete"));
+      if (!who || !amount) throw new UserError(t("community.split.incomplete"));
       return `${ref}=${who}:${format.typedNumber(amount, 2)}`;
     });
 }
 
-/** Throws Told. */
+/** Throws UserError. */
 export function optionsOf(decisions: Decisions): Record<string, string> {
   const all = Object.entries(decisions);
   const refs = (decision: Decision) => all.flatMap(([ref, to]) => (to === decision ? ref : []));

@@ -7,7 +7,7 @@ import { desk, type Order, type Work } from "../shell/desk";
 import type { Finding } from "../shell/findings";
 import { Notice, Table } from "../shell/layout";
 import { translate } from "../shell/messages";
-import { Told, t, type Word } from "../shell/words";
+import { t, UserError, type Word } from "../shell/words";
 import { linesOf } from "./job";
 import { Person, Said, shortDay } from "./parts";
 
@@ -24,7 +24,7 @@ async function filesFor(job: string, { options, files }: Order, parties: string[
   const work = await desk(job, { options: { ...options, member: parties.join("\n") }, files });
   if (work.exit !== 0) {
     const why = work.findings.map(translate).join(" · ");
-    throw new Told(`${t("community.bills.not")} ${why}`);
+    throw new UserError(`${t("community.bills.not")} ${why}`);
   }
   return work;
 }
@@ -79,7 +79,7 @@ function Mailing(props: { order: Order; documents: { party: string; issued: stri
 async function saveOne(order: Order, party: string, stem: string | undefined): Promise<void> {
   const { files } = await filesFor("bills", order, [party]);
   const file = files.find(({ name }) => name === `${stem}.pdf`);
-  if (file === undefined) throw new Told(t("community.period.stale"));
+  if (file === undefined) throw new UserError(t("community.period.stale"));
   save(file.name, file.content);
 }
 

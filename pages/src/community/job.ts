@@ -2,7 +2,7 @@
 import { desk, type Order, type Work } from "../shell/desk";
 import type { Finding } from "../shell/findings";
 import type { Visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import type { Community } from "./contract";
 import type { Mapping } from "./mapping";
 
@@ -47,7 +47,7 @@ export function filesOf(role: string, files: (File | undefined)[]) {
 
 /** The desk is one institution's program: its requests are trusted no further than this. */
 export function insist(holds: boolean, what: string): void {
-  if (!holds) throw new Told(t("community.mismatch"), { cause: what });
+  if (!holds) throw new UserError(t("community.mismatch"), { cause: what });
 }
 
 /** Options without a value are left out. */

@@ -2,6 +2,7 @@
 
 import { Amount } from "concordat";
 import { useState } from "preact/hooks";
+import { addDays } from "../forms/days";
 import { Form } from "../forms/Form";
 import { href } from "../shell/area";
 import { Action, Files, Form as Questions, save, useAction } from "../shell/controls";
@@ -11,8 +12,8 @@ import { Card, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { hasDirectory, loadNames } from "../shell/names";
 import { visit } from "../shell/visit";
-import { language, Told, t } from "../shell/words";
-import { addDays, todayIn } from "./calendar";
+import { language, t, UserError } from "../shell/words";
+import { todayIn } from "./calendar";
 import {
   ALWAYS,
   balancesOf,
@@ -218,7 +219,7 @@ async function saveBlankList({ zone, isSeller }: Community): Promise<void> {
   };
   const { files, messages } = await desk("community-new", { options });
   const list = files.find(({ name }) => name.endsWith(".csv"));
-  if (list === undefined) throw new Told(t("problem.other"), { cause: messages });
+  if (list === undefined) throw new UserError(t("problem.other"), { cause: messages });
   save(list.name, list.content);
 }
 

@@ -4,7 +4,7 @@ import { Persons } from "concordat/proto/persons";
 import { useState } from "preact/hooks";
 import { Form, type FormProps } from "../forms/Form";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { Ask } from "./questions";
 
 export function SamePerson(props: {
@@ -47,7 +47,7 @@ export function AdmitOne(props: { contract: string; onDone(): void }) {
     const name = `${meter}`;
     if (confirmed.includes(name) || !(await isTaken(props.contract, name))) return args;
     setTaken([name]);
-    throw new Told(t("community.taken"));
+    throw new UserError(t("community.taken"));
   };
   return (
     <Form {...props} event="admit" complete={complete}>

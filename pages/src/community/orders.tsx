@@ -1,5 +1,7 @@
 /** Direct debits and transfers: ordered in the ledger first, and then written as the bank's files. */
+
 import { useMemo, useState } from "preact/hooks";
+import { addDays } from "../forms/days";
 import { Form as EventForm } from "../forms/Form";
 import { Choice, Field, Form, save } from "../shell/controls";
 import { Restored, useDraft } from "../shell/drafts";
@@ -7,8 +9,8 @@ import * as format from "../shell/format";
 import { Card, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
-import { addDays, todayIn } from "./calendar";
+import { t, UserError } from "../shell/words";
+import { todayIn } from "./calendar";
 import type { Community } from "./contract";
 import { filesOf, insist, type Job, runJob } from "./job";
 import { Fold, Message, money, Person, Said, withName } from "./parts";
@@ -87,7 +89,7 @@ function Fresh({ of, asked, batches }: { of: Community; asked: Asked; batches: B
   const load = useLoad(async () => {
     const job = await exportOf(of, asked);
     if (job.report) return { job, all: job.report.batches };
-    throw new Told(t("community.faults"), {
+    throw new UserError(t("community.faults"), {
       cause: job.findings.map(({ text }) => text).join(" "),
     });
   }, [asked]);

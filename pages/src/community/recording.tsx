@@ -8,7 +8,7 @@ import * as format from "../shell/format";
 import { Notice } from "../shell/layout";
 import { rejectionText } from "../shell/problem";
 import { Receipt } from "../shell/receipt";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import type { Actor, Unsigned } from "./job";
 
 async function prepare({ ledger }: Actor, { id, atomic, events }: Unsigned): Promise<Request> {
@@ -24,7 +24,7 @@ async function answerOf({ ledger }: Actor, request: Request): Promise<Done> {
   } catch (error) {
     if (error instanceof Rejected) return error.done;
     if (error instanceof Expired || error instanceof OutcomeUnknown) {
-      throw new Told(t("community.interrupted"), { cause: error });
+      throw new UserError(t("community.interrupted"), { cause: error });
     }
     const before = error instanceof ReusedId && (await ledger.outcome(request.id));
     if (!before) throw error;
@@ -82,7 +82,7 @@ export function Recording(props: {
       const began = Date.now();
       const signed = await prepare(as, request);
       if (!shown.current) return; // its preview is gone, perhaps because an answer was wrong
-      if (isStale(began)) throw new Told(t("community.interrupted"));
+      if (isStale(began)) throw new UserError(t("community.interrupted"));
       run.answers.push(await answerOf(as, signed));
       setAnswered(run.answers.length);
     }

@@ -16,7 +16,7 @@ import { Loaded, useLoad } from "../shell/load";
 import { useNames } from "../shell/names";
 import { Receipt } from "../shell/receipt";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { Events } from "./Events";
 import { Deadline, PassOn, SignAndPassOn } from "./HandOver";
 import { decode, type PartlySigned, readFile, type ShownEvent } from "./request";
@@ -25,14 +25,14 @@ import { decode, type PartlySigned, readFile, type ShownEvent } from "./request"
 async function requireOwn(signers: string[], events: ShownEvent[]): Promise<void> {
   const { party } = visit();
   if (!signers.includes(party)) {
-    throw new Told(t("cosign.not_yours", { parties: format.list(signers) }));
+    throw new UserError(t("cosign.not_yours", { parties: format.list(signers) }));
   }
   const schemas = await visit().schemas();
   const namesHer = ({ contract, action }: ShownEvent) =>
     schemas
       .find((schema) => schema.contract?.name === contract)
       ?.events.some(({ name, signers }) => name === action && signers?.parties.includes(party));
-  if (!events.every(namesHer)) throw new Told(t("cosign.not_needed"));
+  if (!events.every(namesHer)) throw new UserError(t("cosign.not_needed"));
 }
 
 const unlessRefused = (error: unknown) =>

@@ -1,4 +1,5 @@
 /** A request on its way to another signer. What is shown is decoded from the bytes that are signed. */
+
 import { fromBinary } from "@bufbuild/protobuf";
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import { Amount, Duration, type Request, Time } from "concordat";
@@ -7,8 +8,9 @@ import { ArgsSchema, type Field, type Value } from "concordat/proto/rules";
 import type { Unsigned } from "../community/job";
 import { dateOf } from "../forms/days";
 import { href } from "../shell/area";
+import { hex } from "../shell/hex";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 
 export interface ShownEvent {
   contract: string;
@@ -35,7 +37,7 @@ function plain({ kind }: Value): unknown {
     case "duration":
       return new Duration(kind.value);
     case "octets":
-      return Array.from(kind.value, (byte) => byte.toString(16).padStart(2, "0")).join("");
+      return hex(kind.value);
     case "list":
       return kind.value.items.map(plain);
     case "record":
@@ -45,7 +47,7 @@ function plain({ kind }: Value): unknown {
   }
 }
 
-/** Throws Told. */
+/** Throws UserError. */
 export function decode(source: Uint8Array | string) {
   try {
     const bytes = typeof source === "string" ? base64Decode(source) : source;
@@ -62,7 +64,7 @@ export function decode(source: Uint8Array | string) {
     );
     return { request, body, signatures, events };
   } catch (cause) {
-    throw new Told(t("cosign.unreadable"), { cause });
+    throw new UserError(t("cosign.unreadable"), { cause });
   }
 }
 
@@ -81,15 +83,15 @@ function parseUnsigned(line: string): Unsigned {
   return { id, as, atomic, events };
 }
 
-/** Reads a file of `submit --save`, or of `--unsigned`. Throws Told. */
+/** Reads a file of `submit --save`, or of `--unsigned`. Throws UserError. */
 export async function readFile(file: File): Promise<PartlySigned | Unsigned[]> {
-  if (file.size > FILE_BYTES_MAX) throw new Told(t("problem.too_large"));
+  if (file.size > FILE_BYTES_MAX) throw new UserError(t("problem.too_large"));
   const bytes = new Uint8Array(await file.arrayBuffer());
   const text = new TextDecoder().decode(bytes).trim();
   if (!text.startsWith('{"')) return decode(bytes);
   try {
     return text.split(/\s*[\r\n]/).map(parseUnsigned);
   } catch (cause) {
-    throw new Told(t("cosign.unreadable"), { cause });
+    throw new UserError(t("cosign.unreadable"), { cause });
   }
 }

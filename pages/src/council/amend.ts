@@ -6,7 +6,7 @@ import { addDays, dateOf } from "../forms/days";
 import { desk } from "../shell/desk";
 import * as format from "../shell/format";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import type { Violation } from "./provenance";
 import { termSentences } from "./terms";
 
@@ -31,10 +31,10 @@ export async function amend(schema: SchemaReply, term: string, value: string, ef
     dateOf(effectiveDate + 1),
   ].sort();
   if (effective < earliest)
-    throw new Told(t("council.propose.early", { day: format.day(earliest) }));
+    throw new UserError(t("council.propose.early", { day: format.day(earliest) }));
   const before = decode(latest.text);
   const template = /^\/\/ Template: (?:delivered )?([\w-]+) version \d+$/m.exec(before)?.[1];
-  if (template === undefined) throw new Told(t("council.propose.custom"));
+  if (template === undefined) throw new UserError(t("council.propose.custom"));
   const settings = JSON.stringify({ name, terms: { [term]: value } });
   const work = await desk("contract-upgrade", {
     options: { template, effective },
@@ -43,10 +43,10 @@ export async function amend(schema: SchemaReply, term: string, value: string, ef
       { role: "settings", file: new File([settings], "settings.yaml") },
     ],
   });
-  if (work.exit !== 0) throw new Told(t("council.propose.refused"), { cause: work.messages });
+  if (work.exit !== 0) throw new UserError(t("council.propose.refused"), { cause: work.messages });
   const text = decode(work.files.find((file) => file.name.endsWith(".rules"))?.content);
   // A newer template would change more than this value.
-  if (templateHash(text) !== templateHash(before)) throw new Told(t("council.propose.custom"));
+  if (templateHash(text) !== templateHash(before)) throw new UserError(t("council.propose.custom"));
   // The read policy in force is carried over, since it may not be the template's.
   const policy = decode(latest.policy).replace(
     /^(access\s+1\s+for\s+version)\s+\d+/m,

@@ -1,15 +1,17 @@
 /** What a proposal changes. The difference is the command's (cli/governance/proposal_diff.h). */
+
 import { Operator } from "concordat/proto/operator";
 import type { ComponentChildren } from "preact";
 import { save } from "../shell/controls";
 import { desk } from "../shell/desk";
 import * as format from "../shell/format";
+import { hex } from "../shell/hex";
 import { Badge, Card, Facts, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { phraseOf } from "../shell/presentation";
 import { visit } from "../shell/visit";
-import { isWord, Told, t } from "../shell/words";
-import { headingOf, hex, type Motion, named } from "./motion";
+import { isWord, t, UserError } from "../shell/words";
+import { headingOf, type Motion, named } from "./motion";
 import { type Origin, Provenance } from "./provenance";
 import { termSentences } from "./terms";
 
@@ -45,7 +47,7 @@ function useDifference({ proposal: { number } }: Motion) {
     // Every institution knows the proposal, so any gateway may describe it.
     const nodes = visit().nodes.map(({ name }) => name);
     const work = await desk("proposal", { options: { number: `${number}` } }, { nodes });
-    if (work.exit !== 0) throw new Told(t("council.no_difference"), { cause: work.messages });
+    if (work.exit !== 0) throw new UserError(t("council.no_difference"), { cause: work.messages });
     return JSON.parse(work.output).difference ?? {};
   }, [number]);
 }

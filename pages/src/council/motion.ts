@@ -1,10 +1,12 @@
 /** Proposals as the nodes tell them, and what each asks for in the reader's words. */
+
 import { fromBinary } from "@bufbuild/protobuf";
 import { Time } from "concordat";
 import { type NodeRow, Operator } from "concordat/proto/operator";
 import { Ballot, type Proposal, ProposalState, Proposals } from "concordat/proto/proposals";
 import { ArgsSchema } from "concordat/proto/rules";
 import * as format from "../shell/format";
+import { hex } from "../shell/hex";
 import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
 
@@ -17,9 +19,6 @@ export interface Motion {
   /** Whether the ledger has the version that its contract replaces. A first deployment may name one. */
   amends: boolean;
 }
-
-export const hex = (bytes: Uint8Array): string =>
-  Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 
 export const moment = (ns: bigint): string => format.time(new Time(ns));
 

@@ -6,7 +6,7 @@ import { href } from "../shell/area";
 import { Card, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { Changes } from "./changes";
 import {
   askMotions,
@@ -28,7 +28,7 @@ async function ask(number: bigint): Promise<Motion> {
     throw error;
   });
   if (motion?.proposal.number === number) return motion;
-  throw new Told(t("council.none", { number }));
+  throw new UserError(t("council.none", { number }));
 }
 
 /** What becomes of an open one when enough agree. */

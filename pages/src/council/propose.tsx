@@ -24,7 +24,7 @@ import { Loaded, useLoad } from "../shell/load";
 import { contractTitle } from "../shell/presentation";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
-import { Told, t, type Word } from "../shell/words";
+import { t, UserError, type Word } from "../shell/words";
 import { amend } from "./amend";
 import { askMotions } from "./motion";
 import { Violations } from "./provenance";
@@ -56,7 +56,7 @@ function Signing(amendment: Amendment) {
     subject: subjectOf({ contract: "ledger", event: "propose" }, { name: contract }),
     identity: [text],
     validate() {
-      if (keys === undefined) throw new Told(t("council.vote.no_key"));
+      if (keys === undefined) throw new UserError(t("council.vote.no_key"));
     },
     async sign(notAfter) {
       const signer = await WebCryptoSigner.from(`ledger.${institution}`, keys as CryptoKeyPair);
@@ -122,7 +122,7 @@ function NewValue({ schema, term }: { schema: SchemaReply; term: SchemaTerm }) {
     setFaults(found);
     if (found.size > 0) return;
     const isSame = [effective, "9999"].every((day) => valueOn(day) === show(value));
-    if (isSame) throw new Told(t("council.propose.same"));
+    if (isSame) throw new UserError(t("council.propose.same"));
     const amended = await amend(schema, term.name, `${value}`, effective);
     const closes = new Date(Math.min(Date.now() + VOTING_MS, Date.parse(`${effective}T00:00`)));
     setChecked({ ...amended, contract: schema.contract?.name ?? "", note, closes, draft });

@@ -15,7 +15,7 @@ import { Loaded, useLoad } from "../shell/load";
 import { askOnce } from "../shell/once";
 import { Plot, type Series } from "../shell/plot";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 
 interface Question {
   month: string;
@@ -39,7 +39,7 @@ async function ask(number: bigint, question: Question): Promise<TrialReply> {
       });
     } catch (error) {
       if (error instanceof Refused && error.reason === "BAD_REQUEST") {
-        throw new Told(t("council.trial.cannot"), { cause: error.what });
+        throw new UserError(t("council.trial.cannot"), { cause: error.what });
       }
       const late = attempt >= nodes.length && performance.now() > until;
       if (late || !(error instanceof Unavailable)) throw error;
@@ -129,7 +129,7 @@ function Asking(props: { first: string; like?: Amount; onAsk(question: Question)
   const { edits, edit } = useDraft<{ month: string; sum: string }>(["backtest", location.hash]);
   const { month = first, sum = "" } = edits;
   async function run(): Promise<void> {
-    if (!/^\d{4}-(0[1-9]|1[0-2])$/.test(month)) throw new Told(t("council.trial.month.bad"));
+    if (!/^\d{4}-(0[1-9]|1[0-2])$/.test(month)) throw new UserError(t("council.trial.month.bad"));
     const digits = like && sum.trim() && format.typedNumber(sum, like.decimals).replace("-", "");
     onAsk({ month, loss: digits ? `${digits} ${like.unit}` : "" });
   }

@@ -1,4 +1,5 @@
 /** An institution's vote, signed here with its governance key. */
+
 import { Refused, type Time, WebCryptoSigner } from "concordat";
 import { useState } from "preact/hooks";
 import { KeyFileField } from "../entry/KeyFileField";
@@ -6,12 +7,13 @@ import { Confirm, useConfirmation } from "../outbox/Confirm";
 import { subjectOf } from "../outbox/subject";
 import { Choice } from "../shell/controls";
 import { useDraft } from "../shell/drafts";
+import { hex } from "../shell/hex";
 import { Card, Notice } from "../shell/layout";
 import { Receipt } from "../shell/receipt";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
-import { Told, t, type Word } from "../shell/words";
-import { askMotions, deedOf, hex, isOpen, type Motion } from "./motion";
+import { t, UserError, type Word } from "../shell/words";
+import { askMotions, deedOf, isOpen, type Motion } from "./motion";
 
 const BALLOTS = ["yes", "no", "abstain"] as const;
 
@@ -39,8 +41,9 @@ async function sign({ proposal }: Motion, vote: Vote, keys: CryptoKeyPair, notAf
   const [now] = await askMotions({ number: proposal.number });
   const essence = (one: Motion["proposal"]) =>
     [one.number, one.openedNs, one.fromNs, one.action, hex(one.args)].join();
-  if (!now || essence(now.proposal) !== essence(proposal)) throw new Told(t("council.vote.other"));
-  if (!isOpen(now.proposal)) throw new Told(t("council.vote.over"));
+  if (!now || essence(now.proposal) !== essence(proposal))
+    throw new UserError(t("council.vote.other"));
+  if (!isOpen(now.proposal)) throw new UserError(t("council.vote.over"));
   const signer = await WebCryptoSigner.from(`ledger.${vote.institution}`, keys);
   const args = { proposal: proposal.number, vote: vote.ballot };
   return ledger.prepare("ledger", "vote", args, { as: signer.party, signers: [signer], notAfter });
@@ -48,7 +51,7 @@ async function sign({ proposal }: Motion, vote: Vote, keys: CryptoKeyPair, notAf
 
 export function explainRefusal(error: unknown, institution: string): unknown {
   const word = error instanceof Refused && REFUSALS[error.reason];
-  return word ? new Told(t(word, { institution }), { cause: error }) : error;
+  return word ? new UserError(t(word, { institution }), { cause: error }) : error;
 }
 
 export function VoteForm({ motion, onCast }: { motion: Motion; onCast(cast: Cast): void }) {
@@ -65,8 +68,8 @@ export function VoteForm({ motion, onCast }: { motion: Motion; onCast(cast: Cast
     subject: subjectOf({ contract: "ledger", event: "vote" }, facts),
     draft: draft.id,
     validate() {
-      if (ballot === undefined) throw new Told(t("council.vote.no_ballot"));
-      if (keys === undefined) throw new Told(t("council.vote.no_key"));
+      if (ballot === undefined) throw new UserError(t("council.vote.no_ballot"));
+      if (keys === undefined) throw new UserError(t("council.vote.no_key"));
     },
     sign: (notAfter) => sign(motion, vote, keys as CryptoKeyPair, notAfter),
     explain: (error) => explainRefusal(error, institution),

@@ -8,18 +8,18 @@ import * as format from "../shell/format";
 import { Facts } from "../shell/layout";
 import { gather, Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { isRefund, noteOf, refundMemo, sumOf, transfersFrom } from "./transfers";
 
 async function refundable(way: Way, position: bigint) {
   const [sale, ...later] = await gather(transfersFrom(way, position));
   if (sale?.position !== position || sale.payee !== visit().party)
-    throw new Told(t("my.not_yours"));
+    throw new UserError(t("my.not_yours"));
   // It would turn a voucher into unrestricted money.
-  if (sale.isVoucher) throw new Told(t("till.refund.voucher"));
+  if (sale.isVoucher) throw new UserError(t("till.refund.voucher"));
   const earlier = later.filter((one) => isRefund(one) && one.memo === refundMemo(sale));
   const rest = sale.amount.subtract(sumOf(way, earlier));
-  if (rest.count <= 0n) throw new Told(t("till.refund.done"));
+  if (rest.count <= 0n) throw new UserError(t("till.refund.done"));
   return { sale, rest };
 }
 
@@ -27,7 +27,7 @@ export function Refund({ way, position }: { way: Way; position: bigint }) {
   async function validate(amount: Amount): Promise<void> {
     const { rest } = await refundable(way, position);
     if (amount.compare(rest) > 0)
-      throw new Told(t("till.refund.most", { rest: format.amount(rest) }));
+      throw new UserError(t("till.refund.most", { rest: format.amount(rest) }));
   }
   const after = (paid: bigint) => href("till", nameOf(way.schema), "refunded", paid);
   return (

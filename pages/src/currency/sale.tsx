@@ -9,7 +9,7 @@ import { discardVersion, useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Card, Notice } from "../shell/layout";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { Paid } from "./paid";
 import { noteOf, ownPayments, saleMemo, sumOf, type Transfer, transferOf } from "./transfers";
 
@@ -22,7 +22,7 @@ function NewSale({ way, onOpen }: { way: Way; onOpen(sale: Open): void }) {
   async function open(): Promise<void> {
     const [amount, memo] = [`${typedAmount(typed, way)}`, saleMemo(note.trim())];
     if (new TextEncoder().encode(memo).length > (way.memo?.type?.maxBytes ?? 0)) {
-      throw new Told(t("my.pay.long_memo"));
+      throw new UserError(t("my.pay.long_memo"));
     }
     onOpen({ amount, memo, from: `${await ledgerSize()}` });
   }

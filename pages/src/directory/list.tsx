@@ -8,7 +8,7 @@ import { Loaded, useLoad } from "../shell/load";
 import { loadMessages, translate } from "../shell/messages";
 import { atThisGateway, loadNames, reloadNames } from "../shell/names";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 
 export { hasDirectory } from "../shell/names";
 
@@ -19,14 +19,14 @@ export async function translatedMessages({ findings }: Work): Promise<string[]> 
   return findings.map(translate);
 }
 
-/** Replaces the stored list. Throws Told, and keeps the old list, if the file has errors. */
+/** Replaces the stored list. Throws UserError, and keeps the old list, if the file has errors. */
 export async function storeList(contract: string, file: File) {
   await confirmPresence(); // bank files take their account numbers from the list
   const order = { options: { contract }, files: [{ role: "list", file }] };
   const work = await desk("directory-store", order, atThisGateway());
   const notices = await translatedMessages(work);
   if (work.exit !== 0) {
-    throw new Told(t("directory.refused", { why: notices.slice(-ERRORS_SHOWN).join(" · ") }));
+    throw new UserError(t("directory.refused", { why: notices.slice(-ERRORS_SHOWN).join(" · ") }));
   }
   await reloadNames(contract);
   const { people }: { people: unknown[] } = JSON.parse(work.output);
@@ -41,7 +41,7 @@ export async function storedList(contract: string): Promise<File | undefined> {
   if (!(await hasStoredList(contract))) return undefined;
   const work = await desk("directory-get", { options: { contract } }, atThisGateway());
   const content = work.files[0]?.content;
-  if (!content) throw new Told(t("directory.unavailable"), { cause: work.messages });
+  if (!content) throw new UserError(t("directory.unavailable"), { cause: work.messages });
   const isWorkbook = String.fromCharCode(...content.subarray(0, 4)) === "PK\x03\x04";
   return new File([content as BlobPart], `${contract}.${isWorkbook ? "xlsx" : "csv"}`);
 }

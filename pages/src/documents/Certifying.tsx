@@ -1,16 +1,17 @@
 /** Registers a file's salted hash, as a new document or as the next version of one. */
+
 import { useRef, useState } from "preact/hooks";
 import { rows, secretName } from "../check/contracts";
 import { randomBytes } from "../check/token";
-import { hex } from "../forms/codecs";
 import { addDays, typedDay } from "../forms/days";
 import { Send } from "../outbox/Send";
 import { Action, Choice, Field, Files } from "../shell/controls";
 import * as format from "../shell/format";
+import { hex } from "../shell/hex";
 import { Notice } from "../shell/layout";
 import { keep } from "../shell/store";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { isCertificate, sealOf } from "./certificate";
 import { type Entitlement, type Stored, saveCertificate, type Version } from "./register";
 
@@ -32,10 +33,10 @@ function earliestDay({ kinds: [{ today }], replaces }: Props): string {
 async function newReference({ contract, today }: Kind, typed: string): Promise<string> {
   const id = typed.trim() || `${today}-${hex(randomBytes(4))}`;
   if (new TextEncoder().encode(id).length > REFERENCE_BYTES_MAX) {
-    throw new Told(t("documents.reference.long"));
+    throw new UserError(t("documents.reference.long"));
   }
   const [first] = await rows<Version>(contract, "document", [id], 1);
-  if (first?.issuer === visit().party) throw new Told(t("documents.reference.used", { id }));
+  if (first?.issuer === visit().party) throw new UserError(t("documents.reference.used", { id }));
   return id;
 }
 
@@ -50,13 +51,13 @@ function Entry(props: Props & { onStored(stored: Stored): void }) {
   const made = useRef({ name: "", salt: empty, seal: empty, request: empty }).current;
   const kind = kinds[Number(index)] ?? kinds[0];
   function read() {
-    if (!file?.size) throw new Told(t("documents.no_file"));
+    if (!file?.size) throw new UserError(t("documents.no_file"));
     const until = last.trim() === "" ? undefined : addDays(typedDay(last), 1);
     return { file, since: typedDay(first), until };
   }
   async function args() {
     const { file, ...days } = read();
-    if (await isCertificate(file)) throw new Told(t("check.document.no_file"));
+    if (await isCertificate(file)) throw new UserError(t("check.document.no_file"));
     const id = replaces?.id ?? (await newReference(kind, reference));
     const salt = randomBytes(32);
     Object.assign(made, { name: file.name, salt, seal: await sealOf(salt, file) });

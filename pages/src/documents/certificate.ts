@@ -1,11 +1,12 @@
 /** Document certificates (docs/reference/credentials.md). verify/certificate.c reads them offline. */
+
 import { fromBinary } from "@bufbuild/protobuf";
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
 import { ArgsSchema } from "concordat/proto/rules";
 import { sha256 } from "../check/token";
-import { hex } from "../forms/codecs";
-import { Told, t } from "../shell/words";
+import { hex } from "../shell/hex";
+import { t, UserError } from "../shell/words";
 
 const HEADER = "concordat-certificate@v1";
 const FIELDS = ["salt", "request", "outcome", "receipt"] as const;
@@ -23,7 +24,7 @@ export interface Certificate {
 
 export async function sealOf(salt: Uint8Array, file: File): Promise<Uint8Array> {
   if (file.size > FILE_MEGABYTES_MAX * 1e6) {
-    throw new Told(t("documents.too_large", { name: file.name, count: FILE_MEGABYTES_MAX }));
+    throw new UserError(t("documents.too_large", { name: file.name, count: FILE_MEGABYTES_MAX }));
   }
   return sha256("concordat/document/v1\n", salt, file);
 }
@@ -60,6 +61,6 @@ export async function readCertificate(file: File): Promise<Certificate> {
     if (seal?.case !== "octets" || seal.value.length !== 32) throw new Error("no seal");
     return { salt, ledger: hex(ledgerId), contract, seal: hex(seal.value) };
   } catch (cause) {
-    throw new Told(t("check.document.damaged", { name: file.name }), { cause });
+    throw new UserError(t("check.document.damaged", { name: file.name }), { cause });
   }
 }

@@ -1,7 +1,7 @@
 /** Codes, which stand for keys: docs/internals/web-ui.md has their form, apps/common/letters/cmd_party_invite.c makes some. */
 import { WebCryptoSigner } from "concordat";
 import { site } from "../shell/site";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { isBrowserKey } from "./browser";
 import { keysOfPkcs8 } from "./keyfile";
 
@@ -34,7 +34,7 @@ export async function deriveSigner(domain: string, party: string, ...secret: str
 const signerOf = (party: string, secret: string) =>
   deriveSigner("concordat/code/v1", party, secret);
 
-/** As people type it, or the whole address that ends with it. Throws Told. */
+/** As people type it, or the whole address that ends with it. Throws UserError. */
 export async function readCode(party: string, typed: string) {
   const symbols = typed
     .normalize("NFKC")
@@ -44,14 +44,14 @@ export async function readCode(party: string, typed: string) {
     .replace(/O/g, "0")
     .replace(/[IL]/g, "1");
   if (symbols.length !== SECRET_SYMBOLS + CHECK_SYMBOLS) {
-    throw new Told(t("entry.code.length", { count: symbols.length }));
+    throw new UserError(t("entry.code.length", { count: symbols.length }));
   }
   const secret = symbols.slice(0, SECRET_SYMBOLS);
   for (const kind of ["once", "paper"] as const) {
     const whole = secret + (await checkOf(kind, secret));
     if (symbols === whole) return { kind, signer: await signerOf(party, secret) };
   }
-  throw new Told(t("entry.code.typo"));
+  throw new UserError(t("entry.code.typo"));
 }
 
 /** In groups of five. */

@@ -8,7 +8,7 @@ import { knownName } from "../shell/names";
 import { site } from "../shell/site";
 import { forget, keep, recall, recallAll } from "../shell/store";
 import { isKeyRefused, OWN, signIn, signOut, visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { generateBrowserKey } from "./browser";
 import { type Kind, paperCode, readCode } from "./code";
 import { confirmPresence, createPasskey } from "./passkey";
@@ -96,7 +96,7 @@ async function restore(
     await goOn(begun);
     return replaced ? "replaced" : "paper";
   } catch (error) {
-    if (!(error instanceof Told)) throw error;
+    if (!(error instanceof UserError)) throw error;
     await Promise.all([forget(OWN + signer.publicText), notePaper(paper)]);
     await signIn({ signer: paper });
     return "direct";
@@ -107,10 +107,10 @@ async function restore(
 export async function signUp(party: string, typed: string): Promise<Admission | undefined> {
   const { kind, signer: admitting } = await readCode(party, typed);
   const state = await standing(admitting);
-  if (state === "unknown") throw new Told(t("entry.code.unknown"));
+  if (state === "unknown") throw new UserError(t("entry.code.unknown"));
   const own = await ownKeyOf(party);
   if (state === "revoked") {
-    const used = new Told(t("entry.code.used"));
+    const used = new UserError(t("entry.code.used"));
     if (own === undefined) throw used;
     await goOn(own).catch((error) => Promise.reject(isKeyRefused(error) ? used : error));
     return own.code?.kind;
@@ -168,5 +168,5 @@ export async function endOwnKey(key: string): Promise<void> {
     if (!(error instanceof Refused && error.reason === "KEY_REVOKED")) throw error;
   });
   await Promise.all([forget(OWN + key), forget(`paper/${party}`)]);
-  await signOut(new Told(t("keys.removed")));
+  await signOut(new UserError(t("keys.removed")));
 }

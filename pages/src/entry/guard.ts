@@ -9,7 +9,7 @@ import {
   storedVisitor,
   type Visit,
 } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 
 const EVERY_MS = 5000;
 
@@ -19,7 +19,7 @@ async function ask(visit: Visit): Promise<void> {
   const end = (why?: unknown) => (visit === currentVisit() ? signOut(why) : undefined);
   if (site().staff) {
     const response = await fetch("health").catch(() => undefined);
-    return response?.status === 401 ? end(new Told(t("entry.proxy.ended"))) : undefined;
+    return response?.status === 401 ? end(new UserError(t("entry.proxy.ended"))) : undefined;
   }
   const kept = visit.signer && (await storedVisitor());
   if (visit.signer && !kept) return end(); // signed out in another tab, or expired
@@ -27,7 +27,7 @@ async function ask(visit: Visit): Promise<void> {
   await (visit.signer ? visit.ledger.call("Health/Check") : visit.checkToken()).catch((error) => {
     if (isKeyRefused(error)) return end(error);
     const denied = !visit.signer && error instanceof Refused && error.reason === "DENIED";
-    return denied ? end(new Told(t("entry.token.unknown"))) : undefined;
+    return denied ? end(new UserError(t("entry.token.unknown"))) : undefined;
   });
 }
 

@@ -9,7 +9,7 @@ import { Card, Notice, Page } from "../shell/layout";
 import { useLoad } from "../shell/load";
 import { problemText } from "../shell/problem";
 import { isKeyRefused, signIn, whyEnded } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { isSupported } from "./browser";
 import { type Admission, goOn, type Own, ownKeys, signUp } from "./enrol";
 import { KeyFileField } from "./KeyFileField";
@@ -20,7 +20,7 @@ const VERBATIM = { autocorrect: "off", spellcheck: false, required: true } as co
 /** Names on a ledger are in small letters. */
 export function partyOf(typed: string): string {
   const party = typed.trim().toLowerCase();
-  if (!/^[a-z0-9_:][a-z0-9._:-]{0,63}$/.test(party)) throw new Told(t("entry.name.bad"));
+  if (!/^[a-z0-9_:][a-z0-9._:-]{0,63}$/.test(party)) throw new UserError(t("entry.name.bad"));
   return party;
 }
 
@@ -103,10 +103,10 @@ function ByFile() {
     setNamed(fileName.replace(/\.(key|pem)$/i, ""));
   }
   async function run(): Promise<void> {
-    if (keys === undefined) throw new Told(t("entry.file.none"));
+    if (keys === undefined) throw new UserError(t("entry.file.none"));
     const signer = await WebCryptoSigner.from(partyOf(party), keys);
     await signIn({ signer }).catch((cause) => {
-      throw isKeyRefused(cause) ? new Told(t("entry.file.unknown"), { cause }) : cause;
+      throw isKeyRefused(cause) ? new UserError(t("entry.file.unknown"), { cause }) : cause;
     });
   }
   return (
@@ -121,10 +121,10 @@ export function ByToken() {
   const [token, setToken] = useState("");
   const [abroad, setAbroad] = useState(false);
   async function run(): Promise<void> {
-    if (!/^[!-~]+$/.test(token.trim())) throw new Told(t("entry.token.unknown"));
+    if (!/^[!-~]+$/.test(token.trim())) throw new UserError(t("entry.token.unknown"));
     await signIn({ token: token.trim(), abroad }).catch((cause) => {
       const denied = cause instanceof Refused && cause.reason === "DENIED";
-      throw denied ? new Told(t("entry.token.unknown"), { cause }) : cause;
+      throw denied ? new UserError(t("entry.token.unknown"), { cause }) : cause;
     });
   }
   return (

@@ -1,6 +1,8 @@
 /** Opens a key file of `concordat keygen`: PKCS #8 in PEM, plain or under PBES2 (RFC 8018). */
+
 import { base64Decode } from "@bufbuild/protobuf/wire";
-import { Told, t } from "../shell/words";
+import { hex } from "../shell/hex";
+import { t, UserError } from "../shell/words";
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -11,14 +13,10 @@ const PBKDF2 = "2a864886f70d01050c";
 const HMAC_SHA256 = "2a864886f70d0209";
 const AES_256_CBC = "60864801650304012a";
 
-export class KeyFileError extends Told {
+export class KeyFileError extends UserError {
   constructor(readonly problem: "locked" | "passphrase" | "format") {
     super(t(`entry.file.${problem}`));
   }
-}
-
-function hex(bytes: Uint8Array = new Uint8Array()): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
 /** The contents of the DER values that stand in a row. */

@@ -6,7 +6,7 @@ import { base64Encode } from "@bufbuild/protobuf/wire";
 import type { WebCryptoSigner } from "concordat";
 import { institution, site } from "../shell/site";
 import { isKeyRefused, signIn, visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { isBrowserKey } from "./browser";
 import { deriveSigner } from "./code";
 
@@ -35,9 +35,9 @@ function commonOptions() {
 /** Browsers do not say whether the user cancelled, failed verification, or has no passkey. */
 async function ceremony(pending: Promise<Credential | null>): Promise<PublicKeyCredential> {
   const credential = await pending.catch((cause) => {
-    throw new Told(t("passkey.cancelled"), { cause });
+    throw new UserError(t("passkey.cancelled"), { cause });
   });
-  if (credential === null) throw new Told(t("passkey.cancelled"));
+  if (credential === null) throw new UserError(t("passkey.cancelled"));
   return credential as PublicKeyCredential;
 }
 
@@ -51,14 +51,14 @@ async function authenticate(id?: ArrayBuffer): Promise<PublicKeyCredential> {
   // The browser only requests verification; the relying party must check it (section 7.2).
   const { authenticatorData } = credential.response as AuthenticatorAssertionResponse;
   const flags = new DataView(authenticatorData).getUint8(FLAGS_OFFSET);
-  if ((flags & USER_VERIFIED) === 0) throw new Told(t("passkey.cancelled"));
+  if ((flags & USER_VERIFIED) === 0) throw new UserError(t("passkey.cancelled"));
   return credential;
 }
 
 async function signerOf(party: string, credential: PublicKeyCredential): Promise<WebCryptoSigner> {
   const output = credential.getClientExtensionResults().prf?.results?.first;
   const secret = new Uint8Array((output as ArrayBuffer | undefined) ?? []);
-  if (secret.length !== 32) throw new Told(t("passkey.unsupported"));
+  if (secret.length !== 32) throw new UserError(t("passkey.unsupported"));
   for (let counter = 0; ; counter++) {
     const signer = await deriveSigner(DOMAIN, party, base64Encode(secret), `${counter}`);
     if (!isBrowserKey(signer.publicText)) return signer;
@@ -87,17 +87,17 @@ export async function signInWithPasskey(): Promise<void> {
   const credential = await authenticate();
   const { userHandle } = credential.response as AuthenticatorAssertionResponse;
   const [party = ""] = new TextDecoder().decode(userHandle ?? undefined).split(" ");
-  if (!/^[a-z0-9._:-]+$/.test(party)) throw new Told(t("passkey.unknown"));
+  if (!/^[a-z0-9._:-]+$/.test(party)) throw new UserError(t("passkey.unknown"));
   const signer = await signerOf(party, credential);
   await signIn({ signer, passkey: credential.rawId }).catch((cause) => {
-    throw isKeyRefused(cause) ? new Told(t("passkey.unknown"), { cause }) : cause;
+    throw isKeyRefused(cause) ? new UserError(t("passkey.unknown"), { cause }) : cause;
   });
 }
 
-/** Asks again for the passkey that this visit began with, if any. Throws Told. */
+/** Asks again for the passkey that this visit began with, if any. Throws UserError. */
 export async function confirmPresence(): Promise<void> {
   const { identity, party } = visit();
   if (!("signer" in identity) || identity.passkey === undefined) return;
   const { publicText } = await signerOf(party, await authenticate(identity.passkey));
-  if (publicText !== identity.signer.publicText) throw new Told(t("passkey.unknown"));
+  if (publicText !== identity.signer.publicText) throw new UserError(t("passkey.unknown"));
 }

@@ -4,7 +4,7 @@ import { type Ledger, Unavailable } from "concordat";
 import { Persons } from "concordat/proto/persons";
 import { desk } from "../shell/desk";
 import { site } from "../shell/site";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { isBrowserKey } from "./browser";
 
 export const KEYS_MAX = 16;
@@ -45,18 +45,18 @@ export async function makeRoom(ledger: Ledger, party: string, inUse: string): Pr
 export async function setKey(ledger: Ledger, party: string, key: string, counts: boolean) {
   const { institution, keys, has } = await heldKeys(ledger, party);
   if (has(key) === counts) return undefined;
-  if (counts && keys.length >= KEYS_MAX) throw new Told(t("keys.full", { count: KEYS_MAX }));
+  if (counts && keys.length >= KEYS_MAX) throw new UserError(t("keys.full", { count: KEYS_MAX }));
   const home = site().profile.nodes.filter((node) => node.institution === institution);
-  if (home.length === 0) throw new Told(t("problem.no_desk"));
+  if (home.length === 0) throw new UserError(t("problem.no_desk"));
   const where = { ledger, nodes: home.map(({ name }) => name) };
   const work = await desk(counts ? "key-add" : "key-revoke", { options: { key } }, where).catch(
     (cause) => {
       if (!(cause instanceof Unavailable)) throw cause;
-      throw new Told(t("keys.away", { institution }), { cause });
+      throw new UserError(t("keys.away", { institution }), { cause });
     },
   );
   if (work.exit === 0) return BigInt(JSON.parse(work.output).outcomes[0].position);
   // An attempt whose answer was lost may have done it.
   if ((await heldKeys(ledger, party)).has(key) === counts) return undefined;
-  throw new Told(t("keys.refused", { institution }), { cause: work.messages || work.output });
+  throw new UserError(t("keys.refused", { institution }), { cause: work.messages || work.output });
 }

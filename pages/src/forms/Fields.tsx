@@ -1,10 +1,11 @@
 /** The fields of a shape, and its values to be read over. */
+
 import type { ComponentChildren } from "preact";
 import { useId, useLayoutEffect, useRef } from "preact/hooks";
 import { Choice, Field, Files, TextArea } from "../shell/controls";
+import { hex } from "../shell/hex";
 import { Facts, Table } from "../shell/layout";
 import { t } from "../shell/words";
-import { hex } from "./codecs";
 import { type Draft, draftOf, type Faults, type Shape, type Values } from "./draft";
 
 interface Props<S = Shape> {

@@ -8,7 +8,7 @@ import { Form as Submit } from "../shell/controls";
 import { Restored, type SavedDraft, useDraft } from "../shell/drafts";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
-import { Told as Complaint, t } from "../shell/words";
+import { UserError as Complaint, t } from "../shell/words";
 import { dayCodec } from "./codecs";
 import { dateOf } from "./days";
 import type { Tailoring, Values } from "./draft";
@@ -31,7 +31,7 @@ interface Plan {
   typed: Shape[];
   /** In the review. */
   shown: Shape[];
-  /** May throw Told. */
+  /** May throw UserError. */
   expand(typed: Values): Promise<Values[]>;
   /** The result of `expand`, if nothing is typed. */
   batch?: Values[];
@@ -49,7 +49,7 @@ export interface FormProps extends Tailoring, Telling {
   without?: readonly string[];
   /** Fields of a row that the next one takes over. */
   carry?: readonly string[];
-  /** Makes the arguments of what was typed; may throw Told. */
+  /** Makes the arguments of what was typed; may throw UserError. */
   complete?(args: Values): Values | Promise<Values>;
   /** Shown below the fields. */
   children?: ComponentChildren;

@@ -1,4 +1,5 @@
 /** Between the text of one field and a value of its type. */
+
 import { Amount, Duration, Time } from "concordat";
 import {
   SchemaType_Kind as Kind,
@@ -7,13 +8,14 @@ import {
   type SchemaType,
 } from "concordat/proto/contracts";
 import * as format from "../shell/format";
+import { hex } from "../shell/hex";
 import { contractLabel } from "../shell/presentation";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { typedDay, typedDuration, typedTime, writtenDuration, writtenTime } from "./days";
 import { choiceOf } from "./labels";
 
 export interface Codec {
-  /** Throws Told. */
+  /** Throws UserError. */
   read(text: string): unknown;
   /** As a field holds it, so that read() gives it back. */
   write(value: unknown): string;
@@ -33,9 +35,6 @@ export interface Codec {
 
 export type Option = string | { value: string; label: string };
 
-export const hex = (bytes: Uint8Array): string =>
-  Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
-
 export function dayCodec(): Codec {
   const write = (value: unknown) => format.day(`${value}`);
   return { read: typedDay, write, hint: t("forms.day.hint") };
@@ -44,8 +43,8 @@ export function dayCodec(): Codec {
 function within(type: SchemaType, bytes: number, key: "forms.text" | "forms.bytes"): void {
   const each = key === "forms.bytes" ? 2 : 1;
   const [over, under] = [bytes - type.maxBytes, type.minBytes - bytes];
-  if (over > 0) throw new Told(t(`${key}.long`, { count: type.maxBytes * each }));
-  if (under > 0) throw new Told(t("forms.short", { count: type.minBytes * each }));
+  if (over > 0) throw new UserError(t(`${key}.long`, { count: type.maxBytes * each }));
+  if (under > 0) throw new UserError(t("forms.short", { count: type.minBytes * each }));
 }
 
 function readText(type: SchemaType, text: string): string {
@@ -54,13 +53,13 @@ function readText(type: SchemaType, text: string): string {
 }
 
 function readParty(text: string): string {
-  if (!/^[a-z0-9._:-]{1,64}$/i.test(text)) throw new Told(t("forms.party.bad"));
+  if (!/^[a-z0-9._:-]{1,64}$/i.test(text)) throw new UserError(t("forms.party.bad"));
   return text.toLowerCase();
 }
 
 function readBytes(type: SchemaType, text: string): string {
   const digits = text.replace(/[\s:]/g, "").toLowerCase();
-  if (!/^([0-9a-f]{2})+$/.test(digits)) throw new Told(t("forms.bytes.bad"));
+  if (!/^([0-9a-f]{2})+$/.test(digits)) throw new UserError(t("forms.bytes.bad"));
   within(type, digits.length / 2, "forms.bytes");
   return digits;
 }
@@ -103,7 +102,9 @@ function readAmount(measure: SchemaMeasure, usual: string, text: string): Amount
   const unit = measure.units.find(({ name }) => name === named);
   if (unit === undefined) {
     format.typedNumber(figure.replace(/[.,]/g, ""), 0);
-    throw new Told(t("forms.unit", { units: measure.units.map(({ name }) => name).join(", ") }));
+    throw new UserError(
+      t("forms.unit", { units: measure.units.map(({ name }) => name).join(", ") }),
+    );
   }
   const decimals = unit.name === measure.name ? measure.decimals : 9;
   const digits = format.typedNumber(
@@ -114,9 +115,9 @@ function readAmount(measure: SchemaMeasure, usual: string, text: string): Amount
   const under = 10n ** BigInt(decimals) * unit.denominator;
   if (over % (under * measure.step) !== 0n) {
     const step = format.amount(new Amount(measure.step, measure.decimals, measure.name));
-    throw new Told(t("forms.step", { step }));
+    throw new UserError(t("forms.step", { step }));
   }
-  if (BigInt.asIntN(64, over / under) !== over / under) throw new Told(t("forms.large"));
+  if (BigInt.asIntN(64, over / under) !== over / under) throw new UserError(t("forms.large"));
   return new Amount(over / under, measure.decimals, measure.name);
 }
 

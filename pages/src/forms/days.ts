@@ -1,7 +1,7 @@
 /** Days, times and durations as people type them. What can be read in two ways is asked about. */
 import { Duration, Time } from "concordat";
 import * as format from "../shell/format";
-import { language, languageNames, Told, t } from "../shell/words";
+import { language, languageNames, t, UserError } from "../shell/words";
 
 const DAY_MS = 86_400_000;
 
@@ -44,12 +44,12 @@ function daysMeant(text: string): string[] {
   return name ? monthsNamed(name).flatMap((one) => real(of, one, nth)) : [];
 }
 
-/** "1.7.2026", "1er juillet 2026" as "2026-07-01". Throws Told. */
+/** "1.7.2026", "1er juillet 2026" as "2026-07-01". Throws UserError. */
 export function typedDay(typed: string): string {
   const [one, other] = new Set(daysMeant(bare(typed).trim().replace(/\s+/g, " ")));
-  if (one === undefined) throw new Told(t("forms.day.bad"));
+  if (one === undefined) throw new UserError(t("forms.day.bad"));
   if (other === undefined) return one;
-  throw new Told(t("forms.which", { one: format.day(one), other: format.day(other) }));
+  throw new UserError(t("forms.which", { one: format.day(one), other: format.day(other) }));
 }
 
 /** A day and a time on the reader's clock, or with its distance from UTC. */
@@ -57,7 +57,7 @@ export function typedTime(typed: string): Time {
   const CLOCK = /^(.+?)[ ,T]+([01]?\d|2[0-3])[:hu]([0-5]\d)(:[0-5]\d(?:\.\d{1,9})?)? ?(Z|[+-].+)?$/;
   const [, date, hour = "", minute, second = ":00", zone] = CLOCK.exec(typed.trim()) ?? [];
   if (date === undefined || (zone && !/^(Z|[+-]([01]\d|2[0-3]):[0-5]\d)$/.test(zone))) {
-    throw new Told(t("forms.time.bad"));
+    throw new UserError(t("forms.time.bad"));
   }
   const face = `${typedDay(date)}T${hour.padStart(2, "0")}:${minute}${second}`;
   if (zone) return new Time(face + zone);
@@ -65,9 +65,9 @@ export function typedTime(typed: string): Time {
   const ahead = (at: number) => -new Date(at).getTimezoneOffset();
   const around = [...new Set([ahead(ms - DAY_MS), ahead(ms + DAY_MS)])];
   const [one, other] = around.filter((by) => ahead(ms - by * 60_000) === by).map(zoneOf);
-  if (one === undefined) throw new Told(t("forms.time.skipped"));
+  if (one === undefined) throw new UserError(t("forms.time.skipped"));
   if (other === undefined) return new Time(face + one);
-  throw new Told(t("forms.which", { one: `${typed} ${one}`, other: `${typed} ${other}` }));
+  throw new UserError(t("forms.which", { one: `${typed} ${one}`, other: `${typed} ${other}` }));
 }
 
 /** On the reader's clock, where typedTime() reads that back exactly. */
@@ -93,7 +93,7 @@ export function typedDuration(typed: string): Duration {
     if (/[.,]\d{3}[hm](?!s)|,\d{3}s/.test(text)) throw new Error("it may be a thousand");
     return new Duration(text.replace(",", ".").replace(/^(\d+)[:hu]([0-5]\d)$/, "$1h$2m"));
   } catch {
-    throw new Told(t("forms.duration.bad"));
+    throw new UserError(t("forms.duration.bad"));
   }
 }
 

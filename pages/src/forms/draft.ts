@@ -6,7 +6,7 @@ import {
   type SchemaReply,
   type SchemaType,
 } from "concordat/proto/contracts";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { type Codec, choiceCodec, codecOf, type Option } from "./codecs";
 import { hintOf, labelOf, type Where } from "./labels";
 
@@ -130,11 +130,11 @@ export function read(shape: Shape, draft: Draft, at: string, faults: Faults): un
   try {
     const text = (draft as string).trim();
     const { choices } = shape.codec;
-    if (choices && !choices.some(([one]) => one === text)) throw new Told(t("forms.choose"));
-    if (text === "") throw new Told(t("forms.missing"));
+    if (choices && !choices.some(([one]) => one === text)) throw new UserError(t("forms.choose"));
+    if (text === "") throw new UserError(t("forms.missing"));
     return shape.codec.read(text);
   } catch (error) {
-    if (!(error instanceof Told)) throw error;
+    if (!(error instanceof UserError)) throw error;
     faults.set(at, error.message);
     return undefined;
   }

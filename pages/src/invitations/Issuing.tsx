@@ -6,7 +6,7 @@ import { Action, Field, Form, save } from "../shell/controls";
 import * as format from "../shell/format";
 import { Facts, Notice } from "../shell/layout";
 import { site } from "../shell/site";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { codesOf, invited, issue, lettersOf, type Mailing } from "./issue";
 
 const NAMES_SHOWN = 10;
@@ -92,7 +92,7 @@ export function Issuing({ mailing, onClose }: { mailing: Mailing; onClose(): voi
   const next = () =>
     invited(mailing).length < LETTERS_MAX ? invitations.find(({ state }) => !state) : undefined;
   async function run(): Promise<void> {
-    if (keys === undefined) throw new Told(t("entry.file.none"));
+    if (keys === undefined) throw new UserError(t("entry.file.none"));
     const signer = await WebCryptoSigner.from(`ledger.${officer.trim().toLowerCase()}`, keys);
     localStorage.setItem("officer", officer);
     for (let one = next(); one && !shown.signal.aborted; one = next()) {

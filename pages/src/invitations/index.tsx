@@ -1,17 +1,19 @@
 /** #/invitations: letters for new users, and for those who lost their phone. */
+
 import { useState } from "preact/hooks";
 import { contractsSignedBy } from "../directory";
 import { hasStoredList } from "../directory/list";
 import { partyOf } from "../entry";
 import { type Area, href } from "../shell/area";
 import { Choice, Field, Files, Form } from "../shell/controls";
+import { csv } from "../shell/csv";
 import { Card, Notice, Page, Tabs } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { Issuing } from "./Issuing";
-import { csv, keysOf, type Mailing, readList } from "./issue";
+import { keysOf, type Mailing, readList } from "./issue";
 
 type Step = { onMailing(mailing: Mailing): void };
 
@@ -33,7 +35,7 @@ function OnePerson({ isLost, onMailing }: Step & { isLost: boolean }) {
   async function run(): Promise<void> {
     const party = partyOf(typed.party);
     const keys = await keysOf(party);
-    if (isLost && !keys) throw new Told(t("invite.unknown", { party }));
+    if (isLost && !keys) throw new UserError(t("invite.unknown", { party }));
     const rows = [
       ["party", ...ADDRESS],
       [party, ...ADDRESS.map((field) => typed[field])],
@@ -62,7 +64,7 @@ function List({ contracts, onMailing }: Step & { contracts: string[] }) {
   const [contract, setContract] = useState((isManager && contracts[0]) || "");
   const [people, setPeople] = useState<File>();
   async function run(): Promise<void> {
-    if (!people && !(await hasStoredList(contract))) throw new Told(t("invite.no_list"));
+    if (!people && !(await hasStoredList(contract))) throw new UserError(t("invite.no_list"));
     onMailing(await readList({ people, contract }));
   }
   return (

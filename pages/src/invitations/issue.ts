@@ -1,4 +1,5 @@
 /** Registers invitation codes with an officer's key, as `concordat party invite` does. */
+
 import { base64Decode } from "@bufbuild/protobuf/wire";
 import { NotFound, OthersData, Refused, Rejected, type Request, type Signer } from "concordat";
 import { translatedMessages } from "../directory/list";
@@ -6,11 +7,12 @@ import { newCode } from "../entry/code";
 import { heldKeys, KEYS_MAX, SPARE_KEYS } from "../entry/registry";
 import { nextExpiry } from "../outbox/clock";
 import { href } from "../shell/area";
+import { csv, escapeFormula } from "../shell/csv";
 import { desk, type Order } from "../shell/desk";
 import { atThisGateway, type Person } from "../shell/names";
 import { institution, site } from "../shell/site";
 import { isKeyRefused, visit } from "../shell/visit";
-import { language, Told, t } from "../shell/words";
+import { language, t, UserError } from "../shell/words";
 
 export interface Invitation extends Person {
   code?: string;
@@ -54,7 +56,7 @@ async function register(one: Invitation, mode: Mailing["mode"], officer: Signer)
     const keys = await keysOf(party);
     if (keys && mode === "new") return "taken";
     if (keys && mode === "extra" && keys.length + SPARE_KEYS > KEYS_MAX) {
-      throw new Told(t("invite.full"));
+      throw new UserError(t("invite.full"));
     }
     for (const key of (mode === "lost" && keys) || []) {
       await (await prepare(officer, "key_revoke", party, key)).send();
@@ -76,17 +78,12 @@ export async function issue(one: Invitation, mode: Mailing["mode"], officer: Sig
   } catch (cause) {
     if (cause instanceof Refused || cause instanceof Rejected) one.request = undefined;
     if (isKeyRefused(cause) || (cause instanceof Refused && cause.reason === "NOT_A_SIGNER")) {
-      throw new Told(t("invite.wrong_key"), { cause });
+      throw new UserError(t("invite.wrong_key"), { cause });
     }
     const clause = cause instanceof Rejected ? cause.done.outcomes[0]?.clause : undefined;
     if (!NAME_TAKEN_CLAUSES.includes(clause ?? "")) throw cause;
     one.state = "taken";
   }
-}
-
-export function csv(rows: string[][]): string {
-  const quoted = (cell: string) => `"${cell.replaceAll('"', '""')}"`;
-  return `\ufeff${rows.map((row) => `${row.map(quoted).join(",")}\r\n`).join("")}`;
 }
 
 export const invited = ({ invitations }: Mailing) =>
@@ -96,7 +93,7 @@ export const invited = ({ invitations }: Mailing) =>
 export function codesOf(mailing: Mailing): string {
   const rows = invited(mailing).map(({ party, name, code = "" }) => [
     party,
-    name.replace(/^[=+\-@\t]/, "'$&"), // not a formula in a spreadsheet
+    escapeFormula(name),
     code,
     `${site().publicUrl}/${href("join", party, code)}`,
   ]);
@@ -109,7 +106,9 @@ async function run(job: string, order: Order, role: string, source: Partial<Mail
   const files = [...(order.files ?? []), ...(people ? [{ role, file: people }] : [])];
   const work = await desk(job, { options, files }, atThisGateway());
   if (work.exit === 0) return work;
-  throw new Told(t("directory.refused", { why: (await translatedMessages(work)).join(" · ") }));
+  throw new UserError(
+    t("directory.refused", { why: (await translatedMessages(work)).join(" · ") }),
+  );
 }
 
 export async function readList(source: Pick<Mailing, "people" | "contract">): Promise<Mailing> {

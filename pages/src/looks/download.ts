@@ -6,7 +6,7 @@ import type { LooksReply } from "concordat/proto/persons";
 import { save } from "../shell/controls";
 import { desk } from "../shell/desk";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 
 /** A node's name, and its log unless it is unavailable. */
 export type NodeLog = [string, LooksReply | undefined];
@@ -37,7 +37,8 @@ function lineOf([node, log]: NodeLog): object {
 export async function download(pending: Promise<NodeLog>[]): Promise<void> {
   const [work, logs] = await Promise.all([desk("party-export", {}), Promise.all(pending)]);
   const [file] = work.files;
-  if (work.exit !== 0 || !file) throw new Told(t("looks.export.failed"), { cause: work.messages });
+  if (work.exit !== 0 || !file)
+    throw new UserError(t("looks.export.failed"), { cause: work.messages });
   const added = logs.map((log) => JSON.stringify(lineOf(log)));
   // Other lines stay text: JSON.parse would round 64-bit integers.
   const lines = new TextDecoder().decode(file.content).split("\n");

@@ -10,7 +10,7 @@ import { Loaded, useLoad } from "../shell/load";
 import { loadMessages, translateText } from "../shell/messages";
 import { loadNames, useNames } from "../shell/names";
 import { visit } from "../shell/visit";
-import { language, Told, t } from "../shell/words";
+import { language, t, UserError } from "../shell/words";
 import { documentTables, type Holdings, type Side } from "./holdings";
 import { monthsOfPeriod, periodOf, periodText } from "./periods";
 import { hasTable, nameOf } from "./shapes";
@@ -151,7 +151,7 @@ async function billOf(contract: string, month: string) {
   const options = { contract, month, lang: language(), ...(owner && { "list-of": owner }) };
   const [work] = await Promise.all([desk("bill", { options }), loadMessages()]);
   if (work.output === "" || work.files.length === 0) {
-    throw new Told(t("my.bill.none"), { cause: work.messages });
+    throw new UserError(t("my.bill.none"), { cause: work.messages });
   }
   const bill: Bill = JSON.parse(work.output);
   return { contract, bill, files: filesOfBill(bill, month, work) };

@@ -15,7 +15,7 @@ import { Facts, Figure, Notice, Tabs } from "../shell/layout";
 import { gather, Loaded, Waiting } from "../shell/load";
 import { knownName, useNames } from "../shell/names";
 import { visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import {
   type Account,
   accountName,
@@ -60,7 +60,7 @@ function read(way: Way, typed: Typed) {
     try {
       return reader(typed[name]);
     } catch (error) {
-      if (!(error instanceof Told)) throw error;
+      if (!(error instanceof UserError)) throw error;
       errors[name] = error.message;
     }
   }
@@ -95,7 +95,7 @@ async function check(way: Way, values: Values, earmark: string, source: Account)
   const { time, events } = await (await prepareUnsigned(act)).simulate();
   const tried = events.find(({ timer }) => !timer);
   if (tried && tried.outcome.end !== "accepted")
-    throw new Told(refusalOf(tried.outcome, knownName(payee)));
+    throw new UserError(refusalOf(tried.outcome, knownName(payee)));
   async function findDuplicates(): Promise<Duplicate[]> {
     const since = new Date(+time - DUPLICATE_WINDOW_MS);
     return (await gather(postingsOf(source, { since }), 1000))
@@ -215,7 +215,7 @@ export function Payment(props: { way: Way; sources: [Account, Amount][]; preset?
     const { errors, values } = read(way, typed);
     setErrors(errors);
     const [, unfixable] = Object.entries(errors).find(([name]) => name in fixed) ?? [];
-    if (unfixable) throw new Told(unfixable);
+    if (unfixable) throw new UserError(unfixable);
     if (values === undefined) return;
     await preset?.validate?.(values.amount);
     const source = voucher ?? { schema: way.schema, family: way.family, keys: [values.payer] };

@@ -12,7 +12,7 @@ import * as format from "../shell/format";
 import { gather } from "../shell/load";
 import { rejectionText } from "../shell/problem";
 import type { Visit } from "../shell/visit";
-import { isWord, Told, t } from "../shell/words";
+import { isWord, t, UserError } from "../shell/words";
 import type { Zone } from "./calendar";
 import { hasTable, isParty, nameOf } from "./shapes";
 
@@ -42,7 +42,7 @@ export interface Preset {
   amount?: string;
   memo?: string;
   suggested?: Amount;
-  /** Throws Told. */
+  /** Throws UserError. */
   validate?(amount: Amount): Promise<void>;
   /** The address to open once it is paid. */
   after(position: bigint): string;
@@ -96,19 +96,19 @@ export async function waysOf({ ledger, party }: Visit, schema: SchemaReply): Pro
     .map((way) => ({ ...way, member: true, business: member?.kind === "business" }));
 }
 
-/** "12,50", also with its own unit behind it. Throws Told. */
+/** "12,50", also with its own unit behind it. Throws UserError. */
 export function typedAmount(typed: string, { unit, decimals }: Way): Amount {
   const sign = unit === "EUR" ? "|€" : "";
   const bare = typed.trim().replace(new RegExp(`^(${unit}${sign})|(${unit}${sign})$`, "i"), "");
   const amount = new Amount(`${format.typedNumber(bare, decimals)} ${unit}`);
-  if (amount.count <= 0n) throw new Told(t("my.pay.above_zero"));
+  if (amount.count <= 0n) throw new UserError(t("my.pay.above_zero"));
   return amount;
 }
 
-/** Names of parties have no capitals, which phones put in unasked. Throws Told. */
+/** Names of parties have no capitals, which phones put in unasked. Throws UserError. */
 export function typedParty(typed: string): string {
   const name = typed.trim().toLowerCase();
-  if (!/^[a-z0-9._:-]{1,64}$/.test(name)) throw new Told(t("my.pay.bad_name"));
+  if (!/^[a-z0-9._:-]{1,64}$/.test(name)) throw new UserError(t("my.pay.bad_name"));
   return name;
 }
 

@@ -9,7 +9,7 @@ import { Loaded, useLoad } from "../shell/load";
 import { useNames } from "../shell/names";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
-import { language, Told, t } from "../shell/words";
+import { language, t, UserError } from "../shell/words";
 import { type Month, monthsIn } from "./bills";
 import { clockOf, step } from "./calendar";
 import type { Meter, Side } from "./holdings";
@@ -85,7 +85,7 @@ function SupplierPrice({ price, onPrice }: { price: string; onPrice(price: strin
   const [typed, setTyped] = useState(shown);
   async function apply(): Promise<void> {
     const value = format.typedNumber(typed.replace("€", ""), 5);
-    if (+value < 0 || +value >= 2) throw new Told(t("setup.range", { most: 2 }));
+    if (+value < 0 || +value >= 2) throw new UserError(t("setup.range", { most: 2 }));
     onPrice(value);
   }
   return (

@@ -6,7 +6,7 @@ import { Choice, Form } from "../shell/controls";
 import * as format from "../shell/format";
 import { Badge, Card, Notice, type Tone } from "../shell/layout";
 import { visit } from "../shell/visit";
-import { Told, t, type Word } from "../shell/words";
+import { t, UserError, type Word } from "../shell/words";
 import { ago } from "./ago";
 
 const ROLES: Partial<Record<NodeRole, [Word, Tone]>> = {
@@ -53,10 +53,10 @@ async function handOver({ id }: Node): Promise<void> {
     await ledger.call(Operator.method.transfer, { node: id });
   } catch (error) {
     if (!(error instanceof Refused)) throw error;
-    if (error.reason === "DENIED") throw new Told(t("operator.hand.denied"), { cause: error });
+    if (error.reason === "DENIED") throw new UserError(t("operator.hand.denied"), { cause: error });
     // The library asks again when an answer is lost, and is then told that it leads already.
     if ((await ledger.status()).leaderId === id) return;
-    throw new Told(t("operator.hand.failed"), { cause: error });
+    throw new UserError(t("operator.hand.failed"), { cause: error });
   }
 }
 
@@ -68,7 +68,7 @@ function Handover({ status }: { status: StatusReply }) {
   async function run(): Promise<void> {
     const node = status.nodes.find(({ id }) => `${id}` === chosen);
     setDone(undefined);
-    if (node === undefined) throw new Told(t("operator.hand.choose"));
+    if (node === undefined) throw new UserError(t("operator.hand.choose"));
     await handOver(node);
     setDone({ node: node.name, at: new Date() });
   }

@@ -15,7 +15,7 @@ import { isPayment } from "./subject";
 interface Options extends Intent {
   /** What `findDuplicates` returned for the review. */
   duplicates?: Duplicate[];
-  /** Throws Told if something is missing. */
+  /** Throws UserError if something is missing. */
   validate?(): void;
   /** Puts a refusal into the screen's own words. */
   explain?(error: unknown): unknown;

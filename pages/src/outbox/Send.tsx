@@ -8,7 +8,7 @@ export function Send(props: {
   contract: string;
   event: string;
   label: string;
-  /** Throws Told if something is missing. */
+  /** Throws UserError if something is missing. */
   validate?(): void;
   args(): Promise<Record<string, unknown>>;
   /** Runs before the signed request is sent. */

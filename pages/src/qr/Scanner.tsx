@@ -3,7 +3,7 @@ import "./qr.css";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Field, Files } from "../shell/controls";
 import { Problem } from "../shell/problem";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { decodeFile, decodeFrame } from "./decode";
 
 const FRAME_INTERVAL_MS = 150;
@@ -13,7 +13,7 @@ async function openCamera(): Promise<MediaStream> {
   try {
     return await navigator.mediaDevices.getUserMedia({ video });
   } catch (cause) {
-    throw new Told(t("qr.no_camera"), { cause });
+    throw new UserError(t("qr.no_camera"), { cause });
   }
 }
 

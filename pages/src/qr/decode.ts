@@ -1,5 +1,5 @@
 /** Finds a QR code in a picture. Nothing leaves the browser. */
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 
 /** Longest sides to try, in pixels: photos read best when small, scans of a page when large. */
 const SIDES = [1280, 640, 900, 1800, 2560, 3600];
@@ -29,7 +29,7 @@ export async function decodeFrame(video: HTMLVideoElement, attempt: number) {
 
 export async function decodeFile(file: File): Promise<string> {
   const picture = await createImageBitmap(file).catch(() => {
-    throw new Told(t("qr.no_image", { name: file.name }));
+    throw new UserError(t("qr.no_image", { name: file.name }));
   });
   try {
     for (const side of SIDES) {
@@ -39,5 +39,5 @@ export async function decodeFile(file: File): Promise<string> {
   } finally {
     picture.close();
   }
-  throw new Told(t("qr.not_found", { name: file.name }));
+  throw new UserError(t("qr.not_found", { name: file.name }));
 }

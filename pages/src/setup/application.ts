@@ -1,6 +1,6 @@
 /** What a manager asks her institution to set up. It travels in a link and holds no secret. */
 import { href } from "../shell/area";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 
 const COMMON = [
   "seller",
@@ -47,7 +47,7 @@ export function linkTo({ options, key }: Application): string {
 export function applicationOf(path: string[]): Application {
   const names = optionNames(path[0]);
   const key = path[names.length] ?? "";
-  if (!/^ed25519:[A-Za-z0-9+/]{43}=$/.test(key)) throw new Told(t("setup.link.bad"));
+  if (!/^ed25519:[A-Za-z0-9+/]{43}=$/.test(key)) throw new UserError(t("setup.link.bad"));
   const options = Object.fromEntries(names.map((name, index) => [name, path[index]]));
   return { options: options as Options, key };
 }

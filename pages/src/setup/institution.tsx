@@ -18,7 +18,7 @@ import { Loaded, useLoad } from "../shell/load";
 import { loadMessages, translate } from "../shell/messages";
 import { site } from "../shell/site";
 import { isKeyRefused, visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { type Application, applicationOf, checkCodeOf, templateOf } from "./application";
 
 const VOTING_DAYS = 14;
@@ -45,7 +45,7 @@ async function render(application: Application) {
     loadMessages(),
   ]);
   if (work.exit !== 0) {
-    throw new Told(t("setup.refused", { why: work.findings.map(translate).join("; ") }));
+    throw new UserError(t("setup.refused", { why: work.findings.map(translate).join("; ") }));
   }
   const report: Report = JSON.parse(work.output);
   const argument = (name: string, ending: string) => {
@@ -78,7 +78,7 @@ async function progressOf({ contract, manager, key }: Rendered) {
   const proposal = motions.find((one) => headingOf(one)?.contract === contract)?.proposal;
   const isRegistered = held?.has(key) === true;
   if (!isRegistered && (held || deployed || proposal))
-    throw new Told(t("setup.taken", { manager }));
+    throw new UserError(t("setup.taken", { manager }));
   return { isRegistered, isDeployed: deployed !== undefined, proposal };
 }
 
@@ -94,7 +94,7 @@ function SignedAction(props: {
   const confirmation = useConfirmation({
     subject: subjectOf({ contract: "ledger", event }, { name: props.about }),
     validate() {
-      if (keys === undefined) throw new Told(t("entry.file.none"));
+      if (keys === undefined) throw new UserError(t("entry.file.none"));
     },
     async sign(notAfter) {
       const as = `ledger.${signer}`;
@@ -103,7 +103,7 @@ function SignedAction(props: {
     },
     explain: (cause) =>
       isKeyRefused(cause) || (cause instanceof Refused && cause.reason === "NOT_A_SIGNER")
-        ? new Told(t("community.key.wrong", { party: signer }), { cause })
+        ? new UserError(t("community.key.wrong", { party: signer }), { cause })
         : cause,
     onDone: ({ accepted }) => accepted && props.onDone(),
   });

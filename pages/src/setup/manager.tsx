@@ -10,7 +10,7 @@ import { Card, Facts, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { forget, keep, recall } from "../shell/store";
 import { isKeyRefused, Visit } from "../shell/visit";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { type Application, checkCodeOf, linkTo, managerOf, type Options } from "./application";
 import { SettingsForm } from "./settings";
 
@@ -35,9 +35,11 @@ async function finish({ options, code }: Pending): Promise<void> {
   const [community] = await trial.ledger
     .status()
     .then(() => communitiesOf(trial))
-    .catch((error) => Promise.reject(isKeyRefused(error) ? new Told(t("setup.wait.key")) : error))
+    .catch((error) =>
+      Promise.reject(isKeyRefused(error) ? new UserError(t("setup.wait.key")) : error),
+    )
     .finally(() => trial.close());
-  if (community === undefined) throw new Told(t("setup.wait.vote"));
+  if (community === undefined) throw new UserError(t("setup.wait.vote"));
   await signUp(party, code);
   await Promise.all([forget(PENDING), forget(`${PENDING}/${party}`)]);
   go("keys", "welcome");

@@ -3,19 +3,19 @@ import { useState } from "preact/hooks";
 import { Choice, Field, Form } from "../shell/controls";
 import * as format from "../shell/format";
 import { problemText } from "../shell/problem";
-import { Told, t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { type Options, optionNames } from "./application";
 
 type Name = keyof Options;
 
 function readNumber(typed: string, decimals: number, most: number): string {
   const value = Number(format.typedNumber(typed.replace(/[%€]\s*$/, ""), decimals));
-  if (value < 0 || value >= most) throw new Told(t("setup.range", { most }));
+  if (value < 0 || value >= most) throw new UserError(t("setup.range", { most }));
   return `${value}`;
 }
 
 function matching(text: string, pattern: RegExp, name: "name" | "title" | "effective"): string {
-  if (!pattern.test(text)) throw new Told(t(`setup.${name}.bad`));
+  if (!pattern.test(text)) throw new UserError(t(`setup.${name}.bad`));
   return text;
 }
 

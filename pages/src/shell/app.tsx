@@ -12,7 +12,7 @@ import { loadPresentations } from "./presentation";
 import { Problem } from "./problem";
 import { institution, loadSite, type Site, site } from "./site";
 import { currentVisit, resume, signOut, type Visit } from "./visit";
-import { chooseLanguage, language, languageNames, Told, t } from "./words";
+import { chooseLanguage, language, languageNames, t, UserError } from "./words";
 
 interface Parts {
   areas: Area[];
@@ -21,7 +21,7 @@ interface Parts {
 }
 
 async function start(): Promise<Site> {
-  if (!isSecureContext) throw new Told(t("shell.insecure"));
+  if (!isSecureContext) throw new UserError(t("shell.insecure"));
   const [loaded] = await Promise.all([loadSite(), loadPresentations()]);
   await resume();
   purgeDrafts();

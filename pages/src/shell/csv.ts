@@ -6,14 +6,24 @@ import * as format from "./format";
 /** An amount is written without its unit. */
 export type Cell = string | bigint | Amount | undefined;
 
+/** The texts as they are, quoted where a separator could be mistaken. */
+export function csv(rows: string[][], separator = ","): string {
+  const quote = (text: string) =>
+    /[",;|\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+  return `\ufeff${rows.map((row) => `${row.map(quote).join(separator)}\r\n`).join("")}`;
+}
+
+/** Keeps a spreadsheet from evaluating the text. */
+export const escapeFormula = (text: string): string =>
+  /^\s*[=+\-@]/.test(text) ? `'${text}` : text;
+
 export function saveCsv(name: string, rows: Cell[][]): void {
   const point = format.number(0.5).charAt(1);
   function write(cell: Cell = ""): string {
     if (cell instanceof Amount) return `${cell}`.replace(/ .*/, "").replace(".", point);
     if (typeof cell === "bigint") return `${cell}`;
-    const text = /^\s*[=+\-@]/.test(cell) ? `'${cell}` : cell; // never a formula
-    return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+    return escapeFormula(cell);
   }
-  const lines = rows.map((row) => row.map(write).join(point === "," ? ";" : ","));
-  save(name, `\ufeff${lines.join("\r\n")}\r\n`);
+  const texts = rows.map((row) => row.map(write));
+  save(name, csv(texts, point === "," ? ";" : ","));
 }

@@ -5,7 +5,7 @@ import type { Finding } from "./findings";
 import { findingsOfText } from "./messages";
 import { homeNodes, site } from "./site";
 import { visit } from "./visit";
-import { Told, t } from "./words";
+import { t, UserError } from "./words";
 
 export interface Order {
   options?: Record<string, string>;
@@ -67,7 +67,7 @@ async function post(ledger: Ledger, node: string, call: Call, fresh = false) {
   if (response.ok && answer.exit !== undefined) return answer;
   const { reason, message = `HTTP ${response.status}` } = answer;
   if (reason === "SESSION_ENDED" && !fresh) return post(ledger, node, call, true);
-  if (response.status === 404) throw new Told(t("problem.no_desk"), { cause: message });
+  if (response.status === 404) throw new UserError(t("problem.no_desk"), { cause: message });
   if (response.status === 413) throw new Refused("TOO_LARGE", message, "send less");
   if (response.status === 429 || response.status >= 500 || !reason) throw away(message);
   const remedy = `ask who runs ${gateway}`;
@@ -107,7 +107,7 @@ export async function desk(
           files: made.map((f) => ({ ...f, content: base64Decode(f.content) })),
         };
       } catch (error) {
-        if (!(error instanceof Unavailable || error instanceof Told)) throw error;
+        if (!(error instanceof Unavailable || error instanceof UserError)) throw error;
         errors.push(error);
       }
     }

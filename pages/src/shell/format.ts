@@ -1,6 +1,6 @@
 /** Figures and dates as people read and type them. Amounts never pass through a float. */
 import { Amount } from "concordat";
-import { locale, Told, t } from "./words";
+import { locale, t, UserError } from "./words";
 
 const made = new Map<string, Intl.NumberFormat | Intl.DateTimeFormat>();
 
@@ -63,7 +63,7 @@ export function list(items: readonly string[]): string {
 const PLAIN = /^(\d+)(?:[.,](\d+))?$/;
 const GROUPED = /^([1-9]\d{0,2}([ .,'’])\d{3}(?:\2\d{3})*)(?:(?!\2)[.,](\d+))?$/;
 
-/** "1 250,5" as "1250.5". Throws Told: "1.250" is a thousand to some, and one to others. */
+/** "1 250,5" as "1250.5". Throws UserError: "1.250" is a thousand to some, and one to others. */
 export function typedNumber(typed: string, decimals: number): string {
   const text = typed.trim().replace(/\s+/g, " ");
   const sign = /^[-−]/.test(text) ? "-" : "";
@@ -73,13 +73,13 @@ export function typedNumber(typed: string, decimals: number): string {
   if (plain && grouped && decimals > 0) {
     const short = `${plain[1]}${point}${plain[2]}`.replace(/\D?0*$/, "");
     const fraction = /\D\d{3}$/.test(short) ? `${short}0` : short;
-    throw new Told(t("number.ambiguous", { whole: `${plain[1]}${plain[2]}`, fraction }));
+    throw new UserError(t("number.ambiguous", { whole: `${plain[1]}${plain[2]}`, fraction }));
   }
   const whole = grouped?.[1]?.replace(/\D/g, "") ?? plain?.[1];
   const fraction = ((grouped ? grouped[3] : plain?.[2]) ?? "").replace(/0+$/, "");
   if (whole === undefined || whole.length > 15 || (fraction !== "" && decimals === 0)) {
-    throw new Told(t("number.bad", { example: decimals > 0 ? `12${point}5` : "12" }));
+    throw new UserError(t("number.bad", { example: decimals > 0 ? `12${point}5` : "12" }));
   }
-  if (fraction.length > decimals) throw new Told(t("number.too_fine", { count: decimals }));
+  if (fraction.length > decimals) throw new UserError(t("number.too_fine", { count: decimals }));
   return `${sign}${BigInt(whole)}${decimals > 0 ? `.${fraction.padEnd(decimals, "0")}` : ""}`;
 }

@@ -3,7 +3,7 @@ import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { desk } from "./desk";
 import { site } from "./site";
 import { currentVisit } from "./visit";
-import { locale, Told, t } from "./words";
+import { locale, t, UserError } from "./words";
 
 export interface Person {
   party: string;
@@ -40,7 +40,7 @@ async function fetchNames(contract: string): Promise<Names> {
     return { owners: [], byParty: new Map() };
   }
   const work = await desk("directory-names", { options: { contract } }, atThisGateway());
-  if (work.exit !== 0) throw new Told(t("directory.unavailable"), { cause: work.messages });
+  if (work.exit !== 0) throw new UserError(t("directory.unavailable"), { cause: work.messages });
   const { owners, names } = JSON.parse(work.output);
   return { owners, byParty: new Map(Object.entries<string>(names)) };
 }

@@ -14,7 +14,7 @@ import { JobUnavailable, NotManager } from "./desk";
 import { Notice } from "./layout";
 import { phraseOf } from "./presentation";
 import { isKeyRefused } from "./visit";
-import { Told, t } from "./words";
+import { t, UserError } from "./words";
 
 export const NO_FUNDS_CLAUSE = "0.4";
 const ROLLED_BACK_CLAUSE = "0.7";
@@ -35,7 +35,7 @@ export function rejectionText({
 }
 
 export function problemText(error: unknown): string {
-  if (error instanceof Told) return error.message;
+  if (error instanceof UserError) return error.message;
   if (error instanceof DOMException && error.name === "NotSupportedError") return t("entry.old");
   if (error instanceof Rejected) {
     const outcome = firstFailure(error.done.outcomes);
@@ -55,7 +55,7 @@ export function problemText(error: unknown): string {
 }
 
 export function Problem({ error, children }: { error: unknown; children?: ComponentChildren }) {
-  const details = error instanceof Told ? error.cause : error;
+  const details = error instanceof UserError ? error.cause : error;
   return (
     <Notice tone={error instanceof OutcomeUnknown ? "warn" : "bad"} live="alert">
       <p>{problemText(error)}</p>

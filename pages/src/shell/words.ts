@@ -43,4 +43,4 @@ export function t(key: Word, values: Record<string, string | number | bigint> = 
 }
 
 /** An error whose message is for the reader, and in her language. */
-export class Told extends Error {}
+export class UserError extends Error {}
