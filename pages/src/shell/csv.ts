@@ -6,12 +6,14 @@ import * as format from "./format";
 /** An amount is written without its unit. */
 export type Cell = string | bigint | Amount | undefined;
 
-/** The texts as they are, quoted where a separator could be mistaken. */
-export function csv(rows: string[][], separator = ","): string {
-  const quote = (text: string) =>
-    /[",;|\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
-  return `\ufeff${rows.map((row) => `${row.map(quote).join(separator)}\r\n`).join("")}`;
+const quote = (text: string): string => `"${text.replaceAll('"', '""')}"`;
+
+function join<T>(rows: T[][], write: (cell: T) => string, separator: string): string {
+  return `\ufeff${rows.map((row) => `${row.map(write).join(separator)}\r\n`).join("")}`;
 }
+
+/** For programs: the texts as they are, whatever the reader's locale. */
+export const csv = (rows: string[][]): string => join(rows, quote, ",");
 
 /** Keeps a spreadsheet from evaluating the text. */
 export const escapeFormula = (text: string): string =>
@@ -22,8 +24,8 @@ export function saveCsv(name: string, rows: Cell[][]): void {
   function write(cell: Cell = ""): string {
     if (cell instanceof Amount) return `${cell}`.replace(/ .*/, "").replace(".", point);
     if (typeof cell === "bigint") return `${cell}`;
-    return escapeFormula(cell);
+    const text = escapeFormula(cell);
+    return /[",;\t\r\n]/.test(text) ? quote(text) : text;
   }
-  const texts = rows.map((row) => row.map(write));
-  save(name, csv(texts, point === "," ? ";" : ","));
+  save(name, join(rows, write, point === "," ? ";" : ","));
 }
