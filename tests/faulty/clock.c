@@ -109,7 +109,7 @@ int pthread_cond_timedwait(pthread_cond_t *restrict condition, pthread_mutex_t *
     return pthread_cond_clockwait(condition, mutex, CLOCK_REALTIME, &real);
 }
 
-/* Abseil, and so gRPC, waits with futex(address, operation, value, deadline, ...). */
+/* gRPC reads the clock this way, and waits with futex(address, operation, value, deadline, ...). */
 long syscall(long number, ...)
 {
     initialize();
@@ -120,6 +120,9 @@ long syscall(long number, ...)
         args[i] = va_arg(list, void *);
     }
     va_end(list);
+    if (number == SYS_clock_gettime) {
+        return clock_gettime((clockid_t)(long)args[0], args[1]);
+    }
     struct timespec real;
     const int operation = (int)(long)args[1] & ~FUTEX_PRIVATE_FLAG;
     if (number == SYS_futex && operation == (FUTEX_WAIT_BITSET | FUTEX_CLOCK_REALTIME) &&
