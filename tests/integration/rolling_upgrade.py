@@ -5,6 +5,7 @@ Snapshots travel in both directions between the releases, and one node is downgr
 """
 import json
 import os
+import re
 import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -17,6 +18,7 @@ from harness import check, equal, wait_for
 RELEASES = {"0.2": ("f2ea034", 2), "0.3": ("d630bc42", 3)}  # commit and feature level
 CONTRACT = os.path.join(harness.ROOT, "contracts", "released", "0.2", "transfer.rules")
 COMPACTED, INSTALLED = "the log begins at entry", "the state is that of height"
+ENTRIES_BEYOND_HEIGHT_MAX = 100  # one for each election, and blocks not yet applied
 
 
 def run_load(bench, old, stop):
@@ -38,11 +40,17 @@ def run_load(bench, old, stop):
     return acknowledged
 
 
-def wait_logged(bench, names, words, times):
-    wanted = {name: bench.log(name).count(words) + times for name in names}
-    for name, count in wanted.items():
-        wait_for(lambda: bench.log(name), f"{name} logs '{words}' {times} more times",
-                 lambda log: log.count(words) >= count, 180)
+def first_entry(bench, name):
+    return max(map(int, re.findall(COMPACTED + r" (\d+)", bench.log(name))), default=1)
+
+
+def wait_compacted(bench, stopped, leader):
+    """Until the other logs begin after all that the stopped node can have."""
+    facts = wait_for(lambda: bench.status(leader)[1], f"{leader} answers")
+    beyond = facts["height"] + ENTRIES_BEYOND_HEIGHT_MAX
+    for name in set(bench.nodes) - {stopped}:
+        wait_for(lambda: first_entry(bench, name), f"{name} compacts its log beyond {beyond}",
+                 lambda first: first > beyond, 400)
 
 
 def return_late(bench, name, build, leader):
@@ -51,7 +59,7 @@ def return_late(bench, name, build, leader):
     if bench.leader() != leader:
         bench.run("node", "transfer", leader, profile=bench.officer())
     bench.kill(name, 15)
-    wait_logged(bench, [other for other in bench.nodes if other != name], COMPACTED, 3)
+    wait_compacted(bench, name, leader)
     bench.lab.facts["concordatd"] = harness.lab_module.binary(build, "concordatd")
     bench.lab.save()
     bench.start(name)
@@ -81,7 +89,7 @@ def main(bench, args):
     commit, bench.level = RELEASES[args.release]
     new, old = bench.build, upgrade.released(commit)
     bench.build = old
-    bench.up(3, checkpoint_bytes=1 << 19, log_tail_bytes=1 << 18, log_segment_bytes=1 << 20)
+    bench.up(3, checkpoint_bytes=1 << 18, log_tail_bytes=1 << 16, log_segment_bytes=1 << 20)
     bench.build = new
     bench.run("contract", "deploy", CONTRACT)
     stop = threading.Event()
