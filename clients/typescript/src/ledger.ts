@@ -181,6 +181,9 @@ export class BaseLedger {
   /** The party that has each role in the contract version of that schema. */
   async roles(schema: SchemaReply, options: Abortable = {}): Promise<Record<string, string>> {
     const { caller } = this.#with(options);
+    if (schema?.$typeName !== "concordat.v1.SchemaReply") {
+      throw new BadArgument("schema", "a schema is expected", "pass the result of schema()");
+    }
     if (schema.names) {
       return Object.fromEntries(schema.names.roles.map(({ name, party }) => [name, party]));
     }

@@ -68,6 +68,8 @@ const API = [
       restore: [request.bytes],
       outcome: ["none", options("as")],
       schema: [C, options("legalDate")],
+      // The library made the schema, so only the whole of it is varied.
+      roles: [Object.create(await ledger.schema(C)), options("signal")],
       balance: [C, "purse", PARTY],
       balances: [[[C, "port"]], options("local")],
       rows: [C, "berth", [], options("from through before descending pageSize local")],
