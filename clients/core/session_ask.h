@@ -24,12 +24,12 @@ struct session {
     const char *registry;      /* the file of --registry, or NULL */
     struct profile profile;
     struct client *client;
-    struct arena arena;  /* answers */
-    struct buf request;  /* the message being sent */
-    struct buf token;    /* of the next page */
-    struct errtext why;  /* of the last failure */
+    struct arena arena;            /* answers */
+    struct buf request;            /* the message being sent */
+    struct buf token;              /* of the next page */
+    struct errtext why;            /* of the last failure */
     struct client_refusal refusal; /* of the last call */
-    bool late;           /* `authority add` has taken an expired node (trust.h) */
+    bool late;                     /* `authority add` has taken an expired node (trust.h) */
     struct session_clock clock;
 };
 

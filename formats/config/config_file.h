@@ -38,7 +38,7 @@ struct config_value;
 typedef err config_setter(const struct config_value *v, const struct config_key *k, void *target);
 
 struct config_schema {
-    const char *program; /* has --example-config; may be NULL if the schema is flat */
+    const char *program;       /* has --example-config; may be NULL if the schema is flat */
     const char *not_a_mapping; /* the error for a file of another kind; NULL: a general one */
     const struct config_key *keys;
     size_t key_count; /* at most 64 */

@@ -61,7 +61,7 @@ def only_one_intact_copy(bench):
     path.write_bytes(content)
 
     plan = bench.run("recover", "plan", *(bench.lab.path(n, "data") for n in bench.nodes), code=1)
-    check("a part of this disk is lost" in plan.stdout + plan.stderr, "`recover plan` sees the loss")
+    check("a part of this disk is lost" in plan.stdout + plan.stderr, "the plan shows the loss")
     bench.start(victim)
     bench.start(lagging)
     expect_no_quorum(bench, (victim, lagging), victim)

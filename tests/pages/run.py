@@ -18,7 +18,8 @@ import tempfile
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
 SOURCES = ["pages/*", "pages/src/**", "clients/typescript/*", "clients/typescript/src/**",
-           "proto/**/*.proto", "pages/messages/*", "contracts/*.ui.json", "apps/energy/bill/words.tsv"]
+           "proto/**/*.proto", "pages/messages/*", "contracts/*.ui.json",
+           "apps/energy/bill/words.tsv"]
 SKIP = 77
 
 

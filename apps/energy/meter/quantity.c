@@ -146,10 +146,10 @@ static bool has_any_word(struct bytes text, const char *list)
 /* "Van de Water", but not "von 1.3. bis 31.3. Gas". */
 static bool is_surname(struct bytes text)
 {
-    char folded[HEADING_MAX];
-    const bool dated = strpbrk(words_fold(text, folded), "0123456789") != NULL;
-    folded[strcspn(folded, " ")] = '\0';
-    return !dated && words_have(SURNAME_PARTICLES, folded);
+    char candidate[HEADING_MAX];
+    const bool dated = strpbrk(words_fold(text, candidate), "0123456789") != NULL;
+    candidate[strcspn(candidate, " ")] = '\0';
+    return !dated && words_have(SURNAME_PARTICLES, candidate);
 }
 
 bool quantity_is_total(struct bytes heading)
