@@ -32,6 +32,11 @@ enum {
     JOB_STORED = 8,    /* without an upload, the caller's stored list */
     JOB_RETURNED = 16, /* that list is also part of the response */
     JOB_STORES = 32,   /* becomes the caller's stored list if the command succeeds */
+    /* For a JOB_WORD that names a contract: what the command may do in that contract's folder of
+     * the directory. A job writes to at most one folder. */
+    JOB_READS = 64,   /* implied for "contract" if the job takes a stored list */
+    JOB_ISSUES = 128, /* also add to the archive */
+    JOB_WRITES = 256, /* also replace lists */
 };
 
 enum { JOB_INPUTS_MAX = 24 };

@@ -1,0 +1,299 @@
+#include "storage/folder.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <sys/file.h>
+#include <sys/sendfile.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/require.h"
+#include "storage/dir.h"
+
+/* Files that are being written. The next writer deletes what a killed one left there. */
+#define SCRATCH ".tmp"
+
+/* In a staging folder: the changed names in their order, one per line. */
+#define JOURNAL ".journal"
+
+enum { NAME_BYTES_MAX = 1024, COPY_BYTES = 1 << 24 };
+
+static err io_error(const char *action, const char *path, struct errtext *reterr)
+{
+    return err_fail(reterr, ERR_IO, "cannot %s %s: %s", action, path, strerror(errno));
+}
+
+/* A path that is too long becomes empty, so that it cannot name another file. */
+static void join(const char *folder, const char *name, char ret[PATH_MAX])
+{
+    if (snprintf(ret, PATH_MAX, "%s/%s", folder, name) >= PATH_MAX) {
+        ret[0] = '\0';
+    }
+}
+
+static bool is_staged(const struct folder *f)
+{
+    return f->staging[0] != '\0';
+}
+
+static const char *destination(const struct folder *f)
+{
+    return is_staged(f) ? f->staging : f->path;
+}
+
+bool folder_is_writable(const struct folder *f)
+{
+    return f->path[0] != '\0' && (!f->in_job || is_staged(f));
+}
+
+bool folder_name_valid(const char *name)
+{
+    char previous = '/';
+    for (const char *at = name; *at != '\0'; at++) {
+        if ((uint8_t)*at < ' ' || (previous == '/' && (*at == '.' || *at == '/'))) {
+            return false;
+        }
+        previous = *at;
+    }
+    return previous != '/' && strlen(name) <= NAME_BYTES_MAX;
+}
+
+/* A file that cannot be examined counts as present, so that reading it reports the cause. */
+static bool find_in(const char *folder, const char *name, char ret[PATH_MAX])
+{
+    if (folder[0] == '\0') {
+        return false;
+    }
+    join(folder, name, ret);
+    return access(ret, F_OK) == 0 || (errno != ENOENT && errno != ENOTDIR);
+}
+
+bool folder_find(const struct folder *f, const char *name, char ret[PATH_MAX])
+{
+    ret[0] = '\0';
+    return folder_name_valid(name) &&
+           (find_in(f->staging, name, ret) || find_in(f->path, name, ret));
+}
+
+/* What root writes into a gateway's directory must remain usable by the gateway. */
+static err inherit_owner(const char *path, const char *parent, struct errtext *reterr)
+{
+    struct stat facts;
+    if (geteuid() == 0 && stat(parent, &facts) == 0 && facts.st_uid != 0 &&
+        lchown(path, facts.st_uid, facts.st_gid) != 0) {
+        return io_error("change the owner of", path, reterr);
+    }
+    return err_ok();
+}
+
+static err make_folders(const char *path, struct errtext *reterr)
+{
+    char copy[PATH_MAX];
+    if (access(path, F_OK) == 0) {
+        return err_ok();
+    }
+    snprintf(copy, sizeof copy, "%s", path);
+    const char *parent = dirname(copy);
+    if (strcmp(parent, path) != 0) {
+        TRY(make_folders(parent, reterr));
+    }
+    TRY(dir_make(path, reterr));
+    return inherit_owner(path, parent, reterr);
+}
+
+static err reset_scratch(const struct folder *f, struct errtext *reterr)
+{
+    char scratch[PATH_MAX];
+    join(destination(f), SCRATCH, scratch);
+    TRY(dir_remove(scratch, reterr));
+    return make_folders(scratch, reterr);
+}
+
+err folder_lock(struct folder *f, struct errtext *reterr)
+{
+    if (f->locked) {
+        return err_ok();
+    }
+    if (!folder_is_writable(f)) {
+        return err_fail(reterr, ERR_DENIED, "this job cannot write to the gateway's directory");
+    }
+    TRY(make_folders(f->path, reterr));
+    if (f->in_job) {
+        f->lock = fcntl(FOLDER_JOB_FD, F_DUPFD_CLOEXEC, 0);
+    } else {
+        f->lock = open(f->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    }
+    if (f->lock < 0) {
+        return io_error("open", f->path, reterr);
+    }
+    const err e = TEMP_FAILURE_RETRY(flock(f->lock, LOCK_EX)) == 0
+                      ? reset_scratch(f, reterr)
+                      : io_error("lock", f->path, reterr);
+    if (failed(e)) {
+        close(f->lock);
+        return e;
+    }
+    f->locked = true;
+    return err_ok();
+}
+
+void folder_close(struct folder *f)
+{
+    char scratch[PATH_MAX];
+    struct errtext ignored;
+    if (!f->locked) {
+        return;
+    }
+    join(destination(f), SCRATCH, scratch);
+    (void)failed(dir_remove(scratch, &ignored)); /* the next writer tries again */
+    close(f->lock);
+    f->locked = false;
+}
+
+void folder_temporary(const struct folder *f, char ret[PATH_MAX])
+{
+    static atomic_uint count;
+    char name[32];
+    require(f->locked);
+    snprintf(name, sizeof name, SCRATCH "/%u", atomic_fetch_add(&count, 1));
+    join(destination(f), name, ret);
+}
+
+static err copy_file(const char *from, const char *to, struct errtext *reterr)
+{
+    const int source = open(from, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+    if (source < 0) {
+        return io_error("read", from, reterr);
+    }
+    const int target = open(to, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    ssize_t copied = target < 0 ? -1 : 1;
+    while (copied > 0) {
+        copied = sendfile(target, source, NULL, COPY_BYTES);
+    }
+    const err e = copied == 0 ? err_ok() : io_error("write", to, reterr);
+    close(source);
+    if (target >= 0) {
+        close(target);
+    }
+    return e;
+}
+
+static err append(const char *path, struct bytes content, struct errtext *reterr)
+{
+    FILE *file = fopen(path, "ae");
+    if (file == NULL) {
+        return io_error("write", path, reterr);
+    }
+    const bool written = content.size == 0 || fwrite(content.data, content.size, 1, file) == 1;
+    return fclose(file) == 0 && written ? err_ok() : io_error("write", path, reterr);
+}
+
+/* Copies, because Landlock forbids renaming from one folder to another. */
+static err stage(const struct folder *f, const char *temporary, const char *name,
+                 struct errtext *reterr)
+{
+    char path[PATH_MAX];
+    char line[NAME_BYTES_MAX + 2];
+    join(f->staging, name, path);
+    (void)unlink(path);
+    const err e = copy_file(temporary, path, reterr);
+    (void)unlink(failed(e) ? path : temporary);
+    TRY(e);
+    join(f->staging, JOURNAL, path);
+    snprintf(line, sizeof line, "%s\n", name);
+    return append(path, bytes_text(line), reterr);
+}
+
+static err sync_private(const char *path, struct errtext *reterr)
+{
+    const int fd = open(path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+    if (fd < 0) {
+        return io_error("open", path, reterr);
+    }
+    const bool synced = fchmod(fd, 0600) == 0 && fsync(fd) == 0;
+    const err e = synced ? err_ok() : io_error("sync", path, reterr);
+    close(fd);
+    return e;
+}
+
+err folder_move(struct folder *f, const char *temporary, const char *name, struct errtext *reterr)
+{
+    char path[PATH_MAX];
+    char copy[PATH_MAX];
+    require(f->locked);
+    if (!folder_name_valid(name)) {
+        return err_fail(reterr, ERR_INVALID, "'%s' cannot name a file in %s", name, f->path);
+    }
+    if (bytes_has_prefix(bytes_text(name), bytes_text(FOLDER_ARCHIVE)) &&
+        folder_find(f, name, path)) {
+        return err_fail(reterr, ERR_EXISTS, "%s is issued and cannot be replaced", path);
+    }
+    join(destination(f), name, path);
+    join(destination(f), name, copy);
+    const char *parent = dirname(copy);
+    TRY(make_folders(parent, reterr));
+    if (is_staged(f)) {
+        return stage(f, temporary, name, reterr);
+    }
+    TRY(inherit_owner(temporary, parent, reterr));
+    TRY(sync_private(temporary, reterr));
+    if (rename(temporary, path) != 0) {
+        return io_error("store", path, reterr);
+    }
+    return dir_sync(parent, reterr);
+}
+
+err folder_put(struct folder *f, const char *name, struct bytes content, struct errtext *reterr)
+{
+    char temporary[PATH_MAX];
+    folder_temporary(f, temporary);
+    TRY(append(temporary, content, reterr));
+    return folder_move(f, temporary, name, reterr);
+}
+
+bool folder_has_staged(const char *staging)
+{
+    char journal[PATH_MAX];
+    return find_in(staging, JOURNAL, journal);
+}
+
+static err commit_file(struct folder *f, const char *staging, const char *prefix, const char *name,
+                       struct errtext *reterr)
+{
+    char staged[PATH_MAX];
+    char temporary[PATH_MAX];
+    if (!folder_name_valid(name) || !bytes_has_prefix(bytes_text(name), bytes_text(prefix))) {
+        return err_fail(reterr, ERR_DENIED, "the job staged a file that it may not write");
+    }
+    join(staging, name, staged);
+    folder_temporary(f, temporary);
+    TRY(copy_file(staged, temporary, reterr));
+    return folder_move(f, temporary, name, reterr);
+}
+
+err folder_commit(struct folder *f, const char *staging, const char *prefix, struct errtext *reterr)
+{
+    char path[PATH_MAX];
+    char name[NAME_BYTES_MAX + 2];
+    require(f->locked);
+    require(!is_staged(f));
+    TRY(reset_scratch(f, reterr));
+    join(staging, JOURNAL, path);
+    FILE *journal = fopen(path, "re");
+    if (journal == NULL) {
+        return io_error("read", path, reterr);
+    }
+    err e = err_ok();
+    while (!failed(e) && fgets(name, sizeof name, journal) != NULL) {
+        name[strcspn(name, "\n")] = '\0';
+        e = commit_file(f, staging, prefix, name, reterr);
+    }
+    if (!failed(e) && ferror(journal)) {
+        e = io_error("read", path, reterr);
+    }
+    fclose(journal);
+    return e;
+}

@@ -1,0 +1,63 @@
+/* A folder of private files that are never changed in place, so that readers and backups need no
+ * lock. It holds one contract's people lists and archive (docs/reference/directory.md).
+ *
+ * A gateway's job can only read the folder. Its changes go to a staging folder, which the gateway
+ * commits before it responds. Callers see no difference. Blocks; any thread. */
+#ifndef STORAGE_FOLDER_H
+#define STORAGE_FOLDER_H
+
+#include <limits.h>
+
+#include "base/bytes.h"
+#include "base/err.h"
+
+/* Files below this prefix are written once. */
+#define FOLDER_ARCHIVE "issued/"
+
+/* A job that may write inherits its folder as this descriptor. A lock on it lasts until the gateway
+ * has committed the job's changes and closed its own copy. */
+enum { FOLDER_JOB_FD = 3 };
+
+struct folder {
+    char path[PATH_MAX];    /* "": there is none, as in a job of a gateway without a directory */
+    char staging[PATH_MAX]; /* "": changes go straight to `path` */
+    bool in_job;
+    bool locked;
+    int lock; /* while locked */
+};
+
+/* False in a job that may only read. */
+bool folder_is_writable(const struct folder *f);
+
+/* Creates the folder and waits until no other writer uses it. Call it before reading what a change
+ * depends on. Holding the lock already is fine. DENIED if it is not writable; IO. */
+err folder_lock(struct folder *f, struct errtext *reterr) ERR_MUST_USE;
+
+/* A name is a relative path without control characters. No part of it begins with a dot. */
+bool folder_name_valid(const char *name);
+
+/* The path from which to read `name`, such as "issued/FA-1/invoice.pdf". False: no such file. */
+bool folder_find(const struct folder *f, const char *name, char ret[PATH_MAX]);
+
+/* The following need the lock. Each change is atomic and durable, and they take effect in the order
+ * of the calls. EXISTS for a file of the archive; INVALID for a bad name; IO. */
+
+err folder_put(struct folder *f, const char *name, struct bytes content,
+               struct errtext *reterr) ERR_MUST_USE;
+
+/* For a file that a library writes: write it at an unused path, then move it into place. */
+void folder_temporary(const struct folder *f, char ret[PATH_MAX]);
+err folder_move(struct folder *f, const char *temporary, const char *name,
+                struct errtext *reterr) ERR_MUST_USE;
+
+/* Repeats the changes that a job has staged. DENIED if a name lacks `prefix`. */
+err folder_commit(struct folder *f, const char *staging, const char *prefix,
+                  struct errtext *reterr) ERR_MUST_USE;
+
+/* Whether there is anything to commit. */
+bool folder_has_staged(const char *staging);
+
+/* Releases the lock. Accepts an all-zero struct. */
+void folder_close(struct folder *f);
+
+#endif
