@@ -8,6 +8,7 @@ office_dep = declare_dependency(
       'directory/folder.c',
       'letters/cmd_party_invite.c', 'letters/document_output.c', 'letters/invitation.c',
       'letters/letters.c', 'lists/list_import.c', 'lists/list_replaced.c', 'lists/list_submit.c',
+      'directory/issuer_list.c',
       'people/cmd_directory.c',
       'people/contacts.c', 'people/counterparties.c', 'people/people.c', 'people/people_parts.c',
     ),

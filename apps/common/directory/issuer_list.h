@@ -1,0 +1,61 @@
+/* The people list from which a party issues bills, letters and bank files, checked against the
+ * ledger if she has registered it (docs/reference/directory.md). */
+#ifndef APPS_COMMON_DIRECTORY_ISSUER_LIST_H
+#define APPS_COMMON_DIRECTORY_ISSUER_LIST_H
+
+#include <jansson.h>
+
+#include "apps/common/people/people.h"
+#include "clients/core/contract_fetch.h"
+#include "storage/folder.h"
+
+struct issuer_list_request {
+    struct law *law;
+    struct folder *folder; /* locked, and left so, if a version is kept */
+    const char *issuer;
+    const char *path;      /* of --people; NULL: her stored list, or else her predecessor's */
+    const char *only;      /* NULL: everybody. Otherwise this party and the issuer may be all */
+    int32_t changes_since; /* the first day whose changed accounts are reported; 0: 35 days ago */
+    bool dry_run;          /* keeps no version */
+};
+
+enum account_state {
+    ACCOUNT_PAYABLE, /* also: any account of an unregistered list, and a party without one */
+    ACCOUNT_WAITING,
+    ACCOUNT_DISPUTED,
+};
+
+struct account_status {
+    enum account_state state;
+    int32_t payable_from; /* the day, if waiting */
+    int64_t changed_s;    /* Unix time at which the ledger got this account; 0: unregistered */
+};
+
+struct issuer_list {
+    struct people people; /* with roles bound; empty unless found */
+    bool found;           /* false: no path, and no stored list */
+    bool registered;
+    char path[PATH_MAX];             /* of the file, for messages */
+    const char *owner;               /* the issuer, or the predecessor whose list this is */
+    struct account_status *accounts; /* owned; one for each person, or NULL */
+    json_t *changed;                 /* [{party, name, old, new, day}]; empty with `only` */
+    json_t *shared;                  /* [{iban, parties: []}]; empty with `only` */
+};
+
+/* Returns an exit code and prints the reason of a failure: EXIT_USAGE for a file with errors, and
+ * EXIT_REFUSED for another party's stored list or a row that differs from the ledger. A missing
+ * list is no failure. The session stays open. The caller frees *ret either way. */
+int issuer_list_load(const struct issuer_list_request *request, struct issuer_list *ret);
+
+struct account_status issuer_list_account(const struct issuer_list *list, const char *party);
+
+/* Prints a line on standard error for each changed or shared account. */
+void issuer_list_warn(const struct issuer_list *list);
+
+/* Accepts an all-zero struct. */
+void issuer_list_done(struct issuer_list *list);
+
+/* Whether her list, or the one that she inherits, is registered. Needs no folder. */
+err issuer_list_is_registered(struct law *law, const char *issuer, bool *ret) ERR_MUST_USE;
+
+#endif
