@@ -373,7 +373,7 @@ static int make_bills(struct billing *b)
     }
     err e = law_load(&s, g->arguments[0], &law);
     if (!failed(e)) {
-        people_bind_roles(&b->people, law.programs[0]);
+        people_bind_roles(&b->people, law_today(&law));
         code = seller_supports(&law) ? bill_as_seller(b, &law, &e) : bill_month(b, &law, &e);
     }
     law_done(&law);

@@ -60,7 +60,7 @@ static void check_member_list(struct list_import *m, const json_t *pseudonyms)
     if (member_points_read(m->path, m->law->name, list_import_names_meters(m->law), &points,
                            &m->findings)) {
         people_read(m->path, m->law->name, &people, &m->findings);
-        people_bind_roles(&people, m->law->programs[0]);
+        people_bind_roles(&people, law_today(m->law));
         holders_check(&people, &m->findings);
     } else {
         check_accounts(m);

@@ -90,7 +90,7 @@ static int write_invitations(const struct given *g, struct letters *l)
 static err write_kind(const struct letter_kind *kind, struct letters *l)
 {
     const struct given *g = l->session.given;
-    const struct rules_program *program = l->law.programs[0];
+    const struct rules_program *program = law_today(&l->law);
     const struct bytes sender = rules_party_in_role(program, bytes_text(kind->sender));
     const struct civil_time now = {.seconds = time(NULL)};
     if (sender.size == 0) {

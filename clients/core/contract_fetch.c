@@ -1,15 +1,21 @@
 #include "clients/core/contract_fetch.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/limits.h"
+#include "base/mem.h"
 #include "base/require.h"
 #include "base/utf8.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "proto/service.h"
+#include "rules/host/lookup.h"
 #include "rules/model/canon.h"
+#include "rules/model/program.h"
 #include "rules/tools/advice.h"
+
+enum { LIST_PAGE_ARENA = 16 << 20 };
 
 err law_registry_read(const char *path, struct rules_registry **ret, struct errtext *reterr)
 {
@@ -78,11 +84,6 @@ static err fetch(struct law *law, uint64_t version)
     return err_ok();
 }
 
-err law_load(struct session *s, const char *contract, struct law *ret)
-{
-    return law_load_version(s, contract, 0, ret);
-}
-
 err law_load_version(struct session *s, const char *contract, uint64_t version, struct law *ret)
 {
     *ret = (struct law){.session = s, .name = contract};
@@ -99,7 +100,199 @@ void law_done(struct law *law)
         rules_program_free(law->programs[i]);
         rules_registry_free(law->registries[i]);
     }
+    free(law->dates);
     *law = (struct law){0};
+}
+
+/* ---- the version in force ---- */
+
+static err fetch_clock(struct session *s)
+{
+    struct status_reply *r = NULL;
+    struct bytes answer;
+    status_request_encode(&(struct status_request){0}, &s->request);
+    TRY(session_ask(s, METHOD_STATUS, &answer));
+    TRY(status_reply_decode(answer, &s->arena, &r, &s->why));
+    s->clock.fetched = true;
+    s->clock.ahead_ns = r->clock_ns - clock_system().wall_ns(NULL);
+    s->clock.has_zone = civil_zone_parse(r->zone, &s->clock.zone) == NUM_OK;
+    return err_ok();
+}
+
+static err ledger_now(struct session *s, uint64_t *ret_ns)
+{
+    const struct session_clock *c = &s->clock;
+    if (!c->fetched) {
+        TRY(fetch_clock(s));
+    }
+    *ret_ns = c->fixed_ns != 0 ? c->fixed_ns : clock_system().wall_ns(NULL) + c->ahead_ns;
+    return err_ok();
+}
+
+static void add_date(struct law *law, uint64_t version, int32_t effective)
+{
+    law->dates = mem_resize(law->dates, law->date_count + 1, sizeof *law->dates);
+    law->dates[law->date_count++] = (struct law_date){version, effective};
+}
+
+static err list_older_dates(struct law *law, struct arena *a)
+{
+    struct session *s = law->session;
+    const struct rules_facts *newest = rules_program_facts(law->programs[0]);
+    struct list_contracts_request q = {.page_size = PAGE_SIZE_MAX};
+    do {
+        struct list_contracts_reply *r = NULL;
+        struct bytes answer;
+        list_contracts_request_encode(&q, &s->request);
+        arena_reset(a);
+        TRY(session_ask(s, METHOD_LIST_CONTRACTS, &answer));
+        TRY(list_contracts_reply_decode(answer, a, &r, &s->why));
+        for (size_t i = 0; i < r->contract_count; i++) {
+            if (!bytes_equal(r->contracts[i].name, newest->contract)) {
+                continue;
+            }
+            if (r->contracts[i].version >= (uint64_t)newest->version) {
+                return err_ok();
+            }
+            add_date(law, r->contracts[i].version, r->contracts[i].effective_date);
+        }
+        q.page_token = r->next_page_token;
+    } while (q.page_token.size > 0);
+    return err_ok();
+}
+
+/* A newer version may have an earlier date, so only all dates tell which one is in force. */
+static err fetch_dates(struct law *law)
+{
+    const struct rules_facts *newest = rules_program_facts(law->programs[0]);
+    if (law->date_count > 0) {
+        return err_ok();
+    }
+    struct arena page;
+    arena_init(&page, LIST_PAGE_ARENA);
+    const err e = newest->replaces == 0 ? err_ok() : list_older_dates(law, &page);
+    arena_done(&page);
+    if (failed(e)) {
+        law->date_count = 0;
+        return e;
+    }
+    add_date(law, (uint64_t)newest->version, newest->effective);
+    return err_ok();
+}
+
+/* Fetches older versions until `count` are loaded. */
+static err reach_back(struct law *law, size_t count)
+{
+    require(count <= law->date_count);
+    while (law->count < count) {
+        TRY(fetch(law, law->dates[law->date_count - 1 - law->count].version));
+    }
+    return err_ok();
+}
+
+err law_in_force(struct law *law, int32_t day, const struct rules_program **ret)
+{
+    TRY(fetch_dates(law));
+    const struct law_date *dates = law->dates;
+    size_t found = 0;
+    for (size_t i = 1; i < law->date_count; i++) {
+        const int32_t best = dates[found].effective;
+        const int32_t from = dates[i].effective;
+        if (best > day ? from <= best : from >= best && from <= day) {
+            found = i;
+        }
+    }
+    const size_t index = law->date_count - 1 - found;
+    TRY(reach_back(law, dates[found].effective > day ? law->date_count : index + 1));
+    *ret = law->programs[index];
+    return err_ok();
+}
+
+static err in_force_now(struct law *law, const struct rules_program **ret)
+{
+    struct session *s = law->session;
+    uint64_t now_ns = 0;
+    int32_t day = 0;
+    TRY(fetch_dates(law));
+    if (law->date_count == 1) {
+        *ret = law->programs[0];
+        return err_ok();
+    }
+    TRY(ledger_now(s, &now_ns));
+    const struct civil_time now = {(int64_t)(now_ns / NS_PER_S), 0};
+    const struct civil_zone utc = {0};
+    if (civil_time_day(now, s->clock.has_zone ? s->clock.zone : utc, &day) != NUM_OK) {
+        return err_fail(&s->why, ERR_INVALID, "the ledger's clock is out of range");
+    }
+    return law_in_force(law, day, ret);
+}
+
+err law_load(struct session *s, const char *contract, struct law *ret)
+{
+    TRY(law_load_version(s, contract, 0, ret));
+    const err e = in_force_now(ret, &ret->today);
+    if (failed(e)) {
+        law_done(ret);
+    }
+    return e;
+}
+
+const struct rules_program *law_today(const struct law *law)
+{
+    require(law->today != NULL);
+    return law->today;
+}
+
+/* ---- predecessors ---- */
+
+static bool precedes(const struct rules_program *a, const struct rules_program *b)
+{
+    const struct rules_facts *x = rules_program_facts(a);
+    const struct rules_facts *y = rules_program_facts(b);
+    return x->effective != y->effective ? x->effective < y->effective : x->version < y->version;
+}
+
+/* The loaded version that comes before p by date and then by number, or NULL. */
+static const struct rules_program *version_before(const struct law *law,
+                                                  const struct rules_program *p)
+{
+    const struct rules_program *found = NULL;
+    for (size_t i = 0; i < law->count; i++) {
+        if (precedes(law->programs[i], p) && (found == NULL || precedes(found, law->programs[i]))) {
+            found = law->programs[i];
+        }
+    }
+    return found;
+}
+
+static void add_party(struct law_parties *list, struct bytes name)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        if (bytes_equal(list->names[i], name)) {
+            return;
+        }
+    }
+    if (list->count < LAW_VERSIONS_MAX) {
+        list->names[list->count++] = name;
+    }
+}
+
+err law_predecessors(struct law *law, struct bytes party, struct law_parties *ret)
+{
+    const struct rules_program *today = law_today(law);
+    ret->count = 0;
+    TRY(reach_back(law, law->date_count < LAW_VERSIONS_MAX ? law->date_count : LAW_VERSIONS_MAX));
+    for (const struct rules_program *p = version_before(law, today); p != NULL;
+         p = version_before(law, p)) {
+        for (size_t i = 0; i < today->party_count; i++) {
+            const struct bytes holder = rules_party_in_role(p, today->parties[i]->name);
+            if (bytes_equal(today->parties[i]->text, party) && holder.size > 0 &&
+                !bytes_equal(holder, party)) {
+                add_party(ret, holder);
+            }
+        }
+    }
+    return err_ok();
 }
 
 /* ---- the legal date ---- */
@@ -159,19 +352,6 @@ static bool try_legal(const struct rules_program *p, const struct law_event *e, 
     return out.has_legal;
 }
 
-static err fetch_clock(struct session *s)
-{
-    struct status_reply *r = NULL;
-    struct bytes answer;
-    status_request_encode(&(struct status_request){0}, &s->request);
-    TRY(session_ask(s, METHOD_STATUS, &answer));
-    TRY(status_reply_decode(answer, &s->arena, &r, &s->why));
-    s->clock.fetched = true;
-    s->clock.ahead_ns = r->clock_ns - clock_system().wall_ns(NULL);
-    s->clock.has_zone = civil_zone_parse(r->zone, &s->clock.zone) == NUM_OK;
-    return err_ok();
-}
-
 /* An event without a legal date gets the day of the ledger's zone. So it needs one while the
  * contract computes another day from the clock. */
 static err date_by_clock(struct session *s, struct law_event *e)
@@ -183,11 +363,8 @@ static err date_by_clock(struct session *s, struct law_event *e)
     if (e->dated_by_row) {
         return err_ok();
     }
-    if (!c->fetched) {
-        TRY(fetch_clock(s));
-    }
-    const uint64_t now_ns =
-        c->fixed_ns != 0 ? c->fixed_ns : clock_system().wall_ns(NULL) + c->ahead_ns;
+    uint64_t now_ns = 0;
+    TRY(ledger_now(s, &now_ns));
     const struct civil_time now = {(int64_t)(now_ns / NS_PER_S), 0};
     if (c->has_zone && try_legal(e->program, e, now_ns, &own) &&
         civil_time_day(now, c->zone, &today) == NUM_OK && own != today) {
@@ -242,56 +419,38 @@ static err type_by(struct law *law, const struct rules_program *p, struct law_ev
     return r;
 }
 
-/* Older versions, until one was in force on that day or there is none: a ledger may begin with a
- * later version than the first. */
-static err reach_back(struct law *law, int32_t day)
+/* The version in force on e's legal date, or today if that date is not known. */
+static err version_for(struct law *law, const struct law_event *e, const struct rules_program **ret)
 {
-    for (;;) {
-        const struct rules_facts *f = rules_program_facts(law->programs[law->count - 1]);
-        if (f->effective <= day || f->replaces == 0 || law->whole) {
-            return err_ok();
-        }
-        err e = fetch(law, (uint64_t)f->replaces);
-        law->whole = session_is_not_found(law->session, e);
-        if (!law->whole) {
-            TRY(e);
-        }
-    }
-}
-
-err law_in_force(struct law *law, int32_t day, const struct rules_program **ret)
-{
-    TRY(reach_back(law, day));
-    const struct rules_program *p =
-        rules_pick((const struct rules_program *const *)law->programs, law->count, day);
-    *ret = p != NULL ? p : law->programs[law->count - 1];
-    return err_ok();
+    return e->has_legal ? law_in_force(law, e->legal, ret) : in_force_now(law, ret);
 }
 
 err law_type_event(struct law *law, struct law_event *e, struct arena *a)
 {
-    const struct rules_program *p = law->programs[0];
-    bool given = e->has_legal;
+    const struct rules_program *p = NULL;
     require(law->count > 0);
-    /* Each round may find an older version; a version's own date decides in the end. */
+    TRY(version_for(law, e, &p));
+    const err typed = type_by(law, p, e, a);
+    if (e->has_legal || (failed(typed) && p == law->programs[0])) {
+        return typed;
+    }
+    if (failed(typed)) { /* its arguments may date it under a pending version */
+        TRY(type_by(law, law->programs[0], e, a));
+    }
+    /* Each round may find another version; a version's own date decides in the end. */
     for (size_t round = 0; round < LAW_VERSIONS_MAX; round++) {
         int32_t day;
-        TRY(type_by(law, p, e, a));
-        if (given) {
-            day = e->legal;
-        } else if (fixed_legal(p, e, &day)) {
+        if (fixed_legal(e->program, e, &day)) {
             e->has_legal = true;
             e->legal = day;
         } else {
-            return date_by_clock(law->session, e);
+            TRY(date_by_clock(law->session, e));
         }
-        TRY(reach_back(law, day));
-        const struct rules_program *q =
-            rules_pick((const struct rules_program *const *)law->programs, law->count, day);
-        if (q == NULL || q == p) {
-            return err_ok();
+        TRY(version_for(law, e, &p));
+        if (p == e->program || e->dated_by_row) {
+            break;
         }
-        p = q;
+        TRY(type_by(law, p, e, a));
     }
     return err_ok();
 }

@@ -7,13 +7,20 @@
 
 enum { LAW_VERSIONS_MAX = 64 };
 
+struct law_date {
+    uint64_t version;
+    int32_t effective;
+};
+
 struct law {
     struct session *session;
     const char *name;
     struct rules_program *programs[LAW_VERSIONS_MAX];    /* owned; newest first */
     struct rules_registry *registries[LAW_VERSIONS_MAX]; /* owned: what each is compiled with */
     size_t count;
-    bool whole; /* the ledger has no older version */
+    struct law_date *dates; /* owned; of every deployed version, fetched or not; oldest first */
+    size_t date_count;
+    const struct rules_program *today; /* see law_today */
 };
 
 /* Reads a registry of measures, or the default one if path is NULL. The caller frees it. */
@@ -25,20 +32,32 @@ err law_registry_read(const char *path, struct rules_registry **ret,
 struct rules_program *law_compile_deployed(struct bytes text, const struct rules_registry *registry,
                                            struct rules_diag *reterr);
 
-/* Fetches and compiles the latest version. DENIED: no such contract; TIMEOUT; INVALID. On failure
- * nothing is owned. */
+/* Fetches and compiles the latest version and the one in force today. DENIED: no such contract;
+ * TIMEOUT; INVALID. On failure nothing is owned. */
 err law_load(struct session *s, const char *contract, struct law *ret) ERR_MUST_USE;
 
-/* The same from that version (0: the latest) on, as if there were no later one. */
+/* Fetches only that version (0: the latest). Later versions are ignored from then on. */
 err law_load_version(struct session *s, const char *contract, uint64_t version,
                      struct law *ret) ERR_MUST_USE;
 
 /* Accepts an all-zero struct. */
 void law_done(struct law *law);
 
-/* The version in force on a day, which the law owns; before any was, the oldest. Fetches older
+/* The version in force on a day, which the law owns; before any was, the earliest. Fetches older
  * versions if it must. */
 err law_in_force(struct law *law, int32_t day, const struct rules_program **ret) ERR_MUST_USE;
+
+/* The version that was in force, by the ledger's clock, when law_load ran. It decides signers and
+ * roles. Rows are decoded with programs[0], which may still be pending. */
+const struct rules_program *law_today(const struct law *law);
+
+struct law_parties {
+    struct bytes names[LAW_VERSIONS_MAX]; /* valid as long as the law */
+    size_t count;
+};
+
+/* The other parties that held one of this party's current roles before her, latest first. */
+err law_predecessors(struct law *law, struct bytes party, struct law_parties *ret) ERR_MUST_USE;
 
 /* One event in its typed form. */
 struct law_event {

@@ -139,7 +139,7 @@ err election_load_contract(struct election *e)
 
 const char *election_party(struct election *e, const char *role)
 {
-    return arena_text(&e->arena, rules_party_in_role(e->law.programs[0], bytes_text(role)));
+    return arena_text(&e->arena, rules_party_in_role(law_today(&e->law), bytes_text(role)));
 }
 
 int64_t election_time(const json_t *row, const char *name)

@@ -40,22 +40,16 @@ static bool has_word(const struct type *t, const char *word)
     return false;
 }
 
-struct bank_schema bank_schema_of(const struct rules_program *p, struct arena *a)
+struct bank_schema bank_schema_of(const struct rules_program *p)
 {
     const struct type *way = argument_type(p, "bank_order", "way");
     const struct type *whom = argument_type(p, "bank_order", "whom");
-    struct bytes *parties = arena_new(a, p->party_count + 1, sizeof *parties);
-    for (size_t i = 0; i < p->party_count; i++) {
-        parties[i] = p->parties[i]->text;
-    }
     struct bank_schema s = {
         .program = p,
         .collects = has_word(way, "collect"),
         .pays = has_word(way, "pay"),
         .receives = argument_type(p, "bank_received", "amount") != NULL,
         .orders_max = whom != NULL && whom->kind == TYPE_LIST ? whom->list_max : 0,
-        .parties = parties,
-        .party_count = p->party_count,
     };
     for (size_t i = 0; i < BANK_EVENT_COUNT && s.who == NULL; i++) {
         s.who = argument_type(p, BANK_EVENTS[i], "who");

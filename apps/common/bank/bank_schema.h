@@ -12,16 +12,14 @@ struct type;
 /* It refers to the program and the arena. */
 struct bank_schema {
     const struct rules_program *program;
-    const struct type *who;      /* of the bank events' `who`; NULL: there are no bank clauses */
-    bool who_is_party;           /* otherwise an identifier, such as that of a tax bill */
-    bool collects, pays;         /* the ways that bank_order accepts */
-    bool receives;               /* bank_received takes an amount */
-    size_t orders_max;           /* in one bank_order; 0: there is no such event */
-    const struct bytes *parties; /* those with a role in the contract */
-    size_t party_count;
+    const struct type *who; /* of the bank events' `who`; NULL: there are no bank clauses */
+    bool who_is_party;      /* otherwise an identifier, such as that of a tax bill */
+    bool collects, pays;    /* the ways that bank_order accepts */
+    bool receives;          /* bank_received takes an amount */
+    size_t orders_max;      /* in one bank_order; 0: there is no such event */
 };
 
-struct bank_schema bank_schema_of(const struct rules_program *p, struct arena *a);
+struct bank_schema bank_schema_of(const struct rules_program *p);
 
 /* The columns of a table that can name a `who`. */
 enum { BANK_NAME_KEYS_MAX = 3 };

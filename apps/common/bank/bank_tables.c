@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "apps/common/people/counterparties.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/progress.h"
@@ -264,8 +265,8 @@ static void add_parties(struct bank_tables *b, struct search *s)
     for (size_t i = 0; i < b->holders.people.count; i++) {
         add_known(b, s, bytes_text(b->holders.list[i].party));
     }
-    for (size_t i = 0; i < b->schema.party_count; i++) {
-        add_known(b, s, b->schema.parties[i]);
+    for (size_t i = 0; counterparties_declared(&b->law, i).size > 0; i++) {
+        add_known(b, s, counterparties_declared(&b->law, i));
     }
 }
 
@@ -319,7 +320,7 @@ static const char *signer_of(struct bank_tables *b, const char *action)
 {
     const char *as = given_value(b->session.given, "as");
     const struct rules_event_facts *e =
-        rules_program_event_find(b->law.programs[0], bytes_text(action));
+        rules_program_event_find(law_today(&b->law), bytes_text(action));
     return as != NULL || e == NULL || e->signer_count != 1 ? as
                                                            : arena_text(&b->arena, e->signers[0]);
 }
@@ -494,7 +495,7 @@ static err find_own(struct bank_tables *b)
 
 static err fit(struct bank_tables *b)
 {
-    b->schema = bank_schema_of(b->law.programs[0], &b->arena);
+    b->schema = bank_schema_of(b->law.programs[0]);
     if (b->schema.who == NULL || !has_table(b, "bank_entry")) {
         return err_fail(&b->session.why, ERR_INVALID,
                         "%s has no clauses for a bank; add them in its next version (see "
@@ -531,7 +532,7 @@ int bank_tables_open(const struct given *g, struct bank_tables *ret)
     arena_init(&ret->arena, BOOKS_ARENA);
     err e = law_load(&ret->session, g->arguments[0], &ret->law);
     if (!failed(e)) {
-        holders_bind_roles(&ret->holders, ret->law.programs[0]);
+        holders_bind_roles(&ret->holders, law_today(&ret->law));
     }
     e = failed(e) ? e : fit(ret);
     e = failed(e) || people == NULL ? e : find_own(ret);

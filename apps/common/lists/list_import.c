@@ -124,6 +124,7 @@ static err type_row(struct list_import *m, struct import_row *row)
         law_warn_thousands(&row->typed, m->path, row->at.line);
     }
     if (!failed(e)) {
+        m->facts = row->typed.facts; /* the version in force on its legal date names the signers */
         m->args_size += row->typed.args.size;
         row->typed.args = arena_copy(&m->arena, row->typed.args);
     }

@@ -40,7 +40,7 @@ static int check_owner(const struct given *g, const char *contract, const char *
     if (failed(e)) {
         return session_fail(&s, e);
     }
-    if (!rules_declares_party(law.programs[0], bytes_text(owner))) {
+    if (!rules_declares_party(law_today(&law), bytes_text(owner))) {
         code =
             complain(EXIT_REFUSED, "only a party that %s names can store a list for it", contract);
     }
@@ -164,7 +164,7 @@ static void take_person(struct lookup *l, const struct person *p, bool is_own_li
     const bool is_reader = strcmp(party, l->reader) == 0;
     const bool visible = is_own_list || is_reader ||
                          is_disclosed(p->cells[PEOPLE_VISIBLE], l->reader) ||
-                         rules_declares_party(l->law.programs[0], bytes_text(party));
+                         rules_declares_party(law_today(&l->law), bytes_text(party));
     if (p->cells[PEOPLE_NAME][0] == '\0' ||
         (!is_own_list && json_object_get(l->visible, party) != NULL)) {
         return;
@@ -189,7 +189,7 @@ static void take_list(struct lookup *l, const char *folder, struct bytes owner)
     }
     json_array_append_new(l->owners, json_stringn((const char *)owner.data, owner.size));
     people_read(path, l->law.name, &people, &findings);
-    people_bind_roles(&people, l->law.programs[0]);
+    people_bind_roles(&people, law_today(&l->law));
     if (findings.fault_count > 0) {
         complain(EXIT_DONE, "%s is ignored; `concordat directory check` lists its errors", path);
     } else if (l->own == NULL && people_find(&people, l->reader) != NULL) {

@@ -9,7 +9,7 @@
 
 struct bytes counterparties_declared(const struct law *law, size_t index)
 {
-    const struct rules_program *p = law->programs[0];
+    const struct rules_program *p = law_today(law);
     return index < p->party_count ? p->parties[index]->text : bytes_text("");
 }
 

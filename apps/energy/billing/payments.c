@@ -40,7 +40,7 @@ err payments_read(struct law *law, const struct payment_query *query, struct bil
         .session = law->session, .month = month, .newest = program, .local = query->options->local};
     struct reader r = {.query = query,
                        .arena = &month->arena,
-                       .tax_office = rules_party_in_role(program, bytes_text("tax_office"))};
+                       .tax_office = rules_party_in_role(law_today(law), bytes_text("tax_office"))};
     const struct table_scan scan = {program, "bank_entry", NULL, ROWS_OPTIONAL, on_entry, &r};
     TRY(source_read(&source, &scan));
     *ret = r.found;
