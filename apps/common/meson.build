@@ -5,6 +5,7 @@ office_dep = declare_dependency(
     files(
       'bank/bank_due.c', 'bank/bank_export.c', 'bank/bank_holders.c', 'bank/bank_mapping.c',
       'bank/bank_schema.c', 'bank/bank_tables.c', 'bank/cmd_bank_export.c', 'bank/cmd_bank_import.c',
+      'bank/bank_options.c', 'bank/bank_returns.c',
       'directory/folder.c',
       'letters/cmd_party_invite.c', 'letters/document_output.c', 'letters/invitation.c',
       'letters/letters.c', 'lists/list_import.c', 'lists/list_replaced.c', 'lists/list_submit.c',

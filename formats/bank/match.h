@@ -24,15 +24,17 @@ struct match_order {
     int64_t cents;      /* above zero: a direct debit */
     int32_t due;
     enum match_state state;
-    const char *ref;  /* BOOKED: of the booking */
-    const char *part; /* the contract's name for its part of the batch; NULL: as `batch` */
+    const char *ref;         /* BOOKED: of the booking */
+    const char *part;        /* the contract's name for its part of the batch; NULL: as `batch` */
+    const char *return_code; /* why it was returned, such as "MD07"; NULL: it was not, or unknown */
 };
 
 struct match_booking {
     const char *ref, *who;
     int64_t cents;
     int32_t day;
-    bool undone; /* it was returned, or is a return */
+    bool undone;             /* it was returned, or is a return */
+    const char *return_code; /* if the contract records it; else NULL */
 };
 
 struct match_step {

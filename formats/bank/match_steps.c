@@ -45,8 +45,9 @@ struct match_step *match_book(struct match *m, const struct line *l, const char 
         m->steps = mem_resize(m->steps, m->step_count + GROWTH, sizeof *m->steps);
     }
     struct match_step *s = &m->steps[m->step_count++];
-    *s = (struct match_step){.booking = {l->ref, who, l->cents, l->day, false},
-                             .payment = l->payment};
+    *s = (struct match_step){
+        .booking = {.ref = l->ref, .who = who, .cents = l->cents, .day = l->day},
+        .payment = l->payment};
     match_remember(m, &s->booking);
     return s;
 }
@@ -56,8 +57,10 @@ struct match_left *match_leave(struct match *m, const struct line *l, const char
     if (m->left_count % GROWTH == 0) {
         m->left = mem_resize(m->left, m->left_count + GROWTH, sizeof *m->left);
     }
-    m->left[m->left_count++] = (struct match_left){
-        .booking = {l->ref, NULL, l->cents, l->day, false}, .payment = l->payment, .why = why};
+    m->left[m->left_count++] =
+        (struct match_left){.booking = {.ref = l->ref, .cents = l->cents, .day = l->day},
+                            .payment = l->payment,
+                            .why = why};
     return &m->left[m->left_count - 1];
 }
 

@@ -210,6 +210,8 @@ static err take_booking(struct bank_tables *b, void *ctx, const json_t *key, con
         !rules_day_parse(text_in(json_object_get(row, "booked")), &one.day)) {
         return misfit(b, "bank_entry");
     }
+    const struct bytes reason = text_in(json_object_get(row, "reason"));
+    one.return_code = reason.size == 0 ? NULL : arena_text(&b->arena, reason);
     b->bookings = grown(b->bookings, b->booking_count, sizeof one);
     b->bookings[b->booking_count++] = one;
     return err_ok();
@@ -315,10 +317,9 @@ err bank_tables_type(struct bank_tables *b, const char *action, const json_t *ar
     return e;
 }
 
-/* NULL: the contract does not name exactly one. */
-static const char *signer_of(struct bank_tables *b, const char *action)
+const char *bank_tables_signer(struct bank_tables *b, const char *action)
 {
-    const char *as = given_value(b->session.given, "as");
+    const char *as = b->settings.signer;
     const struct rules_event_facts *e =
         rules_program_event_find(law_today(&b->law), bytes_text(action));
     return as != NULL || e == NULL || e->signer_count != 1 ? as
@@ -369,7 +370,7 @@ static err send_parcel(struct bank_tables *b, struct parcel *p)
         return err_ok();
     }
     p->fill = (struct request_fill){0};
-    const char *party = signer_of(b, p->of[0]->action);
+    const char *party = bank_tables_signer(b, p->of[0]->action);
     if (party == NULL) {
         return err_fail(&s->why, ERR_INVALID, "no signer: give --as PARTY");
     }
@@ -377,7 +378,7 @@ static err send_parcel(struct bank_tables *b, struct parcel *p)
     memcpy(body.ledger_id, s->profile.ledger_id, sizeof body.ledger_id);
     random_bytes(body.request_id, sizeof body.request_id);
     random_bytes(body.salt, sizeof body.salt);
-    if (given_has(s->given, "unsigned")) {
+    if (b->settings.writes_unsigned) {
         return unsigned_add(&b->unsent, &b->law, &body);
     }
     TRY(find_key(b, party, &signer));
@@ -402,7 +403,8 @@ static err send_parcel(struct bank_tables *b, struct parcel *p)
 
 static bool same_signer(struct bank_tables *b, const char *action, const char *other)
 {
-    return bytes_equal(session_text(signer_of(b, action)), session_text(signer_of(b, other)));
+    return bytes_equal(session_text(bank_tables_signer(b, action)),
+                       session_text(bank_tables_signer(b, other)));
 }
 
 /* One event, or several that stand and fall together. */
@@ -453,7 +455,7 @@ err bank_tables_send(struct bank_tables *b, struct bank_tables_event *events, si
     struct progress progress;
     err e = err_ok();
     size_t done = 0;
-    progress_begin(&progress, "events", count, b->session.given->json);
+    progress_begin(&progress, "events", count, b->settings.json);
     while (done < count && !failed(e)) {
         size_t together = 1;
         while (events[done + together - 1].with_next) {
@@ -478,11 +480,10 @@ err bank_tables_send(struct bank_tables *b, struct bank_tables_event *events, si
 
 static err find_own(struct bank_tables *b)
 {
-    const struct given *g = b->session.given;
-    const char *party = given_value(g, "own");
+    const char *party = b->settings.own;
     b->own = party == NULL ? NULL : holders_find(&b->holders, party);
-    for (size_t i = 0; i < BANK_EVENT_COUNT && !given_has(g, "own"); i++) {
-        const char *signer = signer_of(b, BANK_EVENTS[i]);
+    for (size_t i = 0; i < BANK_EVENT_COUNT && b->settings.own == NULL; i++) {
+        const char *signer = bank_tables_signer(b, BANK_EVENTS[i]);
         party = party == NULL ? signer : party;
         b->own = b->own != NULL || signer == NULL ? b->own : holders_find(&b->holders, signer);
     }
@@ -490,7 +491,7 @@ static err find_own(struct bank_tables *b)
                           : err_fail(&b->session.why, ERR_INVALID,
                                      "%s: which account is the contract's? Add a row for %s with "
                                      "name and IBAN, or name another row: --own PARTY",
-                                     given_value(g, "people"), party == NULL ? "who signs" : party);
+                                     b->settings.people, party == NULL ? "who signs" : party);
 }
 
 static err fit(struct bank_tables *b)
@@ -505,38 +506,27 @@ static err fit(struct bank_tables *b)
     return err_ok();
 }
 
-static bool wants_people(const struct given *g)
+static err load_people(struct bank_tables *b)
 {
-    const struct option *o = g->command->options;
-    while (o->name != NULL && strcmp(o->name, "people") != 0) {
-        o++;
+    if (b->settings.people == NULL) {
+        return err_fail(&b->session.why, ERR_INVALID,
+                        "this command needs --people FILE, the list with names and IBANs");
     }
-    return o->name != NULL;
+    if (!holders_read(b->settings.people, b->law.name, &b->holders)) {
+        return err_fail(&b->session.why, ERR_INVALID, "nothing was recorded");
+    }
+    holders_bind_roles(&b->holders, law_today(&b->law));
+    return find_own(b);
 }
 
-int bank_tables_open(const struct given *g, struct bank_tables *ret)
+err bank_tables_load(struct bank_tables *b)
 {
-    const char *people = given_value(g, "people");
-    *ret = (struct bank_tables){0};
-    if (wants_people(g) && people == NULL) {
-        return complain(EXIT_USAGE, "%s needs --people FILE, the list with names and IBANs",
-                        g->command->name);
-    }
-    int code = people == NULL || holders_read(people, g->arguments[0], &ret->holders)
-                   ? session_open(g, &ret->session)
-                   : EXIT_USAGE;
-    if (code != EXIT_DONE) {
-        holders_done(&ret->holders);
-        return code;
-    }
-    arena_init(&ret->arena, BOOKS_ARENA);
-    err e = law_load(&ret->session, g->arguments[0], &ret->law);
-    if (!failed(e)) {
-        holders_bind_roles(&ret->holders, law_today(&ret->law));
-    }
-    e = failed(e) ? e : fit(ret);
-    e = failed(e) || people == NULL ? e : find_own(ret);
-    return failed(e) ? bank_tables_close(ret, e, EXIT_DONE) : EXIT_DONE;
+    arena_init(&b->arena, BOOKS_ARENA);
+    TRY(law_load(&b->session, b->settings.contract, &b->law));
+    TRY(fit(b));
+    TRY(folder_open(b->settings.directory, &b->session.profile, b->law.name, &b->folder,
+                    &b->session.why));
+    return b->settings.needs_people ? load_people(b) : err_ok();
 }
 
 int bank_tables_close(struct bank_tables *b, err e, int code)
@@ -545,6 +535,7 @@ int bank_tables_close(struct bank_tables *b, err e, int code)
     free(b->orders);
     free(b->bookings);
     free(b->known);
+    folder_close(&b->folder);
     holders_done(&b->holders);
     signers_done(&b->keys);
     unsigned_done(&b->unsent);

@@ -6,23 +6,11 @@
 
 #include "apps/common/bank/bank_holders.h"
 #include "apps/common/bank/bank_schema.h"
+#include "apps/common/directory/folder.h"
 #include "cli/common/law.h"
 #include "cli/common/unsigned.h"
 #include "clients/core/request.h"
 #include "formats/bank/match.h"
-
-/* For option tables. */
-#define BANK_PEOPLE_OPTIONS                                                                        \
-    {"people", "FILE",                                                                             \
-     "people list (party, name, iban, mandate, signed); never sent to a\n"                         \
-     "node",                                                                                       \
-     false},                                                                                       \
-    {                                                                                              \
-        "own", "PARTY", "party whose row has the contract's bank account; default: the signer",    \
-            false                                                                                  \
-    }
-#define BANK_SIGNER_OPTION                                                                         \
-    {"as", "PARTY", "signing party; default: the one that the contract names", false}
 
 /* One bank_order takes a bounded list, so the contract records a large batch in parts: NAME,
  * NAME~0001 and so on. No SEPA identifier contains '~', so older releases refuse to write such a
@@ -43,7 +31,21 @@ struct bank_tables_batch {
     size_t first, count; /* orders */
 };
 
+struct bank_settings {
+    const char *contract;
+    /* Each may be NULL. */
+    const char *people;    /* path of the people list */
+    const char *directory; /* see folder_open */
+    const char *own;       /* whose row has the contract's account; default: the signer */
+    const char *signer;    /* default: the party that the contract names */
+    bool needs_people;
+    bool writes_unsigned; /* requests go to a file instead of the ledger */
+    bool json;
+};
+
 struct bank_tables {
+    struct bank_settings settings;
+    struct folder folder;
     struct session session;
     struct law law;
     struct arena arena;
@@ -68,10 +70,12 @@ struct bank_tables_event {
     const char *refusal; /* set by bank_tables_send; NULL: accepted */
 };
 
-/* Opens the session, fetches the contract of the first argument and reads --people, if the command
- * has that option. Returns the exit code; unless it is EXIT_DONE it was said why and nothing is
- * owned. */
-int bank_tables_open(const struct given *g, struct bank_tables *ret);
+/* Fetches the contract and, if needed, the people list. The caller has set `settings` and opened
+ * `session`, and calls bank_tables_close whatever the result. */
+err bank_tables_load(struct bank_tables *b) ERR_MUST_USE;
+
+/* NULL: the settings name no signer, and the version in force does not name exactly one. */
+const char *bank_tables_signer(struct bank_tables *b, const char *action);
 
 /* Frees all; says the failure and returns its exit code, or else the given one. */
 int bank_tables_close(struct bank_tables *b, err e, int code);

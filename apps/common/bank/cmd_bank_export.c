@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "apps/common/bank/bank_export.h"
+#include "apps/common/bank/bank_options.h"
 #include "cli/common/show.h"
 
 enum { AHEAD_DAYS_MAX = 366 };
@@ -120,7 +121,8 @@ static int run_export(const struct given *g)
     struct bank_export_options options;
     struct bank_export_report report;
     struct bank_tables tables;
-    int code = take_options(g, &options) ? bank_tables_open(g, &tables) : EXIT_USAGE;
+    int code = take_options(g, &options) ? bank_options_open(g, bank_options_settings(g), &tables)
+                                         : EXIT_USAGE;
     if (code != EXIT_DONE) {
         return code;
     }
@@ -232,7 +234,7 @@ static err withdraw(struct bank_tables *b, int *ret_code)
 static int run_withdraw(const struct given *g)
 {
     struct bank_tables b;
-    int code = bank_tables_open(g, &b);
+    int code = bank_options_open(g, bank_options_settings(g), &b);
     if (code != EXIT_DONE) {
         return code;
     }

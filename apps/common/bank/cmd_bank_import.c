@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "apps/common/bank/bank_mapping.h"
+#include "apps/common/bank/bank_options.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 #include "formats/bank/csv.h"
@@ -447,7 +448,7 @@ static bool read_statements(struct importing *u)
 static int run(const struct given *g)
 {
     struct importing u = {.dry = given_has(g, "dry-run") || given_has(g, "unsigned")};
-    int code = bank_tables_open(g, &u.books);
+    int code = bank_options_open(g, bank_options_settings(g), &u.books);
     if (code != EXIT_DONE) {
         return code;
     }

@@ -1,0 +1,14 @@
+/* Why orders were returned. A contract may record the bank's code in bank_entry. For any other
+ * contract it is kept in the directory, as the file returns/ORDER. */
+#ifndef APPS_COMMON_BANK_BANK_RETURNS_H
+#define APPS_COMMON_BANK_BANK_RETURNS_H
+
+#include "apps/common/bank/bank_tables.h"
+
+/* Reads the bookings, and sets `return_code` of the orders that bank_tables_read_orders read. */
+err bank_returns_read(struct bank_tables *b) ERR_MUST_USE;
+
+/* Keeps a code in the directory. It counts once the ledger has the return. DENIED, IO. */
+err bank_returns_store(struct bank_tables *b, const char *order, const char *code) ERR_MUST_USE;
+
+#endif
