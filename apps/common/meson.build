@@ -4,6 +4,7 @@ office_dep = declare_dependency(
     'office',
     files(
       'bank/bank_due.c', 'bank/bank_export.c', 'bank/bank_holders.c', 'bank/bank_mapping.c',
+      'bank/bank_invoices.c',
       'bank/bank_schema.c', 'bank/bank_tables.c', 'bank/cmd_bank_export.c', 'bank/cmd_bank_import.c',
       'bank/bank_options.c', 'bank/bank_returns.c',
       'directory/folder.c',

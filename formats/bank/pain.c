@@ -148,6 +148,10 @@ static void put_debits(struct writer *w)
         begin(w, "MndtRltdInf");
         put(w, "MndtId", p->holder->mandate);
         put_day(w, "DtOfSgntr", p->holder->signed_day);
+        if (p->new_account) {
+            put(w, "AmdmntInd", "true");
+            put(w, "AmdmntInfDtls/OrgnlDbtrAcct/Id/Othr/Id", "SMNDA");
+        }
         end(w, "MndtRltdInf");
         end(w, "DrctDbtTx");
         put_agent(w, "Dbtr", p->holder);

@@ -16,6 +16,7 @@ struct pain_payment {
     int64_t cents;  /* 1 to SEPA_CENTS_MAX */
     const struct sepa_holder *holder;
     const char *text; /* UTF-8, for her statement */
+    bool new_account; /* of a direct debit: the mandate was last used with another IBAN */
 };
 
 struct pain_batch {

@@ -258,3 +258,35 @@ int32_t sepa_business_day(int32_t day)
     }
     return day;
 }
+
+static const struct final_return {
+    const char *code, *meaning;
+    bool ends_account;
+} FINAL_RETURNS[] = {
+    {"AC01", "the account number is wrong", true},
+    {"AC04", "the account is closed", true},
+    {"AC06", "the account is blocked", false},
+    {"AG01", "the account does not allow this kind of payment", false},
+    {"MD01", "there is no valid mandate", false},
+    {"MD07", "the account holder has died", true},
+};
+
+static struct final_return find_final_return(const char *code)
+{
+    for (size_t i = 0; i < sizeof FINAL_RETURNS / sizeof *FINAL_RETURNS; i++) {
+        if (strcmp(FINAL_RETURNS[i].code, code) == 0) {
+            return FINAL_RETURNS[i];
+        }
+    }
+    return (struct final_return){0};
+}
+
+const char *sepa_final_return(const char *code)
+{
+    return find_final_return(code).meaning;
+}
+
+bool sepa_return_ends_account(const char *code)
+{
+    return find_final_return(code).ends_account;
+}

@@ -48,6 +48,12 @@ bool sepa_text(const char *text, char *ret, size_t size);
 /* The first day from this one on on which TARGET settles. */
 int32_t sepa_business_day(int32_t day);
 
+/* The meaning of a return reason after which the same order would fail again; NULL for others. */
+const char *sepa_final_return(const char *code);
+
+/* Whether such a reason rules out payments in both directions. */
+bool sepa_return_ends_account(const char *code);
+
 /* "-12.05"; returns ret. */
 const char *sepa_amount(int64_t cents, char ret[SEPA_AMOUNT_SIZE]);
 

@@ -22,7 +22,7 @@ TEXTS = {
     "iban": r"[A-Z]{2}\d\d[A-Z0-9]{1,30}", "country": "[A-Z]{2}",
     "bic": "[A-Z]{6}[A-Z2-9][A-NP-Z0-9]([A-Z0-9]{3})?",
     "creditor": r"[A-Z]{2}\d\d[A-Z0-9]{4,31}", "sequence": "FRST|RCUR|FNAL|OOFF",
-    **{word: word for word in ("SEPA", "CORE", "SLEV", "DD", "TRF", "NOTPROVIDED")},
+    **{word: word for word in ("SEPA", "CORE", "SLEV", "DD", "TRF", "NOTPROVIDED", "SMNDA")},
 }
 # Elements with others in them: NAME:TYPE in order; ? optional, + repeated, a|b one of both.
 COMMON = {
@@ -41,7 +41,10 @@ COMMON = {
     "other": "Id:creditor SchmeNm:scheme_name", "scheme_name": "Prtry:SEPA",
     "debit": "PmtId:ids InstdAmt:amount DrctDbtTx:mandated UltmtCdtr?:name DbtrAgt:agent "
              "Dbtr:party DbtrAcct:account UltmtDbtr?:name RmtInf?:text",
-    "mandated": "MndtRltdInf:mandate", "mandate": "MndtId:ref DtOfSgntr:date AmdmntInd?:truth",
+    "mandated": "MndtRltdInf:mandate",
+    "mandate": "MndtId:ref DtOfSgntr:date AmdmntInd?:truth AmdmntInfDtls?:amendment",
+    "amendment": "OrgnlDbtrAcct:old_account", "old_account": "Id:old_id", "old_id": "Othr:moved",
+    "moved": "Id:SMNDA",
     "transfers": "GrpHdr:header PmtInf+:transfer_batch",
     "transfer_batch": "PmtInfId:ref PmtMtd:TRF BtchBookg?:truth NbOfTxs:count CtrlSum:sum "
                       "PmtTpInf:transfer_kind ReqdExctnDt:execution Dbtr:party DbtrAcct:account "

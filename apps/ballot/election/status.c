@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/hex.h"
+#include "cli/common/recent_recovery.h"
 #include "cli/common/show.h"
 #include "formats/text/locale.h"
 
@@ -252,6 +253,8 @@ static err show_list(struct election *e)
 err election_show(struct election *e)
 {
     TRY(election_load_contract(e));
+    json_decref(recent_recovery_warn(e->s, "if an election was open then, ask its voters to check "
+                                           "their ballots and to vote again if one is missing"));
     if (e->id == NULL) {
         return show_list(e);
     }

@@ -10,26 +10,6 @@ struct debtor {
     int32_t due; /* of the last invoice, but not before the debit */
 };
 
-struct search {
-    struct map debtors;
-    size_t payer_key;
-};
-
-static err take_invoice(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
-{
-    const struct search *s = ctx;
-    const char *payer = json_string_value(json_array_get(key, s->payer_key));
-    const char *gross = json_string_value(json_object_get(row, "gross"));
-    const char *due = json_string_value(json_object_get(row, "due"));
-    struct debtor *d = map_get(&s->debtors, session_text(payer));
-    const bool charges = gross != NULL && gross[0] != '-' && strpbrk(gross, "123456789") != NULL;
-    int32_t day = 0;
-    if (d != NULL && charges && rules_day_parse(session_text(due), &day) && day > d->due) {
-        d->due = day;
-    }
-    return err_ok();
-}
-
 static int latest_first(const void *a, const void *b)
 {
     const struct debtor *x = a;
@@ -53,29 +33,26 @@ static void report(struct bank_tables *b, struct debtor *list, size_t count, int
     }
 }
 
-err bank_warn_early(struct bank_tables *b, const struct match_order *debits, size_t count,
-                    int32_t day)
+void bank_warn_early(struct bank_tables *b, const struct bank_invoices *invoices,
+                     const struct match_order *debits, size_t count, int32_t day)
 {
-    const struct rules_program *p = b->law.programs[0];
     struct debtor *list = arena_new(&b->arena, count + 1, sizeof *list);
-    struct search s = {.payer_key = 0};
-    err e = err_ok();
-    map_init(&s.debtors, 0, 0);
+    struct map debtors;
+    map_init(&debtors, 0, 0);
     for (size_t i = 0; i < count; i++) {
         list[i] = (struct debtor){debits[i].who, day};
-        (void)map_put(&s.debtors, bytes_text(list[i].who), &list[i]);
+        (void)map_put(&debtors, bytes_text(list[i].who), &list[i]);
     }
-    for (size_t i = 0; i < rules_program_facts(p)->table_count && !failed(e); i++) {
-        const struct rules_table_facts *t = rules_program_table(p, i);
-        if (bytes_equal(t->owner, bytes_text(b->law.name)) &&
-            bank_schema_payer_key(&b->schema, t->name, &s.payer_key)) {
-            e = bank_tables_each_row(b, arena_text(&b->arena, t->name), take_invoice, &s);
+    for (size_t i = 0; i < invoices->count; i++) {
+        const struct bank_invoice *invoice = &invoices->list[i];
+        const char *debtor = invoice->cents > 0 ? invoice->payer : invoice->payee;
+        struct debtor *d = map_get(&debtors, session_text(debtor));
+        if (d != NULL && invoice->cents != 0 && invoice->due > d->due) {
+            d->due = invoice->due;
         }
     }
-    map_done(&s.debtors);
-    TRY(e);
+    map_done(&debtors);
     report(b, list, count, day);
-    return err_ok();
 }
 
 err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfers, size_t count,

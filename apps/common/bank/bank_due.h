@@ -2,12 +2,11 @@
 #ifndef APPS_COMMON_BANK_BANK_DUE_H
 #define APPS_COMMON_BANK_BANK_DUE_H
 
-#include "apps/common/bank/bank_tables.h"
+#include "apps/common/bank/bank_invoices.h"
 
-/* Warns on standard error, one line per due date. An invoice is a row of any table with a key
- * `payer` or `who` and the fields `due` and `gross`. TIMEOUT. */
-err bank_warn_early(struct bank_tables *b, const struct match_order *debits, size_t count,
-                    int32_t day) ERR_MUST_USE;
+/* Warns of debits before an invoice's due date, on standard error, one line per due date. */
+void bank_warn_early(struct bank_tables *b, const struct bank_invoices *invoices,
+                     const struct match_order *debits, size_t count, int32_t day);
 
 /* Warns if these transfers and the open ones exceed the balance of all bookings. TIMEOUT.
  * Only then does it set *ret, to a new object with both amounts. */

@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "base/progress.h"
 #include "cli/common/proofs.h"
+#include "cli/common/recent_recovery.h"
 #include "clients/core/json_bytes.h"
 #include "clients/core/state_cache.h"
 #include "crypto/sha256.h"
@@ -22,6 +23,7 @@ struct bank_export {
     const struct bank_export_options *options;
     struct bank_export_report *report;
     struct mirror *mirror;
+    struct bank_invoices invoices;
     size_t list_max; /* of one bank_order */
     uint32_t serial; /* of the last batch that was named */
     bool warned_of_address;
@@ -305,9 +307,11 @@ static err plan_way(struct bank_export *x, bool collects, struct bank_tables_eve
     if (x->owed_count > 0) {
         TRY(check_creditor(x, collects));
         TRY(check_day(x, collects));
-        TRY(collects
-                ? bank_warn_early(x->tables, x->owed, x->owed_count, x->options->due)
-                : bank_warn_uncovered(x->tables, x->owed, x->owed_count, &x->report->uncovered));
+        if (collects) {
+            bank_warn_early(x->tables, &x->invoices, x->owed, x->owed_count, x->options->due);
+        } else {
+            TRY(bank_warn_uncovered(x->tables, x->owed, x->owed_count, &x->report->uncovered));
+        }
     }
     x->serial = 0;
     const size_t parts = BANK_BATCH_ORDERS_MAX / x->list_max;
@@ -390,9 +394,11 @@ static err write_batch(struct bank_export *x, const struct bank_tables_batch *ba
                             batch->name, o->who, why, b->law.name, batch->name, o->who);
         }
         check_address(x, o, batch->collects);
-        payments[file.count++] =
-            (struct pain_payment){o->id, llabs(o->cents), holders_find(&b->holders, o->holder),
-                                  arena_printf(&b->arena, "%s %s", o->who, text)};
+        char *cited = arena_new(&b->arena, 1, SEPA_TEXT_SIZE);
+        (void)sepa_text(arena_printf(&b->arena, "%s %s", o->who, text), cited, SEPA_TEXT_SIZE);
+        bank_invoices_cite(&x->invoices, o->who, o->cents, x->options->today, cited);
+        payments[file.count++] = (struct pain_payment){
+            o->id, llabs(o->cents), holders_find(&b->holders, o->holder), cited, false};
     }
     buf_init(&out, FILE_BYTES_MAX);
     pain_write(&file, &out);
@@ -448,6 +454,10 @@ static err export_all(struct bank_export *x)
                             "names them; make sure that the list is complete");
     }
     TRY(check_excepted(x));
+    TRY(bank_invoices_read(b, &x->invoices));
+    x->report->recovery = recent_recovery_warn(
+        &b->session, "payments that were ordered since then are due again; compare with the files "
+                     "that your bank has received before you upload another");
     x->owed = mem_new(b->known_count + 1, sizeof *x->owed);
     x->mirror = mirror_new(&b->session, b->law.programs[0]);
     TRY(order_all(x));
@@ -464,6 +474,7 @@ err bank_export_run(struct bank_tables *tables, const struct bank_export_options
     err e = export_all(&x);
     json_decref(x.fresh);
     mirror_free(x.mirror);
+    bank_invoices_done(&x.invoices);
     free(x.owed);
     return e;
 }
@@ -473,5 +484,6 @@ void bank_export_report_done(struct bank_export_report *report)
     json_decref(report->batches);
     json_decref(report->left);
     json_decref(report->open);
+    json_decref(report->recovery);
     json_decref(report->uncovered);
 }

@@ -23,6 +23,7 @@ struct bank_export_report {
     json_t *left;      /* due but not ordered, with the reason */
     json_t *open;      /* ordered earlier and on no statement yet */
     json_t *uncovered; /* NULL unless the transfers exceed the money received */
+    json_t *recovery;  /* NULL unless the ledger was recovered recently */
     bool refused;      /* the ledger did not accept an order */
 };
 

@@ -104,3 +104,11 @@ bool bank_schema_payer_key(const struct bank_schema *s, struct bytes table, size
     return has_kind(find_field(fields, field_count, "due"), TYPE_DATE) &&
            has_kind(find_field(fields, field_count, "gross"), TYPE_AMOUNT);
 }
+
+size_t bank_schema_key(const struct bank_schema *s, struct bytes table, const char *name)
+{
+    const struct table *t = program_table(s->program, table);
+    require(t != NULL);
+    const struct field *key = find_field(t->row->fields, t->key_count, name);
+    return key == NULL ? SIZE_MAX : (size_t)(key - t->row->fields);
+}

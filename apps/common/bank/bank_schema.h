@@ -36,4 +36,7 @@ bool bank_schema_name_columns(const struct bank_schema *s, struct bytes table, s
 /* The position of `payer` or `who` among the keys of a table of invoices; false for others. */
 bool bank_schema_payer_key(const struct bank_schema *s, struct bytes table, size_t *ret);
 
+/* The position of a key; SIZE_MAX if the table has none of that name. */
+size_t bank_schema_key(const struct bank_schema *s, struct bytes table, const char *name);
+
 #endif

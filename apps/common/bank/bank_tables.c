@@ -37,7 +37,7 @@ static struct bytes text_in(const json_t *value)
     return session_text(json_string_value(value));
 }
 
-static bool cents_in(const json_t *value, int64_t *ret)
+bool bank_tables_cents(const json_t *value, int64_t *ret)
 {
     const char *text = json_is_string(value) ? json_string_value(value) : "";
     size_t size = strcspn(text, " ");
@@ -116,7 +116,7 @@ err bank_tables_item(struct bank_tables *b, const json_t *key, const json_t *row
                                                                                  : MATCH_WITHDRAWN,
                              .ref = arena_text(&b->arena, text_in(ref))};
     ret->holder = json_is_string(holder) ? arena_text(&b->arena, text_in(holder)) : ret->who;
-    bool fits = state.size > 0 && cents_in(json_object_get(row, "amount"), &ret->cents);
+    bool fits = state.size > 0 && bank_tables_cents(json_object_get(row, "amount"), &ret->cents);
     return fits && ret->cents > 0 ? err_ok() : misfit(b, "bank_item");
 }
 
@@ -206,7 +206,7 @@ static err take_booking(struct bank_tables *b, void *ctx, const json_t *key, con
     struct match_booking one = {.ref = arena_text(&b->arena, text_in(json_array_get(key, 0))),
                                 .who = arena_text(&b->arena, text_in(json_object_get(row, "who"))),
                                 .undone = json_is_true(json_object_get(row, "undone"))};
-    if (!cents_in(json_object_get(row, "amount"), &one.cents) ||
+    if (!bank_tables_cents(json_object_get(row, "amount"), &one.cents) ||
         !rules_day_parse(text_in(json_object_get(row, "booked")), &one.day)) {
         return misfit(b, "bank_entry");
     }

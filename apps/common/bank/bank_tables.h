@@ -107,6 +107,9 @@ err bank_tables_type(struct bank_tables *b, const char *action, const json_t *ar
 err bank_tables_send(struct bank_tables *b, struct bank_tables_event *events,
                      size_t count) ERR_MUST_USE;
 
+/* Reads a field such as "12.50 EUR". */
+bool bank_tables_cents(const json_t *value, int64_t *ret);
+
 /* "12.50 EUR" and "2026-07-01", in the arena. */
 const char *bank_tables_amount(struct bank_tables *b, int64_t cents);
 const char *bank_tables_day(struct bank_tables *b, int32_t day);

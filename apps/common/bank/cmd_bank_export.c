@@ -128,10 +128,10 @@ static int run_export(const struct given *g)
     }
     err e = bank_export_run(&tables, &options, &report);
     if (!failed(e) && g->json) {
-        show_json_line(json_pack("{s:s,s:b,s:O,s:O,s:O,s:O*}", "due",
-                                 bank_tables_day(&tables, options.due), "dry_run", options.dry,
-                                 "batches", report.batches, "left", report.left, "open",
-                                 report.open, "uncovered", report.uncovered));
+        show_json_line(json_pack(
+            "{s:s,s:b,s:O,s:O,s:O,s:O*,s:O*}", "due", bank_tables_day(&tables, options.due),
+            "dry_run", options.dry, "batches", report.batches, "left", report.left, "open",
+            report.open, "uncovered", report.uncovered, "recovery", report.recovery));
     } else if (!failed(e)) {
         print_report(&report, options.dry);
     }

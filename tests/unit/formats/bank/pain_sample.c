@@ -40,9 +40,10 @@ int main(int argc, char **argv)
     sepa_text("B\xc3\xa4"
               "ckerei <M\xc3\xbcller> & S\xc3\xb6hne",
               plain.name, sizeof plain.name);
-    const struct pain_payment payments[] = {{"B-1", 1, &plain, "\xc3\xa9t\xc3\xa9 <2026> & \"co\""},
-                                            {"B-2", SEPA_CENTS_MAX, &abroad, long_text},
-                                            {"B-3", 1250, &plain, "\xe2\x82\xac"}};
+    const struct pain_payment payments[] = {
+        {"B-1", 1, &plain, "\xc3\xa9t\xc3\xa9 <2026> & \"co\"", false},
+        {"B-2", SEPA_CENTS_MAX, &abroad, long_text, true},
+        {"B-3", 1250, &plain, "\xe2\x82\xac", false}};
     struct pain_batch b = {.collects = strncmp(argv[1], "pain.008", 8) == 0,
                            .id = "B",
                            .made_s = 1786000000,

@@ -58,6 +58,11 @@ def by_rules(program: str) -> None:
         check("Backerei Muller + Sohne" in [e.text for e in message.iter("Nm")]
               and [e.text for e in message.iter("Ustrd")] == ["ete 2026 + co", "x" * 140],
               "names and texts are in the SEPA character set")
+        amended = [debit.findtext("PmtId/EndToEndId") for debit in message.iter("DrctDbtTxInf")
+                   if debit.findtext(".//AmdmntInd") == "true"
+                   and debit.findtext(".//OrgnlDbtrAcct/Id/Othr/Id") == "SMNDA"]
+        check(amended == (["B-2"] if name.startswith("pain.008") else []),
+              "only the debit from a new account amends its mandate")
         unseen = [old for old, new in DAMAGE if is_taken(re.sub(old, new, data, count=1))]
         check(not unseen, f"the rules refuse {len(DAMAGE)} kinds of damage {unseen or ''}")
         for other in pain_rules.MESSAGES:

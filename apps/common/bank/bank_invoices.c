@@ -1,0 +1,163 @@
+#include "apps/common/bank/bank_invoices.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/mem.h"
+
+enum { GROWTH = 1024, SKIPPED_DOCUMENTS_MAX = 64 };
+
+/* One party's side of a document. Each party has a list of them, newest first. */
+struct item {
+    const struct bank_invoice *invoice;
+    int64_t owed_cents;
+    struct item *older;
+};
+
+struct reader {
+    struct bank_invoices *invoices;
+    size_t payer_key, seller_key, side_key;
+};
+
+static struct bytes field_text(const json_t *row, const char *name)
+{
+    return session_text(json_string_value(json_object_get(row, name)));
+}
+
+static const char *number_of(struct bank_tables *b, const json_t *row, const char *seller)
+{
+    const json_t *no = json_object_get(row, "no");
+    if (seller == NULL || no == NULL) {
+        return arena_text(&b->arena, field_text(row, "number"));
+    }
+    const long long serial =
+        json_is_string(no) ? strtoll(json_string_value(no), NULL, 10) : json_integer_value(no);
+    return arena_printf(&b->arena, "%s/%s/%lld", b->law.name, seller, serial);
+}
+
+static err take_invoice(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
+{
+    const struct reader *r = ctx;
+    struct bank_invoices *all = r->invoices;
+    const char *seller = json_string_value(json_array_get(key, r->seller_key));
+    const char *side = json_string_value(json_array_get(key, r->side_key));
+    const char *party =
+        arena_text(&b->arena, session_text(json_string_value(json_array_get(key, r->payer_key))));
+    struct bank_invoice one = {.number = number_of(b, row, seller)};
+    if (!bank_tables_cents(json_object_get(row, "gross"), &one.cents) ||
+        !rules_day_parse(field_text(row, "due"), &one.due)) {
+        return err_ok(); /* not an invoice in euros */
+    }
+    (void)rules_day_parse(field_text(row, "issued"), &one.issued); /* optional */
+    if (side != NULL && strcmp(side, "made") == 0) {
+        one.payee = party;
+    } else {
+        one.payer = party;
+        one.payee = seller == NULL ? NULL : arena_text(&b->arena, bytes_text(seller));
+    }
+    if (all->count % GROWTH == 0) {
+        all->list = mem_resize(all->list, all->count + GROWTH, sizeof one);
+    }
+    all->list[all->count++] = one;
+    return err_ok();
+}
+
+static void post(struct bank_invoices *all, const char *party, struct item item, struct arena *a)
+{
+    if (party == NULL || item.invoice->number[0] == '\0') {
+        return;
+    }
+    struct item *newest = map_get(&all->by_party, bytes_text(party));
+    struct item **place = &newest;
+    while (*place != NULL && (*place)->invoice->issued > item.invoice->issued) {
+        place = &(*place)->older;
+    }
+    item.older = *place;
+    *place = arena_new(a, 1, sizeof item);
+    **place = item;
+    (void)map_put(&all->by_party, bytes_text(party), newest);
+}
+
+err bank_invoices_read(struct bank_tables *b, struct bank_invoices *ret)
+{
+    const struct rules_program *p = b->schema.program;
+    *ret = (struct bank_invoices){0};
+    map_init(&ret->by_party, 0, 0);
+    for (size_t i = 0; i < rules_program_facts(p)->table_count; i++) {
+        const struct rules_table_facts *t = rules_program_table(p, i);
+        struct reader r = {.invoices = ret};
+        if (!bytes_equal(t->owner, bytes_text(b->law.name)) ||
+            !bank_schema_payer_key(&b->schema, t->name, &r.payer_key)) {
+            continue;
+        }
+        r.seller_key = bank_schema_key(&b->schema, t->name, "seller");
+        r.side_key = bank_schema_key(&b->schema, t->name, "side");
+        const err e = bank_tables_each_row(b, arena_text(&b->arena, t->name), take_invoice, &r);
+        if (failed(e) && !session_is_hidden(&b->session, e)) {
+            return e;
+        }
+    }
+    for (size_t i = 0; i < ret->count; i++) {
+        const struct bank_invoice *one = &ret->list[i];
+        post(ret, one->payer, (struct item){one, one->cents, NULL}, &b->arena);
+        post(ret, one->payee, (struct item){one, -one->cents, NULL}, &b->arena);
+    }
+    return err_ok();
+}
+
+/* Consecutive items; `end` is not included. */
+struct run {
+    const struct item *first, *end;
+};
+
+/* Contracts keep balances, not open items. An order settles the latest documents that add up to it,
+ * which after a return need not be the newest. Failing that, payments count against the oldest. */
+static struct run find_settled(const struct item *newest, int64_t cents)
+{
+    const struct item *first = newest;
+    for (size_t i = 0; first != NULL && i < SKIPPED_DOCUMENTS_MAX; i++, first = first->older) {
+        int64_t sum = 0;
+        for (const struct item *p = first; p != NULL; p = p->older) {
+            sum += p->owed_cents;
+            if (sum == cents) {
+                return (struct run){first, p->older};
+            }
+        }
+    }
+    int64_t covered = 0;
+    for (const struct item *p = newest; p != NULL; p = p->older) {
+        covered += cents > 0 ? p->owed_cents : -p->owed_cents;
+        const bool ends_day = p->older == NULL || p->older->invoice->issued != p->invoice->issued;
+        if (ends_day && covered >= llabs(cents)) {
+            return (struct run){newest, p->older};
+        }
+    }
+    return (struct run){covered > 0 ? newest : NULL, NULL};
+}
+
+void bank_invoices_cite(const struct bank_invoices *invoices, const char *who, int64_t cents,
+                        int32_t day, char text[SEPA_TEXT_SIZE])
+{
+    static const char MORE[] = " ...";
+    const struct item *newest = map_get(&invoices->by_party, bytes_text(who));
+    while (newest != NULL && newest->invoice->issued > day) {
+        newest = newest->older;
+    }
+    const struct run run = find_settled(newest, cents);
+    for (const struct item *p = run.first; p != NULL && p != run.end; p = p->older) {
+        const size_t used = strlen(text);
+        const size_t room = SEPA_TEXT_SIZE - used;
+        if (1 + strlen(p->invoice->number) + sizeof MORE > room) {
+            snprintf(text + used, room, "%s", room < sizeof MORE ? "" : MORE);
+            return;
+        }
+        snprintf(text + used, room, " %s", p->invoice->number);
+    }
+}
+
+void bank_invoices_done(struct bank_invoices *invoices)
+{
+    free(invoices->list);
+    map_done(&invoices->by_party);
+    *invoices = (struct bank_invoices){0};
+}

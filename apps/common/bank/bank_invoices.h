@@ -1,0 +1,32 @@
+/* The invoices and credit notes in a contract's tables (docs/reference/bank.md). */
+#ifndef APPS_COMMON_BANK_BANK_INVOICES_H
+#define APPS_COMMON_BANK_BANK_INVOICES_H
+
+#include "apps/common/bank/bank_tables.h"
+
+struct bank_invoice {
+    const char *number;        /* as printed; "" if the table has none */
+    const char *payer, *payee; /* NULL: the contract's organiser */
+    int64_t cents;             /* negative for a correction in the payer's favour */
+    int32_t issued, due;
+};
+
+/* The texts are in the arena of the tables. */
+struct bank_invoices {
+    struct bank_invoice *list; /* owned; in the order of the tables' keys */
+    size_t count;
+    struct map by_party;
+};
+
+/* Reads those that the profile may see. The caller frees *ret either way. TIMEOUT. */
+err bank_invoices_read(struct bank_tables *b, struct bank_invoices *ret) ERR_MUST_USE;
+
+/* Appends to `text` the numbers of the documents, issued by `day`, that an order settles. It ends
+ * in "..." if not all fit. `cents` is positive for a direct debit. */
+void bank_invoices_cite(const struct bank_invoices *invoices, const char *who, int64_t cents,
+                        int32_t day, char text[SEPA_TEXT_SIZE]);
+
+/* Accepts an all-zero struct. */
+void bank_invoices_done(struct bank_invoices *invoices);
+
+#endif
