@@ -18,9 +18,10 @@ install_data(
 )
 install_data('staff/apache.conf', install_dir: share_dir / 'staff')
 install_data('staff/concordat-staff', install_dir: get_option('sbindir'), install_mode: 'rwxr-xr-x')
+install_data('concordat-directory-backup', install_dir: get_option('bindir'), install_mode: 'rwxr-xr-x')
 foreach unit : [
   'concordat-node.service', 'concordat-gateway.service', 'concordat-backup.service',
-  'concordat-backup.timer',
+  'concordat-backup.timer', 'concordat-directory-backup.service', 'concordat-directory-backup.timer',
 ]
   install_data('systemd' / unit, install_dir: get_option('systemdunitdir'))
   configure_file(

@@ -2,7 +2,7 @@
 # An instance has its own directories and its own user.
 1i# For one of several ledgers on a host: see docs/how-to/operate/systemd.md.
 s/^Description=.*/& (%i)/
-s,/(etc|var/lib)/concordat[a-z-]*,&@%i,g
+s,/(etc|var/lib|var/cache)/concordat[a-z-]*,&@%i,g
 s/^(State|Cache)Directory=.*/&@%i/
 s/^(After=concordat-node)/\1@%i/
 s/^(User|Group)=concordat$/&-node/

@@ -22,6 +22,7 @@ def install(bench, machine):
     programs.mkdir(parents=True)
     for name in ("concordat", "concordatd", "concordat-gateway"):
         shutil.copy(harness.lab_module.binary(bench.build, name), programs)
+    shutil.copy(Path(harness.ROOT, "deploy/concordat-directory-backup"), programs)
     machine.furnish()
     for unit in Path(bench.build, "deploy").glob("concordat-*@.*"):
         machine.copy(unit, f"etc/systemd/system/{unit.name}")
@@ -61,6 +62,24 @@ def follow_guide(machine, ledger):
     equal(eventually(lambda: health(address)), 200, "the gateway reaches its node")
 
 
+def back_up_directory(machine):
+    """The guide's commands, for an instance and with a repository on this machine."""
+    page = Path(harness.ROOT, "docs/how-to/operate/back-up-the-directory.md").read_text("utf-8")
+    state = "/var/lib/concordat-gateway@care"
+    page = page.replace("/concordat-gateway", "/concordat-gateway@care")
+    page = page.replace(" concordat-gateway ", " concordat-gateway-care ")
+    page = re.sub(r"(systemctl .* concordat-directory-backup)", r"\1@care", page)
+    page = re.sub(r"rest:\S+", f"{state}/repository", page)
+    configure, schedule, restore = re.findall(r"```sh\n(.*?)```", page, re.S)
+    people = f"{state}/directory/sun/office.csv"
+    shell(machine, f"cd /root; echo party,name > list\n"
+                   f"install -D list {people}; chown -R concordat-gateway-care {state}\n"
+                   f"{configure}{schedule}systemctl stop 'concordat-directory-backup@care.*'\n"
+                   f"rm -r {state}/directory\n{restore}")
+    equal(shell(machine, f"stat -c %U {people}; cat {people}"),
+          "concordat-gateway-care\nparty,name\n", "a lost directory is restored from its backup")
+
+
 def health(address):
     try:
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
@@ -81,6 +100,7 @@ def main(bench, args):
     try:
         machine.boot(f"--overlay-ro=/usr:{install(bench, machine)}:/usr")
         follow_guide(machine, ledger)
+        back_up_directory(machine)
     finally:
         machine.end()
 

@@ -72,6 +72,7 @@ foreach name, call : {
   'community_year': [files('community_year.py'), []],
   'contract_tutorial': [files('contract_tutorial.py'), []],
   'cosigners': [files('cosigners.py'), []],
+  'directory_backup': [files('directory_backup.py'), []],
   'decades': [files('decades.py'), []],
   'decide': [files('decide.py'), []],
   'demo': [files('demo.py'), []],
