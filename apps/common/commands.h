@@ -4,6 +4,8 @@
 
 #include "cli/common/command.h"
 
+extern const struct command DIRECTORY_OWNER;
+
 extern const struct command BANK_EXPORT, BANK_WITHDRAW, BANK_IMPORT, PARTY_INVITE,
     IMPORT_INVITATIONS, DIRECTORY_CHECK, DIRECTORY_NAMES;
 

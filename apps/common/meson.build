@@ -7,6 +7,7 @@ office_dep = declare_dependency(
       'bank/bank_invoices.c',
       'bank/bank_schema.c', 'bank/bank_tables.c', 'bank/cmd_bank_export.c', 'bank/cmd_bank_import.c',
       'bank/bank_options.c', 'bank/bank_returns.c',
+      'directory/backup_age.c', 'directory/cmd_directory_owner.c',
       'directory/folder.c',
       'letters/cmd_party_invite.c', 'letters/document_output.c', 'letters/invitation.c',
       'letters/letters.c', 'lists/list_import.c', 'lists/list_replaced.c', 'lists/list_submit.c',

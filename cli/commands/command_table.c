@@ -39,6 +39,7 @@ const struct command *const COMMANDS[] = {
     &PARTY_EXPORT,
     &DIRECTORY_CHECK,
     &DIRECTORY_NAMES,
+    &DIRECTORY_OWNER,
     &KEY_ADD,
     &KEY_REVOKE,
     &CLIENT_REVOKE,

@@ -251,10 +251,6 @@ static err take_file(struct reading *r)
         return json_scan_fail(&r->scan, "give all three", "a file has name, role and content");
     }
     if ((u->role->flags & JOB_STORES) != 0 && r->order->directory != NULL) {
-        if (u->content.size > DIRECTORY_LIST_BYTES_MAX) {
-            return err_fail(r->reterr, ERR_LIMIT, "a stored list has at most %d MiB",
-                            DIRECTORY_LIST_BYTES_MAX >> 20);
-        }
         buf_put(&r->order->directory->upload, u->content.data, u->content.size);
     }
     const err e =
@@ -299,30 +295,82 @@ static const char *value_of(const struct reading *r, const char *name)
     return NULL;
 }
 
-static err attach_list(struct reading *r, const struct job_input *in, const char *owner)
+static bool takes_stored_list(const struct job *job)
+{
+    for (const struct job_input *in = job->inputs; in->name != NULL; in++) {
+        if (in->kind == JOB_OWNER || in->kind == JOB_LISTS || (in->flags & JOB_STORED) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns the caller's rights in the contract of the input "contract". */
+static err attach_folders(struct reading *r, struct directory_rights *ret)
 {
     const struct job_arguments *o = r->order;
-    const char *into = (in->flags & JOB_RETURNED) != 0 ? "out" : DIRECTORY_COPIES;
-    const err e = directory_copy(o->directory, owner, o->folder, into, r->reterr);
-    if (failed(e)) {
-        return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+    *ret = (struct directory_rights){.manages = false};
+    for (const struct value *v = r->values; v < r->values + r->count; v++) {
+        const bool is_main = strcmp(v->input->name, "contract") == 0;
+        struct directory_rights other;
+        if ((v->input->flags & (JOB_READS | JOB_ISSUES | JOB_WRITES)) != 0 ||
+            (is_main && takes_stored_list(o->job))) {
+            TRY(directory_attach(o->directory, v->text, v->input->flags,
+                                 o->job->callers != JOB_ANYBODY, is_main ? ret : &other,
+                                 r->reterr));
+        }
     }
-    return add_value(r, in, arena_printf(r->arena, "%s/%s.csv", into, owner));
+    return err_ok();
+}
+
+static err attach_list(struct reading *r, const struct job_input *in, const char *owner)
+{
+    const struct directory_use *d = r->order->directory;
+    const char *contract = value_of(r, "contract");
+    const char *path = directory_list(d, contract, owner);
+    if ((in->flags & JOB_RETURNED) != 0) {
+        const err e = directory_return_list(d, contract, owner, &path, r->reterr);
+        if (failed(e)) {
+            return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+        }
+    }
+    return path == NULL ? err_ok() : add_value(r, in, path);
+}
+
+/* A successor uses her predecessor's list until she stores her own. */
+static const char *list_owner(const struct reading *r, const struct directory_rights *rights)
+{
+    for (size_t i = 0; i < rights->owner_count; i++) {
+        if (directory_list(r->order->directory, value_of(r, "contract"), rights->owners[i]) !=
+            NULL) {
+            return rights->owners[i];
+        }
+    }
+    return r->order->party;
+}
+
+/* Without a stored list, the command gets a folder that has none. */
+static err attach_all_lists(struct reading *r, const struct job_input *in)
+{
+    if (r->order->directory->readable_count == 0) {
+        return add_value(r, in, "out");
+    }
+    return add_value(r, in, arena_printf(r->arena, DIRECTORY_LINKS "/%s", value_of(r, "contract")));
 }
 
 static err attach_lists(struct reading *r)
 {
     const struct job_arguments *o = r->order;
-    o->directory->contract = value_of(r, "contract");
+    struct directory_rights rights;
+    TRY(attach_folders(r, &rights));
     for (const struct job_input *in = o->job->inputs; in->name != NULL; in++) {
         const char *given = value_of(r, in->name);
         if (in->kind == JOB_LISTS) {
-            TRY(directory_copy_all(o->directory, o->folder, r->reterr));
-            TRY(add_value(r, in, DIRECTORY_COPIES));
+            TRY(attach_all_lists(r, in));
         } else if (in->kind == JOB_OWNER && given != NULL) {
             TRY(attach_list(r, &OWNERS_LIST, given));
         } else if ((in->flags & JOB_STORED) != 0 && given == NULL && o->party != NULL) {
-            TRY(attach_list(r, in, o->party));
+            TRY(attach_list(r, in, list_owner(r, &rights)));
             r->seen[in - o->job->inputs] = value_of(r, in->name) != NULL;
         }
     }

@@ -15,7 +15,7 @@ struct job_arguments {
     const char *party;               /* of the session; NULL: a token asks */
     const char *officer;             /* who signs a registrar's job */
     int folder;                      /* open: where the files go, under their own names */
-    struct directory_use *directory; /* gets the contract and the upload; may be NULL */
+    struct directory_use *directory; /* gets the folders to attach; may be NULL */
 };
 
 enum { JOB_ARGUMENTS_ARENA_BYTES = 16 << 20 };

@@ -1,36 +1,43 @@
 #include "gateway/jobs/directory.h"
 
-#include <dirent.h>
 #include <errno.h>
-#include <inttypes.h>
-#include <limits.h>
+#include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/log.h"
 #include "base/name.h"
+#include "base/require.h"
 #include "crypto/keyfile.h"
-#include "crypto/random.h"
+#include "gateway/http/limits.h"
 #include "gateway/jobs/arguments.h"
 #include "storage/dir.h"
 
-#define ENDING ".csv"
-
-enum { FOLDER_SIZE = PATH_MAX - NAME_MAX - 16 };
-
-/* A valid name has no slash and no leading dot. */
-static bool folder_of(const struct directory_use *d, char ret[FOLDER_SIZE])
+static err io_error(struct errtext *reterr)
 {
-    return d->root != NULL && d->contract != NULL && name_party_valid(bytes_text(d->contract)) &&
-           snprintf(ret, FOLDER_SIZE, "%s/%s", d->root, d->contract) < FOLDER_SIZE;
+    return err_fail(reterr, ERR_IO, "directory: %s", strerror(errno));
 }
 
-static bool path_of(const struct directory_use *d, const char *owner, char ret[PATH_MAX])
+/* A valid name has no slash and no leading dot. */
+static bool is_name(const char *name)
 {
-    char folder[FOLDER_SIZE];
-    return folder_of(d, folder) && owner != NULL && name_party_valid(bytes_text(owner)) &&
-           snprintf(ret, PATH_MAX, "%s/%s" ENDING, folder, owner) < PATH_MAX;
+    return name != NULL && name_party_valid(bytes_text(name));
+}
+
+static char *join(const struct directory_use *d, const char *folder, const char *name)
+{
+    return arena_printf(d->arena, "%s/%s", folder, name);
+}
+
+/* WORK/parent/name, after creating its parent. Using the path reports a failure. */
+static char *work_path(const struct directory_use *d, const char *parent, const char *name)
+{
+    const char *folder = join(d, d->work, parent);
+    (void)mkdir(folder, 0700);
+    return join(d, folder, name);
 }
 
 err directory_open(const char *root, struct errtext *reterr)
@@ -42,68 +49,135 @@ err directory_open(const char *root, struct errtext *reterr)
                : err_fail(reterr, ERR_IO, "directory: %s: %s", root, strerror(errno));
 }
 
-err directory_copy(const struct directory_use *d, const char *owner, int folder, const char *into,
-                   struct errtext *reterr)
+/* NOT_FOUND: the contract has no folder. */
+static err allow_reading(struct directory_use *d, const char *contract, struct errtext *reterr)
 {
-    char path[PATH_MAX];
-    struct buf content;
-    if (!path_of(d, owner, path)) {
-        return err_fail(reterr, ERR_NOT_FOUND, "no such list");
+    char real[PATH_MAX];
+    if (realpath(join(d, d->root, contract), real) == NULL) {
+        return errno == ENOENT ? (err){ERR_NOT_FOUND} : io_error(reterr);
     }
-    buf_init(&content, DIRECTORY_LIST_BYTES_MAX);
-    err e = keyfile_read_public(path, &content, reterr);
-    if (!failed(e)) {
-        (void)mkdirat(folder, into, 0700); /* the write reports a failure */
-        snprintf(path, sizeof path, "%s/%s" ENDING, into, owner);
-        e = job_arguments_write_file(folder, path, buf_bytes(&content), reterr);
+    if (d->readable_count == DIRECTORY_FOLDERS_MAX) {
+        return err_fail(reterr, ERR_LIMIT, "a job takes at most %d contracts",
+                        DIRECTORY_FOLDERS_MAX);
     }
-    buf_done(&content);
-    return err_is(e, ERR_EXISTS) ? err_ok() : e; /* copied for another input */
+    if (symlink(real, work_path(d, DIRECTORY_LINKS, contract)) != 0) {
+        return errno == EEXIST ? err_ok() : io_error(reterr);
+    }
+    d->readable[d->readable_count++] = arena_text(d->arena, bytes_text(real));
+    return err_ok();
 }
 
-err directory_copy_all(const struct directory_use *d, int folder, struct errtext *reterr)
+static err allow_writing(struct directory_use *d, const char *contract, const char *prefix,
+                         struct errtext *reterr)
 {
-    char path[FOLDER_SIZE];
-    (void)mkdirat(folder, DIRECTORY_COPIES, 0700);
-    if (!folder_of(d, path)) {
+    require(d->writable == NULL);
+    if (mkdir(work_path(d, DIRECTORY_STAGING, contract), 0700) != 0) {
+        return io_error(reterr);
+    }
+    d->lock = open(join(d, d->root, contract), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (d->lock < 0) {
+        return io_error(reterr);
+    }
+    d->writable = contract;
+    d->prefix = prefix;
+    return err_ok();
+}
+
+err directory_attach(struct directory_use *d, const char *contract, unsigned flags, bool as_manager,
+                     struct directory_rights *ret, struct errtext *reterr)
+{
+    const bool writes = (flags & (JOB_ISSUES | JOB_WRITES)) != 0;
+    require(as_manager || (flags & JOB_WRITES) == 0);
+    *ret = (struct directory_rights){.manages = false};
+    if (d->root == NULL || !is_name(contract)) {
         return err_ok();
     }
-    DIR *lists = opendir(path);
-    if (lists == NULL) {
-        return errno == ENOENT ? err_ok()
-                               : err_fail(reterr, ERR_IO, "directory: %s", strerror(errno));
-    }
-    err e = err_ok();
-    for (const struct dirent *at; !failed(e) && (at = readdir(lists)) != NULL;) {
-        char owner[NAME_MAX + 1];
-        snprintf(owner, sizeof owner, "%s", at->d_name);
-        char *ending = strrchr(owner, '.');
-        if (ending != NULL && strcmp(ending, ENDING) == 0) {
-            *ending = '\0';
-            e = directory_copy(d, owner, folder, DIRECTORY_COPIES, reterr);
-            e = err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+    if (as_manager) {
+        TRY(d->read_rights(d->ctx, contract, ret, reterr));
+        if (!ret->manages) {
+            return err_ok();
         }
+        TRY(writes ? dir_make(join(d, d->root, contract), reterr) : err_ok());
     }
-    closedir(lists);
+    const err e = allow_reading(d, contract, reterr);
+    if (err_is(e, ERR_NOT_FOUND)) {
+        return err_ok();
+    }
+    if (failed(e) || !writes) {
+        return e;
+    }
+    return allow_writing(d, contract, (flags & JOB_WRITES) != 0 ? "" : FOLDER_ARCHIVE, reterr);
+}
+
+const char *directory_list(const struct directory_use *d, const char *contract, const char *owner)
+{
+    if (!is_name(contract) || !is_name(owner)) {
+        return NULL;
+    }
+    const char *path = arena_printf(d->arena, DIRECTORY_LINKS "/%s/%s.csv", contract, owner);
+    return access(join(d, d->work, path), F_OK) == 0 ? path : NULL;
+}
+
+err directory_return_list(const struct directory_use *d, const char *contract, const char *owner,
+                          const char **ret, struct errtext *reterr)
+{
+    struct buf content;
+    if (d->root == NULL || !is_name(contract) || !is_name(owner)) {
+        return err_fail(reterr, ERR_NOT_FOUND, "no such list");
+    }
+    *ret = arena_printf(d->arena, "out/%s.csv", owner);
+    buf_init(&content, DESK_ANSWER_BYTES_MAX);
+    err e = keyfile_read_public(arena_printf(d->arena, "%s/%s/%s.csv", d->root, contract, owner),
+                                &content, reterr);
+    if (err_is(e, ERR_LIMIT)) {
+        e = err_fail(reterr, ERR_LIMIT,
+                     "the list is too large to download; ask the gateway's operator for a copy");
+    } else if (!failed(e)) {
+        e = job_arguments_write_file(AT_FDCWD, join(d, d->work, *ret), buf_bytes(&content), reterr);
+    }
+    buf_done(&content);
     return e;
 }
 
-err directory_store(const struct directory_use *d, const char *owner, struct errtext *reterr)
+err directory_commit(struct directory_use *d, const char *caller, struct errtext *reterr)
 {
-    char folder[FOLDER_SIZE];
-    char path[PATH_MAX];
-    char temporary[PATH_MAX];
-    if (!folder_of(d, folder) || !path_of(d, owner, path)) {
-        return err_fail(reterr, ERR_INVALID, "a list needs a valid contract and party name");
+    if (d->writable == NULL) {
+        return err_ok();
     }
-    snprintf(temporary, sizeof temporary, "%s/.upload-%016" PRIx64, folder, random_u64());
-    TRY(dir_make(folder, reterr));
-    TRY(keyfile_write_secret(temporary, buf_bytes(&d->upload), reterr));
-    if (rename(temporary, path) != 0) {
-        const int cause = errno;
-        (void)unlink(temporary);
-        return err_fail(reterr, ERR_IO, "the list cannot be stored: %s", strerror(cause));
+    if (d->upload.size > 0) {
+        struct folder f = {.locked = false};
+        snprintf(f.path, sizeof f.path, "%s", join(d, d->root, d->writable));
+        TRY(folder_lock(&f, reterr));
+        const err e =
+            folder_put(&f, arena_printf(d->arena, "%s.csv", caller), buf_bytes(&d->upload), reterr);
+        folder_close(&f);
+        return e;
     }
-    log_info("directory: %s stored a list for %s", owner, d->contract);
-    return dir_sync(folder, reterr);
+    const char *contract = d->writable;
+    const char *staging = work_path(d, DIRECTORY_STAGING, contract);
+    if (!folder_has_staged(staging)) {
+        return err_ok();
+    }
+    /* The job took this lock before it staged anything, so nobody has written since. */
+    if (flock(d->lock, LOCK_EX | LOCK_NB) != 0) {
+        return io_error(reterr);
+    }
+    struct folder folder = {.locked = true, .lock = d->lock};
+    d->writable = NULL;
+    snprintf(folder.path, sizeof folder.path, "%s", join(d, d->root, contract));
+    const err e = folder_commit(&folder, staging, d->prefix, reterr);
+    folder_close(&folder);
+    if (!failed(e)) {
+        log_info("directory: %s stored files for %s", caller != NULL ? caller : "a token",
+                 contract);
+    }
+    return e;
+}
+
+void directory_detach(struct directory_use *d)
+{
+    if (d->writable != NULL) {
+        close(d->lock);
+        d->writable = NULL;
+    }
 }

@@ -1,37 +1,64 @@
-/* The people lists that the gateway stores, as ROOT/CONTRACT/OWNER.csv. The gateway never parses
- * them: a job gets copies in its own folder. Blocks; any thread. */
+/* A job's access to the gateway's directory, which has one folder for each contract
+ * (storage/folder.h). The gateway parses none of its files. Blocks; any thread. */
 #ifndef GATEWAY_JOBS_DIRECTORY_H
 #define GATEWAY_JOBS_DIRECTORY_H
 
+#include "base/arena.h"
 #include "base/buf.h"
-#include "base/err.h"
+#include "storage/folder.h"
 
-/* In a job's working directory. No upload can have this name. */
-#define DIRECTORY_COPIES ".lists"
+/* In a job's working directory. No upload can have these names. */
+#define DIRECTORY_LINKS ".lists"    /* links to the folders that it may read */
+#define DIRECTORY_STAGING ".staged" /* its changes */
 
-/* Every lookup reads the list. This holds 100,000 people with address and account. */
-enum { DIRECTORY_LIST_BYTES_MAX = 16 << 20 };
+enum { DIRECTORY_FOLDERS_MAX = 16 }; /* of one job: the contracts that share a bank account */
+
+/* What the ledger says about the caller of a manager's job. */
+struct directory_rights {
+    bool manages;        /* she may use the contract's folder */
+    const char **owners; /* of the lists that she may use: she, then her predecessors */
+    size_t owner_count;
+};
 
 /* One job's use of the directory. */
 struct directory_use {
-    const char *root;     /* NULL: there is no directory */
-    const char *contract; /* from the request, or NULL */
+    const char *root; /* NULL: there is no directory */
+    const char *work; /* the job's working directory */
+    struct arena *arena;
+    err (*read_rights)(void *ctx, const char *contract, struct directory_rights *ret,
+                       struct errtext *reterr);
+    void *ctx;
+
+    const char *readable[DIRECTORY_FOLDERS_MAX];
+    size_t readable_count;
+    const char *writable; /* a contract, or NULL */
+    const char *prefix;   /* of the names that it may write there */
+    int lock;             /* that folder, which the job inherits as FOLDER_JOB_FD */
     struct buf upload;    /* stored if the job succeeds; empty: nothing */
 };
 
 /* Creates the root if necessary, and checks that it is writable. IO. */
 err directory_open(const char *root, struct errtext *reterr) ERR_MUST_USE;
 
-/* Copies a list to `into`/OWNER.csv below an open folder. NOT_FOUND, LIMIT, IO. */
-err directory_copy(const struct directory_use *d, const char *owner, int folder, const char *into,
-                   struct errtext *reterr) ERR_MUST_USE;
+/* Gives the job a contract's folder, as far as the input's `flags` and the caller's rights allow.
+ * A manager's job takes uploads, so it gets only the folders of her own contracts. LIMIT, IO, and
+ * what read_rights returns. */
+err directory_attach(struct directory_use *d, const char *contract, unsigned flags, bool as_manager,
+                     struct directory_rights *ret, struct errtext *reterr) ERR_MUST_USE;
 
-/* Copies all lists of the contract to DIRECTORY_COPIES. LIMIT, IO. */
-err directory_copy_all(const struct directory_use *d, int folder,
-                       struct errtext *reterr) ERR_MUST_USE;
+/* The job's path of a stored list in an attached folder, or NULL. */
+const char *directory_list(const struct directory_use *d, const char *contract, const char *owner);
 
-/* Replaces the owner's list by the upload, atomically and durably. INVALID, IO. */
-err directory_store(const struct directory_use *d, const char *owner,
-                    struct errtext *reterr) ERR_MUST_USE;
+/* Copies a stored list into the job's response, and returns the copy's path.
+ * NOT_FOUND, LIMIT, IO. */
+err directory_return_list(const struct directory_use *d, const char *contract, const char *owner,
+                          const char **ret, struct errtext *reterr) ERR_MUST_USE;
+
+/* Stores what the job has staged. DENIED, IO. */
+err directory_commit(struct directory_use *d, const char *caller,
+                     struct errtext *reterr) ERR_MUST_USE;
+
+/* Releases the job's lock. */
+void directory_detach(struct directory_use *d);
 
 #endif

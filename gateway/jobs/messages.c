@@ -11,7 +11,7 @@ enum { RECORD_SEPARATOR = 0x1e }; /* RFC 7464 */
  * record covers all of them, whatever the wording. */
 static bool names_stored_list(struct bytes line)
 {
-    static const char FOLDER[] = DIRECTORY_COPIES "/";
+    static const char FOLDER[] = DIRECTORY_LINKS "/";
     return memmem(line.data, line.size, FOLDER, strlen(FOLDER)) != NULL;
 }
 

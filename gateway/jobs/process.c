@@ -37,12 +37,18 @@
 #define SANITIZED
 #endif
 
-enum { EXIT_NOT_RUN = 127, ENVIRONMENT_MAX = 12, READABLE_MAX = 128, LOOK_EVERY_NS = 5000000 };
+enum { EXIT_NOT_RUN = 127, ENVIRONMENT_MAX = 16, READABLE_MAX = 128, LOOK_EVERY_NS = 5000000 };
+
+/* The index of a million people, with their earlier versions. */
+static const rlim_t STAGED_FILE_BYTES_MAX = (rlim_t)4 << 30;
 
 struct place {
+    const struct job_process *job;
     struct arena arena;
     const char *path;
     int folder, work; /* open, or -1 */
+    struct directory_use directory;
+    int exit_code; /* of the last command */
 };
 
 static const char *temporary(void)
@@ -93,6 +99,8 @@ static char **make_environment(const struct job_process *w, struct place *p)
     *at++ = arena_printf(a, "TMPDIR=%s/tmp", p->path);
     *at++ = arena_printf(a, "LC_ALL=C.UTF-8");
     *at++ = arena_printf(a, "CONCORDAT_MESSAGES=json-seq");
+    *at++ = arena_printf(a, "CONCORDAT_DIRECTORY=" DIRECTORY_LINKS);
+    *at++ = arena_printf(a, "CONCORDAT_STAGING=" DIRECTORY_STAGING);
     for (size_t i = 0; i < sizeof KEPT / sizeof *KEPT; i++) {
         const char *value = getenv(KEPT[i]);
         if (value != NULL) {
@@ -126,13 +134,17 @@ static void add_program(struct path_list *list, struct arena *a, const char *pro
     }
 }
 
-/* Outside its folder, the command needs itself and what its profile and environment name. */
+/* Outside its folder, the command needs itself, the attached folders of the directory, and what
+ * its profile and environment name. */
 static void list_readable(const struct job_process *w, struct arena *a, struct path_list *ret)
 {
     json_t *profile = json_loads(w->profile, 0, NULL);
     const json_t *cas = json_object_get(profile, "ca");
     const char *libraries = getenv("LD_LIBRARY_PATH");
     add_program(ret, a, w->order.program);
+    for (size_t i = 0; i < w->order.directory->readable_count; i++) {
+        add_path(ret, a, w->order.directory->readable[i]);
+    }
     add_path(ret, a, json_string_value(json_object_get(profile, "cert")));
     add_path(ret, a, json_string_value(json_object_get(profile, "key")));
     for (size_t i = 0; i < json_array_size(cas); i++) {
@@ -161,6 +173,8 @@ static bool redirect(int folder, const char *name, int flags, int to)
 /* Between fork and exec of a process with threads: system calls alone. */
 static bool prepare_child(const struct place *p, pid_t parent)
 {
+    const bool writes = p->directory.writable != NULL;
+    const int output = O_WRONLY | O_CREAT | O_TRUNC;
     sigset_t none;
     sigemptyset(&none);
     signal(SIGPIPE, SIG_DFL);
@@ -170,14 +184,20 @@ static bool prepare_child(const struct place *p, pid_t parent)
     }
 #endif
     if (setsid() < 0 || prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent ||
-        !limit(RLIMIT_CORE, 0) || !limit(RLIMIT_FSIZE, DESK_BODY_BYTES_MAX) ||
+        !limit(RLIMIT_CORE, 0) ||
+        !limit(RLIMIT_FSIZE, writes ? STAGED_FILE_BYTES_MAX : DESK_BODY_BYTES_MAX) ||
         fchdir(p->work) != 0 || !redirect(AT_FDCWD, "/dev/null", O_RDONLY, STDIN_FILENO) ||
-        !redirect(p->folder, "output", O_WRONLY | O_CREAT, STDOUT_FILENO) ||
-        !redirect(p->folder, "messages", O_WRONLY | O_CREAT, STDERR_FILENO)) {
+        !redirect(p->folder, "output", output, STDOUT_FILENO) ||
+        !redirect(p->folder, "messages", output, STDERR_FILENO)) {
         return false;
     }
     (void)prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0); /* a service's, for port 443 */
-    (void)close_range(STDERR_FILENO + 1, UINT_MAX, 0); /* ours close at exec in any case */
+    if (writes &&
+        (dup2(p->directory.lock, FOLDER_JOB_FD) < 0 || fcntl(FOLDER_JOB_FD, F_SETFD, 0) != 0)) {
+        return false;
+    }
+    /* Ours close at exec in any case. */
+    (void)close_range(writes ? FOLDER_JOB_FD + 1 : STDERR_FILENO + 1, UINT_MAX, 0);
     return sigprocmask(SIG_SETMASK, &none, NULL) == 0;
 }
 
@@ -231,6 +251,39 @@ static err run(const struct job_process *w, struct place *p, char **argv, int *r
     return *ret_exit != EXIT_NOT_RUN
                ? err_ok()
                : err_fail(reterr, ERR_IO, "the command cannot be run; see `desk` in the settings");
+}
+
+/* Runs `directory owner`, which opens no upload. DENIED: it failed, and its output is the response. */
+static err read_rights(void *ctx, const char *contract, struct directory_rights *ret,
+                       struct errtext *reterr)
+{
+    struct place *p = ctx;
+    struct arena *a = &p->arena;
+    char *argv[] = {arena_printf(a, "%s", p->job->order.program),
+                    "directory",
+                    "owner",
+                    "--json",
+                    "--",
+                    arena_printf(a, "%s", contract),
+                    NULL};
+    TRY(run(p->job, p, argv, &p->exit_code, reterr));
+    if (p->exit_code != 0) {
+        return (err){ERR_DENIED};
+    }
+    json_t *reply = json_load_file(inside(p, "output"), 0, NULL);
+    if (reply == NULL) {
+        return err_fail(reterr, ERR_IO,
+                        "`directory owner` printed no JSON; see `desk` in the settings");
+    }
+    const json_t *owners = json_object_get(reply, "owners");
+    ret->manages = json_is_true(json_object_get(reply, "manages"));
+    ret->owners = arena_new(a, json_array_size(owners) + 1, sizeof *ret->owners);
+    for (size_t i = 0; json_is_string(json_array_get(owners, i)); i++) {
+        ret->owners[ret->owner_count++] =
+            arena_printf(a, "%s", json_string_value(json_array_get(owners, i)));
+    }
+    json_decref(reply);
+    return err_ok();
 }
 
 /* ---- the answer ---- */
@@ -327,16 +380,20 @@ static err put_answer(const struct job *job, struct place *p, int code, struct b
 static err work_in(struct job_process *w, struct place *p, struct buf *ret, struct errtext *reterr)
 {
     char **argv = NULL;
-    int code = 0;
     TRY(furnish(w, p, reterr));
     w->order.folder = p->work;
-    TRY(job_arguments_read(&w->order, buf_bytes(&w->body), &p->arena, &argv, reterr));
+    const err e = job_arguments_read(&w->order, buf_bytes(&w->body), &p->arena, &argv, reterr);
     buf_done(&w->body);
-    TRY(atomic_load(&w->unwanted) ? (err){ERR_AGAIN} : run(w, p, argv, &code, reterr));
-    if (code == 0 && w->order.directory->upload.size > 0) {
-        TRY(directory_store(w->order.directory, w->order.party, reterr));
+    if (p->exit_code != 0 && err_is(e, ERR_DENIED)) {
+        return put_answer(w->order.job, p, p->exit_code, ret, reterr);
     }
-    return put_answer(w->order.job, p, code, ret, reterr);
+    TRY(e);
+    TRY(atomic_load(&w->unwanted) ? (err){ERR_AGAIN} : run(w, p, argv, &p->exit_code, reterr));
+    if (p->exit_code != 0) {
+        buf_clear(&p->directory.upload);
+    }
+    TRY(directory_commit(&p->directory, w->order.party, reterr));
+    return put_answer(w->order.job, p, p->exit_code, ret, reterr);
 }
 
 static void remove_folder(const char *path)
@@ -350,18 +407,23 @@ static void remove_folder(const char *path)
 err job_process_run(struct job_process *w, struct buf *ret, struct errtext *reterr)
 {
     char path[PATH_MAX];
-    struct place p = {.path = path, .folder = -1, .work = -1};
+    struct place p = {.job = w, .path = path, .folder = -1, .work = -1};
     snprintf(path, sizeof path, "%.4000s/" PREFIX "%d-XXXXXX", temporary(), (int)getpid());
     if (mkdtemp(path) == NULL) {
         return err_fail(reterr, ERR_IO, "no folder can be made in $TMPDIR: %s", strerror(errno));
     }
     arena_init(&p.arena, JOB_ARGUMENTS_ARENA_BYTES);
-    struct directory_use directory = {.root = w->directory};
-    buf_init(&directory.upload, DIRECTORY_LIST_BYTES_MAX);
-    w->order.directory = &directory;
+    p.directory = (struct directory_use){.root = w->directory,
+                                         .work = inside(&p, "work"),
+                                         .arena = &p.arena,
+                                         .read_rights = read_rights,
+                                         .ctx = &p};
+    buf_init(&p.directory.upload, DESK_BODY_BYTES_MAX);
+    w->order.directory = &p.directory;
     const err e = work_in(w, &p, ret, reterr);
     w->order.directory = NULL;
-    buf_done(&directory.upload);
+    buf_done(&p.directory.upload);
+    directory_detach(&p.directory);
     arena_done(&p.arena);
     if (p.work >= 0) {
         close(p.work);

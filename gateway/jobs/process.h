@@ -4,6 +4,7 @@
  *                            /tmp/            the command's $TMPDIR and $HOME
  *                            /work/           working directory with the caller's files
  *                            /work/out/       files for the response
+ *                            /work/.lists/, /work/.staged/   see directory.h
  *
  * Blocks: never call it on the loop thread. */
 #ifndef GATEWAY_JOBS_PROCESS_H

@@ -21,7 +21,7 @@ static const struct job JOBS[] = {
     }},
     {"directory-store", JOB_MANAGERS, "directory check --json", {
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_STORES},
-        {"contract", JOB_WORD, JOB_NEEDED},
+        {"contract", JOB_WORD, JOB_NEEDED | JOB_WRITES},
         {"owner", JOB_PARTY, JOB_NEEDED},
     }},
     {"directory-get", JOB_MANAGERS, "directory check", {

@@ -6,7 +6,7 @@ storage_log_test = static_library(
 
 foreach name : [
   'dir', 'kill', 'kv', 'logfault', 'logformat', 'logparts', 'logrepair', 'logscrub', 'logstore',
-  'pack', 'purge',
+  'folder', 'pack', 'purge',
 ]
   test(
     'storage_' + name,

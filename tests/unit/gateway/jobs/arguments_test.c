@@ -152,6 +152,18 @@ static void rows_of_the_table(void **state)
     }
 }
 
+/* "office" handed its role to "heir"; "other" is not in the header. */
+static err read_rights(void *ctx, const char *contract, struct directory_rights *ret,
+                       struct errtext *reterr)
+{
+    static const char *owners[] = {"heir", "office"};
+    const char *const *party = ctx;
+    ret->manages = *party == NULL || strcmp(*party, "other") != 0;
+    ret->owners = owners;
+    ret->owner_count = *party != NULL && strcmp(*party, "heir") == 0 ? 2 : 0;
+    return err_ok();
+}
+
 /* The --people option that a request gets, or "". */
 static const char *people_option(const char *root, const char *party, const char *body,
                                  struct arena *a)
@@ -163,7 +175,8 @@ static const char *people_option(const char *root, const char *party, const char
                                        {"list-of", JOB_OWNER, 0},
                                        {"contract", JOB_WORD, JOB_ARGUMENT}}};
     char *folder = arena_printf(a, "%s/job-XXXXXX", root);
-    struct directory_use use = {.root = root};
+    struct directory_use use = {
+        .root = root, .work = folder, .arena = a, .read_rights = read_rights, .ctx = &party};
     struct errtext why;
     char **argv = NULL;
     assert_non_null(mkdtemp(folder));
@@ -182,15 +195,18 @@ static const char *people_option(const char *root, const char *party, const char
 static void stored_lists(void **state)
 {
     static const char *const CASES[][3] = {
-        {"office", OPTION("contract", "sun"), ".lists/office.csv"},
+        {"office", OPTION("contract", "sun"), ".lists/sun/office.csv"},
         {"office", OPTION("contract", "wind"), ""},
         {"office", "{}", ""},
         {"other", OPTION("contract", "sun"), ""},
+        {"other", "{\"options\":{\"contract\":\"sun\",\"list-of\":\"office\"}}", ""},
+        {"heir", OPTION("contract", "sun"), ".lists/sun/office.csv"},
         {NULL, OPTION("contract", "sun"), ""},
         {"office",
          "{\"options\":{\"contract\":\"sun\"},\"files\":[" FILE_OF("a.csv", "people") "]}",
          "a.csv"},
-        {"lea", "{\"options\":{\"contract\":\"sun\",\"list-of\":\"office\"}}", ".lists/office.csv"},
+        {"lea", "{\"options\":{\"contract\":\"sun\",\"list-of\":\"office\"}}",
+         ".lists/sun/office.csv"},
         {"lea", "{\"options\":{\"contract\":\"sun\",\"list-of\":\"nobody\"}}", ""},
     };
     const char *temporary = getenv("TMPDIR");
@@ -200,11 +216,9 @@ static void stored_lists(void **state)
     arena_init(&a, JOB_ARGUMENTS_ARENA_BYTES);
     char *root = arena_printf(&a, "%s/lists-XXXXXX", temporary != NULL ? temporary : "/tmp");
     assert_non_null(mkdtemp(root));
-    struct directory_use use = {.root = root, .contract = "sun"};
-    buf_init_in(&use.upload, &a, DIRECTORY_LIST_BYTES_MAX);
-    buf_put_text(&use.upload, "party,name\n");
-    assert_false(failed(directory_store(&use, "office", &why)));
-    assert_true(err_is(directory_store(&use, "../office", &why), ERR_INVALID));
+    assert_false(failed(dir_make(arena_printf(&a, "%s/sun", root), &why)));
+    assert_false(failed(keyfile_write_secret(arena_printf(&a, "%s/sun/office.csv", root),
+                                             bytes_text("party,name\n"), &why)));
     for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
         assert_string_equal(people_option(root, CASES[i][0], CASES[i][1], &a), CASES[i][2]);
     }
