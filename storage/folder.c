@@ -162,6 +162,14 @@ void folder_temporary(const struct folder *f, char ret[PATH_MAX])
     join(destination(f), name, ret);
 }
 
+/* An index recognises its list by size and time. */
+static bool copy_time(int source, int target)
+{
+    struct stat facts;
+    return fstat(source, &facts) == 0 &&
+           futimens(target, (struct timespec[]){facts.st_atim, facts.st_mtim}) == 0;
+}
+
 static err copy_file(const char *from, const char *to, struct errtext *reterr)
 {
     const int source = open(from, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
@@ -173,7 +181,8 @@ static err copy_file(const char *from, const char *to, struct errtext *reterr)
     while (copied > 0) {
         copied = sendfile(target, source, NULL, COPY_BYTES);
     }
-    const err e = copied == 0 ? err_ok() : io_error("write", to, reterr);
+    const err e =
+        copied == 0 && copy_time(source, target) ? err_ok() : io_error("write", to, reterr);
     close(source);
     if (target >= 0) {
         close(target);

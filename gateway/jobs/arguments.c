@@ -352,6 +352,10 @@ static const char *list_owner(const struct reading *r, const struct directory_ri
 /* Without a stored list, the command gets a folder that has none. */
 static err attach_all_lists(struct reading *r, const struct job_input *in)
 {
+    if (!job_has_input(r->order->job, "contract")) {
+        TRY(directory_attach_all(r->order->directory, r->reterr));
+        return add_value(r, in, DIRECTORY_LINKS);
+    }
     if (r->order->directory->readable_count == 0) {
         return add_value(r, in, "out");
     }

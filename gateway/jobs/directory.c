@@ -109,6 +109,20 @@ err directory_attach(struct directory_use *d, const char *contract, unsigned fla
     return allow_writing(d, contract, (flags & JOB_WRITES) != 0 ? "" : FOLDER_ARCHIVE, reterr);
 }
 
+err directory_attach_all(struct directory_use *d, struct errtext *reterr)
+{
+    char real[PATH_MAX];
+    require(d->readable_count == 0);
+    if (d->root == NULL || realpath(d->root, real) == NULL) {
+        return d->root == NULL || errno == ENOENT ? err_ok() : io_error(reterr);
+    }
+    if (symlink(real, join(d, d->work, DIRECTORY_LINKS)) != 0) {
+        return io_error(reterr);
+    }
+    d->readable[d->readable_count++] = arena_text(d->arena, bytes_text(real));
+    return err_ok();
+}
+
 const char *directory_list(const struct directory_use *d, const char *contract, const char *owner)
 {
     if (!is_name(contract) || !is_name(owner)) {

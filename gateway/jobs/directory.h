@@ -46,6 +46,9 @@ err directory_open(const char *root, struct errtext *reterr) ERR_MUST_USE;
 err directory_attach(struct directory_use *d, const char *contract, unsigned flags, bool as_manager,
                      struct directory_rights *ret, struct errtext *reterr) ERR_MUST_USE;
 
+/* Lets a job without uploads read all folders. IO. */
+err directory_attach_all(struct directory_use *d, struct errtext *reterr) ERR_MUST_USE;
+
 /* The job's path of a stored list in an attached folder, or NULL. */
 const char *directory_list(const struct directory_use *d, const char *contract, const char *owner);
 

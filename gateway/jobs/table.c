@@ -202,7 +202,16 @@ bool job_needs_directory(const struct job *job)
     while (in->name != NULL && (in->flags & (JOB_STORES | JOB_RETURNED)) == 0) {
         in++;
     }
-    return in->name != NULL || job_takes(job, JOB_LISTS);
+    return in->name != NULL || (job_takes(job, JOB_LISTS) && job_has_input(job, "contract"));
+}
+
+bool job_has_input(const struct job *job, const char *name)
+{
+    const struct job_input *in = job->inputs;
+    while (in->name != NULL && strcmp(in->name, name) != 0) {
+        in++;
+    }
+    return in->name != NULL;
 }
 
 bool job_takes(const struct job *job, enum job_kind kind)

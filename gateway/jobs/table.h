@@ -21,7 +21,7 @@ enum job_kind {
     JOB_PARTY, /* the session's, and no part of the request */
     JOB_OWNER, /* a party: its stored list, if any, becomes --people. Only for a command that
                   prints no more of the list than the caller's own documents contain */
-    JOB_LISTS, /* a folder with all stored lists of the contract; no part of the request */
+    JOB_LISTS, /* the contract's folder, or the whole directory if the job takes no contract; no part of the request */
 };
 
 enum {
@@ -61,6 +61,8 @@ const struct job *job_table_at(size_t index);
 const struct job *job_table_find(struct bytes name);
 
 bool job_needs_directory(const struct job *job);
+
+bool job_has_input(const struct job *job, const char *name);
 
 bool job_takes(const struct job *job, enum job_kind kind);
 
