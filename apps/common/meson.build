@@ -3,6 +3,7 @@ office_dep = declare_dependency(
   link_with: static_library(
     'office',
     files(
+      'archive/archive.c', 'archive/audit.c', 'archive/record.c', 'archive/seals.c',
       'bank/bank_due.c', 'bank/bank_export.c', 'bank/bank_holders.c', 'bank/bank_mapping.c',
       'bank/bank_invoices.c',
       'bank/bank_schema.c', 'bank/bank_tables.c', 'bank/cmd_bank_export.c', 'bank/cmd_bank_import.c',

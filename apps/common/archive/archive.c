@@ -1,0 +1,226 @@
+#include "apps/common/archive/archive.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "apps/common/archive/record.h"
+#include "apps/common/archive/seals.h"
+#include "base/require.h"
+#include "cli/common/command.h"
+
+/* An institution's profile names no party. On its own machine, file permissions decide. */
+static bool acts_for_issuer(const struct archive_request *request)
+{
+    const struct profile *profile = &request->law->session->profile;
+    if (profile_key_path(profile, request->issuer) != NULL) {
+        return true;
+    }
+    return profile->party == NULL ? !request->folder->in_job
+                                  : strcmp(profile->party, request->issuer) == 0;
+}
+
+err archive_begin(const struct archive_request *request, struct archive *ret)
+{
+    struct law_parties earlier;
+    const char *path = request->folder->path;
+    *ret = (struct archive){.request = *request,
+                            .as_issuer = acts_for_issuer(request),
+                            .owners = json_pack("[s]", request->issuer),
+                            .unsealed = json_object()};
+    if (access(path, X_OK) != 0 && errno == EACCES) {
+        ret->unreadable = true;
+        ret->unwritable = true;
+        complain(EXIT_DONE,
+                 "the archive is not used, so a reprint may differ: no permission for %s; "
+                 "name another folder with --directory",
+                 path);
+    }
+    TRY(law_predecessors(request->law, bytes_text(request->issuer), &earlier));
+    for (size_t i = 0; i < earlier.count; i++) {
+        const struct bytes name = earlier.names[i];
+        json_array_append_new(ret->owners, json_stringn((const char *)name.data, name.size));
+    }
+    return err_ok();
+}
+
+void archive_done(struct archive *a)
+{
+    json_decref(a->owners);
+    json_decref(a->unsealed);
+    *a = (struct archive){0};
+}
+
+void archive_entry_done(struct archive_entry *entry)
+{
+    json_decref(entry->record);
+    *entry = (struct archive_entry){.state = ARCHIVE_NEW};
+}
+
+bool archive_lock(struct archive *a)
+{
+    struct folder *folder = a->request.folder;
+    struct errtext why;
+    if (a->unwritable || !failed(folder_lock(folder, &why))) {
+        return !a->unwritable;
+    }
+    a->unwritable = true;
+    if (a->as_issuer) {
+        complain(EXIT_DONE, "documents are not archived, so a reprint may differ: %s; %s", why.text,
+                 folder->in_job ? "ask the gateway's operator"
+                                : "name another folder with --directory");
+    }
+    return false;
+}
+
+static void set_found(struct archive_entry *entry, uint32_t revision, json_t *record)
+{
+    archive_entry_done(entry);
+    *entry =
+        (struct archive_entry){ARCHIVE_FOUND, revision, record, json_object_get(record, "details")};
+}
+
+/* The record or the seal may be NULL. NOT_FOUND, CONFLICT, CORRUPT. */
+static err check_record(const struct archive *a, const struct archive_id *id, const json_t *record,
+                        const char *seal)
+{
+    struct session *s = a->request.law->session;
+    if (record == NULL) {
+        return err_fail(&s->why, ERR_NOT_FOUND,
+                        "it was issued, but this archive lacks it; use the archive that has it, or "
+                        "restore the backup");
+    }
+    if (!archive_record_of_ledger(record, &s->profile)) {
+        return err_fail(&s->why, ERR_CONFLICT,
+                        "the archive has this number from another ledger; give each ledger its own "
+                        "--directory");
+    }
+    if (strcmp(archive_record_text(record, "contract"), a->request.law->name) != 0 ||
+        strcmp(archive_record_text(record, "who"), id->who) != 0 ||
+        strcmp(archive_record_text(record, "facts"), id->facts) != 0) {
+        return err_fail(&s->why, ERR_CONFLICT,
+                        "the archive has this number with another recipient, date or amount, as "
+                        "after a recovery; compare the ledger with %s",
+                        archive_record_text(record, "file"));
+    }
+    if (seal != NULL && strcmp(seal, archive_record_text(record, "seal")) != 0) {
+        return err_fail(&s->why, ERR_CORRUPT,
+                        "it differs from its seal on the ledger; use the archive that has the "
+                        "original, or restore the backup");
+    }
+    struct buf content;
+    buf_init(&content, ARCHIVE_FILE_MAX);
+    const err e = archive_record_content(a->request.folder, record, &content, &s->why);
+    buf_done(&content);
+    return e;
+}
+
+/* Advances the entry by one revision, if the folder or the ledger has another. */
+static err find_next(struct archive *a, const struct archive_id *id, const json_t *seals,
+                     struct archive_entry *entry)
+{
+    struct errtext *why = &a->request.law->session->why;
+    const uint32_t revision = entry->revision + 1;
+    struct errtext cause = {""};
+    char key[ARCHIVE_KEY_SIZE];
+    json_t *record = NULL;
+    archive_key(id, revision, key);
+    const char *seal = json_string_value(json_object_get(seals, key));
+    err e = a->unreadable ? (err){ERR_NOT_FOUND}
+                          : archive_record_load(a->request.folder, key, &record, &cause);
+    if (err_is(e, ERR_NOT_FOUND) && seal == NULL) {
+        return err_ok();
+    }
+    *why = cause;
+    if (!failed(e) || err_is(e, ERR_NOT_FOUND)) {
+        e = check_record(a, id, record, seal);
+    }
+    if (!failed(e)) {
+        set_found(entry, revision, record);
+        if (seal == NULL) {
+            archive_seals_queue(a, record);
+        }
+        return err_ok();
+    }
+    json_decref(record);
+    archive_entry_done(entry);
+    entry->revision = revision;
+    e = err_wrapf(why, e, "%s %s", id->kind, id->number);
+    if (err_is(e, ERR_NOT_FOUND)) {
+        entry->state = ARCHIVE_MISSING;
+    } else if (err_is(e, ERR_CONFLICT)) {
+        entry->state = ARCHIVE_CONFLICT;
+    } else if (err_is(e, ERR_CORRUPT)) {
+        entry->state = ARCHIVE_DAMAGED;
+    } else {
+        return e;
+    }
+    return err_ok();
+}
+
+/* The last revision that has a seal. An earlier one that is damaged or conflicts gets none. */
+static uint32_t last_sealed(const char *first_key, json_t *seals)
+{
+    const size_t size = strlen(first_key);
+    uint32_t last = 1;
+    for (void *at = json_object_iter(seals); at != NULL; at = json_object_iter_next(seals, at)) {
+        const char *key = json_object_iter_key(at);
+        if (strncmp(key, first_key, size) == 0 && key[size] == '+') {
+            const uint32_t revision = (uint32_t)strtoul(key + size + 1, NULL, 10);
+            last = revision > last ? revision : last;
+        }
+    }
+    return last;
+}
+
+static err find_latest(struct archive *a, const struct archive_id *id, const json_t *seals,
+                       struct archive_entry *entry)
+{
+    uint32_t before;
+    do {
+        before = entry->revision;
+        TRY(find_next(a, id, seals, entry));
+    } while (entry->revision > before && !a->request.originals);
+    return err_ok();
+}
+
+err archive_find(struct archive *a, const struct archive_id *id, struct archive_entry *ret)
+{
+    char key[ARCHIVE_KEY_SIZE];
+    json_t *seals = json_object();
+    *ret = (struct archive_entry){.state = ARCHIVE_NEW};
+    archive_key(id, 1, key);
+    err e = archive_seals_read(a, key, seals);
+    if (!a->request.originals && json_object_get(seals, key) == NULL) {
+        ret->revision = last_sealed(key, seals) - 1;
+    }
+    e = failed(e) ? e : find_latest(a, id, seals, ret);
+    if (!failed(e) && ret->state == ARCHIVE_NEW && a->request.issuing &&
+        !a->request.folder->locked && archive_lock(a)) {
+        e = find_latest(a, id, seals, ret); /* another process may have issued it meanwhile */
+    }
+    json_decref(seals);
+    require((ret->state == ARCHIVE_FOUND) == (ret->record != NULL));
+    return e;
+}
+
+err archive_content(struct archive *a, const struct archive_entry *entry, struct buf *ret)
+{
+    require(entry->state == ARCHIVE_FOUND);
+    return archive_record_content(a->request.folder, entry->record, ret,
+                                  &a->request.law->session->why);
+}
+
+err archive_issue(struct archive *a, const struct archive_id *id, const struct archive_file *file,
+                  struct archive_entry *entry)
+{
+    json_t *record = NULL;
+    require(!a->request.originals);
+    if (!archive_lock(a)) {
+        return err_ok();
+    }
+    TRY(archive_record_store(&a->request, id, entry->revision + 1, file, &record));
+    set_found(entry, entry->revision + 1, record);
+    archive_seals_queue(a, record);
+    return err_ok();
+}

@@ -1,0 +1,107 @@
+/* A contract's issued documents: invoices, letters and bank files (docs/reference/archive.md).
+ *
+ *   archive_begin > archive_find, archive_issue, ... > archive_seal > archive_done
+ *
+ * Reasons of failures are in the session's `why`. */
+#ifndef APPS_COMMON_ARCHIVE_ARCHIVE_H
+#define APPS_COMMON_ARCHIVE_ARCHIVE_H
+
+#include <jansson.h>
+
+#include "clients/core/contract_fetch.h"
+#include "storage/folder.h"
+
+struct unsigned_requests;
+
+struct archive_request {
+    struct law *law;
+    struct folder *folder;
+    const char *issuer; /* under the contract version in force */
+    bool registered;    /* her people list is, so documents have seals on the ledger */
+    bool issuing;       /* a missing document may be issued */
+    bool local;         /* a follower may answer */
+    bool originals;     /* find first revisions instead of the latest */
+};
+
+struct archive {
+    struct archive_request request;
+    bool as_issuer; /* the profile acts for her. Others may only get their own documents */
+    /* Private. */
+    bool unreadable, unwritable;
+    json_t *owners; /* the issuer, then her predecessors */
+    json_t *unsealed;
+};
+
+struct archive_id {
+    const char *kind;   /* "invoice", "notice", "bank" */
+    const char *number; /* unique within its kind; it may go to the ledger */
+    const char *who;    /* the recipient; for a bank file, the issuer */
+    const char *facts;  /* what the ledger says about this number and never changes; one line */
+};
+
+enum archive_state {
+    ARCHIVE_NEW,      /* never issued */
+    ARCHIVE_FOUND,    /* intact, and consistent with the ledger */
+    ARCHIVE_MISSING,  /* sealed on the ledger, but not in this folder */
+    ARCHIVE_DAMAGED,  /* differs from its hash or seal */
+    ARCHIVE_CONFLICT, /* issued under another ledger, or with other facts */
+};
+
+/* The latest revision of a document. */
+struct archive_entry {
+    enum archive_state state;
+    uint32_t revision; /* 0: new; 1: the original; above: a reissue */
+    json_t *record;    /* owned; NULL unless found */
+    json_t *details;   /* part of the record */
+};
+
+/* Creates nothing. The request's objects outlive *ret, which the caller frees either way. */
+err archive_begin(const struct archive_request *request, struct archive *ret) ERR_MUST_USE;
+
+/* Both accept an all-zero struct. */
+void archive_done(struct archive *a);
+void archive_entry_done(struct archive_entry *entry);
+
+/* For a missing, damaged or conflicting document, the session's `why` has cause and remedy. While
+ * issuing, a new document locks the folder. The caller frees *ret either way. DENIED, TIMEOUT. */
+err archive_find(struct archive *a, const struct archive_id *id,
+                 struct archive_entry *ret) ERR_MUST_USE;
+
+/* Replaces *ret by the file of an entry that was found. CORRUPT. */
+err archive_content(struct archive *a, const struct archive_entry *entry,
+                    struct buf *ret) ERR_MUST_USE;
+
+/* Locks the folder. False if that is impossible, with one warning in a run. */
+bool archive_lock(struct archive *a);
+
+struct archive_file {
+    const char *extension; /* "pdf", "xml" */
+    struct bytes content;
+    json_t *details; /* an object with all that other renderings need; the caller keeps it */
+};
+
+/* Stores the revision that follows *entry, which becomes that one. Does nothing if archive_lock
+ * fails. IO, EXISTS. */
+err archive_issue(struct archive *a, const struct archive_id *id, const struct archive_file *file,
+                  struct archive_entry *entry) ERR_MUST_USE;
+
+/* Records the seals that the documents found or issued so far lack. With `unsent`, only adds the
+ * requests to it. Warns if the profile has no key of the issuer. CONFLICT, DENIED, TIMEOUT. */
+err archive_seal(struct archive *a, struct unsigned_requests *unsent) ERR_MUST_USE;
+
+/* ---- audit.c; each result is new JSON ---- */
+
+/* Compares the documents of the issuer and her predecessors with their hashes and seals:
+ * {documents, unsealed, problems: [{document, problem: missing|damaged|conflict, text}]}. */
+err archive_verify(struct archive *a, json_t **ret) ERR_MUST_USE;
+
+/* The intact document with these bytes: {kind, number, revision, who, sealed, replaced}.
+ * NOT_FOUND, CORRUPT. */
+err archive_identify(struct archive *a, struct bytes content, json_t **ret) ERR_MUST_USE;
+
+/* All revisions addressed to a party, whose right to them the caller has checked:
+ * [{kind, number, revision, who, archived, sha256, path}]. CORRUPT, IO. */
+err archive_documents_of(const struct folder *folder, const char *who, json_t **ret,
+                         struct errtext *reterr) ERR_MUST_USE;
+
+#endif

@@ -1,0 +1,239 @@
+/* Questions about a whole archive. */
+#include <dirent.h>
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "apps/common/archive/record.h"
+#include "apps/common/archive/seals.h"
+#include "cli/common/show.h"
+
+static int is_record(const struct dirent *entry)
+{
+    const char *dot = strrchr(entry->d_name, '.');
+    return dot != NULL && entry->d_name[0] != '.' && strcmp(dot, ARCHIVE_RECORD_SUFFIX) == 0;
+}
+
+struct audit {
+    struct archive *archive;
+    const struct folder *folder;
+    struct errtext *why;
+    const char *wanted; /* a hash or a party */
+    json_t *seals, *results;
+    json_int_t documents, unsealed;
+};
+
+/* The record is NULL if it is damaged; the audit's `why` then says so. */
+typedef err visitor(struct audit *audit, const char *key, const json_t *record);
+
+static err visit_file(struct audit *audit, char *name, visitor *visit)
+{
+    json_t *record = NULL;
+    name[strlen(name) - strlen(ARCHIVE_RECORD_SUFFIX)] = '\0';
+    err e = archive_record_load(audit->folder, name, &record, audit->why);
+    if (!failed(e) || err_is(e, ERR_CORRUPT)) {
+        e = visit(audit, name, record);
+    }
+    json_decref(record);
+    return e;
+}
+
+static err visit_all(struct audit *audit, visitor *visit)
+{
+    char path[PATH_MAX + sizeof FOLDER_ARCHIVE];
+    struct dirent **entries = NULL;
+    if (audit->folder->path[0] == '\0') {
+        return err_ok();
+    }
+    snprintf(path, sizeof path, "%s/" FOLDER_ARCHIVE, audit->folder->path);
+    const int count = scandir(path, &entries, is_record, alphasort);
+    if (count < 0 && errno != ENOENT && errno != ENOTDIR) {
+        return err_fail(audit->why, ERR_IO, "cannot read %s: %s", path, strerror(errno));
+    }
+    err e = err_ok();
+    for (int i = 0; i < count; i++) {
+        e = failed(e) ? e : visit_file(audit, entries[i]->d_name, visit);
+        free(entries[i]);
+    }
+    free((void *)entries);
+    return e;
+}
+
+static struct audit audit_of(struct archive *a)
+{
+    return (struct audit){.archive = a,
+                          .folder = a->request.folder,
+                          .why = &a->request.law->session->why,
+                          .seals = json_object(),
+                          .results = json_array()};
+}
+
+static void audit_done(struct audit *audit)
+{
+    json_decref(audit->seals);
+    json_decref(audit->results);
+}
+
+static json_t *summary(const json_t *record)
+{
+    static const char *const NAMES[] = {"kind", "number", "revision", "who", "archived", "sha256"};
+    json_t *object = json_object();
+    for (size_t i = 0; i < sizeof NAMES / sizeof *NAMES; i++) {
+        json_object_set(object, NAMES[i], json_object_get(record, NAMES[i]));
+    }
+    return object;
+}
+
+/* CONFLICT, CORRUPT, IO. */
+static err check_document(struct audit *audit, const char *key, const json_t *record)
+{
+    const json_t *seal = json_object_get(audit->seals, key);
+    if (!archive_record_of_ledger(record, &audit->archive->request.law->session->profile)) {
+        return err_fail(audit->why, ERR_CONFLICT,
+                        "%s is from another ledger; give each ledger its own --directory", key);
+    }
+    if (seal != NULL && !json_equal(seal, json_object_get(record, "seal"))) {
+        return err_fail(audit->why, ERR_CORRUPT,
+                        "%s differs from its seal on the ledger; restore it from the backup", key);
+    }
+    struct buf content;
+    buf_init(&content, ARCHIVE_FILE_MAX);
+    const err e = archive_record_content(audit->folder, record, &content, audit->why);
+    buf_done(&content);
+    return e;
+}
+
+/* ---- archive_verify ---- */
+
+static void add_problem(struct audit *audit, const char *key, const char *problem)
+{
+    json_array_append_new(audit->results,
+                          json_pack("{so ss so}", "document", show_text(bytes_text(key)), "problem",
+                                    problem, "text", show_text(bytes_text(audit->why->text))));
+}
+
+static bool is_owned(const struct archive *a, const json_t *record)
+{
+    for (size_t i = 0; i < json_array_size(a->owners); i++) {
+        if (json_equal(json_array_get(a->owners, i), json_object_get(record, "owner"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Removes the document's seal, so that those of missing documents remain. */
+static err verify_document(struct audit *audit, const char *key, const json_t *record)
+{
+    const bool sealed = json_object_get(audit->seals, key) != NULL;
+    if (record != NULL && !sealed && !is_owned(audit->archive, record)) {
+        return err_ok();
+    }
+    const err e = record == NULL ? (err){ERR_CORRUPT} : check_document(audit, key, record);
+    if (failed(e)) {
+        add_problem(audit, key, err_is(e, ERR_CONFLICT) ? "conflict" : "damaged");
+    }
+    audit->documents++;
+    audit->unsealed += audit->archive->request.registered && !sealed;
+    json_object_del(audit->seals, key);
+    return err_ok();
+}
+
+static err verify_all(struct audit *audit, json_t **ret)
+{
+    json_t *seals = audit->seals;
+    TRY(archive_seals_read(audit->archive, NULL, seals));
+    TRY(visit_all(audit, verify_document));
+    for (void *at = json_object_iter(seals); at != NULL; at = json_object_iter_next(seals, at)) {
+        const char *key = json_object_iter_key(at);
+        (void)err_fail(audit->why, ERR_NOT_FOUND,
+                       "%s was issued, but this archive lacks it; restore it from the backup", key);
+        add_problem(audit, key, "missing");
+    }
+    *ret = json_pack("{sI sI sO}", "documents", audit->documents, "unsealed", audit->unsealed,
+                     "problems", audit->results);
+    return err_ok();
+}
+
+err archive_verify(struct archive *a, json_t **ret)
+{
+    struct audit audit = audit_of(a);
+    *ret = NULL;
+    const err e = verify_all(&audit, ret);
+    audit_done(&audit);
+    return e;
+}
+
+/* ---- archive_identify ---- */
+
+static err match_hash(struct audit *audit, const char *key, const json_t *record)
+{
+    if (strcmp(archive_record_text(record, "sha256"), audit->wanted) != 0 ||
+        !is_owned(audit->archive, record)) {
+        return err_ok();
+    }
+    const struct archive_id id = {
+        archive_record_text(record, "kind"), archive_record_text(record, "number"),
+        archive_record_text(record, "who"), archive_record_text(record, "facts")};
+    struct archive_entry latest;
+    TRY(archive_seals_read(audit->archive, key, audit->seals));
+    TRY(check_document(audit, key, record));
+    const err e = archive_find(audit->archive, &id, &latest);
+    const bool replaced = latest.revision > json_integer_value(json_object_get(record, "revision"));
+    json_t *found = summary(record);
+    json_object_set_new(found, "sealed", json_boolean(json_object_get(audit->seals, key) != NULL));
+    json_object_set_new(found, "replaced", json_boolean(replaced));
+    json_array_append_new(audit->results, found);
+    archive_entry_done(&latest);
+    return e;
+}
+
+err archive_identify(struct archive *a, struct bytes content, json_t **ret)
+{
+    struct audit audit = audit_of(a);
+    char hash[ARCHIVE_HASH_SIZE];
+    archive_hash(content, hash);
+    audit.wanted = hash;
+    err e = visit_all(&audit, match_hash);
+    if (!failed(e) && json_array_size(audit.results) == 0) {
+        e = err_fail(audit.why, ERR_NOT_FOUND, "no document in the archive of %s has these bytes",
+                     a->request.law->name);
+    }
+    *ret = failed(e) ? NULL : json_incref(json_array_get(audit.results, 0));
+    audit_done(&audit);
+    return e;
+}
+
+/* ---- archive_documents_of ---- */
+
+static err match_party(struct audit *audit, const char *key, const json_t *record)
+{
+    char path[PATH_MAX];
+    struct buf content;
+    if (record == NULL) { /* it may be hers, but its name may reveal another's */
+        return err_fail(audit->why, ERR_CORRUPT,
+                        "the archive is damaged; its owner can run `concordat directory verify`");
+    }
+    if (strcmp(archive_record_text(record, "who"), audit->wanted) != 0) {
+        return err_ok();
+    }
+    buf_init(&content, ARCHIVE_FILE_MAX);
+    const err e = archive_record_content(audit->folder, record, &content, audit->why);
+    buf_done(&content);
+    TRY(e);
+    (void)folder_find(audit->folder, archive_record_text(record, "file"), path);
+    json_t *found = summary(record);
+    json_object_set_new(found, "path", show_text(bytes_text(path)));
+    json_array_append_new(audit->results, found);
+    return err_ok();
+}
+
+err archive_documents_of(const struct folder *folder, const char *who, json_t **ret,
+                         struct errtext *reterr)
+{
+    struct audit audit = {.folder = folder, .why = reterr, .wanted = who, .results = json_array()};
+    const err e = visit_all(&audit, match_party);
+    *ret = failed(e) ? NULL : json_incref(audit.results);
+    audit_done(&audit);
+    return e;
+}

@@ -1,0 +1,37 @@
+/* The stored form of one revision of a document. Private to this folder.
+ *
+ *   issued/KEY.HASH.pdf   the document; written first, so a crash leaves at most an unused file
+ *   issued/KEY.json       {"seal": SHA-256 of a tag and the record's text, "record": {...}} */
+#ifndef APPS_COMMON_ARCHIVE_RECORD_H
+#define APPS_COMMON_ARCHIVE_RECORD_H
+
+#include "apps/common/archive/archive.h"
+
+#define ARCHIVE_RECORD_SUFFIX ".json"
+
+enum { ARCHIVE_KEY_SIZE = 129, ARCHIVE_HASH_SIZE = 65, ARCHIVE_FILE_MAX = 1 << 30 };
+
+/* Names a revision in the folder and on the ledger: "invoice-FA-1", then "invoice-FA-1+2". */
+void archive_key(const struct archive_id *id, uint32_t revision, char ret[ARCHIVE_KEY_SIZE]);
+
+void archive_hash(struct bytes content, char ret[ARCHIVE_HASH_SIZE]);
+
+/* "" if the record lacks it. */
+const char *archive_record_text(const json_t *record, const char *name);
+
+/* *ret is the new record, with "seal" added. NOT_FOUND, CORRUPT, UNSUPPORTED, IO. */
+err archive_record_load(const struct folder *folder, const char *key, json_t **ret,
+                        struct errtext *reterr) ERR_MUST_USE;
+
+/* Replaces *ret by the document, and checks its hash. CORRUPT, IO. */
+err archive_record_content(const struct folder *folder, const json_t *record, struct buf *ret,
+                           struct errtext *reterr) ERR_MUST_USE;
+
+bool archive_record_of_ledger(const json_t *record, const struct profile *profile);
+
+/* Needs the folder's lock. *ret is as from archive_record_load. INVALID, EXISTS, IO. */
+err archive_record_store(const struct archive_request *request, const struct archive_id *id,
+                         uint32_t revision, const struct archive_file *file,
+                         json_t **ret) ERR_MUST_USE;
+
+#endif

@@ -1,0 +1,166 @@
+#include "apps/common/archive/seals.h"
+
+#include <stdlib.h>
+
+#include "apps/common/archive/record.h"
+#include "base/require.h"
+#include "cli/common/profile_options.h"
+#include "cli/common/unsigned.h"
+#include "clients/core/request.h"
+#include "clients/core/rows.h"
+#include "crypto/random.h"
+#include "proto/methods.h"
+
+#define SEALS_CONTRACT "registry.directory"
+#define SEALS_EVENT "issue"
+
+enum { SEALS_PER_REQUEST = 250, NUMBER_KEY = 2 };
+
+static err read_owner(struct archive *a, const char *owner, const char *key, json_t *seals)
+{
+    struct arena arena;
+    struct rows rows;
+    arena_init(&arena, ARCHIVE_FILE_MAX);
+    const char *start = arena_printf(&arena, "issued[\"%s\", \"%s\"", owner, a->request.law->name);
+    struct rows_query query = {.request = {.contract = bytes_text(SEALS_CONTRACT),
+                                           .place = bytes_text(arena_printf(&arena, "%s]", start)),
+                                           .page_size = PAGE_SIZE_MAX,
+                                           .local = a->request.local},
+                               .view = ROWS_VISIBLE};
+    if (key != NULL) { /* ',' follows the '+' of a revision */
+        query.request.from_place = bytes_text(arena_printf(&arena, "%s, \"%s\"]", start, key));
+        query.request.before_place = bytes_text(arena_printf(&arena, "%s, \"%s,\"]", start, key));
+    }
+    rows_open(&rows, a->request.law->session, &query);
+    while (rows_next(&rows)) {
+        json_object_set_new(seals, json_string_value(json_array_get(rows.row.keys, NUMBER_KEY)),
+                            json_string(field_text(&rows.row, "seal")));
+    }
+    arena_done(&arena);
+    return rows_close(&rows);
+}
+
+err archive_seals_read(struct archive *a, const char *key, json_t *seals)
+{
+    for (size_t i = 0; a->request.registered && i < json_array_size(a->owners); i++) {
+        TRY(read_owner(a, json_string_value(json_array_get(a->owners, i)), key, seals));
+    }
+    return err_ok();
+}
+
+void archive_seals_queue(struct archive *a, const json_t *record)
+{
+    const char *key = archive_record_text(record, "key");
+    if (a->request.registered && a->as_issuer) {
+        json_object_set_new(a->unsealed, key,
+                            json_pack("{ss ss ss ss}", "contract", a->request.law->name, "number",
+                                      key, "who", archive_record_text(record, "who"), "seal",
+                                      archive_record_text(record, "seal")));
+    }
+}
+
+struct sealing {
+    struct archive *archive;
+    struct law directory;
+    struct signers signers;
+    struct arena arena;
+    void *next; /* iterates over the unsealed documents */
+    struct body body;
+    struct event events[SEALS_PER_REQUEST];
+    const char *keys[SEALS_PER_REQUEST];
+};
+
+static err fill_request(struct sealing *s)
+{
+    struct request_fill fill = {0};
+    struct body *body = &s->body;
+    *body = (struct body){.events = s->events, .on_behalf = bytes_text(s->archive->request.issuer)};
+    memcpy(body->ledger_id, s->directory.session->profile.ledger_id, sizeof body->ledger_id);
+    random_bytes(body->request_id, sizeof body->request_id);
+    random_bytes(body->salt, sizeof body->salt);
+    arena_reset(&s->arena);
+    while (s->next != NULL && body->event_count < SEALS_PER_REQUEST) {
+        char *args = json_dumps(json_object_iter_value(s->next), JSON_COMPACT);
+        struct law_event typed = {.action = bytes_text(SEALS_EVENT),
+                                  .json = arena_copy(&s->arena, session_text(args))};
+        free(args);
+        TRY(law_type_event(&s->directory, &typed, &s->arena));
+        const struct event event = {.contract = bytes_text(SEALS_CONTRACT),
+                                    .action = typed.action,
+                                    .args = typed.args,
+                                    .has_legal_date = typed.has_legal,
+                                    .legal_date = typed.legal};
+        if (!request_fill_add(&fill, &event, &typed.bound)) {
+            break;
+        }
+        s->keys[body->event_count] = json_object_iter_key(s->next);
+        s->events[body->event_count++] = event;
+        s->next = json_object_iter_next(s->archive->unsealed, s->next);
+    }
+    require(body->event_count > 0);
+    return err_ok();
+}
+
+static err submit(struct sealing *s)
+{
+    struct session *session = s->directory.session;
+    struct submit_reply *reply = NULL;
+    struct bytes answer = {0};
+    struct buf wire;
+    buf_init_in(&wire, &s->arena, GRPC_MESSAGE_BYTES_MAX);
+    request_sign(&s->body, &s->signers, &wire);
+    submit_request_encode(&(struct submit_request){.envelope = buf_bytes(&wire)},
+                          &session->request);
+    TRY(session_ask_into(session, METHOD_SUBMIT, &s->arena, &answer));
+    TRY(submit_reply_decode(answer, &s->arena, &reply, &session->why));
+    for (size_t i = 0; i < reply->outcome_count && i < s->body.event_count; i++) {
+        const struct event_outcome *o = &reply->outcomes[i];
+        if (o->end != END_ACCEPTED) {
+            return err_fail(&session->why, ERR_CONFLICT,
+                            "the ledger rejects the seal of %s: %s; run `concordat directory "
+                            "verify` before you send it",
+                            s->keys[i],
+                            arena_text(&s->arena, o->text.size > 0 ? o->text : o->kind));
+        }
+    }
+    return err_ok();
+}
+
+static err seal_all(struct sealing *s, struct unsigned_requests *unsent)
+{
+    const struct archive_request *request = &s->archive->request;
+    struct session *session = request->law->session;
+    TRY(law_load(session, SEALS_CONTRACT, &s->directory));
+    if (unsent == NULL) {
+        TRY(signers_add_party(&s->signers, &session->profile, request->issuer, &session->why));
+    }
+    while (s->next != NULL) {
+        TRY(fill_request(s));
+        TRY(unsent == NULL ? submit(s) : unsigned_add(unsent, &s->directory, &s->body));
+    }
+    json_object_clear(s->archive->unsealed);
+    return err_ok();
+}
+
+err archive_seal(struct archive *a, struct unsigned_requests *unsent)
+{
+    const size_t count = json_object_size(a->unsealed);
+    const char *issuer = a->request.issuer;
+    if (count == 0) {
+        return err_ok();
+    }
+    if (unsent == NULL && profile_key_path(&a->request.law->session->profile, issuer) == NULL) {
+        complain(EXIT_DONE,
+                 "documents without a seal on the ledger: %zu; run this again with the key of %s, "
+                 "or with --unsigned",
+                 count, issuer);
+        return err_ok();
+    }
+    struct sealing s = {.archive = a, .next = json_object_iter(a->unsealed)};
+    arena_init(&s.arena, ARCHIVE_FILE_MAX);
+    const err e = seal_all(&s, unsent);
+    arena_done(&s.arena);
+    signers_done(&s.signers);
+    law_done(&s.directory);
+    return e;
+}
