@@ -253,7 +253,7 @@ static err run(const struct job_process *w, struct place *p, char **argv, int *r
                : err_fail(reterr, ERR_IO, "the command cannot be run; see `desk` in the settings");
 }
 
-/* Runs `directory owner`, which opens no upload. DENIED: it failed, and its output is the response. */
+/* Runs `directory owner`, which opens no upload. DENIED: it failed; its output is the answer. */
 static err read_rights(void *ctx, const char *contract, struct directory_rights *ret,
                        struct errtext *reterr)
 {

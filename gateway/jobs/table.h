@@ -21,7 +21,8 @@ enum job_kind {
     JOB_PARTY, /* the session's, and no part of the request */
     JOB_OWNER, /* a party: its stored list, if any, becomes --people. Only for a command that
                   prints no more of the list than the caller's own documents contain */
-    JOB_LISTS, /* the contract's folder, or the whole directory if the job takes no contract; no part of the request */
+    JOB_LISTS, /* the contract's folder, or the whole directory if the job takes no contract;
+                  no part of the request */
 };
 
 enum {

@@ -1,4 +1,4 @@
-/* concordat directory owner: the gateway asks it before a manager's job gets a contract's folder. */
+/* concordat directory owner: the gateway asks it before a manager's job gets a folder. */
 #include "apps/common/commands.h"
 
 #include <stdio.h>
