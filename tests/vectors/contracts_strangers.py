@@ -37,7 +37,9 @@ IDENTIFIERS = {
 # Clients sign the first day of the claim as the legal date, so a rejection has it too.
 DATED_BY_CLAIM = {"care.propose", "care.confirm", "care.withdraw", "care.object"}
 # These concern only the signer, and accept a stranger.
-OWN_DATA = {"solar-bill.set_tariff", "solar-bill.set_vat"}
+OWN_DATA = {"solar-bill.set_tariff", "solar-bill.set_vat", "directory.open", "directory.seal"}
+# An outcome may depend on a table that everybody reads, and on the arguments that select its rows.
+PUBLIC = {"directory": ("register", ["owner", "predecessor"])}
 LEAKS_OF_RELEASE = {"documents.register", "documents.change", "mandates.give_consent",
                     "mandates.resume", "care.submit", "local.pay", "market.cancel"}
 
@@ -80,6 +82,8 @@ def find_leaks(contract: str, text: Text, rng: random.Random) -> dict[str, str]:
     compared, leaks = set(), {}
     for moment in text.moments():
         parties = parties_in(text, moment.books)
+        public_table, selectors = PUBLIC.get(contract, ("", []))
+        public = [row for row in moment.books.rows.items() if row[0][0] == public_table]
         for index, request in enumerate(requests):
             event = request["event"]
             name = f"{contract}.{event}"
@@ -101,7 +105,7 @@ def find_leaks(contract: str, text: Text, rng: random.Random) -> dict[str, str]:
             if name in DATED_BY_CLAIM:
                 del outcome["legal"]
             sizes = [len(str(value)) // COST_UNIT_BYTES for value in leaves(subject)]
-            group = json.dumps([index, sizes])
+            group = json.dumps([index, sizes, public, [args.get(arg) for arg in selectors]])
             if group not in first_seen:
                 first_seen[group] = (subject, outcome)
                 continue

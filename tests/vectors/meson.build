@@ -120,6 +120,7 @@ foreach name : [
   'care-recovery',
   'certificates',
   'community',
+  'directory',
   'documents',
   'local',
   'mandates',
