@@ -5,7 +5,7 @@ bank_lib = static_library(
   files(
     'camt.c', 'camt_xml.c', 'columns.c', 'csv.c', 'duplicates.c', 'latin.c', 'match.c',
     'match_payer.c', 'match_steps.c', 'match_twins.c', 'mt940.c', 'pain.c', 'returns.c', 'sepa.c',
-    'statement.c',
+    'pain_compare.c', 'statement.c',
   ),
   include_directories: root_inc,
   dependencies: bank_deps,

@@ -142,11 +142,12 @@ static const struct job JOBS[] = {
         {"lang", JOB_WORD, 0},
     }},
     {"bank-export", JOB_MANAGERS, "bank export --json --out out --unsigned out/requests.jsonl", {
-        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
         {"people", JOB_FILE, JOB_NEEDED | JOB_STORED},
         {"due", JOB_WORD, JOB_NEEDED},
         {"only", JOB_WORD, 0},
         {"edition", JOB_WORD, 0},
+        {"release", JOB_TEXT, JOB_MANY},
         {"text", JOB_TEXT, 0},
     }},
     {"bank-import", JOB_MANAGERS, "bank import --json --unsigned out/requests.jsonl", {

@@ -36,6 +36,7 @@ foreach name, call : {
   'bank': [files('bank.py'), []],
   'bank_contracts': [files('bank_contracts.py'), []],
   'bank_dates': [files('bank_dates.py'), []],
+  'bank_issued': [files('bank_issued.py'), []],
   'tax_year': [files('tax_year.py'), []],
   'bills': [files('bills.py'), []],
   'books': [files('books.py'), ['--gateway']],

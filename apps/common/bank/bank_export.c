@@ -6,68 +6,40 @@
 #include <unistd.h>
 
 #include "apps/common/bank/bank_due.h"
+#include "apps/common/bank/bank_export_run.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/progress.h"
-#include "cli/common/proofs.h"
 #include "cli/common/recent_recovery.h"
-#include "clients/core/json_bytes.h"
 #include "clients/core/state_cache.h"
 #include "crypto/sha256.h"
 #include "rules/model/civil.h"
 
-enum { FILE_BYTES_MAX = 1 << 30 };
-
-struct bank_export {
-    struct bank_tables *tables;
-    const struct bank_export_options *options;
-    struct bank_export_report *report;
-    struct mirror *mirror;
-    struct bank_invoices invoices;
-    size_t list_max; /* of one bank_order */
-    uint32_t serial; /* of the last batch that was named */
-    bool warned_of_address;
-    struct match_order *owed; /* owned; for the current direction */
-    size_t owed_count;
-    json_t *fresh; /* names of the batches of this run */
-};
-
-static const char *way_of(bool collects)
-{
-    return collects ? "collect" : "pay";
-}
-
-static bool is_wanted(struct bank_export *x, bool collects)
+bool bank_export_wants(const struct bank_export *x, bool collects)
 {
     const char *only = x->options->only;
     const bool accepted = collects ? x->tables->schema.collects : x->tables->schema.pays;
-    return accepted && (only == NULL || strcmp(only, way_of(collects)) == 0);
+    return accepted && (only == NULL || strcmp(only, bank_way(collects)) == 0);
 }
 
-static bool is_excepted(const struct bank_export *x, const char *who)
+bool bank_export_names(const struct option_values *names, const struct match_order *order)
 {
-    const char *one;
-    for (size_t i = 0; (one = x->options->except[i]) != NULL; i++) {
-        if (strcmp(one, who) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return names->count > 0 &&
+           (option_selects(names, order->who) || option_selects(names, order->holder));
 }
 
-/* A mistyped name would order what was meant to be held back. */
-static err check_excepted(struct bank_export *x)
+/* A mistyped name would order what was meant to be held back, or the reverse. */
+static err check_names(struct bank_tables *b, const char *option, const struct option_values *names)
 {
-    struct bank_tables *b = x->tables;
-    const char *one;
-    for (size_t i = 0; (one = x->options->except[i]) != NULL; i++) {
-        bool known = people_find(&b->holders.people, one) != NULL;
+    for (size_t i = 0; i < names->count; i++) {
+        const char *one = names->items[i];
+        bool known = people_find(&b->holders.source.people, one) != NULL;
         for (size_t k = 0; k < b->known_count; k++) {
             known |= strcmp(b->known[k], one) == 0;
         }
         if (!known) {
             return err_fail(&b->session.why, ERR_INVALID,
-                            "--except %s: neither the list nor the contract knows it", one);
+                            "--%s %s: neither the list nor the contract knows it", option, one);
         }
     }
     return err_ok();
@@ -89,13 +61,13 @@ static const char *next_name(struct bank_export *x, bool collects)
     do {
         name = arena_printf(&b->arena, "%s%02d%02d%02d-%u-%02X%02X%02X", collects ? "DD" : "CT",
                             d.year % 100, d.month, d.day, ++x->serial, tag[0], tag[1], tag[2]);
-    } while (bank_tables_batch(b, name) != NULL);
+    } while (bank_tables_batch(b, name) != NULL || json_object_get(x->fresh, name) != NULL);
     return name;
 }
 
 static json_t *order_arguments(struct bank_export *x, const char *name, bool collects, json_t *whom)
 {
-    return json_pack("{s:s,s:s,s:s,s:o}", "batch", name, "way", way_of(collects), "due",
+    return json_pack("{s:s,s:s,s:s,s:o}", "batch", name, "way", bank_way(collects), "due",
                      bank_tables_day(x->tables, x->options->due), "whom", whom);
 }
 
@@ -152,31 +124,31 @@ static err try_order(struct bank_export *x, bool collects, const char *const *wh
     return e;
 }
 
-/* Why it cannot stand in a file; NULL: it can. */
-static const char *hindrance(const struct bank_export *x, const struct match_order *o,
-                             bool collects)
+static err find_obstacle(struct bank_export *x, const struct bank_tables_batch *batch,
+                         const struct match_order *o, struct bank_obstacle *ret)
 {
-    const struct sepa_holder *h = holders_find(&x->tables->holders, o->holder);
-    if (h == NULL) {
-        return "no IBAN in the list";
+    struct bank_tables *b = x->tables;
+    if (bank_export_names(&x->options->except, o)) {
+        *ret = (struct bank_obstacle){.cause = "except", .why = "--except"};
+        return err_ok();
     }
-    if (strcmp(h->iban, x->tables->own->iban) == 0) {
-        return "it is the contract's own account";
+    *ret = bank_obstacle_to_order(b, batch, o);
+    if (ret->cause != NULL || bank_export_names(&x->options->release, o)) {
+        return err_ok();
     }
-    if (collects && h->mandate[0] == '\0') {
-        return "no mandate in the list";
+    struct bank_past past;
+    TRY(bank_history_of(&x->history, holders_find(&b->holders, o->holder), batch, &past));
+    if (past.hold != NULL) {
+        const char *code = past.hold->return_code;
+        *ret = (struct bank_obstacle){
+            .cause = "held",
+            .why = arena_printf(&b->arena,
+                                "on hold, because the bank returned %s: %s (%s). Enter a new "
+                                "account or mandate, or add --release %s",
+                                past.hold->id, sepa_final_return(code), code, o->holder),
+            .return_code = code};
     }
-    if (collects && h->signed_day > x->options->due) {
-        return "the mandate is signed after that day";
-    }
-    return llabs(o->cents) > SEPA_CENTS_MAX ? "more than SEPA takes at once" : NULL;
-}
-
-static json_t *order_json(struct bank_export *x, const struct match_order *o)
-{
-    const struct sepa_holder *h = holders_find(&x->tables->holders, o->holder);
-    return json_pack("{s:s,s:s,s:s,s:s?}", "who", o->who, "name", h == NULL ? "" : h->name,
-                     "amount", bank_tables_amount(x->tables, llabs(o->cents)), "id", o->id);
+    return err_ok();
 }
 
 static err try_all(struct bank_export *x, bool collects)
@@ -197,58 +169,29 @@ static err try_all(struct bank_export *x, bool collects)
     return e;
 }
 
-static err find_owed(struct bank_export *x, bool collects)
+static err find_owed(struct bank_export *x, const struct bank_tables_batch *batch)
 {
     struct bank_tables *b = x->tables;
     size_t kept = 0;
-    TRY(try_all(x, collects));
+    TRY(try_all(x, batch->collects));
     for (size_t i = 0; i < x->owed_count; i++) {
         const struct match_order *o = &x->owed[i];
-        const char *why = is_excepted(x, o->who) || is_excepted(x, o->holder)
-                              ? "--except"
-                              : hindrance(x, o, collects);
-        if (why == NULL) {
+        struct bank_obstacle obstacle;
+        TRY(find_obstacle(x, batch, o, &obstacle));
+        if (obstacle.cause == NULL) {
             x->owed[kept++] = *o;
             continue;
         }
-        json_array_append_new(x->report->left,
-                              json_pack("{s:s,s:s,s:s,s:s}", "who", o->who, "way", way_of(collects),
-                                        "amount", bank_tables_amount(b, o->cents), "why", why));
+        json_t *left = json_pack("{s:s,s:s,s:s}", "who", o->who, "way", bank_way(batch->collects),
+                                 "amount", bank_tables_amount(b, o->cents));
+        json_object_update_new(left, bank_obstacle_json(o->who, obstacle));
+        json_array_append_new(x->report->left, left);
     }
     x->owed_count = kept;
     return err_ok();
 }
 
 /* ---- ordering ---- */
-
-static json_t *batch_json(struct bank_export *x, const struct bank_tables_batch *batch,
-                          const struct match_order *orders)
-{
-    json_t *list = json_array();
-    int64_t sum = 0;
-    for (size_t i = 0; i < batch->count; i++) {
-        if (orders[i].state == MATCH_OPEN) {
-            json_array_append_new(list, order_json(x, &orders[i]));
-            sum += llabs(orders[i].cents);
-        }
-    }
-    return json_pack("{s:s,s:s,s:s,s:s,s:b,s:o}", "batch", batch->name, "way",
-                     way_of(batch->collects), "due", bank_tables_day(x->tables, batch->due), "sum",
-                     bank_tables_amount(x->tables, sum), "new",
-                     json_object_get(x->fresh, batch->name) != NULL, "orders", list);
-}
-
-static err check_creditor(struct bank_export *x, bool collects)
-{
-    struct bank_tables *b = x->tables;
-    if (collects && b->own->creditor[0] == '\0') {
-        return err_fail(&b->session.why, ERR_INVALID,
-                        "%s: direct debits need the creditor identifier that the bank gave %s, in "
-                        "a column 'creditor'",
-                        x->options->people, b->own->party);
-    }
-    return err_ok();
-}
 
 /* A direct debit must be at the debtor's bank one business day before. */
 static err check_day(struct bank_export *x, bool collects)
@@ -264,19 +207,47 @@ static err check_day(struct bank_export *x, bool collects)
     return err_ok();
 }
 
-/* The 2009 edition has an address only as free lines, which banks are phasing out. */
-static void check_address(struct bank_export *x, const struct match_order *o, bool collects)
+/* A lost batch gets its name back, so that the bank recognizes its file and statements match. */
+static err restore_name(struct bank_export *x, const char *name, struct bank_tables_batch *batch,
+                        const struct match_order *orders)
 {
-    const struct sepa_holder *h = holders_find(&x->tables->holders, o->holder);
-    h = collects || h->city[0] != '\0' ? h : x->tables->own;
-    if (x->options->edition == PAIN_2009 && h->city[0] != '\0' && !x->warned_of_address) {
-        x->warned_of_address = true;
-        complain(
-            EXIT_DONE,
-            "warning: --edition 2009 writes unstructured addresses for accounts outside the "
-            "EEA, such as that of %s. Banks may reject them since 2026-11-15; use --edition 2019",
-            h->party);
+    struct bank_tables *b = x->tables;
+    struct bank_file file;
+    batch->name = name;
+    const err e = bank_file_find(b, &x->archive, batch, &file);
+    bool same = !failed(e) && file.count == batch->count;
+    for (size_t i = 0; same && i < batch->count; i++) {
+        same = strcmp(file.payments[i].who, orders[i].who) == 0 &&
+               file.payments[i].pain.cents == orders[i].cents;
     }
+    bank_file_done(&file);
+    TRY(e);
+    if (!same) {
+        return err_fail(
+            &b->session.why, ERR_CONFLICT,
+            "%s was issued before the recovery with other orders than are due now. Repeat the lost "
+            "billing and any --except; if the bank never got that file, choose another --due",
+            name);
+    }
+    return err_ok();
+}
+
+static err name_batch(struct bank_export *x, struct bank_tables_batch *batch,
+                      const struct match_order *orders)
+{
+    batch->name = next_name(x, batch->collects);
+    const size_t way_and_day = strcspn(batch->name, "-");
+    for (size_t i = 0; i < json_array_size(x->lost); i++) {
+        const char *lost = json_string_value(json_array_get(x->lost, i));
+        if (strncmp(lost, batch->name, way_and_day) == 0 &&
+            json_object_get(x->fresh, lost) == NULL) {
+            return restore_name(x, lost, batch, orders);
+        }
+    }
+    while (!bank_plans_add(&x->plans, x->tables, batch, orders)) {
+        batch->name = next_name(x, batch->collects);
+    }
+    return err_ok();
 }
 
 /* Returns the number of events. */
@@ -290,7 +261,7 @@ static size_t plan_parts(struct bank_export *x, const struct bank_tables_batch *
                       : arena_printf(&x->tables->arena, BANK_PART_FORMAT, batch->name, part);
         json_t *whom = json_array();
         for (; i < batch->count && json_array_size(whom) < x->list_max; i++) {
-            check_address(x, &orders[i], batch->collects);
+            bank_export_warn_address(x, &orders[i], batch->collects);
             json_array_append_new(whom, json_string(orders[i].who));
         }
         ret[part] = (struct bank_tables_event){
@@ -303,9 +274,11 @@ static size_t plan_parts(struct bank_export *x, const struct bank_tables_batch *
 static err plan_way(struct bank_export *x, bool collects, struct bank_tables_event *events,
                     size_t *count)
 {
-    TRY(find_owed(x, collects));
+    struct bank_tables_batch batch = {
+        .collects = collects, .due = x->options->due, .made_s = BANK_NOT_ORDERED};
+    TRY(find_owed(x, &batch));
     if (x->owed_count > 0) {
-        TRY(check_creditor(x, collects));
+        TRY(bank_check_creditor(x->tables, &batch));
         TRY(check_day(x, collects));
         if (collects) {
             bank_warn_early(x->tables, &x->invoices, x->owed, x->owed_count, x->options->due);
@@ -318,14 +291,12 @@ static err plan_way(struct bank_export *x, bool collects, struct bank_tables_eve
     const size_t most = x->list_max * (parts < BANK_PARTS_MAX ? parts : BANK_PARTS_MAX);
     for (size_t i = 0; i < x->owed_count; i += most) {
         size_t rest = x->owed_count - i;
-        struct bank_tables_batch batch = {.name = next_name(x, collects),
-                                          .collects = collects,
-                                          .due = x->options->due,
-                                          .count = rest < most ? rest : most};
+        batch.count = rest < most ? rest : most;
+        TRY(name_batch(x, &batch, x->owed + i));
         json_object_set_new(x->fresh, batch.name, json_true());
         *count += plan_parts(x, &batch, x->owed + i, events + *count);
         if (x->options->dry) {
-            json_array_append_new(x->report->batches, batch_json(x, &batch, x->owed + i));
+            TRY(bank_export_describe(x, &batch, x->owed + i, NULL, x->report->batches));
         }
     }
     return err_ok();
@@ -337,13 +308,16 @@ static err order_all(struct bank_export *x)
     struct bank_tables_event *events =
         arena_new(&b->arena, 2 * (b->known_count / x->list_max + 1), sizeof *events);
     size_t count = 0;
-    err e = is_wanted(x, true) ? plan_way(x, true, events, &count) : err_ok();
-    e = failed(e) || !is_wanted(x, false) ? e : plan_way(x, false, events, &count);
+    err e = bank_export_wants(x, true) ? plan_way(x, true, events, &count) : err_ok();
+    e = failed(e) || !bank_export_wants(x, false) ? e : plan_way(x, false, events, &count);
     if (!failed(e) && x->options->writes &&
         ((mkdir(x->options->folder, 0700) != 0 && errno != EEXIST) ||
          access(arena_printf(&b->arena, "%s/.", x->options->folder), W_OK) != 0)) {
         e = err_fail(&b->session.why, ERR_INVALID, "--out %s: %s", x->options->folder,
                      strerror(errno));
+    }
+    if (!failed(e) && x->keeps_plans) {
+        e = bank_plans_store(&x->plans, b);
     }
     if (failed(e) || !x->options->writes) {
         for (size_t i = 0; i < count; i++) {
@@ -354,86 +328,75 @@ static err order_all(struct bank_export *x)
     TRY(bank_tables_send(b, events, count));
     for (size_t i = 0; i < count; i++) {
         if (events[i].refusal != NULL) {
-            x->report->refused = true;
-            complain(EXIT_REFUSED, "an order was %s; run the command again", events[i].refusal);
+            x->report->code =
+                complain(EXIT_REFUSED, "an order was %s; run the command again", events[i].refusal);
         }
     }
-    return count == 0 ? err_ok() : bank_tables_read_orders(b);
+    if (count == 0 || x->options->dry) {
+        return err_ok();
+    }
+    bank_history_done(&x->history);
+    return bank_history_read(b, &x->archive, &x->history);
 }
 
-/* ---- files ---- */
+/* ---- the run ---- */
 
-/* A file is made of the ledger's rows alone, so it is the same wherever it is written. */
-static err write_batch(struct bank_export *x, const struct bank_tables_batch *batch,
-                       const char *path)
+static err check_recovery(struct bank_export *x)
 {
     struct bank_tables *b = x->tables;
-    const char *text = x->options->text != NULL ? x->options->text : b->law.name;
-    struct pain_payment *payments = arena_new(&b->arena, batch->count, sizeof *payments);
-    struct pain_batch file = {.edition = x->options->edition,
-                              .collects = batch->collects,
-                              .id = batch->name,
-                              .made_s = batch->made_s,
-                              .due = batch->due,
-                              .own = b->own,
-                              .payments = payments};
-    char plain[SEPA_ID_SIZE];
-    struct buf out;
-    TRY(check_creditor(x, batch->collects));
-    for (size_t i = batch->first; i < batch->first + batch->count; i++) {
-        const struct match_order *o = &b->orders[i];
-        if (o->state != MATCH_OPEN) {
-            continue;
-        }
-        const char *why = sepa_mandate(o->id, plain) != NULL ? "its name is no SEPA identifier"
-                                                             : hindrance(x, o, batch->collects);
-        if (why != NULL) {
-            return err_fail(&b->session.why, ERR_INVALID,
-                            "%s orders for %s, but: %s. Fix the list, or: concordat bank withdraw "
-                            "%s %s %s",
-                            batch->name, o->who, why, b->law.name, batch->name, o->who);
-        }
-        check_address(x, o, batch->collects);
-        char *cited = arena_new(&b->arena, 1, SEPA_TEXT_SIZE);
-        (void)sepa_text(arena_printf(&b->arena, "%s %s", o->who, text), cited, SEPA_TEXT_SIZE);
-        bank_invoices_cite(&x->invoices, o->who, o->cents, x->options->today, cited);
-        payments[file.count++] = (struct pain_payment){
-            o->id, llabs(o->cents), holders_find(&b->holders, o->holder), cited, false};
+    x->report->recovery = recent_recovery_warn(
+        &b->session, "payments that were ordered since then are due again; compare with the files "
+                     "that your bank has received before you upload another");
+    if (x->report->recovery == NULL || !x->archive.as_issuer) {
+        return err_ok();
     }
-    buf_init(&out, FILE_BYTES_MAX);
-    pain_write(&file, &out);
-    err e = proofs_write(path, buf_bytes(&out), &b->session.why);
-    buf_done(&out);
-    return e;
-}
-
-/* Those of other days are only told: their files may be at the bank. */
-static err write_all(struct bank_export *x)
-{
-    struct bank_tables *b = x->tables;
-    for (size_t at = 0; at < b->batch_count; at++) {
-        const struct bank_tables_batch *one = &b->batches[at];
-        size_t counts[3] = {0};
-        for (size_t i = one->first; i < one->first + one->count; i++) {
-            counts[b->orders[i].state]++;
+    json_t *documents = NULL;
+    TRY(archive_documents_of(&b->folder, b->issuer, &documents, &b->session.why));
+    for (size_t i = 0; i < json_array_size(documents); i++) {
+        const char *kind = "";
+        const char *name = "";
+        if (json_unpack(json_array_get(documents, i), "{s:s,s:s}", "kind", &kind, "number",
+                        &name) == 0 &&
+            strcmp(kind, BANK_FILE_KIND) == 0 && bank_tables_batch(b, name) == NULL) {
+            json_array_append_new(x->lost, json_string(name));
+            complain(EXIT_DONE,
+                     "warning: %s was issued, but the ledger has lost its orders; an export with "
+                     "the same due date records them again, and any other repeats the payments",
+                     name);
         }
-        if (counts[MATCH_OPEN] == 0) {
-            continue;
-        }
-        json_t *told = batch_json(x, one, b->orders + one->first);
-        if (!x->options->writes || one->due != x->options->due || counts[MATCH_BOOKED] > 0 ||
-            !is_wanted(x, one->collects)) {
-            json_array_append_new(x->report->open, told);
-            continue;
-        }
-        const char *path = arena_printf(&b->arena, "%s/%s.xml", x->options->folder, one->name);
-        json_object_set_new(told, "file", show_text(bytes_text(path)));
-        json_object_set_new(told, "format",
-                            json_string(pain_name(x->options->edition, one->collects)));
-        json_array_append_new(x->report->batches, told);
-        TRY(write_batch(x, one, path));
     }
+    json_decref(documents);
+    json_object_set(x->report->recovery, "lost", x->lost);
     return err_ok();
+}
+
+/* The lock comes first, so that simultaneous exports see each other's orders and plans. */
+static err read_state(struct bank_export *x)
+{
+    struct bank_tables *b = x->tables;
+    const struct archive_request request = {.law = &b->law,
+                                            .folder = &b->folder,
+                                            .issuer = b->issuer,
+                                            .registered = b->holders.source.registered,
+                                            .issuing = x->options->writes};
+    TRY(archive_begin(&request, &x->archive));
+    x->keeps_plans = x->options->writes && x->archive.as_issuer && archive_lock(&x->archive);
+    TRY(bank_history_read(b, &x->archive, &x->history));
+    TRY(bank_history_previous_own(&x->history, &x->report->previous_account));
+    TRY(bank_plans_read(b, x->options->today, &x->plans));
+    return bank_tables_read_known(b);
+}
+
+static err finish(struct bank_export *x)
+{
+    struct bank_tables *b = x->tables;
+    bank_export_warn_accounts(x);
+    if (!x->keeps_plans) {
+        return err_ok();
+    }
+    TRY(bank_plans_store(&x->plans, b));
+    TRY(archive_seal(&x->archive, b->settings.writes_unsigned ? &b->unsent : NULL));
+    return unsigned_write(&b->unsent, &b->session);
 }
 
 static err export_all(struct bank_export *x)
@@ -447,21 +410,20 @@ static err export_all(struct bank_export *x)
                         "docs/how-to/use/bank-files.md",
                         b->law.name);
     }
-    TRY(bank_tables_read_orders(b));
-    TRY(bank_tables_read_known(b));
+    TRY(read_state(x));
     if (b->sifted) {
         session_note_sifted("accounts are examined only if the list of people or a visible row "
                             "names them; make sure that the list is complete");
     }
-    TRY(check_excepted(x));
+    TRY(check_names(b, "except", &x->options->except));
+    TRY(check_names(b, "release", &x->options->release));
     TRY(bank_invoices_read(b, &x->invoices));
-    x->report->recovery = recent_recovery_warn(
-        &b->session, "payments that were ordered since then are due again; compare with the files "
-                     "that your bank has received before you upload another");
+    TRY(check_recovery(x));
     x->owed = mem_new(b->known_count + 1, sizeof *x->owed);
     x->mirror = mirror_new(&b->session, b->law.programs[0]);
     TRY(order_all(x));
-    return write_all(x);
+    TRY(bank_export_files(x));
+    return finish(x);
 }
 
 err bank_export_run(struct bank_tables *tables, const struct bank_export_options *options,
@@ -469,10 +431,17 @@ err bank_export_run(struct bank_tables *tables, const struct bank_export_options
 {
     *ret = (struct bank_export_report){
         .batches = json_array(), .left = json_array(), .open = json_array()};
-    struct bank_export x = {
-        .tables = tables, .options = options, .report = ret, .fresh = json_object()};
+    struct bank_export x = {.tables = tables,
+                            .options = options,
+                            .report = ret,
+                            .fresh = json_object(),
+                            .lost = json_array()};
     err e = export_all(&x);
     json_decref(x.fresh);
+    json_decref(x.lost);
+    bank_plans_done(&x.plans);
+    bank_history_done(&x.history);
+    archive_done(&x.archive);
     mirror_free(x.mirror);
     bank_invoices_done(&x.invoices);
     free(x.owed);

@@ -3,14 +3,15 @@
 #define APPS_COMMON_BANK_BANK_EXPORT_H
 
 #include "apps/common/bank/bank_tables.h"
+#include "cli/common/option_values.h"
 #include "formats/bank/pain.h"
 
 struct bank_export_options {
-    const char *folder;                        /* for the files */
-    const char *people;                        /* path of the list of people, for messages */
-    const char *only;                          /* "collect" or "pay"; NULL: both */
-    const char *text;                          /* remittance text; NULL: the contract's name */
-    const char *except[OPTION_VALUES_MAX + 1]; /* names to skip; ended by NULL */
+    const char *folder;           /* for the files */
+    const char *only;             /* "collect" or "pay"; NULL: both */
+    const char *text;             /* remittance text; NULL: the contract's name */
+    struct option_values except;  /* parties to skip */
+    struct option_values release; /* parties to order for despite a hold */
     enum pain_edition edition;
     int32_t due, today;
     bool dry;    /* record no orders */
@@ -19,12 +20,13 @@ struct bank_export_options {
 };
 
 struct bank_export_report {
-    json_t *batches;   /* written, or planned by a dry run */
-    json_t *left;      /* due but not ordered, with the reason */
-    json_t *open;      /* ordered earlier and on no statement yet */
-    json_t *uncovered; /* NULL unless the transfers exceed the money received */
-    json_t *recovery;  /* NULL unless the ledger was recovered recently */
-    bool refused;      /* the ledger did not accept an order */
+    json_t *batches;              /* written, or planned by a dry run */
+    json_t *left;                 /* due but not ordered, with the reason */
+    json_t *open;                 /* ordered earlier and on no statement yet */
+    json_t *uncovered;            /* NULL unless the transfers exceed the money received */
+    json_t *recovery;             /* NULL unless the ledger was recovered recently */
+    const char *previous_account; /* NULL unless the contract's own IBAN has changed */
+    int code;                     /* the exit code: an order may be refused, or a file blocked */
 };
 
 /* The caller frees *ret, also on failure. The error message is in tables->session.why. */

@@ -4,8 +4,11 @@
 
 #include "base/mem.h"
 #include "base/name.h"
+#include "cli/common/command.h"
 #include "cli/common/findings_report.h"
 #include "rules/rules.h"
+
+enum { SHARERS_MAX = 5 };
 
 static void fault(struct findings *f, const struct person *p, enum people_column c, const char *why)
 {
@@ -94,38 +97,79 @@ void holders_check(const struct people *people, struct findings *f)
     }
 }
 
-bool holders_read(const char *path, const char *contract, struct holders *ret)
+static struct bytes text_of(const json_t *object, const char *name)
 {
-    struct findings f = {0};
-    people_read(path, contract, &ret->people, &f);
-    ret->list = mem_new(ret->people.count + 1, sizeof *ret->list);
-    if (f.fault_count == 0 && !ret->people.has[PEOPLE_IBAN]) {
-        find_fault(&f, &(struct place){.file = path}, bytes_of(NULL, 0), "no column 'iban'");
-    }
-    for (size_t i = 0; i < ret->people.count; i++) {
-        take_person(&f, &ret->people.list[i], &ret->list[i]);
-    }
-    return findings_report(&f);
+    return session_text(json_string_value(json_object_get(object, name)));
 }
 
-void holders_bind_roles(struct holders *h, const struct rules_program *program)
+static void index_by(const json_t *list, const char *key, struct map *ret)
 {
-    people_bind_roles(&h->people, program);
-    for (size_t i = 0; i < h->people.count; i++) {
-        h->list[i].party = h->people.list[i].cells[PEOPLE_PARTY];
+    map_init(ret, 0, 0);
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        json_t *one = json_array_get(list, i);
+        (void)map_put(ret, text_of(one, key), one);
     }
+}
+
+int holders_load(const struct issuer_list_request *request, struct holders *ret)
+{
+    const int code = issuer_list_load(request, &ret->source);
+    if (code != EXIT_DONE || !ret->source.found) {
+        return code;
+    }
+    const struct people *people = &ret->source.people;
+    struct findings f = {0};
+    ret->list = mem_new(people->count + 1, sizeof *ret->list);
+    if (!people->has[PEOPLE_IBAN]) {
+        find_fault(&f, &(struct place){.file = ret->source.path}, bytes_of(NULL, 0),
+                   "no column 'iban'");
+    }
+    for (size_t i = 0; i < people->count; i++) {
+        take_person(&f, &people->list[i], &ret->list[i]);
+    }
+    index_by(ret->source.changed, "party", &ret->changes);
+    index_by(ret->source.shared, "iban", &ret->sharers);
+    return findings_report(&f) ? EXIT_DONE : EXIT_USAGE;
+}
+
+const char *holders_replaced_iban(const struct holders *h, const char *party, int32_t day)
+{
+    const json_t *change = map_get(&h->changes, bytes_text(party));
+    const struct bytes old = text_of(change, "old");
+    int32_t changed = 0;
+    if (old.size == 0 || bytes_equal(old, text_of(change, "new")) ||
+        !rules_day_parse(text_of(change, "day"), &changed) || changed <= day) {
+        return NULL;
+    }
+    return json_string_value(json_object_get(change, "old"));
+}
+
+json_t *holders_sharing(const struct holders *h, const struct sepa_holder *account)
+{
+    const json_t *parties =
+        json_object_get(map_get(&h->sharers, bytes_text(account->iban)), "parties");
+    json_t *others = parties == NULL ? NULL : json_array();
+    for (size_t i = 0; i < json_array_size(parties) && json_array_size(others) < SHARERS_MAX; i++) {
+        json_t *party = json_array_get(parties, i);
+        if (strcmp(json_string_value(party), account->party) != 0) {
+            json_array_append(others, party);
+        }
+    }
+    return others;
 }
 
 const struct sepa_holder *holders_find(const struct holders *h, const char *party)
 {
-    const struct person *p = people_find(&h->people, party);
-    const struct sepa_holder *found = p == NULL ? NULL : &h->list[p - h->people.list];
+    const struct person *p = people_find(&h->source.people, party);
+    const struct sepa_holder *found = p == NULL ? NULL : &h->list[p - h->source.people.list];
     return found != NULL && found->iban[0] != '\0' ? found : NULL;
 }
 
 void holders_done(struct holders *h)
 {
     free(h->list);
-    people_done(&h->people);
+    map_done(&h->changes);
+    map_done(&h->sharers);
+    issuer_list_done(&h->source);
     *h = (struct holders){0};
 }

@@ -2,25 +2,30 @@
 #ifndef APPS_COMMON_BANK_BANK_HOLDERS_H
 #define APPS_COMMON_BANK_BANK_HOLDERS_H
 
-#include "apps/common/people/people.h"
+#include "apps/common/directory/issuer_list.h"
 #include "formats/bank/sepa.h"
 
 struct holders {
-    struct people people;
+    struct issuer_list source;
     struct sepa_holder *list; /* owned; one for each person, perhaps without an IBAN */
+    struct map changes;       /* of source.changed, by party */
+    struct map sharers;       /* of source.shared, by IBAN */
 };
 
-/* False: all faults were told. The caller frees *ret either way. */
-bool holders_read(const char *path, const char *contract, struct holders *ret);
+/* See issuer_list_load. The caller frees *ret either way. */
+int holders_load(const struct issuer_list_request *request, struct holders *ret);
 
 /* Reports each IBAN, BIC, creditor identifier and mandate reference that is given but invalid. */
 void holders_check(const struct people *people, struct findings *f);
 
-/* See people_bind_roles. */
-void holders_bind_roles(struct holders *h, const struct rules_program *program);
-
 /* NULL: not in the list, or without an IBAN. */
 const struct sepa_holder *holders_find(const struct holders *h, const char *party);
+
+/* Her former IBAN, if the list's versions show a change after that day; otherwise NULL. */
+const char *holders_replaced_iban(const struct holders *h, const char *party, int32_t day);
+
+/* A new array of the first few other parties with this IBAN; NULL if there are none. */
+json_t *holders_sharing(const struct holders *h, const struct sepa_holder *account);
 
 /* Accepts an all-zero struct. */
 void holders_done(struct holders *h);

@@ -8,8 +8,9 @@
 #define BANK_PEOPLE_OPTIONS                                                                        \
     {"people", "FILE",                                                                             \
      "people list (party, name, iban, mandate, signed); never sent to a\n"                         \
-     "node",                                                                                       \
+     "node; default: the stored list",                                                             \
      false},                                                                                       \
+        DIRECTORY_OPTION,                                                                          \
     {                                                                                              \
         "own", "PARTY", "party whose row has the contract's bank account; default: the signer",    \
             false                                                                                  \

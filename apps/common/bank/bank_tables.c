@@ -201,6 +201,14 @@ const struct bank_tables_batch *bank_tables_batch(const struct bank_tables *b, c
     return NULL;
 }
 
+int32_t bank_tables_day_ordered(const struct bank_tables *b, const struct bank_tables_batch *batch)
+{
+    require(batch->made_s != BANK_NOT_ORDERED);
+    const struct civil_time made = {.seconds = batch->made_s};
+    int32_t day = 0;
+    return civil_time_day(made, b->session.clock.zone, &day) == NUM_OK ? day : batch->due;
+}
+
 static err take_booking(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     struct match_booking one = {.ref = arena_text(&b->arena, text_in(json_array_get(key, 0))),
@@ -264,7 +272,7 @@ static bool find_names(struct bank_tables *b, const struct rules_table_facts *t,
 /* Those of the people list, and those with a role in the contract. */
 static void add_parties(struct bank_tables *b, struct search *s)
 {
-    for (size_t i = 0; i < b->holders.people.count; i++) {
+    for (size_t i = 0; i < b->holders.source.people.count; i++) {
         add_known(b, s, bytes_text(b->holders.list[i].party));
     }
     for (size_t i = 0; counterparties_declared(&b->law, i).size > 0; i++) {
@@ -491,7 +499,7 @@ static err find_own(struct bank_tables *b)
                           : err_fail(&b->session.why, ERR_INVALID,
                                      "%s: which account is the contract's? Add a row for %s with "
                                      "name and IBAN, or name another row: --own PARTY",
-                                     b->settings.people, party == NULL ? "who signs" : party);
+                                     b->holders.source.path, party == NULL ? "who signs" : party);
 }
 
 static err fit(struct bank_tables *b)
@@ -506,16 +514,51 @@ static err fit(struct bank_tables *b)
     return err_ok();
 }
 
+/* The party that signs orders. Another that books the statements may use a list of her own. */
+static const char *find_issuer(struct bank_tables *b)
+{
+    const struct bytes reader = session_text(b->session.profile.party);
+    const bool takes_own_list = !b->settings.for_orders && b->settings.people != NULL;
+    const char *issuer = NULL;
+    for (size_t i = 0; i < BANK_EVENT_COUNT; i++) {
+        const struct rules_event_facts *e =
+            rules_program_event_find(law_today(&b->law), bytes_text(BANK_EVENTS[i]));
+        if (e != NULL && e->signer_count == 1 &&
+            (issuer == NULL || (takes_own_list && bytes_equal(e->signers[0], reader)))) {
+            issuer = arena_text(&b->arena, e->signers[0]);
+        }
+    }
+    if (issuer != NULL) {
+        return issuer;
+    }
+    return b->settings.signer != NULL ? b->settings.signer : b->settings.own;
+}
+
 static err load_people(struct bank_tables *b)
 {
-    if (b->settings.people == NULL) {
-        return err_fail(&b->session.why, ERR_INVALID,
-                        "this command needs --people FILE, the list with names and IBANs");
+    struct errtext *why = &b->session.why;
+    b->issuer = find_issuer(b);
+    if (b->issuer == NULL) {
+        return err_fail(why, ERR_INVALID, "no signer: give --as PARTY");
     }
-    if (!holders_read(b->settings.people, b->law.name, &b->holders)) {
-        return err_fail(&b->session.why, ERR_INVALID, "nothing was recorded");
+    const struct issuer_list_request request = {
+        .law = &b->law,
+        .folder = &b->folder,
+        .issuer = b->issuer,
+        .path = b->settings.people,
+        .changes_since = 1, /* all: a party's last order may be years old */
+        .dry_run = !b->settings.keeps_version};
+    const int code = holders_load(&request, &b->holders);
+    if (code != EXIT_DONE) {
+        const enum err_code refusal = code == EXIT_UNKNOWN ? ERR_TIMEOUT : ERR_DENIED;
+        return err_fail(why, code == EXIT_USAGE ? ERR_INVALID : refusal, "nothing was recorded");
     }
-    holders_bind_roles(&b->holders, law_today(&b->law));
+    if (!b->holders.source.found) {
+        return err_fail(why, ERR_INVALID,
+                        "%s has no stored list here, so this command needs --people FILE, the list "
+                        "with names and IBANs",
+                        b->issuer);
+    }
     return find_own(b);
 }
 

@@ -22,6 +22,9 @@ enum {
     BANK_BATCH_ORDERS_MAX = 999999 /* banks take six digits in NbOfTxs */
 };
 
+/* The `made_s` of a batch that is only planned. */
+#define BANK_NOT_ORDERED INT64_MAX
+
 /* One file, with all its parts. */
 struct bank_tables_batch {
     const char *name;
@@ -39,6 +42,8 @@ struct bank_settings {
     const char *own;       /* whose row has the contract's account; default: the signer */
     const char *signer;    /* default: the party that the contract names */
     bool needs_people;
+    bool for_orders;      /* only the list of the party that signs orders will do */
+    bool keeps_version;   /* of the list, in the directory */
     bool writes_unsigned; /* requests go to a file instead of the ledger */
     bool json;
 };
@@ -51,6 +56,7 @@ struct bank_tables {
     struct arena arena;
     struct signers keys; /* read so far */
     struct unsigned_requests unsent;
+    const char *issuer; /* whose list it is, if one is needed */
     struct holders holders;
     const struct sepa_holder *own;
     struct bank_schema schema;
@@ -97,6 +103,9 @@ err bank_tables_item(struct bank_tables *b, const json_t *key, const json_t *row
 
 /* NULL: not among the batches that were read. */
 const struct bank_tables_batch *bank_tables_batch(const struct bank_tables *b, const char *name);
+
+/* The ledger's day on which the batch was recorded. */
+int32_t bank_tables_day_ordered(const struct bank_tables *b, const struct bank_tables_batch *batch);
 
 /* Types an event by the contract's text. INVALID with the reason. */
 err bank_tables_type(struct bank_tables *b, const char *action, const json_t *args,

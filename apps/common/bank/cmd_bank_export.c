@@ -18,6 +18,7 @@ static const struct option EXPORT_OPTIONS[] = {
     {"out", "DIR", "output directory; default: the current directory", false},
     {"only", "collect|pay", "export only direct debits or only transfers", false},
     {"except", "WHO", "create no order for this party", true},
+    {"release", "WHO", "order for this party although a return has put her on hold", true},
     {"text", "TEXT", "remittance text on bank statements; default: the contract's name", false},
     {"edition", "2019|2009",
      "2019, the default: pain.008.001.08 and pain.001.001.09;\n"
@@ -39,13 +40,11 @@ static bool take_options(const struct given *g, struct bank_export_options *x)
     const char *only = given_value(g, "only");
     const char *edition = given_value(g, "edition");
     struct rules_time now = rules_time_of_ns(clock_system().wall_ns(NULL));
-    *x = (struct bank_export_options){.people = given_value(g, "people"),
+    *x = (struct bank_export_options){.except = given_all(g, "except"),
+                                      .release = given_all(g, "release"),
                                       .only = only,
                                       .text = given_value(g, "text"),
                                       .json = g->json};
-    for (size_t i = 0; i < g->value_count; i++) {
-        x->except[i] = given_each(g, "except", i);
-    }
     x->dry = given_has(g, "dry-run") || given_has(g, "unsigned");
     x->writes = !x->dry || given_has(g, "unsigned");
     x->folder = given_has(g, "out") ? given_value(g, "out") : ".";
@@ -82,6 +81,22 @@ static void print_batch(const json_t *batch, const char *name, const char *remar
            count == 1 ? "" : "s", field(batch, "sum"), field(batch, "due"), remark);
 }
 
+static void print_order(const json_t *order)
+{
+    const json_t *shared = json_object_get(order, "shared_with");
+    printf("  %-24s %16s  %-27s  %s\n", field(order, "who"), field(order, "amount"),
+           field(order, "iban"), field(order, "name"));
+    if (json_object_get(order, "previous_iban") != NULL) {
+        printf("    changed account; it was %s\n", field(order, "previous_iban"));
+    }
+    if (json_object_get(order, "current_iban") != NULL) {
+        printf("    former account; the list now has %s\n", field(order, "current_iban"));
+    }
+    for (size_t i = 0; i < json_array_size(shared); i++) {
+        printf("    same account as %s\n", json_string_value(json_array_get(shared, i)));
+    }
+}
+
 static void print_report(const struct bank_export_report *x, bool dry)
 {
     size_t i;
@@ -90,13 +105,13 @@ static void print_report(const struct bank_export_report *x, bool dry)
     json_t *order;
     json_array_foreach(x->batches, i, one)
     {
-        bool fresh = json_is_true(json_object_get(one, "new"));
+        bool fresh = json_is_true(json_object_get(one, "new")) &&
+                     strcmp(field(one, "source"), "archive") != 0;
         print_batch(one, field(one, dry && fresh ? "batch" : "file"),
                     fresh ? "" : "; ordered before: send it only if the bank does not have it");
         json_array_foreach(json_object_get(one, "orders"), k, order)
         {
-            printf("  %-24s %16s  %s\n", field(order, "who"), field(order, "amount"),
-                   field(order, "name"));
+            print_order(order);
         }
     }
     json_array_foreach(x->left, i, one)
@@ -107,7 +122,10 @@ static void print_report(const struct bank_export_report *x, bool dry)
     }
     json_array_foreach(x->open, i, one)
     {
-        print_batch(one, field(one, "batch"), "; ordered before, and on no statement yet");
+        print_batch(one, field(one, "batch"),
+                    json_object_get(one, "blocked") != NULL
+                        ? "; ordered, but its file cannot be written"
+                        : "; ordered before, and on no statement yet");
     }
     if (json_array_size(x->batches) == 0) {
         printf("nothing to order\n");
@@ -121,21 +139,28 @@ static int run_export(const struct given *g)
     struct bank_export_options options;
     struct bank_export_report report;
     struct bank_tables tables;
-    int code = take_options(g, &options) ? bank_options_open(g, bank_options_settings(g), &tables)
-                                         : EXIT_USAGE;
+    if (!take_options(g, &options)) {
+        return EXIT_USAGE;
+    }
+    struct bank_settings settings = bank_options_settings(g);
+    settings.for_orders = true;
+    settings.keeps_version = options.writes;
+    int code = bank_options_open(g, settings, &tables);
     if (code != EXIT_DONE) {
         return code;
     }
     err e = bank_export_run(&tables, &options, &report);
     if (!failed(e) && g->json) {
-        show_json_line(json_pack(
-            "{s:s,s:b,s:O,s:O,s:O,s:O*,s:O*}", "due", bank_tables_day(&tables, options.due),
-            "dry_run", options.dry, "batches", report.batches, "left", report.left, "open",
-            report.open, "uncovered", report.uncovered, "recovery", report.recovery));
+        show_json_line(json_pack("{s:s,s:b,s:O,s:O,s:O,s:O*,s:O*,s:s,s:s*}", "due",
+                                 bank_tables_day(&tables, options.due), "dry_run", options.dry,
+                                 "batches", report.batches, "left", report.left, "open",
+                                 report.open, "uncovered", report.uncovered, "recovery",
+                                 report.recovery, "account", tables.own->iban, "previous_account",
+                                 report.previous_account));
     } else if (!failed(e)) {
         print_report(&report, options.dry);
     }
-    code = report.refused ? EXIT_REFUSED : EXIT_DONE;
+    code = report.code;
     bank_export_report_done(&report);
     return bank_tables_close(&tables, e, code);
 }
@@ -148,8 +173,9 @@ const struct command BANK_EXPORT = {
     "Order due payments and write the SEPA files\n\n"
     "Writes direct debits (pain.008) and transfers (pain.001). The contract\n"
     "determines what is due and records each order, so nothing is ordered twice, even\n"
-    "on another day or computer. The same --due writes the same files again. Parties\n"
-    "without an IBAN or a mandate are listed.",
+    "on another day or computer. Each file is archived, and the same --due returns it\n"
+    "again. Parties without an IBAN or a mandate, with an unconfirmed account, or on\n"
+    "hold after a return are listed and keep their balance.",
     EXPORT_OPTIONS,
     "  due=$(date -d '+14 days' +%F)\n"
     "  concordat bank export solar.roquefort --people people.csv --due $due --dry-run\n"

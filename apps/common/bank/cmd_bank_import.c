@@ -207,7 +207,7 @@ static err book(struct importing *u)
     m->bookings = b->bookings;
     m->booking_count = b->booking_count;
     m->holders = b->holders.list;
-    m->holder_count = b->holders.people.count;
+    m->holder_count = b->holders.source.people.count;
     m->known = b->known;
     m->known_count = b->known_count;
     m->holders_pay = b->schema.who_is_party;

@@ -1,6 +1,7 @@
 /* Targets: camt_read with one file of any bytes, and match_run on what it takes. No cent is lost or
- * made on the way. */
+ * made on the way. Also pain_compare. */
 #include "formats/bank/match.h"
+#include "formats/bank/pain_compare.h"
 #include "tests/unit/formats/bank/statement.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -46,5 +47,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     }
     findings_done(&f);
     camt_done(&c);
+
+    struct pain_difference difference;
+    require(pain_compare(bytes_of(data, size), bytes_of(data, size), &difference));
+    require(pain_compare(bytes_of(data, size / 2), bytes_of(data, size), &difference) ||
+            difference.line > 0);
     return 0;
 }

@@ -1,0 +1,59 @@
+/* The state of one export, private to bank_export*.c. */
+#ifndef APPS_COMMON_BANK_BANK_EXPORT_RUN_H
+#define APPS_COMMON_BANK_BANK_EXPORT_RUN_H
+
+#include "apps/common/bank/bank_export.h"
+#include "apps/common/bank/bank_history.h"
+#include "apps/common/bank/bank_invoices.h"
+#include "apps/common/bank/bank_obstacle.h"
+
+struct bank_export {
+    struct bank_tables *tables;
+    const struct bank_export_options *options;
+    struct bank_export_report *report;
+    struct mirror *mirror;
+    struct archive archive;
+    struct bank_history history;
+    struct bank_plans plans;
+    struct bank_invoices invoices;
+    bool keeps_plans; /* the folder is locked for this run */
+    size_t list_max;  /* of one bank_order */
+    uint32_t serial;  /* of the last batch that was named */
+    bool warned_of_address;
+    struct match_order *owed; /* owned; for the current direction */
+    size_t owed_count;
+    json_t *fresh; /* names of the batches of this run */
+    json_t *lost;  /* names of archived batches that the ledger lost in a recovery */
+};
+
+static inline const char *bank_way(bool collects)
+{
+    return collects ? "collect" : "pay";
+}
+
+/* ---- bank_export.c ---- */
+
+bool bank_export_wants(const struct bank_export *x, bool collects);
+
+/* Whether an option names the order's party or account holder. */
+bool bank_export_names(const struct option_values *names, const struct match_order *order);
+
+/* ---- bank_export_report.c ---- */
+
+/* Appends a batch's open orders to `list`, with the accounts of `file` if that was found. A planned batch has no file. */
+err bank_export_describe(struct bank_export *x, const struct bank_tables_batch *batch,
+                         const struct match_order *orders, const struct bank_file *file,
+                         json_t *list) ERR_MUST_USE;
+
+void bank_export_warn_address(struct bank_export *x, const struct match_order *order,
+                              bool collects);
+
+/* Warns of changed accounts in the report's batches. */
+void bank_export_warn_accounts(const struct bank_export *x);
+
+/* ---- bank_export_files.c ---- */
+
+/* Writes the files of the recorded batches with this due date, and reports the others. */
+err bank_export_files(struct bank_export *x) ERR_MUST_USE;
+
+#endif

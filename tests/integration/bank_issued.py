@@ -1,0 +1,209 @@
+#!/usr/bin/python3
+"""Bank files with an unregistered list: issued once, holds, amendments and a disaster recovery."""
+import json
+import os
+import pathlib
+import shutil
+from typing import Any
+
+import harness
+import pain_rules
+import play_bank
+import recover
+from bank import OWN, SOLAR, Desk, bill_july, ordered, read, wallets
+from harness import check, equal
+
+
+def open_desk(bench: Any) -> Desk:
+    """The bakery and the home owe for July, and the roof is owed."""
+    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "solar.rules"))
+    desk = Desk(bench, SOLAR, OWN, ["bakery", "home", "roof"])
+    bill_july(desk)
+    return desk
+
+
+def edit(path: str, old: str, new: str) -> None:
+    file = pathlib.Path(path)
+    assert old.encode() in file.read_bytes()
+    file.write_bytes(file.read_bytes().replace(old.encode(), new.encode()))
+
+
+def move_account(desk: Desk, party: str, number: int) -> str:
+    """Changes her IBAN in the list, and returns the old one."""
+    old, desk.ibans[party] = desk.ibans[party], play_bank.iban("DE", number)
+    edit(desk.people, old, desk.ibans[party])
+    return old
+
+
+def orders(report: Any) -> dict[str, Any]:
+    return {order["who"]: order for batch in report["batches"] for order in batch["orders"]}
+
+
+def left(report: Any, cause: str) -> dict[str, Any]:
+    return {one["who"]: one for one in report["left"] if one["cause"] == cause}
+
+
+def blocked(report: Any) -> list[tuple[str, str]]:
+    return [(one["who"], one["cause"]) for batch in report["open"]
+            for one in batch.get("blocked", [])]
+
+
+def files(report: Any) -> list[bytes]:
+    return [read(batch["file"]) for batch in report["batches"]]
+
+
+def sources(report: Any) -> set[str]:
+    return {batch["source"] for batch in report["batches"]}
+
+
+def amended(report: Any) -> list[str]:
+    return [debit.findtext("DbtrAcct/Id/IBAN", "") for file in files(report)
+            for debit in pain_rules.read(file)[1].iter("DrctDbtTxInf")
+            if debit.findtext(".//AmdmntInd") == "true"]
+
+
+def sign(desk: Desk, path: str) -> None:
+    """Leaves orders without a file, as a page does, or an export that is killed."""
+    for request in map(json.loads, read(path).splitlines()):
+        desk.submit(request["as"], *((e["action"], e["args"]) for e in request["events"]))
+
+
+def withdraw_all(desk: Desk) -> None:
+    for batch in desk.export("--dry-run")["open"]:
+        desk.bench.run("bank", "withdraw", SOLAR, batch["batch"])
+
+
+def changed_before_file(desk: Desk) -> None:
+    shown = desk.export("--unsigned", desk.path("shown"))
+    equal(orders(shown)["roof"]["iban"], desk.ibans["roof"], "a preview shows the account")
+    move_account(desk, "roof", 1)
+    desk.export("--unsigned", desk.path("never-signed"))
+    sign(desk, desk.path("shown"))
+    report = desk.export(code=1)
+    equal(blocked(report), [("roof", "account_changed")], "an unapproved account stops its file")
+    equal([name[:2] for name in os.listdir(desk.path("out"))], ["DD"], "the other file is written")
+    equal(sources(report), {"issued"}, "as the original")
+    withdraw_all(desk)
+
+
+def issued_once(desk: Desk) -> None:
+    first = desk.export(out="first")
+    elsewhere = desk.export("--directory", desk.path("other-machine"))
+    equal((sources(elsewhere), files(elsewhere)), ({"rebuilt"}, files(first)),
+          "another machine rebuilds the files, and says so")
+    old = move_account(desk, "bakery", 2)
+    edit(desk.people, "Holder roof", "Somebody Else")
+    again = desk.export("--text", "another text")
+    equal((sources(again), files(again)), ({"archive"}, files(first)),
+          "a changed account, name and text leave the issued bytes")
+    equal([orders(again)["bakery"][key] for key in ("iban", "current_iban")],
+          [old, desk.ibans["bakery"]], "the report shows both accounts")
+    transfers, debits = files(desk.export("--edition", "2009"))
+    check(b"pain.008.001.02" in debits and old.encode() in debits and b"Holder roof" in transfers,
+          "another edition has the archived details")
+
+    desk.bench.run("bank", "withdraw", SOLAR, first["batches"][1]["batch"], "home")
+    [rest] = files(desk.export("--only", "collect", "--except", "home"))
+    check(old.encode() in rest and desk.ibans["home"].encode() not in rest,
+          "a withdrawn order leaves the file")
+    [stored] = pathlib.Path(desk.path("other-machine")).rglob("*CT*.xml")
+    edit(str(stored), "457.70", "457.71")
+    equal(blocked(desk.export("--only", "pay", "--directory", desk.path("other-machine"), code=1)),
+          [("", "archive")], "an altered archive is not served")
+    withdraw_all(desk)
+
+
+def shared_account(desk: Desk) -> None:
+    shared = shutil.copy(desk.people, desk.path("shared.csv"))
+    edit(shared, desk.ibans["roof"], desk.ibans["home"])
+    preview = desk.run("export", "--due", str(desk.day), "--dry-run", people=shared).stdout
+    check("same account as home" in preview and desk.ibans["home"] in preview,
+          "a preview names a shared account")
+
+
+def come_back(desk: Desk, report: Any, **reasons: str) -> None:
+    payments = desk.send(report)
+    for party, reason in reasons.items():
+        desk.bank.give_back(payments[desk.ibans[party]], desk.next_day(), reason)
+    desk.book(desk.statement())
+    desk.next_day()
+
+
+def holds(desk: Desk) -> None:
+    come_back(desk, desk.export(), bakery="AC04", home="MD07", roof="AC04")
+    report = desk.export()
+    held = left(report, "held")
+    equal((ordered(report), set(held)), ({}, {"bakery", "home", "roof"}),
+          "a final return stops debits and transfers")
+    check("has died" in held["home"]["why"] and "is closed" in held["roof"]["why"], "in words")
+    equal(wallets(desk, "home", "roof"), [-162, 45770], "their balances stay")
+
+    old = move_account(desk, "bakery", 3)
+    move_account(desk, "home", 4)
+    edit(desk.people, "M-0002", "M-HEIR")
+    report = desk.export()
+    equal(set(ordered(report)), {"bakery", "home"}, "a new account ends the hold")
+    equal(orders(report)["bakery"]["previous_iban"], old, "the change is named")
+    equal(amended(report), [desk.ibans["bakery"]], "the old mandate is amended, the new one is not")
+    come_back(desk, report, bakery="AM04", home="MD01")
+
+    report = desk.export("--release", "roof")
+    equal(set(ordered(report)), {"bakery", "roof"}, "the office can release a party")
+    equal(amended(report), [desk.ibans["bakery"]], "a returned amendment is repeated")
+    come_back(desk, report, bakery="AM04", roof="MS03")
+    edit(desk.people, "M-HEIR", "M-NEW")
+    equal(set(ordered(desk.export("--dry-run"))), {"bakery", "home", "roof"},
+          "a release lasts, and a new mandate ends a hold")
+
+
+def invoice_numbers(desk: Desk) -> None:
+    payments = play_bank.Bank(desk.ibans[OWN])
+    cited = {p.text.split()[0]: {number.removeprefix(SOLAR + "/") for number in p.text.split()[2:]}
+             for batch in desk.export()["batches"] for p in payments.take(batch["file"])}
+    equal(cited, {"bakery": {"roof/1", f"{OWN}/1"}, "home": {"roof/2", f"{OWN}/2"},
+                  "roof": {"roof/1", "roof/2", "roof/3"}}, "each payment cites its invoices")
+    withdraw_all(desk)
+
+
+def after_recovery(desk: Desk) -> None:
+    bench = desk.bench
+    bench.wait_level()
+    bench.kill(bench.nodes[0], 15)
+    sent = desk.export("--node", bench.nodes[1], out="sent")
+    check("recovery" not in sent, "no recovery is reported before there is one")
+    for name in bench.nodes[1:]:
+        bench.kill(name)
+    epoch = recover.Epoch(bench, 2, bench.lab.path(bench.nodes[0], "data"))
+    epoch.propose()
+    epoch.run()
+
+    recovery = harness.wait_for(
+        lambda: desk.export("--dry-run", profile=bench.role(OWN))["recovery"],
+        "the date of the recovery", holds=lambda found: "resumed_from" in found)
+    equal(recovery["epoch"], 2, "the office learns of the recovery")
+    equal(sorted(desk.export("--dry-run")["recovery"]["lost"]),
+          [batch["batch"] for batch in sent["batches"]], "the lost batches are named")
+    refused = desk.run("export", "--due", str(desk.day), "--except", "home", "--dry-run", code=1)
+    check("other orders" in refused.stderr, "their names are not given to other orders")
+    equal(files(desk.export()), files(sent), "the same due date restores them")
+    desk.next_day()
+    equal(ordered(desk.export()), {}, "and nothing is ordered twice")
+    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "ballot.rules"))
+    check("vote again" in bench.run("ballot", "status", "city.ballot").stderr,
+          "ballot status warns too")
+
+
+def main(bench: Any, _args: object) -> None:
+    bench.up(3)
+    desk = open_desk(bench)
+    changed_before_file(desk)
+    issued_once(desk)
+    invoice_numbers(desk)
+    after_recovery(desk)
+    withdraw_all(desk)
+    holds(desk)
+    shared_account(desk)
+
+
+if __name__ == "__main__":
+    harness.main(main)
