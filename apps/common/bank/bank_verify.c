@@ -114,8 +114,8 @@ static void print_match(struct bank_tables *b, const struct bank_file *file)
 static err verify(struct bank_tables *b, const char *path, struct buf *content)
 {
     struct bank_file file = {0};
-const struct fileops files = fileops_reading();
-TRY(smallfile_read(&files, path, content, &b->session.why));
+    const struct fileops files = fileops_reading();
+    TRY(smallfile_read(&files, path, content, &b->session.why));
     TRY(bank_tables_read_orders(b));
     const err e = compare(b, buf_bytes(content), &file);
     if (failed(e)) {
