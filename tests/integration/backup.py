@@ -58,7 +58,7 @@ def first_backup(bench, node, folder):
 
 
 def node_tells(bench, node, folder):
-    """A node looks once a minute, and first when it starts: all of them are started anew."""
+    """A node looks once a minute, and first when it starts: all of them are started again."""
     bench.wait_alarm(node, "backup-old")
     proved = verify(bench, folder)
     for name in bench.nodes:

@@ -292,7 +292,7 @@ def main(bench, args):
     if args.payers < 4 or args.payments < args.payers * (args.rounds + 8):
         raise ValueError("at least 4 payers, each with 8 bills more than there are rounds")
     wheel, installed = python_package.wheel(args.build), typescript_package.installed(args.build)
-    os.rmdir(bench.folder)  # enter() begins the test anew, without a way to any registry
+    os.rmdir(bench.folder)  # enter() begins the test again, without a way to any registry
     why = isolate.enter()
     programs = shutil.copytree(os.path.join(CLIENTS, "libraries"), bench.folder + "/programs")
     os.symlink(os.path.join(installed, "node_modules"), os.path.join(programs, "node_modules"))

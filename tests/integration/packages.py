@@ -303,7 +303,7 @@ def installed(bench):
 
 
 def upgrade(desks):
-    """The same package once more: the node is started anew, and the ledger goes on."""
+    """The same package once more: the node is started again, and the ledger goes on."""
     ville = desks[0]
     before = ville.machine.show("MainPID")
     ville.must("apt-get install -y --reinstall ./concordat-node_*.deb")

@@ -123,7 +123,7 @@ def wait_refused(bench, name):
 
 
 def raise_level(bench, old, new):
-    """For ever: afterwards the old build takes no part, whatever it has on its disk."""
+    """Permanent: afterwards the old build takes no part, whatever it has on its disk."""
     bench.raise_level("--draft")
     told = bench.json("status")
     check((told["level"], told["draft"]) == (2, False), "level 2 is finished: it leaves no mark")

@@ -215,7 +215,7 @@ async function renewAndLeave(stage, page, paper) {
   stage.ok("a new second key ends the old one; a browser's key outlives signing out until removed");
 }
 
-/** The page is loaded anew before and after each of the desk's two jobs. */
+/** The page is loaded again before and after each of the desk's two jobs. */
 async function interrupted(stage) {
   const letter = await invite(stage, LEA, "--lost");
   assert.deepEqual([letter.new, letter.keys_ended], [false, 1]);

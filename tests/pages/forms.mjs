@@ -81,7 +81,7 @@ async function fill(page, field) {
   await page.press("forms.check");
 }
 
-/** The answer is lost, the button is pressed again, and the page is loaded anew. */
+/** The answer is lost, the button is pressed again, and the page is loaded again. */
 async function signThrice(page) {
   let arrived;
   const entered = new Promise((resolve) => {

@@ -46,7 +46,7 @@ def build(folder: str, check: bool = False) -> int:
         code = subprocess.run([os.path.join(ROOT, "pages", "build"), folder, *["--check"] * check],
                               stdout=subprocess.DEVNULL).returncode
         if code == 0 and not built:
-            # A copy, since the check writes the site anew while other tests run.
+            # A copy, since the check writes the site again while other tests run.
             shutil.rmtree(os.path.join(folder, "served"), ignore_errors=True)
             shutil.copytree(os.path.join(folder, "site"), os.path.join(folder, "served"))
             stamp.truncate(0)

@@ -11,7 +11,7 @@ function plain(text) {
   return text.replace(/"[\w+/]{16,}=*"/g, (bytes) => Buffer.from(bytes, "base64").toString());
 }
 
-/** What the page bears on its calls, and a way to call the same gateway with it. */
+/** What the page sends with its calls, and a way to call the same gateway with it. */
 async function sessionOf(page) {
   const bearing = (request) => request.headers()["concordat-session"];
   const [request] = await Promise.all([page.waitForRequest(bearing), page.reload()]);

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Makes clients/vectors/receipts.json anew from real nodes; `clients_vectors --write` then adds
+"""Makes clients/vectors/receipts.json again from real nodes; `clients_vectors --write` then adds
 what the good ones prove. It waits a minute for a timer."""
 import base64
 import glob

@@ -1,4 +1,4 @@
-"""Notes the position of each payment as it is recorded, for ever.
+"""Notes the position of each payment as it is recorded, forever.
 
 usage: watcher.py PROFILE JOURNAL CHECKPOINT [POSITION]
 

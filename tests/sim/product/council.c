@@ -114,7 +114,7 @@ static bool is_reason(const struct rpc_result *r, enum reason reason)
     return strcmp(r->reason, reason_name(reason)) == 0;
 }
 
-/* Nothing that they ask for is refused for ever: it is recorded, and rejected there if it must. */
+/* Nothing that they ask for is refused forever: it is recorded, and rejected there if it must. */
 static void check_refusal(const struct member *a, const struct rpc_result *r)
 {
     const bool revoked = signing_is_refused(a->world, a->request, a->envelope, r);

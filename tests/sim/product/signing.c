@@ -235,7 +235,7 @@ bool signing_is_refused(struct world *w, uint64_t number, struct bytes envelope,
         return false;
     }
     const enum reason right = judge(ring, envelope, model_height(w->model) + 1, &key);
-    /* What was recorded while its keys still counted has its answer for ever. */
+    /* What was recorded while its keys still counted has its answer forever. */
     const bool answered = recorded != 0 && judge(ring, envelope, recorded, &key) == REASON_NONE;
     if (answered || !says(r, right)) {
         violation(w, "request %llx is refused, %s: %s %s", (unsigned long long)number,

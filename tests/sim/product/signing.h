@@ -1,5 +1,5 @@
 /* With which keys institutions sign. They add, revoke and lose keys (keyring.h), so one request is
- * signed anew, each time that it is sent, with those that count then. */
+ * signed again, each time that it is sent, with those that count then. */
 #ifndef TESTS_SIM_PRODUCT_SIGNING_H
 #define TESTS_SIM_PRODUCT_SIGNING_H
 
@@ -40,7 +40,7 @@ struct bytes signing_now(struct world *w, uint64_t number);
 struct bytes signing_late(struct world *w, uint64_t number);
 
 /* Whether the envelope of this request was refused for a key that has signed it. That must be
- * revoked, or one that a recovery knows nothing of: signed anew the request may be taken. */
+ * revoked, or one that a recovery knows nothing of: signed again the request may be taken. */
 bool signing_is_refused(struct world *w, uint64_t number, struct bytes envelope,
                         const struct rpc_result *r);
 

@@ -48,7 +48,7 @@ static size_t read_some(int fd, char *ret, size_t size)
 static void fill_and_read(const int fds[2])
 {
     static char text[1 << 20];
-    (void)alarm(SECONDS); /* a write that waits would wait for ever */
+    (void)alarm(SECONDS); /* a write that waits would wait forever */
     int kept = lead_away(fds);
     for (int i = 0; i < LINES; i++) {
         log_info("line %d %0200d", i, 0);

@@ -1,6 +1,6 @@
 /* What a town hall reads of proposals, in each language word for word.
  *
- * usage: cli_words_test FOLDER [--write]    --write: proposal.LANG.golden are written anew */
+ * usage: cli_words_test FOLDER [--write]    --write: proposal.LANG.golden are written again */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-/* A page and a table against golden files; WRITE_GOLDEN=1 writes them anew. The workbook is read
+/* A page and a table against golden files; WRITE_GOLDEN=1 writes them again. The workbook is read
  * back by another program in tests/integration/bills.py. */
 #include <stdio.h>
 #include <stdlib.h>
