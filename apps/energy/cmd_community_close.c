@@ -60,7 +60,8 @@ static err close_period(struct closing *c, struct session *session, struct selle
     const struct bill_options options = {.members = given_all(g, "member")};
     TRY(seller_open(&c->law, period, &options, &c->seller));
     TRY(check(c));
-    list_import_begin(&c->law, SELLER_EVENT, &c->parts);
+    const struct list_import_options submission = list_import_options_of(g);
+    list_import_begin(&c->law, &submission, SELLER_EVENT, &c->parts);
     for (size_t i = 0; i < c->seller.member_count; i++) {
         const struct seller_member *one = c->seller.members[i];
         TRY(seller_draft(&c->seller, period, one));

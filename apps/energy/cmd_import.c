@@ -263,6 +263,24 @@ static const char *party_of(const struct import *im)
     return arena_text(&im->plan->arena, facts->signers[0]);
 }
 
+static struct plan_options plan_options_of(const struct given *g)
+{
+    return (struct plan_options){
+        .event = given_value(g, "event"),
+        .start = given_value(g, "start"),
+        .made = given_value(g, "made"),
+        .used = given_value(g, "used"),
+        .meter = given_value(g, "meter"),
+        .energy = given_value(g, "energy"),
+        .shares = given_value(g, "shares"),
+        .arguments = given_all(g, "arg"),
+        .left_out = given_all(g, "leave-out"),
+        .without = given_all(g, "without"),
+        .ignore_allocation = given_has(g, "ignore-allocation"),
+        .days = list_import_options_of(g),
+    };
+}
+
 /* Everything before the first request. *ret_good: nothing speaks against sending. */
 static err prepare(struct import *im, struct meter_given *given, struct mapping_file *mapping,
                    bool *ret_good)
@@ -271,7 +289,8 @@ static err prepare(struct import *im, struct meter_given *given, struct mapping_
     const struct given *g = im->session->given;
     struct meter_options *o = &given->options;
     *ret_good = false;
-    TRY(plan_open(im->session, im->law, p));
+    const struct plan_options options = plan_options_of(g);
+    TRY(plan_open(im->session, im->law, &options, p));
     if (!meter_given_members(g, list_import_names_meters(im->law), given)) {
         return err_ok();
     }

@@ -198,7 +198,8 @@ static int run(const struct given *g)
     }
     json_t *names = json_pack("{s[] s[]}", "people", "meters");
     err e = law_load(&s, given_value(g, "contract"), &law);
-    e = failed(e) ? e : list_import_read(&law, members, &m);
+    const struct list_import_options options = list_import_options_of(g);
+    e = failed(e) ? e : list_import_read(&law, &options, members, &m);
     e = failed(e) ? e : import(&m, names, &code);
     (void)findings_report(&m.findings);
     if (!failed(e) && code != EXIT_USAGE && (g->json || json_array_size(m.taken) == 0)) {

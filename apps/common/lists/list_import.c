@@ -53,7 +53,7 @@ static size_t score_header(void *ctx, const struct row *row)
 
 static err find_event(struct list_import *m, bool members, struct search *s)
 {
-    const char *wanted = given_value(m->session->given, "event");
+    const char *wanted = m->options.event;
     const size_t count = rules_program_facts(s->program)->event_count;
     const char *names = "";
     const char *signatures = "";
@@ -91,21 +91,10 @@ static err find_event(struct list_import *m, bool members, struct search *s)
     return err_ok();
 }
 
-static const char *const *option_values(struct list_import *m, const char *name)
-{
-    const struct given *g = m->session->given;
-    const char **values = (const char **)arena_new(&m->arena, g->value_count + 1, sizeof *values);
-    for (size_t i = 0; i < g->value_count; i++) {
-        values[i] = given_each(g, name, i);
-    }
-    return values;
-}
-
 /* 0 without the option, otherwise 1 or 2. */
-static err option_choice(struct session *s, const char *name, const char *first, const char *second,
-                         int *ret)
+static err option_choice(struct session *s, const char *name, const char *value, const char *first,
+                         const char *second, int *ret)
 {
-    const char *value = given_value(s->given, name);
     *ret = value == NULL ? 0 : 1 + (strcmp(value, first) != 0);
     return *ret == 2 && strcmp(value, second) != 0
                ? err_fail(&s->why, ERR_INVALID, "--%s is %s or %s", name, first, second)
@@ -206,7 +195,7 @@ static err convert(struct list_import *m, bool members, struct search *s)
 {
     if (list_read(m->path, &m->findings, &s->list)) {
         TRY(find_event(m, members, s));
-        if (!members && given_has(m->session->given, "unsigned")) {
+        if (!members && m->options.write_unsigned) {
             m->mapping = mapping_json(m, s);
         }
     }
@@ -218,38 +207,43 @@ static err convert(struct list_import *m, bool members, struct search *s)
     m->admits = admits(m, m->event);
     m->by_state = members && m->admits;
     /* Released versions of `import members` read 1.250 as 1.25. */
-    s->options.notation.never_grouped = m->by_state && !given_has(m->session->given, "decimal") &&
-                                        !list_schema_names_meters(m->facts);
+    s->options.notation.never_grouped =
+        m->by_state && m->options.decimal == NULL && !list_schema_names_meters(m->facts);
     m->events = list_events(&s->list, s->best, &s->options);
     return m->findings.fault_count > 0 ? err_ok() : type_rows(m);
 }
 
-err list_import_read(struct law *law, bool members, struct list_import *ret)
+err list_import_read(struct law *law, const struct list_import_options *options, bool members,
+                     struct list_import *ret)
 {
-    const struct given *g = law->session->given;
     int dates = 0;
     int decimal = 0;
-    *ret = (struct list_import){
-        .session = law->session, .law = law, .path = g->arguments[0], .taken = json_array()};
+    *ret = (struct list_import){.session = law->session,
+                                .law = law,
+                                .options = *options,
+                                .path = options->path,
+                                .taken = json_array()};
     arena_init(&ret->arena, IMPORT_ARENA);
-    TRY(option_choice(law->session, "dates", "dmy", "mdy", &dates));
-    TRY(option_choice(law->session, "decimal", "point", "comma", &decimal));
+    TRY(option_choice(law->session, "dates", options->dates, "dmy", "mdy", &dates));
+    TRY(option_choice(law->session, "decimal", options->decimal, "point", "comma", &decimal));
     struct search s = {.program = law->programs[0],
-                       .options = {.columns = option_values(ret, "column"),
-                                   .constants = option_values(ret, "arg"),
+                       .options = {.columns = options->columns.items,
+                                   .constants = options->constants.items,
                                    .notation = {.dates = (enum meter_dates)dates,
                                                 .decimal = (enum meter_decimal)decimal},
-                                   .split = given_has(g, "split")}};
+                                   .split = options->split}};
     const err e = convert(ret, members, &s);
     list_done(&s.list);
     return e;
 }
 
-void list_import_begin(struct law *law, const char *event, struct list_import *ret)
+void list_import_begin(struct law *law, const struct list_import_options *options,
+                       const char *event, struct list_import *ret)
 {
     *ret =
         (struct list_import){.session = law->session,
                              .law = law,
+                             .options = *options,
                              .event = bytes_text(event),
                              .facts = rules_program_event_find(law->programs[0], bytes_text(event)),
                              .by_state = true};

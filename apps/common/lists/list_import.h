@@ -7,6 +7,7 @@
 
 #include <jansson.h>
 
+#include "apps/common/lists/list_import_options.h"
 #include "cli/common/law.h"
 #include "formats/table/findings.h"
 #include "proto/envelope.h"
@@ -27,6 +28,7 @@ struct import_row {
 struct list_import {
     struct session *session;
     struct law *law;
+    struct list_import_options options;
     struct arena arena;
     struct findings findings; /* with any error, nothing may be sent */
     const char *path;         /* NULL after list_import_begin */
@@ -43,13 +45,15 @@ struct list_import {
     json_t *mapping; /* owned; the headings and each argument's column, or NULL */
 };
 
-/* Reads the command's file, chooses the event and type-checks every row. `members`: without
+/* Reads the file, chooses the event and type-checks every row. `members`: without
  * --event, the admission that fits the columns best is chosen. Free *ret either way. */
-err list_import_read(struct law *law, bool members, struct list_import *ret) ERR_MUST_USE;
+err list_import_read(struct law *law, const struct list_import_options *options, bool members,
+                     struct list_import *ret) ERR_MUST_USE;
 
 /* Starts an import whose events are computed instead of read. The event must exist, and repeating
  * it must be harmless. */
-void list_import_begin(struct law *law, const char *event, struct list_import *ret);
+void list_import_begin(struct law *law, const struct list_import_options *options,
+                       const char *event, struct list_import *ret);
 
 /* Adds such an event, and takes the reference to args. A rejection names the label. */
 err list_import_add(struct list_import *m, const char *label, int32_t legal_day,

@@ -124,7 +124,7 @@ static err find_replaced(struct list_import *m)
 
 void list_import_report_replaced(struct list_import *m)
 {
-    const bool wanted = m->there < m->row_count || given_has(m->session->given, "check");
+    const bool wanted = m->there < m->row_count || m->options.check;
     if (m->row_count < 2 || !wanted) {
         return;
     }

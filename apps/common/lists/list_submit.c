@@ -18,12 +18,12 @@ struct request {
 /* The party that owns the requests: the first of --as, or the event's only signer. */
 static err find_owner(const struct list_import *m, struct bytes *ret)
 {
-    const struct given *g = m->session->given;
+    const struct option_values *signers = &m->options.signers;
     const size_t needed = m->facts->signer_count;
-    if (!given_has(g, "as") && needed != 1) {
+    if (signers->count == 0 && needed != 1) {
         return err_fail(&m->session->why, ERR_INVALID, "no signer: give --as PARTY");
     }
-    *ret = given_has(g, "as") ? bytes_text(given_value(g, "as")) : m->facts->signers[0];
+    *ret = signers->count > 0 ? bytes_text(signers->items[0]) : m->facts->signers[0];
     /* The order of --as must not change the requests' identity. */
     *ret = needed > 1 && !m->by_state ? m->facts->signers[0] : *ret;
     return err_ok();
@@ -45,7 +45,7 @@ static void request_id(const struct import_row *row, uint8_t ret[REQUEST_ID_SIZE
  * every row again, and --unsigned has no key. */
 static void identify_rows(struct list_import *m)
 {
-    const char *batch = given_value(m->session->given, "batch");
+    const char *batch = m->options.batch;
     const char *prefix = arena_printf(&m->arena, "concordat/list/v1\n%s\n%s\n%s", m->law->name,
                                       arena_text(&m->arena, m->event), batch == NULL ? "" : batch);
     struct map seen;
@@ -98,8 +98,7 @@ err list_import_find_recorded(struct list_import *m)
         TRY(find_row(m->session, owner, &m->rows[i]));
         m->there += m->rows[i].there;
     }
-    const struct given *g = m->session->given;
-    if (m->there == 0 && given_has(g, "check") && !given_has(g, "batch")) {
+    if (m->there == 0 && m->options.check && m->options.batch == NULL) {
         find_notice(&m->findings, NULL, bytes_of(NULL, 0),
                     "erased values can be guessed from request IDs; for personal data, give the "
                     "same random, secret --batch in every run");
@@ -287,11 +286,11 @@ static err submit(struct list_import *m, struct request *request, const struct s
 static err load_signers(struct list_import *m, struct bytes owner, struct signers *ret)
 {
     struct session *s = m->session;
-    if (!given_has(s->given, "as")) {
+    if (m->options.signers.count == 0) {
         return signers_add_party(ret, &s->profile, arena_text(&m->arena, owner), &s->why);
     }
-    for (size_t i = 0; given_each(s->given, "as", i) != NULL; i++) {
-        TRY(signers_add_party(ret, &s->profile, given_each(s->given, "as", i), &s->why));
+    for (size_t i = 0; i < m->options.signers.count; i++) {
+        TRY(signers_add_party(ret, &s->profile, m->options.signers.items[i], &s->why));
     }
     return err_ok();
 }
@@ -308,7 +307,7 @@ static err submit_all(struct list_import *m, struct signers *signers, struct uns
         if (!m->by_state) {
             request_id(request.rows[0], request.body.request_id);
         }
-        if (given_has(m->session->given, "unsigned")) {
+        if (m->options.write_unsigned) {
             TRY(unsigned_add(u, m->law, &request.body));
             continue;
         }

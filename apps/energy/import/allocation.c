@@ -64,7 +64,7 @@ void allocation_add(struct allocation *a, const struct slots *slot, const struct
         totals[values[i].inlet->made] += (double)values[i].mwh;
         any = any || is_allocated(slot, &values[i]);
     }
-    if (!any || a->skipped || given_has(slot->plan->session->given, "ignore-allocation")) {
+    if (!any || a->skipped || slot->plan->options.ignore_allocation) {
         return;
     }
     if (a->members == NULL) {

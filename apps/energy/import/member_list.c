@@ -172,7 +172,7 @@ err member_list_compare(struct list_import *m)
     struct mirror *mirror = mirror_new(m->session, m->law->programs[0]);
     struct arena a;
     err e = err_ok();
-    mirror_set_signer(mirror, given_value(m->session->given, "as"));
+    mirror_set_signer(mirror, m->options.signers.items[0]);
     arena_init(&a, RULES_APPLY_ARENA_MAX);
     for (size_t i = 0; i < m->row_count && !failed(e); i++) {
         e = compare_row(m, mirror, &m->rows[i], &a);

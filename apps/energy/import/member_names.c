@@ -12,10 +12,10 @@ struct batch {
     size_t count;
 };
 
-static bool is_confirmed(const struct given *g, const char *name)
+static bool is_confirmed(const struct option_values *confirmed, const char *name)
 {
-    const char *value;
-    for (size_t i = 0; (value = given_each(g, "same-person", i)) != NULL; i++) {
+    for (size_t i = 0; i < confirmed->count; i++) {
+        const char *value = confirmed->items[i];
         if (strcmp(value, "*") == 0 || strcasecmp(value, name) == 0) {
             return true;
         }
@@ -102,7 +102,7 @@ static err check_all(struct list_import *m, json_t *parties)
     json_t *line;
     json_object_foreach(parties, name, line)
     {
-        if (!is_confirmed(m->session->given, name)) {
+        if (!is_confirmed(&m->options.same_people, name)) {
             b.lines[b.count] = (uint64_t)json_integer_value(line);
             b.names[b.count++] = bytes_text(name);
         }

@@ -330,7 +330,7 @@ err operator_shares_plan(struct import *im)
     }
     arena_init(&m.texts, (size_t)4 * IMPORT_ARENA);
     summary_init(&im->summary, im->plan, im->meter);
-    list_import_begin(im->law, "allocate", &im->days);
+    list_import_begin(im->law, &im->plan->options.days, "allocate", &im->days);
     const err e = merge_all(&m);
     arena_done(&m.texts);
     free(m.sides[0].curves);
@@ -359,7 +359,7 @@ err operator_shares_choose(struct import *im)
 {
     struct plan *p = im->plan;
     struct errtext *why = &im->session->why;
-    const char *option = given_value(im->session->given, "shares");
+    const char *option = p->options.shares;
     char date[CIVIL_DATE_TEXT_MAX];
     struct bytes row = {0};
     im->by_operator = option != NULL && strcmp(option, "operator") == 0;

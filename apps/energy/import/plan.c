@@ -70,23 +70,22 @@ void plan_notice(struct plan *p, const char *fmt, ...)
 
 /* ---- events ---- */
 
-static struct bytes given_text(const struct given *g, const char *option, struct bytes otherwise)
+static struct bytes text_or(const char *value, struct bytes otherwise)
 {
-    const char *value = given_value(g, option);
     return value == NULL ? otherwise : bytes_text(value);
 }
 
 /* The names that the command line gives win over those of the text. */
-static void rename_intake(const struct given *g, struct intake *in)
+static void rename_intake(const struct plan_options *options, struct intake *in)
 {
-    in->start = given_text(g, "start", in->start);
+    in->start = text_or(options->start, in->start);
     for (size_t i = 0; i < in->inlet_count; i++) {
         struct intake_inlet *inlet = &in->inlets[i];
-        inlet->meter = given_text(g, "meter", inlet->meter);
-        inlet->energy = given_text(g, "energy", inlet->energy);
-        if (bytes_equal(inlet->list, given_text(g, "made", bytes_text("")))) {
+        inlet->meter = text_or(options->meter, inlet->meter);
+        inlet->energy = text_or(options->energy, inlet->energy);
+        if (bytes_equal(inlet->list, text_or(options->made, bytes_text("")))) {
             inlet->side = INTAKE_MADE;
-        } else if (bytes_equal(inlet->list, given_text(g, "used", bytes_text("")))) {
+        } else if (bytes_equal(inlet->list, text_or(options->used, bytes_text("")))) {
             inlet->side = INTAKE_USED;
         }
     }
@@ -107,8 +106,7 @@ static bool compete(const struct intake *a, const struct intake *b)
 
 static err choose_events(struct plan *p)
 {
-    const struct given *g = p->session->given;
-    struct bytes event = given_text(g, "event", bytes_text(""));
+    struct bytes event = text_or(p->options.event, bytes_text(""));
     const struct intake *first = NULL;
     bool former = false;
     bool several = false;
@@ -206,10 +204,11 @@ void plan_know(struct plan *p, const struct points_list *list)
     }
 }
 
-err plan_open(struct session *s, struct law *law, struct plan *ret)
+err plan_open(struct session *s, struct law *law, const struct plan_options *options,
+              struct plan *ret)
 {
     const struct intake *found;
-    *ret = (struct plan){.session = s, .law = law};
+    *ret = (struct plan){.session = s, .law = law, .options = *options};
     arena_init(&ret->arena, PLAN_ARENA);
     ret->intake_count = intake_find(law->programs[0], &ret->arena, &found);
     if (ret->intake_count > PLAN_INTAKES_MAX) {
@@ -219,12 +218,12 @@ err plan_open(struct session *s, struct law *law, struct plan *ret)
     ret->intakes = arena_new(&ret->arena, ret->intake_count + 1, sizeof *ret->intakes);
     for (size_t i = 0; i < ret->intake_count; i++) {
         ret->intakes[i] = found[i];
-        rename_intake(s->given, &ret->intakes[i]);
+        rename_intake(options, &ret->intakes[i]);
     }
     TRY(choose_events(ret));
     TRY(add_inlets(ret));
     if (ret->inlet_count == 0) {
-        const char *event = given_value(s->given, "event");
+        const char *event = options->event;
         return err_fail(&s->why, ERR_INVALID,
                         "%s%s%s takes no meter readings: that is an event with a timestamp and "
                         "lists of meters with their energy",
@@ -286,7 +285,6 @@ static struct plan_inlet *find_inlet(struct plan *p, const char *party, bool mad
 /* Which of two lists is the producers' is a guess from their sizes; the files know better. */
 static void check_sides(struct plan *p, const struct meter *m)
 {
-    const struct given *g = p->session->given;
     size_t as_said = 0;
     size_t swapped = 0;
     for (size_t i = 0; i < meter_point_count(m); i++) {
@@ -297,16 +295,16 @@ static void check_sides(struct plan *p, const struct meter *m)
     }
     for (size_t i = 0; i < p->inlet_count; i++) {
         bool pair = p->inlets[i].intake->inlet_count == 2;
-        if (swapped > as_said && pair && !given_has(g, "made") && !given_has(g, "used")) {
+        if (swapped > as_said && pair && p->options.made == NULL && p->options.used == NULL) {
             p->inlets[i].made = !p->inlets[i].made;
         }
     }
 }
 
-static bool is_named(const struct given *g, const char *option, const char *a, const char *b)
+static bool is_named(const struct option_values *names, const char *a, const char *b)
 {
-    const char *name;
-    for (size_t i = 0; (name = given_each(g, option, i)) != NULL; i++) {
+    for (size_t i = 0; i < names->count; i++) {
+        const char *name = names->items[i];
         if (strcasecmp(name, a) == 0 || strcasecmp(name, b) == 0) {
             return true;
         }
@@ -317,7 +315,7 @@ static bool is_named(const struct given *g, const char *option, const char *a, c
 static void tell_stranger(struct plan *p, const struct meter_point *m, const char *party)
 {
     const char *does = m->produces ? "produces" : "consumes";
-    if (is_named(p->session->given, "leave-out", m->id, m->name)) {
+    if (is_named(&p->options.left_out, m->id, m->name)) {
         plan_notice(p, "%s is left out, as --leave-out says", m->name);
     } else if (m->sum_mwh == 0) {
         plan_notice(p, "%s is left out: nothing but zeros, and %s has no such meter that %s",
@@ -403,7 +401,6 @@ static bool ever_counts(const struct roster *r, size_t member, int32_t first, in
  * own. */
 static void find_missing(struct plan *p, int32_t first, int32_t last)
 {
-    const struct given *g = p->session->given;
     p->missing = arena_new(&p->arena, p->known_count + 1, sizeof *p->missing);
     for (size_t i = 0; i < p->inlet_count; i++) {
         const struct plan_inlet *inlet = &p->inlets[i];
@@ -412,7 +409,7 @@ static void find_missing(struct plan *p, int32_t first, int32_t last)
             bool counts = ever_counts(&inlet->roster, k, first, last) &&
                           (inlet->points > 0 || inlet->intake->inlet_count == 2);
             if (counts && find_point(p, inlet, party) == NULL &&
-                !is_named(g, "without", party, party)) {
+                !is_named(&p->options.without, party, party)) {
                 p->missing[p->missing_count++] = party;
             }
         }
@@ -421,8 +418,8 @@ static void find_missing(struct plan *p, int32_t first, int32_t last)
 
 static void check_without(struct plan *p)
 {
-    const char *name;
-    for (size_t i = 0; (name = given_each(p->session->given, "without", i)) != NULL; i++) {
+    for (size_t i = 0; i < p->options.without.count; i++) {
+        const char *name = p->options.without.items[i];
         bool known = false;
         bool there = false;
         for (size_t k = 0; k < p->inlet_count; k++) {
@@ -452,7 +449,7 @@ err plan_points(struct plan *p, const struct meter *m)
         }
         first_s = point->first_s < first_s ? point->first_s : first_s;
         last_s = point->last_s > last_s ? point->last_s : last_s;
-        if (inlet == NULL || is_named(p->session->given, "leave-out", point->id, point->name)) {
+        if (inlet == NULL || is_named(&p->options.left_out, point->id, point->name)) {
             tell_stranger(p, point, party);
             continue;
         }

@@ -7,6 +7,7 @@
 #ifndef APPS_ENERGY_IMPORT_PLAN_H
 #define APPS_ENERGY_IMPORT_PLAN_H
 
+#include "apps/common/lists/list_import_options.h"
 #include "apps/energy/import/intake_days.h"
 #include "apps/energy/import/roster.h"
 #include "apps/energy/meter/meter.h"
@@ -14,6 +15,17 @@
 #include "cli/common/law.h"
 
 enum { PLAN_INTAKES_MAX = 8, PLAN_TOLD_MAX = 1 << 20 };
+
+/* What the user chooses. A text is NULL if it was not given. The struct does not own its texts. */
+struct plan_options {
+    const char *event, *start, *made, *used, *meter, *energy; /* override the contract's names */
+    const char *shares;                                       /* ledger or operator */
+    struct option_values arguments;                           /* NAME=VALUE, for every event */
+    struct option_values left_out;                            /* meters to ignore */
+    struct option_values without; /* members confirmed to have no readings */
+    bool ignore_allocation;
+    struct list_import_options days; /* for submitting the grid operator's shares */
+};
 
 struct plan_inlet {
     const struct intake *intake;
@@ -39,6 +51,7 @@ struct plan_messages {
 struct plan {
     struct session *session;
     struct law *law;
+    struct plan_options options;
     struct arena arena;
     struct intake *intakes; /* names that the command line gives are in them */
     size_t intake_count;
@@ -59,7 +72,8 @@ struct plan {
 
 /* Finds the events and reads the rosters. INVALID: the contract takes no readings, or it is not
  * clear which event does. plan_done frees it in any case. */
-err plan_open(struct session *s, struct law *law, struct plan *ret) ERR_MUST_USE;
+err plan_open(struct session *s, struct law *law, const struct plan_options *options,
+              struct plan *ret) ERR_MUST_USE;
 
 /* Joins the meters of the rosters and of the organiser's list, which outlives the plan, into known:
  * an id that stands in a file without a direction has that of the contract. */

@@ -147,7 +147,12 @@ static err arguments_of(struct plan *p, const struct intake *in, struct arena *a
     struct bytes json;
     const char *name;
     json_t *value;
-    TRY(law_args_json(p->law, in->event, p->session->given, a, &json));
+    const err e = law_texts_json(p->law, in->event, p->options.arguments.items, a, &json);
+    if (err_is(e, ERR_INVALID)) {
+        const struct errtext cause = p->session->why;
+        return err_fail(&p->session->why, ERR_INVALID, "--arg %s", cause.text);
+    }
+    TRY(e);
     law_warn_thousands(
         &(struct law_event){.program = p->law->programs[0], .action = in->event, .json = json},
         NULL, 0);
@@ -177,10 +182,10 @@ static err arguments_of(struct plan *p, const struct intake *in, struct arena *a
     return err_ok();
 }
 
-static void check_given(struct plan *p)
+static void check_argument_names(struct plan *p)
 {
-    const char *text;
-    for (size_t i = 0; (text = given_each(p->session->given, "arg", i)) != NULL; i++) {
+    for (size_t i = 0; i < p->options.arguments.count; i++) {
+        const char *text = p->options.arguments.items[i];
         char name[256];
         bool known = false;
         snprintf(name, sizeof name, "%.*s", (int)strcspn(text, "="), text);
@@ -209,7 +214,7 @@ err slots_arguments(struct plan *p, struct arena *a, const char ***ret)
             TRY(arguments_of(p, &p->intakes[i], a, &list[i]));
         }
     }
-    check_given(p);
+    check_argument_names(p);
     *ret = list;
     return err_ok();
 }
