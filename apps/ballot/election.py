@@ -56,7 +56,7 @@ class Election:
     def follow(self, verb: str) -> Any:
         """Runs `keys` or `count` as whichever trustee the status names first."""
         status = self.status()
-        while f"ballot {verb} " in status["next"][0]["what"]:
+        while status["next"][0].get("trustee_step") == verb:
             status = self.trustee(verb, status["next"][0]["who"].removesuffix(".trustee"))
         return status
 

@@ -21,7 +21,6 @@ from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAMS = ("cli/concordat", "server/concordatd", "gateway/concordat-gateway")
-GATEWAY_START_SECONDS = 60
 LAST_SAFE_TIME = datetime.time(23, 59, 45)
 
 AddOptions = Callable[[argparse.ArgumentParser], None]
@@ -104,20 +103,14 @@ class Story:
     def configure_gateway(self, institution: str = "ville", **settings: object) -> None:
         """Sets top-level, one-line keys of gateway.yaml and restarts the gateway."""
         name = f"{institution}/gateway"
-        config, log = self.folder / name / "gateway.yaml", self.folder / name / "log.txt"
+        config = self.folder / name / "gateway.yaml"
         lines = [line for line in config.read_text(encoding="utf-8").splitlines()
                  if line.partition(":")[0] not in settings]
         lines += [f"{key}: {json.dumps(value, default=str, ensure_ascii=False)}"
                   for key, value in settings.items()]
         config.write_text("\n".join(lines) + "\n", encoding="utf-8")
         self.lab("stop", name)
-        log.write_bytes(b"")
-        self.lab("start", name)
-        deadline = time.monotonic() + GATEWAY_START_SECONDS
-        while b"listening on" not in log.read_bytes():
-            if time.monotonic() > deadline:
-                raise Failure(f"{name} did not start:\n{log.read_text(encoding='utf-8')}")
-            time.sleep(0.05)
+        self.lab("start", name, "--wait")
 
     def run(self, *arguments: str | Path, party: str | None = None) -> str:
         """Runs `concordat` with the party's own profile, or the lab's, which has every key."""

@@ -199,6 +199,9 @@ static err resume(struct certifying *c)
 
 /* ---- the record ---- */
 
+/* The clause of contracts/documents.rules on the ids and order of versions. */
+static const char VERSIONS_CLAUSE[] = "3";
+
 static err record(struct certifying *c)
 {
     struct session *s = c->s;
@@ -212,12 +215,14 @@ static err record(struct certifying *c)
     TRY(submit_reply_decode(answer, &s->arena, &reply, &s->why));
     if (reply->outcome_count == 1 && !request_accepted(reply)) {
         (void)unlink(c->pending);
-        const bool taken = bytes_equal(reply->outcomes[0].text, bytes_text("not the next version"));
-        return err_fail(&s->why, ERR_DENIED, "%s: rejected by clause %s of %s: %s%s", c->file,
-                        arena_text(&c->arena, reply->outcomes[0].clause), c->contract,
-                        arena_text(&c->arena, reply->outcomes[0].text),
-                        taken ? "; use another --id, or --replaces with the latest certificate"
-                              : "");
+        const bool conflicts = bytes_equal(reply->outcomes[0].clause, bytes_text(VERSIONS_CLAUSE));
+        return err_fail(
+            &s->why, ERR_DENIED, "%s: rejected by clause %s of %s: %s%s", c->file,
+            arena_text(&c->arena, reply->outcomes[0].clause), c->contract,
+            arena_text(&c->arena, reply->outcomes[0].text),
+            conflicts
+                ? "; use another --id, or --replaces with the latest certificate and a later day"
+                : "");
     }
     if (reply->outcome_count != 1 || reply->receipt.size == 0) {
         return err_fail(&s->why, ERR_TIMEOUT, "there is no receipt yet; repeat the command");

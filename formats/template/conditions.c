@@ -20,6 +20,7 @@ struct checker {
     const struct contract_template *from;
     const struct template_output *rendered;
     struct source_tokens tokens;
+    struct source_tokens current; /* of the current delivered template; otherwise empty */
     struct condition list[SETTINGS_COUNT_MAX];
     size_t count;
 };
@@ -42,15 +43,17 @@ static bool add_term(struct condition *c, const char *name)
 /* Whether the token is a term of the current delivered template that this version lacks. */
 static bool is_later_term(const struct checker *k, const struct token *at)
 {
-    const struct template_source *source = &k->from->source;
-    const struct template_source *current = template_by_name(source->name);
-    if (!source->delivered || current == NULL || at->kind != TOKEN_NAME) {
+    if (at->kind != TOKEN_NAME) {
         return false;
     }
-    const char *text = (const char *)current->text.data; /* a string literal */
-    struct arena *a = k->from->arena;
-    return strstr(text, arena_printf(a, "\nterm %.*s:", BYTES_ARG(at->text))) != NULL ||
-           strstr(text, arena_printf(a, "\nparameter %.*s:", BYTES_ARG(at->text))) != NULL;
+    for (size_t i = 0; i < k->current.count; i = tokens_skip(&k->current, i)) {
+        const struct token *keyword = &k->current.at[i];
+        if ((token_is(keyword, "term") || token_is(keyword, "parameter")) &&
+            bytes_equal(keyword[1].text, at->text)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Reads the tokens [first, end) of one line. */
@@ -97,6 +100,10 @@ static err compile_conditions(struct checker *k, struct contract_template *ret,
     struct arena *a = k->from->arena;
     struct buf text;
     TRY(tokens_read(k->from->source.conditions, a, &k->tokens, reterr));
+    const struct template_source *current = template_by_name(k->from->source.name);
+    if (k->from->source.delivered && current != NULL) {
+        TRY(tokens_read(current->text, a, &k->current, reterr));
+    }
     const struct token *at = k->tokens.at;
     for (size_t first = 0, end = 0; first < k->tokens.count; first = end) {
         while (end < k->tokens.count && at[end].line == at[first].line) {

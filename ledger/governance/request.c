@@ -25,7 +25,7 @@ static enum reason decode_failed(const struct request *request, err e, const str
         return refuse(refusal, REASON_TOO_LARGE, "%.200s", why->text);
     }
     /* The one decoding error with a reason of its own: nobody signed. */
-    if (strcmp(why->text, "signatures: missing") == 0) {
+    if (err_is(e, ERR_DENIED)) {
         return refuse(refusal, REASON_UNSIGNED, "%s", why->text);
     }
     return refuse(refusal, REASON_MALFORMED, "%.200s", why->text);

@@ -7,31 +7,30 @@
 #include "base/require.h"
 #include "base/utf8.h"
 
-#define MENDS "; concordat rules fmt --write FILE mends it"
-#define QUOTES "a text stands in straight quotes: \"…\"" MENDS
-#define BLANK(text, name) {text, STRAY_SIGN, " ", name, "this blank is " name MENDS}
-#define DASH(text) {text, STRAY_SIGN, "-", "a dash", "this is a dash; a minus is -" MENDS}
-#define SIGN(text, write, what) {text, STRAY_SIGN, write, text, what " is written " write MENDS}
+#define QUOTES "a text stands in straight quotes: \"…\"" FMT_HINT
+#define BLANK(text, name) {text, STRAY_SIGN, " ", name, "this blank is " name FMT_HINT}
+#define DASH(text) {text, STRAY_SIGN, "-", "a dash", "this is a dash; a minus is -" FMT_HINT}
+#define SIGN(text, write, what) {text, STRAY_SIGN, write, text, what " is written " write FMT_HINT}
 #define QUOTE(text, closers) {text, STRAY_QUOTE, closers, "typographic quotes", QUOTES}
 #define HIDDEN(text, name)                                                                         \
-    {text, STRAY_HIDDEN, "", name, "a contract has no invisible characters; this is " name MENDS}
+    {text, STRAY_HIDDEN, "", name, "a contract has no invisible characters; this is " name FMT_HINT}
 #define TOLD(text, told) {text, STRAY_TOLD, NULL, text, told}
 
 /* clang-format off */
 static const struct stray STRAYS[] = {
-    {"\t", STRAY_HIDDEN, " ", "a tab", "this is a tab, where a contract has blanks" MENDS},
+    {"\t", STRAY_HIDDEN, " ", "a tab", "this is a tab, where a contract has blanks" FMT_HINT},
     {"\r\n", STRAY_HIDDEN, "\n", "line ends of Windows",
-     "the file has line ends of Windows (CR LF)" MENDS},
+     "the file has line ends of Windows (CR LF)" FMT_HINT},
     {"\r", STRAY_HIDDEN, "\n", "line ends of old Macs",
-     "this is a carriage return, where a line ends with a line feed" MENDS},
+     "this is a carriage return, where a line ends with a line feed" FMT_HINT},
     {"\xEF\xBB\xBF", STRAY_HIDDEN, "", "a byte order mark",
-     "a contract has no byte order mark" MENDS},
+     "a contract has no byte order mark" FMT_HINT},
     HIDDEN("\u00AD", "a soft hyphen"),
     HIDDEN("\u200B", "a zero-width space"),
     HIDDEN("\u2060", "a word joiner"),
     BLANK("\u00A0", "a non-breaking space"),
     {"\u202F", STRAY_SIGN, " ", "a narrow non-breaking space",
-     "this blank is a non-breaking space, the narrow one" MENDS},
+     "this blank is a non-breaking space, the narrow one" FMT_HINT},
     BLANK("\u2007", "a non-breaking space"),
     BLANK("\u2002", "an en space"),
     BLANK("\u2003", "an em space"),
@@ -44,7 +43,7 @@ static const struct stray STRAYS[] = {
     SIGN("≤", "<=", "at most"),
     SIGN("≥", ">=", "at least"),
     SIGN("≠", "!=", "unequal"),
-    {"€", STRAY_SIGN, "EUR", "€", "euros are written EUR, behind the number" MENDS},
+    {"€", STRAY_SIGN, "EUR", "€", "euros are written EUR, behind the number" FMT_HINT},
     {";", STRAY_SIGN, "", "a semicolon",
      "no semicolon is needed at the end of a line; between values stands a comma"},
     {"#", STRAY_SIGN, "//", "# before a note", "a note begins with //"},
@@ -143,7 +142,7 @@ static void refuse_character(struct compile *c, size_t at, enum stray_encoding e
                         encoding == STRAY_MIXED
                             ? "the text is not UTF-8 here, though it is elsewhere; type this "
                               "character again"
-                            : "the file is Windows-1252, a contract is UTF-8" MENDS);
+                            : "the file is Windows-1252, a contract is UTF-8" FMT_HINT);
     }
     if (utf8_misleading(rest) > 0) {
         compile_fail_at(c, at,
@@ -164,7 +163,7 @@ void stray_refuse_text(struct compile *c)
         compile_fail_at(c, 0, "this is the file of a word processor; save it as plain text");
     }
     if (encoding == STRAY_UTF16_LE || encoding == STRAY_UTF16_BE) {
-        compile_fail_at(c, 0, "%s", "the file is UTF-16, a contract is UTF-8" MENDS);
+        compile_fail_at(c, 0, "%s", "the file is UTF-16, a contract is UTF-8" FMT_HINT);
     }
     for (size_t at = 0; at < c->text.size; at += character_size(rest_of(c->text, at))) {
         refuse_character(c, at, encoding);

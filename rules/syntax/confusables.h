@@ -5,6 +5,9 @@
 
 #include "rules/model/compile.h"
 
+/* Ends the messages about what the formatter can fix. The ledger records them. */
+#define FMT_HINT "; concordat rules fmt --write FILE mends it"
+
 enum stray_kind {
     STRAY_SIGN,   /* outside quotes and notes it stands for `write` */
     STRAY_HIDDEN, /* nowhere allowed; it stands for `write`, mostly for nothing */

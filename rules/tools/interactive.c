@@ -10,6 +10,7 @@
 #include "rules/model/canon.h"
 #include "rules/model/compile.h"
 #include "rules/model/json.h"
+#include "rules/syntax/confusables.h"
 #include "rules/tools/memory.h"
 
 /* ---- reading ---- */
@@ -39,7 +40,7 @@ static err compile_typed(const struct rules_program *p, struct bytes text,
     buf_put_text(&whole, is_step(text) ? "\n}\n" : "\n)]) > 0 }\n");
     err e = whole.overflow ? err_fail(reterr, ERR_INVALID, "this is too long") : err_ok();
     if (!failed(e) && failed(rules_compile(&p->env, buf_bytes(&whole), ret, &diag))) {
-        const char *for_files = strstr(diag.message, "; concordat rules fmt");
+        const char *for_files = strstr(diag.message, FMT_HINT);
         const size_t size =
             for_files == NULL ? strlen(diag.message) : (size_t)(for_files - diag.message);
         e = err_fail(reterr, ERR_INVALID, "%.*s", (int)size, diag.message);

@@ -1,5 +1,5 @@
-test('tidy', python, args: [files('tidy.py')], suite: 'tidy')
-test('tidy_selftest', python, args: [files('selftest.py')], suite: 'tidy')
+test('tidy', python, args: [files('tidy.py')], suite: 'tidy', timeout: 120)
+test('tidy_selftest', python, args: [files('selftest.py')], suite: 'tidy', timeout: 120)
 test('lint', python, args: [files('lint.py'), '--build', meson.project_build_root()],
      depends: concordat,  # for the generated headers
      suite: 'tidy', timeout: 300)

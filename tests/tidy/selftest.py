@@ -27,7 +27,8 @@ CLEAN = {
     "docs/B.md": "## A `b`, c\n\n[a](A.md), [here](#a-b-c), [far](https://example.org/x)\n",
     "docs/glossary.md": "mend: fix\n",
     "docs/W.md": "Amend `mend\nit`. This is level 2.\n\n  ```\n\n  anew\n  ```\n\n    astray\n",
-    "server/z.c": "int z;\n",
+    "server/z.c": 'int z = strcmp(a, "b") == 0 ? f("no such row") : 0;\n',
+    "clients/typescript/src/older-nodes.ts": 'message.includes("has no field");\n',
 }
 FAULTS = {
     "upward include": ("base/x.c", '#include "ledger/z.h"\n#include "base/x.h"\n', "only point down"),
@@ -52,6 +53,14 @@ FAULTS = {
                          ("formats/list", "apps/energy"), ("gateway", "apps/ballot"),
                          ("apps/energy", "cli/commands"), ("cli", "gateway"),
                          ("backup", "cli/common"), ("base", "tests/unit")]},
+    **{f"wording in {code}": (name, code + "\n", f"{name}:1: decides by the wording")
+       for name, code in [("ledger/y.c", 'strstr(why->text, "no such row")'),
+                          ("ledger/y.c", 'bytes_equal(text_of(a, b), bytes_text("not yet"))'),
+                          ("deploy/a.py", 'b"listening on" not in log'),
+                          ("clients/python/a.py", 're.search(r"timed out", message)'),
+                          ("pages/src/a.tsx", 'message.includes("no such row")'),
+                          ("pages/src/a.ts", "/^no such row/.test(message)")]},
+    "wording in a script": ("deploy/a", '#!/usr/bin/env python3\nwhy == "not yet"\n', "wording"),
     "unknown folder": ("ledger/more/y.c", "", "is in an unknown folder"),
     "symbol defined twice": ("ledger/y.c", "long x_get(int a)\n{\n}\n",
                              "x_get is also defined in base/x.c"),

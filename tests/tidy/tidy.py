@@ -3,7 +3,7 @@
 
 usage: tidy.py [ROOT]      prints FILE:LINE: message for each finding; exit 1 if there is any
 
-The order of the folders is in layers.py. There is no list of exceptions.
+The order of the folders is in layers.py. No comment in the code suppresses a finding.
 """
 import os
 import re
@@ -11,6 +11,7 @@ import subprocess
 import sys
 
 import layers
+import phrases
 
 # The CLI and the libraries that were split from it share its bans.
 CLI = ["apps/", "cli/", "clients/core/", "backup/", "base/progress.", "storage/tempdir."]
@@ -162,6 +163,14 @@ def check_dead(names, root, report):
                 report(name, 1, "is included nowhere: a dead file")
 
 
+def check_phrases(names, root, report):
+    for name in names:
+        path = os.path.join(root, name)
+        if not name.startswith(phrases.EXEMPT) and os.path.isfile(path):
+            with open(path, encoding="utf-8", errors="replace") as f:
+                phrases.check(name, f.read(), report)
+
+
 def strip_examples(text):
     """Blocks of code in a page become blanks of the same length and lines."""
     return re.sub(r"^```.*?^```|^    [^\n]*", lambda m: re.sub(r"[^\n]", " ", m.group(0)), text,
@@ -245,6 +254,7 @@ def main():
             check_banned(name, code, report)
             check_sizes(name, text, code, report)
     check_dead(names, root, report)
+    check_phrases(names, root, report)
     layers.check(texts, codes, report)
     check_legacy_list(names, root, report)
     check_pages(names, root, report)

@@ -81,10 +81,13 @@ static void add_task(json_t *tasks, const char *who, const char *what)
     json_array_append_new(tasks, json_pack("{ss ss}", "who", who, "what", what));
 }
 
-static const char *trustee_command(struct election *e, const char *verb)
+static void add_trustee_task(struct election *e, json_t *tasks, const json_t *trustee,
+                             const char *verb)
 {
-    return arena_printf(&e->arena, "concordat ballot %s %s %s --secret FILE --node OWN", verb,
-                        e->contract, e->id);
+    const char *what = arena_printf(&e->arena, "concordat ballot %s %s %s --secret FILE --node OWN",
+                                    verb, e->contract, e->id);
+    json_array_append_new(tasks, json_pack("{ss ss ss}", "who", row_string(trustee, "who"), "what",
+                                           what, "trustee_step", verb));
 }
 
 static void add_joint_task(struct election *e, json_t *tasks, const char *what, const char *event)
@@ -114,7 +117,7 @@ static void add_setup_tasks(struct election *e, json_t *tasks)
         const json_t *trustee = json_array_get(e->trustees, i);
         if (slowest < POSTED_KEY ? row_integer(trustee, "step") == slowest
                                  : !draft && !row_flag(trustee, "confirmed")) {
-            add_task(tasks, row_string(trustee, "who"), trustee_command(e, "keys"));
+            add_trustee_task(e, tasks, trustee, "keys");
         }
     }
 }
@@ -135,7 +138,7 @@ static err add_count_tasks(struct election *e, json_t *tasks)
         TRY(election_rows(e, "reported", json_pack("[i]", (int)i + 1), &reports));
         if (row_integer(trustee, "step") < POSTED_SHARE ||
             (shares >= election_majority(e) && json_array_size(reports) == 0)) {
-            add_task(tasks, row_string(trustee, "who"), trustee_command(e, "count"));
+            add_trustee_task(e, tasks, trustee, "count");
         }
     }
     if (json_array_size(tasks) == 0) {

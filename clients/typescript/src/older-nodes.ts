@@ -18,3 +18,8 @@ export function rolesInSource(source: string): Record<string, string> {
 export function fieldRefusedByGateway(message: string): string | undefined {
   return /has no field `(chunks|requests)`/.exec(message)?.[1];
 }
+
+/** Whether a gateway up to release 0.3 refused a submission for its field `matchEvents`. */
+export function refusesMatchEvents(message: string): boolean {
+  return message.includes("has no field `matchEvents`");
+}

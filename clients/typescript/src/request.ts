@@ -24,6 +24,7 @@ import {
   type SubmitReply,
   Wait,
 } from "./gen/concordat/v1/ledger_pb.js";
+import { refusesMatchEvents } from "./older-nodes.js";
 import { checkSigner, type Signer } from "./signer.js";
 
 export interface SendOptions extends Abortable {
@@ -136,7 +137,7 @@ export class Request {
       return await caller.call(Ledger.method.submit, { ...fields, matchEvents: true }, attempts);
     } catch (error) {
       // Older nodes ignore an unknown field, but older gateways refuse it.
-      if (!messageOf(error).includes("has no field `matchEvents`")) throw error;
+      if (!refusesMatchEvents(messageOf(error))) throw error;
       return caller.call(Ledger.method.submit, fields, attempts);
     }
   }

@@ -95,7 +95,7 @@ async function check(way: Way, values: Values, earmark: string, source: Account)
   const { time, events } = await (await prepareUnsigned(act)).simulate();
   const tried = events.find(({ timer }) => !timer);
   if (tried && tried.outcome.end !== "accepted")
-    throw new UserError(refusalOf(tried.outcome, knownName(payee)));
+    throw new UserError(refusalOf(way, tried.outcome, knownName(payee)));
   async function findDuplicates(): Promise<Duplicate[]> {
     const since = new Date(+time - DUPLICATE_WINDOW_MS);
     return (await gather(postingsOf(source, { since }), 1000))
@@ -171,7 +171,7 @@ function Review(props: {
       {outcome?.end === "accepted" && <Waiting text={t("outbox.recorded")} />}
       {outcome && outcome.end !== "accepted" && (
         <Notice tone="bad" focus>
-          <p>{refusalOf(outcome, shown(payee))}</p>
+          <p>{refusalOf(way, outcome, shown(payee))}</p>
           {back}
         </Notice>
       )}

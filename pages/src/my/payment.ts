@@ -113,10 +113,11 @@ export function typedParty(typed: string): string {
 }
 
 /** By the code with which the contract's reason begins; clause 0.4 is the ledger's own. */
-export function refusalOf(outcome: Outcome, payee: string): string {
+export function refusalOf(way: Way, outcome: Outcome, payee: string): string {
   const { clause, text } = outcome;
   const code = clause === "0.4" ? "FUNDS" : /^[A-Z_]{4,}/.exec(text)?.[0];
-  const whose = code === "NOT_A_MEMBER" && !text.includes("receiver") ? ".own" : "";
+  // The payer's own membership was read when this way was offered.
+  const whose = code === "NOT_A_MEMBER" && !isAmongMembers(way) ? ".own" : "";
   const word = `my.refused.${code?.toLowerCase()}${whose}`;
   return isWord(word) ? t(word, { payee }) : rejectionText(outcome);
 }
