@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "ledger/query/successors.h"
 #include "ledger/state/state.h"
 
 enum { CACHE_BYTES_MAX = 1 << 20 }; /* a policy reads the same few rows for many items */
@@ -13,12 +14,22 @@ struct ledger_committed {
     struct rules_store store;
     struct rows rows; /* never written */
     uint64_t height;  /* of what they have cached */
+    int32_t today;
+    struct rules_registry *registry; /* owned, as the next */
+    struct rules_program *successors;
+    struct buf successor_row;
 };
 
 static bool get(void *ctx, struct bytes key, struct bytes *ret_row)
 {
     struct ledger_committed *c = ctx;
-    return rows_get(&c->rows, key, ret_row);
+    if (!successors_own_key(key)) {
+        return rows_get(&c->rows, key, ret_row);
+    }
+    buf_clear(&c->successor_row);
+    const bool found = successors_row(c->ledger, c->today, key, &c->successor_row);
+    *ret_row = buf_bytes(&c->successor_row);
+    return found;
 }
 
 static bool seek(void *ctx, struct bytes prefix, struct bytes key, struct bytes *ret_key,
@@ -56,6 +67,9 @@ static const struct rules_program *owner(void *ctx, struct bytes contract)
 {
     const struct ledger_committed *c = ctx;
     struct ledger_contract found;
+    if (bytes_equal(contract, bytes_text(SUCCESSORS_CONTRACT))) {
+        return c->successors;
+    }
     return ledger_contract_find(c->ledger, contract, 0, &found) ? found.program : NULL;
 }
 
@@ -63,6 +77,7 @@ struct ledger_committed *ledger_committed_new(const struct ledger *l)
 {
     struct ledger_committed *c = mem_new(1, sizeof *c);
     c->ledger = l;
+    buf_init(&c->successor_row, ROW_BYTES_MAX);
     c->store = (struct rules_store){.ctx = c,
                                     .get = get,
                                     .seek_at_most = seek,
@@ -77,6 +92,9 @@ void ledger_committed_free(struct ledger_committed *c)
 {
     if (c != NULL) {
         rows_done(&c->rows);
+        buf_done(&c->successor_row);
+        rules_program_free(c->successors);
+        rules_registry_free(c->registry);
         free(c);
     }
 }
@@ -91,4 +109,14 @@ const struct rules_store *ledger_committed_store(struct ledger_committed *c)
         c->height = l->head.height;
     }
     return &c->store;
+}
+
+const struct rules_store *ledger_committed_policy_store(struct ledger_committed *c, int32_t today)
+{
+    if (c->successors == NULL) {
+        c->registry = rules_registry_default();
+        c->successors = successors_program(c->registry);
+    }
+    c->today = today;
+    return ledger_committed_store(c);
 }

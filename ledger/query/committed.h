@@ -18,4 +18,7 @@ void ledger_committed_free(struct ledger_committed *c);
 /* The store, valid until the next block. Each call ends the views that the store has returned. */
 const struct rules_store *ledger_committed_store(struct ledger_committed *c);
 
+/* The same for read policies, with the table of successors.h as of `today`. */
+const struct rules_store *ledger_committed_policy_store(struct ledger_committed *c, int32_t today);
+
 #endif

@@ -10,6 +10,7 @@
 #include "ledger/tables/families.h"
 #include "ledger/tables/range.h"
 #include "rules/host/compact.h"
+#include "rules/host/lookup.h"
 
 enum { CONTRACT_VALUE_VERSION = 1 };
 
@@ -48,6 +49,7 @@ static const struct ledger_contract *compiled(const struct contracts *c,
         const err e = rules_compile_compact(&env, entry->is.text, &program, &diag);
         require(!failed(e)); /* it compiled when it was inserted */
         entry->is.program = program;
+        entry->compilations++;
     }
     entry->used = true;
     return &entry->is;
@@ -58,8 +60,7 @@ static bool is_newest(const struct contracts *c, size_t i)
     return i + 1 == c->count || !bytes_equal(c->list[i].is.name, c->list[i + 1].is.name);
 }
 
-/* Newest versions stay: their compiled read policies refer to them, and an unfiltered watch would
- * compile them all again at once. */
+/* Newest versions stay: an unfiltered watch would compile them all again at once. */
 void contracts_trim(struct contracts *c)
 {
     if (++c->trims % CONTRACTS_IDLE_TRIMS != 0) {
@@ -158,6 +159,25 @@ const struct contract_entry *ledger_contract_entry(const struct ledger *l,
     return &l->contracts.list[at];
 }
 
+const struct contract_entry *ledger_contract_in_force(const struct ledger *l, struct bytes name,
+                                                      int32_t day)
+{
+    const struct contracts *c = &l->contracts;
+    struct contract_entry *found = NULL;
+    for (size_t i = lower_bound(c, name, 0); i < c->count; i++) {
+        const struct ledger_contract *at = &c->list[i].is;
+        if (!bytes_equal(at->name, name) || at->height >= next_height(l)) {
+            break;
+        }
+        const int32_t best = found == NULL ? at->effective : found->is.effective;
+        if (best > day ? at->effective <= best : at->effective >= best && at->effective <= day) {
+            found = &c->list[i];
+        }
+    }
+    (void)compiled(c, found);
+    return found;
+}
+
 static bool uses(const struct contract_entry *entry, struct bytes owner)
 {
     for (size_t i = 0; i < entry->uses.count; i++) {
@@ -179,6 +199,22 @@ bool contracts_use(const struct contracts *c, struct bytes user, struct bytes ow
     return false;
 }
 
+static void keep_roles(struct contract_entry *e, const struct rules_program *program)
+{
+    size_t count = 0;
+    while (rules_role_name(program, count).size > 0) {
+        count++;
+    }
+    e->roles =
+        (struct contract_names){arena_new(&e->arena, count + 1, sizeof(struct bytes)), count};
+    e->holders =
+        (struct contract_names){arena_new(&e->arena, count + 1, sizeof(struct bytes)), count};
+    for (size_t i = 0; i < count; i++) {
+        e->roles.list[i] = arena_copy(&e->arena, rules_role_name(program, i));
+        e->holders.list[i] = arena_copy(&e->arena, rules_party_in_role(program, e->roles.list[i]));
+    }
+}
+
 static struct contract_entry entry_of(const struct rules_program *program, uint64_t height)
 {
     const struct rules_facts *facts = rules_program_facts(program);
@@ -198,6 +234,7 @@ static struct contract_entry entry_of(const struct rules_program *program, uint6
             e.uses.list[e.uses.count++] = arena_copy(&e.arena, owner);
         }
     }
+    keep_roles(&e, program);
     e.is.name = arena_copy(&e.arena, facts->contract);
     e.is.title = arena_copy(&e.arena, facts->title);
     e.is.text = arena_copy(&e.arena, facts->text);

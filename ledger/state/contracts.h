@@ -24,14 +24,21 @@ struct contract_names {
 struct contract_entry {
     struct ledger_contract is; /* its program is owned, or NULL */
     struct contract_names events, uses;
+    struct contract_names roles, holders; /* of the header's parties, in the same order */
     uint64_t replaces;
-    struct arena arena; /* of all but the program */
-    bool used;          /* since the last sweep */
+    struct arena arena;    /* of all but the program */
+    bool used;             /* since the last sweep */
+    uint32_t compilations; /* what refers to the program is invalid once this has changed */
 };
 
 /* The facts of a version that ledger_contracts has listed, without compiling it. */
 const struct contract_entry *ledger_contract_entry(const struct ledger *l,
                                                    const struct ledger_contract *contract);
+
+/* For reads: the version in force on a day or, before any is, the earliest. NULL: no such contract.
+ * Its program is compiled. */
+const struct contract_entry *ledger_contract_in_force(const struct ledger *l, struct bytes name,
+                                                      int32_t day);
 
 struct contracts {
     struct kv *kv;                   /* not owned, as the next two */

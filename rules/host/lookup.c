@@ -56,6 +56,11 @@ bool rules_import_has_layout(const struct rules_program *program, size_t table,
     return same;
 }
 
+struct bytes rules_role_name(const struct rules_program *program, size_t index)
+{
+    return index < program->party_count ? program->parties[index]->name : bytes_of(NULL, 0);
+}
+
 struct bytes rules_party_in_role(const struct rules_program *program, struct bytes role)
 {
     for (size_t i = 0; i < program->party_count; i++) {

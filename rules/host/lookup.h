@@ -25,6 +25,9 @@ bool rules_declares_party(const struct rules_program *program, struct bytes part
 bool rules_import_has_layout(const struct rules_program *program, size_t table,
                              const struct rules_program *owner);
 
+/* The name under which the header declares its party number `index`; empty after the last. */
+struct bytes rules_role_name(const struct rules_program *program, size_t index);
+
 /* The party that the header declares under that name; empty if none. */
 struct bytes rules_party_in_role(const struct rules_program *program, struct bytes role);
 

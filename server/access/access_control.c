@@ -268,8 +268,8 @@ bool sight_decision(const struct sight *s, struct bytes contract, struct bytes a
     if (!view_open(s, contract, &a)) {
         return false;
     }
-    const size_t count = rules_program_facts(a.book.program)->event_count;
-    while (i < count && !bytes_equal(rules_program_event(a.book.program, i)->name, action)) {
+    const size_t count = rules_program_facts(a.contract.program)->event_count;
+    while (i < count && !bytes_equal(rules_program_event(a.contract.program, i)->name, action)) {
         i++;
     }
     return (i < count && rules_filter_allows_event(&a.book, i, &a.who)) ||

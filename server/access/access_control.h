@@ -164,4 +164,7 @@ struct sights {
 /* Empties it; also due when the ledger is reopened. */
 void sights_done(struct sights *s);
 
+/* The day that the next block would have. Its contract versions decide who reads. */
+int32_t sights_today(const struct node *n);
+
 #endif

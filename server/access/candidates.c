@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/tree.h"
+#include "ledger/query/successors.h"
 #include "ledger/state/contracts.h"
 #include "ledger/state/grants.h"
 #include "rules/access/subjects.h"
@@ -86,6 +87,27 @@ static void add_key(struct search *s, const struct rules_program *program, struc
     buf_done(&json);
 }
 
+struct collector {
+    struct search *search;
+    struct tree *to;
+};
+
+static void collect(void *ctx, struct bytes party)
+{
+    const struct collector *c = ctx;
+    add_value(c->search, c->to, party);
+}
+
+/* The table of successors is not stored, so the index does not have it. */
+static void add_predecessors(struct search *s, const struct tree *holders, struct tree *to)
+{
+    const struct node *node = s->who->node;
+    for (const struct tree_node *n = tree_first(holders); n != NULL; n = n->next) {
+        successors_each_former(node->ledger, sights_today(node), n->key, &(struct collector){s, to},
+                               collect);
+    }
+}
+
 /* Adds a key of each row of the table that contains one of the values. */
 static void add_keys(struct search *s, const struct rules_hop *hop, const struct tree *values,
                      size_t component, struct tree *to)
@@ -93,6 +115,10 @@ static void add_keys(struct search *s, const struct rules_hop *hop, const struct
     struct ledger_contract owner;
     struct arena found;
     struct index_matches rows = {.keys = s->keys, .limit = VALUES_MAX, .arena = &found};
+    if (bytes_equal(hop->contract, bytes_text(SUCCESSORS_CONTRACT))) {
+        add_predecessors(s, values, to);
+        return;
+    }
     if (!ledger_contract_find(s->who->node->ledger, hop->contract, 0, &owner)) {
         return; /* It has no rows. */
     }
@@ -210,9 +236,9 @@ static void add_contract(struct search *s, struct bytes name)
         return;
     }
     const struct rules_program *program = v.book.program;
-    for (size_t i = 0; i < rules_program_facts(program)->event_count; i++) {
+    for (size_t i = 0; i < rules_program_facts(v.contract.program)->event_count; i++) {
         if (rules_filter_allows_event(&v.book, i, &v.who)) {
-            add_term(s, name, rules_program_event(program, i)->name);
+            add_term(s, name, rules_program_event(v.contract.program, i)->name);
         }
     }
     for (size_t i = 0; i < rules_program_facts(program)->table_count; i++) {

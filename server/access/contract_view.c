@@ -5,15 +5,22 @@
 
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/require.h"
 #include "ledger/query/committed.h"
+#include "ledger/state/contracts.h"
+#include "ledger/state/days.h"
 #include "ledger/state/read_policies.h"
 #include "ledger/state/settings.h"
 #include "rules/access/subjects.h"
 #include "server/parts.h"
 
-/* Only for the newest version of a contract, whose program stays in memory for the policy. */
+/* Of one version in force. A contract's entries stay until its next deployment, because midnight
+ * can pass while a view is open. */
 struct cached_rights {
-    uint64_t version, revision; /* of the contract, and of its policy */
+    struct cached_rights *next;
+    uint64_t version, newest;
+    uint64_t revision;    /* of the policy */
+    uint32_t compilation; /* of the program that the policy refers to */
     struct rules_rights rights;
     struct arena arena;          /* of the rights */
     struct rules_policy *policy; /* owned; NULL: none, or it does not compile */
@@ -21,10 +28,12 @@ struct cached_rights {
 
 static void cached_free(struct cached_rights *cached)
 {
-    if (cached != NULL) {
+    while (cached != NULL) {
+        struct cached_rights *next = cached->next;
         arena_done(&cached->arena);
         rules_policy_free(cached->policy);
         free(cached);
+        cached = next;
     }
 }
 
@@ -62,23 +71,87 @@ static void load_policy(const struct ledger *l, const struct ledger_contract *c,
     arena_done(&a);
 }
 
-static const struct cached_rights *rights_of(struct node *n, const struct ledger_contract *c)
+/* Renumbers a viewer's tables and account families for a newer version, which keeps them all. */
+static struct rules_viewer renumber(struct rules_viewer viewer, const struct rules_program *from,
+                                    const struct rules_program *to, struct arena *a)
 {
-    const uint64_t revision = ledger_read_policy_revision(n->ledger, c->name, c->version);
-    struct cached_rights *cached = map_get(&n->sights.contracts, c->name);
-    if (cached == NULL || cached->version != c->version) {
-        cached = mem_new(1, sizeof *cached);
-        cached->version = c->version;
-        arena_init(&cached->arena, RULES_SIGHT_ARENA_MAX);
-        cached->rights = rules_rights_of(c->program, &cached->arena);
-        cached_free(map_put(&n->sights.contracts, c->name, cached));
+    const struct rules_facts *old = rules_program_facts(from);
+    bool *tables = arena_new(a, rules_program_facts(to)->table_count + 1, sizeof *tables);
+    bool *families = arena_new(a, rules_program_facts(to)->family_count + 1, sizeof *families);
+    for (size_t i = 0; i < old->table_count; i++) {
+        if (viewer.tables[i]) {
+            tables[rules_declared_find(to, rules_program_table(from, i)->name).index] = true;
+        }
     }
-    if (cached->revision != revision) {
+    for (size_t i = 0; i < old->family_count; i++) {
+        families[rules_declared_find(to, rules_program_family(from, i)->name).index] =
+            viewer.families[i];
+    }
+    viewer.tables = tables;
+    viewer.families = families;
+    return viewer;
+}
+
+static struct cached_rights *cached_new(const struct ledger_contract *in_force,
+                                        const struct ledger_contract *newest)
+{
+    struct cached_rights *cached = mem_new(1, sizeof *cached);
+    struct arena *a = &cached->arena;
+    cached->version = in_force->version;
+    cached->newest = newest->version;
+    arena_init(a, (size_t)3 * RULES_SIGHT_ARENA_MAX); /* two versions and the renumbered copy */
+    cached->rights = rules_rights_of(newest->program, a);
+    if (in_force->version != newest->version) {
+        const struct rules_rights own = rules_rights_of(in_force->program, a);
+        struct rules_viewer *viewers = arena_new(a, own.viewer_count + 1, sizeof *viewers);
+        for (size_t i = 0; i < own.viewer_count; i++) {
+            viewers[i] = renumber(own.viewers[i], in_force->program, newest->program, a);
+        }
+        cached->rights.viewers = viewers;
+        cached->rights.viewer_count = own.viewer_count;
+    }
+    return cached;
+}
+
+static const struct cached_rights *rights_of(struct node *n, const struct contract_entry *in_force,
+                                             const struct ledger_contract *newest)
+{
+    const struct ledger_contract *c = &in_force->is;
+    const uint64_t revision = ledger_read_policy_revision(n->ledger, c->name, c->version);
+    struct cached_rights *first = map_get(&n->sights.contracts, c->name);
+    if (first != NULL && first->newest != newest->version) {
+        cached_free(first);
+        first = NULL;
+    }
+    struct cached_rights *cached = first;
+    while (cached != NULL && cached->version != c->version) {
+        cached = cached->next;
+    }
+    if (cached == NULL) {
+        cached = cached_new(c, newest);
+        cached->next = first;
+        (void)map_put(&n->sights.contracts, c->name, cached);
+    }
+    if (cached->revision != revision || cached->compilation != in_force->compilations) {
         rules_policy_free(cached->policy);
         cached->policy = NULL;
+        cached->compilation = in_force->compilations;
         load_policy(n->ledger, c, cached);
     }
     return cached;
+}
+
+/* A clock that is behind the ledger must not prolong a mandate or a role. */
+static uint64_t read_time_ns(const struct node *n)
+{
+    const uint64_t wall_ns = clock_wall_ns(&n->clock);
+    const uint64_t block_ns = ledger_head(n->ledger).time_ns;
+    return wall_ns > block_ns ? wall_ns : block_ns;
+}
+
+int32_t sights_today(const struct node *n)
+{
+    return ledger_day(n->ledger, ledger_head(n->ledger).height + 1, read_time_ns(n));
 }
 
 static bool owns(const void *ctx, struct bytes party)
@@ -93,18 +166,15 @@ static bool granted(const void *ctx, struct bytes place)
     return sight_granted(v->s, v->contract.name, place);
 }
 
-/* A clock that is behind the ledger must not prolong a mandate. */
-static void open_reader(struct contract_view *v)
+static void open_reader(struct contract_view *v, int32_t today)
 {
     struct node *n = v->s->node;
-    const uint64_t wall_ns = clock_wall_ns(&n->clock);
-    const uint64_t block_ns = ledger_head(n->ledger).time_ns;
     if (n->sights.state == NULL) {
         n->sights.state = ledger_committed_new(n->ledger);
     }
     v->reader = (struct rules_policy_reader){
-        .store = ledger_committed_store(n->sights.state),
-        .now = rules_time_of_ns(wall_ns > block_ns ? wall_ns : block_ns),
+        .store = ledger_committed_policy_store(n->sights.state, today),
+        .now = rules_time_of_ns(read_time_ns(n)),
         .parties = v->parties,
         .party_count = sight_parties(v->s, v->parties),
         .owns = sight_listed(v->s) ? NULL : owns,
@@ -114,15 +184,21 @@ static void open_reader(struct contract_view *v)
 
 bool view_open(const struct sight *s, struct bytes contract, struct contract_view *ret)
 {
-    if (!ledger_contract_find(s->node->ledger, contract, 0, &ret->contract)) {
+    struct ledger_contract newest;
+    if (!ledger_contract_find(s->node->ledger, contract, 0, &newest)) {
         return false;
     }
-    const struct cached_rights *cached = rights_of(s->node, &ret->contract);
+    const int32_t today = sights_today(s->node);
+    const struct contract_entry *in_force =
+        ledger_contract_in_force(s->node->ledger, contract, today);
+    require(in_force != NULL);
+    const struct cached_rights *cached = rights_of(s->node, in_force, &newest);
+    ret->contract = in_force->is;
     ret->s = s;
     ret->who = (struct rules_reader){owns, granted, ret, &ret->reader};
-    ret->book = (struct rules_book){ret->contract.program, &cached->rights, cached->policy};
+    ret->book = (struct rules_book){newest.program, &cached->rights, cached->policy};
     if (cached->policy != NULL) {
-        open_reader(ret);
+        open_reader(ret, today);
     }
     return true;
 }

@@ -1,5 +1,6 @@
-/* One caller's view of one contract: the newest version with its inferred rights and read policy,
- * which are cached per contract. For this folder only. Loop thread only. */
+/* One caller's view of one contract. Rows are decoded with the newest version; inferred rights and
+ * the read policy are those of the version in force today, and are cached. For this folder only.
+ * Loop thread only. */
 #ifndef SERVER_ACCESS_CONTRACT_VIEW_H
 #define SERVER_ACCESS_CONTRACT_VIEW_H
 
@@ -8,7 +9,7 @@
 /* Refers to itself, so it must not be copied. Valid until the next block. */
 struct contract_view {
     const struct sight *s;
-    struct ledger_contract contract;
+    struct ledger_contract contract; /* in force; the book's event rights use its indexes */
     struct rules_book book;
     struct rules_reader who;
     struct rules_policy_reader reader; /* set if there is a policy */

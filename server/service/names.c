@@ -2,6 +2,7 @@
  * caller cannot find that out by reading, and never learns where a name is used. */
 #include "ledger/state/names.h"
 #include "base/name.h"
+#include "ledger/state/contracts.h"
 #include "proto/persons.h"
 #include "rules/host/lookup.h"
 #include "server/parts.h"
@@ -43,13 +44,25 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
     return err_ok();
 }
 
+/* NULL if there is no such contract. */
+static const struct rules_program *in_force(const struct node *n, struct bytes contract)
+{
+    const struct contract_entry *found =
+        ledger_contract_in_force(n->ledger, contract, sights_today(n));
+    return found == NULL ? NULL : found->is.program;
+}
+
+/* An event that only a pending version has can be submitted with a later legal date. */
 static const struct rules_event_facts *find_event(const struct node *n,
                                                   const struct check_names_request *q)
 {
-    struct ledger_contract found;
-    return ledger_contract_find(n->ledger, q->contract, 0, &found)
-               ? rules_program_event_find(found.program, q->action)
-               : NULL;
+    struct ledger_contract newest;
+    if (!ledger_contract_find(n->ledger, q->contract, 0, &newest)) {
+        return NULL;
+    }
+    const struct rules_event_facts *event =
+        rules_program_event_find(in_force(n, q->contract), q->action);
+    return event != NULL ? event : rules_program_event_find(newest.program, q->action);
 }
 
 static void permit(const struct sight *who, void *request, struct refusal *no)
@@ -129,11 +142,10 @@ static err make_scopes(const struct node *n, struct checking *c, struct arena *a
     }
     c->scopes = arena_new(a, count, sizeof *c->scopes);
     for (size_t i = 0; i < count; i++) {
-        struct ledger_contract newest;
-        if ((i + 1 == count || !bytes_equal(all[i].name, all[i + 1].name)) &&
-            ledger_contract_find(n->ledger, all[i].name, 0, &newest)) {
-            c->scopes[c->scope_count++] = (struct scope){arena_copy(a, all[i].name), newest.program,
-                                                         bytes_equal(all[i].name, c->q->contract)};
+        if (i + 1 == count || !bytes_equal(all[i].name, all[i + 1].name)) {
+            c->scopes[c->scope_count++] =
+                (struct scope){arena_copy(a, all[i].name), in_force(n, all[i].name),
+                               bytes_equal(all[i].name, c->q->contract)};
         }
     }
     move_own_first(c);
@@ -167,7 +179,8 @@ static err search(const struct sight *who, const struct scope *in, struct bytes 
         return err_fail(reterr, ERR_AGAIN, "the contracts have changed; retry");
     }
     const size_t count = rules_party_lookups(contract.program, a, lookups);
-    *ret = rules_declares_party(contract.program, name);
+    *ret = rules_declares_party(contract.program, name) ||
+           rules_declares_party(in_force(who->node, in->contract), name);
     for (size_t i = 0; i < count && !*ret; i++) {
         const char *place = arena_printf(a, "%s\"%.*s\"]", lookups[i].start, (int)name.size,
                                          (const char *)name.data);

@@ -1,7 +1,6 @@
 /* Contracts.Schema: which version is meant, and for which days it holds. */
 #include "ledger/query/schema.h"
 #include "ledger/state/contracts.h"
-#include "ledger/state/days.h"
 #include "ledger/state/level.h"
 #include "rules/model/civil.h"
 #include "server/parts.h"
@@ -26,14 +25,6 @@ static struct versions versions_of(const struct ledger *l, struct bytes name, st
         v.count++;
     }
     return v;
-}
-
-/* The day that the next block would have. */
-static int32_t today_of(const struct node *n)
-{
-    const struct ledger_head head = ledger_head(n->ledger);
-    const uint64_t now = clock_wall_ns(&n->clock);
-    return ledger_day(n->ledger, head.height + 1, now > head.time_ns ? now : head.time_ns);
 }
 
 static int32_t first_day(struct versions v)
@@ -116,7 +107,7 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
                  struct refusal *no, struct errtext *reterr)
 {
     const struct schema_request *q = request;
-    const int32_t today = today_of(n);
+    const int32_t today = sights_today(n);
     struct schema_reply r;
     (void)reterr;
     if (q->has_legal_date && q->version != 0) {

@@ -166,8 +166,10 @@ bool watch_filter_event(const struct watch_filter *f, const struct watch_entry *
 
 typedef bool action_test(const void *ctx, struct bytes contract, struct bytes action);
 
-/* Whether the test holds for a governance action, or for an event of any version of a contract. */
-static bool any_action(const struct ledger *l, action_test *test, const void *ctx, struct arena *a)
+/* Whether the test holds for a governance action, or for an event of any contract version that is
+ * not pending on that day. */
+static bool any_action(const struct ledger *l, int32_t day, action_test *test, const void *ctx,
+                       struct arena *a)
 {
     size_t count = 0;
     const struct action_form *forms = deed_action_forms(&count);
@@ -178,6 +180,10 @@ static bool any_action(const struct ledger *l, action_test *test, const void *ct
     }
     const struct ledger_contract *all = ledger_contracts(l, a, &count);
     for (size_t i = 0; i < count; i++) {
+        if (all[i].effective > day &&
+            ledger_contract_in_force(l, all[i].name, day)->is.version != all[i].version) {
+            continue;
+        }
         const struct contract_names events = ledger_contract_entry(l, &all[i])->events;
         for (size_t k = 0; k < events.count; k++) {
             if (test(ctx, all[i].name, events.list[k])) {
@@ -210,7 +216,7 @@ err watch_filter_check_names(const struct watch_filter *f, const struct ledger *
     }
     for (size_t i = 0; i < f->actions.count; i++) {
         const struct bytes name = f->actions.items[i];
-        if (!any_action(l, is_named, &name, a)) {
+        if (!any_action(l, INT32_MAX, is_named, &name, a)) {
             return err_fail(reterr, ERR_NOT_FOUND,
                             "actions: no contract has an event '%.*s'; `concordat contract schema "
                             "CONTRACT` shows all",
@@ -236,7 +242,7 @@ static bool is_hidden(const void *ctx, struct bytes contract, struct bytes actio
 bool watch_filter_sifted(const struct watch_filter *f, const struct sight *who, bool governance,
                          struct arena *a)
 {
-    return !sight_all(who) && any_action(who->node->ledger, is_hidden,
+    return !sight_all(who) && any_action(who->node->ledger, sights_today(who->node), is_hidden,
                                          &(struct filtered_sight){f, who, governance}, a);
 }
 
