@@ -230,23 +230,29 @@ static void check_missing(struct plan *p)
 }
 
 /* The contract says whose signature it wants: others would only collect refusals. */
-static void check_signer(struct plan *p)
+static void check_signer(struct import *im)
 {
+    struct plan *p = im->plan;
     const char *as = given_value(p->session->given, "as");
-    for (size_t i = 0; i < p->inlet_count && as != NULL; i++) {
-        const struct rules_event_facts *e =
-            rules_program_event_find(p->law->programs[0], p->inlets[i].intake->event);
-        bool signs = e == NULL || e->anyone;
-        for (size_t k = 0; !signs && k < e->signer_count; k++) {
-            signs = bytes_equal(e->signers[k], bytes_text(as));
-        }
-        if (!signs) {
-            p->rejected = true;
-            plan_fault(p, "--as %s: the readings of %s are signed by %.*s", as, p->law->name,
-                       (int)e->signers[0].size, (const char *)e->signers[0].data);
-            return;
-        }
+    const struct law_event *e = &im->foreign;
+    char day[CIVIL_DATE_TEXT_MAX];
+    for (size_t i = 0; i < im->days.row_count; i++) {
+        import_note_signers(im, &im->days.rows[i].typed);
     }
+    if (e->facts == NULL) {
+        return;
+    }
+    p->rejected = true;
+    const char *signer = arena_text(&p->arena, e->facts->signers[0]);
+    if (!e->has_legal || e->program == law_today(im->law)) {
+        plan_fault(p, "--as %s: the readings of %s are signed by %s", as, p->law->name, signer);
+        return;
+    }
+    civil_day_print(e->legal, day);
+    plan_fault(p,
+               "--as %s: the readings of %s on %s are signed by %s; a successor takes over earlier "
+               "days with `concordat propose upgrades --repair`",
+               as, p->law->name, day, signer);
 }
 
 /* ---- the import ---- */
@@ -256,7 +262,7 @@ static const char *party_of(const struct import *im)
 {
     const char *as = given_value(im->session->given, "as");
     const struct rules_event_facts *facts =
-        rules_program_event_find(im->law->programs[0], im->plan->inlets[0].intake->event);
+        rules_program_event_find(law_today(im->law), im->plan->inlets[0].intake->event);
     if (as != NULL || facts == NULL || facts->signer_count == 0) {
         return as == NULL ? "" : as;
     }
@@ -302,7 +308,6 @@ static err prepare(struct import *im, struct meter_given *given, struct mapping_
         return err_ok();
     }
     TRY(plan_points(p, im->meter));
-    check_signer(p);
     im->mirror = mirror_new(im->session, im->law->programs[0]);
     TRY(operator_shares_choose(im));
     size_t faults = p->fault_count;
@@ -310,6 +315,7 @@ static err prepare(struct import *im, struct meter_given *given, struct mapping_
     if (p->fault_count == faults) { /* else no event could be made at all */
         faults = p->fault_count;
         TRY(im->by_operator ? operator_shares_plan(im) : import_judge(im));
+        check_signer(im);
         if (p->fault_count == faults) { /* every event has its unit */
             TRY(import_recall(im, party_of(im)));
         }

@@ -9,6 +9,7 @@
 #include "cli/common/show.h"
 #include "cli/governance/deployment.h"
 #include "cli/governance/govern.h"
+#include "cli/governance/version_list.h"
 #include "crypto/keyfile.h"
 #include "rules/rules.h"
 
@@ -98,7 +99,7 @@ const struct command CONTRACT_POLICY = {
     2,
     2,
     "Set the read policy of a deployed contract\n\n"
-    "Tests FILE against the contract's latest version and replaces its policy.\n"
+    "Tests FILE against the version that it names and replaces its policy.\n"
     "Requires feature level 3 and the same signatures as `contract deploy`.",
     POLICY_OPTIONS,
     "  concordat contract policy care.pgb care.access --dry-run\n"
@@ -132,7 +133,7 @@ static void print_info(const struct contract_info *c)
            hash, TEXT(c->title));
 }
 
-static err list_page(struct session *s, bool *ret_more)
+static err list_page(struct session *s, struct version_list *seen, bool *ret_more)
 {
     struct bytes answer;
     struct list_contracts_reply *r;
@@ -143,6 +144,7 @@ static err list_page(struct session *s, bool *ret_more)
     TRY(session_ask(s, METHOD_LIST_CONTRACTS, &answer));
     TRY(list_contracts_reply_decode(answer, &s->arena, &r, &s->why));
     for (size_t i = 0; i < r->contract_count; i++) {
+        version_list_add(seen, &r->contracts[i]);
         if (s->given->json) {
             show_json_line(info_json(&r->contracts[i]));
         } else {
@@ -164,13 +166,16 @@ static int run_list(const struct given *g)
         printf("%-24s %7s  %-10s  %-16s  %s\n", "CONTRACT", "VERSION", "FROM", "TEXT HASH",
                "TITLE");
     }
-    for (bool more = true; more;) {
-        err e = list_page(&s, &more);
-        if (failed(e)) {
-            return session_fail(&s, e);
-        }
+    struct arena arena;
+    struct version_list seen = {.session = &s, .arena = &arena};
+    err e = err_ok();
+    arena_init(&arena, SESSION_ARENA);
+    for (bool more = true; more && !failed(e);) {
+        e = list_page(&s, &seen, &more);
     }
-    return session_close(&s, EXIT_DONE);
+    e = failed(e) ? e : version_list_warn_unfinished(&seen);
+    arena_done(&arena);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
 }
 
 const struct command CONTRACT_LIST = {"contract list",

@@ -10,6 +10,7 @@
 #include "cli/common/show.h"
 #include "cli/governance/provenance_show.h"
 #include "cli/governance/templates.h"
+#include "cli/governance/version_list.h"
 #include "crypto/keyfile.h"
 
 static const struct option OPTIONS[] = {
@@ -20,10 +21,19 @@ static const struct option OPTIONS[] = {
     STRICT_OPTION,
     {"replaces", "FILE", "render the version after this one, keeping its past values", false},
     {"effective", "DATE", "first day of the new version; default: from the settings", false},
-    {"offline", NULL, "do not fetch measures and feature level from the profile's ledger", false},
+    DROP_PENDING_OPTION,
+    REPAIR_OPTION,
+    {"offline", NULL, "do not fetch measures, level and versions from the profile's ledger", false},
     {"registry", "FILE", "measure registry; default: the ledger's, or the built-in one", false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
+};
+
+/* One version to write. */
+struct output {
+    const struct upgrade_step *step;
+    struct template_build built;
+    const char *path, *policy_path; /* NULL: it has no policy */
 };
 
 static void print_settings(const struct given *g, struct template_input *in)
@@ -54,63 +64,178 @@ static err check_overwrite(const struct given *g, const char *path, struct bytes
                     path);
 }
 
-static void report(const struct given *g, struct template_input *in,
-                   const struct template_build *built, const char *policy_path)
+static json_t *output_json(const struct output *o)
 {
-    const char *path = given_value(g, "out");
-    const json_int_t version = rules_program_facts(built->compiled.program)->version;
+    const struct rules_facts *facts = rules_program_facts(o->built.compiled.program);
+    char day[11];
+    rules_day_print(facts->effective, day);
+    return json_pack("{s:s,s:I,s:s,s:I,s:o,s:o?}", "contract", o->built.output.source.name,
+                     "version", (json_int_t)facts->version, "effective", day, "based_on",
+                     (json_int_t)o->step->based_on, "file", show_text(bytes_text(o->path)),
+                     "policy_file",
+                     o->policy_path == NULL ? NULL : show_text(bytes_text(o->policy_path)));
+}
+
+static void print_output(const struct output *o, const char *when)
+{
+    printf("Wrote %s version %lld to %s%s%s\n%s: concordat propose contract %s\n",
+           o->built.output.source.name,
+           (long long)rules_program_facts(o->built.compiled.program)->version, o->path,
+           o->policy_path == NULL ? "" : " and ", o->policy_path == NULL ? "" : o->policy_path,
+           when, o->path);
+}
+
+static void report(const struct given *g, struct template_input *in, const struct output *outputs,
+                   size_t count)
+{
+    const struct template_build *built = &outputs[0].built;
     json_t *warnings = template_report_warnings(in, built);
     const char *example = template_example_text(in, built);
     if (g->json) {
-        show_json_line(json_pack("{s:s,s:I,s:o,s:o?,s:O,s:o,s:o}", "contract",
-                                 built->output.source.name, "version", version, "file",
-                                 show_text(bytes_text(path)), "policy_file",
-                                 policy_path == NULL ? NULL : show_text(bytes_text(policy_path)),
-                                 "warnings", warnings, "example", show_text(bytes_text(example)),
-                                 "violations", provenance_violations_json(built->violations)));
+        json_t *line = output_json(&outputs[0]);
+        json_t *later = json_array();
+        for (size_t i = 1; i < count; i++) {
+            json_array_append_new(later, output_json(&outputs[i]));
+        }
+        json_object_set(line, "warnings", warnings);
+        json_object_set_new(line, "example", show_text(bytes_text(example)));
+        json_object_set_new(line, "violations", provenance_violations_json(built->violations));
+        json_object_set_new(line, "later", later);
+        show_json_line(line);
     } else {
-        printf("%s\nWrote %s version %lld to %s%s%s\nNext: concordat propose contract %s\n",
-               example, built->output.source.name, (long long)version, path,
-               policy_path == NULL ? "" : " and ", policy_path == NULL ? "" : policy_path, path);
+        printf("%s\n", example);
+        for (size_t i = 0; i < count; i++) {
+            print_output(&outputs[i], i == 0 ? "Next" : "Once the previous version is deployed");
+        }
     }
     json_decref(warnings);
 }
 
-static err write_files(const struct given *g, struct template_input *in,
-                       const struct template_build *built, struct errtext *reterr)
+static err blame_input(const struct given *g, err e, struct errtext *reterr)
 {
-    const struct template_source *source = &built->output.source;
-    const char *path = given_value(g, "out");
-    const char *policy_path = NULL;
-    TRY(check_overwrite(g, path, source->text, &in->arena, reterr));
-    if (source->policy.size > 0) {
-        policy_path =
-            arena_printf(&in->arena, "%.*s.access", (int)(strrchr(path, '.') - path), path);
-        TRY(check_overwrite(g, policy_path, source->policy, &in->arena, reterr));
-        TRY(keyfile_write_public(policy_path, source->policy, reterr));
-    } else if (policy_file_beside(path, &in->arena) != NULL) {
-        complain(EXIT_DONE, "warning: %s is not from this template, but will be proposed with %s",
-                 policy_file_beside(path, &in->arena), path);
+    return failed(e) ? err_wrapf(reterr, e, "%s",
+                                 given_value(g, given_has(g, "settings") ? "settings" : "replaces"))
+                     : e;
+}
+
+static err build_output(const struct given *g, struct template_input *in, struct bytes previous,
+                        struct output *o, struct errtext *reterr)
+{
+    const struct template_source *source = &o->built.output.source;
+    err e = template_build(&in->from, &o->step->settings, previous, &in->env, &o->built, reterr);
+    e = failed(e) ? e : template_check_strict(g, &in->from, &o->built, reterr);
+    TRY(blame_input(g, e, reterr));
+    TRY(check_overwrite(g, o->path, source->text, &in->arena, reterr));
+    if (source->policy.size == 0) {
+        return err_ok();
     }
-    TRY(keyfile_write_public(path, source->text, reterr));
-    report(g, in, built, policy_path);
+    o->policy_path =
+        arena_printf(&in->arena, "%.*s.access", (int)(strrchr(o->path, '.') - o->path), o->path);
+    return check_overwrite(g, o->policy_path, source->policy, &in->arena, reterr);
+}
+
+static err write_output(const struct output *o, struct arena *a, struct errtext *reterr)
+{
+    if (o->policy_path != NULL) {
+        TRY(keyfile_write_public(o->policy_path, o->built.output.source.policy, reterr));
+    } else if (policy_file_beside(o->path, a) != NULL) {
+        complain(EXIT_DONE, "warning: %s is not from this template, but will be proposed with %s",
+                 policy_file_beside(o->path, a), o->path);
+    }
+    template_warn_overridden(o->step);
+    return keyfile_write_public(o->path, o->built.output.source.text, reterr);
+}
+
+/* The first step goes to --out NAME.rules, later ones to NAME-DATE.rules; all of them or none. */
+static err write_steps(const struct given *g, struct template_input *in,
+                       const struct upgrade_step *first, struct bytes previous,
+                       struct errtext *reterr)
+{
+    const char *out = given_value(g, "out");
+    struct output *outputs = arena_new(&in->arena, UPGRADE_STEPS_MAX, sizeof *outputs);
+    size_t count = 0;
+    err e = err_ok();
+    for (const struct upgrade_step *step = first; step != NULL && !failed(e); step = step->next) {
+        struct output *o = &outputs[count++];
+        o->step = step;
+        o->path =
+            step == first
+                ? out
+                : arena_printf(&in->arena, "%.*s-%s.rules", (int)(strrchr(out, '.') - out), out,
+                               template_settings_text(&step->settings, SETTING_EFFECTIVE, ""));
+        e = build_output(g, in, previous, o, reterr);
+        previous = o->built.output.source.text;
+    }
+    for (size_t i = 0; i < count && !failed(e); i++) {
+        e = write_output(&outputs[i], &in->arena, reterr);
+    }
+    if (!failed(e)) {
+        report(g, in, outputs, count);
+    }
+    for (size_t i = 0; i < count; i++) {
+        template_close(&outputs[i].built.compiled);
+    }
+    return e;
+}
+
+static err source_of_file(void *ctx, int64_t number, struct bytes *ret, struct errtext *reterr)
+{
+    const struct contract_template *file = ctx;
+    *ret = file->source.text;
     return err_ok();
 }
 
-static err render(const struct given *g, struct template_input *in, struct errtext *reterr)
+/* The ledger's versions if the file is the latest of them; otherwise only the file. */
+static err find_history(struct session *s, struct contract_template *file,
+                        struct version_history *ret)
 {
-    struct template_build built;
-    struct bytes previous = {0};
-    if (given_has(g, "replaces")) {
-        TRY(template_file_read(given_value(g, "replaces"), &in->arena, &previous, reterr));
+    const struct rules_facts *facts = rules_program_facts(file->program);
+    struct deployed_version *only = arena_new(file->arena, 1, sizeof *only);
+    struct get_contract_reply *latest = NULL;
+    struct version_list deployed;
+    *only = (struct deployed_version){facts->version, facts->effective};
+    *ret = (struct version_history){.versions = only,
+                                    .count = 1,
+                                    .partial = facts->replaces != 0,
+                                    .source = source_of_file,
+                                    .ctx = file};
+    (void)rules_day_in_zone(rules_time_of_ns(clock_system().wall_ns(NULL)), "UTC", &ret->today);
+    if (s == NULL) {
+        return err_ok();
     }
-    err e = template_build(&in->from, &in->settings, previous, &in->env, &built, reterr);
-    e = failed(e) ? e : template_check_strict(g, &in->from, &built, reterr);
-    e = failed(e) ? err_wrapf(reterr, e, "%s",
-                              given_value(g, given_has(g, "settings") ? "settings" : "replaces"))
-                  : write_files(g, in, &built, reterr);
-    template_close(&built.compiled);
-    return e;
+    TRY(version_list_fetch(s, file->arena, &deployed));
+    const struct contract_versions *c = version_list_find(&deployed, facts->contract);
+    if (c == NULL) {
+        return err_ok();
+    }
+    TRY(version_fetch(s, facts->contract, 0, &latest));
+    if (bytes_equal(latest->text, file->source.text)) {
+        *ret = c->history;
+    } else if (latest->contract.version > (uint64_t)facts->version) {
+        complain(EXIT_DONE,
+                 "warning: the ledger already has version %llu; `concordat contract get %s` prints "
+                 "the file for --replaces",
+                 (unsigned long long)latest->contract.version, c->name);
+    }
+    return err_ok();
+}
+
+static err render_upgrade(const struct given *g, struct session *s, struct template_input *in,
+                          struct errtext *reterr)
+{
+    struct template_source previous = {.name = "previous"};
+    struct contract_template file = {0};
+    struct version_history history;
+    struct upgrade_plan plan = {.first = NULL};
+    struct upgrade_request request = template_upgrade_request(g, in);
+    request.even_unchanged = true;
+    TRY(template_file_read(given_value(g, "replaces"), &in->arena, &previous.text, reterr));
+    err e = template_open(&previous, &in->env, &in->arena, &file, reterr);
+    e = failed(e) ? e : find_history(s, &file, &history);
+    e = failed(e) ? e : template_upgrade_plan(&in->from, &history, &request, &plan, reterr);
+    template_close(&file);
+    TRY(blame_input(g, e, reterr));
+    return write_steps(g, in, plan.first, previous.text, reterr);
 }
 
 static int run_with(const struct given *g, struct session *s, struct errtext *why)
@@ -119,8 +244,11 @@ static int run_with(const struct given *g, struct session *s, struct errtext *wh
     err e = template_input_open(g, s, &in, why);
     if (!failed(e) && given_has(g, "print-settings")) {
         print_settings(g, &in);
+    } else if (!failed(e) && given_has(g, "replaces")) {
+        e = render_upgrade(g, s, &in, why);
     } else if (!failed(e)) {
-        e = render(g, &in, why);
+        const struct upgrade_step only = {.settings = in.settings, .overridden = ""};
+        e = write_steps(g, &in, &only, bytes_of(NULL, 0), why);
     }
     template_input_close(&in);
     return failed(e) ? complain_err(e, why) : EXIT_DONE;
@@ -135,6 +263,9 @@ static int run(const struct given *g)
     const bool input = given_has(g, "settings") || given_has(g, "replaces");
     if (print ? input || out != NULL : !input || out == NULL) {
         return complain(EXIT_USAGE, "give either --print-settings, or --settings and --out");
+    }
+    if ((given_has(g, "drop-pending") || given_has(g, "repair")) && !given_has(g, "replaces")) {
+        return complain(EXIT_USAGE, "--drop-pending and --repair need --replaces");
     }
     if (out != NULL && (strrchr(out, '.') == NULL || strcmp(strrchr(out, '.'), ".rules") != 0)) {
         return complain(EXIT_USAGE, "--out %s: must end in .rules, so that its policy is found",
@@ -156,7 +287,8 @@ const struct command CONTRACT_NEW = {
     "TEMPLATE is a delivered contract, such as solar, care, tax, local or vote, or\n"
     "the path of any contract source. The command tests the template, compiles the\n"
     "result and shows an example with your values. It needs no key and submits\n"
-    "nothing.",
+    "nothing. If the ledger has versions with later dates, --replaces also writes\n"
+    "NAME-DATE.rules for each, so that the change lasts.",
     OPTIONS,
     "  concordat contract new solar --print-settings > hill.yaml\n"
     "  concordat contract new solar --settings hill.yaml --out hill.rules --strict\n"

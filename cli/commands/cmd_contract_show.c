@@ -192,11 +192,12 @@ static int run_show(const struct given *g)
     if (failed(e)) {
         return session_fail(&s, e);
     }
-    const struct rules_facts *f = rules_program_facts(law.programs[0]);
+    const struct rules_program *shown = given_has(g, "rights") ? law_today(&law) : law.programs[0];
+    const struct rules_facts *f = rules_program_facts(shown);
     struct bytes policy = {0};
     e = deployment_fetch_policy(&s, f->contract, (uint64_t)f->version, &policy);
     if (!failed(e)) {
-        show(g, law.programs[0], policy);
+        show(g, shown, policy);
     }
     law_done(&law);
     return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);

@@ -173,6 +173,8 @@ static const struct option UPGRADES_OPTIONS[] = {
      false},
     {"contract", "NAME", "upgrade only this contract", true},
     STRICT_OPTION,
+    DROP_PENDING_OPTION,
+    REPAIR_OPTION,
     {"replace-policy", NULL, "also replace read policies that are not the template's", false},
     {"dry-run", NULL, "list what would be proposed; needs no key", false},
     {"closes", "DATE", "end of voting; default: in two weeks", false},
@@ -253,8 +255,9 @@ const struct command PROPOSE_UPGRADES = {
     1,
     1,
     "Propose upgrades of all contracts from a template\n\n"
-    "Each contract keeps its settings and past values. An institution can have eight\n"
-    "open proposals, so repeat the command after the vote until all are current.",
+    "Each contract keeps its settings and past values. Versions with later dates get\n"
+    "the change too, one proposal at a time, and an institution can have eight open\n"
+    "proposals. So repeat the command after each vote until all are current.",
     UPGRADES_OPTIONS,
     "  first=$(date -d '+2 months' +%Y-%m-01)\n"
     "  concordat propose upgrades solar --effective $first --dry-run\n"
@@ -282,7 +285,7 @@ const struct command PROPOSE_POLICY = {
     2,
     2,
     "Propose a read policy for a deployed contract\n\n"
-    "Tests FILE against the contract's latest version. Once approved, it replaces\n"
+    "Tests FILE against the version that it names. Once approved, it replaces\n"
     "that version's policy. Requires feature level 3.",
     POLICY_OPTIONS,
     "  concordat propose policy care.pgb care.access --note 'Parents read budgets'\n",

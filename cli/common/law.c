@@ -200,19 +200,22 @@ int law_file_close(struct law_file *file, int code)
     return code;
 }
 
-/* Whether the header of a released contract says that it replaces this version. */
-static bool replaces_version(const char *released, int64_t version)
+static bool replaces_version(const char *released, const struct law *deployed)
 {
-    char header[256] = "";
-    char ending[40];
-    FILE *file = fopen(released, "re");
-    if (file == NULL) {
-        return false;
+    struct rules_program *program = NULL;
+    struct rules_diag diag;
+    struct errtext why;
+    struct buf text;
+    buf_init(&text, CONTRACT_BYTES_MAX);
+    if (!failed(keyfile_read_public(released, &text, &why))) {
+        program = law_compile_deployed(buf_bytes(&text), deployed->registries[0], &diag);
     }
-    const size_t size = fread(header, 1, sizeof header - 1, file);
-    (void)fclose(file);
-    (void)snprintf(ending, sizeof ending, " replaces %lld\n", (long long)version);
-    return memmem(header, size, ending, strlen(ending)) != NULL;
+    const bool replaces =
+        program != NULL && rules_program_facts(program)->replaces ==
+                               rules_program_facts(deployed->programs[0])->version;
+    rules_program_free(program);
+    buf_done(&text);
+    return replaces;
 }
 
 /* The ledger rejects a version that skips its predecessor, but cannot say where that one is. */
@@ -234,7 +237,8 @@ static void hint_skipped_version(struct session *s, const char *path,
     }
     const int64_t version = rules_program_facts(deployed.programs[0])->version;
     for (size_t i = 0; version < next->replaces && i < sizeof RELEASES / sizeof *RELEASES; i++) {
-        if (law_find_released(path, RELEASES[i], released) && replaces_version(released, version)) {
+        if (law_find_released(path, RELEASES[i], released) &&
+            replaces_version(released, &deployed)) {
             complain(EXIT_REFUSED,
                      "%s replaces version %lld, but the ledger has version %lld: deploy the "
                      "versions in between first; that of release %s is %s",

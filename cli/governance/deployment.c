@@ -3,6 +3,9 @@
 #include "cli/common/fallback.h"
 #include "cli/common/law.h"
 #include "cli/common/policy_file.h"
+#include "cli/governance/version_list.h"
+#include "formats/template/tokens.h"
+#include "ledger/query/successors.h"
 #include "ledger/state/level.h"
 #include "proto/service.h"
 
@@ -25,13 +28,20 @@ static err ask_status(struct session *s, struct status_reply **ret)
 err deployment_fetch_policy(struct session *s, struct bytes contract, uint64_t version,
                             struct bytes *ret)
 {
-    const struct get_contract_request q = {.name = contract, .version = version};
     struct get_contract_reply *r = NULL;
-    struct bytes answer;
-    get_contract_request_encode(&q, &s->request);
-    TRY(session_ask(s, METHOD_GET_CONTRACT, &answer));
-    TRY(get_contract_reply_decode(answer, &s->arena, &r, &s->why));
+    TRY(version_fetch(s, contract, version, &r));
     *ret = r->policy;
+    return err_ok();
+}
+
+static err load_owner(struct session *s, const char *name, struct law *ret)
+{
+    if (strcmp(name, SUCCESSORS_CONTRACT) != 0) {
+        return law_load_version(s, name, 0, ret);
+    }
+    *ret = (struct law){
+        .session = s, .name = name, .registries = {rules_registry_default()}, .count = 1};
+    ret->programs[0] = successors_program(ret->registries[0]);
     return err_ok();
 }
 
@@ -44,7 +54,7 @@ static err check_imports(struct session *s, const struct rules_policy *policy, c
     for (size_t i = 0; i < facts->import_count; i++) {
         const char *name = arena_text(&s->arena, facts->imports[i]);
         struct law owner;
-        err e = law_load(s, name, &owner);
+        err e = load_owner(s, name, &owner);
         if (err_is(e, ERR_DENIED)) {
             complain(EXIT_DONE,
                      "warning: %s uses %s, which is not deployed; until it is, the rules that "
@@ -182,17 +192,69 @@ err deployment_of_contract(struct session *s, const char **ret_action, struct bu
     return e;
 }
 
+/* The current or pending version that a policy names; otherwise the latest, which refuses it. */
+static err policy_target(struct law *law, const char *path, const struct rules_program **ret)
+{
+    struct session *s = law->session;
+    struct source_tokens tokens = {0};
+    struct bytes text = {0};
+    const int32_t since = rules_program_facts(law_today(law))->effective;
+    *ret = law->programs[0];
+    TRY(policy_file_read(path, &s->arena, &text, &s->why));
+    if (failed(tokens_read(text, &s->arena, &tokens, NULL))) {
+        return err_ok(); /* the compiler reports where */
+    }
+    const size_t at = tokens_find(&tokens, 0, "version") + 1;
+    for (size_t i = 0; at < tokens.count && i < law->date_count; i++) {
+        if (law->dates[i].version == tokens.at[at].number && law->dates[i].effective >= since) {
+            return law_in_force(law, law->dates[i].effective, ret);
+        }
+    }
+    return err_ok();
+}
+
+/* Each version has its own policy, so one for a single version covers only part of the future. */
+static void warn_policy_period(const struct law *law, const struct rules_facts *target)
+{
+    const struct rules_facts *today = rules_program_facts(law_today(law));
+    int32_t until = INT32_MAX;
+    char day[11];
+    if (target != today) {
+        rules_day_print(target->effective, day);
+        complain(
+            EXIT_DONE,
+            "warning: this policy applies from %s; for today's readers, set one `for version %lld`",
+            day, (long long)today->version);
+    }
+    for (const struct law_date *d = law->dates; d < law->dates + law->date_count; d++) {
+        until = d->effective > target->effective && d->effective < until ? d->effective : until;
+    }
+    if (until != INT32_MAX) {
+        rules_day_print(until, day);
+        complain(EXIT_DONE,
+                 "warning: this policy ends when the version of %s begins; set that version's "
+                 "policy too",
+                 day);
+    }
+}
+
 err deployment_of_policy(struct session *s, const char **ret_action, struct buf *args)
 {
+    const char *path = s->given->arguments[1];
+    const struct rules_program *program = NULL;
     struct status_reply *status = NULL;
     struct law deployed;
     TRY(ask_status(s, &status));
     TRY(law_load(s, s->given->arguments[0], &deployed));
-    const struct rules_facts *f = rules_program_facts(deployed.programs[0]);
+    err e = policy_target(&deployed, path, &program);
+    const struct rules_facts *f = rules_program_facts(program);
     *ret_action = "policy_set";
     rules_args_put_text(args, "contract", f->contract);
     rules_args_put_int(args, "version", f->version);
-    const err e = put_policy(s, deployed.programs[0], s->given->arguments[1], true, status, args);
+    e = failed(e) ? e : put_policy(s, program, path, true, status, args);
+    if (!failed(e)) {
+        warn_policy_period(&deployed, f);
+    }
     law_done(&deployed);
     return e;
 }

@@ -5,6 +5,7 @@ cli_governance_dep = declare_dependency(
     files(
       'address_check.c', 'backtest.c', 'deployment.c', 'govern.c', 'node_change.c',
       'proposal_diff.c', 'proposals.c', 'provenance_show.c', 'template_upgrades.c', 'templates.c',
+      'version_list.c',
     ),
     c_args: cli_args,
     dependencies: cli_governance_deps,

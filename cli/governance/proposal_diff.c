@@ -11,6 +11,7 @@
 #include "cli/common/policy_show.h"
 #include "cli/common/show.h"
 #include "cli/governance/provenance_show.h"
+#include "cli/governance/version_list.h"
 #include "clients/core/node_table.h"
 #include "rules/rules.h"
 
@@ -287,20 +288,30 @@ static err policy_difference(struct session *s, const struct proposal_shown *p,
     return err_ok();
 }
 
-/* NULL if the ledger lacks that version: a contract's first deployment need not be version 1. */
-static err fetch_replaced(struct session *s, struct bytes name, uint64_t version,
-                          struct get_contract_reply **ret)
+/* The version, up to the replaced one, that would otherwise be in force on the heading's date. NULL
+ * if the ledger lacks the replaced one: a contract's first deployment need not be version 1. */
+static err fetch_displaced(struct session *s, struct bytes heading, struct get_contract_reply **ret)
 {
-    const struct get_contract_request q = {.name = name, .version = version};
-    struct bytes answer;
-    get_contract_request_encode(&q, &s->request);
-    const err e = session_ask(s, METHOD_GET_CONTRACT, &answer);
+    const struct bytes name = word_after(heading, "contract");
+    const uint64_t replaces = number_after(heading, "replaces");
+    const struct rules_program *displaced = NULL;
+    int32_t day = INT32_MAX;
+    struct law law;
+    err e = law_load_version(s, arena_text(&s->arena, name), replaces, &law);
     if (session_is_not_found(s, e)) {
         *ret = NULL;
         return err_ok();
     }
+    if (err_is(e, ERR_INVALID)) { /* a source that does not compile here can still be compared */
+        return version_fetch(s, name, replaces, ret);
+    }
     TRY(e);
-    return get_contract_reply_decode(answer, &s->arena, ret, &s->why);
+    (void)rules_day_parse(word_after(heading, "effective"), &day);
+    e = law_in_force(&law, day, &displaced);
+    e = failed(e) ? e
+                  : version_fetch(s, name, (uint64_t)rules_program_facts(displaced)->version, ret);
+    law_done(&law);
+    return e;
 }
 
 static err contract_difference(struct session *s, const struct proposal_shown *p,
@@ -314,7 +325,7 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
     json_t *policy = NULL;
     struct get_contract_reply *replaced = NULL;
     if (replaces != 0) {
-        TRY(fetch_replaced(s, name, replaces, &replaced));
+        TRY(fetch_displaced(s, heading, &replaced));
     }
     if (replaced != NULL) {
         old = replaced->text;
@@ -327,6 +338,10 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
                           (json_int_t)number_after(heading, "version"), "replaces",
                           replaced == NULL ? json_null() : json_integer((json_int_t)replaces),
                           "parts", proposal_diff_of_texts(old, text), "policy", policy);
+    if (replaced != NULL && replaced->contract.version != replaces) {
+        json_object_set_new(ret->json, "compared_with",
+                            json_integer((json_int_t)replaced->contract.version));
+    }
     json_object_set_new(ret->json, "provenance",
                         provenance_json(text, proposal_argument(p, "policy")));
     return err_ok();
@@ -486,7 +501,8 @@ void proposal_diff_print(const struct proposal_diff *d, const struct reader *r)
     const json_t *provenance = json_object_get(d->json, "provenance");
     const bool verified = provenance != NULL && provenance_print(provenance, r);
     if (json_is_integer(replaces)) {
-        const json_int_t version = json_integer_value(replaces);
+        const json_t *other = json_object_get(d->json, "compared_with");
+        const json_int_t version = json_integer_value(other != NULL ? other : replaces);
         printf("\n%s\n", TOLD(r, WORD_AGAINST, arena_printf(r->arena, "%lld", (long long)version)));
         proposal_diff_print_parts(parts, r);
     } else if (json_is_array(parts) && !verified) {

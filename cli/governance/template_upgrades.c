@@ -1,6 +1,7 @@
 #include "cli/governance/template_upgrades.h"
 
 #include "cli/governance/proposals.h"
+#include "cli/governance/version_list.h"
 #include "formats/template/header.h"
 #include "formats/template/provenance.h"
 #include "formats/template/values.h"
@@ -11,6 +12,7 @@ struct planner {
     struct session *session;
     struct template_input *in;
     struct contract_template from; /* borrowed, with an arena that is reset for each contract */
+    struct version_list deployed;
     struct template_upgrade *list;
     size_t open, own; /* proposals, including planned ones */
 };
@@ -33,18 +35,11 @@ static err list_contracts(struct planner *p)
     for (size_t i = 0; given_each(s->given, "contract", i) != NULL; i++) {
         add_contract(p, bytes_text(given_each(s->given, "contract", i)));
     }
-    for (bool more = p->list == NULL; more;) {
-        const struct list_contracts_request q = {.page_size = PAGE_SIZE_MAX,
-                                                 .page_token = buf_bytes(&s->token)};
-        struct list_contracts_reply *r = NULL;
-        struct bytes answer;
-        list_contracts_request_encode(&q, &s->request);
-        TRY(session_ask(s, METHOD_LIST_CONTRACTS, &answer));
-        TRY(list_contracts_reply_decode(answer, &s->arena, &r, &s->why));
-        for (size_t i = 0; i < r->contract_count; i++) {
-            add_contract(p, r->contracts[i].name);
+    TRY(version_list_fetch(s, &p->in->arena, &p->deployed));
+    if (p->list == NULL) {
+        for (const struct contract_versions *c = p->deployed.first; c != NULL; c = c->next) {
+            add_contract(p, bytes_text(c->name));
         }
-        more = session_next_page(s, r->next_page_token);
     }
     return err_ok();
 }
@@ -81,9 +76,9 @@ static err list_proposals(struct planner *p, const char *institution)
 }
 
 /* A policy that was voted separately must not be replaced unnoticed. */
-static bool has_own_policy(const struct planner *p, const struct get_contract_reply *deployed,
-                           const struct template_header *header)
+static bool has_own_policy(const struct planner *p, const struct get_contract_reply *deployed)
 {
+    struct template_header header;
     struct provenance old;
     if (deployed->policy.size == 0) {
         return false;
@@ -93,7 +88,8 @@ static bool has_own_policy(const struct planner *p, const struct get_contract_re
         bytes_equal(old.rendered.source.policy, deployed->policy)) {
         return false;
     }
-    return failed(template_render(&p->from, &header->settings, (int64_t)deployed->contract.version,
+    return !template_header_read(deployed->text, p->from.arena, &header) ||
+           failed(template_render(&p->from, &header.settings, (int64_t)deployed->contract.version,
                                   &old.rendered, NULL)) ||
            !bytes_equal(old.rendered.source.policy, deployed->policy);
 }
@@ -133,30 +129,84 @@ static void warn_of_values(const struct planner *p, const struct template_build 
     }
 }
 
-static void plan_upgrade(struct planner *p, const struct get_contract_reply *deployed,
-                         const struct template_header *header, struct template_upgrade *u)
+/* Renders a step as the successor of *source, which it replaces. */
+static err render_step(struct planner *p, const struct upgrade_step *step, bool warn,
+                       struct template_source *source)
 {
+    struct session *s = p->session;
+    struct get_contract_reply *base = NULL;
     struct template_build built;
-    struct errtext why;
-    err e = template_build(&p->from, &p->in->settings, deployed->text, &p->in->env, &built, &why);
-    e = failed(e) ? e : template_check_strict(p->session->given, &p->from, &built, &why);
-    const unsigned long long version = deployed->contract.version;
-    u->state = UPGRADE_FAILED;
-    if (built.unchanged) {
-        u->state = UPGRADE_CURRENT;
-        u->detail = arena_printf(&p->in->arena, "version %llu needs no change", version);
-    } else if (failed(e)) {
-        u->detail = arena_text(&p->in->arena, bytes_text(why.text));
-    } else if (!given_has(p->session->given, "replace-policy") &&
-               has_own_policy(p, deployed, header)) {
-        u->detail = "its read policy is not the template's; give --replace-policy, or use "
-                    "`contract new --replaces` and `propose contract --policy`";
-    } else {
-        u->detail = arena_printf(&p->in->arena, "version %llu", version + 1);
-        warn_of_values(p, &built);
-        schedule(p, &built.output.source, u);
+    TRY(version_fetch(s, bytes_text(source->name), (uint64_t)step->based_on, &base));
+    if (!given_has(s->given, "replace-policy") && has_own_policy(p, base)) {
+        return err_fail(&s->why, ERR_INVALID,
+                        "its read policy is not the template's; give --replace-policy, or use "
+                        "`contract new --replaces` and `propose contract --policy`");
     }
+    err e = template_build(&p->from, &step->settings, source->text, &p->in->env, &built, &s->why);
+    e = failed(e) ? e : template_check_strict(s->given, &p->from, &built, &s->why);
+    if (!failed(e) && warn) {
+        warn_of_values(p, &built);
+    }
+    *source = built.output.source;
     template_close(&built.compiled);
+    return e;
+}
+
+/* Later steps are rendered too, so that a plan that cannot be finished is not begun. */
+static err plan_upgrade(struct planner *p, const struct get_contract_reply *latest,
+                        struct template_upgrade *u)
+{
+    struct arena *a = &p->in->arena;
+    const struct upgrade_request request = template_upgrade_request(p->session->given, p->in);
+    const struct contract_versions *c = version_list_find(&p->deployed, bytes_text(u->contract));
+    const long long version = (long long)latest->contract.version;
+    struct upgrade_plan plan;
+    if (c == NULL || c->history.versions[c->history.count - 1].number != version) {
+        return err_fail(&p->session->why, ERR_INVALID,
+                        "version %lld was just deployed; repeat this command", version);
+    }
+    TRY(template_upgrade_plan(&p->from, &c->history, &request, &plan, &p->session->why));
+    if (plan.first == NULL) {
+        u->state = UPGRADE_CURRENT;
+        u->detail =
+            arena_printf(a, "version %lld needs no change%s", version,
+                         plan.repairable ? "; earlier versions do, which takes --repair" : "");
+        return err_ok();
+    }
+    struct template_source next = {.name = u->contract, .text = latest->text};
+    TRY(render_step(p, plan.first, true, &next));
+    template_warn_overridden(plan.first);
+    u->detail = arena_printf(a, "version %lld", version + 1);
+    const char *day = template_settings_text(&plan.first->settings, SETTING_EFFECTIVE, "");
+    if (strcmp(day, template_settings_text(request.changes, SETTING_EFFECTIVE, "")) != 0) {
+        u->detail = arena_printf(a, "%s, from %s", u->detail, day);
+    }
+    struct template_source later = next;
+    for (const struct upgrade_step *step = plan.first->next; step != NULL; step = step->next) {
+        TRY(render_step(p, step, false, &later));
+        template_warn_overridden(step);
+        u->detail =
+            arena_printf(a, "%s%s %s", u->detail,
+                         step == plan.first->next
+                             ? "; after the vote, repeat this command to carry the change past"
+                             : " and",
+                         template_settings_text(&step->settings, SETTING_EFFECTIVE, ""));
+    }
+    schedule(p, &next, u);
+    return err_ok();
+}
+
+/* A contract that cannot be upgraded does not stop the others. */
+static err plan_or_fail(struct planner *p, const struct get_contract_reply *latest,
+                        struct template_upgrade *u)
+{
+    const err e = plan_upgrade(p, latest, u);
+    if (!err_is(e, ERR_INVALID) && !err_is(e, ERR_LIMIT)) {
+        return e;
+    }
+    u->state = UPGRADE_FAILED;
+    u->detail = arena_text(&p->in->arena, bytes_text(p->session->why.text));
+    return err_ok();
 }
 
 static err plan_all(struct planner *p, const char *institution)
@@ -168,18 +218,14 @@ static err plan_all(struct planner *p, const char *institution)
         struct template_upgrade *u = *at;
         struct get_contract_reply *r = NULL;
         struct template_header header;
-        struct bytes answer;
         arena_reset(&s->arena);
         arena_reset(p->from.arena);
-        get_contract_request_encode(&(struct get_contract_request){.name = bytes_text(u->contract)},
-                                    &s->request);
-        TRY(session_ask(s, METHOD_GET_CONTRACT, &answer));
-        TRY(get_contract_reply_decode(answer, &s->arena, &r, &s->why));
+        TRY(version_fetch(s, bytes_text(u->contract), 0, &r));
         if (template_header_read(r->text, p->from.arena, &header) &&
             header.delivered == p->from.source.delivered &&
             strcmp(header.name, p->from.source.name) == 0) {
             if (u->state != UPGRADE_PENDING) {
-                plan_upgrade(p, r, &header, u);
+                TRY(plan_or_fail(p, r, u));
             }
             at = &u->next;
         } else if (given_has(s->given, "contract")) {

@@ -139,6 +139,24 @@ void template_input_close(struct template_input *in)
     arena_done(&in->arena);
 }
 
+struct upgrade_request template_upgrade_request(const struct given *g,
+                                                const struct template_input *in)
+{
+    return (struct upgrade_request){.changes = &in->settings,
+                                    .env = &in->env,
+                                    .drop_pending = given_has(g, "drop-pending"),
+                                    .repair = given_has(g, "repair")};
+}
+
+void template_warn_overridden(const struct upgrade_step *step)
+{
+    if (step->overridden[0] != '\0') {
+        complain(EXIT_DONE, "warning: %s: this replaces what was voted for %s: %s",
+                 template_settings_text(&step->settings, SETTING_NAME, ""),
+                 template_settings_text(&step->settings, SETTING_EFFECTIVE, ""), step->overridden);
+    }
+}
+
 const char *template_example_fault(const struct contract_template *from,
                                    const struct template_build *built)
 {

@@ -6,11 +6,17 @@
 
 #include "cli/common/session.h"
 #include "formats/template/build.h"
+#include "formats/template/upgrade.h"
 
 /* For option tables. */
 #define STRICT_OPTION                                                                              \
     {"strict", NULL, "fail if a term violates the template's conditions or its example faults",    \
      false}
+
+#define DROP_PENDING_OPTION                                                                        \
+    {"drop-pending", NULL, "discard the settings of pending versions from that day on", false}
+#define REPAIR_OPTION                                                                              \
+    {"repair", NULL, "also replace versions that have begun; past terms cannot change", false}
 
 struct template_input {
     struct arena arena;
@@ -32,6 +38,13 @@ err template_input_open_named(const struct given *g, struct session *s, const ch
                               struct errtext *reterr) ERR_MUST_USE;
 
 void template_input_close(struct template_input *in);
+
+/* The input's settings as changes, with --drop-pending and --repair. */
+struct upgrade_request template_upgrade_request(const struct given *g,
+                                                const struct template_input *in);
+
+/* Warns if a step discards changes that were voted for its day. */
+void template_warn_overridden(const struct upgrade_step *step);
 
 /* Reads a file that is not empty and no larger than a contract. */
 err template_file_read(const char *path, struct arena *a, struct bytes *ret,

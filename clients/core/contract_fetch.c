@@ -208,21 +208,23 @@ err law_in_force(struct law *law, int32_t day, const struct rules_program **ret)
     return err_ok();
 }
 
-static err in_force_now(struct law *law, const struct rules_program **ret)
+err law_ledger_day(struct session *s, int32_t *ret)
 {
-    struct session *s = law->session;
     uint64_t now_ns = 0;
-    int32_t day = 0;
-    TRY(fetch_dates(law));
-    if (law->date_count == 1) {
-        *ret = law->programs[0];
-        return err_ok();
-    }
     TRY(ledger_now(s, &now_ns));
     const struct civil_time now = {(int64_t)(now_ns / NS_PER_S), 0};
     const struct civil_zone utc = {0};
-    if (civil_time_day(now, s->clock.has_zone ? s->clock.zone : utc, &day) != NUM_OK) {
-        return err_fail(&s->why, ERR_INVALID, "the ledger's clock is out of range");
+    return civil_time_day(now, s->clock.has_zone ? s->clock.zone : utc, ret) == NUM_OK
+               ? err_ok()
+               : err_fail(&s->why, ERR_INVALID, "the ledger's clock is out of range");
+}
+
+static err in_force_now(struct law *law, const struct rules_program **ret)
+{
+    int32_t day = 0;
+    TRY(fetch_dates(law));
+    if (law->date_count > 1) {
+        TRY(law_ledger_day(law->session, &day));
     }
     return law_in_force(law, day, ret);
 }

@@ -426,14 +426,10 @@ err mirror_try(struct mirror *m, struct law *law, const struct law_event *e, str
                struct rules_out *ret)
 {
     uint64_t now_ns = clock_system().wall_ns(NULL);
-    int32_t day = 0;
     struct bytes anyone = bytes_text(m->signer == NULL ? "anyone" : m->signer);
-    rules_day_in_zone(rules_time_of_ns(now_ns), "UTC", &day);
-    const struct rules_program *p = law->programs[0];
-    day = e->has_legal ? e->legal : day;
-    if (day != CIVIL_DAY_MIN) { /* see legal_by_row */
-        TRY(law_in_force(law, day, &p));
-        p = rules_program_facts(p)->effective <= day ? p : law->programs[0];
+    const struct rules_program *p = e->program != NULL ? e->program : law_today(law);
+    if (e->has_legal && e->legal != CIVIL_DAY_MIN) { /* see legal_by_row */
+        TRY(law_in_force(law, e->legal, &p));
     }
     const struct rules_event_facts *facts = rules_program_event_find(p, e->action);
     struct rules_event ev = {.name = e->action,

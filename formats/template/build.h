@@ -8,12 +8,10 @@ struct template_build {
     struct template_output output;
     struct contract_template compiled; /* close it, even after a failure */
     struct violation *violations;      /* they do not fail the build */
-    bool unchanged; /* same template and values as before; also set if only the date is refused */
 };
 
-/* Renders and compiles. With a `previous` contract source, `settings` are changes that apply from
- * their effective date: all other values, and all earlier ones, stay as in that source, even where
- * the template's default has changed. INVALID or LIMIT. */
+/* Renders and compiles version 1, or the version after the source `previous`; upgrade.h finds the
+ * settings of that one. INVALID or LIMIT. */
 err template_build(const struct contract_template *t, const struct template_settings *settings,
                    struct bytes previous, const struct rules_env *env, struct template_build *ret,
                    struct errtext *reterr) ERR_MUST_USE;

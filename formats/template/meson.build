@@ -3,7 +3,7 @@ template_dep = declare_dependency(
     'template',
     files(
       'build.c', 'conditions.c', 'header.c', 'provenance.c', 'render.c', 'review.c', 'settings.c',
-      'template.c', 'tokens.c', 'values.c',
+      'template.c', 'tokens.c', 'upgrade.c', 'values.c',
     ),
     custom_target(
       output: 'delivered.c',

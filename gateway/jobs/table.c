@@ -84,6 +84,8 @@ static const struct job JOBS[] = {
         {"replaces", JOB_FILE, JOB_NEEDED},
         {"settings", JOB_FILE, JOB_NEEDED},
         {"effective", JOB_WORD, JOB_NEEDED},
+        {"drop-pending", JOB_FLAG, 0},
+        {"repair", JOB_FLAG, 0},
     }},
     {"bills", JOB_MANAGERS, "bill --json --out out --html out/all.html", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},

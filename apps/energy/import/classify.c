@@ -277,6 +277,18 @@ static void count_request(struct import *im, const struct slot_event *e,
     im->fill_new |= is_new;
 }
 
+void import_note_signers(struct import *im, const struct law_event *e)
+{
+    const char *as = given_value(im->session->given, "as");
+    bool signs = as == NULL || e->facts->signer_count == 0;
+    for (size_t i = 0; !signs && i < e->facts->signer_count; i++) {
+        signs = bytes_equal(e->facts->signers[i], bytes_text(as));
+    }
+    if (!signs && im->foreign.facts == NULL) {
+        im->foreign = *e;
+    }
+}
+
 static err judge_event(struct judging *j, const struct slot_event *e)
 {
     struct import *im = j->im;
@@ -308,6 +320,10 @@ static err judge_event(struct judging *j, const struct slot_event *e)
     } else {
         TRY(find_correction(im, e, &c, &unit));
         TRY(note_changes(im, e));
+    }
+    if (unit.state == UNIT_NEW || unit.state == UNIT_CORRECT ||
+        typed.program == law_today(im->law)) {
+        import_note_signers(im, &typed);
     }
     unit.was = unit.state;
     count_request(im, e, &typed, unit.state == UNIT_NEW);

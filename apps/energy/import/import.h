@@ -91,6 +91,7 @@ struct import {
     struct unit *units;      /* owned */
     size_t unit_count, unit_room;
     struct mirror *mirror;
+    struct law_event foreign; /* the first event that --as cannot sign; or no facts */
     struct import_counts counts;
     struct import_reasons refused, kept, waits; /* by the ledger; not sent */
     struct errtext why;
@@ -134,6 +135,9 @@ void import_done(struct import *im);
 /* Begins a pass over the files; import_next_event gives im->ahead, the event of im->next_unit. */
 void import_begin(struct import *im);
 bool import_next_event(struct import *im);
+
+/* Sets im->foreign. The signers are those of the version in force on the event's legal date. */
+void import_note_signers(struct import *im, const struct law_event *e);
 
 /* After a pass: reports readings from outside a membership. */
 void import_note_outside(struct import *im);
